@@ -34,17 +34,17 @@ RUN groupadd -r -g 999 postgres && useradd -r -u 999 -g postgres -d /var/lib/pos
       postgresql-${PG_MAJOR} postgresql-${PG_MAJOR}-pgvector etcd-server etcd-client patroni python3-etcd haproxy supervisor ca-certificates patch \
       pgbackrest \
     && rm -rf /var/lib/apt/lists/* /etc/patroni/dcs.yml
-COPY docker/patroni.patch /tmp/patroni.patch
+COPY docker/image/patroni.patch /tmp/patroni.patch
 # Without fuzz, because a hunk could otherwise land in the wrong place of another version.
 RUN grep -q "'4.0.7'" /usr/lib/python3/dist-packages/patroni/version.py \
     && patch -F0 -d /usr/lib/python3/dist-packages -p1 < /tmp/patroni.patch
 COPY --from=build /libraries /tmp/libraries
 RUN apt-get update && xargs -a /tmp/libraries apt-get install -y --no-install-recommends && rm -rf /var/lib/apt/lists/*
 RUN install -d /etc/etcd /etc/patroni /etc/fluxpg /docker-entrypoint-initdb.d && install -d -m 0700 /run/fluxpg
-COPY docker/fluxpg.yml /etc/fluxpg/fluxpg.yml
-COPY docker/supervisord.conf /etc/supervisor/supervisord.conf
-COPY docker/haproxy.cfg docker/node.cfg docker/gateway.cfg /etc/haproxy/
-COPY docker/entrypoint docker/healthy docker/set-up-database docker/check-settings docker/backup docker/set-up-backups \
+COPY docker/image/fluxpg.yml /etc/fluxpg/fluxpg.yml
+COPY docker/image/supervisord.conf /etc/supervisor/supervisord.conf
+COPY docker/image/haproxy.cfg docker/image/node.cfg docker/image/gateway.cfg /etc/haproxy/
+COPY docker/image/entrypoint docker/image/healthy docker/image/set-up-database docker/image/check-settings docker/image/backup docker/image/set-up-backups \
      /usr/local/bin/
 COPY --from=build /programs/ /usr/local/bin/
 ENV LANG=C.UTF-8 PG_MAJOR=${PG_MAJOR} PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml

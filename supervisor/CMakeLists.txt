@@ -1,5 +1,9 @@
 # In the order of their dependencies.
-foreach(module record interface observation ballot membership bootstrap recovery failover services agent
-               render report config platform processes status runtime ctl)
-  add_subdirectory(${module})
+foreach(module record interface observation etcd/ballot etcd/membership etcd/bootstrap etcd/recovery etcd/member
+               postgres/failover postgres/database agent)
+  add_subdirectory(core/${module})
 endforeach()
+foreach(module render report config platform processes status runtime)
+  add_subdirectory(daemon/${module})
+endforeach()
+add_subdirectory(cli)

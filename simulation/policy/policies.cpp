@@ -3,7 +3,7 @@
 
 #include "base/check.hpp"
 #include "simulation/policy/node.hpp"
-#include "supervisor/interface/settings.hpp"
+#include "supervisor/core/interface/settings.hpp"
 
 namespace fluxpg::policy {
 

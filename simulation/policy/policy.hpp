@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "supervisor/interface/action.hpp"
+#include "supervisor/core/interface/action.hpp"
 
 namespace fluxpg::policy {
 

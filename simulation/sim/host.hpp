@@ -9,7 +9,7 @@
 #include "discovery/schedule.hpp"
 #include "simulation/policy/policy.hpp"
 #include "simulation/sim/signing.hpp"
-#include "supervisor/agent/agent.hpp"
+#include "supervisor/core/agent/agent.hpp"
 
 namespace fluxpg::simulation {
 

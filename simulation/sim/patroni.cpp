@@ -1,12 +1,12 @@
-// Patroni's part of the simulated replication: its loop, elections and /sync. See ha.py of Patroni 4.0.7, with docker/patroni.patch.
+// Patroni's part of the simulated replication: its loop, elections and /sync. See ha.py of Patroni 4.0.7, with docker/image/patroni.patch.
 #include <algorithm>
 #include <memory>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "simulation/sim/replication.hpp"
-#include "supervisor/record/patroni_cluster.hpp"
-#include "supervisor/record/record.hpp"
+#include "supervisor/core/record/patroni_cluster.hpp"
+#include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::simulation {
 
@@ -101,7 +101,7 @@ void Replication::act(std::size_t host, const Keys& keys) {
   }
   if (keys.leader.empty() && node.role == Role::kStandby) return race(host, keys);
   if (keys.leader.empty()) {  // a running primary asks nobody
-    // docker/patroni.patch adds the second check.
+    // docker/image/patroni.patch adds the second check.
     const bool other_was_promoted = node.timeline < keys.timeline || (!keys.sync_leader.empty() && keys.sync_leader != name);
     if (other_was_promoted) return demote(host, "there has been another primary");
     return write(host, {{{Compare::What::kCreateRevision, key("leader"), 0}}, {etcd::Put{key("leader"), name, {}}}}, [](bool) {});
@@ -234,8 +234,8 @@ void Replication::decide(std::size_t host, const Race& race) {
         });
 }
 
-// The new primary waits for the standbys that were listed before (process_sync_replication_prepromote in ha.py). With docker/patroni.patch
-// it first writes that into /sync.
+// The new primary waits for the standbys that were listed before (process_sync_replication_prepromote in ha.py). With
+// docker/image/patroni.patch it first writes that into /sync.
 void Replication::promote(std::size_t host, const Keys& keys) {
   if (nodes_[host].busy || nodes_[host].role != Role::kStandby) return;
   nodes_[host].busy = true;
@@ -308,7 +308,7 @@ void Replication::adjust(std::size_t host, int steps) {
       wanted.empty() ? 0 : joined(wanted, node.names).size() - std::min(node.needed, joined(wanted, node.names).size());
   const auto have =
       static_cast<std::size_t>(std::ranges::count_if(wanted, [&](std::size_t i) { return node.confirmed[i] >= node.answered; }));
-  const bool covered = have + quorum >= wanted.size();  // docker/patroni.patch
+  const bool covered = have + quorum >= wanted.size();  // docker/image/patroni.patch
   const bool sync_may_change = wanted.empty() || (node.needed > 0 && quorum < wanted.size() && within(wanted, node.names) && covered);
   if (!sync_may_change || (node.known == wanted && node.known_quorum == quorum)) return;
   write(host,

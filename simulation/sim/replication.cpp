@@ -5,8 +5,8 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "supervisor/record/patroni_cluster.hpp"
-#include "supervisor/record/record.hpp"
+#include "supervisor/core/record/patroni_cluster.hpp"
+#include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::simulation {
 
@@ -74,7 +74,7 @@ void Replication::later(std::size_t host, Duration wait, std::function<void()> t
 
 // ---- etcd ----
 
-// The node's own etcd first, as with docker/patroni.patch.
+// The node's own etcd first, as with docker/image/patroni.patch.
 std::optional<std::size_t> Replication::etcd_for(std::size_t host) const {
   const Simulation& sim = sim_;
   const auto answers = [&](std::size_t i) {

@@ -1,7 +1,7 @@
 // Models PostgreSQL's replication and Patroni with quorum commit, to check that a failover loses no acknowledged commit.
 //
 // Every primary gets a new commit four times per second. It acknowledges a commit when enough standbys have it. Patroni's rules are those
-// of simulation/model/failover.pml: version 4.0.7 with docker/patroni.patch. fluxpg's part is the real code.
+// of simulation/model/failover.pml: version 4.0.7 with docker/image/patroni.patch. fluxpg's part is the real code.
 #pragma once
 
 #include <algorithm>
@@ -116,7 +116,7 @@ class Replication {
   void demote(std::size_t host, const std::string& why);
   void follow(std::size_t host, std::size_t primary);
   void race(std::size_t host, const Keys& keys);
-  // Timeline and length of the log. Patroni only compares the length; docker/patroni.patch adds the timeline.
+  // Timeline and length of the log. Patroni only compares the length; docker/image/patroni.patch adds the timeline.
   std::pair<std::uint32_t, std::size_t> position(std::size_t host) const;
   void ask_voter(std::size_t host, std::size_t voter, const std::shared_ptr<Race>& race);
   void decide(std::size_t host, const Race& race);

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "gossip/verdict/types.hpp"
-#include "supervisor/interface/action.hpp"
+#include "supervisor/core/interface/action.hpp"
 
 namespace fluxpg::simulation {
 

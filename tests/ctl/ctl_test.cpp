@@ -10,7 +10,7 @@
 #include <functional>
 #include <thread>
 
-#include "supervisor/status/status_socket.hpp"
+#include "supervisor/daemon/status/status_socket.hpp"
 #include "tests/runtime/scratch.hpp"
 
 namespace fluxpg {

@@ -1,5 +1,5 @@
 // fluxpgctl over the gossip port, against real transports: answers, and the sentence for each failure.
-#include "supervisor/ctl/gossip_client.hpp"
+#include "supervisor/cli/gossip_client.hpp"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <thread>
 
 #include "gossip/wire/codec.hpp"
-#include "supervisor/status/status_messages.hpp"
+#include "supervisor/daemon/status/status_messages.hpp"
 #include "tests/net/station.hpp"
 
 namespace fluxpg::ctl {

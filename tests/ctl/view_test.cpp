@@ -1,12 +1,12 @@
 // What `watch` and `status --all` show, and where fluxpgctl finds the nodes of an app.
-#include "supervisor/ctl/view.hpp"
+#include "supervisor/cli/view.hpp"
 
 #include <gmock/gmock.h>
 
 #include <fstream>
 #include <sstream>
 
-#include "supervisor/ctl/app_lookup.hpp"
+#include "supervisor/cli/app_lookup.hpp"
 
 namespace fluxpg::ctl {
 namespace {

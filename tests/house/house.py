@@ -143,13 +143,13 @@ def pages(root, _build):
 
 
 def messages(root, _build):
-    """Checks that the code still has the messages that docker/OPERATING.md quotes. "…" stands for a name or a number."""
+    """Checks that the code still has the messages that docs/operating.md quotes. "…" stands for a name or a number."""
     said = re.sub(r'"\s*"', "", "".join(text for name, text in files(root, ".cpp", ".hpp") if not name.startswith("tests/")))
     quoted = False
-    for number, line in enumerate((root / "docker/OPERATING.md").read_text().split("\n"), 1):
+    for number, line in enumerate((root / "docs/operating.md").read_text().split("\n"), 1):
         message = re.match(r"\| `([^`]+)` ", line)
         if quoted and message and not all(part.strip() in said for part in message[1].split("…")):
-            yield "docker/OPERATING.md", number, f"explains a message that the code does not contain: {message[1]}"
+            yield "docs/operating.md", number, f"explains a message that the code does not contain: {message[1]}"
         quoted = line.startswith("|") and (quoted or line.startswith("| `status` says"))
 
 

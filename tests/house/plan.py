@@ -3,17 +3,18 @@
 # Pure modules use no clock, no I/O, no log and only ordered containers. Of "discovery", only these files are pure.
 DISCOVERY_PURE = ["discovery/types", "discovery/listing", "discovery/parse", "discovery/schedule"]
 # The parts of the agent. Each may include those before it. `bootstrap` and `recovery` stand side by side.
-AGENT = ["supervisor/" + name for name in ("interface", "observation", "ballot", "membership", "bootstrap", "recovery", "failover", "services", "agent")]
+AGENT = ["supervisor/core/" + name for name in ("interface", "observation", "etcd/ballot", "etcd/membership", "etcd/bootstrap", "etcd/recovery",
+                                                "etcd/member", "postgres/failover", "postgres/database", "agent")]
 CORES = ["gossip/core", "gossip/verdict", *AGENT]  # may not even include a third-party header
-PURE = CORES + ["supervisor/record", "supervisor/render", "supervisor/report"] + DISCOVERY_PURE
+PURE = CORES + ["supervisor/core/record", "supervisor/daemon/render", "supervisor/daemon/report"] + DISCOVERY_PURE
 
 # Module -> modules or headers that it may include, besides itself and base. Only tests include tests and
 # simulation.
 GOSSIP = ["gossip/core", "gossip/verdict"]
 PURE_DISCOVERY = [name + ".hpp" for name in DISCOVERY_PURE]
 ETCD_TYPES = "etcdctl-adapter/types.hpp"
-FACTS = ["supervisor/record", *GOSSIP, *PURE_DISCOVERY, ETCD_TYPES]
-OBSERVED = [*FACTS, "supervisor/interface", "supervisor/observation"]
+FACTS = ["supervisor/core/record", *GOSSIP, *PURE_DISCOVERY, ETCD_TYPES]
+OBSERVED = [*FACTS, "supervisor/core/interface", "supervisor/core/observation"]
 ARROWS = {
     "base": [],
     "base/http": [],
@@ -23,27 +24,28 @@ ARROWS = {
     "gossip/net": [*GOSSIP, "gossip/wire"],
     "discovery": ["base/http"],
     "etcdctl-adapter": ["base/http"],
-    "supervisor/record": ["gossip/verdict"],
-    "supervisor/interface": FACTS,
-    "supervisor/observation": OBSERVED,
-    "supervisor/ballot": OBSERVED,
-    "supervisor/membership": [*OBSERVED, "supervisor/ballot"],
-    "supervisor/bootstrap": OBSERVED,
-    "supervisor/recovery": OBSERVED,
-    "supervisor/services": [*OBSERVED, "supervisor/bootstrap", "supervisor/recovery", "supervisor/failover"],
-    "supervisor/failover": OBSERVED,
-    "supervisor/agent": [*FACTS, *AGENT],
-    "supervisor/render": ["supervisor/record"],
-    "supervisor/report": [*FACTS, "supervisor/interface"],
-    "supervisor/config": [*FACTS, "supervisor/interface"],
-    "supervisor/platform": ["supervisor/config", "supervisor/interface", "base/http"],
-    "supervisor/processes": ["supervisor/platform", "supervisor/config", "supervisor/interface", "supervisor/render", "gossip/net", "base/http"],
-    "supervisor/status": ["supervisor/platform", "supervisor/interface", "supervisor/report", *GOSSIP, "gossip/wire/limits.hpp"],
-    "supervisor/runtime": [*FACTS, *AGENT, *("supervisor/" + name for name in ("config", "platform", "processes", "status")),
+    "supervisor/core/record": ["gossip/verdict"],
+    "supervisor/core/interface": FACTS,
+    "supervisor/core/observation": OBSERVED,
+    "supervisor/core/etcd/ballot": OBSERVED,
+    "supervisor/core/etcd/membership": [*OBSERVED, "supervisor/core/etcd/ballot"],
+    "supervisor/core/etcd/bootstrap": OBSERVED,
+    "supervisor/core/etcd/recovery": OBSERVED,
+    "supervisor/core/etcd/member": [*OBSERVED, "supervisor/core/etcd/bootstrap", "supervisor/core/etcd/recovery"],
+    "supervisor/core/postgres/database": [*OBSERVED, "supervisor/core/etcd/member", "supervisor/core/postgres/failover"],
+    "supervisor/core/postgres/failover": OBSERVED,
+    "supervisor/core/agent": [*FACTS, *AGENT],
+    "supervisor/daemon/render": ["supervisor/core/record"],
+    "supervisor/daemon/report": [*FACTS, "supervisor/core/interface"],
+    "supervisor/daemon/config": [*FACTS, "supervisor/core/interface"],
+    "supervisor/daemon/platform": ["supervisor/daemon/config", "supervisor/core/interface", "base/http"],
+    "supervisor/daemon/processes": ["supervisor/daemon/platform", "supervisor/daemon/config", "supervisor/core/interface", "supervisor/daemon/render", "gossip/net", "base/http"],
+    "supervisor/daemon/status": ["supervisor/daemon/platform", "supervisor/core/interface", "supervisor/daemon/report", *GOSSIP, "gossip/wire/limits.hpp"],
+    "supervisor/daemon/runtime": [*FACTS, *AGENT, *("supervisor/daemon/" + name for name in ("config", "platform", "processes", "status")),
                            "gossip/net", "gossip/wire", "discovery", "etcdctl-adapter", "base/http"],
-    "supervisor/ctl": ["supervisor/status/status_protocol.hpp", "supervisor/status/status_messages.hpp", *GOSSIP, "gossip/net", "gossip/wire",
+    "supervisor/cli": ["supervisor/daemon/status/status_protocol.hpp", "supervisor/daemon/status/status_messages.hpp", *GOSSIP, "gossip/net", "gossip/wire",
                        "discovery", "base/http"],
-    "simulation": [*FACTS, *AGENT, "supervisor/report"],
+    "simulation": [*FACTS, *AGENT, "supervisor/daemon/report"],
     "simulation/containers": ["simulation", "base/http"],
     "simulation/harness": ["simulation", "simulation/containers"],
 }

@@ -42,24 +42,24 @@ class Checks(unittest.TestCase):
             "base/time.hpp": HEADER,
             "gossip/core/node.hpp": HEADER + '#include "base/time.hpp"\n',
             "discovery/types.hpp": HEADER,
-            "supervisor/agent/agent.cpp": '#include "gossip/core/node.hpp"\n#include "discovery/types.hpp"\n#include <map>\n',
+            "supervisor/core/agent/agent.cpp": '#include "gossip/core/node.hpp"\n#include "discovery/types.hpp"\n#include <map>\n',
             "simulation/sim/run.cpp": '#include "gossip/core/node.hpp"\n',
             "tests/sim/run.cpp": '#include "gossip/core/node.hpp"\n',
         })
 
     def test_a_core_may_not_include_the_transport(self):
-        self.refused("arrows", {"gossip/net/transport.hpp": HEADER, "supervisor/agent/a.cpp": '#include "gossip/net/transport.hpp"\n'},
-                     "supervisor/agent/a.cpp:1: supervisor/agent may not include gossip/net/transport.hpp")
+        self.refused("arrows", {"gossip/net/transport.hpp": HEADER, "supervisor/core/agent/a.cpp": '#include "gossip/net/transport.hpp"\n'},
+                     "supervisor/core/agent/a.cpp:1: supervisor/core/agent may not include gossip/net/transport.hpp")
 
     def test_base_may_include_no_module(self):
         self.refused("arrows", {"gossip/core/node.hpp": HEADER, "base/a.hpp": HEADER + '#include "gossip/core/node.hpp"\n'}, "base may not include")
 
     def test_a_core_may_include_only_the_pure_part_of_discovery(self):
-        self.refused("arrows", {"discovery/fetch.hpp": HEADER, "supervisor/agent/a.cpp": '#include "discovery/fetch.hpp"\n'}, "discovery/fetch.hpp")
+        self.refused("arrows", {"discovery/fetch.hpp": HEADER, "supervisor/core/agent/a.cpp": '#include "discovery/fetch.hpp"\n'}, "discovery/fetch.hpp")
 
     def test_nothing_includes_the_simulation_or_the_tests(self):
-        self.refused("arrows", {"simulation/m.hpp": HEADER, "supervisor/runtime/a.cpp": '#include "simulation/m.hpp"\n'}, "may not include simulation/m.hpp")
-        self.refused("arrows", {"simulation/m.hpp": HEADER, "tests/t.hpp": HEADER, "supervisor/runtime/a.cpp": '#include "tests/t.hpp"\n'},
+        self.refused("arrows", {"simulation/m.hpp": HEADER, "supervisor/daemon/runtime/a.cpp": '#include "simulation/m.hpp"\n'}, "may not include simulation/m.hpp")
+        self.refused("arrows", {"simulation/m.hpp": HEADER, "tests/t.hpp": HEADER, "supervisor/daemon/runtime/a.cpp": '#include "tests/t.hpp"\n'},
                      "nothing may include tests/")
 
     def test_includes_are_written_from_the_root(self):
@@ -107,19 +107,19 @@ class Checks(unittest.TestCase):
         for words in ("auto t = std::chrono::steady_clock::now();", "std::random_device d;", "int r = rand();", "auto t = time(nullptr);",
                       "std::this_thread::sleep_for(x);", "std::unordered_map<int, int> m;", "#include <iostream>", "#include <fstream>",
                       "#include <thread>", 'spdlog::info("x");'):
-            for module in ("gossip/core", "gossip/verdict", "supervisor/agent", "supervisor/record", "supervisor/render", "supervisor/report"):
+            for module in ("gossip/core", "gossip/verdict", "supervisor/core/agent", "supervisor/core/record", "supervisor/daemon/render", "supervisor/daemon/report"):
                 self.refused("purity", {f"{module}/a.cpp": words + "\n"}, "a pure module may not say")
                 (self.root / module / "a.cpp").unlink()
             self.refused("purity", {"discovery/parse.cpp": words + "\n"}, "discovery/parse.cpp:1")
-            self.accepted("purity", {"discovery/parse.cpp": "", "discovery/fetch.cpp": words + "\n", "supervisor/runtime/a.cpp": words + "\n"})
+            self.accepted("purity", {"discovery/parse.cpp": "", "discovery/fetch.cpp": words + "\n", "supervisor/daemon/runtime/a.cpp": words + "\n"})
 
     def test_words_in_comments_and_strings_are_no_code(self):
         self.accepted("purity", {"gossip/core/a.cpp": '// never steady_clock::now\nauto s = "rand()";\nint operand(int last_time);\n'})
 
     def test_heavy_headers_are_refused_in_every_header(self):
         for name in ("nlohmann/json.hpp", "yaml-cpp/yaml.h", "zmq.hpp", "curl/curl.h", "sodium.h", "msgpack.hpp"):
-            self.refused("purity", {"supervisor/runtime/a.hpp": HEADER + f"#include <{name}>\n"}, "heavy library")
-            self.accepted("purity", {"supervisor/runtime/a.hpp": HEADER, "supervisor/runtime/a.cpp": f"#include <{name}>\n"})
+            self.refused("purity", {"supervisor/daemon/runtime/a.hpp": HEADER + f"#include <{name}>\n"}, "heavy library")
+            self.accepted("purity", {"supervisor/daemon/runtime/a.hpp": HEADER, "supervisor/daemon/runtime/a.cpp": f"#include <{name}>\n"})
 
     def test_a_core_includes_the_standard_library_only(self):
         self.accepted("purity", {"gossip/verdict/a.cpp": "#include <vector>\n"})
@@ -152,8 +152,8 @@ class Checks(unittest.TestCase):
 
     def test_a_quoted_message_that_nothing_says_is_refused(self):
         page = "| `status` says | |\n|---|---|\n| `voter … is dead` | |\n\n| `other` |\n"
-        self.accepted("messages", {"docker/OPERATING.md": page, "base/a.cpp": 'f("voter " + name + " is "\n  "dead");\n'})
-        self.refused("messages", {"base/a.cpp": 'f("voter " + name + " is gone");\n'}, "docker/OPERATING.md:3: explains a message")
+        self.accepted("messages", {"docs/operating.md": page, "base/a.cpp": 'f("voter " + name + " is "\n  "dead");\n'})
+        self.refused("messages", {"base/a.cpp": 'f("voter " + name + " is gone");\n'}, "docs/operating.md:3: explains a message")
 
     # folders
 

@@ -33,7 +33,7 @@ class DatabaseNode(Node):
             os.makedirs(f"{self.home}/{folder}", mode=0o700, exist_ok=True)
             shutil.chown(f"{self.home}/{folder}", "postgres")
         with open(f"{self.home}/haproxy.cfg", "w") as file:
-            file.write(read("docker/haproxy.cfg").replace("/run/fluxpg/", f"{self.home}/run/"))
+            file.write(read("docker/image/haproxy.cfg").replace("/run/fluxpg/", f"{self.home}/run/"))
         with open(f"{self.home}/supervisord.conf", "a") as file:
             file.write(f"""[program:patroni]
 command=/usr/bin/env -i PATH=/usr/bin:/bin HOME=/var/lib/postgresql LANG=C.UTF-8 {PATRONI} {self.home}/patroni.yml
@@ -46,7 +46,7 @@ stopwaitsecs=70
 stdout_logfile={self.home}/log/patroni.log
 redirect_stderr=true
 [program:haproxy]
-command=haproxy -db -f {self.home}/haproxy.cfg -f {self.home}/servers.cfg -f {os.path.abspath("docker/node.cfg")}
+command=haproxy -db -f {self.home}/haproxy.cfg -f {self.home}/servers.cfg -f {os.path.abspath("docker/image/node.cfg")}
 autostart=false
 autorestart=true
 startretries=1000000

@@ -90,12 +90,12 @@ def haproxy(text, ready):
 
 
 def gateway_settings(postgres, to_primary, checks):
-    """docker/gateway.cfg for NODES, with other intervals for the health checks of the backend `primary`."""
+    """docker/image/gateway.cfg for NODES, with other intervals for the health checks of the backend `primary`."""
     patroni = free_port()
     for address in NODES:
         threading.Thread(target=ThreadingHTTPServer((address, patroni), Patroni).serve_forever, daemon=True).start()
     servers = "".join(f"  server node{i} {address}:{postgres} port {patroni}\n" for i, address in enumerate(NODES, 1))
-    return replaced(read("docker/haproxy.cfg") + read("docker/gateway.cfg"), [
+    return replaced(read("docker/image/haproxy.cfg") + read("docker/image/gateway.cfg"), [
         (r"^  server-template .*\n", servers), (r"^  use-server node[3-9] .*\n", ""), ("bind :5433", f"bind :{to_primary}"),
         ("bind :5434", f"bind :{free_port()}"), ("inter 2s downinter 1s fall 2", checks)])
 
@@ -146,7 +146,7 @@ def client_learns_that_its_server_is_gone():
 
 
 def gateway_of_public_host_is_a_stranger():
-    """docker/node.cfg tells PostgreSQL who connects by the address from which HAProxy itself connects: 127.0.0.3 means a stranger."""
+    """docker/image/node.cfg tells PostgreSQL who connects by the address from which HAProxy itself connects: 127.0.0.3 means a stranger."""
     gateway, listen = "127.0.0.9", "127.0.0.2"
     postgres, patroni, to_primary, to_replica = (free_port() for _ in range(4))
     serve(("127.0.0.1", postgres), lambda source: source)
@@ -158,7 +158,7 @@ def gateway_of_public_host_is_a_stranger():
                 (f'setenv {name} ".*"', f'setenv {name} "{value}"') for name, value in (
                     ("LISTEN", listen), ("GATEWAY", "127.0.0.1"), ("ANYBODY", anybody), ("POSTGRES_PORT", postgres), ("PATRONI_API_PORT", patroni),
                     ("PRIMARY_PORT", to_primary), ("REPLICA_PORT", to_replica), ("CA", f"{keys}/x.crt"), ("CERTIFICATE", f"{keys}/x.crt"))])
-            with haproxy(read("docker/haproxy.cfg") + servers + read("docker/node.cfg"), "is DOWN"):
+            with haproxy(read("docker/image/haproxy.cfg") + servers + read("docker/image/node.cfg"), "is DOWN"):
                 got = ask((listen, postgres), source=gateway)
             if got != expected:
                 sys.exit(f"ANYBODY={anybody}: PostgreSQL sees {got}, not {expected}")

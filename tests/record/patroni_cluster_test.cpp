@@ -1,4 +1,4 @@
-#include "supervisor/record/patroni_cluster.hpp"
+#include "supervisor/core/record/patroni_cluster.hpp"
 
 #include <gtest/gtest.h>
 

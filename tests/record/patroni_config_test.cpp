@@ -1,4 +1,4 @@
-#include "supervisor/record/patroni_config.hpp"
+#include "supervisor/core/record/patroni_config.hpp"
 
 #include <gtest/gtest.h>
 

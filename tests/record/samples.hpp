@@ -1,7 +1,7 @@
 // Realistic decisions for the tests of record and report.
 #pragma once
 
-#include "supervisor/record/record.hpp"
+#include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::record::samples {
 

@@ -1,4 +1,4 @@
-#include "supervisor/render/certificates.hpp"
+#include "supervisor/daemon/render/certificates.hpp"
 
 #include <gtest/gtest.h>
 #include <openssl/bio.h>

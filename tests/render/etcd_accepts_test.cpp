@@ -12,8 +12,8 @@
 #include <fstream>
 #include <thread>
 
-#include "supervisor/render/certificates.hpp"
-#include "supervisor/render/etcd.hpp"
+#include "supervisor/daemon/render/certificates.hpp"
+#include "supervisor/daemon/render/etcd.hpp"
 
 namespace fluxpg::render {
 namespace {

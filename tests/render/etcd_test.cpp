@@ -1,4 +1,4 @@
-#include "supervisor/render/etcd.hpp"
+#include "supervisor/daemon/render/etcd.hpp"
 
 #include <gtest/gtest.h>
 #include <yaml-cpp/yaml.h>

@@ -1,4 +1,4 @@
-#include "supervisor/render/haproxy.hpp"
+#include "supervisor/daemon/render/haproxy.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "supervisor/render/hosts.hpp"
+#include "supervisor/daemon/render/hosts.hpp"
 
 #include <gtest/gtest.h>
 

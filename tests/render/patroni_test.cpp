@@ -1,4 +1,4 @@
-#include "supervisor/render/patroni.hpp"
+#include "supervisor/daemon/render/patroni.hpp"
 
 #include <gtest/gtest.h>
 #include <yaml-cpp/yaml.h>

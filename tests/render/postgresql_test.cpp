@@ -1,4 +1,4 @@
-#include "supervisor/render/postgresql.hpp"
+#include "supervisor/daemon/render/postgresql.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,5 +1,5 @@
 // Each rule of the check, with a certificate that it must refuse.
-#include "supervisor/report/certificate.hpp"
+#include "supervisor/daemon/report/certificate.hpp"
 
 #include <gtest/gtest.h>
 

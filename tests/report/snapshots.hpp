@@ -2,7 +2,7 @@
 #pragma once
 
 #include "base/signing.hpp"
-#include "supervisor/report/report.hpp"
+#include "supervisor/daemon/report/report.hpp"
 #include "tests/record/samples.hpp"
 
 namespace fluxpg::report {

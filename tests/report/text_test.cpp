@@ -1,4 +1,4 @@
-#include "supervisor/report/text.hpp"
+#include "supervisor/daemon/report/text.hpp"
 
 #include <gtest/gtest.h>
 

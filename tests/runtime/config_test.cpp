@@ -1,9 +1,9 @@
-#include "supervisor/config/config.hpp"
+#include "supervisor/daemon/config/config.hpp"
 
 #include <gtest/gtest.h>
 
-#include "supervisor/config/config_table.hpp"
-#include "supervisor/config/weak_secret.hpp"
+#include "supervisor/daemon/config/config_table.hpp"
+#include "supervisor/daemon/config/weak_secret.hpp"
 #include "tests/runtime/scratch.hpp"
 
 namespace fluxpg::runtime {

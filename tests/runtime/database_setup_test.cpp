@@ -1,4 +1,4 @@
-#include "supervisor/processes/database_setup.hpp"
+#include "supervisor/daemon/processes/database_setup.hpp"
 
 #include <gtest/gtest.h>
 

@@ -9,8 +9,8 @@
 #include <array>
 #include <filesystem>
 
-#include "supervisor/platform/files.hpp"
-#include "supervisor/platform/state_file.hpp"
+#include "supervisor/daemon/platform/files.hpp"
+#include "supervisor/daemon/platform/state_file.hpp"
 #include "tests/runtime/scratch.hpp"
 
 namespace {

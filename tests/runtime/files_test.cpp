@@ -1,12 +1,12 @@
-#include "supervisor/platform/files.hpp"
+#include "supervisor/daemon/platform/files.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/stat.h>
 
 #include <nlohmann/json.hpp>
 
-#include "supervisor/platform/log.hpp"
-#include "supervisor/platform/state_file.hpp"
+#include "supervisor/daemon/platform/log.hpp"
+#include "supervisor/daemon/platform/state_file.hpp"
 #include "tests/runtime/scratch.hpp"
 
 namespace fluxpg::runtime {

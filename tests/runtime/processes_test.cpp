@@ -2,13 +2,13 @@
 
 #include <deque>
 
-#include "supervisor/platform/disk.hpp"
-#include "supervisor/platform/interfaces.hpp"
-#include "supervisor/platform/lock.hpp"
-#include "supervisor/processes/etcd_process.hpp"
-#include "supervisor/processes/haproxy_process.hpp"
-#include "supervisor/processes/patroni_process.hpp"
-#include "supervisor/processes/probes.hpp"
+#include "supervisor/daemon/platform/disk.hpp"
+#include "supervisor/daemon/platform/interfaces.hpp"
+#include "supervisor/daemon/platform/lock.hpp"
+#include "supervisor/daemon/processes/etcd_process.hpp"
+#include "supervisor/daemon/processes/haproxy_process.hpp"
+#include "supervisor/daemon/processes/patroni_process.hpp"
+#include "supervisor/daemon/processes/probes.hpp"
 #include "tests/runtime/scratch.hpp"
 
 namespace fluxpg::runtime {

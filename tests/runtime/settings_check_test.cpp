@@ -1,9 +1,9 @@
-#include "supervisor/processes/settings_check.hpp"
+#include "supervisor/daemon/processes/settings_check.hpp"
 
 #include <gtest/gtest.h>
 
-#include "supervisor/platform/memory.hpp"
-#include "supervisor/processes/replica_check.hpp"
+#include "supervisor/daemon/platform/memory.hpp"
+#include "supervisor/daemon/processes/replica_check.hpp"
 #include "tests/runtime/scratch.hpp"
 
 namespace fluxpg::runtime {

@@ -1,4 +1,4 @@
-#include "supervisor/status/status_answers.hpp"
+#include "supervisor/daemon/status/status_answers.hpp"
 
 #include <gtest/gtest.h>
 

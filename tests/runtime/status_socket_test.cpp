@@ -1,4 +1,4 @@
-#include "supervisor/status/status_socket.hpp"
+#include "supervisor/daemon/status/status_socket.hpp"
 
 #include <fcntl.h>
 #include <gtest/gtest.h>
@@ -9,8 +9,8 @@
 
 #include <algorithm>
 
-#include "supervisor/platform/timers.hpp"
-#include "supervisor/status/status_messages.hpp"
+#include "supervisor/daemon/platform/timers.hpp"
+#include "supervisor/daemon/status/status_messages.hpp"
 #include "tests/runtime/scratch.hpp"
 
 namespace fluxpg::runtime {

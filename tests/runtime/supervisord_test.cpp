@@ -1,6 +1,6 @@
 #include <gtest/gtest.h>
 
-#include "supervisor/processes/supervisord_xml.hpp"
+#include "supervisor/daemon/processes/supervisord_xml.hpp"
 
 namespace fluxpg::runtime {
 namespace {

@@ -1,8 +1,8 @@
-#include "supervisor/processes/switchover.hpp"
+#include "supervisor/daemon/processes/switchover.hpp"
 
 #include <gtest/gtest.h>
 
-#include "supervisor/processes/patroni_answer.hpp"
+#include "supervisor/daemon/processes/patroni_answer.hpp"
 
 namespace fluxpg::runtime {
 namespace {

@@ -9,7 +9,7 @@
 #include <cstdlib>
 #include <thread>
 
-#include "supervisor/platform/wal_end.hpp"
+#include "supervisor/daemon/platform/wal_end.hpp"
 #include "tests/runtime/scratch.hpp"
 
 namespace fluxpg::runtime {

@@ -1,5 +1,5 @@
 // Reads a log that the test creates byte by byte. wal_end_of_postgres_test.cpp uses a real one.
-#include "supervisor/platform/wal_end.hpp"
+#include "supervisor/daemon/platform/wal_end.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/prctl.h>
@@ -7,7 +7,7 @@
 
 #include <cstring>
 
-#include "supervisor/platform/disk.hpp"
+#include "supervisor/daemon/platform/disk.hpp"
 #include "tests/runtime/scratch.hpp"
 
 namespace fluxpg::runtime {

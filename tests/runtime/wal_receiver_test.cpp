@@ -1,4 +1,4 @@
-#include "supervisor/processes/wal_receiver.hpp"
+#include "supervisor/daemon/processes/wal_receiver.hpp"
 
 #include <gtest/gtest.h>
 

@@ -19,8 +19,8 @@ import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = pathlib.Path(os.environ.get("FLUXPG_BUILD", ROOT / "build")) / "coverage"
-MODULES = ("gossip/core", "gossip/verdict", "discovery", "supervisor/record",
-           *(f"supervisor/{name}" for name in ("interface", "observation", "ballot", "membership", "bootstrap", "recovery", "services", "agent")))
+MODULES = ("gossip/core", "gossip/verdict", "discovery", "supervisor/core/record",
+           *(f"supervisor/core/{name}" for name in ("interface", "observation", "etcd", "postgres", "agent")))
 
 
 def must(command, **more):

@@ -1,10 +1,10 @@
 // The agent as a whole: behaviour that needs several of its parts.
-#include "supervisor/agent/agent.hpp"
+#include "supervisor/core/agent/agent.hpp"
 
 #include <algorithm>
 
-#include "supervisor/agent/announcement.hpp"
-#include "supervisor/interface/life_cycle.hpp"
+#include "supervisor/core/agent/announcement.hpp"
+#include "supervisor/core/interface/life_cycle.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

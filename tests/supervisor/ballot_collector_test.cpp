@@ -1,4 +1,4 @@
-#include "supervisor/ballot/collector.hpp"
+#include "supervisor/core/etcd/ballot/collector.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

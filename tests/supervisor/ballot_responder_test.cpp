@@ -1,7 +1,7 @@
 #include <algorithm>
 
-#include "supervisor/ballot/responder.hpp"
-#include "supervisor/observation/attestation.hpp"
+#include "supervisor/core/etcd/ballot/responder.hpp"
+#include "supervisor/core/observation/attestation.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

@@ -1,7 +1,7 @@
 // BootstrapTest has three nodes without data that must agree on a bootstrap plan.
 #pragma once
 
-#include "supervisor/bootstrap/bootstrap.hpp"
+#include "supervisor/core/etcd/bootstrap/bootstrap.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

@@ -1,7 +1,7 @@
 // How long the Flux API must answer before the others create a cluster without a missing node.
 #include <algorithm>
 
-#include "supervisor/bootstrap/bootstrap.hpp"
+#include "supervisor/core/etcd/bootstrap/bootstrap.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

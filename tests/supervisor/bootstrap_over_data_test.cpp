@@ -1,7 +1,7 @@
 // etcd's data is lost on all nodes, PostgreSQL's is not. The newest copy of the database must lead the new cluster.
-#include "supervisor/agent/agent.hpp"
-#include "supervisor/bootstrap/postgres_copies.hpp"
-#include "supervisor/services/etcd_member.hpp"
+#include "supervisor/core/agent/agent.hpp"
+#include "supervisor/core/etcd/bootstrap/postgres_copies.hpp"
+#include "supervisor/core/etcd/member/etcd_member.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

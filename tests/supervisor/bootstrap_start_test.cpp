@@ -1,5 +1,5 @@
 // A bootstrap plan that was started but not committed: when a founder abandons it, and that it never starts it again.
-#include "supervisor/interface/life_cycle.hpp"
+#include "supervisor/core/interface/life_cycle.hpp"
 #include "tests/supervisor/bootstrap_fixture.hpp"
 
 namespace fluxpg::supervisor::test {

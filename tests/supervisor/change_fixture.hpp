@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "supervisor/membership/change_executor.hpp"
-#include "supervisor/observation/last_known_voters.hpp"
+#include "supervisor/core/etcd/membership/change_executor.hpp"
+#include "supervisor/core/observation/last_known_voters.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

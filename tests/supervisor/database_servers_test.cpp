@@ -1,4 +1,4 @@
-#include "supervisor/services/database_servers.hpp"
+#include "supervisor/core/postgres/database/database_servers.hpp"
 
 #include "tests/supervisor/fixture.hpp"
 

@@ -1,4 +1,4 @@
-#include "supervisor/services/database_setup.hpp"
+#include "supervisor/core/postgres/database/database_setup.hpp"
 
 #include "tests/supervisor/fixture.hpp"
 

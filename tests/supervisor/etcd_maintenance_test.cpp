@@ -1,4 +1,4 @@
-#include "supervisor/services/etcd_maintenance.hpp"
+#include "supervisor/core/etcd/member/etcd_maintenance.hpp"
 
 #include "tests/supervisor/fixture.hpp"
 

@@ -1,4 +1,4 @@
-#include "supervisor/services/etcd_member.hpp"
+#include "supervisor/core/etcd/member/etcd_member.hpp"
 
 #include "tests/supervisor/fixture.hpp"
 

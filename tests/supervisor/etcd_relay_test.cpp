@@ -1,9 +1,9 @@
 // Ballots and votes go through etcd only if gossip reaches too few voters.
-#include "supervisor/ballot/etcd_relay.hpp"
+#include "supervisor/core/etcd/ballot/etcd_relay.hpp"
 
 #include <algorithm>
 
-#include "supervisor/membership/planner_input.hpp"
+#include "supervisor/core/etcd/membership/planner_input.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

@@ -1,4 +1,4 @@
-#include "supervisor/observation/etcd_view.hpp"
+#include "supervisor/core/observation/etcd_view.hpp"
 
 #include "tests/supervisor/fixture.hpp"
 

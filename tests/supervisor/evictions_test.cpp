@@ -1,7 +1,7 @@
 #include <gtest/gtest.h>
 
-#include "supervisor/membership/planner_input.hpp"
-#include "supervisor/observation/eviction_count.hpp"
+#include "supervisor/core/etcd/membership/planner_input.hpp"
+#include "supervisor/core/observation/eviction_count.hpp"
 
 namespace fluxpg::supervisor::test {
 namespace {

@@ -1,4 +1,4 @@
-#include "supervisor/failover/failover.hpp"
+#include "supervisor/core/postgres/failover/failover.hpp"
 
 #include "tests/supervisor/fixture.hpp"
 

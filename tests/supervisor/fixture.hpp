@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "supervisor/ballot/responder.hpp"
-#include "supervisor/bootstrap/bootstrap.hpp"
-#include "supervisor/membership/remover_lease.hpp"
-#include "supervisor/observation/observation.hpp"
+#include "supervisor/core/etcd/ballot/responder.hpp"
+#include "supervisor/core/etcd/bootstrap/bootstrap.hpp"
+#include "supervisor/core/etcd/membership/remover_lease.hpp"
+#include "supervisor/core/observation/observation.hpp"
 #include "tests/support/fake_signing.hpp"
 #include "tests/support/printed.hpp"
 

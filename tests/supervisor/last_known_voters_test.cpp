@@ -1,6 +1,6 @@
 // The voters that a node saves for the time when etcd does not answer, and how it checks for a majority of them.
-#include "supervisor/recovery/rejoin.hpp"
-#include "supervisor/recovery/survivor_survey.hpp"
+#include "supervisor/core/etcd/recovery/rejoin.hpp"
+#include "supervisor/core/etcd/recovery/survivor_survey.hpp"
 #include "tests/supervisor/change_fixture.hpp"
 
 namespace fluxpg::supervisor::test {

@@ -1,4 +1,4 @@
-#include "supervisor/observation/learner_progress.hpp"
+#include "supervisor/core/observation/learner_progress.hpp"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "supervisor/services/leave.hpp"
+#include "supervisor/core/etcd/member/leave.hpp"
 
 #include "tests/supervisor/fixture.hpp"
 

@@ -1,4 +1,4 @@
-#include "supervisor/services/patroni_defaults.hpp"
+#include "supervisor/core/postgres/database/patroni_defaults.hpp"
 
 #include "tests/supervisor/fixture.hpp"
 

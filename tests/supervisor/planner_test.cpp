@@ -1,8 +1,8 @@
-#include "supervisor/membership/planner.hpp"
+#include "supervisor/core/etcd/membership/planner.hpp"
 
 #include <gtest/gtest.h>
 
-#include "supervisor/interface/quorum.hpp"
+#include "supervisor/core/interface/quorum.hpp"
 #include "tests/support/fake_signing.hpp"
 
 namespace fluxpg::supervisor {

@@ -1,9 +1,9 @@
 // RejoinTest has a node without a majority and a node of the cluster that was recovered from it.
 #pragma once
 
-#include "supervisor/recovery/rejoin.hpp"
-#include "supervisor/recovery/restore.hpp"
-#include "supervisor/recovery/survivor_survey.hpp"
+#include "supervisor/core/etcd/recovery/rejoin.hpp"
+#include "supervisor/core/etcd/recovery/restore.hpp"
+#include "supervisor/core/etcd/recovery/survivor_survey.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

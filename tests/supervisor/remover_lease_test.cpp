@@ -1,4 +1,4 @@
-#include "supervisor/membership/remover_lease.hpp"
+#include "supervisor/core/etcd/membership/remover_lease.hpp"
 
 #include "tests/supervisor/fixture.hpp"
 

@@ -1,4 +1,4 @@
-#include "supervisor/services/replica_clone.hpp"
+#include "supervisor/core/postgres/database/replica_clone.hpp"
 
 #include "tests/supervisor/fixture.hpp"
 

@@ -1,6 +1,6 @@
 // A founder stopped before it saved that its plan was committed. It must ask other nodes for the result before its etcd starts.
-#include "supervisor/interface/life_cycle.hpp"
-#include "supervisor/recovery/rejoin.hpp"
+#include "supervisor/core/etcd/recovery/rejoin.hpp"
+#include "supervisor/core/interface/life_cycle.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

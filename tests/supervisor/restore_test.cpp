@@ -1,7 +1,7 @@
 // The restored etcd data still has the keys of the old cluster. One transaction replaces all of them or none.
-#include "supervisor/recovery/restore.hpp"
+#include "supervisor/core/etcd/recovery/restore.hpp"
 
-#include "supervisor/recovery/survivor_survey.hpp"
+#include "supervisor/core/etcd/recovery/survivor_survey.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

@@ -1,7 +1,7 @@
-#include "supervisor/membership/eviction_pause.hpp"
-#include "supervisor/membership/planner_input.hpp"
-#include "supervisor/observation/attestation.hpp"
-#include "supervisor/observation/local_health.hpp"
+#include "supervisor/core/etcd/membership/eviction_pause.hpp"
+#include "supervisor/core/etcd/membership/planner_input.hpp"
+#include "supervisor/core/observation/attestation.hpp"
+#include "supervisor/core/observation/local_health.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

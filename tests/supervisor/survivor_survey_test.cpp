@@ -1,5 +1,5 @@
 // After the majority is lost: which voters may still run, and which nodes have a copy to recover from.
-#include "supervisor/recovery/survivor_survey.hpp"
+#include "supervisor/core/etcd/recovery/survivor_survey.hpp"
 
 #include "tests/supervisor/fixture.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <ostream>
 
-#include "supervisor/record/record.hpp"
+#include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::record {
 

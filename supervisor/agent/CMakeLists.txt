@@ -1,2 +1,0 @@
-fluxpg_module(fluxpg_agent agent.cpp announcement.cpp peer_cache.cpp status.cpp)
-target_link_libraries(fluxpg_agent PUBLIC fluxpg_membership fluxpg_services)

@@ -1,0 +1,222 @@
+// fluxpgctl: sends a request to fluxpgd and prints the answer. The daemon formats the text.
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+#include <CLI/CLI.hpp>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <string>
+#include <vector>
+
+#include "supervisor/cli/connection.hpp"
+#include "supervisor/cli/terminal.hpp"
+#include "supervisor/cli/verbs.hpp"
+
+namespace fluxpg::ctl {
+namespace {
+
+using runtime::StatusRequest;
+
+constexpr const char* kFooter = R"(Exit codes of status and members: 0 healthy, 1 degraded, 2 majority lost. Of leave: 0 left, 1 refused.
+Of every verb: 3 fluxpgd cannot be reached, 4 unknown member, 64 usage.
+
+Examples:
+  fluxpgctl status                      is the cluster healthy, and how many more failures does it survive?
+  fluxpgctl members                     every node: gossip, etcd vote, PostgreSQL, listing
+  fluxpgctl explain 8e9e05c52164694d    why that member was (or was not) removed, and by whose votes;
+                                        MEMBER is a node name, a node id, or a member id as etcdctl prints it
+  fluxpgctl matrix                      which nodes hear each other
+  fluxpgctl evictions pause             decide and explain, but remove nobody, until `evictions resume`
+  fluxpgctl leave                       retire this node for good: hands over, and is removed by the others; exit 0 when it has left
+  fluxpgctl found --without 198.18.0.13 found the cluster although that listed address is silent
+  fluxpgctl recover                     the majority is lost: every copy that is left, what would bring it back, what would be done
+  fluxpgctl recover --app orders-db     do it: the cluster is made anew from this node's copy
+  fluxpgctl backup now                  make a backup; also: backup list, backup check --restore
+  fluxpgctl ca > ca.crt                 then: psql "... sslmode=verify-ca sslrootcert=ca.crt"
+  fluxpgctl --json status | jq .health
+
+From any machine, with CLUSTER_SECRET in the environment or typed when it is asked for:
+  fluxpgctl --app orders-db status                  the nodes are those that the Flux API lists for the app
+  fluxpgctl --connect 203.0.113.7:37946 status      this node; the port is its gossip port, 7946 if it is left out
+  fluxpgctl --app orders-db status --all            what each node sees, and which of them have the majority
+  fluxpgctl --app orders-db watch                   every change as it happens
+)";
+
+void look_at_terminal(StatusRequest& request) {
+  if (::isatty(STDOUT_FILENO) == 0) return;
+  winsize size{};
+  if (::ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) == 0 && size.ws_col > 0) request.width = size.ws_col;
+  request.color = std::getenv("NO_COLOR") == nullptr;
+}
+
+struct Options {
+  std::string socket = "/run/fluxpg/status.sock";
+  std::string connect;
+  std::string app;
+  std::uint16_t gossip_port = 0;  // on the app's hosts; 0: take it from the app's specification
+  bool yes = false;
+  bool all = false;
+  bool cancel = false;
+  bool rejoin = false;
+  std::string argument;
+  std::string recover_app;
+  std::vector<std::string> recover_although;
+  StatusRequest request;
+
+  bool is_remote() const { return !connect.empty() || !app.empty(); }
+  std::string app_name() const {
+    if (!app.empty()) return app;
+    return recover_app.empty() ? app_from_environment() : recover_app;
+  }
+};
+
+void define_verbs(CLI::App& app, Options& o) {
+  app.add_subcommand("status", "health, live voters, what is happening now and what it waits for")
+      ->fallthrough()
+      ->add_flag("--all", o.all, "ask every node, and show where their views differ");
+  app.add_subcommand("members", "one line per node")->fallthrough();
+  app.add_subcommand("matrix", "which nodes hear each other, with round-trip times")->fallthrough();
+  app.add_subcommand("decisions", "changes of membership, the newest first")->fallthrough();
+  app.add_subcommand("metrics", "counters in Prometheus' text format")->fallthrough();
+  app.add_subcommand("ca", "the certificate with which clients verify PostgreSQL (sslmode=verify-ca)")->fallthrough();
+  app.add_subcommand("reader-key", "a key for monitoring, which can only read: set it as CLUSTER_READER_KEY instead of the secret")
+      ->fallthrough();
+  app.add_subcommand("watch", "one line for each change in the cluster, until Ctrl-C")->fallthrough();
+  app.add_subcommand("leave", "retire this node for good; shows what it waits for until it has left, Ctrl-C leaves it going")
+      ->fallthrough()
+      ->add_flag("--cancel", o.cancel, "take the leave back; on a node that has left: join again");
+  CLI::App* recover =
+      app.add_subcommand("recover", "the majority is lost for good: what is left, and the cluster made anew from this node");
+  recover->fallthrough();
+  recover->add_option("--app", o.recover_app, "do it; the name of the app, typed as `status` shows it");
+  recover->add_option("--although-they-may-live", o.recover_although,
+                      "the address, or else the name, of a lost voter that is not known to be dead: you answer for it");
+  recover->add_flag("--rejoin", o.rejoin, "give up this node's data of a cluster that was recovered elsewhere, and join that one");
+  app.add_subcommand("explain", "why a member was or was not removed, or replaced as the primary")
+      ->fallthrough()
+      ->add_option("MEMBER", o.argument)
+      ->required();
+  app.add_subcommand("evictions", "hold all evictions, or go on")
+      ->fallthrough()
+      ->add_option("WHAT", o.argument, "pause or resume")
+      ->required()
+      ->check(CLI::IsMember({"pause", "resume"}));
+  app.add_subcommand("found", "found the cluster although a listed address is silent")
+      ->fallthrough()
+      ->add_option("--without", o.argument, "the silent address; it must not hold the only copy of the data")
+      ->required();
+  app.add_subcommand("backup", "now, list, or check [--restore]: docs/backups.md")->prefix_command();
+}
+
+void define_options(CLI::App& app, Options& o) {
+  app.footer(kFooter);
+  app.require_subcommand(1);
+  app.set_version_flag("--version", "fluxpgctl " FLUXPG_VERSION);
+  if (const char* socket = std::getenv("STATUS_SOCKET"); socket != nullptr && *socket != '\0') o.socket = socket;
+  app.add_option("--socket", o.socket, "the daemon's status socket; default: $STATUS_SOCKET, else /run/fluxpg/status.sock");
+  app.add_option("--connect", o.connect, "HOST or HOST:GOSSIP_PORT of a node, from any machine");
+  app.add_option("--app", o.app, "the Flux app whose nodes are asked, from any machine; with --connect: the app of that node");
+  app.add_option("--gossip-port", o.gossip_port, "with --app: the hosts' gossip port, if the app's specification is encrypted")
+      ->check(CLI::Range(1, 65535));
+  app.add_flag("--yes", o.yes, "from another machine: change things without asking first");
+  app.add_flag("--json", o.request.json, "machine-readable output");
+}
+
+void complete(StatusRequest& request, const std::string& verb, const Options& o) {
+  request.verb = verb;
+  if (!o.argument.empty()) request.args = {o.argument};
+  if (o.cancel) request.args = {"cancel"};
+  if (!o.recover_app.empty()) request.args = {"--app", o.recover_app};
+  for (const std::string& address : o.recover_although) request.args.insert(request.args.end(), {"--although-they-may-live", address});
+  if (o.rejoin) request.args.emplace_back("--rejoin");
+}
+
+int fail(const Failure& failure) {
+  print(stderr, failure.sentence);
+  return failure.exit;
+}
+
+// Replaces this process by the image's backup program. Backups work without fluxpgd.
+int run_backup(std::vector<std::string> arguments) {
+  static constexpr const char* kProgram = "/usr/local/bin/backup";
+  std::vector<char*> words{const_cast<char*>(kProgram)};  // NOLINT(cppcoreguidelines-pro-type-const-cast): execv changes nothing
+  for (std::string& argument : arguments) words.push_back(argument.data());
+  words.push_back(nullptr);
+  ::execv(kProgram, words.data());
+  return fail({kExitUsage,
+               std::string(kProgram) + " cannot be run: " + std::strerror(errno) + ". Type this command in a container of the cluster."});
+}
+
+int run(const Ask& ask, StatusRequest request) {
+  look_at_terminal(request);  // as late as possible, because Docker sets the size of a new terminal only after the start
+  if (request.verb == "watch") return watch(ask, request.json);
+  if (request.verb == "leave" && request.args.empty()) return leave(ask, request);
+  return once(ask, request);
+}
+
+int run_remote(const Options& o) {
+  const StatusRequest& request = o.request;
+  const bool changes = !only_reads(request);
+  const bool one_node = changes && request.verb != "evictions";
+  if (one_node && o.connect.empty()) {
+    return fail({kExitUsage, "`" + request.verb + "` acts on one node: name it with --connect HOST[:PORT]."});
+  }
+  auto daemons = find_daemons(o.connect, o.app_name(), o.gossip_port);
+  if (!daemons) return fail(daemons.error());
+  auto remote = Remote::open(std::move(*daemons), o.app_name());
+  if (!remote) return fail(remote.error());
+  if (o.all) return compare_all(remote->survey({}), request.json);
+  if (changes) {
+    if (const auto exit = confirm(*remote, request, o.yes)) return *exit;
+  }
+  return run([&](const StatusRequest& asked, std::string& why) { return remote->ask(asked, why); }, request);
+}
+
+int print_reader_key(const Options& o) {
+  const auto keys = find_keys(o.app_name());
+  if (!keys) return fail(keys.error());
+  if (keys->front().reader_secret.empty())
+    return fail({kExitUsage, "The reader key comes from CLUSTER_SECRET, not from CLUSTER_READER_KEY."});
+  std::string text;
+  for (const net::CurveKeys& each : *keys) text += (text.empty() ? "" : ",") + net::reader_key(each);
+  print(stdout, text);
+  return 0;
+}
+
+// Asks the daemon on this machine first. Its answer has the addresses of the others.
+int compare_all_from_here(const Ask& ask, const Options& o) {
+  std::string why;
+  const auto reply = ask(status_as_json(), why);
+  if (!reply) return fail({kExitUnreachable, why});
+  Survey known;
+  known.add(*reply);
+  if (known.views.empty()) return once(ask, o.request);  // the daemon is still starting
+  auto remote = Remote::open(known.views.front().others(known.views), o.app_name());
+  if (!remote) return fail(remote.error());
+  return compare_all(remote->survey(std::move(known)), o.request.json);
+}
+
+}  // namespace
+}  // namespace fluxpg::ctl
+
+int main(int argc, char** argv) {
+  using namespace fluxpg::ctl;
+  CLI::App app{"fluxpgctl asks fluxpgd about the PostgreSQL cluster: the one of this container, or any other with --app or --connect."};
+  Options options;
+  define_options(app, options);
+  define_verbs(app, options);
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::ParseError& e) {
+    return app.exit(e) == 0 ? 0 : kExitUsage;
+  }
+  if (const CLI::App* backup = app.get_subcommands().front(); backup->get_name() == "backup") return run_backup(backup->remaining());
+  complete(options.request, app.get_subcommands().front()->get_name(), options);
+  if (options.request.verb == "reader-key") return print_reader_key(options);
+  if (options.is_remote()) return run_remote(options);
+  const Ask ask = [&](const fluxpg::runtime::StatusRequest& request, std::string& why) {
+    return fluxpg::ctl::ask(options.socket, request, why);
+  };
+  return options.all ? compare_all_from_here(ask, options) : run(ask, options.request);
+}

@@ -1,0 +1,159 @@
+#include "supervisor/cli/remote.hpp"
+
+#include <netdb.h>
+#include <netinet/in.h>
+
+#include <algorithm>
+#include <array>
+#include <cstdlib>
+#include <set>
+#include <sstream>
+
+#include "base/ids.hpp"
+#include "discovery/poll.hpp"
+#include "gossip/core/member.hpp"
+#include "supervisor/cli/app_lookup.hpp"
+#include "supervisor/cli/terminal.hpp"
+
+namespace fluxpg::ctl {
+
+namespace {
+
+std::string variable(const char* name) {
+  const char* value = std::getenv(name);
+  return value == nullptr ? "" : value;
+}
+
+std::vector<std::string> split(const std::string& text) {
+  std::vector<std::string> parts;
+  std::istringstream stream(text);
+  for (std::string part; std::getline(stream, part, ',');) parts.push_back(part);
+  return parts;
+}
+
+std::optional<std::string> ipv4_of(const std::string& host) {
+  if (is_ipv4(host)) return host;
+  ::setenv("RES_OPTIONS", "timeout:1 attempts:1", 0);  // a silent name server must not take longer than a silent node
+  addrinfo wanted{};
+  wanted.ai_family = AF_INET;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(host.c_str(), nullptr, &wanted, &found) != 0 || found == nullptr) return std::nullopt;
+  std::array<char, NI_MAXHOST> text{};
+  const int failed = ::getnameinfo(found->ai_addr, found->ai_addrlen, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST);
+  ::freeaddrinfo(found);
+  if (failed != 0) return std::nullopt;
+  return text.data();
+}
+
+Expected<std::vector<Endpoint>, Failure> resolved(const std::string& host) {
+  const std::size_t colon = host.rfind(':');
+  const std::string name = host.substr(0, colon);
+  const auto port = colon == std::string::npos ? gossip::Ports{}.gossip : number_from_decimal(host.substr(colon + 1)).value_or(0);
+  if (port < 1 || port > 65535) return unexpected(Failure{kExitUsage, "--connect needs HOST or HOST:PORT, with a port of 1 to 65535."});
+  const auto address = ipv4_of(name);
+  if (!address) return unexpected(Failure{kExitUnreachable, "The host " + name + " has no IPv4 address."});
+  return std::vector<Endpoint>{{*address, static_cast<std::uint16_t>(port)}};
+}
+
+Expected<std::vector<std::string>, Failure> find_secrets(const std::string& app) {
+  if (auto secrets = split(variable("CLUSTER_SECRET")); !secrets.empty()) return secrets;
+  if (const std::string password = variable("POSTGRES_REPLICATION_PASSWORD"); !password.empty()) return std::vector<std::string>{password};
+  const auto typed = ask_secret("CLUSTER_SECRET of " + app + ", or its POSTGRES_REPLICATION_PASSWORD: ");
+  if (typed && !typed->empty()) return std::vector<std::string>{*typed};
+  return unexpected(Failure{kExitUsage, "Set CLUSTER_SECRET to the secret of " + app + ": without it no node answers."});
+}
+
+}  // namespace
+
+Expected<std::vector<net::CurveKeys>, Failure> find_keys(const std::string& app) {
+  std::vector<net::CurveKeys> keys;
+  for (const std::string& text : split(variable("CLUSTER_READER_KEY"))) {
+    const auto reader = net::keys_of_reader(text);
+    if (!reader) return unexpected(Failure{kExitUsage, "CLUSTER_READER_KEY is not what `fluxpgctl reader-key` prints: 128 hex digits."});
+    keys.push_back(*reader);
+  }
+  if (!keys.empty()) return keys;
+  const auto secrets = find_secrets(app);
+  if (!secrets) return unexpected(secrets.error());
+  for (const std::string& secret : *secrets) {
+    const auto master = net::derive_master_key(secret, app);
+    if (!master) return unexpected(Failure{kExitUnreachable, master.error()});
+    keys.push_back(net::curve_keys(*master));
+  }
+  return keys;
+}
+
+std::string app_from_environment() {
+  for (const char* name : {"APP_NAME", "FLUX_APP_NAME"}) {
+    if (std::string app = variable(name); !app.empty()) return app;
+  }
+  return "myapp-postgres";
+}
+
+Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host, const std::string& app, std::uint16_t gossip_port) {
+  if (!host.empty()) return resolved(host);
+  const auto urls = split(variable("FLUX_API_URL"));
+  auto nodes = find_nodes(app, urls.empty() ? discovery::PollConfig{}.base_urls.front() : urls.front(), gossip_port);
+  if (!nodes) return unexpected(Failure{kExitUnreachable, nodes.error()});
+  return std::move(*nodes);
+}
+
+runtime::StatusRequest status_as_json() {
+  runtime::StatusRequest request;
+  request.verb = "status";
+  request.json = true;
+  return request;
+}
+
+Expected<Remote, Failure> Remote::open(std::vector<Endpoint> daemons, const std::string& app) {
+  auto keys = find_keys(app);
+  if (!keys) return unexpected(keys.error());
+  return Remote(std::make_unique<GossipClient>(std::move(*keys), app), std::move(daemons));
+}
+
+std::optional<runtime::StatusReply> Remote::ask(const runtime::StatusRequest& request, std::string& why) {
+  const bool known = asked_.port != 0;
+  auto answers = client_->ask(known ? std::vector<Endpoint>{asked_} : daemons_, request, 1);
+  if (!answers.front().reply && known) {
+    std::vector<Endpoint> others = daemons_;
+    std::erase(others, asked_);
+    if (!others.empty()) answers = client_->ask(others, request, 1);
+  }
+  why = answers.front().why;
+  if (!answers.front().reply) return std::nullopt;
+  asked_ = answers.front().from;
+  // The status lists all daemons. If this one becomes silent, the next request goes to the others.
+  const auto view = request == status_as_json() ? view_from_json(answers.front().reply->body) : std::nullopt;
+  if (view && !view->others({}).empty()) daemons_ = view->others({});
+  return answers.front().reply;
+}
+
+void Survey::add(const runtime::StatusReply& reply) {
+  auto view = view_from_json(reply.body);
+  const auto same = [&](const View& other) { return other.self == view->self; };
+  if (!view || std::any_of(views.begin(), views.end(), same)) return;
+  views.push_back(std::move(*view));
+  json.push_back(reply.body);
+  exit = std::min(exit, reply.exit);
+}
+
+Survey Remote::survey(Survey known) {
+  std::set<Endpoint> asked;
+  std::vector<Endpoint> next = daemons_;
+  while (!next.empty()) {
+    asked.insert(next.begin(), next.end());
+    for (const Answer& answer : client_->ask(next, status_as_json(), next.size())) {
+      if (answer.reply) known.add(*answer.reply);
+      if (!answer.reply) known.silent.push_back(answer.why);
+    }
+    next.clear();
+    for (const View& view : known.views) {
+      for (const Endpoint& endpoint : view.others(known.views)) {
+        if (asked.insert(endpoint).second) next.push_back(endpoint);
+      }
+    }
+  }
+  return known;
+}
+
+}  // namespace fluxpg::ctl

@@ -1,0 +1,63 @@
+// Reaches a cluster from another machine: finds its daemons, and chooses which one to ask.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "supervisor/cli/gossip_client.hpp"
+#include "supervisor/cli/view.hpp"
+
+namespace fluxpg::ctl {
+
+constexpr int kExitUnreachable = 3;
+constexpr int kExitUsage = 64;
+
+struct Failure {
+  int exit = 0;
+  std::string sentence;
+};
+
+// APP_NAME, else FLUX_APP_NAME, else the default name, as in fluxpgd.
+std::string app_from_environment();
+// The keys of CLUSTER_READER_KEY, else of CLUSTER_SECRET, else of POSTGRES_REPLICATION_PASSWORD. If all are missing, the person types the
+// secret at the terminal. Takes a tenth of a second for each secret.
+Expected<std::vector<net::CurveKeys>, Failure> find_keys(const std::string& app);
+// Returns the endpoint for `host`, which is HOST[:PORT]. If `host` is empty, returns the nodes that the Flux API lists for the app.
+Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host, const std::string& app, std::uint16_t gossip_port);
+
+// The views of all nodes that answered, and the errors of the others.
+struct Survey {
+  std::vector<View> views;
+  std::vector<std::string> json;  // the same views, as the nodes sent them
+  std::vector<std::string> silent;
+  int exit = kExitUnreachable;  // exit code of the healthiest view
+
+  void add(const runtime::StatusReply& reply);
+};
+
+class Remote {
+ public:
+  static Expected<Remote, Failure> open(std::vector<Endpoint> daemons, const std::string& app);
+
+  // Asks the daemon that answered last. If it is silent, asks all others, and returns the first answer.
+  std::optional<runtime::StatusReply> ask(const runtime::StatusRequest& request, std::string& why);
+  const Endpoint& asked() const { return asked_; }
+  // Restricts later requests to the daemon that answered last.
+  void stay() { daemons_ = {asked_}; }
+
+  // Asks all daemons, and also those that their answers name. `known` has the views that exist already.
+  Survey survey(Survey known);
+
+ private:
+  Remote(std::unique_ptr<GossipClient> client, std::vector<Endpoint> daemons) : client_(std::move(client)), daemons_(std::move(daemons)) {}
+
+  std::unique_ptr<GossipClient> client_;
+  std::vector<Endpoint> daemons_;
+  Endpoint asked_;  // port 0: none yet
+};
+
+// The request for the status as JSON.
+runtime::StatusRequest status_as_json();
+
+}  // namespace fluxpg::ctl

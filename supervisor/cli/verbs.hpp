@@ -1,0 +1,27 @@
+// Runs the commands of fluxpgctl. Functions that return an int return the exit code.
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "supervisor/cli/remote.hpp"
+
+namespace fluxpg::ctl {
+
+// Sends a request to a daemon. Without an answer, `why` says in one sentence what is wrong.
+using Ask = std::function<std::optional<runtime::StatusReply>(const runtime::StatusRequest&, std::string& why)>;
+
+int once(const Ask& ask, const runtime::StatusRequest& request);
+// Waits until the node has left or the leave is refused. Prints a line each time it waits for something else.
+int leave(const Ask& ask, runtime::StatusRequest request);
+// Prints a line for each change in the cluster, until Ctrl-C. With `json`, prints the whole new status instead.
+int watch(const Ask& ask, bool json);
+// Prints the views of all nodes, and whether they agree.
+int compare_all(const Survey& survey, bool json);
+
+// Names the node that a change from another machine affects, and asks for confirmation. Returns an
+// exit code if the change must not be made.
+std::optional<int> confirm(Remote& remote, const runtime::StatusRequest& change, bool yes);
+
+}  // namespace fluxpg::ctl

@@ -1,0 +1,269 @@
+#include "supervisor/core/agent/agent.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "supervisor/core/agent/announcement.hpp"
+#include "supervisor/core/agent/peer_cache.hpp"
+#include "supervisor/core/agent/status.hpp"
+
+namespace fluxpg::supervisor {
+
+namespace {
+constexpr Duration kHeartbeat = milliseconds(500);
+constexpr Duration kCalmHeartbeat = seconds(1);
+}  // namespace
+
+class Agent::Impl {
+ public:
+  Impl(AgentConfig config, const Signing& signing, NodeState state, const Now& now);
+
+  Actions handle(const Now& now, const Input& input);
+  TimePoint next_deadline() const { return std::min(step_due(), observer_.next_tick()); }
+  NodeStatus snapshot(const Now& now) const;
+  bool has_silent_voter() const { return observer_.has_silent_voter(); }
+  bool stopped() const { return announcement_.says_that_it_stops(); }
+
+ private:
+  // Records what the input says. True if that is news, so that a step is due.
+  bool take(const Now& now, const Tick&) { return observer_.take(now, gossip::Tick{}, out_); }
+  bool take(const Now& now, const MessageReceived& input);
+  bool take(const Now& now, const ConnectionLost& input) {
+    return observer_.take(now, gossip::ConnectionLost{input.endpoint, input.refused}, out_), true;
+  }
+  bool take(const Now& now, const ListingAnswered& input);
+  bool take(const Now&, const InstancesKnown& input) { return observer_.take(input); }
+  bool take(const Now& now, const EtcdReplied& input);
+  bool take(const Now&, const HostStatus& input) { return observer_.take(input, out_); }
+  bool take(const Now&, const PostgresSeen& input) { return observer_.take(input); }
+  bool take(const Now& now, const PostgresReplied& input) { return recovery_.take(input), services_.take(now, input), true; }
+  bool take(const Now& now, const EtcdRestored& input);
+  bool take(const Now& now, const OperatorCommand& input);
+  bool take(const Now&, const StopRequested& input) { return observer_.take(input), true; }
+  bool take(const Now&, const SwitchoverAnswered& input) { return services_.leave().answered(input, state_, out_), true; }
+  bool take(const Now& now, const WalReceiverEnded& input) { return services_.take(now, input, out_), true; }
+  bool take(const Now&, const SetupStepEnded& input) { return services_.take(input), true; }
+  bool take(const Now&, const ReplicaSeen& input) { return services_.take(input), true; }
+  bool take(const Now&, const CloneStarted&);
+  bool take(const Now&, const PostgresSettingsChecked& input) { return observer_.take(input, out_), true; }
+
+  void step(const Now& now);
+  TimePoint step_due() const;
+  Duration heartbeat(const Observation& observed) const;
+  void announce(const Now& now, const Observation& observed);
+  void send_probes(const Now& now);
+  void forget_cluster();
+
+  AgentConfig config_;
+  NodeState state_;  // changed by Effects::become only
+  Effects out_;
+  Observer observer_;
+  Announcement announcement_;
+  PeerCache peers_;
+  Bootstrap bootstrap_;
+  Recovery recovery_;
+  Reconciler members_;
+  EvictionPause pause_;
+  Services services_;
+  TimePoint next_step_{};
+  TimePoint due_ = kNever;  // when the runtime calls at the latest
+};
+
+Agent::Impl::Impl(AgentConfig config, const Signing& signing, NodeState state, const Now& now)
+    : config_(std::move(config)),
+      state_(std::move(state)),
+      out_(state_, config_.seed),
+      observer_(config_, signing, state_, Announcement::first(config_, signing.id(), state_), out_.random().next(), now) {}
+
+// 1. Record the input. 2. Observe. 3. Decide. 4. Hand the actions to the host, in their order.
+Actions Agent::Impl::handle(const Now& now, const Input& input) {
+  observer_.woke_up(now, due_);
+  const bool news = std::visit([&](const auto& what) { return take(now, what); }, input);
+  if (news || now.boot >= step_due()) step(now);
+  due_ = std::max(next_deadline(), now.boot);
+  return out_.take();
+}
+
+// ---- 1. record ----
+
+bool Agent::Impl::take(const Now& now, const MessageReceived& input) {
+  const Observation observed = observer_.observed(now);
+  if (const auto* ballot = std::get_if<verdict::Ballot>(&input.message)) {
+    members_.take(now, observed, *ballot, input.route, out_);
+    send_probes(now);
+  } else if (const auto* vote = std::get_if<verdict::Vote>(&input.message)) {
+    members_.take(now, observed, *vote);
+  } else if (const auto* plan = std::get_if<verdict::FoundingPlan>(&input.message)) {
+    bootstrap_.take(now, observed, *plan, input.route, out_);
+  } else if (const auto* promise = std::get_if<verdict::FoundingPromise>(&input.message)) {
+    bootstrap_.take(*promise, state_);
+  } else if (const auto* start = std::get_if<verdict::FoundingStart>(&input.message)) {
+    bootstrap_.take(now, observed, *start, out_);
+  } else {
+    bool news = observer_.take(now, input, out_);
+    for (const gossip::Answered& answered : observer_.take_answers()) news = members_.take(now, observed, answered) || news;
+    return news;
+  }
+  return true;
+}
+
+bool Agent::Impl::take(const Now& now, const ListingAnswered& input) {
+  observer_.take(now, input);
+  observer_.take(now, PeerCache::seeds(now, observer_.observed(now)), out_);
+  return true;
+}
+
+bool Agent::Impl::take(const Now& now, const EtcdReplied& input) {
+  using Part = Purpose::Part;
+  const auto purpose = out_.answered(input.id);
+  if (!purpose) return true;
+  if (const auto* status = input.result ? std::get_if<etcd::Status>(&*input.result) : nullptr) {
+    members_.note_life(status->header);
+    observer_.note_life(now, status->header);
+  }
+  const Observation observed = observer_.observed(now);
+  switch (purpose->part) {
+    case Part::kView:
+      return observer_.take(now, *purpose, input.result, out_);
+    case Part::kLease:
+    case Part::kChange:
+    case Part::kVote:
+    case Part::kRelay:
+    case Part::kLearner:
+      members_.take(now, observed, observer_.view(), *purpose, input.result, out_);
+      return true;
+    case Part::kFounding:
+    case Part::kOperator:
+      observer_.view().refresh_soon();
+      return true;
+    case Part::kSurvey:
+    case Part::kRestoration:
+    case Part::kLookup:
+      if (recovery_.take(observed, *purpose, input.result, out_)) forget_cluster();
+      return true;
+    case Part::kMaintenance:
+    case Part::kPatroniDefaults:
+    case Part::kDatabaseSetup:
+    case Part::kFailover:
+    case Part::kReplicaClone:
+      services_.take(now, observed, *purpose, input.result, out_);
+      return true;
+    case Part::kSilent:
+      return false;  // note_life() has used the answer
+  }
+  return true;
+}
+
+bool Agent::Impl::take(const Now&, const CloneStarted&) {
+  if (!state_.clones_postgres) return false;
+  NodeState next = state_;
+  next.clones_postgres = false;
+  out_.become(std::move(next));
+  return true;
+}
+
+bool Agent::Impl::take(const Now& now, const EtcdRestored& input) {
+  if (recovery_.take(observer_.observed(now), input, out_)) forget_cluster();
+  return true;
+}
+
+bool Agent::Impl::take(const Now& now, const OperatorCommand& input) {
+  using What = OperatorCommand::What;
+  const Observation observed = observer_.observed(now);
+  switch (input.what) {
+    case What::kPauseEvictions:
+    case What::kResumeEvictions:
+      pause_.request(now, observed, input.what == What::kPauseEvictions);
+      break;
+    case What::kFoundWithout:
+      out_.warn("an operator says that a cluster may be founded without " + input.address);
+      bootstrap_.without(input.address);
+      break;
+    case What::kLeave:
+      services_.leave().begin(now, observed, out_);
+      break;
+    case What::kCancelLeave:
+      services_.leave().cancel(state_, out_);
+      break;
+    case What::kRecover:
+      recovery_.recover(now, observed, input.recover, out_);
+      break;
+    case What::kRejoin:
+      recovery_.rejoin();
+      break;
+  }
+  return true;
+}
+
+// ---- 2. observe, 3. decide ----
+
+void Agent::Impl::step(const Now& now) {
+  next_step_ = now.boot + heartbeat(observer_.observed(now));
+  if (!announcement_.was_made()) observer_.take(now, PeerCache::seeds(now, observer_.observed(now)), out_);
+  peers_.tick(now, observer_.observed(now), out_);
+  observer_.look(now, out_);
+
+  const Observation observed = observer_.observed(now);
+  recovery_.remember_voters(now, observed, out_);
+  if (observed.host_known) services_.leave().tick(now, observed, services_.failover().holds_leader_key(observed), out_);
+  if (observed.host_known && !state_.left()) {
+    announce(now, observed);  // a bootstrap relies on what this node says about its own disk
+    bootstrap_.tick(now, observed, out_);
+    bootstrap_.commit(now, observed, out_);
+    if (observer_.starts_new_cluster()) forget_cluster();
+    if (recovery_.tick(now, observed, out_)) forget_cluster();
+    services_.run_etcd(now, observed, recovery_.keeps_etcd_down(state_), observer_.is_copy(), out_);
+  }
+  announce(now, observed);
+  observer_.ask_others(now, out_);
+  members_.tick(now, observed, out_);
+  send_probes(now);
+  pause_.tick(now, observed, out_);
+  services_.run_database(now, observed, members_.lease().held(), out_);
+}
+
+TimePoint Agent::Impl::step_due() const {
+  return std::min({next_step_, observer_.next_look(), members_.next_deadline(), services_.next_deadline()});
+}
+
+// While all voters live and nothing is under way, a step mostly finds that nothing has changed.
+Duration Agent::Impl::heartbeat(const Observation& observed) const {
+  const EtcdView& view = observed.view;
+  const bool decided = view.record() && view.record()->open();
+  const bool calm = state_.cluster() && !observer_.has_silent_voter() && view.remover() && !decided;
+  return calm && observed.host.etcd.state == Process::State::kRunning ? kCalmHeartbeat : kHeartbeat;
+}
+
+void Agent::Impl::announce(const Now& now, const Observation& observed) {
+  const bool must_ask = recovery_.must_ask_before_start(now, observed);
+  if (const gossip::NodeInfo* news = announcement_.update(now, observed, must_ask)) observer_.take(now, *news, out_);
+}
+
+void Agent::Impl::send_probes(const Now& now) {
+  for (const gossip::ProbeNow& probe : out_.take_probes()) observer_.take(now, probe, out_);
+}
+
+// Everything that was known, held or under way in the old cluster is dropped at once.
+void Agent::Impl::forget_cluster() {
+  observer_.forget_cluster();
+  members_ = {};
+  services_.forget_cluster();
+  out_.forget();
+}
+
+NodeStatus Agent::Impl::snapshot(const Now& now) const {
+  return describe(now, observer_.observed(now), {observer_, bootstrap_, recovery_, members_, pause_, services_});
+}
+
+Agent::Agent(AgentConfig config, const Signing& signing, NodeState state, const Now& now)
+    : impl_(std::make_unique<Impl>(std::move(config), signing, std::move(state), now)) {}
+Agent::~Agent() = default;
+Agent::Agent(Agent&&) noexcept = default;
+Agent& Agent::operator=(Agent&&) noexcept = default;
+Actions Agent::handle(const Now& now, const Input& input) { return impl_->handle(now, input); }
+TimePoint Agent::next_deadline() const { return impl_->next_deadline(); }
+NodeStatus Agent::snapshot(const Now& now) const { return impl_->snapshot(now); }
+bool Agent::has_silent_voter() const { return impl_->has_silent_voter(); }
+bool Agent::stopped() const { return impl_->stopped(); }
+
+}  // namespace fluxpg::supervisor

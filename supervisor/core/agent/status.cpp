@@ -1,0 +1,321 @@
+#include "supervisor/core/agent/status.hpp"
+
+#include <algorithm>
+#include <set>
+
+#include "supervisor/core/etcd/membership/planner_input.hpp"
+#include "supervisor/core/interface/quorum.hpp"
+
+namespace fluxpg::supervisor {
+
+using gossip::State;
+
+namespace {
+
+std::string in_seconds(double s) { return std::to_string(static_cast<long long>(s)) + " s"; }
+
+bool alive_and_leaving(const NodeId& node, const Observation& facts) {
+  const gossip::NodeInfo* info = node ? facts.info(node) : nullptr;
+  return info != nullptr && info->leaving && facts.alive(node);
+}
+
+// Empty if the node's etcd works, or if its daemon does not answer either.
+std::string silent_etcd(const Now& now, const Observation& facts, const NodeId& node) {
+  const bool self = node == facts.self();
+  if (!node || (self ? facts.view.own_answers(now) : !facts.etcd_fails(now, node))) return "";
+  const TimePoint since = self ? std::max(facts.view.own_at(), facts.started) : facts.liveness.last(node, facts.started);
+  return "its etcd has not answered for " + whole_seconds(now.boot - since);
+}
+
+MemberRow row(const Now& now, const Observation& facts, const NodeId& node, const etcd::Member* member) {
+  MemberRow out;
+  out.node = node;
+  if (const gossip::NodeInfo* info = node ? facts.info(node) : nullptr; info != nullptr) {
+    out.name = info->name;
+    out.endpoint = to_text(info->gossip_endpoint());
+    out.incarnation = info->incarnation;
+    out.version = info->version;
+    out.gossip = State::kAlive;
+    out.postgres = postgres_role_from_text(info->postgres_role);
+    out.gossip_for_seconds = to_seconds(now.boot - facts.started);
+  }
+  if (const gossip::MemberView* heard = node ? facts.heard(node) : nullptr; heard != nullptr) {
+    out.gossip = heard->state;
+    out.gossip_for_seconds = to_seconds(now.boot - heard->since);
+    if (heard->state == State::kDead || heard->state == State::kLeft) out.postgres = PostgresRole::kUnknown;
+    if (heard->info.stopping && heard->state != State::kAlive)
+      out.note = "announced a planned stop " + in_seconds(out.gossip_for_seconds) + " ago";
+  }
+  if (member != nullptr) {
+    out.member = member->id;
+    out.role = member->learner ? EtcdRole::kLearner : EtcdRole::kVoter;
+    out.leader = facts.view.own() && facts.view.own()->leader == member->id;
+    if (out.name.empty()) out.name = facts.name_of(member->id);
+    if (alive_and_leaving(node, facts)) out.note = "leaves for good: it consents to its removal";
+    if (!node) out.note = "no node has registered a key for this member";
+  }
+  if (member == nullptr && alive_and_leaving(node, facts)) out.note = "has left the cluster";
+  if (node) out.listed = facts.presence(now, node);
+  const bool alive = node && facts.alive(node);
+  if (alive && out.listed == discovery::Presence::kUnlisted) {
+    out.note = "live but unlisted: " + facts.listing.describe(now, facts.address_of(node)) + "; a live member is never removed";
+  }
+  if (const std::string silent = member == nullptr ? "" : silent_etcd(now, facts, node); !silent.empty()) {
+    out.note += (out.note.empty() ? "" : "; ") + silent;
+  }
+  return out;
+}
+
+void tell_members(const Now& now, const Observation& facts, NodeStatus& out) {
+  std::set<NodeId> told;
+  std::vector<etcd::Member> seats;
+  if (facts.view.has_list()) {
+    for (const etcd::Member& member : facts.view.list().members) seats.push_back(member);
+  } else {
+    for (const KnownVoter& voter : facts.state.voters()) seats.push_back({voter.member, voter.name, {}, {}, false});
+  }
+  for (const etcd::Member& member : seats) {
+    NodeId node = facts.node_of(member.id);
+    for (const KnownVoter& voter : facts.state.voters()) {
+      if (!node && voter.member == member.id) node = voter.node;  // the keys cannot be read without a majority
+    }
+    out.members.push_back(row(now, facts, node, &member));
+    if (node) told.insert(node);
+  }
+  for (const NodeId& id : out.nodes) {
+    if (told.count(id) == 0) out.members.push_back(row(now, facts, id, nullptr));
+  }
+  std::ranges::sort(out.members, [](const MemberRow& a, const MemberRow& b) { return a.name < b.name; });
+}
+
+void tell_links(const Observation& facts, NodeStatus& out) {
+  for (const auto& [from, row] : facts.gossip.links()) {
+    for (const auto& [to, link] : row.to) {
+      const bool known = std::ranges::binary_search(out.nodes, from) && std::ranges::binary_search(out.nodes, to);
+      if (known) out.links.push_back({from, to, link.state, link.rtt_ms});
+    }
+  }
+}
+
+// Says what a node without a vote waits for, as the node itself sees it. The remover may know more.
+void tell_seat(const Now& now, const Observation& facts, const Reconciler& members, NodeStatus& out) {
+  if (!facts.view.has_list() || !facts.view.founded() || facts.state.started_plan() != nullptr) return;
+  const etcd::Member* seat = facts.view.find_by_peer_url(facts.peer_url(facts.gossip.self()));
+  if (seat != nullptr && !seat->learner) return;
+  const PlanInput input = gather(now, facts, members.learner(), members.collector());
+  const std::size_t wanted = wanted_voters(facts.config.rules.target_voters, input.instances);
+  Activity own{seat == nullptr ? "joining the cluster" : "becoming a voter", "the remover"};
+  const auto& history = facts.view.history();
+  const auto last = std::ranges::find_if(history, [&facts](const auto& entry) { return entry.change.node == facts.self(); });
+  const Plan seen = plan(input, facts.config.rules);
+  const auto about_us = [&facts](const Activity& doing) { return doing.newcomer == facts.self(); };
+  const auto wait = std::ranges::find_if(seen.waiting, about_us);
+  if (wait != seen.waiting.end()) {
+    own.waits_for = wait->waits_for;
+  } else if (input.voters.size() >= wanted && (seat != nullptr || !wants_standby_learner(wanted, input.instances))) {
+    own.waits_for = "one of the " + std::to_string(wanted) + " seats to become free; meanwhile this node's database uses the voters' etcd";
+  } else if (seat == nullptr && !input.learners.empty()) {
+    own.waits_for = "the one learner slot, which " + input.learners.front().name + " has";
+  } else if (last != history.end() && last->outcome == record::Outcome::kRefused) {
+    own.waits_for = "the remover to try again; etcd refused: " + last->detail;
+  }
+  out.doing.push_back(std::move(own));
+}
+
+void tell_next_change(const Now& now, const Observation& facts, const Reconciler& members, NodeStatus& out) {
+  const bool open = facts.view.record() && facts.view.record()->open();
+  if (open) out.doing.push_back({"carrying out: " + facts.view.record()->command, members.change().waits_for()});
+  if (!members.lease().held()) {
+    const std::string bar = RemoverLease::ineligible(now, facts, members.responder().under_ballot(now));
+    if (facts.view.own_has_leader(now) && !bar.empty()) out.doing.push_back({"not a candidate for remover", bar});
+    return;
+  }
+  const Plan& plan = members.last_plan();
+  for (const Activity& doing : plan.waiting) out.doing.push_back(doing);
+  if (!plan.change || members.change().busy() || open) return;
+  const bool voting = members.collector().busy() && members.collector().decides();
+  out.doing.push_back({std::string(record::to_text(plan.change->kind)) + " " + plan.change->name + " (" + plan.change->reason + ")",
+                       voting ? "the votes of the other voters" : members.retries_after()});
+}
+
+void tell_doing(const Now& now, const Observation& facts, const Parts& parts, NodeStatus& out) {
+  if (!facts.listing.last_fault().empty()) out.doing.push_back({"asking the Flux API again", facts.listing.last_fault()});
+  if (!facts.view.founded() || !facts.view.list_is_current(now)) {
+    for (const Activity& doing : parts.bootstrap.doing()) out.doing.push_back(doing);
+  }
+  for (const Activity& doing : parts.recovery.doing(facts.state)) out.doing.push_back(doing);
+  for (const Activity& doing : parts.services.etcd().doing()) out.doing.push_back(doing);
+  out.leave = parts.services.leave().view(facts.state);
+  if (facts.state.leave && !facts.state.left())
+    out.doing.push_back({std::string("leaving the cluster for good, ") + to_text(out.leave->state), out.leave->detail});
+  tell_seat(now, facts, parts.members, out);
+  const auto& founded = facts.view.founded();
+  if (facts.config.runs_patroni && founded && founded->database && !facts.view.patroni_initialized() && facts.view.list_is_current(now)) {
+    const bool own = founded->database->node == facts.self();
+    out.doing.push_back({"keeping database " + founded->database->system_id,
+                         (own ? "this node" : facts.name_of(founded->database->node)) +
+                             ", whose copy goes furthest, to lead it; PostgreSQL of the others starts after that"});
+  }
+  if (const std::string size = EtcdMaintenance::doing(facts); !size.empty()) {
+    out.doing.push_back({"etcd's database here has " + size, "the remover to compact and defragment it"});
+  }
+  if (auto setup = parts.services.setup().doing(facts)) out.doing.push_back(std::move(*setup));
+  if (auto clone = parts.services.clone().doing()) out.doing.push_back(std::move(*clone));
+  if (auto pause = parts.pause.doing()) out.doing.push_back(std::move(*pause));
+  tell_next_change(now, facts, parts.members, out);
+}
+
+// True if no remover holds the key in etcd: another client wrote it.
+bool remover_key_is_foreign(const Now& now, const Observation& facts, const RemoverLease& lease) {
+  const auto& key = facts.view.remover();
+  if (!key || lease.held() || !facts.view.has_list()) return false;
+  const bool names_this_node = key->node == facts.self() && now.boot - facts.started > seconds(15);
+  return names_this_node || (key->member && facts.view.find(key->member) == nullptr);
+}
+
+// Reports a ballot that did not agree, until its member is gone or back.
+void tell_ballot(const Now& now, const Observation& facts, const BallotCollector& ballots, NodeStatus& out) {
+  const bool agreed = ballots.state() != BallotCollector::State::kNotEnough && ballots.state() != BallotCollector::State::kVetoed;
+  if (agreed || now.boot - ballots.closed_at() >= minutes(1)) return;
+  const record::Change& asked = ballots.change();
+  const bool of_live = asked.rule == record::Rule::kConsent || asked.rule == record::Rule::kLeave;
+  if (facts.view.find(asked.member) == nullptr || (facts.alive(asked.node) && !of_live)) return;
+  out.problems.push_back("the ballot about " + asked.name + " did not agree: " + verdict::describe(ballots.tally(), facts.names()));
+}
+
+void tell_problems(const Now& now, const Observation& facts, const Parts& parts, NodeStatus& out) {
+  const auto tell = [&out](std::string problem) {
+    if (!problem.empty()) out.problems.push_back(std::move(problem));
+  };
+  for (std::string& problem : parts.observer.problems(now)) tell(std::move(problem));
+  if (!facts.host.unreadable.empty()) tell(facts.host.unreadable + " No program is started on this data, and it is not deleted.");
+  for (std::string& problem : parts.recovery.problems()) tell(std::move(problem));
+  tell(parts.services.setup().problem(facts));
+  if (facts.settings) tell(facts.settings->error);
+  tell(parts.recovery.refusal(now));
+  tell(parts.services.etcd().problem());
+  tell(facts.view.problem());
+  if (!parts.members.change().flaw().empty()) tell("the open decision in etcd is not carried out: " + parts.members.change().flaw());
+  if (remover_key_is_foreign(now, facts, parts.members.lease())) {
+    tell(
+        "the remover key in etcd belongs to no running node, so no member is added, promoted or evicted. If it stays, delete it: etcdctl "
+        "del " +
+        record::remover_key(facts.config.app));
+  }
+  tell(EtcdMaintenance::problem(facts));
+  if (!facts.postgres.system_id.empty() && !facts.view.database().empty() && facts.postgres.system_id != facts.view.database()) {
+    tell("the PostgreSQL data here has the system identifier " + facts.postgres.system_id + ", the cluster's is " + facts.view.database() +
+         ": Patroni is not started, and nothing is changed");
+  }
+  if (!facts.unwell.empty()) tell("this node abstains from votes: " + facts.unwell);
+  // If this node were killed now, it would not know after its restart that it is a member.
+  if (!facts.state.cluster() && facts.view.own_answers(now) && facts.view.own_is_voter()) {
+    tell("this node has not noted yet that it is a member of its cluster, which takes a moment after etcd's start");
+  }
+  if (facts.state.left()) {
+    tell("this node has left the cluster; `fluxpgctl leave --cancel` lets it join again");
+  } else if (facts.state.cluster() && !facts.view.own_answers(now) &&
+             (facts.host.etcd_data || facts.view.find(facts.state.member()) != nullptr)) {
+    tell("this node's own etcd does not answer" + (facts.view.own_error().empty() ? "" : ": " + facts.view.own_error()));
+  }
+  using Runs = Process::State;
+  const bool patroni_asked_for =
+      facts.config.runs_patroni && parts.services.patroni().is_configured() && !facts.state.left() && !facts.stopping;
+  if (patroni_asked_for && facts.host.patroni.state != Runs::kRunning && facts.host.patroni.state != Runs::kUnknown) {
+    tell("Patroni does not run on this node; it is started again and again");
+  }
+  for (const MemberRow& member : out.members) {
+    const bool voter = member.role == EtcdRole::kVoter;
+    const bool gone = !member.gossip || member.gossip == State::kDead || member.gossip == State::kLeft;
+    if (voter && gone && member.node && facts.reachable_only_through_etcd(now, member.node)) {
+      tell("gossip does not reach voter " + member.name + " (" + member.endpoint +
+           "), but its etcd answers: does its daemon run, and is its gossip port open? If it runs, its votes travel through etcd");
+    } else if (voter && gone) {
+      tell("voter " + member.name + " is " +
+           (member.gossip ? to_text(*member.gossip) + (" for " + in_seconds(member.gossip_for_seconds))
+                          : "silent: no daemon speaks for it"));
+    }
+    if (voter && member.node != facts.self() && facts.etcd_fails(now, member.node)) {
+      tell("voter " + member.name + " (" + member.endpoint + ") does not count as live: " + silent_etcd(now, facts, member.node) +
+           ", although its daemon answers; look at etcd's log there");
+    }
+    if (member.listed == discovery::Presence::kUnlisted && facts.alive(member.node)) tell(member.name + " is " + member.note);
+  }
+  tell(parts.services.failover().problem(facts));
+  for (const std::string& name : parts.services.failover().nodes_that_confirm_nothing(facts)) {
+    out.problems.push_back("PostgreSQL on " + name +
+                           " does not confirm commits yet. Stop no other node now, or writes may stop for seconds");
+  }
+  tell_ballot(now, facts, parts.members.collector(), out);
+  const TimePoint good = facts.listing.has_good_answer() ? facts.listing.last_good() : facts.started;
+  if (now.boot - good > minutes(3)) {
+    tell("no good answer of the Flux API for " + whole_seconds(now.boot - good) + ": " + facts.listing.last_fault());
+  }
+}
+
+void tell_counters(const Observation& facts, const Reconciler& members, NodeStatus& out) {
+  for (const auto& [fault, count] : facts.listing.faults())
+    out.counters["discovery_bad_answers." + std::string(discovery::to_text(fault))] = count;
+  out.counters["discovery_good_answers"] = facts.listing.good_answers();
+  for (const auto* counters : {&members.evictions().counters(), &members.collector().counters(), &members.relay().counters()}) {
+    for (const auto& [name, count] : *counters) out.counters[name] = count;
+  }
+  out.counters["verdict.malformed_referendums"] = facts.view.malformed_referendums();
+  out.counters["gossip_ill_health"] = static_cast<std::uint64_t>(facts.gossip.ill_health());
+}
+
+}  // namespace
+
+NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts) {
+  NodeStatus out;
+  out.app = facts.config.app;
+  out.version = facts.config.version;
+  out.self = facts.self();
+  out.self_name = facts.config.name;
+  out.epoch = facts.view.record_revision();
+  if (facts.view.remover() && facts.view.remover()->node) out.remover = facts.view.remover()->node;
+  if (facts.view.record() && facts.view.record()->open()) out.open_decision = facts.view.record();
+  out.evictions = facts.config.shadow                                  ? Evictions::kShadow
+                  : facts.view.paused() || facts.view.patroni_paused() ? Evictions::kPaused
+                                                                       : Evictions::kEnforced;
+  out.history = facts.view.history();
+  out.ballot = parts.members.collector().view(now, facts);
+  out.nodes.push_back(facts.self());
+  for (const auto& [id, member] : facts.gossip.members()) {
+    if (facts.alive(id)) out.nodes.push_back(id);
+  }
+  std::ranges::sort(out.nodes);
+  tell_members(now, facts, out);
+  tell_links(facts, out);
+  for (const MemberRow& member : out.members) {
+    if (member.role != EtcdRole::kVoter) continue;
+    ++out.voters;
+    if (member.node && etcd_works(now, facts, member.node)) ++out.voters_live;
+  }
+  out.cluster = facts.view.has_list()          ? facts.view.list().header.cluster
+                : facts.state.voters().empty() ? ClusterId{}
+                                               : facts.state.cluster();
+  out.slow_failover = parts.services.failover().obstacle(now, facts);
+  out.replaced = facts.view.replaced();
+  out.failures_survivable = out.voters == 0 ? 0 : std::max(0, failures_survivable(out.voters, out.voters_live));
+  tell_problems(now, facts, parts, out);
+  tell_doing(now, facts, parts, out);
+  tell_counters(facts, parts.members, out);
+  const std::size_t wanted = wanted_voters(facts.config.rules.target_voters, facts.instances);
+  if (Recovery::majority_is_lost(now, facts)) {
+    parts.recovery.describe_loss(now, facts, out);
+  } else if (out.voters == 0) {
+    out.problems.insert(out.problems.begin(),
+                        facts.state.cluster() ? "no node has answered yet which members belong to cluster " + to_text(facts.state.cluster())
+                                              : std::string("there is no cluster yet"));
+    out.health = Health::kDegraded;
+  } else {
+    if (out.voters < wanted && facts.instances != 0) {
+      out.problems.push_back("only " + std::to_string(out.voters) + " of " + std::to_string(wanted) + " wanted voters");
+    }
+    out.health = out.problems.empty() && out.voters_live == out.voters ? Health::kHealthy : Health::kDegraded;
+  }
+  return out;
+}
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,26 @@
+// Compares the nodes' copies of PostgreSQL data, if etcd's data is lost on all of them. The new cluster keeps their database.
+//
+// The furthest copy has the highest timeline, then the furthest end of the log on disk. This is also right after PostgreSQL was killed,
+// when its last checkpoint is older. Each node announces its copy only while its PostgreSQL is stopped, so the numbers do not change.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "supervisor/core/observation/observation.hpp"
+
+namespace fluxpg::supervisor {
+
+struct PostgresCopies {
+  std::optional<verdict::DatabaseCopy> furthest;  // nullopt: no node has a copy, or there are `obstacles`
+  std::vector<std::string> obstacles;             // what a bootstrap waits for, one sentence each
+};
+
+PostgresCopies copies_among(const std::vector<const gossip::NodeInfo*>& nodes);
+// True if the node's data has not changed since it promised the plan.
+bool agrees(const gossip::NodeInfo& own, const verdict::FoundingPlan& plan);
+// True if PostgreSQL on this node may start first in a cluster that was created to keep the copy `first`.
+bool leads_database(const Observation& observed, const verdict::DatabaseCopy& first);
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,42 @@
+// Decides when this node's etcd starts, and with which members: as a founder, on its existing data, or as a new learner.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "supervisor/core/interface/effects.hpp"
+#include "supervisor/core/interface/status.hpp"
+#include "supervisor/core/observation/observation.hpp"
+
+namespace fluxpg::supervisor {
+
+class EtcdMember {
+ public:
+  // `conflict`: another live node answers with this node's id. Then etcd stays stopped, because two processes with one id would vote twice.
+  void tick(const Now& now, const Observation& observed, bool conflict, Effects& out);
+  const std::vector<Activity>& doing() const { return doing_; }
+  const std::string& problem() const { return problem_; }
+
+ private:
+  bool move(const Now& now, const Observation& observed, Effects& out);
+  void start(const Now& now, RunEtcd plan, Effects& out);
+  void found(const Now& now, const Observation& observed, Effects& out);
+  bool may_be_evicted(const Observation& observed) const;
+  void resume(const Now& now, const Observation& observed, Effects& out);
+  void join(const Now& now, const Observation& observed, Effects& out);
+  void note_cluster(const Now& now, const Observation& observed, Effects& out) const;
+
+  std::vector<Activity> doing_;
+  std::string problem_;
+  TimePoint next_try_ = kNever;
+  TimePoint next_move_{};  // when a running etcd may be stopped again because it listens on an old address
+  Duration backoff_{};
+};
+
+// The etcd hosts for Patroni: this node's own etcd first if it is a voter, then all other voters. Empty: no member list was read yet.
+std::vector<Endpoint> patroni_hosts(const Observation& observed);
+// True if PostgreSQL on this node may start first in a new cluster. The founder with the lowest address creates the database, so that the
+// founders do not race for Patroni's lock. If the bootstrap kept existing PostgreSQL data, the copy that goes furthest leads instead.
+bool leads_or_makes_database(const Observation& observed);
+
+}  // namespace fluxpg::supervisor

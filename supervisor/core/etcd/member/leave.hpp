@@ -1,0 +1,42 @@
+// Carries out `fluxpgctl leave` on this node, in three stages. Each is saved to disk before it begins.
+//
+// 1. Hand over: another node becomes PostgreSQL's primary, and another voter leads etcd.
+// 2. Consent: gossip announces the leave, and this node signs its consent to each ballot about it.
+// 3. Left: etcd's member list lacks this node. Patroni and etcd stop, until an operator cancels the leave.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "supervisor/core/interface/effects.hpp"
+#include "supervisor/core/interface/status.hpp"
+#include "supervisor/core/observation/observation.hpp"
+
+namespace fluxpg::supervisor {
+
+class Leave {
+ public:
+  void begin(const Now& now, const Observation& observed, Effects& out);
+  void cancel(const NodeState& state, Effects& out);
+  void answered(const SwitchoverAnswered& answer, const NodeState& state, Effects& out);
+  // `holds_leader_key`: Patroni's leader key in etcd names this node.
+  void tick(const Now& now, const Observation& observed, bool holds_leader_key, Effects& out);
+  std::optional<LeaveView> view(const NodeState& state) const;
+
+ private:
+  void refuse(const std::string& why, const NodeState& state, Effects& out);
+  void enter(const Now& now, LeaveState::Stage stage, const NodeState& state, Effects& out);
+  // What another node must take over first. Empty: nothing.
+  std::string hand_over(const Now& now, const Observation& observed, bool holds_leader_key, Effects& out);
+  void stop_processes(const Now& now, const Observation& observed, Effects& out);
+
+  std::string waits_for_;
+  std::string refused_;  // why the last `leave` was refused
+  TimePoint next_switchover_{};
+  TimePoint next_transfer_{};
+  std::size_t transfers_ = 0;
+  TimePoint left_at_ = kNever;  // when this process saw that the node has left
+  TimePoint next_stop_{};
+};
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,213 @@
+#include "supervisor/core/etcd/membership/planner.hpp"
+
+#include <algorithm>
+
+#include "base/guard.hpp"
+#include "supervisor/core/interface/quorum.hpp"
+
+namespace fluxpg::supervisor {
+
+using discovery::Presence;
+using record::Change;
+using record::Kind;
+using record::Rule;
+
+namespace {
+
+constexpr const char* kInstancesUnknown = "the number of instances to be known: the Flux API has not told it since this daemon started";
+
+bool replacement_waits(const PlanInput& input, const MembershipSettings& rules) {
+  return std::ranges::any_of(input.newcomers, [&rules](const NewcomerFacts& n) {
+    const Duration wait = holds(Guard::kReplacementWaitsLong) ? rules.replacement_wait : Duration::zero();
+    return n.fresh && n.alive_for >= wait && n.listed_for >= wait && n.listed_for > Duration::zero();
+  });
+}
+
+struct Ruling {
+  Rule rule = Rule::kNone;  // kNone: not yet
+  std::string reason;       // why, or what it waits for
+};
+
+// The rule by which one dead voter may be removed, or what it waits for. A ballot confirms afterwards that the voter is dead.
+Ruling ruling(const MemberFacts& voter, const PlanInput& input, const MembershipSettings& rules, std::size_t dead_voters) {
+  const std::string dead = "dead for " + whole_seconds(voter.silent_for);
+  if (holds(Guard::kPlannedStop) && voter.stopping && !voter.leaving && voter.silent_for < rules.listed_grace) {
+    return {Rule::kNone, dead + ", announced a planned stop: waited for " + whole_seconds(rules.listed_grace)};
+  }
+  if (voter.presence == Presence::kUnlisted) {
+    const Duration wait = input.voters.size() > kManyVoters ? rules.dead_for_unlisted_of_many : rules.dead_for_unlisted;
+    if (voter.silent_for >= wait || !holds(Guard::kDwellUnlisted)) return {Rule::kUnlisted, dead + " and " + voter.presence_text};
+    return {Rule::kNone, dead + " and unlisted: evicted after " + whole_seconds(wait)};
+  }
+  if (voter.silent_for < rules.dead_for_listed && holds(Guard::kDwellListed)) {
+    return {Rule::kNone, dead + ", " + voter.presence_text + ": not before " + whole_seconds(rules.dead_for_listed)};
+  }
+  if (voter.leaving) return {Rule::kConsent, dead + ", and it had announced that it leaves for good"};
+  if (replacement_waits(input, rules))
+    return {Rule::kListedReplacement, dead + ", and a replacement waits that etcd refuses because of it"};
+  if (eviction_raises_tolerance(input.voters.size(), dead_voters)) {
+    return {Rule::kTolerance, dead + ", and without the dead the cluster survives more failures"};
+  }
+  if (input.voters.size() > 3) {
+    if (voter.silent_for >= rules.listed_grace) return {Rule::kListedGrace, dead + ", " + voter.presence_text};
+    return {Rule::kNone, dead + ", " + voter.presence_text + ": evicted after " + whole_seconds(rules.listed_grace)};
+  }
+  return {Rule::kNone, dead + ", " + voter.presence_text + ": it is evicted when it is unlisted or a replacement waits"};
+}
+
+Change change_of(const MemberFacts& member, Kind kind, Rule rule, std::string reason) {
+  return {kind, member.member, member.node, member.name, member.peer_url, rule, std::move(reason)};
+}
+Change removal(const MemberFacts& member, Rule rule, std::string reason) {
+  return change_of(member, Kind::kRemove, rule, std::move(reason));
+}
+
+// A voter whose etcd answers is alive, even if gossip does not reach it. Other voters would veto its removal.
+bool is_dead(const MemberFacts& voter) { return !voter.alive && !voter.etcd_answers; }
+
+// True if the voter is dead, or if its daemon lives but its etcd has been silent for too long.
+bool gone(const MemberFacts& voter, const MembershipSettings& rules) {
+  if (!voter.alive) return is_dead(voter);
+  return voter.etcd_silent_for >= (holds(Guard::kSilentEtcdPatience) ? rules.silent_etcd_consent : seconds(5));
+}
+
+// The evictions that use up the budget. Once enough voters are left for the app's specification, nothing needs to be replaced.
+std::uint32_t used_budget(const PlanInput& input) {
+  if (input.instances == 0) return input.unreplaced_evictions;
+  const auto voters = static_cast<std::uint32_t>(input.voters.size());
+  return std::min(input.unreplaced_evictions, input.instances - std::min(input.instances, voters));
+}
+
+std::optional<Change> plan_eviction(const PlanInput& input, const MembershipSettings& rules, Plan& out) {
+  std::vector<const MemberFacts*> silent;
+  std::size_t dead = 0;  // without those whose daemon lives: the cause may be a bad link of this node
+  for (const MemberFacts& voter : input.voters) {
+    if (gone(voter, rules)) silent.push_back(&voter);
+    if (is_dead(voter)) ++dead;
+  }
+  std::ranges::stable_sort(silent, [](const MemberFacts* a, const MemberFacts* b) { return a->silent_for > b->silent_for; });
+  for (const MemberFacts* voter : silent) {
+    const std::string what = "eviction of " + voter->name;
+    Ruling verdict =
+        voter->alive
+            ? Ruling{Rule::kConsent, "its daemon has not been able to vouch for its etcd for " + whole_seconds(voter->etcd_silent_for)}
+            : ruling(*voter, input, rules, dead);
+    if (verdict.rule == Rule::kNone) {
+      out.waiting.push_back({what, verdict.reason});
+    } else if (voter->contested) {  // other changes are not blocked by it
+      out.waiting.push_back({what, "another ballot: the last one did not agree (" + verdict.reason + ")"});
+    } else if (holds(Guard::kPause) && input.paused) {
+      out.waiting.push_back({what, "evictions are paused (" + verdict.reason + ")"});
+    } else if (holds(Guard::kBudget) && used_budget(input) >= rules.budget && !replacement_waits(input, rules)) {
+      out.waiting.push_back({what, "a new voter: " + std::to_string(used_budget(input)) +
+                                       " removed voters have no replacement yet, and no more than " + std::to_string(rules.budget) +
+                                       " may"});
+    } else {
+      return removal(*voter, verdict.rule, verdict.reason);
+    }
+  }
+  return std::nullopt;
+}
+
+// Removes a live voter that leaves. It signs its consent, and a majority of the voters must live without it.
+std::optional<Change> plan_leave(const PlanInput& input, Plan& out) {
+  const std::size_t needed = input.voters.size() / 2 + 1;
+  for (const MemberFacts& voter : input.voters) {
+    if (!voter.alive || !voter.leaving) continue;
+    const auto living = static_cast<std::size_t>(
+        std::ranges::count_if(input.voters, [&voter](const MemberFacts& other) { return other.alive && other.member != voter.member; }));
+    const std::string what = "leave of " + voter.name;
+    if (living < needed && holds(Guard::kConsentIsNoVote)) {
+      out.waiting.push_back({what, std::to_string(needed) + " of the other voters have to sign, and " + std::to_string(living) + " live"});
+    } else if (voter.contested) {
+      out.waiting.push_back({what, "another ballot: the last one did not agree"});
+    } else if (holds(Guard::kPause) && input.paused) {
+      out.waiting.push_back({what, "evictions are paused"});
+    } else {
+      return removal(voter, Rule::kLeave, "it leaves on its own wish");
+    }
+  }
+  return std::nullopt;
+}
+
+// How long a dead learner keeps the only learner slot. It has more time if no other node needs the slot.
+Duration learner_slot_timeout(const MemberFacts& learner, const PlanInput& input, const MembershipSettings& rules, bool table_full) {
+  const auto joins = [](const NewcomerFacts& n) { return n.fresh && n.listed_for > Duration::zero(); };
+  const bool needed = !table_full || std::ranges::any_of(input.newcomers, joins);
+  return needed || learner.presence != Presence::kListed ? rules.ghost_after : rules.listed_grace;
+}
+
+std::optional<Change> plan_learner(const PlanInput& input, const MembershipSettings& rules, std::size_t wanted, Plan& out) {
+  const bool table_full = input.voters.size() >= wanted;
+  for (const MemberFacts& learner : input.learners) {
+    if (learner.alive && learner.leaving) return removal(learner, Rule::kGhostLearner, "this learner leaves on its own wish");
+    if (!learner.alive && (holds(Guard::kLearnerInSync) || !learner.node)) {
+      const Duration patience = learner_slot_timeout(learner, input, rules, table_full);
+      if (learner.silent_for >= patience && holds(Guard::kGhostLearner)) {
+        return removal(learner, Rule::kGhostLearner, "this learner has been silent for " + whole_seconds(learner.silent_for));
+      }
+      out.waiting.push_back(
+          {"learner " + learner.name, "silent for " + whole_seconds(learner.silent_for) + ", removed after " + whole_seconds(patience)});
+    } else if (learner.stuck_for >= rules.learner_patience && holds(Guard::kStuckLearner)) {
+      return removal(learner, Rule::kGhostLearner,
+                     "this learner has made no progress for " + whole_seconds(learner.stuck_for) + ", and there is one slot for learners");
+    } else if (table_full) {
+      out.waiting.push_back({"learner " + learner.name,
+                             input.instances == 0 ? std::string(kInstancesUnknown) : "all " + std::to_string(wanted) + " seats are taken"});
+    } else if (!learner.in_sync && holds(Guard::kLearnerInSync)) {
+      out.waiting.push_back({"promotion of " + learner.name, learner.stuck_for < seconds(5)
+                                                                 ? "it has not caught up, or has not answered within 2 s"
+                                                                 : "it has made no progress for " + whole_seconds(learner.stuck_for)});
+    } else {
+      return change_of(learner, Kind::kPromote, Rule::kSeatEmpty,
+                       std::to_string(input.voters.size()) + " of " + std::to_string(wanted) + " voters, and it has caught up");
+    }
+  }
+  return std::nullopt;
+}
+
+std::optional<Change> plan_join(const PlanInput& input, std::size_t wanted, Plan& out) {
+  const bool table_full = input.voters.size() >= wanted;
+  if (input.instances == 0) {
+    for (const NewcomerFacts& newcomer : input.newcomers)
+      out.waiting.push_back({"joining of " + newcomer.name, kInstancesUnknown, newcomer.node});
+  }
+  if (!input.learners.empty() || (table_full && !wants_standby_learner(wanted, input.instances))) return std::nullopt;
+  const MemberFacts* dead = nullptr;
+  for (const MemberFacts& voter : input.voters) {
+    if (is_dead(voter)) dead = &voter;
+  }
+  for (const NewcomerFacts& newcomer : input.newcomers) {
+    const std::string what = "joining of " + newcomer.name;
+    if (!newcomer.fresh && holds(Guard::kFreshJoins)) {
+      out.waiting.push_back({what, "it holds other data, and fluxpg deletes no data", newcomer.node});
+    } else if (newcomer.listed_for == Duration::zero() && holds(Guard::kListedJoins)) {
+      out.waiting.push_back({what, "it is not listed by the Flux API", newcomer.node});
+    } else if (dead != nullptr) {
+      out.waiting.push_back({what, "etcd refuses every addition while voter " + dead->name + " is down", newcomer.node});
+    } else {
+      Change join{Kind::kAddLearner, MemberId{}, newcomer.node, newcomer.name, newcomer.peer_url, Rule::kJoin, ""};
+      if (table_full) join.rule = Rule::kSpare;
+      join.reason = "it is listed, alive and fresh, and " +
+                    (table_full ? "a single voter would hold the only copy of etcd's data"
+                                : std::to_string(input.voters.size()) + " of " + std::to_string(wanted) + " seats are taken");
+      return join;
+    }
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Plan plan(const PlanInput& input, const MembershipSettings& rules) {
+  Plan out;
+  // Without the number of instances no voter is added. One too many would stay, and an even number of voters survives no more failures.
+  const std::size_t wanted = input.instances == 0 ? input.voters.size() : wanted_voters(rules.target_voters, input.instances);
+  if (holds(Guard::kEvicts)) out.change = plan_eviction(input, rules, out);
+  if (!out.change) out.change = plan_leave(input, out);
+  if (!out.change && holds(Guard::kPromotes)) out.change = plan_learner(input, rules, wanted, out);
+  if (!out.change) out.change = plan_join(input, wanted, out);
+  return out;
+}
+
+}  // namespace fluxpg::supervisor

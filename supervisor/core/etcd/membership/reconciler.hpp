@@ -1,0 +1,67 @@
+// Changes etcd's membership, one step at a time: plan, ballot, decision record, call.
+//
+// Only the remover plans and decides. Every voter answers ballots.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "supervisor/core/etcd/ballot/collector.hpp"
+#include "supervisor/core/etcd/ballot/etcd_relay.hpp"
+#include "supervisor/core/etcd/ballot/responder.hpp"
+#include "supervisor/core/etcd/membership/change_executor.hpp"
+#include "supervisor/core/etcd/membership/planner.hpp"
+#include "supervisor/core/etcd/membership/remover_lease.hpp"
+#include "supervisor/core/observation/eviction_count.hpp"
+#include "supervisor/core/observation/learner_progress.hpp"
+
+namespace fluxpg::supervisor {
+
+class Reconciler {
+ public:
+  // ---- inputs ----
+  // `route`: the way the ballot came; nullopt: through etcd, or it is this node's own.
+  void take(const Now& now, const Observation& observed, const verdict::Ballot& ballot, std::optional<gossip::Route> route, Effects& out);
+  void take(const Now& now, const Observation& observed, const verdict::Vote& vote) { collector_.take(now, observed, vote); }
+  // True if a ballot is open. Then the answer may be a veto.
+  bool take(const Now& now, const Observation& observed, const gossip::Answered& answered);
+  void take(const Now& now, const Observation& observed, EtcdView& view, const Purpose& purpose, const etcd::Result& result, Effects& out);
+  // An etcd answered, whatever it was asked. So that member is alive, also for each open ballot.
+  void note_life(const etcd::Header& answered) { responder_.note_life(answered); }
+
+  void tick(const Now& now, const Observation& observed, Effects& out);
+  TimePoint next_deadline() const;
+
+  // ---- for status ----
+  const RemoverLease& lease() const { return lease_; }
+  const ChangeExecutor& change() const { return change_; }
+  const BallotCollector& collector() const { return collector_; }
+  const BallotResponder& responder() const { return responder_; }
+  const EtcdRelay& relay() const { return relay_; }
+  const LearnerProgress& learner() const { return learner_; }
+  const EvictionCount& evictions() const { return evictions_; }
+  const Plan& last_plan() const { return plan_; }
+  // What the planned change waits for while no ballot and no call is under way.
+  const std::string& retries_after() const { return retries_after_; }
+
+ private:
+  void answer_ballots(const Now& now, const Observation& observed, Effects& out);
+  void decide(const Now& now, const Observation& observed, Effects& out);
+  void start_ballot(const Now& now, const Observation& observed, record::Change change, bool decides, Effects& out);
+  void follow_ballot(const Now& now, const Observation& observed, Effects& out);
+  void survey(const Now& now, const Observation& observed, const PlanInput& input, Effects& out);
+  void watch_learner(const Now& now, const Observation& observed, bool closely, Effects& out);
+
+  RemoverLease lease_;
+  ChangeExecutor change_;
+  BallotCollector collector_;
+  BallotResponder responder_;
+  EtcdRelay relay_;
+  LearnerProgress learner_;
+  EvictionCount evictions_;
+  Plan plan_;
+  TimePoint retry_decision_at_{};
+  std::string retries_after_;
+};
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,54 @@
+// What this node does when the majority of its cluster is lost, or when an operator replaced the cluster while the node was away.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "supervisor/core/etcd/recovery/rejoin.hpp"
+#include "supervisor/core/etcd/recovery/restore.hpp"
+#include "supervisor/core/etcd/recovery/survivor_survey.hpp"
+#include "supervisor/core/interface/effects.hpp"
+#include "supervisor/core/interface/status.hpp"
+#include "supervisor/core/observation/observation.hpp"
+
+namespace fluxpg::supervisor {
+
+class Recovery {
+ public:
+  // ---- inputs. True if this node has changed its cluster ----
+  void recover(const Now& now, const Observation& observed, const RecoverOrder& order, Effects& out);
+  void rejoin() { rejoin_.rejoin(); }
+  void take(const PostgresReplied& input) { survivors_.handle(input); }
+  bool take(const Observation& observed, const EtcdRestored& input, Effects& out) { return restore_.take(input, observed.state, out); }
+  bool take(const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out);
+
+  // Saves who the voters are. If the majority is lost, it also asks each survivor what data it has.
+  void remember_voters(const Now& now, const Observation& observed, Effects& out);
+  // True if this node has changed its cluster. The caller then forgets what it knows of the old one.
+  bool tick(const Now& now, const Observation& observed, Effects& out);
+
+  // Only one part at a time may start or stop etcd.
+  bool keeps_etcd_down(const NodeState& state) const { return state.is<life::Restoring>() || rejoin_.keeps_etcd_down(); }
+  // True if a founder must ask other nodes before its etcd starts.
+  bool must_ask_before_start(const Now& now, const Observation& observed) const { return rejoin_.must_ask_before_start(now, observed); }
+
+  // ---- for status ----
+  static bool majority_is_lost(const Now& now, const Observation& observed);
+  void describe_loss(const Now& now, const Observation& observed, NodeStatus& out) const;
+  std::vector<Activity> doing(const NodeState& state) const;
+  // Nodes with data of another cluster, and a recovery that failed.
+  std::vector<std::string> problems() const { return {rejoin_.problem(), restore_.problem()}; }
+  // The last `recover`, if it was refused within the last minute.
+  std::string refusal(const Now& now) const { return now.boot - refused_at_ < minutes(1) ? refused_ : ""; }
+
+ private:
+  SurvivorSurvey survivors_;
+  Restore restore_;
+  Rejoin rejoin_;
+  std::string refused_;
+  TimePoint refused_at_{};
+  TimePoint saved_at_{};
+  Epoch saved_for_;  // the decision record at that time
+};
+
+}  // namespace fluxpg::supervisor

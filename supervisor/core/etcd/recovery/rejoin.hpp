@@ -1,0 +1,53 @@
+// Moves this node to the recovered cluster, after an operator replaced the node's own cluster.
+//
+// The node archives its etcd data and joins the recovered cluster only if both are true:
+// - A voter of its own cluster signed a recovery notice. The notice is read from the recovered cluster's etcd.
+// - The live nodes with data of the old cluster are too few to be its majority.
+// A node that finds such a notice after a restart keeps its etcd stopped. Otherwise the old cluster would serve beside the new one.
+// A majority that never stopped is left alone.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "supervisor/core/etcd/recovery/supersession_lookup.hpp"
+#include "supervisor/core/interface/effects.hpp"
+#include "supervisor/core/interface/status.hpp"
+#include "supervisor/core/observation/observation.hpp"
+
+namespace fluxpg::supervisor {
+
+class Rejoin {
+ public:
+  // True if this node has changed its cluster. The caller then forgets what it read of the old one.
+  bool tick(const Now& now, const Observation& observed, Effects& out);
+  void handle(const Observation& observed, const Purpose& purpose, const etcd::Result& result) {
+    inquiry_.handle(observed, purpose, result);
+  }
+  // An operator confirmed that this node may archive its data of the old cluster, even if other nodes hold such data.
+  void rejoin() { told_ = true; }
+  // True if a founder must ask other nodes before its etcd starts, because it does not know whether its plan was committed.
+  bool must_ask_before_start(const Now& now, const Observation& observed) const;
+  bool keeps_etcd_down() const { return keeps_down_; }
+  const std::string& problem() const { return problem_; }
+  const std::vector<Activity>& doing() const { return doing_; }
+
+ private:
+  bool learn(const Observation& observed, Effects& out) const;
+  void report_foreign_clusters(const Now& now, const Observation& observed, const std::vector<const gossip::NodeInfo*>& others);
+  void wait(const Now& now, const Observation& observed, bool alone, Effects& out);
+  bool give_way(const Now& now, const Observation& observed, Effects& out);
+
+  SupersessionLookup inquiry_;
+  bool told_ = false;
+  bool gives_way_ = false;
+  bool keeps_down_ = false;
+  TimePoint few_since_ = kNever;
+  TimePoint lives_since_ = kNever;
+  TimePoint set_aside_at_{};
+  std::string problem_;
+  std::vector<Activity> doing_;
+};
+
+}  // namespace fluxpg::supervisor

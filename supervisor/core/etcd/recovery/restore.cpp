@@ -1,0 +1,125 @@
+#include "supervisor/core/etcd/recovery/restore.hpp"
+
+#include "supervisor/core/etcd/recovery/survivor_survey.hpp"
+#include "supervisor/core/interface/life_cycle.hpp"
+
+namespace fluxpg::supervisor {
+
+namespace {
+
+constexpr Duration kAskAgain = minutes(5);  // longer than a snapshot, a stop and a restore take. A second order would stop the new etcd.
+constexpr Duration kCommitEvery = seconds(3);
+constexpr std::size_t kMostWrites = 120;  // etcd takes 128 in a transaction (max-txn-ops)
+
+}  // namespace
+
+std::string Restore::begin(const Now& now, const Observation& observed, const MajorityLoss& loss, const RecoverOrder& order, Effects& out) {
+  const NodeState& state = observed.state;
+  if (state.restore_order() != nullptr) return "";
+  std::string refusal = recover_refusal(loss, observed.config.app, order);
+  if (!refusal.empty()) return refusal;
+  RestoreOrder restore;
+  restore.token = to_text(out.random().nonce());
+  restore.given_up.cluster = state.cluster();
+  restore.given_up.member = state.member();
+  restore.given_up.node = observed.self();
+  if (state.started_plan() != nullptr) restore.given_up.founding_token = state.started_plan()->token;
+  if (observed.view.founded()) restore.given_up.founding_token = observed.view.founded()->token;
+  restore.given_up.although = order.although;
+  restore.given_up.at_ms = unix_ms(now.wall);
+  for (const KnownVoter& voter : known_voters(observed)) restore.given_up.voters.push_back({voter.member, voter.node, voter.name});
+  problem_.clear();
+  asked_ = kNever;
+  out.become(begin_restore(state, std::move(restore)));
+  out.warn("an operator recovers this node: a copy of etcd cluster " + to_text(state.cluster()) + " becomes a cluster of its own");
+  return "";
+}
+
+void Restore::tick(const Now& now, const Observation& observed, Effects& out) {
+  if (observed.state.is<life::Restored>()) return commit(now, observed, out);
+  const auto* restoring = observed.state.as<life::Restoring>();
+  if (restoring == nullptr) return;
+  if (asked_ != kNever && now.boot < asked_ + kAskAgain) return;
+  asked_ = now.boot;
+  RunEtcd run = observed.own_etcd();
+  run.new_cluster = true;
+  run.token = restoring->order.token;
+  out.push(RestoreEtcd{std::move(run), "recovered-by-an-operator"});
+}
+
+bool Restore::take(const EtcdRestored& restored, const NodeState& state, Effects& out) {
+  const auto* restoring = state.as<life::Restoring>();
+  if (restoring == nullptr || restored.token != restoring->order.token) return false;
+  if (!restored.error.empty()) {
+    problem_ = "the recovery failed, and etcd's data is as it was: " + restored.error;
+    out.say(Say::Level::kError, problem_);
+    out.become(cancel_restore(state));
+    return false;
+  }
+  out.become(use_restored_data(state));
+  out.warn("the copy is restored under a new token; the old data is set aside");
+  return true;
+}
+
+// The restored keys still describe the old members. One transaction corrects them all, so no node reads a mixture.
+void Restore::commit(const Now& now, const Observation& observed, Effects& out) {
+  const EtcdView& view = observed.view;
+  const RestoreOrder& order = *observed.state.restore_order();
+  const record::RecoveryNotice& given_up = order.given_up;
+  if (now.boot < commit_at_ || !view.own_has_leader(now) || !view.list_is_current(now) || !view.keys_are_current(now)) return;
+  const etcd::Header& own = view.own()->header;
+  if (own.cluster == given_up.cluster || view.list().header.cluster != own.cluster || view.own()->leader != own.member) return;
+  const std::string& app = observed.config.app;
+  const std::string peer_url = observed.peer_url(observed.gossip.self());
+  const record::Founded founded{order.token, own.cluster, 0, {{observed.self(), observed.config.name, peer_url}}, unix_ms(now.wall)};
+  const record::Binding binding{own.member, observed.self(), observed.config.name, observed.config.address};
+  record::RecoveryNotice signed_word = given_up;
+  signed_word.successor = own.cluster;
+  signed_word.signature = observed.signing.sign(record::signed_bytes(signed_word));
+  etcd::Txn txn{
+      {{etcd::Compare::What::kCreateRevision, record::node_key(app, own.member), 0}},
+      {etcd::Put{record::founded_key(app), record::to_json(founded), {}},
+       etcd::Put{record::node_key(app, own.member), record::to_json(binding), {}},
+       etcd::Put{record::superseded_key(app, given_up.cluster), record::to_json(signed_word), {}}, etcd::Delete{record::remover_key(app)},
+       // This key names standbys that are lost. Patroni would wait for their votes before it promotes this one.
+       etcd::Delete{record::patroni_sync_key(app)}}};
+  if (view.record() && view.record()->open()) {
+    record::Record closed = *view.record();
+    closed.outcome = record::Outcome::kVoid;
+    closed.detail = "the cluster that decided it was given up by an operator";
+    closed.closed_by = observed.self();
+    closed.closed_at_ms = unix_ms(now.wall);
+    closed.epoch = view.record_revision();
+    txn.writes.push_back(etcd::Put{record::record_key(app), record::to_json(closed), {}});
+    txn.writes.push_back(etcd::Put{record::history_key(app, closed.epoch), record::to_json(closed), {}});
+  } else if (!view.record() && view.record_revision()) {
+    txn.writes.push_back(etcd::Delete{record::record_key(app)});  // unreadable: it would hold up everything
+  }
+  // Old bindings come last, because they matter least: their members have no vote any more. This node's own binding exists already if an
+  // answer was lost. It must not appear twice, because etcd refuses a transaction that writes a key twice.
+  for (const auto& [member, old] : view.bindings()) {
+    if (member != own.member && txn.writes.size() < kMostWrites) txn.writes.push_back(etcd::Delete{record::node_key(app, member)});
+  }
+  commit_at_ = now.boot + kCommitEvery;
+  out.ask_own({Purpose::Part::kRestoration}, std::move(txn), kCommitEvery);
+}
+
+// The transaction counts as done also if etcd refused it. Only this node writes that key, so an earlier attempt whose answer was lost has
+// succeeded.
+bool Restore::committed(const Observation& observed, const etcd::Result& result, Effects& out) {
+  const auto* done = result ? std::get_if<etcd::TxnResult>(&*result) : nullptr;
+  if (!observed.state.is<life::Restored>() || done == nullptr) return false;
+  if (observed.config.runs_patroni) out.push(StopPatroni{kAnotherCluster});  // before the state is saved: a crash in between repeats it
+  out.become(commit_restore(observed.state, done->header.cluster, done->header.member));
+  out.warn("recovered: this node is the only voter of a new cluster, the others can join it");
+  return true;
+}
+
+std::vector<Activity> Restore::doing(const NodeState& state) {
+  const RestoreOrder* order = state.restore_order();
+  if (order == nullptr) return {};
+  return {{"recovering from this node's copy of etcd cluster " + to_text(order->given_up.cluster),
+           state.is<life::Restored>() ? "the restored etcd to take this cluster's keys" : "the snapshot to be taken and restored"}};
+}
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,44 @@
+// The settings of an agent: its identity, the address where peers reach it, and every limit. They never change while it runs.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "discovery/listing.hpp"
+#include "gossip/core/config.hpp"
+#include "gossip/core/member.hpp"
+#include "supervisor/core/interface/settings.hpp"
+
+namespace fluxpg::supervisor {
+
+// One step of the database's first set-up: the role and its database, or a file of /docker-entrypoint-initdb.d.
+struct SetupStep {
+  std::string name;
+  std::string content = {};  // fingerprint of the file
+  bool repeatable = false;   // may run again after an interruption
+  bool operator==(const SetupStep&) const = default;
+};
+
+struct AgentConfig {
+  std::string app;
+  std::string version;
+  std::string name;                                 // such as node-198-18-0-11
+  std::string address;                              // own IPv4 address as peers reach it
+  gossip::Ports ports;                              // as peers reach them
+  std::string local_address;                        // on which this node's etcd listens; a node often cannot reach its own public address
+  std::int64_t etcd_quota = std::int64_t{2} << 30;  // of etcd's database, in bytes
+  bool shadow = false;                              // EVICTIONS=shadow
+  bool runs_patroni = true;
+  bool quorum_commit = true;  // SYNCHRONOUS=quorum
+  bool fast_failover = true;  // FAILOVER=verdict
+  std::vector<SetupStep> setup;
+  std::map<std::string, std::string> postgres_settings;  // POSTGRES_SETTINGS
+  MembershipSettings rules;
+  gossip::Config gossip;
+  discovery::ListingConfig listing;
+  std::uint64_t seed = 1;
+};
+
+}  // namespace fluxpg::supervisor

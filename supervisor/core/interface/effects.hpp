@@ -1,0 +1,104 @@
+// Collects what the parts of the agent ask for in one step. Each answer of etcd returns to the part that asked.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "base/guard.hpp"
+#include "base/random.hpp"
+#include "supervisor/core/interface/action.hpp"
+
+namespace fluxpg::supervisor {
+
+// Which part asked.
+struct Purpose {
+  enum class Part : std::uint8_t {
+    kView,
+    kLease,
+    kChange,
+    kVote,
+    kFounding,
+    kOperator,
+    kLearner,
+    kSurvey,
+    kRestoration,
+    kLookup,
+    kMaintenance,
+    kRelay,
+    kSilent,
+    kPatroniDefaults,
+    kDatabaseSetup,
+    kFailover,
+    kReplicaClone
+  } part = Part::kView;
+  std::uint32_t step = 0;  // of that part's own enumeration
+  Nonce ballot;            // for kVote and kRelay
+
+  Purpose() = default;
+  template <class Step = int>
+  Purpose(Part asks, Step its_step = {}, Nonce its_ballot = {})
+      : part(asks), step(static_cast<std::uint32_t>(its_step)), ballot(its_ballot) {}
+};
+
+class Effects {
+ public:
+  // `state`: what the node remembers. It must outlive this object, and nothing else changes it.
+  Effects(NodeState& state, std::uint64_t seed) : state_(state), random_(seed) {}
+  Effects(const Effects&) = delete;
+  Effects& operator=(const Effects&) = delete;
+
+  // The only way to change what the node remembers. Every action after this one waits until `next` is on disk.
+  void become(NodeState next) {
+    state_ = std::move(next);
+    if (holds(Guard::kPromiseDurable)) push(Persist{state_});
+  }
+  template <class Each>
+  void push(Each&& action) {
+    if (actions_.empty()) actions_.reserve(kMostly);
+    actions_.emplace_back(std::forward<Each>(action));
+  }
+  void say(Say::Level level, std::string text, Say::Event event = Say::Event::kNone) { push(Say{level, std::move(text), event}); }
+  void info(std::string text, Say::Event event = Say::Event::kNone) { say(Say::Level::kInfo, std::move(text), event); }
+  void warn(std::string text, Say::Event event = Say::Event::kNone) { say(Say::Level::kWarning, std::move(text), event); }
+
+  void ask(Purpose purpose, EtcdTarget target, etcd::Call call, Duration deadline) {
+    const RequestId id = number();
+    pending_.emplace(id, purpose);
+    push(AskEtcd{id, std::move(target), std::move(call), deadline});
+  }
+  void ask_own(Purpose purpose, etcd::Call call, Duration deadline) { ask(purpose, EtcdTarget{}, std::move(call), deadline); }
+
+  // Gossip pings this node at the end of the step.
+  void probe(const NodeId& node, bool wants_statement) { probes_.push_back({node, wants_statement}); }
+  std::vector<gossip::ProbeNow> take_probes() { return std::exchange(probes_, {}); }
+
+  RequestId number() { return RequestId{++last_id_}; }
+  Random& random() { return random_; }
+  // Late answers are ignored from now on.
+  void forget() { pending_.clear(); }
+
+  // The purpose of an answered request. nullopt: no part waits for the answer.
+  std::optional<Purpose> answered(RequestId id) {
+    const auto found = pending_.find(id);
+    if (found == pending_.end()) return std::nullopt;
+    const Purpose purpose = found->second;
+    pending_.erase(found);
+    return purpose;
+  }
+
+  Actions take() { return std::exchange(actions_, {}); }
+
+ private:
+  static constexpr std::size_t kMostly = 4;  // actions of one step; more is possible
+  NodeState& state_;
+  Random random_;
+  Actions actions_;
+  std::vector<gossip::ProbeNow> probes_;
+  std::map<RequestId, Purpose> pending_;
+  std::uint64_t last_id_ = 0;
+};
+
+}  // namespace fluxpg::supervisor

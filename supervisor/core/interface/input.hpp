@@ -1,0 +1,111 @@
+// Everything that can happen to an agent: messages, answers, what runs on its host, and an operator's commands.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+
+#include "discovery/types.hpp"
+#include "etcdctl-adapter/types.hpp"
+#include "gossip/core/node.hpp"
+#include "supervisor/core/interface/majority_loss.hpp"
+
+namespace fluxpg::supervisor {
+
+// Connects an answer with the AskEtcd or AskPostgres that it belongs to.
+using RequestId = StrongNumber<struct RequestIdTag>;
+
+struct Tick {};
+struct MessageReceived {
+  gossip::Route route;
+  gossip::Message message;
+};
+struct ConnectionLost {
+  Endpoint endpoint;
+  bool refused = false;
+};
+struct ListingAnswered {
+  discovery::Answer answer;
+};
+// `instances` of the app's specification; from the Flux API or EXPECTED_NODES.
+struct InstancesKnown {
+  std::uint32_t instances = 0;
+};
+struct EtcdReplied {
+  RequestId id;
+  etcd::Result result;
+};
+struct Process {
+  enum class State : std::uint8_t { kUnknown, kStopped, kStarting, kRunning, kExited } state = State::kUnknown;
+  int exit_code = 0;  // when kExited
+  bool is_up() const { return state == State::kStarting || state == State::kRunning; }
+  bool is_down() const { return state == State::kStopped || state == State::kExited; }
+  bool operator==(const Process&) const = default;
+};
+// What supervisord reports about etcd and Patroni, and which data is on disk. The processes are read about once a second, the
+// disk at least every 5 s.
+struct HostStatus {
+  Process etcd;
+  Process patroni;
+  bool etcd_data = false;       // a write-ahead log exists in the etcd data directory
+  bool postgres_data = false;   // PG_VERSION exists
+  std::string unreadable;       // why a data directory cannot be read; then the two fields above mean nothing
+  bool etcd_elsewhere = false;  // etcd listens on an old address of this node
+  bool operator==(const HostStatus&) const = default;
+};
+// This node's PostgreSQL. `timeline` and `lsn` are the end of the log on disk, which is read while Patroni is stopped. 0: not known.
+struct PostgresSeen : PostgresPlace {
+  bool operator==(const PostgresSeen&) const = default;
+};
+// The answer to AskPostgres. nullopt: that node's Patroni does not answer.
+struct PostgresReplied {
+  RequestId id;
+  std::optional<PostgresPlace> place;
+};
+// The end of a RestoreEtcd. With an `error`, etcd's data is as it was before.
+struct EtcdRestored {
+  std::string token;
+  std::string error;
+};
+struct OperatorCommand {
+  enum class What : std::uint8_t {
+    kPauseEvictions,
+    kResumeEvictions,
+    kFoundWithout,
+    kRecover,
+    kRejoin,
+    kLeave,
+    kCancelLeave
+  } what = What::kPauseEvictions;
+  std::string address = {};   // kFoundWithout
+  RecoverOrder recover = {};  // kRecover
+};
+struct StopRequested {};
+// The answer to SwitchOver. kNobody: no other node can become the primary.
+struct SwitchoverAnswered {
+  enum class Outcome : std::uint8_t { kAgreed, kFailed, kNobody } outcome = Outcome::kFailed;
+  std::string text;
+};
+struct WalReceiverEnded {
+  std::string error;  // empty: PostgreSQL no longer receives
+};
+// The answer to RunSetupStep. An empty `error` means success.
+struct SetupStepEnded {
+  std::string error;
+};
+// Whether this node's PostgreSQL can never follow the primary again, because their WAL does not fit together.
+struct ReplicaSeen {
+  bool wal_is_lost = false;
+};
+// Patroni deletes this node's PostgreSQL data and copies the primary's.
+struct CloneStarted {};
+// PostgreSQL starts with POSTGRES_SETTINGS, or `error` says why not.
+struct PostgresSettingsChecked {
+  std::string error;
+};
+using Input = std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown, EtcdReplied, HostStatus, PostgresSeen,
+                           PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, SwitchoverAnswered, WalReceiverEnded,
+                           SetupStepEnded, ReplicaSeen, CloneStarted, PostgresSettingsChecked>;
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,152 @@
+// What a node remembers after a restart: state.json in DATA_DIR. The agent saves it before it does anything that depends on it.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "base/ids.hpp"
+#include "gossip/verdict/types.hpp"
+#include "supervisor/core/record/record.hpp"
+
+namespace fluxpg::supervisor {
+
+struct Peer {
+  NodeId id;
+  std::string address;
+  std::uint16_t gossip_port = 0;
+  bool operator==(const Peer&) const = default;
+};
+// An operator told this node to leave the cluster for good.
+struct LeaveState {
+  enum class Stage : std::uint8_t { kHandsOver, kConsents, kLeft } stage = Stage::kHandsOver;
+  std::int64_t since_ms = 0;  // unix time at which this stage began, for people
+  bool operator==(const LeaveState&) const = default;
+};
+// A voter as etcd last listed it.
+struct KnownVoter {
+  MemberId member;
+  NodeId node;  // zero: no key is bound to it
+  std::string name;
+  std::string address;
+  std::int64_t silent_since_ms = 0;  // unix time; 0: it lived when this was written
+  // True if its promotion or removal was decided, and no member list has shown the result yet.
+  bool uncertain = false;
+  bool operator==(const KnownVoter&) const = default;
+};
+struct KnownLearner {
+  MemberId member;
+  NodeId node;  // zero: no key is bound to it
+  std::string name;
+  bool complete = false;  // only for this node itself: its etcd data has Patroni's keys
+  bool operator==(const KnownLearner&) const = default;
+};
+// A restarted etcd without a leader does not return its member list. So the node remembers what it needs to judge a lost majority.
+struct ClusterMemory {
+  ClusterId cluster;
+  std::vector<KnownVoter> voters = {};
+  std::vector<KnownLearner> learners = {};  // each may have been promoted since
+  ClusterId rejected_recovery = {};         // claims to replace this cluster, whose majority lived on; zero: none
+  bool operator==(const ClusterMemory&) const = default;
+};
+// An operator's `recover` on this node.
+struct RestoreOrder {
+  record::RecoveryNotice given_up;  // successor and signature are added when the restored etcd is known
+  std::string token;                // of the new cluster
+  bool operator==(const RestoreOrder&) const = default;
+};
+
+// The states of a node's membership. life_cycle.hpp has the only functions that lead from one to another.
+namespace life {
+
+// The node belongs to no cluster. It may bootstrap one, or join one.
+struct Unattached {
+  ClusterId preferred = {};  // the recovered cluster that it gave its data up for; zero: any
+  bool operator==(const Unattached&) const = default;
+};
+// The node agreed to a bootstrap plan. etcd was not started for it.
+struct Promised {
+  verdict::FoundingPlan plan;
+  bool operator==(const Promised&) const = default;
+};
+// etcd was started for the plan. The node does not know yet whether the plan was committed.
+struct Bootstrapping {
+  verdict::FoundingPlan plan;
+  bool operator==(const Bootstrapping&) const = default;
+};
+// The plan was not committed. Its etcd is being stopped, and its data archived.
+struct Abandoning {
+  verdict::FoundingPlan plan;
+  bool operator==(const Abandoning&) const = default;
+};
+// A voter or learner. Its etcd has data, or is about to join with an empty disk.
+struct Member {
+  ClusterMemory memory;
+  MemberId id;
+  std::optional<verdict::FoundingPlan> plan = {};  // the plan by which this node created the cluster; nullopt: it joined later
+  bool operator==(const Member&) const = default;
+};
+// The cluster removed this node, and its etcd data is gone. It joins only this cluster again.
+struct Evicted {
+  ClusterMemory memory;
+  bool operator==(const Evicted&) const = default;
+};
+// A copy of the etcd data is being made a cluster of its own.
+struct Restoring {
+  Member before;
+  RestoreOrder order;
+  bool operator==(const Restoring&) const = default;
+};
+// etcd runs on that copy. Its keys still describe the old cluster.
+struct Restored {
+  RestoreOrder order;
+  bool operator==(const Restored&) const = default;
+};
+
+}  // namespace life
+
+using LifeCycle = std::variant<life::Unattached, life::Promised, life::Bootstrapping, life::Abandoning, life::Member, life::Evicted,
+                               life::Restoring, life::Restored>;
+const char* to_text(const LifeCycle& life);  // "unattached", …
+
+struct NodeState {
+  std::string app;
+  Incarnation incarnation_limit;
+  LifeCycle life;
+  std::string abandoned_token;      // of the last plan that this node abandoned: its etcd never starts again with an empty disk
+  ClusterId recovered_from;         // the cluster that an operator replaced with this node's copy; zero: none
+  std::vector<Peer> peers;          // addresses of the other nodes, so that this node finds them without the Flux API
+  std::optional<LeaveState> leave;  // nullopt: the node does not leave
+  // PostgreSQL's data here belongs to a cluster that was given up. It must be copied from the primary again, because both clusters may have
+  // used the same timeline for different writes.
+  bool clones_postgres = false;
+  bool operator==(const NodeState&) const = default;
+
+  template <class State>
+  bool is() const {
+    return std::holds_alternative<State>(life);
+  }
+  template <class State>
+  const State* as() const {
+    return std::get_if<State>(&life);
+  }
+  // nullptr: this node belongs to no cluster.
+  const ClusterMemory* memory() const;
+  ClusterId cluster() const;  // zero: it belongs to none
+  MemberId member() const;    // zero: it is no member
+  const std::vector<KnownVoter>& voters() const;
+  const std::vector<KnownLearner>& learners() const;
+  // The bootstrap plan that this node promised, or created its cluster by. nullptr: none.
+  const verdict::FoundingPlan* plan() const;
+  // The same, but nullptr if etcd was never started for it.
+  const verdict::FoundingPlan* started_plan() const { return is<life::Promised>() ? nullptr : plan(); }
+  // The unfinished `recover`. nullptr: none.
+  const RestoreOrder* restore_order() const;
+
+  bool consents() const { return leave && leave->stage != LeaveState::Stage::kHandsOver; }
+  bool left() const { return leave && leave->stage == LeaveState::Stage::kLeft; }
+};
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,117 @@
+// What `fluxpgctl status` and the metrics show. supervisor/daemon/report turns it into text.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/names.hpp"
+#include "gossip/core/member.hpp"
+#include "supervisor/core/interface/majority_loss.hpp"
+#include "supervisor/core/record/patroni_cluster.hpp"
+#include "supervisor/core/record/record.hpp"
+
+namespace fluxpg::supervisor {
+
+enum class Health : std::uint8_t { kHealthy, kDegraded, kMajorityLost };
+enum class EtcdRole : std::uint8_t { kNone, kVoter, kLearner };
+enum class BallotState : std::uint8_t { kNone, kCollecting, kDead, kVetoed, kNotEnough };
+enum class Evictions : std::uint8_t { kEnforced, kShadow, kPaused };
+
+struct MemberRow {
+  NodeId node;  // zero: an etcd member that no node claims
+  std::string name;
+  std::string endpoint;                 // ADDRESS:GOSSIP_PORT
+  std::optional<gossip::State> gossip;  // nullopt: never heard of
+  double gossip_for_seconds = 0;
+  Incarnation incarnation;
+  MemberId member;  // 0: none
+  EtcdRole role = EtcdRole::kNone;
+  bool leader = false;
+  PostgresRole postgres = PostgresRole::kUnknown;
+  discovery::Presence listed = discovery::Presence::kUnknown;
+  std::string version;
+  std::string note;  // one sentence, such as "live but unlisted"; empty: nothing special
+};
+
+struct MatrixLink {
+  NodeId from;
+  NodeId to;
+  gossip::LinkState state = gossip::LinkState::kUnknown;
+  std::uint32_t rtt_ms = 0;
+};
+
+// The running or latest ballot.
+struct BallotView {
+  MemberId victim;
+  std::string victim_name;
+  std::size_t dead_votes = 0;
+  std::size_t needed = 0;
+  BallotState state = BallotState::kNone;
+  std::string detail;  // which voters vetoed, and whose votes are missing
+  std::vector<verdict::Vote> votes;
+  double seconds_ago = 0;
+};
+
+// One line under "Now" in `status`.
+struct Activity {
+  std::string what;
+  std::string waits_for;  // empty: nothing
+  NodeId newcomer = {};   // the joining node, if there is one
+};
+
+// `fluxpgctl leave` on this node.
+struct LeaveView {
+  enum class State : std::uint8_t { kHandingOver, kConsented, kLeft, kRefused } state = State::kHandingOver;
+  std::string detail;         // what it waits for, or why it was refused
+  std::int64_t since_ms = 0;  // unix time; 0 if refused
+};
+
+// A file system that holds data.
+struct Volume {
+  std::string path;
+  std::uint64_t free_bytes = 0;
+  std::uint64_t bytes = 0;
+};
+
+struct NodeStatus {
+  std::string app;
+  std::string version;
+  Health health = Health::kDegraded;
+  std::vector<std::string> problems;  // one sentence each, the worst first
+  std::size_t voters = 0;
+  std::size_t voters_live = 0;
+  int failures_survivable = 0;
+  ClusterId cluster;
+  NodeId self;
+  std::string self_name;
+  std::optional<NodeId> remover;
+  Epoch epoch;
+  std::optional<record::Record> open_decision;
+  Evictions evictions = Evictions::kEnforced;
+  std::optional<MajorityLoss> loss;  // when the majority is lost
+  std::vector<MemberRow> members;
+  std::vector<NodeId> nodes;
+  std::vector<MatrixLink> links;
+  std::vector<Activity> doing;
+  std::optional<BallotView> ballot;
+  std::optional<LeaveView> leave;
+  std::vector<Volume> volumes;
+  std::string slow_failover;                      // why a failover would wait for Patroni's leader key to expire; empty: it would not
+  record::ReplacedPrimary replaced;               // the last primary that was replaced within seconds; without a name: none yet
+  std::string backups;                            // the newest backup; empty: backups are off
+  std::vector<record::Record> history;            // newest first
+  std::map<std::string, std::uint64_t> counters;  // "discovery_bad_answers.html", "verdict.vetoes", …
+};
+
+inline const char* to_text(Health health) { return name_of(health, {"healthy", "degraded", "majority_lost"}); }
+inline const char* to_text(EtcdRole role) { return name_of(role, {"none", "voter", "learner"}); }
+inline const char* to_text(BallotState state) {
+  return name_of(state, {"none", "collecting", "agreed dead", "vetoed", "not enough votes"});
+}
+inline const char* to_text(LeaveView::State state) { return name_of(state, {"handing over", "consented", "left", "refused"}); }
+inline const char* to_text(Evictions evictions) { return name_of(evictions, {"enforce", "shadow", "paused"}); }
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,225 @@
+#include "supervisor/core/observation/observer.hpp"
+
+#include <algorithm>
+
+#include "base/guard.hpp"
+#include "supervisor/core/observation/attestation.hpp"
+
+namespace fluxpg::supervisor {
+
+namespace {
+constexpr Duration kAskAllEvery = seconds(10);
+constexpr Duration kAskRefusingEvery = seconds(2);  // daemons whose etcd did not work
+constexpr Duration kAskSilentEvery = seconds(2);    // etcds of silent voters
+}  // namespace
+
+Observer::Observer(const AgentConfig& config, const Signing& signing, const NodeState& state, gossip::NodeInfo self,
+                   std::uint64_t gossip_seed, const Now& now)
+    : config_(config),
+      signing_(signing),
+      state_(state),
+      started_(now.boot),
+      health_(now),
+      gossip_(config.gossip, std::move(self), state.incarnation_limit, gossip_seed, now),
+      listing_(config.listing),
+      cluster_{EtcdView(config.app, config.rules.history)} {
+  gossip_.set_statement_source(&Observer::statement, this);
+}
+
+Observation Observer::observed(const Now& now) const {
+  return {config_,
+          signing_,
+          gossip_,
+          listing_,
+          cluster_.view,
+          state_,
+          cluster_.liveness,
+          cluster_.unclaimed_since,
+          started_,
+          instances_,
+          health_.unwell(now),
+          stopping_,
+          cluster_.majority_heard_since,
+          cluster_.leaderless_since,
+          host_,
+          host_known_,
+          postgres_,
+          settings_};
+}
+
+// ---- inputs ----
+
+bool Observer::take(const Now& now, const MessageReceived& input, Effects& out) {
+  if (const auto* ping = std::get_if<gossip::Ping>(&input.message)) links_.pinged(now.boot, ping->from);
+  return note(now, gossip_.receive(now, input.route, input.message), out);
+}
+
+bool Observer::take(const HostStatus& input, Effects& out) {
+  if (host_known_ && host_.etcd.state == Process::State::kRunning && input.etcd.state == Process::State::kExited) {
+    out.warn("etcd ended with exit code " + std::to_string(input.etcd.exit_code));
+  }
+  const bool news = !host_known_ || input != host_;
+  host_ = input;
+  host_known_ = true;
+  return news;
+}
+
+void Observer::take(const PostgresSettingsChecked& input, Effects& out) {
+  settings_ = input;
+  if (input.error.empty()) return;
+  settings_->error = "POSTGRES_SETTINGS is not used, and PostgreSQL keeps its settings: " + input.error;
+  out.warn(settings_->error);
+}
+
+void Observer::note_life(const Now& now, const etcd::Header& answered) {
+  const EtcdView& view = cluster_.view;
+  if (!view.has_list() || answered.cluster != view.list().header.cluster) return;
+  const auto bound = view.bindings().find(answered.member);
+  if (bound != view.bindings().end()) cluster_.liveness.answered(bound->second.node, now.boot);
+}
+
+// The signed status of this node's etcd, for another daemon.
+std::optional<gossip::Statement> Observer::statement(void* self, const Now& now, const Nonce& nonce) {
+  const Observer& observer = *static_cast<Observer*>(self);
+  const EtcdView& view = observer.cluster_.view;
+  if (!view.own()) return std::nullopt;
+  const etcd::Header& header = view.own()->header;
+  return make_statement(observer.signing_, nonce, header.member, header.cluster, now.boot - view.own_at());
+}
+
+bool Observer::note(const Now& now, gossip::Effects effects, Effects& out) {
+  bool news = false;
+  for (gossip::Effect& effect : effects) {
+    if (auto* send = std::get_if<gossip::SendTo>(&effect)) {
+      out.push(std::move(*send));
+    } else if (auto* reserve = std::get_if<gossip::ReserveIncarnations>(&effect)) {
+      NodeState next = state_;
+      if (holds(Guard::kIncarnationDurable)) next.incarnation_limit = reserve->limit;
+      out.become(std::move(next));
+    } else if (auto* changed = std::get_if<gossip::StateChanged>(&effect)) {
+      news = true;
+      out.info(observed(now).name_of(changed->id) + " is " + to_text(changed->to) + ": " + changed->why);
+      const auto gone = [](gossip::State state) { return state == gossip::State::kDead || state == gossip::State::kLeft; };
+      if (gone(changed->to)) cluster_.liveness.died(changed->id, now.boot);
+      if (!gone(changed->to) && (gone(changed->from) || changed->from == changed->to)) cluster_.liveness.returned(changed->id, now.boot);
+    } else if (auto* conflict = std::get_if<gossip::IdentityConflict>(&effect)) {
+      const bool own = conflict->id == signing_.id();
+      const gossip::NodeInfo* known = observed(now).info(conflict->id);
+      if (!own && holds(Guard::kCopyIsNoSilence)) cluster_.liveness.has_copy(conflict->id, now.boot);
+      if (duplicate_ids_.heard(now.boot, conflict->id, conflict->other, own, known == nullptr ? Endpoint{} : known->gossip_endpoint())) {
+        out.say(Say::Level::kError,
+                to_text(conflict->other) + " speaks with the identity of " + (own ? "this node" : observed(now).name_of(conflict->id)));
+      }
+    } else if (auto* answered = std::get_if<gossip::Answered>(&effect)) {
+      note(now, *answered);
+      answers_.push_back(*answered);
+    }
+  }
+  return news;
+}
+
+void Observer::note(const Now& now, const gossip::Answered& answered) {
+  const gossip::NodeInfo* info = observed(now).info(answered.id);
+  const bool confirms =
+      answered.statement && info != nullptr && info->member &&
+      vouches(*answered.statement, answered.nonce, answered.id, info->member, info->cluster, config_.rules.statement_age, signing_);
+  if (confirms) {
+    cluster_.liveness.note(answered.id, now.boot);
+  } else if (answered.asked_for_statement) {
+    cluster_.liveness.refused(answered.id, now.boot);
+  }
+}
+
+// ---- looking around ----
+
+void Observer::look(const Now& now, Effects& out) {
+  EtcdView& view = cluster_.view;
+  links_.look(now.boot, gossip_);
+  const bool reads = now.boot >= view.next_deadline();
+  view.tick(now, reads ? remotes(now) : std::vector<EtcdTarget>{}, state_.cluster(), out);
+  if (view.own_has_leader(now)) {
+    cluster_.leaderless_since = kNever;
+  } else if (cluster_.leaderless_since == kNever) {
+    cluster_.leaderless_since = now.boot;
+  }
+  track_members(now);
+  if (view.has_list() && !observed(now).hears_majority(now)) {
+    cluster_.majority_heard_since = kNever;
+  } else if (view.has_list() && cluster_.majority_heard_since == kNever) {
+    cluster_.majority_heard_since = now.boot;
+  }
+  if (view.own_answers(now)) duplicate_ids_.serves();
+}
+
+// The etcds that this node reads beside its own. A member reads only its own cluster. A node that archived its data for a recovered cluster
+// prefers that one. If no node of it is left, it may have been replaced in turn, so the node reads any cluster.
+std::vector<EtcdTarget> Observer::remotes(const Now& now) const {
+  if (state_.restore_order() != nullptr) return {};
+  const auto* unattached = state_.as<life::Unattached>();
+  const ClusterId wanted = unattached == nullptr ? state_.cluster() : unattached->preferred;
+  std::vector<EtcdTarget> preferred, others;
+  for (const gossip::NodeInfo* info : observed(now).with_etcd()) {
+    const bool same = !wanted || info->cluster == wanted;
+    (same ? preferred : others).push_back(Observation::etcd_of(*info));
+  }
+  return preferred.empty() && !state_.cluster() ? others : preferred;
+}
+
+// Remembers since when an etcd member has no known node, and whether a voter is silent.
+void Observer::track_members(const Now& now) {
+  const EtcdView& view = cluster_.view;
+  cluster_.has_silent_voter = false;
+  if (!view.has_list()) return;
+  const Observation facts = observed(now);
+  std::map<MemberId, TimePoint> still;
+  for (const etcd::Member& member : view.list().members) {
+    const NodeId node = facts.node_of(member.id);
+    if (!member.learner && !facts.alive(node)) cluster_.has_silent_voter = true;
+    if (const std::string address = facts.address_of(node); !address.empty()) listing_.expect(now, address);
+    if (node && (node == signing_.id() || gossip_.members().count(node) > 0)) continue;
+    const auto known = cluster_.unclaimed_since.find(member.id);
+    still[member.id] = known == cluster_.unclaimed_since.end() ? now.boot : known->second;
+  }
+  cluster_.unclaimed_since = std::move(still);
+}
+
+void Observer::ask_others(const Now& now, Effects& out) {
+  const Observation facts = observed(now);
+  const bool everybody = now.boot >= ask_all_at_;
+  if ((everybody || now.boot >= ask_refusing_at_) && (facts.view.has_list() || !facts.members_of_other_clusters().empty())) {
+    if (everybody) ask_all_at_ = now.boot + kAskAllEvery;
+    ask_refusing_at_ = now.boot + kAskRefusingEvery;
+    std::vector<NodeId> targets;
+    for (const auto& [id, member] : gossip_.members()) {
+      if (member.state != gossip::State::kAlive || !member.info.member) continue;
+      if (everybody || facts.liveness.refuses(id, now.boot)) targets.push_back(id);
+    }
+    for (const NodeId& id : targets) take(now, gossip::ProbeNow{id, true}, out);
+  }
+  if (now.boot < ask_silent_at_ || !cluster_.has_silent_voter || !facts.view.has_list()) return;
+  ask_silent_at_ = now.boot + kAskSilentEvery;
+  for (const MemberId voter : facts.view.electorate().voters) {
+    const NodeId node = facts.node_of(voter);
+    if (!node || facts.alive(node)) continue;
+    // After a restart of this daemon, gossip may not know the node yet.
+    if (auto etcd = facts.etcd_of(voter, node)) out.ask({Purpose::Part::kSilent}, std::move(*etcd), etcd::GetStatus{}, seconds(2));
+  }
+}
+
+std::vector<std::string> Observer::problems(const Now& now) const {
+  std::vector<std::string> problems = duplicate_ids_.problems(now.boot);
+  for (std::string& problem : links_.problems(now.boot, gossip_)) problems.push_back(std::move(problem));
+  return problems;
+}
+
+bool Observer::starts_new_cluster() {
+  const std::string plan = state_.is<life::Bootstrapping>() ? state_.plan()->token : "";
+  const bool starts = std::exchange(started_plan_, plan) != plan && !plan.empty();
+  const EtcdView& view = cluster_.view;
+  return starts && view.has_list() && (!view.founded() || view.founded()->token != plan);
+}
+
+// The version goes on, so that no part takes the facts about the new cluster for those that it has seen.
+void Observer::forget_cluster() { cluster_ = Cluster{EtcdView(config_.app, config_.rules.history, cluster_.view.version() + 1)}; }
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,111 @@
+// Collects what this node knows. Facts change only here. All other parts read them as a const Observation.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "gossip/core/asymmetric_links.hpp"
+#include "supervisor/core/observation/duplicate_ids.hpp"
+#include "supervisor/core/observation/local_health.hpp"
+#include "supervisor/core/observation/observation.hpp"
+
+namespace fluxpg::supervisor {
+
+class Observer {
+ public:
+  // `config`, `signing` and `state` must outlive this object.
+  Observer(const AgentConfig& config, const Signing& signing, const NodeState& state, gossip::NodeInfo self, std::uint64_t gossip_seed,
+           const Now& now);
+  Observer(const Observer&) = delete;
+  Observer& operator=(const Observer&) = delete;
+
+  Observation observed(const Now& now) const;
+
+  // ---- 1. Inputs. True if an input brings news, so that a step is due. ----
+
+  // `promised`: when this node said that it would be called at the latest.
+  void woke_up(const Now& now, TimePoint promised) { health_.note(now, promised, config_.rules.unwell_dwell); }
+  bool take(const Now& now, const gossip::Event& event, Effects& out) { return note(now, gossip_.handle(now, event), out); }
+  bool take(const Now& now, const MessageReceived& input, Effects& out);
+  void take(const Now& now, const gossip::NodeInfo& announcement, Effects& out) { note(now, gossip_.announce(now, announcement), out); }
+  void take(const Now& now, const ListingAnswered& input) { listing_.handle(now, input.answer); }
+  bool take(const InstancesKnown& input) { return std::exchange(instances_, input.instances) != input.instances; }
+  bool take(const HostStatus& input, Effects& out);
+  bool take(const PostgresSeen& input) { return std::exchange(postgres_, input) != input; }
+  void take(const PostgresSettingsChecked& input, Effects& out);
+  void take(const StopRequested&) { stopping_ = true; }
+  // An answer to this node's own reading of etcd.
+  bool take(const Now& now, const Purpose& purpose, const etcd::Result& result, Effects& out) {
+    return cluster_.view.handle(now, purpose, result, out);
+  }
+  // An etcd answered, whatever it was asked.
+  void note_life(const Now& now, const etcd::Header& answered);
+  // The answers of other nodes since the last call. They are evidence for open ballots.
+  std::vector<gossip::Answered> take_answers() { return std::exchange(answers_, {}); }
+
+  // ---- 2. At the beginning of a step ----
+
+  void look(const Now& now, Effects& out);
+  // Asks the live daemons for a signed status of their etcd, and the etcds of silent voters for an answer.
+  void ask_others(const Now& now, Effects& out);
+
+  // When look() is due, and when gossip is.
+  TimePoint next_look() const { return cluster_.view.next_deadline(); }
+  TimePoint next_tick() const { return gossip_.next_deadline(); }
+  // For parts that have written to etcd.
+  EtcdView& view() { return cluster_.view; }
+  // A voter's daemon does not answer gossip.
+  bool has_silent_voter() const { return cluster_.has_silent_voter; }
+  // Another live node answers with this node's id, and this node may be the copy.
+  bool is_copy() const { return duplicate_ids_.keeps_etcd_down(); }
+  // Nodes with one id, and links that work in one direction only.
+  std::vector<std::string> problems(const Now& now) const;
+
+  // True once, when this node starts etcd as a founder and what it read belongs to an earlier cluster.
+  bool starts_new_cluster();
+  // This node has changed its cluster.
+  void forget_cluster();
+
+ private:
+  // What is known of one etcd cluster.
+  struct Cluster {
+    EtcdView view;
+    Liveness liveness = {};
+    std::map<MemberId, TimePoint> unclaimed_since = {};
+    bool has_silent_voter = false;
+    TimePoint majority_heard_since = kNever;
+    TimePoint leaderless_since = kNever;
+  };
+  static std::optional<gossip::Statement> statement(void* self, const Now& now, const Nonce& nonce);
+  bool note(const Now& now, gossip::Effects effects, Effects& out);
+  void note(const Now& now, const gossip::Answered& answered);
+  std::vector<EtcdTarget> remotes(const Now& now) const;
+  void track_members(const Now& now);
+
+  const AgentConfig& config_;
+  const Signing& signing_;
+  const NodeState& state_;
+  TimePoint started_;
+  LocalHealth health_;
+  gossip::Node gossip_;
+  discovery::Listing listing_;
+  Cluster cluster_;
+  std::uint32_t instances_ = 0;
+  HostStatus host_;
+  bool host_known_ = false;
+  PostgresSeen postgres_;
+  std::optional<PostgresSettingsChecked> settings_;
+  bool stopping_ = false;
+  DuplicateIds duplicate_ids_;
+  gossip::AsymmetricLinks links_;
+  std::vector<gossip::Answered> answers_;
+  std::string started_plan_;  // token of the bootstrap plan that etcd was started for
+  TimePoint ask_all_at_{};
+  TimePoint ask_refusing_at_{};
+  TimePoint ask_silent_at_{};
+};
+
+}  // namespace fluxpg::supervisor

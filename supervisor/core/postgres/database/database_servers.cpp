@@ -1,0 +1,74 @@
+#include "supervisor/core/postgres/database/database_servers.hpp"
+
+#include <algorithm>
+
+#include "base/search.hpp"
+
+namespace fluxpg::supervisor {
+
+namespace {
+
+constexpr Duration kSilentStays = minutes(15);  // PostgreSQL may run although the daemon is down
+constexpr Duration kFindsEachOther = minutes(1);
+
+bool is_gone(const gossip::MemberView& member) { return member.state == gossip::State::kDead || member.state == gossip::State::kLeft; }
+
+bool may_serve(const Now& now, const Observation& observed, const gossip::MemberView& member) {
+  const ClusterId own = observed.state.cluster();
+  if (own && member.info.cluster && member.info.cluster != own) return false;  // that cluster may have its own primary
+  if (!is_gone(member) || now.boot - member.since < kSilentStays) return true;
+  return std::ranges::any_of(observed.view.bindings(), [&](const auto& bound) { return bound.second.node == member.info.id; });
+}
+
+void add(std::vector<DatabaseServer>& servers, DatabaseServer server) {
+  if (servers.size() < kMaxDatabaseServers && !contains(servers, server)) servers.push_back(std::move(server));
+}
+
+}  // namespace
+
+std::vector<DatabaseServer> remembered_servers(const AgentConfig& config, const NodeState& state) {
+  std::vector<DatabaseServer> servers;
+  // All instances of an app have the same ports, because the Flux specification fixes them.
+  for (const Peer& peer : state.peers) {
+    if (peer.address != config.address) add(servers, {{peer.address, config.ports.postgres}, {peer.address, config.ports.patroni}});
+  }
+  return servers;
+}
+
+std::vector<DatabaseServer> database_servers(const Now& now, const Observation& observed, const std::vector<DatabaseServer>& before) {
+  const auto& members = observed.gossip.members();
+  std::vector<DatabaseServer> servers;
+  servers.reserve(members.size());
+  for (const bool gone : {false, true}) {  // live nodes first, because the number is limited
+    for (const auto& [id, member] : members) {
+      const gossip::NodeInfo& info = member.info;
+      if (is_gone(member) != gone || info.address == observed.config.address || !may_serve(now, observed, member)) continue;
+      add(servers, {{info.address, info.ports.postgres}, {info.address, info.ports.patroni}});
+    }
+  }
+  const auto is_taken = [&members](const std::string& address) {
+    return std::ranges::any_of(members, [&address](const auto& member) { return member.second.info.address == address; });
+  };
+  // Gossip has one address per node. If a node's volume was copied, that may be the copy's, so the node is also asked where it joined.
+  for (const auto& [member, binding] : observed.view.bindings()) {
+    const gossip::MemberView* heard = observed.heard(binding.node);
+    if (heard == nullptr || !may_serve(now, observed, *heard)) continue;
+    if (binding.address.empty() || binding.address == observed.config.address || is_taken(binding.address)) continue;
+    add(servers, {{binding.address, heard->info.ports.postgres}, {binding.address, heard->info.ports.patroni}});
+  }
+  if (now.boot - observed.started >= kFindsEachOther) return servers;
+  for (const DatabaseServer& server : before) {
+    if (!is_taken(server.postgres.address)) add(servers, server);
+  }
+  return servers;
+}
+
+void ClientRoutes::tick(const Now& now, const Observation& observed, Effects& out) {
+  if (!observed.config.runs_patroni) return;
+  auto servers = database_servers(now, observed, told_ ? *told_ : remembered_servers(observed.config, observed.state));
+  if (told_ == servers) return;
+  told_ = servers;
+  out.push(RouteClients{std::move(servers)});
+}
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,28 @@
+// The other nodes to which this node's HAProxy may send clients. HAProxy itself finds the primary among them.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "supervisor/core/interface/effects.hpp"
+#include "supervisor/core/observation/observation.hpp"
+
+namespace fluxpg::supervisor {
+
+constexpr std::size_t kMaxDatabaseServers = 31;
+
+// The nodes that were saved before the last restart, until gossip has found them again.
+std::vector<DatabaseServer> remembered_servers(const AgentConfig& config, const NodeState& state);
+// `before`: the result of the last call, or the remembered ones.
+std::vector<DatabaseServer> database_servers(const Now& now, const Observation& observed, const std::vector<DatabaseServer>& before);
+
+// Passes each change to HAProxy.
+class ClientRoutes {
+ public:
+  void tick(const Now& now, const Observation& observed, Effects& out);
+
+ private:
+  std::optional<std::vector<DatabaseServer>> told_;
+};
+
+}  // namespace fluxpg::supervisor

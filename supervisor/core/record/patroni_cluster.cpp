@@ -1,0 +1,108 @@
+#include "supervisor/core/record/patroni_cluster.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "supervisor/core/record/record.hpp"
+
+namespace fluxpg::record {
+namespace {
+
+using Json = nlohmann::json;
+
+std::string text_at(const Json& json, const char* field) {
+  const auto found = json.find(field);
+  return found != json.end() && found->is_string() ? found->get<std::string>() : "";
+}
+
+std::vector<std::string> comma_separated(std::string_view text) {
+  std::vector<std::string> result;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find(','), text.size());
+    if (end > 0) result.emplace_back(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  std::sort(result.begin(), result.end());
+  return result;
+}
+
+std::int64_t number_at(const Json& json, const char* field) {
+  const auto found = json.find(field);
+  return found != json.end() && found->is_number_integer() ? found->get<std::int64_t>() : 0;
+}
+
+std::vector<std::string> texts_at(const Json& json, const char* field) {
+  std::vector<std::string> result;
+  const auto found = json.find(field);
+  if (found == json.end() || !found->is_array()) return result;
+  for (const Json& item : *found) {
+    if (item.is_string()) result.push_back(item);
+  }
+  return result;
+}
+
+std::string as_text(const Json& json) { return json.dump(-1, ' ', false, Json::error_handler_t::replace); }
+
+// Returns "node-198-18-0-11" for "postgres://node-198-18-0-11:5432/postgres".
+std::string host_of(std::string_view url) {
+  const std::size_t begin = url.find("://");
+  if (begin == std::string_view::npos) return "";
+  url.remove_prefix(begin + 3);
+  return std::string(url.substr(0, url.find_first_of(":/")));
+}
+
+}  // namespace
+
+void PatroniCluster::take(std::string_view name, const std::string& value, std::int64_t revision) {
+  constexpr std::string_view kMembers = "members/";
+  if (name == "leader") {
+    primary = value;
+    leader_revision = revision;
+  } else if (name == "status") {
+    status = value;
+  } else if (name == "sync" || name == "config" || name.substr(0, kMembers.size()) == kMembers) {
+    const Json json = Json::parse(value, nullptr, false);
+    if (!json.is_object()) return;
+    if (name == "sync") {
+      sync = value;
+      sync_revision = revision;
+      sync_primary = text_at(json, "leader");
+      standbys = comma_separated(text_at(json, "sync_standby"));
+    } else if (name == "config") {
+      config_revision = revision;
+      quorum_commit = text_at(json, "synchronous_mode") == "quorum";
+      paused = json.value("pause", Json(false)) == Json(true);
+    } else {
+      const std::string role = text_at(json, "role");
+      members[std::string(name.substr(kMembers.size()))] = {host_of(text_at(json, "conn_url")), role == "replica"};
+    }
+  }
+}
+
+std::string to_json(const Promise& promise) {
+  return as_text({{"fenced", promise.fenced}, {"leader_revision", promise.leader_revision}, {"at_ms", promise.at_ms}});
+}
+
+Promise promise_from_json(std::string_view text) {
+  const Json json = Json::parse(text, nullptr, false);
+  if (!json.is_object()) return {};
+  return {texts_at(json, "fenced"), number_at(json, "leader_revision"), number_at(json, "at_ms")};
+}
+
+std::string to_json(const ReplacedPrimary& replaced) {
+  return as_text({{"name", replaced.name}, {"promised_by", replaced.promised_by}, {"at_ms", replaced.at_ms}});
+}
+
+ReplacedPrimary replaced_from_json(std::string_view text) {
+  const Json json = Json::parse(text, nullptr, false);
+  if (!json.is_object()) return {};
+  return {text_at(json, "name"), texts_at(json, "promised_by"), number_at(json, "at_ms")};
+}
+
+// EtcdView reads all keys that begin with "re" in one request.
+std::string replaced_key(const std::string& app) { return prefix(app) + "replaced"; }
+std::string patroni_prefix(const std::string& app) { return "/service/" + app + "/"; }
+std::string promises_prefix(const std::string& app) { return prefix(app) + "promises/"; }
+std::string promise_key(const std::string& app, const std::string& name) { return promises_prefix(app) + name; }
+
+}  // namespace fluxpg::record

@@ -1,0 +1,96 @@
+// Defines the daemon's settings, and reads them from a YAML file and the environment.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/expected.hpp"
+#include "base/time.hpp"
+#include "discovery/listing.hpp"
+#include "gossip/core/config.hpp"
+#include "gossip/core/member.hpp"
+#include "supervisor/core/interface/settings.hpp"
+
+namespace fluxpg::runtime {
+
+// A new object has the default values. config_table.cpp has a row for each setting, with its names, range and meaning.
+struct Settings {
+  std::string app = "myapp-postgres";
+  gossip::Ports ports;                      // on which this node listens
+  gossip::Ports host_ports{0, 0, 0, 0, 0};  // the host's ports that lead to them; load_settings replaces each 0
+  std::uint16_t primary_port = 5433;        // HAProxy's port for applications; leads to the primary
+  std::uint16_t replica_port = 5434;
+  std::string superuser_password;
+  std::string replication_password;
+  std::vector<std::string> secrets;  // the active one is first; load_settings adds the default if there is none
+  std::string evictions = "enforce";
+  std::string synchronous = "quorum";
+  std::string failover = "verdict";
+
+  std::vector<std::string> trusted_networks = {"10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "198.18.0.0/15"};
+  std::string advertise_address;
+  std::string listen_address;
+  std::string flux_node_host_ip;
+  std::string hostinfo_url = "http://fluxnode.service:16101/hostinfo";
+  std::vector<std::string> flux_urls = {"https://api.runonflux.io"};
+  Duration flux_poll_period = seconds(60);
+  Duration flux_deadline = seconds(8);
+
+  std::string data_dir = "/var/lib/etcd/fluxpg";
+  std::string status_socket = "/run/fluxpg/status.sock";
+  std::string hosts_file = "/etc/hosts";
+  std::string supervisor_socket = "/run/supervisor.sock";
+  std::string log_file;
+  std::string log_level = "info";
+
+  std::string etcd_data_dir = "/var/lib/etcd/data";
+  std::string etcd_config_file = "/etc/etcd/etcd.yml";
+  std::string etcd_tls_dir = "/etc/fluxpg/tls";
+  std::string etcd_local_address = "127.0.0.1";
+  std::string etcd_user = "etcd";
+  Duration etcd_heartbeat = milliseconds(100);
+  Duration etcd_election = milliseconds(1000);
+  std::uint32_t etcd_quota_mb = 2048;
+
+  bool patroni_manage = true;
+  std::string patroni_config_file = "/etc/patroni/patroni.yml";
+  std::string patroni_user = "postgres";
+  std::string haproxy_config_file = "/etc/haproxy/servers.cfg";
+  std::string haproxy_socket = "/run/fluxpg/haproxy.sock";
+  std::string postgres_data_dir = "/var/lib/postgresql/data";
+  std::string postgres_bin_dir;
+  std::uint32_t postgres_major = 17;
+  std::string database;  // created at the first start
+  std::string user;
+  std::string user_password;
+  std::string postgres_settings;
+  std::string postgres_check_program = "/usr/local/bin/check-settings";
+  std::string setup_dir = "/docker-entrypoint-initdb.d";
+  std::string setup_program = "/usr/local/bin/set-up-database";
+  std::string backup_status_file = "/var/lib/postgresql/backup-status";
+
+  supervisor::MembershipSettings rules;
+  gossip::Config gossip;
+  discovery::ListingConfig listing;
+};
+
+using Environment = std::function<std::optional<std::string>(const std::string& name)>;
+
+struct Loaded {
+  Settings settings;
+  std::map<std::string, std::string> sources;  // YAML name -> "environment" or "FILE:LINE"; absent: default
+};
+
+// Reads the file, unless `file` is empty, then the environment, which overrides it. An empty variable counts as not set.
+// The error is one sentence.
+Expected<Loaded, std::string> load_settings(const std::string& file, const Environment& environment);
+
+// Every setting with its value and source as commented YAML; secrets are shown as ***.
+std::string effective_text(const Loaded& loaded);
+// Every setting with its names, default, allowed values and meaning, as a Markdown table.
+std::string reference_text();
+
+}  // namespace fluxpg::runtime

@@ -1,0 +1,25 @@
+// Finds secrets in the configuration that a stranger could guess or read.
+#pragma once
+
+#include <string>
+
+#include "supervisor/daemon/config/config.hpp"
+
+namespace fluxpg::runtime {
+
+// Returns the name of a setting whose secret is easy to guess; empty if there is none.
+// The cluster secret must be the strongest. After one TLS handshake, a stranger can test guesses for it offline, as fast as possible.
+std::string weak_secret(const Settings& settings);
+// Says in one sentence why the secret is dangerous at this address, and what to do. With `has_data`, the cluster runs already, and its
+// nodes cannot all change the secret at once.
+std::string weak_secret_sentence(const std::string& setting, const std::string& address, bool has_data);
+
+// Returns the name of a setting whose secret is in the app's specification; empty if there is none. The Flux API shows the specification to
+// any visitor, except for enterprise apps.
+std::string published_secret(const std::string& specification);
+std::string published_secret_sentence(const std::string& setting);
+
+// True if strangers can reach the address. False for loopback, private and test networks.
+bool is_public(const std::string& address);
+
+}  // namespace fluxpg::runtime

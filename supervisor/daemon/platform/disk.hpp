@@ -1,0 +1,36 @@
+// Finds out from a few files what the data directories contain. Cheap enough to do every second.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/expected.hpp"
+#include "supervisor/core/interface/status.hpp"
+
+namespace fluxpg::runtime {
+
+// True if there is a write-ahead log of etcd, or PostgreSQL's PG_VERSION. If that cannot be
+// checked, the result is an error, and never "no data".
+Expected<bool, std::string> has_etcd_data(const std::string& data_dir);
+Expected<bool, std::string> has_postgres_data(const std::string& data_dir);
+// Old data directories named "DATA_DIR.set-aside-…". An operator may delete them.
+struct Aside {
+  std::size_t directories = 0;
+  std::uint64_t bytes = 0;
+};
+Aside set_aside(const std::string& data_dir);
+// The file system of this directory; nullopt if that cannot be read.
+std::optional<supervisor::Volume> volume_of(const std::string& directory);
+// A sentence that names the directories whose disk is almost full; "" if there are none.
+std::string disk_problem(const std::vector<supervisor::Volume>& volumes);
+// The major version of PostgreSQL that wrote the data; empty if there is none.
+std::string postgres_version(const std::string& data_dir);
+// PostgreSQL's system identifier, from global/pg_control; empty if there is none.
+std::string postgres_system_id(const std::string& data_dir);
+// True if a PostgreSQL server uses this data, because postmaster.pid names a running PostgreSQL
+// process.
+bool postgres_runs(const std::string& data_dir);
+
+}  // namespace fluxpg::runtime

@@ -1,0 +1,69 @@
+// Runs fluxpgd with one thread and one poll loop, until it must stop.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+
+#include "supervisor/daemon/platform/lock.hpp"
+#include "supervisor/daemon/platform/signals.hpp"
+#include "supervisor/daemon/processes/supervisord.hpp"
+#include "supervisor/daemon/runtime/address_finder.hpp"
+#include "supervisor/daemon/runtime/node.hpp"
+#include "supervisor/daemon/status/status_socket.hpp"
+
+namespace fluxpg::runtime {
+
+constexpr int kExitBadConfiguration = 78;
+
+// Why this node must not start for the first time at this address, in one sentence; empty if it may.
+std::string refuse_weak_secret(const Settings& settings, const std::string& address);
+
+class Daemon {
+ public:
+  explicit Daemon(const Settings& settings);
+  Daemon(const Daemon&) = delete;
+  Daemon& operator=(const Daemon&) = delete;
+
+  // Returns the exit code.
+  int run();
+
+ private:
+  struct Failure {
+    int exit = 0;  // 0: the disk is not ready yet; tried again, and `status` reports it
+    std::string sentence;
+  };
+  void begin();
+  std::optional<Failure> open();
+  void open_node(const AddressFinder::Found& found);
+  void restart_because(const std::string& sentence);
+  void end(int exit, const std::string& sentence);
+  void stop_requested();
+  StatusReply answer_status(const StatusRequest& request);
+  void wait();
+  void work();
+
+  const Settings& settings_;
+  Log log_;
+  Signals signals_;
+  http::Client http_;
+  Timers timers_;
+  Inbox inbox_;
+  Context context_;
+  Supervisord supervisord_;
+  AddressFinder address_;
+  Trouble disk_;
+  std::optional<Lock> lock_;
+  std::unique_ptr<Signing> identity_;
+  supervisor::NodeState state_;
+  std::unique_ptr<StatusSocket> status_;
+  std::unique_ptr<Node> node_;
+  bool signalled_ = false;  // a signal has come
+  bool asked_ = false;      // the status socket has something to do
+  bool gossiped_ = false;   // the transport has something to do
+  bool stopping_ = false;
+  bool ending_ = false;
+  std::optional<int> exit_;
+};
+
+}  // namespace fluxpg::runtime

@@ -1,0 +1,120 @@
+// Runs the agent and performs its actions. Created once this node's address is known.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/signing.hpp"
+#include "discovery/poll.hpp"
+#include "etcdctl-adapter/gateway.hpp"
+#include "gossip/net/transport.hpp"
+#include "supervisor/core/agent/agent.hpp"
+#include "supervisor/daemon/platform/context.hpp"
+#include "supervisor/daemon/processes/database_setup.hpp"
+#include "supervisor/daemon/processes/etcd_process.hpp"
+#include "supervisor/daemon/processes/haproxy_process.hpp"
+#include "supervisor/daemon/processes/node_files.hpp"
+#include "supervisor/daemon/processes/patroni_process.hpp"
+#include "supervisor/daemon/processes/probes.hpp"
+#include "supervisor/daemon/processes/replica_check.hpp"
+#include "supervisor/daemon/processes/settings_check.hpp"
+#include "supervisor/daemon/processes/switchover.hpp"
+#include "supervisor/daemon/processes/wal_receiver.hpp"
+#include "supervisor/daemon/runtime/reach.hpp"
+#include "supervisor/daemon/status/status_messages.hpp"
+
+namespace fluxpg::runtime {
+
+using Inbox = std::deque<supervisor::Input>;
+
+class Node {
+ public:
+  struct Parts {
+    std::string address;
+    std::string listen;
+    const Signing* identity = nullptr;
+    ClusterKeys keys;
+    supervisor::NodeState state;
+    std::string state_file;
+    std::function<StatusReply(const StatusRequest&)> answer_status;
+  };
+  // The error is one sentence, for example that the gossip port is in use.
+  static Expected<std::unique_ptr<Node>, std::string> open(const Context& context, ProcessControl& control, Parts parts);
+  Node(const Node&) = delete;
+  Node& operator=(const Node&) = delete;
+
+  // Handles all inputs in the inbox and everything that is due. `gossiped` is true if one of the
+  // descriptors was readable.
+  void drive(Inbox& inbox, bool gossiped);
+  TimePoint next_deadline() const;
+  std::vector<int> descriptors() const { return transport_->descriptors(); }
+
+  supervisor::NodeStatus snapshot() const;
+  bool stopped() const { return agent_->stopped(); }
+  // True if the state could not be saved to disk. The daemon must then stop, and start again with
+  // the state that is on disk.
+  bool failed() const { return failed_; }
+
+ private:
+  Node(const Context& context, ProcessControl& control, Parts parts);
+  std::string open_all();
+  supervisor::AgentConfig agent_config(std::uint64_t seed) const;
+  discovery::PollConfig poll_config() const;
+  void open_poll(std::uint64_t seed);
+  etcd::Access access(const supervisor::EtcdTarget& target) const;
+  void drive_transport();
+  void handle(const supervisor::Input& input);
+  void answer(gossip::Route route, const gossip::StatusLine& question);
+  std::vector<Reach::Peer> reachable_peers() const;
+
+  void perform(const supervisor::Send& send);
+  void perform(const supervisor::AskEtcd& ask);
+  void perform(const supervisor::Persist& persist);
+  void perform(const supervisor::RunEtcd& run) { etcd_.handle(run); }
+  void perform(const supervisor::StopEtcd& stop) { etcd_.handle(stop); }
+  void perform(const supervisor::ArchiveEtcdData& aside) { etcd_.handle(aside); }
+  void perform(const supervisor::RestoreEtcd& restore) { etcd_.handle(restore); }
+  void perform(const supervisor::AskPostgres& ask);
+  void perform(const supervisor::RunPatroni& run) { patroni_.handle(run); }
+  void perform(const supervisor::StopPatroni& stop) { patroni_.handle(stop); }
+  void perform(const supervisor::SwitchOver&) { switchover_.begin(); }
+  void perform(const supervisor::RunSetupStep& step) { setup_.handle(step); }
+  void perform(const supervisor::CloneReplica&) { replica_check_.clone(); }
+  void perform(const supervisor::WriteHosts& hosts);
+  void perform(const supervisor::EndWalReceiver& end);
+  void perform(const supervisor::RouteClients& route) { haproxy_.handle(route); }
+  void perform(const supervisor::Say& say);
+  void write_hosts_file();
+
+  const Context& context_;
+  Parts parts_;
+  Self self_;
+  EtcdProcess etcd_;
+  PatroniProcess patroni_;
+  HaproxyProcess haproxy_;
+  Probes probes_;
+  Switchover switchover_;
+  SetupProcess setup_;
+  WalReceiver wal_receiver_;
+  SettingsCheck settings_check_;
+  ReplicaCheck replica_check_;
+  Reach reach_;
+  Trouble hosts_trouble_;
+  supervisor::WriteHosts hosts_;  // what /etc/hosts should say
+  bool retries_hosts_ = false;
+  std::string weak_secret_;       // one sentence with the advice; empty: no secret is weak
+  std::string published_secret_;  // setting whose secret the app's specification shows; empty: none
+  std::optional<supervisor::Agent> agent_;
+  std::unique_ptr<net::Transport> transport_;
+  std::optional<discovery::Poll> poll_;
+  TimePoint transport_due_{};  // drive it then, even if no descriptor was readable
+  QuestionLimit question_limit_;
+  bool sent_ = false;
+  bool failed_ = false;
+};
+
+}  // namespace fluxpg::runtime
