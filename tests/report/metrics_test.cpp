@@ -37,6 +37,13 @@ TEST(Metrics, EvictionsHaveRuleAndOutcome) {
       << "shown before the first one";
 }
 
+TEST(Metrics, RenamedCountersKeepTheirEarlierNames) {
+  const std::string text = metrics(healthy());
+  EXPECT_THAT(text, HasSubstr("\nfluxpg_discovery_total{kind=\"good\",by=\"node-198-18-0-11\"} 40\n"));
+  EXPECT_THAT(text, HasSubstr("\nfluxpg_discovery_total{kind=\"bad.not_json\",by=\"node-198-18-0-11\"} 2\n"));
+  EXPECT_THAT(text, HasSubstr("\nfluxpg_gossip_total{kind=\"ill_health\",by=\"node-198-18-0-11\"} 1\n"));
+}
+
 TEST(Metrics, EqualNodeNamesGiveUniqueSeries) {
   NodeStatus s = healthy();
   s.members[2].name = s.members[1].name;

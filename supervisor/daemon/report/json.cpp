@@ -3,6 +3,7 @@
 
 #include "base/check.hpp"
 #include "supervisor/daemon/report/certificate.hpp"
+#include "supervisor/daemon/report/counters.hpp"
 #include "supervisor/daemon/report/decision.hpp"
 #include "supervisor/daemon/report/text.hpp"
 
@@ -134,7 +135,7 @@ std::string status_json(const NodeStatus& s) {
     json["volumes"].push_back({{"path", volume.path}, {"free_bytes", volume.free_bytes}, {"bytes", volume.bytes}});
   json["last_decision"] = s.history.empty() ? Json(nullptr) : decision(s.history.front());
   json["counters"] = Json::object();
-  for (const auto& [name, value] : s.counters) json["counters"][name] = value;
+  for (const auto& [name, value] : with_earlier_names(s.counters)) json["counters"][name] = value;
   return dump(json);
 }
 

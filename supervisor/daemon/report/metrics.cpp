@@ -6,6 +6,7 @@
 #include <set>
 
 #include "discovery/types.hpp"
+#include "supervisor/daemon/report/counters.hpp"
 #include "supervisor/daemon/report/decision.hpp"
 
 namespace fluxpg::report {
@@ -69,6 +70,7 @@ std::vector<std::string> discovery_faults() {
 const std::map<std::string, Counter>& known_counters() {
   constexpr MetricType kCounter = MetricType::Counter;
   static const std::map<std::string, Counter> kKnown = {
+      {"discovery", {kCounter, "The same as fluxpg_discovery_good_answers_total and fluxpg_discovery_bad_answers_total.", {"kind"}, {}}},
       {"discovery_bad_answers", {kCounter, "Requests to the Flux API without a usable answer, by fault.", {"kind"}, discovery_faults()}},
       {"discovery_good_answers", {kCounter, "Usable answers of the Flux API.", {}, {}}},
       {"evictions",
@@ -77,6 +79,7 @@ const std::map<std::string, Counter>& known_counters() {
         "not the sum. done: removed; refuted: the member was alive; void: no effect; refused: by etcd.",
         {"rule", "outcome"},
         eviction_kinds()}},
+      {"gossip", {kCounter, "The same as the gauge fluxpg_gossip_ill_health: it can fall.", {"kind"}, {}}},
       {"gossip_auth_refused", {kCounter, "Connections refused because of an unknown client key.", {}, {}}},
       {"gossip_bytes_received", {kCounter, "Bytes of gossip messages received.", {}, {}}},
       {"gossip_bytes_sent", {kCounter, "Bytes of gossip messages sent.", {}, {}}},
@@ -110,7 +113,7 @@ void counters(Families& out, const NodeStatus& s) {
   for (const auto& [name, counter] : known_counters()) {
     for (const std::string& kind : counter.kinds) all.try_emplace(name + "." + kind, 0);
   }
-  for (const auto& [key, value] : all) {
+  for (const auto& [key, value] : with_earlier_names(all)) {
     std::size_t dot = key.find('.');
     const std::string name = key.substr(0, dot);
     const auto known = known_counters().find(name);
@@ -118,7 +121,7 @@ void counters(Families& out, const NodeStatus& s) {
     Labels labels;
     for (const std::string& label : counter.labels) {
       if (dot == std::string::npos) break;
-      const std::size_t next = key.find('.', dot + 1);
+      const std::size_t next = label == counter.labels.back() ? std::string::npos : key.find('.', dot + 1);
       labels.push_back({label, key.substr(dot + 1, next == std::string::npos ? next : next - dot - 1)});
       dot = next;
     }
