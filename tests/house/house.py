@@ -118,20 +118,38 @@ def long_lines(text):
             yield number, length
 
 
+def prose(text):
+    """The page with its code blocks emptied. Line numbers stay the same."""
+    return re.sub(r"^ *```.*?^ *```", lambda block: "\n" * block[0].count("\n"), text, flags=re.M | re.S)
+
+
+def anchors(text):
+    """The anchors that GitHub gives to the headings of a page. A repeated heading gets a number."""
+    headings = re.findall(r"^#+ +(.*\S)", re.sub(r"\]\([^)]*\)", "", prose(text)), re.M)
+    counts = collections.Counter(re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-") for heading in headings)
+    return {f"{name}-{index}" if index else name for name, count in counts.items() for index in range(count)}
+
+
+def broken_links(path, text):
+    """Yields (line number, sentence) for each link to a file or a heading that does not exist."""
+    for number, line in enumerate(prose(text).split("\n"), 1):
+        for link in re.findall(r"\]\(([^):]+)\)", line):
+            file, _, anchor = link.partition("#")
+            target = path.parent / file if file else path
+            if not target.exists():
+                yield number, f"links to {file}, which does not exist"
+            elif anchor and target.suffix == ".md" and anchor not in anchors(target.read_text(encoding="utf-8")):
+                yield number, f"links to {link}, but that page has no such heading"
+
+
 def pages(root, _build):
-    modules = {name.rsplit("/", 1)[0] for name, _ in files(root, ".cpp") if "/" in name and not name.startswith("tests/")}
-    for module in sorted(modules | {"docker"} if (root / "docker").is_dir() else modules):
-        page = root / module / "README.md"
-        if not page.is_file():
-            yield module, 1, "a module has a README.md"
     tree = list(files(root))
     names = ["/" + name for name, _ in tree]
     words = {word for name, text in tree if not name.endswith(".md") for word in re.findall(r"\w+", text)}
     for page, text in files(root, ".md"):
+        for number, sentence in broken_links(root / page, text):
+            yield page, number, sentence
         for number, line in enumerate(text.split("\n"), 1):
-            for link in re.findall(r"\]\(([^)#:]+)[^):]*\)", line):
-                if not ((root / page).parent / link).exists():
-                    yield page, number, f"links to {link}, which does not exist"
             for file in re.findall(r"`(?:\.\./)*([\w/.-]+\.(?:cpp|hpp|py|\*))`", line):
                 if not any("/" + file.rstrip("*") in name for name in names):
                     yield page, number, f"names the file {file}, which does not exist"
@@ -143,14 +161,16 @@ def pages(root, _build):
 
 
 def messages(root, _build):
-    """Checks that the code still has the messages that docs/operating.md quotes. "…" stands for a name or a number."""
-    said = re.sub(r'"\s*"', "", "".join(text for name, text in files(root, ".cpp", ".hpp") if not name.startswith("tests/")))
-    quoted = False
-    for number, line in enumerate((root / "docs/operating.md").read_text().split("\n"), 1):
-        message = re.match(r"\| `([^`]+)` ", line)
-        if quoted and message and not all(part.strip() in said for part in message[1].split("…")):
-            yield "docs/operating.md", number, f"explains a message that the code does not contain: {message[1]}"
-        quoted = line.startswith("|") and (quoted or line.startswith("| `status` says"))
+    """Checks that the code still has the messages in each table headed "`status` says". "…" stands for a name or a number."""
+    said = re.sub(r'"\s*"', "", "".join(text for name, text in files(root, ".cpp", ".hpp", ".py") if not name.startswith("tests/")))
+    for page, text in files(root, ".md"):
+        quoted = False
+        for number, line in enumerate(text.split("\n"), 1):
+            quoted = quoted and line.startswith("|")
+            for message in re.findall(r"`([^`]+)`", line.split("|")[1]) if quoted else []:
+                if not all(part.strip() in said for part in message.split("…")):
+                    yield page, number, f"explains a message that the code does not contain: {message}"
+            quoted = quoted or line.startswith("| `status` says")
 
 
 def folders(root, _build):

@@ -128,9 +128,14 @@ class Checks(unittest.TestCase):
 
     # pages
 
-    def test_a_module_without_a_readme_is_refused(self):
-        self.refused("pages", {"base/a.cpp": ""}, "has a README.md")
-        self.accepted("pages", {"base/README.md": "x\n"})
+    def test_a_module_needs_no_readme(self):
+        self.accepted("pages", {"base/a.cpp": ""})
+
+    def test_a_link_to_a_missing_heading_is_refused(self):
+        target = "# 1. The node's `ID`\n## Limits\n## Limits\n```\n# comment\n```\n"
+        self.accepted("pages", {"b.md": target, "a.md": "# Top\n[a](b.md#1-the-nodes-id) [b](b.md#limits-1) [c](#top)\n"})
+        for link in ("b.md#gone", "b.md#comment", "b.md#limits-2", "#limits"):
+            self.refused("pages", {"a.md": f"```\nx\n```\n[a]({link})\n"}, f"a.md:4: links to {link}, but")
 
     def test_a_readme_with_a_long_line_is_refused(self):
         self.accepted("pages", {"base/README.md": "x" * 100 + "\n"})
@@ -154,6 +159,11 @@ class Checks(unittest.TestCase):
         page = "| `status` says | |\n|---|---|\n| `voter … is dead` | |\n\n| `other` |\n"
         self.accepted("messages", {"docs/operating.md": page, "base/a.cpp": 'f("voter " + name + " is "\n  "dead");\n'})
         self.refused("messages", {"base/a.cpp": 'f("voter " + name + " is gone");\n'}, "docs/operating.md:3: explains a message")
+
+    def test_each_message_of_a_row_is_checked_on_any_page(self):
+        page = "| `status` says | |\n|---|---|\n| `one`, `two` | `advice` |\n"
+        self.accepted("messages", {"docs/a.md": page, "base/a.cpp": 'f("one", "two");\n'})
+        self.refused("messages", {"base/a.cpp": 'f("one");\n'}, "does not contain: two")
 
     # folders
 
