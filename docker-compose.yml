@@ -1,6 +1,6 @@
 # A local cluster of three nodes and a mock of the Flux API. On Flux itself this file is not used: there each node is a container of its own.
 #   docker-compose up -d --build                                     after `cp .env.example .env`; or docker/up, which does everything
-#   docker-compose --profile scale up -d postgres-cluster-4          a fourth node; list it in the mock as docker/README.md shows
+#   docker-compose --profile scale up -d postgres-cluster-4          a fourth node; list it in the mock as docs/getting-started.md shows
 
 # The ports are open to this machine alone. For other machines, delete "127.0.0.1:".
 

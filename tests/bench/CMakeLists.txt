@@ -1,4 +1,4 @@
-# Benchmarks are scripts that write result files. README.md explains what each one measures.
+# Benchmarks are scripts that write result files. docs/measurements.md has the method and the results.
 include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
 
 fluxpg_program(adapter_bench adapter_bench.cpp)
