@@ -77,11 +77,16 @@ function(fluxpg_target name)
 endfunction()
 
 # The same sources once more, with guards that can be left out (base/guard.hpp). Of the libraries it links, twins are taken where there are any.
+# With RELINK, a test program shares its objects with its twin. Only the twin has code that disables a guard.
 function(fluxpg_twin name)
   get_target_property(sources ${name} SOURCES)
   get_target_property(directory ${name} SOURCE_DIR)
   get_target_property(libraries ${name} LINK_LIBRARIES)
   list(TRANSFORM sources PREPEND ${directory}/)
+  if("RELINK" IN_LIST ARGN)
+    target_compile_definitions(${name} PRIVATE FLUXPG_MUTANTS)  # for guards in headers
+    set(sources $<TARGET_OBJECTS:${name}>)
+  endif()
   get_target_property(kind ${name} TYPE)
   if(kind STREQUAL "EXECUTABLE")
     fluxpg_program(${name}-mutants ${sources})
@@ -91,6 +96,7 @@ function(fluxpg_twin name)
     set(twin ${name}_mutable)
   endif()
   target_compile_definitions(${twin} PRIVATE FLUXPG_MUTANTS)
+  target_compile_options(${twin} PRIVATE $<$<CONFIG:Release>:-O1>)  # a mutant fails within a few seeds
   foreach(library ${libraries})
     if(TARGET ${library}_mutable)
       set(library ${library}_mutable)
@@ -113,7 +119,8 @@ if(FLUXPG_TESTS)
     add_executable(${name} ${arg_SOURCES})
     fluxpg_target(${name})
     add_dependencies(tests-${label} ${name})
-    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)  # test code is compiled more often than it runs
+    # Compiling a test takes longer than running it, unless it simulates whole clusters.
+    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:$<IF:$<STREQUAL:${label},sim>,-O1,-O0>>)
     target_link_libraries(${name} PRIVATE ${arg_LINK} GTest::gtest_main GTest::gmock)
     if(NOT arg_TIMEOUT)
       set(arg_TIMEOUT 120)  # against a test that hangs; a busy machine is no reason
