@@ -32,7 +32,7 @@ ARROWS = {
     "supervisor/core/etcd/bootstrap": OBSERVED,
     "supervisor/core/etcd/recovery": OBSERVED,
     "supervisor/core/etcd/member": [*OBSERVED, "supervisor/core/etcd/bootstrap", "supervisor/core/etcd/recovery"],
-    "supervisor/core/postgres/database": [*OBSERVED, "supervisor/core/etcd/member", "supervisor/core/postgres/failover"],
+    "supervisor/core/postgres/database": [*OBSERVED, "supervisor/core/postgres/failover"],
     "supervisor/core/postgres/failover": OBSERVED,
     "supervisor/core/agent": [*FACTS, *AGENT],
     "supervisor/daemon/render": ["supervisor/core/record"],

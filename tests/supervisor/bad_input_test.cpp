@@ -1,12 +1,12 @@
 // Duplicate node ids, nodes of foreign clusters, one-way links and unreadable data.
 #include "base/search.hpp"
 #include "gossip/core/asymmetric_links.hpp"
-#include "supervisor/core/agent/hosts_file.hpp"
 #include "supervisor/core/agent/peer_cache.hpp"
 #include "supervisor/core/etcd/member/etcd_member.hpp"
 #include "supervisor/core/etcd/recovery/foreign_cluster.hpp"
 #include "supervisor/core/observation/duplicate_ids.hpp"
 #include "supervisor/core/observation/observer.hpp"
+#include "supervisor/core/postgres/failover/hosts_file.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

@@ -20,7 +20,8 @@ struct Voting : ::testing::Test {
   bool open() { return voter.open(core.now, core.observed(), ballot, kRoute, core.out); }
   void answer_list() {
     for (const Asked& one : core.asked()) {
-      if (std::holds_alternative<etcd::ListMembers>(one.call)) voter.handle(core.now, one.purpose, core.etcd.answer(one.call));
+      if (std::holds_alternative<etcd::ListMembers>(one.call))
+        voter.handle(core.now, std::get<VoteRequest>(one.purpose), core.etcd.answer(one.call));
       if (std::holds_alternative<etcd::GetStatus>(one.call)) status_asked = one;
     }
   }
@@ -28,7 +29,7 @@ struct Voting : ::testing::Test {
     etcd::Status status;
     status.header = {cluster, as, 1, 1};
     voter.note_life(status.header);
-    voter.handle(core.now, status_asked.purpose, status);
+    if (const auto* request = std::get_if<VoteRequest>(&status_asked.purpose)) voter.handle(core.now, *request, status);
   }
   gossip::Answered signed_status(Duration rtt, MemberId member = MemberId{3}) {
     const Nonce nonce = core.random.nonce();

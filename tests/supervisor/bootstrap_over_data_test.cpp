@@ -2,6 +2,7 @@
 #include "supervisor/core/agent/agent.hpp"
 #include "supervisor/core/etcd/bootstrap/postgres_copies.hpp"
 #include "supervisor/core/etcd/member/etcd_member.hpp"
+#include "supervisor/core/postgres/database/patroni.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

@@ -27,8 +27,8 @@ struct ChangeExecutorTest : ::testing::Test {
       core.read();
       if (lease.held()) lease.tick(core.now, core.observed(), false, core.out);
       for (const Asked& one : core.asked()) {
-        if (one.purpose.part == Purpose::Part::kLease)
-          lease.handle(core.now, core.observed(), one.purpose, core.etcd.answer(one.call), core.out);
+        if (std::holds_alternative<LeaseStep>(one.purpose))
+          lease.handle(core.now, core.observed(), std::get<LeaseStep>(one.purpose), core.etcd.answer(one.call), core.out);
       }
     }
   }
@@ -74,7 +74,7 @@ struct ChangeExecutorTest : ::testing::Test {
     answer(status[0], failure(etcd::ErrorKind::kTimeout));
   }
   void answer(const Asked& one, const etcd::Result& result) {
-    change.handle(core.now, core.observed(), lease, core.view, one.purpose, result, core.out);
+    change.handle(core.now, core.observed(), lease, core.view, std::get<ChangeStep>(one.purpose), result, core.out);
   }
   void answer_all() {
     for (const Asked& one : core.asked()) answer(one, reply(one));

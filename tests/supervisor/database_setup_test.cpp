@@ -30,7 +30,8 @@ class DatabaseSetupTest : public ::testing::Test {
         const bool lost = lost_answers-- > 0;
         if (lost || std::holds_alternative<etcd::Txn>(asked.front().call)) quiet = 0;
         const etcd::Result answer = core.etcd.answer(asked.front().call);
-        setup.handle(core.observed(), asked.front().purpose, lost ? failure(etcd::ErrorKind::kTimeout) : answer, core.out);
+        setup.handle(core.observed(), std::get<SetupProgressStep>(asked.front().purpose),
+                     lost ? failure(etcd::ErrorKind::kTimeout) : answer, core.out);
       }
       for (const RunSetupStep& step : core.done<RunSetupStep>()) {
         ran.push_back(step.name);

@@ -22,7 +22,7 @@ class EtcdMaintenanceTest : public ::testing::Test {
     revision_at_start = 0;
     for (int i = 0; i < 3; ++i) {
       core.pass(seconds(10));
-      core.view.handle(core.now, {Purpose::Part::kView}, status(1, size), core.out);
+      core.view.handle(core.now, ViewStep::kStatus, status(1, size), core.out);
       core.asked();
       maintenance.tick(core.now, core.observed(), true, core.out);
       for (std::vector<Asked> asked = core.asked(); !asked.empty(); asked = core.asked()) {
@@ -33,7 +33,7 @@ class EtcdMaintenanceTest : public ::testing::Test {
         if (is_status) result = status(member_at(one.target), size);
         if (is_status && revision_at_start == 0) revision_at_start = revision;
         if (std::holds_alternative<etcd::ListAlarms>(one.call)) result = etcd::Alarms{{etcd::Alarm{MemberId{2}, "NOSPACE"}}};
-        maintenance.handle(core.now, core.observed(), one.purpose, result, core.out);
+        maintenance.handle(core.now, core.observed(), std::get<MaintenanceStep>(one.purpose), result, core.out);
       }
     }
     return others;
@@ -113,7 +113,7 @@ TEST_F(EtcdMaintenanceTest, OtherEtcdAtMembersAddressIsIgnored) {
   maintenance.tick(core.now, core.observed(), true, core.out);
   const auto asked = core.asked();
   ASSERT_EQ(asked.size(), 1U);
-  maintenance.handle(core.now, core.observed(), asked[0].purpose, status(9, 95 * kMegabyte), core.out);
+  maintenance.handle(core.now, core.observed(), std::get<MaintenanceStep>(asked[0].purpose), status(9, 95 * kMegabyte), core.out);
   EXPECT_TRUE(core.asked().empty());
 }
 

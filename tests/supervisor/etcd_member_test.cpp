@@ -1,5 +1,6 @@
 #include "supervisor/core/etcd/member/etcd_member.hpp"
 
+#include "supervisor/core/postgres/database/patroni.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {
@@ -22,7 +23,8 @@ struct EtcdMemberTest : ::testing::Test {
     for (int i = 0; i < 12; ++i) {
       for (const Asked& one : core.asked()) {
         const bool own = std::holds_alternative<etcd::GetStatus>(one.call);
-        core.view.handle(core.now, one.purpose, own ? failure(etcd::ErrorKind::kUnreachable) : core.etcd.answer(one.call), core.out);
+        core.view.handle(core.now, std::get<ViewStep>(one.purpose),
+                         own ? failure(etcd::ErrorKind::kUnreachable) : core.etcd.answer(one.call), core.out);
       }
     }
   }

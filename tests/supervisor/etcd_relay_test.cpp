@@ -45,7 +45,9 @@ struct BallotThroughEtcd : ::testing::Test {
     return asked;
   }
   void answer(const Asked& one) { answer(one, core.etcd.answer(one.call)); }
-  void answer(const Asked& one, const etcd::Result& result) { relay.handle(core.now, core.observed(), one.purpose, result, collector); }
+  void answer(const Asked& one, const etcd::Result& result) {
+    relay.handle(core.now, core.observed(), std::get<RelayRequest>(one.purpose), result, collector);
+  }
   void run(Duration time) {
     const TimePoint end = core.now.boot + time;
     while (core.now.boot < end) {
@@ -204,7 +206,7 @@ struct VoteThroughEtcd : ::testing::Test {
   }
   void answer_all() {
     for (const Asked& one : core.asked()) {
-      relay.handle(core.now, core.observed(), one.purpose, core.etcd.answer(one.call), collector);
+      relay.handle(core.now, core.observed(), std::get<RelayRequest>(one.purpose), core.etcd.answer(one.call), collector);
     }
   }
   verdict::Vote vote() const { return core.vote(ballot, 1, Choice::kDead); }

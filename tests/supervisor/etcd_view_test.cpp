@@ -69,14 +69,14 @@ TEST(EtcdView, LocalMemberListIsShownButNotCurrent) {
   core.view.refresh_soon();
   core.view.tick(core.now, {}, kCluster, core.out);
   const auto status = core.asked();
-  core.view.handle(core.now, status.at(0).purpose, core.etcd.answer(status[0].call), core.out);
+  core.view.handle(core.now, std::get<ViewStep>(status.at(0).purpose), core.etcd.answer(status[0].call), core.out);
   const auto list = core.asked();
   ASSERT_TRUE(std::get<etcd::ListMembers>(list.at(0).call).linearizable);
-  core.view.handle(core.now, list[0].purpose, failure(etcd::ErrorKind::kTimeout), core.out);
+  core.view.handle(core.now, std::get<ViewStep>(list[0].purpose), failure(etcd::ErrorKind::kTimeout), core.out);
   const auto local = core.asked();
   ASSERT_FALSE(std::get<etcd::ListMembers>(local.at(0).call).linearizable);
   core.etcd.members.pop_back();
-  core.view.handle(core.now, local[0].purpose, core.etcd.answer(local[0].call), core.out);
+  core.view.handle(core.now, std::get<ViewStep>(local[0].purpose), core.etcd.answer(local[0].call), core.out);
   EXPECT_EQ(core.view.list().members.size(), 2U);
   EXPECT_FALSE(core.view.list_is_linearizable());
   EXPECT_FALSE(core.view.list_is_current(core.now));
@@ -91,7 +91,8 @@ TEST(EtcdView, FailedKeyReadLeavesKeysOutdated) {
   for (int i = 0; i < 3; ++i) {
     for (const Asked& one : core.asked()) {
       const bool range = std::holds_alternative<etcd::Range>(one.call);
-      core.view.handle(core.now, one.purpose, range ? failure(etcd::ErrorKind::kTimeout) : core.etcd.answer(one.call), core.out);
+      core.view.handle(core.now, std::get<ViewStep>(one.purpose), range ? failure(etcd::ErrorKind::kTimeout) : core.etcd.answer(one.call),
+                       core.out);
     }
   }
   EXPECT_TRUE(core.view.list_is_current(core.now));
@@ -104,7 +105,7 @@ TEST(EtcdView, NodeWithoutEtcdReadsThroughOtherMember) {
   core.view.tick(core.now, {remote}, {}, core.out);
   const auto status = core.asked();
   EXPECT_TRUE(status.at(0).target.own);
-  core.view.handle(core.now, status[0].purpose, failure(etcd::ErrorKind::kUnreachable), core.out);
+  core.view.handle(core.now, std::get<ViewStep>(status[0].purpose), failure(etcd::ErrorKind::kUnreachable), core.out);
   const auto list = core.asked();
   ASSERT_EQ(calls<etcd::ListMembers>(list).size(), 1U);
   EXPECT_EQ(list[0].target.host_name, host_name(node_id(2)));
@@ -114,7 +115,7 @@ TEST(EtcdView, NoRequestWithoutOtherMember) {
   CoreFixture core(0);
   core.view.tick(core.now, {}, {}, core.out);
   const auto status = core.asked();
-  core.view.handle(core.now, status.at(0).purpose, failure(etcd::ErrorKind::kUnreachable), core.out);
+  core.view.handle(core.now, std::get<ViewStep>(status.at(0).purpose), failure(etcd::ErrorKind::kUnreachable), core.out);
   EXPECT_TRUE(core.asked().empty());
 }
 
@@ -130,14 +131,14 @@ TEST(EtcdView, ChangeDuringCycleIsReadInNextOne) {
       if (range != nullptr && range->key == record::paused_key("app")) {
         core.etcd.put(record::remover_key("app"), record::to_json(record::RemoverKey{node_id(2), MemberId{2}}));
       }
-      core.view.handle(core.now, one.purpose, core.etcd.answer(one.call), core.out);
+      core.view.handle(core.now, std::get<ViewStep>(one.purpose), core.etcd.answer(one.call), core.out);
     }
   }
   EXPECT_FALSE(core.view.remover());
   core.pass(seconds(1));
   core.view.tick(core.now, {}, kCluster, core.out);
   for (int i = 0; i < 10; ++i) {
-    for (const Asked& one : core.asked()) core.view.handle(core.now, one.purpose, core.etcd.answer(one.call), core.out);
+    for (const Asked& one : core.asked()) core.view.handle(core.now, std::get<ViewStep>(one.purpose), core.etcd.answer(one.call), core.out);
   }
   EXPECT_TRUE(core.view.remover());
 }
@@ -175,7 +176,7 @@ TEST(EtcdView, HistoryOlderThanOwnWriteIsReadAgain) {
         core.etcd.put(record::history_key("app", epoch), record::to_json(closed));
         core.view.note_record(core.now, closed, epoch);
       }
-      core.view.handle(core.now, one.purpose, answer, core.out);
+      core.view.handle(core.now, std::get<ViewStep>(one.purpose), answer, core.out);
     }
   }
   EXPECT_TRUE(core.view.history().empty());

@@ -1,5 +1,6 @@
 #include "supervisor/core/postgres/failover/failover.hpp"
 
+#include "supervisor/core/postgres/database/commits.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor::test {
@@ -39,7 +40,6 @@ struct FailoverTest : ::testing::Test {
   void run(Duration time) {
     for (const TimePoint end = core.now.boot + time; core.now.boot < end; core.pass(milliseconds(100))) {
       failover.tick(core.now, core.observed(), core.out);
-      failover.end_wal_receiver(core.out);
       for (int i = 0; i < 4; ++i) answer();
     }
   }
@@ -47,8 +47,12 @@ struct FailoverTest : ::testing::Test {
     for (const Asked& one : core.asked()) {
       if (std::holds_alternative<etcd::Txn>(one.call) && before_write) before_write(std::get<etcd::Txn>(one.call));
       const bool silent = !one.target.own && !primarys_etcd_answers;
-      failover.handle(core.now, core.observed(), one.purpose, silent ? failure(etcd::ErrorKind::kTimeout) : etcd().answer(one.call),
-                      core.out);
+      const etcd::Result result = silent ? failure(etcd::ErrorKind::kTimeout) : etcd().answer(one.call);
+      if (const auto* step = std::get_if<FailoverStep>(&one.purpose)) {
+        failover.handle(*step, {core.now, core.observed(), result}, core.out);
+      } else {
+        failover.handle(std::get<PrimaryStatus>(one.purpose), {core.now, core.observed(), result});
+      }
     }
     for (const AskPostgres& ask : core.done<AskPostgres>()) {
       failover.handle(core.now, {ask.id, primarys_patroni_answers ? std::optional(PostgresPlace{}) : std::nullopt});
@@ -69,14 +73,14 @@ struct FailoverTest : ::testing::Test {
 };
 
 TEST_F(FailoverTest, MissingPrimaryIsReported) {
-  EXPECT_EQ(failover.problem(core.observed()), "");
+  EXPECT_EQ(missing_primary(failover.keys().cluster(), core.observed()), "");
   etcd().keys.erase(kLeader);
   run(seconds(6));
-  EXPECT_EQ(failover.problem(core.observed()), "PostgreSQL has no primary, so nothing can be written");
+  EXPECT_EQ(missing_primary(failover.keys().cluster(), core.observed()), "PostgreSQL has no primary, so nothing can be written");
   gossip::NodeInfo next = info_of(2);
   next.postgres_role = "primary";
   core.hears(next);
-  EXPECT_EQ(failover.problem(core.observed()), "");
+  EXPECT_EQ(missing_primary(failover.keys().cluster(), core.observed()), "");
 }
 
 TEST_F(FailoverTest, DeadPrimaryIsReplacedOnceAllStandbysPromised) {
@@ -116,6 +120,19 @@ TEST_F(FailoverTest, PromiseWaitsForEndOfWalReceiver) {
   run(seconds(3));
   EXPECT_EQ(ended.size(), 1U);
   EXPECT_EQ(promise().leader_revision, 0);
+}
+
+TEST_F(FailoverTest, NameIsFencedBeforeWalReceiverEnds) {
+  core.dead(3, Duration{});
+  for (int i = 0; i < 30 && failover.fenced().empty(); ++i) {
+    for (int round = 0; round < 4; ++round) answer();
+    core.pass(milliseconds(100));
+    failover.tick(core.now, core.observed(), core.out);
+  }
+  const Actions actions = core.out.take();
+  ASSERT_EQ(actions.size(), 2U);
+  EXPECT_EQ(std::get<WriteHosts>(actions[0]).hosts.back(), (Host{"n3", "255.255.255.255"}));
+  EXPECT_EQ(std::get<EndWalReceiver>(actions[1]).primary, "n3");
 }
 
 TEST_F(FailoverTest, FailedFenceIsAbandoned) {
@@ -265,7 +282,7 @@ TEST_F(FailoverTest, ReportsWhyFailoverWouldTakeLonger) {
 TEST_F(FailoverTest, NamesLiveNodesThatConfirmNoCommits) {
   const auto silent = [this] {
     run(seconds(6));
-    return failover.nodes_that_confirm_nothing(core.observed());
+    return nodes_that_confirm_nothing(failover.keys().cluster(), core.observed());
   };
   EXPECT_EQ(silent(), std::vector<std::string>{});
   leads("n3", "n1");

@@ -224,18 +224,19 @@ void CoreFixture::read() {
   view.tick(now, {}, kCluster, out);
   for (;;) {
     gather();
-    const auto mine = std::find_if(asked_.begin(), asked_.end(), [](const Asked& one) { return one.purpose.part == Purpose::Part::kView; });
+    const auto mine =
+        std::find_if(asked_.begin(), asked_.end(), [](const Asked& one) { return std::holds_alternative<ViewStep>(one.purpose); });
     if (mine == asked_.end()) return;
     const Asked one = *mine;
     asked_.erase(mine);
-    view.handle(now, one.purpose, etcd.answer(one.call), out);
+    view.handle(now, std::get<ViewStep>(one.purpose), etcd.answer(one.call), out);
   }
 }
 
 void CoreFixture::hold(RemoverLease& lease) {
   for (int i = 0; i < 10 && !lease.held(); ++i) {
     lease.tick(now, observed(), false, out);
-    for (const Asked& one : asked()) lease.handle(now, observed(), one.purpose, etcd.answer(one.call), out);
+    for (const Asked& one : asked()) lease.handle(now, observed(), std::get<LeaseStep>(one.purpose), etcd.answer(one.call), out);
     if (!lease.held()) pass(seconds(1));
   }
   read();

@@ -26,7 +26,7 @@ class PatroniDefaultsTest : public ::testing::Test {
     for (std::vector<Asked> asked = core.asked(); !asked.empty(); asked = core.asked()) {
       ++calls;
       if (std::holds_alternative<etcd::Txn>(asked.front().call)) before_write();
-      defaults.handle(core.observed(), asked.front().purpose, core.etcd.answer(asked.front().call), core.out);
+      defaults.handle(core.observed(), std::get<DefaultsStep>(asked.front().purpose), core.etcd.answer(asked.front().call), core.out);
     }
     return calls;
   }

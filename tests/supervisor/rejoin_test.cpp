@@ -144,7 +144,7 @@ TEST_F(RejoinTest, LocalReadCountsOnlyIfItHasNotice) {
       if (!serializable.back()) continue;  // a member without a leader answers only local reads
       etcd::RangeResult result{{ClusterId{0xc2}, MemberId{9}, 1, 1}, {}, 0};
       if (has_notice) result.kvs.push_back({"k", record::to_json(notice()), 1, 1, {}});
-      rejoin.handle(core.observed(), ask.purpose, etcd::Answer{result});
+      rejoin.handle(core.observed(), std::get<LookupRead>(ask.purpose), etcd::Answer{result});
     }
   };
   for (int i = 0; i < 4; ++i) answer(false);

@@ -46,7 +46,9 @@ TEST(RemoverEligibility, OtherNodesAreNotEligible) {
 
 struct RemoverLeaseTest : ::testing::Test {
   void tick(bool under_ballot = false) { lease.tick(core.now, core.observed(), under_ballot, core.out); }
-  void answer(const Asked& asked, const etcd::Result& result) { lease.handle(core.now, core.observed(), asked.purpose, result, core.out); }
+  void answer(const Asked& asked, const etcd::Result& result) {
+    lease.handle(core.now, core.observed(), std::get<LeaseStep>(asked.purpose), result, core.out);
+  }
   void answer_all() {
     for (const Asked& one : core.asked()) answer(one, core.etcd.answer(one.call));
   }

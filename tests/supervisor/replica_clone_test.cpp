@@ -24,7 +24,7 @@ class ReplicaCloneTest : public ::testing::Test {
       if (const auto* revoked = std::get_if<etcd::RevokeLease>(&asked.front().call)) {
         std::erase_if(core.etcd.keys, [&](const auto& key) { return key.second.lease == revoked->lease; });
       }
-      node.handle(core.observed(), asked.front().purpose, core.etcd.answer(asked.front().call), core.out);
+      node.handle(core.observed(), std::get<CloneStep>(asked.front().purpose), core.etcd.answer(asked.front().call), core.out);
     }
     return core.done<CloneReplica>().size();
   }

@@ -55,7 +55,7 @@ struct RestartedFounder : ::testing::Test {
         result.kvs.push_back({"l", record::to_json(earlier), 1, 1, {}});
         result.kvs.push_back({"m", "nonsense", 1, 1, {}});
       }
-      rejoin.handle(core.observed(), ask.purpose, etcd::Answer{result});
+      rejoin.handle(core.observed(), std::get<LookupRead>(ask.purpose), etcd::Answer{result});
     }
   }
   // Advances the time. True if the founder keeps its etcd stopped.
@@ -200,7 +200,7 @@ TEST_F(RestartedFounder, AsksSilentFoundersEverySecond) {
   const std::vector<std::pair<std::string, bool>> expected{
       {address_of(2), true}, {address_of(3), true}, {address_of(2), true}, {address_of(3), true}};
   EXPECT_EQ(asked, expected);
-  rejoin.handle(core.observed(), purpose, etcd::Answer{etcd::RangeResult{{kRecovered, MemberId{0x22}, 1, 1}, {}, 0}});
+  rejoin.handle(core.observed(), std::get<LookupRead>(purpose), etcd::Answer{etcd::RangeResult{{kRecovered, MemberId{0x22}, 1, 1}, {}, 0}});
   EXPECT_TRUE(waits(seconds(10))) << "it may be behind";
 }
 

@@ -1,17 +1,22 @@
 #include "supervisor/core/agent/agent.hpp"
 
 #include <algorithm>
+#include <concepts>
 #include <utility>
 
 #include "supervisor/core/agent/announcement.hpp"
 #include "supervisor/core/agent/peer_cache.hpp"
 #include "supervisor/core/agent/status.hpp"
+#include "supervisor/core/etcd/member/etcd_maintenance.hpp"
 
 namespace fluxpg::supervisor {
 
 namespace {
 constexpr Duration kHeartbeat = milliseconds(500);
 constexpr Duration kCalmHeartbeat = seconds(1);
+
+template <class Tag, class... Tags>
+concept OneOf = (std::same_as<Tag, Tags> || ...);
 }  // namespace
 
 class Agent::Impl {
@@ -36,16 +41,35 @@ class Agent::Impl {
   bool take(const Now& now, const EtcdReplied& input);
   bool take(const Now&, const HostStatus& input) { return observer_.take(input, out_); }
   bool take(const Now&, const PostgresSeen& input) { return observer_.take(input); }
-  bool take(const Now& now, const PostgresReplied& input) { return recovery_.take(input), services_.take(now, input), true; }
+  bool take(const Now& now, const PostgresReplied& input) { return recovery_.take(input), database_.take(now, input), true; }
   bool take(const Now& now, const EtcdRestored& input);
   bool take(const Now& now, const OperatorCommand& input);
   bool take(const Now&, const StopRequested& input) { return observer_.take(input), true; }
-  bool take(const Now&, const SwitchoverAnswered& input) { return services_.leave().answered(input, state_, out_), true; }
-  bool take(const Now& now, const WalReceiverEnded& input) { return services_.take(now, input, out_), true; }
-  bool take(const Now&, const SetupStepEnded& input) { return services_.take(input), true; }
-  bool take(const Now&, const ReplicaSeen& input) { return services_.take(input), true; }
+  bool take(const Now&, const SwitchoverAnswered& input) { return leave_.answered(input, state_, out_), true; }
+  bool take(const Now& now, const WalReceiverEnded& input) { return database_.take(now, input, out_), true; }
+  bool take(const Now&, const SetupStepEnded& input) { return database_.take(input), true; }
+  bool take(const Now&, const ReplicaSeen& input) { return database_.take(input), true; }
   bool take(const Now&, const CloneStarted&);
   bool take(const Now&, const PostgresSettingsChecked& input) { return observer_.take(input, out_), true; }
+
+  // Hands an answer of etcd to the part that asked. True if a step is due.
+  bool deliver(ViewStep tag, const EtcdReply& reply) { return observer_.take(reply.now, tag, reply.result, out_); }
+  bool deliver(SilentVoterStatus, const EtcdReply&) { return false; }  // note_life() has used the answer
+  bool deliver(ViewChange, const EtcdReply&) { return observer_.view().refresh_soon(), true; }
+  bool deliver(ChangeStep tag, const EtcdReply& reply) { return members_.take(tag, reply, observer_.view(), out_), true; }
+  bool deliver(OneOf<LeaseStep, VoteRequest, RelayRequest, LearnerStatus> auto tag, const EtcdReply& reply) {
+    return members_.take(tag, reply, out_), true;
+  }
+  bool deliver(OneOf<SurvivorStatus, RestoreCommit, LookupRead> auto tag, const EtcdReply& reply) {
+    if (recovery_.take(tag, reply, out_)) forget_cluster();
+    return true;
+  }
+  bool deliver(MaintenanceStep tag, const EtcdReply& reply) {
+    return maintenance_.handle(reply.now, reply.observed, tag, reply.result, out_), true;
+  }
+  bool deliver(OneOf<DefaultsStep, SetupProgressStep, CloneStep, FailoverStep, PrimaryStatus> auto tag, const EtcdReply& reply) {
+    return database_.take(tag, reply, out_), true;
+  }
 
   void step(const Now& now);
   TimePoint step_due() const;
@@ -64,7 +88,10 @@ class Agent::Impl {
   Recovery recovery_;
   Reconciler members_;
   EvictionPause pause_;
-  Services services_;
+  Leave leave_;
+  EtcdMember etcd_;
+  EtcdMaintenance maintenance_;
+  Database database_;
   TimePoint next_step_{};
   TimePoint due_ = kNever;  // when the runtime calls at the latest
 };
@@ -114,7 +141,6 @@ bool Agent::Impl::take(const Now& now, const ListingAnswered& input) {
 }
 
 bool Agent::Impl::take(const Now& now, const EtcdReplied& input) {
-  using Part = Purpose::Part;
   const auto purpose = out_.answered(input.id);
   if (!purpose) return true;
   if (const auto* status = input.result ? std::get_if<etcd::Status>(&*input.result) : nullptr) {
@@ -122,36 +148,7 @@ bool Agent::Impl::take(const Now& now, const EtcdReplied& input) {
     observer_.note_life(now, status->header);
   }
   const Observation observed = observer_.observed(now);
-  switch (purpose->part) {
-    case Part::kView:
-      return observer_.take(now, *purpose, input.result, out_);
-    case Part::kLease:
-    case Part::kChange:
-    case Part::kVote:
-    case Part::kRelay:
-    case Part::kLearner:
-      members_.take(now, observed, observer_.view(), *purpose, input.result, out_);
-      return true;
-    case Part::kFounding:
-    case Part::kOperator:
-      observer_.view().refresh_soon();
-      return true;
-    case Part::kSurvey:
-    case Part::kRestoration:
-    case Part::kLookup:
-      if (recovery_.take(observed, *purpose, input.result, out_)) forget_cluster();
-      return true;
-    case Part::kMaintenance:
-    case Part::kPatroniDefaults:
-    case Part::kDatabaseSetup:
-    case Part::kFailover:
-    case Part::kReplicaClone:
-      services_.take(now, observed, *purpose, input.result, out_);
-      return true;
-    case Part::kSilent:
-      return false;  // note_life() has used the answer
-  }
-  return true;
+  return std::visit([&](const auto& tag) { return deliver(tag, {now, observed, input.result}); }, *purpose);
 }
 
 bool Agent::Impl::take(const Now&, const CloneStarted&) {
@@ -180,10 +177,10 @@ bool Agent::Impl::take(const Now& now, const OperatorCommand& input) {
       bootstrap_.without(input.address);
       break;
     case What::kLeave:
-      services_.leave().begin(now, observed, out_);
+      leave_.begin(now, observed, out_);
       break;
     case What::kCancelLeave:
-      services_.leave().cancel(state_, out_);
+      leave_.cancel(state_, out_);
       break;
     case What::kRecover:
       recovery_.recover(now, observed, input.recover, out_);
@@ -205,25 +202,26 @@ void Agent::Impl::step(const Now& now) {
 
   const Observation observed = observer_.observed(now);
   recovery_.remember_voters(now, observed, out_);
-  if (observed.host_known) services_.leave().tick(now, observed, services_.failover().holds_leader_key(observed), out_);
+  if (observed.host_known) leave_.tick(now, observed, database_.failover().holds_leader_key(observed), out_);
   if (observed.host_known && !state_.left()) {
     announce(now, observed);  // a bootstrap relies on what this node says about its own disk
     bootstrap_.tick(now, observed, out_);
     bootstrap_.commit(now, observed, out_);
     if (observer_.starts_new_cluster()) forget_cluster();
     if (recovery_.tick(now, observed, out_)) forget_cluster();
-    services_.run_etcd(now, observed, recovery_.keeps_etcd_down(state_), observer_.is_copy(), out_);
+    etcd_.run(now, observed, recovery_.keeps_etcd_down(state_), observer_.is_copy(), out_);
   }
   announce(now, observed);
   observer_.ask_others(now, out_);
   members_.tick(now, observed, out_);
   send_probes(now);
   pause_.tick(now, observed, out_);
-  services_.run_database(now, observed, members_.lease().held(), out_);
+  maintenance_.run(now, observed, members_.lease().held(), out_);
+  database_.tick(now, observed, members_.lease().held(), out_);
 }
 
 TimePoint Agent::Impl::step_due() const {
-  return std::min({next_step_, observer_.next_look(), members_.next_deadline(), services_.next_deadline()});
+  return std::min({next_step_, observer_.next_look(), members_.next_deadline(), database_.next_deadline()});
 }
 
 // While all voters live and nothing is under way, a step mostly finds that nothing has changed.
@@ -247,12 +245,13 @@ void Agent::Impl::send_probes(const Now& now) {
 void Agent::Impl::forget_cluster() {
   observer_.forget_cluster();
   members_ = {};
-  services_.forget_cluster();
+  maintenance_ = {};
+  database_.forget_cluster();
   out_.forget();
 }
 
 NodeStatus Agent::Impl::snapshot(const Now& now) const {
-  return describe(now, observer_.observed(now), {observer_, bootstrap_, recovery_, members_, pause_, services_});
+  return describe(now, observer_.observed(now), {observer_, bootstrap_, recovery_, members_, pause_, leave_, etcd_, database_});
 }
 
 Agent::Agent(AgentConfig config, const Signing& signing, NodeState state, const Now& now)

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <set>
 
+#include "supervisor/core/etcd/member/etcd_maintenance.hpp"
 #include "supervisor/core/etcd/membership/planner_input.hpp"
 #include "supervisor/core/interface/quorum.hpp"
+#include "supervisor/core/postgres/database/commits.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -144,8 +146,8 @@ void tell_doing(const Now& now, const Observation& facts, const Parts& parts, No
     for (const Activity& doing : parts.bootstrap.doing()) out.doing.push_back(doing);
   }
   for (const Activity& doing : parts.recovery.doing(facts.state)) out.doing.push_back(doing);
-  for (const Activity& doing : parts.services.etcd().doing()) out.doing.push_back(doing);
-  out.leave = parts.services.leave().view(facts.state);
+  for (const Activity& doing : parts.etcd.doing()) out.doing.push_back(doing);
+  out.leave = parts.leave.view(facts.state);
   if (facts.state.leave && !facts.state.left())
     out.doing.push_back({std::string("leaving the cluster for good, ") + to_text(out.leave->state), out.leave->detail});
   tell_seat(now, facts, parts.members, out);
@@ -159,8 +161,8 @@ void tell_doing(const Now& now, const Observation& facts, const Parts& parts, No
   if (const std::string size = EtcdMaintenance::doing(facts); !size.empty()) {
     out.doing.push_back({"etcd's database here has " + size, "the remover to compact and defragment it"});
   }
-  if (auto setup = parts.services.setup().doing(facts)) out.doing.push_back(std::move(*setup));
-  if (auto clone = parts.services.clone().doing()) out.doing.push_back(std::move(*clone));
+  if (auto setup = parts.database.setup().doing(facts)) out.doing.push_back(std::move(*setup));
+  if (auto clone = parts.database.clone().doing()) out.doing.push_back(std::move(*clone));
   if (auto pause = parts.pause.doing()) out.doing.push_back(std::move(*pause));
   tell_next_change(now, facts, parts.members, out);
 }
@@ -190,10 +192,10 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
   for (std::string& problem : parts.observer.problems(now)) tell(std::move(problem));
   if (!facts.host.unreadable.empty()) tell(facts.host.unreadable + " No program is started on this data, and it is not deleted.");
   for (std::string& problem : parts.recovery.problems()) tell(std::move(problem));
-  tell(parts.services.setup().problem(facts));
+  tell(parts.database.setup().problem(facts));
   if (facts.settings) tell(facts.settings->error);
   tell(parts.recovery.refusal(now));
-  tell(parts.services.etcd().problem());
+  tell(parts.etcd.problem());
   tell(facts.view.problem());
   if (!parts.members.change().flaw().empty()) tell("the open decision in etcd is not carried out: " + parts.members.change().flaw());
   if (remover_key_is_foreign(now, facts, parts.members.lease())) {
@@ -220,7 +222,7 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
   }
   using Runs = Process::State;
   const bool patroni_asked_for =
-      facts.config.runs_patroni && parts.services.patroni().is_configured() && !facts.state.left() && !facts.stopping;
+      facts.config.runs_patroni && parts.database.patroni().is_configured() && !facts.state.left() && !facts.stopping;
   if (patroni_asked_for && facts.host.patroni.state != Runs::kRunning && facts.host.patroni.state != Runs::kUnknown) {
     tell("Patroni does not run on this node; it is started again and again");
   }
@@ -241,8 +243,8 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
     }
     if (member.listed == discovery::Presence::kUnlisted && facts.alive(member.node)) tell(member.name + " is " + member.note);
   }
-  tell(parts.services.failover().problem(facts));
-  for (const std::string& name : parts.services.failover().nodes_that_confirm_nothing(facts)) {
+  tell(missing_primary(parts.database.cluster(), facts));
+  for (const std::string& name : nodes_that_confirm_nothing(parts.database.cluster(), facts)) {
     out.problems.push_back("PostgreSQL on " + name +
                            " does not confirm commits yet. Stop no other node now, or writes may stop for seconds");
   }
@@ -295,7 +297,7 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   out.cluster = facts.view.has_list()          ? facts.view.list().header.cluster
                 : facts.state.voters().empty() ? ClusterId{}
                                                : facts.state.cluster();
-  out.slow_failover = parts.services.failover().obstacle(now, facts);
+  out.slow_failover = parts.database.failover().obstacle(now, facts);
   out.replaced = facts.view.replaced();
   out.failures_survivable = out.voters == 0 ? 0 : std::max(0, failures_survivable(out.voters, out.voters_live));
   tell_problems(now, facts, parts, out);

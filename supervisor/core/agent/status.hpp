@@ -1,13 +1,15 @@
 // Collects what `fluxpgctl status` and the metrics show.
 #pragma once
 
-#include "supervisor/core/agent/services.hpp"
 #include "supervisor/core/etcd/bootstrap/bootstrap.hpp"
+#include "supervisor/core/etcd/member/etcd_member.hpp"
+#include "supervisor/core/etcd/member/leave.hpp"
 #include "supervisor/core/etcd/membership/eviction_pause.hpp"
 #include "supervisor/core/etcd/membership/reconciler.hpp"
 #include "supervisor/core/etcd/recovery/recovery.hpp"
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/observation/observer.hpp"
+#include "supervisor/core/postgres/database/database.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -17,7 +19,9 @@ struct Parts {
   const Recovery& recovery;
   const Reconciler& members;
   const EvictionPause& pause;
-  const Services& services;
+  const Leave& leave;
+  const EtcdMember& etcd;
+  const Database& database;
 };
 
 NodeStatus describe(const Now& now, const Observation& observed, const Parts& parts);

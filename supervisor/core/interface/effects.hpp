@@ -10,38 +10,9 @@
 #include "base/guard.hpp"
 #include "base/random.hpp"
 #include "supervisor/core/interface/action.hpp"
+#include "supervisor/core/interface/purpose.hpp"
 
 namespace fluxpg::supervisor {
-
-// Which part asked.
-struct Purpose {
-  enum class Part : std::uint8_t {
-    kView,
-    kLease,
-    kChange,
-    kVote,
-    kFounding,
-    kOperator,
-    kLearner,
-    kSurvey,
-    kRestoration,
-    kLookup,
-    kMaintenance,
-    kRelay,
-    kSilent,
-    kPatroniDefaults,
-    kDatabaseSetup,
-    kFailover,
-    kReplicaClone
-  } part = Part::kView;
-  std::uint32_t step = 0;  // of that part's own enumeration
-  Nonce ballot;            // for kVote and kRelay
-
-  Purpose() = default;
-  template <class Step = int>
-  Purpose(Part asks, Step its_step = {}, Nonce its_ballot = {})
-      : part(asks), step(static_cast<std::uint32_t>(its_step)), ballot(its_ballot) {}
-};
 
 class Effects {
  public:

@@ -34,8 +34,7 @@ void EtcdView::tick(const Now& now, const std::vector<EtcdTarget>& remotes, Clus
 
 void EtcdView::ask(Step step, etcd::Call call, Duration deadline, Effects& out) {
   busy_ = true;
-  const Purpose purpose{Purpose::Part::kView, step};
-  out.ask(purpose, step == Step::kStatus ? EtcdTarget{} : voter(), std::move(call), deadline);
+  out.ask(step, step == Step::kStatus ? EtcdTarget{} : voter(), std::move(call), deadline);
 }
 
 // True if nothing was written to etcd since this node read the list. A node that changes the members
@@ -89,15 +88,15 @@ void EtcdView::next(const Now& now, Step step, Effects& out) {
   }
 }
 
-bool EtcdView::handle(const Now& now, const Purpose& purpose, const etcd::Result& result, Effects& out) {
+bool EtcdView::handle(const Now& now, ViewStep step, const etcd::Result& result, Effects& out) {
   const auto known = [&] {
     return std::tuple(version_, own_has_leader(now), own_is_voter(), list_is_current(now), keys_are_current(now), problem_.empty(),
                       record_revision_, remover_revision_, referendum_revision_);
   };
   const auto before = known();
-  take(now, static_cast<Step>(purpose.step), result, out);
+  take(now, step, result, out);
   // A new decision counts at once. Everything else waits for the last key of this cycle.
-  const bool read_all_keys = static_cast<Step>(purpose.step) > Step::kLocalList && !busy_;
+  const bool read_all_keys = step > Step::kLocalList && !busy_;
   return read_all_keys || !result || known() != before;
 }
 

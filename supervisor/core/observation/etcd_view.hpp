@@ -25,7 +25,7 @@ class EtcdView {
   // ignored.
   void tick(const Now& now, const std::vector<EtcdTarget>& remotes, ClusterId cluster, Effects& out);
   // False if the answer brings nothing new.
-  bool handle(const Now& now, const Purpose& purpose, const etcd::Result& result, Effects& out);
+  bool handle(const Now& now, ViewStep step, const etcd::Result& result, Effects& out);
   TimePoint next_deadline() const { return busy_ ? kNever : next_cycle_; }
   // Grows when the members, the bindings, the `founded` key or this node's member id may have changed.
   std::uint64_t version() const { return version_; }
@@ -90,7 +90,7 @@ class EtcdView {
   const std::string& problem() const { return problem_; }                // a malformed key, or answers of another cluster
 
  private:
-  enum class Step : std::uint32_t { kStatus, kList, kLocalList, kDecision, kPaused, kPatroni, kDatabase, kFounded, kNodes, kHistory, kEnd };
+  using Step = ViewStep;
   void take(const Now& now, Step step, const etcd::Result& result, Effects& out);
   void next(const Now& now, Step step, Effects& out);
   bool list_suffices(const Now& now) const;

@@ -121,4 +121,11 @@ struct Observation {
   std::optional<EtcdTarget> etcd_of(MemberId member, const NodeId& node) const;
 };
 
+// An answer of etcd on its way to the part that asked.
+struct EtcdReply {
+  const Now& now;
+  const Observation& observed;
+  const etcd::Result& result;
+};
+
 }  // namespace fluxpg::supervisor

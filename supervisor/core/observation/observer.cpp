@@ -202,7 +202,7 @@ void Observer::ask_others(const Now& now, Effects& out) {
     const NodeId node = facts.node_of(voter);
     if (!node || facts.alive(node)) continue;
     // After a restart of this daemon, gossip may not know the node yet.
-    if (auto etcd = facts.etcd_of(voter, node)) out.ask({Purpose::Part::kSilent}, std::move(*etcd), etcd::GetStatus{}, seconds(2));
+    if (auto etcd = facts.etcd_of(voter, node)) out.ask(SilentVoterStatus{}, std::move(*etcd), etcd::GetStatus{}, seconds(2));
   }
 }
 

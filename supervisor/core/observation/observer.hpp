@@ -38,8 +38,8 @@ class Observer {
   void take(const PostgresSettingsChecked& input, Effects& out);
   void take(const StopRequested&) { stopping_ = true; }
   // An answer to this node's own reading of etcd.
-  bool take(const Now& now, const Purpose& purpose, const etcd::Result& result, Effects& out) {
-    return cluster_.view.handle(now, purpose, result, out);
+  bool take(const Now& now, ViewStep step, const etcd::Result& result, Effects& out) {
+    return cluster_.view.handle(now, step, result, out);
   }
   // An etcd answered, whatever it was asked.
   void note_life(const Now& now, const etcd::Header& answered);

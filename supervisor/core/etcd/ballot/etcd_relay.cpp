@@ -11,7 +11,7 @@ constexpr std::int64_t kMostVotes = 64;
 }  // namespace
 
 void EtcdRelay::ask(Step step, const Nonce& ballot, etcd::Call call, Effects& out) {
-  out.ask_own({Purpose::Part::kRelay, step, ballot}, std::move(call), seconds(2));
+  out.ask_own(RelayRequest{step, ballot}, std::move(call), seconds(2));
 }
 
 void EtcdRelay::tick(const Now& now, const Observation& observed, const std::optional<HeldLease>& lease, const BallotCollector& collector,
@@ -48,9 +48,9 @@ void EtcdRelay::write_vote(const Observation& observed, const verdict::Vote& vot
   ask(Step::kPutVote, vote.ballot, etcd::Txn{{is_open}, {put}}, out);
 }
 
-void EtcdRelay::handle(const Now& now, const Observation& observed, const Purpose& purpose, const etcd::Result& result,
+void EtcdRelay::handle(const Now& now, const Observation& observed, const RelayRequest& purpose, const etcd::Result& result,
                        BallotCollector& collector) {
-  switch (static_cast<Step>(purpose.step)) {
+  switch (purpose.step) {
     case Step::kPutBallot: {
       under_way_ = false;
       not_before_ = now.boot + kTryAgain;

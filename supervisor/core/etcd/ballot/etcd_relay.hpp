@@ -28,12 +28,13 @@ class EtcdRelay {
   const verdict::Ballot* arrived(const Observation& observed);
   // Writes the vote to etcd, if its ballot is there.
   void write_vote(const Observation& observed, const verdict::Vote& vote, Effects& out);
-  void handle(const Now& now, const Observation& observed, const Purpose& purpose, const etcd::Result& result, BallotCollector& collector);
+  void handle(const Now& now, const Observation& observed, const RelayRequest& purpose, const etcd::Result& result,
+              BallotCollector& collector);
   TimePoint next_deadline() const { return next_; }
   const std::map<std::string, std::uint64_t>& counters() const { return counters_; }
 
  private:
-  enum class Step : std::uint32_t { kPutBallot, kReadVotes, kPutVote };
+  using Step = RelayRequest::Step;
   void ask(Step step, const Nonce& ballot, etcd::Call call, Effects& out);
   void took_votes(const Now& now, const Observation& observed, const etcd::RangeResult& range, BallotCollector& collector);
 

@@ -41,10 +41,10 @@ bool BallotResponder::open(const Now& now, const Observation& observed, const ve
   pending.since = now.boot;
   if (!ballot.of_leave()) {
     const auto victim = ballot.victim.member == own ? EtcdTarget{} : observed.etcd_of(ballot.victim.member, ballot.victim.node);
-    if (victim) out.ask({Purpose::Part::kVote, Step::kVictimStatus, ballot.id}, *victim, etcd::GetStatus{}, wait_);
+    if (victim) out.ask(VoteRequest{Step::kVictimStatus, ballot.id}, *victim, etcd::GetStatus{}, wait_);
     if (!victim) pending.evidence.push_back({"etcd-status", "not asked: no address of it is known", 0});
   }
-  out.ask_own({Purpose::Part::kVote, Step::kOwnList, ballot.id}, etcd::ListMembers{false}, wait_);
+  out.ask_own(VoteRequest{Step::kOwnList, ballot.id}, etcd::ListMembers{false}, wait_);
   open_ballots_.emplace(ballot.id, std::move(pending));
   return ballot.victim.member != own && !ballot.of_leave();
 }
@@ -85,12 +85,12 @@ void BallotResponder::note_life(const etcd::Header& answered) {
   }
 }
 
-void BallotResponder::handle(const Now& now, const Purpose& purpose, const etcd::Result& result) {
+void BallotResponder::handle(const Now& now, const VoteRequest& purpose, const etcd::Result& result) {
   const auto* status = result ? std::get_if<etcd::Status>(&*result) : nullptr;
   const auto found = open_ballots_.find(purpose.ballot);
   if (found == open_ballots_.end()) return;
   OpenBallot& pending = found->second;
-  if (static_cast<Step>(purpose.step) == Step::kOwnList) {
+  if (purpose.step == Step::kOwnList) {
     pending.own_list_answered = true;
     const auto* list = result ? std::get_if<etcd::MemberList>(&*result) : nullptr;
     if (list != nullptr) pending.findings.own_list = electorate_of(*list);

@@ -28,7 +28,7 @@ class BallotResponder {
   bool open(const Now& now, const Observation& observed, const verdict::Ballot& ballot, std::optional<gossip::Route> route, Effects& out);
   // A node has answered a probe of this node.
   void heard(const Now& now, const Observation& observed, const gossip::Answered& answered);
-  void handle(const Now& now, const Purpose& purpose, const etcd::Result& result);
+  void handle(const Now& now, const VoteRequest& purpose, const etcd::Result& result);
   // The vote of this node, if it may be sent again. nullptr: it may not.
   const verdict::Vote* answer_to(const Nonce& ballot, const Observation& observed) const;
   // New votes. A sign of life is answered at once, anything else after `evidence_wait`.
@@ -41,7 +41,7 @@ class BallotResponder {
   void note_life(const etcd::Header& answered);
 
  private:
-  enum class Step : std::uint32_t { kVictimStatus, kOwnList };
+  using Step = VoteRequest::Step;
   struct OpenBallot {
     verdict::Ballot ballot;
     std::optional<gossip::Route> route;

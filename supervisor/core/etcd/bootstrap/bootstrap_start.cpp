@@ -82,7 +82,7 @@ void Bootstrap::commit(const Now& now, const Observation& observed, Effects& out
   }
   if (!plan.database) txn.writes.push_back(etcd::Put{record::setup_key(app), record::to_json(record::SetupProgress{}), {}});
   commit_at_ = now.boot + seconds(3);
-  out.ask_own({Purpose::Part::kFounding}, std::move(txn), seconds(3));
+  out.ask_own(ViewChange{}, std::move(txn), seconds(3));
 }
 
 // A founder may have missed the start and still wait with an empty disk. etcd counts it as a voter from the beginning. If another voter is

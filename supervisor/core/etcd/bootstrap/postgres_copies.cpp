@@ -55,21 +55,4 @@ bool agrees(const NodeInfo& own, const verdict::FoundingPlan& plan) {
   return leads ? place(own) == place(*database) : place(own) <= place(*database);
 }
 
-// If the node with the newest copy was evicted, the live node with the next newest one leads.
-bool leads_database(const Observation& observed, const DatabaseCopy& first) {
-  if (first.node == observed.self() || !holds(Guard::kFirstStartsAlone)) return true;
-  const auto seat_of_first = [&](const etcd::Member& member) {
-    const NodeId node = observed.node_of(member.id);
-    return !node || node == first.node;
-  };
-  if (std::ranges::any_of(observed.view.list().members, seat_of_first)) return false;
-  const NodeInfo& own = observed.gossip.self();
-  if (own.system_id != first.system_id || own.timeline == 0) return false;
-  return std::ranges::none_of(observed.gossip.members(), [&](const auto& entry) {
-    const NodeInfo& info = entry.second.info;
-    if (!observed.alive(entry.first) || info.system_id != first.system_id) return false;
-    return place(info) > place(own) || (place(info) == place(own) && info.id < own.id);
-  });
-}
-
 }  // namespace fluxpg::supervisor

@@ -20,7 +20,5 @@ struct PostgresCopies {
 PostgresCopies copies_among(const std::vector<const gossip::NodeInfo*>& nodes);
 // True if the node's data has not changed since it promised the plan.
 bool agrees(const gossip::NodeInfo& own, const verdict::FoundingPlan& plan);
-// True if PostgreSQL on this node may start first in a cluster that was created to keep the copy `first`.
-bool leads_database(const Observation& observed, const verdict::DatabaseCopy& first);
 
 }  // namespace fluxpg::supervisor

@@ -69,13 +69,12 @@ void EtcdMaintenance::ask(const Now& now, const Observation& observed, Step step
   }
   busy_ = true;
   next_ = now.boot + kCleanEvery;
-  out.ask({Purpose::Part::kMaintenance, step}, target, std::move(call), deadline);
+  out.ask(step, target, std::move(call), deadline);
 }
 
-void EtcdMaintenance::handle(const Now& now, const Observation& observed, const Purpose& purpose, const etcd::Result& result,
-                             Effects& out) {
+void EtcdMaintenance::handle(const Now& now, const Observation& observed, MaintenanceStep step, const etcd::Result& result, Effects& out) {
   busy_ = false;
-  switch (static_cast<Step>(purpose.step)) {
+  switch (step) {
     case Step::kStatus:
       if (const auto* status = result ? std::get_if<etcd::Status>(&*result) : nullptr) took_status(now, observed, *status, out);
       return;

@@ -12,9 +12,12 @@ namespace fluxpg::supervisor {
 // Cleans one member after the other, with one call at a time, because a member does not answer while it is defragmented.
 class EtcdMaintenance {
  public:
+  void run(const Now& now, const Observation& observed, bool is_remover, Effects& out) {
+    if (now.boot >= next_) tick(now, observed, !observed.config.shadow && is_sweeper(observed, is_remover), out);
+  }
   // `acts`: this node cleans up all members.
   void tick(const Now& now, const Observation& observed, bool acts, Effects& out);
-  void handle(const Now& now, const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out);
+  void handle(const Now& now, const Observation& observed, MaintenanceStep step, const etcd::Result& result, Effects& out);
   TimePoint next_deadline() const { return next_; }
 
   // True if this node cleans up. It is the remover, or, while there is none, the live voter with the lowest member id. A full etcd grants
@@ -25,7 +28,7 @@ class EtcdMaintenance {
   static std::string problem(const Observation& observed);
 
  private:
-  enum class Step : std::uint32_t { kStatus, kCompact, kDefragment, kAlarms, kDisarm };
+  using Step = MaintenanceStep;
   void ask(const Now& now, const Observation& observed, Step step, etcd::Call call, Duration deadline, Effects& out);
   void took_status(const Now& now, const Observation& observed, const etcd::Status& status, Effects& out);
   void took_alarms(const Now& now, const Observation& observed, const etcd::Alarms& alarms, Effects& out);

@@ -4,7 +4,6 @@
 
 #include "base/guard.hpp"
 #include "supervisor/core/etcd/bootstrap/bootstrap.hpp"
-#include "supervisor/core/etcd/bootstrap/postgres_copies.hpp"
 #include "supervisor/core/etcd/recovery/foreign_cluster.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
 
@@ -35,6 +34,15 @@ void EtcdMember::note_cluster(const Now& now, const Observation& observed, Effec
   if (state.cluster() && (state.cluster() != own.cluster || state.member() == own.member)) return;
   out.become(join_cluster(state, own.cluster, own.member));
   out.info("this node is member " + to_text(own.member) + " of etcd cluster " + to_text(own.cluster));
+}
+
+void EtcdMember::run(const Now& now, const Observation& observed, bool kept_down, bool is_copy, Effects& out) {
+  if (observed.state.is<life::Abandoning>()) return;  // Bootstrap stops it
+  if (kept_down) {
+    *this = {};
+    return;
+  }
+  tick(now, observed, is_copy && holds(Guard::kCopyStaysDown), out);
 }
 
 void EtcdMember::tick(const Now& now, const Observation& observed, bool conflict, Effects& out) {
@@ -154,30 +162,6 @@ void EtcdMember::join(const Now& now, const Observation& observed, Effects& out)
   }
   out.info("joining as learner " + to_text(seat->id));
   start(now, std::move(plan), out);
-}
-
-bool leads_or_makes_database(const Observation& observed) {
-  if (!observed.view.founded()) return false;
-  if (const auto& kept = observed.view.founded()->database) return leads_database(observed, *kept);
-  const auto by_address = [&observed](const verdict::Founder& a, const verdict::Founder& b) {
-    return observed.address_of(a.node) < observed.address_of(b.node);
-  };
-  const auto& founders = observed.view.founded()->founders;
-  const auto first = std::ranges::min_element(founders, by_address);
-  return first != founders.end() && first->node == observed.self();
-}
-
-std::vector<Endpoint> patroni_hosts(const Observation& observed) {
-  std::vector<Endpoint> hosts;
-  if (!observed.view.has_list()) return hosts;
-  const MemberId own = observed.own_member();
-  for (const etcd::Member& member : observed.view.list().members) {
-    if (member.learner || member.client_urls.empty()) continue;
-    const auto endpoint = endpoint_of_url(member.client_urls.front());
-    if (!endpoint) continue;
-    hosts.insert(member.id == own ? hosts.begin() : hosts.end(), *endpoint);
-  }
-  return hosts;
 }
 
 }  // namespace fluxpg::supervisor

@@ -12,6 +12,8 @@ namespace fluxpg::supervisor {
 
 class EtcdMember {
  public:
+  // `kept_down`: another part keeps etcd stopped. `is_copy`: another live node answers with this node's id.
+  void run(const Now& now, const Observation& observed, bool kept_down, bool is_copy, Effects& out);
   // `conflict`: another live node answers with this node's id. Then etcd stays stopped, because two processes with one id would vote twice.
   void tick(const Now& now, const Observation& observed, bool conflict, Effects& out);
   const std::vector<Activity>& doing() const { return doing_; }
@@ -32,11 +34,5 @@ class EtcdMember {
   TimePoint next_move_{};  // when a running etcd may be stopped again because it listens on an old address
   Duration backoff_{};
 };
-
-// The etcd hosts for Patroni: this node's own etcd first if it is a voter, then all other voters. Empty: no member list was read yet.
-std::vector<Endpoint> patroni_hosts(const Observation& observed);
-// True if PostgreSQL on this node may start first in a new cluster. The founder with the lowest address creates the database, so that the
-// founders do not race for Patroni's lock. If the bootstrap kept existing PostgreSQL data, the copy that goes furthest leads instead.
-bool leads_or_makes_database(const Observation& observed);
 
 }  // namespace fluxpg::supervisor

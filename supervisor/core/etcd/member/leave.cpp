@@ -134,7 +134,7 @@ std::string Leave::hand_over(const Now& now, const Observation& observed, bool h
     next_transfer_ = now.boot + kTransferEvery;
     const std::vector<MemberId> able = who_could_lead(observed, own->header.member);
     const etcd::TransferLeadership move{able.empty() ? MemberId{} : able[transfers_++ % able.size()]};
-    if (move.to) out.ask_own({Purpose::Part::kOperator}, move, kTransferEvery);
+    if (move.to) out.ask_own(ViewChange{}, move, kTransferEvery);
   }
   return "another voter to lead etcd";
 }

@@ -58,7 +58,7 @@ etcd::Call ChangeExecutor::call_for(const record::Change& change) {
 
 void ChangeExecutor::ask(Step step, etcd::Call call, Duration deadline, Effects& out) {
   step_ = step;
-  out.ask_own({Purpose::Part::kChange, step}, std::move(call), deadline);
+  out.ask_own(step, std::move(call), deadline);
 }
 
 void ChangeExecutor::open(const Now& now, const Observation& observed, const RemoverLease& lease, record::Change change,
@@ -191,7 +191,7 @@ void ChangeExecutor::check_remaining_etcds(const Now& now, const Observation& ob
     const auto etcd = observed.etcd_of(asked_, observed.node_of(asked_));
     if (!etcd) continue;
     step_ = Step::kRemaining;
-    return out.ask({Purpose::Part::kChange, step_}, *etcd, etcd::GetStatus{}, observed.config.rules.evidence_wait);
+    return out.ask(step_, *etcd, etcd::GetStatus{}, observed.config.rules.evidence_wait);
   }
   attempt_.silent = true;
   waits_for_ = "answers of the etcds of those that remain: " + std::to_string(answered_) + " of the " + std::to_string(needed) + " needed";
@@ -214,7 +214,7 @@ void ChangeExecutor::ask_subject(const Now& now, const Observation& observed, co
   const auto etcd = observed.etcd_of(record.change.member, record.change.node);
   if (!(removal || promotion) || !etcd) return read_back(now, observed, out);
   step_ = Step::kStatus;
-  out.ask({Purpose::Part::kChange, step_}, *etcd, etcd::GetStatus{}, observed.config.rules.evidence_wait);
+  out.ask(step_, *etcd, etcd::GetStatus{}, observed.config.rules.evidence_wait);
 }
 
 void ChangeExecutor::read_back(const Now& now, const Observation& observed, Effects& out) {
@@ -222,9 +222,8 @@ void ChangeExecutor::read_back(const Now& now, const Observation& observed, Effe
   ask(Step::kReadBack, etcd::Range{record::decision_prefix(observed.config.app), true, false, 0, false}, seconds(2), out);
 }
 
-void ChangeExecutor::handle(const Now& now, const Observation& observed, const RemoverLease& lease, EtcdView& view, const Purpose& purpose,
+void ChangeExecutor::handle(const Now& now, const Observation& observed, const RemoverLease& lease, EtcdView& view, ChangeStep step,
                             const etcd::Result& result, Effects& out) {
-  const Step step = static_cast<Step>(purpose.step);
   step_ = Step::kIdle;
   if (step == Step::kCalling) return took_call(now, observed, lease, view, result, out);
   if (step == Step::kStatus || step == Step::kRemaining) return took_status(now, observed, lease, step, result, out);

@@ -25,7 +25,7 @@ class ChangeExecutor {
             verdict::Electorate electorate, Epoch revision, Effects& out);
   // Continues the open decision, also if another node opened it. Only the remover does this.
   void tick(const Now& now, const Observation& observed, const RemoverLease& lease, Effects& out);
-  void handle(const Now& now, const Observation& observed, const RemoverLease& lease, EtcdView& view, const Purpose& purpose,
+  void handle(const Now& now, const Observation& observed, const RemoverLease& lease, EtcdView& view, ChangeStep step,
               const etcd::Result& result, Effects& out);
 
   bool busy() const { return step_ != Step::kIdle; }
@@ -35,7 +35,7 @@ class ChangeExecutor {
   const std::string& flaw() const { return flaw_; }
 
  private:
-  enum class Step : std::uint32_t { kIdle, kOpening, kStatus, kRemaining, kReadBack, kListing, kCalling, kClosing };
+  using Step = ChangeStep;
   static bool leave_still_valid(const Observation& observed, const record::Record& record);
   bool victim_lives(const Observation& observed, const record::Record& record) const;
   static std::string flaw_of(const Observation& observed, const record::Record& record);

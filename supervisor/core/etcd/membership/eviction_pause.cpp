@@ -34,8 +34,7 @@ void EvictionPause::tick(const Now& now, const Observation& observed, Effects& o
   const std::string key = record::paused_key(observed.config.app);
   const etcd::Write write = request_->paused ? etcd::Write{etcd::Put{key, "{}", {}}} : etcd::Write{etcd::Delete{key}};
   // A node without a vote writes through a voter's etcd.
-  out.ask({Purpose::Part::kOperator}, view.voter(), etcd::Txn{{{etcd::Compare::What::kCreateRevision, key, *request_->replaces}}, {write}},
-          seconds(3));
+  out.ask(ViewChange{}, view.voter(), etcd::Txn{{{etcd::Compare::What::kCreateRevision, key, *request_->replaces}}, {write}}, seconds(3));
 }
 
 std::optional<Activity> EvictionPause::doing() const {

@@ -28,15 +28,17 @@ bool Reconciler::take(const Now& now, const Observation& observed, const gossip:
   return responder_.next_deadline() != kNever;
 }
 
-void Reconciler::take(const Now& now, const Observation& observed, EtcdView& view, const Purpose& purpose, const etcd::Result& result,
-                      Effects& out) {
-  using Part = Purpose::Part;
-  if (purpose.part == Part::kLease) return lease_.handle(now, observed, purpose, result, out);
-  if (purpose.part == Part::kChange) return change_.handle(now, observed, lease_, view, purpose, result, out);
-  if (purpose.part == Part::kVote) return responder_.handle(now, purpose, result);
-  if (purpose.part == Part::kRelay) return relay_.handle(now, observed, purpose, result, collector_);
-  const auto* status = result ? std::get_if<etcd::Status>(&*result) : nullptr;
-  if (purpose.part == Part::kLearner && status != nullptr) learner_.answered(now, status->header.member, status->raft_applied_index);
+void Reconciler::take(ChangeStep step, const EtcdReply& reply, EtcdView& view, Effects& out) {
+  change_.handle(reply.now, reply.observed, lease_, view, step, reply.result, out);
+}
+
+void Reconciler::take(const RelayRequest& request, const EtcdReply& reply, Effects&) {
+  relay_.handle(reply.now, reply.observed, request, reply.result, collector_);
+}
+
+void Reconciler::take(LearnerStatus, const EtcdReply& reply, Effects&) {
+  const auto* status = reply.result ? std::get_if<etcd::Status>(&*reply.result) : nullptr;
+  if (status != nullptr) learner_.answered(reply.now, status->header.member, status->raft_applied_index);
 }
 
 // ---- one step ----
@@ -140,7 +142,7 @@ void Reconciler::watch_learner(const Now& now, const Observation& observed, bool
     const gossip::MemberView* heard = observed.heard(node);
     if (!member.learner || heard == nullptr) continue;
     learner_.asked(now, member.id, view.own()->raft_applied_index);
-    out.ask({Purpose::Part::kLearner}, Observation::etcd_of(heard->info), etcd::GetStatus{}, seconds(1));
+    out.ask(LearnerStatus{}, Observation::etcd_of(heard->info), etcd::GetStatus{}, seconds(1));
     if (closely) out.probe(node, false);
     return;
   }

@@ -25,7 +25,11 @@ class Reconciler {
   void take(const Now& now, const Observation& observed, const verdict::Vote& vote) { collector_.take(now, observed, vote); }
   // True if a ballot is open. Then the answer may be a veto.
   bool take(const Now& now, const Observation& observed, const gossip::Answered& answered);
-  void take(const Now& now, const Observation& observed, EtcdView& view, const Purpose& purpose, const etcd::Result& result, Effects& out);
+  void take(LeaseStep step, const EtcdReply& reply, Effects& out) { lease_.handle(reply.now, reply.observed, step, reply.result, out); }
+  void take(ChangeStep step, const EtcdReply& reply, EtcdView& view, Effects& out);
+  void take(const VoteRequest& request, const EtcdReply& reply, Effects&) { responder_.handle(reply.now, request, reply.result); }
+  void take(const RelayRequest& request, const EtcdReply& reply, Effects& out);
+  void take(LearnerStatus, const EtcdReply& reply, Effects& out);
   // An etcd answered, whatever it was asked. So that member is alive, also for each open ballot.
   void note_life(const etcd::Header& answered) { responder_.note_life(answered); }
 

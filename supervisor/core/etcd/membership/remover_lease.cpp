@@ -52,7 +52,7 @@ void RemoverLease::tick(const Now& now, const Observation& observed, bool under_
     const bool hands_over = now.boot - held_since_ >= kHandOver && holds(Guard::kCutOffHandsOver);
     if (bar.empty() && hands_over && cut_off_from_gossip(now, observed)) bar = "gossip reaches no other node from here";
     if (!bar.empty()) {
-      out.ask_own({Purpose::Part::kLease, Step::kRevoke}, etcd::RevokeLease{lease_}, seconds(2));
+      out.ask_own(Step::kRevoke, etcd::RevokeLease{lease_}, seconds(2));
       return lost(Say::Event::kRemoverKeyGivenUp, "gave up the remover key: " + bar, out);
     }
     if (now.boot - renewed_ >= ttl_)
@@ -63,7 +63,7 @@ void RemoverLease::tick(const Now& now, const Observation& observed, bool under_
       renewing_ = true;
       renew_sent_ = now.boot;
       next_renewal_ = now.boot + ttl_ / 3;
-      out.ask_own({Purpose::Part::kLease, Step::kKeepAlive}, etcd::KeepAlive{lease_}, ttl_ / 2);
+      out.ask_own(Step::kKeepAlive, etcd::KeepAlive{lease_}, ttl_ / 2);
     }
     return;
   }
@@ -82,11 +82,10 @@ void RemoverLease::campaign(const Now& now, const Observation& observed, Effects
   vacant_since_ = kNever;
   phase_ = Phase::kGranting;
   renew_sent_ = now.boot;
-  out.ask_own({Purpose::Part::kLease, Step::kGrant}, etcd::GrantLease{ttl_}, seconds(3));
+  out.ask_own(Step::kGrant, etcd::GrantLease{ttl_}, seconds(3));
 }
 
-void RemoverLease::handle(const Now& now, const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out) {
-  const Step step = static_cast<Step>(purpose.step);
+void RemoverLease::handle(const Now& now, const Observation& observed, LeaseStep step, const etcd::Result& result, Effects& out) {
   if (step == Step::kRevoke) return;
   if (step == Step::kGrant) {
     const auto* lease = result ? std::get_if<etcd::Lease>(&*result) : nullptr;
@@ -99,7 +98,7 @@ void RemoverLease::handle(const Now& now, const Observation& observed, const Pur
     const std::string key = record::remover_key(observed.config.app);
     const record::RemoverKey mine{observed.self(), observed.own_member()};
     etcd::Txn claim{{{etcd::Compare::What::kCreateRevision, key, 0}}, {etcd::Put{key, record::to_json(mine), lease_}}};
-    out.ask_own({Purpose::Part::kLease, Step::kClaim}, std::move(claim), seconds(2));
+    out.ask_own(Step::kClaim, std::move(claim), seconds(2));
     return;
   }
   if (step == Step::kClaim) {

@@ -15,7 +15,7 @@ namespace fluxpg::supervisor {
 class RemoverLease {
  public:
   void tick(const Now& now, const Observation& observed, bool under_ballot, Effects& out);
-  void handle(const Now& now, const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out);
+  void handle(const Now& now, const Observation& observed, LeaseStep step, const etcd::Result& result, Effects& out);
   TimePoint next_deadline() const;
 
   bool held() const { return phase_ == Phase::kHeld; }
@@ -35,7 +35,7 @@ class RemoverLease {
 
  private:
   enum class Phase { kIdle, kGranting, kClaiming, kHeld };
-  enum class Step : std::uint32_t { kGrant, kClaim, kKeepAlive, kRevoke };
+  using Step = LeaseStep;
   void campaign(const Now& now, const Observation& observed, Effects& out);
   static std::size_t rank(const Now& now, const Observation& observed);
 

@@ -18,13 +18,6 @@ void Recovery::recover(const Now& now, const Observation& observed, const Recove
   if (!refused_.empty()) out.warn("an operator's `recover`: " + refused_);
 }
 
-bool Recovery::take(const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out) {
-  if (purpose.part == Purpose::Part::kRestoration) return restore_.committed(observed, result, out);
-  if (purpose.part == Purpose::Part::kSurvey) survivors_.handle(result);
-  if (purpose.part == Purpose::Part::kLookup) rejoin_.handle(observed, purpose, result);
-  return false;
-}
-
 void Recovery::remember_voters(const Now& now, const Observation& observed, Effects& out) {
   const bool another_record = saved_for_ != observed.view.record_revision();
   if ((now.boot < saved_at_ + kSaveEvery && !another_record) || !observed.state.cluster()) return;

@@ -20,7 +20,9 @@ class Recovery {
   void rejoin() { rejoin_.rejoin(); }
   void take(const PostgresReplied& input) { survivors_.handle(input); }
   bool take(const Observation& observed, const EtcdRestored& input, Effects& out) { return restore_.take(input, observed.state, out); }
-  bool take(const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out);
+  bool take(RestoreCommit, const EtcdReply& reply, Effects& out) { return restore_.committed(reply.observed, reply.result, out); }
+  bool take(SurvivorStatus, const EtcdReply& reply, Effects&) { return survivors_.handle(reply.result), false; }
+  bool take(LookupRead read, const EtcdReply& reply, Effects&) { return rejoin_.handle(reply.observed, read, reply.result), false; }
 
   // Saves who the voters are. If the majority is lost, it also asks each survivor what data it has.
   void remember_voters(const Now& now, const Observation& observed, Effects& out);

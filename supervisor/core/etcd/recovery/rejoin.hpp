@@ -22,9 +22,7 @@ class Rejoin {
  public:
   // True if this node has changed its cluster. The caller then forgets what it read of the old one.
   bool tick(const Now& now, const Observation& observed, Effects& out);
-  void handle(const Observation& observed, const Purpose& purpose, const etcd::Result& result) {
-    inquiry_.handle(observed, purpose, result);
-  }
+  void handle(const Observation& observed, LookupRead purpose, const etcd::Result& result) { inquiry_.handle(observed, purpose, result); }
   // An operator confirmed that this node may archive its data of the old cluster, even if other nodes hold such data.
   void rejoin() { told_ = true; }
   // True if a founder must ask other nodes before its etcd starts, because it does not know whether its plan was committed.

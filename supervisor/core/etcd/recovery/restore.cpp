@@ -101,7 +101,7 @@ void Restore::commit(const Now& now, const Observation& observed, Effects& out) 
     if (member != own.member && txn.writes.size() < kMostWrites) txn.writes.push_back(etcd::Delete{record::node_key(app, member)});
   }
   commit_at_ = now.boot + kCommitEvery;
-  out.ask_own({Purpose::Part::kRestoration}, std::move(txn), kCommitEvery);
+  out.ask_own(RestoreCommit{}, std::move(txn), kCommitEvery);
 }
 
 // The transaction counts as done also if etcd refused it. Only this node writes that key, so an earlier attempt whose answer was lost has

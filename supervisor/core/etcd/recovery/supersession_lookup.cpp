@@ -17,8 +17,6 @@ constexpr Duration kOthersHeardWithin = seconds(6);  // after the start, while a
 constexpr Duration kAnswerPatience = seconds(20);    // after the start, while no etcd of another cluster has answered
 constexpr Duration kServingPatience = seconds(60);   // the same, if a daemon confirms that such an etcd works
 
-enum class Read : std::uint32_t { kOfAll, kLocal };
-
 const verdict::Founder* find_founder(const Observation& observed, const NodeId& node) {
   return find_where(observed.state.plan()->founders, [&node](const verdict::Founder& f) { return f.node == node; });
 }
@@ -115,18 +113,18 @@ void SupersessionLookup::tick(const Now& now, const Observation& observed, const
   const ClusterId cluster = observed.state.cluster();
   const etcd::Range about_ours = cluster ? etcd::Range{record::superseded_key(app, cluster), false, locally, 1, false}
                                          : etcd::Range{record::superseded_prefix(app), true, locally, 0, false};
-  const Purpose purpose{Purpose::Part::kLookup, locally ? Read::kLocal : Read::kOfAll};
+  const LookupRead purpose = locally ? LookupRead::kLocal : LookupRead::kOfAll;
   out.ask(purpose, targets[turn_ % targets.size()], about_ours, kAskEvery);
   if (locally) ++turn_;
   reads_locally_ = !locally;
 }
 
-void SupersessionLookup::handle(const Observation& observed, const Purpose& purpose, const etcd::Result& result) {
+void SupersessionLookup::handle(const Observation& observed, LookupRead purpose, const etcd::Result& result) {
   const auto* range = result ? std::get_if<etcd::RangeResult>(&*result) : nullptr;
   if (range == nullptr || range->header.cluster == observed.state.cluster()) return;
   met_ = true;
   // A member's own copy may be behind, and lack the notice for that reason.
-  if (static_cast<Read>(purpose.step) == Read::kOfAll) answered_ = true;
+  if (purpose == LookupRead::kOfAll) answered_ = true;
   for (const etcd::KeyValue& kv : range->kvs) {
     const auto word = record::superseded_from_json(kv.value);
     if (!word) continue;

@@ -30,7 +30,7 @@ class SupersessionLookup {
 
   // `others`: the live members of other clusters. `down`: this node's etcd is stopped.
   void tick(const Now& now, const Observation& observed, const std::vector<const gossip::NodeInfo*>& others, bool down, Effects& out);
-  void handle(const Observation& observed, const Purpose& purpose, const etcd::Result& result);
+  void handle(const Observation& observed, LookupRead purpose, const etcd::Result& result);
   // The notice that a voter of this node's cluster signed.
   const std::optional<Word>& word() const { return word_; }
   // A notice about this node's cluster, signed by a node that is not known as a voter of it.

@@ -108,7 +108,7 @@ void SurvivorSurvey::tick(const Now& now, const Observation& observed, Effects& 
   if (observed.config.runs_patroni) ask_postgres(observed.self(), {});
   for (const auto& [id, member] : observed.gossip.members()) {
     if (!observed.alive(id) || asked_.size() > kMostAsked) continue;
-    if (member.info.member) out.ask({Purpose::Part::kSurvey}, Observation::etcd_of(member.info), etcd::GetStatus{}, seconds(2));
+    if (member.info.member) out.ask(SurvivorStatus{}, Observation::etcd_of(member.info), etcd::GetStatus{}, seconds(2));
     if (observed.config.runs_patroni) ask_postgres(id, {{}, false, {member.info.address, member.info.ports.patroni}});
   }
 }

@@ -72,13 +72,12 @@ void DatabaseSetup::tick(const Now& now, const Observation& observed, Effects& o
   const SetupStep* failed = find(observed.config.setup, progress_.failed);
   const bool retries = failed != nullptr && failed->repeatable && progress_.running.empty();
   next_ = now.boot + (!primary_ ? kEveryElsewhere : retries ? kTryAgain : kEvery);
-  out.ask({Purpose::Part::kDatabaseSetup, Step::kRead}, observed.view.voter(),
-          etcd::Range{record::setup_key(observed.config.app), false, false, 1, false}, kAnswerWithin);
+  out.ask(Step::kRead, observed.view.voter(), etcd::Range{record::setup_key(observed.config.app), false, false, 1, false}, kAnswerWithin);
 }
 
-void DatabaseSetup::handle(const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out) {
+void DatabaseSetup::handle(const Observation& observed, SetupProgressStep step, const etcd::Result& result, Effects& out) {
   if (!result) return;  // tick() reads it again
-  if (static_cast<Step>(purpose.step) == Step::kRead) {
+  if (step == Step::kRead) {
     if (const auto* range = std::get_if<etcd::RangeResult>(&*result)) read(observed, *range, out);
   } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*result); txn != nullptr && txn->succeeded) {
     progress_ = writing_;
@@ -105,7 +104,7 @@ void DatabaseSetup::read(const Observation& observed, const etcd::RangeResult& r
   }
   writing_ = *next;
   const std::string key = record::setup_key(observed.config.app);
-  out.ask({Purpose::Part::kDatabaseSetup, Step::kWrite}, observed.view.voter(),
+  out.ask(Step::kWrite, observed.view.voter(),
           etcd::Txn{{{etcd::Compare::What::kModRevision, key, range.kvs.front().mod_revision}},
                     {etcd::Put{key, record::to_json(writing_), {}}}},
           kAnswerWithin);

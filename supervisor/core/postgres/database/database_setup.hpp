@@ -24,7 +24,7 @@ std::optional<record::SetupProgress> next_progress(record::SetupProgress progres
 class DatabaseSetup {
  public:
   void tick(const Now& now, const Observation& observed, Effects& out);
-  void handle(const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out);
+  void handle(const Observation& observed, SetupProgressStep step, const etcd::Result& result, Effects& out);
   void handle(const SetupStepEnded& ended);
 
   // Why the setup has stopped. Empty: it has not.
@@ -32,7 +32,7 @@ class DatabaseSetup {
   std::optional<Activity> doing(const Observation& observed) const;
 
  private:
-  enum class Step : std::uint32_t { kRead, kWrite };
+  using Step = SetupProgressStep;
   void read(const Observation& observed, const etcd::RangeResult& range, Effects& out);
   void run(Effects& out);
 

@@ -1,7 +1,9 @@
 #include "supervisor/core/postgres/database/patroni.hpp"
 
+#include <algorithm>
+#include <tuple>
+
 #include "base/guard.hpp"
-#include "supervisor/core/etcd/member/etcd_member.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -15,6 +17,26 @@ constexpr Duration kStartAgain = seconds(5);
 bool is_guest(const Observation& observed) {
   const bool joins = observed.state.is<life::Unattached>() || observed.state.is<life::Promised>();
   return joins && !observed.host.etcd_data && observed.view.founded() && holds(Guard::kGuests);
+}
+
+auto place(const gossip::NodeInfo& info) { return std::tuple(info.timeline, info.lsn); }
+
+// True if PostgreSQL on this node may start first in a cluster that was created to keep the copy `first`.
+// If the node with the newest copy was evicted, the live node with the next newest one leads.
+bool leads_database(const Observation& observed, const verdict::DatabaseCopy& first) {
+  if (first.node == observed.self() || !holds(Guard::kFirstStartsAlone)) return true;
+  const auto seat_of_first = [&](const etcd::Member& member) {
+    const NodeId node = observed.node_of(member.id);
+    return !node || node == first.node;
+  };
+  if (std::ranges::any_of(observed.view.list().members, seat_of_first)) return false;
+  const gossip::NodeInfo& own = observed.gossip.self();
+  if (own.system_id != first.system_id || own.timeline == 0) return false;
+  return std::ranges::none_of(observed.gossip.members(), [&](const auto& entry) {
+    const gossip::NodeInfo& info = entry.second.info;
+    if (!observed.alive(entry.first) || info.system_id != first.system_id) return false;
+    return place(info) > place(own) || (place(info) == place(own) && info.id < own.id);
+  });
 }
 
 }  // namespace
@@ -43,6 +65,30 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
   wanted_ = wanted;
   retry_at_ = now.boot + kStartAgain;
   out.push(std::move(wanted));
+}
+
+bool leads_or_makes_database(const Observation& observed) {
+  if (!observed.view.founded()) return false;
+  if (const auto& kept = observed.view.founded()->database) return leads_database(observed, *kept);
+  const auto by_address = [&observed](const verdict::Founder& a, const verdict::Founder& b) {
+    return observed.address_of(a.node) < observed.address_of(b.node);
+  };
+  const auto& founders = observed.view.founded()->founders;
+  const auto first = std::ranges::min_element(founders, by_address);
+  return first != founders.end() && first->node == observed.self();
+}
+
+std::vector<Endpoint> patroni_hosts(const Observation& observed) {
+  std::vector<Endpoint> hosts;
+  if (!observed.view.has_list()) return hosts;
+  const MemberId own = observed.own_member();
+  for (const etcd::Member& member : observed.view.list().members) {
+    if (member.learner || member.client_urls.empty()) continue;
+    const auto endpoint = endpoint_of_url(member.client_urls.front());
+    if (!endpoint) continue;
+    hosts.insert(member.id == own ? hosts.begin() : hosts.end(), *endpoint);
+  }
+  return hosts;
 }
 
 }  // namespace fluxpg::supervisor

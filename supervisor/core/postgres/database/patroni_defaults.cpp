@@ -35,13 +35,12 @@ void PatroniDefaults::tick(const Now& now, const Observation& observed, bool act
   if (!acts || !observed.config.runs_patroni || !config || observed.instances == 0 || now.boot < next_) return;
   if (settled_ == Basis{config->mod_revision, observed.instances, settings_agreed(observed)}) return;
   next_ = now.boot + kRetry;
-  out.ask_own({Purpose::Part::kPatroniDefaults, Step::kRead},
-              etcd::Range{record::patroni_written_key(observed.config.app), false, false, 1, false}, kDeadline);
+  out.ask_own(Step::kRead, etcd::Range{record::patroni_written_key(observed.config.app), false, false, 1, false}, kDeadline);
 }
 
-void PatroniDefaults::handle(const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out) {
+void PatroniDefaults::handle(const Observation& observed, DefaultsStep step, const etcd::Result& result, Effects& out) {
   if (!result) return;  // tick() tries again
-  if (static_cast<Step>(purpose.step) == Step::kRead) {
+  if (step == Step::kRead) {
     if (const auto* written = std::get_if<etcd::RangeResult>(&*result)) compare(observed, *written, out);
   } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*result); txn != nullptr && txn->succeeded) {
     out.info(std::string("Patroni's configuration in etcd was updated: SYNCHRONOUS=") + (observed.config.quorum_commit ? "quorum" : "off") +
@@ -65,7 +64,7 @@ void PatroniDefaults::compare(const Observation& observed, const etcd::RangeResu
   std::vector<etcd::Compare> unchanged{{etcd::Compare::What::kModRevision, written_key, last.mod_revision}};
   // An operator may have edited the configuration since it was read.
   if (holds(Guard::kPatroniEditKept)) unchanged.push_back({etcd::Compare::What::kModRevision, config_key, config->mod_revision});
-  out.ask_own({Purpose::Part::kPatroniDefaults, Step::kWrite},
+  out.ask_own(Step::kWrite,
               etcd::Txn{std::move(unchanged), {etcd::Put{config_key, update->config, {}}, etcd::Put{written_key, update->written, {}}}},
               kDeadline);
 }

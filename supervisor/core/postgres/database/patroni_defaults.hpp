@@ -18,10 +18,10 @@ class PatroniDefaults {
  public:
   // `acts`: this node is the remover.
   void tick(const Now& now, const Observation& observed, bool acts, Effects& out);
-  void handle(const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out);
+  void handle(const Observation& observed, DefaultsStep step, const etcd::Result& result, Effects& out);
 
  private:
-  enum class Step : std::uint32_t { kRead, kWrite };
+  using Step = DefaultsStep;
   void compare(const Observation& observed, const etcd::RangeResult& written, Effects& out);
 
   // Revision of Patroni's configuration, number of instances, and whether all nodes have the same POSTGRES_SETTINGS.

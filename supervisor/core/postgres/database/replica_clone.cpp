@@ -13,7 +13,7 @@ constexpr Duration kCloneAnswer = seconds(3);
 }  // namespace
 
 void ReplicaClone::ask(const Observation& observed, Step step, etcd::Call call, Effects& out) const {
-  out.ask({Purpose::Part::kReplicaClone, step}, observed.view.voter(), std::move(call), kCloneAnswer);
+  out.ask(step, observed.view.voter(), std::move(call), kCloneAnswer);
 }
 
 void ReplicaClone::tick(const Now& now, const Observation& observed, Effects& out) {
@@ -31,9 +31,8 @@ void ReplicaClone::tick(const Now& now, const Observation& observed, Effects& ou
   }
 }
 
-void ReplicaClone::handle(const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out) {
+void ReplicaClone::handle(const Observation& observed, CloneStep step, const etcd::Result& result, Effects& out) {
   if (!result || !lost_) return;  // if the answer was lost, the key expires
-  const Step step = static_cast<Step>(purpose.step);
   if (const auto* lease = std::get_if<etcd::Lease>(&*result); lease != nullptr && step == Step::kGrant) {
     lease_ = lease->id;
     const std::string key = record::clone_key(observed.config.app);

@@ -10,13 +10,13 @@ namespace fluxpg::supervisor {
 class ReplicaClone {
  public:
   void tick(const Now& now, const Observation& observed, Effects& out);
-  void handle(const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out);
+  void handle(const Observation& observed, CloneStep step, const etcd::Result& result, Effects& out);
   void handle(const ReplicaSeen& seen) { lost_ = due_ = seen.wal_is_lost; }
 
   std::optional<Activity> doing() const;
 
  private:
-  enum class Step : std::uint32_t { kGrant, kClaim, kKeepAlive, kRevoke };
+  using Step = CloneStep;
   void clone(const Observation& observed, Effects& out);
   void ask(const Observation& observed, Step step, etcd::Call call, Effects& out) const;
 

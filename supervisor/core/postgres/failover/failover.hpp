@@ -12,86 +12,66 @@
 // If anything is missing, nothing is deleted, and Patroni waits for its leader key to expire.
 #pragma once
 
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
-#include <vector>
 
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/observation/observation.hpp"
-#include "supervisor/core/record/patroni_cluster.hpp"
+#include "supervisor/core/postgres/failover/failover_keys.hpp"
+#include "supervisor/core/postgres/failover/hosts_file.hpp"
+#include "supervisor/core/postgres/failover/phase.hpp"
+#include "supervisor/core/postgres/failover/primary_watch.hpp"
 
 namespace fluxpg::supervisor {
 
 class Failover {
  public:
+  // Also keeps /etc/hosts up to date, because the fences are in that file.
   void tick(const Now& now, const Observation& observed, Effects& out);
-  // Call this after the fence was written to /etc/hosts. A WAL receiver that starts later then
-  // cannot reach the primary.
-  void end_wal_receiver(Effects& out);
-  void handle(const Now& now, const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out);
-  void handle(const Now& now, const PostgresReplied& reply);
+  void handle(FailoverStep step, const EtcdReply& reply, Effects& out);
+  void handle(PrimaryStatus, const EtcdReply& reply) { watch_.handle(reply.now, reply.result); }
+  void handle(const Now& now, const PostgresReplied& reply) { watch_.handle(now, reply); }
   void handle(const Now& now, const WalReceiverEnded& ended, Effects& out);
-  TimePoint next_deadline() const { return busy_ ? kNever : read_at_; }
+  TimePoint next_deadline() const { return waits() ? kNever : read_at_; }
 
   // True once this node knows its promises from before its last restart. PostgreSQL may learn the
   // addresses of the others only then.
-  bool ready() const { return ready_; }
-  // Every node writes the names of the nodes into /etc/hosts. Older versions of fluxpg don't.
-  bool all_use_names() const;
+  bool ready() const { return !phase::is<phase::Starting>(phase_); }
+  const FailoverKeys& keys() const { return keys_; }
   // True if Patroni's leader key names this node.
-  bool holds_leader_key(const Observation& observed) const { return cluster_ && cluster_->primary == observed.config.name; }
+  bool holds_leader_key(const Observation& observed) const { return primary() == observed.config.name; }
   // PostgreSQL on this node must not reach these nodes.
   const std::set<std::string>& fenced() const { return fenced_; }
   // Why the next failover waits for Patroni's leader key to expire; empty: it does not.
   std::string obstacle(const Now& now, const Observation& observed) const;
-  std::string problem(const Observation& observed) const;
-  // Live nodes whose PostgreSQL does not confirm commits yet. It takes some seconds after a start.
-  std::vector<std::string> nodes_that_confirm_nothing(const Observation& observed) const;
 
  private:
-  enum class Step : std::uint32_t { kCluster, kPromises, kPrimarysEtcd, kPromise, kEndFence, kWake, kHandOver };
-  struct Written {
-    record::Promise promise;
-    std::int64_t revision = 0;
-  };
+  using Step = FailoverStep;
+  const std::string& primary() const { return keys_.cluster().primary; }
+  // True while an answer of etcd or the end of the WAL receiver is due. Nothing is read or decided meanwhile.
+  bool waits() const { return asked_ || phase::is<phase::Fencing>(phase_); }
   void ask(const Observation& observed, Step step, etcd::Call call, Effects& out);
-  void take(const Now& now, const Observation& observed, const etcd::RangeResult& range, Step step, Effects& out);
-  void done(const Now& now, Step step, Effects& out);
-  void watch_primary(const Now& now, const Observation& observed, Effects& out);
-  bool primary_answers(const Now& now, const Observation& observed) const;
-  bool primary_is_dead(const Now& now) const;
-  bool may_end_fence(const Now& now, const Observation& observed, const std::string& node) const;
+  void took_keys(Step step, const EtcdReply& reply, const etcd::RangeResult& range, Effects& out);
+  void wrote(const Now& now, Step step, Effects& out);
+  void look(const Now& now, const Observation& observed, Effects& out);
   void decide(const Now& now, const Observation& observed, Effects& out);
-  void write(const Now& now, const Observation& observed, Step step, std::int64_t leader_revision, Effects& out);
+  void renew(const Now& now, const Observation& observed, Effects& out);
+  void fence(const Now& now, const Observation& observed, Effects& out);
+  void promise(const Now& now, const Observation& observed, Effects& out);
   void hand_over(const Now& now, const Observation& observed, Effects& out);
-  Written promise_of(const std::string& standby) const;
-  bool has_promised(const std::string& standby) const;
-  std::vector<etcd::Compare> unchanged(const Observation& observed) const;
+  bool may_end_fence(const Now& now, const Observation& observed, const std::string& node) const;
+  void end_fence(const Now& now, const Observation& observed, const std::string& node, Effects& out);
+  record::Promise own_key(const Now& now, std::int64_t leader_revision) const;
 
-  bool busy_ = false;  // waits for etcd or for the end of the WAL receiver
-  bool ready_ = false;
+  phase::Phase phase_;            // changed by the functions of phase.hpp only
+  std::set<std::string> fenced_;  // a fence outlives its attempt
+  FailoverKeys keys_;
+  PrimaryWatch watch_;
+  HostsFile hosts_;
+  std::optional<Step> asked_;  // the one open request to etcd
   TimePoint read_at_{};
-  std::optional<record::PatroniCluster> cluster_;
-  TimePoint primary_since_{};                // when this node first saw the current revision of the leader key
-  std::map<std::string, Written> promises_;  // key: name of the standby
-
-  // Questions to a primary that gossip suspects.
-  TimePoint silent_since_ = kNever;
-  TimePoint asked_at_ = kNever;
-  TimePoint answered_at_ = kNever;
-  bool etcd_is_silent_ = false;
-  bool patroni_is_silent_ = false;
-  RequestId patroni_asked_;
-
-  std::set<std::string> fenced_;
-  std::string fencing_;       // the node that is being fenced
-  std::string end_fence_of_;  // the node whose fence is being ended
-  bool end_wal_receiver_ = false;
   TimePoint fence_again_{};
-  TimePoint agreed_since_ = kNever;  // since when all standbys have promised
-  TimePoint woken_at_ = kNever;
 };
 
 }  // namespace fluxpg::supervisor

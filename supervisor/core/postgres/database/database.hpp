@@ -1,10 +1,6 @@
-// Runs what this node needs: its etcd, Patroni, the routes of HAProxy and the names in /etc/hosts.
+// Takes care of PostgreSQL on this node: Patroni and its settings, the first set-up, clones, failover and the routes of HAProxy.
 #pragma once
 
-#include "supervisor/core/agent/hosts_file.hpp"
-#include "supervisor/core/etcd/member/etcd_maintenance.hpp"
-#include "supervisor/core/etcd/member/etcd_member.hpp"
-#include "supervisor/core/etcd/member/leave.hpp"
 #include "supervisor/core/postgres/database/database_servers.hpp"
 #include "supervisor/core/postgres/database/database_setup.hpp"
 #include "supervisor/core/postgres/database/patroni.hpp"
@@ -14,26 +10,30 @@
 
 namespace fluxpg::supervisor {
 
-class Services {
+class Database {
  public:
   // ---- inputs ----
-  void take(const Now& now, const Observation& observed, const Purpose& purpose, const etcd::Result& result, Effects& out);
+  void take(DefaultsStep step, const EtcdReply& reply, Effects& out) {
+    of_cluster_.defaults.handle(reply.observed, step, reply.result, out);
+  }
+  void take(SetupProgressStep step, const EtcdReply& reply, Effects& out) {
+    of_cluster_.setup.handle(reply.observed, step, reply.result, out);
+  }
+  void take(CloneStep step, const EtcdReply& reply, Effects& out) { of_cluster_.clone.handle(reply.observed, step, reply.result, out); }
+  void take(FailoverStep step, const EtcdReply& reply, Effects& out) { of_cluster_.failover.handle(step, reply, out); }
+  void take(PrimaryStatus tag, const EtcdReply& reply, Effects&) { of_cluster_.failover.handle(tag, reply); }
   void take(const Now& now, const PostgresReplied& input) { of_cluster_.failover.handle(now, input); }
   void take(const Now& now, const WalReceiverEnded& input, Effects& out) { of_cluster_.failover.handle(now, input, out); }
   void take(const SetupStepEnded& input) { of_cluster_.setup.handle(input); }
   void take(const ReplicaSeen& input) { of_cluster_.clone.handle(input); }
-  Leave& leave() { return leave_; }
 
-  // `kept_down`: another part keeps etcd stopped. `is_copy`: another live node answers with this node's id.
-  void run_etcd(const Now& now, const Observation& observed, bool kept_down, bool is_copy, Effects& out);
-  void run_database(const Now& now, const Observation& observed, bool is_remover, Effects& out);
+  void tick(const Now& now, const Observation& observed, bool is_remover, Effects& out);
   TimePoint next_deadline() const { return of_cluster_.failover.next_deadline(); }
   // This node has changed its cluster.
   void forget_cluster() { of_cluster_ = {}; }
 
   // ---- for status ----
-  const Leave& leave() const { return leave_; }
-  const EtcdMember& etcd() const { return etcd_; }
+  const record::PatroniCluster& cluster() const { return of_cluster_.failover.keys().cluster(); }
   const Patroni& patroni() const { return of_cluster_.patroni; }
   const DatabaseSetup& setup() const { return of_cluster_.setup; }
   const Failover& failover() const { return of_cluster_.failover; }
@@ -41,16 +41,12 @@ class Services {
 
  private:
   struct OfCluster {
-    EtcdMaintenance maintenance;
     PatroniDefaults defaults;
     ReplicaClone clone;
     DatabaseSetup setup;
     Failover failover;
     Patroni patroni;
   };
-  Leave leave_;
-  EtcdMember etcd_;
-  HostsFile hosts_file_;
   ClientRoutes routes_;
   OfCluster of_cluster_;
 };

@@ -1,4 +1,4 @@
-#include "supervisor/core/agent/hosts_file.hpp"
+#include "supervisor/core/postgres/failover/hosts_file.hpp"
 
 #include <algorithm>
 #include <string_view>

@@ -1,0 +1,17 @@
+// Tells from Patroni's keys what happens to a commit, for `status`.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "supervisor/core/observation/observation.hpp"
+#include "supervisor/core/record/patroni_cluster.hpp"
+
+namespace fluxpg::supervisor {
+
+// One sentence if PostgreSQL has no primary; otherwise empty.
+std::string missing_primary(const record::PatroniCluster& cluster, const Observation& observed);
+// Live nodes whose PostgreSQL does not confirm commits yet. It takes some seconds after a start.
+std::vector<std::string> nodes_that_confirm_nothing(const record::PatroniCluster& cluster, const Observation& observed);
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,50 @@
+// Holds Patroni's keys and the standbys' promises as last read, and makes the transactions that rest on them.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "etcdctl-adapter/types.hpp"
+#include "supervisor/core/interface/agent_config.hpp"
+#include "supervisor/core/record/patroni_cluster.hpp"
+
+namespace fluxpg::supervisor {
+
+class FailoverKeys {
+ public:
+  // True if the leader key has changed.
+  bool take_cluster(const Now& now, const std::string& app, const etcd::RangeResult& range);
+  void take_promises(const std::string& app, const etcd::RangeResult& range);
+
+  // Empty before the first reading.
+  const record::PatroniCluster& cluster() const { return cluster_; }
+  // When this node first saw the current revision of the leader key.
+  TimePoint primary_since() const { return primary_since_; }
+  record::Promise promise_of(const std::string& standby) const { return written_by(standby).promise; }
+  bool has_promised(const std::string& standby) const;
+  bool all_have_promised() const;
+  // Every node writes the names of the nodes into /etc/hosts. Older versions of fluxpg don't.
+  bool all_use_names() const;
+
+  // Writes this node's own key. `same_leader`: only while the leader key is as it was read.
+  etcd::Txn put_promise(const AgentConfig& config, const record::Promise& promise, bool same_leader) const;
+  // Removes the old primary from Patroni's members. This only saves time: otherwise each standby
+  // asks it for 2 s before it takes the leader key.
+  etcd::Txn remove_member(const std::string& app) const;
+  etcd::Txn delete_leader(const Now& now, const std::string& app) const;
+
+ private:
+  struct Written {
+    record::Promise promise;
+    std::int64_t revision = 0;
+  };
+  Written written_by(const std::string& standby) const;
+  std::vector<etcd::Compare> unchanged(const std::string& app) const;
+
+  record::PatroniCluster cluster_;
+  TimePoint primary_since_{};
+  std::map<std::string, Written> promises_;  // key: name of the standby
+};
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,64 @@
+#include "supervisor/core/postgres/failover/primary_watch.hpp"
+
+#include "base/guard.hpp"
+
+namespace fluxpg::supervisor {
+
+namespace {
+// The primary counts as dead if gossip, etcd and Patroni have been silent for this time.
+constexpr Duration kSilence = seconds(1);
+constexpr Duration kAskAgain = seconds(2);
+constexpr Duration kAnswerTakes = seconds(1);
+
+// After a lost disk, gossip knows two nodes with this name: the dead one, and the new one at the
+// same address.
+const gossip::MemberView* find(const Observation& observed, const std::string& name, bool alive) {
+  for (const auto& [id, member] : observed.gossip.members()) {
+    if (member.info.name == name && (member.state == gossip::State::kAlive) == alive && member.state != gossip::State::kLeft)
+      return &member;
+  }
+  return nullptr;
+}
+}  // namespace
+
+void PrimaryWatch::tick(const Now& now, const Observation& observed, const std::string& primary, Effects& out) {
+  const gossip::MemberView* silent = find(observed, primary, false);
+  if (silent == nullptr || find(observed, primary, true) != nullptr || !observed.unwell.empty()) return suspicion_.reset();
+  if (!suspicion_) suspicion_ = Suspicion{now.boot};
+  if (suspicion_->asked_at != kNever && now.boot - suspicion_->asked_at < kAskAgain) return;
+  suspicion_->asked_at = now.boot;
+  suspicion_->etcd_is_silent = suspicion_->patroni_is_silent = false;
+  out.ask(PrimaryStatus{}, Observation::etcd_of(silent->info), etcd::GetStatus{}, kAnswerTakes);
+  suspicion_->patroni_asked = out.number();
+  out.push(AskPostgres{suspicion_->patroni_asked, false, {silent->info.address, silent->info.ports.patroni}, kAnswerTakes});
+}
+
+void PrimaryWatch::handle(const Now& now, const etcd::Result& status) {
+  if (!suspicion_) return;
+  if (status) suspicion_->answered_at = now.boot;
+  suspicion_->etcd_is_silent = !status;
+}
+
+void PrimaryWatch::handle(const Now& now, const PostgresReplied& reply) {
+  if (!suspicion_ || reply.id != suspicion_->patroni_asked) return;
+  if (reply.place) suspicion_->answered_at = now.boot;
+  suspicion_->patroni_is_silent = !reply.place;
+}
+
+bool PrimaryWatch::is_dead(const Now& now) const {
+  if (!suspicion_) return false;
+  if (!holds(Guard::kPrimaryIsAsked)) return true;
+  return now.boot - suspicion_->since >= kSilence && suspicion_->etcd_is_silent && suspicion_->patroni_is_silent;
+}
+
+bool PrimaryWatch::answers(const Now& now, const Observation& observed, const std::string& primary) const {
+  if (find(observed, primary, true) != nullptr) return true;
+  return suspicion_ && suspicion_->answered_at != kNever && now.boot - suspicion_->answered_at < kAskAgain * 2;
+}
+
+bool PrimaryWatch::announced_stop(const Observation& observed, const std::string& primary) {
+  const gossip::MemberView* silent = find(observed, primary, false);
+  return silent != nullptr && silent->info.stopping;
+}
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,37 @@
+// Decides whether the primary is dead for this node: its gossip, its etcd and its Patroni are all silent.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "supervisor/core/interface/effects.hpp"
+#include "supervisor/core/observation/observation.hpp"
+
+namespace fluxpg::supervisor {
+
+class PrimaryWatch {
+ public:
+  void tick(const Now& now, const Observation& observed, const std::string& primary, Effects& out);
+  void handle(const Now& now, const etcd::Result& status);
+  void handle(const Now& now, const PostgresReplied& reply);
+
+  // True while gossip does not hear the primary.
+  bool suspects() const { return suspicion_.has_value(); }
+  bool is_dead(const Now& now) const;
+  // True if there is a sign of life. A primary that gossip has never heard of neither answers nor is dead.
+  bool answers(const Now& now, const Observation& observed, const std::string& primary) const;
+  static bool announced_stop(const Observation& observed, const std::string& primary);
+
+ private:
+  struct Suspicion {
+    TimePoint since;
+    TimePoint asked_at = kNever;
+    TimePoint answered_at = kNever;
+    bool etcd_is_silent = false;
+    bool patroni_is_silent = false;
+    RequestId patroni_asked = {};
+  };
+  std::optional<Suspicion> suspicion_;
+};
+
+}  // namespace fluxpg::supervisor
