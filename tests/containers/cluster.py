@@ -23,9 +23,9 @@ QUICK = {"flux": {"poll_period": "2s"}, "listing": {"absence_window": "10s"},
                    "identity_wait": "1s"}}
 
 
-def http(url, method="GET", body=None):
-    request = urllib.request.Request(url, None if body is None else json.dumps(body).encode(), {"Content-Type": "application/json"},
-                                     method=method)
+def http(url, method="GET", body=None, headers=None):
+    request = urllib.request.Request(url, None if body is None else json.dumps(body).encode(),
+                                     {"Content-Type": "application/json", **(headers or {})}, method=method)
     with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(request, timeout=20) as answer:
         return answer.read().decode()
 
@@ -106,7 +106,9 @@ class Node:
         return self.ctl_json("status")
 
     def patroni(self, path="/patroni"):
-        return json.loads(http(f"http://{self.address}:8008{path}"))
+        """Asks from the node's own network, because other clients get only a status code."""
+        pid = run("docker", "inspect", "-f", "{{.State.Pid}}", self.container).stdout.strip()
+        return json.loads(run("nsenter", "-t", pid, "-n", "curl", "-fsS", "-m20", "--noproxy", "*", f"http://127.0.0.1:8008{path}").stdout)
 
     def connect(self, **parameters):
         return Session(**{"host": self.address, "port": 5432, "user": "postgres", "dbname": "postgres",

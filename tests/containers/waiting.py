@@ -24,7 +24,7 @@ def run(*command, check=True, timeout=PATIENCE, input="", **options):
     return result
 
 
-def wait_until(what, condition, timeout=PATIENCE, step=1.0):
+def wait_until(what, condition, timeout=PATIENCE, step=1.0, quiet=False):
     """Returns the first true result of `condition`. An error of a connection or a command means "not yet"."""
     __tracebackhide__ = True
     start = time.monotonic()
@@ -32,7 +32,8 @@ def wait_until(what, condition, timeout=PATIENCE, step=1.0):
         try:
             last = condition()
             if last:
-                print(f"{time.strftime('%T')} {what}: after {time.monotonic() - start:.0f} s", flush=True)
+                if not quiet:
+                    print(f"{time.strftime('%T')} {what}: after {time.monotonic() - start:.0f} s", flush=True)
                 return last
         except NOT_YET as error:
             last = f"{type(error).__name__}: {error}"
