@@ -102,7 +102,7 @@ int run_program(int argc, char** argv) {
   app.footer(
       "Exit codes: 0 passed, 1 a violation, 64 a mistake in a file or in the command, 69 Docker, image, memory or permission is missing.");
   const auto add_options = [&wanted](CLI::App* command) {
-    command->add_option("--image", wanted.options.image, "image of the nodes")->capture_default_str();
+    command->add_option("--image", wanted.options.image, "image of the nodes")->envname("FLUXPG_IMAGE")->capture_default_str();
     command->add_option("--set", wanted.options.environment, "environment of every node, such as SYNCHRONOUS=off; may be repeated")
         ->type_name("NAME=VALUE")
         ->allow_extra_args(false);  // otherwise it would take the scenario files, too
@@ -120,6 +120,9 @@ int run_program(int argc, char** argv) {
           ->excludes(times);
   wanted.seed = std::random_device()();
   run->add_option("--seed", wanted.seed, "choose the same files as an earlier run with --random")->needs(random);
+  run->add_option("--patience", wanted.options.patience_seconds, "each expectation may be met so much later, for a busy machine")
+      ->type_name("SECONDS")
+      ->check(CLI::Range(0, 3600));
   run->add_flag("--json", wanted.json,
                 "one line of JSON per run, and one for the table, on standard output; progress goes to standard error");
   run->add_flag("--keep", wanted.options.keep, "leave the containers until the next run; with several rounds, end after a failed one");

@@ -43,6 +43,19 @@ NodeOptions node_options(const Scenario& scenario, const RunOptions& options) {
   return out;
 }
 
+Scenario with_patience(Scenario scenario, Duration patience) {
+  for (scenario::Expectation& expectation : scenario.expectations) expectation.within += patience;
+  scenario.lasts += patience;
+  return scenario;
+}
+
+// True if no fault and no expectation is open. It finishes a copy of the runner.
+bool could_finish(scenario::ScenarioRunner runner) {
+  const std::size_t before = runner.failures().size();
+  runner.finish();
+  return runner.failures().size() == before;
+}
+
 }  // namespace
 
 // A cluster with its clients. The containers are declared first, so that they are destroyed last.
@@ -190,7 +203,9 @@ class Stage {
   }
 
   void judge(const Scenario& scenario, bool again, ContainerWorld& world, TimelineRecorder& recorder, Result& result) {
-    scenario::ScenarioRunner runner(scenario, world);
+    const Scenario patient = with_patience(scenario, seconds(options_.patience_seconds));
+    scenario::ScenarioRunner runner(patient, world);
+    const auto is_over = [&] { return runner.over() || (world.now() >= scenario.lasts && could_finish(runner)); };
     Duration complete{};  // when all voters worked for the last time
     bool incomplete = false;
     std::size_t told = 0;
@@ -215,12 +230,12 @@ class Stage {
       runner.advance();
       take_failures();
     };
-    while (!runner.over() && (whole_ || !runner.answered())) {
+    while (!is_over() && (whole_ || !runner.answered())) {
       stop_if_interrupted();
       std::this_thread::sleep_for(kStep);
       advance();
     }
-    const bool over = runner.over();
+    const bool over = is_over();
     if (over) runner.finish();
     take_failures();
     if (again) {

@@ -18,7 +18,8 @@ struct RunOptions {
   std::string image = "fluxpg:latest";
   std::vector<std::string> environment;  // NAME=VALUE, for every node
   bool keep = false;
-  std::string report;  // folder for one HTML page per run; empty: none
+  std::size_t patience_seconds = 0;  // added to the `within` of each expectation
+  std::string report;                // folder for one HTML page per run; empty: none
   Sabotage sabotage = Sabotage::kNone;
   std::function<void(const std::string&)> tell;  // called with each line of progress
 };

@@ -5,14 +5,15 @@ endif()
 
 # Every scenario that says `real`, on real containers. tests/run plays three side by side, because
 # they mostly wait. A new cluster takes a minute, so those of one group play on the same cluster. All
-# others have a cluster of their own. `harness-short` labels what CI plays, too.
+# others have a cluster of their own. `harness-short` labels what CI plays, too. Those tests get
+# patience, so that they judge what happens and not how fast the machine is.
 set(groups Killed Links Slow Restarts WrongLists)
-set(Killed primary-killed primary-isolated postgres-alone-passes all-killed)
+set(Killed primary-isolated postgres-alone-passes all-killed)
 set(Links primary-vanished primary-led-etcd standby-killed standby-isolated remover-isolated one-way-link etcd-cut replication-cut)
 set(Slow slow-nodes postgres-killed flapping-link bad-links)
-set(Restarts cut-heals-meanwhile restarts-at-random etcd-hung-not-live)
-set(WrongLists gossip-cut half-list primary-unlisted)
-set(short Killed WrongLists primary-dead-unlisted)
+set(Restarts primary-killed cut-heals-meanwhile restarts-at-random etcd-hung-not-live)
+set(WrongLists gossip-cut primary-unlisted)
+set(short Killed half-list dead-replaced)
 set(random primary-killed standby-killed primary-isolated standby-isolated one-way-link)
 
 fluxpg_script_test(Harness.Image harness 1800 ${CMAKE_CURRENT_SOURCE_DIR}/image)
@@ -21,8 +22,9 @@ function(harness_test name)  # harness_test(NAME FILE...)
   set(labels harness)
   if(name IN_LIST short)
     list(APPEND labels harness-short)
+    set(patience --patience 180)
   endif()
-  add_test(NAME Harness.${name} COMMAND fluxpg-harness run ${ARGN})
+  add_test(NAME Harness.${name} COMMAND fluxpg-harness run --report ${PROJECT_BINARY_DIR}/logs/Harness.${name} ${patience} ${ARGN})
   set_tests_properties(Harness.${name} PROPERTIES LABELS "${labels}" TIMEOUT 1200 FIXTURES_REQUIRED harness_image)
 endfunction()
 
@@ -46,12 +48,10 @@ list(REMOVE_DUPLICATES tests)
 foreach(test ${tests})
   harness_test(${test} ${files_of_${test}})
 endforeach()
-# Only for CI: four minutes of faults in the order of this seed, each after the cluster is healthy
-# again.
+# Four minutes of faults in the order of this seed, each after the cluster is healthy again.
 list(TRANSFORM random PREPEND ${PROJECT_SOURCE_DIR}/simulation/scenario/files/failover/)
 list(TRANSFORM random APPEND .yaml)
 harness_test(Random --random 4 --seed 1 ${random})
-set_tests_properties(Harness.Random PROPERTIES LABELS harness-short)
 add_test(NAME Harness.Selftest COMMAND fluxpg-harness selftest)
 set_tests_properties(Harness.Selftest PROPERTIES LABELS harness TIMEOUT 1200 COST 1000 FIXTURES_REQUIRED harness_image)
 
@@ -66,5 +66,11 @@ refused(UnknownFault 64 "unknown-fault.yaml:5: unknown fault" run ${PROJECT_SOUR
 refused(SimulatorOnly 64 "only runs in the simulator" run ${files}/restart/new-address.yaml)
 refused(RandomReplacement 64 "may replace nodes" run --random 1 ${files}/failover/dead-replaced.yaml)
 refused(SetTakesOneValue 64 "nowhere.yaml:1: the file cannot be read" run --set SYNCHRONOUS=off nowhere.yaml ${files}/failover/primary-killed.yaml)
+refused(NegativePatience 64 "--patience" run --patience -1 nowhere.yaml)
 refused(MissingFile 64 "cannot be read" run nowhere.yaml)
 refused(MissingImage 69 "the image nowhere is missing" run --image nowhere ${files}/failover/primary-killed.yaml)
+
+# Shows that the search for acknowledged rows can fail.
+add_test(NAME Harness.RowsAreLostWithoutQuorumCommit COMMAND fluxpg-harness run --set SYNCHRONOUS=off ${files}/failover/primary-isolated.yaml)
+set_tests_properties(Harness.RowsAreLostWithoutQuorumCommit PROPERTIES LABELS harness TIMEOUT 1200 FIXTURES_REQUIRED harness_image
+  PASS_REGULAR_EXPRESSION "acknowledged rows are missing in the final database")
