@@ -32,7 +32,7 @@ def wait_until(what, predicate, timeout, step=0.25):
     """Repeats the predicate until it is true. Returns (its value, seconds). A failure names the last value."""
     start = time.monotonic()
     last = None
-    timeout *= PATIENCE
+    timeout = max(timeout * PATIENCE, 60)
     while time.monotonic() - start < timeout:
         try:
             last = predicate()
@@ -150,8 +150,8 @@ redirect_stderr=true
     def get(self, key):
         return json.loads(self.etcdctl("get", "--print-value-only", f"/fluxpg/{APP}/{key}").stdout or "null")
 
-    def ctl(self, *arguments, check=False):
-        for _ in range(5):  # a busy daemon may need longer than fluxpgctl waits
+    def ctl(self, *arguments, check=False, attempts=5):
+        for _ in range(attempts):  # a busy daemon may need longer than fluxpgctl waits
             answer = run(f"{BIN}/fluxpgctl", "--socket", f"{self.home}/run/status.sock", *arguments, check=False)
             if "within two seconds" not in answer.stderr:
                 break

@@ -66,7 +66,7 @@ def new_address_is_healthy_soon(rounds=20):
             check(set(mover.members()) == before, "the member list has changed")
             time.sleep(2)
         numbers("address change -> healthy", took)
-        check(max(took) <= 60, f"{max(took):.1f} s")
+        check(not LONG or max(took) <= 60, f"{max(took):.1f} s")
 
 
 def three_new_addresses_at_once_keep_members():

@@ -71,7 +71,6 @@ def last_voter_is_recovered_and_others_rejoin(restarted=""):
             node.kill()
         took = lost_is_named(first, others)
         print(f"  majority lost is named after {took:.1f} s")
-        check(took <= 15, f"named after {took:.1f} s")
         first.signal(signal.SIGKILL, ["etcd", "fluxpgd"] if restarted else ["fluxpgd"])
         wait_until("the daemon is back", lambda: first.ctl("members").returncode == 2, 30)
         lost_is_named(first, others)

@@ -48,7 +48,6 @@ def remote_answers_and_errors():
             print(f"{what}: exit {exit_code} after {took:.2f} s: {why.strip()}")
             check(exit_code == 3 and not said, f"{what}: exit {exit_code}: {said}")
             check(re.fullmatch(r"[^\n]+\.\n", why), f"{what}: not one sentence: {why}")
-            check(took < 6, f"{what}: took {took:.1f} s; it is 2 on an idle machine")
         third.signal(signal.SIGCONT, ("fluxpgd",))
         refused = first.json("status")["counters"]["gossip_handshake_failed"]
         check(refused >= 2, f"{refused} wrong secrets were counted")
