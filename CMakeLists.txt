@@ -110,7 +110,7 @@ if(FLUXPG_TESTS)
   find_package(GTest CONFIG REQUIRED)
   include(GoogleTest)
   # All that the tests of one label run. tests/run builds only the targets of its tiers.
-  foreach(label unit tidy sim proof seeds native containers harness harness-short bench fuzz)
+  foreach(label unit tidy sim proof seeds native harness harness-short bench fuzz)
     add_custom_target(tests-${label})
   endforeach()
   # A test program: LABEL is one of unit, native, bench, fuzz (tests/run picks by label).

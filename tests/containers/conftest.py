@@ -5,6 +5,7 @@ import os
 import re
 import shutil
 import signal
+import threading
 
 import pytest
 
@@ -14,7 +15,8 @@ from waiting import run
 
 def pytest_configure(config):
     config.addinivalue_line("markers", "slow: runs in the tier `containers`, but not in CI")
-    signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the fixtures clean up
+    if threading.current_thread() is threading.main_thread():
+        signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the fixtures clean up
 
 
 @pytest.hookimpl(hookwrapper=True)
