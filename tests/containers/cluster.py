@@ -194,7 +194,10 @@ class Cluster:
     def list(self, nodes, instances=None):
         """Makes the mock list exactly these nodes for their application."""
         rows = [{"ip": f"{node.address}:16127"} for node in nodes]
-        self._apps[(nodes[0] if nodes else self).env["APP_NAME"]] = {"instances": instances or len(nodes), "rows": rows}
+        if not instances and len(nodes) < 3:  # Flux has no application with fewer instances
+            for node in nodes:
+                node.env.setdefault("EXPECTED_NODES", len(nodes))
+        self._apps[(nodes[0] if nodes else self).env["APP_NAME"]] = {"instances": instances or max(len(nodes), 3), "rows": rows}
         http(self.api + "/_mock/state", "PUT", {"apps": self._apps})
 
     def start(self, *nodes):
