@@ -46,6 +46,9 @@ COPY docker/image/supervisord.conf /etc/supervisor/supervisord.conf
 COPY docker/image/haproxy.cfg docker/image/node.cfg docker/image/gateway.cfg /etc/haproxy/
 COPY docker/image/entrypoint docker/image/healthy docker/image/set-up-database docker/image/check-settings docker/image/backup docker/image/set-up-backups \
      /usr/local/bin/
+COPY docker/image/pgbackrest-push /usr/local/bin/
+COPY docker/image/fluxpg_backup /usr/lib/python3/dist-packages/fluxpg_backup/
+RUN python3 -m compileall -q /usr/lib/python3/dist-packages/fluxpg_backup
 COPY --from=build /programs/ /usr/local/bin/
 ENV LANG=C.UTF-8 PG_MAJOR=${PG_MAJOR} PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml
 VOLUME ["/var/lib/postgresql/data", "/var/lib/etcd"]

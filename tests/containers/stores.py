@@ -78,3 +78,40 @@ def lose_all_nodes(cluster, nodes=None, **env):
     cluster.list(nodes or cluster.nodes)
     for node in nodes or cluster.nodes:
         node.replace(env=env)
+
+
+def start_with_backup(cluster):
+    """Starts the nodes, and returns the primary when it has made its first backup. It has a table t."""
+    cluster.start()
+    primary = cluster.wait_streaming()
+    primary.sql("CREATE TABLE t (n bigint)")
+    wait_for_status(primary, "would lose the last")
+    return primary
+
+
+def status_text(node):
+    return " ".join(node.ctl("status").stdout.split())
+
+
+def wait_for_status(node, words):
+    return wait_until(f"{node} says '{words}'", lambda: words in (said := status_text(node)) and said, step=2)
+
+
+def stored_file(store, segment):
+    file, = store.glob(f"archive/main/*/*/{segment}-*")
+    return file
+
+
+def moment(node):
+    """Returns the present time as a value for RESTORE."""
+    return node.sql("SELECT (clock_timestamp() AT TIME ZONE 'UTC')::text")
+
+
+def restored(cluster, wish="latest"):
+    """Loses all nodes, and returns a single new one that has restored the database."""
+    lose_all_nodes(cluster, cluster.nodes[:1], RESTORE=wish, EXPECTED_NODES=1)
+    return cluster.primary()
+
+
+def numbers(node):
+    return [n for n, in node.rows("SELECT n FROM t ORDER BY n")]

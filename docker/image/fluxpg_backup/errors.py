@@ -1,0 +1,17 @@
+"""Errors whose text is a sentence for the operator."""
+
+OTHER_DATABASE = ("the store holds the backups of another database, and keeps them. Set another BACKUP_PATH, or get that database back: "
+                  "docs/backups.md")
+OTHER_CHANGES = "the store has changes that this database lacks. Set another BACKUP_PATH: a new backup is made there"
+
+
+class Failed(Exception):
+    pass
+
+
+class Busy(Failed):
+    """Another process of pgBackRest holds the lock: it makes a backup or archives WAL."""
+
+
+class Undecodable(Failed):
+    """The store has delivered the file, but it is damaged or has another key."""

@@ -1,0 +1,59 @@
+"""Passes the lines for `status` to fluxpgd in a file, and to the other nodes through etcd."""
+import json
+import subprocess
+import time
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import yaml
+
+from .settings import HOME, Settings
+
+STATUS = HOME / "backup-status"
+
+
+class Report(NamedTuple):
+    node: str
+    at: float
+    lines: list[str]
+
+
+def patroni(key: str) -> Any:
+    """A value of Patroni's configuration; None before fluxpgd has written it."""
+    file = Path("/etc/patroni/patroni.yml")
+    return yaml.safe_load(file.read_text())[key] if file.exists() else None
+
+
+def etcdctl(*command: str, value: str = "") -> str | None:
+    """What it prints; None if it fails."""
+    access = patroni("etcd3")
+    if not access:
+        return None
+    endpoints = ",".join("https://" + host for host in access["hosts"])
+    done = subprocess.run(["etcdctl", "--endpoints", endpoints, "--cacert", access["cacert"], "--cert", access["cert"],
+                           "--key", access["key"], *command], input=value, capture_output=True, text=True)
+    return done.stdout if done.returncode == 0 else None
+
+
+def tell(lines: list[str]) -> None:
+    """If the disk is full, `fluxpgctl status` has no line about backups. An old one would be wrong."""
+    new = STATUS.with_suffix(".new")
+    try:
+        new.write_text("\n".join(lines) + "\n")
+        new.rename(STATUS)
+    except OSError:
+        new.unlink(missing_ok=True)
+        STATUS.unlink(missing_ok=True)
+
+
+def tell_all(own: Settings, lines: list[str]) -> None:
+    tell(lines)
+    etcdctl("put", f"/fluxpg/{own.app}/backups", value=json.dumps(Report(patroni("name"), time.time(), lines)._asdict()))
+
+
+def last_report(own: Settings) -> Report | None:
+    try:
+        said = json.loads(etcdctl("get", "--print-value-only", f"/fluxpg/{own.app}/backups") or "")
+        return Report(str(said["node"]), float(said["at"]), [str(line) for line in said["lines"]] or [""])
+    except (ValueError, KeyError, TypeError):
+        return None

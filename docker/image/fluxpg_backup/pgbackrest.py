@@ -1,0 +1,48 @@
+"""Runs pgBackRest, and turns its errors into one sentence."""
+import json
+import re
+import subprocess
+from typing import Any
+
+from .errors import OTHER_CHANGES, OTHER_DATABASE, Busy, Failed, Undecodable
+from .settings import CONF
+
+COMMAND = ["pgbackrest", "--stanza=main", "--log-level-console=off", "--log-level-stderr=error"]
+REFUSAL = "different checksum"
+
+
+def failure(text: str) -> Failed:
+    if "CryptoError" in text or "[095]" in text or "outside of section" in text:
+        return Undecodable("the store was encrypted with another key. Set BACKUP_CIPHER_PASS to the key of that time")
+    if REFUSAL in text:
+        return Failed(OTHER_CHANGES)
+    if "do not match" in text:
+        return Failed(OTHER_DATABASE)
+    return (Busy if "another pgBackRest process" in text else Failed)(sentence(text))
+
+
+def sentence(text: str) -> str:
+    answer = re.search("<Message>(.*?)</Message>", text)  # of the store
+    error = re.search(r"(?:ERROR: )?\[\w+\]:? (.*)", text)
+    return (error[1] if error else " ".join(text.split()) or "no reason was given").rstrip(":") + (f": {answer[1]}" if answer else "")
+
+
+def run(*arguments: str, conf: str = CONF, nice: bool = False) -> bytes:
+    done = subprocess.run([*["nice"] * nice, *COMMAND, f"--config={conf}", *arguments], input=b"", capture_output=True)
+    if done.returncode != 0:
+        raise failure(done.stderr.decode(errors="replace"))
+    return done.stdout
+
+
+def info(conf: str = CONF) -> Any:
+    """What `pgbackrest info` says; None where there is no stanza yet."""
+    # Errors quote what they cannot decrypt.
+    said = json.loads(run("info", "--output=json", conf=conf).decode(errors="replace"), strict=False)[0]
+    if said["status"]["code"] == 99:
+        raise failure(said["repo"][0]["status"]["message"])
+    return None if said["status"]["code"] in (1, 3) else said
+
+
+def archive_path(said: Any) -> str:
+    """Where the store keeps WAL, from the answer of info()."""
+    return f"archive/main/{said['db'][-1]['version']}-{said['db'][-1]['id']}"
