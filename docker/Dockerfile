@@ -34,12 +34,15 @@ RUN groupadd -r -g 999 postgres && useradd -r -u 999 -g postgres -d /var/lib/pos
       postgresql-${PG_MAJOR} postgresql-${PG_MAJOR}-pgvector etcd-server etcd-client patroni python3-etcd haproxy supervisor ca-certificates patch \
       pgbackrest \
     && rm -rf /var/lib/apt/lists/* /etc/patroni/dcs.yml
-COPY docker/image/patroni.patch /tmp/patroni.patch
-# Without fuzz, because a hunk could otherwise land in the wrong place of another version.
-RUN grep -q "'4.0.7'" /usr/lib/python3/dist-packages/patroni/version.py \
-    && patch -F0 -d /usr/lib/python3/dist-packages -p1 < /tmp/patroni.patch
 COPY --from=build /libraries /tmp/libraries
 RUN apt-get update && xargs -a /tmp/libraries apt-get install -y --no-install-recommends && rm -rf /var/lib/apt/lists/*
+# Another version than Debian's present one, as the URL of a package: see docker/image/patroni/README.md.
+ARG PATRONI_DEB=
+RUN [ -z "$PATRONI_DEB" ] || { /usr/lib/apt/apt-helper download-file "$PATRONI_DEB" /tmp/patroni.deb \
+      && dpkg -i /tmp/patroni.deb && rm /tmp/patroni.deb; }
+COPY docker/image/patroni /usr/local/src/patroni/
+COPY tests/patroni /usr/local/src/patroni/tests/
+RUN /usr/local/src/patroni/install /usr/local/src/patroni/tests
 RUN install -d /etc/etcd /etc/patroni /etc/fluxpg /docker-entrypoint-initdb.d && install -d -m 0700 /run/fluxpg
 COPY docker/image/fluxpg.yml /etc/fluxpg/fluxpg.yml
 COPY docker/image/supervisord.conf /etc/supervisor/supervisord.conf

@@ -5,15 +5,15 @@ lacks an acknowledged commit. In the end, writes must continue, and every live s
 """
 import logging
 import random
-import sys
 from types import SimpleNamespace as Fake
+from unittest.mock import Mock, patch
 
 from patroni.postgresql import sync  # first: Patroni's modules include each other
 from patroni import global_config, ha
 from patroni.dcs import Member, SyncState
 
 clock = [0.0]
-ha.time = sync.time = Fake(time=lambda: clock[0], sleep=lambda seconds: clock.__setitem__(0, clock[0] + seconds))
+virtual_time = Fake(time=lambda: clock[0], monotonic=lambda: clock[0], sleep=lambda seconds: clock.__setitem__(0, clock[0] + seconds))
 logging.disable(logging.CRITICAL)
 
 
@@ -73,7 +73,7 @@ class Primary:
 
     def acknowledge(self):
         wanted = sync.parse_sync_standby_names(self.setting)
-        positions = sorted((self.flushed[name] for name in wanted.members & self.streaming), reverse=True)
+        positions = sorted((self.flushed[name] for name in (self.streaming if wanted.has_star else wanted.members & self.streaming)), reverse=True)
         if not self.setting:
             self.acknowledged = self.written
         elif len(positions) >= wanted.num:
@@ -88,17 +88,25 @@ class Primary:
                 f"{name} can be elected and lacks commits: /sync {voters} quorum {self.key.quorum}, flushed {self.flushed}, acknowledged {self.acknowledged}"
 
 
-def history(seed):
-    primary = Primary(seed)
-    global_config.update(None, {"synchronous_mode": "quorum", "synchronous_node_count": primary.required})
-    node = Fake(state_handler=Fake(name=primary.name, sync_handler=sync.SyncHandler(primary), reset_cluster_info_state=primary.query), dcs=primary)
+def patroni_of(primary, **config):
+    """Returns a function that runs one loop of the primary's Patroni."""
+    global_config.update(None, {"synchronous_mode": "quorum", "synchronous_node_count": primary.required, **config})
+    node = ha.Ha(Mock(dcs=primary))
+    node.state_handler = Fake(name=primary.name, sync_handler=sync.SyncHandler(primary), reset_cluster_info_state=primary.query)
     node._maybe_enable_synchronous_mode = lambda: primary.key
     members = [Member(1, name, None, {"state": "running", "role": "replica"}) for name in primary.standbys]
 
     def loop():
         node.cluster = Fake(members=members, sync=primary.key)
-        ha.Ha._process_quorum_replication(node)
+        with patch.object(ha, "time", virtual_time), patch.object(sync, "time", virtual_time):
+            node._process_quorum_replication()
+        clock[0] += primary.loop_wait
+    return loop
 
+
+def history(seed):
+    primary = Primary(seed)
+    loop = patroni_of(primary)
     for _ in range(40):
         loop()
         primary.time_passes()
@@ -112,13 +120,3 @@ def history(seed):
     primary.catch_up()
     assert primary.acknowledged == primary.written, f"writes wait for ever: {primary.setting}, streaming {primary.streaming}"
     assert set(primary.key.voters) == primary.streaming, f"/sync lists {primary.key.voters}, streaming {primary.streaming}"
-
-
-failures = []
-for number in range(int(sys.argv[1])):
-    try:
-        history(number)
-    except AssertionError as error:
-        failures.append(f"history {number}: {error}")
-print("\n".join([*failures[:5], f"{len(failures)} of {sys.argv[1]} histories fail"]))
-sys.exit(bool(failures))

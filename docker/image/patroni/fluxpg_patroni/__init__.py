@@ -1,0 +1,1 @@
+"""What the patches of Patroni need to know about the files in pg_wal."""

@@ -1,0 +1,42 @@
+"""Reads the history files in pg_wal, and makes PostgreSQL skip timeline numbers.
+
+A promotion takes the first number above its own that has no history file. A history without entries therefore marks a number as
+taken. It must stay after the promotion, because standbys fetch the history of every number up to the primary's.
+"""
+import os
+from pathlib import Path
+
+
+def histories(wal_dir: str) -> dict[int, Path]:
+    return {int(file.stem, 16): file for file in Path(wal_dir).glob("[0-9A-F]" * 8 + ".history")}
+
+
+def parse_lsn(text: str) -> int:
+    high, low = text.split("/")
+    return int(high, 16) << 32 | int(low, 16)
+
+
+def ancestors(history: Path) -> dict[int, int]:
+    """Returns each earlier timeline with the position where it ended."""
+    rows = (line.split() for line in history.read_text(errors="replace").splitlines())
+    return {int(row[0]): parse_lsn(row[1]) for row in rows if row and not row[0].startswith("#")}
+
+
+def next_number(wal_dir: str, taken: int) -> int:
+    return max(taken, 1, *histories(wal_dir)) + 1
+
+
+def skip_to(wal_dir: str, own: int, wanted: int) -> None:
+    """The next promotion of a standby on the timeline `own` begins the timeline `wanted`."""
+    for number in sorted(set(range(own + 1, wanted)) - set(histories(wal_dir))):
+        with open(Path(wal_dir, f"{number:08X}.history"), "x") as file:
+            print("# Another node may have used this number.", file=file, flush=True)
+            os.fsync(file.fileno())
+
+
+def forget_unfinished_skip(wal_dir: str) -> None:
+    """A standby does not start if its newest history is one without entries."""
+    for _, history in sorted(histories(wal_dir).items(), reverse=True):
+        if ancestors(history):
+            return
+        history.unlink()
