@@ -20,7 +20,7 @@ TEST(FailoverPhase, OnlyListedTransitionsExist) {
   ASSERT_EQ(all.size(), std::variant_size_v<Phase>);
   const std::vector<Transition> table{
       {"finish_start", finish_start, {Starting{}}, Watching{}},
-      {"begin_fence", begin_fence, {Watching{}}, Fencing{}},
+      {"begin_fence", [](const Phase& from) { return begin_fence(from, true); }, {Watching{}}, Fencing{}},
       {"fail_fence", fail_fence, {Fencing{}}, Watching{}},
       {"confirm_fence", confirm_fence, {Fencing{}}, Fenced{}},
       {"confirm_promise", confirm_promise, {Fenced{}}, Promised{}},

@@ -208,6 +208,42 @@ TEST_F(FailoverTest, FenceSurvivesRestart) {
   EXPECT_EQ(failover.fenced().count("n3"), 1U);
 }
 
+TEST_F(FailoverTest, PromiseAfterRestartNeedsConfirmedFence) {
+  core.dead(3, Duration{});
+  run(seconds(3));
+  ASSERT_EQ(promise().leader_revision, leader_revision());
+  failover = Failover{};
+  receiver_ends = WalReceiverEnded{"/etc/hosts cannot be written"};
+  run(seconds(40));
+  EXPECT_EQ(promise().leader_revision, 0);
+  EXPECT_EQ(failover.fenced().count("n3"), 1U) << "another standby may have relied on the first promise";
+  receiver_ends = WalReceiverEnded{};
+  run(seconds(11));
+  EXPECT_EQ(promise().leader_revision, leader_revision());
+}
+
+TEST_F(FailoverTest, OldFenceIsCheckedBeforeNextPromise) {
+  core.dead(3, Duration{});
+  run(seconds(3));
+  leads("n3", "n1,n2");
+  receiver_ends = WalReceiverEnded{"it follows an address"};
+  run(seconds(40));
+  EXPECT_NE(promise().leader_revision, leader_revision());
+  EXPECT_EQ(failover.fenced().count("n3"), 1U);
+}
+
+TEST_F(FailoverTest, FenceInterruptedByRestartIsNoPromise) {
+  receiver_ends.reset();
+  core.dead(3, Duration{});
+  run(seconds(3));
+  failover = Failover{};
+  failover.handle(core.now, WalReceiverEnded{}, core.out);
+  run(seconds(40));
+  EXPECT_EQ(ended.size(), 2U);
+  EXPECT_EQ(promise().leader_revision, 0);
+  EXPECT_TRUE(promise().fenced.empty());
+}
+
 // The old primary answers for a moment and takes its key again, so the end of the fence fails. The fence then belongs to the next promise.
 TEST_F(FailoverTest, FenceThatDidNotEndIsPromisedAgain) {
   core.dead(3, Duration{});

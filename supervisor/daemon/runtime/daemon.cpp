@@ -16,7 +16,6 @@ namespace {
 
 constexpr Duration kStopPatience = seconds(2);
 constexpr Duration kLastWords = milliseconds(100);  // time to send the announcement of the stop
-constexpr std::size_t kMaxInbox = 10'000;
 constexpr Duration kDiskRetry = seconds(5);
 
 std::vector<std::string> all_secrets(const Settings& settings) {
@@ -38,16 +37,8 @@ int poll_timeout(Duration wait) {
 Daemon::Daemon(const Settings& settings)
     : settings_(settings),
       log_(settings.log_level, settings.log_file, all_secrets(settings)),
-      // A full inbox means a flood. Gossip repeats dropped messages, and other senders have a
-      // timeout.
-      context_{settings_,
-               log_,
-               http_,
-               timers_,
-               read_clocks,
-               [this](supervisor::Input input) {
-                 if (inbox_.size() < kMaxInbox) inbox_.push_back(std::move(input));
-               }},
+      context_{settings_, log_, http_, timers_, read_clocks, [this](supervisor::Input input) {
+                 enqueue(inbox_, std::move(input)); }},
       supervisord_(http_, settings.supervisor_socket),
       address_(
           context_, [this](const AddressFinder::Found& found) { open_node(found); },

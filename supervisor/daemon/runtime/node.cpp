@@ -263,6 +263,7 @@ void Node::write_hosts_file() {
 
 void Node::perform(const supervisor::EndWalReceiver& end) {
   // Without the new address in /etc/hosts, PostgreSQL would connect to the old primary again.
+  write_hosts_file();  // another program may have changed the file
   if (!hosts_trouble_.sentence().empty()) return context_.feed(supervisor::WalReceiverEnded{hosts_trouble_.sentence()});
   wal_receiver_.end(end.primary);
 }

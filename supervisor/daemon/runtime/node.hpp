@@ -1,7 +1,6 @@
 // Runs the agent and performs its actions. Created once this node's address is known.
 #pragma once
 
-#include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
@@ -14,6 +13,7 @@
 #include "gossip/net/transport.hpp"
 #include "supervisor/core/agent/agent.hpp"
 #include "supervisor/daemon/platform/context.hpp"
+#include "supervisor/daemon/platform/inbox.hpp"
 #include "supervisor/daemon/processes/database_setup.hpp"
 #include "supervisor/daemon/processes/etcd_process.hpp"
 #include "supervisor/daemon/processes/haproxy_process.hpp"
@@ -28,8 +28,6 @@
 #include "supervisor/daemon/status/status_messages.hpp"
 
 namespace fluxpg::runtime {
-
-using Inbox = std::deque<supervisor::Input>;
 
 class Node {
  public:

@@ -135,21 +135,22 @@ record::Promise Failover::own_key(const Now& now, std::int64_t leader_revision) 
 
 // ---- the phases ----
 
-// Promises from before a restart still count. This writes the promise again, so that an older
-// write that is still on its way to etcd finds another revision and changes nothing.
+// Fences from before a restart still count. The promise is taken back, because this process has not seen that the fence holds. An older
+// write that is still on its way to etcd then finds another revision and changes nothing.
 void Failover::renew(const Now& now, const Observation& observed, Effects& out) {
   const record::Promise own = keys_.promise_of(observed.config.name);
   if (holds(Guard::kFenceSurvivesRestart)) fenced_ = {own.fenced.begin(), own.fenced.end()};
-  ask(observed, Step::kRenew, keys_.put_promise(observed.config, own_key(now, own.leader_revision), primary().empty()), out);
+  ask(observed, Step::kRenew, keys_.put_promise(observed.config, own_key(now, 0), false), out);
 }
 
+// Each attempt checks its fence, also one that stands already: PostgreSQL may have found another way to the primary since.
 void Failover::fence(const Now& now, const Observation& observed, Effects& out) {
-  if (fenced_.count(primary()) > 0 || !holds(Guard::kFenceComesFirst)) {
-    phase_ = confirm_fence(begin_fence(phase_));
+  if (now.boot < fence_again_) return;
+  phase_ = begin_fence(phase_, fenced_.count(primary()) == 0);
+  if (!holds(Guard::kFenceComesFirst)) {
+    phase_ = confirm_fence(phase_);
     return;
   }
-  if (now.boot < fence_again_) return;
-  phase_ = begin_fence(phase_);
   fenced_.insert(primary());
   // The name goes first, so that the next WAL receiver cannot reach the primary.
   hosts_.tick(observed, ready(), fenced_, out);
@@ -163,7 +164,7 @@ void Failover::handle(const Now& now, const WalReceiverEnded& ended, Effects& ou
     return;
   }
   out.warn("PostgreSQL may still receive from " + primary() + ", so this node makes no promise: " + ended.error);
-  fenced_.erase(primary());
+  if (std::get<Fencing>(phase_).is_new) fenced_.erase(primary());
   fence_again_ = now.boot + kFenceAgain;
   phase_ = fail_fence(phase_);
 }

@@ -11,9 +11,9 @@ Phase finish_start(const Phase& from) {
   return Watching{};
 }
 
-Phase begin_fence(const Phase& from) {
+Phase begin_fence(const Phase& from, bool is_new) {
   CHECK(is<Watching>(from));
-  return Fencing{};
+  return Fencing{is_new};
 }
 
 Phase fail_fence(const Phase& from) {

@@ -18,7 +18,9 @@ struct Starting {};
 // No attempt to replace the primary is under way. Fences of earlier attempts may stand.
 struct Watching {};
 // /etc/hosts has the fence. The WAL receiver may still run.
-struct Fencing {};
+struct Fencing {
+  bool is_new = true;  // false: an earlier promise rests on this fence, so it stays even if the check fails
+};
 // PostgreSQL receives nothing from the primary. Only in this phase does the node write a promise.
 struct Fenced {};
 // etcd has the promise. The node waits for those of the other standbys.
@@ -45,7 +47,7 @@ bool is(const Phase& phase) {
 inline bool is_attempt(const Phase& phase) { return is<Fenced, Promised, Agreed, HandingOver>(phase); }
 
 Phase finish_start(const Phase& from);
-Phase begin_fence(const Phase& from);
+Phase begin_fence(const Phase& from, bool is_new);
 Phase fail_fence(const Phase& from);
 Phase confirm_fence(const Phase& from);
 Phase confirm_promise(const Phase& from);
