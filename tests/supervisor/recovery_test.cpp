@@ -151,5 +151,20 @@ TEST_F(RestoreTest, RestoredNodeKeepsOnlyRecoveryNoticeOfOldCluster) {
   EXPECT_EQ(core.done<Persist>().size(), 1U);
 }
 
+TEST(RecoverChoice, CopyOfUnknownLengthIsNotTakenForShorter) {
+  MajorityLoss loss = two_of_three_gone();
+  loss.survivors.push_back(survivor(4, 50));
+  ASSERT_EQ(recover_obstacle(loss, {}), "");
+  loss.survivors[1].postgres.reset();
+  EXPECT_EQ(recover_obstacle(loss, {}), "") << "it has no database";
+  loss.survivors[1].has_database = true;
+  EXPECT_TRUE(recover_obstacle(loss, {}).starts_with("Refused: PostgreSQL on node-4"));
+  loss.survivors[0].has_database = true;
+  loss.survivors[0].postgres->timeline = 0;
+  EXPECT_TRUE(recover_obstacle(loss, {}).starts_with("Refused: PostgreSQL on node-1"));
+  loss.survivors.pop_back();
+  EXPECT_EQ(recover_obstacle(loss, {}), "") << "there is no other copy";
+}
+
 }  // namespace
 }  // namespace fluxpg::supervisor::test

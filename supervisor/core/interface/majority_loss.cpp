@@ -15,6 +15,14 @@ auto progress(const Survivor& s) {
   return std::tuple(s.copy, s.postgres ? s.postgres->timeline : 0, s.postgres ? s.postgres->lsn : 0, s.raft_index.value_or(0));
 }
 
+// A node that could be chosen, and does not say where its WAL ends. It may have the newest commits. nullptr: none, or there is no choice.
+const Survivor* of_unknown_progress(const MajorityLoss& loss, EtcdCopy copy) {
+  if (std::ranges::count(loss.survivors, copy, &Survivor::copy) < 2) return nullptr;
+  return find_where(loss.survivors, [copy](const Survivor& s) {
+    return s.copy == copy && s.has_database && (!s.postgres || s.postgres->timeline == 0 || s.postgres->lsn == 0);
+  });
+}
+
 }  // namespace
 
 const char* to_text(PostgresRole role) { return name_of(role, {"unknown", "primary", "replica"}); }
@@ -78,6 +86,11 @@ std::string recover_obstacle(const std::optional<MajorityLoss>& loss, const std:
   if (best->copy != loss->survivors.front().copy) {
     return "Refused: this node was only a learner, so its copy may be incomplete; run it on the voter " + best->name + " (" +
            best->address + ").";
+  }
+  if (const Survivor* unknown = of_unknown_progress(*loss, best->copy); unknown != nullptr && holds(Guard::kRecoverMostAdvanced)) {
+    return "Refused: PostgreSQL on " + unknown->name + " (" + unknown->address +
+           ") does not say where its WAL ends, and may have the newest commits. Wait, or run `supervisorctl stop patroni` there, "
+           "so that its disk is read. To give that copy up, stop that node.";
   }
   if (!best->self && holds(Guard::kRecoverMostAdvanced)) {
     return "Refused: " + best->name + " (" + best->address + ") has newer data than this node; run it there.";

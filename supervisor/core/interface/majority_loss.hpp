@@ -50,6 +50,7 @@ struct Survivor {
   std::optional<std::uint64_t> raft_index;  // applied; nullopt: its etcd does not answer
   std::uint64_t raft_term = 0;
   std::optional<PostgresPlace> postgres;
+  bool has_database = false;  // also if `postgres` is not known
 };
 
 struct MajorityLoss {

@@ -132,6 +132,7 @@ Survivor SurvivorSurvey::survivor(const Now& now, const Observation& observed, c
   out.self = info.id == observed.self();
   out.cluster = info.cluster;
   out.data = info.data;
+  out.has_database = observed.config.runs_patroni && !info.system_id.empty();
   const KnownVoter* seat = find(voters, info.member);
   // Another node whose vote is uncertain is not recommended for `recover`: it may know that it has no vote, and refuse.
   const bool votes = seat != nullptr && seat->node == info.id && (out.self || !seat->uncertain);
