@@ -82,5 +82,11 @@ TEST(PatroniYml, AnyPrintablePasswordWorks) {
   }
 }
 
+TEST(PatroniYml, NewClusterCanBeStrict) {
+  PatroniInputs in = patroni_inputs();
+  in.strict_commit = true;
+  EXPECT_TRUE(YAML::Load(patroni_yml(in))["bootstrap"]["dcs"]["synchronous_mode_strict"].as<bool>());
+}
+
 }  // namespace
 }  // namespace fluxpg::render

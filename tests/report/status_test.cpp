@@ -77,5 +77,13 @@ TEST(StatusText, FreeSpaceIsShown) {
               HasSubstr("\nDisk\n  - /var/lib/postgresql/data: 12.3 GB of 40.0 GB free\n  - /var/lib/etcd: 0.0 GB of 5.0 GB free\n"));
 }
 
+TEST(StatusText, SecondLineTellsOfEndangeredCommits) {
+  NodeStatus status = degraded();
+  status.commits = supervisor::Commits::kOneDisk;
+  EXPECT_THAT(status_text(status), HasSubstr("further failure\ncommits are on one disk only\n"));
+  status.commits = supervisor::Commits::kWaiting;
+  EXPECT_THAT(status_text(status), HasSubstr("further failure\ncommits wait for a standby\n"));
+}
+
 }  // namespace
 }  // namespace fluxpg::report

@@ -95,5 +95,32 @@ TEST_F(PatroniDefaultsTest, EditDuringUpdateIsKept) {
   EXPECT_NE(config().find(R"("synchronous_mode":false)"), std::string::npos) << config();
 }
 
+const std::string kStrictOn = R"("synchronous_mode_strict":true)";
+const std::string kStrictOff = R"("synchronous_mode_strict":false)";
+
+TEST_F(PatroniDefaultsTest, StrictFollowsSettingUnlessThereIsOneNode) {
+  round();
+  for (const auto& [strict, nodes, expected] :
+       {std::tuple{true, 3U, kStrictOn}, {true, 1U, kStrictOff}, {true, 2U, kStrictOn}, {false, 2U, kStrictOff}, {true, 5U, kStrictOn}}) {
+    defaults = {};
+    core.config.strict_commit = strict;
+    core.instances = nodes;
+    round();
+    EXPECT_NE(config().find(expected), std::string::npos) << config();
+    EXPECT_EQ(round(), 1U) << "nothing more is written";
+  }
+}
+
+TEST_F(PatroniDefaultsTest, OperatorsStrictModeIsKept) {
+  core.etcd.put(kConfigKey, "{" + kStrictOn + "}");
+  round();
+  EXPECT_NE(config().find(kStrictOn), std::string::npos) << config();
+  core.config.strict_commit = true;
+  round();
+  core.etcd.put(kConfigKey, "{" + kStrictOff + "}");
+  round();
+  EXPECT_NE(config().find(kStrictOff), std::string::npos) << config();
+}
+
 }  // namespace
 }  // namespace fluxpg::supervisor

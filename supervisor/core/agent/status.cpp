@@ -300,6 +300,9 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   out.slow_failover = parts.database.failover().obstacle(now, facts);
   out.replaced = facts.view.replaced();
   out.failures_survivable = out.voters == 0 ? 0 : std::max(0, failures_survivable(out.voters, out.voters_live));
+  out.commits = commits(now, parts.database.cluster(), facts);
+  if (std::string problem = commits_problem(out.commits, parts.database.cluster()); !problem.empty())
+    out.problems.push_back(std::move(problem));
   tell_problems(now, facts, parts, out);
   tell_doing(now, facts, parts, out);
   tell_counters(facts, parts.members, out);

@@ -72,6 +72,7 @@ struct RunPatroni {
   std::string system_id_expected;
   bool by_name = false;                                // other nodes reach PostgreSQL here by node name, not by address
   std::map<std::string, std::string> parameters = {};  // of a new database
+  bool strict_commit = false;                          // of a new database
   bool operator==(const RunPatroni&) const = default;
 };
 struct StopPatroni {

@@ -19,6 +19,15 @@ enum class Health : std::uint8_t { kHealthy, kDegraded, kMajorityLost };
 enum class EtcdRole : std::uint8_t { kNone, kVoter, kLearner };
 enum class BallotState : std::uint8_t { kNone, kCollecting, kDead, kVetoed, kNotEnough };
 enum class Evictions : std::uint8_t { kEnforced, kShadow, kPaused };
+// What happens to a commit on the primary.
+enum class Commits : std::uint8_t {
+  kUnknown,
+  kReplicated,    // a standby confirms it
+  kWaiting,       // too few standbys stream
+  kOneDisk,       // the primary goes on without its standbys
+  kAsynchronous,  // quorum commit is off
+  kSingleNode,    // the cluster should have one node
+};
 
 struct MemberRow {
   NodeId node;  // zero: an etcd member that no node claims
@@ -81,6 +90,7 @@ struct NodeStatus {
   std::string version;
   Health health = Health::kDegraded;
   std::vector<std::string> problems;  // one sentence each, the worst first
+  Commits commits = Commits::kUnknown;
   std::size_t voters = 0;
   std::size_t voters_live = 0;
   int failures_survivable = 0;
@@ -107,6 +117,9 @@ struct NodeStatus {
 };
 
 inline const char* to_text(Health health) { return name_of(health, {"healthy", "degraded", "majority_lost"}); }
+inline const char* to_text(Commits commits) {
+  return name_of(commits, {"unknown", "replicated", "waiting", "one_disk", "asynchronous", "single_node"});
+}
 inline const char* to_text(EtcdRole role) { return name_of(role, {"none", "voter", "learner"}); }
 inline const char* to_text(BallotState state) {
   return name_of(state, {"none", "collecting", "agreed dead", "vetoed", "not enough votes"});

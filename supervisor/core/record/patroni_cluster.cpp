@@ -1,6 +1,7 @@
 #include "supervisor/core/record/patroni_cluster.hpp"
 
 #include <algorithm>
+#include <cctype>
 #include <nlohmann/json.hpp>
 
 #include "supervisor/core/record/record.hpp"
@@ -51,6 +52,22 @@ std::string host_of(std::string_view url) {
   return std::string(url.substr(0, url.find_first_of(":/")));
 }
 
+// Patroni accepts several spellings.
+bool is_on(const Json& json, const char* field) {
+  const auto found = json.find(field);
+  if (found == json.end() || found->is_structured()) return false;
+  std::string word = found->is_string() ? found->get<std::string>() : as_text(*found);
+  for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  return word == "true" || word == "on" || word == "yes" || word == "1";
+}
+
+PatroniCluster::Member member_from(const Json& json) {
+  PatroniCluster::Member member{host_of(text_at(json, "conn_url")), text_at(json, "role") == "replica"};
+  if (json.contains("state")) member.streams = text_at(json, "replication_state") == "streaming";
+  member.waits_for_standby = is_on(json, "waits_for_standby");
+  return member;
+}
+
 }  // namespace
 
 void PatroniCluster::take(std::string_view name, const std::string& value, std::int64_t revision) {
@@ -66,15 +83,16 @@ void PatroniCluster::take(std::string_view name, const std::string& value, std::
     if (name == "sync") {
       sync = value;
       sync_revision = revision;
+      quorum = number_at(json, "quorum");
       sync_primary = text_at(json, "leader");
       standbys = comma_separated(text_at(json, "sync_standby"));
     } else if (name == "config") {
       config_revision = revision;
       quorum_commit = text_at(json, "synchronous_mode") == "quorum";
+      strict_commit = is_on(json, "synchronous_mode_strict");
       paused = json.value("pause", Json(false)) == Json(true);
     } else {
-      const std::string role = text_at(json, "role");
-      members[std::string(name.substr(kMembers.size()))] = {host_of(text_at(json, "conn_url")), role == "replica"};
+      members[std::string(name.substr(kMembers.size()))] = member_from(json);
     }
   }
 }

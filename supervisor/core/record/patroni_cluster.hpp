@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -13,6 +14,8 @@ struct PatroniCluster {
   struct Member {
     std::string host;  // name or address of PostgreSQL
     bool replica = false;
+    std::optional<bool> streams = {};  // nullopt: the key has no `state`
+    bool waits_for_standby = false;    // a primary that holds commits back
     bool operator==(const Member&) const = default;
   };
   std::string primary;  // holder of the leader key; empty: none
@@ -22,8 +25,10 @@ struct PatroniCluster {
   std::vector<std::string> standbys;  // those that may confirm commits in quorum mode, sorted
   std::string sync;                   // value of Patroni's sync key
   std::int64_t sync_revision = 0;
+  std::int64_t quorum = 0;  // so many of `standbys` may lack an acknowledged commit
   std::string status;
   bool quorum_commit = false;
+  bool strict_commit = false;
   bool paused = false;
   std::int64_t config_revision = 0;
   std::map<std::string, Member> members;

@@ -19,12 +19,16 @@ struct Setting {
 
 // From five nodes on, two standbys confirm each commit. With one, Patroni could promote no node
 // after the primary and a standby died together.
-std::vector<Setting> settings(const PatroniWish& wish) {
-  return {{"synchronous_mode", wish.quorum ? OrderedJson("quorum") : OrderedJson(false), {"quorum"}},
-          {"synchronous_node_count", wish.nodes < 5 ? 1 : 2, {1}},
-          {"maximum_lag_on_failover",
-           maximum_lag_on_failover(wish.quorum),
-           {kFirstMaximumLag, maximum_lag_on_failover(true), maximum_lag_on_failover(false)}}};
+std::vector<Setting> settings(const PatroniWish& wish, const OrderedJson& written) {
+  std::vector<Setting> result{{"synchronous_mode", wish.quorum ? OrderedJson("quorum") : OrderedJson(false), {"quorum"}},
+                              {"synchronous_node_count", wish.nodes < 5 ? 1 : 2, {1}},
+                              {"maximum_lag_on_failover",
+                               maximum_lag_on_failover(wish.quorum),
+                               {kFirstMaximumLag, maximum_lag_on_failover(true), maximum_lag_on_failover(false)}}};
+  // Until SYNCHRONOUS=strict is set for the first time, this value is the operator's.
+  if (wish.strict || written.contains("synchronous_mode_strict"))
+    result.push_back({"synchronous_mode_strict", is_strict(wish.strict, wish.nodes), {false, true}});
+  return result;
 }
 
 bool is_ours(const Setting& setting, const OrderedJson& config, const OrderedJson& written) {
@@ -73,7 +77,7 @@ std::optional<PatroniUpdate> update_patroni_config(std::string_view config, std:
   if (!before.is_object() || !written_before.is_object()) return std::nullopt;
   OrderedJson after = before;
   OrderedJson written_after = written_before;
-  for (const Setting& setting : settings(wish)) {
+  for (const Setting& setting : settings(wish, written_before)) {
     if (is_ours(setting, before, written_before)) after[setting.name] = written_after[setting.name] = setting.wanted;
   }
   if (wish.parameters) update_parameters(after, written_after, *wish.parameters);

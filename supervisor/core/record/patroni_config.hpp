@@ -16,12 +16,16 @@ namespace fluxpg::record {
 //   because a clean stop with archiving ends with one.
 constexpr std::int64_t maximum_lag_on_failover(bool quorum) { return quorum ? std::int64_t{1} << 40 : std::int64_t{1} << 30; }
 
+// A cluster of one node has no standby to wait for. `nodes`: that it should have; 0: not known.
+constexpr bool is_strict(bool wanted, std::uint32_t nodes) { return wanted && nodes != 1; }
+
 struct PatroniWish {
-  bool quorum = true;       // SYNCHRONOUS=quorum
+  bool quorum = true;       // SYNCHRONOUS=quorum or strict
   std::uint32_t nodes = 3;  // that the cluster should have
   // PostgreSQL's parameters from POSTGRES_SETTINGS; nullopt: the nodes have different ones, so
   // nothing is changed.
   std::optional<std::map<std::string, std::string>> parameters = {};
+  bool strict = false;  // SYNCHRONOUS=strict
 };
 
 struct PatroniUpdate {

@@ -75,8 +75,9 @@ void add_programs(Rows& t) {
   t.push_back(text("postgres.settings", "POSTGRES_SETTINGS", Kind::kText, AT(postgres_settings),
                    "NAME=VALUE, separated by commas, or the path of a file with one on each line; the same on every node"));
   t.push_back(text("postgres.check_program", "", Kind::kPath, AT(postgres_check_program), "tells whether PostgreSQL starts with them"));
-  t.push_back(choice("postgres.synchronous", "SYNCHRONOUS", AT(synchronous), "quorum|off",
-                     "quorum: a commit waits for a standby. off: faster, and a failover can lose commits"));
+  t.push_back(choice("postgres.synchronous", "SYNCHRONOUS", AT(synchronous), "quorum|strict|off",
+                     "quorum: a commit waits for a standby, up to 30 s if there is none. strict: without limit. "
+                     "off: faster, and a failover can lose commits"));
   t.push_back(choice("postgres.failover", "FAILOVER", AT(failover), "verdict|expiry",
                      "verdict: a dead primary is replaced once all synchronous standbys agree. expiry: when Patroni's leader key expires"));
   t.push_back(text("postgres.data_dir", "", Kind::kPath, AT(postgres_data_dir), "PostgreSQL's data"));

@@ -148,7 +148,8 @@ Expected<bool, std::string> write_patroni_config(const Settings& settings, const
   in.superuser_password = settings.superuser_password;
   in.replication_password = settings.replication_password;
   in.pg_major = std::to_string(settings.postgres_major);
-  in.quorum_commit = settings.synchronous == "quorum";
+  in.quorum_commit = settings.synchronous != "off";
+  in.strict_commit = run.strict_commit;
   in.parameters = run.parameters;
   in.postgresql_conf = (std::filesystem::path(settings.patroni_config_file).parent_path() / "postgresql.conf").string();
   const auto volume = volume_of(settings.postgres_data_dir);

@@ -76,6 +76,7 @@ void bootstrap(YAML::Emitter& out, const PatroniInputs& in) {
     plain(out, "loop_wait", 5);
     plain(out, "retry_timeout", 5);
     if (in.quorum_commit) text(out, "synchronous_mode", "quorum");
+    if (in.strict_commit) plain(out, "synchronous_mode_strict", true);
     plain(out, "maximum_lag_on_failover", record::maximum_lag_on_failover(in.quorum_commit));
     const Map postgresql(out, "postgresql");
     plain(out, "use_pg_rewind", true);

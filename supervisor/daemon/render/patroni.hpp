@@ -29,6 +29,7 @@ struct PatroniInputs {
   std::string replication_password;
   std::string pg_major = "17";
   bool quorum_commit = true;
+  bool strict_commit = false;
   std::string postgresql_conf;                         // path of the file with PostgreSQL's settings for this machine
   std::map<std::string, std::string> parameters = {};  // PostgreSQL's settings in a new cluster
 };

@@ -91,6 +91,7 @@ Json overview(const NodeStatus& s) {
       {"voters", s.voters},
       {"voters_live", s.voters_live},
       {"failures_survivable", s.failures_survivable},
+      {"commits", to_text(s.commits)},
       {"slow_failover", s.slow_failover},
       {"replaced_primary", s.replaced.name.empty()
                                ? Json(nullptr)

@@ -168,6 +168,10 @@ std::string metrics(const NodeStatus& s) {
   out.gauge("fluxpg_failures_survivable", "How many more failures the cluster survives.", s.failures_survivable);
   out.gauge("fluxpg_fast_failover", "1 if a dead primary is replaced within seconds, 0 if only when Patroni's leader key expires.",
             s.slow_failover.empty() ? 1 : 0);
+  out.gauge("fluxpg_commits_on_one_disk", "1 while the primary goes on without its standbys.",
+            s.commits == supervisor::Commits::kOneDisk ? 1 : 0);
+  out.gauge("fluxpg_commits_waiting", "1 while commits wait, because too few standbys stream.",
+            s.commits == supervisor::Commits::kWaiting ? 1 : 0);
   out.gauge("fluxpg_is_remover", "1 if this node holds the remover key.", s.remover && *s.remover == s.self ? 1 : 0);
   out.gauge("fluxpg_remover_known", "1 if a node holds the remover key.", s.remover ? 1 : 0);
   out.gauge("fluxpg_epoch", "Revision of the decision record.", static_cast<double>(s.epoch.value));

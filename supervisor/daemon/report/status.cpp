@@ -103,6 +103,8 @@ std::string last_decision(const record::Record& r, const TextOptions& options) {
 
 std::string status_text(const NodeStatus& s, const TextOptions& options) {
   std::string text = printable(s.app) + ": " + health(s, options) + ", " + headline(s) + "\n";
+  if (s.commits == supervisor::Commits::kOneDisk) text += paint("commits are on one disk only", Color::kBad, options) + "\n";
+  if (s.commits == supervisor::Commits::kWaiting) text += paint("commits wait for a standby", Color::kBad, options) + "\n";
   text += paint(wrapped(printable(second_line(s)), options.width, 0), Color::kFaint, options) + "\n";
   text += paint(wrapped(printable(failover(s)), options.width, 0), Color::kFaint, options) + "\n";
   if (!s.backups.empty()) text += paint(wrapped(printable(s.backups), options.width, 0), Color::kFaint, options) + "\n";

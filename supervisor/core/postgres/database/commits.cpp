@@ -2,7 +2,57 @@
 
 #include <algorithm>
 
+#include "base/search.hpp"
+
 namespace fluxpg::supervisor {
+
+namespace {
+
+// /sync keeps the names of lost standbys while commits wait, so a name there does not prove that it streams.
+bool confirms(const record::PatroniCluster& cluster, const std::string& name) {
+  const auto member = cluster.members.find(name);
+  return cluster.sync_primary == cluster.primary && contains(cluster.standbys, name) && member != cluster.members.end() &&
+         member->second.streams.value_or(true);
+}
+
+// The key of a dead node says "streaming" until it expires. After a lost disk, gossip knows two nodes with one name.
+bool has_died(const Now& now, const Observation& observed, const std::string& name) {
+  bool known = false;
+  for (const auto& [id, member] : observed.gossip.members()) {
+    if (member.info.name != name) continue;
+    if (observed.alive(id) || observed.reachable_only_through_etcd(now, id)) return false;
+    known = true;
+  }
+  return known && name != observed.config.name;
+}
+
+}  // namespace
+
+Commits commits(const Now& now, const record::PatroniCluster& cluster, const Observation& observed) {
+  if (cluster.primary.empty() || !observed.view.list_is_current(now)) return Commits::kUnknown;
+  if (!cluster.quorum_commit) return Commits::kAsynchronous;
+  if (cluster.sync_primary != cluster.primary) return Commits::kUnknown;
+  const auto primary = cluster.members.find(cluster.primary);
+  if (primary != cluster.members.end() && primary->second.waits_for_standby) return Commits::kWaiting;
+  if (cluster.standbys.empty()) {
+    if (cluster.strict_commit) return Commits::kWaiting;
+    const bool single = observed.instances == 0 ? observed.view.list().members.size() == 1 : observed.instances == 1;
+    return single ? Commits::kSingleNode : Commits::kOneDisk;
+  }
+  const auto missing = std::ranges::count_if(
+      cluster.standbys, [&](const std::string& name) { return !confirms(cluster, name) || has_died(now, observed, name); });
+  return missing > cluster.quorum || missing == std::ssize(cluster.standbys) ? Commits::kWaiting : Commits::kReplicated;
+}
+
+std::string commits_problem(Commits state, const record::PatroniCluster& cluster) {
+  if (state == Commits::kOneDisk)
+    return "commits are on one disk only: the primary " + cluster.primary +
+           " has no standby, and they are lost if its disk is. Bring a standby back";
+  if (state != Commits::kWaiting) return "";
+  return "commits wait for a standby: too few are known to stream from the primary " + cluster.primary +
+         (cluster.strict_commit ? ". In strict mode it never goes on alone, so bring a standby back"
+                                : ". After 30 s without any standby it goes on alone");
+}
 
 std::string missing_primary(const record::PatroniCluster& cluster, const Observation& observed) {
   if (cluster.members.empty() || !cluster.primary.empty()) return "";
@@ -13,10 +63,9 @@ std::string missing_primary(const record::PatroniCluster& cluster, const Observa
 
 std::vector<std::string> nodes_that_confirm_nothing(const record::PatroniCluster& cluster, const Observation& observed) {
   std::vector<std::string> names;
-  if (cluster.primary.empty() || !cluster.quorum_commit || cluster.paused || cluster.sync_primary != cluster.primary) return names;
-  const auto& confirm = cluster.standbys;
+  if (cluster.primary.empty() || !cluster.quorum_commit || cluster.paused) return names;
   const auto check = [&](const std::string& name) {
-    if (name != cluster.primary && std::find(confirm.begin(), confirm.end(), name) == confirm.end()) names.push_back(name);
+    if (name != cluster.primary && !confirms(cluster, name)) names.push_back(name);
   };
   if (!observed.state.leave) check(observed.config.name);
   for (const auto& [id, member] : observed.gossip.members()) {

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "base/guard.hpp"
+#include "supervisor/core/record/patroni_config.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -61,6 +62,8 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
   const bool settings_work = observed.settings && observed.settings->error.empty();
   if (view.patroni_initialized()) wanted.parameters = wanted_.parameters;  // no longer used, and no reason to reload Patroni
   if (!view.patroni_initialized() && settings_work) wanted.parameters = observed.config.postgres_settings;
+  wanted.strict_commit =
+      view.patroni_initialized() ? wanted_.strict_commit : record::is_strict(observed.config.strict_commit, observed.instances);
   if (wanted == wanted_ && (!down || now.boot < retry_at_)) return;
   wanted_ = wanted;
   retry_at_ = now.boot + kStartAgain;

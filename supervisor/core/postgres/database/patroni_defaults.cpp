@@ -43,8 +43,9 @@ void PatroniDefaults::handle(const Observation& observed, DefaultsStep step, con
   if (step == Step::kRead) {
     if (const auto* written = std::get_if<etcd::RangeResult>(&*result)) compare(observed, *written, out);
   } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*result); txn != nullptr && txn->succeeded) {
-    out.info(std::string("Patroni's configuration in etcd was updated: SYNCHRONOUS=") + (observed.config.quorum_commit ? "quorum" : "off") +
-             ", " + std::to_string(observed.instances) + " nodes");
+    const char* mode = observed.config.strict_commit ? "strict" : observed.config.quorum_commit ? "quorum" : "off";
+    out.info(std::string("Patroni's configuration in etcd was updated: SYNCHRONOUS=") + mode + ", " + std::to_string(observed.instances) +
+             " nodes");
   }
 }
 
@@ -52,7 +53,7 @@ void PatroniDefaults::compare(const Observation& observed, const etcd::RangeResu
   const auto& config = observed.view.patroni_config();
   if (!config) return;
   const etcd::KeyValue last = written.kvs.empty() ? etcd::KeyValue{} : written.kvs.front();
-  record::PatroniWish wish{observed.config.quorum_commit, observed.instances, {}};
+  record::PatroniWish wish{observed.config.quorum_commit, observed.instances, {}, observed.config.strict_commit};
   if (settings_agreed(observed)) wish.parameters = observed.config.postgres_settings;
   const auto update = record::update_patroni_config(config->value, last.value, wish);
   if (!update) {
