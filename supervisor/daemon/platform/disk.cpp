@@ -20,7 +20,7 @@ Expected<bool, std::string> nothing_there(const std::string& path, const std::er
   return tl::unexpected<std::string>(path + " cannot be read: " + error.message() + ".");
 }
 
-// True until Patroni has completed a new database (docker/image/patroni.patch). If it is interrupted, it
+// True until Patroni has completed a new database (docker/image/patroni). If it is interrupted, it
 // deletes the data and starts from the beginning.
 bool is_new(const std::string& postgres_data_dir) {
   std::error_code error;
