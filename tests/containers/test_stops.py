@@ -4,6 +4,8 @@ import pytest
 from waiting import run, wait_until
 from witnesses import members, names, pid, removals, rule_out_expiry, voters, wait_for_all_rows
 
+pytestmark = pytest.mark.slow
+
 
 def test_nodes_can_be_stopped_one_by_one(cluster):
     """The primary must hand over its key, because the key does not expire."""
@@ -21,7 +23,6 @@ def test_nodes_can_be_stopped_one_by_one(cluster):
     assert removals(witness) == []
 
 
-@pytest.mark.slow
 def test_all_nodes_can_be_stopped_at_once(cluster):
     before = members(cluster.nodes[0])
     writer = cluster.writer()
@@ -33,7 +34,6 @@ def test_all_nodes_can_be_stopped_at_once(cluster):
     assert members(cluster.nodes[0]) == before
 
 
-@pytest.mark.slow
 def test_programs_restart_and_the_daemon_spares_the_others(cluster):
     def kill(program):
         old = pid(node, program)
@@ -50,7 +50,6 @@ def test_programs_restart_and_the_daemon_spares_the_others(cluster):
     kill("etcd")
 
 
-@pytest.mark.slow
 def test_primary_leaves_and_returns(cluster):
     old, witness = cluster.primary(), cluster.standbys()[0]
     writer = cluster.writer()
