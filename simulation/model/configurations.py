@@ -72,6 +72,10 @@ FAILOVER = Model(
     quick={
         "safe-n3": "",
         "safe-n3-patroni-alone": "-DNO_VERDICT",
+        "safe-n3-restarts-and-rewinds": "-DWAL -DCOMMITS=1 -DREIGNS=1 -DFIXED_LIST",
+        "safe-n3-waits-for-standbys": "-DWAIT -DCOMMITS=1 -DREIGNS=1",
+        "safe-n3-strict": "-DWAIT -DSTRICT -DCOMMITS=1 -DREIGNS=1",
+        "safe-n3-hung-patroni": "-DHANGS -DCOMMITS=1 -DNO_VERDICT",
         "safe-n5-k1-fixed-list": "-DNS=4 -DCOMMITS=1 -DK=1 -DFIXED_LIST",
         "safe-n5-k2-fixed-list": "-DNS=4 -DCOMMITS=1 -DK=2 -DFIXED_LIST",
         "live-n3-verdict-alone": "-DLIVE -DCOMMITS=1 -DNO_EXPIRY",
@@ -79,6 +83,7 @@ FAILOVER = Model(
     },
     big={
         "safe-n3-three-reigns": "-DCOMMITS=3 -DREIGNS=3",
+        "safe-n3-all-details": "-DWAL -DWAIT -DHANGS -DCOMMITS=1 -DREIGNS=1",
         "safe-n5-k1": "-DNS=4 -DCOMMITS=1 -DK=1 -DREIGNS=1",
         "safe-n5-k2": "-DNS=4 -DCOMMITS=1 -DK=2 -DREIGNS=1",
         "safe-n5-k1-two-reigns": "-DNS=4 -DCOMMITS=1 -DK=1",
@@ -96,12 +101,27 @@ FAILOVER = Model(
         "sync-key-written-first": "-DSYNC_FIRST",
         "no-pause-after-a-change": "-DNO_PAUSE",
         "lagging-standby-alone-on-list": "-DNO_VERDICT -DSTALE_LIST",
+        "position-is-replayed-wal": "-DWAL -DCOMMITS=1 -DREIGNS=1 -DFIXED_LIST -DREPLAYED_POSITION",
+        "position-is-unflushed-wal": "-DWAL -DCOMMITS=1 -DREIGNS=1 -DFIXED_LIST -DRECEIVED_POSITION",
+        "votes-during-rewind": "-DWAL -DCOMMITS=1 -DREIGNS=1 -DFIXED_LIST -DREWINDING_VOTES",
+        "goes-on-alone-at-once": "-DWAIT -DCOMMITS=1 -DREIGNS=1 -DNO_WAIT",
+        "candidate-needs-no-votes": "-DCOMMITS=1 -DNAMED_CANDIDATE",
+        "votes-while-following": "-DHANGS -DCOMMITS=1 -DFOLLOWER_VOTES",
+        "wins-with-old-votes": "-DHANGS -DCOMMITS=1 -DOLD_VOTES",
         "dead-daemon-and-no-expiry": "-DLIVE -DCOMMITS=1 -DDEAF=1 -DNO_EXPIRY",
     },
     meanings={
         "acked<=promoted": "an acknowledged commit is lost",
+        "num>0": "a commit is acknowledged alone too early",
         "acceptance": "liveness: no new primary",
     },
 )
 
-MODELS = {"eviction": EVICTION, "failover": FAILOVER}
+TIMELINES = Model(
+    quick={"safe-n3": ""},
+    big={"safe-n3-five-reigns": "-DREIGNS=5"},
+    mutants={"uses-a-timeline-twice": "-DNO_CLAIM", "longest-wal-wins": "-DLENGTH_ONLY"},
+    meanings={"acked": "an acknowledged commit is lost"},
+)
+
+MODELS = {"eviction": EVICTION, "failover": FAILOVER, "timelines": TIMELINES}

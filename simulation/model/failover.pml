@@ -11,6 +11,12 @@
  * Patroni  The old primary may die or demote itself at any moment. It takes a missing leader key
  *          back. It changes its synchronous standbys in every order that Patroni's rules allow.
  * expiry   The leader key expires only after the old primary has stopped taking writes.
+ *
+ * These definitions add detail. Each one multiplies the states, so a configuration chooses:
+ * WAL      A standby receives, flushes and replays in three steps. It restarts, and is rewound.
+ * WAIT     The primary loses its standbys, and 30 s pass. With STRICT it never goes on alone.
+ * HANGS    Any Patroni may hang for any time, so the key also expires under a running primary.
+ *          Voters first stop following, and the key is only taken if /sync was not written.
  */
 #ifndef NS
 #define NS 2              /* standbys: 2 or 4 */
@@ -55,6 +61,48 @@ byte fenced;                            /* standbys that cannot receive from the
 byte asked[NS], votes[NS], pos[NS], voters[NS], need[NS];
 byte late; bool sent;                   /* only for mutants: requests that are on the way to etcd */
 
+#ifdef WAL
+byte received[NS], replayed[NS];        /* last commit in each standby's memory; in its tables */
+byte restarted;                         /* standbys that have not streamed since their start */
+byte rewinding;                         /* standbys that are being rewound or cloned */
+#endif
+#ifdef REPLAYED_POSITION                /* mutant: pg_last_wal_receive_lsn() is NULL after a start */
+#define POSITION(j) (IN(restarted,j) -> replayed[j] : flushed[j])
+#elif defined(RECEIVED_POSITION)        /* mutant: WAL counts before it is on disk */
+#define POSITION(j) received[j]
+#else
+#define POSITION(j) flushed[j]
+#endif
+#if defined(WAL) && !defined(REWINDING_VOTES)   /* mutant: half a copy has a position */
+#define CAN_TELL(j) (!IN(rewinding,j))
+#else
+#define CAN_TELL(j) true
+#endif
+
+byte detached;                          /* HANGS: standbys without primary_conninfo and receiver */
+byte outdated;                          /* HANGS: racing standbys whose /sync was written since */
+#if defined(HANGS) && !defined(FOLLOWER_VOTES)  /* mutant: a voter may still confirm commits */
+#define MAY_VOTE(j) (CAN_TELL(j) && IN(detached,j))
+#else
+#define MAY_VOTE(j) CAN_TELL(j)
+#endif
+#if defined(HANGS) && !defined(OLD_VOTES)       /* mutant: taking the key does not compare /sync */
+#define SYNC_WRITTEN outdated = ALL
+#else
+#define SYNC_WRITTEN skip
+#endif
+
+bool alone, waited;                     /* WAIT: no standby streams; that has lasted for 30 s */
+#if !defined(WAIT)
+#define MAY_EMPTY  true
+#elif defined(NO_WAIT)                  /* mutant: the primary goes on alone at once */
+#define MAY_EMPTY  alone
+#elif defined(STRICT)
+#define MAY_EMPTY  false
+#else
+#define MAY_EMPTY  waited
+#endif
+
 #if NS == 2
 #define HAVE(s,c)  ((flushed[0]>=(c))*IN(s,0) + (flushed[1]>=(c))*IN(s,1))
 #define RACING     (asked[0]+asked[1])
@@ -73,7 +121,7 @@ byte late; bool sent;                   /* only for mutants: requests that are o
 #else                                   /* every standby on the list has promised */
 #define AGREED     (list != 0 && (promises & list) == list)
 #endif
-#ifdef NO_PAUSE                         /* mutant: promises right after the key changed hands */
+#if defined(NO_PAUSE) || defined(HANGS) /* mutant: promises right after the key changed hands */
 #define SETTLED    true
 #else                                   /* after 30 s with one holder no earlier race still runs */
 #define SETTLED    (RACING == 0)
@@ -98,23 +146,34 @@ end:
   do
   :: atomic { (runs && written < COMMITS) -> written++ }
   :: atomic { (runs && acked < written && HAVE(names,acked+1) >= num) -> acked++;
+#ifdef STRICT
+       assert(num > 0);
+#elif defined(WAIT)
+       assert(num > 0 || waited);
+#endif
        assert(acked <= promoted) }      /* also commits acknowledged after the promotion */
   :: atomic { runs -> runs = 0; if :: dead = 1 :: skip fi }   /* it dies or demotes itself */
   :: atomic { (runs && leader == OLD && !current) -> current = 1; known = list }
   :: atomic { (runs && leader == NONE && reign < REIGNS) ->   /* a running primary needs no votes */
-       leader = OLD; reign++; promises = 0; late = 0; current = 1; known = list }
+       leader = OLD; reign++; promises = 0; late = 0; current = 1; known = list; SYNC_WRITTEN }
+#ifdef WAIT
+  :: atomic { (runs && !alone) -> alone = 1 }                 /* it restarts, or its links fail */
+  :: atomic { (runs && alone) -> waited = 1 }
+  :: atomic { (runs && alone && num > 0) -> alone = 0; waited = 0 }
+#endif
 #ifdef SYNC_FIRST                       /* mutant: /sync is written before the key is deleted */
   :: atomic { (runs && leader == NONE && !current) -> current = 1; known = list }
 #endif
 #ifndef FIXED_LIST
   :: atomic { runs -> ANY_SET;          /* new synchronous_standby_names */
-       if :: (known == 0 || OVERLAP(x, LEAST(K,SIZE(x)))) -> names = x; num = LEAST(K,SIZE(x))
+       if :: ((x != 0 || MAY_EMPTY) && (known == 0 || OVERLAP(x, LEAST(K,SIZE(x))))) ->
+               names = x; num = LEAST(K,SIZE(x))
           :: else -> skip
        fi; x = 0 }
   :: atomic { (runs && current) -> ANY_SET;                   /* new /sync: compares its revision */
-       if :: (x == 0) -> list = 0; quorum = 0; known = 0
+       if :: (x == 0 && (!alone || MAY_EMPTY)) -> list = 0; quorum = 0; known = 0; SYNC_WRITTEN
           :: (x != 0 && num > 0 && QUORUM_FOR(x) < SIZE(x) && WITHIN(x,names) && COVERED(x)) ->
-               list = x; quorum = QUORUM_FOR(x); known = x
+               list = x; quorum = QUORUM_FOR(x); known = x; SYNC_WRITTEN
           :: else -> skip
        fi; x = 0 }
 #endif
@@ -128,10 +187,28 @@ end:
 #define ANSWERS    true
 #endif
 #define LIFT       fenced = fenced & ~BIT(i)
+#define STREAMS    (runs && !alone && !IN(fenced|detached,i) && leader != NEW(i))
 proctype Standby(byte i) {
 end:
   do
-  :: atomic { (runs && !IN(fenced,i) && leader != NEW(i) && flushed[i] < written) -> flushed[i]++ }
+#ifdef WAL
+  :: atomic { (STREAMS && !IN(restarted|rewinding,i) && received[i] < written) -> received[i]++ }
+  :: atomic { (STREAMS && flushed[i] < received[i]) -> flushed[i]++ }   /* and confirms */
+  :: atomic { (replayed[i] < flushed[i]) -> replayed[i]++ }
+  :: atomic { (leader < NEW(0)) -> received[i] = flushed[i]; restarted = restarted | BIT(i) }
+  :: atomic { (STREAMS && replayed[i] == flushed[i]) -> restarted = restarted & ~BIT(i) }
+  :: atomic { (STREAMS && leader == OLD && asked[i] == 0) ->
+       rewinding = rewinding | BIT(i); received[i] = 0; flushed[i] = 0; replayed[i] = 0 }
+  :: atomic { (STREAMS && IN(rewinding,i)) ->
+       rewinding = rewinding & ~BIT(i); restarted = restarted | BIT(i);
+       received[i] = written; flushed[i] = written }
+#else
+  :: atomic { (STREAMS && flushed[i] < written) -> flushed[i]++ }
+#endif
+#ifdef HANGS
+  :: atomic { (leader != OLD) -> detached = detached | BIT(i) }
+  :: atomic { (leader == OLD) -> detached = detached & ~BIT(i) }
+#endif
   :: atomic { (leader == OLD && !IN(fenced,i) && !(DEAF && i == NS-1)) -> fenced = fenced | BIT(i) }
 #ifdef PROMISE_FIRST                    /* mutant: it promises before it is fenced */
   :: atomic { (leader == OLD && !IN(promises,i) && SETTLED) -> promises = promises | BIT(i) }
@@ -172,7 +249,11 @@ end:
 }
 proctype Expiry() {
 end:
+#ifdef HANGS
+  do :: atomic { (leader == OLD) -> leader = NONE } od
+#else
   do :: atomic { (leader == OLD && !runs && SETTLED) -> leader = NONE } od
+#endif
 }
 
 /* ---------- a standby's Patroni races for the free key (_is_healthiest_node in ha.py) ---------- */
@@ -185,15 +266,18 @@ end:
 #define ASK(j) atomic { (asked[i] != 0 && IN(voters[i],j) && !IN(asked[i],j)) -> \
                  asked[i] = asked[i] | BIT(j); \
                  if :: SILENT -> skip \
-                    :: (flushed[j] > pos[i]) -> OVER \
-                    :: (flushed[j] <= pos[i]) -> votes[i]++ \
+                    :: (CAN_TELL(j) && POSITION(j) > pos[i]) -> OVER \
+                    :: (MAY_VOTE(j) && POSITION(j) <= pos[i]) -> votes[i]++ \
                  fi }
 #define ASKED_OLD  6                    /* bit of `asked` for the old primary */
 proctype Race(byte i) {
 end:
   do
-  :: atomic { (leader == NONE && asked[i] == 0) ->
-       asked[i] = BIT(i); pos[i] = flushed[i]; voters[i] = list; need[i] = quorum+1-IN(list,i) }
+  :: atomic { (leader == NONE && asked[i] == 0 && MAY_VOTE(i)) -> outdated = outdated & ~BIT(i);
+       asked[i] = BIT(i); pos[i] = POSITION(i); voters[i] = list; need[i] = quorum+1-IN(list,i) }
+#ifdef NAMED_CANDIDATE                  /* mutant: the candidate of a switchover needs no votes */
+  :: atomic { (asked[i] != 0 && IN(voters[i],i)) -> need[i] = 0 }
+#endif
   :: ASK(0)
   :: ASK(1)
 #if NS == 4
@@ -203,10 +287,10 @@ end:
   :: atomic { (asked[i] != 0 && !IN(asked[i],ASKED_OLD) && !runs && !dead) ->
        asked[i] = asked[i] | BIT(ASKED_OLD);                  /* the old primary votes as a standby */
        if :: (written <= pos[i]) -> votes[i]++ :: else -> skip fi }
-  :: atomic { (asked[i] != 0 && leader == NONE && votes[i] >= need[i]) ->
-       OVER; leader = NEW(i); promoted = flushed[i];
+  :: atomic { (asked[i] != 0 && leader == NONE && votes[i] >= need[i] && !IN(outdated,i)) ->
+       OVER; leader = NEW(i); current = 0; promoted = flushed[i];
        assert(acked <= promoted) }      /* the new primary has every acknowledged commit */
-  :: atomic { (asked[i] != 0 && leader != NONE) -> OVER }     /* another node was faster */
+  :: atomic { (asked[i] != 0 && (leader != NONE || IN(outdated,i))) -> OVER }   /* too late */
   od
 }
 init { atomic {
