@@ -108,6 +108,7 @@ enum class Guard : std::uint8_t {
   kChangeRemembered,
   kReturnedStaysDown,
   kFounderAsksFirst,
+  kSurvivorsElect,
   // Gossip
   kIncarnationDurable,
   kOnlySubjectRefutes,

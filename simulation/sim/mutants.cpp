@@ -112,6 +112,7 @@ constexpr Mutant kMutants[] = {
     {"returns-beside-the-recovered", Guard::kReturnedStaysDown, "starts etcd with data of a cluster that was replaced"},
     {"founder-starts-unasked", Guard::kFounderAsksFirst,
      "restarts etcd with data of a bootstrap plan without asking a running cluster about it"},
+    {"first-survivor-leads", Guard::kSurvivorsElect, "lets Patroni promote a survivor without the votes of the others"},
     // Gossip
     {"forgets-its-incarnation", Guard::kIncarnationDurable, "restarts with an incarnation that the others have marked dead"},
     {"believes-hearsay-of-life", Guard::kOnlySubjectRefutes, "accepts news from other nodes that a dead node is alive"},

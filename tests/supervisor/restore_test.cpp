@@ -75,6 +75,17 @@ TEST_F(RestoreCommit, DeletesPatroniSyncKey) {
   EXPECT_EQ(core.etcd.keys.count(record::patroni_sync_key("app")), 0U);
 }
 
+TEST_F(RestoreCommit, EveryLiveCopyMustVoteForNextPrimary) {
+  for (std::uint8_t node = 2; node <= 4; ++node) {
+    gossip::NodeInfo info = core.member_info(node);
+    info.name = "n" + std::to_string(node);
+    info.system_id = node == 3 ? "" : "7";
+    core.hears(info);
+  }
+  ASSERT_TRUE(commits());
+  EXPECT_EQ(stored(record::patroni_sync_key("app")), R"({"leader":"lost-primary","quorum":1,"sync_standby":"n2,n4"})");
+}
+
 TEST_F(RestoreCommit, NoticeNamesBootstrapPlanOfOldCluster) {
   core.persistent.life = member_of();
   const life::Member founder{{kCluster}, MemberId{1}, verdict::FoundingPlan{1, node_id(1), "ours", 3, {}, {}}};

@@ -4,6 +4,7 @@
 #include <cctype>
 #include <nlohmann/json.hpp>
 
+#include "base/check.hpp"
 #include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::record {
@@ -115,6 +116,13 @@ ReplacedPrimary replaced_from_json(std::string_view text) {
   const Json json = Json::parse(text, nullptr, false);
   if (!json.is_object()) return {};
   return {text_at(json, "name"), texts_at(json, "promised_by"), number_at(json, "at_ms")};
+}
+
+std::string unanimous_sync(const std::vector<std::string>& nodes) {
+  CHECK(!nodes.empty());
+  std::string list;
+  for (const std::string& node : nodes) list += (list.empty() ? "" : ",") + node;
+  return as_text({{"leader", kLostPrimary}, {"sync_standby", list}, {"quorum", nodes.size() - 1}});
 }
 
 // EtcdView reads all keys that begin with "re" in one request.

@@ -60,6 +60,10 @@ struct ReplacedPrimary {
 std::string to_json(const ReplacedPrimary& replaced);
 ReplacedPrimary replaced_from_json(std::string_view text);  // a malformed text names no primary
 
+// The value of /sync with which a new primary needs the votes of all these nodes. Its leader would need none, so that is no real node.
+constexpr const char* kLostPrimary = "lost-primary";
+std::string unanimous_sync(const std::vector<std::string>& nodes);
+
 std::string replaced_key(const std::string& app);
 std::string patroni_prefix(const std::string& app);                        // "/service/app/"
 std::string promises_prefix(const std::string& app);                       // "/fluxpg/app/promises/"

@@ -1,7 +1,11 @@
 #include "supervisor/core/etcd/recovery/restore.hpp"
 
+#include <set>
+
+#include "base/guard.hpp"
 #include "supervisor/core/etcd/recovery/survivor_survey.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
+#include "supervisor/core/record/patroni_cluster.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -10,6 +14,23 @@ namespace {
 constexpr Duration kAskAgain = minutes(5);  // longer than a snapshot, a stop and a restore take. A second order would stop the new etcd.
 constexpr Duration kCommitEvery = seconds(3);
 constexpr std::size_t kMostWrites = 120;  // etcd takes 128 in a transaction (max-txn-ops)
+
+// The old /sync names nodes that are lost, and Patroni would wait for their votes. Without the key, the first survivor whose Patroni
+// starts would win, although another one may have more commits. So the new key asks for the vote of every live copy.
+etcd::Write election_among_survivors(const Observation& observed) {
+  const auto is_copy = [&database = observed.view.database()](const std::string& system_id) {
+    return !system_id.empty() && (database.empty() || system_id == database);
+  };
+  std::set<std::string> names;
+  if (is_copy(observed.postgres.system_id)) names.insert(observed.config.name);
+  for (const auto& [id, member] : observed.gossip.members()) {
+    const bool has_left = member.info.leaving && !member.info.member;
+    if (observed.alive(id) && !has_left && is_copy(member.info.system_id)) names.insert(member.info.name);
+  }
+  const std::string key = record::patroni_sync_key(observed.config.app);
+  if (names.empty() || !holds(Guard::kSurvivorsElect)) return etcd::Delete{key};
+  return etcd::Put{key, record::unanimous_sync({names.begin(), names.end()}), {}};
+}
 
 }  // namespace
 
@@ -76,13 +97,11 @@ void Restore::commit(const Now& now, const Observation& observed, Effects& out) 
   record::RecoveryNotice signed_word = given_up;
   signed_word.successor = own.cluster;
   signed_word.signature = observed.signing.sign(record::signed_bytes(signed_word));
-  etcd::Txn txn{
-      {{etcd::Compare::What::kCreateRevision, record::node_key(app, own.member), 0}},
-      {etcd::Put{record::founded_key(app), record::to_json(founded), {}},
-       etcd::Put{record::node_key(app, own.member), record::to_json(binding), {}},
-       etcd::Put{record::superseded_key(app, given_up.cluster), record::to_json(signed_word), {}}, etcd::Delete{record::remover_key(app)},
-       // This key names standbys that are lost. Patroni would wait for their votes before it promotes this one.
-       etcd::Delete{record::patroni_sync_key(app)}}};
+  etcd::Txn txn{{{etcd::Compare::What::kCreateRevision, record::node_key(app, own.member), 0}},
+                {etcd::Put{record::founded_key(app), record::to_json(founded), {}},
+                 etcd::Put{record::node_key(app, own.member), record::to_json(binding), {}},
+                 etcd::Put{record::superseded_key(app, given_up.cluster), record::to_json(signed_word), {}},
+                 etcd::Delete{record::remover_key(app)}, election_among_survivors(observed)}};
   if (view.record() && view.record()->open()) {
     record::Record closed = *view.record();
     closed.outcome = record::Outcome::kVoid;
