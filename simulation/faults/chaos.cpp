@@ -69,6 +69,29 @@ void end_faults(Simulation& sim, const Chaos& chaos) {
   }
 }
 
+// What is still wrong with the database; empty if commits are acknowledged and every other node streams.
+std::string unsettled(const Simulation& sim, const Replication& replication) {
+  if (!replication.primary()) return "no commit is acknowledged";
+  for (std::size_t i = 0; i < sim.hosts(); ++i) {
+    if (sim.host(i).patroni && replication.primary() != i && !replication.streams(i)) return sim.host(i).name + " does not stream";
+  }
+  return "";
+}
+
+void settle_database(Simulation& sim, Replication& replication) {
+  const TimePoint end = sim.now() + minutes(10);
+  for (; !sim.over() && !unsettled(sim, replication).empty(); sim.run_for(seconds(1))) {
+    if (replication.every_copy_is_lost()) return sim.excuse("no-database-left");
+    if (replication.election_is_impossible() && replication.fail_over_by_hand()) {
+      sim.trace(sim.hosts(), "OPERATOR types: patronictl failover");
+      sim.excuse("failover-by-hand");
+    }
+    if (sim.now() < end) continue;
+    sim.violate("liveness", unsettled(sim, replication));
+    return tell(sim);
+  }
+}
+
 }  // namespace
 
 void found_by_hand(Simulation& sim, std::size_t nodes) {
@@ -97,7 +120,7 @@ void run_chaos(Simulation& sim, const Chaos& chaos) {
   if (sim.over()) return sim.count("run: not judged to its end");
   if (majority_of_disks_is_lost(sim)) {
     // If no voter's data is left, no protocol can recover it.
-    if (!can_be_recovered(sim)) return sim.count("run: no copy left");
+    if (!can_be_recovered(sim)) return sim.excuse("no-etcd-copy-left");
     recover_by_hand(sim, sim.now() + chaos.settle);
   }
   sim.at(minutes(5), [&sim, until = sim.now() + chaos.settle] {
@@ -110,10 +133,7 @@ void run_chaos(Simulation& sim, const Chaos& chaos) {
     sim.violate("liveness", unsettled(sim, chaos));
     tell(sim);
   }
-  if (sim.replication() != nullptr && !sim.run_until([&] { return sim.replication()->primary().has_value(); }, minutes(3))) {
-    sim.violate("liveness", "no commit is acknowledged");
-    tell(sim);
-  }
+  if (settled && sim.replication() != nullptr) settle_database(sim, *sim.replication());
   sim.count("run: settled");
 }
 

@@ -15,6 +15,7 @@ std::vector<FaultKind> faults_of_etcd();
 std::vector<FaultKind> faults_of_flux();
 std::vector<FaultKind> faults_of_moments();
 std::vector<FaultKind> faults_of_operators();
+std::vector<FaultKind> faults_of_postgres();
 std::vector<FaultKind> faults_of_gossip();
 std::vector<FaultKind> faults_of_recoveries();
 

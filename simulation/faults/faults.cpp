@@ -1,6 +1,7 @@
 #include "simulation/faults/faults.hpp"
 
 #include "simulation/faults/fault_effects.hpp"
+#include "simulation/sim/replication.hpp"
 
 namespace fluxpg::simulation {
 
@@ -13,15 +14,19 @@ struct Group {
   std::vector<FaultKind> kinds;
 };
 
+// This group comes last, and is only drawn with replication. The other weights add up to 100.
+constexpr std::uint64_t kWeightOfPostgres = 40;
+
 const std::vector<Group>& groups() {
-  static const std::vector<Group> kGroups = {{34, faults_of_hosts()}, {25, faults_of_links()},    {10, faults_of_etcd()},
-                                             {15, faults_of_flux()},  {15, faults_of_moments()},  {1, faults_of_operators()},
-                                             {0, faults_of_gossip()}, {0, faults_of_recoveries()}};
+  static const std::vector<Group> kGroups = {
+      {34, faults_of_hosts()}, {25, faults_of_links()},     {10, faults_of_etcd()},
+      {15, faults_of_flux()},  {15, faults_of_moments()},   {1, faults_of_operators()},
+      {0, faults_of_gossip()}, {0, faults_of_recoveries()}, {kWeightOfPostgres, faults_of_postgres()}};
   return kGroups;
 }
 
-const FaultKind& random_kind(Random& random) {
-  std::uint64_t draw = random.below(100);
+const FaultKind& random_kind(Random& random, bool replication) {
+  std::uint64_t draw = random.below(100 + (replication ? kWeightOfPostgres : 0));
   for (const Group& group : groups()) {
     if (draw < group.weight) return group.kinds[random.below(group.kinds.size())];
     draw -= group.weight;
@@ -57,7 +62,7 @@ void inject_random_fault(Simulation& sim, std::size_t hosts, Duration lasts, con
                          const std::vector<std::string>& without) {
   Random& random = sim.fault_random();
   const std::size_t host = random.below(hosts);
-  const FaultKind& kind = only.empty() ? random_kind(random) : *find_fault(only[random.below(only.size())]);
+  const FaultKind& kind = only.empty() ? random_kind(random, sim.options().replication) : *find_fault(only[random.below(only.size())]);
   const Duration time = seconds(1) + random.below(lasts - seconds(1));
   if (!sim.host(host).there || !sim.host(host).daemon || sim.host(host).stopped) return;
   if (std::find(without.begin(), without.end(), kind.name) != without.end()) return;
@@ -69,6 +74,7 @@ void end_all_faults(Simulation& sim) {
   sim.network().heal_all();
   sim.flux().reset();
   sim.forget_traps();
+  if (sim.replication() != nullptr) sim.replication()->end_faults();
   for (std::size_t i = 0; i < sim.hosts(); ++i) {
     Host& host = sim.host(i);
     sim.resume(i);

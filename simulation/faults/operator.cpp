@@ -39,6 +39,7 @@ void recover_once(Simulation& sim) {
     for (const supervisor::LostVoter& lost : loss->lost) says.recover.although.push_back(supervisor::argument_for(lost));
     if (!supervisor::recover_refusal(loss, host.persistent.app, says.recover).empty()) continue;
     sim.trace(i, "OPERATOR types: fluxpgctl recover");
+    sim.excuse("recovered-by-hand");
     return sim.input(i, says);
   }
 }
@@ -83,6 +84,7 @@ void rejoin_by_hand(Simulation& sim, TimePoint until) {
     for (const std::string& problem : sim.snapshot(i).problems) {
       if (problem.find("recover --rejoin") == std::string::npos) continue;
       sim.trace(i, "OPERATOR types: fluxpgctl recover --rejoin");
+      sim.excuse("rejoined-by-hand");
       sim.input(i, supervisor::OperatorCommand{supervisor::OperatorCommand::What::kRejoin, ""});
       break;
     }

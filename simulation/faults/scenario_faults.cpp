@@ -5,7 +5,6 @@
 
 #include "simulation/faults/faults.hpp"
 #include "simulation/faults/forger.hpp"
-#include "simulation/sim/replication.hpp"
 
 namespace fluxpg::simulation {
 
@@ -154,9 +153,6 @@ const std::map<std::string, OnHost> kOnHosts = {
     {"postgres-cut-off", [](Sim& s, std::size_t h, const ResolvedFault& d) { cut_services(s, h, d, {Service::kPostgres}); }},
     {"all-but-postgres-cut-off",
      [](Sim& s, std::size_t h, const ResolvedFault& d) { cut_services(s, h, d, {Service::kGossip, Service::kEtcd, Service::kPatroni}); }},
-    {"postgres-killed", [](Sim& s, std::size_t h, const ResolvedFault&) {
-       if (s.replication() != nullptr) s.replication()->end_postgres(h);
-     }},
     {"etcd-falls-behind",
      [](Sim& s, std::size_t h, const ResolvedFault& d) {
        s.etcd().set_apply_delay(h, kForGood);

@@ -47,7 +47,8 @@ Options options_for(const scenario::Scenario& scenario, std::uint64_t seed) {
   options.hosts = scenario.nodes + scenario.spares;
   options.instances = static_cast<std::uint32_t>(scenario.instances);
   options.backends = scenario.backends;
-  if (scenario.in_containers) {  // like the real nodes
+  options.strict = scenario.strict;
+  if (scenario.in_containers || scenario.replication) {  // like the real nodes
     options.replication = true;
     options.rules.primary_rest = seconds(3);
   }
@@ -89,6 +90,7 @@ std::vector<Violation> run_scenario(Simulation& sim, const scenario::Scenario& s
   std::erase_if(violations, [&scenario](const Violation& violation) {
     return std::count(scenario.tolerates.begin(), scenario.tolerates.end(), violation.invariant) > 0;
   });
+  if (violations.size() < sim.violations().size()) sim.excuse("tolerated");
   return violations;
 }
 

@@ -51,6 +51,30 @@ Counts faults_of(const Counts& counts) {
   return result;
 }
 
+Counts excuses_of(const Counts& counts) {
+  Counts result;
+  for (const ExcuseText& excuse : kExcuses) {
+    const auto found = counts.find(std::string("excuse: ") + excuse.name);
+    result[excuse.name] = found == counts.end() ? 0 : found->second;
+  }
+  return result;
+}
+
+std::string excused(const Counts& counts, bool with_zeros) {
+  std::string text;
+  for (const auto& [name, count] : excuses_of(counts)) {
+    if (count > 0 || with_zeros) text += (text.empty() ? "; excused: " : ", ") + name + " " + std::to_string(count);
+  }
+  return text;
+}
+
+// Those of the agent, and those of Patroni's model, which need no guard.
+std::vector<Mutant> all_mutants() {
+  std::vector<Mutant> all = mutants();
+  for (const PatroniMutant& mutant : kPatroniMutants) all.push_back({mutant.name, Guard::kNone, mutant.what});
+  return all;
+}
+
 std::vector<std::string> never_reached(const Counts& states) {
   std::vector<std::string> result;
   for (const StateText& state : state_kinds()) {
@@ -71,7 +95,7 @@ void print_histogram(const Sum& sum) {
   for (const std::string& name : never_reached(sum.states)) std::cout << "never reached by these seeds: " << name << "\n";
   std::cout << "other counts:\n";
   for (const auto& [what, count] : sum.counts) {
-    if (what.rfind("fault: ", 0) != 0) line(count, what);
+    if (what.rfind("fault: ", 0) != 0 && what.rfind("excuse: ", 0) != 0) line(count, what);
   }
 }
 
@@ -85,7 +109,7 @@ void tell(const Run& one, bool each) {
   }
   if (each || !one.violations.empty()) {
     std::cout << "seed " << one.seed << " trace " << to_hex(one.hash) << ", " << one.events << " events, " << one.violations.size()
-              << " violations" << std::endl;
+              << " violations" << excused(one.counts, false) << std::endl;
   }
 }
 
@@ -94,7 +118,7 @@ void tell(const Run& one, bool each) {
 bool read_scenario(Wanted& wanted) {
   if (wanted.scenario_file.empty()) return true;
   scenario::Known known{scenario_fault_words(), std::vector<std::string>{}, std::vector<std::string>{"expectation"}};
-  for (const Mutant& mutant : mutants()) known.mutants->push_back(mutant.name);
+  for (const Mutant& mutant : all_mutants()) known.mutants->push_back(mutant.name);
   for (const InvariantText& invariant : kInvariants) known.invariants->push_back(invariant.name);
   auto read = scenario::load(wanted.scenario_file, known);
   if (read && !read->in_simulator)
@@ -133,6 +157,7 @@ int run(const Wanted& wanted) {
                       {"states", sum.states},
                       {"never_reached", never_reached(sum.states)},
                       {"counts", sum.counts},
+                      {"excuses", excuses_of(sum.counts)},
                       {"seconds_per_cpu_second", sum.virtual_seconds / cpu},
                       {"interrupted", interrupted.load()},
                       {"seeds_with_violations", sum.bad_seeds}};
@@ -140,7 +165,7 @@ int run(const Wanted& wanted) {
   } else {
     if (!wanted.scenario) print_histogram(sum);
     std::cout << sum.runs << " runs, " << sum.bad_seeds << " with violations; " << static_cast<std::uint64_t>(sum.virtual_seconds / cpu)
-              << " simulated seconds per CPU second\n";
+              << " simulated seconds per CPU second" << excused(sum.counts, !wanted.scenario) << "\n";
     if (sum.bad_seeds > 0) std::cout << "replay one with: fluxpg-sim replay --trace --seed SEED, with the same other options\n";
   }
   std::cout << std::flush;
@@ -206,11 +231,14 @@ int list_faults(const Wanted& wanted) {
 int list_invariants(const Wanted& wanted) {
   return list(wanted, kInvariants, "invariant", [](const InvariantText& text) { return text.why; });
 }
+int list_excuses(const Wanted& wanted) {
+  return list(wanted, kExcuses, "excuse", [](const ExcuseText& text) { return text.what; });
+}
 int list_policies(const Wanted& wanted) {
   return list(wanted, policy::kPolicies, "policy", [](const policy::PolicyText& text) { return text.what; });
 }
 int list_mutants(const Wanted& wanted) {
-  return list(wanted, mutants(), "mutant", [](const Mutant& mutant) { return mutant.what; });
+  return list(wanted, all_mutants(), "mutant", [](const Mutant& mutant) { return mutant.what; });
 }
 
 int list_expectations(const Wanted&) {
@@ -237,7 +265,7 @@ std::string complaint(const Wanted& wanted) {
     if (std::string what = unknown("fault", name, fault_kinds()); !what.empty()) return what;
   }
   if (!wanted.mutant.empty()) {
-    if (std::string what = unknown("mutant", wanted.mutant, mutants()); !what.empty()) return what;
+    if (std::string what = unknown("mutant", wanted.mutant, all_mutants()); !what.empty()) return what;
   }
   if (wanted.policy.empty()) return "";
   if (!wanted.report_file.empty()) return "--report shows fluxpg's own decisions, and not those of a --policy";

@@ -12,6 +12,7 @@ int compare(const Wanted& wanted);  // many seeds, each under every policy
 int replay(const Wanted& wanted);   // one seed
 int list_faults(const Wanted& wanted);
 int list_invariants(const Wanted& wanted);
+int list_excuses(const Wanted& wanted);
 int list_policies(const Wanted& wanted);
 int list_states(const Wanted& wanted);
 int list_mutants(const Wanted& wanted);

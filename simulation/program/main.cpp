@@ -73,6 +73,7 @@ int run_twin(char** argv) {
 #endif
 
 void add_replay_options(CLI::App& command, Wanted& wanted) {
+  command.add_option("--policy", wanted.policy, "Replay a run of 'compare' with this policy");
   command.add_option("--seed", wanted.seed, "The seed")->required();
   command.add_option("--report", wanted.report_file, "Write an HTML page with a timeline of the run to this file");
   command.add_flag("--trace", wanted.trace, "Print one line per event");
@@ -93,7 +94,7 @@ int main(int argc, char** argv) {
   for (CLI::App* command : {run_command, replay_command}) {
     command->add_option("--scenario", wanted.scenario_file, "Scenario file (YAML) with faults and expectations");
     command->add_option("--mutant", wanted.mutant, "Disable this safety rule (see list-mutants)");
-    command->add_flag("--replication", wanted.replication, "Simulate PostgreSQL's replication, too: no acknowledged commit may be lost");
+    command->add_flag("--replication,!--no-replication", wanted.replication, "Simulate commits and elections in random runs (default)");
   }
   for (CLI::App* command : {run_command, compare_command, replay_command}) {
     command->add_option("--nodes", wanted.nodes, "Number of nodes; 0: the seed chooses 3 to 5")->check(CLI::Range(0, 100));
@@ -110,7 +111,6 @@ int main(int argc, char** argv) {
   }
   run_command->add_option("--policy", wanted.policy, "Policy that removes dead members (see list-policies)");
   compare_command->add_option("--policy", wanted.policy, "Only this policy (see list-policies)");
-  replay_command->add_option("--policy", wanted.policy, "Replay a run of 'compare' with this policy");
   add_replay_options(*replay_command, wanted);
   using List = int (*)(const Wanted&);
   std::vector<std::pair<CLI::App*, List>> lists;
@@ -120,6 +120,7 @@ int main(int argc, char** argv) {
   };
   add_list("list-faults", "List the kinds of fault", list_faults);
   add_list("list-invariants", "List what is checked after every event, and why", list_invariants);
+  add_list("list-excuses", "List what the checker accepts although an invariant forbids it", list_excuses);
   add_list("list-policies", "List the policies that can remove dead members", list_policies);
   add_list("list-mutants", "List the safety rules, and what a node does without each", list_mutants);
   add_list("list-expectations", "List what scenarios can wait for, expect and forbid", list_expectations);
@@ -139,7 +140,7 @@ int main(int argc, char** argv) {
     std::cerr << "fluxpg-sim: " << what << "\n";
     return 64;
   }
-  if (!wanted.mutant.empty()) {
+  if (find_mutant(wanted.mutant)) {
 #ifdef FLUXPG_MUTANTS
     fluxpg::disabled_guard = *find_mutant(wanted.mutant);
 #else

@@ -20,6 +20,7 @@ Run kept(std::uint64_t seed, const Simulation& simulation, std::vector<Violation
 constexpr std::int64_t kMostly = 3;       // minutes; many short runs find more than a few long ones
 constexpr std::int64_t kNowAndThen = 25;  // minutes; some rules act only after 10 or 15 minutes
 constexpr std::uint64_t kOneOf = 50;
+constexpr std::uint64_t kStrictOneOf = 7;
 
 Duration faults_last(const Wanted& wanted, std::uint64_t seed) {
   if (wanted.hours_of_faults > 0) return Duration(static_cast<std::int64_t>(wanted.hours_of_faults * 3.6e12));
@@ -32,11 +33,6 @@ Chaos chaos_of(const Wanted& wanted, std::uint64_t seed, std::size_t nodes) {
   chaos.nodes = nodes;
   chaos.only = wanted.faults;
   chaos.faults = faults_last(wanted, seed);
-  if (!wanted.replication) return chaos;
-  // Without its disk, a node breaks what it has confirmed. A leave needs a switchover, which is not simulated.
-  chaos.without = {"disk-lost", "old-disk-copy", "most-disks-lost", "most-away-and-recovered", "node-leaves", "address-changes"};
-  // A failover takes two seconds. In most runs, faults end in the middle of it.
-  if (seed % 4 != 0) chaos.fault_lasts = seconds(8), chaos.between = seconds(8);
   return chaos;
 }
 
@@ -55,6 +51,7 @@ Run run_seed(std::uint64_t seed, const Wanted& wanted, Tell trace, timeline::Tim
   Recorder recorder;
   if (wanted.scenario) {
     Options options = options_for(*wanted.scenario, seed);
+    options.without_rule = find_patroni_mutant(wanted.mutant);
     options.trace = std::move(trace);
     if (report != nullptr) recorder.attach(options);
     Simulation simulation(std::move(options));
@@ -62,9 +59,13 @@ Run run_seed(std::uint64_t seed, const Wanted& wanted, Tell trace, timeline::Tim
     if (report != nullptr) *report = recorder.finish(simulation, violations);
     return kept(seed, simulation, std::move(violations));
   }
-  const Chaos chaos = chaos_of(wanted, seed, wanted.nodes != 0 ? wanted.nodes : 3 + seed % 3);
+  Chaos chaos = chaos_of(wanted, seed, wanted.nodes != 0 ? wanted.nodes : 3 + seed % 3);
+  // A failover takes two seconds, and an eviction over a minute. Odd seeds have short faults, which end in the middle of a failover.
+  if (wanted.replication && seed % 2 == 1) chaos.fault_lasts = chaos.between = chaos.last_ones = seconds(8);
   Options options = options_of(seed, chaos.nodes, std::move(trace));
   options.replication = wanted.replication;
+  options.strict = seed % kStrictOneOf == 0;
+  options.without_rule = find_patroni_mutant(wanted.mutant);
   if (report != nullptr) recorder.attach(options);
   Simulation simulation(std::move(options));
   run_chaos(simulation, chaos);

@@ -26,7 +26,7 @@ struct Wanted {
   std::int64_t minutes_of_faults = 0;  // 0: the seed chooses
   double hours_of_faults = 0;
   std::vector<std::string> faults;  // only these kinds; empty: all
-  bool replication = false;         // see Options::replication
+  bool replication = true;          // see Options::replication
   std::string policy;               // empty: fluxpg's own, or all for 'compare'
   unsigned jobs = 0;                // 0: one per core
   bool as_json = false;

@@ -89,7 +89,7 @@ class Reader {
   Scenario read() {
     const Table top(root_, "a scenario",
                     {"runs", "nodes", "spares", "instances", "backends", "seeds", "founded", "quick", "lasts", "shadow", "addresses", "let",
-                     "faults", "expect", "never", "kills", "tolerates"});
+                     "faults", "expect", "never", "kills", "tolerates", "replication", "strict"});
     const std::string stem = out_.file.substr(out_.file.rfind('/') + 1);
     out_.name = stem.substr(0, stem.rfind('.'));
     read_runs(top.must("runs"));
@@ -100,6 +100,10 @@ class Reader {
     if (top["seeds"]) out_.seeds = number(top["seeds"], 1, 1000);
     if (top["founded"]) out_.founded = flag(top["founded"]);
     if (top["quick"]) out_.quick = flag(top["quick"]);
+    if (top["replication"]) out_.replication = flag(top["replication"]);
+    if (top["strict"]) out_.strict = flag(top["strict"]);
+    if (out_.strict && (out_.in_containers || !out_.replication))
+      bad(top["strict"], "'strict' needs 'runs: [sim]' and 'replication: true'");
     out_.lasts = duration(top.must("lasts"));
     if (top["shadow"]) out_.shadow = nodes(top["shadow"]);
     if (top["addresses"]) read_addresses(top["addresses"]);

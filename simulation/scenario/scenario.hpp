@@ -89,7 +89,9 @@ struct Scenario {
   std::uint64_t seeds = 5;
   // True: starts with a cluster that has been healthy for two minutes; false: nothing runs yet.
   bool founded = true;
-  bool quick = false;  // uses QuickWaits, so that an eviction takes 20 s instead of 80 s
+  bool quick = false;        // uses QuickWaits, so that an eviction takes 20 s instead of 80 s
+  bool replication = false;  // simulates commits and elections, as every scenario for containers does
+  bool strict = false;       // SYNCHRONOUS=strict
   Duration lasts{};
   Names shadow;
   std::map<std::string, std::string> addresses;

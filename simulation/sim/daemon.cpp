@@ -50,6 +50,7 @@ void Simulation::feed(std::size_t index, std::uint64_t life, const supervisor::I
 
 void Simulation::handle(std::size_t index, const supervisor::Input& input) {
   Daemon& daemon = *hosts_[index].daemon;
+  daemon.has_run = true;
   hash_ = (hash_ ^ (index * 16 + input.index())) * 1099511628211ULL;
   hash_ = (hash_ ^ static_cast<std::uint64_t>(now().time_since_epoch().count())) * 1099511628211ULL;
   if (std::holds_alternative<supervisor::Tick>(input)) {

@@ -98,6 +98,13 @@ void Simulation::make_database(std::size_t index) {
 void Simulation::perform(std::size_t index, const supervisor::SwitchOver&) {
   queue_.in(seconds(2), [this, index, life = hosts_[index].life] {
     using Answer = supervisor::SwitchoverAnswered;
+    if (replication_) {
+      for (std::size_t i = 0; i < hosts_.size() && hosts_[index].postgres_role == supervisor::PostgresRole::kPrimary; ++i) {
+        if (!replication_->streams(i) || !replication_->switch_over(i)) continue;
+        return feed(index, life, Answer{Answer::Outcome::kAgreed, "PostgreSQL's primary moves to " + hosts_[i].name});
+      }
+      return feed(index, life, Answer{Answer::Outcome::kNobody, "no other PostgreSQL could take over"});
+    }
     const auto able = [](const Host& host) {
       return host.there && !host.stopped && host.patroni && !host.system_id.empty() &&
              host.postgres_role != supervisor::PostgresRole::kPrimary;

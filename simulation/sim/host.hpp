@@ -29,6 +29,7 @@ struct Daemon {
   bool urgent = false;  // the last value that `poll` got from set_urgent()
   std::uint64_t ticks_this_second = 0;
   TimePoint second_began{};
+  bool has_run = false;  // false while its machine has been stopped ever since its start
   bool policy_polled = false;
   bool writes = false;  // the daemon waits for its disk, and later actions wait, too
 };

@@ -73,7 +73,7 @@ void Invariants::check_clusters() {
   }
   if (founded > 1 && every_survivor_is_unlisted()) {
     over_ = true;
-    return sim_.count("limit: second cluster, because all nodes of the first one were unlisted");
+    return sim_.excuse("unlisted-survivor");
   }
   if (founded > 1) sim_.violate("one-cluster", std::to_string(founded) + " clusters were created");
 }
@@ -122,6 +122,8 @@ void Invariants::check_record() {
     if (removal && !leave && host && seen_.host(*host).well_since != kNever && seen_.now() - seen_.host(*host).well_since >= kWholeBallot &&
         well_now(*host)) {
       sim_.violate("nobody-alive-is-decided", seen_.host(*host).name + " works, but its removal was decided: " + parsed->change.reason);
+    } else if (removal && !leave && host && well_now(*host)) {
+      sim_.excuse("member-just-returned");
     }
     if (removal) check_decision(*parsed);
     if (leave) sim_.states().reach("leave");
@@ -153,7 +155,7 @@ void Invariants::check_change(const MembershipChange& change) {
     const TimePoint awaited = seen_.removal_awaited_until(change.member.id);
     if (voter_removed && awaited != TimePoint{} && seen_.now() > awaited + sim_.options().rules.void_after) {
       late_removal_at_ = seen_.now();
-      return sim_.count("limit: a call took more than a minute");
+      return sim_.excuse("call-over-a-minute");
     }
     sim_.violate(voter_removed ? "certified-removal" : "recorded-change", what + " has no open decision");
     return;
@@ -162,7 +164,7 @@ void Invariants::check_change(const MembershipChange& change) {
   if (change.kind == MembershipChange::Kind::kPromote) check_promotion(change);
   if (!voter_removed) return;
   // The call was on its way when a late one changed the voters. Nobody could take it back.
-  if (late_removal_at_ > called_at_) return sim_.count("limit: a late call changed the voters of the next removal");
+  if (late_removal_at_ > called_at_) return sim_.excuse("late-call-changed-voters");
   check_certificate(change, *record_);
   check_applied(change);
   const auto [live_before, live_after] = live_voters(sim_, change);
@@ -170,8 +172,8 @@ void Invariants::check_change(const MembershipChange& change) {
       live_after < etcd_model::majority(change.voters_before.size() - 1)) {
     // etcd carries out a removal whenever it arrives, and only checks who was connected in the last
     // five seconds. No protocol can cancel such a call.
-    if (seen_.now() - called_at_ > sim_.options().rules.call_deadline) return sim_.count("limit: a late call removed the quorum");
-    if (another_just_fell_silent(change)) return sim_.count("limit: another voter failed within three seconds of a removal");
+    if (seen_.now() - called_at_ > sim_.options().rules.call_deadline) return sim_.excuse("late-call-cost-quorum");
+    if (another_just_fell_silent(change)) return sim_.excuse("second-failure");
     sim_.violate("quorum-survives",
                  what + " leaves " + std::to_string(live_after) + " live voters of " + std::to_string(change.voters_before.size() - 1));
   }

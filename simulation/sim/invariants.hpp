@@ -48,7 +48,9 @@ inline constexpr InvariantText kInvariants[] = {
      "Before the bootstrap is committed, another plan may replace it. A database created in that time would be a second one."},
     {"one-database", "A new database next to an existing one would be empty, and would accept writes in its place."},
     {"furthest-copy-leads", "If the first primary lacks data that another copy has, acknowledged writes are lost."},
-    {"acknowledged-commits-survive", "With --replication: a client was told that its commit is kept, and the next primary lacks it."},
+    {"acknowledged-commits-survive", "A client was told that its commit is kept, so every later primary must have it."},
+    {"waits-for-standbys",
+     "A commit on one disk is lost with it. A primary goes on alone only after 30 s without a standby; if strict, never."},
     {"set-aside-only-if-removed", "If a node moves its etcd data aside while it is still a member, the cluster loses a copy."},
     {"leaves-on-its-own-wish", "A live member may be removed only if its operator ordered the leave and has not cancelled it."},
     {"no-amnesia",
@@ -116,7 +118,8 @@ class Invariants {
   void check_processes();
   bool has_vote(std::size_t host) const;  // looks for its name in the member list, because its disk may be empty
   void check_decision(const record::Record& record);
-  Duration away_for(std::size_t host, const NodeId& remover);
+  void check_patience(std::size_t host, const record::Record& record);
+  Duration cut_for(std::size_t host, std::size_t remover);
   void check_promotion(const etcd_model::MembershipChange& change);
   void check_applied(const etcd_model::MembershipChange& change);
   void saw_ballot(std::size_t host, const verdict::Ballot& ballot);

@@ -86,8 +86,10 @@ void Invariants::saw_keys(std::size_t host, const etcd::RangeResult& range) {
 bool Invariants::wishes_to_leave(std::size_t host, Duration lag) {
   const Observed& seen = observed(host);
   // An older copy of its disk can bring back a cancelled leave.
-  if (seen_.host(host).persistent.leave) return true;
-  return seen.leaves || (seen.stays_since != kNever && seen_.now() - seen.stays_since < lag);
+  if (seen_.host(host).persistent.leave || seen.leaves) return true;
+  if (seen.stays_since == kNever || seen_.now() - seen.stays_since >= lag) return false;
+  sim_.excuse("leave-just-cancelled");
+  return true;
 }
 
 void Invariants::saw_signed(std::size_t host, const supervisor::Actions& actions) {
@@ -125,6 +127,8 @@ void Invariants::saw(std::size_t host, const supervisor::Action& action) {
       const bool counted_on = cluster->find(identity->second) != nullptr && seen_.etcd().can_commit(*cluster);
       if (counted_on && seen_.now() - founded_at_ > kFoundingIsHeard) {
         sim_.violate("set-aside-only-if-removed", seen_.host(host).name + ": its plan was committed, and its cluster works");
+      } else if (counted_on) {
+        sim_.excuse("founding-not-heard");
       }
     }
     if (aside->why != Why::kRemovedFromCluster || !identity) return;
@@ -147,6 +151,8 @@ void Invariants::check_vote(std::size_t host, const verdict::Vote& vote) {
     sim_.violate("honest-vote", seen_.host(host).name + " votes dead about " + to_text(victim) + " although its etcd answered " +
                                     std::to_string(to_ms(seen_.now() - answered->second)) + " ms ago, the ballot came " +
                                     std::to_string(to_ms(seen_.now() - arrived)) + " ms ago");
+  } else if (answered != seen.etcd_answered.end() && answered->second > arrived) {
+    sim_.excuse("answer-before-question");
   }
   if (seen.disturbed_at != TimePoint{} && seen_.now() - seen.disturbed_at < kUnwell) {
     sim_.violate("honest-vote", seen_.host(host).name + " votes dead although it was just stopped itself");
@@ -162,30 +168,24 @@ void Invariants::check_call(std::size_t host, MemberId victim) {
   if (seen_.host(host).shadow) sim_.violate("shadow-touches-nothing", seen_.host(host).name + " removes " + member->name);
   const auto where = seen_.etcd().host_of(cluster->id, victim);
   if (where && record_ && record_->open() && record_->change.rule == record::Rule::kLeave) {
-    if (!wishes_to_leave(*where, kSlack) && seen_.network().is_good(host, *where)) {
-      sim_.violate("leaves-on-its-own-wish", member->name + " does not leave, but is being removed as a leaving node");
-    }
-    return;
+    if (wishes_to_leave(*where, kSlack)) return;
+    if (!seen_.network().is_good(host, *where)) return sim_.excuse("leave-just-cancelled");
+    return sim_.violate("leaves-on-its-own-wish", member->name + " does not leave, but is being removed as a leaving node");
   }
-  if (!where || seen_.host(*where).well_since == kNever || !well_now(*where) || !seen_.network().is_good(host, *where)) return;
-  if (seen_.now() - seen_.host(*where).well_since >= kRecently) sim_.violate("nobody-alive-is-called", member->name + " works");
+  if (!where || !well_now(*where)) return;
+  if (!seen_.network().is_good(host, *where)) return sim_.excuse("cut-from-remover");
+  const TimePoint well_since = seen_.host(*where).well_since;
+  if (well_since == kNever || seen_.now() - well_since < kRecently) return sim_.excuse("member-just-returned");
+  sim_.violate("nobody-alive-is-called", member->name + " works");
 }
 
-Duration Invariants::away_for(std::size_t host, const NodeId& remover) {
-  const Observed& seen = observed(host);
-  // If the member has just returned, count the time before. The ballot was about that time.
-  const TimePoint well_since = seen_.host(host).well_since;
-  const bool just_back = well_since != kNever && seen_.now() - well_since < kRecently;
-  Duration away = seen_.now() - (just_back ? seen.well_before : seen.last_well);
-  // The remover counts from the time at which it lost the connection to the member.
-  for (std::size_t i = 0; i < seen_.hosts(); ++i) {
-    const auto cut = seen.cuts.find(i);
-    const bool is_remover = seen_.host(i).signing->id() == remover;
-    if (!is_remover || cut == seen.cuts.end()) continue;
-    if (seen_.now() < cut->second.until || seen_.now() - cut->second.until < kRecently)
-      away = std::max<Duration>(away, std::min(cut->second.until, seen_.now()) - cut->second.since);
-  }
-  return away;
+// The remover counts from the time at which it lost the connection to the member.
+Duration Invariants::cut_for(std::size_t host, std::size_t remover) {
+  const auto& cuts = observed(host).cuts;
+  const auto cut = cuts.find(remover);
+  if (cut == cuts.end()) return {};
+  const TimePoint until = std::min(cut->second.until, seen_.now());
+  return seen_.now() - until < kRecently ? until - cut->second.since : Duration{};
 }
 
 // Checks that evictions are not paused, and that the member was silent for long enough. A member
@@ -194,31 +194,47 @@ void Invariants::check_decision(const record::Record& record) {
   note_pause();  // what it notes may be a second late
   if (pause_ != 0 && seen_.now() - paused_since_ > seconds(15)) {
     sim_.violate("paused-evicts-nobody", "decided: " + record.command);
+  } else if (pause_ != 0) {
+    sim_.excuse("pause-just-set");
   }
   const auto host = seen_.etcd().host_of(seen_.cluster()->id, record.change.member);
-  if (!host || record.change.rule == record::Rule::kLeave) return;
-  const Observed& seen = observed(*host);
-  const Duration away = away_for(*host, record.remover);
-  // The voters may not have seen a row that returned a moment ago, or for less than the time
-  // between two polls.
-  const auto lacks = [this](const Observed::Row& row) {
-    return seen_.now() - (seen_.now() - row.since < seconds(45) || row.last - row.since < minutes(1) ? row.before : row.last) > seconds(55);
+  if (host && record.change.rule != record::Rule::kLeave) check_patience(*host, record);
+}
+
+void Invariants::check_patience(std::size_t host, const record::Record& record) {
+  const Observed& seen = observed(host);
+  const TimePoint now = seen_.now();
+  const auto unlisted_by = [&](const auto& last_listed) {
+    const auto lacking = std::ranges::count_if(seen.rows, [&](const Observed::Row& row) { return now - last_listed(row) > seconds(55); });
+    return static_cast<std::size_t>(lacking) >= std::min<std::size_t>(2, seen_.flux().backends());
   };
-  const auto lacking = static_cast<std::size_t>(std::count_if(seen.rows.begin(), seen.rows.end(), lacks));
-  const bool listed = lacking < std::min<std::size_t>(2, seen_.flux().backends()) && seen_.now() - misled_at_ > minutes(2);
-  const bool daemon_lives = seen.daemon_heard_since != kNever && seen_.now() - seen.daemon_heard_since >= kRecently;
+  const bool daemon_lives = seen.daemon_heard_since != kNever && now - seen.daemon_heard_since >= kRecently;
   const supervisor::MembershipSettings& rules = seen_.options().rules;
   const bool many = record.electorate.voters.size() > supervisor::kManyVoters;
-  const Duration unlisted = many ? rules.dead_for_unlisted_of_many : rules.dead_for_unlisted;
-  const Duration needed = daemon_lives ? rules.silent_etcd_consent : listed ? rules.dead_for_listed : unlisted;
-  if (away >= needed - kSlack) return;
-  // If a clock jumped, or the node moved without being seen, the agent's times differ from the
-  // simulator's.
-  for (std::size_t i = 0; i < seen_.hosts(); ++i) {
-    if (seen_.host(i).leapt_at != TimePoint{} && seen_.now() - seen_.host(i).leapt_at < minutes(2)) return;
+  const Duration shorter = many ? rules.dead_for_unlisted_of_many : rules.dead_for_unlisted;
+  const bool unlisted = unlisted_by([](const Observed::Row& row) { return row.last; });
+  const Duration needed = daemon_lives ? rules.silent_etcd_consent : unlisted ? shorter : rules.dead_for_listed;
+  // If the member has just returned, count the time before. check_record() has counted that excuse.
+  const TimePoint well_since = seen_.host(host).well_since;
+  Duration away = now - (well_since != kNever && now - well_since < kRecently ? seen.well_before : seen.last_well);
+  if (away >= needed) return;
+  if (away >= needed - kSlack) return sim_.excuse("three-seconds-early");
+  std::size_t remover = 0;
+  while (remover < seen_.hosts() && seen_.host(remover).signing->id() != record.remover) ++remover;
+  away = std::max(away, cut_for(host, remover));
+  if (away >= needed - kSlack) return sim_.excuse("cut-from-remover");
+  if (!daemon_lives && away >= shorter - kSlack) {
+    // The voters may not have seen a row that returned a moment ago, or for less than the time between two polls.
+    const auto last_seen = [now](const Observed::Row& row) {
+      return now - row.since < seconds(45) || row.last - row.since < minutes(1) ? row.before : row.last;
+    };
+    if (unlisted_by(last_seen)) return sim_.excuse("row-just-returned");
+    if (misled_at_ != TimePoint{} && now - misled_at_ <= minutes(2)) return sim_.excuse("api-misled");
+    if (seen_.host(host).moves > 0) return sim_.excuse("address-unseen");
   }
-  if (seen_.host(*host).moves > 0 && !daemon_lives) return;
-  sim_.violate("patience", seen_.host(*host).name + " was away for only " + std::to_string(to_ms(away) / 1000) + " s, needed are " +
+  const TimePoint leapt_at = remover < seen_.hosts() ? seen_.host(remover).leapt_at : TimePoint{};
+  if (leapt_at != TimePoint{} && now - leapt_at < minutes(2)) return sim_.excuse("clock-leapt");
+  sim_.violate("patience", seen_.host(host).name + " was away for only " + std::to_string(to_ms(away) / 1000) + " s, needed are " +
                                std::to_string(to_ms(needed) / 1000) + ": " + to_text(record.change.rule) + ", " + record.change.reason);
 }
 
@@ -226,6 +242,8 @@ void Invariants::check_promotion(const MembershipChange& change) {
   const auto host = seen_.etcd().host_of(change.cluster, change.member.id);
   if (!host || seen_.now() - observed(*host).etcd_up > seconds(12)) {
     sim_.violate("promoted-alive", change.member.name + " was promoted although its etcd does not run");
+  } else if (!seen_.etcd().running(*host) || !seen_.linked(*host, *host)) {
+    sim_.excuse("learner-just-died");
   }
   std::size_t most = std::min<std::size_t>(seen_.options().rules.target_voters, seen_.options().instances);
   if (most % 2 == 0) --most;
@@ -240,12 +258,14 @@ void Invariants::check_applied(const MembershipChange& change) {
   std::erase(after, change.member.id);
   const auto up_to_date = [&](MemberId voter) {
     const auto host = seen_.etcd().host_of(change.cluster, voter);
-    if (!host) return true;
+    if (!host) return false;
     const std::vector<MemberId> shown = seen_.etcd().voters_shown_by(*host);
     return shown == change.voters_before || shown == after;
   };
   const auto applied = static_cast<std::size_t>(std::count_if(after.begin(), after.end(), up_to_date));
   if (applied >= etcd_model::majority(after.size())) return;
+  const auto diskless = std::ranges::count_if(after, [&](MemberId voter) { return !seen_.etcd().host_of(change.cluster, voter); });
+  if (applied + static_cast<std::size_t>(diskless) >= etcd_model::majority(after.size())) return sim_.excuse("voter-without-disk");
   sim_.violate("applied-before-next", "removal of " + change.member.name + " while only " + std::to_string(applied) + " of the " +
                                           std::to_string(after.size()) + " that remain show the change before it");
 }

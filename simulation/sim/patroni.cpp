@@ -1,36 +1,26 @@
-// Patroni's part of the simulated replication: its loop, elections and /sync. See ha.py of Patroni 4.0.7, with docker/image/patroni.patch.
+// Patroni's loop in the simulated replication. See ha.py of Patroni 4.0.7, with docker/image/patroni/patches.
 #include <algorithm>
-#include <memory>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "simulation/sim/replication.hpp"
-#include "supervisor/core/record/patroni_cluster.hpp"
-#include "supervisor/core/record/record.hpp"
 
 namespace fluxpg::simulation {
 
 namespace {
 
-using etcd::Compare;
-using Json = nlohmann::json;
-
 constexpr Duration kLoopWait = seconds(5);
 constexpr Duration kRetryTimeout = seconds(5);
-constexpr Duration kNoAnswer = seconds(2);
-constexpr std::uint32_t kPromotion = 1U << 31;  // marks the entry that a promotion writes
+constexpr Duration kStandbyPatience = seconds(30);
 
-bool within(const std::set<std::size_t>& a, const std::set<std::size_t>& b) {
-  return std::ranges::includes(a, b) || std::ranges::includes(b, a);
-}
+bool within(const HostSet& a, const HostSet& b) { return std::ranges::includes(a, b) || std::ranges::includes(b, a); }
 
-std::set<std::size_t> joined(std::set<std::size_t> a, const std::set<std::size_t>& b) {
+HostSet joined(HostSet a, const HostSet& b) {
   a.insert(b.begin(), b.end());
   return a;
 }
 
-std::set<std::size_t> shared(const std::set<std::size_t>& a, const std::set<std::size_t>& b) {
-  std::set<std::size_t> both;
+HostSet shared(const HostSet& a, const HostSet& b) {
+  HostSet both;
   std::ranges::set_intersection(a, b, std::inserter(both, both.end()));
   return both;
 }
@@ -44,16 +34,34 @@ void Replication::start(std::size_t host) {
 
 void Replication::stop(std::size_t host) {
   end_postgres(host);
+  if (nodes_[host].rewinds) drop_data(host);
   nodes_[host].patroni = nodes_[host].busy = false;
+  nodes_[host].loops_from = sim_.now();
   ++nodes_[host].life;
-  ++nodes_[host].turn;
 }
 
 void Replication::lose_disk(std::size_t host) {
   stop(host);
-  nodes_[host].data = false;
-  nodes_[host].timeline = 0;
-  nodes_[host].log.clear();
+  drop_data(host);
+}
+
+void Replication::drop_data(std::size_t host) {
+  Node& node = nodes_[host];
+  if (node.rewinds) sim_.trace(host, "its rewind has failed, so it deletes its copy of the database");
+  node.data = node.rewinds = false;
+  node.wal = {};
+  node.flushed = node.replayed = 0;
+  sim_.host(host).system_id.clear();
+}
+
+void Replication::copy_data(std::size_t host, std::size_t primary) {
+  Node& node = nodes_[host];
+  node.data = true;
+  node.rewinds = false;
+  node.wal = nodes_[primary].wal;
+  node.flushed = node.replayed = node.wal.end();
+  sim_.host(host).system_id = kDatabase;
+  plan_loop(host, milliseconds(10));
 }
 
 void Replication::plan_loop(std::size_t host, Duration wait) {
@@ -65,89 +73,88 @@ void Replication::plan_loop(std::size_t host, Duration wait) {
 
 void Replication::loop(std::size_t host) {
   plan_loop(host, kLoopWait);
-  if (etcd_for(host)) return later(host, soon(), [this, host, keys = read()] { act(host, keys); });
+  if (store_.etcd_for(host)) {
+    announce(host, store_.read());
+    if (std::exchange(nodes_[host].busy, true)) return;
+    return later(host, soon(), [this, host, keys = store_.read()] {
+      nodes_[host].busy = false;
+      act(host, keys);
+    });
+  }
   if (nodes_[host].role != Role::kPrimary) return;
   const Duration patience = kRetryTimeout + sim_.random().below(kLoopWait - milliseconds(200));
   later(host, patience, [this, host] {
-    if (nodes_[host].role == Role::kPrimary && !etcd_for(host)) demote(host, "etcd does not answer");
+    if (nodes_[host].role == Role::kPrimary && !store_.etcd_for(host)) demote(host, "etcd does not answer");
   });
 }
 
-void Replication::act(std::size_t host, const Keys& keys) {
+// Renews the leases, and writes the member key if it has changed.
+void Replication::announce(std::size_t host, const PatroniKeys& keys) {
   Node& node = nodes_[host];
-  if (node.busy) return;
-  const std::string& name = std::as_const(sim_).host(host).name;
-  if (!node.data) return create_or_clone(host, keys);
-  if (node.role == Role::kDown) {
-    node.busy = true;
-    return later(host, seconds(1), [this, host] {
-      nodes_[host].busy = false;
-      nodes_[host].role = Role::kStandby;
-      plan_loop(host, milliseconds(10));
-    });
-  }
-  announce(host, keys);
-  if (keys.leader == name) {
-    sim_.at(soon(), [this, host, revision = keys.leader_revision] {
-      if (etcd_for(host) && read().leader_revision == revision) lease_ends_ = std::max(lease_ends_, sim_.now() + kTtl);
-    });
-    if (node.role == Role::kStandby) return promote(host, keys);
-    if (keys.timeline < node.timeline) write(host, {{}, {etcd::Put{key("history"), std::to_string(node.timeline), {}}}}, [](bool) {});
-    node.known = keys.sync_standbys;
-    node.known_quorum = keys.quorum;
-    node.known_revision = keys.sync_revision;
-    if (sim_.now() - node.leads_since > kLoopWait) adjust(host, 8);
-    return;
-  }
-  if (keys.leader.empty() && node.role == Role::kStandby) return race(host, keys);
-  if (keys.leader.empty()) {  // a running primary asks nobody
-    // docker/image/patroni.patch adds the second check.
-    const bool other_was_promoted = node.timeline < keys.timeline || (!keys.sync_leader.empty() && keys.sync_leader != name);
-    if (other_was_promoted) return demote(host, "there has been another primary");
-    return write(host, {{{Compare::What::kCreateRevision, key("leader"), 0}}, {etcd::Put{key("leader"), name, {}}}}, [](bool) {});
-  }
-  if (node.role == Role::kPrimary) return demote(host, keys.leader + " has the leader key");
-  follow(host, index_of(keys.leader));
+  node.seen_at = sim_.now();
+  if (keys.leader == host) lease_ends_ = sim_.now() + kTtl;
+  const bool primary = node.role == Role::kPrimary || node.crashed_as_primary || node.promotes;
+  const char* role = primary ? "primary" : node.role == Role::kStandby ? "replica" : node.data ? "demoted" : "uninitialized";
+  const std::string value = R"({"conn_url":"postgres://)" + seen_.host(host).name + R"(:5432/postgres","role":")" + role + "\"}";
+  const etcd::KeyValue* known = store_.find(store_.member(host));
+  if (known == nullptr || known->value != value) write(host, {{}, {store_.put(store_.member(host), value)}});
 }
 
-void Replication::announce(std::size_t host, const Keys& keys) {
-  const std::string& name = std::as_const(sim_).host(host).name;
-  const char* role = nodes_[host].role == Role::kPrimary ? "primary" : "replica";
-  const Json value = {{"conn_url", "postgres://" + name + ":5432/postgres"}, {"role", role}};
-  etcd::Txn txn{{}, {etcd::Put{key("members/" + name), value.dump(), {}}}};
-  if (keys.leader == name) txn.writes.emplace_back(etcd::Put{key("status"), R"({"optime":1})", {}});
-  write(host, std::move(txn), [this, host](bool done) {
-    if (done) nodes_[host].seen_at = sim_.now();
+void Replication::act(std::size_t host, const PatroniKeys& keys) {
+  const Node& node = nodes_[host];
+  if (!node.data) return create_or_clone(host, keys);
+  if (node.role == Role::kDown) return start_postgres(host, keys);
+  if (keys.leader == host) return node.role == Role::kStandby ? promote(host, keys) : act_as_leader(host, keys);
+  if (node.role == Role::kStandby) return keys.leader ? follow(host, *keys.leader) : race(host, keys);
+  if (keys.leader) return demote(host, seen_.host(*keys.leader).name + " has the leader key");
+  if (node.wal.timeline() < keys.timeline || keys.sync.leader.value_or(host) != host) return demote(host, "there has been another primary");
+  acquire(host, keys);  // a running primary needs no votes
+}
+
+void Replication::act_as_leader(std::size_t host, const PatroniKeys& keys) {
+  const std::uint32_t timeline = nodes_[host].wal.timeline();
+  if (keys.candidate) return hand_over(host, keys);
+  if (keys.timeline != timeline) {
+    write(host, {{}, {store_.put("history", std::to_string(timeline)), store_.put("status", R"({"optime":1})")}});
+    const std::string config = R"({"synchronous_mode":"quorum","synchronous_node_count":)" + std::to_string(wanted_confirmations()) + "}";
+    write(host, {{store_.has("config", 0)}, {store_.put("config", config)}});
+  }
+  if (keys.sync.leader != host) return write(host, {{store_.has("sync", keys.sync_revision)}, {store_.put(SyncKey{host, {}, 0, 0})}});
+  if (sim_.now() - nodes_[host].leads_since > kLoopWait) adjust(host, keys.sync, keys.sync_revision);
+}
+
+// A primary that has crashed and still has the key keeps its timeline. Any other node starts as a standby.
+void Replication::start_postgres(std::size_t host, const PatroniKeys& keys) {
+  nodes_[host].busy = true;
+  later(host, seconds(1), [this, host, leader = keys.leader] {
+    nodes_[host].busy = false;
+    plan_loop(host, milliseconds(10));
+    if (std::exchange(nodes_[host].crashed_as_primary, false) && leader == host) return open_for_writes(host);
+    set_role(host, Role::kStandby);
+    if (leader != host) set_upstream(host, leader);
   });
 }
 
-void Replication::create_or_clone(std::size_t host, const Keys& keys) {
-  const std::size_t primary = keys.leader.empty() ? nodes_.size() : index_of(keys.leader);
-  if (!keys.initialized) {
-    const std::string initialize = record::patroni_initialize_key(kApp);
-    return write(host, {{{Compare::What::kCreateRevision, initialize, 0}}, {etcd::Put{initialize, kDatabase, {}}}},
-                 [this, host](bool done) {
-                   if (!done) return;
-                   sim_.trace(host, "creates the database");
-                   sim_.host(host).system_id = kDatabase;
-                   nodes_[host].data = true;
-                   const Json config = {{"synchronous_mode", "quorum"}, {"synchronous_node_count", nodes_.size() < 5 ? 1 : 2}};
-                   write(host, {{}, {etcd::Put{record::patroni_config_key(kApp), config.dump(), {}}}}, [](bool) {});
-                   plan_loop(host, seconds(1));
-                 });
-  }
-  if (primary >= nodes_.size() || nodes_[primary].role != Role::kPrimary || !replicates(host, primary)) return;
-  nodes_[host].busy = true;
-  later(host, seconds(3), [this, host, primary] {
-    Node& node = nodes_[host];
-    node.busy = false;
-    if (nodes_[primary].role != Role::kPrimary || !replicates(host, primary)) return;
-    sim_.trace(host, "clones the database");
+void Replication::create_or_clone(std::size_t host, const PatroniKeys& keys) {
+  if (keys.leader == host) return write(host, {{store_.has("leader", keys.leader_revision)}, {store_.remove("leader")}});
+  if (!keys.leader) {
+    if (!write_now(host, {{store_.has("initialize", 0)}, {store_.put("initialize", kDatabase)}})) return;
+    sim_.trace(host, "creates the database");
+    if (std::ranges::any_of(nodes_, &Node::data)) sim_.violate("one-database", seen_.host(host).name + " creates a second database");
     sim_.host(host).system_id = kDatabase;
-    node.data = true;
-    node.log = nodes_[primary].log;
-    node.timeline = nodes_[primary].timeline;
-    plan_loop(host, milliseconds(10));
+    nodes_[host].data = created_ = true;
+    nodes_[host].wal.promote(++reigns_, 1);
+    nodes_[host].flushed = nodes_[host].replayed = nodes_[host].wal.end();
+    return plan_loop(host, seconds(1));
+  }
+  const std::size_t primary = *keys.leader;
+  if (!reaches_primary(host, primary)) return;
+  nodes_[host].busy = true;
+  later(host, seconds(3), [this, host, primary, run = nodes_[primary].run] {
+    nodes_[host].busy = false;
+    if (nodes_[primary].run != run || !connects(host, primary, Service::kPostgres)) return;
+    sim_.trace(host, "clones the database");
+    copy_data(host, primary);
   });
 }
 
@@ -157,169 +164,71 @@ void Replication::demote(std::size_t host, const std::string& why) {
   plan_loop(host, seconds(1));
 }
 
-// Copies what is missing, and removes what the primary does not have (pg_rewind).
+// Rewinds a standby that has records which the primary lacks. Patroni does not notice those if the timelines have the same number.
 void Replication::follow(std::size_t host, std::size_t primary) {
   Node& node = nodes_[host];
-  if (node.upstream != primary) {
-    node.upstream = primary;
-    node.receives = false;
-    ++node.session;
-  }
-  const Node& source = nodes_[primary];
-  const bool reachable = source.role == Role::kPrimary && replicates(host, primary) &&
-                         node.addresses[std::as_const(sim_).host(primary).name] == std::as_const(sim_).host(primary).address;
-  if (!reachable || continues(source.log, node.log)) return connect(host);
-  node.busy = true;
-  later(host, seconds(2), [this, host, primary] {
-    Node& late = nodes_[host];
-    late.busy = false;
-    const auto& log = nodes_[primary].log;
-    if (nodes_[primary].role != Role::kPrimary || !replicates(host, primary)) return;
-    late.log.erase(std::ranges::mismatch(late.log, log).in1, late.log.end());
+  set_upstream(host, primary);
+  const Wal& source = nodes_[primary].wal;
+  if (source.timeline() == node.wal.timeline() || source.contains(node.wal) || !reaches_primary(host, primary)) return;
+  sim_.trace(host, "rewinds its copy of the database");
+  end_postgres(host);
+  node.busy = node.rewinds = true;
+  reach(Moment::kRewinds, host);
+  later(host, seconds(2), [this, host, primary, run = nodes_[primary].run] {
+    nodes_[host].busy = false;
+    if (nodes_[primary].run != run || !connects(host, primary, Service::kPostgres)) return drop_data(host);
     sim_.count("happened: a standby gave up entries of an old primary");
-    connect(host);
+    copy_data(host, primary);
   });
 }
 
-// Asks who may vote, and takes the leader key if enough of them have no more than this node (_is_healthiest_node in ha.py).
-void Replication::race(std::size_t host, const Keys& keys) {
-  const auto contest = std::make_shared<Race>();
-  contest->keys = keys;
-  contest->position = position(host);
-  std::vector<std::size_t> asked;  // Patroni does not ask a node without a member key
-  for (const std::size_t voter : keys.voters) {
-    if (voter != host && keys.members.count(voter) > 0) asked.push_back(voter);
-  }
-  contest->open = std::max<std::size_t>(asked.size(), 1);
-  nodes_[host].busy = true;
-  for (const std::size_t voter : asked) ask_voter(host, voter, contest);
-  if (asked.empty()) later(host, soon(), [this, host, contest] { decide(host, *contest); });
-}
-
-std::pair<std::uint32_t, std::size_t> Replication::position(std::size_t host) const {
-  return {nodes_[host].timeline, nodes_[host].log.size()};
-}
-
-// With the last answer, the race is decided. If this node is stopped meanwhile, it decides later with old answers.
-void Replication::ask_voter(std::size_t host, std::size_t voter, const std::shared_ptr<Race>& race) {
-  const bool answers = linked(host, voter) && std::as_const(sim_).network().connects(host, voter, Service::kPatroni) &&
-                       nodes_[voter].patroni && nodes_[voter].role != Role::kDown;
-  sim_.at(answers ? soon() : kNoAnswer, [this, host, life = nodes_[host].life, voter, race, answers] {
-    if (nodes_[host].life != life) return;
-    const bool former_leader = std::as_const(sim_).host(voter).name == race->keys.sync_leader;
-    if (answers && nodes_[voter].role == Role::kPrimary) {
-      race->lost = true;
-    } else if (answers && position(voter) > race->position) {
-      race->lost = race->lost || !former_leader;
-      ++race->ahead;
-    } else if (answers) {
-      ++race->votes;
-    }
-    later(host, soon(), [this, host, race] {
-      if (--race->open == 0) decide(host, *race);
-    });
-  });
-}
-
-void Replication::decide(std::size_t host, const Race& race) {
-  nodes_[host].busy = false;
-  const std::string& name = std::as_const(sim_).host(host).name;
-  const bool first = race.keys.sync_leader.empty();  // there has been no primary yet
-  const std::size_t needed = race.keys.quorum + (race.keys.voters.count(host) > 0 ? 0 : 1);
-  const bool led_before = race.keys.sync_leader == name && race.ahead == 0;
-  if (race.lost || (!first && !led_before && race.votes < needed)) return;
-  write(host, {{{Compare::What::kCreateRevision, key("leader"), 0}}, {etcd::Put{key("leader"), name, {}}}},
-        [this, host, keys = race.keys](bool done) {
-          if (done) promote(host, keys);
-        });
-}
-
-// The new primary waits for the standbys that were listed before (process_sync_replication_prepromote in ha.py). With
-// docker/image/patroni.patch it first writes that into /sync.
-void Replication::promote(std::size_t host, const Keys& keys) {
-  if (nodes_[host].busy || nodes_[host].role != Role::kStandby) return;
-  nodes_[host].busy = true;
-  Hosts names = keys.voters;
-  names.erase(host);
-  const std::size_t needed = names.size() - std::min(names.size(), keys.quorum);
-  write(host,
-        {{{Compare::What::kModRevision, key("sync"), keys.sync_revision}},
-         {etcd::Put{key("sync"), sync_value(host, names, keys.quorum), {}}}},
-        [this, host, names, needed](bool done) {
-          nodes_[host].busy = done;
-          if (!done) return plan_loop(host, milliseconds(500));
-          later(host, milliseconds(100) + sim_.random().below(milliseconds(400)), [this, host, names, needed] {
-            nodes_[host].busy = false;
-            if (nodes_[host].role == Role::kStandby) lead(host, names, needed);
-          });
-        });
-}
-
-void Replication::lead(std::size_t host, const Hosts& names, std::size_t needed) {
+bool Replication::may_go_on_alone(std::size_t host) {
   Node& node = nodes_[host];
-  sim_.trace(host, "becomes PostgreSQL's primary");
-  sim_.count("happened: a new primary");
-  node.role = Role::kPrimary;
-  node.receives = false;
-  ++node.session;
-  ++node.run;
-  ++node.timeline;
-  node.names = names;
-  node.needed = needed;
-  node.confirmed.clear();
-  node.log.push_back(++entries_ | kPromotion);
-  node.answered = node.log.size();
-  node.leads_since = sim_.now();
-  newest_ = host;
-  ++promotions_;
-  check_promotion(host);
-  // After a new bootstrap of etcd, over the existing database.
-  const std::string initialize = record::patroni_initialize_key(kApp);
-  write(host, {{{Compare::What::kCreateRevision, initialize, 0}}, {etcd::Put{initialize, kDatabase, {}}}}, [](bool) {});
-  plan_loop(host, milliseconds(10));
-}
-
-std::string Replication::sync_value(std::size_t leader, const Hosts& standbys, std::size_t quorum) const {
-  std::string list;
-  for (const std::size_t i : standbys) list += (list.empty() ? "" : ",") + std::as_const(sim_).host(i).name;
-  return Json{{"leader", std::as_const(sim_).host(leader).name}, {"sync_standby", list}, {"quorum", quorum}}.dump();
+  node.alone_since = node.senders.empty() ? std::min(node.alone_since, sim_.now()) : kNever;
+  if (!node.senders.empty() || seen_.options().strict) return false;
+  return sim_.now() - node.alone_since >= kStandbyPatience || !obeys(PatroniRule::kWaitsForStandbys);
 }
 
 // Changes synchronous_standby_names and /sync in turn, as long as any `needed` standbys that acknowledge a commit and any quorum + 1 that
 // elect a primary share one.
-void Replication::adjust(std::size_t host, int steps) {
+void Replication::adjust(std::size_t host, const SyncKey& sync, std::int64_t revision) {
   Node& node = nodes_[host];
-  if (node.role != Role::kPrimary || steps == 0) return;
-  Hosts wanted;
-  for (std::size_t i = 0; i < nodes_.size(); ++i) {
-    if (nodes_[i].receives && nodes_[i].upstream == host && node.confirmed.count(i) > 0) wanted.insert(i);
-  }
-  if (!within(wanted, node.known) || !within(wanted, node.names)) wanted = shared(wanted, joined(node.known, node.names));
-  if (!within(wanted, node.known) || !within(wanted, node.names)) wanted = shared(shared(wanted, node.known), node.names);
-  const std::size_t needed = std::min<std::size_t>(wanted.size(), nodes_.size() < 5 ? 1 : 2);
-  const bool names_may_change =
-      node.known.empty() || (joined(node.known, wanted).size() <= node.known_quorum + needed && within(node.known, wanted));
-  if (names_may_change && (node.names != wanted || node.needed != needed)) {
-    node.names = wanted;
+  if (!may_go_on_alone(host) && node.senders.empty()) return;
+  const HostSet& listed = sync.standbys;
+  HostSet wanted;
+  for (const auto& [standby, sender] : node.senders) wanted.insert(standby);
+  const auto fits = [&] { return listed.empty() || (within(wanted, listed) && within(wanted, node.names)); };
+  if (!fits()) wanted = shared(wanted, joined(listed, node.names));
+  if (!fits()) wanted = shared(shared(wanted, listed), node.names);
+
+  const auto set_names = [&](const HostSet& names) {
+    const std::size_t needed = std::min(names.size(), wanted_confirmations());
+    if (!listed.empty() && (needed == 0 || joined(listed, names).size() > sync.quorum + needed || !within(listed, names))) return false;
+    if (needed == 0 && node.needed > 0) sim_.count("happened: a primary went on alone");
+    node.names = names;
     node.needed = needed;
     acknowledge(host);
+    return true;
+  };
+  if (!set_names(wanted) && !wanted.empty()) {  // absent standbys stay until /sync has shrunk
+    HostSet padded = wanted;
+    for (auto name = node.names.begin(); name != node.names.end() && padded.size() < node.needed; ++name) padded.insert(*name);
+    set_names(padded);
   }
-  const std::size_t quorum =
-      wanted.empty() ? 0 : joined(wanted, node.names).size() - std::min(node.needed, joined(wanted, node.names).size());
-  const auto have =
-      static_cast<std::size_t>(std::ranges::count_if(wanted, [&](std::size_t i) { return node.confirmed[i] >= node.answered; }));
-  const bool covered = have + quorum >= wanted.size();  // docker/image/patroni.patch
-  const bool sync_may_change = wanted.empty() || (node.needed > 0 && quorum < wanted.size() && within(wanted, node.names) && covered);
-  if (!sync_may_change || (node.known == wanted && node.known_quorum == quorum)) return;
-  write(host,
-        {{{Compare::What::kModRevision, key("sync"), node.known_revision}}, {etcd::Put{key("sync"), sync_value(host, wanted, quorum), {}}}},
-        [this, host, wanted, quorum, steps, run = node.run](bool done) {
-          if (!done || nodes_[host].run != run) return;
-          nodes_[host].known = wanted;
-          nodes_[host].known_quorum = quorum;
-          nodes_[host].known_revision = read().sync_revision;
-          adjust(host, steps - 1);
-        });
+
+  const std::size_t all = joined(wanted, node.names).size();
+  const SyncKey next{host, wanted, wanted.empty() ? 0 : all - std::min(node.needed, all), sync.timeline};
+  const auto lags = [&node](std::size_t i) { return node.senders.at(i).flushed < node.answered; };
+  const bool covered = static_cast<std::size_t>(std::ranges::count_if(wanted, lags)) <= next.quorum;
+  const bool safe = wanted.empty() || (next.quorum < wanted.size() && within(wanted, node.names) && covered);
+  if (!safe || next == sync) return;
+  node.busy = true;
+  write(host, {{store_.has("sync", revision)}, {store_.put(next)}}, [this, host, next, run = node.run](std::int64_t written) {
+    nodes_[host].busy = false;
+    if (written == 0) return;
+    sim_.trace(host, "has written /sync: " + store_.put(next).value);
+    if (nodes_[host].run == run) adjust(host, next, written);
+  });
 }
 
 }  // namespace fluxpg::simulation

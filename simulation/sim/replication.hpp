@@ -1,18 +1,17 @@
 // Models PostgreSQL's replication and Patroni with quorum commit, to check that a failover loses no acknowledged commit.
 //
-// Every primary gets a new commit four times per second. It acknowledges a commit when enough standbys have it. Patroni's rules are those
-// of simulation/model/failover.pml: version 4.0.7 with docker/image/patroni.patch. fluxpg's part is the real code.
+// Every primary gets a new commit four times per second. It acknowledges a commit when enough standbys have flushed it. Patroni is
+// version 4.0.7 with docker/image/patroni/patches. fluxpg's part is the real code.
 #pragma once
 
-#include <algorithm>
 #include <functional>
 #include <map>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
-#include "simulation/sim/simulation.hpp"
+#include "simulation/sim/commit_check.hpp"
+#include "simulation/sim/patroni_keys.hpp"
 
 namespace fluxpg::simulation {
 
@@ -21,138 +20,169 @@ constexpr const char* kDatabase = "7300000000000000001";  // the only system id
 
 class Replication {
  public:
+  // Steps that are too short for a random fault to hit.
+  enum class Moment : std::uint8_t { kVotesCounted, kTimelineClaimed, kPromoted, kRewinds };
+
   explicit Replication(Simulation& sim);
 
   void start(std::size_t host);  // Patroni
-  void stop(std::size_t host);   // Patroni and PostgreSQL; the data stays
+  void stop(std::size_t host);   // Patroni and PostgreSQL; what is flushed stays
   void lose_disk(std::size_t host);
   void write_hosts(std::size_t host, const std::vector<supervisor::Host>& hosts);
   void end_wal_receiver(std::size_t host);
-  void end_postgres(std::size_t host);  // Patroni starts it again
+
+  // Faults.
+  void kill_postgres(std::size_t host);  // Patroni starts it again
+  void hold_replay(std::size_t host, Duration lasts) { nodes_[host].replays_from = sim_.now() + lasts; }
+  void hang_patroni(std::size_t host, Duration lasts) { nodes_[host].loops_from = sim_.now() + lasts; }
+  // Calls `then` with the next node that reaches this moment within this time.
+  void when(Moment moment, Duration within, std::function<void(std::size_t)> then);
+  void end_faults();
+
+  // Operators. A request returns false if Patroni refuses it.
+  bool switch_over(std::size_t candidate);
+  // True if so many copies are lost that no node can get enough votes.
+  bool election_is_impossible();
+  bool fail_over_by_hand();
+
   supervisor::PostgresPlace place(std::size_t host) const;
-  // The node that has acknowledged a commit in the last two seconds.
-  std::optional<std::size_t> primary() const;
+  std::optional<std::size_t> primary() const { return check_.primary(); }
+  bool streams(std::size_t host) const { return nodes_[host].receives; }
+  bool every_copy_is_lost() const;
 
  private:
-  using Hosts = std::set<std::size_t>;
   enum class Role : std::uint8_t { kDown, kStandby, kPrimary };
-  // Patroni's keys, as one request returns them.
-  struct Keys {
-    bool initialized = false;
-    std::string leader;  // empty: none
-    std::int64_t leader_revision = 0;
-    std::string sync_leader;
-    std::int64_t sync_revision = 0;
-    Hosts sync_standbys;
-    Hosts voters;  // they and the leader of /sync
-    std::size_t quorum = 0;
-    Hosts members;
-    std::uint32_t timeline = 0;  // of the last primary that ran for a moment
+  using Position = std::pair<std::uint32_t, std::size_t>;  // timeline and end
+  struct Sender {
+    std::size_t flushed = 0;
+    TimePoint since;
   };
   struct Node {
-    // Disk. An entry is a number that is used only once.
+    // Disk.
     bool data = false;
-    std::uint32_t timeline = 0;
-    std::vector<std::uint32_t> log;
+    bool rewinds = false;  // the data is of no use until that ends
+    Wal wal;               // all that was received
+    std::size_t flushed = 0;
+    std::size_t replayed = 0;
+    TimePoint replays_from{};
     // PostgreSQL.
     Role role = Role::kDown;
-    std::uint64_t run = 0;  // changes when PostgreSQL ends
-    std::optional<std::size_t> upstream;
+    std::uint64_t run = 0;                // changes when PostgreSQL ends
+    std::optional<std::size_t> upstream;  // primary_conninfo
     bool receives = false;
+    bool has_received = false;  // in this run; until then pg_last_wal_receive_lsn() is NULL
     std::uint64_t session = 0;  // changes when the WAL receiver ends
     // PostgreSQL, as the primary.
-    Hosts names;  // synchronous_standby_names: ANY `needed` (names)
+    HostSet names;  // synchronous_standby_names: ANY `needed` (names); empty: any standby
     std::size_t needed = 0;
-    std::map<std::size_t, std::size_t> confirmed;  // how many entries each standby has on disk
-    std::size_t answered = 0;                      // clients wait for the entries after these
+    std::map<std::size_t, Sender> senders;
+    std::size_t answered = 0;  // clients wait for the records after these
+    bool shuts_down = false;   // takes no more commits
     TimePoint leads_since{};
+    TimePoint had_standby_at{};  // only for the invariant
     // Patroni.
     bool patroni = false;
     std::uint64_t life = 0;  // changes when Patroni ends
     std::uint64_t turn = 0;  // its next loop
-    bool busy = false;       // starts, copies, rewinds or promotes
-    Hosts known;             // its copy of /sync
-    std::size_t known_quorum = 0;
-    std::int64_t known_revision = 0;
-    TimePoint seen_at{};                           // when it last wrote its member key
+    TimePoint loops_from{};
+    bool busy = false;  // starts, copies, rewinds, races or promotes
+    bool crashed_as_primary = false;
+    bool promotes = false;
+    TimePoint alone_since = kNever;
+    TimePoint seen_at{};                           // when it last renewed its member key
     std::map<std::string, std::string> addresses;  // of the other nodes, from /etc/hosts
   };
   struct Race {
-    Keys keys;
-    std::pair<std::uint32_t, std::size_t> position;
+    PatroniKeys keys;
+    Position position;
     std::size_t votes = 0;
     std::size_t ahead = 0;
     std::size_t open = 0;  // nodes that have not answered yet
     bool lost = false;
+    bool early = false;  // a voter still followed the old primary
   };
-
-  static bool continues(const std::vector<std::uint32_t>& log, const std::vector<std::uint32_t>& beginning) {
-    return beginning.size() <= log.size() && std::equal(beginning.begin(), beginning.end(), log.begin());
-  }
-
-  // Time and links.
-  void tick();
-  bool stands_still(std::size_t host) const;
-  bool linked(std::size_t a, std::size_t b) const;
-  bool replicates(std::size_t a, std::size_t b) const;
-  // Runs `then` on this host. If the host is stopped, it waits. If Patroni has ended meanwhile, nothing happens.
-  void later(std::size_t host, Duration wait, std::function<void()> then);
-  Duration soon() { return milliseconds(5) + sim_.random().below(milliseconds(60)); }
-
-  // etcd.
-  std::optional<std::size_t> etcd_for(std::size_t host) const;
-  std::string key(const std::string& name) const;
-  Keys read() const;
-  // `then` gets false if the transaction failed, or if no etcd answers.
-  void write(std::size_t host, etcd::Txn txn, std::function<void(bool)> then);
-  void expire_keys();
-
-  // Patroni.
-  void plan_loop(std::size_t host, Duration wait);
-  void loop(std::size_t host);
-  void act(std::size_t host, const Keys& keys);
-  void announce(std::size_t host, const Keys& keys);
-  void create_or_clone(std::size_t host, const Keys& keys);
-  void demote(std::size_t host, const std::string& why);
-  void follow(std::size_t host, std::size_t primary);
-  void race(std::size_t host, const Keys& keys);
-  // Timeline and length of the log. Patroni only compares the length; docker/image/patroni.patch adds the timeline.
-  std::pair<std::uint32_t, std::size_t> position(std::size_t host) const;
-  void ask_voter(std::size_t host, std::size_t voter, const std::shared_ptr<Race>& race);
-  void decide(std::size_t host, const Race& race);
-  void promote(std::size_t host, const Keys& keys);
-  void lead(std::size_t host, const Hosts& names, std::size_t needed);
-  std::string sync_value(std::size_t leader, const Hosts& standbys, std::size_t quorum) const;
-  void adjust(std::size_t host, int steps);
-
-  // PostgreSQL.
-  void connect(std::size_t host);
-  void stream(std::size_t primary);
   struct Sent {
     std::size_t primary = 0;
-    std::uint64_t run = 0;  // of the primary
-    std::size_t entries = 0;
+    std::size_t standby = 0;
+    std::uint64_t session = 0;  // of the standby
+    std::size_t end = 0;
     TimePoint at;
   };
-  void receive(std::size_t standby, std::uint64_t session, const Sent& sent);
-  void confirm(std::size_t standby, std::size_t primary, std::uint64_t run, std::size_t entries);
-  void acknowledge(std::size_t primary);
-  void check_promotion(std::size_t host);
+  struct Trap {
+    Moment moment;
+    TimePoint until;
+    std::function<void(std::size_t)> then;
+  };
 
-  std::size_t index_of(const std::string& name) const;
+  // replication.cpp: time, links and etcd.
+  void tick();
+  void watch_keys();
+  void expire_keys();
+  bool obeys(PatroniRule rule) const { return seen_.options().without_rule != rule; }
+  bool stands_still(std::size_t host) const { return !seen_.host(host).there || seen_.host(host).stopped; }
+  bool connects(std::size_t a, std::size_t b, Service service) const;
+  // True if `primary` is one, and the node reaches it under its name. A fence prevents that.
+  bool reaches_primary(std::size_t host, std::size_t primary) const;
+  // Runs `then` in this node's Patroni. If that is stopped, it waits. If it has ended meanwhile, nothing happens.
+  void later(std::size_t host, Duration wait, std::function<void()> then);
+  Duration soon() { return milliseconds(5) + sim_.random().below(milliseconds(60)); }
+  // `then` gets the new revision; 0 if the transaction failed, or if no etcd answers.
+  void write(std::size_t host, etcd::Txn txn, std::function<void(std::int64_t)> then = {});
+  bool write_now(std::size_t host, const etcd::Txn& txn);
+  void reach(Moment moment, std::size_t host);
+
+  // streaming.cpp: PostgreSQL.
+  void set_role(std::size_t host, Role role);
+  void end_postgres(std::size_t host);
+  void set_upstream(std::size_t host, std::optional<std::size_t> primary);
+  void connect(std::size_t host, std::uint64_t session);
+  void stream(std::size_t primary);
+  bool arrives(const Sent& sent, void (Replication::*again)(const Sent&));
+  void receive(const Sent& sent);
+  void confirm(const Sent& sent);
+  void acknowledge(std::size_t primary);
+
+  // patroni.cpp: Patroni's loop.
+  void plan_loop(std::size_t host, Duration wait);
+  void loop(std::size_t host);
+  void act(std::size_t host, const PatroniKeys& keys);
+  void act_as_leader(std::size_t host, const PatroniKeys& keys);
+  void announce(std::size_t host, const PatroniKeys& keys);
+  void start_postgres(std::size_t host, const PatroniKeys& keys);
+  void create_or_clone(std::size_t host, const PatroniKeys& keys);
+  void copy_data(std::size_t host, std::size_t primary);
+  void drop_data(std::size_t host);
+  void demote(std::size_t host, const std::string& why);
+  void follow(std::size_t host, std::size_t primary);
+  std::size_t wanted_confirmations() const { return seen_.options().instances < 5 ? 1 : 2; }
+  bool may_go_on_alone(std::size_t host);
+  void adjust(std::size_t host, const SyncKey& sync, std::int64_t revision);
+
+  // election.cpp: how a node becomes the primary.
+  void hand_over(std::size_t host, const PatroniKeys& keys);
+  bool answers(std::size_t host, std::size_t asked) const;
+  Position position(std::size_t host) const;
+  void race(std::size_t host, const PatroniKeys& keys);
+  void count_vote(std::size_t voter, Race& race) const;
+  void decide(std::size_t host, const Race& race);
+  void acquire(std::size_t host, const PatroniKeys& keys);
+  void promote(std::size_t host, const PatroniKeys& keys);
+  void lead(std::size_t host, const SyncKey& sync);
+  void open_for_writes(std::size_t host);
+  void accept_loss(std::size_t host, const PatroniKeys& keys);
 
   Simulation& sim_;
+  const Simulation& seen_;  // const, so that reading does not raise the version
+  PatroniStore store_;
+  CommitCheck check_;
   std::vector<Node> nodes_;
-  std::uint32_t entries_ = 0;
-  std::set<std::uint32_t> acknowledged_;
-  TimePoint acknowledged_at_{};
-  std::size_t acknowledged_by_ = 0;
-  std::optional<std::size_t> newest_;  // promoted last
-  std::uint32_t promotions_ = 0;
-  std::uint32_t reported_ = 0;  // a lost commit is reported once per promotion
-  std::int64_t watched_ = 0;    // revision of the leader key
-  std::int64_t replaced_ = 0;   // revision of fluxpg's key `replaced`
-  TimePoint lease_ends_{};      // of the leader key
+  std::vector<Trap> traps_;
+  bool created_ = false;
+  std::uint32_t reigns_ = 0;
+  std::optional<std::size_t> elected_;  // took the leader key last
+  std::int64_t watched_ = 0;            // revision of the leader key
+  std::int64_t replaced_ = 0;           // revision of fluxpg's key `replaced`
+  TimePoint lease_ends_{};              // of the leader key
 };
 
 }  // namespace fluxpg::simulation

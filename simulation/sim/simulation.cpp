@@ -205,7 +205,7 @@ void Simulation::resume(std::size_t index) {
   trace(index, "continues");
   ++version_;
   if (host.stopped && host.suspended) host.asleep += now() - host.stopped_at;
-  if (host.daemon && host.stopped && now() - host.stopped_at >= seconds(3)) invariants_->disturbed(index);
+  if (host.daemon && host.daemon->has_run && host.stopped && now() - host.stopped_at >= seconds(3)) invariants_->disturbed(index);
   const bool daemon_stood_still = host.stopped || host.daemon_hangs;
   host.stopped = host.daemon_hangs = host.etcd_hangs = false;
   if (daemon_stood_still) read_inbox(index);
@@ -322,6 +322,13 @@ void Simulation::violate(const std::string& invariant, const std::string& what) 
   trace(hosts_.size(), "VIOLATION of " + invariant + ": " + what);
 }
 
+void Simulation::excuse(Excuse excuse) {
+  const ExcuseText& text = excuse.text();
+  count(std::string("excuse: ") + text.name);
+  if (text.also_counted_as != nullptr) count(text.also_counted_as);
+  print(hosts_.size(), std::string("EXCUSED as ") + text.name);
+}
+
 void Simulation::when_said(std::vector<supervisor::Say::Event> events, Duration within, std::function<void(std::size_t)> then) {
   traps_.push_back({std::move(events), now() + within, std::move(then)});
 }
@@ -346,6 +353,10 @@ void Simulation::trace(std::size_t host, const std::string& text) {
   mix(host);
   for (const char c : text) mix(static_cast<std::uint8_t>(c));
   if (options_.told) options_.told(host, text);
+  print(host, text);
+}
+
+void Simulation::print(std::size_t host, const std::string& text) const {
   if (!options_.trace) return;
   const std::int64_t ms = to_ms(now().time_since_epoch());
   std::string time = std::to_string(ms / 1000) + "." + std::to_string(1000 + ms % 1000).substr(1);

@@ -10,9 +10,11 @@
 #include <vector>
 
 #include "simulation/etcd-model/model.hpp"
+#include "simulation/sim/excuses.hpp"
 #include "simulation/sim/flux.hpp"
 #include "simulation/sim/host.hpp"
 #include "simulation/sim/network.hpp"
+#include "simulation/sim/patroni_rules.hpp"
 #include "simulation/sim/queue.hpp"
 #include "simulation/sim/scores.hpp"
 #include "simulation/sim/states.hpp"
@@ -31,6 +33,8 @@ struct Options {
   bool runs_patroni = true;
   // PostgreSQL's replication is simulated too, with clients that write, and Patroni's elections. Otherwise the first primary stays.
   bool replication = false;
+  bool strict = false;  // SYNCHRONOUS=strict
+  std::optional<PatroniRule> without_rule = {};
   // A name in kPolicies. With any other policy than "ours", only the scores are counted, and no
   // invariant is checked.
   std::string policy = "ours";
@@ -156,6 +160,8 @@ class Simulation : private etcd_model::Surroundings {
   const std::vector<Violation>& violations() const { return violations_; }
   bool over() const;  // see Invariants::over
   void violate(const std::string& invariant, const std::string& what);
+  // Counts a case that an invariant forbids and docs/guarantees.md allows. A trace shows it, but its hash stays the same.
+  void excuse(Excuse excuse);
   std::uint64_t trace_hash() const { return hash_; }
   std::uint64_t events() const { return events_; }
   // Counts of faults and other events.
@@ -185,6 +191,7 @@ class Simulation : private etcd_model::Surroundings {
   void halt_processes(std::size_t host);
   void stop_clock(std::size_t host, bool suspended);
   void advance_etcd();
+  void print(std::size_t host, const std::string& text) const;
 
   // daemon.cpp
   void feed(std::size_t host, std::uint64_t life, const supervisor::Input& input);

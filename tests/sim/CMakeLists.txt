@@ -1,5 +1,5 @@
 fluxpg_test(sim_test sim LINK fluxpg_faults SOURCES founding_test.cpp eviction_test.cpp decision_test.cpp joining_test.cpp recovery_test.cpp remover_test.cpp chaos_test.cpp
-  fault_test.cpp policy_test.cpp ${PROJECT_SOURCE_DIR}/simulation/program/poisson.cpp)
+  commit_check_test.cpp fault_test.cpp policy_test.cpp ${PROJECT_SOURCE_DIR}/simulation/program/poisson.cpp)
 
 add_test(NAME sim.default_run COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/default_run.py $<TARGET_FILE:fluxpg-sim>)
 set_tests_properties(sim.default_run PROPERTIES LABELS proof TIMEOUT 300)
@@ -8,6 +8,7 @@ include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
 fluxpg_script_test(Sim.EveryMutantIsDetected proof 1200 ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py)
 fluxpg_script_test(Sim.SameHashAtOtherAddresses sim 120 ${CMAKE_CURRENT_SOURCE_DIR}/same_hash.py --seeds 1-20 --variants=)
 fluxpg_script_test(Sim.TranscriptsAreCurrent sim 60 ${CMAKE_CURRENT_SOURCE_DIR}/transcripts.py)
+fluxpg_script_test(Sim.ExcusesAreCountedAndDocumented sim 60 ${CMAKE_CURRENT_SOURCE_DIR}/excuses.py)
 # Builds fluxpg-sim four more times, which takes a quarter of an hour.
 fluxpg_script_test(Sim.SameHashWithOtherCompilers fuzz 2400 ${CMAKE_CURRENT_SOURCE_DIR}/same_hash.py)
 fluxpg_script_test(Sim.DefaultRunReachesMostLines fuzz 2400 ${CMAKE_CURRENT_SOURCE_DIR}/coverage.py)

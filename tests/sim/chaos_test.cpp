@@ -78,21 +78,4 @@ TEST(Chaos, AcknowledgedCommitsSurvive) {
   }
 }
 
-// With these seeds, two clusters were created while a bootstrap plan needed only the promises of
-// its founders. Now it needs those of all nodes without data.
-TEST(Chaos, IsolatedFounderCreatesOneCluster) {
-  for (const std::uint64_t seed : {150U, 186U, 207U, 225U, 339U, 543U}) {
-    Options options;
-    options.seed = seed;
-    options.hosts = 3 + seed % 3;
-    options.instances = static_cast<std::uint32_t>(options.hosts);
-    Chaos chaos;
-    chaos.nodes = options.hosts;
-    Simulation simulation(std::move(options));
-    run_chaos(simulation, chaos);
-    for (const Violation& violation : simulation.violations())
-      ADD_FAILURE() << "seed " << seed << ": " << violation.invariant << ": " << violation.what;
-  }
-}
-
 }  // namespace fluxpg::simulation

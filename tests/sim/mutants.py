@@ -67,6 +67,7 @@ UNIT_TESTS = {
     "fails-over-without-promises": (CORE, "FailoverTest.DeadPrimaryIsReplacedOnceAllStandbysPromised"),
     "hands-over-blindly": (CORE, "FailoverTest.WithdrawnPromiseStopsFailover"),
     "leaves-sync-as-it-is": (CORE, "FailoverTest.DeadPrimaryIsReplacedOnceAllStandbysPromised"),
+    "ends-fence-early": (CORE, "FailoverTest.FenceEndsWhenOldPrimaryIsStandby"),
     "forgets-its-fence": (CORE, "FailoverTest.FenceSurvivesRestart"),
     "fails-over-twice": (CORE, "FailoverTest.NewPrimaryIsNotReplacedAtOnce"),
     "overwrites-patroni-edit": (CORE, "PatroniDefaultsTest.EditDuringUpdateIsKept"),

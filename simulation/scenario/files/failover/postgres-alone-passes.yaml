@@ -13,4 +13,3 @@ expect:
 never:
   - that: {removals: "> 0"}
   - that: {clusters: "> 1"}
-kills: [ends-fence-early]

@@ -1,0 +1,80 @@
+// Faults of PostgreSQL and Patroni. Without simulated replication they do nothing.
+#include "simulation/faults/fault_effects.hpp"
+#include "simulation/sim/replication.hpp"
+
+namespace fluxpg::simulation {
+
+namespace {
+
+using Moment = Replication::Moment;
+using Effect = void (*)(Sim&, std::size_t, Duration);
+
+constexpr Duration kMomentComesWithin = minutes(2);
+
+void power_off(Sim& sim, std::size_t host, Duration lasts) { sim.vanish(host), start_again(sim, host, lasts); }
+void freeze(Sim& sim, std::size_t host, Duration lasts) { sim.pause(host), go_on(sim, host, lasts); }
+void kill_postgres(Sim& sim, std::size_t host, Duration /*lasts*/) { sim.replication()->kill_postgres(host); }
+void hold_replay(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->hold_replay(host, lasts); }
+void switch_over(Sim& sim, std::size_t host, Duration /*lasts*/) { sim.replication()->switch_over(host); }
+
+void hang_patroni(Sim& sim, std::size_t host, Duration lasts) {
+  sim.trace(host, "its Patroni's loop hangs");
+  sim.replication()->hang_patroni(host, lasts);
+}
+
+void cut_replication(Sim& sim, std::size_t host, Duration lasts) {
+  for (std::size_t peer = 0; peer < sim.hosts(); ++peer) {
+    sim.network().cut(host, peer, Service::kPostgres);
+    sim.at(lasts, [&sim, host, peer] { sim.network().heal(host, peer, Service::kPostgres); });
+  }
+}
+
+template <Effect kEffect>
+void on_host(Sim& sim, std::size_t host, Duration lasts) {
+  if (sim.replication() != nullptr) kEffect(sim, host, lasts);
+}
+
+template <Effect kEffect>
+void on_primary(Sim& sim, std::size_t host, Duration lasts) {
+  if (sim.replication() != nullptr) kEffect(sim, sim.replication()->primary().value_or(host), lasts);
+}
+
+template <Moment kMoment, Effect kEffect>
+void at_moment(Sim& sim, std::size_t /*host*/, Duration lasts) {
+  if (sim.replication() == nullptr) return;
+  sim.replication()->when(kMoment, kMomentComesWithin, [&sim, lasts](std::size_t host) { kEffect(sim, host, lasts); });
+}
+
+// The primary and a standby with a backlog fail together. Another standby has missed the last commits.
+void fail_with_backlog(Sim& sim, std::size_t host, Duration lasts) {
+  hold_replay(sim, host, lasts + minutes(1));
+  sim.at(seconds(1), [&sim, behind = other(sim, host)] { cut_replication(sim, behind, seconds(3)); });
+  sim.at(seconds(3), [&sim, host, lasts] {
+    on_primary<power_off>(sim, host, lasts);
+    kill_postgres(sim, host, lasts);
+  });
+}
+
+}  // namespace
+
+std::vector<FaultKind> faults_of_postgres() {
+  return {
+      {"postgres-killed", "PostgreSQL dies, and Patroni starts it again", on_host<kill_postgres>},
+      {"postgres-cut-off", "the host's PostgreSQL connections are cut: replication stops", on_host<cut_replication>},
+      {"replay-lags", "the standby flushes WAL, but does not replay it", on_host<hold_replay>},
+      {"restart-with-backlog", "the primary is lost while a standby restarts with WAL that it has not replayed",
+       on_host<fail_with_backlog>},
+      {"patroni-hangs", "Patroni's loop hangs; its REST API and PostgreSQL continue", on_host<hang_patroni>},
+      {"switchover", "an operator requests a switchover to this node", on_host<switch_over>},
+      {"primary-vanishes", "the primary's host loses power, and comes back later", on_primary<power_off>},
+      {"primary-stopped", "SIGSTOP to all processes of the primary", on_primary<freeze>},
+      {"winner-hangs-with-its-votes", "the next Patroni that has enough votes hangs before it takes the leader key",
+       at_moment<Moment::kVotesCounted, hang_patroni>},
+      {"winner-stops-before-promotion", "the next winner of an election is stopped just before its promotion",
+       at_moment<Moment::kTimelineClaimed, freeze>},
+      {"winner-cut-off-at-promotion", "the next primary is cut off before a standby follows it", at_moment<Moment::kPromoted, cut_off>},
+      {"rewind-interrupted", "the next host that rewinds its database loses power", at_moment<Moment::kRewinds, power_off>},
+  };
+}
+
+}  // namespace fluxpg::simulation

@@ -1,0 +1,50 @@
+#include "simulation/sim/commit_check.hpp"
+
+#include <utility>
+
+namespace fluxpg::simulation {
+
+namespace {
+constexpr const char* kCommitsSurvive = "acknowledged-commits-survive";
+constexpr Duration kPromisedWait = seconds(30);
+}  // namespace
+
+void CommitCheck::acknowledged(std::size_t host, const Wal& wal, std::size_t end) {
+  last_at_ = sim_.now();
+  last_by_ = host;
+  if (newest_ && newest_ != host && newest_wal_.common(wal) < end) {
+    return report(kCommitsSurvive, host, "acknowledges a commit that the new primary " + sim_.host(*newest_).name + " lacks");
+  }
+  if (kept_.common(wal) >= end) return;
+  if (missing_in(wal) > 0) report(kCommitsSurvive, host, "acknowledges a commit, and lacks earlier ones");
+  kept_.copy(wal, end);
+}
+
+void CommitCheck::acknowledged_alone(std::size_t host, Duration alone_for) {
+  if (sim_.options().instances == 1 || (alone_for >= kPromisedWait && !sim_.options().strict)) return;
+  report("waits-for-standbys", host, "acknowledges a commit alone after " + std::to_string(to_ms(alone_for) / 1000) + " s");
+}
+
+void CommitCheck::promoted(std::size_t host, const Wal& wal, bool replaced) {
+  const std::size_t missing = missing_in(wal);
+  if (replaced) {
+    if (missing > 0) sim_.excuse("late-promotion");
+    return;
+  }
+  newest_ = host;
+  newest_wal_ = wal;
+  reported_ = false;
+  if (missing > 0) report(kCommitsSurvive, host, "becomes the primary, and lacks " + std::to_string(missing) + " acknowledged commits");
+  kept_.truncate(kept_.common(wal));
+}
+
+void CommitCheck::give_up(const Wal& wal, Excuse excuse) {
+  sim_.excuse(excuse);
+  kept_.truncate(kept_.common(wal));
+}
+
+void CommitCheck::report(const char* invariant, std::size_t host, const std::string& what) {
+  if (!sim_.over() && !std::exchange(reported_, true)) sim_.violate(invariant, sim_.host(host).name + " " + what);
+}
+
+}  // namespace fluxpg::simulation

@@ -1,0 +1,40 @@
+// The invariants about commits. They know what clients were told, and nothing of Patroni's rules.
+#pragma once
+
+#include <optional>
+
+#include "simulation/sim/simulation.hpp"
+#include "simulation/sim/wal.hpp"
+
+namespace fluxpg::simulation {
+
+class CommitCheck {
+ public:
+  explicit CommitCheck(Simulation& sim) : sim_(sim) {}
+
+  // The primary `host` has told its clients that the first `end` records of its log are kept.
+  void acknowledged(std::size_t host, const Wal& wal, std::size_t end);
+  // It did so without a standby, and has had none for this time.
+  void acknowledged_alone(std::size_t host, Duration alone_for);
+  // `replaced`: another node has won an election since this one did.
+  void promoted(std::size_t host, const Wal& wal, bool replaced);
+  // An operator has accepted the loss of all commits that this log lacks.
+  void give_up(const Wal& wal, Excuse excuse);
+
+  std::size_t missing_in(const Wal& wal) const { return kept_.end() - kept_.common(wal); }
+  // The node that has acknowledged a commit in the last two seconds.
+  std::optional<std::size_t> primary() const { return sim_.now() - last_at_ < seconds(2) ? last_by_ : std::nullopt; }
+
+ private:
+  void report(const char* invariant, std::size_t host, const std::string& what);
+
+  Simulation& sim_;
+  Wal kept_;  // up to the last acknowledged commit
+  TimePoint last_at_{};
+  std::optional<std::size_t> last_by_;
+  std::optional<std::size_t> newest_;  // the primary that was elected last
+  Wal newest_wal_;                     // at its promotion
+  bool reported_ = false;              // once per promotion is enough
+};
+
+}  // namespace fluxpg::simulation
