@@ -77,14 +77,13 @@ function(fluxpg_target name)
 endfunction()
 
 # The same sources once more, with guards that can be left out (base/guard.hpp). Of the libraries it links, twins are taken where there are any.
-# With RELINK, a test program shares its objects with its twin. Only the twin has code that disables a guard.
+# With RELINK, a target whose own sources have no guard shares its objects with its twin.
 function(fluxpg_twin name)
   get_target_property(sources ${name} SOURCES)
   get_target_property(directory ${name} SOURCE_DIR)
   get_target_property(libraries ${name} LINK_LIBRARIES)
   list(TRANSFORM sources PREPEND ${directory}/)
   if("RELINK" IN_LIST ARGN)
-    target_compile_definitions(${name} PRIVATE FLUXPG_MUTANTS)  # for guards in headers
     set(sources $<TARGET_OBJECTS:${name}>)
   endif()
   get_target_property(kind ${name} TYPE)
