@@ -4,17 +4,20 @@
     tidy.py [PATTERN]    check only unity files whose path matches
 """
 import concurrent.futures
+import itertools
 import json
 import os
 import pathlib
 import re
+import shlex
 import shutil
 import subprocess
 import sys
+import tempfile
 
 BUILD = pathlib.Path(os.environ.get("FLUXPG_BUILD", "build")).resolve()
-# Options for GCC, and warnings that the build already reports.
-IGNORED = ["--extra-arg=-Wno-unknown-warning-option", "--extra-arg=-Wno-error"]
+CONFIG = pathlib.Path(__file__).resolve().parents[2] / ".clang-tidy"
+BATCH = 6  # unity files; a larger batch would keep one core busy alone, and cost more if two names clash
 
 
 def sources(pattern):
@@ -25,9 +28,41 @@ def sources(pattern):
     return sorted(file for file in files if not re.match(r"(\.\./)?tests/|.*(_mutable|-mutants)\.dir/", relative[file]) and re.search(pattern, relative[file]))
 
 
-def check(file):
-    done = subprocess.run(["clang-tidy", "-p", BUILD, "--quiet", *IGNORED, file], capture_output=True, text=True)
-    return file, done.returncode, done.stdout + (done.stderr if done.returncode else "")
+def scopes(file):
+    """The namespaces that the sources of this unity file open, and main() if they have it."""
+    text = pathlib.Path(file).read_text()
+    text += "".join(pathlib.Path(source).read_text() for source in re.findall(r'#include "(.*\.cpp)"', text))
+    return set(re.findall(r"^(namespace fluxpg\S*|int main)", text, re.MULTILINE))
+
+
+def batches(files):
+    """Most of the time goes into the same headers again. Files without a common namespace can be read as one."""
+    found = []
+    for file in files:
+        own = scopes(file)
+        batch = next((batch for batch in found if len(batch) < BATCH and not any(own & other for other in batch.values())), None)
+        if batch is None:
+            found.append(batch := {})
+        batch[file] = own
+    return [sorted(batch, key=lambda file: "int main" in batch[file]) for batch in found]  # a main file may use a whole namespace
+
+
+def flags(files):
+    commands = [each["command"] for each in json.loads((BUILD / "compile_commands.json").read_text()) if each["file"] in files]
+    words = shlex.split(" ".join(commands).replace("-isystem ", "-isystem"))
+    return sorted({word for word in words if word.startswith(("-D", "-I", "-isystem", "-std="))})
+
+
+def check(files):
+    with tempfile.NamedTemporaryFile("w", suffix=".cpp") as unit:
+        print(*(f'#include "{file}"' for file in files), sep="\n", file=unit, flush=True)
+        done = subprocess.run(["clang-tidy", "--quiet", f"--config-file={CONFIG}", unit.name, "--", *flags(files)],
+                              capture_output=True, text=True)
+    clash = re.search(r".*\[clang-diagnostic-error\]", done.stdout)
+    if clash and len(files) > 1:
+        print(f"checking {len(files)} files one by one, because of: {clash[0]}", flush=True)
+        return [result for file in files for result in check([file])]
+    return [(files, done.returncode, done.stdout + (done.stderr if done.returncode else ""))]
 
 
 def main():
@@ -37,8 +72,8 @@ def main():
     files = sources(sys.argv[1] if len(sys.argv) > 1 else "")
     failed = not files
     with concurrent.futures.ThreadPoolExecutor(os.cpu_count()) as pool:
-        for file, code, output in pool.map(check, files):
-            print(f"{os.path.relpath(file, BUILD)}: {'findings' if code else 'clean'}", flush=True)
+        for batch, code, output in itertools.chain.from_iterable(pool.map(check, batches(files))):
+            print("findings:" if code else "clean:", *(os.path.relpath(file, BUILD) for file in batch), sep="\n  ", flush=True)
             if code:
                 failed = True
                 print(output, flush=True)
