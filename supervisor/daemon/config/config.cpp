@@ -7,6 +7,7 @@
 #include <fstream>
 #include <sstream>
 
+#include "base/input.hpp"
 #include "supervisor/daemon/config/config_table.hpp"
 
 namespace fluxpg::runtime {
@@ -56,9 +57,7 @@ std::string Reader::given_as(const Row& row) const {
 
 std::string Reader::bad(const Row& row, const std::string& text, const std::string& what) const {
   const auto source = loaded_.sources.find(row.name);
-  std::string shown;
-  for (const char c : text.substr(0, 80)) shown += static_cast<unsigned char>(c) < 0x20 || c == 0x7f ? '?' : c;
-  return given_as(row) + (is_secret(row) ? "" : " = \"" + shown + "\"") + " (" +
+  return given_as(row) + (is_secret(row) ? "" : " = \"" + text.substr(0, 80) + "\"") + " (" +
          (source == loaded_.sources.end() ? "default" : source->second) + ") is not allowed: " + what + ".";
 }
 
@@ -188,7 +187,7 @@ Expected<Loaded, std::string> load_settings(const std::string& file, const Envir
   auto error = reader.read_file();
   if (error.empty()) error = reader.read_environment(environment);
   if (error.empty()) error = reader.check_and_complete();
-  if (!error.empty()) return unexpected(error);
+  if (!error.empty()) return unexpected(as_one_line(error));
   return reader.take();
 }
 

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/check.hpp"
+#include "base/input.hpp"
 
 namespace fluxpg::runtime {
 
@@ -13,6 +14,7 @@ using nlohmann::json;
 namespace life = supervisor::life;
 
 constexpr int kFormat = 2;
+constexpr int kMaxNesting = 32;  // a copy of a JSON value needs stack for each level
 
 json to_json(const verdict::FoundingPlan& plan) {
   json founders = json::array();
@@ -40,16 +42,16 @@ std::uint64_t hex_from(const json& value) {
 
 verdict::FoundingPlan plan_from(const json& value) {
   verdict::FoundingPlan plan;
-  plan.round = value.at("round").get<std::uint64_t>();
+  plan.round = whole_number<std::uint64_t>(value, "round");
   plan.proposer = node_from(value.at("proposer"));
   plan.token = value.at("token").get<std::string>();
-  plan.counted = value.at("counted").get<std::uint32_t>();
+  plan.counted = whole_number<std::uint32_t>(value, "counted");
   for (const auto& f : value.at("founders")) {
     plan.founders.push_back({node_from(f.at("node")), f.at("name").get<std::string>(), f.at("peer_url").get<std::string>()});
   }
   if (const json& copy = value.at("database"); !copy.is_null()) {
     plan.database = verdict::DatabaseCopy{copy.at("system_id").get<std::string>(), node_from(copy.at("node")),
-                                          copy.at("timeline").get<std::uint32_t>(), copy.at("lsn").get<std::uint64_t>()};
+                                          whole_number<std::uint32_t>(copy, "timeline"), whole_number<std::uint64_t>(copy, "lsn")};
   }
   return plan;
 }
@@ -106,7 +108,7 @@ supervisor::ClusterMemory memory_from(const json& value) {
   memory.rejected_recovery.value = hex_from(value.at("rejected_recovery"));
   for (const auto& v : value.at("voters")) {
     memory.voters.push_back({MemberId{hex_from(v.at("member"))}, node_from(v.at("node")), v.at("name").get<std::string>(),
-                             v.at("address").get<std::string>(), v.at("silent_since_ms").get<std::int64_t>(),
+                             v.at("address").get<std::string>(), whole_number<std::int64_t>(v, "silent_since_ms"),
                              v.at("uncertain").get<bool>()});
   }
   for (const auto& l : value.at("learners")) {
@@ -210,13 +212,18 @@ std::string state_to_json(const supervisor::NodeState& state) {
 
 Expected<supervisor::NodeState, std::string> state_from_json(const std::string& text, const std::string& path, const std::string& app) {
   const auto refuse = [&](const std::string& why) {
-    return unexpected(path + " has the saved state of this node and " + why + ". It is not changed, and fluxpgd does not start.");
+    return unexpected(path + " has the saved state of this node and " + as_one_line(why) +
+                      ". It is not changed, and fluxpgd does not start.");
   };
   try {
-    json value = json::parse(text);
-    const int format = value.at("format").get<int>();
+    json value = json::parse(text, [](int depth, json::parse_event_t, const json&) {
+      if (depth > kMaxNesting) throw std::invalid_argument("it is nested too deeply");
+      return true;
+    });
+    const int format = whole_number<int>(value, "format");
     if (format > kFormat)
       return refuse("was written by a newer fluxpg (format " + std::to_string(format) + ", known: " + std::to_string(kFormat) + ")");
+    if (format < 1) return refuse("has the unknown format " + std::to_string(format));
     if (format == 1) {
       auto converted = from_format_1(std::move(value));
       if (!converted)
@@ -226,19 +233,19 @@ Expected<supervisor::NodeState, std::string> state_from_json(const std::string& 
     supervisor::NodeState state;
     state.app = value.at("app").get<std::string>();
     if (state.app != app) return refuse("belongs to the app \"" + state.app + "\", not to \"" + app + "\"");
-    state.incarnation_limit.value = value.at("incarnation_limit").get<std::uint64_t>();
+    state.incarnation_limit.value = whole_number<std::uint64_t>(value, "incarnation_limit");
     state.life = life_from(value.at("life"));
     state.abandoned_token = value.at("abandoned_token").get<std::string>();
     state.recovered_from.value = hex_from(value.at("recovered_from"));
     for (const auto& peer : value.at("peers")) {
-      const auto port = peer.at("gossip_port").get<std::uint64_t>();
+      const auto port = whole_number<std::uint64_t>(peer, "gossip_port");
       if (port == 0 || port > 65535) throw std::invalid_argument("a peer's gossip port is not 1 to 65535");
       state.peers.push_back({node_from(peer.at("node")), peer.at("address").get<std::string>(), static_cast<std::uint16_t>(port)});
     }
     if (const json& leave = value.at("leave"); !leave.is_null()) {
-      state.leave = supervisor::LeaveState{stage_from(leave.at("stage").get<std::string>()), leave.at("since_ms").get<std::int64_t>()};
+      state.leave = supervisor::LeaveState{stage_from(leave.at("stage").get<std::string>()), whole_number<std::int64_t>(leave, "since_ms")};
     }
-    state.clones_postgres = value.at("clones_postgres").get<bool>();
+    state.clones_postgres = value.value("clones_postgres", false);  // the first files of format 2 lack it
     return state;
   } catch (const json::parse_error&) {
     return refuse("is not complete JSON");

@@ -4,6 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "base/input.hpp"
+
 namespace fluxpg::runtime {
 
 namespace {
@@ -20,7 +22,7 @@ std::optional<T> parsed(const std::string& text, Read read) {
   if (!value.is_object()) return std::nullopt;
   try {
     return read(value);
-  } catch (const json::exception&) {
+  } catch (const std::exception&) {
     return std::nullopt;
   }
 }
@@ -43,7 +45,7 @@ std::optional<StatusRequest> request_from_line(const std::string& text) {
     r.verb = value.at("verb").get<std::string>();
     if (value.contains("args")) r.args = value.at("args").get<std::vector<std::string>>();
     r.json = value.value("format", "text") == "json";
-    r.width = std::clamp<std::size_t>(value.value("width", r.width), 40, 400);
+    if (value.contains("width")) r.width = std::clamp<std::size_t>(whole_number<std::size_t>(value, "width"), 40, 400);
     r.color = value.value("color", false);
     return r;
   });
@@ -51,7 +53,7 @@ std::optional<StatusRequest> request_from_line(const std::string& text) {
 
 std::optional<StatusReply> reply_from_line(const std::string& text) {
   return parsed<StatusReply>(text, [](const json& value) {
-    return StatusReply{value.at("exit").get<int>(), value.at("body").get<std::string>()};
+    return StatusReply{whole_number<int>(value, "exit"), value.at("body").get<std::string>()};
   });
 }
 
