@@ -1,0 +1,105 @@
+// Scripts and dashboards find every JSON field and every metric that a release printed.
+#include <map>
+#include <nlohmann/json.hpp>
+#include <set>
+#include <sstream>
+
+#include "tests/compatibility/samples.hpp"
+#include "tests/report/snapshots.hpp"
+
+namespace fluxpg::compatibility {
+namespace {
+
+using nlohmann::json;
+using Names = std::set<std::string>;
+
+constexpr const char* kLastRelease = "ec1d2b7";
+
+std::map<std::string, std::uint64_t> counters_of_last_release() {
+  for (const Sample& sample : samples_of("json")) {
+    if (sample.commit == kLastRelease && sample.name == "status-running") return json::parse(sample.text).at("counters");
+  }
+  ADD_FAILURE() << "no status of " << kLastRelease;
+  return {};
+}
+
+// A status in which every optional part exists.
+supervisor::NodeStatus full_status() {
+  supervisor::NodeStatus s = report::degraded();
+  s.open_decision = report::signed_removal();
+  s.history = {report::signed_removal()};
+  s.volumes = {{"/var/lib/etcd", 1, 2}};
+  s.counters = counters_of_last_release();
+  s.loss = supervisor::MajorityLoss{};
+  s.loss->lost = {{{2}, s.self, "node-2", "198.18.0.12", "a minute", discovery::Presence::kListed, "it is listed"}};
+  s.loss->survivors = {{s.self, "node-1", "198.18.0.11", true, s.cluster, supervisor::EtcdCopy::kOfVoter, gossip::DataState::kHasEtcd, 9, 2,
+                        supervisor::PostgresPlace{}}};
+  return s;
+}
+
+// Adds each field, and its type unless it is null: ".members[].name" and ".members[].name: string".
+void add_fields(const json& value, const std::string& path, Names& fields) {
+  fields.insert(path);
+  if (!value.is_null()) fields.insert(path + ": " + value.type_name());
+  if (!value.is_structured()) return;
+  for (const auto& item : value.items()) add_fields(item.value(), path + (value.is_array() ? "[]" : "." + item.key()), fields);
+}
+
+TEST(Compatibility, JsonFieldsKeepNameAndType) {
+  const supervisor::NodeStatus s = full_status();
+  const std::map<std::string, std::string> today = {
+      {"status", report::status_json(s)},          {"members", report::members_json(s)},
+      {"matrix", report::matrix_json(s)},          {"decisions", report::decisions_json(s)},
+      {"recover", report::recover_json(s, "why")}, {"explain", report::explain_json(report::signed_removal(), report::kVerifier)}};
+  for (const Sample& sample : samples_of("json")) {
+    json old = json::parse(sample.text);
+    if (sample.name != "status-running") old.erase("counters");  // a golden file has counters that its test made up
+    Names before, now;
+    add_fields(old, "", before);
+    add_fields(json::parse(today.at(sample.first_word())), "", now);
+    for (const std::string& field : before) EXPECT_TRUE(now.contains(field)) << sample.path << " has " << field;
+  }
+}
+
+// Each metric with its type and with each label. The values of labels count, unless they depend on the cluster.
+Names metric_names(const std::string& text) {
+  Names names;
+  std::istringstream lines(text);
+  for (std::string line; std::getline(lines, line);) {
+    if (line.starts_with("# TYPE")) names.insert(line);
+    const std::size_t open = line.find('{');
+    if (line.starts_with('#') || open == std::string::npos) continue;
+    std::istringstream labels(line.substr(open + 1, line.rfind('}') - open - 1));
+    for (std::string label; std::getline(labels, label, ',');) {
+      const std::string name = label.substr(0, label.find('='));
+      names.insert(line.substr(0, open) + " " + (name == "kind" || name == "rule" || name == "outcome" ? label : name));
+    }
+  }
+  return names;
+}
+
+TEST(Compatibility, MetricsKeepNameTypeAndLabels) {
+  const Names now = metric_names(report::metrics(full_status()));
+  for (const Sample& sample : samples_of("metrics")) {
+    const Names before = metric_names(sample.text);
+    EXPECT_TRUE(before.contains("# TYPE fluxpg_health gauge")) << sample.path;
+    for (const std::string& name : before) EXPECT_TRUE(now.contains(name)) << sample.path << " has " << name;
+  }
+}
+
+// The reports print whichever counters they get, so the tests above miss a rename where the counting happens. The tier `update`
+// compares running daemons.
+TEST(Compatibility, DaemonStillNamesEachCounter) {
+  std::string code;
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(SOURCE_DIR "/supervisor")) {
+    const std::filesystem::path& path = entry.path();
+    if (path.string().ends_with("pp") && path.parent_path().filename() != "report") code += runtime::read_file(path).value();
+  }
+  for (const auto& [key, count] : counters_of_last_release()) {
+    const auto says = [&](const std::string& text) { return code.find('"' + text + '"') != std::string::npos; };
+    EXPECT_TRUE(says(key) || says(key.substr(0, key.find('.')) + ".")) << key;
+  }
+}
+
+}  // namespace
+}  // namespace fluxpg::compatibility

@@ -1,0 +1,152 @@
+"""Updates clusters of the releases to this checkout's image, as docs/compatibility.md describes it."""
+import concurrent.futures
+import re
+import textwrap
+
+import pytest
+
+from cluster import ROOT
+from releases import LAST_RELEASE, released_image
+from stores import archive, backups, folder_store, lose_all_nodes
+from waiting import wait_until
+
+FILL = "CREATE TABLE filled AS SELECT n, md5(random()::text) AS text FROM generate_series(1, 50000) n"
+CHECKSUM = "SELECT md5(string_agg(text, '' ORDER BY n)) FROM filled"
+
+
+def fill(primary):
+    primary.sql(FILL)
+    return primary.sql(CHECKSUM)
+
+
+def identities(node):
+    status = node.status()
+    return status["cluster_id"], {(member["node_id"], member["etcd"]["member_id"]) for member in status["members"]}
+
+
+def published_names(node):
+    """The JSON fields, counters and metrics of a running daemon, without the counters that appear only after an event."""
+    status = node.status()
+    counters = [key for key in status["counters"] if not re.match(r"(verdict|evictions|gossip_malformed|discovery.bad\w*)\.", key)]
+    return {*status, *counters, *re.findall(r"^# TYPE (.*)", node.ctl("metrics").stdout, re.M)}
+
+
+def assert_whole(cluster, writer):
+    """Both standbys stream, writes go on, and the primary has every acknowledged row."""
+    assert len(cluster.running()) == 3
+    cluster.wait_healthy()
+    writer.wait_for_more()
+    assert writer.missing(cluster.primary()) == []
+
+
+def update(node, image):
+    node.stop()
+    node.replace(image=image)
+
+
+def fail_over(cluster, writer):
+    dead = cluster.primary()
+    dead.kill()
+    cluster.primary()
+    writer.wait_for_more()
+    dead.start()
+    assert_whole(cluster, writer)
+
+
+def test_rolling_update_keeps_rows_and_backups(make_cluster, image):
+    cluster = make_cluster(image=released_image(LAST_RELEASE), start=False)
+    folder_store(cluster)
+    cluster.start()
+    primary = cluster.wait_healthy()
+    checksum = fill(primary)
+    primary.exec("fluxpgctl", "backup", "now", "full")
+    old_backups = backups(primary)
+    members, names = identities(primary), published_names(primary)
+    writer = cluster.writer()
+    writer.wait_for_more(20)
+    rows_before = set(writer.acknowledged)
+    moment = primary.sql("SELECT to_char(now() AT TIME ZONE 'UTC' + '1 s', 'YYYY-MM-DD HH24:MI:SS')")
+    writer.wait_for_more(20)
+
+    for node in [*cluster.standbys(), primary]:
+        update(node, image)
+        assert_whole(cluster, writer)
+    assert identities(primary) == members
+    assert names - published_names(primary) == set()
+    writer.stop()
+    for node in cluster.nodes:
+        wait_until(f"{node} has all rows", lambda: not writer.missing(node))
+        assert node.sql(CHECKSUM) == checksum
+
+    archive(cluster.primary())
+    assert backups(primary) == old_backups, "the restore must start from a backup of the release"
+    lose_all_nodes(cluster, [primary], RESTORE="latest", EXPECTED_NODES=1)
+    assert cluster.wait_healthy().sql(CHECKSUM) == checksum
+    assert writer.missing(primary) == []
+
+    lose_all_nodes(cluster, [primary], RESTORE=moment)
+    assert cluster.wait_healthy().sql(CHECKSUM) == checksum
+    missing = writer.missing(primary)
+    assert rows_before.isdisjoint(missing) and writer.acknowledged[-1] in missing
+
+
+def test_mixed_versions_fail_over_and_go_back(make_cluster, image):
+    old = released_image(LAST_RELEASE)
+    cluster = make_cluster(image=old)
+    first = cluster.wait_healthy()
+    second, third = cluster.standbys()
+    writer = cluster.writer()
+
+    def kill_as_primary(node):
+        if cluster.primary() is not node:
+            assert cluster.switch_over(node) is node
+            assert_whole(cluster, writer)
+        fail_over(cluster, writer)
+
+    update(first, image)
+    assert_whole(cluster, writer)
+    kill_as_primary(first)  # two old nodes elect
+    kill_as_primary(second)  # an old and a new node elect
+    update(second, image)
+    assert_whole(cluster, writer)
+    kill_as_primary(third)  # two new nodes elect
+    for node in (first, second):
+        update(node, old)
+        assert_whole(cluster, writer)
+
+
+def documented_commands(heading):
+    section = (ROOT / "docs/compatibility.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    return [textwrap.dedent(block) for block in re.findall(r"```bash\n(.*?)```", section, re.S)]
+
+
+@pytest.mark.parametrize("order", ["all_at_once", "one_by_one"])
+def test_update_from_3bfee28(make_cluster, image, order):
+    prepare, count_standbys = documented_commands("From 3bfee28")
+    cluster = make_cluster(image=released_image("3bfee28"))
+    primary = cluster.primary()
+    wait_until("two standbys stream", lambda: primary.sql("SELECT count(*) = 2 FROM pg_stat_replication WHERE state = 'streaming'"))
+    checksum = fill(primary)
+    members, names = identities(primary), published_names(primary)
+
+    primary.exec("bash", "-ec", prepare)
+    wait_until("both standbys have everything", lambda: primary.exec("bash", "-ec", count_standbys).stdout == "2\n")
+    if order == "all_at_once":
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda node: node.stop(), cluster.nodes))
+        for node in cluster.nodes:
+            node.replace(image=image)
+    else:
+        for node in [primary, *cluster.standbys()]:
+            update(node, image)
+            wait_until(f"PostgreSQL runs on {node}", lambda: node.sql("SELECT true"))
+
+    primary = cluster.wait_healthy()
+    assert identities(primary) == members
+    assert names - published_names(primary) == set()
+    fail_over(cluster, cluster.writer())
+    rewind = {"user": "rewind", "password": primary.env["POSTGRES_REPLICATION_PASSWORD"]}
+    for node in cluster.nodes:
+        assert node.sql(CHECKSUM) == checksum
+        assert node.sql("SHOW max_connections") == "300"
+        assert node.sql("SELECT length(pg_read_binary_file('PG_VERSION'))", **rewind) > 0
