@@ -1,10 +1,43 @@
-# libFuzzer needs clang. The codec is compiled again, because the fuzzer needs it with instrumentation.
-if(CMAKE_CXX_COMPILER_ID MATCHES "Clang")
-  add_executable(codec_fuzz codec_fuzz.cpp ${PROJECT_SOURCE_DIR}/gossip/wire/codec.cpp)
-  fluxpg_target(codec_fuzz)
-  target_compile_options(codec_fuzz PRIVATE -fsanitize=fuzzer,address,undefined)
-  target_link_options(codec_fuzz PRIVATE -fsanitize=fuzzer,address,undefined)
-  target_link_libraries(codec_fuzz PRIVATE fluxpg_base fluxpg_msgpack)
-  add_test(NAME Fuzz.Codec COMMAND codec_fuzz -max_total_time=60 -max_len=70000 -print_final_stats=1)
-  set_tests_properties(Fuzz.Codec PROPERTIES LABELS fuzz TIMEOUT 120)
+set(fuzzers api codec settings state status)
+
+if(NOT FLUXPG_FUZZ)
+  # libFuzzer needs clang, and all code with instrumentation. So the project is configured once more, in build/fuzz.
+  set(folder ${CMAKE_BINARY_DIR}/fuzz)
+  add_custom_target(fuzzers USES_TERMINAL VERBATIM
+    COMMAND ${CMAKE_COMMAND} -S ${PROJECT_SOURCE_DIR} -B ${folder} -G Ninja --log-level=WARNING -DFLUXPG_FUZZ=ON
+            -DCMAKE_CXX_COMPILER=clang++ -DCMAKE_BUILD_TYPE=Release -DFLUXPG_SANITIZE=fuzzer-no-link,address,undefined,float-cast-overflow
+            "-DCMAKE_CXX_FLAGS_RELEASE=-O1 -gline-tables-only -D_GLIBCXX_ASSERTIONS"
+    COMMAND ${CMAKE_COMMAND} --build ${folder} --target fuzzers)
+  add_dependencies(tests-fuzz fuzzers)
+
+  include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
+  foreach(name ${fuzzers})
+    fluxpg_script_test(Fuzz.${name} fuzz 300 ${CMAKE_CURRENT_SOURCE_DIR}/fuzz.py --build ${folder} ${name})
+  endforeach()
+
+  # The quick tier compiles the fuzzers' sources, so that a changed parser cannot break them unnoticed.
+  list(TRANSFORM fuzzers APPEND _fuzz.cpp OUTPUT_VARIABLE sources)
+  add_library(fuzz_sources OBJECT ${sources})
+  fluxpg_target(fuzz_sources)
+  set_target_properties(fuzz_sources PROPERTIES UNITY_BUILD OFF)  # each has the same entry point
+  target_compile_options(fuzz_sources PRIVATE -O0)
+  add_dependencies(tests-unit fuzz_sources)
+
+  fluxpg_test(bad_bytes_test unit LINK fluxpg_processes fluxpg_status_protocol SOURCES bad_bytes_test.cpp)
+  return()
 endif()
+
+# Single files, because their libraries would bring the whole daemon along.
+set(daemon ${PROJECT_SOURCE_DIR}/supervisor/daemon)
+fluxpg_module(fuzzed_code ${daemon}/platform/files.cpp ${daemon}/platform/state_file.cpp ${daemon}/processes/postgres_settings.cpp
+  ${daemon}/status/leave_answers.cpp ${daemon}/status/status_answers.cpp ../record/samples.cpp ../report/snapshots.cpp)
+target_link_libraries(fuzzed_code PUBLIC fluxpg_config fluxpg_discovery fluxpg_gossip_wire fluxpg_report fluxpg_status_protocol
+  PRIVATE nlohmann_json::nlohmann_json)
+
+add_custom_target(fuzzers)
+foreach(name ${fuzzers})
+  fluxpg_program(${name}_fuzz ${name}_fuzz.cpp)
+  target_link_options(${name}_fuzz PRIVATE -fsanitize=fuzzer)
+  target_link_libraries(${name}_fuzz PRIVATE fuzzed_code)
+  add_dependencies(fuzzers ${name}_fuzz)
+endforeach()

@@ -1,0 +1,32 @@
+// Any request is refused, or gets an answer that fluxpgctl can read. A request that the reader key allows changes nothing.
+#include "base/check.hpp"
+#include "gossip/wire/codec.hpp"
+#include "supervisor/daemon/status/status_answers.hpp"
+#include "supervisor/daemon/status/status_messages.hpp"
+#include "tests/report/snapshots.hpp"
+
+using namespace fluxpg;
+
+namespace {
+
+void check_delivery(const runtime::StatusReply& reply) {
+  std::string line;
+  for (const gossip::StatusLine& part : runtime::to_messages({}, reply)) {
+    CHECK(wire::decode(wire::encode(part)));
+    line += part.text;
+  }
+  CHECK(runtime::reply_from_line(line) == reply);
+}
+
+}  // namespace
+
+extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
+  static const supervisor::NodeStatus kStatus = report::degraded();
+  const std::string line(reinterpret_cast<const char*>(data), size);
+  if (const auto reply = runtime::reply_from_line(line)) check_delivery(*reply);
+  const auto request = runtime::request_from_line(line);
+  if (!request) return 0;
+  CHECK(runtime::request_from_line(to_line(*request)) == request);
+  check_delivery(runtime::answer(*request, kStatus, report::kVerifier, [&](const auto&) { CHECK(!only_reads(*request)); }));
+  return 0;
+}
