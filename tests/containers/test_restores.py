@@ -104,3 +104,21 @@ def test_a_restore_names_the_segment_that_stops_it(single, damage):
     assert node.ctl("status").returncode != 0
     node.exec("rm", f"{PGDATA}/restored-incomplete")
     single.wait_healthy()
+
+
+@pytest.mark.slow
+def test_a_timeline_of_unknown_origin_gets_standbys(single):
+    """Nothing in the store tells where the backup's timeline began, so the new cluster's history is incomplete."""
+    store = folder_store(single)
+    node = start_with_backup(single)
+    commit(restored(single), 1)
+    lost = [*store.glob("archive/main/*/*.history"), *store.glob("archive/main/*/00000002*/*")]
+    node.exec("fluxpgctl", "backup", "now", "full")
+    node.exec("supervisorctl", "stop", "backup")  # it would heal the store
+    commit(node, 2)
+    for file in lost:
+        file.unlink()
+    lose_all_nodes(single, [node, single.add(), single.add()], RESTORE="latest", EXPECTED_NODES=3)
+    single.wait_healthy()
+    single.switch_over()
+    assert numbers(single.wait_healthy()) == [1, 2]
