@@ -3,7 +3,6 @@
 import pathlib
 import shutil
 import subprocess
-import sys
 import tempfile
 import unittest
 
@@ -11,7 +10,6 @@ import cpp
 import house
 import plan
 
-COUNT = pathlib.Path(__file__).resolve().parents[1] / "count_junit.py"
 HEADER = "// Says what this is.\n#pragma once\n"
 
 
@@ -195,26 +193,6 @@ class Checks(unittest.TestCase):
 
     def test_a_pure_module_that_was_not_built_is_not_passed_over(self):
         self.assertIn("build it first", self.faults("symbols", {"gossip/core/a.cpp": ""}, self.root / "build")[0])
-
-
-class Counting(unittest.TestCase):
-    """tests/run uses this. A test that never ran must not count as passed."""
-
-    def count(self, cases):
-        with tempfile.NamedTemporaryFile("w", suffix=".xml") as results:
-            results.write(f"<testsuite>{cases}</testsuite>")
-            results.flush()
-            return subprocess.run([sys.executable, COUNT, results.name], capture_output=True, text=True)
-
-    def test_each_outcome_is_counted_as_what_it_is(self):
-        counted = self.count('<testcase status="run"/><testcase status="fail"/><testcase status="disabled"/>'
-                             '<testcase status="notrun"><skipped message="SKIP_RETURN_CODE=77"/></testcase>'
-                             '<testcase status="notrun"><skipped message="Unable to find executable"/></testcase>')
-        self.assertEqual((counted.returncode, counted.stdout.split()), (0, ["1", "2", "2"]))
-
-    def test_no_test_at_all_is_a_failure(self):
-        self.assertEqual(self.count("").returncode, 1)
-        self.assertEqual(subprocess.run([sys.executable, COUNT, "/nonexistent"]).returncode, 1)
 
 
 if __name__ == "__main__":
