@@ -109,3 +109,15 @@ def test_primary_with_a_hung_patroni_loses_no_commit(cluster):
     new = cluster.wait_streaming(standbys)
     writer.stop()
     assert writer.missing(new) == []
+
+
+@pytest.mark.slow
+def test_loss_of_two_of_five_nodes_keeps_all_commits(make_cluster):
+    cluster = make_cluster(5)
+    old = cluster.wait_healthy()
+    wait_until("two standbys confirm each commit", lambda: old.sql("SHOW synchronous_standby_names").startswith("ANY 2"))
+    writer = cluster.writer()
+    cluster.kill(old, cluster.standbys()[0])
+    new = cluster.wait_streaming()
+    writer.wait_for_more()
+    assert writer.missing(new) == []
