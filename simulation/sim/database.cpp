@@ -120,6 +120,11 @@ void Simulation::perform(std::size_t index, const supervisor::SwitchOver&) {
 
 void Simulation::perform(std::size_t index, const supervisor::CloneReplica&) {
   queue_.in(milliseconds(20), [this, index, life = hosts_[index].life] {
+    if (replication_) {
+      if (!hosts_[index].patroni || replication_->primary().value_or(index) == index) return;  // Patroni refuses
+      replication_->lose_disk(index);
+      replication_->start(index);
+    }
     feed(index, life, supervisor::CloneStarted{});
     feed(index, life, supervisor::ReplicaSeen{false});
   });

@@ -1,5 +1,6 @@
 #include "supervisor/core/postgres/database/replica_clone.hpp"
 
+#include "supervisor/core/postgres/database/database.hpp"
 #include "tests/supervisor/fixture.hpp"
 
 namespace fluxpg::supervisor {
@@ -61,6 +62,28 @@ TEST_F(ReplicaCloneTest, ClonesDataOfAnAbandonedCluster) {
   EXPECT_EQ(round(clone), 1U) << "Patroni did not answer";
   core.persistent.clones_postgres = false;
   EXPECT_EQ(round(clone), 0U);
+}
+
+TEST_F(ReplicaCloneTest, AbandonedDataThatWasElectedIsKept) {
+  Database database;
+  const auto still_clones = [&](const std::string& leader, const std::string& promoted) {
+    core.etcd.put("/service/app/leader", leader);
+    core.etcd.put("/service/app/sync", R"({"leader":")" + promoted + R"("})");
+    for (int second = 0; second < 20; ++second, core.pass(seconds(1))) {
+      database.tick(core.now, core.observed(), false, core.out);
+      for (const Asked& one : core.asked()) {
+        if (const auto* step = std::get_if<FailoverStep>(&one.purpose))
+          database.take(*step, {core.now, core.observed(), core.etcd.answer(one.call)}, core.out);
+      }
+    }
+    return core.persistent.clones_postgres;
+  };
+  core.persistent.clones_postgres = true;
+  core.postgres.role = PostgresRole::kPrimary;
+  EXPECT_TRUE(still_clones("n2", "n1"));
+  EXPECT_TRUE(still_clones("n1", record::kLostPrimary)) << "the leader key is left from the old cluster";
+  EXPECT_FALSE(still_clones("n1", "n1"));
+  EXPECT_FALSE(database.clone().doing());
 }
 
 TEST_F(ReplicaCloneTest, NeedsPrimary) {

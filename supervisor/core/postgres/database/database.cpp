@@ -5,6 +5,14 @@ namespace fluxpg::supervisor {
 void Database::tick(const Now& now, const Observation& observed, bool is_remover, Effects& out) {
   OfCluster& c = of_cluster_;
   c.defaults.tick(now, observed, is_remover, out);
+  // Data of an abandoned cluster can be the last copy, and win the election. Then it is the database, and must not wait for a clone.
+  if (observed.state.clones_postgres && observed.postgres.role == PostgresRole::kPrimary && c.failover.holds_leader_key(observed) &&
+      cluster().sync_primary == observed.config.name) {
+    NodeState next = observed.state;
+    next.clones_postgres = false;
+    out.become(std::move(next));
+    c.clone.handle(ReplicaSeen{false});
+  }
   c.clone.tick(now, observed, out);
   c.setup.tick(now, observed, out);
   c.failover.tick(now, observed, out);
