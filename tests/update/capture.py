@@ -11,9 +11,12 @@ import pathlib
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "containers"))
-from cluster import QUICK, ROOT, Cluster, http  # noqa: E402
+from cluster import ROOT, Cluster, http  # noqa: E402
 from releases import released_image  # noqa: E402
 from waiting import wait_until  # noqa: E402
+
+# Shortens an eviction, with settings that every release knows.
+QUICK = {"flux": {"poll_period": "2s"}, "listing": {"absence_window": "10s"}, "rules": {"dead_for_unlisted": "5s"}}
 
 
 def etcd_values(node):

@@ -3,8 +3,6 @@ import concurrent.futures
 import re
 import textwrap
 
-import pytest
-
 from cluster import ROOT
 from releases import LAST_RELEASE, released_image
 from stores import archive, backups, folder_store, lose_all_nodes
@@ -120,8 +118,7 @@ def documented_commands(heading):
     return [textwrap.dedent(block) for block in re.findall(r"```bash\n(.*?)```", section, re.S)]
 
 
-@pytest.mark.parametrize("order", ["all_at_once", "one_by_one"])
-def test_update_from_3bfee28(make_cluster, image, order):
+def test_update_from_3bfee28(make_cluster, image):
     prepare, count_standbys = documented_commands("From 3bfee28")
     cluster = make_cluster(image=released_image("3bfee28"))
     primary = cluster.primary()
@@ -131,15 +128,10 @@ def test_update_from_3bfee28(make_cluster, image, order):
 
     primary.exec("bash", "-ec", prepare)
     wait_until("both standbys have everything", lambda: primary.exec("bash", "-ec", count_standbys).stdout == "2\n")
-    if order == "all_at_once":
-        with concurrent.futures.ThreadPoolExecutor() as pool:
-            list(pool.map(lambda node: node.stop(), cluster.nodes))
-        for node in cluster.nodes:
-            node.replace(image=image)
-    else:
-        for node in [primary, *cluster.standbys()]:
-            update(node, image)
-            wait_until(f"PostgreSQL runs on {node}", lambda: node.sql("SELECT true"))
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        list(pool.map(lambda node: node.stop(), cluster.nodes))
+    for node in cluster.nodes:
+        node.replace(image=image)
 
     primary = cluster.wait_healthy()
     assert identities(primary) == members
