@@ -19,7 +19,6 @@ find_program(CCACHE ccache)
 if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
   set(CMAKE_CXX_COMPILER_LAUNCHER ${CCACHE})
 endif()
-add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)  # a failed check names its file from the root of the repository
 if(FLUXPG_SANITIZE)
   add_compile_options(-fsanitize=${FLUXPG_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
   add_link_options(-fsanitize=${FLUXPG_SANITIZE})
