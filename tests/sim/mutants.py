@@ -27,6 +27,7 @@ UNIT_TESTS = {
     "founds-beside-etcd-data": (CORE, "MissingThirdNode.BlocksIfItIsUnlistedAndHasEtcdData"),
     "gives-up-as-founders-return": (CORE, "StartedPlan.ReturningFounderRestartsPatience"),
     "restarts-a-given-up-plan": (CORE, "AbandonedPlan.IsNeverPromisedOrStartedAgain"),
+    "recovers-while-a-majority-lives": (CORE, "Recover.IsRefusedWithLeaderOrLiveMajority"),
     "victim-votes": (VERDICT, "Tally.MemberUnderBallotMayOnlyVeto"),
     "late-votes-count": (CORE, "BallotThroughEtcd.VoteReadAfterTimeLimitDoesNotCount"),
     "asks-by-etcd-at-once": (CORE, "BallotThroughEtcd.IsNotWrittenIfGossipDeliversVotes"),

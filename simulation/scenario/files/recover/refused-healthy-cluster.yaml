@@ -2,7 +2,6 @@
 # Both are refused.
 runs: [sim]
 lasts: 8m
-kills: [recovers-while-a-majority-lives]
 faults:
   - {at: 10s, fault: recover, on: node-0, to: [node-1, node-2]}
   - {at: 1m, fault: host-vanishes, on: node-2}
