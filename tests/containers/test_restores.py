@@ -20,6 +20,7 @@ def commit(node, n):
     return archive(node)
 
 
+@pytest.mark.slow
 def test_a_dropped_table_is_restored_beside_the_cluster(single):
     with s3_store(single):
         node = start_with_backup(single)

@@ -98,6 +98,7 @@ def forms(secret):
     return [secret.encode(), *(base64.b64encode(b"x" * before + secret.encode())[4:-4] for before in range(3))]
 
 
+@pytest.mark.slow
 def test_nothing_secret_crosses_the_network(make_cluster):
     """Covers the first start, an application without TLS beside each node, a failover and a switchover."""
     cluster = make_cluster(start=False)
