@@ -27,6 +27,7 @@ class DatabaseNode(Node):
 
     def write_files(self):
         self.settings = {"patroni.manage": True, "haproxy.config_file": f"{self.home}/servers.cfg", "haproxy.socket": f"{self.home}/run/haproxy.sock",
+                         "postgres.synchronous": "off",  # the Patroni of Debian 12 has no quorum mode
                          "postgres.data_dir": "/var/lib/postgresql/data", "postgres.major": int(BINARIES.split("/")[4])}
         super().write_files()
         for folder in ("pg", "pg/data", "pg-run"):
