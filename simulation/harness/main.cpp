@@ -2,6 +2,7 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <chrono>
+#include <cstdlib>
 #include <functional>
 #include <iostream>
 #include <random>
@@ -101,8 +102,9 @@ int run_program(int argc, char** argv) {
   app.set_version_flag("--version", std::string("fluxpg-harness ") + FLUXPG_VERSION);
   app.footer(
       "Exit codes: 0 passed, 1 a violation, 64 a mistake in a file or in the command, 69 Docker, image, memory or permission is missing.");
+  if (const char* image = std::getenv("FLUXPG_IMAGE"); image != nullptr && *image != 0) wanted.options.image = image;
   const auto add_options = [&wanted](CLI::App* command) {
-    command->add_option("--image", wanted.options.image, "image of the nodes")->envname("FLUXPG_IMAGE")->capture_default_str();
+    command->add_option("--image", wanted.options.image, "image of the nodes")->capture_default_str();
     command->add_option("--set", wanted.options.environment, "environment of every node, such as SYNCHRONOUS=off; may be repeated")
         ->type_name("NAME=VALUE")
         ->allow_extra_args(false);  // otherwise it would take the scenario files, too
