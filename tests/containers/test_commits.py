@@ -45,7 +45,7 @@ def test_new_primary_waits_for_standbys_then_says_that_it_is_alone(make_cluster)
     cluster = make_cluster(settings=QUICK)
     old, standbys = cluster.wait_healthy(), cluster.standbys()
     old.sql("CREATE TABLE t (n bigint)")
-    run("docker", "pause", old.container)  # it must not see its standbys go
+    send(old, "STOP", "$(supervisorctl pid patroni)")  # it must not see its standbys go
     for node in standbys:
         replication_into(node, works=False)
     old.kill()
