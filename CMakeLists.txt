@@ -39,8 +39,8 @@ find_package(tl-expected CONFIG REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(tinyxml2 CONFIG REQUIRED)
 find_package(prometheus-cpp CONFIG REQUIRED COMPONENTS core)
-find_package(PostgreSQL)  # only the harness needs it and the next one, and the image is built without them
-pkg_check_modules(nfqueue IMPORTED_TARGET libnetfilter_queue)
+find_package(PostgreSQL REQUIRED)
+pkg_check_modules(nfqueue IMPORTED_TARGET libnetfilter_queue)  # only the harness needs it, and the image is built without it
 pkg_check_modules(sodium REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(httplib REQUIRED IMPORTED_TARGET cpp-httplib)
 find_package(msgpack-cxx CONFIG QUIET)

@@ -7,7 +7,7 @@ FROM ${BASE} AS build
 RUN apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
       g++ cmake ninja-build pkg-config \
       cppzmq-dev libzmq3-dev libmsgpack-cxx-dev libcurl4-openssl-dev libssl-dev nlohmann-json3-dev libyaml-cpp-dev libspdlog-dev \
-      libcli11-dev libexpected-dev libsodium-dev prometheus-cpp-dev libcpp-httplib-dev libtinyxml2-dev \
+      libcli11-dev libexpected-dev libsodium-dev prometheus-cpp-dev libcpp-httplib-dev libtinyxml2-dev libpq-dev \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
 COPY CMakeLists.txt ./
@@ -32,7 +32,8 @@ RUN groupadd -r -g 999 postgres && useradd -r -u 999 -g postgres -d /var/lib/pos
     && mkdir -p /etc/postgresql-common && echo 'create_main_cluster = false' > /etc/postgresql-common/createcluster.conf \
     && apt-get update && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends -o Dpkg::Options::=--force-confold \
       postgresql-${PG_MAJOR} postgresql-${PG_MAJOR}-pgvector etcd-server etcd-client patroni python3-etcd haproxy supervisor ca-certificates patch \
-      pgbackrest \
+      pgbackrest pgbouncer locales \
+    && localedef -i en_US -f UTF-8 -A /usr/share/locale/locale.alias en_US.UTF-8 \
     && rm -rf /var/lib/apt/lists/* /etc/patroni/dcs.yml
 COPY --from=build /libraries /tmp/libraries
 RUN apt-get update && xargs -a /tmp/libraries apt-get install -y --no-install-recommends && rm -rf /var/lib/apt/lists/*

@@ -121,6 +121,11 @@ void layout(A& a, Is<gossip::StatusLine> auto& v) {
 }
 
 template <class A>
+void layout(A& a, Is<gossip::Bulletin> auto& v) {
+  a(v.from, Text{v.topic, kMaxName}, Text{v.text, kMaxBulletin});
+}
+
+template <class A>
 void layout(A& a, Is<verdict::Electorate> auto& v) {
   a(v.cluster, List{v.voters, kMaxVoters});
 }

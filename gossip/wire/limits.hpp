@@ -24,6 +24,8 @@ constexpr std::size_t kMaxReason = 512;   // why, reason, outcome
 // One part of an answer to fluxpgctl: about as much as a frame has room for.
 constexpr std::size_t kMaxStatusLine = 60'000;
 
+constexpr std::size_t kMaxBulletin = 16'000;
+
 // All fields of newer versions in one NodeInfo together. Every node stores them for every member.
 constexpr std::size_t kMaxUnknown = 512;
 

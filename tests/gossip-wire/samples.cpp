@@ -160,6 +160,7 @@ struct Maker {
   void fill(verdict::FoundingPromise& v) { v = {number(), text(128), id<NodeId>(), coin(), text(512)}; }
   void fill(verdict::FoundingStart& v) { v = {plan()}; }
   void fill(StatusLine& v) { v = {id<Nonce>(), small<std::uint32_t>(), text(1000)}; }
+  void fill(Bulletin& v) { v = {id<NodeId>(), text(64), text(1000)}; }
 };
 
 template <std::size_t Index = 0>
@@ -213,6 +214,7 @@ std::vector<std::pair<std::string, Message>> fixed_messages() {
       {"founding-promise", verdict::FoundingPromise{3, "f00d", b, false, "counts 5 nodes"}},
       {"founding-start", verdict::FoundingStart{plan}},
       {"status-line", StatusLine{nonce, 2, R"({"verb":"status"})"}},
+      {"bulletin", Bulletin{a, "vitals", "{}"}},
   };
 }
 

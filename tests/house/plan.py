@@ -15,7 +15,12 @@ PURE_DISCOVERY = [name + ".hpp" for name in DISCOVERY_PURE]
 ETCD_TYPES = "etcdctl-adapter/types.hpp"
 FACTS = ["supervisor/core/record", *GOSSIP, *PURE_DISCOVERY, ETCD_TYPES]
 OBSERVED = [*FACTS, "supervisor/core/interface", "supervisor/core/observation"]
+SERVICES = []  # folders of supervisor/daemon; each may include those before it
+SERVICE_BASE = [*FACTS, "supervisor/core/interface", "base/http",
+                *("supervisor/daemon/" + name for name in ("render", "report", "config", "platform", "processes", "status", "service"))]
 ARROWS = {
+    "supervisor/daemon/service": SERVICE_BASE,
+    **{"supervisor/daemon/" + name: [*SERVICE_BASE, *("supervisor/daemon/" + other for other in SERVICES[:i])] for i, name in enumerate(SERVICES)},
     "base": [],
     "base/http": [],
     "gossip/verdict": [],
@@ -41,7 +46,7 @@ ARROWS = {
     "supervisor/daemon/platform": ["supervisor/daemon/config", "supervisor/core/interface", "base/http"],
     "supervisor/daemon/processes": ["supervisor/daemon/platform", "supervisor/daemon/config", "supervisor/core/interface", "supervisor/daemon/render", "gossip/net", "base/http"],
     "supervisor/daemon/status": ["supervisor/daemon/platform", "supervisor/core/interface", "supervisor/daemon/report", *GOSSIP, "gossip/wire/limits.hpp"],
-    "supervisor/daemon/runtime": [*FACTS, *AGENT, *("supervisor/daemon/" + name for name in ("config", "platform", "processes", "status")),
+    "supervisor/daemon/runtime": [*FACTS, *AGENT, *("supervisor/daemon/" + name for name in ("config", "platform", "processes", "status", "service", *SERVICES)),
                            "gossip/net", "gossip/wire", "discovery", "etcdctl-adapter", "base/http"],
     "supervisor/cli": ["supervisor/daemon/status/status_protocol.hpp", "supervisor/daemon/status/status_messages.hpp", *GOSSIP, "gossip/net", "gossip/wire",
                        "discovery", "base/http"],

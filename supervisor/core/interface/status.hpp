@@ -10,6 +10,7 @@
 #include "base/names.hpp"
 #include "gossip/core/member.hpp"
 #include "supervisor/core/interface/majority_loss.hpp"
+#include "supervisor/core/interface/vitals.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
 #include "supervisor/core/record/record.hpp"
 
@@ -42,7 +43,8 @@ struct MemberRow {
   PostgresRole postgres = PostgresRole::kUnknown;
   discovery::Presence listed = discovery::Presence::kUnknown;
   std::string version;
-  std::string note;  // one sentence, such as "live but unlisted"; empty: nothing special
+  std::string note;                   // one sentence, such as "live but unlisted"; empty: nothing special
+  std::optional<Vitals> vitals = {};  // nullopt: it sends none, because it is silent or of an older release
 };
 
 struct MatrixLink {

@@ -1,4 +1,4 @@
-// Keeps functions that the runtime will call later, sorted by time.
+// Keeps functions that the runtime will call later, at a time or when a descriptor is ready.
 #pragma once
 
 #include <functional>
@@ -19,7 +19,20 @@ class Timers {
     for (auto& [when, what] : due) what();
   }
 
+  struct Wait {
+    short events = 0;  // of poll()
+    std::function<void()> what;
+  };
+  // Calls `what` once, perhaps too early. Call forget() before the descriptor is closed.
+  void when_ready(int descriptor, short events, std::function<void()> what) { waits_[descriptor] = {events, std::move(what)}; }
+  void forget(int descriptor) { waits_.erase(descriptor); }
+  const std::map<int, Wait>& waits() const { return waits_; }
+  void ready(int descriptor) {
+    if (auto wait = waits_.extract(descriptor)) wait.mapped().what();
+  }
+
  private:
+  std::map<int, Wait> waits_;
   std::multimap<TimePoint, std::function<void()>> waiting_;
 };
 

@@ -142,6 +142,7 @@ StatusReply Daemon::answer_status(const StatusRequest& request) {
     const std::string why = address_.trouble().empty() ? "it does not know its own address yet." : address_.trouble();
     return answer_while_starting(request, settings_.app, why);
   }
+  if (auto reply = node_->ask_services(request)) return std::move(*reply);
   return answer(request, node_->snapshot(), *identity_, [this](supervisor::OperatorCommand says) { context_.feed(std::move(says)); });
 }
 
@@ -154,6 +155,8 @@ void Daemon::wait() {
   for (const auto& w : http_.waits()) {
     fds.push_back({w.fd, static_cast<short>((w.readable ? POLLIN : 0) | (w.writable ? POLLOUT : 0)), 0});
   }
+  const std::size_t awaited = fds.size();
+  for (const auto& [fd, wait] : timers_.waits()) fds.push_back({fd, wait.events, 0});
   const auto status = static_cast<std::ptrdiff_t>(fds.size());
   for (const auto& w : status_->waits()) {
     fds.push_back({w.fd, static_cast<short>((w.readable ? POLLIN : 0) | (w.writable ? POLLOUT : 0)), 0});
@@ -172,6 +175,9 @@ void Daemon::wait() {
   const auto ready = [](const pollfd& fd) { return fd.revents != 0; };
   asked_ = std::any_of(fds.begin() + status, fds.begin() + status_end, ready);
   gossiped_ = std::any_of(fds.begin() + status_end, fds.end(), ready);
+  for (std::size_t i = awaited; i < static_cast<std::size_t>(status); ++i) {
+    if (ready(fds[i])) timers_.ready(fds[i].fd);
+  }
 }
 
 void Daemon::work() {

@@ -76,6 +76,11 @@ Node::Node(const Context& context, ProcessControl& control, Parts parts)
       settings_check_(context),
       replica_check_(context),
       reach_(context, [this] { return reachable_peers(); }),
+      services_(context, control, self_,
+                {parts_.identity->id(), [this] { return agent_->snapshot(context_.now()); },
+                 [this](const Endpoint& to, const gossip::Bulletin& bulletin) {
+                   perform(supervisor::Send{to, bulletin});
+                 }}),
       hosts_trouble_(context.log, context.settings.hosts_file + " can be written again.") {}
 
 std::string Node::open_all() {
@@ -93,6 +98,7 @@ std::string Node::open_all() {
       std::move(config),
       [this](gossip::Route route, gossip::Message message) {
         if (const auto* question = std::get_if<gossip::StatusLine>(&message)) return answer(route, *question);
+        if (const auto* bulletin = std::get_if<gossip::Bulletin>(&message)) return services_.take(*bulletin);
         context_.feed(supervisor::MessageReceived{route, std::move(message)});
       },
       [this](const Endpoint& endpoint, bool refused) {
@@ -108,6 +114,7 @@ std::string Node::open_all() {
   if (context_.settings.patroni_manage) {
     settings_check_.start();
     replica_check_.start();
+    services_.start();
   }
   return "";
 }
@@ -181,7 +188,7 @@ void Node::drive(Inbox& inbox, bool gossiped) {
     // ZeroMQ signals new messages only once, and sending can use up that signal; so check for
     // messages again.
     drive_transport();
-  } while (!inbox.empty());
+  } while (!inbox.empty() || sent_);
 }
 
 void Node::drive_transport() {
@@ -190,7 +197,9 @@ void Node::drive_transport() {
   transport_due_ = now + transport_->wait_at_most();
 }
 
-TimePoint Node::next_deadline() const { return std::min({agent_->next_deadline(), poll_->next_deadline(), transport_due_}); }
+TimePoint Node::next_deadline() const {
+  return sent_ ? context_.now().boot : std::min({agent_->next_deadline(), poll_->next_deadline(), transport_due_});
+}
 
 void Node::handle(const supervisor::Input& input) {
   for (const auto& action : agent_->handle(context_.now(), input)) {
@@ -283,7 +292,7 @@ std::vector<Reach::Peer> Node::reachable_peers() const {
 }
 
 supervisor::NodeStatus Node::snapshot() const {
-  auto snapshot = agent_->snapshot(context_.now());
+  auto snapshot = services_.status();
   const auto add_problem = [&snapshot](const std::string& problem) {
     if (problem.empty()) return;
     snapshot.problems.push_back(problem);

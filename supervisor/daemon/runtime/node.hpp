@@ -25,6 +25,7 @@
 #include "supervisor/daemon/processes/switchover.hpp"
 #include "supervisor/daemon/processes/wal_receiver.hpp"
 #include "supervisor/daemon/runtime/reach.hpp"
+#include "supervisor/daemon/runtime/services.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
 
 namespace fluxpg::runtime {
@@ -52,6 +53,7 @@ class Node {
   std::vector<int> descriptors() const { return transport_->descriptors(); }
 
   supervisor::NodeStatus snapshot() const;
+  std::optional<StatusReply> ask_services(const StatusRequest& request) { return services_.answer(request); }
   bool stopped() const { return agent_->stopped(); }
   // True if the state could not be saved to disk. The daemon must then stop, and start again with
   // the state that is on disk.
@@ -101,6 +103,7 @@ class Node {
   SettingsCheck settings_check_;
   ReplicaCheck replica_check_;
   Reach reach_;
+  Services services_;
   Trouble hosts_trouble_;
   supervisor::WriteHosts hosts_;  // what /etc/hosts should say
   bool retries_hosts_ = false;

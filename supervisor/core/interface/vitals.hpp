@@ -1,0 +1,20 @@
+// What a node has measured of its own PostgreSQL and disk.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+namespace fluxpg::supervisor {
+
+struct Vitals {
+  bool answers = false;  // a new session gets an answer, even if that is "too many clients"
+  bool commits = false;  // it is the primary, and a new session can commit
+  bool streams = false;  // it is a standby, and its WAL receiver works
+  std::uint64_t received_lsn = 0;
+  std::uint64_t replayed_lsn = 0;
+  std::optional<std::uint64_t> lag_bytes;  // of a standby's replay
+  std::optional<double> lag_seconds;       // for how long the primary has had WAL that this standby has not replayed
+  std::uint64_t free_bytes = 0;            // on PostgreSQL's volume
+};
+
+}  // namespace fluxpg::supervisor

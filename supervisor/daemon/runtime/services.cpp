@@ -1,0 +1,47 @@
+#include "supervisor/daemon/runtime/services.hpp"
+
+#include <utility>
+
+namespace fluxpg::runtime {
+
+Services::Services(const Context& context, ProcessControl& control, const Self& self, Host host)
+    : host_(std::move(host)),
+      board_(
+          host_.id, [&context] { return context.now().boot; },
+          [this](const gossip::Bulletin& bulletin) {
+            for (const Endpoint& peer : peers_) host_.send(peer, bulletin);
+          }),
+      surroundings_{context, control, self, board_, [this] { return status(); }, [this](const auto& request) { return answer(request); }} {}
+
+void Services::start() {
+  surroundings_.context.later({}, [this] { look(); });
+}
+
+void Services::look() {
+  const supervisor::NodeStatus seen = status();
+  peers_.clear();
+  for (const supervisor::MemberRow& member : seen.members) {
+    const bool may_listen = member.gossip == gossip::State::kAlive || member.gossip == gossip::State::kSuspect;
+    const auto endpoint = endpoint_from_text(member.endpoint);
+    if (may_listen && endpoint && member.node != seen.self) peers_.push_back(*endpoint);
+  }
+  for (const auto& service : services_) service->look(seen);
+  board_.tick();
+  surroundings_.context.later(seconds(1), [this] { look(); });
+}
+
+supervisor::NodeStatus Services::status() const {
+  supervisor::NodeStatus seen = host_.agent_status();
+  for (const auto& service : services_) service->describe(seen);
+  if (!seen.problems.empty() && seen.health == supervisor::Health::kHealthy) seen.health = supervisor::Health::kDegraded;
+  return seen;
+}
+
+std::optional<StatusReply> Services::answer(const StatusRequest& request) {
+  for (const auto& service : services_) {
+    if (auto reply = service->answer(request)) return reply;
+  }
+  return std::nullopt;
+}
+
+}  // namespace fluxpg::runtime

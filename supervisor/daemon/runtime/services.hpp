@@ -1,0 +1,38 @@
+// Runs the services of a node, and carries their bulletins.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <vector>
+
+#include "supervisor/daemon/service/service.hpp"
+
+namespace fluxpg::runtime {
+
+class Services {
+ public:
+  struct Host {
+    NodeId id;
+    std::function<supervisor::NodeStatus()> agent_status;
+    std::function<void(const Endpoint&, const gossip::Bulletin&)> send;
+  };
+  Services(const Context& context, ProcessControl& control, const Self& self, Host host);
+  Services(const Services&) = delete;
+  Services& operator=(const Services&) = delete;
+
+  void start();
+  void take(const gossip::Bulletin& bulletin) { board_.take(bulletin); }
+  supervisor::NodeStatus status() const;
+  std::optional<StatusReply> answer(const StatusRequest& request);
+
+ private:
+  void look();
+
+  Host host_;
+  std::vector<Endpoint> peers_;
+  BulletinBoard board_;
+  Surroundings surroundings_;
+  std::vector<std::unique_ptr<Service>> services_;
+};
+
+}  // namespace fluxpg::runtime

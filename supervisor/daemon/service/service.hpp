@@ -1,0 +1,40 @@
+// A part of the daemon that cares for the running database, and has no say in membership or elections.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "supervisor/core/interface/status.hpp"
+#include "supervisor/daemon/platform/context.hpp"
+#include "supervisor/daemon/processes/node_files.hpp"
+#include "supervisor/daemon/processes/process_control.hpp"
+#include "supervisor/daemon/service/bulletin_board.hpp"
+#include "supervisor/daemon/status/status_protocol.hpp"
+
+namespace fluxpg::runtime {
+
+// Outlives the services.
+struct Surroundings {
+  const Context& context;
+  ProcessControl& control;
+  const Self& self;
+  BulletinBoard& board;
+  // The agent's view at this moment, with what the services add. Not for constructors or describe().
+  std::function<supervisor::NodeStatus()> status;
+  // Hands a request to the other services, as if fluxpgctl had sent it.
+  std::function<std::optional<StatusReply>(const StatusRequest&)> ask;
+};
+
+class Service {
+ public:
+  virtual ~Service() = default;
+  // Called once a second, with Surroundings::status.
+  virtual void look(const supervisor::NodeStatus&) {}
+  // Adds what this service knows, without I/O. A problem makes the node DEGRADED.
+  virtual void describe(supervisor::NodeStatus&) const {}
+  // nullopt: the verb is not this service's.
+  virtual std::optional<StatusReply> answer(const StatusRequest&) { return std::nullopt; }
+};
+
+}  // namespace fluxpg::runtime
