@@ -47,6 +47,7 @@ class Agent::Impl {
   bool take(const Now&, const StopRequested& input) { return observer_.take(input), true; }
   bool take(const Now&, const SwitchoverAnswered& input) { return leave_.answered(input, state_, out_), true; }
   bool take(const Now& now, const WalReceiverEnded& input) { return database_.take(now, input, out_), true; }
+  bool take(const Now& now, const PrimarySick& input) { return database_.take(now, input); }
   bool take(const Now&, const SetupStepEnded& input) { return database_.take(input), true; }
   bool take(const Now&, const ReplicaSeen& input) { return database_.take(input), true; }
   bool take(const Now&, const CloneStarted&);

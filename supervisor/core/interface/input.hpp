@@ -104,8 +104,13 @@ struct CloneStarted {};
 struct PostgresSettingsChecked {
   std::string error;
 };
+// This primary cannot commit, and another node might. A zero `node` ends the doubt, and so do 5 s without a repetition.
+struct PrimarySick {
+  NodeId node;
+  std::string why;
+};
 using Input = std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown, EtcdReplied, HostStatus, PostgresSeen,
                            PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, SwitchoverAnswered, WalReceiverEnded,
-                           SetupStepEnded, ReplicaSeen, CloneStarted, PostgresSettingsChecked>;
+                           SetupStepEnded, ReplicaSeen, CloneStarted, PostgresSettingsChecked, PrimarySick>;
 
 }  // namespace fluxpg::supervisor

@@ -24,6 +24,7 @@ class Database {
   void take(PrimaryStatus tag, const EtcdReply& reply, Effects&) { of_cluster_.failover.handle(tag, reply); }
   void take(const Now& now, const PostgresReplied& input) { of_cluster_.failover.handle(now, input); }
   void take(const Now& now, const WalReceiverEnded& input, Effects& out) { of_cluster_.failover.handle(now, input, out); }
+  bool take(const Now& now, const PrimarySick& input) { return of_cluster_.failover.handle(now, input); }
   void take(const SetupStepEnded& input) { of_cluster_.setup.handle(input); }
   void take(const ReplicaSeen& input) { of_cluster_.clone.handle(input); }
 

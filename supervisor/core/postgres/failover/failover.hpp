@@ -33,6 +33,7 @@ class Failover {
   void handle(PrimaryStatus, const EtcdReply& reply) { watch_.handle(reply.now, reply.result); }
   void handle(const Now& now, const PostgresReplied& reply) { watch_.handle(now, reply); }
   void handle(const Now& now, const WalReceiverEnded& ended, Effects& out);
+  bool handle(const Now& now, const PrimarySick& sick) { return watch_.handle(now, sick); }
   TimePoint next_deadline() const { return waits() ? kNever : read_at_; }
 
   // True once this node knows its promises from before its last restart. PostgreSQL may learn the

@@ -45,6 +45,13 @@ void PrimaryWatch::handle(const Now& now, const PostgresReplied& reply) {
   suspicion_->patroni_is_silent = !reply.place;
 }
 
+bool PrimaryWatch::handle(const Now& now, const PrimarySick& sick) {
+  const bool news = sick.node != reported_.node;
+  reported_ = sick;
+  reported_at_ = now.boot;
+  return news;
+}
+
 bool PrimaryWatch::is_dead(const Now& now) const {
   if (!suspicion_) return false;
   if (!holds(Guard::kPrimaryIsAsked)) return true;

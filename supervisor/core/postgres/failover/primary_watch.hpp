@@ -14,6 +14,8 @@ class PrimaryWatch {
   void tick(const Now& now, const Observation& observed, const std::string& primary, Effects& out);
   void handle(const Now& now, const etcd::Result& status);
   void handle(const Now& now, const PostgresReplied& reply);
+  // True if that is news.
+  bool handle(const Now& now, const PrimarySick& sick);
 
   // True while gossip does not hear the primary.
   bool suspects() const { return suspicion_.has_value(); }
@@ -32,6 +34,8 @@ class PrimaryWatch {
     RequestId patroni_asked = {};
   };
   std::optional<Suspicion> suspicion_;
+  PrimarySick reported_;
+  TimePoint reported_at_{};
 };
 
 }  // namespace fluxpg::supervisor
