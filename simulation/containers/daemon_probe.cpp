@@ -40,8 +40,9 @@ std::string exchange_line(const std::string& path, const std::string& question) 
 
 std::string text_of(const Json& value) { return value.is_string() ? value.get<std::string>() : ""; }
 
-DaemonAnswer answer_from(const Json& said) {
+DaemonAnswer answer_from(const Json& said, std::chrono::steady_clock::time_point asked) {
   DaemonAnswer out;
+  out.asked = asked;
   out.status.health = said.value("health", "");
   out.status.evictions = said.value("evictions", "");
   out.status.voters_live = said.value("voters_live", std::size_t{0});
@@ -63,11 +64,12 @@ DaemonAnswer answer_from(const Json& said) {
 
 std::optional<DaemonAnswer> ask_daemon(pid_t init) {
   const std::string path = "/proc/" + std::to_string(init) + "/root/run/fluxpg/status.sock";
+  const auto asked = std::chrono::steady_clock::now();
   try {
     const Json reply = Json::parse(exchange_line(path, "{\"verb\":\"status\",\"format\":\"json\"}\n"), nullptr, false);
     if (!reply.is_object()) return std::nullopt;
     const Json said = Json::parse(reply.value("body", ""), nullptr, false);
-    return said.is_object() ? std::optional(answer_from(said)) : std::nullopt;
+    return said.is_object() ? std::optional(answer_from(said, asked)) : std::nullopt;
   } catch (const Json::exception&) {  // a field has another type than expected
     return std::nullopt;
   }

@@ -13,6 +13,7 @@ namespace fluxpg::harness {
 
 struct DaemonAnswer {
   scenario::Status status;
+  std::chrono::steady_clock::time_point asked;  // the answer is not older
   bool leaves = false;
   // Address of a node -> "alive", "suspect", "dead" or "left".
   std::map<std::string, std::string> gossip;

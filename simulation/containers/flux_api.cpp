@@ -10,8 +10,11 @@ namespace fluxpg::harness {
 
 FluxApi::FluxApi(const Sandbox& sandbox, const std::string& image, std::size_t instances, std::size_t backends)
     : url_("http://" + sandbox.subnet() + "2:" + std::to_string(Ports::kFluxApi)), instances_(instances), rows_(backends) {
-  Words command = {
-      "docker", "run", "-d", "--name", sandbox.network() + "-flux-api", "--network", sandbox.network(), "--ip", sandbox.subnet() + "2"};
+  Words command = {"docker",    "run",
+                   "-d",        "--no-healthcheck",
+                   "--name",    sandbox.network() + "-flux-api",
+                   "--network", sandbox.network(),
+                   "--ip",      sandbox.subnet() + "2"};
   for (const std::string& word : Sandbox::label()) command.push_back(word);
   const std::string listen = "0.0.0.0:" + std::to_string(Ports::kFluxApi);
   for (const std::string& word :

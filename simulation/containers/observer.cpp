@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <fstream>
 #include <memory>
+#include <sstream>
 
 #include "simulation/containers/containers.hpp"
 #include "simulation/containers/processes.hpp"
@@ -16,6 +17,17 @@ constexpr Duration kBetweenLooks = milliseconds(250);
 constexpr Duration kConfirmationHolds = seconds(2);
 constexpr int kLateAnswers = 3;       // a single late answer only means a busy machine
 constexpr int kAnswersWithoutIt = 3;  // a single answer may be slightly older than the one before
+
+// Reads "failover took 2.10 s: notice 1.00 s, promise 0.12 s". Empty for any other line.
+FailoverParts parts_in(const std::string& line) {
+  const std::size_t colon = line.find(':', line.find(" failover took "));
+  FailoverParts parts;
+  if (colon == std::string::npos) return parts;
+  std::istringstream words(line.substr(colon + 1));
+  double time = 0;
+  for (std::string name, unit; words >> name >> time >> unit;) parts.emplace_back(name, time);
+  return parts;
+}
 }  // namespace
 
 Observer::Observer(const Machines& machines, std::map<std::string, std::vector<std::string>> phrases)
@@ -38,6 +50,7 @@ void Observer::watch(std::size_t node) {
   while (!ended_) {
     const pid_t init = machines_[node].init;
     NodeView seen;
+    seen.init = init;
     if (init != inside) {
       client = std::make_unique<http::Client>();
       inside = enter_network(init) ? init : 0;
@@ -100,6 +113,7 @@ void Observer::read_log(pid_t init, LogPosition& position) {
   for (std::string line; std::getline(in, line) && !in.eof();) {
     position.offset = in.tellg();
     const std::lock_guard lock(mutex_);
+    if (FailoverParts parts = parts_in(line); !parts.empty()) failovers_.push_back(std::move(parts));
     for (const auto& [event, phrases] : phrases_) {
       for (const std::string& phrase : phrases) {
         if (line.find(" " + phrase) != std::string::npos) ++events_[event];
@@ -110,7 +124,11 @@ void Observer::read_log(pid_t init, LogPosition& position) {
 
 NodeView Observer::view(std::size_t node) const {
   const std::lock_guard lock(mutex_);
-  return views_[node];
+  if (views_[node].init == machines_[node].init) return views_[node];
+  NodeView unseen;  // the container has ended or started since the last look
+  unseen.identity = views_[node].identity;
+  unseen.system_id = views_[node].system_id;
+  return unseen;
 }
 
 std::optional<EtcdAnswer> Observer::cluster() const {
@@ -132,6 +150,11 @@ std::uint64_t Observer::happened(const std::string& event) const {
 std::set<std::uint64_t> Observer::founded_clusters() const {
   const std::lock_guard lock(mutex_);
   return founded_;
+}
+
+std::vector<FailoverParts> Observer::failovers() const {
+  const std::lock_guard lock(mutex_);
+  return failovers_;
 }
 
 std::size_t Observer::removed_voters() const {

@@ -18,6 +18,7 @@
 namespace fluxpg::harness {
 
 struct NodeView {
+  pid_t init = 0;  // of the container that was looked at
   bool container = false;
   bool daemon = false;  // it runs, and SIGSTOP has not stopped it
   bool patroni = false;
@@ -32,6 +33,9 @@ struct NodeView {
   std::optional<std::pair<std::uint64_t, std::uint64_t>> identity;
   std::string system_id;
 };
+
+// Where the time of one failover went, as the new primary has logged it: names and seconds.
+using FailoverParts = std::vector<std::pair<std::string, double>>;
 
 class Observer {
  public:
@@ -48,6 +52,7 @@ class Observer {
   std::uint64_t happened(const std::string& event) const;
   std::set<std::uint64_t> founded_clusters() const;  // since the start of the run
   std::size_t removed_voters() const;                // from the current cluster, according to etcd's member list
+  std::vector<FailoverParts> failovers() const;      // since the start of the run
 
  private:
   struct LogPosition {
@@ -67,6 +72,7 @@ class Observer {
   std::optional<EtcdAnswer> cluster_;
   std::chrono::steady_clock::time_point confirmed_{};
   std::map<std::string, std::uint64_t> events_;
+  std::vector<FailoverParts> failovers_;
   std::set<std::uint64_t> founded_;
   std::map<std::uint64_t, int> missing_;  // voters -> how many answers in a row lacked them
   std::vector<std::thread> threads_;

@@ -43,7 +43,8 @@ int hold(nfq_q_handle*, nfgenmsg*, nfq_data* packet, void* queue) {
 
 }  // namespace
 
-PacketDelay::PacketDelay(pid_t init, Duration delay) : thread_([this, init, delay] { run(init, delay); }) {}
+PacketDelay::PacketDelay(pid_t init, Duration delay, std::uint16_t number)
+    : thread_([this, init, delay, number] { run(init, delay, number); }) {}
 
 PacketDelay::~PacketDelay() {
   ended_ = true;
@@ -52,16 +53,20 @@ PacketDelay::~PacketDelay() {
 
 // If the container or the queue is gone, packets pass without delay. The check of the fault notices
 // that.
-void PacketDelay::run(pid_t init, Duration delay) const {
+void PacketDelay::run(pid_t init, Duration delay, std::uint16_t number) const {
   if (!enter_network(init)) return;
   const std::unique_ptr<nfq_handle, int (*)(nfq_handle*)> library(::nfq_open(), ::nfq_close);
   if (!library) return;
   Queue queue{delay, {}};
-  const std::unique_ptr<nfq_q_handle, int (*)(nfq_q_handle*)> packets(::nfq_create_queue(library.get(), 0, hold, &queue),
+  const std::unique_ptr<nfq_q_handle, int (*)(nfq_q_handle*)> packets(::nfq_create_queue(library.get(), number, hold, &queue),
                                                                       ::nfq_destroy_queue);
   if (!packets) return;
   ::nfq_set_mode(packets.get(), NFQNL_COPY_META, 0);
   ::nfq_set_queue_maxlen(packets.get(), kLongestQueue);
+  // A clone sends gigabytes. Large segments stay whole, and a burst must not overflow the socket.
+  ::nfq_set_queue_flags(packets.get(), NFQA_CFG_F_GSO, NFQA_CFG_F_GSO);
+  constexpr int kBuffer = 32 << 20;
+  ::setsockopt(::nfq_fd(library.get()), SOL_SOCKET, SO_RCVBUFFORCE, &kBuffer, sizeof(kBuffer));
   std::array<char, 8192> message{};
   while (!ended_) {
     for (; !queue.held.empty() && queue.held.front().due <= Clock::now(); queue.held.pop_front())

@@ -12,17 +12,17 @@ namespace fluxpg::harness {
 
 constexpr Duration kPacketDelay = milliseconds(150);
 
-// Delays the packets that the packet filter sends to queue 0 of the container's network, as long as
+// Delays the packets that the packet filter sends to a queue of the container's network, as long as
 // this object exists.
 class PacketDelay {
  public:
-  PacketDelay(pid_t init, Duration delay);
+  PacketDelay(pid_t init, Duration delay, std::uint16_t number = 0);
   ~PacketDelay();
   PacketDelay(const PacketDelay&) = delete;
   PacketDelay& operator=(const PacketDelay&) = delete;
 
  private:
-  void run(pid_t init, Duration delay) const;
+  void run(pid_t init, Duration delay, std::uint16_t number) const;
 
   std::atomic<bool> ended_{false};
   std::thread thread_;

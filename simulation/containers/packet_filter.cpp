@@ -17,11 +17,14 @@ Words iptables(pid_t container, const char* action, const char* chain) {
 }
 
 // `--ports` matches both directions: requests to a service, and its answers.
-Words rule_of(const Cut& cut, const std::string& from) {
-  Words words = {"-s", from};
+Words rule_of(const Cut& cut, const Machine& from) {
+  Words words = {"-s", from.address()};
   if (!cut.ports.empty()) {
     std::string ports;
-    for (const int port : cut.ports) ports += (ports.empty() ? "" : ",") + std::to_string(port);
+    for (const int port : cut.ports) {
+      ports += (ports.empty() ? "" : ",") + std::to_string(port);
+      if (from.port(port) != port) ports += "," + std::to_string(from.port(port));
+    }
     words.insert(words.end(), {"-p", "tcp", "-m", "multiport", "--ports", ports});
   }
   if (cut.percent < 100) {
@@ -39,7 +42,7 @@ Words rule_of(const Cut& cut, const std::string& from) {
 // Number of packets that this link has dropped. Sends some packets first, because an idle link
 // drops none.
 std::uint64_t dropped(const Machines& machines, const Cut& cut) {
-  send_datagrams(machines[cut.from].init, machines[cut.to].address(), 100);
+  send_datagrams(machines[cut.from].init, machines[cut.to].address(), machines[cut.to].port(Ports::kPostgres), 1000);
   Words list = iptables(machines[cut.to].init, "-L", "INPUT");
   list.insert(list.end(), {"-n", "-v", "-x"});
   std::uint64_t packets = 0;
@@ -54,8 +57,8 @@ std::uint64_t dropped(const Machines& machines, const Cut& cut) {
 
 // Opening a connection needs one packet in each direction. Both are delayed.
 std::string check_delay(const Machine& from, const Machine& to) {
-  const bool late = !connects(from.init, to.address(), Ports::kPostgres, 2 * kPacketDelay - milliseconds(10));
-  const bool opens = connects(from.init, to.address(), Ports::kPostgres, seconds(4));
+  const bool late = !connects(from.init, to.address(), to.port(Ports::kPostgres), 2 * kPacketDelay - milliseconds(10));
+  const bool opens = connects(from.init, to.address(), to.port(Ports::kPostgres), seconds(4));
   return late && opens ? "" : "packets between " + from.name + " and " + to.name + (late ? " do not arrive" : " are not late");
 }
 
@@ -64,7 +67,7 @@ std::string check_delay(const Machine& from, const Machine& to) {
 void PacketFilter::change(const char* action, const Cut& cut) const {
   if (pretend_ || machines_[cut.to].init == 0) return;
   Words command = iptables(machines_[cut.to].init, action, "INPUT");
-  for (const std::string& word : rule_of(cut, machines_[cut.from].address())) command.push_back(word);
+  for (const std::string& word : rule_of(cut, machines_[cut.from])) command.push_back(word);
   must_run(command);
 }
 
@@ -90,6 +93,14 @@ void PacketFilter::remove_all() {
 }
 
 void PacketFilter::restore(std::size_t node) {
+  const std::lock_guard lock(starts_);
+  if (const Machine& machine = machines_[node]; round_trip_ > Duration{}) {
+    distances_[node] = std::make_unique<PacketDelay>(machine.init, round_trip_ / 2, 1);
+    Words command = iptables(machine.init, "-A", "PREROUTING");
+    append(command, {"-t", "mangle", "-i", "eth0", "-m", "iprange", "--src-range", machine.subnet + "11-" + machine.subnet + "254"});
+    append(command, {"-j", "NFQUEUE", "--queue-num", "1"});
+    must_run(command);
+  }
   for (const Cut& cut : cuts_) {
     if (cut.to == node) change("-A", cut);
   }
@@ -113,8 +124,8 @@ std::optional<std::string> PacketFilter::problem(const std::vector<Cut>& cuts) c
       continue;
     }
     for (const int port : cut.ports.empty() ? std::vector<int>{Ports::kGossip, Ports::kEtcdPeer, Ports::kPostgres} : cut.ports) {
-      checks.push_back(std::async(std::launch::async, [&from, &to, port] {
-        if (!connects(from.init, to.address(), port)) return std::string();
+      checks.push_back(std::async(std::launch::async, [this, &from, &to, port] {
+        if (!connects(from.init, to.address(), to.port(port), round_trip_ + milliseconds(300))) return std::string();
         return "port " + std::to_string(port) + " of " + to.name + " is still open from " + from.name;
       }));
     }
@@ -124,6 +135,15 @@ std::optional<std::string> PacketFilter::problem(const std::vector<Cut>& cuts) c
     if (const std::string problem = check.get(); !problem.empty() && !first) first = problem;
   }
   return first;
+}
+
+void PacketFilter::refuse_clients(bool refused) {
+  for (const Machine& machine : machines_) {
+    if (pretend_ || machine.init == 0) continue;
+    Words command = iptables(machine.init, refused ? "-I" : "-D", "INPUT");
+    append(command, {"-s", machine.subnet + "1", "-p", "tcp", "-j", "REJECT", "--reject-with", "tcp-reset"});
+    run(command);
+  }
 }
 
 void PacketFilter::refuse_flux_api(std::size_t node, bool refused) {

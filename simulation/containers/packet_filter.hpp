@@ -1,11 +1,15 @@
 // Cuts or degrades links between nodes, with packet filter rules in the containers' networks.
 #pragma once
 
+#include <map>
+#include <memory>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <vector>
 
 #include "simulation/containers/machines.hpp"
+#include "simulation/containers/packet_delay.hpp"
 
 namespace fluxpg::harness {
 
@@ -21,7 +25,8 @@ struct Cut {
 class PacketFilter {
  public:
   // With `pretend` nothing is cut. The self-test uses this to check that the harness notices it.
-  PacketFilter(const Machines& machines, bool pretend) : machines_(machines), pretend_(pretend) {}
+  PacketFilter(const Machines& machines, bool pretend, Duration round_trip)
+      : machines_(machines), pretend_(pretend), round_trip_(round_trip) {}
 
   // A link can be cut several times. It opens when all its cuts have ended.
   void add(const std::vector<Cut>& cuts);
@@ -34,6 +39,8 @@ class PacketFilter {
 
   // Refuses all connections of this node to the Flux API, or allows them again.
   void refuse_flux_api(std::size_t node, bool refused);
+  // The same for connections of the harness to all running nodes.
+  void refuse_clients(bool refused);
 
  private:
   void change(const char* action, const Cut& cut) const;
@@ -41,6 +48,9 @@ class PacketFilter {
   const Machines& machines_;
   std::vector<Cut> cuts_;
   bool pretend_;
+  Duration round_trip_;  // between any two nodes, besides all faults
+  std::mutex starts_;    // several containers may start at once
+  std::map<std::size_t, std::unique_ptr<PacketDelay>> distances_;
 };
 
 }  // namespace fluxpg::harness

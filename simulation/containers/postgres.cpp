@@ -58,9 +58,9 @@ Session::Session(pg_conn* connection) : connection_(connection), warning_(std::m
   ::PQsetNoticeReceiver(connection, keep_warning, warning_.get());
 }
 
-std::optional<Session> Session::open(const std::string& address, Duration deadline) {
+std::optional<Session> Session::open(const std::string& address, Duration deadline, int port) {
   const Clock::time_point end = Clock::now() + deadline;
-  const std::string options = "hostaddr=" + address + " port=" + std::to_string(Ports::kPostgres) +
+  const std::string options = "hostaddr=" + address + " port=" + std::to_string(port) +
                               " user=postgres dbname=postgres password=" + kPassword + " application_name=harness gssencmode=disable";
   Session session(::PQconnectStart(options.c_str()));
   PostgresPollingStatusType status = PGRES_POLLING_WRITING;

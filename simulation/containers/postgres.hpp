@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/time.hpp"
+#include "simulation/containers/machines.hpp"
 
 struct pg_conn;
 
@@ -26,7 +27,7 @@ struct Answer {
 class Session {
  public:
   // Nullopt if no session opens in time.
-  static std::optional<Session> open(const std::string& address, Duration deadline);
+  static std::optional<Session> open(const std::string& address, Duration deadline, int port = Ports::kPostgres);
   Answer ask(const std::string& statement, Duration deadline);
 
  private:

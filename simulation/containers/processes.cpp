@@ -43,6 +43,7 @@ Process read_process(const std::string& pid) {
   const std::string stat = content_of("/proc/" + pid + "/stat");
   if (const std::size_t name_end = stat.rfind(") "); name_end != std::string::npos) process.state = stat[name_end + 2];
   const std::string words = content_of("/proc/" + pid + "/cmdline");
+  process.title = words.substr(0, words.find('\0'));
   for (std::size_t at = 0; at < words.size() && process.command.size() < kWords;) {
     const std::size_t end = std::min(words.find('\0', at), words.size());
     const std::string word = words.substr(at, end - at);
@@ -112,12 +113,11 @@ bool connects(pid_t from, const std::string& address, int port, Duration deadlin
   return connected;
 }
 
-void send_datagrams(pid_t from, const std::string& address, int count) {
+void send_datagrams(pid_t from, const std::string& address, int port, int count) {
   std::thread([&] {
     if (!enter_network(from)) return;
-    constexpr int kDiscard = 9;
     const int descriptor = ::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    const sockaddr_in to = endpoint(address, kDiscard);
+    const sockaddr_in to = endpoint(address, port);
     for (int i = 0; i < count; ++i) ::sendto(descriptor, "", 1, 0, reinterpret_cast<const sockaddr*>(&to), sizeof(to));
     ::close(descriptor);
   }).join();

@@ -14,6 +14,7 @@ struct Process {
   pid_t pid = 0;
   char state = '?';                  // 'T': SIGSTOP has stopped it
   std::vector<std::string> command;  // its first words, without folders
+  std::string title;                 // the whole first word
   bool is(const std::string& program) const;
 };
 
@@ -29,6 +30,6 @@ bool enter_network(pid_t init);
 bool connects(pid_t from, const std::string& address, int port, Duration deadline = milliseconds(300));
 
 // Sends `count` UDP packets from that container to a port without a listener.
-void send_datagrams(pid_t from, const std::string& address, int count);
+void send_datagrams(pid_t from, const std::string& address, int port, int count);
 
 }  // namespace fluxpg::harness

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/ids.hpp"
+#include "simulation/containers/disk.hpp"
 #include "simulation/containers/failure.hpp"
 
 namespace fluxpg::harness {
@@ -14,6 +15,7 @@ namespace fluxpg::harness {
 namespace {
 
 constexpr const char* kLabel = "fluxpg-harness";
+const std::filesystem::path kFolders = "/var/lib/fluxpg-harness";
 constexpr int kFirstSubnet = 64;  // of 198.18.0.0/16; other tests use lower numbers
 constexpr int kLastSubnet = 95;
 constexpr std::uint64_t kMemoryOfNode = 200 << 10;  // KiB; 130 MB were measured
@@ -38,7 +40,13 @@ void remove_with(const Words& remove, const Words& list) {
 
 void remove_all(const std::string& of) {
   const std::string filter = "label=" + std::string(kLabel) + "=" + of;
+  const std::filesystem::path folder = kFolders / ("run-" + std::filesystem::path(of).filename().string());
+  std::error_code absent;
+  // A process that waits for a frozen disk cannot be killed.
+  for (const auto& entry : std::filesystem::directory_iterator(folder, absent)) Disk(entry).thaw();
   remove_with({"docker", "rm", "-f", "-v"}, {"docker", "ps", "-aq", "--filter", filter});
+  for (const auto& entry : std::filesystem::directory_iterator(folder, absent)) Disk(entry).unmount();
+  std::filesystem::remove_all(folder, absent);
   remove_with({"docker", "network", "rm"}, {"docker", "network", "ls", "-q", "--filter", filter});
   remove_with({"docker", "volume", "rm", "-f"}, {"docker", "volume", "ls", "-q", "--filter", filter});
 }
@@ -85,6 +93,8 @@ void remove_leftovers() {
 }
 
 Words Sandbox::label() { return {"--label", std::string(kLabel) + "=" + owner(std::to_string(::getpid()))}; }
+
+std::string Sandbox::folder() { return kFolders / ("run-" + owner(std::to_string(::getpid()))); }
 
 Sandbox::Sandbox(bool keep) : keep_(keep) {
   Output last;

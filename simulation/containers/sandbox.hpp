@@ -26,6 +26,8 @@ class Sandbox {
   const std::string& subnet() const { return subnet_; }  // "198.18.64."
   // Every container, network and volume carries it: `--label`, and the process that made it.
   static Words label();
+  // For disks and backups. It is removed with the containers.
+  static std::string folder();
 
  private:
   std::string network_;

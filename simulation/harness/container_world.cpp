@@ -6,8 +6,8 @@
 
 namespace fluxpg::harness {
 
-ContainerWorld::ContainerWorld(Site site, const Writers& writers, Tell tell)
-    : site_(site), writers_(writers), tell_(std::move(tell)), faults_(site), was_voter_(site.machines.size()) {
+ContainerWorld::ContainerWorld(const Site& site, const Writers& writers)
+    : site_(site), writers_(writers), faults_(site), was_voter_(site.machines.size()) {
   for (Node node = 0; node < nodes(); ++node) {
     const NodeView view = site_.observer.view(node);
     data_.push_back(view.identity);
@@ -17,7 +17,7 @@ ContainerWorld::ContainerWorld(Site site, const Writers& writers, Tell tell)
 }
 
 void ContainerWorld::tell_ended(std::size_t faults) const {
-  if (faults > 0) tell_(std::to_string(faults) + (faults == 1 ? " fault ends" : " faults end"));
+  if (faults > 0) site_.tell(std::to_string(faults) + (faults == 1 ? " fault ends" : " faults end"));
 }
 
 void ContainerWorld::end_faults() { tell_ended(faults_.end_all(now())); }
@@ -115,11 +115,12 @@ std::string ContainerWorld::names(const std::vector<Node>& nodes) const {
 // If a fault has no effect, the run tests nothing, so it ends.
 void ContainerWorld::carry_out(const scenario::ResolvedFault& fault) {
   std::string text = fault.fault + (fault.on.empty() ? "" : " on " + names(fault.on)) + (fault.to.empty() ? "" : " to " + names(fault.to));
+  if (!fault.with.empty()) text += " with `" + fault.with + "`";
   if (fault.lasts) text += " for " + std::to_string(to_ms(*fault.lasts) / 1000) + " s";
   const Duration began = now();
   const FaultRecord& record = faults_.begin(fault, began);
   if (!record.in_force) throw NotInForce{text + " has no effect: " + record.problem};
-  tell_(text + ", in force after " + std::to_string(to_ms(now() - began)) + " ms");
+  site_.tell(text + ", in force after " + std::to_string(to_ms(now() - began)) + " ms");
 }
 
 }  // namespace fluxpg::harness

@@ -14,9 +14,8 @@ namespace fluxpg::harness {
 class ContainerWorld : public scenario::World {
  public:
   using Node = scenario::Node;
-  using Tell = std::function<void(const std::string&)>;
   // Starts the scenario's clock.
-  ContainerWorld(Site site, const Writers& writers, Tell tell);
+  ContainerWorld(const Site& site, const Writers& writers);
   // Ends faults that are due, and remembers who was a voter. Call it several times per second.
   void advance();
   void end_faults();
@@ -57,7 +56,6 @@ class ContainerWorld : public scenario::World {
 
   Site site_;
   const Writers& writers_;
-  Tell tell_;
   FaultPlayer faults_;
   const std::chrono::steady_clock::time_point began_ = std::chrono::steady_clock::now();
   // At the start of the scenario.

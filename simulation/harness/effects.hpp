@@ -19,6 +19,8 @@ struct Site {
   PacketFilter& filter;
   FluxApi& flux;
   const Observer& observer;
+  std::function<void(const std::string&)> tell;  // a line of progress, from any thread
+  std::function<void()> record;                  // keeps the timeline going while a fault takes long to begin
 };
 
 struct Effect {
@@ -37,6 +39,9 @@ const Effects& effects_on_nodes();
 const Effects& effects_on_links();
 const Effects& effects_on_flux();
 const Effects& effects_of_operators();
+const Effects& effects_of_sickness();
+const Effects& effects_of_hosts();
+const Effects& effects_of_clients();
 
 // Null if containers cannot have this fault.
 MakeEffect find_effect(const std::string& fault);

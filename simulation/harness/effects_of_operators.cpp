@@ -13,7 +13,7 @@ Effect type(Site& site, const std::vector<std::size_t>& on, const Words& command
   auto refused = std::make_shared<Problem>();
   const auto type_all = [&site, on, refused](const Words& words) {
     for (const std::size_t node : on) {
-      const Output output = site.containers.exec(node, words, seconds(30));
+      const Output output = site.containers.exec(node, words, minutes(2));
       if (!output.ok())
         *refused = "`" + words[0] + " " + words[1] + "` on " + site.machines[node].name + " said: " + output.err + output.out;
     }
@@ -21,6 +21,12 @@ Effect type(Site& site, const std::vector<std::size_t>& on, const Words& command
   Effect effect{[type_all, command] { type_all(command); }, [refused] { return *refused; }, nullptr};
   if (!undo.empty()) effect.end = [type_all, undo] { type_all(undo); };
   return effect;
+}
+
+Effect type_command(Site& site, const ResolvedFault& fault) {
+  Words command = {"sh", "-ec", fault.with, "sh"};
+  for (const std::size_t node : fault.to) command.push_back(site.machines[node].address());
+  return type(site, fault.on, command);
 }
 
 Effect pause_evictions(Site& site, const ResolvedFault& fault) {
@@ -84,8 +90,13 @@ Effect move_leader(Site& site, const ResolvedFault& fault) {
 
 const Effects& effects_of_operators() {
   static const Effects kAll = {
-      {"evictions-paused", pause_evictions}, {"patroni-paused", pause_patroni},   {"node-leaves", leave},
-      {"leave-cancelled", cancel_leave},     {"removed-by-hand", remove_by_hand}, {"etcd-leads", move_leader},
+      {"evictions-paused", pause_evictions},
+      {"patroni-paused", pause_patroni},
+      {"node-leaves", leave},
+      {"leave-cancelled", cancel_leave},
+      {"removed-by-hand", remove_by_hand},
+      {"etcd-leads", move_leader},
+      {"command", type_command},
   };
   return kAll;
 }

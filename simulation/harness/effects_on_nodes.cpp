@@ -58,10 +58,7 @@ Effect kill_containers(Site& site, const ResolvedFault& fault) {
 // and the other nodes would notice at once.
 Effect vanish(Site& site, const ResolvedFault& fault) {
   return ends(site, fault, [&site, on = fault.on] {
-    for (const pid_t init : inits(site, on)) {
-      for (const char* chain : {"INPUT", "OUTPUT"})
-        must_run({"nsenter", "-t", std::to_string(init), "-n", "iptables", "-w", "10", "-I", chain, "-j", "DROP"});
-    }
+    for (const std::size_t node : on) site.containers.disconnect(node);
     site.containers.kill(on);
   });
 }

@@ -12,7 +12,8 @@ constexpr Duration kBetweenChecks = milliseconds(100);
 }  // namespace
 
 MakeEffect find_effect(const std::string& fault) {
-  for (const Effects* effects : {&effects_on_nodes(), &effects_on_links(), &effects_on_flux(), &effects_of_operators()}) {
+  for (const Effects* effects : {&effects_on_nodes(), &effects_on_links(), &effects_on_flux(), &effects_of_operators(),
+                                 &effects_of_sickness(), &effects_of_hosts(), &effects_of_clients()}) {
     if (const auto found = effects->find(fault); found != effects->end()) return found->second;
   }
   return nullptr;

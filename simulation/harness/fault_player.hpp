@@ -21,7 +21,7 @@ struct FaultRecord {
 
 class FaultPlayer {
  public:
-  explicit FaultPlayer(Site site) : site_(site) {}
+  explicit FaultPlayer(Site site) : site_(std::move(site)) {}
   // Returns when the fault has started, or has clearly failed to start.
   const FaultRecord& begin(const scenario::ResolvedFault& fault, Duration now);
   // Ends the faults that are due, and returns their number.

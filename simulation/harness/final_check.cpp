@@ -45,7 +45,8 @@ std::map<std::size_t, Copy> read_copies(const Machines& machines) {
 }
 
 std::string row_text(const Machines& machines, const RowId& row) {
-  return "row " + std::to_string(row.second) + " written at " + machines[row.first].name;
+  return "row " + std::to_string(row.second) + " written at " + machines[row.first % machines.size()].name +
+         (row.first < machines.size() ? "" : " through its proxy");
 }
 
 std::vector<RowId> missing(const std::vector<Acknowledged>& acknowledged, const Copy& copy) {

@@ -57,7 +57,7 @@ int run_files(const Wanted& wanted) {
   remove_leftovers();
   std::ostream& people = wanted.json ? std::cerr : std::cout;
   std::vector<Result> results;
-  Rounds rounds(wanted.options, wanted.times == 1 && wanted.random_minutes == 0);
+  Rounds rounds(wanted.options, !wanted.options.brief && wanted.times == 1 && wanted.random_minutes == 0);
   const bool once = wanted.files.size() == 1 && wanted.times == 1 && wanted.random_minutes == 0;
   const auto play = [&](const scenario::Scenario& scenario) {
     results.push_back(once ? run_scenario(scenario, wanted.options) : rounds.play(scenario));
@@ -127,8 +127,10 @@ int run_program(int argc, char** argv) {
       ->check(CLI::Range(0, 3600));
   run->add_flag("--json", wanted.json,
                 "one line of JSON per run, and one for the table, on standard output; progress goes to standard error");
+  run->add_flag("--brief", wanted.options.brief, "end each scenario as soon as its expectations with 'after' are met");
   run->add_flag("--keep", wanted.options.keep, "leave the containers until the next run; with several rounds, end after a failed one");
-  run->add_option("--report", wanted.options.report, "writes an HTML page per file into this folder")->type_name("DIR");
+  run->add_option("--report", wanted.options.report, "writes an HTML page per file, and the nodes' logs, into this folder")
+      ->type_name("DIR");
   run->add_flag("--original-updater", original,
                 "fluxpgd evicts as the original updater did: at once, if one answer of the Flux API lacks a member");
   add_options(run);

@@ -74,16 +74,23 @@ std::string to_json(const Result& result) {
                       {"at_s", tenths(fault.at)},
                       {"ended_s", fault.ended ? Json(tenths(*fault.ended)) : Json(nullptr)}});
   }
+  Json failovers = Json::array();
+  for (const FailoverParts& parts : result.failovers) {
+    failovers.push_back(Json::object());
+    for (const auto& [name, time] : parts) failovers.back()[name] = time;
+  }
   return Json{{"scenario", result.scenario},
               {"passed", result.passed()},
               {"violations", result.violations},
               {"acknowledged", result.acknowledged},
               {"lost", result.lost ? Json(*result.lost) : Json(nullptr)},
               {"write_outage_s", tenths(result.write_outage)},
+              {"application_outage_s", tenths(result.application_outage)},
               {"voters_back_s", json_of(result.voters_back)},
               {"stale_reads_s", tenths(result.stale_reads)},
               {"clusters", result.clusters},
               {"voters", result.voters},
+              {"failovers", std::move(failovers)},
               {"faults", std::move(faults)}}
       .dump();
 }
@@ -116,12 +123,19 @@ std::string to_json(const std::vector<Result>& results) {
   return Json{{"scenarios", std::move(scenarios)}, {"seconds_with_rows_percent", share_of_seconds(results)}}.dump();
 }
 
+std::string to_text(const FailoverParts& parts) {
+  std::ostringstream out;
+  for (const auto& [name, time] : parts) out << (out.tellp() > 0 ? ", " : "") << name << " " << time << " s";
+  return out.str();
+}
+
 std::string to_text(const Result& result) {
   std::ostringstream out;
   out << (result.passed() ? "passed: " : "FAILED: ") << result.scenario << ": " << result.acknowledged << " rows acknowledged, "
       << (result.lost ? std::to_string(*result.lost) + " of them lost" : "not compared") << "; no write for "
-      << in_seconds(result.write_outage) << " at most";
+      << in_seconds(result.write_outage) << " at most, through port 5433 for " << in_seconds(result.application_outage);
   if (result.stale_reads > Duration{}) out << "; a former primary answered reads for " << in_seconds(result.stale_reads);
+  for (const FailoverParts& parts : result.failovers) out << "\n  failover: " << to_text(parts);
   for (const std::string& violation : result.violations) out << "\n  " << violation;
   return out.str();
 }

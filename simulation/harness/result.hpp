@@ -15,6 +15,7 @@ struct Result {
   std::size_t acknowledged = 0;
   std::optional<std::size_t> lost;  // nullopt: the rows could not be checked
   Duration write_outage{};
+  Duration application_outage{};      // the same for clients on port 5433
   std::size_t seconds = 0;            // how long the run took
   std::size_t seconds_with_rows = 0;  // the seconds in which a row was acknowledged
   // The longest time in which not all etcd voters worked; nullopt: one did not work at the end.
@@ -23,11 +24,13 @@ struct Result {
   std::size_t clusters = 0;  // etcd clusters with a leader at the end
   std::size_t voters = 0;    // in etcd's member list at the end
   std::vector<FaultRecord> faults;
+  std::vector<FailoverParts> failovers;
   bool passed() const { return violations.empty(); }
 };
 
 std::string in_seconds(Duration time);      // such as "20.9 s"
 std::string to_json(const Result& result);  // one line
+std::string to_text(const FailoverParts& parts);
 std::string to_text(const Result& result);
 // One row per scenario, in Markdown, and a sentence about all of them.
 std::string to_table(const std::vector<Result>& results);

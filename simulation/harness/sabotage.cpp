@@ -27,11 +27,22 @@ while True:
         print(error, flush=True)
 )";
 
+constexpr const char* kSayHealthy = R"(#!/usr/bin/python3
+import json, pathlib, socketserver
+class Status(socketserver.StreamRequestHandler):
+    def handle(self):
+        self.rfile.readline()
+        self.wfile.write(json.dumps({"body": json.dumps({"health": "healthy"})}).encode() + b"\n")
+path = pathlib.Path("/run/fluxpg/status.sock")
+path.unlink(missing_ok=True)
+socketserver.UnixStreamServer(str(path), Status).serve_forever()
+)";
+
 }  // namespace
 
 void sabotage(Sabotage how, const Containers& containers, const Containers::Nodes& nodes) {
-  if (how != Sabotage::kDaemonSleeps && how != Sabotage::kDaemonEvictsAtOnce) return;
-  const char* const program = how == Sabotage::kDaemonSleeps ? kSleep : kEvictAtOnce;
+  if (how == Sabotage::kNone || how == Sabotage::kCutsDoNothing) return;
+  const char* const program = how == Sabotage::kDaemonSleeps ? kSleep : how == Sabotage::kDaemonSaysHealthy ? kSayHealthy : kEvictAtOnce;
   const char* const replace =
       "rm /usr/local/bin/fluxpgd && printf %s \"$0\" > /usr/local/bin/fluxpgd && chmod 755 /usr/local/bin/fluxpgd && "
       "supervisorctl restart updater";

@@ -12,6 +12,7 @@
 #include "simulation/containers/interrupt.hpp"
 #include "simulation/harness/container_world.hpp"
 #include "simulation/harness/final_check.hpp"
+#include "simulation/harness/health_oracle.hpp"
 #include "simulation/harness/readers.hpp"
 #include "simulation/harness/sabotage.hpp"
 #include "simulation/harness/timeline_recorder.hpp"
@@ -27,20 +28,30 @@ using scenario::Scenario;
 using Clock = std::chrono::steady_clock;
 
 constexpr Duration kStep = milliseconds(50);
-constexpr Duration kUntilHealthy = minutes(5);  // a new cluster takes 30 s on an idle machine
-// How long the cluster must be healthy before a scenario starts.
-constexpr Duration kWellBefore = seconds(5);
+constexpr Duration kUntilHealthy = minutes(5);    // a new cluster takes 30 s on an idle machine
+constexpr std::uint64_t kMegabytesPerScale = 15;  // of pgbench's tables
 
 std::size_t index_of(const std::string& node) { return number_from_decimal(node.substr(node.find('-') + 1)).value_or(0); }
 
 NodeOptions node_options(const Scenario& scenario, const RunOptions& options) {
-  NodeOptions out{options.image, scenario.quick, options.environment, {}};
+  NodeOptions out{options.image, scenario.quick, scenario.variables, {}, scenario.hosts, ""};
+  append(out.environment, options.environment);
+  if (!options.report.empty()) out.logs = options.report + "/" + scenario.name + "-logs";
   for (const std::string& name : scenario.shadow) {
     for (std::size_t node = 0; node < scenario.nodes; ++node) {
       if (name == "all" || index_of(name) == node) out.shadow.insert(node);
     }
   }
   return out;
+}
+
+Machines machines_of(const Scenario& scenario, const Sandbox& sandbox) {
+  Machines machines;
+  for (std::size_t node = 0; node < scenario.nodes + scenario.spares; ++node) {
+    const std::string name = "node-" + std::to_string(node);
+    machines.emplace_back(name, sandbox.network() + "-" + name, sandbox.subnet(), static_cast<int>(11 + node));
+  }
+  return machines;
 }
 
 Scenario with_patience(Scenario scenario, Duration patience) {
@@ -62,41 +73,44 @@ bool could_finish(scenario::ScenarioRunner runner) {
 class Stage {
  public:
   // Returns when the cluster is healthy, if the scenario starts with one.
-  Stage(const Scenario& scenario, const RunOptions& options, bool whole = true)
+  Stage(const Scenario& scenario, const RunOptions& options, bool whole)
       : first_(scenario),
         options_(options),
         whole_(whole),
         sandbox_(options.keep),
-        filter_(machines_, options.sabotage == Sabotage::kCutsDoNothing),
+        machines_(machines_of(scenario, sandbox_)),
+        filter_(machines_, options.sabotage == Sabotage::kCutsDoNothing, scenario.hosts.round_trip),
         containers_(sandbox_, machines_, filter_, node_options(scenario, options)),
         flux_(sandbox_, options.image, scenario.instances, scenario.backends) {
-    for (std::size_t node = 0; node < scenario.nodes + scenario.spares; ++node) {
-      const std::string name = "node-" + std::to_string(node);
-      machines_.emplace_back(name, sandbox_.network() + "-" + name, sandbox_.subnet(), static_cast<int>(11 + node));
-    }
     observer_.emplace(machines_, scenario::event_messages());
-    writers_.emplace(machines_);
+    writers_.emplace(machines_, Ports::kPostgres);
+    applications_.emplace(machines_, Ports::kPrimary);
+    oracle_.emplace(machines_, *observer_, *writers_);
     readers_.emplace(machines_, *writers_);
     if (scenario.founded) found();
   }
 
   bool fits(const Scenario& scenario) const {
-    const auto cluster = [](const Scenario& s) { return std::tie(s.nodes, s.spares, s.instances, s.backends, s.quick, s.shadow); };
+    const auto cluster = [](const Scenario& s) { return std::tie(s.nodes, s.spares, s.instances, s.backends, s.quick, s.shadow, s.hosts); };
     return cluster(scenario) == cluster(first_);
   }
 
   // `round` is 0 if no other round follows. Otherwise the clients continue, and the cluster is
   // healthy at the end.
   Result play(const Scenario& scenario, std::size_t round) {
+    if (scenario.variables != variables_) change_variables(scenario);
     const bool again = round > 0;
     Result result;
     result.file = scenario.file;
     result.scenario = scenario.name;
+    const auto failovers_before = std::ssize(observer_->failovers());
     const Duration stale_before = readers_->stale();
-    ContainerWorld world({machines_, containers_, filter_, flux_, *observer_}, *writers_, [this](const std::string& line) { tell(line); });
+    TimelineRecorder recorder(machines_, *observer_, *writers_);
+    const auto say = [this](const std::string& line) { tell(line); };
+    const auto record = [&] { recorder.look(Clock::now() - began_); };
+    ContainerWorld world({machines_, containers_, filter_, flux_, *observer_, say, record}, *writers_);
     began_ = Clock::now();
     tell("the scenario begins");
-    TimelineRecorder recorder(machines_, *observer_, *writers_);
     try {
       judge(scenario, again, world, recorder, result);
     } catch (const NotInForce& fault) {
@@ -105,20 +119,27 @@ class Stage {
     }
     result.faults = world.faults();
     const Clock::time_point end = Clock::now();
+    if (const auto claim = oracle_->take_violation()) result.violations.push_back(*claim);
     if (!again) {
+      oracle_.reset();
+      applications_->stop();
       readers_->stop();
       writers_->stop();
     }
     for (const std::string& violation : readers_->violations()) result.violations.push_back(violation);
     result.stale_reads = readers_->stale() - stale_before;
-    const auto acknowledged = writers_->acknowledged();
+    auto acknowledged = writers_->acknowledged();
+    for (const Acknowledged& row : applications_->acknowledged()) acknowledged.push_back(row);
     result.acknowledged = static_cast<std::size_t>(
         std::count_if(acknowledged.begin(), acknowledged.end(), [this](const Acknowledged& row) { return row.at >= began_; }));
     result.write_outage = writers_->longest_outage(began_, end);
+    result.application_outage = applications_->longest_outage(began_, end);
     result.seconds = static_cast<std::size_t>(to_ms(end - began_) / 1000);
     result.seconds_with_rows = writers_->seconds_with_rows(began_, end);
     tell("comparing " + std::to_string(acknowledged.size()) + " acknowledged rows with the databases");
     const FinalState state = check_databases(machines_, *observer_, acknowledged);
+    const auto failovers = observer_->failovers();
+    result.failovers.assign(failovers.begin() + failovers_before, failovers.end());
     result.clusters = state.clusters;
     result.voters = world.voters();
     if (state.lost) result.lost = state.lost->size();
@@ -139,6 +160,7 @@ class Stage {
 
   void tell(const std::string& line) const {
     if (!options_.tell) return;
+    const std::lock_guard lock(telling_);
     const auto tenths = to_ms(Clock::now() - began_) / 100;
     options_.tell("[" + std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " s] " + line);
   }
@@ -163,15 +185,16 @@ class Stage {
     const std::size_t standbys = first_.nodes - 1;
     if (const std::size_t listed = cluster->synchronous.value_or(standbys); listed < standbys)
       return std::to_string(standbys) + " standbys in Patroni's sync key; there are " + std::to_string(listed);
+    if (!applications_->primary()) return "a row through port 5433";
     return writers_->primary() ? "" : "a row to be acknowledged";
   }
 
   // Returns what the cluster still lacks after 5 minutes; empty if it is healthy. Calls `meanwhile`
   // many times per second.
-  std::string wait_until_healthy(const std::function<void()>& meanwhile) const {
+  std::string wait_until_healthy(Duration settled, const std::function<void()>& meanwhile) const {
     const Clock::time_point end = Clock::now() + kUntilHealthy;
-    std::string last;
-    for (Clock::time_point well = Clock::now(); Clock::now() - well < kWellBefore; std::this_thread::sleep_for(kStep)) {
+    std::string last = "a first look";
+    for (Clock::time_point well = Clock::now(); !last.empty() || Clock::now() - well < settled; std::this_thread::sleep_for(kStep)) {
       stop_if_interrupted();
       meanwhile();
       const std::string now = missing();
@@ -191,9 +214,41 @@ class Stage {
     }
     tell("starting " + std::to_string(all.size()) + " nodes in " + sandbox_.subnet() + "0/24");
     containers_.start(all);
-    const std::string lacks = wait_until_healthy([] {});
-    if (!lacks.empty()) throw Failure{kExitUnavailable, "the cluster is not healthy after 5 minutes; it still lacks " + lacks};
+    require_health(first_.settled);
+    if (first_.hosts.database > 0) fill_database();
     sabotage(options_.sabotage, containers_, all);
+  }
+
+  void require_health(Duration settled) const {
+    const std::string lacks = wait_until_healthy(settled, [] {});
+    if (!lacks.empty()) throw Failure{kExitUnavailable, "the cluster is not healthy after 5 minutes; it still lacks " + lacks};
+  }
+
+  // Ends when the standbys have replayed it, because a backlog would be another scenario.
+  void fill_database() const {
+    const std::string scale = std::to_string((first_.hosts.database + kMegabytesPerScale - 1) / kMegabytesPerScale);
+    tell("writing " + std::to_string(first_.hosts.database) + " MB");
+    const char* const script = R"sh(export PGUSER=postgres; pgbench -iq -s "$0"; psql -c CHECKPOINT
+      end=$(psql -Atc 'SELECT pg_current_wal_flush_lsn()')
+      while [ -n "$(psql -Atc "SELECT 1 FROM pg_stat_replication WHERE replay_lsn < '$end'")" ]; do sleep 1; done)sh";
+    const Output output = containers_.exec(writers_->acknowledged().back().node, {"sh", "-ec", script, scale}, minutes(60));
+    if (!output.ok()) throw Failure{kExitUnavailable, "the database cannot be filled: " + output.err};
+    require_health(first_.settled);
+  }
+
+  // New containers on the old volumes cost less than a new database.
+  void change_variables(const Scenario& scenario) {
+    tell("replacing the containers, because this scenario has other variables");
+    variables_ = scenario.variables;
+    containers_.set_environment(node_options(scenario, options_).environment);
+    Containers::Nodes running;
+    for (std::size_t node = 0; node < machines_.size(); ++node) {
+      if (machines_[node].init != 0) running.push_back(node);
+    }
+    containers_.kill(running);
+    for (const std::size_t node : running) containers_.remove(node);
+    containers_.start(running);
+    require_health(scenario.settled);
   }
 
   static bool all_voters_work(const ContainerWorld& world) {
@@ -230,7 +285,11 @@ class Stage {
       runner.advance();
       take_failures();
     };
-    while (!is_over() && (whole_ || !runner.answered())) {
+    // The end of a fault must not help the applications, so it waits for their next row.
+    Clock::time_point open = Clock::now();
+    const auto applications_wait = [&] { return writers_->primary() && applications_->last_row() < open; };
+    while (!is_over() && (whole_ || !runner.answered() || applications_wait())) {
+      if (!runner.answered()) open = Clock::now();
       stop_if_interrupted();
       std::this_thread::sleep_for(kStep);
       advance();
@@ -240,7 +299,7 @@ class Stage {
     take_failures();
     if (again) {
       world.end_faults();
-      const std::string lacks = over ? wait_until_healthy(look) : wait_until_healthy(advance);
+      const std::string lacks = over ? wait_until_healthy(scenario.settled, look) : wait_until_healthy(scenario.settled, advance);
       if (!lacks.empty()) violated(world.now(), "the cluster is not healthy 5 minutes after the faults; it still lacks " + lacks);
     }
     if (incomplete) result.voters_back.reset();
@@ -249,6 +308,8 @@ class Stage {
   const Scenario first_;  // the cluster was made for it
   const RunOptions& options_;
   const bool whole_;
+  scenario::Names variables_ = first_.variables;
+  mutable std::mutex telling_;
   Clock::time_point began_ = Clock::now();
   Sandbox sandbox_;
   Machines machines_;
@@ -258,6 +319,8 @@ class Stage {
   std::optional<Observer> observer_;
   std::optional<Writers> writers_;
   std::optional<Readers> readers_;
+  std::optional<Writers> applications_;
+  std::optional<HealthOracle> oracle_;
 };
 
 Scenario load_scenario(const std::string& file) {
@@ -273,7 +336,9 @@ Scenario load_scenario(const std::string& file) {
   return std::move(*scenario);
 }
 
-Result run_scenario(const Scenario& scenario, const RunOptions& options) { return Stage(scenario, options).play(scenario, 0); }
+Result run_scenario(const Scenario& scenario, const RunOptions& options) {
+  return Stage(scenario, options, !options.brief).play(scenario, 0);
+}
 
 Rounds::Rounds(const RunOptions& options, bool whole) : options_(options), whole_(whole) {}
 Rounds::~Rounds() = default;

@@ -12,12 +12,13 @@
 namespace fluxpg::harness {
 
 // A mistake that is made on purpose, to check that the harness notices it.
-enum class Sabotage : std::uint8_t { kNone, kDaemonSleeps, kDaemonEvictsAtOnce, kCutsDoNothing };
+enum class Sabotage : std::uint8_t { kNone, kDaemonSleeps, kDaemonEvictsAtOnce, kCutsDoNothing, kDaemonSaysHealthy };
 
 struct RunOptions {
   std::string image = "fluxpg:latest";
   std::vector<std::string> environment;  // NAME=VALUE, for every node
   bool keep = false;
+  bool brief = false;                // a scenario ends as soon as its expectations are met
   std::size_t patience_seconds = 0;  // added to the `within` of each expectation
   std::string report;                // folder for one HTML page per run; empty: none
   Sabotage sabotage = Sabotage::kNone;

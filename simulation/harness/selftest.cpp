@@ -50,7 +50,20 @@ never:
   - that: {removals: "> 0"}
 )";
 
+constexpr const char* kFrozenDisk = R"(
+runs: real
+nodes: 1
+variables: EXPECTED_NODES=1
+disk: 2GB
+lasts: 32s
+faults:
+  - {at: 1s, fault: disk-hangs, on: all, for: 30s}
+never:
+  - that: {removals: "> 0"}
+)";
+
 constexpr BrokenSetUp kSetUps[] = {
+    {"fluxpgd always says HEALTHY", Sabotage::kDaemonSaysHealthy, kFrozenDisk, "said HEALTHY"},
     {"fluxpgd is replaced by `sleep`", Sabotage::kDaemonSleeps, kDeadVoter, "evicted dead"},
     {"fluxpgd evicts after one answer of the API", Sabotage::kDaemonEvictsAtOnce, kRowMissing, "removals"},
     {"cuts do nothing", Sabotage::kCutsDoNothing, kCutOff, "has no effect"},

@@ -1,11 +1,11 @@
-// Breaks the daemon or the harness in three ways, and checks that each one is reported.
+// Breaks the daemon or the harness in several ways, and checks that each one is reported.
 #pragma once
 
 #include "simulation/harness/scenario_run.hpp"
 
 namespace fluxpg::harness {
 
-// Returns the exit code: 0 if all three were reported.
+// Returns the exit code: 0 if all of them were reported.
 int run_selftest(const RunOptions& options);
 
 }  // namespace fluxpg::harness

@@ -137,7 +137,13 @@ timeline::Timeline TimelineRecorder::finish(const Result& result, SteadyTime beg
   timeline_.results = {{"writes acknowledged", std::to_string(result.acknowledged), Tone::kNeutral},
                        {"acknowledged writes lost", result.lost ? std::to_string(*result.lost) : "not checked",
                         result.lost == 0U ? Tone::kGood : Tone::kBad},
-                       {"longest time without a write", in_seconds(result.write_outage), Tone::kNeutral}};
+                       {"longest time without a write", in_seconds(result.write_outage), Tone::kNeutral},
+                       {"the same through port 5433", in_seconds(result.application_outage), Tone::kNeutral}};
+  for (const FailoverParts& parts : result.failovers) {
+    double sum = 0;
+    for (const auto& part : parts) sum += part.second;
+    timeline_.results.push_back({"failover: " + to_text(parts), in_seconds(milliseconds(static_cast<int>(sum * 1000))), Tone::kNeutral});
+  }
   timeline_.violations = result.violations;
   timeline_.footer = "fluxpg-harness run " + result.file;
   return timeline_;

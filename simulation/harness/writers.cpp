@@ -8,10 +8,12 @@ namespace {
 constexpr Duration kBetweenRows = milliseconds(20);
 constexpr Duration kBetweenTries = milliseconds(100);
 constexpr Duration kPatience = seconds(5);  // after this time the client closes its connection
+// An application does not give up by itself, so the proxy must end its session with a lost primary.
+constexpr Duration kApplicationPatience = seconds(35);
 constexpr Duration kStillPrimary = seconds(2);
 }  // namespace
 
-Writers::Writers(const Machines& machines) : machines_(machines) {
+Writers::Writers(const Machines& machines, int port) : machines_(machines), port_(port) {
   for (std::size_t node = 0; node < machines.size(); ++node) threads_.emplace_back([this, node] { write(node); });
 }
 
@@ -22,27 +24,30 @@ void Writers::stop() {
 }
 
 void Writers::write(std::size_t node) {
+  const bool direct = port_ == Ports::kPostgres;
+  const std::size_t writer = direct ? node : machines_.size() + node;
+  const Duration patience = direct ? kPatience : kApplicationPatience;
   std::optional<Session> session;
   for (std::uint64_t number = 1; !ended_; ++number) {
-    if (!session) session = machines_[node].init == 0 ? std::nullopt : Session::open(machines_[node].address(), kPatience);
+    if (!session) session = machines_[node].init == 0 ? std::nullopt : Session::open(machines_[node].address(), kPatience, port_);
     if (!session) {
       std::this_thread::sleep_for(kBetweenTries);
       continue;
     }
-    const std::string values = std::to_string(node) + ", " + std::to_string(number);
-    const Answer answer = session->ask("INSERT INTO " + std::string(kTable) + " VALUES (" + values + ")", kPatience);
+    const std::string values = std::to_string(writer) + ", " + std::to_string(number);
+    const Answer answer = session->ask("INSERT INTO " + std::string(kTable) + " VALUES (" + values + ")", patience);
     if (answer.ok) {
       const std::lock_guard lock(mutex_);
-      acknowledged_.push_back({std::chrono::steady_clock::now(), node, {node, number}});
+      acknowledged_.push_back({std::chrono::steady_clock::now(), node, {writer, number}});
     }
     if (answer.lost) {
       session.reset();
       const std::lock_guard lock(mutex_);
       unanswered_.push_back(std::chrono::steady_clock::now());
     }
-    if (answer.code == kNoTable)
+    if (direct && answer.code == kNoTable)
       session->ask("CREATE TABLE IF NOT EXISTS " + std::string(kTable) + " (writer int, number bigint)", kPatience);
-    std::this_thread::sleep_for(answer.ok ? kBetweenRows : kBetweenTries);
+    std::this_thread::sleep_for(answer.ok && direct ? kBetweenRows : kBetweenTries);
   }
 }
 
@@ -60,6 +65,11 @@ std::optional<std::size_t> Writers::primary() const {
   const std::lock_guard lock(mutex_);
   if (acknowledged_.empty() || std::chrono::steady_clock::now() - acknowledged_.back().at > kStillPrimary) return std::nullopt;
   return acknowledged_.back().node;
+}
+
+SteadyTime Writers::last_row() const {
+  const std::lock_guard lock(mutex_);
+  return acknowledged_.empty() ? SteadyTime() : acknowledged_.back().at;
 }
 
 Duration Writers::longest_outage(SteadyTime begin, SteadyTime end) const {

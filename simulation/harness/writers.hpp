@@ -29,7 +29,9 @@ struct Acknowledged {
 
 class Writers {
  public:
-  explicit Writers(const Machines& machines);
+  // On Ports::kPostgres each client asks only its node's own database. On Ports::kPrimary the clients
+  // act like applications: the node's proxy leads them to the primary.
+  Writers(const Machines& machines, int port);
   ~Writers() { stop(); }
   Writers(const Writers&) = delete;
   Writers& operator=(const Writers&) = delete;
@@ -39,6 +41,7 @@ class Writers {
   std::vector<SteadyTime> unanswered() const;  // writes without an answer; they may have succeeded
   // The node that acknowledged the last row, if that was less than two seconds ago.
   std::optional<std::size_t> primary() const;
+  SteadyTime last_row() const;  // the clock's zero if there is none
   // The longest time without an acknowledged row between `begin` and `end`.
   Duration longest_outage(SteadyTime begin, SteadyTime end) const;
   // The number of whole seconds after `begin` in which a row was acknowledged.
@@ -51,6 +54,7 @@ class Writers {
   void write(std::size_t node);
 
   const Machines& machines_;
+  const int port_;
   std::atomic<bool> ended_{false};
   mutable std::mutex mutex_;
   std::vector<Acknowledged> acknowledged_;  // sorted by time

@@ -77,6 +77,14 @@ Duration duration(const YAML::Node& node) {
   return *value;
 }
 
+std::uint64_t megabytes(const YAML::Node& node) {
+  const std::string size = text(node);
+  const bool has_unit = size.ends_with("MB") || size.ends_with("GB");
+  const std::uint64_t count = has_unit ? number_from_decimal(size.substr(0, size.size() - 2)).value_or(0) : 0;
+  if (count == 0 || count > 100000) bad(node, "'" + size + "' is not a size such as 500MB or 2GB");
+  return size.ends_with("GB") ? count * 1024 : count;
+}
+
 bool flag(const YAML::Node& node) {
   if (text(node) != "true" && text(node) != "false") bad(node, "'" + text(node) + "' must be true or false");
   return text(node) == "true";
@@ -88,8 +96,9 @@ class Reader {
 
   Scenario read() {
     const Table top(root_, "a scenario",
-                    {"runs", "nodes", "spares", "instances", "backends", "seeds", "founded", "quick", "lasts", "shadow", "addresses", "let",
-                     "faults", "expect", "never", "kills", "tolerates", "replication", "strict"});
+                    {"runs",   "nodes",     "spares",     "instances", "backends", "seeds",   "founded",   "quick",     "lasts",
+                     "shadow", "addresses", "let",        "faults",    "expect",   "never",   "kills",     "tolerates", "replication",
+                     "strict", "hosts",     "round_trip", "disk",      "database", "backups", "variables", "settled"});
     const std::string stem = out_.file.substr(out_.file.rfind('/') + 1);
     out_.name = stem.substr(0, stem.rfind('.'));
     read_runs(top.must("runs"));
@@ -104,6 +113,7 @@ class Reader {
     if (top["strict"]) out_.strict = flag(top["strict"]);
     if (out_.strict && (out_.in_containers || !out_.replication))
       bad(top["strict"], "'strict' needs 'runs: [sim]' and 'replication: true'");
+    read_hosts(top);
     out_.lasts = duration(top.must("lasts"));
     if (top["shadow"]) out_.shadow = nodes(top["shadow"]);
     if (top["addresses"]) read_addresses(top["addresses"]);
@@ -136,6 +146,24 @@ class Reader {
     for (const std::string& place : words(node)) {
       check_known(node, "place", place, {"sim", "real"});
       (place == "sim" ? out_.in_simulator : out_.in_containers) = true;
+    }
+  }
+
+  void read_hosts(const Table& top) {
+    for (const char* key : {"hosts", "round_trip", "disk", "database", "backups", "variables", "settled"}) {
+      if (top[key] && !out_.in_containers) bad(top[key], std::string("'") + key + "' is for containers, but 'runs' does not contain real");
+    }
+    if (top["hosts"]) check_known(top["hosts"], "hosts", text(top["hosts"]), {"bridge", "flux"});
+    out_.hosts.flux = top["hosts"] && text(top["hosts"]) == "flux";
+    if (top["round_trip"]) out_.hosts.round_trip = duration(top["round_trip"]);
+    if (top["disk"]) out_.hosts.disk = megabytes(top["disk"]);
+    if (top["database"]) out_.hosts.database = megabytes(top["database"]);
+    if (top["database"] && !out_.founded) bad(top["database"], "'database' needs a cluster, and this scenario starts without one");
+    if (top["backups"]) out_.hosts.backups = flag(top["backups"]);
+    if (top["settled"]) out_.settled = duration(top["settled"]);
+    if (top["variables"]) out_.variables = words(top["variables"]);
+    for (const std::string& each : out_.variables) {
+      if (each.find('=') == std::string::npos) bad(top["variables"], "'" + each + "' is not NAME=VALUE");
     }
   }
 
@@ -256,8 +284,9 @@ class Reader {
   }
 
   void read_step(const YAML::Node& node) {
-    const Table table(node, "a fault",
-                      {"name", "at", "after", "when", "delay", "fault", "on", "to", "for", "backend", "every", "times", "optional"});
+    const Table table(
+        node, "a fault",
+        {"name", "at", "after", "when", "delay", "fault", "on", "to", "for", "backend", "every", "times", "optional", "with"});
     Step step;
     step.line = node.Mark().line + 1;
     if (!table["at"] && !table["when"] && !table["after"]) bad(node, "a fault needs 'at', 'after' or 'when'");
@@ -288,10 +317,18 @@ class Reader {
     const FaultWord& word =
         *std::find_if(known_.faults.begin(), known_.faults.end(), [&fault](const FaultWord& each) { return each.name == fault.name; });
     if (word.only_virtual() && out_.in_containers) bad(at, "'" + fault.name + "' only works in the simulator, but 'runs' contains real");
+    const auto require = [&](Need need, bool given, const char* what) {
+      if (word.needs.contains(need) && !given) bad(at, "'" + fault.name + "' needs " + what);
+    };
+    require(Need::kContainers, !out_.in_simulator, "containers, but 'runs' contains sim");
+    require(Need::kOwnDisk, out_.hosts.flux || out_.hosts.disk > 0, "'disk: SIZE' or 'hosts: flux'");
+    require(Need::kFluxHosts, out_.hosts.flux, "'hosts: flux'");
     const auto allow = [&](const char* key, bool allowed) {
       if (table[key] && !allowed) bad(table[key], "'" + fault.name + "' takes no '" + key + "'");
     };
     allow("on", word.on_nodes), allow("to", word.to_nodes), allow("for", word.ends), allow("backend", word.on_backend);
+    allow("with", word.with);
+    if (word.with) fault.with = text(table.must("with"));
     if (word.on_nodes) fault.on = nodes(table.must("on"));
     if (table["to"]) fault.to = nodes(table["to"]);
     if (table["for"]) fault.lasts = duration(table["for"]);

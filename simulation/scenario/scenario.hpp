@@ -41,6 +41,7 @@ struct Fault {
   Names to;                       // peers; empty: all other nodes
   std::optional<Duration> lasts;  // nullopt: until another step ends it
   std::optional<std::size_t> backend;
+  std::string with;  // a file, a process or a command
 };
 
 struct Step {
@@ -77,6 +78,16 @@ struct QuickWaits {
   Duration replacement_wait = seconds(15);
 };
 
+// What the harness builds the nodes on. The simulator does not look at it.
+struct Hosts {
+  bool flux = false;  // `hosts: flux`; otherwise containers on one bridge
+  Duration round_trip{};
+  std::uint64_t disk = 0;      // megabytes of each node's own file system; 0: Docker's volumes, or `hdd` on Flux hosts
+  std::uint64_t database = 0;  // megabytes of pgbench's tables at the start
+  bool backups = false;        // into a folder that all nodes share
+  bool operator==(const Hosts&) const = default;
+};
+
 struct Scenario {
   std::string file;
   std::string name;  // name of the file without folder and suffix
@@ -92,6 +103,9 @@ struct Scenario {
   bool quick = false;        // uses QuickWaits, so that an eviction takes 20 s instead of 80 s
   bool replication = false;  // simulates commits and elections, as every scenario for containers does
   bool strict = false;       // SYNCHRONOUS=strict
+  Hosts hosts;
+  Names variables;                // NAME=VALUE, for every container
+  Duration settled = seconds(5);  // how long containers are healthy before each round
   Duration lasts{};
   Names shadow;
   std::map<std::string, std::string> addresses;

@@ -77,7 +77,7 @@ void ScenarioRunner::advance_step(const Step& step, StepState& state) {
 
 void ScenarioRunner::carry_out(const Step& step) {
   const Fault& fault = step.fault;
-  const ResolvedFault deed{fault.name, find_all(fault.on), find_all(fault.to), fault.lasts, fault.backend};
+  const ResolvedFault deed{fault.name, find_all(fault.on), find_all(fault.to), fault.lasts, fault.backend, fault.with};
   const bool nobody = deed.on.empty() != fault.on.empty() || deed.to.empty() != fault.to.empty();
   if (!nobody) return world_.carry_out(deed);
   if (!step.optional) fail(step.line, "'" + fault.name + "' finds no node: " + listed(deed.on.empty() ? fault.on : fault.to));

@@ -26,6 +26,12 @@ std::string to_text(Need need) {
       return "addresses";
     case Need::kVirtualTime:
       return "virtual time";
+    case Need::kContainers:
+      return "containers";
+    case Need::kOwnDisk:
+      return "own disks";
+    case Need::kFluxHosts:
+      return "Flux hosts";
   }
   CHECK(false);
 }
@@ -49,11 +55,17 @@ const std::set<Need> kFilter{Need::kPacketFilter};
 const std::set<Need> kRelay{Need::kPacketRelay};
 const std::set<Need> kMock{Need::kFluxMock};
 const std::set<Need> kVirtual{Need::kVirtualTime};
+const std::set<Need> kReal{Need::kContainers};
+const std::set<Need> kRealDisk{Need::kContainers, Need::kOwnDisk};
 
 FaultWord of_nodes(const char* name, const char* what, std::set<Need> needs) { return {name, what, std::move(needs)}; }
 FaultWord at_once(const char* name, const char* what, std::set<Need> needs) { return {name, what, std::move(needs), true, false, false}; }
 FaultWord of_links(const char* name, const char* what) { return {name, what, kFilter, true, true}; }
 FaultWord of_all(const char* name, const char* what, std::set<Need> needs) { return {name, what, std::move(needs), false}; }
+FaultWord with_text(FaultWord word) {
+  word.with = true;
+  return word;
+}
 
 // The text after "then" says what happens when the fault ends (`for`). Without `for` it does not
 // end.
@@ -87,6 +99,24 @@ const std::vector<FaultWord> kWords = {
     at_once("clock-jumps-back", "the wall clock jumps back by a day", {Need::kClock}),
     of_nodes("address-changes", "the node restarts at another address; the old address stays listed for this time",
              {Need::kProcessControl, Need::kAddresses, Need::kFluxMock}),
+    of_nodes("disk-hangs", "every write to the node's disk waits; then the writes complete", kRealDisk),
+    of_nodes("disk-fills", "a foreign file takes all free room on the node's disk; then it is deleted", kRealDisk),
+    of_nodes("disk-read-only", "the node's file system refuses writes after an error; then the host boots", kRealDisk),
+    with_text(of_nodes("postgres-hangs", "SIGSTOP to the processes that `with` names, such as postmaster; then they continue", kReal)),
+    with_text(of_nodes("file-damaged", "the container dies, and 64 bytes change in each file that `with` matches; then it starts", kReal)),
+    with_text(of_nodes("file-emptied", "the container dies, and each file that `with` matches becomes empty; then it starts", kReal)),
+    with_text({"variable-set", "containers that are made from now on get NAME=VALUE in `with`", kReal, false, false, false}),
+    at_once("app-renewed", "the hosts restart their containers at the same time, with 10 s to stop", kReal),
+    at_once("app-restarted", "the hosts restart their containers 500 ms apart, with 10 s to stop", kReal),
+    at_once("app-redeployed", "the hosts replace their containers 500 ms apart, and keep the volumes", kReal),
+    at_once("app-updated", "the hosts replace their containers at the same time, and restart them right away", kReal),
+    of_nodes("app-wiped", "the hosts stop their containers and delete the volumes; then they start empty ones", kReal),
+    of_nodes("router-rewrites", "all connections from outside seem to come from a private address", {Need::kContainers, Need::kFluxHosts}),
+    of_nodes("pgbench", "two clients of pgbench write through port 5433 of each of these nodes", kReal),
+    with_text(of_nodes("query", "a session sends the SQL in `with` to the node's PostgreSQL; then it closes", kReal)),
+    with_text(
+        {"command", "the shell command in `with` must succeed on the node; $1... are the addresses of `to`", kReal, true, true, false}),
+    of_all("clients-cut-off", "the running nodes refuse the harness's clients, and still reach each other", kReal),
     of_links("host-cut-off", "all links to all other nodes, or to the nodes in `to`, are cut"),
     {"group-cut-off", "these nodes are cut off from all others, but not from each other", kFilter},
     of_links("one-way-cut", "packets from the node to the nodes in `to` are lost"),

@@ -19,6 +19,9 @@ enum class Need : std::uint8_t {
   kStatusSocket,
   kAddresses,
   kVirtualTime,
+  kContainers,
+  kOwnDisk,
+  kFluxHosts,
 };
 std::string to_text(Need need);
 std::string to_text(const std::set<Need>& needs);
@@ -31,6 +34,7 @@ struct FaultWord {
   bool to_nodes = false;    // `to` is allowed
   bool ends = true;         // `for` is allowed
   bool on_backend = false;  // `backend` is allowed
+  bool with = false;        // `with` is required; otherwise it is not allowed
   bool only_virtual() const { return needs.count(Need::kVirtualTime) > 0; }
 };
 

@@ -28,6 +28,7 @@ struct ResolvedFault {
   std::vector<Node> to;
   std::optional<Duration> lasts;
   std::optional<std::size_t> backend;
+  std::string with{};
 };
 
 class World {

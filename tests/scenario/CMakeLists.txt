@@ -1,8 +1,13 @@
-fluxpg_test(scenario_test unit LINK fluxpg_scenario SOURCES parse_test.cpp play_test.cpp)
+fluxpg_test(scenario_test unit LINK fluxpg_scenario SOURCES parse_test.cpp play_test.cpp hosts_test.cpp)
+target_compile_definitions(scenario_test PRIVATE SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 # Each scenario file is a test. It runs in the simulator with its own number of seeds.
 file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/simulation/scenario/files/*.yaml)
 foreach(scenario ${scenarios})
+  file(STRINGS ${scenario} simulated REGEX "^runs: .*sim")
+  if(NOT simulated)
+    continue()
+  endif()
   file(RELATIVE_PATH name ${PROJECT_SOURCE_DIR}/simulation/scenario/files ${scenario})
   string(REPLACE ".yaml" "" name ${name})
   add_test(NAME Scenario.${name} COMMAND fluxpg-sim run --scenario ${scenario})

@@ -1,0 +1,34 @@
+// What stands between a node on Flux and the others: mapped ports, no hairpin, and the host's service.
+#pragma once
+
+#include "simulation/containers/machines.hpp"
+#include "simulation/containers/sandbox.hpp"
+
+namespace fluxpg::harness {
+
+// A container that has the node's public address. The node's container has no network but a link to
+// it, and it has no route beyond the sandbox. Addresses 1 to 7 of the sandbox stand for the
+// application on the same host: they reach all ports of the node under their own numbers.
+class Router {
+ public:
+  Router(const Sandbox& sandbox, const Machine& machine, const std::string& image);
+  void remove() const;
+
+  // Options of `docker create` for the node.
+  static Words node_options();
+  // A shell command for the node, which ends after connect().
+  static std::string wait_for_link();
+  // Call this after each start of the node's container.
+  void connect(pid_t node) const;
+  // Drops all packets until the next connect().
+  void go_silent() const;
+  // Connections to mapped ports then come from the router's private address.
+  void rewrite_sources(bool rewrites) const;
+  bool has_rewritten() const;
+
+ private:
+  std::string name_;
+  pid_t init_ = 0;
+};
+
+}  // namespace fluxpg::harness

@@ -1,0 +1,10 @@
+# All nodes restart, with 10 s to stop
+runs: [real]
+lasts: 150s
+faults:
+  - {name: hit, at: 0s, fault: app-renewed, on: all}
+expect:
+  - {after: hit, within: 100s, that: [{works: all}, {works: primary}]}
+never:
+  - that: {removals: "> 0"}
+  - that: {clusters: "> 1"}
