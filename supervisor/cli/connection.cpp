@@ -11,6 +11,8 @@
 #include <chrono>
 #include <cstring>
 
+#include "supervisor/cli/environment.hpp"
+
 namespace fluxpg::ctl {
 
 namespace {
@@ -65,6 +67,7 @@ std::optional<runtime::StatusReply> ask(const std::string& socket, const runtime
   std::optional<runtime::StatusReply> reply;
   if (fd < 0 || !connect_to(fd, socket)) {
     why = "fluxpgd cannot be reached on " + socket + ": " + std::strerror(errno) + ".";
+    if (const std::string fault = settings_fault(); !fault.empty()) why = "fluxpgd cannot start: " + fault;
   } else if (std::string line; send_all(fd, to_line(request), until) && !(line = read_all(fd, until)).empty()) {
     if (line.back() == '\n') line.pop_back();
     reply = runtime::reply_from_line(line);

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "supervisor/cli/connection.hpp"
+#include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/cli/verbs.hpp"
 
@@ -202,6 +203,7 @@ int compare_all_from_here(const Ask& ask, const Options& o) {
 
 int main(int argc, char** argv) {
   using namespace fluxpg::ctl;
+  clean_environment();
   CLI::App app{"fluxpgctl asks fluxpgd about the PostgreSQL cluster: the one of this container, or any other with --app or --connect."};
   Options options;
   define_options(app, options);

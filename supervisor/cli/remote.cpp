@@ -13,6 +13,7 @@
 #include "discovery/poll.hpp"
 #include "gossip/core/member.hpp"
 #include "supervisor/cli/app_lookup.hpp"
+#include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/terminal.hpp"
 
 namespace fluxpg::ctl {
@@ -57,7 +58,7 @@ Expected<std::vector<Endpoint>, Failure> resolved(const std::string& host) {
 
 Expected<std::vector<std::string>, Failure> find_secrets(const std::string& app) {
   if (auto secrets = split(variable("CLUSTER_SECRET")); !secrets.empty()) return secrets;
-  if (const std::string password = variable("POSTGRES_REPLICATION_PASSWORD"); !password.empty()) return std::vector<std::string>{password};
+  if (const std::string password = variable("POSTGRES_REPLICATION_PASSWORD"); !password.empty()) return secrets_of_password(password);
   const auto typed = ask_secret("CLUSTER_SECRET of " + app + ", or its POSTGRES_REPLICATION_PASSWORD: ");
   if (typed && !typed->empty()) return std::vector<std::string>{*typed};
   return unexpected(Failure{kExitUsage, "Set CLUSTER_SECRET to the secret of " + app + ": without it no node answers."});
@@ -66,6 +67,7 @@ Expected<std::vector<std::string>, Failure> find_secrets(const std::string& app)
 }  // namespace
 
 Expected<std::vector<net::CurveKeys>, Failure> find_keys(const std::string& app) {
+  if (const std::string fault = credential_fault(); !fault.empty()) return unexpected(Failure{kExitUsage, fault});
   std::vector<net::CurveKeys> keys;
   for (const std::string& text : split(variable("CLUSTER_READER_KEY"))) {
     const auto reader = net::keys_of_reader(text);

@@ -15,7 +15,7 @@ PURE_DISCOVERY = [name + ".hpp" for name in DISCOVERY_PURE]
 ETCD_TYPES = "etcdctl-adapter/types.hpp"
 FACTS = ["supervisor/core/record", *GOSSIP, *PURE_DISCOVERY, ETCD_TYPES]
 OBSERVED = [*FACTS, "supervisor/core/interface", "supervisor/core/observation"]
-SERVICES = []  # folders of supervisor/daemon; each may include those before it
+SERVICES = ["variables"]  # folders of supervisor/daemon; each may include those before it
 SERVICE_BASE = [*FACTS, "supervisor/core/interface", "base/http",
                 *("supervisor/daemon/" + name for name in ("render", "report", "config", "platform", "processes", "status", "service"))]
 ARROWS = {
@@ -49,7 +49,7 @@ ARROWS = {
     "supervisor/daemon/runtime": [*FACTS, *AGENT, *("supervisor/daemon/" + name for name in ("config", "platform", "processes", "status", "service", *SERVICES)),
                            "gossip/net", "gossip/wire", "discovery", "etcdctl-adapter", "base/http"],
     "supervisor/cli": ["supervisor/daemon/status/status_protocol.hpp", "supervisor/daemon/status/status_messages.hpp", *GOSSIP, "gossip/net", "gossip/wire",
-                       "discovery", "base/http"],
+                       "discovery", "base/http", "supervisor/daemon/config"],
     "simulation": [*FACTS, *AGENT, "supervisor/daemon/report"],
     "simulation/containers": ["simulation", "base/http"],
     "simulation/harness": ["simulation", "simulation/containers"],

@@ -104,7 +104,8 @@ const BadCase kBadCases[] = {
      "ABSENCE_WINDOW = \"90x\" (environment) is not allowed: a duration from 10s to 24h, such as 500ms, 15s, 10m or 2h, is needed."},
     {{{"ABSENCE_WINDOW", "90"}},
      "",
-     "ABSENCE_WINDOW = \"90\" (environment) is not allowed: a duration from 10s to 24h, such as 500ms, 15s, 10m or 2h, is needed."},
+     "ABSENCE_WINDOW = \"90\" (environment) is not allowed: it has no unit; a duration from 10s to 24h, such as 500ms, 15s, 10m or 2h, is "
+     "needed."},
     {{},
      "rules:\n  lease_ttl: 1s\n",
      "rules.lease_ttl = \"1s\" (fluxpg.yml:2) is not allowed: a duration from 2s to 1m, such as 500ms, 15s, 10m or 2h, is needed."},
@@ -129,7 +130,9 @@ const BadCase kBadCases[] = {
      "",
      "TRUSTED_NETWORKS = \"10.0.0.0/8,10.0.0.0/33\" (environment) is not allowed: networks such as 198.18.0.0/15 are needed, with commas "
      "between them."},
-    {{{"EVICTIONS", "off"}}, "", "EVICTIONS = \"off\" (environment) is not allowed: enforce or shadow is needed."},
+    {{{"EVICTIONS", "off"}},
+     "",
+     "EVICTIONS = \"off\" (environment) is not allowed: this setting is not a switch; enforce or shadow is needed."},
     {{{"ADVERTISE_ADDRESS", "1.2.3"}},
      "",
      "ADVERTISE_ADDRESS = \"1.2.3\" (environment) is not allowed: an IPv4 address such as 198.18.0.11 is needed."},

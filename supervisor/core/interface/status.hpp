@@ -92,6 +92,7 @@ struct NodeStatus {
   std::string version;
   Health health = Health::kDegraded;
   std::vector<std::string> problems;  // one sentence each, the worst first
+  std::vector<std::string> warnings;  // one sentence each; they do not change the health
   Commits commits = Commits::kUnknown;
   std::size_t voters = 0;
   std::size_t voters_live = 0;

@@ -46,17 +46,25 @@ OrderedJson object_at(const OrderedJson& json, const char* name) {
   return found != json.end() && found->is_object() ? *found : OrderedJson::object();
 }
 
+// What a new cluster starts with; null: nothing. Patroni's own defaults for these are too small.
+OrderedJson first_value(const std::string& parameter) {
+  if (parameter == "max_connections" || parameter == "max_wal_senders") return "300";
+  return parameter == "wal_level" ? OrderedJson("replica") : OrderedJson();
+}
+
 void update_parameters(OrderedJson& config, OrderedJson& written, const std::map<std::string, std::string>& wanted) {
   OrderedJson postgresql = object_at(config, "postgresql");
   OrderedJson parameters = object_at(postgresql, "parameters");
   const OrderedJson last = object_at(written, "parameters");
   OrderedJson now = OrderedJson::object();
   for (const auto& [name, value] : last.items()) {
-    if (wanted.count(name) == 0 && parameters.value(name, OrderedJson()) == value) parameters.erase(name);
+    if (wanted.count(name) != 0 || parameters.value(name, OrderedJson()) != value) continue;
+    parameters[name] = first_value(name);
+    if (parameters[name].is_null()) parameters.erase(name);
   }
   for (const auto& [name, value] : wanted) {
     const OrderedJson current = parameters.value(name, OrderedJson());
-    const bool ours = current.is_null() || current == value || current == last.value(name, OrderedJson());
+    const bool ours = current.is_null() || current == value || current == last.value(name, first_value(name));
     if (ours) parameters[name] = value;
     if (ours || last.contains(name)) now[name] = ours ? OrderedJson(value) : last[name];
   }

@@ -9,6 +9,8 @@
 
 #include "base/input.hpp"
 #include "supervisor/daemon/config/config_table.hpp"
+#include "supervisor/daemon/config/spelling.hpp"
+#include "supervisor/daemon/config/variables.hpp"
 
 namespace fluxpg::runtime {
 
@@ -62,9 +64,12 @@ std::string Reader::bad(const Row& row, const std::string& text, const std::stri
 }
 
 std::string Reader::take_value(const Row& row, const std::string& text, const std::string& source) {
-  if (text.empty()) return "";
+  const std::string value = spelling::clean(row, text);
+  if (value.empty()) return "";
   loaded_.sources[row.name] = source;
-  return set(loaded_.settings, row, text) ? "" : bad(row, text, allowed(row));
+  if (set(loaded_.settings, row, value)) return "";
+  const std::string cause = spelling::ambiguity(row, value);
+  return bad(row, text, (cause.empty() ? "" : cause + "; ") + allowed(row));
 }
 
 std::string Reader::read_file() {
@@ -94,12 +99,17 @@ std::string Reader::read_section(const YAML::Node& section, const std::string& p
 
 std::string Reader::read_entry(const YAML::Node& key, const YAML::Node& value, const std::string& prefix) {
   if (!key.IsScalar()) return "A key that is not a word (" + at_line(key) + ") is not allowed.";
-  const std::string name = prefix + key.Scalar();
+  const std::string name = prefix + spelling::lower(spelling::trimmed(key.Scalar()));
   const auto row = std::find_if(table().begin(), table().end(), [&](const Row& r) { return r.name == name; });
   if (row != table().end()) {
     if (loaded_.sources.count(name) != 0)
       return name + " (" + at_line(key) + ") is not allowed: it is already set at " + loaded_.sources[name] + ".";
     if (value.IsNull()) return "";
+    if (value.IsSequence() && (row->kind == Kind::kNetworks || row->kind == Kind::kUrl)) {
+      std::string items;
+      for (const auto& item : value) items += item.as<std::string>() + ",";
+      return take_value(*row, "[" + items + "]", at_line(key));
+    }
     if (!value.IsScalar()) return name + " (" + at_line(key) + ") is not allowed: a single value is needed, not a list or a section.";
     return take_value(*row, value.Scalar(), at_line(key));
   }
@@ -117,8 +127,9 @@ std::string Reader::read_environment(const Environment& environment) {
   for (const Row& row : table()) {
     std::istringstream names(row.env);
     for (std::string name; std::getline(names, name, '|');) {
-      const auto value = environment(name);
-      if (!value || value->empty()) continue;
+      const auto value = read_variable(name, environment);
+      if (!value) return value.error();
+      if (value->empty()) continue;
       auto error = take_value(row, *value, "environment");
       if (!error.empty()) return error;
       break;
@@ -162,6 +173,7 @@ std::string Reader::check_and_complete() {
   if (s.replication_password.empty() && (s.patroni_manage || s.secrets.empty())) return missing(row_named("postgres.replication_password"));
   if (s.superuser_password.empty() && (s.user.empty() || s.user == "postgres")) s.superuser_password = s.user_password;
   if (s.superuser_password.empty() && s.patroni_manage) return missing(row_named("postgres.superuser_password"));
+  s.secret_is_password = s.secrets.empty();
   if (s.secrets.empty()) s.secrets = {s.replication_password};
   if (s.postgres_bin_dir.empty()) s.postgres_bin_dir = "/usr/lib/postgresql/" + std::to_string(s.postgres_major) + "/bin";
 

@@ -25,7 +25,10 @@ struct Settings {
   std::uint16_t replica_port = 5434;
   std::string superuser_password;
   std::string replication_password;
-  std::vector<std::string> secrets;  // the active one is first; load_settings adds the default if there is none
+  std::vector<std::string> secrets;       // the active one is first; load_settings adds the default if there is none
+  bool secret_is_password = false;        // CLUSTER_SECRET is not set
+  std::string kept_replication_password;  // that the database accepted before this start; empty: not known
+  std::vector<std::string> warnings;      // about the variables
   std::string evictions = "enforce";
   std::string synchronous = "quorum";
   std::string failover = "verdict";

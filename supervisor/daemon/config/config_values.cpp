@@ -6,6 +6,7 @@
 #include "base/endpoint.hpp"
 #include "base/ids.hpp"
 #include "supervisor/daemon/config/config_table.hpp"
+#include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::runtime {
 
@@ -64,8 +65,10 @@ bool is_allowed_text(const Row& row, const std::string& text) {
       return is_url(text);
     case Kind::kNetworks:
       return is_network(text);
-    case Kind::kSecrets:
     case Kind::kText:
+      if (std::string_view(row.name) == "postgres.settings") return std::ranges::all_of(spelling::words(text, "\t\r\n"), printable);
+      return printable(text);
+    case Kind::kSecrets:
     case Kind::kPassword:
       return printable(text);
     case Kind::kChoice: {

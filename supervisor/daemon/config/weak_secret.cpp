@@ -41,7 +41,7 @@ std::string weak_secret_sentence(const std::string& setting, const std::string& 
                            " can be guessed, and everybody reaches " + address + ": make a new one with `openssl rand -hex 24`, and ";
   if (!has_data) return what + "set the same on every node.";
   return what + (of_cluster ? "set CLUSTER_SECRET to OLD,NEW on one node after the other, then to NEW,OLD, then to NEW."
-                            : "give it to the role with ALTER ROLE, and to every node.");
+                            : "set it on every node.");
 }
 
 std::string published_secret(const std::string& specification) {

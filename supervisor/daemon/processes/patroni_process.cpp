@@ -34,7 +34,8 @@ void PatroniProcess::begin(const supervisor::RunPatroni& run) {
                   run.system_id_expected + ".");
   }
   if (!other_postgres_version(context_.settings).empty()) return finish();  // Probes reports it
-  const auto written = write_patroni_config(context_.settings, self_, run);
+  configured_ = run;
+  const auto written = write_config(run);
   if (!written) return finish("Patroni was not started: " + written.error());
   unread_ = unread_ || *written;
   control_.programs([this](const Expected<Programs, RpcError>& programs) {
@@ -54,6 +55,19 @@ void PatroniProcess::begin(const supervisor::StopPatroni& stop) {
     if (stopped) context_.log.write(Level::kWarning, "Patroni was stopped: " + why);
     finish();
   });
+}
+
+Expected<bool, std::string> PatroniProcess::write_config(const supervisor::RunPatroni& run) const {
+  Settings settings = context_.settings;
+  if (!replication_password_.empty()) settings.replication_password = replication_password_;
+  return write_patroni_config(settings, self_, run);
+}
+
+void PatroniProcess::replicate_with(const std::string& password) {
+  replication_password_ = password;
+  if (!configured_) return;
+  if (const auto written = write_config(*configured_); !written) return context_.log.write(Level::kError, written.error());
+  control_.signal(kPatroniProgram, "HUP", [this](const Expected<bool, RpcError>& told) { unread_ = unread_ || !told; });
 }
 
 void PatroniProcess::start() {

@@ -19,6 +19,8 @@ class PatroniProcess {
 
   void handle(supervisor::RunPatroni run) { want(std::move(run)); }
   void handle(supervisor::StopPatroni stop) { want(std::move(stop)); }
+  // Replaces the replication password. Does not start a Patroni that is stopped.
+  void replicate_with(const std::string& password);
 
  private:
   using Step = std::variant<supervisor::RunPatroni, supervisor::StopPatroni>;
@@ -28,6 +30,7 @@ class PatroniProcess {
   void finish(const std::string& trouble = "");
   void begin(const supervisor::RunPatroni& run);
   void begin(const supervisor::StopPatroni& stop);
+  Expected<bool, std::string> write_config(const supervisor::RunPatroni& run) const;
   void start();
   void reload();
 
@@ -35,6 +38,8 @@ class PatroniProcess {
   ProcessControl& control_;
   const Self& self_;
   std::optional<Step> waiting_;
+  std::optional<supervisor::RunPatroni> configured_;
+  std::string replication_password_ = context_.settings.kept_replication_password;  // empty: that of the variable
   bool busy_ = false;
   bool unread_ = false;  // Patroni has not read the latest file yet
 };

@@ -116,8 +116,9 @@ void account(YAML::Emitter& out, const char* key, const char* user, const std::s
 // - HAProxy connects from 127.0.0.3 for clients that are neither nodes nor in a trusted network. They cannot be the superuser.
 void access(YAML::Emitter& out) {
   list(out, "pg_hba",
-       {"local all postgres peer map=fluxpg", "local all all scram-sha-256", "local replication all scram-sha-256",
-        "host all postgres 127.0.0.3/32 reject", "host replication replicator all scram-sha-256", "host all all all scram-sha-256"});
+       {"local all postgres peer map=fluxpg", "local all all scram-sha-256", "local replication postgres peer map=fluxpg",
+        "local replication all scram-sha-256", "host all postgres 127.0.0.3/32 reject", "host replication replicator all scram-sha-256",
+        "host all all all scram-sha-256"});
   list(out, "pg_ident", {"fluxpg root postgres", "fluxpg postgres postgres"});
 }
 

@@ -124,6 +124,7 @@ std::string status_json(const NodeStatus& s) {
   Json json = overview(s);
   json["version"] = s.version;
   json["problems"] = s.problems;
+  if (!s.warnings.empty()) json["warnings"] = s.warnings;
   json["backups"] = s.backups.empty() ? Json(nullptr) : Json(s.backups);
   json["doing"] = Json::array();
   for (const supervisor::Activity& doing : s.doing) {

@@ -112,6 +112,8 @@ std::string status_text(const NodeStatus& s, const TextOptions& options) {
     text += heading("\nProblems", options);
     for (const std::string& problem : s.problems) text += item(problem, options);
   }
+  if (!s.warnings.empty()) text += heading("\nWarnings", options);
+  for (const std::string& warning : s.warnings) text += item(warning, options);
   text += now(s, options);
   text += heading("\nMembers", options) + members_text(s, options);
   if (!s.volumes.empty()) text += volumes(s, options);

@@ -1,16 +1,15 @@
 // fluxpgd: reads arguments and settings, then runs the daemon.
+#include <unistd.h>
+
 #include <CLI/CLI.hpp>
 #include <cstdio>
 #include <cstdlib>
 
+#include "supervisor/daemon/config/kept_secrets.hpp"
+#include "supervisor/daemon/config/variables.hpp"
 #include "supervisor/daemon/runtime/daemon.hpp"
 
 namespace {
-
-std::optional<std::string> variable(const std::string& name) {
-  const char* value = std::getenv(name.c_str());
-  return value == nullptr ? std::nullopt : std::optional<std::string>(value);
-}
 
 constexpr const char* kFooter =
     R"(Settings come from the file and from the environment, which overrides it; `fluxpgd --reference` lists them all.
@@ -19,11 +18,18 @@ Exit codes: 0 asked to end, 1 the machine does not let it run, 64 usage, 78 bad 
 Examples:
   fluxpgd --config /etc/fluxpg/fluxpg.yml
   fluxpgd --config /etc/fluxpg/fluxpg.yml --print-effective     every setting, its value and where it came from; secrets are hidden
+  fluxpgd --run COMMAND...                                      runs it with clean variables, and with NAME in place of NAME_FILE
 )";
 
 }  // namespace
 
 int main(int argc, char** argv) {
+  const auto variables = fluxpg::runtime::clean_own_environment();
+  if (argc > 2 && std::string_view(argv[1]) == "--run") {
+    ::execvp(argv[2], argv + 2);
+    std::perror(argv[2]);
+    return 1;
+  }
   CLI::App app{"fluxpgd runs on every node of a PostgreSQL cluster. It replaces dead nodes in etcd, and starts etcd, Patroni and HAProxy."};
   app.footer(kFooter);
   app.set_version_flag("--version", "fluxpgd " FLUXPG_VERSION);
@@ -39,7 +45,9 @@ int main(int argc, char** argv) {
     return app.exit(e) == 0 ? 0 : 64;
   }
   if (reference) return std::fputs(fluxpg::runtime::reference_text().c_str(), stdout) < 0 ? 1 : 0;
-  const auto loaded = fluxpg::runtime::load_settings(file, variable);
+  auto loaded = fluxpg::runtime::load_settings(file, fluxpg::runtime::environment_of(variables));
+  const auto warnings = fluxpg::runtime::variable_warnings(variables);
+  for (const std::string& warning : warnings) std::fprintf(stderr, "warning: %s\n", warning.c_str());
   if (!loaded) {
     std::fprintf(stderr, "%s\n", loaded.error().c_str());
     return fluxpg::runtime::kExitBadConfiguration;
@@ -50,8 +58,12 @@ int main(int argc, char** argv) {
     std::fprintf(stderr, "%s\n", refusal.c_str());
     return fluxpg::runtime::kExitBadConfiguration;
   }
+  if (const auto parameters = fluxpg::runtime::postgres_settings(settings.postgres_settings); !parameters && check)
+    std::fprintf(stderr, "warning: POSTGRES_SETTINGS is not used: %s\n", parameters.error().c_str());
   if (print) std::fputs(effective_text(*loaded).c_str(), stdout);
   if (check) std::puts("The configuration is valid.");
   if (print || check) return 0;
+  loaded->settings.warnings = warnings;
+  continue_with(read_kept_secrets(settings), loaded->settings);
   return fluxpg::runtime::Daemon(settings).run();
 }

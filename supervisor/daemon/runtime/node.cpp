@@ -80,7 +80,8 @@ Node::Node(const Context& context, ProcessControl& control, Parts parts)
                 {parts_.identity->id(), [this] { return agent_->snapshot(context_.now()); },
                  [this](const Endpoint& to, const gossip::Bulletin& bulletin) {
                    perform(supervisor::Send{to, bulletin});
-                 }}),
+                 },
+                 parts_.keys, [this](const std::string& password) { patroni_.replicate_with(password); }}),
       hosts_trouble_(context.log, context.settings.hosts_file + " can be written again.") {}
 
 std::string Node::open_all() {

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "supervisor/daemon/variables/variables_service.hpp"
+
 namespace fluxpg::runtime {
 
 Services::Services(const Context& context, ProcessControl& control, const Self& self, Host host)
@@ -14,6 +16,7 @@ Services::Services(const Context& context, ProcessControl& control, const Self& 
       surroundings_{context, control, self, board_, [this] { return status(); }, [this](const auto& request) { return answer(request); }} {}
 
 void Services::start() {
+  services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
   surroundings_.context.later({}, [this] { look(); });
 }
 

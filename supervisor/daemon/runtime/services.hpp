@@ -15,6 +15,8 @@ class Services {
     NodeId id;
     std::function<supervisor::NodeStatus()> agent_status;
     std::function<void(const Endpoint&, const gossip::Bulletin&)> send;
+    const ClusterKeys& keys;
+    std::function<void(const std::string& password)> replicate_with;
   };
   Services(const Context& context, ProcessControl& control, const Self& self, Host host);
   Services(const Services&) = delete;

@@ -81,6 +81,7 @@ postgresql:
   pg_hba:
     - "local all postgres peer map=fluxpg"
     - "local all all scram-sha-256"
+    - "local replication postgres peer map=fluxpg"
     - "local replication all scram-sha-256"
     - "host all postgres 127.0.0.3/32 reject"
     - "host replication replicator all scram-sha-256"

@@ -1,0 +1,42 @@
+#include "supervisor/cli/environment.hpp"
+
+#include <unistd.h>
+
+#include "supervisor/daemon/config/kept_secrets.hpp"
+#include "supervisor/daemon/config/variables.hpp"
+
+namespace fluxpg::ctl {
+
+namespace {
+
+constexpr const char* kSettingsOfImage = "/etc/fluxpg/fluxpg.yml";
+
+runtime::Environment own_environment() { return runtime::environment_of(runtime::clean_own_environment()); }
+
+}  // namespace
+
+void clean_environment() { runtime::clean_own_environment(); }
+
+std::string credential_fault() {
+  for (const char* name : {"CLUSTER_READER_KEY", "CLUSTER_SECRET", "POSTGRES_REPLICATION_PASSWORD"}) {
+    const auto value = runtime::read_variable(name, own_environment());
+    if (!value) return value.error();
+    if (!value->empty()) break;
+  }
+  return "";
+}
+
+std::string settings_fault() {
+  if (::access(kSettingsOfImage, R_OK) != 0) return "";
+  const auto loaded = runtime::load_settings(kSettingsOfImage, own_environment());
+  return loaded ? "" : loaded.error();
+}
+
+std::vector<std::string> secrets_of_password(const std::string& password) {
+  auto loaded = runtime::load_settings(kSettingsOfImage, own_environment());
+  if (!loaded) return {password};
+  continue_with(read_kept_secrets(loaded->settings), loaded->settings);
+  return loaded->settings.secrets;
+}
+
+}  // namespace fluxpg::ctl

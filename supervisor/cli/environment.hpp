@@ -1,0 +1,18 @@
+// Gives fluxpgctl the same view of the variables as fluxpgd has.
+#pragma once
+
+#include <string>
+#include <vector>
+
+namespace fluxpg::ctl {
+
+// Call it before anything reads a variable.
+void clean_environment();
+// Why the file of a credential cannot be used; empty: no such fault.
+std::string credential_fault();
+// In a node: why fluxpgd refuses its settings. Otherwise empty.
+std::string settings_fault();
+// The cluster secrets without CLUSTER_SECRET. In a node they include the former password, while the cluster still accepts it.
+std::vector<std::string> secrets_of_password(const std::string& password);
+
+}  // namespace fluxpg::ctl

@@ -1,0 +1,184 @@
+#include "supervisor/daemon/config/spelling.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <cmath>
+#include <string_view>
+
+#include "base/endpoint.hpp"
+#include "base/input.hpp"
+
+namespace fluxpg::runtime::spelling {
+
+namespace {
+
+constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
+constexpr std::string_view kNoBreakSpace = "\xC2\xA0";
+constexpr std::string_view kBlanks[] = {" ", "\t", "\r", "\n", kByteOrderMark, kNoBreakSpace, "\xE2\x80\x8B"};
+constexpr std::pair<std::string_view, std::string_view> kQuotes[] = {{"\"", "\""}, {"'", "'"}, {"“", "”"}, {"‘", "’"}};
+constexpr std::pair<const char*, double> kMilliseconds[] = {{"ms|msec|msecs|millisecond|milliseconds", 1},
+                                                            {"s|sec|secs|second|seconds", 1e3},
+                                                            {"m|min|mins|minute|minutes", 60e3},
+                                                            {"h|hr|hrs|hour|hours", 3600e3},
+                                                            {"d|day|days", 86400e3},
+                                                            {"w|week|weeks", 604800e3}};
+constexpr double kMostMilliseconds = 1e12;  // fits into a Duration
+
+bool is_one_of(const std::string& word, const char* choices) { return std::ranges::count(words(choices, "|"), word) != 0; }
+
+// For values that cannot contain " #".
+std::string bare(const std::string& text) {
+  std::string value = unquoted(text);
+  for (const char* comment : {" #", "\t#"}) value.resize(std::min(value.find(comment), value.size()));
+  return unquoted(value);
+}
+
+std::string choice(const Row& row, const std::string& text) {
+  std::string word = lower(text);
+  if (is_one_of(word, row.choices)) return word;
+  if (word == "warn" && is_one_of("warning", row.choices)) return "warning";
+  const auto on = flag(word);
+  if (!on || !is_one_of("off", row.choices)) return text;
+  const auto choices = words(row.choices, "|");
+  return *on ? choices[choices.front() == "off" ? 1 : 0] : "off";
+}
+
+std::string list(const Row& row, const std::string& text) {
+  std::string result;
+  for (const std::string& word : words(text, ",; \t\r\n[]")) {
+    std::string item = unquoted(word);
+    if (row.kind == Kind::kNetworks && is_ipv4(item)) item += "/32";
+    if (const std::size_t scheme = item.find("://"); scheme != std::string::npos) item.replace(0, scheme, lower(item.substr(0, scheme)));
+    if (!item.empty()) result += (result.empty() ? "" : ",") + item;
+  }
+  return result.empty() ? text : result;
+}
+
+}  // namespace
+
+std::string lower(std::string text) {
+  for (char& c : text) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  return text;
+}
+
+std::string trimmed(const std::string& text) {
+  std::string_view rest = text;
+  for (std::size_t before = 0; before != rest.size();) {
+    before = rest.size();
+    for (const std::string_view blank : kBlanks) {
+      if (rest.starts_with(blank)) rest.remove_prefix(blank.size());
+      if (rest.ends_with(blank)) rest.remove_suffix(blank.size());
+    }
+  }
+  return std::string(rest);
+}
+
+std::string unquoted(const std::string& text) {
+  std::string value = trimmed(text);
+  for (const auto& [open, close] : kQuotes) {
+    if (value.starts_with(open) && value.find(close, open.size()) == value.size() - close.size())
+      return unquoted(value.substr(open.size(), value.size() - open.size() - close.size()));
+  }
+  return value;
+}
+
+std::string without_line_end(std::string text) {
+  text.resize(text.find_last_not_of("\r\n") + 1);
+  return text;
+}
+
+std::string without_byte_order_mark(const std::string& text) {
+  return text.substr(text.starts_with(kByteOrderMark) ? kByteOrderMark.size() : 0);
+}
+
+std::vector<std::string> words(const std::string& text, const char* separators) {
+  std::vector<std::string> result;
+  for (std::size_t at = text.find_first_not_of(separators); at != std::string::npos;) {
+    const std::size_t end = text.find_first_of(separators, at);
+    result.push_back(text.substr(at, end - at));
+    at = text.find_first_not_of(separators, end);
+  }
+  return result;
+}
+
+bool is_utf8(const std::string& text) {
+  int missing = 0;  // bytes of the present character
+  for (const char c : text) {
+    const auto byte = static_cast<unsigned char>(c);
+    if (byte == 0 || byte > 0xF4 || ((byte & 0xC0) == 0x80) != (missing > 0)) return false;
+    missing = missing > 0 ? missing - 1 : int{byte >= 0xC0} + int{byte >= 0xE0} + int{byte >= 0xF0};
+  }
+  return missing == 0;
+}
+
+std::optional<bool> flag(const std::string& text) {
+  if (is_one_of(lower(text), "true|t|yes|y|on|1|enable|enabled")) return true;
+  if (is_one_of(lower(text), "false|f|no|n|off|0|disable|disabled")) return false;
+  return std::nullopt;
+}
+
+std::optional<Duration> duration(const std::string& text) {
+  double sum = 0;
+  std::string rest = lower(text);
+  do {
+    const std::size_t digits = std::min(rest.find_first_not_of("0123456789."), rest.size());
+    const std::size_t next = std::min(rest.find_first_of("0123456789", digits), rest.size());
+    const std::string name = trimmed(rest.substr(digits, next - digits));
+    const auto* unit = std::ranges::find_if(kMilliseconds, [&](const auto& each) { return is_one_of(name, each.first); });
+    double number = 0;
+    const auto read = std::from_chars(rest.data(), rest.data() + digits, number);
+    const bool may_group_thousands = digits > 4 && rest[digits - 4] == '.' && number >= 1;
+    if (read.ec != std::errc() || read.ptr != rest.data() + digits || may_group_thousands || unit == std::end(kMilliseconds))
+      return std::nullopt;
+    sum += number * unit->second;
+    rest.erase(0, next);
+  } while (!rest.empty());
+  if (sum > kMostMilliseconds) return std::nullopt;
+  return milliseconds(std::llround(sum));
+}
+
+bool is_verbatim(const Row& row) {
+  if (std::string_view(row.env) == "IMPORT_FROM") return false;  // only a part of it is a secret
+  return is_secret(row) || is_one_of(row.name, "postgres.database|postgres.user");
+}
+
+std::string clean(const Row& row, const std::string& text) {
+  if (is_verbatim(row)) return without_line_end(text);
+  std::string value = bare(text);
+  switch (row.kind) {
+    case Kind::kName:
+    case Kind::kPort:
+    case Kind::kNumber:
+    case Kind::kAddress:
+      return value;
+    case Kind::kDuration:
+      if (const auto read = duration(value)) return to_text(*read);
+      return value;
+    case Kind::kFlag:
+      if (const auto on = flag(value)) return *on ? "true" : "false";
+      return value;
+    case Kind::kChoice:
+      return choice(row, value);
+    case Kind::kUrl:
+    case Kind::kNetworks:
+      return list(row, value);
+    case Kind::kPath:  // a valid path stays even with a blank at its end, because data may lie there
+      return text.starts_with('/') && as_one_line(text) == text ? text : unquoted(text);
+    case Kind::kText:
+    case Kind::kPassword:
+    case Kind::kSecrets:
+      break;
+  }
+  return unquoted(text);
+}
+
+std::string ambiguity(const Row& row, const std::string& text) {
+  if (row.kind == Kind::kChoice && flag(text)) return "this setting is not a switch";
+  if (row.kind != Kind::kDuration || duration(text)) return "";
+  if (duration(text + "s")) return "it has no unit";
+  std::string plain = text;
+  std::erase_if(plain, [](char c) { return c == ',' || c == '.'; });
+  return duration(plain) ? "its number could have a fraction or thousands" : "";
+}
+
+}  // namespace fluxpg::runtime::spelling
