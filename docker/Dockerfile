@@ -41,6 +41,13 @@ RUN apt-get update && xargs -a /tmp/libraries apt-get install -y --no-install-re
 ARG PATRONI_DEB=
 RUN [ -z "$PATRONI_DEB" ] || { /usr/lib/apt/apt-helper download-file "$PATRONI_DEB" /tmp/patroni.deb \
       && dpkg -i /tmp/patroni.deb && rm /tmp/patroni.deb; }
+# More Debian packages, separated by blanks or commas, such as "postgresql-17-postgis-3 postgresql-17-cron".
+ARG EXTRA_PACKAGES=
+RUN [ -z "$EXTRA_PACKAGES" ] || { apt-get update \
+      && echo "$EXTRA_PACKAGES" | tr , ' ' | DEBIAN_FRONTEND=noninteractive xargs apt-get install -y --no-install-recommends \
+      && rm -rf /var/lib/apt/lists/*; }
+# The owner of a database may create pgvector in it, as each restore of its dump does.
+RUN echo 'trusted = true' >> /usr/share/postgresql/${PG_MAJOR}/extension/vector.control
 COPY docker/image/patroni /usr/local/src/patroni/
 COPY tests/patroni /usr/local/src/patroni/tests/
 RUN /usr/local/src/patroni/install /usr/local/src/patroni/tests
@@ -53,6 +60,8 @@ COPY docker/image/entrypoint docker/image/healthy docker/image/set-up-database d
 COPY docker/image/pgbackrest-push /usr/local/bin/
 COPY docker/image/fluxpg_backup /usr/lib/python3/dist-packages/fluxpg_backup/
 RUN python3 -m compileall -q /usr/lib/python3/dist-packages/fluxpg_backup
+COPY docker/image/data-directory docker/image/make-database /usr/local/bin/
+COPY docker/image/fluxpg_creation /usr/lib/python3/dist-packages/fluxpg_creation/
 COPY --from=build /programs/ /usr/local/bin/
 ENV LANG=C.UTF-8 PG_MAJOR=${PG_MAJOR} PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml
 VOLUME ["/var/lib/postgresql/data", "/var/lib/etcd"]

@@ -69,6 +69,8 @@ struct Settings {
   std::string database;  // created at the first start
   std::string user;
   std::string user_password;
+  std::string initdb_args;
+  std::string import_from;
   std::string postgres_settings;
   std::string postgres_check_program = "/usr/local/bin/check-settings";
   std::string setup_dir = "/docker-entrypoint-initdb.d";

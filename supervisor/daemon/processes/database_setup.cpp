@@ -46,7 +46,9 @@ std::vector<std::string> environment(const Settings& s) {
       "POSTGRES_USER=" + user(s),   "POSTGRES_DB=" + database(s), "POSTGRES_PASSWORD=" + password,
       "PGUSER=" + user(s),          "PGDATABASE=" + database(s),  "PGPASSWORD=" + password,
       "PGHOST=/var/run/postgresql", "HOME=/var/lib/postgresql",   "PGPORT=" + std::to_string(s.ports.postgres)};
-  static constexpr std::array kNotPassedOn{"PATH=", "POSTGRES_SUPERUSER_PASSWORD=", "POSTGRES_REPLICATION_PASSWORD=", "CLUSTER_SECRET="};
+  result.push_back("PGDATA=" + s.postgres_data_dir);
+  static constexpr std::array kNotPassedOn{
+      "PATH=", "POSTGRES_SUPERUSER_PASSWORD=", "POSTGRES_REPLICATION_PASSWORD=", "CLUSTER_SECRET=", "IMPORT_FROM="};
   const auto begins_alike = [](const std::string& one, const std::string& other) {
     return one.compare(0, one.find('=') + 1, other, 0, other.find('=') + 1) == 0;
   };
@@ -84,6 +86,15 @@ std::string setup_fault(const Settings& s) {
     return "POSTGRES_DB=" + database(s) + " is not allowed, because PostgreSQL copies new databases from it";
   if (user(s) != "postgres" && s.user_password.empty()) return "POSTGRES_PASSWORD is missing; it is the password of " + user(s);
   return "";
+}
+
+std::map<std::string, std::string> creation_settings(const Settings& s) {
+  if (s.initdb_args.empty() && s.import_from.empty()) return {};
+  return {{"initdb_args", s.initdb_args},
+          {"import_from", s.import_from},
+          {"user", s.user},
+          {"database", s.database},
+          {"fault", setup_fault(s)}};
 }
 
 std::string error_in(const std::string& output) {

@@ -1,6 +1,7 @@
 // Runs the first setup of the database, in the same way as the official PostgreSQL image.
 #pragma once
 
+#include <map>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,8 @@ namespace fluxpg::runtime {
 std::vector<supervisor::SetupStep> setup_steps(const Settings& settings);
 // One sentence if these settings cannot work; otherwise empty.
 std::string setup_fault(const Settings& settings);
+// What docker/image/make-database needs to know. Empty if plain initdb can make the data.
+std::map<std::string, std::string> creation_settings(const Settings& settings);
 // The first error in the output of psql or of a script. If there is none, the last line.
 std::string error_in(const std::string& output);
 

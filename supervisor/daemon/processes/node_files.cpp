@@ -4,6 +4,7 @@
 
 #include "supervisor/daemon/platform/disk.hpp"
 #include "supervisor/daemon/platform/memory.hpp"
+#include "supervisor/daemon/processes/database_setup.hpp"
 #include "supervisor/daemon/render/certificates.hpp"
 #include "supervisor/daemon/render/hosts.hpp"
 #include "supervisor/daemon/render/patroni.hpp"
@@ -151,6 +152,8 @@ Expected<bool, std::string> write_patroni_config(const Settings& settings, const
   in.quorum_commit = settings.synchronous != "off";
   in.strict_commit = run.strict_commit;
   in.parameters = run.parameters;
+  in.data_dir = settings.postgres_data_dir;
+  in.creation = creation_settings(settings);
   in.postgresql_conf = (std::filesystem::path(settings.patroni_config_file).parent_path() / "postgresql.conf").string();
   const auto volume = volume_of(settings.postgres_data_dir);
   const std::string sized = render::postgresql_conf({memory_limit(), volume ? volume->bytes : 0, settings.postgres_data_dir});

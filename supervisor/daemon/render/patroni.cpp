@@ -126,8 +126,12 @@ void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
   const Map section(out, "postgresql");
   text(out, "listen", at("127.0.0.1", in.postgres_port));  // HAProxy listens on the other addresses
   text(out, "connect_address", at(in.postgres_host, in.host_postgres_port));
-  text(out, "data_dir", "/var/lib/postgresql/data");
+  text(out, "data_dir", in.data_dir);
   text(out, "bin_dir", "/usr/lib/postgresql/" + in.pg_major + "/bin");
+  if (!in.creation.empty()) {
+    const Map programs(out, "bin_name");
+    text(out, "initdb", "/usr/local/bin/make-database");
+  }
   text(out, "pgpass", "/var/lib/postgresql/.pgpass_patroni");
   plain(out, "use_unix_socket", true);
   plain(out, "remove_data_directory_on_rewind_failure", true);  // copies the database again; otherwise the node would stay down
@@ -166,6 +170,10 @@ std::string patroni_yml(const PatroniInputs& in) {
   etcd(out, in);
   bootstrap(out, in);
   postgresql(out, in);
+  if (!in.creation.empty()) {
+    const Map section(out, "fluxpg");
+    for (const auto& [name, value] : in.creation) text(out, name.c_str(), value);
+  }
   {
     const Map watchdog(out, "watchdog");
     text(out, "mode", "off");

@@ -32,6 +32,8 @@ struct PatroniInputs {
   bool strict_commit = false;
   std::string postgresql_conf;                         // path of the file with PostgreSQL's settings for this machine
   std::map<std::string, std::string> parameters = {};  // PostgreSQL's settings in a new cluster
+  std::string data_dir = "/var/lib/postgresql/data";
+  std::map<std::string, std::string> creation = {};  // for docker/image/make-database; empty: plain initdb is enough
 };
 
 std::string patroni_yml(const PatroniInputs& inputs);

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "supervisor/daemon/capture/capture.hpp"
+#include "supervisor/daemon/creation/creation.hpp"
 #include "supervisor/daemon/variables/variables_service.hpp"
 
 namespace fluxpg::runtime {
@@ -17,6 +19,8 @@ Services::Services(const Context& context, ProcessControl& control, const Self& 
 
 void Services::start() {
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
+  services_.push_back(make_creation(surroundings_));
+  services_.push_back(make_capture(surroundings_));
   surroundings_.context.later({}, [this] { look(); });
 }
 

@@ -1,0 +1,70 @@
+"""Change data capture with failover slots."""
+import json
+import re
+
+import pytest
+
+from waiting import run, wait_until
+
+pytestmark = pytest.mark.slow
+
+LOGICAL = {"POSTGRES_SETTINGS": "wal_level=logical"}
+MAKE_SLOT = "SELECT pg_create_logical_replication_slot('cdc', 'test_decoding', failover => true)"
+
+
+def wait_for_copies(cluster):
+    for node in cluster.standbys():
+        wait_until(f"{node} has the slot", lambda: node.sql("SELECT count(*) FROM pg_replication_slots WHERE synced AND NOT temporary"))
+    return cluster.wait_healthy()
+
+
+def test_consumer_misses_no_acknowledged_row(make_cluster):
+    cluster = make_cluster(env=LOGICAL)
+    primary = cluster.wait_healthy()
+    primary.sql("CREATE ROLE capture LOGIN REPLICATION PASSWORD 'of-the-consumer'")
+    primary.sql(MAKE_SLOT)
+    writer = cluster.writer()
+    wait_for_copies(cluster)
+    login = f"host={','.join(node.address for node in cluster.nodes)} port=5433 user=capture password=of-the-consumer dbname=postgres " \
+            "connect_timeout=5 tcp_user_timeout=10000"
+    consumer = cluster.run_beside(3, "pg_recvlogical", "-d", login, "--slot=cdc", "--start", "--file=/tmp/changes")
+
+    def received():
+        return {int(n) for n in re.findall(r"INSERT: n\[bigint\]:(-?\d+)", run("docker", "exec", consumer, "cat", "/tmp/changes").stdout)}
+
+    def wait_for_all_rows():
+        writer.wait_for_more()
+        acknowledged = set(writer.acknowledged)
+        wait_until("the consumer has all acknowledged rows", lambda: acknowledged <= received())
+
+    wait_for_all_rows()
+    cluster.switch_over()
+    wait_for_all_rows()
+    primary = wait_for_copies(cluster)
+
+    # A row that no standby has must not reach the consumer.
+    senders = primary.rows("SELECT active_pid FROM pg_replication_slots WHERE slot_type = 'physical' AND active")
+    primary.exec("kill", "-STOP", *(pid for pid, in senders))
+    primary.sql(f"SET synchronous_commit = local; INSERT INTO {writer.table} VALUES (-1)")
+    wait_until("the consumer is held back",
+               lambda: primary.sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'WaitForStandbyConfirmation'"), step=0.2)
+    primary.kill()
+    wait_for_all_rows()
+    assert -1 not in received()
+
+    primary.start()
+    wait_for_copies(cluster)
+    cluster.standbys()[0].kill()
+    wait_for_all_rows()
+
+
+def test_abandoned_slot_is_given_up(make_cluster):
+    node = make_cluster(1, env=LOGICAL, disk="1500M").primary()
+    node.sql(MAKE_SLOT)
+    limit = node.sql("SELECT setting::int FROM pg_settings WHERE name = 'max_slot_wal_keep_size'")
+    for _ in range(limit // 16 + 10):
+        node.sql("SELECT pg_logical_emit_message(false, 'a', 'b'), pg_switch_wal()")
+    node.sql("CHECKPOINT")
+    assert node.sql("SELECT wal_status FROM pg_replication_slots WHERE slot_name = 'cdc'") == "lost"
+    wait_until("status names the slot", lambda: "the slot cdc was given up" in json.dumps(node.status()))
+    node.sql("CREATE TABLE still_writes ()")
