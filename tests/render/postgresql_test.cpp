@@ -17,6 +17,12 @@ TEST(PostgresqlConf, DependsOnMemoryAndVolume) {
   EXPECT_TRUE(has(text, "max_slot_wal_keep_size = '2048MB'")) << text;
 }
 
+TEST(PostgresqlConf, WalFitsIntoASmallVolume) {
+  const std::string text = postgresql_conf({0, std::uint64_t{1000} << 20, "/data"});
+  EXPECT_TRUE(has(text, "max_slot_wal_keep_size = '200MB'")) << text;
+  EXPECT_TRUE(has(text, "max_wal_size = '100MB'")) << text;
+}
+
 TEST(PostgresqlConf, UnknownValuesAreOmitted) {
   const std::string text = postgresql_conf({0, 0, "/data"});
   EXPECT_EQ(text.find("shared_buffers"), std::string::npos);

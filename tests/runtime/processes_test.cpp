@@ -148,9 +148,9 @@ TEST_F(Processes, SilentSupervisordStopsLaterSteps) {
 TEST(Disk, AlmostFullOneIsAProblem) {
   EXPECT_EQ(disk_problem({{"/pg", 10, 100}, {"/etcd", 50, 100}}), "");
   EXPECT_EQ(disk_problem({{"/pg", 9, 100}, {"/etcd", 50, 100}}),
-            "less than a tenth of the disk is free: /pg. PostgreSQL stops when it is full");
+            "less than a tenth of the disk is free: /pg. Writes are refused before it is full");
   EXPECT_EQ(disk_problem({{"/pg", 0, 100}, {"/etcd", 0, 100}}),
-            "less than a tenth of the disk is free: /pg and /etcd. PostgreSQL stops when it is full");
+            "less than a tenth of the disk is free: /pg and /etcd. Writes are refused before it is full");
 }
 
 TEST_F(Processes, OldDirectoryNameHasDateAndReason) {

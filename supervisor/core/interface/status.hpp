@@ -94,6 +94,7 @@ struct NodeStatus {
   std::vector<std::string> problems;  // one sentence each, the worst first
   std::vector<std::string> warnings;  // one sentence each; they do not change the health
   Commits commits = Commits::kUnknown;
+  std::optional<bool> writable;  // a new session can commit on the primary; nullopt: not measured
   std::size_t voters = 0;
   std::size_t voters_live = 0;
   int failures_survivable = 0;

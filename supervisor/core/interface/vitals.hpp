@@ -15,6 +15,8 @@ struct Vitals {
   std::optional<std::uint64_t> lag_bytes;  // of a standby's replay
   std::optional<double> lag_seconds;       // for how long the primary has had WAL that this standby has not replayed
   std::uint64_t free_bytes = 0;            // on PostgreSQL's volume
+  bool primary = false;                    // the one with the newest timeline, whether it works or not
+  bool disk_full = false;
 };
 
 }  // namespace fluxpg::supervisor

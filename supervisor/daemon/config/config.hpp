@@ -32,6 +32,7 @@ struct Settings {
   std::string evictions = "enforce";
   std::string synchronous = "quorum";
   std::string failover = "verdict";
+  Duration sick_after = seconds(8);
 
   std::vector<std::string> trusted_networks = {"10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "198.18.0.0/15"};
   std::string advertise_address;

@@ -76,7 +76,7 @@ std::string disk_problem(const std::vector<supervisor::Volume>& volumes) {
   for (const supervisor::Volume& volume : volumes) {
     if (volume.free_bytes < volume.bytes / 10) full += (full.empty() ? "" : " and ") + volume.path;
   }
-  return full.empty() ? "" : "less than a tenth of the disk is free: " + full + ". PostgreSQL stops when it is full";
+  return full.empty() ? "" : "less than a tenth of the disk is free: " + full + ". Writes are refused before it is full";
 }
 
 std::string postgres_version(const std::string& data_dir) {

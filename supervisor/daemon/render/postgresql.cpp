@@ -24,13 +24,16 @@ std::string postgresql_conf(const PostgresqlInputs& in) {
          "timezone = 'Etc/UTC'\n"
          "log_timezone = 'Etc/UTC'\n"
          "default_text_search_config = 'pg_catalog.english'\n"
-      << "include_if_exists = '" << in.data_dir
-      << "/postgresql.base.conf'\n"
+      << "include_if_exists = '" << in.data_dir << "/postgresql.base.conf'\n"
+      << "include_if_exists = '" << kFullDiskFile
+      << "'\n"
       // Containers have 64 MB of /dev/shm, too little for parallel queries.
       << "dynamic_shared_memory_type = 'sysv'\n"
       // Until this timeout, commits wait for an unreachable standby. The default is 60 s.
       << "wal_sender_timeout = '10s'\n"
       << "wal_receiver_timeout = '10s'\n"
+      // The replies show an idle primary that its standbys would confirm a commit. The default is 10 s.
+      << "wal_receiver_status_interval = '2s'\n"
       // A standby without a primary sleeps this long between two attempts, even if it is promoted meanwhile. The default is 5 s.
       << "wal_retrieve_retry_interval = '500ms'\n";
   if (in.memory != 0) {
@@ -41,9 +44,12 @@ std::string postgresql_conf(const PostgresqlInputs& in) {
         << "autovacuum_work_mem = '" << mega(in.memory / 32, 16, 1024) << "'\n"
         << "work_mem = '" << mega(in.memory / 256, 4, 64) << "'\n";
   }
-  // Limits the WAL that the primary keeps for an absent replica, so that it does not fill the volume. A replica
-  // that needs deleted WAL is cloned again.
-  if (in.volume != 0) out << "max_slot_wal_keep_size = '" << mega(in.volume / 5, 256, 1 << 20) << "'\n";
+  if (in.volume != 0) {
+    // Slots and the archive's queue hold back the same files, each up to a fifth of the volume. Only a checkpoint deletes files, and
+    // one comes after a tenth at most. A replica that needs deleted WAL is cloned again.
+    out << "max_slot_wal_keep_size = '" << mega(in.volume / 5, 64, 1 << 20) << "'\n"
+        << "max_wal_size = '" << mega(in.volume / 10, 48, 1024) << "'\n";
+  }
   return out.str();
 }
 

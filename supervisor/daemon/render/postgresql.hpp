@@ -8,6 +8,9 @@ namespace fluxpg::render {
 
 constexpr std::uint64_t kMaxConnections = 300;  // in a new cluster; POSTGRES_SETTINGS can change it
 
+// Lies beside the rendered file, and makes transactions read-only while a disk is full.
+constexpr const char* kFullDiskFile = "full-disk.conf";
+
 struct PostgresqlInputs {
   std::uint64_t memory = 0;  // bytes that the container may use; 0: unknown
   std::uint64_t volume = 0;  // size of the data volume in bytes; 0: unknown

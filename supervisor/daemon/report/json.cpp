@@ -81,10 +81,25 @@ Json member(const supervisor::MemberRow& row) {
           {"note", row.note}};
 }
 
+Json measured(const supervisor::Vitals& v) {
+  return {{"answers", v.answers},
+          {"commits", v.commits},
+          {"streams", v.streams},
+          {"received_lsn", v.received_lsn},
+          {"replayed_lsn", v.replayed_lsn},
+          {"lag_bytes", v.lag_bytes ? Json(*v.lag_bytes) : Json(nullptr)},
+          {"lag_seconds", v.lag_seconds ? Json(*v.lag_seconds) : Json(nullptr)},
+          {"free_bytes", v.free_bytes},
+          {"disk_full", v.disk_full}};
+}
+
 // The part that the JSON of `status` and `members` share.
 Json overview(const NodeStatus& s) {
   Json members = Json::array();
-  for (const supervisor::MemberRow& row : s.members) members.push_back(member(row));
+  for (const supervisor::MemberRow& row : s.members) {
+    members.push_back(member(row));
+    if (row.vitals) members.back()["vitals"] = measured(*row.vitals);
+  }
   return {
       {"app", s.app},
       {"health", to_text(s.health)},
@@ -122,6 +137,7 @@ std::string leave_json(const NodeStatus& s) { return dump(s.leave ? leave(*s.lea
 
 std::string status_json(const NodeStatus& s) {
   Json json = overview(s);
+  if (s.writable) json["writable"] = *s.writable;
   json["version"] = s.version;
   json["problems"] = s.problems;
   if (!s.warnings.empty()) json["warnings"] = s.warnings;

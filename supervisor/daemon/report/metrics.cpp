@@ -144,6 +144,22 @@ void members(Families& out, const NodeStatus& s) {
        [](const auto& row) { return row.postgres == supervisor::PostgresRole::kPrimary; });
 }
 
+void member_vitals(Families& out, const NodeStatus& s) {
+  using supervisor::Vitals;
+  const auto each = [&](const char* name, const char* help, auto field) {
+    for (const supervisor::MemberRow& row : s.members) {
+      if (!row.vitals) continue;
+      const std::optional value = (*row.vitals).*field;
+      if (value.has_value()) out.gauge(name, help, static_cast<double>(*value), {{"member", row.name}, {"node", short_text(row.node)}});
+    }
+  };
+  each("fluxpg_member_answers", "1 if its PostgreSQL answers a new session.", &Vitals::answers);
+  each("fluxpg_member_streams", "1 if it receives the primary's WAL.", &Vitals::streams);
+  each("fluxpg_member_lag_bytes", "WAL of the primary that it has not replayed.", &Vitals::lag_bytes);
+  each("fluxpg_member_lag_seconds", "Age of the oldest WAL that it has not replayed.", &Vitals::lag_seconds);
+  each("fluxpg_member_disk_full", "1 if its disk has too little room for writes.", &Vitals::disk_full);
+}
+
 void links(Families& out, const NodeStatus& s) {
   const Names known = names(s);
   for (const supervisor::MatrixLink& link : s.links) {
@@ -167,7 +183,8 @@ std::string metrics(const NodeStatus& s) {
   out.gauge("fluxpg_voters_live", "Voters whose etcd works.", static_cast<double>(s.voters_live));
   out.gauge("fluxpg_failures_survivable", "How many more failures the cluster survives.", s.failures_survivable);
   out.gauge("fluxpg_fast_failover", "1 if a dead primary is replaced within seconds, 0 if only when Patroni's leader key expires.",
-            s.slow_failover.empty() ? 1 : 0);
+            s.slow_failover.empty() && s.health != supervisor::Health::kMajorityLost ? 1 : 0);
+  if (s.writable) out.gauge("fluxpg_writable", "1 if a new session can commit on the primary.", *s.writable ? 1 : 0);
   out.gauge("fluxpg_commits_on_one_disk", "1 while the primary goes on without its standbys.",
             s.commits == supervisor::Commits::kOneDisk ? 1 : 0);
   out.gauge("fluxpg_commits_waiting", "1 while commits wait, because too few standbys stream.",
@@ -183,6 +200,7 @@ std::string metrics(const NodeStatus& s) {
   for (const supervisor::Volume& volume : s.volumes)
     out.gauge("fluxpg_disk_free_bytes", "What is free of it.", static_cast<double>(volume.free_bytes), {{"path", volume.path}});
   members(out, s);
+  member_vitals(out, s);
   links(out, s);
   counters(out, s);
   return out.text();

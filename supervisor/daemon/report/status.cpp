@@ -50,6 +50,7 @@ std::string second_line(const NodeStatus& s) {
 }
 
 std::string failover(const NodeStatus& s) {
+  if (s.health == Health::kMajorityLost) return "no primary can be elected until a majority is back";
   if (s.slow_failover.empty()) return "a dead primary is replaced within seconds";
   return "a dead primary is replaced after about 25 s: " + s.slow_failover;
 }
@@ -85,6 +86,31 @@ std::string ballot(const supervisor::BallotView& b, const Names& known, const Te
   return text;
 }
 
+std::string amount(std::uint64_t bytes) {
+  if (bytes < 10'000) return std::to_string(bytes) + " B";
+  if (bytes < 10'000'000) return std::to_string(bytes / 1000) + " kB";
+  return bytes < 1'000'000'000 ? std::to_string(bytes / 1'000'000) + " MB" : gigabytes(bytes);
+}
+
+const char* service(const supervisor::Vitals& vitals) {
+  if (!vitals.answers) return "does not answer";
+  if (vitals.primary) return vitals.commits ? "commits" : "cannot commit";
+  return vitals.streams ? "streams" : "does not stream";
+}
+
+std::string database(const NodeStatus& s, const TextOptions& options) {
+  Table table({"NAME", "STATE", "LAG", "FREE"});
+  bool measured = false;
+  for (const supervisor::MemberRow& row : s.members) {
+    if (!row.vitals) continue;
+    measured = true;
+    const supervisor::Vitals& v = *row.vitals;
+    const std::string lag = v.lag_bytes && v.lag_seconds ? span(*v.lag_seconds) + ", " + amount(*v.lag_bytes) : v.primary ? "-" : "?";
+    table.add({row.name, service(v), lag, amount(v.free_bytes) + (v.disk_full ? ", FULL" : "")});
+  }
+  return measured ? heading("\nDatabase", options) + table.text(options) : "";
+}
+
 std::string volumes(const NodeStatus& s, const TextOptions& options) {
   std::string text = heading("\nDisk", options);
   for (const supervisor::Volume& volume : s.volumes) {
@@ -115,7 +141,7 @@ std::string status_text(const NodeStatus& s, const TextOptions& options) {
   if (!s.warnings.empty()) text += heading("\nWarnings", options);
   for (const std::string& warning : s.warnings) text += item(warning, options);
   text += now(s, options);
-  text += heading("\nMembers", options) + members_text(s, options);
+  text += heading("\nMembers", options) + members_text(s, options) + database(s, options);
   if (!s.volumes.empty()) text += volumes(s, options);
   if (s.ballot) text += ballot(*s.ballot, names(s), options);
   if (!s.history.empty()) text += last_decision(s.history.front(), options);

@@ -9,6 +9,7 @@
 #include "supervisor/daemon/platform/disk.hpp"
 #include "supervisor/daemon/platform/state_file.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
+#include "supervisor/daemon/vitals/reserve.hpp"
 
 namespace fluxpg::runtime {
 
@@ -56,6 +57,7 @@ int Daemon::run() {
 }
 
 void Daemon::begin() {
+  vitals::make_room_to_start(settings_);
   const auto failure = open();
   if (failure && failure->exit != 0) return end(failure->exit, failure->sentence);
   disk_.set(failure ? failure->sentence : "");

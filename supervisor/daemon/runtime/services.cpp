@@ -5,6 +5,7 @@
 #include "supervisor/daemon/capture/capture.hpp"
 #include "supervisor/daemon/creation/creation.hpp"
 #include "supervisor/daemon/variables/variables_service.hpp"
+#include "supervisor/daemon/vitals/vitals_service.hpp"
 
 namespace fluxpg::runtime {
 
@@ -18,6 +19,7 @@ Services::Services(const Context& context, ProcessControl& control, const Self& 
       surroundings_{context, control, self, board_, [this] { return status(); }, [this](const auto& request) { return answer(request); }} {}
 
 void Services::start() {
+  services_.push_back(make_vitals(surroundings_));
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
   services_.push_back(make_creation(surroundings_));
   services_.push_back(make_capture(surroundings_));

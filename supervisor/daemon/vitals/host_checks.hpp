@@ -1,0 +1,32 @@
+// Checks the disk, the sockets and the processes of this node. Each call may hang, so it belongs into an Errand.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+namespace fluxpg::runtime::vitals {
+
+// Changes the directory's time and waits until the disk has that, which needs no room and leaves no file. Returns the error, or "".
+std::string write_through(const std::string& directory);
+// How many sectors the device under the directory has written; 0: unknown.
+std::uint64_t sectors_written(const std::string& directory);
+// The first setting in this text of postgresql.auto.conf that only Patroni may set; "": none.
+std::string overridden_setting(const std::string& auto_conf);
+// True if a server reacts within a second to a request for TLS. PostgreSQL needs no lock and no free session for that.
+// `host` is an IPv4 address, or the directory of the socket.
+bool knock(const std::string& host, std::uint16_t port);
+
+// 0: PostgreSQL does not run on this data.
+int postmaster_of(const std::string& data_dir);
+struct ProcessState {
+  int pid = 0;
+  int parent = 0;
+  std::string program;
+  bool stopped = false;
+};
+std::vector<ProcessState> all_processes();
+// Such as "postgres: shop: checkpointer".
+std::string title_of(int pid);
+
+}  // namespace fluxpg::runtime::vitals

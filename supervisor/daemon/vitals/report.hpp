@@ -1,0 +1,57 @@
+// What a node tells the others about its PostgreSQL and its disk.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace fluxpg::runtime::vitals {
+
+// The names of the fields are those of the bulletin's JSON.
+struct Report {
+  bool primary = false;
+  std::uint64_t timeline = 0;  // of a primary
+  bool answers = false;        // this and the next four: see Diagnosis
+  bool fit = false;
+  std::string fault;
+  std::string sick;
+  std::uint32_t ailing_ms = 0;
+  bool streams = false;
+  bool alone = false;  // commits wait for no standby
+  std::uint64_t received = 0;
+  std::uint64_t replayed = 0;
+
+  std::uint64_t free_mb = 0;
+  std::uint64_t lacks_mb = 0;  // not 0: the disk is full, until so much more is free
+  bool roomy = false;          // it could take over from a full primary
+  bool refuses = false;        // writes, because of full disks
+
+  bool down = false;       // PostgreSQL is not running, or starts
+  std::string stopped;     // the kind of a stopped process
+  std::string overridden;  // a setting of Patroni that ALTER SYSTEM has set
+  std::string work;        // "clones the database", for example
+  std::uint64_t done_mb = 0;
+  std::uint64_t total_mb = 0;  // 0: unknown. A primary gives the size of the clone that it serves
+
+  // For nodes whose link to the primary is cut.
+  bool hears_primary = false;
+  bool primary_commits = false;
+
+  bool commits() const { return primary && fault.empty() && !refuses; }
+  bool operator==(const Report&) const = default;
+};
+std::string to_text(const Report& report);
+// Missing fields keep their defaults, and unknown ones are ignored.
+std::optional<Report> report_from(const std::string& text);
+
+// The answer of a node's Patroni to GET /vitals.
+struct SecondOpinion {
+  std::string name;
+  bool primary = false;
+  std::string disk;  // what is wrong with it; empty: nothing
+  std::uint32_t disk_ms = 0;
+  std::uint32_t postmaster_ms = 0;  // for how long it has not answered
+};
+std::optional<SecondOpinion> opinion_from(const std::string& text);
+
+}  // namespace fluxpg::runtime::vitals

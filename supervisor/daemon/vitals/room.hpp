@@ -1,0 +1,42 @@
+// Decides when a disk counts as full, and how much of it is held in reserve. No I/O.
+#pragma once
+
+#include <cstdint>
+
+#include "base/time.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+constexpr std::uint64_t kMb = 1 << 20;
+
+// In bytes.
+struct Space {
+  std::uint64_t size = 0;  // 0: unknown
+  std::uint64_t free = 0;
+  std::uint64_t reserve = 0;  // held in a file
+};
+
+// With less room than this, writes are refused. It takes up running transactions, and the WAL of a DROP.
+std::uint64_t full_mark(std::uint64_t size);
+std::uint64_t whole_reserve(std::uint64_t size);
+// How large PostgreSQL's reserve should be now. Half of it is kept for a crash recovery, so that a client cannot use it up.
+std::uint64_t wanted_reserve(const Space& space, bool postgres_is_up);
+std::uint64_t wanted_etcd_reserve(const Space& space, bool etcd_runs);
+// How much must be freed before writes return; 0: the disk is not full.
+std::uint64_t lacking(const Space& space, bool was_full);
+bool is_roomy(const Space& space);
+// The nearer the mark, the sooner the next look.
+Duration look_again_after(const Space& space);
+
+// Notices writes that go on although they are refused: a transaction that began before, or a client that asks for READ WRITE.
+class Overdraft {
+ public:
+  // True if the writers should be ended now.
+  bool take(const Space& space, bool refuses);
+
+ private:
+  std::uint64_t floor_ = 0;
+  std::uint64_t last_free_ = 0;
+};
+
+}  // namespace fluxpg::runtime::vitals
