@@ -101,8 +101,8 @@ Expected<std::uint32_t, Bad> parse_instances(std::string_view app, const std::st
     return fail(bad(Fault::kForeignApp, "the specification belongs to the app \"" + printable(*fields.name, kMaxQuote) + "\""));
   }
   if (!fields.instances) return fail(bad(Fault::kShape, "\"instances\" is not a number"));
-  if (*fields.instances < 3 || *fields.instances > 100) {
-    return fail(bad(Fault::kShape, "\"instances\" is " + std::to_string(*fields.instances) + ", but must be 3 to 100"));
+  if (*fields.instances < 1 || *fields.instances > 100) {
+    return fail(bad(Fault::kShape, "\"instances\" is " + std::to_string(*fields.instances) + ", but must be 1 to 100"));
   }
   return static_cast<std::uint32_t>(*fields.instances);
 }

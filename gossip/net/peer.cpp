@@ -115,6 +115,9 @@ Peer::Outcome Peer::outcome_of(int event, TimePoint now) {
     case ZMQ_EVENT_CONNECT_DELAYED:
       syn_sent_ = true;
       return Outcome::kNone;
+    case ZMQ_EVENT_CONNECTED:
+      round_trip_ = now - since_;
+      return Outcome::kNone;
     case ZMQ_EVENT_HANDSHAKE_SUCCEEDED:
       state_ = State::kUp;
       since_ = now;

@@ -37,6 +37,8 @@ class Peer {
   bool settled() const { return state_ == State::kUp && waiting_.empty(); }
   // When the last message was sent or received. After a send this is kNever until the next drive(), because send() does not know the time.
   TimePoint last_used() const { return last_used_; }
+  // How long the last TCP connection took to open, which is one round trip. Zero: none has opened.
+  Duration round_trip() const { return round_trip_; }
 
  private:
   enum class State { kPausing, kConnecting, kUp };
@@ -62,6 +64,7 @@ class Peer {
   State state_ = State::kPausing;
   TimePoint since_;     // start of the attempt, or of the connection once it is up
   TimePoint retry_at_;  // start of the next attempt; only used in kPausing
+  Duration round_trip_{};
   TimePoint last_used_ = kNever;
   bool syn_sent_ = false;         // the kernel has started to connect; if this stays false, there is no route to the peer
   std::size_t key_ = 0;           // index in config_.keys: the key that worked last, or is tried now

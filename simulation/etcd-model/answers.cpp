@@ -40,6 +40,24 @@ bool is_read(const etcd::Call& call) {
   return std::holds_alternative<etcd::Range>(call) || std::holds_alternative<etcd::ListMembers>(call);
 }
 
+void remember(Cluster& cluster, const std::string& key) {
+  constexpr std::size_t kMostReplaced = 500;
+  const auto found = cluster.keys.find(key);
+  cluster.replaced.emplace_back(cluster.revision, found == cluster.keys.end() ? etcd::KeyValue{key, "", 0, 0, {}} : found->second);
+  if (cluster.replaced.size() > kMostReplaced) cluster.replaced.pop_front();
+}
+
+// The keys as a member shows them that has applied only this revision.
+Cluster keys_as_of(const Cluster& cluster, std::int64_t revision) {
+  Cluster old;
+  old.keys = cluster.keys;
+  old.revision = revision;
+  for (auto it = cluster.replaced.rbegin(); it != cluster.replaced.rend() && it->first > revision; ++it)
+    old.keys[it->second.key] = it->second;
+  std::erase_if(old.keys, [](const auto& entry) { return entry.second.create_revision == 0; });
+  return old;
+}
+
 }  // namespace
 
 etcd::Header Model::header(Host host) const {
@@ -159,7 +177,12 @@ void Model::ask(TimePoint now, Host host, Ticket ticket, const etcd::Call& call)
     // etcd treats a transaction without writes as a local read.
     return answers_.push_back({ticket, transact(now, host, clusters_.at(cluster.id), *txn)});
   }
-  if (is_local_read(call)) return answers_.push_back({ticket, read(host, cluster, std::get<etcd::Range>(call))});
+  if (is_local_read(call)) {
+    const std::int64_t applied = header(host).revision;
+    const auto& range = std::get<etcd::Range>(call);
+    return answers_.push_back(
+        {ticket, applied < cluster.revision ? read(host, keys_as_of(cluster, applied), range) : read(host, cluster, range)});
+  }
   // Without a leader, clients time out before etcd answers.
   if (!follows_leader(cluster, host)) return;
   pending_.push_back({ticket, host, cluster.id, cluster.term, call, 0, std::nullopt});
@@ -285,6 +308,7 @@ etcd::Result Model::transact(TimePoint now, Host host, Cluster& cluster, const e
   if (holds && changes) {  // deleting a missing key creates no revision
     ++cluster.revision;
     for (const etcd::Write& write : txn.writes) {
+      std::visit([&cluster](const auto& each) { remember(cluster, each.key); }, write);
       if (const auto* put = std::get_if<etcd::Put>(&write)) {
         etcd::KeyValue& kv = cluster.keys[put->key];
         kv.key = put->key;

@@ -1,6 +1,7 @@
 // One etcd cluster: its log, members, keys, leases and leader. Only data; model.hpp changes it.
 #pragma once
 
+#include <deque>
 #include <map>
 #include <memory>
 #include <optional>
@@ -43,6 +44,8 @@ struct Cluster {
   // Members that have run; one that starts again with an empty disk has forgotten its votes.
   std::set<MemberId> started;
   std::map<std::string, etcd::KeyValue> keys;
+  // What the latest transactions replaced, with their revisions. A key that did not exist has the create revision 0.
+  std::deque<std::pair<std::int64_t, etcd::KeyValue>> replaced;
   std::map<etcd::LeaseId, Lease> leases;
   std::map<etcd::LeaseId, Lease> just_ended;  // etcd 3.5 may still renew these until `expires`
   std::int64_t revision = 1;

@@ -121,7 +121,8 @@ void run_chaos(Simulation& sim, const Chaos& chaos) {
   if (majority_of_disks_is_lost(sim)) {
     // If no voter's data is left, no protocol can recover it.
     if (!can_be_recovered(sim)) return sim.excuse("no-etcd-copy-left");
-    recover_by_hand(sim, sim.now() + chaos.settle);
+    // A survivor may recover by itself first.
+    sim.at(minutes(2), [&sim, until = sim.now() + chaos.settle] { recover_by_hand(sim, until); });
   }
   sim.at(minutes(5), [&sim, until = sim.now() + chaos.settle] {
     stay_by_hand(sim);

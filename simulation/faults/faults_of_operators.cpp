@@ -1,6 +1,7 @@
 // Actions of operators, and faults that only an operator can repair.
 #include "simulation/faults/fault_effects.hpp"
 #include "simulation/faults/operator.hpp"
+#include "simulation/sim/replication.hpp"
 
 namespace fluxpg::simulation {
 
@@ -15,16 +16,34 @@ void lose_most_disks(Sim& sim, std::size_t host, Duration lasts) {
     sim.stop_container(each), sim.lose_disk(each);
     start_again(sim, each, seconds(1) + sim.fault_random().below(lasts));
   }
-  recover_by_hand(sim, sim.now() + minutes(10));
+  const Duration comes = sim.fault_random().below(2) == 0 ? Duration::zero() : lasts + minutes(2);
+  sim.at(comes, [&sim] { recover_by_hand(sim, sim.now() + minutes(10)); });
+}
+
+// The other hosts lose their disks within some seconds, whatever they do meanwhile. In half of the cases the primary is the survivor.
+void wipe_others(Sim& sim, std::size_t survivor, Duration lasts) {
+  if (sim.cluster() == nullptr || majority_of_disks_is_lost(sim)) return;
+  if (sim.replication() != nullptr && sim.fault_random().below(2) == 0) survivor = sim.replication()->primary().value_or(survivor);
+  if (!sim.is_voter(survivor)) return;
+  std::size_t left = etcd_model::majority(sim.voters()) + sim.fault_random().below(2);
+  for (std::size_t each = 0; each < sim.hosts() && left > 0; ++each) {
+    if (each == survivor || !sim.is_voter(each)) continue;
+    --left;
+    sim.at(sim.fault_random().below(seconds(5)), [&sim, each, lasts] {
+      sim.stop_container(each), sim.lose_disk(each);
+      start_again(sim, each, sim.fault_random().below(lasts));
+    });
+  }
 }
 
 }  // namespace
 
-// Random runs don't use this fault. If the returning majority cannot reach the recovered cluster,
+// Random runs use these faults only by name. If the returning majority cannot reach the recovered cluster,
 // it correctly continues the old one, and the run would report that.
 std::vector<FaultKind> faults_of_recoveries() {
   return {{"most-away-and-recovered", "a majority of the voters is lost, an operator recovers another voter, and then the majority returns",
-           recover_without_the_absent}};
+           recover_without_the_absent},
+          {"others-wiped", "most other voters return with empty disks, and no operator comes while there are faults", wipe_others}};
 }
 
 std::vector<FaultKind> faults_of_operators() {

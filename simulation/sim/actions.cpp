@@ -209,7 +209,10 @@ void Simulation::perform(std::size_t index, const supervisor::RestoreEtcd& actio
     const ClusterId made =
         etcd_.restore_snapshot(now(), index, {action.run.name, action.run.peer_url, action.run.client_url, {}, true, token});
     founded_ = &etcd_.clusters().at(made);
-    count("happened: recovered by an operator");
+    const bool automatic = action.why == "recovered-automatically";
+    count(automatic ? "happened: recovered automatically" : "happened: recovered by an operator");
+    if (automatic && replication_ && replication_->missing_on(index) > 0)
+      violate("acknowledged-commits-survive", hosts_[index].name + " recovers the cluster by itself, and lacks acknowledged commits");
   }
   queue_.in(seconds(2), [this, index, life = hosts_[index].life, token, error = std::string(before ? "" : "there is no etcd data")] {
     feed(index, life, supervisor::EtcdRestored{token, error});

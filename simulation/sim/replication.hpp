@@ -48,6 +48,7 @@ class Replication {
   supervisor::PostgresPlace place(std::size_t host) const;
   std::optional<std::size_t> primary() const { return check_.primary(); }
   bool streams(std::size_t host) const { return nodes_[host].receives; }
+  std::size_t missing_on(std::size_t host) const { return check_.missing_in(nodes_[host].wal); }
   bool every_copy_is_lost() const;
 
  private:

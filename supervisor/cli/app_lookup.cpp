@@ -13,7 +13,8 @@ namespace fluxpg::ctl {
 
 namespace {
 
-constexpr long kDeadlineMs = 900;  // for each of the two requests
+constexpr long kDeadlineMs = 8000;  // for each request, as in the daemon
+constexpr int kAttempts = 2;        // another backend may answer the next one
 
 // Stores a part of the answer for libcurl. A result below `count` makes libcurl stop the transfer.
 std::size_t append(char* data, std::size_t, std::size_t count, void* body) {
@@ -42,6 +43,24 @@ http::Result get(const std::string& url) {
   return response;
 }
 
+discovery::Answer locations(const std::string& app, const std::string& api_url) {
+  for (int attempt = 1;; ++attempt) {
+    discovery::Answer answer = discovery::answer_of(get(discovery::question_url(api_url, "location", app)), app, api_url, {});
+    if (std::holds_alternative<discovery::Good>(answer) || attempt == kAttempts) return answer;
+  }
+}
+
+std::uint16_t gossip_port(const std::string& app, const std::string& api_url) {
+  const std::uint16_t inside = gossip::Ports{}.gossip;
+  for (int attempt = 1; attempt <= kAttempts; ++attempt) {
+    const http::Result answer = get(discovery::question_url(api_url, "appspecifications", app));
+    if (!answer) continue;
+    if (const auto outside = host_port(answer->body, inside)) return *outside;
+    if (discovery::parse_instances(app, api_url, answer->status, answer->body)) break;  // it is intact, and names no such port
+  }
+  return inside;
+}
+
 }  // namespace
 
 std::optional<std::uint16_t> host_port(const std::string& specification, std::uint16_t container_port) {
@@ -61,16 +80,12 @@ std::optional<std::uint16_t> host_port(const std::string& specification, std::ui
 }
 
 Expected<std::vector<Endpoint>, std::string> find_nodes(const std::string& app, const std::string& api_url, std::uint16_t port) {
-  const discovery::Answer answer = discovery::answer_of(get(discovery::question_url(api_url, "location", app)), app, api_url, {});
+  const discovery::Answer answer = locations(app, api_url);
   if (const auto* bad = std::get_if<discovery::Bad>(&answer)) {
     if (bad->fault == discovery::Fault::kEmpty) return unexpected("The Flux API lists no node of the app " + app + ".");
     return unexpected("The Flux API does not tell where the app " + app + " runs: " + bad->detail + ".");
   }
-  if (port == 0) {
-    port = gossip::Ports{}.gossip;
-    const http::Result specification = get(discovery::question_url(api_url, "appspecifications", app));
-    if (specification) port = host_port(specification->body, port).value_or(port);
-  }
+  if (port == 0) port = gossip_port(app, api_url);
   std::vector<Endpoint> nodes;
   for (const discovery::Row& row : std::get<discovery::Good>(answer).rows) nodes.push_back({row.address, port});
   return nodes;

@@ -11,7 +11,7 @@
 
 namespace fluxpg::ctl {
 
-// Returns the gossip endpoints of all listed nodes, within two seconds. If `port` is 0, the port comes from the app's
+// Returns the gossip endpoints of all listed nodes. If `port` is 0, the port comes from the app's
 // specification. The error is one sentence.
 Expected<std::vector<Endpoint>, std::string> find_nodes(const std::string& app, const std::string& api_url, std::uint16_t port);
 

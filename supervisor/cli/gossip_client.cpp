@@ -13,9 +13,8 @@ namespace fluxpg::ctl {
 
 namespace {
 
-// fluxpgctl must end within 2 s, and deriving the keys takes a part of that. Much less would fail on slow
-// links: a handshake takes six round trips.
-constexpr Duration kRemotePatience = milliseconds(1500);
+constexpr int kRoundTrips = 12;  // a handshake takes six, and there may be a second secret to try
+constexpr Duration kLongestWait = seconds(15);
 constexpr int kTickMs = 5;  // checks this often, because ZeroMQ does not signal the progress of a connection attempt
 constexpr std::size_t kMaxSockets = 4096;
 
@@ -27,12 +26,12 @@ TimePoint boot_now() {
 
 }  // namespace
 
-GossipClient::GossipClient(std::vector<net::CurveKeys> keys, std::string app)
-    : app_(std::move(app)), context_(kMaxSockets), random_(std::random_device()()) {
+GossipClient::GossipClient(std::vector<net::CurveKeys> keys, std::string app, Duration patience)
+    : app_(std::move(app)), patience_(patience), context_(kMaxSockets), random_(std::random_device()()) {
   config_.keys = std::move(keys);
   // These timeouts are longer than the program runs. Otherwise the handshake with a hung daemon would time
   // out, and look like a rejected secret.
-  config_.waiting_age = config_.connect_timeout = config_.handshake_timeout = 4 * kRemotePatience;
+  config_.waiting_age = config_.connect_timeout = config_.handshake_timeout = 2 * kLongestWait;
 }
 
 GossipClient::Daemon& GossipClient::daemon(const Endpoint& at) {
@@ -43,7 +42,7 @@ GossipClient::Daemon& GossipClient::daemon(const Endpoint& at) {
 }
 
 std::vector<Answer> GossipClient::ask(const std::vector<Endpoint>& daemons, const runtime::StatusRequest& request, std::size_t enough) {
-  const TimePoint end = boot_now() + kRemotePatience;
+  const auto may_answer = [this, asked = boot_now()](const Endpoint& at) { return boot_now() - asked < patience(*daemons_.at(at)); };
   const Nonce question = random_.nonce();
   const std::string frame = wire::encode(runtime::to_message(question, request));
   const std::set<Endpoint> each(daemons.begin(), daemons.end());  // a dead node and its replacement can have the same address
@@ -51,7 +50,7 @@ std::vector<Answer> GossipClient::ask(const std::vector<Endpoint>& daemons, cons
 
   std::vector<Answer> answers, failures;
   std::vector<Endpoint> waiting(each.begin(), each.end());
-  while (!waiting.empty() && answers.size() < enough && boot_now() < end) {
+  while (answers.size() < enough && std::ranges::any_of(waiting, may_answer)) {
     std::erase_if(waiting, [&](const Endpoint& at) {
       Answer answer{at, std::nullopt, ""};
       if (!progress(*daemons_.at(at), question, answer)) return false;
@@ -95,8 +94,13 @@ bool GossipClient::progress(Daemon& daemon, const Nonce& question, Answer& answe
   return !answer.why.empty();
 }
 
+Duration GossipClient::patience(const Daemon& daemon) const {
+  return std::min(patience_ + kRoundTrips * daemon.peer.round_trip(), kLongestWait);
+}
+
 std::string GossipClient::why_silent(const Daemon& daemon, const Endpoint& at) const {
-  if (!daemon.peer.settled()) return to_text(at) + " does not answer within two seconds.";
+  if (!daemon.peer.settled())
+    return to_text(at) + " does not answer within " + (patience_ == kShortPatience ? "two seconds" : whole_seconds(patience_)) + ".";
   return to_text(at) + " accepts the secret, but does not answer: its fluxpgd hangs, or its version is older than this program.";
 }
 

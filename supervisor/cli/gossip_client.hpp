@@ -22,12 +22,16 @@ struct Answer {
   std::string why;
 };
 
+// With a silent node, fluxpgctl must end within 2 s, and deriving the keys takes a part of that.
+constexpr Duration kShortPatience = milliseconds(1500);
+constexpr Duration kPatienceOnFlux = seconds(5);  // its hosts are far away, and lose packets
+
 class GossipClient {
  public:
-  // `keys`: one entry per secret that may be the right one.
-  GossipClient(std::vector<net::CurveKeys> keys, std::string app);
+  // `keys`: one entry per secret that may be the right one. A distant daemon gets `patience` and the time for its round trips.
+  GossipClient(std::vector<net::CurveKeys> keys, std::string app, Duration patience = kShortPatience);
 
-  // Asks all daemons at once. Returns when `enough` of them have answered, when each has answered or failed, or after two seconds.
+  // Asks all daemons at once. Returns when `enough` of them have answered, when each has answered or failed, or when the time is up.
   // The result has the answers in the order of their arrival, then the failures.
   std::vector<Answer> ask(const std::vector<Endpoint>& daemons, const runtime::StatusRequest& request, std::size_t enough);
 
@@ -42,10 +46,12 @@ class GossipClient {
   Daemon& daemon(const Endpoint& at);
   // True if the answer is complete, or the request has failed.
   bool progress(Daemon& daemon, const Nonce& question, Answer& answer);
+  Duration patience(const Daemon& daemon) const;
   std::string why_silent(const Daemon& daemon, const Endpoint& at) const;
   void wait() const;
 
   std::string app_;
+  Duration patience_;
   net::TransportConfig config_;
   net::Context context_;
   Random random_;

@@ -165,7 +165,7 @@ int run_remote(const Options& o) {
   }
   auto daemons = find_daemons(o.connect, o.app_name(), o.gossip_port);
   if (!daemons) return fail(daemons.error());
-  auto remote = Remote::open(std::move(*daemons), o.app_name());
+  auto remote = Remote::open(std::move(*daemons), o.app_name(), o.connect.empty() ? kPatienceOnFlux : kShortPatience);
   if (!remote) return fail(remote.error());
   if (o.all) return compare_all(remote->survey({}), request.json);
   if (changes) {

@@ -107,10 +107,10 @@ runtime::StatusRequest status_as_json() {
   return request;
 }
 
-Expected<Remote, Failure> Remote::open(std::vector<Endpoint> daemons, const std::string& app) {
+Expected<Remote, Failure> Remote::open(std::vector<Endpoint> daemons, const std::string& app, Duration patience) {
   auto keys = find_keys(app);
   if (!keys) return unexpected(keys.error());
-  return Remote(std::make_unique<GossipClient>(std::move(*keys), app), std::move(daemons));
+  return Remote(std::make_unique<GossipClient>(std::move(*keys), app, patience), std::move(daemons));
 }
 
 std::optional<runtime::StatusReply> Remote::ask(const runtime::StatusRequest& request, std::string& why) {

@@ -38,7 +38,7 @@ struct Survey {
 
 class Remote {
  public:
-  static Expected<Remote, Failure> open(std::vector<Endpoint> daemons, const std::string& app);
+  static Expected<Remote, Failure> open(std::vector<Endpoint> daemons, const std::string& app, Duration patience = kShortPatience);
 
   // Asks the daemon that answered last. If it is silent, asks all others, and returns the first answer.
   std::optional<runtime::StatusReply> ask(const runtime::StatusRequest& request, std::string& why);

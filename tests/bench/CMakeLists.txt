@@ -9,6 +9,7 @@ function(bench name timeout script)
 endfunction()
 
 bench(AdapterCall 120 adapter.py)
+bench(LargeDatabase 7200 large_database.py)
 bench(StatusCall 180 status_call.py)
 bench(IdleCostOfThree 240 idle_cost.py 3)
 bench(IdleCostOfFive 300 idle_cost.py 5)

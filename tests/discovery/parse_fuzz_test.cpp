@@ -45,7 +45,7 @@ TEST(ParseFuzz, SurvivesDamagedAnswers) {
       for (const Row& row : rows->rows) ASSERT_TRUE(is_ipv4(row.address) && row_from_ip(row.address)) << body;
     }
     const auto instances = parse_instances("orders-db", "b", 200, body);
-    ASSERT_TRUE(!instances || (*instances >= 3 && *instances <= 100)) << body;
+    ASSERT_TRUE(!instances || (*instances >= 1 && *instances <= 100)) << body;
     const auto own = parse_hostinfo(200, body);
     ASSERT_TRUE(!own || row_from_ip(*own)) << body;
   }

@@ -67,10 +67,12 @@ TEST(Parse, ReadsInstances) {
   EXPECT_EQ(
       parse_instances("orders-db", "b", 200, R"({"status":"success","data":{"name":"orders-db","instances":5,"compose":[{"name":"x"}]}})"),
       5U);
+  EXPECT_EQ(parse_instances("x", "b", 200, R"({"status":"success","data":{"name":"x","instances":1}})"), 1U);
+  EXPECT_EQ(parse_instances("x", "b", 200, R"({"status":"success","data":{"name":"x","instances":2}})"), 2U);
 }
 
 TEST(Parse, ImpossibleInstancesAreRefused) {
-  for (const char* instances : {"2", "101", "-3", "3.5", "\"3\"", "null", "true", "18446744073709551615"}) {
+  for (const char* instances : {"0", "101", "-3", "3.5", "\"3\"", "null", "true", "18446744073709551615"}) {
     const std::string body = std::string(R"({"status":"success","data":{"name":"orders-db","instances":)") + instances + "}}";
     const auto result = parse_instances("orders-db", "b", 200, body);
     ASSERT_FALSE(result) << instances;

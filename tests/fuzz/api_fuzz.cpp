@@ -23,7 +23,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CHECK(std::holds_alternative<discovery::Bad>(discovery::parse_locations("orders", "backend", 502, body, limits)));
 
   const auto instances = discovery::parse_instances("orders", "backend", 200, body);
-  CHECK(instances ? *instances >= 3 && *instances <= 100 : fuzz::is_one_line(instances.error().detail));
+  CHECK(instances ? *instances >= 1 && *instances <= 100 : fuzz::is_one_line(instances.error().detail));
   const auto address = discovery::parse_hostinfo(200, body);
   CHECK(address ? is_ipv4(*address) : fuzz::is_one_line(address.error()));
   const std::string published = runtime::published_secret(std::string(body));

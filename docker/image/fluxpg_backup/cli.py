@@ -8,6 +8,7 @@ As `fluxpgctl backup ...`, for people:
 For supervisord and Patroni:
   backup run                on every node: the primary starts each backup when it is due
   backup restore            makes the data of a new cluster with RESTORE
+  backup timeline           the highest timeline in the store, for the first promotion after a recovery
 """
 import contextlib
 import functools
@@ -21,7 +22,7 @@ from .errors import Failed
 
 VERBS: dict[str, Callable[[settings.Settings], None]] = {
     "run": service.run, "restore": restore.restore, "list": commands.show_list, "check": commands.check,
-    "check --restore": commands.check_restore, "now": functools.partial(commands.now, kind="diff"),
+    "check --restore": commands.check_restore, "now": functools.partial(commands.now, kind="diff"), "timeline": commands.show_timeline,
     **{f"now {kind}": functools.partial(commands.now, kind=kind) for kind in ("full", "diff", "incr")}}
 
 

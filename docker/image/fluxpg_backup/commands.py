@@ -46,10 +46,14 @@ def show_list(own: Settings) -> None:
     print("\n".join(listing.lines(store.read(own))))
 
 
+def show_timeline(_: Settings) -> None:
+    print(store.highest_timeline())
+
+
 def check(own: Settings) -> None:
     _require_primary(own)
     found = upkeep.mend(own)
-    pgbackrest.run("check")
+    pgbackrest.run(*upkeep.timeouts(), "check")
     print("WAL reaches the archive.", flush=True)
     if found.backups and found.missing:
         raise Failed(f"a restore would be incomplete: {found.missing}")

@@ -13,5 +13,9 @@ class Busy(Failed):
     """Another process of pgBackRest holds the lock: it makes a backup or archives WAL."""
 
 
+class Cancelled(Failed):
+    """The work is no longer wanted."""
+
+
 class Undecodable(Failed):
     """The store has delivered the file, but it is damaged or has another key."""

@@ -5,6 +5,7 @@ The read-ahead of pgBackRest 2.55 is not used: it can time out at a change of ti
 """
 import re
 import shlex
+import sys
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -26,8 +27,9 @@ class Feed:
 
     def restore_command(self) -> str:
         here, get = shlex.quote(str(self.scratch)), shlex.join([*pgbackrest.COMMAND, f"--config={self.conf}", *self.get])
+        patiently = shlex.join([sys.executable, "-m", "fluxpg_backup.patience", self.conf, *self.get])
         return (f'echo %f >> {here}/asked; grep -qx %f {here}/planned || exit 1; mv {here}/%f.ahead "%p" 2>/dev/null || '
-                f'{get} %f "%p" 2>/dev/null || {get} %f "%p" 2> {here}/%f.error')
+                f'{get} %f "%p" 2>/dev/null || {patiently} %f "%p" 2> {here}/%f.error')
 
     def rewind(self) -> None:
         """For another start of PostgreSQL."""

@@ -1,11 +1,12 @@
 """Runs pgBackRest, and turns its errors into one sentence."""
 import json
+import os
 import re
 import subprocess
 from typing import Any
 
 from .errors import OTHER_CHANGES, OTHER_DATABASE, Busy, Failed, Undecodable
-from .settings import CONF
+from .settings import CONF, NO_TIMEOUTS
 
 COMMAND = ["pgbackrest", "--stanza=main", "--log-level-console=off", "--log-level-stderr=error"]
 REFUSAL = "different checksum"
@@ -28,7 +29,8 @@ def sentence(text: str) -> str:
 
 
 def run(*arguments: str, conf: str = CONF, nice: bool = False) -> bytes:
-    done = subprocess.run([*["nice"] * nice, *COMMAND, f"--config={conf}", *arguments], input=b"", capture_output=True)
+    done = subprocess.run([*["nice"] * nice, *COMMAND, f"--config={conf}", *arguments], input=b"", capture_output=True,
+                          env={**os.environ, "PGOPTIONS": NO_TIMEOUTS})
     if done.returncode != 0:
         raise failure(done.stderr.decode(errors="replace"))
     return done.stdout

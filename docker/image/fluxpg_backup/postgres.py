@@ -2,13 +2,13 @@
 import subprocess
 
 from .errors import Failed
-from .settings import Settings
+from .settings import NO_TIMEOUTS, Settings
 from .wal import Segment
 
 
 def sql(own: Settings, statement: str) -> str:
     done = subprocess.run([f"{own.bin}/psql", "-X", "-U", "postgres", "-p", own.port, "-qAtc", statement],
-                          env={"PGCONNECT_TIMEOUT": "20", "PGOPTIONS": "-c statement_timeout=0"}, capture_output=True, text=True)
+                          env={"PGCONNECT_TIMEOUT": "20", "PGOPTIONS": NO_TIMEOUTS}, capture_output=True, text=True)
     if done.returncode != 0:
         raise Failed("PostgreSQL does not answer: " + done.stderr.partition("\n")[0])
     return done.stdout.strip()

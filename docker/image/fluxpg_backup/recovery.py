@@ -9,7 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import NamedTuple
 
-from . import pgbackrest
+from . import patience, pgbackrest
 from .errors import Failed
 from .feed import Feed
 from .inventory import Inventory
@@ -37,17 +37,26 @@ class Recovery:
     def run(self, store: Inventory, way: Plan, target: str = "") -> Outcome:
         """Leaves a stopped database. With a `target` time, fails instead of ending before it at a gap."""
         with tempfile.TemporaryDirectory() as scratch, contextlib.closing(Feed(Path(scratch), self.conf, self.data, way.segments)) as feed:
-            # A restore empties the spool, and the real one may be in use.
-            code, log = self._call([*pgbackrest.COMMAND, f"--config={self.conf}", f"--pg1-path={self.data}", f"--spool-path={scratch}",
-                                    f"--set={way.backup.label}", "--target-timeline=current", "--recovery-option=restore_command=false",
-                                    "restore"], lambda _: None)
-            if code != 0:
-                raise pgbackrest.failure(log)
+            patience.persist(self.conf, lambda: self._copy(way, scratch), self._wait)
             placeholders = self._write_histories(store, way.timeline)
             outcome = self._replay(feed, way, target)
         for file in placeholders:
             file.unlink()
         return outcome
+
+    def _copy(self, way: Plan, scratch: str) -> None:
+        """Keeps the files that an earlier attempt has completed."""
+        resume = ["--delta"] if (self.data / "backup.manifest").exists() else []
+        # A restore empties the spool, and the real one may be in use.
+        code, log = self._call([*pgbackrest.COMMAND, f"--config={self.conf}", f"--pg1-path={self.data}", f"--spool-path={scratch}",
+                                f"--set={way.backup.label}", "--target-timeline=current", "--recovery-option=restore_command=false",
+                                "--protocol-timeout=86430", *resume, "restore"], lambda _: None)
+        if code != 0:
+            raise pgbackrest.failure(log)
+
+    def _wait(self, error: Failed) -> None:
+        print(f"The restore waits for the store, and keeps what it has: {error}", flush=True)
+        self.beat()
 
     def _write_histories(self, store: Inventory, target: int) -> list[Path]:
         """PostgreSQL gives the new timeline the first number without a history file. Placeholders keep it off the store's numbers."""

@@ -5,7 +5,7 @@ import shutil
 import time
 
 from . import peers, store
-from .errors import Failed
+from .errors import Cancelled, Failed
 from .plan import LATEST, plan
 from .recovery import Recovery
 from .settings import DATA, INCOMPLETE, RESTORED, SOURCE, Settings
@@ -33,7 +33,7 @@ class Restoring:
             peers.tell_all(self.own, self.lines)
             self.check_others()
         if os.getppid() == 1:
-            raise Failed("Patroni has ended")
+            raise Cancelled("Patroni has ended")
 
     def check_others(self) -> bool:
         """Fails if another node has finished first. False if etcd does not answer.
@@ -42,7 +42,7 @@ class Restoring:
         """
         database = peers.etcdctl("get", "--print-value-only", f"/service/{self.own.app}/initialize")
         if database and database.strip():
-            raise Failed("another node has restored the database")
+            raise Cancelled("another node has restored the database")
         return database is not None
 
 
@@ -59,7 +59,7 @@ def restore(own: Settings) -> None:
 def _restore(own: Settings) -> None:
     if own.problem:
         raise Failed(own.problem)
-    if set(os.listdir(DATA)) - {"lost+found"}:
+    if set(os.listdir(DATA)) - {"lost+found", "pgsql_tmp.set-aside"}:
         raise Failed(f"{DATA} is not empty")
     restoring = Restoring(own)
     restoring.beat()

@@ -4,11 +4,14 @@ from pathlib import Path
 from typing import NamedTuple
 
 HOME = Path("/var/lib/postgresql")
-DATA = HOME / "data"
+CHOSEN_DATA = Path("/etc/fluxpg/pgdata")  # the entrypoint writes it
+DATA = Path(CHOSEN_DATA.read_text()) if CHOSEN_DATA.exists() else HOME / "data"
 WAL = DATA / "pg_wal"
 OWN = Path("/etc/pgbackrest/fluxpg.json")
 CONF = "/etc/pgbackrest/pgbackrest.conf"
 SOURCE = "/etc/pgbackrest/restore.conf"  # the same for RESTORE, which may read the backups of another app
+# PGOPTIONS. The session of a backup is idle for hours, and limits in POSTGRES_SETTINGS are meant for the application.
+NO_TIMEOUTS = "-c statement_timeout=0 -c idle_session_timeout=0 -c transaction_timeout=0"
 
 RESTORED = "restored"  # in the data of a restored database, two lines: when that was, and how far it went
 INCOMPLETE = "restored-incomplete"  # beside it: what that restore lacked

@@ -44,6 +44,13 @@ def read(own: Settings, conf: str = CONF, recent: bool = False) -> Inventory:
     return Inventory(backups, frozenset(files), refused, forks, lives, texts, info["db"][-1]["system-id"])
 
 
+def highest_timeline() -> int:
+    """0 in an empty store."""
+    info = pgbackrest.info()
+    names = pgbackrest.run("repo-ls", pgbackrest.archive_path(info)).decode(errors="replace") if info else ""
+    return max((int(number, 16) for number in re.findall(r"^([0-9A-F]{8})(?:[0-9A-F]{8}|\.history)$", names, re.M)), default=0)
+
+
 def _backup(entry: Any) -> Backup:
     return Backup(entry["label"], entry["type"], entry["timestamp"]["start"], entry["timestamp"]["stop"],
                   Segment.parse(entry["archive"]["stop"]).timeline, parse_lsn(entry["lsn"]["start"]), parse_lsn(entry["lsn"]["stop"]),

@@ -6,7 +6,9 @@ from . import pgbackrest, postgres, store, wal_queue
 from .coverage import Coverage, Local, coverage
 from .errors import OTHER_DATABASE, Failed
 from .settings import WAL, Settings
-from .wal import SEGMENT_NAME, Segment, history_name, parse_history
+from .wal import SEGMENT_NAME, SEGMENT_SIZE, Segment, history_name, parse_history
+
+SLOW_UPLOAD = 1 << 20  # bytes per second
 
 
 def mend(own: Settings) -> Coverage:
@@ -23,7 +25,14 @@ def mend(own: Settings) -> Coverage:
 
 def back_up(own: Settings, kind: str, nice: bool = False) -> None:
     postgres.sql(own, "CHECKPOINT")  # else pgBackRest refuses a new primary, whose control file still has the old timeline
-    pgbackrest.run(f"--type={kind}", "backup", nice=nice)
+    size = int(postgres.sql(own, "SELECT sum(pg_database_size(oid)) FROM pg_database"))
+    pgbackrest.run(f"--type={kind}", "--io-timeout=60", *timeouts(size), "backup", nice=nice)
+
+
+def timeouts(size: int = 0) -> list[str]:
+    """pgBackRest waits for the WAL in the queue, and for that which is written while it copies `size` bytes."""
+    seconds = 60 + (len(_segments("ready")) * SEGMENT_SIZE + size // 10) // SLOW_UPLOAD
+    return [f"--archive-timeout={min(seconds, 86400)}", f"--db-timeout={min(seconds + 1800, 86400)}", "--protocol-timeout=86430"]
 
 
 def _segments(mark: str) -> frozenset[Segment]:

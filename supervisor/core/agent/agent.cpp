@@ -34,6 +34,7 @@ class Agent::Impl {
   bool take(const Now& now, const Tick&) { return observer_.take(now, gossip::Tick{}, out_); }
   bool take(const Now& now, const MessageReceived& input);
   bool take(const Now& now, const ConnectionLost& input) {
+    recovery_.take(now, observer_.observed(now), input);
     return observer_.take(now, gossip::ConnectionLost{input.endpoint, input.refused}, out_), true;
   }
   bool take(const Now& now, const ListingAnswered& input);

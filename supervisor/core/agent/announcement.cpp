@@ -60,7 +60,8 @@ const gossip::NodeInfo* Announcement::update(const Now& now, const Observation& 
     news = true;
   };
   if (observed.host_known) tell(said_->data, announced_data(observed, must_ask));
-  tell(said_->cluster, state.cluster());
+  // etcd data without a cluster tells voters that return that this node recovers.
+  tell(said_->cluster, state.is<life::Restoring>() ? ClusterId{} : state.cluster());
   const Process& etcd = observed.host.etcd;
   const bool ended = observed.host_known && etcd.state == Process::State::kExited && etcd.exit_code == 0;
   // After this node has joined again, that was the end of its old member.

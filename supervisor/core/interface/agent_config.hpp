@@ -36,6 +36,7 @@ struct AgentConfig {
   bool fast_failover = true;   // FAILOVER=verdict
   std::vector<SetupStep> setup;
   std::map<std::string, std::string> postgres_settings;  // POSTGRES_SETTINGS
+  bool automatic_recovery = true;                        // RECOVERY=automatic
   MembershipSettings rules;
   gossip::Config gossip;
   discovery::ListingConfig listing;

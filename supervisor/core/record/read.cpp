@@ -258,6 +258,7 @@ RecoveryNotice superseded(const Object& json) {
     const Object voter(value, path);
     result.voters.push_back({voter.number<MemberId>("member"), voter.bytes<NodeId>("node"), voter.text("name")});
   });
+  result.automatic = json.has("by") && json.text("by") == "survivor";
   result.although = json.texts("although");
   result.at_ms = json.integer("at_ms");
   result.signature = json.bytes<Signature>("signature");

@@ -137,6 +137,7 @@ struct RecoveryNotice {
   std::vector<std::string> although;
   std::int64_t at_ms = 0;
   Signature signature;
+  bool automatic = false;  // no operator ordered it. Not signed, so that older nodes can verify the notice.
   bool operator==(const RecoveryNotice&) const = default;
 };
 std::string signed_bytes(const RecoveryNotice& superseded);

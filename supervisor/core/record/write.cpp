@@ -116,15 +116,17 @@ std::string to_json(const verdict::Vote& v) { return dump(vote(v)); }
 std::string to_json(const RecoveryNotice& s) {
   OrderedJson voters = OrderedJson::array();
   for (const SupersededVoter& v : s.voters) voters.push_back({{"member", id(v.member)}, {"node", id(v.node)}, {"name", v.name}});
-  return dump({{"cluster", id(s.cluster)},
-               {"successor", id(s.successor)},
-               {"founding_token", s.founding_token},
-               {"member", id(s.member)},
-               {"node", id(s.node)},
-               {"voters", std::move(voters)},
-               {"although", s.although},
-               {"at_ms", s.at_ms},
-               {"signature", id(s.signature)}});
+  OrderedJson notice({{"cluster", id(s.cluster)},
+                      {"successor", id(s.successor)},
+                      {"founding_token", s.founding_token},
+                      {"member", id(s.member)},
+                      {"node", id(s.node)},
+                      {"voters", std::move(voters)},
+                      {"although", s.although},
+                      {"at_ms", s.at_ms},
+                      {"signature", id(s.signature)}});
+  if (s.automatic) notice["by"] = "survivor";
+  return dump(notice);
 }
 
 }  // namespace fluxpg::record

@@ -31,6 +31,7 @@ struct Settings {
   std::vector<std::string> warnings;      // about the variables
   std::string evictions = "enforce";
   std::string synchronous = "quorum";
+  std::string recovery = "automatic";
   std::string failover = "verdict";
   Duration sick_after = seconds(8);
 

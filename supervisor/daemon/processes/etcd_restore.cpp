@@ -99,7 +99,7 @@ void EtcdRestore::swap() {
       const std::string to = aside_name(data(), context_.now().wall, aside_mark());
       const auto renamed = rename_durably(data(), to);
       if (!renamed) return fail(renamed.error());
-      context_.log.write(Level::kWarning, "etcd's data was moved aside to " + to + ", because an operator recovers this node.");
+      context_.log.write(Level::kWarning, "etcd's data was moved aside to " + to + ", because this node recovers the cluster.");
     }
     if (exists(ready())) {
       const auto renamed = rename_durably(ready(), data());

@@ -133,6 +133,7 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   config.runs_patroni = s.patroni_manage;
   config.quorum_commit = s.synchronous != "off";
   config.strict_commit = s.synchronous == "strict";
+  config.automatic_recovery = s.recovery == "automatic";
   config.fast_failover = s.failover == "verdict";
   config.etcd_quota = std::int64_t{s.etcd_quota_mb} << 20;
   config.setup = setup_steps(s);

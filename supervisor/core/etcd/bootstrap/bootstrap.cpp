@@ -47,6 +47,15 @@ bool is_replaced(const Now& now, const Observation& observed, const NodeId& id, 
   return other != nullptr && has_no_etcd(*other) && !other->cluster;
 }
 
+// True if a silent member will not return: an operator says so, or Flux has dropped it and all instances run elsewhere.
+bool is_gone(const Now& now, const Observation& observed, const gossip::MemberView& member, const std::set<std::string>& without) {
+  if (observed.alive(member.info.id)) return false;
+  if (without.contains(member.info.address) || !holds(Guard::kGoneIsReplaced)) return true;
+  return now.boot - member.since >= observed.config.listing.absence_window &&
+         observed.listing.presence(now, member.info.address) == Presence::kUnlisted &&
+         bootstrap_candidates(observed, without).size() >= observed.instances;
+}
+
 // The addresses of all live and all listed nodes, and of those that an operator excluded.
 std::set<std::string> known_addresses(const Now& now, const Observation& observed, std::set<std::string> known) {
   known.insert(observed.config.address);
@@ -94,8 +103,10 @@ std::vector<Activity> Bootstrap::absences(const Now& now, const Observation& obs
   for (const auto& [id, member] : observed.gossip.members()) {
     const auto [slot, added] = by_address.emplace(member.info.address, &member);
     if (!added && member.state == State::kAlive) slot->second = &member;
-    if (member.info.cluster && !is_replaced(now, observed, id, member) && holds(Guard::kClusterIsJoined)) {
-      result.push_back({what, member.info.name + " knows a cluster: it is joined instead"});
+    if (member.info.cluster && !is_replaced(now, observed, id, member) && !is_gone(now, observed, member, without) &&
+        holds(Guard::kClusterIsJoined)) {
+      const std::string way_out = ". If it is gone for good, type `fluxpgctl found --without " + member.info.address + "` on each node";
+      result.push_back({what, member.info.name + " knows a cluster: it is joined instead" + (observed.alive(id) ? "" : way_out)});
     } else if (member.state == State::kAlive && !has_no_etcd(member.info) && without.count(member.info.address) == 0 &&
                holds(Guard::kLivingDataBlocks)) {  // also if it is unlisted: an operator may be recovering it
       result.push_back({what, member.info.address + " does not say that it holds no etcd data"});

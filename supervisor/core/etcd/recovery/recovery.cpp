@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "supervisor/core/etcd/recovery/certainty.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
 #include "supervisor/core/observation/last_known_voters.hpp"
 
@@ -13,18 +14,31 @@ constexpr Duration kSaveEvery = seconds(1);
 }  // namespace
 
 void Recovery::recover(const Now& now, const Observation& observed, const RecoverOrder& order, Effects& out) {
-  refused_ = restore_.begin(now, observed, survivors_.situation(now, observed), order, out);
+  refused_ = rejoin_.knows_successor() && !observed.members_of_other_clusters().empty()
+                 ? "Refused: another node has recovered the cluster already, and this node can join it."
+                 : restore_.begin(now, observed, survivors_.situation(now, observed), order, out);
   refused_at_ = now.boot;
   if (!refused_.empty()) out.warn("an operator's `recover`: " + refused_);
 }
 
+std::string Recovery::own_doubt(const Now& now, const Observation& observed) const {
+  return doubt(now, observed, {survivors_.situation(now, observed), survivors_.keys(now, observed), witness_.saw_majority_end()});
+}
+
 void Recovery::remember_voters(const Now& now, const Observation& observed, Effects& out) {
+  witness_.tick(now, observed);
   const bool another_record = saved_for_ != observed.view.record_revision();
   if ((now.boot < saved_at_ + kSaveEvery && !another_record) || !observed.state.cluster()) return;
   saved_at_ = now.boot;
   saved_for_ = observed.view.record_revision();
   // With a leader there may be ballots. Then each voter must find out by itself whether the member lives.
-  if (!observed.view.own_has_leader(now) && majority_is_lost(now, observed)) survivors_.tick(now, observed, out);
+  if (!follows_leader(now, observed) && majority_is_lost(now, observed)) {
+    survivors_.tick(now, observed, out);
+    if (observed.state.is<life::Member>() && own_doubt(now, observed).empty()) {
+      witness_ = {};  // if the restore fails, an operator looks at it
+      restore_.begin_unasked(now, observed, out);
+    }
+  }
   auto voters = voters_to_remember(now, observed);
   auto learners = learners_to_remember(now, observed);
   if (!voters || (*voters == observed.state.voters() && learners == observed.state.learners())) return;
@@ -59,6 +73,9 @@ void Recovery::describe_loss(const Now& now, const Observation& observed, NodeSt
   for (const LostVoter& voter : out.loss->lost) {
     sentences.push_back("lost: " + named(voter) + ", " + voter.since + ", " +
                         (voter.listed == discovery::Presence::kUnknown ? "listing unknown" : to_text(voter.listed)));
+  }
+  if (observed.state.is<life::Member>() && observed.config.runs_patroni) {
+    if (std::string why = own_doubt(now, observed); !why.empty()) sentences.push_back(std::move(why));
   }
   out.problems.insert(out.problems.begin(), sentences.begin(), sentences.end());
 }

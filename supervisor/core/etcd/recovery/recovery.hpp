@@ -1,4 +1,4 @@
-// What this node does when the majority of its cluster is lost, or when an operator replaced the cluster while the node was away.
+// What this node does when the majority of its cluster is lost, or when the cluster was replaced while the node was away.
 #pragma once
 
 #include <string>
@@ -7,6 +7,7 @@
 #include "supervisor/core/etcd/recovery/rejoin.hpp"
 #include "supervisor/core/etcd/recovery/restore.hpp"
 #include "supervisor/core/etcd/recovery/survivor_survey.hpp"
+#include "supervisor/core/etcd/recovery/witness.hpp"
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/observation/observation.hpp"
@@ -18,13 +19,14 @@ class Recovery {
   // ---- inputs. True if this node has changed its cluster ----
   void recover(const Now& now, const Observation& observed, const RecoverOrder& order, Effects& out);
   void rejoin() { rejoin_.rejoin(); }
+  void take(const Now& now, const Observation& observed, const ConnectionLost& input) { witness_.closed(now, observed, input.endpoint); }
   void take(const PostgresReplied& input) { survivors_.handle(input); }
   bool take(const Observation& observed, const EtcdRestored& input, Effects& out) { return restore_.take(input, observed.state, out); }
   bool take(RestoreCommit, const EtcdReply& reply, Effects& out) { return restore_.committed(reply.observed, reply.result, out); }
   bool take(SurvivorStatus, const EtcdReply& reply, Effects&) { return survivors_.handle(reply.result), false; }
   bool take(LookupRead read, const EtcdReply& reply, Effects&) { return rejoin_.handle(reply.observed, read, reply.result), false; }
 
-  // Saves who the voters are. If the majority is lost, it also asks each survivor what data it has.
+  // Saves who the voters are. If the majority is lost, it also asks each survivor what data it has, and recovers if that is certain.
   void remember_voters(const Now& now, const Observation& observed, Effects& out);
   // True if this node has changed its cluster. The caller then forgets what it knows of the old one.
   bool tick(const Now& now, const Observation& observed, Effects& out);
@@ -44,6 +46,9 @@ class Recovery {
   std::string refusal(const Now& now) const { return now.boot - refused_at_ < minutes(1) ? refused_ : ""; }
 
  private:
+  std::string own_doubt(const Now& now, const Observation& observed) const;
+
+  Witness witness_;
   SurvivorSurvey survivors_;
   Restore restore_;
   Rejoin rejoin_;

@@ -99,9 +99,10 @@ void Rejoin::report_foreign_clusters(const Now& now, const Observation& observed
 
 void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effects& out) {
   const record::RecoveryNotice& word = inquiry_.word()->superseded;
-  const std::string said = "an operator gave up this node's etcd cluster " + to_text(word.cluster) + " and recovered from " +
-                           observed.name_of(word.node) + " as cluster " + to_text(word.successor);
-  const bool lives = observed.view.own_has_leader(now) && holds(Guard::kLivingMajorityStays);
+  const std::string said = std::string(word.automatic ? "a survivor" : "an operator") + " gave up this node's etcd cluster " +
+                           to_text(word.cluster) + " and recovered from " + observed.name_of(word.node) + " as cluster " +
+                           to_text(word.successor);
+  const bool lives = follows_leader(now, observed) && holds(Guard::kLivingMajorityStays);
   const bool rejected = observed.state.memory()->rejected_recovery == word.successor;
   lives_since_ = lives ? std::min(lives_since_, now.boot) : kNever;
   if (lives || (rejected && !told_)) {
@@ -138,7 +139,7 @@ bool Rejoin::give_way(const Now& now, const Observation& observed, Effects& out)
   if (observed.stopping || now.boot < set_aside_at_ + kSetAsideTakes) return false;
   set_aside_at_ = now.boot;
   if (!observed.host.etcd.is_down()) {
-    out.push(StopEtcd{"its cluster was given up by an operator"});
+    out.push(StopEtcd{"its cluster was replaced by a recovered one"});
     return false;
   }
   if (observed.host.etcd_data) {

@@ -27,6 +27,7 @@ class Rejoin {
   void rejoin() { told_ = true; }
   // True if a founder must ask other nodes before its etcd starts, because it does not know whether its plan was committed.
   bool must_ask_before_start(const Now& now, const Observation& observed) const;
+  bool knows_successor() const { return inquiry_.word().has_value(); }
   bool keeps_etcd_down() const { return keeps_down_; }
   const std::string& problem() const { return problem_; }
   const std::vector<Activity>& doing() const { return doing_; }

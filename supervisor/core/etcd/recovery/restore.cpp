@@ -40,20 +40,33 @@ std::string Restore::begin(const Now& now, const Observation& observed, const Ma
   std::string refusal = recover_refusal(loss, observed.config.app, order);
   if (!refusal.empty()) return refusal;
   RestoreOrder restore;
+  restore.given_up.although = order.although;
+  save_order(now, observed, std::move(restore), out);
+  out.warn("an operator recovers this node: a copy of etcd cluster " + to_text(state.cluster()) + " becomes a cluster of its own");
+  return "";
+}
+
+void Restore::begin_unasked(const Now& now, const Observation& observed, Effects& out) {
+  RestoreOrder restore;
+  restore.given_up.automatic = true;
+  save_order(now, observed, std::move(restore), out);
+  out.warn("most voters have lost their disks, and this node has every commit: its copy of etcd cluster " +
+           to_text(observed.state.cluster()) + " becomes a cluster of its own");
+}
+
+void Restore::save_order(const Now& now, const Observation& observed, RestoreOrder restore, Effects& out) {
+  const NodeState& state = observed.state;
   restore.token = to_text(out.random().nonce());
   restore.given_up.cluster = state.cluster();
   restore.given_up.member = state.member();
   restore.given_up.node = observed.self();
   if (state.started_plan() != nullptr) restore.given_up.founding_token = state.started_plan()->token;
   if (observed.view.founded()) restore.given_up.founding_token = observed.view.founded()->token;
-  restore.given_up.although = order.although;
   restore.given_up.at_ms = unix_ms(now.wall);
   for (const KnownVoter& voter : known_voters(observed)) restore.given_up.voters.push_back({voter.member, voter.node, voter.name});
   problem_.clear();
   asked_ = kNever;
   out.become(begin_restore(state, std::move(restore)));
-  out.warn("an operator recovers this node: a copy of etcd cluster " + to_text(state.cluster()) + " becomes a cluster of its own");
-  return "";
 }
 
 void Restore::tick(const Now& now, const Observation& observed, Effects& out) {
@@ -65,7 +78,9 @@ void Restore::tick(const Now& now, const Observation& observed, Effects& out) {
   RunEtcd run = observed.own_etcd();
   run.new_cluster = true;
   run.token = restoring->order.token;
-  out.push(RestoreEtcd{std::move(run), "recovered-by-an-operator"});
+  // Otherwise it could be promoted by the old keys, in the moment before they are corrected.
+  if (observed.config.runs_patroni && observed.host.patroni.is_up()) out.push(StopPatroni{"etcd is being recovered"});
+  out.push(RestoreEtcd{std::move(run), restoring->order.given_up.automatic ? "recovered-automatically" : "recovered-by-an-operator"});
 }
 
 bool Restore::take(const EtcdRestored& restored, const NodeState& state, Effects& out) {
@@ -97,15 +112,17 @@ void Restore::commit(const Now& now, const Observation& observed, Effects& out) 
   record::RecoveryNotice signed_word = given_up;
   signed_word.successor = own.cluster;
   signed_word.signature = observed.signing.sign(record::signed_bytes(signed_word));
-  etcd::Txn txn{{{etcd::Compare::What::kCreateRevision, record::node_key(app, own.member), 0}},
-                {etcd::Put{record::founded_key(app), record::to_json(founded), {}},
-                 etcd::Put{record::node_key(app, own.member), record::to_json(binding), {}},
-                 etcd::Put{record::superseded_key(app, given_up.cluster), record::to_json(signed_word), {}},
-                 etcd::Delete{record::remover_key(app)}, election_among_survivors(observed)}};
+  etcd::Txn txn{
+      {{etcd::Compare::What::kCreateRevision, record::node_key(app, own.member), 0}},
+      {etcd::Put{record::founded_key(app), record::to_json(founded), {}},
+       etcd::Put{record::node_key(app, own.member), record::to_json(binding), {}},
+       etcd::Put{record::superseded_key(app, given_up.cluster), record::to_json(signed_word), {}}, etcd::Delete{record::remover_key(app)}}};
+  // An automatic recovery gives up no commit, so Patroni's usual election decides.
+  if (!given_up.automatic) txn.writes.push_back(election_among_survivors(observed));
   if (view.record() && view.record()->open()) {
     record::Record closed = *view.record();
     closed.outcome = record::Outcome::kVoid;
-    closed.detail = "the cluster that decided it was given up by an operator";
+    closed.detail = std::string("the cluster that decided it was ") + (given_up.automatic ? "lost" : "given up by an operator");
     closed.closed_by = observed.self();
     closed.closed_at_ms = unix_ms(now.wall);
     closed.epoch = view.record_revision();

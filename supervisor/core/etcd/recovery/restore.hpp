@@ -1,4 +1,4 @@
-// An operator's `recover` on this node: a snapshot of its etcd becomes a new cluster with this node as the only voter.
+// A recovery on this node: a snapshot of its etcd becomes a new cluster with this node as the only voter.
 //
 // etcd's --force-new-cluster is not used: it keeps the cluster id, and etcds of the old majority would exit when they meet the new one. A
 // restore under a random token gives a new id. The order is saved to disk before the first step, and a crash can interrupt any step.
@@ -22,6 +22,8 @@ class Restore {
  public:
   // Returns why the command is refused, in one sentence. Empty: it begins.
   std::string begin(const Now& now, const Observation& observed, const MajorityLoss& loss, const RecoverOrder& order, Effects& out);
+  // The caller is certain that this node has every commit, and that the majority cannot return.
+  void begin_unasked(const Now& now, const Observation& observed, Effects& out);
   void tick(const Now& now, const Observation& observed, Effects& out);
   // Both return true if this node has left its old cluster behind. The caller then forgets what it read of that cluster.
   bool take(const EtcdRestored& restored, const NodeState& state, Effects& out);
@@ -31,6 +33,7 @@ class Restore {
   static std::vector<Activity> doing(const NodeState& state);
 
  private:
+  void save_order(const Now& now, const Observation& observed, RestoreOrder restore, Effects& out);
   void commit(const Now& now, const Observation& observed, Effects& out);
 
   TimePoint asked_ = kNever;

@@ -16,6 +16,7 @@ constexpr Duration kAskSilentEvery = seconds(1);
 constexpr Duration kOthersHeardWithin = seconds(6);  // after the start, while a voter is silent
 constexpr Duration kAnswerPatience = seconds(20);    // after the start, while no etcd of another cluster has answered
 constexpr Duration kServingPatience = seconds(60);   // the same, if a daemon confirms that such an etcd works
+constexpr Duration kRecoveryPatience = minutes(3);   // the same, while a member recovers
 
 const verdict::Founder* find_founder(const Observation& observed, const NodeId& node) {
   return find_where(observed.state.plan()->founders, [&node](const verdict::Founder& f) { return f.node == node; });
@@ -69,6 +70,15 @@ bool is_served_elsewhere(const Now& now, const Observation& observed) {
   return std::ranges::any_of(others, [&](const gossip::NodeInfo* info) { return etcd_confirmed_recently(now, observed, info->id); });
 }
 
+// True if a member of this node's cluster has begun a recovery, whose notice does not exist yet.
+bool member_recovers(const Observation& observed) {
+  const auto recovers = [&observed](const auto& known) {
+    const gossip::MemberView* heard = observed.heard(known.node);
+    return heard != nullptr && heard->info.data == gossip::DataState::kHasEtcd && !heard->info.cluster;
+  };
+  return std::ranges::any_of(observed.state.voters(), recovers) || std::ranges::any_of(observed.state.learners(), recovers);
+}
+
 // The address of a silent node's etcd: from gossip, or as this node saved it before its restart. nullopt: unknown.
 std::optional<EtcdTarget> etcd_of_silent(const Observation& observed, const NodeId& node) {
   if (const gossip::NodeInfo* info = observed.info(node)) return Observation::etcd_of(*info);
@@ -103,6 +113,7 @@ std::vector<EtcdTarget> SupersessionLookup::whom(const Observation& observed, co
 void SupersessionLookup::tick(const Now& now, const Observation& observed, const std::vector<const gossip::NodeInfo*>& others, bool down,
                               Effects& out) {
   if (!others.empty()) met_ = true;
+  if (down && member_recovers(observed)) recovery_until_ = now.boot + kAnswerPatience;
   if (now.boot < ask_at_) return;
   const auto targets = whom(observed, others, down);
   if (targets.empty()) return;
@@ -135,7 +146,9 @@ void SupersessionLookup::handle(const Observation& observed, LookupRead purpose,
 
 std::string SupersessionLookup::waits_for(const Now& now, const Observation& observed) const {
   const Duration since = now.boot - observed.started;
-  if (word_ || answered_ || !holds(Guard::kReturnedStaysDown)) return "";
+  if (word_ || !holds(Guard::kReturnedStaysDown)) return "";
+  if (now.boot < recovery_until_ && since < kRecoveryPatience) return "another node to end its recovery";
+  if (answered_) return "";
   if (met_ && since < (is_served_elsewhere(now, observed) ? kServingPatience : kAnswerPatience))
     return "an etcd of another cluster to say whether this one was given up for it";
   if (since >= kOthersHeardWithin || silent(observed).empty()) return "";

@@ -49,6 +49,7 @@ class SupersessionLookup {
   std::size_t turn_ = 0;
   bool reads_locally_ = false;
   TimePoint ask_at_{};
+  TimePoint recovery_until_{};  // by then, the notice of a recovery that was under way has been read
 };
 
 }  // namespace fluxpg::supervisor

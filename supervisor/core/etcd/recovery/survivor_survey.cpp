@@ -96,6 +96,10 @@ bool etcd_works(const Now& now, const Observation& observed, const NodeId& node)
   return (counts_as_live(observed, node) && !observed.etcd_fails(now, node)) || observed.reachable_only_through_etcd(now, node);
 }
 
+bool follows_leader(const Now& now, const Observation& observed) {
+  return observed.view.own_has_leader(now) && (!observed.view.own()->learner || observed.view.list_is_current(now));
+}
+
 void SurvivorSurvey::tick(const Now& now, const Observation& observed, Effects& out) {
   if (asked_at_ != kNever && now.boot < asked_at_ + kScanEvery) return;
   asked_at_ = now.boot;
@@ -111,11 +115,26 @@ void SurvivorSurvey::tick(const Now& now, const Observation& observed, Effects& 
     if (member.info.member) out.ask(SurvivorStatus{}, Observation::etcd_of(member.info), etcd::GetStatus{}, seconds(2));
     if (observed.config.runs_patroni) ask_postgres(id, {{}, false, {member.info.address, member.info.ports.patroni}});
   }
+  if (observed.config.runs_patroni && observed.state.member())
+    out.ask_own(SurvivorStatus{}, etcd::Range{record::patroni_prefix(observed.config.app), true, true, 0, false}, seconds(2));
 }
 
 void SurvivorSurvey::handle(const etcd::Result& result) {
   const auto* status = result ? std::get_if<etcd::Status>(&*result) : nullptr;
   if (status != nullptr) etcd_[{status->header.cluster, status->header.member}] = {*status, asked_at_};
+  if (const auto* range = result ? std::get_if<etcd::RangeResult>(&*result) : nullptr) keys_ = *range;
+}
+
+std::optional<record::PatroniCluster> SurvivorSurvey::keys(const Now& now, const Observation& observed) const {
+  if (!keys_ || !observed.view.own_answers(now)) return std::nullopt;
+  const etcd::Header& read = keys_->header;
+  if (read.cluster != observed.state.cluster() || read.revision < observed.view.own()->header.revision) return std::nullopt;
+  const std::string prefix = record::patroni_prefix(observed.config.app);
+  record::PatroniCluster cluster;
+  for (const etcd::KeyValue& kv : keys_->kvs) {
+    if (kv.key.starts_with(prefix)) cluster.take(kv.key.substr(prefix.size()), kv.value, kv.mod_revision);
+  }
+  return cluster;
 }
 
 void SurvivorSurvey::handle(const PostgresReplied& reply) {
@@ -159,7 +178,7 @@ MajorityLoss SurvivorSurvey::situation(const Now& now, const Observation& observ
   MajorityLoss out;
   out.cluster = reported_cluster(observed);
   out.left = observed.state.left();
-  out.has_leader = observed.view.own_has_leader(now);
+  out.has_leader = follows_leader(now, observed);
   const auto answers = [&](const KnownVoter& voter) {
     return counts_as_live(observed, voter.node) || observed.reachable_only_through_etcd(now, voter.node);
   };

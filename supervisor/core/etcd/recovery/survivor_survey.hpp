@@ -2,6 +2,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "supervisor/core/interface/effects.hpp"
@@ -15,6 +16,8 @@ ClusterId reported_cluster(const Observation& observed);
 bool counts_as_live(const Observation& observed, const NodeId& node);
 // True if a voter's etcd works, as far as this node can tell. `status` counts these as live, and how many more failures they survive.
 bool etcd_works(const Now& now, const Observation& observed, const NodeId& node);
+// True if this node's etcd follows a leader. A learner holds no election, so it names its last leader for ever.
+bool follows_leader(const Now& now, const Observation& observed);
 
 class SurvivorSurvey {
  public:
@@ -23,6 +26,8 @@ class SurvivorSurvey {
   void handle(const etcd::Result& result);
   void handle(const PostgresReplied& reply);
   MajorityLoss situation(const Now& now, const Observation& observed) const;
+  // Patroni's keys in this node's own copy of etcd. nullopt: it has not just answered.
+  std::optional<record::PatroniCluster> keys(const Now& now, const Observation& observed) const;
 
  private:
   template <class Answer>
@@ -32,6 +37,7 @@ class SurvivorSurvey {
   };
   Survivor survivor(const Now& now, const Observation& observed, const gossip::NodeInfo& info, const std::vector<KnownVoter>& voters) const;
 
+  std::optional<etcd::RangeResult> keys_;
   TimePoint asked_at_ = kNever;
   std::map<RequestId, NodeId> asked_;
   std::map<std::pair<ClusterId, MemberId>, Answered<etcd::Status>> etcd_;

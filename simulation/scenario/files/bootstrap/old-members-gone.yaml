@@ -1,0 +1,15 @@
+# Three of five nodes are wiped and hear the other two. Then Flux replaces those at new addresses. No
+# data is left, so the five make a new cluster.
+runs: [sim]
+nodes: 5
+spares: 2
+lasts: 6m
+faults:
+  - {at: 5s, fault: disk-lost, on: [node-0, node-1, node-2], for: 5s}
+  - {at: 30s, fault: disk-lost, on: [node-3, node-4], for: 1h}
+  - {at: 31s, fault: row-removed, on: [node-3, node-4]}
+  - {at: 35s, fault: node-starts, on: [node-5, node-6]}
+expect:
+  - {from: 90s, within: 4m, that: {clusters: 2}}
+never:
+  - {until: 90s, that: {clusters: "> 1"}}

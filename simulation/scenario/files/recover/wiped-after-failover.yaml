@@ -1,0 +1,14 @@
+# The standbys replace a primary that is cut off, take commits, and lose their disks. By its own copy
+# of etcd the old primary still leads, but it waits for an operator.
+runs: [sim]
+replication: true
+lasts: 5m
+kills: [recovers-after-silence]
+let: {old: primary, a: other, b: other}
+faults:
+  - {at: 5s, fault: host-cut-off, on: old, for: 50s}
+  - {at: 50s, fault: disk-lost, on: [a, b], for: 10s}
+expect:
+  - {from: 4m, within: 30s, that: {says: {on: old, text: "did not see the other voters end"}}}
+never:
+  - that: {clusters: "> 1"}
