@@ -21,7 +21,8 @@ add_library(fluxpg_disabled_guard OBJECT support/disabled_guard.cpp ${PROJECT_SO
 fluxpg_target(fluxpg_disabled_guard)
 target_compile_definitions(fluxpg_disabled_guard PRIVATE FLUXPG_MUTANTS)
 fluxpg_twin(fluxpg_discovery_poll)
-foreach(test supervisor_test gossip_core_test verdict_test discovery_test)
+fluxpg_twin(fluxpg_symptoms)
+foreach(test diagnosis_test supervisor_test gossip_core_test verdict_test discovery_test)
   target_compile_definitions(${test} PRIVATE FLUXPG_MUTANTS)  # for guards in headers; only the twin can disable one
   fluxpg_twin(${test} RELINK)
   target_link_libraries(${test}-mutants PRIVATE fluxpg_disabled_guard)

@@ -223,6 +223,10 @@ class Simulation : private etcd_model::Surroundings {
   void perform(std::size_t host, const supervisor::RunSetupStep&) { (void)host; }
   void perform(std::size_t host, const supervisor::EndWalReceiver& action);
   void perform(std::size_t host, const supervisor::CloneReplica& action);
+  // Simulated disks are lost, but never damaged.
+  void perform(std::size_t host, const supervisor::SetMembershipAside&) { violate("sound-data-stays", hosts_[host].name); }
+  void perform(std::size_t host, const supervisor::SetDatabaseAside&) { violate("sound-data-stays", hosts_[host].name); }
+  void perform(std::size_t host, const supervisor::DeleteOldCopy&) { violate("sound-data-stays", hosts_[host].name); }
   // database.cpp
   void open_database(std::size_t host, std::uint64_t run);
   void make_database(std::size_t host);

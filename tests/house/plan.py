@@ -4,7 +4,7 @@
 DISCOVERY_PURE = ["discovery/types", "discovery/listing", "discovery/parse", "discovery/schedule"]
 # The parts of the agent. Each may include those before it. `bootstrap` and `recovery` stand side by side.
 AGENT = ["supervisor/core/" + name for name in ("interface", "observation", "etcd/ballot", "etcd/membership", "etcd/bootstrap", "etcd/recovery",
-                                                "etcd/member", "postgres/failover", "postgres/database", "agent")]
+                                                "etcd/member", "postgres/failover", "postgres/database", "repair", "agent")]
 CORES = ["gossip/core", "gossip/verdict", *AGENT]  # may not even include a third-party header
 PURE = CORES + ["supervisor/core/record", "supervisor/daemon/render", "supervisor/daemon/report"] + DISCOVERY_PURE
 
@@ -15,7 +15,7 @@ PURE_DISCOVERY = [name + ".hpp" for name in DISCOVERY_PURE]
 ETCD_TYPES = "etcdctl-adapter/types.hpp"
 FACTS = ["supervisor/core/record", *GOSSIP, *PURE_DISCOVERY, ETCD_TYPES]
 OBSERVED = [*FACTS, "supervisor/core/interface", "supervisor/core/observation"]
-SERVICES = ["vitals", "variables", "creation", "capture"]  # folders of supervisor/daemon; each may include those before it
+SERVICES = ["vitals", "variables", "creation", "capture", "diagnosis"]  # folders of supervisor/daemon; each may include those before it
 SERVICE_BASE = [*FACTS, "supervisor/core/interface", "base/http",
                 *("supervisor/daemon/" + name for name in ("render", "report", "config", "platform", "processes", "status", "service"))]
 ARROWS = {
@@ -39,6 +39,7 @@ ARROWS = {
     "supervisor/core/etcd/member": [*OBSERVED, "supervisor/core/etcd/bootstrap", "supervisor/core/etcd/recovery"],
     "supervisor/core/postgres/database": [*OBSERVED, "supervisor/core/postgres/failover"],
     "supervisor/core/postgres/failover": OBSERVED,
+    "supervisor/core/repair": OBSERVED,
     "supervisor/core/agent": [*FACTS, *AGENT],
     "supervisor/daemon/render": ["supervisor/core/record"],
     "supervisor/daemon/report": [*FACTS, "supervisor/core/interface"],

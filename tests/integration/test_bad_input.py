@@ -151,14 +151,23 @@ def invalid_state_file_is_refused_and_kept():
         path = f"{node.home}/etcd/fluxpg/state.json"
         good = {"format": 2, "app": "native-test", "incarnation_limit": 5, "life": {"state": "unattached", "preferred": "0"},
                 "abandoned_token": "", "recovered_from": "0", "peers": [], "leave": None}
-        for text, sentence in [(json.dumps(good)[:40], "is not complete JSON"), (json.dumps({**good, "format": 99}), "newer fluxpg"),
-                               (json.dumps({**good, "app": "another"}), 'belongs to the app "another"'), ("", "is not complete JSON"),
-                               (json.dumps({**good, "recovered_from": "xyz"}), "cannot be understood")]:
+        for text, sentence in [(json.dumps({**good, "format": 99}), "newer fluxpg"),
+                               (json.dumps({**good, "app": "another"}), 'belongs to the app "another"')]:
             with open(path, "w") as file:
                 file.write(text)
             done = run(f"{BIN}/fluxpgd", "--config", f"{node.home}/fluxpg.yml", check=False, timeout=20)
             check(done.returncode == 78 and sentence in done.stdout + done.stderr, f"{sentence}: {done.returncode} {done.stdout} {done.stderr}")
             check(read(path) == text, "the file was changed")
+            check(os.listdir(f"{node.home}/etcd/fluxpg").count("identity.key") == 0, "a new id was created")
+        # With a damaged file the daemon runs, but waits for a cluster that it can join as a new member.
+        for text, sentence in [(json.dumps(good)[:40], "is not complete JSON"), ("", "is not complete JSON"),
+                               (json.dumps({**good, "recovered_from": "xyz"}), "cannot be understood")]:
+            with open(path, "w") as file:
+                file.write(text)
+            node.start()
+            wait_until("status reports it", lambda: says(node, "has damaged data", sentence), 60)
+            node.kill()
+            check(read(path) == text and not etcd_ran(node), "the file was changed, or etcd was started")
             check(os.listdir(f"{node.home}/etcd/fluxpg").count("identity.key") == 0, "a new id was created")
 
 

@@ -35,20 +35,11 @@ class ReplicaCloneTest : public ::testing::Test {
   ReplicaClone other;  // runs on another node
 };
 
-TEST_F(ReplicaCloneTest, ClonesOncePerMissingWal) {
-  EXPECT_EQ(round(clone), 0U);
-  clone.handle(ReplicaSeen{true});
-  EXPECT_EQ(round(clone), 1U);
-  EXPECT_EQ(round(clone), 0U) << "it is being cloned";
-  clone.handle(ReplicaSeen{true});
-  EXPECT_EQ(round(clone), 1U) << "the WAL is still missing after the clone";
-}
-
 TEST_F(ReplicaCloneTest, ClonesOneNodeAtATime) {
-  clone.handle(ReplicaSeen{true});
-  other.handle(ReplicaSeen{true});
+  core.persistent.clones_postgres = true;
   EXPECT_EQ(round(clone), 1U);
   EXPECT_EQ(round(other), 0U);
+  core.persistent.clones_postgres = false;
   clone.handle(ReplicaSeen{false});
   round(clone);
   EXPECT_EQ(core.etcd.keys.count(record::clone_key("app")), 0U);
@@ -88,7 +79,7 @@ TEST_F(ReplicaCloneTest, AbandonedDataThatWasElectedIsKept) {
 
 TEST_F(ReplicaCloneTest, NeedsPrimary) {
   core.hears(core.member_info(2));
-  clone.handle(ReplicaSeen{true});
+  core.persistent.clones_postgres = true;
   EXPECT_EQ(round(clone), 0U);
   gossip::NodeInfo primary = core.member_info(3);
   primary.postgres_role = "primary";

@@ -50,7 +50,8 @@ class Agent::Impl {
   bool take(const Now& now, const WalReceiverEnded& input) { return database_.take(now, input, out_), true; }
   bool take(const Now& now, const PrimarySick& input) { return database_.take(now, input); }
   bool take(const Now&, const SetupStepEnded& input) { return database_.take(input), true; }
-  bool take(const Now&, const ReplicaSeen& input) { return database_.take(input), true; }
+  bool take(const Now&, const ReplicaSeen& input) { return repair_.take(input), database_.take(input), true; }
+  bool take(const Now&, const DataSeen& input) { return repair_.take(input); }
   bool take(const Now&, const CloneStarted&);
   bool take(const Now&, const PostgresSettingsChecked& input) { return observer_.take(input, out_), true; }
 
@@ -66,6 +67,7 @@ class Agent::Impl {
     if (recovery_.take(tag, reply, out_)) forget_cluster();
     return true;
   }
+  bool deliver(RepairStep tag, const EtcdReply& reply) { return repair_.take(tag, reply, out_), true; }
   bool deliver(MaintenanceStep tag, const EtcdReply& reply) {
     return maintenance_.handle(reply.now, reply.observed, tag, reply.result, out_), true;
   }
@@ -73,6 +75,8 @@ class Agent::Impl {
     return database_.take(tag, reply, out_), true;
   }
 
+  // Without its key or its state, a node does not know what it promised. So it starts no program, and takes part in no decision.
+  bool only_watches() const { return !config_.damage.empty() && holds(Guard::kForgetfulOnlyWatches); }
   void step(const Now& now);
   TimePoint step_due() const;
   Duration heartbeat(const Observation& observed) const;
@@ -93,6 +97,7 @@ class Agent::Impl {
   Leave leave_;
   EtcdMember etcd_;
   EtcdMaintenance maintenance_;
+  Repair repair_;
   Database database_;
   TimePoint next_step_{};
   TimePoint due_ = kNever;  // when the runtime calls at the latest
@@ -118,12 +123,12 @@ Actions Agent::Impl::handle(const Now& now, const Input& input) {
 bool Agent::Impl::take(const Now& now, const MessageReceived& input) {
   const Observation observed = observer_.observed(now);
   if (const auto* ballot = std::get_if<verdict::Ballot>(&input.message)) {
-    members_.take(now, observed, *ballot, input.route, out_);
+    if (!only_watches()) members_.take(now, observed, *ballot, input.route, out_);
     send_probes(now);
   } else if (const auto* vote = std::get_if<verdict::Vote>(&input.message)) {
     members_.take(now, observed, *vote);
   } else if (const auto* plan = std::get_if<verdict::FoundingPlan>(&input.message)) {
-    bootstrap_.take(now, observed, *plan, input.route, out_);
+    if (!only_watches()) bootstrap_.take(now, observed, *plan, input.route, out_);
   } else if (const auto* promise = std::get_if<verdict::FoundingPromise>(&input.message)) {
     bootstrap_.take(*promise, state_);
   } else if (const auto* start = std::get_if<verdict::FoundingStart>(&input.message)) {
@@ -168,6 +173,7 @@ bool Agent::Impl::take(const Now& now, const EtcdRestored& input) {
 
 bool Agent::Impl::take(const Now& now, const OperatorCommand& input) {
   using What = OperatorCommand::What;
+  if (only_watches()) return out_.warn("an operator's command is ignored, because " + config_.damage), false;
   const Observation observed = observer_.observed(now);
   switch (input.what) {
     case What::kPauseEvictions:
@@ -203,6 +209,8 @@ void Agent::Impl::step(const Now& now) {
   observer_.look(now, out_);
 
   const Observation observed = observer_.observed(now);
+  repair_.tick(now, observed, out_);
+  if (only_watches()) return announce(now, observed), observer_.ask_others(now, out_);
   recovery_.remember_voters(now, observed, out_);
   if (observed.host_known) leave_.tick(now, observed, database_.failover().holds_leader_key(observed), out_);
   if (observed.host_known && !state_.left()) {
@@ -211,7 +219,7 @@ void Agent::Impl::step(const Now& now) {
     bootstrap_.commit(now, observed, out_);
     if (observer_.starts_new_cluster()) forget_cluster();
     if (recovery_.tick(now, observed, out_)) forget_cluster();
-    etcd_.run(now, observed, recovery_.keeps_etcd_down(state_), observer_.is_copy(), out_);
+    etcd_.run(now, observed, recovery_.keeps_etcd_down(state_) || repair_.keeps_etcd_down(now), observer_.is_copy(), out_);
   }
   announce(now, observed);
   observer_.ask_others(now, out_);
@@ -223,6 +231,7 @@ void Agent::Impl::step(const Now& now) {
 }
 
 TimePoint Agent::Impl::step_due() const {
+  if (only_watches()) return std::min(next_step_, observer_.next_look());
   return std::min({next_step_, observer_.next_look(), members_.next_deadline(), database_.next_deadline()});
 }
 
@@ -235,7 +244,7 @@ Duration Agent::Impl::heartbeat(const Observation& observed) const {
 }
 
 void Agent::Impl::announce(const Now& now, const Observation& observed) {
-  const bool must_ask = recovery_.must_ask_before_start(now, observed);
+  const bool must_ask = only_watches() || recovery_.must_ask_before_start(now, observed);
   if (const gossip::NodeInfo* news = announcement_.update(now, observed, must_ask)) observer_.take(now, *news, out_);
 }
 
@@ -248,12 +257,13 @@ void Agent::Impl::forget_cluster() {
   observer_.forget_cluster();
   members_ = {};
   maintenance_ = {};
+  repair_ = {};
   database_.forget_cluster();
   out_.forget();
 }
 
 NodeStatus Agent::Impl::snapshot(const Now& now) const {
-  return describe(now, observer_.observed(now), {observer_, bootstrap_, recovery_, members_, pause_, leave_, etcd_, database_});
+  return describe(now, observer_.observed(now), {observer_, bootstrap_, recovery_, members_, pause_, leave_, etcd_, repair_, database_});
 }
 
 Agent::Agent(AgentConfig config, const Signing& signing, NodeState state, const Now& now)

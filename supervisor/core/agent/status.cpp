@@ -163,6 +163,7 @@ void tell_doing(const Now& now, const Observation& facts, const Parts& parts, No
   }
   if (auto setup = parts.database.setup().doing(facts)) out.doing.push_back(std::move(*setup));
   if (auto clone = parts.database.clone().doing()) out.doing.push_back(std::move(*clone));
+  if (auto repair = parts.repair.doing()) out.doing.push_back(std::move(*repair));
   if (auto pause = parts.pause.doing()) out.doing.push_back(std::move(*pause));
   tell_next_change(now, facts, parts.members, out);
 }
@@ -303,6 +304,8 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   out.commits = commits(now, parts.database.cluster(), facts);
   if (std::string problem = commits_problem(out.commits, parts.database.cluster()); !problem.empty())
     out.problems.push_back(std::move(problem));
+  out.own_etcd_answers = facts.view.own_answers(now);
+  if (!facts.config.damage.empty()) out.problems.push_back("fluxpgd on " + out.self_name + " has damaged data: " + facts.config.damage);
   tell_problems(now, facts, parts, out);
   tell_doing(now, facts, parts, out);
   tell_counters(facts, parts.members, out);

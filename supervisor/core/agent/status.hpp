@@ -10,6 +10,7 @@
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/observation/observer.hpp"
 #include "supervisor/core/postgres/database/database.hpp"
+#include "supervisor/core/repair/repair.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -21,6 +22,7 @@ struct Parts {
   const EvictionPause& pause;
   const Leave& leave;
   const EtcdMember& etcd;
+  const Repair& repair;
   const Database& database;
 };
 

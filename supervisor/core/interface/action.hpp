@@ -137,7 +137,8 @@ struct Say {
   } event = Event::kNone;
 };
 using Action = std::variant<Send, AskEtcd, Persist, RunEtcd, StopEtcd, ArchiveEtcdData, RestoreEtcd, AskPostgres, RunPatroni, StopPatroni,
-                            WriteHosts, EndWalReceiver, RouteClients, Say, SwitchOver, RunSetupStep, CloneReplica>;
+                            WriteHosts, EndWalReceiver, RouteClients, Say, SwitchOver, RunSetupStep, CloneReplica, SetMembershipAside,
+                            SetDatabaseAside, DeleteOldCopy>;
 using Actions = std::vector<Action>;
 
 }  // namespace fluxpg::supervisor

@@ -37,6 +37,8 @@ struct AgentConfig {
   std::vector<SetupStep> setup;
   std::map<std::string, std::string> postgres_settings;  // POSTGRES_SETTINGS
   bool automatic_recovery = true;                        // RECOVERY=automatic
+  // What is wrong with this node's key or state; empty: nothing. Otherwise its id is temporary, and it only waits for its repair.
+  std::string damage;
   MembershipSettings rules;
   gossip::Config gossip;
   discovery::ListingConfig listing;

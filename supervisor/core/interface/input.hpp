@@ -9,6 +9,7 @@
 #include "discovery/types.hpp"
 #include "etcdctl-adapter/types.hpp"
 #include "gossip/core/node.hpp"
+#include "supervisor/core/interface/damage.hpp"
 #include "supervisor/core/interface/majority_loss.hpp"
 
 namespace fluxpg::supervisor {
@@ -111,6 +112,6 @@ struct PrimarySick {
 };
 using Input = std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown, EtcdReplied, HostStatus, PostgresSeen,
                            PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, SwitchoverAnswered, WalReceiverEnded,
-                           SetupStepEnded, ReplicaSeen, CloneStarted, PostgresSettingsChecked, PrimarySick>;
+                           SetupStepEnded, ReplicaSeen, DataSeen, CloneStarted, PostgresSettingsChecked, PrimarySick>;
 
 }  // namespace fluxpg::supervisor

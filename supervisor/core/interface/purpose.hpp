@@ -46,6 +46,9 @@ enum class LookupRead : std::uint8_t { kOfAll, kLocal };
 // ---- EtcdMaintenance ----
 enum class MaintenanceStep : std::uint8_t { kStatus, kCompact, kDefragment, kAlarms, kDisarm };
 
+// ---- Repair ----
+enum class RepairStep : std::uint8_t { kRead, kGrant, kClaim, kLease };
+
 // ---- Database ----
 enum class DefaultsStep : std::uint8_t { kRead, kWrite };
 enum class SetupProgressStep : std::uint8_t { kRead, kWrite };
@@ -54,8 +57,8 @@ enum class FailoverStep : std::uint8_t { kCluster, kPromises, kRenew, kPromise, 
 struct PrimaryStatus {};
 
 // A type that no part takes does not compile.
-using Purpose =
-    std::variant<ViewStep, SilentVoterStatus, ViewChange, LeaseStep, ChangeStep, VoteRequest, RelayRequest, LearnerStatus, SurvivorStatus,
-                 RestoreCommit, LookupRead, MaintenanceStep, DefaultsStep, SetupProgressStep, CloneStep, FailoverStep, PrimaryStatus>;
+using Purpose = std::variant<ViewStep, SilentVoterStatus, ViewChange, LeaseStep, ChangeStep, VoteRequest, RelayRequest, LearnerStatus,
+                             SurvivorStatus, RestoreCommit, LookupRead, MaintenanceStep, RepairStep, DefaultsStep, SetupProgressStep,
+                             CloneStep, FailoverStep, PrimaryStatus>;
 
 }  // namespace fluxpg::supervisor

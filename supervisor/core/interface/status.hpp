@@ -101,6 +101,7 @@ struct NodeStatus {
   ClusterId cluster;
   NodeId self;
   std::string self_name;
+  bool own_etcd_answers = false;
   std::optional<NodeId> remover;
   Epoch epoch;
   std::optional<record::Record> open_decision;

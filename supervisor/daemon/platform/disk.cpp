@@ -81,7 +81,8 @@ std::string disk_problem(const std::vector<supervisor::Volume>& volumes) {
 
 std::string postgres_version(const std::string& data_dir) {
   const std::string version = read_file(data_dir + "/PG_VERSION", 64).value_or("");
-  return version.substr(0, version.find('\n'));
+  const std::string line = version.substr(0, version.find('\n'));
+  return line.size() <= 3 && line.find_first_not_of("0123456789.") == std::string::npos ? line : "";
 }
 
 std::string postgres_system_id(const std::string& data_dir) {

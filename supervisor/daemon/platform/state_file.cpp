@@ -210,11 +210,16 @@ std::string state_to_json(const supervisor::NodeState& state) {
   return value.dump(1) + "\n";
 }
 
-Expected<supervisor::NodeState, std::string> state_from_json(const std::string& text, const std::string& path, const std::string& app) {
-  const auto refuse = [&](const std::string& why) {
-    return unexpected(path + " has the saved state of this node and " + as_one_line(why) +
-                      ". It is not changed, and fluxpgd does not start.");
-  };
+namespace {
+
+struct StateRefusal {
+  std::string why;
+  bool damaged = false;
+};
+
+Expected<supervisor::NodeState, StateRefusal> parse_state(const std::string& text, const std::string& app) {
+  const auto refuse = [](const std::string& why) { return unexpected(StateRefusal{as_one_line(why), false}); };
+  const auto damaged = [](const std::string& why) { return unexpected(StateRefusal{as_one_line(why), true}); };
   try {
     json value = json::parse(text, [](int depth, json::parse_event_t, const json&) {
       if (depth > kMaxNesting) throw std::invalid_argument("it is nested too deeply");
@@ -223,7 +228,7 @@ Expected<supervisor::NodeState, std::string> state_from_json(const std::string& 
     const int format = whole_number<int>(value, "format");
     if (format > kFormat)
       return refuse("was written by a newer fluxpg (format " + std::to_string(format) + ", known: " + std::to_string(kFormat) + ")");
-    if (format < 1) return refuse("has the unknown format " + std::to_string(format));
+    if (format < 1) return damaged("has the unknown format " + std::to_string(format));
     if (format == 1) {
       auto converted = from_format_1(std::move(value));
       if (!converted)
@@ -248,10 +253,24 @@ Expected<supervisor::NodeState, std::string> state_from_json(const std::string& 
     state.clones_postgres = value.value("clones_postgres", false);  // the first files of format 2 lack it
     return state;
   } catch (const json::parse_error&) {
-    return refuse("is not complete JSON");
+    return damaged("is not complete JSON");
   } catch (const std::exception& e) {
-    return refuse(std::string("cannot be understood (") + e.what() + ")");
+    return damaged(std::string("cannot be understood (") + e.what() + ")");
   }
+}
+
+}  // namespace
+
+Expected<supervisor::NodeState, std::string> state_from_json(const std::string& text, const std::string& path, const std::string& app) {
+  auto state = parse_state(text, app);
+  if (state) return std::move(*state);
+  return unexpected(path + " has the saved state of this node and " + state.error().why +
+                    ". It is not changed, and fluxpgd does not start.");
+}
+
+std::string state_damage(const std::string& text, const std::string& app) {
+  const auto state = parse_state(text, app);
+  return !state && state.error().damaged ? state.error().why : "";
 }
 
 Expected<supervisor::NodeState, std::string> load_state(const std::string& path, const std::string& app) {

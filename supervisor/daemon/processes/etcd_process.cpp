@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "supervisor/daemon/platform/disk.hpp"
+#include "supervisor/daemon/processes/damaged_files.hpp"
 
 namespace fluxpg::runtime {
 
@@ -106,13 +107,31 @@ void EtcdProcess::when_stopped(TimePoint give_up, const EtcdRestore::OnDone& the
   });
 }
 
+void EtcdProcess::stop_and_wait(const EtcdRestore::OnDone& then) {
+  control_.stop(kEtcdProgram, [this, then](Expected<bool, RpcError> stopped) {
+    if (!stopped && stopped.error().fault != kNotRunning) return then(unexpected("etcd cannot be stopped: " + stopped.error().message));
+    when_stopped(context_.now().boot + kStopPatience, then);
+  });
+}
+
+void EtcdProcess::begin(const supervisor::SetMembershipAside&) {
+  stop_and_wait([this](Done done) {
+    const Settings& s = context_.settings;
+    if (done) done = note_repair(s, Repaired::kMembership, context_.now().wall);
+    if (done && set_aside(s.etcd_data_dir).directories >= kMostAside)
+      done = unexpected(std::string("delete old directories of etcd first."));
+    if (!done) return fail("etcd's data was not moved aside: " + done.error());
+    const std::string suffix = aside_name("", context_.now().wall, "damaged");
+    done = set_membership_aside(s, suffix);
+    identity_is_gone_ = true;  // after an error, too: the next start finds out what is left
+    context_.log.write(
+        Level::kWarning,
+        done ? "etcd's data, the key and the state were moved aside to *" + suffix + ". fluxpgd restarts as a new node." : done.error());
+  });
+}
+
 void EtcdProcess::begin(const supervisor::RestoreEtcd& order) {
-  const auto stop = [this](const EtcdRestore::OnDone& then) {
-    control_.stop(kEtcdProgram, [this, then](Expected<bool, RpcError> stopped) {
-      if (!stopped && stopped.error().fault != kNotRunning) return then(unexpected("etcd cannot be stopped: " + stopped.error().message));
-      when_stopped(context_.now().boot + kStopPatience, then);
-    });
-  };
+  const auto stop = [this](const EtcdRestore::OnDone& then) { stop_and_wait(then); };
   restore_.run(order, stop, [this, token = order.run.token](const Done& done) {
     context_.feed(supervisor::EtcdRestored{token, done ? "" : done.error()});
     finish();

@@ -23,9 +23,13 @@ class EtcdProcess {
   void handle(supervisor::StopEtcd stop) { add(std::move(stop)); }
   void handle(supervisor::ArchiveEtcdData archive) { add(archive); }
   void handle(supervisor::RestoreEtcd restore) { add(std::move(restore)); }
+  void handle(supervisor::SetMembershipAside aside) { add(aside); }
+  // True once this node's key is set aside. The daemon must then end without saving its state.
+  bool identity_is_gone() const { return identity_is_gone_; }
 
  private:
-  using Step = std::variant<supervisor::RunEtcd, supervisor::StopEtcd, supervisor::ArchiveEtcdData, supervisor::RestoreEtcd>;
+  using Step = std::variant<supervisor::RunEtcd, supervisor::StopEtcd, supervisor::ArchiveEtcdData, supervisor::RestoreEtcd,
+                            supervisor::SetMembershipAside>;
 
   void add(Step step);
   void next();
@@ -36,6 +40,8 @@ class EtcdProcess {
   void begin(const supervisor::StopEtcd& stop);
   void begin(const supervisor::ArchiveEtcdData& aside);
   void begin(const supervisor::RestoreEtcd& restore);
+  void begin(const supervisor::SetMembershipAside& aside);
+  void stop_and_wait(const EtcdRestore::OnDone& then);
   void when_stopped(TimePoint give_up, const EtcdRestore::OnDone& then);
   void rename(const std::string& why);
 
@@ -45,6 +51,7 @@ class EtcdProcess {
   EtcdRestore restore_;
   std::deque<Step> steps_;
   bool busy_ = false;
+  bool identity_is_gone_ = false;
 };
 
 // From this number of old directories on, `status` asks an operator to delete some. At kMostAside,

@@ -1,6 +1,6 @@
-// Clones this node's PostgreSQL again if it needs WAL that the primary no longer has.
+// Tells the agent if this node's running PostgreSQL needs WAL that the primary no longer has.
 //
-// Patroni does not do that by itself.
+// It asks the primary, so it does not depend on where PostgreSQL logs.
 #pragma once
 
 #include <string>

@@ -8,6 +8,7 @@
 #include "supervisor/daemon/platform/clocks.hpp"
 #include "supervisor/daemon/platform/disk.hpp"
 #include "supervisor/daemon/platform/state_file.hpp"
+#include "supervisor/daemon/processes/damaged_files.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 #include "supervisor/daemon/vitals/reserve.hpp"
 
@@ -81,10 +82,17 @@ std::optional<Daemon::Failure> Daemon::open() {
   }
   if (!lock) return Failure{0, lock.error().sentence};
   auto state = load_state(settings_.data_dir + "/state.json", settings_.app);
-  if (!state) return Failure{kExitBadConfiguration, state.error()};
-  state_ = std::move(*state);
-  if (const auto saved = save_state(settings_.data_dir + "/state.json", state_); !saved) return Failure{0, saved.error()};
-  auto identity = net::load_or_create_identity(settings_.data_dir + "/identity.key");
+  damage_ = damage_of_own_files(settings_);
+  if (!damage_.empty()) {
+    log_.write(Level::kError, damage_ + ". This node starts no program until it can join a healthy cluster as a new member.");
+    state_.app = settings_.app;
+    if (state) state_.peers = state->peers;
+  } else {
+    if (!state) return Failure{kExitBadConfiguration, state.error()};
+    state_ = std::move(*state);
+    if (const auto saved = save_state(settings_.data_dir + "/state.json", state_); !saved) return Failure{0, saved.error()};
+  }
+  auto identity = damage_.empty() ? net::load_or_create_identity(settings_.data_dir + "/identity.key") : temporary_identity(settings_);
   if (!identity) return Failure{kExitBadConfiguration, identity.error()};
   identity_ = std::move(*identity);
   lock_.emplace(std::move(*lock));
@@ -107,7 +115,7 @@ void Daemon::open_node(const AddressFinder::Found& found) {
   if (!keys) return end(1, keys.error());
   auto node = Node::open(context_, supervisord_,
                          {found.address, found.listen, identity_.get(), std::move(*keys), state_, settings_.data_dir + "/state.json",
-                          [this](const StatusRequest& request) { return answer_status(request); }});
+                          damage_, [this](const StatusRequest& request) { return answer_status(request); }});
   if (!node) return end(1, node.error());
   node_ = std::move(*node);
 }

@@ -56,6 +56,7 @@ class Daemon {
   std::optional<Lock> lock_;
   std::unique_ptr<Signing> identity_;
   supervisor::NodeState state_;
+  std::string damage_;  // of the key or the state
   std::unique_ptr<StatusSocket> status_;
   std::unique_ptr<Node> node_;
   bool signalled_ = false;  // a signal has come

@@ -88,7 +88,10 @@ std::string Node::open_all() {
   const Now now = context_.now();
   const std::string weak = is_public(self_.address) ? weak_secret(context_.settings) : "";
   if (!weak.empty()) weak_secret_ = weak_secret_sentence(weak, self_.address, true);
-  const auto certificates = write_certificates(context_.settings, parts_.keys, self_, now.wall, random_seed());
+  // Programs that still run need the certificates of the real id.
+  const bool keeps_certificates = !parts_.damage.empty() && read_file(postgres_tls(context_.settings).key);
+  const auto certificates =
+      keeps_certificates ? Done() : write_certificates(context_.settings, parts_.keys, self_, now.wall, random_seed());
   if (!certificates) return certificates.error();
 
   net::TransportConfig config;
@@ -138,6 +141,7 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   config.etcd_quota = std::int64_t{s.etcd_quota_mb} << 20;
   config.setup = setup_steps(s);
   config.postgres_settings = postgres_settings(s.postgres_settings).value_or(PostgresSettings{});
+  config.damage = parts_.damage;
   config.rules = s.rules;
   config.gossip = s.gossip;
   config.listing = s.listing;
@@ -179,6 +183,8 @@ void Node::open_poll(std::uint64_t seed) {
 }
 
 void Node::drive(Inbox& inbox, bool gossiped) {
+  failed_ = failed_ || etcd_.identity_is_gone();
+  if (failed_) return;
   const TimePoint now = context_.now().boot;
   if (gossiped || transport_due_ <= now) drive_transport();
   poll_->set_urgent(agent_->has_silent_voter());
@@ -251,6 +257,7 @@ void Node::perform(const supervisor::AskPostgres& ask) {
 }
 
 void Node::perform(const supervisor::Persist& persist) {
+  if (!parts_.damage.empty()) return;  // the id is temporary, and the files stay as they are
   const auto saved = save_state(parts_.state_file, persist.state);
   if (saved) return;
   context_.log.write(Level::kError, "This node cannot save its state to disk, so it stops: " + saved.error());

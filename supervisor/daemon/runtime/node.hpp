@@ -14,6 +14,7 @@
 #include "supervisor/core/agent/agent.hpp"
 #include "supervisor/daemon/platform/context.hpp"
 #include "supervisor/daemon/platform/inbox.hpp"
+#include "supervisor/daemon/processes/database_aside.hpp"
 #include "supervisor/daemon/processes/database_setup.hpp"
 #include "supervisor/daemon/processes/etcd_process.hpp"
 #include "supervisor/daemon/processes/haproxy_process.hpp"
@@ -39,6 +40,7 @@ class Node {
     ClusterKeys keys;
     supervisor::NodeState state;
     std::string state_file;
+    std::string damage;  // see AgentConfig
     std::function<StatusReply(const StatusRequest&)> answer_status;
   };
   // The error is one sentence, for example that the gossip port is in use.
@@ -79,11 +81,16 @@ class Node {
   void perform(const supervisor::ArchiveEtcdData& aside) { etcd_.handle(aside); }
   void perform(const supervisor::RestoreEtcd& restore) { etcd_.handle(restore); }
   void perform(const supervisor::AskPostgres& ask);
-  void perform(const supervisor::RunPatroni& run) { patroni_.handle(run); }
+  void perform(const supervisor::RunPatroni& run) {
+    if (!aside_.moves()) patroni_.handle(run);
+  }
   void perform(const supervisor::StopPatroni& stop) { patroni_.handle(stop); }
   void perform(const supervisor::SwitchOver&) { switchover_.begin(); }
   void perform(const supervisor::RunSetupStep& step) { setup_.handle(step); }
   void perform(const supervisor::CloneReplica&) { replica_check_.clone(); }
+  void perform(const supervisor::SetMembershipAside& aside) { etcd_.handle(aside); }
+  void perform(const supervisor::SetDatabaseAside&) { aside_.move(); }
+  void perform(const supervisor::DeleteOldCopy&) { aside_.delete_old_copy(); }
   void perform(const supervisor::WriteHosts& hosts);
   void perform(const supervisor::EndWalReceiver& end);
   void perform(const supervisor::RouteClients& route) { haproxy_.handle(route); }
@@ -102,6 +109,7 @@ class Node {
   WalReceiver wal_receiver_;
   SettingsCheck settings_check_;
   ReplicaCheck replica_check_;
+  DatabaseAside aside_{context_};
   Reach reach_;
   Services services_;
   Trouble hosts_trouble_;

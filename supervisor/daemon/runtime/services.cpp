@@ -4,6 +4,7 @@
 
 #include "supervisor/daemon/capture/capture.hpp"
 #include "supervisor/daemon/creation/creation.hpp"
+#include "supervisor/daemon/diagnosis/diagnosis.hpp"
 #include "supervisor/daemon/variables/variables_service.hpp"
 #include "supervisor/daemon/vitals/vitals_service.hpp"
 
@@ -23,6 +24,7 @@ void Services::start() {
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
   services_.push_back(make_creation(surroundings_));
   services_.push_back(make_capture(surroundings_));
+  services_.push_back(make_diagnosis(surroundings_));
   surroundings_.context.later({}, [this] { look(); });
 }
 

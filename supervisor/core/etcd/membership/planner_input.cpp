@@ -21,7 +21,8 @@ MemberFacts member_facts(const Now& now, const Observation& observed, const etcd
   if (const gossip::MemberView* heard = observed.heard(facts.node); heard != nullptr) {
     const TimePoint answered = holds(Guard::kEtcdAnswersForItself) ? observed.liveness.last_answer(facts.node) : TimePoint{};
     if (!facts.alive) facts.silent_for = now.boot - std::max(heard->since, answered);
-    facts.stopping = heard->info.stopping;
+    // A node does not return from its stop if a new one has taken its place.
+    facts.stopping = heard->info.stopping && observed.node_at_same_address(now, facts.node) == nullptr;
     facts.leaving = heard->info.leaving;
   } else if (const auto since = observed.unclaimed_since.find(member.id); since != observed.unclaimed_since.end()) {
     facts.silent_for = now.boot - since->second;

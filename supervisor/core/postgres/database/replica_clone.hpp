@@ -1,4 +1,4 @@
-// Clones this node's PostgreSQL again when it can no longer follow the primary. One node at a time, by a key in etcd.
+// Clones this node's PostgreSQL again if its data is that of a cluster that was given up. One node at a time, by a key in etcd.
 #pragma once
 
 #include "supervisor/core/interface/effects.hpp"
@@ -11,7 +11,9 @@ class ReplicaClone {
  public:
   void tick(const Now& now, const Observation& observed, Effects& out);
   void handle(const Observation& observed, CloneStep step, const etcd::Result& result, Effects& out);
-  void handle(const ReplicaSeen& seen) { lost_ = due_ = seen.wal_is_lost; }
+  void handle(const ReplicaSeen& seen) {
+    if (!seen.wal_is_lost) lost_ = due_ = false;
+  }
 
   std::optional<Activity> doing() const;
 

@@ -1,0 +1,39 @@
+// The inputs and actions with which a node replaces its own damaged data.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "base/time.hpp"
+
+namespace fluxpg::supervisor {
+
+// What the daemon found out about this node's data. A new report replaces the last one.
+struct DataSeen {
+  struct Part {
+    std::string damage;              // why its program cannot start with it; empty: no damage is known
+    std::vector<WallPoint> repairs;  // when it was set aside before, oldest first
+    bool operator==(const Part&) const = default;
+  };
+  Part membership;  // etcd's data, this node's key and its state. They only make sense together.
+  Part database;
+  std::string system_id;          // from a control file with a valid checksum; empty: there is none
+  bool database_works = false;    // PostgreSQL is the primary, or streams from it
+  bool database_starts = false;   // it does not work yet, and reports no error
+  bool old_copy_must_go = false;  // a database that was set aside takes room that is needed, or is old
+  bool operator==(const DataSeen&) const = default;
+};
+
+// Stops etcd, and renames its data, the key and the state. The daemon then starts again as a new node.
+struct SetMembershipAside {};
+// Stops Patroni and PostgreSQL, and moves their data out of the way. The next Patroni clones the primary.
+struct SetDatabaseAside {};
+// Deletes what SetDatabaseAside has kept.
+struct DeleteOldCopy {};
+
+// The activity in `status`.
+constexpr const char* kRepairing = "replacing this node's unusable data";
+// Earlier repairs are forgotten after this time.
+constexpr Duration kRepairsCountFor = std::chrono::hours(24);
+
+}  // namespace fluxpg::supervisor

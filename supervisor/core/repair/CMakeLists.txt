@@ -1,0 +1,2 @@
+fluxpg_module(fluxpg_repair repair.cpp)
+target_link_libraries(fluxpg_repair PUBLIC fluxpg_observation)

@@ -1,0 +1,42 @@
+// Tells what a line in the log of etcd, Patroni or PostgreSQL says about a program that does not work.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace fluxpg::runtime {
+
+// A later cause explains the earlier ones: a file on a full disk can look damaged.
+enum class Cause : std::uint8_t {
+  kProgress,  // no error: a recovery, a rewind or a clone runs
+  kPatroni,   // an error of Patroni, mostly the result of another one
+  kUnknown,
+  kSetting,
+  kDiverged,  // Patroni may still rewind it
+  kWalGone,
+  kDamage,
+  kPassword,
+  kFormat,
+  kHost,  // space, memory, permissions or ports
+};
+
+struct Symptom {
+  Cause cause = Cause::kUnknown;
+  std::string text;  // without time and process id, so that the same error has the same text
+};
+
+// nullopt: the line says nothing about that. Only errors that are known to come from the data count as damage.
+std::optional<Symptom> postgres_symptom(std::string_view line);
+std::optional<Symptom> etcd_symptom(std::string_view line);
+
+// True if a new copy of the data helps.
+bool needs_new_data(Cause cause);
+// Continues "PostgreSQL on NODE ...".
+const char* to_text(Cause cause);
+// One short line of ASCII without secrets, and without anything that looks like a password in a connection string.
+std::string for_publication(std::string text, std::vector<std::string> secrets);
+
+}  // namespace fluxpg::runtime

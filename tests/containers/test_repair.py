@@ -1,0 +1,140 @@
+"""Nodes with damaged files repair themselves, nodes with other trouble do not, and `status` on any node tells which is which."""
+import os
+import random
+import shutil
+import time
+
+import pytest
+
+from waiting import wait_until
+
+pytestmark = pytest.mark.slow
+ASIDE = "postgres/pgsql_tmp.set-aside"
+
+
+def empty(file):
+    os.truncate(file, 0)
+
+
+def noise(offset, size):
+    def overwrite(file):
+        with open(file, "r+b") as opened:
+            opened.seek(offset)
+            opened.write(random.Random(1).randbytes(size))
+    return overwrite
+
+
+def damage(node, pattern, how):
+    files = list(node.folder.glob(pattern))
+    assert files, pattern
+    for file in files:
+        how(file)
+
+
+def wait_for_problem(asked, *texts):
+    found = wait_until(f"{asked} says {texts}",
+                       lambda: [line for line in asked.status()["problems"] if all(text in line for text in texts)], step=2)
+    print(*found, sep="\n")
+    return found[0]
+
+
+def set_aside(node):
+    return [*node.folder.glob("etcd/*.set-aside-*"), *node.folder.glob(ASIDE + "/*")]
+
+
+def wait_for_repair(cluster, writer, *nodes):
+    for node in nodes:
+        wait_until(f"{node} sets its data aside", lambda: "moved aside to" in node.log(), step=2)
+    primary = cluster.wait_healthy()
+    writer.wait_for_more()
+    writer.stop()
+    assert writer.missing(primary) == []
+    for node in nodes:
+        wait_until(f"{node} has all rows", lambda: writer.missing(node) == [])
+
+
+# One standby gets the first damage, and the other one the second at the same time.
+PAIRS = {
+    "etcd_wal-pg_control": (("etcd/data/member/wal/*.wal", noise(4096, 64)), ("postgres/global/pg_control", empty)),
+    "etcd_db-filenode_map": (("etcd/data/member/snap/db", noise(0, 16384)), ("postgres/global/pg_filenode.map", noise(8, 64))),
+    "own_files-auto_conf": (("etcd/fluxpg/*", empty), ("postgres/postgresql.auto.conf", noise(0, 200))),
+    "key-pg_version": (("etcd/fluxpg/identity.key", empty), ("postgres/PG_VERSION", noise(0, 3))),
+    "etcd_folder-origins": (("etcd/data/member", shutil.rmtree), ("postgres/pg_logical/replorigin_checkpoint", noise(0, 8))),
+}
+
+
+@pytest.mark.parametrize("pair", PAIRS)
+def test_standbys_replace_damaged_files(cluster, pair):
+    primary, (a, b), writer = cluster.primary(), cluster.standbys(), cluster.writer()
+    keys = {node: (node.folder / "etcd/fluxpg/identity.key").read_text() for node in (a, b)}
+    b.kill()
+    damage(b, *PAIRS[pair][1])
+    b.start()
+    wait_for_problem(primary, f"PostgreSQL on {b} has damaged data")
+    a.kill()
+    damage(a, *PAIRS[pair][0])
+    a.start()
+    wait_for_repair(cluster, writer, b, a)
+    assert [(node.folder / "etcd/fluxpg/identity.key").read_text() == keys[node] for node in (a, b)] == [False, True]
+    assert [path.parent.name for path in set_aside(a)] == ["etcd"] and not set_aside(primary)
+    assert list(b.folder.glob(ASIDE + "/*/base")) or "its room was needed" in b.log()
+
+
+def test_former_primary_is_repaired_on_a_disk_without_room_for_two_copies(make_cluster):
+    cluster = make_cluster(disk="1500M")
+    old, writer = cluster.wait_healthy(), cluster.writer()
+    old.stop()
+    damage(old, "postgres/global/pg_control", noise(0, 64))
+    damage(old, "etcd/fluxpg/state.json", noise(20, 8))
+    with open(old.folder / "postgres/base/ballast", "wb") as ballast:
+        os.posix_fallocate(ballast.fileno(), 0, shutil.disk_usage(old.folder).free - (20 << 20))
+    old.start()
+    wait_for_repair(cluster, writer, old)
+    assert "its room was needed" in old.log() and not (old.folder / ASIDE).exists()
+
+
+def test_former_primary_is_cloned_when_its_wal_is_gone(cluster):
+    old, writer = cluster.primary(), cluster.writer()
+    old.exec("patronictl", "edit-config", "--force", "-s", "member_slots_ttl=0", "-p", "wal_keep_size=16MB")
+    old.kill()
+    primary = cluster.primary()
+    wait_until("its slot is gone", lambda: primary.sql("SELECT count(*) FROM pg_replication_slots") == 1)
+    for _ in range(8):
+        primary.sql("SELECT pg_switch_wal(); CHECKPOINT")
+    old.start()
+    wait_for_problem(primary, f"PostgreSQL on {old} needs WAL that the primary has deleted")
+    wait_for_repair(cluster, writer, old)
+
+
+def test_wrong_setting_and_password_are_named_and_not_repaired(cluster):
+    primary, (a, b) = cluster.primary(), cluster.standbys()
+    a.sql("ALTER SYSTEM SET shared_preload_libraries = 'no_such_library'")
+    a.kill()
+    a.start()
+    primary.sql("ALTER ROLE replicator PASSWORD 'another-password'")
+    primary.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_replication")
+    wait_for_problem(primary, f"PostgreSQL on {a} refuses a setting", "no_such_library")
+    wait_for_problem(a, f"PostgreSQL on {b} has a password that the primary refuses")
+    time.sleep(30)  # damage would be set aside by now
+    assert cluster.env["POSTGRES_REPLICATION_PASSWORD"] not in primary.ctl("status").stdout
+    assert not set_aside(a) and not set_aside(b)
+
+
+def test_last_copy_is_left_alone(make_cluster):
+    cluster = make_cluster(1)
+    node = cluster.wait_healthy()
+    node.sql("CREATE TABLE kept AS SELECT 1")
+    node.stop()
+    for name, program in (("postgres/global/pg_control", "PostgreSQL"), ("etcd/fluxpg/state.json", "fluxpgd")):
+        file = node.folder / name
+        content = file.read_bytes()
+        empty(file)
+        node.start()
+        wait_for_problem(node, f"{program} on {node} has damaged data", file.name)
+        wait_until("the repair waits", lambda: "newest copy" in str(node.status()), step=2)
+        node.kill()
+        assert file.read_bytes() == b"" and not set_aside(node)
+        file.write_bytes(content)
+    (node.folder / "etcd/fluxpg/state.json").unlink()  # as the manual says
+    node.start()
+    assert cluster.primary().sql("SELECT count(*) FROM kept") == 1
