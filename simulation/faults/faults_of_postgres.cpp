@@ -22,6 +22,18 @@ void hang_patroni(Sim& sim, std::size_t host, Duration lasts) {
   sim.replication()->hang_patroni(host, lasts);
 }
 
+void sicken(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->sicken(host, lasts); }
+void doubt(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->doubt(host, lasts); }
+
+void hang_disk(Sim& sim, std::size_t host, Duration lasts) {
+  if (!sim.host(host).there || sim.host(host).stopped) return;
+  sicken(sim, host, lasts);
+  hang_patroni(sim, host, lasts);
+  sim.pause_daemon(host);
+  sim.pause_etcd(host);
+  go_on(sim, host, lasts);
+}
+
 void cut_replication(Sim& sim, std::size_t host, Duration lasts) {
   for (std::size_t peer = 0; peer < sim.hosts(); ++peer) {
     sim.network().cut(host, peer, Service::kPostgres);
@@ -68,6 +80,9 @@ std::vector<FaultKind> faults_of_postgres() {
       {"switchover", "an operator requests a switchover to this node", on_host<switch_over>},
       {"primary-vanishes", "the primary's host loses power, and comes back later", on_primary<power_off>},
       {"primary-stopped", "SIGSTOP to all processes of the primary", on_primary<freeze>},
+      {"primary-sick", "the primary cannot commit, but its daemon, etcd and Patroni work", on_primary<sicken>},
+      {"primary-disk-hangs", "the primary's commits, daemon, etcd and Patroni's loop hang; its REST API answers", on_primary<hang_disk>},
+      {"primary-doubted", "all nodes take the primary for sick, although it commits", on_primary<doubt>},
       {"winner-hangs-with-its-votes", "the next Patroni that has enough votes hangs before it takes the leader key",
        at_moment<Moment::kVotesCounted, hang_patroni>},
       {"winner-stops-before-promotion", "the next winner of an election is stopped just before its promotion",

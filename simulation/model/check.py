@@ -55,8 +55,9 @@ def explore(model, definitions, big):
         made = execute(["gcc", "-O2" if big else "-O0", "-w", *options, "-o", "pan", "pan.c"], where)
         if made.returncode != 0:
             return None, made.stderr.strip()[:300]
+        depth = "-m20000" if "-DSICK" in definitions else "-m1000000"  # a mutant of SICK uses up any depth before it shows its cycle
         try:
-            return execute(["./pan", "-m1000000", "-n", *(["-a", "-f"] if live else ["-E"])], where, 1800 if big else 110).stdout, None
+            return execute(["./pan", depth, "-n", *(["-a", "-f"] if live else ["-E"])], where, 1800 if big else 110).stdout, None
         except subprocess.TimeoutExpired:
             return None, "it took too long"
 

@@ -17,6 +17,9 @@
  * WAIT     The primary loses its standbys, and 30 s pass. With STRICT it never goes on alone.
  * HANGS    Any Patroni may hang for any time, so the key also expires under a running primary.
  *          Voters first stop following, and the key is only taken if /sync was not written.
+ * ABSENT   quorum + 1 promises are enough. The deletion names the old primary and the standbys
+ *          without a promise as absent. They neither vote nor stand; with HANGS only for a while.
+ * SICK     Liveness: the old primary never stops, and tells each candidate that it is the primary.
  */
 #ifndef NS
 #define NS 2              /* standbys: 2 or 4 */
@@ -53,6 +56,7 @@ byte promoted = 255;                    /* last commit that the new primary had 
 byte leader = OLD, reign = 1;           /* leader key: its holder; its revision under OLD */
 byte list = ALL, quorum = NS-K;         /* /sync: sync_standby and quorum */
 byte promises;                          /* standbys whose promise key names the present reign */
+bool ousted; byte absent;               /* /sync names as absent: the old primary; these standbys */
 /* What nodes remember. */
 byte known = ALL; bool current = 1;     /* the old primary's copy of `list`; it has the revision */
 byte fenced;                            /* standbys that cannot receive from the old primary */
@@ -118,6 +122,10 @@ bool alone, waited;                     /* WAIT: no standby streams; that has la
 #define AGREED     (SIZE(promises) >= (NS+1)/2+1)
 #elif defined(QUORUM_PLUS_1)            /* mutant: quorum + 1 of the list have promised */
 #define AGREED     (list != 0 && SIZE(promises & list) >= quorum+1)
+#elif defined(TOO_FEW)                  /* mutant: one promise fewer, and a lower quorum to match */
+#define AGREED     (list != 0 && SIZE(promises & list) >= quorum)
+#elif defined(ABSENT)
+#define AGREED     (list != 0 && SIZE(promises & list) >= quorum+1)
 #else                                   /* every standby on the list has promised */
 #define AGREED     (list != 0 && (promises & list) == list)
 #endif
@@ -139,6 +147,11 @@ bool alone, waited;                     /* WAIT: no standby streams; that has la
 #else                                   /* enough standbys of the new list have all acked commits */
 #define COVERED(a)    (HAVE(a,acked) >= SIZE(a)-QUORUM_FOR(a))
 #endif
+#ifdef TAKES_BACK                       /* mutant: an absent primary takes the free key */
+#define MAY_RETURN    true
+#else
+#define MAY_RETURN    (!ousted)
+#endif
 #define ANY_SET       x = 0; do :: x < ALL -> x++ :: break od
 proctype Primary() {
   byte x;
@@ -152,10 +165,16 @@ end:
        assert(num > 0 || waited);
 #endif
        assert(acked <= promoted) }      /* also commits acknowledged after the promotion */
+#ifndef SICK
   :: atomic { runs -> runs = 0; if :: dead = 1 :: skip fi }   /* it dies or demotes itself */
+#endif
   :: atomic { (runs && leader == OLD && !current) -> current = 1; known = list }
-  :: atomic { (runs && leader == NONE && reign < REIGNS) ->   /* a running primary needs no votes */
-       leader = OLD; reign++; promises = 0; late = 0; current = 1; known = list; SYNC_WRITTEN }
+  :: atomic { (runs && leader == NONE && reign < REIGNS && MAY_RETURN) ->   /* it needs no votes */
+#ifndef SICK
+       reign++;
+#endif
+       ousted = 0; absent = 0;
+       leader = OLD; promises = 0; late = 0; current = 1; known = list; SYNC_WRITTEN }
 #ifdef WAIT
   :: atomic { (runs && !alone) -> alone = 1 }                 /* it restarts, or its links fail */
   :: atomic { (runs && alone) -> waited = 1 }
@@ -181,7 +200,9 @@ end:
 }
 
 /* ---------- a standby: PostgreSQL receives, the daemon fences and promises ---------- */
-#ifdef LIVE
+#ifdef SICK
+#define ANSWERS    false
+#elif defined(LIVE)
 #define ANSWERS    runs                 /* a dead primary never answers again */
 #else
 #define ANSWERS    true
@@ -242,6 +263,15 @@ end:
   :: atomic { (leader == OLD && sent) -> sent = 0; leader = NONE; current = 0 }
 #elif defined(SYNC_KEPT)                /* mutant: the deletion does not write /sync */
   :: atomic { (leader == OLD && AGREED) -> leader = NONE }
+#elif defined(ABSENT)
+  :: atomic { (leader == OLD && AGREED) ->
+#ifdef TOO_FEW
+       quorum--;
+#endif
+       leader = NONE; current = 0; ousted = 1; absent = list & ~promises; SYNC_WRITTEN }
+#ifdef HANGS
+  :: atomic { (absent != 0) -> absent = 0 }                   /* no winner yet: all take part again */
+#endif
 #else                                   /* writing /sync makes the old primary's copy outdated */
   :: atomic { (leader == OLD && AGREED) -> leader = NONE; current = 0 }
 #endif
@@ -270,11 +300,19 @@ end:
                     :: (MAY_VOTE(j) && POSITION(j) <= pos[i]) -> votes[i]++ \
                  fi }
 #define ASKED_OLD  6                    /* bit of `asked` for the old primary */
+#ifdef SICK_VETO                        /* mutant: candidates believe an absent primary */
+#define NO_VETO    (!runs)
+#elif defined(SICK)
+#define NO_VETO    (!runs || ousted)
+#else
+#define NO_VETO    true                 /* its answer may be lost */
+#endif
 proctype Race(byte i) {
 end:
   do
-  :: atomic { (leader == NONE && asked[i] == 0 && MAY_VOTE(i)) -> outdated = outdated & ~BIT(i);
-       asked[i] = BIT(i); pos[i] = POSITION(i); voters[i] = list; need[i] = quorum+1-IN(list,i) }
+  :: atomic { (leader == NONE && asked[i] == 0 && MAY_VOTE(i) && !IN(absent,i) && NO_VETO) ->
+       outdated = outdated & ~BIT(i); asked[i] = BIT(i); pos[i] = POSITION(i);
+       voters[i] = list & ~absent; need[i] = quorum+1-IN(list,i) }
 #ifdef NAMED_CANDIDATE                  /* mutant: the candidate of a switchover needs no votes */
   :: atomic { (asked[i] != 0 && IN(voters[i],i)) -> need[i] = 0 }
 #endif
@@ -316,6 +354,10 @@ init { atomic {
 bool tick;
 active proctype Tick() { do :: tick = 0 od }
 /* With an empty list the old primary had continued alone, so only it may lead. */
+#ifdef SICK
+#define GOAL (leader >= NEW(0))
+#else
 #define GOAL (!dead || leader >= NEW(0) || list == 0)
+#endif
 ltl live { <>[] GOAL }
 #endif

@@ -1,5 +1,6 @@
 // How a node becomes the primary in the simulated replication: switchovers, races for the leader key, and promotions.
 #include <memory>
+#include <utility>
 
 #include "simulation/sim/replication.hpp"
 
@@ -8,6 +9,7 @@ namespace fluxpg::simulation {
 namespace {
 constexpr Duration kNoAnswer = seconds(2);
 constexpr Duration kRaceAgain = milliseconds(500);
+constexpr Duration kAbsenceLasts = seconds(10);
 }  // namespace
 
 bool Replication::switch_over(std::size_t candidate) {
@@ -70,6 +72,12 @@ void Replication::race(std::size_t host, const PatroniKeys& keys) {
   if (keys.candidate == host && (keys.forced || !obeys(PatroniRule::kCandidateNeedsVotes))) return acquire(host, keys);
   if (keys.candidate && keys.candidate != host && keys.members.count(*keys.candidate) > 0 && answers(host, *keys.candidate)) return;
   HostSet asked = keys.sync.leader ? keys.sync.voters() : keys.members;
+  Node& node = nodes_[host];
+  if (std::exchange(node.raced_under, keys.sync_revision) != keys.sync_revision) node.races_since = sim_.now();
+  if (sim_.now() - node.races_since < kAbsenceLasts) {
+    if (keys.sync.absent.count(host) > 0) return;
+    for (const std::size_t absent : keys.sync.absent) asked.erase(absent);
+  }
   // Patroni also remembers members whose key has expired. It has forgotten a primary that fluxpg replaces.
   std::erase_if(asked, [&](std::size_t voter) {
     return voter == host || voter == nodes_.size() || (keys.members.count(voter) == 0 && !answers(host, voter));
@@ -87,7 +95,7 @@ void Replication::race(std::size_t host, const PatroniKeys& keys) {
 
 void Replication::count_vote(std::size_t voter, Race& race) const {
   if (nodes_[voter].role == Role::kPrimary) {
-    race.lost = true;
+    race.lost = race.lost || race.keys.sync.absent.count(voter) == 0;
   } else if (position(voter) > race.position) {
     race.lost = race.lost || race.keys.sync.leader != voter;
     ++race.ahead;

@@ -95,7 +95,8 @@ void Replication::announce(std::size_t host, const PatroniKeys& keys) {
   if (keys.leader == host) lease_ends_ = sim_.now() + kTtl;
   const bool primary = node.role == Role::kPrimary || node.crashed_as_primary || node.promotes;
   const char* role = primary ? "primary" : node.role == Role::kStandby ? "replica" : node.data ? "demoted" : "uninitialized";
-  const std::string value = R"({"conn_url":"postgres://)" + seen_.host(host).name + R"(:5432/postgres","role":")" + role + "\"}";
+  const std::string value =
+      R"({"conn_url":"postgres://)" + seen_.host(host).name + R"(:5432/postgres","knows_absent":true,"role":")" + role + "\"}";
   const etcd::KeyValue* known = store_.find(store_.member(host));
   if (known == nullptr || known->value != value) write(host, {{}, {store_.put(store_.member(host), value)}});
 }
@@ -108,6 +109,7 @@ void Replication::act(std::size_t host, const PatroniKeys& keys) {
   if (node.role == Role::kStandby) return keys.leader ? follow(host, *keys.leader) : race(host, keys);
   if (keys.leader) return demote(host, seen_.host(*keys.leader).name + " has the leader key");
   if (node.wal.timeline() < keys.timeline || keys.sync.leader.value_or(host) != host) return demote(host, "there has been another primary");
+  if (keys.sync.absent.count(host) > 0) return demote(host, "its standbys have replaced it");
   acquire(host, keys);  // a running primary needs no votes
 }
 

@@ -69,6 +69,7 @@ SyncKey PatroniStore::parse_sync(const std::string& value) const {
   SyncKey sync{index_of(json.value("leader", "")), {}, json.value("quorum", std::size_t{0}), json.value("timeline", 0U)};
   std::istringstream list(json.value("sync_standby", ""));
   for (std::string name; std::getline(list, name, ',');) sync.standbys.insert(index_of(name));
+  for (const std::string& name : json.value("absent", std::vector<std::string>{})) sync.absent.insert(index_of(name));
   return sync;
 }
 

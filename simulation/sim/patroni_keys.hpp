@@ -18,6 +18,7 @@ struct SyncKey {
   HostSet standbys;
   std::size_t quorum = 0;
   std::uint32_t timeline = 0;  // the highest number that a promotion has claimed
+  HostSet absent = {};         // only fluxpg writes these
 
   HostSet voters() const;  // the standbys and the leader
   bool operator==(const SyncKey&) const = default;

@@ -7,6 +7,7 @@ namespace fluxpg::simulation {
 
 namespace {
 constexpr Duration kTick = milliseconds(250);  // between two commits, and between two looks at the leader key
+constexpr Duration kSickAfter = seconds(9);
 // A real name contains its address, so only a fence makes it point elsewhere.
 constexpr std::string_view kFenced = "255.255.255.255";
 }  // namespace
@@ -21,7 +22,8 @@ void Replication::tick() {
     Node& node = nodes_[i];
     if (stands_still(i)) continue;
     if (node.role == Role::kStandby && sim_.now() >= node.replays_from) node.replayed = node.flushed;
-    if (node.role != Role::kPrimary || node.shuts_down) continue;
+    if (sim_.now() >= node.doubted_from && sim_.now() < node.doubted_until) report_sickness(i);
+    if (node.role != Role::kPrimary || node.shuts_down || sim_.now() < node.sick_until) continue;
     node.wal.commit();
     node.flushed = node.replayed = node.wal.end();
     stream(i);
@@ -30,6 +32,27 @@ void Replication::tick() {
   if (sim_.cluster() == nullptr) return;
   expire_keys();
   watch_keys();
+}
+
+void Replication::sicken(std::size_t host, Duration lasts) {
+  nodes_[host].sick_until = nodes_[host].doubted_until = sim_.now() + lasts;
+  nodes_[host].doubted_from = sim_.now() + kSickAfter;
+}
+
+void Replication::doubt(std::size_t host, Duration lasts) {
+  nodes_[host].doubted_from = sim_.now();
+  nodes_[host].doubted_until = sim_.now() + lasts;
+}
+
+// Each daemon hears it at another moment.
+void Replication::report_sickness(std::size_t host) {
+  nodes_[host].doubted_from = sim_.now() + seconds(1);
+  if (nodes_[host].role != Role::kPrimary) return;
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    sim_.at(sim_.random().below(seconds(1)), [this, i, node = seen_.host(host).signing->id()] {
+      sim_.input(i, supervisor::PrimarySick{node, "no new session can commit"});
+    });
+  }
 }
 
 void Replication::watch_keys() {
@@ -66,6 +89,7 @@ bool Replication::connects(std::size_t a, std::size_t b, Service service) const 
 
 bool Replication::reaches_primary(std::size_t host, std::size_t primary) const {
   if (nodes_[primary].role != Role::kPrimary || !connects(host, primary, Service::kPostgres)) return false;
+  if (sim_.now() < nodes_[primary].sick_until) return false;
   const auto known = nodes_[host].addresses.find(seen_.host(primary).name);
   return known != nodes_[host].addresses.end() && known->second != kFenced;
 }
@@ -108,7 +132,7 @@ void Replication::reach(Moment moment, std::size_t host) {
 
 void Replication::end_faults() {
   traps_.clear();
-  for (Node& node : nodes_) node.replays_from = node.loops_from = sim_.now();
+  for (Node& node : nodes_) node.replays_from = node.loops_from = node.sick_until = node.doubted_until = sim_.now();
 }
 
 supervisor::PostgresPlace Replication::place(std::size_t host) const {

@@ -35,6 +35,10 @@ class Replication {
   void kill_postgres(std::size_t host);  // Patroni starts it again
   void hold_replay(std::size_t host, Duration lasts) { nodes_[host].replays_from = sim_.now() + lasts; }
   void hang_patroni(std::size_t host, Duration lasts) { nodes_[host].loops_from = sim_.now() + lasts; }
+  // PostgreSQL takes no commit and no new standby, until this time has passed or it is killed.
+  void sicken(std::size_t host, Duration lasts);
+  // All daemons hear that this node is sick, whether it is or not.
+  void doubt(std::size_t host, Duration lasts);
   // Calls `then` with the next node that reaches this moment within this time.
   void when(Moment moment, Duration within, std::function<void(std::size_t)> then);
   void end_faults();
@@ -79,6 +83,9 @@ class Replication {
     std::map<std::size_t, Sender> senders;
     std::size_t answered = 0;  // clients wait for the records after these
     bool shuts_down = false;   // takes no more commits
+    TimePoint sick_until{};
+    TimePoint doubted_from{};
+    TimePoint doubted_until{};
     TimePoint leads_since{};
     TimePoint had_standby_at{};  // only for the invariant
     // Patroni.
@@ -89,6 +96,8 @@ class Replication {
     bool busy = false;  // starts, copies, rewinds, races or promotes
     bool crashed_as_primary = false;
     bool promotes = false;
+    std::int64_t raced_under = 0;  // revision of /sync
+    TimePoint races_since{};
     TimePoint alone_since = kNever;
     TimePoint seen_at{};                           // when it last renewed its member key
     std::map<std::string, std::string> addresses;  // of the other nodes, from /etc/hosts
@@ -117,6 +126,7 @@ class Replication {
 
   // replication.cpp: time, links and etcd.
   void tick();
+  void report_sickness(std::size_t host);
   void watch_keys();
   void expire_keys();
   bool obeys(PatroniRule rule) const { return seen_.options().without_rule != rule; }

@@ -29,6 +29,7 @@ void Replication::end_postgres(std::size_t host) {
   node.wal.truncate(node.flushed);
   set_upstream(host, std::nullopt);
   node.has_received = node.crashed_as_primary = node.promotes = node.shuts_down = false;
+  node.sick_until = node.doubted_until = {};
   ++node.run;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     if (nodes_[i].upstream == host && nodes_[i].receives) end_wal_receiver(i);

@@ -244,6 +244,7 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
     }
     if (member.listed == discovery::Presence::kUnlisted && facts.alive(member.node)) tell(member.name + " is " + member.note);
   }
+  tell(parts.database.failover().problem(now, facts));
   tell(missing_primary(parts.database.cluster(), facts));
   for (const std::string& name : nodes_that_confirm_nothing(parts.database.cluster(), facts)) {
     out.problems.push_back("PostgreSQL on " + name +

@@ -53,7 +53,7 @@ enum class RepairStep : std::uint8_t { kRead, kGrant, kClaim, kLease };
 enum class DefaultsStep : std::uint8_t { kRead, kWrite };
 enum class SetupProgressStep : std::uint8_t { kRead, kWrite };
 enum class CloneStep : std::uint8_t { kGrant, kClaim, kKeepAlive, kRevoke };
-enum class FailoverStep : std::uint8_t { kCluster, kPromises, kRenew, kPromise, kWake, kHandOver, kEndFence };
+enum class FailoverStep : std::uint8_t { kCluster, kPromises, kRenew, kPromise, kWake, kHandOver, kEndFence, kTimes };
 struct PrimaryStatus {};
 
 // A type that no part takes does not compile.

@@ -43,6 +43,15 @@ std::vector<std::string> texts_at(const Json& json, const char* field) {
   return result;
 }
 
+std::vector<TimePart> parts_at(const Json& json, const char* field) {
+  constexpr std::int64_t kDay = 86'400'000;
+  std::vector<TimePart> result;
+  const auto found = json.find(field);
+  if (found == json.end() || !found->is_array()) return result;
+  for (const Json& item : *found) result.push_back({text_at(item, "name"), std::clamp<std::int64_t>(number_at(item, "ms"), 0, kDay)});
+  return result;
+}
+
 std::string as_text(const Json& json) { return json.dump(-1, ' ', false, Json::error_handler_t::replace); }
 
 // Returns "node-198-18-0-11" for "postgres://node-198-18-0-11:5432/postgres".
@@ -66,6 +75,8 @@ PatroniCluster::Member member_from(const Json& json) {
   PatroniCluster::Member member{host_of(text_at(json, "conn_url")), text_at(json, "role") == "replica"};
   if (json.contains("state")) member.streams = text_at(json, "replication_state") == "streaming";
   member.waits_for_standby = is_on(json, "waits_for_standby");
+  member.knows_absent = is_on(json, "knows_absent");
+  member.takeover = parts_at(json, "takeover");
   return member;
 }
 
@@ -109,13 +120,44 @@ Promise promise_from_json(std::string_view text) {
 }
 
 std::string to_json(const ReplacedPrimary& replaced) {
-  return as_text({{"name", replaced.name}, {"promised_by", replaced.promised_by}, {"at_ms", replaced.at_ms}});
+  Json parts = Json::array();
+  for (const TimePart& part : replaced.parts) parts.push_back({{"name", part.name}, {"ms", part.ms}});
+  return as_text({{"name", replaced.name},
+                  {"promised_by", replaced.promised_by},
+                  {"at_ms", replaced.at_ms},
+                  {"leader_revision", replaced.leader_revision},
+                  {"sickness", replaced.sickness},
+                  {"sick_in_a_row", replaced.sick_in_a_row},
+                  {"parts", parts}});
 }
 
 ReplacedPrimary replaced_from_json(std::string_view text) {
   const Json json = Json::parse(text, nullptr, false);
   if (!json.is_object()) return {};
-  return {text_at(json, "name"), texts_at(json, "promised_by"), number_at(json, "at_ms")};
+  return {text_at(json, "name"),     texts_at(json, "promised_by"),    number_at(json, "at_ms"), number_at(json, "leader_revision"),
+          text_at(json, "sickness"), number_at(json, "sick_in_a_row"), parts_at(json, "parts")};
+}
+
+std::string reason(const ReplacedPrimary& replaced) {
+  return replaced.sickness.empty() ? "no synchronous standby heard it, its etcd or its Patroni for a second" : replaced.sickness;
+}
+
+std::string to_text(const std::vector<TimePart>& parts) {
+  const auto time = [](std::int64_t ms) { return std::to_string(ms / 1000) + "." + std::to_string(100 + ms % 1000 / 10).substr(1) + " s"; };
+  std::int64_t sum = 0;
+  std::string list;
+  for (const TimePart& part : parts) {
+    sum += part.ms;
+    list.append(list.empty() ? ": " : ", ").append(part.name).append(" ").append(time(part.ms));
+  }
+  return time(sum) + list;
+}
+
+std::string with_absent(const std::string& sync, const std::vector<std::string>& nodes) {
+  Json json = Json::parse(sync, nullptr, false);
+  CHECK(json.is_object());
+  json["absent"] = nodes;
+  return as_text(json);
 }
 
 std::string unanimous_sync(const std::vector<std::string>& nodes) {

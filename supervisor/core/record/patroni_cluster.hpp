@@ -10,12 +10,21 @@
 
 namespace fluxpg::record {
 
+// One part of the time that a failover took.
+struct TimePart {
+  std::string name;
+  std::int64_t ms = 0;
+  bool operator==(const TimePart&) const = default;
+};
+
 struct PatroniCluster {
   struct Member {
     std::string host;  // name or address of PostgreSQL
     bool replica = false;
-    std::optional<bool> streams = {};  // nullopt: the key has no `state`
-    bool waits_for_standby = false;    // a primary that holds commits back
+    std::optional<bool> streams = {};     // nullopt: the key has no `state`
+    bool waits_for_standby = false;       // a primary that holds commits back
+    bool knows_absent = false;            // its Patroni obeys with_absent(), and wins no election with old votes
+    std::vector<TimePart> takeover = {};  // of a primary, since the leader key was free
     bool operator==(const Member&) const = default;
   };
   std::string primary;  // holder of the leader key; empty: none
@@ -55,10 +64,19 @@ struct ReplacedPrimary {
   std::string name;
   std::vector<std::string> promised_by;  // its synchronous standbys
   std::int64_t at_ms = 0;
+  std::int64_t leader_revision = 0;
+  std::string sickness = {};         // empty: it was dead
+  std::int64_t sick_in_a_row = 0;    // primaries up to this one, without a lasting recovery between them
+  std::vector<TimePart> parts = {};  // the next primary adds them
   bool operator==(const ReplacedPrimary&) const = default;
 };
 std::string to_json(const ReplacedPrimary& replaced);
 ReplacedPrimary replaced_from_json(std::string_view text);  // a malformed text names no primary
+std::string reason(const ReplacedPrimary& replaced);
+std::string to_text(const std::vector<TimePart>& parts);  // "1.30 s: notice 1.00 s, promise 0.30 s"
+
+// The same /sync, but these nodes take no part in the next election.
+std::string with_absent(const std::string& sync, const std::vector<std::string>& nodes);
 
 // The value of /sync with which a new primary needs the votes of all these nodes. Its leader would need none, so that is no real node.
 constexpr const char* kLostPrimary = "lost-primary";

@@ -107,6 +107,8 @@ void account(YAML::Emitter& out, const char* key, const char* user, const std::s
   text(out, "sslmode", "verify-ca");
   text(out, "sslrootcert", in.postgres_ca);
   text(out, "channel_binding", channel_binding);
+  // Saves a round trip when a standby turns to a new primary.
+  if (std::string(key) == "replication" && in.pg_major >= "17") text(out, "sslnegotiation", "direct");
 }
 
 // Who may log in:

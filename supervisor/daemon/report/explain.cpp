@@ -85,8 +85,9 @@ std::string explain_text(const record::ReplacedPrimary& replaced, const TextOpti
   for (const std::string& name : replaced.promised_by) standbys.append(standbys.empty() ? "" : ", ").append(name);
   const std::string title = replaced.name + " was replaced as the primary";
   return paint(wrapped(printable(title), options.width, 2), Color::kStrong, options) + "\n" + line("at", utc(replaced.at_ms), options) +
-         line("reason", "no synchronous standby heard it, its etcd or its Patroni for a second", options) +
-         line("promised by", standbys + ": they received nothing from it any more, so it could not acknowledge a write", options);
+         line("reason", record::reason(replaced), options) +
+         line("promised by", standbys + ": they received nothing from it any more, so it could not acknowledge a write", options) +
+         (replaced.parts.empty() ? "" : line("took", record::to_text(replaced.parts), options));
 }
 
 }  // namespace fluxpg::report

@@ -93,6 +93,18 @@ Json measured(const supervisor::Vitals& v) {
           {"disk_full", v.disk_full}};
 }
 
+Json replaced_json(const record::ReplacedPrimary& replaced) {
+  if (replaced.name.empty()) return nullptr;
+  Json parts = Json::array();
+  for (const record::TimePart& part : replaced.parts)
+    parts.push_back({{"name", part.name}, {"seconds", static_cast<double>(part.ms) / 1000}});
+  return {{"name", replaced.name},
+          {"reason", record::reason(replaced)},
+          {"parts", parts},
+          {"promised_by", replaced.promised_by},
+          {"at", when(replaced.at_ms)}};
+}
+
 // The part that the JSON of `status` and `members` share.
 Json overview(const NodeStatus& s) {
   Json members = Json::array();
@@ -100,24 +112,21 @@ Json overview(const NodeStatus& s) {
     members.push_back(member(row));
     if (row.vitals) members.back()["vitals"] = measured(*row.vitals);
   }
-  return {
-      {"app", s.app},
-      {"health", to_text(s.health)},
-      {"voters", s.voters},
-      {"voters_live", s.voters_live},
-      {"failures_survivable", s.failures_survivable},
-      {"commits", to_text(s.commits)},
-      {"slow_failover", s.slow_failover},
-      {"replaced_primary", s.replaced.name.empty()
-                               ? Json(nullptr)
-                               : Json{{"name", s.replaced.name}, {"promised_by", s.replaced.promised_by}, {"at", when(s.replaced.at_ms)}}},
-      {"cluster_id", id(s.cluster)},
-      {"self", id(s.self)},
-      {"remover", s.remover ? id(*s.remover) : Json(nullptr)},
-      {"epoch", s.epoch.value},
-      {"open_decision", s.open_decision ? decision(*s.open_decision) : Json(nullptr)},
-      {"evictions", to_text(s.evictions)},
-      {"members", std::move(members)}};
+  return {{"app", s.app},
+          {"health", to_text(s.health)},
+          {"voters", s.voters},
+          {"voters_live", s.voters_live},
+          {"failures_survivable", s.failures_survivable},
+          {"commits", to_text(s.commits)},
+          {"slow_failover", s.slow_failover},
+          {"replaced_primary", replaced_json(s.replaced)},
+          {"cluster_id", id(s.cluster)},
+          {"self", id(s.self)},
+          {"remover", s.remover ? id(*s.remover) : Json(nullptr)},
+          {"epoch", s.epoch.value},
+          {"open_decision", s.open_decision ? decision(*s.open_decision) : Json(nullptr)},
+          {"evictions", to_text(s.evictions)},
+          {"members", std::move(members)}};
 }
 
 Json ballot(const supervisor::BallotView& b) {

@@ -66,6 +66,7 @@ postgresql:
       sslmode: "verify-ca"
       sslrootcert: "/tls/postgres-ca.crt"
       channel_binding: "require"
+      sslnegotiation: "direct"
     rewind:
       username: "rewind"
       password: "$rep\\lication%{x}"

@@ -12,12 +12,19 @@ using namespace phase;
 
 namespace {
 constexpr Duration kCalm = seconds(5);           // between two reads of Patroni's keys
-constexpr Duration kUrgent = milliseconds(200);  // the same, while the primary is silent
+constexpr Duration kAlert = seconds(1);          // the same, while a fence stands or there is no primary
+constexpr Duration kUrgent = milliseconds(200);  // while the primary is in doubt
+constexpr Duration kHurried = milliseconds(50);  // from the fence to the next leader
+constexpr Duration kHurryLasts = seconds(10);
 constexpr Duration kRequestTakes = seconds(1);
+// etcd loses a write that it sends to a dead leader. A write that is only slow still arrives, and the next read shows it.
+constexpr Duration kPromiseAgain = milliseconds(200);
+// A live standby has this time to join the others. If it is left out, it may need a rewind.
+constexpr Duration kLatePromise = seconds(2);
 // The next standby hands over after this time, if the one before it died.
 constexpr Duration kNextInRank = seconds(1);
 constexpr Duration kPatroniForgets = milliseconds(300);
-constexpr Duration kFenceAgain = seconds(10);
+constexpr Duration kFenceAgain = seconds(3);
 }  // namespace
 
 void Failover::tick(const Now& now, const Observation& observed, Effects& out) {
@@ -30,13 +37,28 @@ void Failover::tick(const Now& now, const Observation& observed, Effects& out) {
 }
 
 void Failover::look(const Now& now, const Observation& observed, Effects& out) {
-  const bool suspected = watch_.suspects();
-  watch_.tick(now, observed, primary(), out);
-  if (is_attempt(phase_) && !watch_.suspects()) phase_ = end_attempt(phase_);
+  const bool doubted = doubts();
+  judge(now, observed, out);
+  if (is_attempt(phase_) && !doubts()) phase_ = end_attempt(phase_);
+  const bool news = keys_.cluster().quorum_commit && watch_.gossip_has_news(observed, primary());
+  if (news || (!doubted && doubts())) {
+    read_at_ = now.boot;
+    hurry_until_ = now.boot + kHurryLasts;
+  }
   if (waits()) return;
-  if (!suspected && watch_.suspects()) read_at_ = now.boot;
-  if (now.boot >= read_at_) return ask(observed, Step::kCluster, etcd::Range{record::patroni_prefix(observed.config.app), true}, out);
+  if (now.boot >= read_at_) return read(now, observed, Step::kCluster, out);
   if (ready()) decide(now, observed, out);
+  if (!waits() && stopwatch_.awaits_result(now.boot)) record_times(observed, out);
+}
+
+void Failover::judge(const Now& now, const Observation& observed, Effects& out) {
+  watch_.tick(now, observed, primary(), out);
+  sickness_ = watch_.sickness(now, observed, primary());
+  brake_.tick(now.boot, observed.view.replaced(), !sickness_.empty());
+  if (sickness_.empty()) return;
+  // A fence that leads to no failover would only keep the primary from getting well.
+  const bool has_a_say = contains(keys_.cluster().standbys, observed.config.name) && observed.unwell.empty();
+  if (!has_a_say || !obstacle_if_sick(now, observed).empty()) sickness_.clear();
 }
 
 void Failover::decide(const Now& now, const Observation& observed, Effects& out) {
@@ -44,12 +66,12 @@ void Failover::decide(const Now& now, const Observation& observed, Effects& out)
     if (may_end_fence(now, observed, node)) return end_fence(now, observed, node, out);
   }
   const std::string& self = observed.config.name;
-  if (!watch_.is_dead(now) || !obstacle(now, observed).empty() || !contains(keys_.cluster().standbys, self)) return;
+  if ((!watch_.is_dead(now) && sickness_.empty()) || !obstacle(now, observed).empty() || !contains(keys_.cluster().standbys, self)) return;
   if (is<Promised, Agreed, HandingOver>(phase_) && !keys_.has_promised(self)) phase_ = end_attempt(phase_);
   // One step passes all phases that have nothing to wait for.
   if (is<Watching>(phase_)) fence(now, observed, out);
   if (is<Fenced>(phase_)) promise(now, observed, out);
-  if (is<Promised, Agreed, HandingOver>(phase_) && keys_.all_have_promised()) hand_over(now, observed, out);
+  if (is<Promised, Agreed, HandingOver>(phase_) && keys_.enough_have_promised()) hand_over(now, observed, out);
 }
 
 std::string Failover::obstacle(const Now& now, const Observation& observed) const {
@@ -62,9 +84,9 @@ std::string Failover::obstacle(const Now& now, const Observation& observed) cons
   if (observed.view.paused()) return "evictions are paused";
   if (c.sync_primary != c.primary || c.standbys.empty()) return "no standby confirms commits";
   const Duration rest = observed.config.rules.primary_rest;
-  if (now.boot - keys_.primary_since() < rest && holds(Guard::kNewPrimaryRests))
+  if (keys_.has_older_patroni() && now.boot - keys_.primary_since() < rest && holds(Guard::kNewPrimaryRests))
     return "the primary has changed in the last " + whole_seconds(rest);
-  if (PrimaryWatch::announced_stop(observed, c.primary)) return "the primary announced a planned stop";
+  if (keys_.has_older_patroni() && PrimaryWatch::announced_stop(observed, c.primary)) return "the primary announced a planned stop";
   const auto member = c.members.find(c.primary);
   const bool named = member != c.members.end() && member->second.host == c.primary;
   if (fenced_.count(c.primary) == 0 && !(named && keys_.all_use_names()))
@@ -72,19 +94,48 @@ std::string Failover::obstacle(const Now& now, const Observation& observed) cons
   return "";
 }
 
+std::string Failover::obstacle_if_sick(const Now& now, const Observation& observed) const {
+  if (std::string general = obstacle(now, observed); !general.empty()) return general;
+  if (keys_.has_older_patroni()) return "a node runs an older release";
+  if (now.boot >= brake_.holds_until() || !holds(Guard::kNoCircles)) return "";
+  return "the primaries before it fell sick too, so look for a common cause. The next try is in " +
+         whole_seconds(brake_.holds_until() - now.boot);
+}
+
+std::string Failover::problem(const Now& now, const Observation& observed) const {
+  const std::string why = watch_.sickness(now, observed, primary()).empty() ? "" : obstacle_if_sick(now, observed);
+  return why.empty() ? "" : "the sick primary " + primary() + " is not replaced: " + why;
+}
+
 // ---- requests to etcd ----
+
+// In a hurry one member answers alone, which needs no round trip and no leader. Each write compares what was read.
+void Failover::read(const Now& now, const Observation& observed, Step step, Effects& out) {
+  const std::string& app = observed.config.app;
+  const std::string prefix = step == Step::kCluster ? record::patroni_prefix(app) : record::promises_prefix(app);
+  may_be_stale_ = ready() && now.boot < hurry_until_;
+  ask(observed, step, etcd::Range{prefix, true, may_be_stale_}, out);
+}
+
+Duration Failover::pause_between_reads(const Now& now) const {
+  const bool elects = primary().empty() && !keys_.cluster().sync.empty();
+  if (now.boot < hurry_until_ && (is_attempt(phase_) || (elects && stopwatch_.awaits_result(now.boot)))) return kHurried;
+  if (!ready() || doubts()) return kUrgent;
+  return elects || !fenced_.empty() || stopwatch_.awaits_result(now.boot) ? kAlert : kCalm;
+}
 
 void Failover::ask(const Observation& observed, Step step, etcd::Call call, Effects& out) {
   CHECK(!waits());
   asked_ = step;
-  out.ask(step, observed.view.voter(), std::move(call), kRequestTakes);
+  const bool repeats = step == Step::kPromise && observed.view.own_is_voter() && read_at_ < hurry_until_;
+  const Duration patience = std::holds_alternative<etcd::Txn>(call) ? kRequestTakes * 2 : kRequestTakes;
+  out.ask(step, observed.view.voter(), std::move(call), repeats ? kPromiseAgain : patience);
 }
 
 void Failover::handle(FailoverStep step, const EtcdReply& reply, Effects& out) {
   CHECK(asked_ == step);
   asked_.reset();
-  const bool calm = ready() && !watch_.suspects() && fenced_.empty();
-  read_at_ = reply.now.boot + (calm ? kCalm : kUrgent);
+  read_at_ = reply.now.boot + pause_between_reads(reply.now);
   const etcd::Answer* answer = reply.result ? &*reply.result : nullptr;
   if (step == Step::kCluster || step == Step::kPromises) {
     if (const auto* range = std::get_if<etcd::RangeResult>(answer)) took_keys(step, reply, *range, out);
@@ -92,15 +143,18 @@ void Failover::handle(FailoverStep step, const EtcdReply& reply, Effects& out) {
     read_at_ = reply.now.boot;
     if (txn->succeeded) wrote(reply.now, step, out);
   }
+  if (step == Step::kPromise && !reply.result && reply.result.error().kind == etcd::ErrorKind::kTimeout) read_at_ = reply.now.boot;
   if (step == Step::kEndFence) phase_ = finish_unfence(phase_);
 }
 
 void Failover::took_keys(Step step, const EtcdReply& reply, const etcd::RangeResult& range, Effects& out) {
   const std::string& app = reply.observed.config.app;
+  if (may_be_stale_ && keys_.is_outdated(range)) return;
   if (step == Step::kCluster) {
     const bool other_leader = keys_.take_cluster(reply.now, app, range);
     if (other_leader && is_attempt(phase_)) phase_ = end_attempt(phase_);
-    return ask(reply.observed, Step::kPromises, etcd::Range{record::promises_prefix(app), true}, out);
+    if (other_leader) stopwatch_.key_changed(reply.now.boot);
+    return read(reply.now, reply.observed, Step::kPromises, out);
   }
   keys_.take_promises(app, range);
   if (!ready()) renew(reply.now, reply.observed, out);
@@ -112,12 +166,14 @@ void Failover::wrote(const Now& now, Step step, Effects& out) {
       phase_ = finish_start(phase_);
       return;
     case Step::kPromise:
-      return out.info("the primary " + primary() + " is dead for this node, so PostgreSQL receives nothing from it any more");
+    case Step::kTimes:
+      return;
     case Step::kWake:
       if (is<Agreed>(phase_)) phase_ = begin_hand_over(phase_, now.boot);  // the attempt may have ended meanwhile
       return;
     case Step::kHandOver:
-      return out.warn("the primary " + primary() + " is dead for all synchronous standbys, so Patroni elects the next one");
+      return out.warn(verdict() + " for " + (keys_.without_promise().empty() ? "all" : "enough") +
+                      " synchronous standbys, so Patroni elects the next one");
     case Step::kEndFence:
       CHECK(is<Unfencing>(phase_));
       fenced_.erase(std::get<Unfencing>(phase_).node);
@@ -146,6 +202,8 @@ void Failover::renew(const Now& now, const Observation& observed, Effects& out) 
 // Each attempt checks its fence, also one that stands already: PostgreSQL may have found another way to the primary since.
 void Failover::fence(const Now& now, const Observation& observed, Effects& out) {
   if (now.boot < fence_again_) return;
+  stopwatch_.start(now.boot, keys_.cluster().leader_revision, sickness_.empty() ? watch_.silence(now) : std::nullopt);
+  hurry_until_ = now.boot + kHurryLasts;
   phase_ = begin_fence(phase_, fenced_.count(primary()) == 0);
   if (!holds(Guard::kFenceComesFirst)) {
     phase_ = confirm_fence(phase_);
@@ -160,6 +218,7 @@ void Failover::fence(const Now& now, const Observation& observed, Effects& out) 
 void Failover::handle(const Now& now, const WalReceiverEnded& ended, Effects& out) {
   if (!is<Fencing>(phase_)) return;  // this node has changed its cluster since it asked
   if (ended.error.empty()) {
+    out.info(verdict() + " for this node, so PostgreSQL receives nothing from it any more");
     phase_ = confirm_fence(phase_);
     return;
   }
@@ -181,19 +240,35 @@ void Failover::promise(const Now& now, const Observation& observed, Effects& out
 void Failover::hand_over(const Now& now, const Observation& observed, Effects& out) {
   if (is<Promised>(phase_)) phase_ = agree(phase_, now.boot);
   if (const auto* agreed = std::get_if<Agreed>(&phase_)) {
-    const auto& standbys = keys_.cluster().standbys;
-    const auto rank = std::ranges::find(standbys, observed.config.name) - standbys.begin();
-    if (now.boot - agreed->since >= kNextInRank * rank) ask(observed, Step::kWake, keys_.remove_member(observed.config.app), out);
-  } else if (now.boot - std::get<HandingOver>(phase_).since >= kPatroniForgets) {
-    ask(observed, Step::kHandOver, keys_.delete_leader(now, observed.config.app), out);
+    if (keys_.has_older_patroni()) {
+      const auto& standbys = keys_.cluster().standbys;
+      const auto rank = std::ranges::find(standbys, observed.config.name) - standbys.begin();
+      if (now.boot - agreed->since >= kNextInRank * rank) ask(observed, Step::kWake, keys_.remove_member(observed.config.app), out);
+      return;
+    }
+    const auto lives = [&observed](const std::string& standby) { return PrimaryWatch::is_heard(observed, standby); };
+    if (now.boot - agreed->since < kLatePromise && std::ranges::any_of(keys_.without_promise(), lives)) return;
+  } else if (now.boot - std::get<HandingOver>(phase_).since < kPatroniForgets) {
+    return;
   }
+  ask(observed, Step::kHandOver, keys_.delete_leader(now, observed.config.app, sickness_, sickness_.empty() ? 0 : brake_.in_a_row() + 1),
+      out);
+}
+
+void Failover::record_times(const Observation& observed, Effects& out) {
+  if (!primary().empty() && !holds_leader_key(observed)) return stopwatch_.stop();
+  const auto replaced = stopwatch_.result(keys_.cluster(), observed.view.replaced(), observed.config.name);
+  if (!replaced) return;
+  stopwatch_.stop();
+  out.info("failover took " + record::to_text(replaced->parts));
+  ask(observed, Step::kTimes, keys_.put_replaced(observed.config.app, *replaced), out);
 }
 
 // The old primary may still run. It acknowledges a commit as soon as this node confirms it, and the
 // new primary would lack that commit.
 bool Failover::may_end_fence(const Now& now, const Observation& observed, const std::string& node) const {
   if (primary().empty()) return false;
-  if (primary() == node) return watch_.answers(now, observed, node);
+  if (primary() == node) return sickness_.empty() && watch_.answers(now, observed, node);
   const auto& members = keys_.cluster().members;
   const auto old = members.find(node);
   return (old != members.end() && old->second.replica) || !holds(Guard::kFenceIsKept);

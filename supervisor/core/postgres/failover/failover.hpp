@@ -1,11 +1,11 @@
-// Replaces a dead primary within seconds, without losing an acknowledged commit.
+// Replaces a dead or sick primary within seconds, without losing an acknowledged commit.
 //
-// Each synchronous standby decides for itself, and all of them must agree:
+// Each synchronous standby decides for itself:
 // 1. Ask: gossip suspects the primary's daemon. The standby asks the primary's etcd and Patroni.
-//    Any answer ends the attempt.
+//    Any answer ends the attempt. A report that the primary is sick needs no such question.
 // 2. Fence: PostgreSQL on this node receives nothing more from the primary (see fenced()).
 // 3. Promise: the standby writes to etcd that it is fenced.
-// 4. Hand over: once all have promised, one of them deletes Patroni's leader key. Patroni elects
+// 4. Hand over: once enough have promised, one of them deletes Patroni's leader key. Patroni elects
 //    the next primary.
 // 5. The fence ends when the old primary is a standby, or still leads and answers again.
 //
@@ -18,10 +18,12 @@
 
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/observation/observation.hpp"
+#include "supervisor/core/postgres/failover/circle_brake.hpp"
 #include "supervisor/core/postgres/failover/failover_keys.hpp"
 #include "supervisor/core/postgres/failover/hosts_file.hpp"
 #include "supervisor/core/postgres/failover/phase.hpp"
 #include "supervisor/core/postgres/failover/primary_watch.hpp"
+#include "supervisor/core/postgres/failover/stopwatch.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -46,12 +48,21 @@ class Failover {
   const std::set<std::string>& fenced() const { return fenced_; }
   // Why the next failover waits for Patroni's leader key to expire; empty: it does not.
   std::string obstacle(const Now& now, const Observation& observed) const;
+  // Says why a sick primary stays; empty: it is not sick, or it is being replaced.
+  std::string problem(const Now& now, const Observation& observed) const;
 
  private:
   using Step = FailoverStep;
   const std::string& primary() const { return keys_.cluster().primary; }
   // True while an answer of etcd or the end of the WAL receiver is due. Nothing is read or decided meanwhile.
   bool waits() const { return asked_ || phase::is<phase::Fencing>(phase_); }
+  bool doubts() const { return watch_.suspects() || !sickness_.empty(); }
+  std::string verdict() const { return "the primary " + primary() + (sickness_.empty() ? " is dead" : " is sick"); }
+  std::string obstacle_if_sick(const Now& now, const Observation& observed) const;
+  Duration pause_between_reads(const Now& now) const;
+  void read(const Now& now, const Observation& observed, Step step, Effects& out);
+  void judge(const Now& now, const Observation& observed, Effects& out);
+  void record_times(const Observation& observed, Effects& out);
   void ask(const Observation& observed, Step step, etcd::Call call, Effects& out);
   void took_keys(Step step, const EtcdReply& reply, const etcd::RangeResult& range, Effects& out);
   void wrote(const Now& now, Step step, Effects& out);
@@ -69,9 +80,14 @@ class Failover {
   std::set<std::string> fenced_;  // a fence outlives its attempt
   FailoverKeys keys_;
   PrimaryWatch watch_;
+  std::string sickness_;  // why this standby wants to replace a primary that lives; empty: it does not
+  CircleBrake brake_;
+  FailoverStopwatch stopwatch_;
   HostsFile hosts_;
   std::optional<Step> asked_;  // the one open request to etcd
+  bool may_be_stale_ = false;  // the last read asked no majority
   TimePoint read_at_{};
+  TimePoint hurry_until_{};
   TimePoint fence_again_{};
 };
 

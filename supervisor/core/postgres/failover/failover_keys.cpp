@@ -10,10 +10,21 @@ namespace fluxpg::supervisor {
 
 using What = etcd::Compare::What;
 
+namespace {
+constexpr Duration kRaceLasts = seconds(30);  // a Patroni that stalls in a race loses its member key before that
+}  // namespace
+
+bool FailoverKeys::is_outdated(const etcd::RangeResult& range) const {
+  return range.header.revision < revision_ && holds(Guard::kKeysOnlyAdvance);
+}
+
 bool FailoverKeys::take_cluster(const Now& now, const std::string& app, const etcd::RangeResult& range) {
   const std::int64_t before = std::exchange(cluster_, {}).leader_revision;
   const std::size_t prefix = record::patroni_prefix(app).size();
   for (const etcd::KeyValue& kv : range.kvs) cluster_.take(std::string_view(kv.key).substr(prefix), kv.value, kv.mod_revision);
+  revision_ = range.header.revision;
+  if (older_patroni_at_ && now.boot - *older_patroni_at_ >= kRaceLasts) older_patroni_at_.reset();
+  if (std::ranges::any_of(cluster_.members, [](const auto& member) { return !member.second.knows_absent; })) older_patroni_at_ = now.boot;
   if (cluster_.leader_revision == before) return false;
   primary_since_ = now.boot;
   return true;
@@ -34,10 +45,21 @@ bool FailoverKeys::has_promised(const std::string& standby) const {
   return promise_of(standby).leader_revision == cluster_.leader_revision;
 }
 
-bool FailoverKeys::all_have_promised() const {
-  return std::ranges::all_of(cluster_.standbys, [this](const auto& standby) { return has_promised(standby); }) ||
-         !holds(Guard::kAllStandbysPromise);
+std::vector<std::string> FailoverKeys::without_promise() const {
+  std::vector<std::string> result = cluster_.standbys;
+  std::erase_if(result, [this](const auto& standby) { return has_promised(standby); });
+  return result;
 }
+
+bool FailoverKeys::enough_have_promised() const {
+  const std::int64_t missing = std::ssize(without_promise());
+  if (missing == 0 || !holds(Guard::kAllStandbysPromise)) return true;
+  const std::int64_t promised = std::ssize(cluster_.standbys) - missing;
+  // The majority is not needed for safety. It keeps one standby with a bad link from replacing the primary.
+  return !has_older_patroni() && ((promised > cluster_.quorum && promised > missing) || !holds(Guard::kEnoughPromise));
+}
+
+bool FailoverKeys::has_older_patroni() const { return older_patroni_at_.has_value() && holds(Guard::kOlderPatroniIsMinded); }
 
 bool FailoverKeys::all_use_names() const {
   return std::ranges::all_of(cluster_.members, [this](const auto& member) { return promises_.count(member.first) > 0; });
@@ -52,14 +74,15 @@ etcd::Txn FailoverKeys::put_promise(const AgentConfig& config, const record::Pro
 
 // Everything that the standbys agreed on must still be true when the transaction arrives.
 std::vector<etcd::Compare> FailoverKeys::unchanged(const std::string& app) const {
-  CHECK(!cluster_.standbys.empty() && all_have_promised());
+  CHECK(!cluster_.standbys.empty() && enough_have_promised());
   const std::string patroni = record::patroni_prefix(app);
   std::vector<etcd::Compare> result{{What::kModRevision, patroni + "leader", cluster_.leader_revision}};
   if (!holds(Guard::kHandOverCompares)) return result;
   result.push_back({What::kModRevision, patroni + "sync", cluster_.sync_revision});
   result.push_back({What::kModRevision, patroni + "config", cluster_.config_revision});
-  for (const std::string& standby : cluster_.standbys)
-    result.push_back({What::kModRevision, record::promise_key(app, standby), written_by(standby).revision});
+  for (const std::string& standby : cluster_.standbys) {
+    if (has_promised(standby)) result.push_back({What::kModRevision, record::promise_key(app, standby), written_by(standby).revision});
+  }
   return result;
 }
 
@@ -70,16 +93,30 @@ etcd::Txn FailoverKeys::remove_member(const std::string& app) const {
   return {unchanged(app), std::move(writes)};
 }
 
-etcd::Txn FailoverKeys::delete_leader(const Now& now, const std::string& app) const {
+etcd::Txn FailoverKeys::delete_leader(const Now& now, const std::string& app, const std::string& sickness,
+                                      std::int64_t sick_in_a_row) const {
   const std::string patroni = record::patroni_prefix(app);
   // Also writes /sync again. The old primary only knows its old revision, so it cannot reduce the
   // list of standbys and continue alone.
   // The order matters, because Patroni applies the changes one by one.
   std::vector<etcd::Write> writes{etcd::Delete{patroni + "leader"}};
-  if (holds(Guard::kSyncIsRewritten)) writes.emplace_back(etcd::Put{patroni + "sync", cluster_.sync, {}});
-  const record::ReplacedPrimary replaced{cluster_.primary, cluster_.standbys, unix_ms(now.wall)};
+  std::vector<std::string> absent = without_promise();
+  absent.push_back(cluster_.primary);
+  const bool names_absent = !has_older_patroni() && holds(Guard::kAbsentAreNamed);
+  const std::string sync = names_absent ? record::with_absent(cluster_.sync, absent) : cluster_.sync;
+  if (holds(Guard::kSyncIsRewritten)) writes.emplace_back(etcd::Put{patroni + "sync", sync, {}});
+  // The key of a young primary may still say "replica", which would end the fences.
+  writes.emplace_back(etcd::Delete{patroni + "members/" + cluster_.primary});
+  record::ReplacedPrimary replaced{cluster_.primary,         cluster_.standbys, unix_ms(now.wall),
+                                   cluster_.leader_revision, sickness,          sick_in_a_row};
+  std::erase_if(replaced.promised_by, [this](const auto& standby) { return !has_promised(standby); });
   writes.emplace_back(etcd::Put{record::replaced_key(app), record::to_json(replaced), {}});
   return {unchanged(app), std::move(writes)};
+}
+
+etcd::Txn FailoverKeys::put_replaced(const std::string& app, const record::ReplacedPrimary& replaced) const {
+  return {{{What::kModRevision, record::patroni_prefix(app) + "leader", cluster_.leader_revision}},
+          {etcd::Put{record::replaced_key(app), record::to_json(replaced), {}}}};
 }
 
 }  // namespace fluxpg::supervisor

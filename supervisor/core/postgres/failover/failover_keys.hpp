@@ -13,6 +13,8 @@ namespace fluxpg::supervisor {
 
 class FailoverKeys {
  public:
+  // True if this answer is of an etcd that lags behind an earlier one.
+  bool is_outdated(const etcd::RangeResult& range) const;
   // True if the leader key has changed.
   bool take_cluster(const Now& now, const std::string& app, const etcd::RangeResult& range);
   void take_promises(const std::string& app, const etcd::RangeResult& range);
@@ -23,16 +25,21 @@ class FailoverKeys {
   TimePoint primary_since() const { return primary_since_; }
   record::Promise promise_of(const std::string& standby) const { return written_by(standby).promise; }
   bool has_promised(const std::string& standby) const;
-  bool all_have_promised() const;
+  std::vector<std::string> without_promise() const;  // of the standbys in /sync
+  // True if the other standbys can confirm no commit by themselves, and the election does not need them.
+  bool enough_have_promised() const;
+  // True if a Patroni without the present election rules is a member, or was one lately.
+  bool has_older_patroni() const;
   // Every node writes the names of the nodes into /etc/hosts. Older versions of fluxpg don't.
   bool all_use_names() const;
 
   // Writes this node's own key. `same_leader`: only while the leader key is as it was read.
   etcd::Txn put_promise(const AgentConfig& config, const record::Promise& promise, bool same_leader) const;
-  // Removes the old primary from Patroni's members. This only saves time: otherwise each standby
+  // Removes the old primary from Patroni's members. This only saves time: otherwise an older Patroni
   // asks it for 2 s before it takes the leader key.
   etcd::Txn remove_member(const std::string& app) const;
-  etcd::Txn delete_leader(const Now& now, const std::string& app) const;
+  etcd::Txn delete_leader(const Now& now, const std::string& app, const std::string& sickness, std::int64_t sick_in_a_row) const;
+  etcd::Txn put_replaced(const std::string& app, const record::ReplacedPrimary& replaced) const;
 
  private:
   struct Written {
@@ -43,7 +50,9 @@ class FailoverKeys {
   std::vector<etcd::Compare> unchanged(const std::string& app) const;
 
   record::PatroniCluster cluster_;
+  std::int64_t revision_ = 0;
   TimePoint primary_since_{};
+  std::optional<TimePoint> older_patroni_at_;
   std::map<std::string, Written> promises_;  // key: name of the standby
 };
 

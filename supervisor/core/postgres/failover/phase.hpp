@@ -25,11 +25,11 @@ struct Fencing {
 struct Fenced {};
 // etcd has the promise. The node waits for those of the other standbys.
 struct Promised {};
-// All standbys have promised. The node waits for its turn to hand over.
+// Enough standbys have promised. The node deletes the leader key, or beside an older Patroni waits for its turn.
 struct Agreed {
   TimePoint since;
 };
-// The primary is no longer one of Patroni's members. The node deletes the leader key next.
+// Only beside an older Patroni: the primary is no longer one of Patroni's members. The node deletes the leader key next.
 struct HandingOver {
   TimePoint since;
 };
@@ -53,7 +53,7 @@ Phase confirm_fence(const Phase& from);
 Phase confirm_promise(const Phase& from);
 Phase agree(const Phase& from, TimePoint now);
 Phase begin_hand_over(const Phase& from, TimePoint now);
-// The leader key has changed, the primary is no longer silent, or this node's promise is gone. The fence stays.
+// The leader key has changed, the primary is no longer silent or sick, or this node's promise is gone. The fence stays.
 Phase end_attempt(const Phase& from);
 Phase begin_unfence(const Phase& from, std::string node);
 // etcd has answered, with or without success.

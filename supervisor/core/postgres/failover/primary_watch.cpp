@@ -1,5 +1,7 @@
 #include "supervisor/core/postgres/failover/primary_watch.hpp"
 
+#include <utility>
+
 #include "base/guard.hpp"
 
 namespace fluxpg::supervisor {
@@ -9,6 +11,7 @@ namespace {
 constexpr Duration kSilence = seconds(1);
 constexpr Duration kAskAgain = seconds(2);
 constexpr Duration kAnswerTakes = seconds(1);
+constexpr Duration kReportLasts = seconds(5);
 
 // After a lost disk, gossip knows two nodes with this name: the dead one, and the new one at the
 // same address.
@@ -27,7 +30,6 @@ void PrimaryWatch::tick(const Now& now, const Observation& observed, const std::
   if (!suspicion_) suspicion_ = Suspicion{now.boot};
   if (suspicion_->asked_at != kNever && now.boot - suspicion_->asked_at < kAskAgain) return;
   suspicion_->asked_at = now.boot;
-  suspicion_->etcd_is_silent = suspicion_->patroni_is_silent = false;
   out.ask(PrimaryStatus{}, Observation::etcd_of(silent->info), etcd::GetStatus{}, kAnswerTakes);
   suspicion_->patroni_asked = out.number();
   out.push(AskPostgres{suspicion_->patroni_asked, false, {silent->info.address, silent->info.ports.patroni}, kAnswerTakes});
@@ -62,6 +64,24 @@ bool PrimaryWatch::answers(const Now& now, const Observation& observed, const st
   if (find(observed, primary, true) != nullptr) return true;
   return suspicion_ && suspicion_->answered_at != kNever && now.boot - suspicion_->answered_at < kAskAgain * 2;
 }
+
+std::string PrimaryWatch::sickness(const Now& now, const Observation& observed, const std::string& primary) const {
+  if (!reported_.node || now.boot - reported_at_ >= kReportLasts) return "";
+  const gossip::NodeInfo* node = observed.info(reported_.node);
+  if (node == nullptr || node->name != primary) return "";
+  return reported_.why.empty() ? "it cannot commit" : reported_.why;
+}
+
+bool PrimaryWatch::gossip_has_news(const Observation& observed, const std::string& primary) {
+  const std::size_t before = std::exchange(oddities_, 0);
+  for (const auto& [id, member] : observed.gossip.members()) {
+    if (member.state != gossip::State::kAlive) ++oddities_;
+    if (member.info.postgres_role == "primary" && member.info.name != primary) ++oddities_;
+  }
+  return oddities_ > before;
+}
+
+bool PrimaryWatch::is_heard(const Observation& observed, const std::string& name) { return find(observed, name, true) != nullptr; }
 
 bool PrimaryWatch::announced_stop(const Observation& observed, const std::string& primary) {
   const gossip::MemberView* silent = find(observed, primary, false);

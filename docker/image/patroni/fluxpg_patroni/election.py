@@ -1,0 +1,65 @@
+"""Keeps a leader race from waiting for absent nodes, for the next loop, or for one request after the other."""
+import contextlib
+import threading
+import time
+from typing import Any, Callable, Iterator
+
+ABSENCE_LASTS = 10  # seconds. If the others have elected no leader by then, they may need the absent nodes.
+HURRY_LASTS = 30
+QUICK_LOOP = 0.5
+
+
+class Since:
+    """Tells for how long a value has been the same."""
+
+    def __init__(self) -> None:
+        self._value: object = None
+        self._changed = time.monotonic()
+
+    def age(self, value: object) -> float:
+        if value != self._value:
+            self._value, self._changed = value, time.monotonic()
+        return time.monotonic() - self._changed
+
+
+class Election:
+    def __init__(self, ha: Any) -> None:
+        self._ha = ha
+        self._sync, self._undecided = Since(), Since()
+        self._followed: object = None
+
+    def left_out(self) -> tuple[str, ...]:
+        """The nodes that neither vote nor stand now."""
+        sync = self._ha.cluster.sync
+        return tuple(sync.absent) if self._sync.age(sync.version) < ABSENCE_LASTS else ()
+
+    def hurries(self) -> bool:
+        """True if this standby could win a race, or has won and must try its promotion again."""
+        ha, postgresql = self._ha, self._ha.state_handler
+        undecided = (ha.cluster.is_unlocked() or ha.has_lock(False)) and (postgresql.state, postgresql.role) == ("running", "replica")
+        return self._undecided.age(undecided) < HURRY_LASTS and bool(undecided) and not ha.is_paused()
+
+    def meets_new_leader(self) -> bool:
+        """True once for each leader."""
+        leader = self._ha.cluster.leader
+        before, self._followed = self._followed, leader and leader.version
+        return bool(leader) and before != self._followed
+
+
+def wait_until_detached(postgresql: Any, query: Callable[[str], Any]) -> None:
+    end = time.monotonic() + 0.5
+    while postgresql.role == "replica" and postgresql.may_receive(query) and time.monotonic() < end:
+        time.sleep(0.02)
+
+
+@contextlib.contextmanager
+def renewing_lease(dcs: Any) -> Iterator[None]:
+    def renew() -> None:
+        with contextlib.suppress(Exception):  # taking the key tries again, and reports the error
+            dcs.refresh_lease()
+    thread = threading.Thread(target=renew, daemon=True)
+    thread.start()
+    try:
+        yield
+    finally:
+        thread.join()
