@@ -51,7 +51,7 @@ services:
     ports: ["127.0.0.1:${NODE4_POSTGRES_PORT:-5444}:${POSTGRES_PORT:-5432}", "127.0.0.1:${NODE4_PATRONI_API_PORT:-8011}:${PATRONI_API_PORT:-8008}"]
     volumes: ["postgres-4:/var/lib/postgresql/data", "etcd-4:/var/lib/etcd"]
 
-  # One address for applications: PRIMARY_PORT always leads to the primary, REPLICA_PORT to a replica.
+  # One address for applications: PRIMARY_PORT always leads to the primary, REPLICA_PORT to a replica, POOL_PORT to a pool.
   pg:
     image: fluxpg:latest
     labels: *labels
@@ -60,11 +60,11 @@ services:
     stop_grace_period: 2s
     depends_on: [mock-flux-api]
     logging: *logging
-    environment: {POSTGRES_PORT: "${POSTGRES_PORT:-5432}", PATRONI_API_PORT: "${PATRONI_API_PORT:-8008}"}
+    environment: {POSTGRES_PORT: "${POSTGRES_PORT:-5432}", PATRONI_API_PORT: "${PATRONI_API_PORT:-8008}", POOL_PORT: "${POOL_PORT:-6432}"}
     command: [haproxy, -db, -f, /etc/haproxy/haproxy.cfg, -f, /etc/haproxy/gateway.cfg]
     healthcheck: {test: [CMD, pg_isready, -q, -h, 127.0.0.1, -p, "5433"], interval: 10s}
     networks: {cluster: {ipv4_address: 198.18.0.3}}
-    ports: ["127.0.0.1:${PRIMARY_PORT:-5433}:5433", "127.0.0.1:${REPLICA_PORT:-5434}:5434"]
+    ports: ["127.0.0.1:${PRIMARY_PORT:-5433}:5433", "127.0.0.1:${REPLICA_PORT:-5434}:5434", "127.0.0.1:${POOL_PORT:-6432}:6432"]
 
   # The one service that builds: every other one waits for it, so the image is there when they start.
   mock-flux-api:

@@ -54,7 +54,7 @@ RUN /usr/local/src/patroni/install /usr/local/src/patroni/tests
 RUN install -d /etc/etcd /etc/patroni /etc/fluxpg /docker-entrypoint-initdb.d && install -d -m 0700 /run/fluxpg
 COPY docker/image/fluxpg.yml /etc/fluxpg/fluxpg.yml
 COPY docker/image/supervisord.conf /etc/supervisor/supervisord.conf
-COPY docker/image/haproxy.cfg docker/image/node.cfg docker/image/gateway.cfg /etc/haproxy/
+COPY docker/image/haproxy.cfg docker/image/node.cfg docker/image/pool.cfg docker/image/gateway.cfg docker/image/route.lua /etc/haproxy/
 COPY docker/image/entrypoint docker/image/healthy docker/image/set-up-database docker/image/check-settings docker/image/backup docker/image/set-up-backups \
      /usr/local/bin/
 COPY docker/image/pgbackrest-push docker/image/set-database-aside /usr/local/bin/
@@ -65,6 +65,6 @@ COPY docker/image/fluxpg_creation /usr/lib/python3/dist-packages/fluxpg_creation
 COPY --from=build /programs/ /usr/local/bin/
 ENV LANG=C.UTF-8 PG_MAJOR=${PG_MAJOR} PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml
 VOLUME ["/var/lib/postgresql/data", "/var/lib/etcd"]
-EXPOSE 5432 5433 5434 8008 2379 2380 7946
+EXPOSE 5432 5433 5434 6432 8008 2379 2380 7946
 HEALTHCHECK --interval=10s --timeout=5s --start-period=2m CMD ["/usr/local/bin/healthy"]
 CMD ["/usr/local/bin/entrypoint"]

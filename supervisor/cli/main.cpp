@@ -20,6 +20,7 @@ namespace {
 using runtime::StatusRequest;
 
 constexpr const char* kFooter = R"(Exit codes of status and members: 0 healthy, 1 degraded, 2 majority lost. Of leave: 0 left, 1 refused.
+Of switchover and restart: 0 done, 1 not done.
 Of every verb: 3 fluxpgd cannot be reached, 4 unknown member, 64 usage.
 
 Examples:
@@ -29,6 +30,8 @@ Examples:
                                         MEMBER is a node name, a node id, or a member id as etcdctl prints it
   fluxpgctl matrix                      which nodes hear each other
   fluxpgctl evictions pause             decide and explain, but remove nobody, until `evictions resume`
+  fluxpgctl switchover [NODE]           make a standby the primary; clients of the pool only see a pause
+  fluxpgctl restart                     restart PostgreSQL on one node after the other
   fluxpgctl leave                       retire this node for good: hands over, and is removed by the others; exit 0 when it has left
   fluxpgctl found --without 198.18.0.13 found the cluster although that listed address is silent
   fluxpgctl recover                     the majority is lost: every copy that is left, what would bring it back, what would be done
@@ -60,6 +63,7 @@ struct Options {
   bool all = false;
   bool cancel = false;
   bool rejoin = false;
+  bool pending = false;
   std::string argument;
   std::string recover_app;
   std::vector<std::string> recover_although;
@@ -87,6 +91,12 @@ void define_verbs(CLI::App& app, Options& o) {
   app.add_subcommand("leave", "retire this node for good; shows what it waits for until it has left, Ctrl-C leaves it going")
       ->fallthrough()
       ->add_flag("--cancel", o.cancel, "take the leave back; on a node that has left: join again");
+  app.add_subcommand("switchover", "make a standby the primary, while the pools hold new transactions")
+      ->fallthrough()
+      ->add_option("NODE", o.argument, "its name or address; default: the standby with the least lag");
+  app.add_subcommand("restart", "restart PostgreSQL on one node after the other; Ctrl-C leaves it going")
+      ->fallthrough()
+      ->add_flag("--pending", o.pending, "only where a changed setting needs it");
   CLI::App* recover =
       app.add_subcommand("recover", "the majority is lost for good: what is left, and the cluster made anew from this node");
   recover->fallthrough();
@@ -127,6 +137,7 @@ void define_options(CLI::App& app, Options& o) {
 void complete(StatusRequest& request, const std::string& verb, const Options& o) {
   request.verb = verb;
   if (!o.argument.empty()) request.args = {o.argument};
+  if (o.pending) request.args = {"--pending"};
   if (o.cancel) request.args = {"cancel"};
   if (!o.recover_app.empty()) request.args = {"--app", o.recover_app};
   for (const std::string& address : o.recover_although) request.args.insert(request.args.end(), {"--although-they-may-live", address});
@@ -149,17 +160,19 @@ int run_backup(std::vector<std::string> arguments) {
                std::string(kProgram) + " cannot be run: " + std::strerror(errno) + ". Type this command in a container of the cluster."});
 }
 
+bool is_planned_change(const StatusRequest& request) { return request.verb == "switchover" || request.verb == "restart"; }
+
 int run(const Ask& ask, StatusRequest request) {
   look_at_terminal(request);  // as late as possible, because Docker sets the size of a new terminal only after the start
   if (request.verb == "watch") return watch(ask, request.json);
-  if (request.verb == "leave" && request.args.empty()) return leave(ask, request);
+  if ((request.verb == "leave" && request.args.empty()) || is_planned_change(request)) return follow(ask, request);
   return once(ask, request);
 }
 
 int run_remote(const Options& o) {
   const StatusRequest& request = o.request;
   const bool changes = !only_reads(request);
-  const bool one_node = changes && request.verb != "evictions";
+  const bool one_node = changes && request.verb != "evictions" && !is_planned_change(request);
   if (one_node && o.connect.empty()) {
     return fail({kExitUsage, "`" + request.verb + "` acts on one node: name it with --connect HOST[:PORT]."});
   }

@@ -38,14 +38,17 @@ int once(const Ask& ask, const StatusRequest& request) {
   return reply->exit;
 }
 
-int leave(const Ask& ask, StatusRequest request) {
+int follow(const Ask& ask, StatusRequest request) {
+  const bool leaves = request.verb == "leave";
+  const char* goes_on = leaves ? " The leave goes on; ask again with `fluxpgctl leave`." : " See `fluxpgctl status` for the result.";
+  bool began = false;
   std::string before;
   int silent = 0;
   while (true) {
     std::string why;
     const auto reply = ask(request, why);
-    if (!reply && (request.args.empty() || ++silent >= 5)) {
-      print(stderr, why + (request.args.empty() ? "" : " The leave goes on; ask again with `fluxpgctl leave`."));
+    if (!reply && (!began || ++silent >= 5)) {
+      print(stderr, why + (began ? goes_on : ""));
       return kExitUnreachable;
     }
     if (reply) {
@@ -55,7 +58,8 @@ int leave(const Ask& ask, StatusRequest request) {
       if (over || (!request.json && reply->body != before)) print(over && reply->exit != 0 && !request.json ? stderr : stdout, reply->body);
       if (over) return reply->exit;
       before = reply->body;
-      request.args = {"progress"};
+      began = true;
+      request.args = {leaves ? "progress" : "--progress"};
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(300));
   }

@@ -13,8 +13,8 @@ namespace fluxpg::ctl {
 using Ask = std::function<std::optional<runtime::StatusReply>(const runtime::StatusRequest&, std::string& why)>;
 
 int once(const Ask& ask, const runtime::StatusRequest& request);
-// Waits until the node has left or the leave is refused. Prints a line each time it waits for something else.
-int leave(const Ask& ask, runtime::StatusRequest request);
+// Waits until a leave, a switchover or a restart has ended. Prints a line each time it waits for something else.
+int follow(const Ask& ask, runtime::StatusRequest request);
 // Prints a line for each change in the cluster, until Ctrl-C. With `json`, prints the whole new status instead.
 int watch(const Ask& ask, bool json);
 // Prints the views of all nodes, and whether they agree.

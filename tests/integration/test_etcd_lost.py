@@ -34,7 +34,8 @@ class DatabaseNode(Node):
             os.makedirs(f"{self.home}/{folder}", mode=0o700, exist_ok=True)
             shutil.chown(f"{self.home}/{folder}", "postgres")
         with open(f"{self.home}/haproxy.cfg", "w") as file:
-            file.write(read("docker/image/haproxy.cfg").replace("/run/fluxpg/", f"{self.home}/run/"))
+            file.write(read("docker/image/haproxy.cfg").replace("/run/fluxpg/", f"{self.home}/run/")
+                       .replace("/etc/haproxy", os.path.abspath("docker/image")))
         with open(f"{self.home}/supervisord.conf", "a") as file:
             file.write(f"""[program:patroni]
 command=/usr/bin/env -i PATH=/usr/bin:/bin HOME=/var/lib/postgresql LANG=C.UTF-8 {PATRONI} {self.home}/patroni.yml

@@ -75,11 +75,18 @@ TEST(Haproxy, CurrentSlotsAreRead) {
 TEST(Haproxy, OnlyChangedSlotsAreSent) {
   EXPECT_TRUE(haproxy_commands(slots({kOne}), slots({kOne})).empty());
   const auto commands = haproxy_commands(slots({kOne, kThree}), slots({kOne, kTwo}));
-  ASSERT_EQ(commands.size(), 3U);
-  EXPECT_EQ(commands[1],
-            "set server primary/node2 state maint;set server primary/node2 addr 198.18.0.12 port 31001;"
-            "set server primary/node2 state ready;set server primary/node2 health down");
-  EXPECT_EQ(haproxy_commands(slots({kOne}), slots({}))[2], "set server replica/node1 state maint");
+  ASSERT_EQ(commands.size(), 5U);
+  EXPECT_TRUE(commands[0].ends_with("state ready;set server is_primary/node2 health down"));
+  EXPECT_EQ(commands[2],
+            "set server primary/node2 state maint;shutdown sessions server primary/node2;"
+            "set server primary/node2 addr 198.18.0.12 port 31001;set server primary/node2 state ready");
+  EXPECT_EQ(haproxy_commands(slots({kOne}), slots({}))[4], "set server replica/node1 state maint;shutdown sessions server replica/node1");
+}
+
+TEST(Haproxy, TrustedInternetKeepsItsLimits) {
+  HaproxyInputs in = inputs();
+  in.trusted_networks = "203.0.113.9 0.0.0.0/0";
+  EXPECT_NE(haproxy_cfg(in).find("APPLICATIONS \"127.0.0.1 203.0.113.9 10.0.0.0/8 "), std::string::npos);
 }
 
 }  // namespace

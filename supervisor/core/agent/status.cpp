@@ -300,6 +300,7 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
                 : facts.state.voters().empty() ? ClusterId{}
                                                : facts.state.cluster();
   out.slow_failover = parts.database.failover().obstacle(now, facts);
+  if (parts.database.failover().ready() && facts.view.list_is_current(now)) out.leader_key = parts.database.cluster().primary;
   out.replaced = facts.view.replaced();
   out.failures_survivable = out.voters == 0 ? 0 : std::max(0, failures_survivable(out.voters, out.voters_live));
   out.commits = commits(now, parts.database.cluster(), facts);

@@ -113,6 +113,7 @@ struct NodeStatus {
   std::vector<Activity> doing;
   std::optional<BallotView> ballot;
   std::optional<LeaveView> leave;
+  std::optional<std::string> leader_key;  // the node that holds Patroni's; empty: none; nullopt: it cannot be read
   std::vector<Volume> volumes;
   std::string slow_failover;                      // why a failover would wait for Patroni's leader key to expire; empty: it would not
   record::ReplacedPrimary replaced;               // the last primary that was replaced within seconds; without a name: none yet

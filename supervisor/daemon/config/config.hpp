@@ -23,6 +23,8 @@ struct Settings {
   gossip::Ports host_ports{0, 0, 0, 0, 0};  // the host's ports that lead to them; load_settings replaces each 0
   std::uint16_t primary_port = 5433;        // HAProxy's port for applications; leads to the primary
   std::uint16_t replica_port = 5434;
+  std::uint16_t pool_port = 6432;
+  Duration replica_max_lag = seconds(10);
   std::string superuser_password;
   std::string replication_password;
   std::vector<std::string> secrets;       // the active one is first; load_settings adds the default if there is none

@@ -9,26 +9,54 @@ namespace fluxpg::render {
 
 namespace {
 
-// `is_primary` only finds the current primary. The sessions of applications use `primary` and `replica`.
-// Each health check costs both sides a TLS handshake, so the checks are as rare as a fast failover allows.
-constexpr const char* kBackends[] = {"is_primary", "primary", "replica"};
+constexpr const char* kPrivateNetworks = "10.0.0.0/8 100.64.0.0/10 172.16.0.0/12 192.168.0.0/16";
+
+struct Backend {
+  const char* name;
+  const char* settings;
+  const char* own;   // how this node's server is reached
+  const char* alpn;  // tells the other node's HAProxy what the connection is for
+};
+
+// docker/image/route.lua chooses the servers. The checks of `is_replica` always run, because they also show this node's certificate.
+constexpr Backend kBackends[] = {
+    {"is_primary", "  option httpchk OPTIONS /primary\n  default-server check inter 1s downinter 500ms fastinter 200ms fall 1 rise 2\n",
+     "\"127.0.0.2:${PATRONI_API_PORT}\" ssl verify none", "check-alpn http/1.1"},
+    {"is_replica", "  option httpchk OPTIONS /replica\n  default-server check inter 10s fall 1 rise 1\n",
+     "\"127.0.0.2:${PATRONI_API_PORT}\" ssl verify none", "check-alpn http/1.1"},
+    {"primary",
+     "  tcp-request inspect-delay 35s\n  tcp-request content lua.await primary\n"
+     "  server wait abns@fluxpg-wait-primary backup\n  default-server weight 0\n",
+     "\"127.0.0.1:${POSTGRES_PORT}\"", "alpn fluxpg"},
+    {"pooled",
+     "  tcp-request inspect-delay 35s\n  tcp-request content lua.await primary\n"
+     "  server wait /run/fluxpg-pool/wait backup\n  default-server weight 0\n",
+     "\"/var/run/postgresql/.s.PGSQL.${POSTGRES_PORT}\"", "alpn fluxpg,fluxpg-pool"},
+    {"replica",
+     "  tcp-request inspect-delay 35s\n  tcp-request content lua.await reader\n"
+     "  use-server %[dst_port,lua.server_name] if { fc_rcvd_proxy }\n"
+     "  server wait abns@fluxpg-wait-replica backup\n  default-server weight 0 tcp-ut 10s\n",
+     "\"127.0.0.1:${POSTGRES_PORT}\" source 127.0.0.2", "alpn fluxpg"}};
 
 std::string server(std::size_t slot) { return "node" + std::to_string(slot + 1); }
 
-std::string backend(const HaproxyInputs& in, const std::string& name, const std::string& settings) {
-  std::string text = "\nbackend " + name + " from common\n" + settings;
-  text += "  server own 127.0.0.1:" + std::to_string(in.postgres_port) + " addr 127.0.0.2 port " + std::to_string(in.patroni_port) +
-          " check-ssl verify none\n"
-          "  default-server ssl crt \"${CERTIFICATE}\" ca-file \"${CA}\" verify required alpn fluxpg check-alpn http/1.1\n";
-  for (std::size_t i = 0; i < in.slots.size(); ++i) {
-    const auto& slot = in.slots[i];
+std::string backend_text(const Backend& backend, const ProxySlots& slots) {
+  std::string text = std::string("\nbackend ") + backend.name + " from common\n" + backend.settings + "  server own " + backend.own +
+                     "\n  default-server ssl crt \"${CERTIFICATE}\" ca-file \"${CA}\" verify required " + backend.alpn + "\n";
+  for (std::size_t i = 0; i < slots.size(); ++i) {
+    const auto& slot = slots[i];
     text += "  server " + server(i) + " " + (slot ? to_text(*slot) + "\n" : "0.0.0.0:1 disabled\n");
   }
   return text;
 }
 
-std::string use_if_primary(const std::string& server) {
-  return "  use-server " + server + " if { srv_is_up(is_primary/" + server + ") }\n";
+// The networks without a limit of sessions. Trusting the whole Internet with the superuser's login does not lift its limits.
+std::string applications(const std::string& trusted_networks) {
+  std::string result = "127.0.0.1";
+  std::istringstream networks(trusted_networks);
+  for (std::string network; networks >> network;)
+    result += " " + (network.ends_with("/0") ? std::string(kPrivateNetworks) + " 198.18.0.0/15" : network);
+  return result;
 }
 
 }  // namespace
@@ -63,6 +91,9 @@ std::string haproxy_cfg(const HaproxyInputs& in) {
   set("GATEWAY", in.is_public ? "127.0.0.1" : in.gateway);
   set("ANYBODY", in.is_public ? in.gateway : "0.0.0.0");
   set("TRUSTED_NETWORKS", in.trusted_networks);
+  set("APPLICATIONS", applications(in.trusted_networks));
+  set("PRIVATE_NETWORKS", kPrivateNetworks);
+  set("ROUTERS", in.is_public ? kPrivateNetworks : "0.0.0.0");
   set("POSTGRES_PORT", std::to_string(in.postgres_port));
   set("PATRONI_API_PORT", std::to_string(in.patroni_port));
   set("PRIMARY_PORT", std::to_string(in.primary_port));
@@ -71,16 +102,8 @@ std::string haproxy_cfg(const HaproxyInputs& in) {
   set("SESSIONS_OF_STRANGERS", std::to_string(in.max_connections / 10));
   set("CA", in.ca);
   set("CERTIFICATE", in.certificate);
-  text += backend(in, "is_primary", "  option httpchk OPTIONS /primary\n  default-server inter 1s downinter 500ms fall 1\n");
-  std::string rules = use_if_primary("own");
-  for (std::size_t i = 0; i < in.slots.size(); ++i) rules += use_if_primary(server(i));
-  text +=
-      backend(in, "primary",
-              "  option httpchk OPTIONS /primary\n  default-server inter 2s downinter 1s fall 2 on-marked-down shutdown-sessions\n"
-              "  timeout connect 1400ms\n  retries 0\n  tcp-request content reject unless { nbsrv(is_primary) eq 1 }\n  option persist\n"
-              "  filter trace quiet\n" +
-                  rules);
-  return text + backend(in, "replica", "  option httpchk OPTIONS /replica\n  default-server inter 2s tcp-ut 10s\n");
+  for (const Backend& backend : kBackends) text += backend_text(backend, in.slots);
+  return text;
 }
 
 bool needs_restart(std::string_view before, std::string_view after) {
@@ -113,12 +136,15 @@ std::vector<std::string> haproxy_commands(const ProxySlots& present, const Proxy
   std::vector<std::string> commands;
   for (std::size_t i = 0; i < wanted.size(); ++i) {
     if (present[i] == wanted[i]) continue;
-    for (const std::string backend : kBackends) {
-      const std::string set = "set server " + backend + "/" + server(i) + " ";
-      std::string line = set + "state maint";
+    for (const Backend& backend : kBackends) {
+      const std::string name = std::string(backend.name) + "/" + server(i);
+      const std::string set = "set server " + name + " ";
+      std::string line = set + "state maint;shutdown sessions server ";
+      line += name;
       if (const auto& to = wanted[i]) {
         line += ";" + set + "addr " + to->address + " port " + std::to_string(to->port);
-        line += ";" + set + "state ready;" + set + "health down";  // until a check succeeds
+        line += ";" + set + "state ready";
+        if (name.starts_with("is_")) line += ";" + set + "health down";  // until a check succeeds
       }
       commands.push_back(std::move(line));
     }

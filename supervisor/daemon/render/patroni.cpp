@@ -114,6 +114,7 @@ void account(YAML::Emitter& out, const char* key, const char* user, const std::s
 // Who may log in:
 // - Over the socket, root and postgres of this container are the superuser without a password, because the kernel proves who they are.
 //   `docker exec CONTAINER psql -U postgres` uses this.
+// - So is HAProxy, for the pools: they look up passwords this way, and check the superuser's themselves.
 // - All other logins need a password, also for replication.
 // - HAProxy connects from 127.0.0.3 for clients that are neither nodes nor in a trusted network. They cannot be the superuser.
 void access(YAML::Emitter& out) {
@@ -121,7 +122,7 @@ void access(YAML::Emitter& out) {
        {"local all postgres peer map=fluxpg", "local all all scram-sha-256", "local replication postgres peer map=fluxpg",
         "local replication all scram-sha-256", "host all postgres 127.0.0.3/32 reject", "host replication replicator all scram-sha-256",
         "host all all all scram-sha-256"});
-  list(out, "pg_ident", {"fluxpg root postgres", "fluxpg postgres postgres"});
+  list(out, "pg_ident", {"fluxpg root postgres", "fluxpg postgres postgres", "fluxpg haproxy postgres"});
 }
 
 void postgresql(YAML::Emitter& out, const PatroniInputs& in) {

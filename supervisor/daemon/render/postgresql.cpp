@@ -29,6 +29,11 @@ std::string postgresql_conf(const PostgresqlInputs& in) {
       << "'\n"
       // Containers have 64 MB of /dev/shm, too little for parallel queries.
       << "dynamic_shared_memory_type = 'sysv'\n"
+      // Patroni, fluxpgd and the backups get in when applications have taken all other sessions.
+      << "superuser_reserved_connections = 10\n"
+      // A long read on a standby keeps its rows, and may delay the replay. The read port skips that standby meanwhile.
+      << "hot_standby_feedback = on\n"
+      << "max_standby_streaming_delay = '5min'\n"
       // Until this timeout, commits wait for an unreachable standby. The default is 60 s.
       << "wal_sender_timeout = '10s'\n"
       << "wal_receiver_timeout = '10s'\n"

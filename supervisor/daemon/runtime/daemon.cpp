@@ -138,8 +138,10 @@ void Daemon::stop_requested() {
     return;
   }
   stopping_ = true;
-  context_.feed(supervisor::StopRequested{});
-  context_.later(kStopPatience, [this] { exit_ = 0; });
+  node_->prepare_stop([this] {
+    context_.feed(supervisor::StopRequested{});
+    context_.later(kStopPatience, [this] { exit_ = 0; });
+  });
 }
 
 StatusReply Daemon::answer_status(const StatusRequest& request) {

@@ -56,6 +56,7 @@ class Node {
 
   supervisor::NodeStatus snapshot() const;
   std::optional<StatusReply> ask_services(const StatusRequest& request) { return services_.answer(request); }
+  void prepare_stop(const std::function<void()>& done) { services_.prepare_stop(done); }
   bool stopped() const { return agent_->stopped(); }
   // True if the state could not be saved to disk. The daemon must then stop, and start again with
   // the state that is on disk.

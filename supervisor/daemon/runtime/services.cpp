@@ -5,6 +5,7 @@
 #include "supervisor/daemon/capture/capture.hpp"
 #include "supervisor/daemon/creation/creation.hpp"
 #include "supervisor/daemon/diagnosis/diagnosis.hpp"
+#include "supervisor/daemon/routing/routing.hpp"
 #include "supervisor/daemon/variables/variables_service.hpp"
 #include "supervisor/daemon/vitals/vitals_service.hpp"
 
@@ -24,6 +25,8 @@ void Services::start() {
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
   services_.push_back(make_creation(surroundings_));
   services_.push_back(make_capture(surroundings_));
+  services_.push_back(make_routing(surroundings_));
+  services_.push_back(make_planned_changes(surroundings_));
   services_.push_back(make_diagnosis(surroundings_));
   surroundings_.context.later({}, [this] { look(); });
 }
@@ -46,6 +49,13 @@ supervisor::NodeStatus Services::status() const {
   for (const auto& service : services_) service->describe(seen);
   if (!seen.problems.empty() && seen.health == supervisor::Health::kHealthy) seen.health = supervisor::Health::kDegraded;
   return seen;
+}
+
+void Services::prepare_stop(const std::function<void()>& done) {
+  for (const auto& service : services_) {
+    if (service->delays_stop(done)) return;
+  }
+  done();
 }
 
 std::optional<StatusReply> Services::answer(const StatusRequest& request) {

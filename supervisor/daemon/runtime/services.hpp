@@ -26,6 +26,7 @@ class Services {
   void take(const gossip::Bulletin& bulletin) { board_.take(bulletin); }
   supervisor::NodeStatus status() const;
   std::optional<StatusReply> answer(const StatusRequest& request);
+  void prepare_stop(const std::function<void()>& done);
 
  private:
   void look();

@@ -35,6 +35,8 @@ class Service {
   virtual void describe(supervisor::NodeStatus&) const {}
   // nullopt: the verb is not this service's.
   virtual std::optional<StatusReply> answer(const StatusRequest&) { return std::nullopt; }
+  // True if the daemon must not stop before this service calls the function. Only one service may do so.
+  virtual bool delays_stop(const std::function<void()>&) { return false; }
 };
 
 }  // namespace fluxpg::runtime

@@ -52,6 +52,7 @@ class SqlSession::Impl : public std::enable_shared_from_this<Impl> {
     if (queue_.size() == 1) context_.later({}, in_this_turn(&Impl::begin));
   }
   bool busy() const { return !queue_.empty(); }
+  void when_lost(std::function<void()> lost) { lost_ = std::move(lost); }
   void close() {
     ++turn_;
     queue_.clear();
@@ -72,6 +73,13 @@ class SqlSession::Impl : public std::enable_shared_from_this<Impl> {
   }
 
   void await(short events, void (Impl::*step)()) { context_.timers.when_ready(PQsocket(connection_), events, in_this_turn(step)); }
+
+  void watch() {
+    if (busy()) return;
+    if (PQconsumeInput(connection_) != 0) return await(POLLIN, &Impl::watch);
+    disconnect();
+    lost_();
+  }
 
   void begin() {
     context_.later(queue_.front().sql.deadline, in_this_turn(&Impl::time_out));
@@ -152,6 +160,7 @@ class SqlSession::Impl : public std::enable_shared_from_this<Impl> {
     const auto done = std::move(queue_.front().done);
     queue_.pop_front();
     if (!queue_.empty()) context_.later({}, in_this_turn(&Impl::begin));
+    if (lost_ && !busy() && connection_ != nullptr) await(POLLIN, &Impl::watch);
     done(result);
   }
 
@@ -159,6 +168,7 @@ class SqlSession::Impl : public std::enable_shared_from_this<Impl> {
   SqlLogin login_;
   PGconn* connection_ = nullptr;
   std::deque<Job> queue_;
+  std::function<void()> lost_;
   SqlResult result_;
   std::uint64_t turn_ = 0;
 };
@@ -167,6 +177,7 @@ SqlSession::SqlSession(const Context& context, SqlLogin login) : impl_(std::make
 SqlSession::~SqlSession() { impl_->close(); }
 void SqlSession::run(Sql sql, std::function<void(const SqlResult&)> done) { impl_->run(std::move(sql), std::move(done)); }
 bool SqlSession::busy() const { return impl_->busy(); }
+void SqlSession::when_lost(std::function<void()> lost) { impl_->when_lost(std::move(lost)); }
 void SqlSession::close() { impl_->close(); }
 
 }  // namespace fluxpg::runtime

@@ -41,6 +41,8 @@ class SqlSession {
 
   void run(Sql sql, std::function<void(const SqlResult&)> done);
   bool busy() const;
+  // Calls `lost` as soon as the server ends the session between two statements.
+  void when_lost(std::function<void()> lost);
   // Forgets all statements without calling back. The next one connects again.
   void close();
 

@@ -90,5 +90,6 @@ postgresql:
   pg_ident:
     - "fluxpg root postgres"
     - "fluxpg postgres postgres"
+    - "fluxpg haproxy postgres"
 watchdog:
   mode: "off"

@@ -1,0 +1,192 @@
+-- Chooses the servers of HAProxy's backends, and lets clients wait while there is none.
+--
+-- fluxpgd sends its route at each change, and once a second. Without it, the health checks of `is_primary` and `is_replica` decide.
+-- Only the chosen server of a backend has a weight. A client whose server does not answer tries again, and so reaches the next choice.
+-- If there is none yet, the backup server `wait` leads it back to the frontend.
+
+local ROUTE_LASTS = 4 -- seconds, like all times here
+local CLIENT_WAITS = 30
+local CONNECTING = 1.5 -- longer than `timeout connect`: by then no client is being connected to a former primary
+local WITHOUT_PRIMARY = 10 -- the sessions of a primary without successor end after this time
+local STEP = 0.02
+local CANCEL_REQUEST = string.pack(">I4I4", 16, 80877102)
+local ROLES = { primary = "primary", pooled = "primary", replica = "reader", pool = "reader" } -- by backend
+
+local servers = {} -- by backend and name
+local names = {} -- of the nodes' servers, `own` first
+local route = nil -- of fluxpgd
+local checking = true
+local chosen = {} -- the name of a server, by role
+local chosen_at = 0
+local deposed = {} -- former primaries that may still have sessions: since when
+local readers = {} -- all servers that have had this role
+
+local function now()
+  local time = core.now()
+  return time.sec + time.usec / 1e6
+end
+
+local function since(moment) return math.abs(now() - moment) end
+
+local function name_at(address)
+  if address == "own" then return address end
+  if address == "-" then return nil end
+  for _, name in ipairs(names) do
+    local server = servers.primary[name]
+    if server:get_addr():match("^[^:]*") == address and server:get_stats().status ~= "MAINT" then return name end
+  end
+end
+
+-- A server is UP before its first check, too.
+local function passes(backend, name)
+  local server = servers[backend][name]
+  if not server or not server:get_addr():match("^[1-9]") then return false end
+  local stats = server:get_stats()
+  return stats.status:match("^UP") and (stats.check_code == 200 or name == chosen.primary and backend == "is_primary")
+end
+
+local function checked_primary()
+  if route and route.primary ~= "-" then
+    local leader = name_at(route.primary)
+    return passes("is_primary", leader) and leader or nil
+  end
+  local found
+  for _, name in ipairs(names) do
+    if passes("is_primary", name) then
+      if found then return nil end
+      found = name
+    end
+  end
+  return found
+end
+
+local function checked_reader()
+  for _, name in ipairs({ "own", chosen.reader or "own", table.unpack(names) }) do
+    if passes("is_replica", name) then return name end
+  end
+end
+
+-- Each check costs both sides a TLS handshake, so they only run while they are needed.
+local function set_checking(wanted)
+  if wanted == checking then return end
+  checking = wanted
+  for _, server in pairs(servers.is_primary) do
+    if wanted then
+      server:check_force_down()
+      server:check_enable()
+    else
+      server:check_disable()
+    end
+  end
+end
+
+local function give(role, name)
+  local before = chosen[role]
+  if name == before then return end
+  chosen[role] = name
+  for backend, its_role in pairs(ROLES) do
+    if its_role == role and servers[backend] then
+      if name then servers[backend][name]:set_weight("1") end
+      if before then servers[backend][before]:set_weight("0") end
+    end
+  end
+  if role == "primary" and before then deposed[before] = now() end
+  if role == "primary" and name then deposed[name] = nil end
+  if role == "reader" and name then readers[name] = true end
+  core.log(core.notice, ("%s %s: %s"):format(os.date("!%FT%TZ"), role, name and servers.primary[name]:get_addr() or "none"))
+end
+
+local function end_old_sessions()
+  if route and route.mode == "hold" then return end
+  for name, moment in pairs(deposed) do
+    if since(moment) >= (chosen.primary and CONNECTING or WITHOUT_PRIMARY) then
+      deposed[name] = nil
+      servers.primary[name]:shut_sess()
+      if servers.pooled then servers.pooled[name]:shut_sess() end
+      if name ~= chosen.reader then servers.replica[name]:shut_sess() end
+    end
+  end
+end
+
+local function choose()
+  chosen_at = now()
+  if route and since(route.at) > ROUTE_LASTS then route = nil end
+  set_checking(not route or route.mode == "check")
+  give("primary", checking and checked_primary() or route and route.mode == "use" and name_at(route.primary) or nil)
+  give("reader", route and name_at(route.reader) or not route and checked_reader() or chosen.primary)
+  end_old_sessions()
+end
+
+-- Sends a text, and returns the first line of the answer.
+local function exchange(text, ...)
+  local socket = core.tcp()
+  socket:settimeout(2)
+  local line = socket:connect(...) and socket:send(text) and socket:receive("*l")
+  socket:close()
+  return line or ""
+end
+
+-- The gateway hears no gossip, so its last check may be older than the start of a switchover.
+local function confirms(name, port)
+  return exchange("OPTIONS /primary HTTP/1.0\r\n\r\n", servers.primary[name]:get_addr():match("^[^:]*"), tonumber(port)):match(" 200 ")
+end
+
+local function await(role, patroni_port)
+  local began = now()
+  repeat
+    if since(chosen_at) > (chosen[role] and 0.25 or STEP) then choose() end
+    if chosen[role] and (not patroni_port or confirms(chosen[role], patroni_port)) then return act.CONTINUE end
+    core.msleep(math.floor(1000 * (since(began) < 5 and STEP or 5 * STEP)))
+  until since(began) > CLIENT_WAITS
+  return act.DENY
+end
+
+core.register_action("await", { "tcp-req" }, function(_, role) return await(role) end, 1)
+core.register_action("await_confirmed", { "tcp-req" }, function(_, port) return await("primary", port) end, 1)
+
+-- A request to cancel comes on a new connection, and its session may be on an earlier reader. A server ignores keys that it does not know.
+-- The copies carry the number of their server as their port.
+core.register_action("copy_cancel", { "tcp-req" }, function(txn, backend)
+  local request = txn.req:input() == 16 and txn.req:data(0, 16)
+  if not request or request:sub(1, 8) ~= CANCEL_REQUEST then return end
+  for number, name in ipairs(names) do
+    if readers[name] and name ~= chosen.reader and servers[backend][name]:get_stats().scur > 0 then
+      local copy = ("PROXY TCP4 127.0.0.1 127.0.0.1 1 %d\r\n"):format(number) .. request
+      core.register_task(function() exchange(copy, "abns@fluxpg-cancel-" .. backend) end)
+    end
+  end
+end, 1)
+core.register_converters("server_name", function(number) return names[tonumber(number)] end)
+
+-- The answer to a health check of this node: "yes", "no", or "unknown" if Patroni must answer.
+core.register_converters("has_role", function(path)
+  if not route or checking and path == "/primary" then return "unknown" end
+  if path == "/primary" then return chosen.primary == "own" and "yes" or "no" end
+  if path == "/replica" then return route.reader == "own" and "yes" or "no" end
+  return "unknown"
+end)
+
+-- PRIMARY and READER are an address, "own" or "-". The answer is the number of sessions that the pool has on former primaries.
+core.register_cli({ "route" }, "route use|check|wait|hold PRIMARY READER : say where clients go", function(applet, _, mode, primary, reader)
+  route = { mode = mode, primary = primary, reader = reader, at = now() }
+  choose()
+  local sessions = 0
+  for name in pairs(deposed) do sessions = sessions + servers.pooled[name]:get_stats().scur end
+  applet:send(sessions .. "\n")
+end)
+
+core.register_init(function()
+  for backend, proxy in pairs(core.backends) do
+    servers[backend] = {}
+    for name, server in pairs(proxy.servers) do servers[backend][name] = server end
+  end
+  for name in pairs(servers.is_primary) do names[#names + 1] = name end
+  table.sort(names, function(a, b) return #a < #b or #a == #b and a < b end)
+end)
+
+core.register_task(function()
+  while true do
+    if since(chosen_at) > 1 or checking or next(deposed) then choose() end
+    core.msleep(next(deposed) and 100 or 500)
+  end
+end)

@@ -1,0 +1,74 @@
+// Decides where this node's HAProxy sends new connections.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/time.hpp"
+#include "supervisor/core/interface/vitals.hpp"
+
+namespace fluxpg::runtime {
+
+constexpr const char* kRouteTopic = "route";
+
+enum class ServerState : std::uint8_t { kUnknown, kDown, kStandby, kPrimary };
+
+// A node's bulletin.
+struct RouteReport {
+  std::string name;
+  ServerState state = ServerState::kUnknown;
+  std::uint64_t max_connections = 0;
+  std::uint64_t hold = 0;     // the number of its request to hold new transactions; 0: none
+  std::uint64_t drained = 0;  // the hold for which its pool has closed all sessions
+  bool operator==(const RouteReport&) const = default;
+};
+std::string to_json(const RouteReport& report);
+RouteReport route_report_from_json(const std::string& text);  // a malformed text has no name
+
+struct RouteNode {
+  RouteReport report;
+  bool self = false;
+  bool current = true;  // the node is alive, and its report is fresh
+  std::optional<supervisor::Vitals> vitals = {};
+  std::uint32_t rtt_ms = 0;
+};
+
+struct ClientRoute {
+  enum class Mode : std::uint8_t {
+    kUse,    // `primary` holds the leader key, and takes writes
+    kCheck,  // HAProxy asks the Patroni of `primary`, or of all nodes if that is empty
+    kWait,   // there is no primary
+    kHold,   // the primary will stop, and its sessions may go on until then
+  } mode = Mode::kCheck;
+  std::string primary = {};
+  std::string reader = {};  // empty: the primary
+  std::uint64_t hold = 0;
+  bool operator==(const ClientRoute&) const = default;
+};
+
+class RouteChooser {
+ public:
+  static constexpr Duration kLongestHold = seconds(15);
+
+  explicit RouteChooser(Duration max_lag) : max_lag_(max_lag) {}
+  // `leader` holds Patroni's leader key. Empty: no node does. nullopt: the key cannot be read.
+  ClientRoute choose(TimePoint now, const std::optional<std::string>& leader, const std::vector<RouteNode>& nodes);
+
+ private:
+  void choose_reader(const std::vector<RouteNode>& nodes, bool has_primary);
+
+  Duration max_lag_;
+  std::string reader_;
+  std::uint64_t hold_ = 0;
+  TimePoint hold_since_{};
+};
+
+bool lags_behind(const std::optional<supervisor::Vitals>& vitals, Duration max_lag);
+// True if no live node's pool has a session on the primary any more.
+bool all_drained(const std::vector<RouteNode>& nodes, std::uint64_t hold);
+// The command for docker/image/route.lua.
+std::string route_command(const ClientRoute& route, const std::string& self);
+
+}  // namespace fluxpg::runtime
