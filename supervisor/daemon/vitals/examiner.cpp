@@ -70,7 +70,7 @@ void Examiner::follow_role(const supervisor::NodeStatus& status) {
   for (const supervisor::MemberRow& member : status.members) {
     const bool leads = member.postgres == supervisor::PostgresRole::kPrimary;
     if (member.node != status.self) {
-      succeeded = succeeded || (member.vitals ? member.vitals->primary : leads);
+      succeeded = succeeded || (member.vitals ? member.vitals->primary || (leads && member.vitals->answers) : leads);
     } else if (member.postgres != supervisor::PostgresRole::kUnknown) {
       findings_.primary = leads;
     }

@@ -25,7 +25,7 @@ template <class Address>
 bool knock_at(int family, const Address& address) {
   const int fd = ::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
   if (fd < 0) return true;  // says nothing about the server
-  const timeval limit{1, 0};
+  const timeval limit{5, 0};
   for (const int option : {SO_SNDTIMEO, SO_RCVTIMEO}) ::setsockopt(fd, SOL_SOCKET, option, &limit, sizeof limit);
   const std::array<std::uint32_t, 2> ssl_request{htonl(8), htonl(80877103)};
   char answer = 0;

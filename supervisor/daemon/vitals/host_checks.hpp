@@ -13,7 +13,7 @@ std::string write_through(const std::string& directory);
 std::uint64_t sectors_written(const std::string& directory);
 // The first setting in this text of postgresql.auto.conf that only Patroni may set; "": none.
 std::string overridden_setting(const std::string& auto_conf);
-// True if a server reacts within a second to a request for TLS. PostgreSQL needs no lock and no free session for that.
+// True if a server reacts within 5 s to a request for TLS. PostgreSQL needs no lock and no free session for that.
 // `host` is an IPv4 address, or the directory of the socket.
 bool knock(const std::string& host, std::uint16_t port);
 
