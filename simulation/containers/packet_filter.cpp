@@ -7,6 +7,7 @@
 #include "simulation/containers/command.hpp"
 #include "simulation/containers/packet_delay.hpp"
 #include "simulation/containers/processes.hpp"
+#include "simulation/containers/router.hpp"
 
 namespace fluxpg::harness {
 
@@ -141,7 +142,8 @@ void PacketFilter::refuse_clients(bool refused) {
   for (const Machine& machine : machines_) {
     if (pretend_ || machine.init == 0) continue;
     Words command = iptables(machine.init, refused ? "-I" : "-D", "INPUT");
-    append(command, {"-s", machine.subnet + "1", "-p", "tcp", "-j", "REJECT", "--reject-with", "tcp-reset"});
+    append(command, {"-s", machine.mapped.empty() ? machine.subnet + "1" : Router::kApplication, "-p", "tcp", "-j", "REJECT",
+                     "--reject-with", "tcp-reset"});
     run(command);
   }
 }

@@ -32,7 +32,7 @@ std::string forwarding_rules(const Machine& machine) {
   }
   const std::string application = machine.subnet + "0/29";
   rules += "-A PREROUTING -i eth0 -s " + application + " -j DNAT --to " + kInside + "\n";
-  rules += "-A POSTROUTING -o app ! -s " + application + " -j rewrite\n";
+  rules += "-A POSTROUTING -o app -s " + application + " -j SNAT --to " + Router::kApplication + "\n-A POSTROUTING -o app -j rewrite\n";
   rules += "-A POSTROUTING -o eth0 -j MASQUERADE\nCOMMIT\n";
   return rules + "*filter\n-A INPUT -i app -d " + machine.address() +
          " -j DROP\n-A FORWARD -m conntrack --ctstate INVALID -j DROP\nCOMMIT\n";
@@ -65,7 +65,8 @@ std::string Router::wait_for_link() { return "until grep -q '^eth0.00000000' /pr
 
 void Router::connect(pid_t node) const {
   in_network(init_, "ip link del app 2> /dev/null || true; ip link add app type veth peer name eth0 netns " + std::to_string(node) +
-                        "; ip address add " + kGateway + "/24 dev app; ip link set app up; iptables -w -t mangle -F PREROUTING");
+                        "; ip address add " + kGateway + "/24 dev app; ip address add " + kApplication +
+                        "/24 dev app; ip link set app up; iptables -w -t mangle -F PREROUTING");
   in_network(node, "ip address add " + kInside + "/24 dev eth0; ip link set eth0 up; ip route add default via " + kGateway);
 }
 

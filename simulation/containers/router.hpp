@@ -14,6 +14,8 @@ class Router {
   Router(const Sandbox& sandbox, const Machine& machine, const std::string& image);
   void remove() const;
 
+  static constexpr const char* kApplication = "198.19.255.3";  // as the node sees it
+
   // Options of `docker create` for the node.
   static Words node_options();
   // A shell command for the node, which ends after connect().

@@ -16,8 +16,9 @@ constexpr Duration kLogin = seconds(10);
 constexpr Duration kUntilError = milliseconds(500);
 
 // pgbench ends at the first error, so it is started again and again.
-constexpr const char* kPgbench =
-    R"(for host; do while :; do /usr/lib/postgresql/$PG_MAJOR/bin/pgbench -n -h "$host" -p 5433 -U postgres -c 2 -T 3600; sleep 1; done & done; wait)";
+constexpr const char* kPgbench = R"(for host; do
+  while :; do "/usr/lib/postgresql/$PG_MAJOR/bin/pgbench" -n -h "$host" -p 5433 -U postgres -c 2 -T 3600 postgres; sleep 1; done &
+done; wait)";
 
 Effect send_query(Site& site, const ResolvedFault& fault) {
   auto sessions = std::make_shared<std::map<std::size_t, Session>>();

@@ -103,6 +103,7 @@ class Stage {
     Result result;
     result.file = scenario.file;
     result.scenario = scenario.name;
+    if (const auto claim = oracle_->take_violation()) result.violations.push_back("before the scenario, " + *claim);
     const auto failovers_before = std::ssize(observer_->failovers());
     const Duration stale_before = readers_->stale();
     TimelineRecorder recorder(machines_, *observer_, *writers_);

@@ -294,6 +294,8 @@ TEST(DefaultGateway, IsReadFromRoutes) {
   const std::string own = "eth0\t000012C6\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0\n";
   EXPECT_EQ(default_gateway(head + own + "eth0\t00000000\t010012C6\t0003\t0\t0\t0\t00000000\t0\t0\t0\n"), "198.18.0.1");
   EXPECT_EQ(default_gateway(head + own), "127.0.0.1");
+  EXPECT_EQ(attached_networks(head + own + "eth0\t000013C6\t010012C6\t0003\t0\t0\t0\t00FFFFFF\t0\t0\t0\n"),
+            std::vector<std::string>{"198.18.0.0/24"});
 }
 
 TEST(ListenAddress, PrefersInterfaceAddress) {

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <sstream>
 
 namespace fluxpg::runtime {
@@ -45,6 +46,21 @@ std::string default_gateway(const std::string& routes) {
     return text.data();
   }
   return "127.0.0.1";
+}
+
+std::vector<std::string> attached_networks(const std::string& routes) {
+  std::vector<std::string> networks;
+  std::istringstream lines(routes);
+  for (std::string line; std::getline(lines, line);) {
+    std::string skipped;
+    in_addr_t network = 0, gateway = 0, mask = 0;
+    std::istringstream(line) >> std::hex >> skipped >> network >> gateway >> skipped >> skipped >> skipped >> skipped >> mask;
+    if (gateway != 0 || mask == 0) continue;
+    std::array<char, INET_ADDRSTRLEN> text{};
+    ::inet_ntop(AF_INET, &network, text.data(), text.size());
+    networks.push_back(text.data() + ("/" + std::to_string(std::popcount(mask))));
+  }
+  return networks;
 }
 
 Expected<std::string, std::string> listen_address(const std::string& configured, const std::string& advertised,

@@ -54,9 +54,13 @@ Expected<bool, std::string> HaproxyProcess::write(const render::ProxySlots& slot
   render::HaproxyInputs in;
   in.address = self_.address;
   in.listen = self_.listen;
-  in.gateway = default_gateway(read_file("/proc/net/route").value_or(""));
+  const std::string routes = read_file("/proc/net/route").value_or("");
+  in.gateway = default_gateway(routes);
   in.is_public = is_public(self_.address);
-  for (const std::string& network : s.trusted_networks) in.trusted_networks += network + " ";
+  in.on_flux = !s.flux_node_host_ip.empty();
+  // On Flux, a private address outside the app's network is the host's owner, or a router that hides strangers.
+  const bool only_the_app = in.on_flux && s.trusted_networks == Settings().trusted_networks;
+  for (const std::string& network : only_the_app ? attached_networks(routes) : s.trusted_networks) in.trusted_networks += network + " ";
   const auto postgres = postgres_settings(s.postgres_settings).value_or(PostgresSettings{});
   const auto sessions = postgres.find("max_connections");
   if (sessions != postgres.end()) in.max_connections = number_from_decimal(sessions->second).value_or(in.max_connections);

@@ -93,7 +93,7 @@ std::string haproxy_cfg(const HaproxyInputs& in) {
   set("TRUSTED_NETWORKS", in.trusted_networks);
   set("APPLICATIONS", applications(in.trusted_networks));
   set("PRIVATE_NETWORKS", kPrivateNetworks);
-  set("ROUTERS", in.is_public ? kPrivateNetworks : "0.0.0.0");
+  set("ROUTERS", in.is_public || in.on_flux ? kPrivateNetworks : "0.0.0.0");
   set("POSTGRES_PORT", std::to_string(in.postgres_port));
   set("PATRONI_API_PORT", std::to_string(in.patroni_port));
   set("PRIMARY_PORT", std::to_string(in.primary_port));

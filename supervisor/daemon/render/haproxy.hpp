@@ -23,10 +23,11 @@ using ProxySlots = std::vector<std::optional<ProxyServer>>;
 ProxySlots place(const ProxySlots& present, const std::vector<ProxyServer>& wanted);
 
 struct HaproxyInputs {
-  std::string address;                              // of this node, as peers reach it
-  std::string listen = "127.0.0.1";                 // address of its interface
-  std::string gateway = "127.0.0.1";                // of its network; the machine's own connections come from there
-  bool is_public = false;                           // strangers reach this host
+  std::string address;                // of this node, as peers reach it
+  std::string listen = "127.0.0.1";   // address of its interface
+  std::string gateway = "127.0.0.1";  // of its network; the machine's own connections come from there
+  bool is_public = false;             // strangers reach this host
+  bool on_flux = false;
   std::string trusted_networks;                     // with spaces between them
   std::uint64_t max_connections = kMaxConnections;  // of PostgreSQL
   std::string ca;                                   // path of a file, like `certificate`

@@ -9,6 +9,6 @@ faults:
   - {at: 0s, fault: clients-cut-off, for: 20s}
   - {name: wiped, at: 3s, fault: disk-lost, on: [old, a], for: 1s}
 expect:
-  - {after: wiped, from: 50s, within: 2m, that: {says: {on: last, text: fluxpgctl recover}}}
+  - {after: wiped, from: 50s, within: 2m, that: {says: {on: last, text: does not recover the cluster by itself}}}
 never:
   - that: {clusters: "> 1"}
