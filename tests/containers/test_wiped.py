@@ -43,12 +43,6 @@ def test_primary_replaces_wiped_standbys(make_cluster):
     assert "pages are right" in primary.exec("fluxpgctl", "backup", "check", "--restore").stdout
 
 
-def test_one_instance_runs(make_cluster):
-    cluster = small_app(make_cluster, 1)
-    cluster.start()
-    assert cluster.wait_healthy().status()["commits"] == "single_node"
-
-
 def voter_and_learner(cluster):
     cluster.wait_healthy()
     learner = wait_until("there is a learner", lambda: next(

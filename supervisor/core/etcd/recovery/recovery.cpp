@@ -14,8 +14,8 @@ constexpr Duration kSaveEvery = seconds(1);
 }  // namespace
 
 void Recovery::recover(const Now& now, const Observation& observed, const RecoverOrder& order, Effects& out) {
-  refused_ = rejoin_.knows_successor() && !observed.members_of_other_clusters().empty()
-                 ? "Refused: another node has recovered the cluster already, and this node can join it."
+  refused_ = rejoin_.knows_successor() && !rejoin_.doing().empty() && !observed.members_of_other_clusters().empty()
+                 ? "Refused: another node has recovered the cluster already, and this node joins it."
                  : restore_.begin(now, observed, survivors_.situation(now, observed), order, out);
   refused_at_ = now.boot;
   if (!refused_.empty()) out.warn("an operator's `recover`: " + refused_);
