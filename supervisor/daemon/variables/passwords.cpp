@@ -32,9 +32,9 @@ Passwords::Passwords(const Context& context) : context_(context), session_(conte
   for (Account& account : accounts_of(context.settings)) entries_.push_back({std::move(account)});
 }
 
-void Passwords::look(const Census& census, bool cluster_is_idle) {
+void Passwords::look(const Census& census) {
   const TimePoint now = context_.now().boot;
-  set_up_ = idle_.holds_for(cluster_is_idle && !verifiers_.empty(), now, kSetUpWithin);
+  set_up_ = runs_.holds_for(census.self.serves() && !verifiers_.empty(), now, kSetUpWithin);
   bool due = false;
   bool changing = false;
   for (Entry& entry : entries_) {

@@ -10,7 +10,7 @@ namespace fluxpg::runtime::variables {
 class Passwords {
  public:
   explicit Passwords(const Context& context);
-  void look(const Census& census, bool cluster_is_idle);
+  void look(const Census& census);
   void describe(supervisor::NodeStatus& status) const;
   // The replication password of this node's database; empty: not known.
   const std::string& accepted() const { return accepted_; }
@@ -37,7 +37,7 @@ class Passwords {
   std::string accepted_;
   TimePoint read_at_{};
   bool writing_ = false;
-  Lasting idle_;
+  Lasting runs_;
   bool set_up_ = false;  // the first start has had its time
 };
 

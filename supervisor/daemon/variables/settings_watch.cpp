@@ -70,8 +70,8 @@ void SettingsWatch::look(const Census& census, const supervisor::NodeStatus& sta
   const bool refused = std::ranges::any_of(status.problems, [](const std::string& problem) { return problem.starts_with(kSettings); });
   const bool agreed = census.agreed(kSettings) && census.self.serves() && !refused;
   settled_ = agreed_.holds_for(agreed, now, kSettlesWithin);
-  if (restart_due_.holds_for(agreed && census.self.is_primary() && !pending_.empty() && status.doing.empty(), now, kAllNoticeWithin))
-    restart();
+  if (restarting_) follow_restart("--progress");
+  if (restart_due_.holds_for(agreed && census.self.is_primary() && !pending_.empty() && !restarting_, now, kAllNoticeWithin)) restart();
   if (now < next_read_ || session_.busy()) return;
   next_read_ = now + (settled_ && pending_.empty() && overridden_.empty() ? kWatchEvery : kWatchWhileChanging);
   read();
@@ -104,12 +104,16 @@ void SettingsWatch::restart() {
     refusal_ = std::to_string(kMostRestarts) + " attempts have not helped. Try fluxpgctl restart";
     return;
   }
-  const StatusReply reply = around_.ask({"restart", {"--pending"}}).value_or(StatusReply{1, "run patronictl restart --pending"});
-  const bool begun = reply.exit == 0 || reply.exit == kUnderWay;
-  refusal_ = begun ? "" : spelling::trimmed(reply.body);
-  if (!begun) return;
-  ++restarts_;
   around_.context.log.write(Level::kInfo, "PostgreSQL restarts on one node after the other, to apply " + pending_ + ".");
+  follow_restart("--pending");
+}
+
+void SettingsWatch::follow_restart(const std::string& argument) {
+  const StatusReply reply = around_.ask({"restart", {argument}}).value_or(StatusReply{1, "run patronictl restart --pending"});
+  // Waiting for a node that is not ready costs the application nothing, so it may go on for ever.
+  if (restarting_ && reply.exit != kUnderWay && reply.body.find("did not begin") == std::string::npos) ++restarts_;
+  restarting_ = reply.exit == kUnderWay;
+  if (!restarting_) refusal_ = reply.exit == 0 ? "" : spelling::trimmed(reply.body);
 }
 
 void SettingsWatch::describe(supervisor::NodeStatus& status) const {

@@ -27,6 +27,7 @@ class SettingsWatch {
   void take(const SqlRows& in_files, const std::string& cluster);
   void keep_names(const std::set<std::string>& names);
   void restart();
+  void follow_restart(const std::string& argument);
 
   const Surroundings& around_;
   SqlSession session_;
@@ -37,6 +38,7 @@ class SettingsWatch {
   std::string refusal_;
   Lasting agreed_, restart_due_;
   bool settled_ = false;  // Patroni has had the time to write the wanted values
+  bool restarting_ = false;
   int restarts_ = 0;
   TimePoint next_read_{};
 };

@@ -55,7 +55,7 @@ class VariablesService : public Service {
     around_.board.post(kTopic, nlohmann::json(own_).dump());
     count(status);
     if (restarting_) return;
-    passwords_.look(census_, status.doing.empty());
+    passwords_.look(census_);
     watch_.look(census_, status);
     choose_replication_password();
     keep_what_works();
