@@ -83,7 +83,7 @@ def cluster_is_healthy(checkout):
 def row_reaches_every_port(checkout):
     wait_until("the application writes", lambda: checkout.psql(5433, WRITE, checkout.env["POSTGRES_USER"], checkout.env["POSTGRES_DB"]))
     wait_until("a row is written", lambda: checkout.psql(5433, "CREATE TABLE IF NOT EXISTS witness AS SELECT 'seen'; TABLE witness"))
-    for port in (*PORTS.values(), 5434):
+    for port in (*PORTS.values(), 5434, 6432):
         wait_until(f"the row is read on port {port}", lambda: checkout.psql(port, "TABLE witness") == "seen")
 
 

@@ -131,7 +131,12 @@ def log_in(node, port):
 
 
 @pytest.mark.slow
-def test_silent_connections_lock_no_client_out(cluster):
+def test_silent_connections_lock_no_client_out(make_cluster):
+    cluster = make_cluster(start=False)
+    for node in cluster.nodes:
+        node.env["TRUSTED_NETWORKS"] = f"{cluster.gateway}/32"
+    cluster.start()
+    cluster.wait_healthy()
     silent = stranger(cluster, "stay_silent", cluster.nodes)
     wait_until("the connections are open", lambda: run("docker", "logs", silent).stdout.count("all are open") >= 3)
     end = time.monotonic() + 45

@@ -4,6 +4,7 @@
 usage: test_haproxy.py SCENARIO
 """
 import contextlib
+import os
 import re
 import shutil
 import socket
@@ -71,7 +72,8 @@ def replaced(text, pairs):
 @contextlib.contextmanager
 def haproxy(text, ready):
     """Runs HAProxy, and waits for a line of its log."""
-    text = replaced(text, [(r"^  (user|group|stats socket) .*\n", "")])
+    text = replaced(text, [(r"^  (user|group|stats socket) .*\n", ""), ("/etc/haproxy", os.path.abspath("docker/image")),
+                           ("abns@fluxpg", f"abns@test-{os.getpid()}")])
     with tempfile.NamedTemporaryFile("w", suffix=".cfg") as file:
         file.write(text)
         file.flush()
@@ -83,66 +85,68 @@ def haproxy(text, ready):
                 if not line:
                     sys.exit("HAProxy has ended: " + log)
                 log += line
-            yield
+            yield process.stdout
         finally:
             process.kill()
             process.wait()
 
 
-def gateway_settings(postgres, to_primary, checks):
-    """docker/image/gateway.cfg for NODES, with other intervals for the health checks of the backend `primary`."""
+def gateway_settings(postgres, to_primary):
+    """docker/image/gateway.cfg for NODES."""
     patroni = free_port()
     for address in NODES:
         threading.Thread(target=ThreadingHTTPServer((address, patroni), Patroni).serve_forever, daemon=True).start()
-    servers = "".join(f"  server node{i} {address}:{postgres} port {patroni}\n" for i, address in enumerate(NODES, 1))
+    servers = "".join(rf"  server node{i} {address}:\1\n" for i, address in enumerate(NODES, 1))
     return replaced(read("docker/image/haproxy.cfg") + read("docker/image/gateway.cfg"), [
-        (r"^  server-template .*\n", servers), (r"^  use-server node[3-9] .*\n", ""), ("bind :5433", f"bind :{to_primary}"),
-        ("bind :5434", f"bind :{free_port()}"), ("inter 2s downinter 1s fall 2", checks)])
+        (r"^  server-template .* nodes:(.*) resolvers .*\n", servers), ("bind :5433", f"bind :{to_primary}"),
+        ("bind :(5434|6432)", lambda _: f"bind :{free_port()}"), (r'"\${PATRONI_API_PORT}"', str(patroni)), (r'"\${PO.*}"', str(postgres))])
+
+
+def waits_for(port, primary):
+    """A client gets no answer until `primary` is the only primary, and then reaches it."""
+    answers = []
+    client = threading.Thread(target=lambda: answers.append(ask(("127.0.0.1", port))))
+    client.start()
+    client.join(1)
+    if answers:
+        sys.exit(f"primaries: {primaries or 'none'}; the client did not wait: {answers}")
+    primaries.intersection_update({primary})
+    primaries.add(primary)
+    client.join()
+    answers += [ask(("127.0.0.1", port)) for _ in range(20)]
+    if answers != [NODES[primary]] * 21:
+        sys.exit(f"clients reach {answers}, not {NODES[primary]}")
+    print(f"clients reach {NODES[primary]}")
 
 
 def clients_reach_the_primary():
-    """New clients reach the node that says that it is the primary.
-
-    A server of the backend `primary` that is down stays down here. So a client reaches node 2 only if `is_primary` decides.
-    """
+    """New clients wait while no node, or more than one, says that it is the primary."""
     postgres, to_primary = free_port(), free_port()
     for address, name in NODES.items():
         serve((address, postgres), lambda _, name=name: name)
-    with haproxy(gateway_settings(postgres, to_primary, "inter 50ms downinter 1h fall 2"), "Server primary/node2 is DOWN"):
-        one, other = ({address} for address in NODES)
-        # Each answer differs from the one before, so none is accepted too early.
-        for now, answer in ((one, "node 1"), (other, "node 2"), (one | other, ""), (one, "node 1"), (set(), "")):
-            primaries.clear()
-            primaries.update(now)
-            end = time.monotonic() + 30
-            while (got := ask(("127.0.0.1", to_primary))) != answer:
-                if time.monotonic() > end:
-                    sys.exit(f"primaries: {now or 'none'}; a client reaches '{got}', not '{answer}'")
-                time.sleep(0.05)
-            others = {ask(("127.0.0.1", to_primary)) for _ in range(50)} - {answer}
-            if others:
-                sys.exit(f"primaries: {now or 'none'}; a later client reaches {others}, not '{answer}'")
-            print(f"primaries: {sorted(now)}; clients reach '{answer}'")
+    with haproxy(gateway_settings(postgres, to_primary), "primary: 127.0.0.2") as log:
+        primaries.update(NODES)
+        next(line for line in log if "primary: none" in line)
+        waits_for(to_primary, "127.0.0.3")
+        primaries.clear()
+        waits_for(to_primary, "127.0.0.2")
 
 
 def client_learns_that_its_server_is_gone():
-    """A server is marked down while HAProxy connects a client to it. HAProxy 3.0.11 would let the client wait for ever."""
+    """The primary is replaced while HAProxy connects a client to it. The client goes on to the next one."""
     postgres, to_primary = free_port(), free_port()
+    serve(("127.0.0.3", postgres), lambda _: "node 2")
     silent = socket.create_server(("127.0.0.2", postgres), backlog=0)  # accepts no connection, and refuses none
     waiting = [socket.socket() for _ in range(3)]
     for each in waiting:
         each.setblocking(False)
         each.connect_ex(silent.getsockname())
-    with haproxy(gateway_settings(postgres, to_primary, "inter 200ms fall 1"), "Server primary/node2 is DOWN"):
-        answers = []
-        client = threading.Thread(target=lambda: answers.append(ask(("127.0.0.1", to_primary))))
-        client.start()
-        time.sleep(0.5)
+    for _ in ("silent", "refusing"):
         primaries.clear()
-        client.join()
-    if answers != [""]:
-        sys.exit(f"the client still waits after 20 s: {answers}")
-    print("the client was told")
+        primaries.add("127.0.0.2")
+        with haproxy(gateway_settings(postgres, to_primary), "primary: 127.0.0.2"):
+            waits_for(to_primary, "127.0.0.3")
+        silent.close()
 
 
 def gateway_of_public_host_is_a_stranger():
@@ -158,6 +162,7 @@ def gateway_of_public_host_is_a_stranger():
                 (f'setenv {name} ".*"', f'setenv {name} "{value}"') for name, value in (
                     ("LISTEN", listen), ("GATEWAY", "127.0.0.1"), ("ANYBODY", anybody), ("POSTGRES_PORT", postgres), ("PATRONI_API_PORT", patroni),
                     ("PRIMARY_PORT", to_primary), ("REPLICA_PORT", to_replica), ("CA", f"{keys}/x.crt"), ("CERTIFICATE", f"{keys}/x.crt"))])
+            servers = servers.replace("198.18.0.", "127.0.0.")
             with haproxy(read("docker/image/haproxy.cfg") + servers + read("docker/image/node.cfg"), "is DOWN"):
                 got = ask((listen, postgres), source=gateway)
             if got != expected:

@@ -12,6 +12,8 @@ namespace fluxpg::runtime {
 
 namespace {
 
+constexpr Duration kStandbysFollow = seconds(5);  // a new primary
+
 const char* state_name(ServerState state) { return name_of(state, {"unknown", "down", "standby", "primary"}); }
 
 // A node's name holds its address, so this also works for a node that gossip does not know.
@@ -59,7 +61,8 @@ ClientRoute RouteChooser::choose(TimePoint now, const std::optional<std::string>
     if (report.hold != 0 && std::exchange(hold_, report.hold) != report.hold) hold_since_ = now;
     if (report.hold != 0 && now - hold_since_ < kLongestHold) route.mode = Mode::kHold, route.hold = hold_;
   }
-  choose_reader(nodes, route.mode == Mode::kUse);
+  if (route.primary.empty() || (holder != nullptr && route.mode != Mode::kUse)) no_primary_at_ = now;
+  choose_reader(nodes, now - no_primary_at_ > kStandbysFollow);
   route.reader = reader_;
   return route;
 }
@@ -68,12 +71,16 @@ ClientRoute RouteChooser::choose(TimePoint now, const std::optional<std::string>
 void RouteChooser::choose_reader(const std::vector<RouteNode>& nodes, bool has_primary) {
   const auto rank = [this](const RouteNode& node) { return std::tuple(!node.self, node.report.name != reader_, node.rtt_ms); };
   const RouteNode* best = nullptr;
+  const std::set<std::string> were_late = std::exchange(late_, {});
   for (const RouteNode& node : nodes) {
     if (!node.current || node.report.state != ServerState::kStandby || !node.vitals || !node.vitals->answers) continue;
-    if (lags_behind(node.vitals, max_lag_)) continue;
+    const bool measured = node.vitals->lag_seconds || node.vitals->streams;
+    if (measured ? lags_behind(node.vitals, max_lag_) : were_late.contains(node.report.name)) {
+      late_.insert(node.report.name);
+      continue;
+    }
     // Without a primary no standby streams, and reads go on where they were.
-    const bool follows = node.vitals->streams || (node.vitals->lag_seconds && node.report.name == reader_);
-    if ((follows || !has_primary) && (best == nullptr || rank(node) < rank(*best))) best = &node;
+    if ((node.vitals->streams || !has_primary) && (best == nullptr || rank(node) < rank(*best))) best = &node;
   }
   reader_ = best == nullptr ? "" : best->report.name;
 }

@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -61,6 +62,8 @@ class RouteChooser {
 
   Duration max_lag_;
   std::string reader_;
+  std::set<std::string> late_;  // remembered, because no lag is known without a primary
+  TimePoint no_primary_at_{};
   std::uint64_t hold_ = 0;
   TimePoint hold_since_{};
 };

@@ -1,0 +1,140 @@
+#!/usr/bin/python3
+"""Measures what an application sees, beside the last release. Needs root, and the image that FLUXPG_IMAGE names (default: fluxpg:latest).
+
+Each image gets one cluster like docker-compose.yml's, with 2 GB per node. It grows to five nodes at the end. The release has no pool, so
+its clients use port 5433, and patronictl switches over.
+"""
+import argparse
+import collections
+import concurrent.futures
+import contextlib
+import os
+import pathlib
+import re
+import resource
+import sys
+import time
+
+sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in ("containers", "update")]
+from applications import ALIAS, APP, APP_ENVIRONMENT, APP_VARIABLES, Steady, make_table, pgbench, start_gateway, steady  # noqa: E402
+from cluster import Cluster  # noqa: E402
+from measure import write_result  # noqa: E402
+from releases import LAST_RELEASE, released_image  # noqa: E402
+from waiting import NOT_YET, run, wait_until  # noqa: E402
+
+RESULTS = {"idle_processor_of_3": ("% of a core", {"p50": 5}), "idle_processor_of_5": ("% of a core", {"p50": 5}),
+           "selects_through_another_node": ("of the primary's own port", None), "unserved_of_1000_clients": ("clients", {"p99": 0}),
+           "switchover_errors": ("errors", {"p99": 0}), "switchover_pause": ("s", {"p50": 2}),
+           "kill_errors_on_5433": ("errors", {"p99": 1}), "kill_errors_on_pool": ("errors", {"p99": 1})}
+
+
+def processor_seconds(node):
+    """By program, with the children that have ended."""
+    used = collections.Counter()
+    for line in node.exec("sh", "-c", "cat /proc/[0-9]*/stat", check=False).stdout.splitlines():
+        name, fields = re.fullmatch(r"\d+ \((.*)\) (.*)", line).groups()
+        used[name] += sum(map(int, fields.split()[11:15])) / os.sysconf("SC_CLK_TCK")
+    del used["sh"], used["cat"]
+    return used
+
+
+def idle(cluster, options, _):
+    time.sleep(5)
+    before = [(processor_seconds(node), time.monotonic()) for node in cluster.nodes]
+    time.sleep(options.idle_seconds)
+    for node, (used, began) in zip(cluster.nodes, before):
+        shares = {name: 100 * seconds / (time.monotonic() - began) for name, seconds in (processor_seconds(node) - used).items()}
+        print(node, {name: round(share, 1) for name, share in shares.items()})
+        yield f"idle_processor_of_{len(cluster.nodes)}", sum(shares.values())
+
+
+def selects(cluster, options, _):
+    def rate(node, port):
+        output = run("pgbench", "-nS", "-c8", f"-T{options.select_seconds}", "-h", node.address, "-p", port, env=APP_ENVIRONMENT).stdout
+        return float(re.search(r"tps = ([\d.]+)", output)[1])
+    primary, other = cluster.primary(), cluster.standbys()[0]
+    run("pgbench", "-i", "-h", primary.address, env=APP_ENVIRONMENT)
+    for _ in range(3):
+        through, direct = rate(other, 5433), rate(primary, 5432)
+        print(f"{through:.0f} and {direct:.0f} transactions a second")
+        yield "selects_through_another_node", through / direct
+
+
+def crowd(cluster, _, port):
+    def connect(_):
+        with contextlib.suppress(*NOT_YET):
+            return at_end.enter_context(node.connect(port=port, **APP))
+
+    def writes(session):
+        with contextlib.suppress(*NOT_YET):
+            return session.sql("INSERT INTO t VALUES (1) RETURNING true")
+
+    node = cluster.standbys()[0]
+    with contextlib.ExitStack() as at_end, concurrent.futures.ThreadPoolExecutor(1000) as threads:
+        sessions = list(filter(None, map(connect, range(1000))))
+        yield "unserved_of_1000_clients", 1000 - list(threads.map(writes, sessions)).count(True)
+
+
+def switchovers(cluster, options, port):
+    for _ in range(options.switchovers if port == 6432 else options.baseline_switchovers):
+        cluster.wait_streaming()
+        with pgbench(cluster.nodes, port, 32) as errors, steady(Steady(cluster.nodes[0], port)) as (client,):
+            cluster.nodes[0].exec("fluxpgctl", "switchover") if port == 6432 else cluster.switch_over()
+        yield "switchover_errors", len(errors + client.errors)
+        yield "switchover_pause", client.pause()
+
+
+def kills(cluster, options, port):
+    for _ in range(options.kills):
+        old, standbys = cluster.wait_healthy(), cluster.standbys()
+        wait_until("a failover would be fast", lambda: not any(node.status()["slow_failover"] for node in standbys))
+        with steady(Steady(standbys[0], 5433), Steady(standbys[0], port)) as (plain, pooled):
+            old.kill()
+        old.start()
+        yield "kill_errors_on_5433", len(plain.errors)
+        yield "kill_errors_on_pool", len(pooled.errors)
+
+
+def five(cluster, options, port):
+    added = [cluster.add(), cluster.add()]
+    cluster.list(cluster.nodes)
+    cluster.start(*added)
+    wait_until("there are five voters", lambda: added[0].status()["voters"] == 5)
+    cluster.wait_healthy()
+    yield from idle(cluster, options, port)
+
+
+PARTS = {part.__name__: part for part in (idle, selects, crowd, kills, switchovers, five)}
+
+
+def measure(image, options, port):
+    samples = collections.defaultdict(list)
+    with contextlib.closing(Cluster(image, env=APP_VARIABLES, args=[ALIAS, "--memory=2000m"])) as cluster:
+        cluster.open()
+        cluster.list([cluster.add() for _ in range(3)])
+        cluster.start()
+        start_gateway(cluster)
+        make_table(cluster)
+        for part in options.parts:
+            for name, value in PARTS[part](cluster, options, port):
+                print(f"{image} {name}: {value:.2f}", flush=True)
+                samples[name].append(value)
+    return samples
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--parts", nargs="+", choices=PARTS, default=list(PARTS))
+    for name, default in (("switchovers", 20), ("baseline-switchovers", 20), ("kills", 5), ("idle-seconds", 60), ("select-seconds", 10)):
+        parser.add_argument("--" + name, type=int, default=default)
+    options = parser.parse_args()
+    resource.setrlimit(resource.RLIMIT_NOFILE, (4096, 4096))
+    ours = measure(os.environ.get("FLUXPG_IMAGE", "fluxpg:latest"), options, 6432)
+    release = measure(released_image(LAST_RELEASE), options, 5433)
+    for name, values in ours.items():
+        unit, goal = RESULTS[name]
+        write_result(name, unit, values, f"release {LAST_RELEASE}", release[name], goal)
+
+
+if __name__ == "__main__":
+    main()

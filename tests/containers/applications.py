@@ -1,0 +1,100 @@
+"""Applications that count their errors and pauses, for tests and benchmarks."""
+import contextlib
+import os
+import re
+import subprocess
+import threading
+import time
+
+import psycopg2
+
+from waiting import wait_until
+
+APP_VARIABLES = {"POSTGRES_USER": "app", "POSTGRES_PASSWORD": "it's \"the\" app", "POSTGRES_DB": "appdb"}
+APP = {"user": "app", "password": APP_VARIABLES["POSTGRES_PASSWORD"], "dbname": "appdb", "sslmode": "require"}
+APP_ENVIRONMENT = {**os.environ, "PGUSER": "app", "PGPASSWORD": APP["password"], "PGDATABASE": "appdb", "PGSSLMODE": "require"}
+ALIAS = "--network-alias=nodes"
+
+
+def start_gateway(cluster):
+    """Starts the container `pg` of docker-compose.yml, and returns its address. The nodes need ALIAS."""
+    cluster.run_beside(3, "haproxy", "-db", "-f", "/etc/haproxy/haproxy.cfg", "-f", "/etc/haproxy/gateway.cfg",
+                       args=["--env=POSTGRES_PORT=5432", "--env=PATRONI_API_PORT=8008"])
+    return f"{cluster.subnet}.3"
+
+
+def make_table(cluster):
+    primary = cluster.wait_healthy()
+    wait_until("the application writes", lambda: primary.sql("CREATE TABLE IF NOT EXISTS t (n bigint); SELECT true", port=5433, **APP))
+
+
+class Steady:
+    """One session that writes every 50 ms, and connects again after an error."""
+
+    def __init__(self, node, port, host=None):
+        self.errors, self.times = [], []
+        self._where = {"host": host or node.address, "port": port}
+        self._stopped = threading.Event()
+        self._thread = threading.Thread(target=self._write, args=(node,), daemon=True)
+
+    def __repr__(self):
+        return f"{self._where}: pause {self.pause():.1f} s, {len(self.errors)} errors {self.errors[:3]}"
+
+    def __enter__(self):
+        self._thread.start()
+        self.wait_for_more()
+        return self
+
+    def __exit__(self, *_):
+        self._stopped.set()
+        self._thread.join()
+
+    def _write(self, node):
+        while not self._stopped.wait(0.05):
+            try:
+                with node.connect(timeout=60, **self._where, **APP) as session:
+                    while not self._stopped.is_set():
+                        session.sql("INSERT INTO t VALUES (1)", timeout=60)
+                        self.times.append(time.monotonic())
+                        time.sleep(0.05)
+            except (psycopg2.Error, OSError) as error:
+                self.errors.append(f"{time.strftime('%T')} {error}".strip())
+
+    def wait_for_more(self):
+        goal = len(self.times) + 5
+        wait_until(f"writes through {self._where}", lambda: len(self.times) >= goal, step=0.1, quiet=True)
+
+    def pause(self):
+        return max((later - earlier for earlier, later in zip(self.times, self.times[1:])), default=0)
+
+
+@contextlib.contextmanager
+def steady(*clients):
+    """Runs the clients from before the block until all write again after it."""
+    with contextlib.ExitStack() as running:
+        yield [running.enter_context(client) for client in clients]
+        for client in clients:
+            client.wait_for_more()
+    print(*clients, sep="\n", flush=True)
+
+
+@contextlib.contextmanager
+def pgbench(nodes, port, clients, *options):
+    """Writes with prepared statements during the block. Afterwards the yielded list has a line for each client that an error ended."""
+    script = nodes[0].cluster.folder / "write.sql"
+    script.write_text("\\set n random(1, 1000)\nBEGIN;\nINSERT INTO t VALUES (:n);\nSELECT 1;\nCOMMIT;\n")
+    logs = [node.cluster.folder / f"pgbench-{node}" for node in nodes]
+    errors, processes = [], []
+    try:
+        for number, (node, log) in enumerate(zip(nodes, logs)):
+            with log.open("w") as output:
+                command = ["pgbench", "-n", "-Mprepared", "-T3600", "-P1", f"-f{script}", f"-h{node.address}", f"-p{port}",
+                           f"-c{(clients + number) // len(nodes)}", *options]
+                processes.append(subprocess.Popen(command, env=APP_ENVIRONMENT, stdout=output, stderr=output))
+        wait_until("pgbench runs", lambda: all(re.search("progress|error", log.read_text()) for log in logs), step=0.1, quiet=True)
+        yield errors
+    finally:
+        for process in processes:
+            process.kill()
+            process.wait()
+    errors += [line for log in logs for line in log.read_text().splitlines() if "error: " in line and "Run was aborted" not in line]
