@@ -48,6 +48,11 @@ def test_consumer_misses_no_acknowledged_row(make_cluster):
     primary.sql(f"SET synchronous_commit = local; INSERT INTO {writer.table} VALUES (-1)")
     wait_until("the consumer is held back",
                lambda: primary.sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'WaitForStandbyConfirmation'"), step=0.2)
+    # Its host vanishes, so the standbys' workers that copy the slot wait for an answer during the promotion.
+    pid = run("docker", "inspect", "-f", "{{.State.Pid}}", primary.container).stdout.strip()
+    run("nsenter", "-t", pid, "-n", "ip", "link", "set", "eth0", "down")
+    for node in cluster.running():
+        node.exec("psql", "-U", "postgres", "-c", "SELECT pg_reload_conf()")
     primary.kill()
     wait_for_all_rows()
     assert -1 not in received()

@@ -49,6 +49,7 @@ def test_import_begins_again_when_its_node_is_killed(make_cluster):
     settings = [primary.sql(f"SHOW {name}", **AS_APP) for name in ("search_path", "timezone", "is_superuser")]
     assert settings == ['public, "Books"', "Asia/Tokyo", "off"]
     assert primary.sql("SELECT datcollate FROM pg_database WHERE datname = 'appdb'") == "C"
+    primary.sql("ALTER TABLE orders DROP CONSTRAINT orders_pkey", **AS_APP)  # pg_restore --clean cannot drop a key of partitions
     restore_own_dump(primary, **AS_APP)
 
 

@@ -20,7 +20,9 @@ TAKE_BACK = """
 SELECT format('ALTER ROUTINE %s OWNER TO postgres', oid::regprocedure) FROM pg_proc
   WHERE proowner <> 'postgres'::regrole AND prolang IN (SELECT oid FROM pg_language WHERE NOT lanpltrusted)
     AND oid IN (SELECT objid FROM pg_depend WHERE classid = 'pg_proc'::regclass AND deptype = 'e')
-UNION ALL SELECT format('ALTER FOREIGN DATA WRAPPER %I OWNER TO postgres', fdwname) FROM pg_foreign_data_wrapper"""
+UNION ALL SELECT format('ALTER FOREIGN DATA WRAPPER %I OWNER TO postgres', fdwname) FROM pg_foreign_data_wrapper
+UNION ALL SELECT 'ALTER SCHEMA cron OWNER TO postgres; ALTER TABLE cron.job OWNER TO postgres' FROM pg_extension WHERE extname = 'pg_cron'
+"""
 
 
 def megabytes(size: int) -> str:
