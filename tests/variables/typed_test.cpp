@@ -74,6 +74,13 @@ TEST(Typed, FileTakesTheSameSpellings) {
   EXPECT_EQ(settings.trusted_networks, std::vector<std::string>{"198.18.0.4/32"});
 }
 
+TEST(Typed, InvisibleFaultIsNamed) {
+  EXPECT_EQ(fault_of({{"APP_NAME", "a\rPOSTGRES_PASSWORD=b"}}),
+            "APP_NAME = \"a\" (environment) is not allowed: it has more than one line.");
+  const test::Scratch scratch;
+  EXPECT_TRUE(load_typed({}, scratch.write("f", "patroni:\n\tmanage: true\n")).error().ends_with("not tabs."));
+}
+
 TEST(Typed, AmbiguousNumberIsRefused) {
   for (const char* text : {"1,500s", "15.000 s"}) EXPECT_NE(fault_of({{"ABSENCE_WINDOW", text}}).find("or thousands"), std::string::npos);
   for (const char* text : {"", "-5s", "1..2s", "1 2s", "1 month", "99999999999999999999h"}) EXPECT_FALSE(spelling::duration(text)) << text;

@@ -25,6 +25,13 @@ const Row& row_named(const std::string& name) {
   return *std::find_if(table().begin(), table().end(), [&](const Row& row) { return row.name == name; });
 }
 
+// Causes that neither the parser's message nor an editor shows.
+const char* invisible_fault(const std::string& yaml) {
+  if (yaml.find("\n\t") != std::string::npos) return "; indent with spaces, not tabs";
+  if (yaml.find("\xC2\xA0") != std::string::npos) return "; the file has a no-break space";
+  return yaml.find('\n') == std::string::npos && yaml.find('\r') != std::string::npos ? "; its lines end with CR alone" : "";
+}
+
 class Reader {
  public:
   explicit Reader(std::string file) : file_(std::move(file)) {}
@@ -68,8 +75,10 @@ std::string Reader::take_value(const Row& row, const std::string& text, const st
   if (value.empty()) return "";
   loaded_.sources[row.name] = source;
   if (set(loaded_.settings, row, value)) return "";
+  const std::size_t line_end = value.find_first_of("\r\n");  // the next line may be a password
+  if (line_end != std::string::npos && !is_secret(row)) return bad(row, value.substr(0, line_end), "it has more than one line");
   const std::string cause = spelling::ambiguity(row, value);
-  return bad(row, text, (cause.empty() ? "" : cause + "; ") + allowed(row));
+  return bad(row, value, (cause.empty() ? "" : cause + "; ") + allowed(row));
 }
 
 std::string Reader::read_file() {
@@ -85,7 +94,7 @@ std::string Reader::read_file() {
       return "The configuration file " + file_ + " is not allowed: it needs settings as \"name: value\", some in sections.";
     return read_section(root, "");
   } catch (const YAML::Exception& e) {
-    return file_ + ":" + std::to_string(e.mark.line + 1) + " is not valid YAML: " + e.msg + ".";
+    return file_ + ":" + std::to_string(e.mark.line + 1) + " is not valid YAML: " + e.msg + invisible_fault(content.str()) + ".";
   }
 }
 
