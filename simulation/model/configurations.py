@@ -80,6 +80,7 @@ FAILOVER = Model(
         "safe-n5-k2-fixed-list": "-DNS=4 -DCOMMITS=1 -DK=2 -DFIXED_LIST",
         "safe-n3-absent-no-rest": "-DABSENT -DHANGS -DCOMMITS=1 -DFIXED_LIST",
         "safe-n5-k2-absent-fixed-list": "-DNS=4 -DCOMMITS=1 -DK=2 -DREIGNS=1 -DABSENT -DFIXED_LIST",
+        "safe-n5-k2-absent-vote-later": "-DNS=4 -DCOMMITS=1 -DK=2 -DREIGNS=1 -DABSENT -DHANGS -DFIXED_LIST -DNO_EXPIRY",
         "live-n3-absent-sick": "-DLIVE -DSICK -DABSENT -DCOMMITS=1 -DFIXED_LIST -DNO_EXPIRY",
         "live-n3-verdict-alone": "-DLIVE -DCOMMITS=1 -DNO_EXPIRY",
         "live-n3-dead-daemon": "-DLIVE -DCOMMITS=1 -DDEAF=1",
@@ -91,7 +92,6 @@ FAILOVER = Model(
         "safe-n5-k2": "-DNS=4 -DCOMMITS=1 -DK=2 -DREIGNS=1",
         "safe-n3-absent-no-rest-any-list": "-DABSENT -DHANGS -DCOMMITS=1",
         "safe-n5-k2-absent": "-DNS=4 -DCOMMITS=1 -DK=2 -DREIGNS=1 -DABSENT",
-        "safe-n5-k2-absent-vote-later": "-DNS=4 -DCOMMITS=1 -DK=2 -DREIGNS=1 -DABSENT -DHANGS -DFIXED_LIST -DNO_EXPIRY",
         "safe-n5-k1-two-reigns": "-DNS=4 -DCOMMITS=1 -DK=1",
     },
     mutants={

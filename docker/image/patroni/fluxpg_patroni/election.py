@@ -4,6 +4,8 @@ import threading
 import time
 from typing import Any, Callable, Iterator
 
+import urllib3
+
 ABSENCE_LASTS = 10  # seconds. If the others have elected no leader by then, they may need the absent nodes.
 HURRY_LASTS = 30
 QUICK_LOOP = 0.5
@@ -26,6 +28,7 @@ class Election:
     def __init__(self, ha: Any) -> None:
         self._ha = ha
         self._sync, self._undecided = Since(), Since()
+        self._has_raced = False
         self._followed: object = None
 
     def left_out(self) -> tuple[str, ...]:
@@ -37,7 +40,13 @@ class Election:
         """True if this standby could win a race, or has won and must try its promotion again."""
         ha, postgresql = self._ha, self._ha.state_handler
         undecided = (ha.cluster.is_unlocked() or ha.has_lock(False)) and (postgresql.state, postgresql.role) == ("running", "replica")
+        self._has_raced = undecided
         return self._undecided.age(undecided) < HURRY_LASTS and bool(undecided) and not ha.is_paused()
+
+    def patience(self) -> urllib3.Timeout:
+        """A busy voter gets more time if it has just promised, or if a race has had no winner. A dead one fails to connect."""
+        needed = self.left_out() or (self._ha.cluster.is_unlocked() and self._has_raced)
+        return urllib3.Timeout(connect=2, read=8 if needed else 2)
 
     def meets_new_leader(self) -> bool:
         """True once for each leader."""

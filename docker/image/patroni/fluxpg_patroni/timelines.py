@@ -5,6 +5,7 @@ taken. It must stay after the promotion, because standbys fetch the history of e
 """
 import os
 from pathlib import Path
+from typing import Any
 
 
 def histories(wal_dir: str) -> dict[int, Path]:
@@ -40,3 +41,24 @@ def forget_unfinished_skip(wal_dir: str) -> None:
         if ancestors(history):
             return
         history.unlink()
+
+
+class Replayed:
+    """The timeline that a standby replays. Asking costs a login, but one startup process never leaves the newest timeline."""
+
+    def __init__(self, postgresql: Any) -> None:
+        self._postgresql = postgresql
+        self._known: tuple[object, int | None] = (None, None)
+
+    def get(self) -> int | None:
+        try:
+            process = self._postgresql.query("SELECT pid, backend_start FROM pg_catalog.pg_stat_activity WHERE backend_type = 'startup'",
+                                             retry=False)
+            newest = max(histories(self._postgresql.wal_dir), default=1)
+        except Exception:  # the login below reports it
+            process, newest = None, 0
+        if process and self._known == (process, newest):
+            return newest
+        timeline: int | None = self._postgresql.get_replica_timeline()
+        self._known = (process, timeline)
+        return timeline
