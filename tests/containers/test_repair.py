@@ -24,6 +24,11 @@ def noise(offset, size):
     return overwrite
 
 
+def noise_in_a_record(file):
+    """Noise in the length of a record looks like an interrupted write, after which etcd may start."""
+    noise(file.read_bytes().index(b"/service/"), 8)(file)
+
+
 def damage(node, pattern, how):
     files = list(node.folder.glob(pattern))
     assert files, pattern
@@ -55,7 +60,7 @@ def wait_for_repair(cluster, writer, *nodes):
 
 # One standby gets the first damage, and the other one the second at the same time.
 PAIRS = {
-    "etcd_wal-pg_control": (("etcd/data/member/wal/*.wal", noise(4096, 64)), ("postgres/global/pg_control", empty)),
+    "etcd_wal-pg_control": (("etcd/data/member/wal/*.wal", noise_in_a_record), ("postgres/global/pg_control", empty)),
     "etcd_db-filenode_map": (("etcd/data/member/snap/db", noise(0, 16384)), ("postgres/global/pg_filenode.map", noise(8, 64))),
     "own_files-auto_conf": (("etcd/fluxpg/*", empty), ("postgres/postgresql.auto.conf", noise(0, 200))),
     "key-pg_version": (("etcd/fluxpg/identity.key", empty), ("postgres/PG_VERSION", noise(0, 3))),
@@ -78,6 +83,16 @@ def test_standbys_replace_damaged_files(cluster, pair):
     assert [(node.folder / "etcd/fluxpg/identity.key").read_text() == keys[node] for node in (a, b)] == [False, True]
     assert [path.parent.name for path in set_aside(a)] == ["etcd"] and not set_aside(primary)
     assert list(b.folder.glob(ASIDE + "/*/base")) or "its room was needed" in b.log()
+
+
+def test_primary_replaces_its_etcd_and_stays_primary(cluster):
+    primary, writer = cluster.primary(), cluster.writer()
+    started = primary.sql("SELECT pg_postmaster_start_time()")
+    etcd = primary.exec("supervisorctl", "pid", "etcd").stdout.strip()
+    primary.exec("sh", "-c", f"kill -KILL {etcd}; head -c 32768 /dev/urandom > /var/lib/etcd/data/member/snap/db")
+    wait_for_problem(cluster.standbys()[0], f"etcd on {primary} has damaged data")
+    wait_for_repair(cluster, writer, primary)
+    assert primary.is_primary() and primary.sql("SELECT pg_postmaster_start_time()") == started
 
 
 def test_former_primary_is_repaired_on_a_disk_without_room_for_two_copies(make_cluster):

@@ -160,6 +160,10 @@ class Diagnosis final : public Service {
     if (std::string* problem = find_where(status.problems, is_vague); problem != nullptr && said.contains("start"))
       problem->insert(vague.size(), ": " + text_at(said, "start") + ", and reports no error");
     const bool self = row.node == status.self;  // the agent tells of its own files and its own repair
+    // The identifier in a damaged control file is not that of another database.
+    if (self && text_at(said, "PostgreSQL").find("pg_control") != std::string::npos)
+      std::erase_if(status.problems,
+                    [](const std::string& problem) { return problem.starts_with("the PostgreSQL data here has the system"); });
     for (const char* program : {"fluxpgd", "etcd", "PostgreSQL"}) {
       if (said.contains(program) && !(self && std::string_view(program) == "fluxpgd"))
         status.problems.push_back(std::string(program) + " on " + row.name + " " + text_at(said, program));
