@@ -22,11 +22,12 @@ def test_status_names_lag_settings_and_a_clone(cluster):
     observer, other = cluster.standbys()
     wait_until("measuring writes no WAL", lambda: wal_rests(primary, 6))
 
-    other.sql("SELECT pg_wal_replay_pause()")
+    replay = other.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'")
+    other.exec("sh", "-c", f"kill -STOP {replay}")
     primary.sql("CREATE TABLE t (n bigint)")
     wait_until("the lag grows", lambda: (lag(observer, other) or 0) > 2)
-    print(observer.ctl("status").stdout)
-    other.sql("SELECT pg_wal_replay_resume()")
+    wait_for_problem(observer, f"stopped the startup process {replay} on {other}")
+    other.exec("sh", "-c", f"kill -CONT {replay}")
     wait_until("the lag is gone", lambda: lag(observer, other) == 0)
 
     alter_system(primary, "SET synchronous_standby_names = ''")
@@ -53,7 +54,7 @@ def test_idle_primary_with_frozen_processes_is_replaced(cluster, processes, caus
     old, others = cluster.primary(), cluster.standbys()
     old.exec("sh", "-c", f"kill -STOP {processes}")
     new = cluster.primary(others)
-    new.sql("CREATE TABLE t (n bigint)")
+    new.sql("CREATE TABLE later (n bigint)")
     assert f"The primary is sick: {cause}" in new.log()
 
 
