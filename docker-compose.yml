@@ -15,7 +15,7 @@ x-node: &node
   labels: *labels
   env_file: .env
   restart: unless-stopped
-  stop_grace_period: 100s  # fluxpgd 10 + Patroni 70 + etcd 15 (docker/image/supervisord.conf)
+  stop_grace_period: 100s  # fluxpgd 10 + Patroni 70 + etcd 2 (docker/image/supervisord.conf)
   depends_on: [mock-flux-api]
   logging: &logging
     driver: json-file

@@ -16,6 +16,7 @@ local servers = {} -- by backend and name
 local names = {} -- of the nodes' servers, `own` first
 local route = nil -- of fluxpgd
 local checking = true
+local unchecked = {} -- the servers whose checks are off
 local chosen = {} -- the name of a server, by role
 local chosen_at = 0
 local deposed = {} -- former primaries that may still have sessions: since when
@@ -67,14 +68,16 @@ local function checked_reader()
 end
 
 -- Each check costs both sides a TLS handshake, so they only run while they are needed.
+-- An unused server is left alone: if its checks were off when it leaves maintenance, HAProxy would never run them again.
 local function set_checking(wanted)
-  if wanted == checking then return end
   checking = wanted
-  for _, server in pairs(servers.is_primary) do
-    if wanted then
+  for name, server in pairs(servers.is_primary) do
+    if wanted and unchecked[name] then
+      unchecked[name] = nil
       server:check_force_down()
       server:check_enable()
-    else
+    elseif not wanted and not unchecked[name] and server:get_addr():match("^[1-9]") and server:get_stats().status ~= "MAINT" then
+      unchecked[name] = true
       server:check_disable()
     end
   end
@@ -97,9 +100,10 @@ local function give(role, name)
 end
 
 local function end_old_sessions()
-  if route and route.mode == "hold" then return end
   for name, moment in pairs(deposed) do
-    if since(moment) >= (chosen.primary and CONNECTING or WITHOUT_PRIMARY) then
+    if route and route.mode == "hold" then
+      deposed[name] = now()
+    elseif since(moment) >= (chosen.primary and CONNECTING or WITHOUT_PRIMARY) then
       deposed[name] = nil
       servers.primary[name]:shut_sess()
       if servers.pooled then servers.pooled[name]:shut_sess() end

@@ -89,7 +89,7 @@ def pgbench(nodes, port, clients, *options):
         for number, (node, log) in enumerate(zip(nodes, logs)):
             with log.open("w") as output:
                 command = ["pgbench", "-n", "-Mprepared", "-T3600", "-P1", f"-f{script}", f"-h{node.address}", f"-p{port}",
-                           f"-c{(clients + number) // len(nodes)}", *options]
+                           f"-c{(clients + number) // len(nodes)}", f"-j{clients}", *options]  # a thread blocks while it prepares
                 processes.append(subprocess.Popen(command, env=APP_ENVIRONMENT, stdout=output, stderr=output))
         wait_until("pgbench runs", lambda: all(re.search("progress|error", log.read_text()) for log in logs), step=0.1, quiet=True)
         yield errors

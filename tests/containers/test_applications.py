@@ -140,6 +140,18 @@ def test_long_transaction_does_not_block_a_switchover(cluster):
     assert node.sql("SELECT count(*) FROM t WHERE n = -1", port=6432, **APP) == 0
 
 
+@pytest.mark.parametrize("how", ["switchover", "kill"])
+def test_blocked_replay_does_not_block_a_promotion(cluster, how):
+    old, standbys = cluster.primary(), cluster.standbys()
+    with contextlib.ExitStack() as readers:
+        for node in standbys:
+            readers.enter_context(node.connect(**APP)).sql("BEGIN; TABLE t LIMIT 1")
+        old.sql(f"ALTER TABLE t ADD {how} int", **APP)
+        with steady(Steady(standbys[0], 6432)) as (client,):
+            old.kill() if how == "kill" else old.exec("fluxpgctl", "switchover")
+    assert len(client.errors) <= (how == "kill")
+
+
 def test_restart_costs_no_error(cluster):
     before = [node.sql(STARTED) for node in cluster.nodes]
     with undisturbed(cluster, cluster.nodes):

@@ -112,14 +112,14 @@ TEST(Pools, OfAllNodesFitIntoMaxConnections) {
       const std::uint64_t budget = pool_budget(most, nodes);
       EXPECT_LE(budget * nodes, most - 10);
       for (std::size_t pools = 1; pools < budget; pools *= 2)
-        EXPECT_LT(pool_limits(budget, std::vector<std::uint64_t>(pools, 1), false)["default_pool_size"] * pools, budget);
+        EXPECT_LT(pool_limits(budget, std::vector<std::uint64_t>(pools, 3), false)["default_pool_size"] * pools, budget);
     }
   }
 }
 
 TEST(Pools, GiveSessionsBackWhenCrowdedOrHeld) {
-  EXPECT_EQ(pool_limits(80, {26, 1}, false)["server_lifetime"], 3600U);
-  EXPECT_EQ(pool_limits(80, {26, 1, 1, 1}, false)["server_lifetime"], 1U);
+  EXPECT_EQ(pool_limits(80, {39, 1}, false)["server_lifetime"], 3600U);
+  EXPECT_EQ(pool_limits(80, {39, 20, 1}, false)["server_lifetime"], 1U);
   EXPECT_EQ(pool_limits(3, {1, 1, 1}, false)["server_lifetime"], 1U);
   EXPECT_EQ(pool_limits(80, {26, 1}, true)["server_lifetime"], 0U);
 }
@@ -157,7 +157,9 @@ TEST(Changes, NextPrimaryConfirmsCommitsAndLagsLeast) {
   EXPECT_EQ(next_primary(members("quorum"), status, "a"), "a");
   EXPECT_EQ(next_primary(members("async"), status, "b"), "");
   EXPECT_EQ(next_primary(members("async", false), status, "b"), "b");
-  status.members[0].vitals = behind(60);
+  status.members[0].vitals = behind(60, 900);
+  EXPECT_EQ(next_primary(members("quorum"), status, "a"), "a");
+  status.members[0].vitals = behind(60, 1 << 30);
   status.members[1].gossip = gossip::State::kDead;
   EXPECT_EQ(next_primary(members("quorum"), status, ""), "");
 }

@@ -10,7 +10,9 @@ namespace fluxpg::runtime {
 
 namespace {
 
-constexpr Duration kLagOfNextPrimary = seconds(5);  // clients wait while it replays the rest
+// Clients wait while the next primary replays the rest. A standby that a long read holds up is late, but may have little to replay.
+constexpr Duration kLagOfNextPrimary = seconds(5);
+constexpr std::uint64_t kReplayedAtOnce = 64 << 20;
 
 nlohmann::json list_at(const nlohmann::json& object, const char* key) {
   return object.contains(key) && object[key].is_array() ? object[key] : nlohmann::json::array();
@@ -49,9 +51,10 @@ std::string next_primary(const std::vector<PatroniMember>& members, const superv
   for (const PatroniMember& member : members) {
     if (member.leads || !member.ready || !member.may_lead || !member.may_confirm || (!wanted.empty() && member.name != wanted)) continue;
     for (const supervisor::MemberRow& row : status.members) {
-      if (row.name != member.name || row.gossip != gossip::State::kAlive || lags_behind(row.vitals, kLagOfNextPrimary)) continue;
+      if (row.name != member.name || row.gossip != gossip::State::kAlive) continue;
       if (row.vitals && !row.vitals->answers) continue;
       const std::uint64_t lag = row.vitals ? row.vitals->lag_bytes.value_or(kUnknownLag - 1) : kUnknownLag;
+      if (lags_behind(row.vitals, kLagOfNextPrimary) && lag > kReplayedAtOnce) continue;
       if (best.empty() || lag < least) best = member.name, least = lag;
     }
   }

@@ -86,11 +86,16 @@ std::uint64_t pool_budget(std::uint64_t max_connections, std::uint64_t nodes) {
 }
 
 std::map<std::string, std::uint64_t> pool_limits(std::uint64_t budget, const std::vector<std::uint64_t>& sessions, bool drain) {
-  // An application has two pools, because logins use one of `postgres`. One more share stays free for a new pool and for cancelling.
-  const std::uint64_t shares = std::max<std::uint64_t>(sessions.size(), 2) + 1;
-  const std::uint64_t size = std::max<std::uint64_t>(budget / shares, 1);
+  constexpr std::uint64_t kQuiet = 2;  // sessions of a pool that needs no full share, such as the one for logins
+  std::uint64_t all = 0, of_quiet = 0, busy = 0;
+  for (const std::uint64_t open : sessions) {
+    all += open;
+    open > kQuiet ? ++busy : of_quiet += open;
+  }
+  // One share stays free for a pool that begins or grows, and for cancelling.
+  const std::uint64_t size = std::max<std::uint64_t>((budget - std::min(of_quiet, budget)) / (std::max<std::uint64_t>(busy, 1) + 1), 1);
   // A busy session is never idle, so only the end of its lifetime makes room.
-  const bool crowded = shares > budget || std::ranges::any_of(sessions, [size](std::uint64_t open) { return open > size + 1; });
+  const bool crowded = all >= budget || std::ranges::any_of(sessions, [size](std::uint64_t open) { return open > size + kQuiet; });
   const std::uint64_t lifetime = crowded ? 1 : 3600;
   return {{"default_pool_size", size}, {"server_lifetime", drain ? 0 : lifetime}};
 }

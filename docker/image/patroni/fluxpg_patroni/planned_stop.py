@@ -2,7 +2,9 @@
 import contextlib
 import os
 import socket
+import threading
 import time
+from typing import Callable
 
 HOLD_SOCKET = "/run/fluxpg-pool/hold"
 HOLD_SECONDS = 6  # fluxpgd gives transactions 5 s
@@ -16,8 +18,18 @@ def hold_clients() -> None:
         daemon.recv(1)
 
 
-def let_standbys_catch_up(data_dir: str) -> None:
-    """Waits a second at most. The postmaster ends only after its standbys have confirmed all WAL."""
+def postmaster_ends(data_dir: str) -> bool:
+    """Waits a second at most. The postmaster ends only after its connected standbys have confirmed all WAL."""
     end = time.monotonic() + 1
-    while time.monotonic() < end and os.path.exists(os.path.join(data_dir, "postmaster.pid")):
+    while os.path.exists(os.path.join(data_dir, "postmaster.pid")):
+        if time.monotonic() > end:
+            return False
         time.sleep(0.01)
+    return True
+
+
+def try_briefly(write: Callable[[], object]) -> None:
+    """For a last write to etcd, which has no majority if all nodes stop."""
+    thread = threading.Thread(target=write, daemon=True)
+    thread.start()
+    thread.join(1)
