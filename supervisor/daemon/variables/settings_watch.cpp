@@ -10,12 +10,15 @@ namespace fluxpg::runtime::variables {
 
 namespace {
 
-constexpr Duration kWatchEvery = seconds(30);
+constexpr Duration kWatchEvery = seconds(15);
 constexpr Duration kWatchWhileChanging = seconds(3);
 constexpr Duration kSettlesWithin = seconds(30);
 constexpr Duration kAllNoticeWithin = seconds(10);  // two loops of Patroni
 constexpr int kMostRestarts = 3;
-constexpr const char* kInFiles = "SELECT DISTINCT ON (1) lower(name), setting, sourcefile FROM pg_file_settings ORDER BY 1, seqno DESC";
+// Each look would otherwise log the optional files that are missing.
+constexpr const char* kInFiles =
+    "SET log_min_messages = fatal; "
+    "SELECT DISTINCT ON (1) lower(name), setting, sourcefile FROM pg_file_settings ORDER BY 1, seqno DESC";
 
 std::string names_path(const Settings& settings) { return settings.data_dir + "/settings-names"; }
 
@@ -72,8 +75,8 @@ void SettingsWatch::look(const Census& census, const supervisor::NodeStatus& sta
   settled_ = agreed_.holds_for(agreed, now, kSettlesWithin);
   if (restarting_) follow_restart("--progress");
   if (restart_due_.holds_for(agreed && census.self.is_primary() && !pending_.empty() && !restarting_, now, kAllNoticeWithin)) restart();
-  if (now < next_read_ || session_.busy()) return;
-  next_read_ = now + (settled_ && pending_.empty() && overridden_.empty() ? kWatchEvery : kWatchWhileChanging);
+  if (!agreed || now < next_read_ || session_.busy()) return;
+  next_read_ = now + (settled_ && pending_.empty() ? kWatchEvery : kWatchWhileChanging);
   read();
 }
 
