@@ -20,13 +20,14 @@ def forward(source, target, delay):
 
 
 @contextlib.contextmanager
-def relay(here, there, port, delays):
-    """`delays` are the seconds to `there`, and back."""
+def relay(here, there, port, wait, delay):
+    """A connection takes `wait` seconds to open, and data takes `delay` in each direction."""
     class Handler(socketserver.BaseRequestHandler):
         def handle(self):
+            time.sleep(wait)
             with socket.create_connection((there, port), 30) as upstream:
-                threading.Thread(target=forward, args=(self.request, upstream, delays[0]), daemon=True).start()
-                forward(upstream, self.request, delays[1])
+                threading.Thread(target=forward, args=(self.request, upstream, delay), daemon=True).start()
+                forward(upstream, self.request, delay)
 
     with socketserver.ThreadingTCPServer((here, port), Handler) as server:
         server.daemon_threads = True
@@ -44,7 +45,7 @@ def test_app_of_one_instance_answers_from_afar(make_cluster):
     cluster.start()
     node, near = cluster.wait_healthy(), cluster.gateway
     http(cluster.api + "/_mock/state", "PUT", {"apps": {"shop": {"instances": 1, "rows": [{"ip": near}]}}})
-    with relay(near, f"{cluster.subnet}.2", 16127, (3, 0)), relay(near, node.address, 7946, (0.15, 0.15)):
+    with relay(near, f"{cluster.subnet}.2", 16127, 3, 0), relay(near, node.address, 7946, 0.3, 0.15):
         answer = node.exec("env", f"FLUX_API_URL=http://{near}:16127", "fluxpgctl", "--app", "shop", "--json", "status", check=False)
     assert answer.stdout, answer.stderr
     assert json.loads(answer.stdout)["commits"] == "single_node"

@@ -6,7 +6,9 @@ lasts: 30m
 seeds: 8
 faults:
   - {at: 10s, fault: disk-lost, on: node-2, for: 20s}
-  - {at: 31s, fault: etcd-applies-late, on: node-2, for: 10m}
+  - {name: late, at: 31s, fault: etcd-applies-late, on: node-2, for: 10m}
+  # Meanwhile node-2 catches up, and its daemon notes that.
+  - {after: late, when: {member: node-2}, fault: daemon-hangs, on: [node-0, node-1], for: 40s}
   - {name: promoted, when: promote_called, delay: 15ms, fault: host-vanishes, on: node-2, for: 2m}
   - {after: promoted, at: 5s, fault: disk-lost, on: [node-0, node-1], for: 20s}
   - {after: promoted, at: 5m, fault: recover, on: node-2, to: [node-0, node-1]}
