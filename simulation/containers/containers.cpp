@@ -115,7 +115,7 @@ void Containers::create(std::size_t node) {
     append(command, {"--network", sandbox_.network(), "--ip", machine.address()});
   }
   for (const std::string& each : variables(node)) append(command, {"-e", each});
-  append(command, {options_.image, "sh", "-c", (options_.hosts.flux ? Router::wait_for_link() + "; " : "") + kStart});
+  append(command, {options_.image, "sh", "-c", "trap exit TERM; " + (options_.hosts.flux ? Router::wait_for_link() + "; " : "") + kStart});
   must_run(command);
   hosts_[node].made = true;
   ++hosts_[node].containers;

@@ -15,6 +15,7 @@ namespace fluxpg::harness {
 namespace {
 constexpr Duration kBetweenLooks = milliseconds(250);
 constexpr Duration kConfirmationHolds = seconds(2);
+constexpr int kLooksPerPatroni = 3;   // its answers cost so much that they would lengthen the outage
 constexpr int kLateAnswers = 3;       // a single late answer only means a busy machine
 constexpr int kAnswersWithoutIt = 3;  // a single answer may be slightly older than the one before
 
@@ -47,7 +48,8 @@ void Observer::watch(std::size_t node) {
   std::unique_ptr<http::Client> client;
   LogPosition log;
   int unanswered_by_etcd = 0, unanswered_by_patroni = 0;
-  while (!ended_) {
+  std::optional<PatroniAnswer> patroni;
+  for (int look = 0; !ended_; ++look) {
     const pid_t init = machines_[node].init;
     NodeView seen;
     seen.init = init;
@@ -67,7 +69,10 @@ void Observer::watch(std::size_t node) {
     }
     if (seen.container) {
       seen.etcd = ask_etcd(*client, kApp);
-      seen.postgres = ask_patroni(*client);
+      if (look % kLooksPerPatroni == 0 || (unanswered_by_patroni > 0 && unanswered_by_patroni < kLateAnswers))
+        patroni = ask_patroni(*client);
+      if (!seen.postgres_runs) patroni.reset();
+      seen.postgres = patroni;
       seen.says = ask_daemon(inside);
       read_log(inside, log);
     }

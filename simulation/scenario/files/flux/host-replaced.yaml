@@ -1,5 +1,4 @@
-# The primary's host deletes the app, and Flux starts it on another one. That node gets the vote and
-# a copy.
+# The primary's host dies, and Flux starts the app on another one. That node gets the vote and a copy.
 runs: [real]
 hosts: flux
 quick: true
@@ -7,7 +6,7 @@ spares: 1
 lasts: 150s
 let: {old: primary}
 faults:
-  - {name: gone, at: 1s, fault: app-wiped, on: old}
+  - {name: gone, at: 1s, fault: host-vanishes, on: old}
   - {after: gone, fault: row-removed, on: old}
   - {after: gone, fault: node-starts, on: node-3}
 expect:
