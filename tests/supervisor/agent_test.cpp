@@ -109,7 +109,7 @@ TEST(Announcement, RecoveredClusterIsAnnouncedAfterItsKeysAreWritten) {
   EXPECT_EQ(announced(runs, persistent).cluster, kCluster);
   EXPECT_EQ(announced(runs, persistent).member, MemberId{1});
   persistent.life = life::Restoring{member_of(), {{}, "token"}};
-  EXPECT_EQ(announced(runs, persistent).cluster, kCluster) << "the restore has not finished";
+  EXPECT_EQ(announced(runs, persistent).cluster, ClusterId{}) << "voters that return must learn of the recovery";
 }
 
 // Otherwise it could not be recovered if the majority was lost soon after it had joined.
