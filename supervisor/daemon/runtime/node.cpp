@@ -11,6 +11,7 @@
 #include "supervisor/daemon/platform/disk.hpp"
 #include "supervisor/daemon/platform/state_file.hpp"
 #include "supervisor/daemon/processes/patroni_answer.hpp"
+#include "supervisor/daemon/status/status_answers.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
 
 namespace fluxpg::runtime {
