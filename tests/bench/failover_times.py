@@ -94,7 +94,8 @@ def main():
                      title=title, through_5433=proxied, parts=parts, failed_rounds=failed)
         cells = [title, f"{len(rounds)}" + (f", {failed} FAILED" if failed else ""),
                  *(f"{time} s" for time in (median(direct), direct[-1], GOALS[row], median(proxied))),
-                 f"{median(expiry)} s (of {len(expiry)})" if expiry else "", ", ".join(f"{name} {time:.1f}" for name, time in parts.items())]
+                 f"{median(expiry)} s (of {len(expiry)})" if expiry else "",
+                 ", ".join(f"{name} {time:.1f}" for name, time in parts.items())]
         table.append("| " + " | ".join(cells) + " |")
     print("", *table, sep="\n")
     return code
