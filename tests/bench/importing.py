@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """Measures IMPORT_FROM beside `pg_dump | pg_restore` into the same three nodes, and compares the contents of both with the source.
 
-The import counts from the start of initdb until both standbys stream and the application can log in.
+The import counts from the start of initdb until both standbys stream and the application can log in. An empty cluster needs some of
+that time too, and the pipe could begin only afterwards. So the result is the difference; `whole` and `empty` are in the file as well.
 """
 import argparse
 import contextlib
@@ -28,14 +29,14 @@ def kill_half_way(node, megabytes):
     node.start()
 
 
-def timed_import(cluster, source, options):
+def timed_start(cluster, url=None, kill_within_megabytes=0):
     for node in cluster.nodes:
-        node.env["IMPORT_FROM"] = source.url()
+        node.env["IMPORT_FROM"] = url
     cluster.start()
-    first, *_ = wait_until("the import begins", lambda: [n for n in cluster.nodes if (n.folder / "postgres/.new").exists()], step=0.05)
+    first, *_ = wait_until("initdb begins", lambda: [n for n in cluster.nodes if (n.folder / "postgres/.new").exists()], step=0.05)
     began = time.monotonic()
-    if options.kill:
-        kill_half_way(first, options.megabytes)
+    if kill_within_megabytes:
+        kill_half_way(first, kill_within_megabytes)
     primary, *_ = wait_until("there is a primary", lambda: [node for node in cluster.nodes if node.is_primary()], HOURS, step=0.5)
     wait_until("the application logs in", lambda: primary.sql("SELECT true", **AS_APP), step=0.5)
     usable = time.monotonic() - began
@@ -53,21 +54,29 @@ def timed_pipe(primary, source):
     return time.monotonic() - began
 
 
-def one_run(image, options):
+@contextlib.contextmanager
+def three_nodes(image):
     with contextlib.closing(Cluster(image, env=APP)) as cluster:
         cluster.open()
         cluster.list([cluster.add() for _ in range(3)])
+        yield cluster
+
+
+def one_run(image, options):
+    with three_nodes(image) as cluster:
+        _, empty = timed_start(cluster)
+    with three_nodes(image) as cluster:
         with source_beside(cluster, options.megabytes) as source:
             expected = contents(source.connect())
             source.sql("CHECKPOINT")
             run("sync", "--file-system", "/var/tmp")
-            usable, ours = timed_import(cluster, source, options)
+            usable, whole = timed_start(cluster, source.url(), options.megabytes if options.kill else 0)
             primary = cluster.wait_healthy()
             assert contents(primary.connect(**AS_APP)) == expected
             pipe = timed_pipe(primary, source)
             assert contents(primary.connect(dbname="piped")) == expected
-            return {"ours": ours, "first_login": usable, "pipe": pipe, "source": source.sql("SHOW server_version"),
-                    "bytes": source.sql("SELECT pg_database_size('shop')")}
+            return {"ours": whole - empty, "whole": whole, "empty": empty, "first_login": usable, "pipe": pipe,
+                    "source": source.sql("SHOW server_version"), "bytes": source.sql("SELECT pg_database_size('shop')")}
 
 
 def main():

@@ -10,6 +10,11 @@ pytestmark = pytest.mark.slow
 
 LOGICAL = {"POSTGRES_SETTINGS": "wal_level=logical"}
 MAKE_SLOT = "SELECT pg_create_logical_replication_slot('cdc', 'test_decoding', failover => true)"
+READ_WITHOUT_CONFIRMING = """
+import sys, psycopg2.extras
+cursor = psycopg2.connect(sys.argv[1], connection_factory=psycopg2.extras.LogicalReplicationConnection).cursor()
+cursor.start_replication("cdc")
+cursor.consume_stream(print)"""
 
 
 def wait_for_copies(cluster):
@@ -61,6 +66,20 @@ def test_consumer_misses_no_acknowledged_row(make_cluster):
     wait_for_copies(cluster)
     cluster.standbys()[0].kill()
     wait_for_all_rows()
+
+
+def test_consumer_that_confirms_nothing_blocks_no_switchover(make_cluster):
+    cluster = make_cluster(env=LOGICAL)
+    primary = cluster.wait_healthy()
+    primary.sql(MAKE_SLOT)
+    login = f"host={primary.address} user=postgres password={primary.env['POSTGRES_SUPERUSER_PASSWORD']}"
+    cluster.run_beside(3, "python3", "-c", READ_WITHOUT_CONFIRMING, login)
+    wait_until("it reads", lambda: primary.sql("SELECT active FROM pg_replication_slots WHERE slot_name = 'cdc'"))
+    primary.sql("CREATE TABLE t AS SELECT generate_series(1, 3)")
+    wait_for_copies(cluster)
+    new = cluster.switch_over()
+    assert new.sql("SELECT count(*) FROM pg_logical_slot_peek_changes('cdc', NULL, NULL) WHERE data ~ 'INSERT'") == 3
+    wait_for_copies(cluster)
 
 
 def test_abandoned_slot_is_given_up(make_cluster):

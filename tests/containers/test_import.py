@@ -65,7 +65,8 @@ def test_bad_source_is_named_and_a_corrected_one_is_imported_once(make_cluster):
             file.truncate(2 << 30)
         for url, sentence in ((source.url().replace(source.host, f"{cluster.subnet}.2"), "Connection refused"),
                               (source.url(PASSWORD + "x"), "password authentication failed"),
-                              (source.url(database="rare"), "lacks (unheard_of)"), (source.url(database="large"), "too large for the disk")):
+                              (source.url(database="rare"), "lacks (unheard_of)"),
+                              (source.url(database="large"), "too large for the disk")):
             node.replace(env={"IMPORT_FROM": url})
             wait_for_sentence(node, sentence)
             assert not re.search("s0urce|w:rd", json.dumps(node.status()) + node.log() + node.log("patroni"))
@@ -82,7 +83,8 @@ def test_bad_source_is_named_and_a_corrected_one_is_imported_once(make_cluster):
 def test_habits_of_the_official_image(make_cluster):
     login = {"dbname": "host=a 'b\" é", "user": "-O'Neil \"$x\" \\", "password": "md5" + "0123456789abcdef" * 2}
     cluster = make_cluster(start=False, env={"POSTGRES_DB": login["dbname"], "POSTGRES_USER": login["user"],
-                                             "POSTGRES_PASSWORD": login["password"], "POSTGRES_INITDB_ARGS": "--locale=en_US.utf8 -T german"})
+                                             "POSTGRES_PASSWORD": login["password"],
+                                             "POSTGRES_INITDB_ARGS": "--locale=en_US.utf8 -T german"})
     first, second, third = cluster.nodes
     first.env["PGDATA"] = f"{PGDATA}/pgdata"
     for node in cluster.nodes:

@@ -62,10 +62,11 @@ class Transfer:
     def copy(self, address: Address, report: Report) -> None:
         server = self.server
         target = {"PGHOST": str(FOLDER), "PGUSER": self.owner, "PGDATABASE": self.database}
+        # Rows need no WAL if they arrive in the transaction that made their table. A single transaction could run out of locks.
         with (server.child("pg_dump", "--format=custom", "--compress=0", "--no-password", "--lock-wait-timeout=60000", *LEFT_OUT,
                            f"--dbname={address.url}", env={"PGPASSWORD": address.password}, stdout=subprocess.PIPE) as dump,
-              server.child("pg_restore", "--exit-on-error", "--no-owner", *LEFT_OUT, "--dbname=port=5432", env=target,
-                           stdin=dump.stdout) as restore):
+              server.child("pg_restore", "--exit-on-error", "--transaction-size=1000", "--no-owner", *LEFT_OUT, "--dbname=port=5432",
+                           env=target, stdin=dump.stdout) as restore):
             while restore.poll() is None:
                 report.progress = f"importing {address.place}: {megabytes(self._copied())} of about {megabytes(self.source.size)}"
                 with contextlib.suppress(subprocess.TimeoutExpired):

@@ -77,7 +77,7 @@ class FailoverSlots:
         # PostgreSQL's worker would sleep for up to 30 s, and a failover repeats the changes since its last round.
         for pid, in self._rows(slot_copies.WORKER):
             with contextlib.suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGHUP)
+                os.kill(pid, signal.SIGUSR1)  # only wakes it
         login = self._postgresql.connection_pool.conn_kwargs
         for name, database, failover in self._rows("SELECT slot_name, database, failover FROM pg_replication_slots "
                                                    "WHERE slot_type = 'logical' AND NOT synced AND NOT active"):

@@ -24,9 +24,10 @@ XIDS = 1 << 32
 
 
 def _connect(login: dict[str, Any], **more: Any) -> Any:
-    connection = psycopg2.connect(**{"connect_timeout": 5, "tcp_user_timeout": 10000, "keepalives_idle": 5, **login, **more,
-                                     "options": "-c search_path=pg_catalog -c statement_timeout=5s -c idle_session_timeout=0 "
-                                                r"-c default_transaction_isolation=read\ committed"})
+    options = r"-c search_path=pg_catalog -c statement_timeout=5s -c idle_session_timeout=0 " \
+              r"-c default_transaction_isolation=read\ committed"
+    login = {"connect_timeout": 5, "tcp_user_timeout": 10000, "keepalives_idle": 5, **login, **more, "options": options}
+    connection = psycopg2.connect(**login)
     connection.autocommit = True
     return connection
 

@@ -59,6 +59,8 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
   RunPatroni wanted{
       patroni_hosts(observed), kept && view.database().empty() ? view.founded()->database->system_id : view.database(), by_name, {}};
   if (wanted.etcd_hosts.empty()) return;
+  // A new database must start with its settings, because the first set-up may need a library or wal_level.
+  if (!view.patroni_initialized() && !observed.settings && !observed.config.postgres_settings.empty()) return;
   const bool settings_work = observed.settings && observed.settings->error.empty();
   if (view.patroni_initialized()) wanted.parameters = wanted_.parameters;  // no longer used, and no reason to reload Patroni
   if (!view.patroni_initialized() && settings_work) wanted.parameters = observed.config.postgres_settings;
