@@ -1,4 +1,5 @@
 """A full disk refuses writes, and nothing else."""
+import errno
 import os
 import shutil
 
@@ -22,7 +23,10 @@ def leave_free(node, megabytes):
     """Fills the node's own disk at once, and returns the file that does it."""
     assert node.folder.is_mount()
     with open(node.folder / "junk", "ab") as junk:
-        os.posix_fallocate(junk.fileno(), junk.tell(), shutil.disk_usage(node.folder).free - megabytes * MB)
+        try:
+            os.posix_fallocate(junk.fileno(), junk.tell(), shutil.disk_usage(node.folder).free - megabytes * MB)
+        except OSError as error:  # the file's own metadata needs a block, too; ext4 keeps what it has allocated
+            assert error.errno == errno.ENOSPC
     return node.folder / "junk"
 
 
