@@ -7,7 +7,7 @@ import threading
 import time
 from typing import Any, Callable
 
-import psutil  # type: ignore[import-untyped,unused-ignore]
+import psutil
 
 logger = logging.getLogger(__name__)
 
@@ -80,11 +80,10 @@ def notice_crash(patroni: Any) -> None:
 
 def end_orphans(data_dir: str) -> None:
     """A busy session outlives its postmaster, and PostgreSQL does not start beside it."""
-    orphans = [process for process in psutil.process_iter(["name", "cwd"])
-               if process.info == {"name": "postgres", "cwd": os.path.realpath(data_dir)}]
-    for orphan in orphans:
+    for process in psutil.process_iter():
         with contextlib.suppress(psutil.Error):
-            orphan.kill()
+            if process.name() == "postgres" and process.cwd() == os.path.realpath(data_dir):
+                process.kill()
 
 
 def return_to_own_etcd(patroni: Any) -> None:

@@ -37,7 +37,7 @@ class Stopwatch:
                           for name, begin, end in zip(("election", "promotion", "follow"), times, times[1:])]
             self._ha.wakeup()
 
-    def _when(self, condition: Callable[[], bool]) -> float:
+    def _when(self, condition: Callable[[], object]) -> float:
         end = time.monotonic() + GIVE_UP
         while not condition():
             if time.monotonic() > end or not self._ha.is_leader():
