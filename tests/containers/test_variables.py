@@ -99,7 +99,7 @@ def test_changed_passwords_take_effect_and_replication_goes_on(make_cluster):
     cluster = make_cluster(env={"POSTGRES_USER": "app", "POSTGRES_PASSWORD": "old"})
     primary = cluster.wait_healthy()
     wait_until("the variables are recorded", lambda: primary.sql("SELECT count(*) FROM pg_roles WHERE rolname ~ '^fluxpg_last'") == 3)
-    writer, old_ca = cluster.writer(), primary.ctl("ca").stdout
+    writer, old_key = cluster.writer(), primary.exec("fluxpgctl", "reader-key").stdout.strip()
     new = {"POSTGRES_REPLICATION_PASSWORD": f"replicator{ODD}", "POSTGRES_PASSWORD": f"app²{ODD}"}
     first, second = cluster.standbys()
     for node in (first, primary):
@@ -109,8 +109,8 @@ def test_changed_passwords_take_effect_and_replication_goes_on(make_cluster):
     assert cluster.primary().sql("SELECT true", user="app", password="old")
     change(second, **new)
     wait_until("the new password works", lambda: first.sql("SELECT true", user="app", password=new["POSTGRES_PASSWORD"]))
-    wait_until("no node trusts the old secret", lambda: all(old_ca not in node.exec("fluxpgctl", "ca").stdout for node in cluster.nodes),
-               timeout=900, step=5)
+    wait_until("no node trusts the old secret",
+               lambda: all(old_key not in node.exec("fluxpgctl", "reader-key").stdout for node in cluster.nodes), timeout=900, step=5)
     cluster.wait_healthy()
     assert first.sql("SELECT true", user="rewind", password=new["POSTGRES_REPLICATION_PASSWORD"])
     newcomer = cluster.add(env=new)
