@@ -144,11 +144,12 @@ TEST_F(FiveNodes, DeadStandbyIsLeftOut) {
   EXPECT_EQ(replaced().promised_by, (std::vector<std::string>{"n1", "n2", "n4"}));
 }
 
-TEST_F(FiveNodes, LiveStandbyGetsTimeToPromise) {
+TEST_F(FiveNodes, LiveStandbyIsLeftOutOnlyIfPrimaryIsSick) {
   promises(4, leader_revision());
   core.hears(core.member_info(5));
-  run(seconds(2));
+  run(seconds(10));
   EXPECT_NE(leader_revision(), 0);
+  failover.handle(core.now, PrimarySick{node_id(3), "its disk hangs"});
   run(seconds(2));
   EXPECT_EQ(leader_revision(), 0);
 }

@@ -19,7 +19,7 @@ constexpr Duration kHurryLasts = seconds(10);
 constexpr Duration kRequestTakes = seconds(1);
 // etcd loses a write that it sends to a dead leader. A write that is only slow still arrives, and the next read shows it.
 constexpr Duration kPromiseAgain = milliseconds(200);
-// A live standby has this time to join the others. If it is left out, it may need a rewind.
+// A live standby has this time to join the others against a sick primary. If it is left out, it may need a rewind.
 constexpr Duration kLatePromise = seconds(2);
 // The next standby hands over after this time, if the one before it died.
 constexpr Duration kNextInRank = seconds(1);
@@ -247,7 +247,8 @@ void Failover::hand_over(const Now& now, const Observation& observed, Effects& o
       return;
     }
     const auto lives = [&observed](const std::string& standby) { return PrimaryWatch::is_heard(observed, standby); };
-    if (now.boot - agreed->since < kLatePromise && std::ranges::any_of(keys_.without_promise(), lives)) return;
+    // A live standby that does not call the primary dead may still hear it.
+    if ((sickness_.empty() || now.boot - agreed->since < kLatePromise) && std::ranges::any_of(keys_.without_promise(), lives)) return;
   } else if (now.boot - std::get<HandingOver>(phase_).since < kPatroniForgets) {
     return;
   }
