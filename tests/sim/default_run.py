@@ -10,7 +10,7 @@ import sys
 sim = sys.argv[1]
 done = subprocess.run([sim, "run", "--json"], capture_output=True, text=True)
 result = json.loads(done.stdout)
-undrawn = ("gossip-cut-off", "gossip-one-way-cut", "most-away-and-recovered")  # other tests use them
+undrawn = ("gossip-cut-off", "gossip-one-way-cut", "most-away-and-recovered", "others-wiped")  # other tests use them
 faults = [name for name, count in result["faults"].items() if count == 0 and name not in undrawn]
 assert done.returncode == 0 and result["seeds_with_violations"] == 0, [run for run in result["runs"] if run["violations"]]
 assert len(result["faults"]) >= 40 and not faults, f"never injected: {faults}"
