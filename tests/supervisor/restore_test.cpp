@@ -29,6 +29,7 @@ struct RestoreCommit : ::testing::Test {
     core.view = EtcdView("app", 200);
     core.read();
     restore.tick(core.now, core.observed(), core.out);
+    for (const Asked& read : core.asked()) restore.committed(core.observed(), core.etcd.answer(read.call), core.out);
     const auto asked = core.asked();
     for (const Asked& one : asked) restore.committed(core.observed(), core.etcd.answer(one.call), core.out);
     transactions = calls<etcd::Txn>(asked);
@@ -84,6 +85,16 @@ TEST_F(RestoreCommit, EveryLiveCopyMustVoteForNextPrimary) {
   }
   ASSERT_TRUE(commits());
   EXPECT_EQ(stored(record::patroni_sync_key("app")), R"({"leader":"lost-primary","quorum":1,"sync_standby":"n2,n4"})");
+}
+
+TEST_F(RestoreCommit, KeepsClaimedTimeline) {
+  core.etcd.put(record::patroni_sync_key("app"), R"({"leader":"n3","quorum":0,"sync_standby":"n2","timeline":13})");
+  gossip::NodeInfo info = core.member_info(2);
+  info.name = "n2";
+  info.system_id = "7";
+  core.hears(info);
+  ASSERT_TRUE(commits());
+  EXPECT_EQ(stored(record::patroni_sync_key("app")), R"({"leader":"lost-primary","quorum":0,"sync_standby":"n2","timeline":13})");
 }
 
 TEST_F(RestoreCommit, NoticeNamesBootstrapPlanOfOldCluster) {

@@ -5,6 +5,7 @@
 #include "base/guard.hpp"
 #include "supervisor/core/etcd/recovery/survivor_survey.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
+#include "supervisor/core/record/claimed_timeline.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
 
 namespace fluxpg::supervisor {
@@ -17,7 +18,7 @@ constexpr std::size_t kMostWrites = 120;  // etcd takes 128 in a transaction (ma
 
 // The old /sync names nodes that are lost, and Patroni would wait for their votes. Without the key, the first survivor whose Patroni
 // starts would win, although another one may have more commits. So the new key asks for the vote of every live copy.
-etcd::Write election_among_survivors(const Observation& observed) {
+etcd::Write election_among_survivors(const Observation& observed, const std::string& old_sync) {
   const auto is_copy = [&database = observed.view.database()](const std::string& system_id) {
     return !system_id.empty() && (database.empty() || system_id == database);
   };
@@ -29,7 +30,46 @@ etcd::Write election_among_survivors(const Observation& observed) {
   }
   const std::string key = record::patroni_sync_key(observed.config.app);
   if (names.empty() || !holds(Guard::kSurvivorsElect)) return etcd::Delete{key};
-  return etcd::Put{key, record::unanimous_sync({names.begin(), names.end()}), {}};
+  return etcd::Put{key, record::with_timeline_of(old_sync, record::unanimous_sync({names.begin(), names.end()})), {}};
+}
+
+// The restored keys still describe the old members. One transaction corrects them all, so no node reads a mixture.
+etcd::Txn corrections(const Observation& observed, const etcd::Header& own, const std::string& old_sync) {
+  const EtcdView& view = observed.view;
+  const RestoreOrder& order = *observed.state.restore_order();
+  const record::RecoveryNotice& given_up = order.given_up;
+  const std::string& app = observed.config.app;
+  const std::string peer_url = observed.peer_url(observed.gossip.self());
+  const record::Founded founded{order.token, own.cluster, 0, {{observed.self(), observed.config.name, peer_url}}, given_up.at_ms};
+  const record::Binding binding{own.member, observed.self(), observed.config.name, observed.config.address};
+  record::RecoveryNotice signed_word = given_up;
+  signed_word.successor = own.cluster;
+  signed_word.signature = observed.signing.sign(record::signed_bytes(signed_word));
+  etcd::Txn txn{
+      {{etcd::Compare::What::kCreateRevision, record::node_key(app, own.member), 0}},
+      {etcd::Put{record::founded_key(app), record::to_json(founded), {}},
+       etcd::Put{record::node_key(app, own.member), record::to_json(binding), {}},
+       etcd::Put{record::superseded_key(app, given_up.cluster), record::to_json(signed_word), {}}, etcd::Delete{record::remover_key(app)}}};
+  // An automatic recovery gives up no commit, so Patroni's usual election decides.
+  if (!given_up.automatic) txn.writes.push_back(election_among_survivors(observed, old_sync));
+  if (view.record() && view.record()->open()) {
+    record::Record closed = *view.record();
+    closed.outcome = record::Outcome::kVoid;
+    closed.detail = std::string("the cluster that decided it was ") + (given_up.automatic ? "lost" : "given up by an operator");
+    closed.closed_by = observed.self();
+    closed.closed_at_ms = given_up.at_ms;
+    closed.epoch = view.record_revision();
+    txn.writes.push_back(etcd::Put{record::record_key(app), record::to_json(closed), {}});
+    txn.writes.push_back(etcd::Put{record::history_key(app, closed.epoch), record::to_json(closed), {}});
+  } else if (!view.record() && view.record_revision()) {
+    txn.writes.push_back(etcd::Delete{record::record_key(app)});  // unreadable: it would hold up everything
+  }
+  // Old bindings come last, because they matter least: their members have no vote any more. This node's own binding exists already if an
+  // answer was lost. It must not appear twice, because etcd refuses a transaction that writes a key twice.
+  for (const auto& [member, old] : view.bindings()) {
+    if (member != own.member && txn.writes.size() < kMostWrites) txn.writes.push_back(etcd::Delete{record::node_key(app, member)});
+  }
+  return txn;
 }
 
 }  // namespace
@@ -97,54 +137,27 @@ bool Restore::take(const EtcdRestored& restored, const NodeState& state, Effects
   return true;
 }
 
-// The restored keys still describe the old members. One transaction corrects them all, so no node reads a mixture.
+// Reads /sync first. committed() sends the transaction.
 void Restore::commit(const Now& now, const Observation& observed, Effects& out) {
   const EtcdView& view = observed.view;
-  const RestoreOrder& order = *observed.state.restore_order();
-  const record::RecoveryNotice& given_up = order.given_up;
+  const record::RecoveryNotice& given_up = observed.state.restore_order()->given_up;
   if (now.boot < commit_at_ || !view.own_has_leader(now) || !view.list_is_current(now) || !view.keys_are_current(now)) return;
   const etcd::Header& own = view.own()->header;
   if (own.cluster == given_up.cluster || view.list().header.cluster != own.cluster || view.own()->leader != own.member) return;
-  const std::string& app = observed.config.app;
-  const std::string peer_url = observed.peer_url(observed.gossip.self());
-  const record::Founded founded{order.token, own.cluster, 0, {{observed.self(), observed.config.name, peer_url}}, unix_ms(now.wall)};
-  const record::Binding binding{own.member, observed.self(), observed.config.name, observed.config.address};
-  record::RecoveryNotice signed_word = given_up;
-  signed_word.successor = own.cluster;
-  signed_word.signature = observed.signing.sign(record::signed_bytes(signed_word));
-  etcd::Txn txn{
-      {{etcd::Compare::What::kCreateRevision, record::node_key(app, own.member), 0}},
-      {etcd::Put{record::founded_key(app), record::to_json(founded), {}},
-       etcd::Put{record::node_key(app, own.member), record::to_json(binding), {}},
-       etcd::Put{record::superseded_key(app, given_up.cluster), record::to_json(signed_word), {}}, etcd::Delete{record::remover_key(app)}}};
-  // An automatic recovery gives up no commit, so Patroni's usual election decides.
-  if (!given_up.automatic) txn.writes.push_back(election_among_survivors(observed));
-  if (view.record() && view.record()->open()) {
-    record::Record closed = *view.record();
-    closed.outcome = record::Outcome::kVoid;
-    closed.detail = std::string("the cluster that decided it was ") + (given_up.automatic ? "lost" : "given up by an operator");
-    closed.closed_by = observed.self();
-    closed.closed_at_ms = unix_ms(now.wall);
-    closed.epoch = view.record_revision();
-    txn.writes.push_back(etcd::Put{record::record_key(app), record::to_json(closed), {}});
-    txn.writes.push_back(etcd::Put{record::history_key(app, closed.epoch), record::to_json(closed), {}});
-  } else if (!view.record() && view.record_revision()) {
-    txn.writes.push_back(etcd::Delete{record::record_key(app)});  // unreadable: it would hold up everything
-  }
-  // Old bindings come last, because they matter least: their members have no vote any more. This node's own binding exists already if an
-  // answer was lost. It must not appear twice, because etcd refuses a transaction that writes a key twice.
-  for (const auto& [member, old] : view.bindings()) {
-    if (member != own.member && txn.writes.size() < kMostWrites) txn.writes.push_back(etcd::Delete{record::node_key(app, member)});
-  }
   commit_at_ = now.boot + kCommitEvery;
-  out.ask_own(RestoreCommit{}, std::move(txn), kCommitEvery);
+  out.ask_own(RestoreCommit{}, etcd::Range{record::patroni_sync_key(observed.config.app)}, kCommitEvery);
 }
 
 // The transaction counts as done also if etcd refused it. Only this node writes that key, so an earlier attempt whose answer was lost has
 // succeeded.
 bool Restore::committed(const Observation& observed, const etcd::Result& result, Effects& out) {
-  const auto* done = result ? std::get_if<etcd::TxnResult>(&*result) : nullptr;
-  if (!observed.state.is<life::Restored>() || done == nullptr) return false;
+  if (!observed.state.is<life::Restored>() || !result) return false;
+  if (const auto* sync = std::get_if<etcd::RangeResult>(&*result); sync != nullptr && observed.view.own()) {
+    const std::string old_sync = sync->kvs.empty() ? "" : sync->kvs.front().value;
+    out.ask_own(RestoreCommit{}, corrections(observed, observed.view.own()->header, old_sync), kCommitEvery);
+  }
+  const auto* done = std::get_if<etcd::TxnResult>(&*result);
+  if (done == nullptr) return false;
   if (observed.config.runs_patroni) out.push(StopPatroni{kAnotherCluster});  // before the state is saved: a crash in between repeats it
   out.become(commit_restore(observed.state, done->header.cluster, done->header.member));
   out.warn("recovered: this node is the only voter of a new cluster, the others can join it");
