@@ -31,7 +31,7 @@ TEST(BadBytes, ErrorsQuoteNoControlCharacters) {
   const test::Scratch scratch;
   scratch.write("fluxpg.yml", R"("a\nb\e": 1)");
   EXPECT_THAT(error_of(load_settings(scratch / "fluxpg.yml", [](const std::string&) { return std::nullopt; })), HasSubstr("a?b? ("));
-  EXPECT_THAT(error_of(postgres_settings("a='b\nc=d")), HasSubstr("\"a='b?c=d\" is not valid"));
+  EXPECT_THAT(error_of(postgres_settings("a='b\033c=d")), HasSubstr("\"a='b?c=d\" is not valid"));
   EXPECT_THAT(state_error("app", R"("caf\u00e9\n")"), HasSubstr("the app \"caf\xc3\xa9?\""));
 }
 

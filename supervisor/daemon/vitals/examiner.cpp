@@ -14,6 +14,8 @@ namespace {
 constexpr Duration kHeldUp = seconds(4);  // between two looks: the whole machine may have stood still
 // A login that is given up stays behind while it waits for a lock, and uses up a session.
 constexpr Duration kLoginDeadline = minutes(2);
+// After authentication_timeout, PostgreSQL closes the connection without an error.
+constexpr Duration kShortestLoginTimeout = seconds(1);
 // In looks. A new session is the most expensive check.
 constexpr std::uint64_t kPrimaryLoginEvery = 2;
 constexpr std::uint64_t kStandbyLoginEvery = 4;
@@ -81,9 +83,10 @@ void Examiner::follow_role(const supervisor::NodeStatus& status) {
 void Examiner::log_in() {
   if (newcomer_.busy()) return;
   findings_.login_waits.set(true, now());
-  newcomer_.run({"", {}, kLoginDeadline}, [this](const SqlResult& result) {
+  newcomer_.run({"", {}, kLoginDeadline}, [this, began = now()](const SqlResult& result) {
     newcomer_.close();
-    if (!result && result.error().kind == SqlError::Kind::kTimeout) return;
+    // One side has given up, so the wait goes on with the next login. A server that is down refuses that one at once.
+    if (!result && result.error().state.empty() && now() - began >= kShortestLoginTimeout) return;
     const Login login = result ? Login::kAccepted : login_from(result.error().state);
     if (std::exchange(findings_.login, login) != login) findings_.login_fails = {};
     findings_.login_fails.set(!result, now());
