@@ -1,2 +1,4 @@
 fluxpg_module(fluxpg_http client.cpp exchange.cpp)
 target_link_libraries(fluxpg_http PUBLIC fluxpg_base PRIVATE CURL::libcurl)
+fluxpg_module(fluxpg_http_server server.cpp)
+target_link_libraries(fluxpg_http_server PUBLIC fluxpg_base PRIVATE PkgConfig::httplib)
