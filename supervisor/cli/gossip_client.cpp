@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <random>
 #include <set>
+#include <utility>
 
 #include "gossip/wire/codec.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
@@ -16,15 +17,16 @@ namespace {
 constexpr int kRoundTrips = 12;  // a handshake takes six, and there may be a second secret to try
 constexpr Duration kLongestWait = seconds(15);
 constexpr int kTickMs = 5;  // checks this often, because ZeroMQ does not signal the progress of a connection attempt
+constexpr int kSettledTickMs = 100;
 constexpr std::size_t kMaxSockets = 4096;
+
+}  // namespace
 
 TimePoint boot_now() {
   timespec t{};
   ::clock_gettime(CLOCK_BOOTTIME, &t);
   return TimePoint(seconds(t.tv_sec) + Duration(t.tv_nsec));
 }
-
-}  // namespace
 
 GossipClient::GossipClient(std::vector<net::CurveKeys> keys, std::string app, Duration patience)
     : app_(std::move(app)), patience_(patience), context_(kMaxSockets), random_(std::random_device()()) {
@@ -34,64 +36,80 @@ GossipClient::GossipClient(std::vector<net::CurveKeys> keys, std::string app, Du
   config_.waiting_age = config_.connect_timeout = config_.handshake_timeout = 2 * kLongestWait;
 }
 
-GossipClient::Daemon& GossipClient::daemon(const Endpoint& at) {
-  auto& known = daemons_[at];
-  if (!known) known = std::make_unique<Daemon>(*this, at);
-  known->text.clear();
-  return *known;
+void GossipClient::send(const Endpoint& to, const runtime::StatusRequest& request) {
+  // A connection that broke while it was idle must not fail this request.
+  wait({});
+  progress_all();
+  auto& daemon = daemons_[to];
+  if (!daemon) daemon = std::make_unique<Daemon>(*this, to);
+  const Nonce question = random_.nonce();
+  daemon->open[question] = {request, boot_now(), ""};
+  daemon->peer.send(wire::encode(runtime::to_message(question, request)));
+}
+
+std::vector<Answer> GossipClient::collect(Duration at_most) {
+  const TimePoint until = boot_now() + at_most;
+  wait({});
+  for (progress_all(); ended_.empty() && boot_now() < until; progress_all()) wait(until - boot_now());
+  return std::exchange(ended_, {});
 }
 
 std::vector<Answer> GossipClient::ask(const std::vector<Endpoint>& daemons, const runtime::StatusRequest& request, std::size_t enough) {
-  const auto may_answer = [this, asked = boot_now()](const Endpoint& at) { return boot_now() - asked < patience(*daemons_.at(at)); };
-  const Nonce question = random_.nonce();
-  const std::string frame = wire::encode(runtime::to_message(question, request));
-  const std::set<Endpoint> each(daemons.begin(), daemons.end());  // a dead node and its replacement can have the same address
-  for (const Endpoint& at : each) daemon(at).peer.send(frame);
+  std::set<Endpoint> waiting(daemons.begin(), daemons.end());  // a dead node and its replacement can have the same address
+  for (const Endpoint& at : waiting) send(at, request);
 
   std::vector<Answer> answers, failures;
-  std::vector<Endpoint> waiting(each.begin(), each.end());
-  while (answers.size() < enough && std::ranges::any_of(waiting, may_answer)) {
-    std::erase_if(waiting, [&](const Endpoint& at) {
-      Answer answer{at, std::nullopt, ""};
-      if (!progress(*daemons_.at(at), question, answer)) return false;
-      if (!answer.reply) daemons_.erase(at);
+  do {
+    for (Answer& answer : collect(milliseconds(kTickMs))) {
+      waiting.erase(answer.from);
       (answer.reply ? answers : failures).push_back(std::move(answer));
-      return true;
-    });
-    wait();
-  }
+    }
+  } while (answers.size() < enough && !waiting.empty());
   for (const Endpoint& at : waiting) {
-    failures.push_back({at, std::nullopt, why_silent(*daemons_.at(at), at)});
+    failures.push_back({at, std::nullopt, why_silent(*daemons_.at(at), at), request});
     daemons_.erase(at);
   }
   answers.insert(answers.end(), failures.begin(), failures.end());
   return answers;
 }
 
-bool GossipClient::progress(Daemon& daemon, const Nonce& question, Answer& answer) {
+void GossipClient::progress_all() {
+  std::erase_if(daemons_, [this](const auto& entry) { return !progress(*entry.second, entry.first); });
+}
+
+bool GossipClient::progress(Daemon& daemon, const Endpoint& at) {
   const net::Peer::News news = daemon.peer.drive(boot_now());
-  const std::string where = to_text(answer.from);
   for (const auto& parts : news.messages) {
     const auto message = wire::decode(parts.front());
     const auto* line = message ? std::get_if<gossip::StatusLine>(&*message) : nullptr;
-    if (line == nullptr || line->question != question) continue;  // an answer to an earlier question
-    daemon.text += line->text;
-    if (line->following > 0) continue;
-    answer.reply = runtime::reply_from_line(daemon.text);
-    if (!answer.reply) answer.why = "The answer of " + where + " is cut off or not understood.";
-    return true;
+    if (line == nullptr || !daemon.open.contains(line->question)) continue;  // an answer to an earlier question
+    Question& question = daemon.open.at(line->question);
+    question.text += line->text;
+    question.heard = boot_now();
+    if (line->following > 0 && question.text.size() <= runtime::kMaxReplyBytes) continue;
+    Answer answer{at, runtime::reply_from_line(question.text), "", question.request};
+    if (!answer.reply) answer.why = "The answer of " + to_text(at) + " is cut off or not understood.";
+    ended_.push_back(std::move(answer));
+    daemon.open.erase(line->question);
   }
-  if (news.refused) {
-    answer.why = where + " refuses the connection: no fluxpgd runs there, or its gossip port has another number.";
-  } else if (daemon.counters.handshake_failed >= config_.keys.size() && config_.keys.front().reader_secret.empty()) {
-    answer.why = where + " does not accept this CLUSTER_READER_KEY: `fluxpgctl reader-key` on a node prints the present one.";
-  } else if (daemon.counters.handshake_failed >= config_.keys.size()) {
-    answer.why = where + " does not accept this secret for the app " + app_ +
-                 ": it is the nodes' CLUSTER_SECRET, or their POSTGRES_REPLICATION_PASSWORD if they have none.";
-  } else if (news.lost) {
-    answer.why = where + " closed the connection before it answered.";
+  const std::string why = fault(daemon, at, news);
+  if (why.empty()) return true;
+  for (const auto& [nonce, question] : daemon.open) ended_.push_back({at, std::nullopt, why, question.request});
+  return false;
+}
+
+std::string GossipClient::fault(const Daemon& daemon, const Endpoint& at, const net::Peer::News& news) const {
+  const std::string where = to_text(at);
+  if (news.refused) return where + " refuses the connection: no fluxpgd runs there, or its gossip port has another number.";
+  if (daemon.counters.handshake_failed >= config_.keys.size() && config_.keys.front().reader_secret.empty())
+    return where + " does not accept this CLUSTER_READER_KEY: `fluxpgctl reader-key` on a node prints the present one.";
+  if (daemon.counters.handshake_failed >= config_.keys.size()) {
+    return where + " does not accept this secret for the app " + app_ +
+           ": it is the nodes' CLUSTER_SECRET, or their POSTGRES_REPLICATION_PASSWORD if they have none.";
   }
-  return !answer.why.empty();
+  if (news.lost) return where + " closed the connection before it answered.";
+  const auto overdue = [&](const auto& entry) { return boot_now() - entry.second.heard >= patience(daemon); };
+  return std::ranges::any_of(daemon.open, overdue) ? why_silent(daemon, at) : "";
 }
 
 Duration GossipClient::patience(const Daemon& daemon) const {
@@ -104,10 +122,12 @@ std::string GossipClient::why_silent(const Daemon& daemon, const Endpoint& at) c
   return to_text(at) + " accepts the secret, but does not answer: its fluxpgd hangs, or its version is older than this program.";
 }
 
-void GossipClient::wait() const {
+void GossipClient::wait(Duration at_most) const {
   std::vector<const net::Socket*> sockets;
   for (const auto& [at, daemon] : daemons_) daemon->peer.add_sockets(sockets);
-  net::wait_for(sockets, kTickMs);
+  const bool settled = std::ranges::all_of(daemons_, [](const auto& entry) { return entry.second->peer.settled(); });
+  const std::int64_t left = std::chrono::ceil<milliseconds>(at_most).count();
+  net::wait_for(sockets, static_cast<int>(std::clamp<std::int64_t>(left, 0, settled ? kSettledTickMs : kTickMs)));
 }
 
 }  // namespace fluxpg::ctl

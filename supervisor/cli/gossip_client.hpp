@@ -20,11 +20,14 @@ struct Answer {
   Endpoint from;
   std::optional<runtime::StatusReply> reply;
   std::string why;
+  runtime::StatusRequest request = {};  // what was asked
 };
 
 // With a silent node, fluxpgctl must end within 2 s, and deriving the keys takes a part of that.
 constexpr Duration kShortPatience = milliseconds(1500);
 constexpr Duration kPatienceOnFlux = seconds(5);  // its hosts are far away, and lose packets
+
+TimePoint boot_now();
 
 class GossipClient {
  public:
@@ -35,20 +38,31 @@ class GossipClient {
   // The result has the answers in the order of their arrival, then the failures.
   std::vector<Answer> ask(const std::vector<Endpoint>& daemons, const runtime::StatusRequest& request, std::size_t enough);
 
+  // Returns at once. collect() later returns one Answer for the request. Do not call ask() meanwhile.
+  void send(const Endpoint& to, const runtime::StatusRequest& request);
+  // Returns as soon as a request has been answered or has failed, at the latest after `at_most`.
+  std::vector<Answer> collect(Duration at_most);
+
  private:
-  // A connection, which stays open for the next request, and the received parts of the current answer.
+  struct Question {
+    runtime::StatusRequest request;
+    TimePoint heard;   // when it was sent, or when the last part of its answer arrived
+    std::string text;  // the parts so far
+  };
+  // A connection, which stays open for the next request, and its unanswered requests.
   struct Daemon {
     explicit Daemon(GossipClient& client, const Endpoint& at) : peer(client.context_, client.config_, counters, at) {}
     net::Counters counters;
     net::Peer peer;
-    std::string text;
+    std::map<Nonce, Question> open;
   };
-  Daemon& daemon(const Endpoint& at);
-  // True if the answer is complete, or the request has failed.
-  bool progress(Daemon& daemon, const Nonce& question, Answer& answer);
+  // Moves complete answers to `ended_`. False if the connection has failed, and with it all its requests.
+  bool progress(Daemon& daemon, const Endpoint& at);
+  void progress_all();
+  std::string fault(const Daemon& daemon, const Endpoint& at, const net::Peer::News& news) const;
   Duration patience(const Daemon& daemon) const;
   std::string why_silent(const Daemon& daemon, const Endpoint& at) const;
-  void wait() const;
+  void wait(Duration at_most) const;
 
   std::string app_;
   Duration patience_;
@@ -56,6 +70,7 @@ class GossipClient {
   net::Context context_;
   Random random_;
   std::map<Endpoint, std::unique_ptr<Daemon>> daemons_;
+  std::vector<Answer> ended_;
 };
 
 }  // namespace fluxpg::ctl

@@ -9,6 +9,7 @@
 #include <string>
 #include <vector>
 
+#include "supervisor/cli/all_nodes.hpp"
 #include "supervisor/cli/connection.hpp"
 #include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/terminal.hpp"
@@ -74,6 +75,7 @@ struct Options {
     if (!app.empty()) return app;
     return recover_app.empty() ? app_from_environment() : recover_app;
   }
+  Target target() const { return {is_remote() ? "" : socket, connect, app_name(), gossip_port}; }
 };
 
 void define_verbs(CLI::App& app, Options& o) {

@@ -1,0 +1,64 @@
+// Asks all daemons of a cluster at once. It finds the others from one, and goes on when any of them dies.
+#pragma once
+
+#include <future>
+#include <list>
+#include <memory>
+#include <set>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "supervisor/cli/remote.hpp"
+#include "supervisor/cli/roster.hpp"
+
+namespace fluxpg::ctl {
+
+// The cluster, as the command line names it.
+struct Target {
+  std::string socket;   // of the daemon on this machine; empty with --app or --connect
+  std::string connect;  // HOST[:PORT], or several with commas; empty: ask the Flux API
+  std::string app;
+  std::uint16_t gossip_port = 0;
+};
+
+struct NodeAnswer : Answer {
+  std::string name;  // of the node; its address if no daemon has told the name
+};
+
+// Only one thread may use it at a time.
+class AllNodes {
+ public:
+  // Finds the keys and the first addresses. On a node, a missing secret is no error: only that node's daemon answers then.
+  static Expected<std::unique_ptr<AllNodes>, Failure> open(const Target& target);
+
+  // Waits until each node has answered or failed, which takes seconds if one is silent. Returns one entry per node, sorted by name.
+  std::vector<NodeAnswer> ask(const runtime::StatusRequest& request);
+
+  // For programs that keep running, and must not wait for a silent node. send() skips a node that still owes an answer to the same verb.
+  // Send status_as_json() regularly, because its answers name new and removed nodes.
+  void send(const runtime::StatusRequest& request);
+  void send(const Endpoint& to, const runtime::StatusRequest& request);
+  // Returns as soon as there are answers or failures, at the latest after `at_most`.
+  std::vector<NodeAnswer> collect(Duration at_most);
+
+  const Roster& roster() const { return roster_; }
+
+ private:
+  using Seeds = Expected<std::vector<Endpoint>, Failure>;
+
+  explicit AllNodes(Target target) : target_(std::move(target)) {}
+  std::vector<Answer> receive(Duration at_most);
+  void renew_seeds();
+
+  Target target_;
+  Roster roster_;
+  std::unique_ptr<GossipClient> client_;
+  std::string no_keys_;                              // why the client cannot ask; empty: it can
+  std::set<std::pair<Endpoint, std::string>> owed_;  // with the verb
+  std::list<std::future<Answer>> local_;             // requests that do not use gossip
+  std::future<Seeds> lookup_;
+  TimePoint looked_up_ = boot_now();
+};
+
+}  // namespace fluxpg::ctl
