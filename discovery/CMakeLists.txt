@@ -1,4 +1,4 @@
-fluxpg_module(fluxpg_discovery types.cpp text.cpp document.cpp parse.cpp listing.cpp own_address.cpp schedule.cpp)
+fluxpg_module(fluxpg_discovery types.cpp text.cpp document.cpp parse.cpp listing.cpp own_address.cpp schedule.cpp node_list.cpp)
 target_link_libraries(fluxpg_discovery PUBLIC fluxpg_base PRIVATE nlohmann_json::nlohmann_json)
 
 # Takes the HTTP client as a function, so it needs its header only.

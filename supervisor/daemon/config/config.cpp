@@ -8,6 +8,7 @@
 #include <sstream>
 
 #include "base/input.hpp"
+#include "discovery/node_list.hpp"
 #include "supervisor/daemon/config/config_table.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/variables.hpp"
@@ -75,6 +76,7 @@ std::string Reader::take_value(const Row& row, const std::string& text, const st
   if (value.empty()) return "";
   loaded_.sources[row.name] = source;
   if (set(loaded_.settings, row, value)) return "";
+  if (row.kind == Kind::kNodes) return given_as(row) + " (" + source + ") is not allowed: " + discovery::parse_nodes(value).error() + ".";
   const std::size_t line_end = value.find_first_of("\r\n");  // the next line may be a password
   if (line_end != std::string::npos && !is_secret(row)) return bad(row, value.substr(0, line_end), "it has more than one line");
   const std::string cause = spelling::ambiguity(row, value);
@@ -114,7 +116,7 @@ std::string Reader::read_entry(const YAML::Node& key, const YAML::Node& value, c
     if (loaded_.sources.count(name) != 0)
       return name + " (" + at_line(key) + ") is not allowed: it is already set at " + loaded_.sources[name] + ".";
     if (value.IsNull()) return "";
-    if (value.IsSequence() && (row->kind == Kind::kNetworks || row->kind == Kind::kUrl)) {
+    if (value.IsSequence() && (row->kind == Kind::kNetworks || row->kind == Kind::kUrl || row->kind == Kind::kNodes)) {
       std::string items;
       for (const auto& item : value) items += item.as<std::string>() + ",";
       return take_value(*row, "[" + items + "]", at_line(key));

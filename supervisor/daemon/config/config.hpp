@@ -36,7 +36,12 @@ struct Settings {
   std::string recovery = "automatic";
   std::string failover = "verdict";
   Duration sick_after = seconds(8);
+  std::uint16_t metrics_port = 9187;  // 0: off
+  std::string alert_webhook;
+  std::string alert_format;
+  Duration alert_after = seconds(60);
 
+  std::string nodes;  // as discovery::nodes_text writes them; empty: the Flux API lists the nodes
   std::vector<std::string> trusted_networks = {"10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "198.18.0.0/15"};
   std::string advertise_address;
   std::string listen_address;

@@ -31,13 +31,14 @@ Row time(const char* name, const char* env, Field field, std::int64_t least, std
 using Rows = std::vector<Row>;
 
 void add_cluster(Rows& t) {
-  t.push_back(text("app_name", "APP_NAME|FLUX_APP_NAME", Kind::kName, AT(app), "the Flux app whose instances form the cluster"));
+  t.push_back(text("app_name", "APP_NAME|FLUX_APP_NAME", Kind::kName, AT(app), "the name of the cluster; on Flux, that of the app"));
   t.push_back(text("cluster_secret", "CLUSTER_SECRET", Kind::kSecrets, AT(secrets),
                    "keys of gossip and of etcd's TLS come from it; several: the first is active; default: postgres.replication_password"));
   t.push_back(
       choice("evictions", "EVICTIONS", AT(evictions), "enforce|shadow", "shadow: this node votes, but never adds or removes a member"));
+  t.push_back(text("nodes", "NODES", Kind::kNodes, AT(nodes), "all machines of the cluster; default: ask the Flux API"));
   t.push_back(text("advertise_address", "ADVERTISE_ADDRESS", Kind::kAddress, AT(advertise_address),
-                   "own address as peers reach it; default: ask Flux"));
+                   "own address as peers reach it; default: find it in NODES, or ask Flux"));
   t.push_back(
       text("listen_address", "", Kind::kAddress, AT(listen_address),
            "where gossip, etcd and Patroni listen; default: the advertised address if an interface has it, else the first interface's"));
@@ -124,11 +125,18 @@ void add_programs(Rows& t) {
   t.push_back(time("listing.memory", "", AT(listing.memory), 10 * kMin, 72 * kHour, "addresses not seen for longer are forgotten"));
 }
 
+void add_monitoring(Rows& t) {
+  t.push_back(number("metrics.port", "METRICS_PORT", AT(metrics_port), 0, 65535, "serves /metrics to trusted networks; 0: off"));
+  t.push_back(text("alert.webhook", "ALERT_WEBHOOK", Kind::kPassword, AT(alert_webhook), "URL that gets the alerts"));
+  t.push_back(text("alert.format", "ALERT_FORMAT", Kind::kText, AT(alert_format), "slack, discord, ntfy or json; default: by the URL"));
+  t.push_back(time("alert.after", "ALERT_AFTER", AT(alert_after), kS, 24 * kHour, "a problem that lasts so long causes an alert"));
+}
+
 void add_rules(Rows& t) {
   t.push_back(
       number("rules.target_voters", "TARGET_VOTERS", AT(rules.target_voters), 1, 9, "more survive more failures and commit slower"));
-  t.push_back(
-      number("rules.expected_nodes", "EXPECTED_NODES", AT(rules.expected_nodes), 0, 100, "0: `instances` of the Flux specification"));
+  t.push_back(number("rules.expected_nodes", "EXPECTED_NODES", AT(rules.expected_nodes), 0, 100,
+                     "0: as many as NODES has, or `instances` of the Flux specification"));
   t.push_back(
       time("rules.dead_for_unlisted", "", AT(rules.dead_for_unlisted), 5 * kS, kHour, "agreed dead this long: an unlisted member goes"));
   t.push_back(time("rules.dead_for_unlisted_of_many", "", AT(rules.dead_for_unlisted_of_many), 5 * kS, kHour,
@@ -188,6 +196,7 @@ const std::vector<Row>& table() {
     Rows t;
     add_cluster(t);
     add_programs(t);
+    add_monitoring(t);
     add_rules(t);
     add_gossip(t);
     return t;

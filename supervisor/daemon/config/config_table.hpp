@@ -23,7 +23,8 @@ enum class Kind : std::uint8_t {
   kText,
   kPassword,
   kSecrets,
-  kNetworks
+  kNetworks,
+  kNodes
 };
 
 // A function that returns the setting's field.

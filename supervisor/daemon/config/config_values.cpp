@@ -5,6 +5,7 @@
 
 #include "base/endpoint.hpp"
 #include "base/ids.hpp"
+#include "discovery/node_list.hpp"
 #include "supervisor/daemon/config/config_table.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
@@ -65,6 +66,8 @@ bool is_allowed_text(const Row& row, const std::string& text) {
       return is_url(text);
     case Kind::kNetworks:
       return is_network(text);
+    case Kind::kNodes:
+      return discovery::parse_nodes(text).has_value();
     case Kind::kText:
       if (std::string_view(row.name) == "postgres.settings") return std::ranges::all_of(spelling::words(text, "\t\r\n"), printable);
       return printable(text);
@@ -200,6 +203,8 @@ std::string allowed(const Row& row) {
       return "at least " + std::to_string(kShortestSecret) + " printable characters are needed";
     case Kind::kNetworks:
       return "networks such as 198.18.0.0/15 are needed, with commas between them";
+    case Kind::kNodes:
+      return "IPv4 addresses or host names are needed";
   }
   return "";
 }

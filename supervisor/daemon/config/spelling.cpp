@@ -7,6 +7,7 @@
 
 #include "base/endpoint.hpp"
 #include "base/input.hpp"
+#include "discovery/node_list.hpp"
 
 namespace fluxpg::runtime::spelling {
 
@@ -138,13 +139,14 @@ std::optional<Duration> duration(const std::string& text) {
 }
 
 bool is_verbatim(const Row& row) {
-  if (std::string_view(row.env) == "IMPORT_FROM") return false;  // only a part of it is a secret
+  if (is_one_of(row.env, "IMPORT_FROM|ALERT_WEBHOOK")) return false;  // only a part of it is a secret
   return is_secret(row) || is_one_of(row.name, "postgres.database|postgres.user");
 }
 
 std::string clean(const Row& row, const std::string& text) {
   if (is_verbatim(row)) return without_line_end(text);
   std::string value = bare(text);
+  if (std::string_view(row.env) == "METRICS_PORT" && !flag(value).value_or(true)) return "0";
   switch (row.kind) {
     case Kind::kName:
     case Kind::kPort:
@@ -162,6 +164,8 @@ std::string clean(const Row& row, const std::string& text) {
     case Kind::kUrl:
     case Kind::kNetworks:
       return list(row, value);
+    case Kind::kNodes:
+      return discovery::parse_nodes(text).map(discovery::nodes_text).value_or(unquoted(text));
     case Kind::kPath:  // a valid path stays even with a blank at its end, because data may lie there
       return text.starts_with('/') && as_one_line(text) == text ? text : unquoted(text);
     case Kind::kText:

@@ -81,6 +81,7 @@ std::vector<std::string> variable_warnings(const Variables& variables) {
       warnings.push_back(name + " has a blank beside a comma. fluxpg takes it as a part of that secret.");
     }
   }
+  if (variables.contains("NODES") && variables.contains("FLUX_API_URL")) warnings.emplace_back("FLUX_API_URL is not used: NODES is set.");
   return warnings;
 }
 

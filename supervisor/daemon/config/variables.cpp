@@ -80,7 +80,7 @@ bool is_verbatim_variable(const std::string& name) {
 
 bool may_come_from_file(const std::string& name) {
   return is_verbatim_variable(name) || is_among(name, kBackupSecrets) ||
-         is_among(name, "CLUSTER_READER_KEY|IMPORT_FROM|POSTGRES_INITDB_ARGS");
+         is_among(name, "CLUSTER_READER_KEY|ALERT_WEBHOOK|IMPORT_FROM|POSTGRES_INITDB_ARGS");
 }
 
 Expected<std::string, std::string> read_variable(const std::string& name, const Environment& environment) {
