@@ -17,10 +17,11 @@ FACTS = ["supervisor/core/record", *GOSSIP, *PURE_DISCOVERY, ETCD_TYPES]
 OBSERVED = [*FACTS, "supervisor/core/interface", "supervisor/core/observation"]
 SERVICES = ["vitals", "variables", "creation", "capture", "diagnosis", "routing"]  # folders of supervisor/daemon; each may include those before it
 SERVICE_BASE = [*FACTS, "supervisor/core/interface", "base/http",
-                *("supervisor/daemon/" + name for name in ("render", "report", "config", "platform", "processes", "status", "service"))]
+                *("supervisor/daemon/" + name for name in ("render", "report", "config", "platform", "processes", "status", "timeline", "service"))]
 ARROWS = {
     "supervisor/daemon/service": SERVICE_BASE,
     **{"supervisor/daemon/" + name: [*SERVICE_BASE, *("supervisor/daemon/" + other for other in SERVICES[:i])] for i, name in enumerate(SERVICES)},
+    "supervisor/daemon/timeline": ["supervisor/daemon/report", "supervisor/daemon/status/status_protocol.hpp"],
     "base": [],
     "base/http": [],
     "gossip/verdict": [],
@@ -50,7 +51,7 @@ ARROWS = {
     "supervisor/daemon/runtime": [*FACTS, *AGENT, *("supervisor/daemon/" + name for name in ("config", "platform", "processes", "status", "service", *SERVICES)),
                            "gossip/net", "gossip/wire", "discovery", "etcdctl-adapter", "base/http"],
     "supervisor/cli": ["supervisor/daemon/status/status_protocol.hpp", "supervisor/daemon/status/status_messages.hpp", *GOSSIP, "gossip/net", "gossip/wire",
-                       "discovery", "base/http", "supervisor/daemon/config"],
+                       "discovery", "base/http", "supervisor/daemon/timeline", "supervisor/daemon/config"],
     "simulation": [*FACTS, *AGENT, "supervisor/daemon/report"],
     "simulation/containers": ["simulation", "base/http"],
     "simulation/harness": ["simulation", "simulation/containers"],

@@ -82,7 +82,8 @@ Node::Node(const Context& context, ProcessControl& control, Parts parts)
                  [this](const Endpoint& to, const gossip::Bulletin& bulletin) {
                    perform(supervisor::Send{to, bulletin});
                  },
-                 parts_.keys, [this](const std::string& password) { patroni_.replicate_with(password); }}),
+                 parts_.keys, [this](const std::string& password) { patroni_.replicate_with(password); },
+                 [this](supervisor::NodeStatus status) { return completed(std::move(status)); }}),
       hosts_trouble_(context.log, context.settings.hosts_file + " can be written again.") {}
 
 std::string Node::open_all() {
@@ -301,8 +302,9 @@ std::vector<Reach::Peer> Node::reachable_peers() const {
   return peers;
 }
 
-supervisor::NodeStatus Node::snapshot() const {
-  auto snapshot = services_.status();
+supervisor::NodeStatus Node::snapshot() const { return completed(services_.status()); }
+
+supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
   const auto add_problem = [&snapshot](const std::string& problem) {
     if (problem.empty()) return;
     snapshot.problems.push_back(problem);

@@ -18,7 +18,13 @@ Services::Services(const Context& context, ProcessControl& control, const Self& 
           [this](const gossip::Bulletin& bulletin) {
             for (const Endpoint& peer : peers_) host_.send(peer, bulletin);
           }),
-      surroundings_{context, control, self, board_, [this] { return status(); }, [this](const auto& request) { return answer(request); }} {}
+      surroundings_{context,
+                    control,
+                    self,
+                    board_,
+                    [this] { return status(); },
+                    [this](const auto& request) { return answer(request); },
+                    [this] { return host_.completed(status()); }} {}
 
 void Services::start() {
   services_.push_back(make_vitals(surroundings_));
@@ -32,7 +38,7 @@ void Services::start() {
 }
 
 void Services::look() {
-  const supervisor::NodeStatus seen = status();
+  supervisor::NodeStatus seen = status();
   peers_.clear();
   for (const supervisor::MemberRow& member : seen.members) {
     const bool may_listen = member.gossip == gossip::State::kAlive || member.gossip == gossip::State::kSuspect;
@@ -40,6 +46,8 @@ void Services::look() {
     if (may_listen && endpoint && member.node != seen.self) peers_.push_back(*endpoint);
   }
   for (const auto& service : services_) service->look(seen);
+  const supervisor::NodeStatus whole = host_.completed(std::move(seen));
+  for (const auto& service : services_) service->review(whole);
   board_.tick();
   surroundings_.context.later(seconds(1), [this] { look(); });
 }

@@ -17,6 +17,7 @@ class Services {
     std::function<void(const Endpoint&, const gossip::Bulletin&)> send;
     const ClusterKeys& keys;
     std::function<void(const std::string& password)> replicate_with;
+    std::function<supervisor::NodeStatus(supervisor::NodeStatus)> completed;
   };
   Services(const Context& context, ProcessControl& control, const Self& self, Host host);
   Services(const Services&) = delete;

@@ -24,6 +24,8 @@ struct Surroundings {
   std::function<supervisor::NodeStatus()> status;
   // Hands a request to the other services, as if fluxpgctl had sent it.
   std::function<std::optional<StatusReply>(const StatusRequest&)> ask;
+  // Like `status`, with backups, volumes and all problems: what `fluxpgctl status` shows.
+  std::function<supervisor::NodeStatus()> whole_status = {};
 };
 
 class Service {
@@ -31,6 +33,8 @@ class Service {
   virtual ~Service() = default;
   // Called once a second, with Surroundings::status.
   virtual void look(const supervisor::NodeStatus&) {}
+  // Called after that, with Surroundings::whole_status.
+  virtual void review(const supervisor::NodeStatus&) {}
   // Adds what this service knows, without I/O. A problem makes the node DEGRADED.
   virtual void describe(supervisor::NodeStatus&) const {}
   // nullopt: the verb is not this service's.

@@ -30,7 +30,7 @@ std::optional<T> parsed(const std::string& text, Read read) {
 }  // namespace
 
 bool only_reads(const StatusRequest& request) {
-  static const std::set<std::string> kReads = {"status", "members", "matrix", "decisions", "metrics", "explain", "ca", "watch"};
+  static const std::set<std::string> kReads = {"status", "members", "matrix", "decisions", "metrics", "explain", "ca", "watch", "events"};
   return kReads.count(request.verb) > 0 || (request.verb == "recover" && request.args.empty());
 }
 
