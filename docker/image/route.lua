@@ -38,12 +38,12 @@ local function name_at(address)
   end
 end
 
--- A server is UP before its first check, too.
+-- A server is UP before its first check, too. Unlike check_code, check_status keeps the last result while a check runs.
 local function passes(backend, name)
   local server = servers[backend][name]
   if not server or not server:get_addr():match("^[1-9]") then return false end
   local stats = server:get_stats()
-  return stats.status:match("^UP") and (stats.check_code == 200 or name == chosen.primary and backend == "is_primary")
+  return stats.status:match("^UP") and (stats.check_status or ""):match("L7OK")
 end
 
 local function checked_primary()

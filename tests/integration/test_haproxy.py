@@ -21,6 +21,8 @@ primaries = {"127.0.0.2"}
 
 class Patroni(BaseHTTPRequestHandler):
     def do_OPTIONS(self):
+        if self.server.server_address[0] == "127.0.0.2":
+            time.sleep(0.2)  # so that clients also arrive during a check
         is_primary = self.server.server_address[0] in primaries
         self.send_response(200 if is_primary == (self.path == "/primary") else 503)
         self.end_headers()
