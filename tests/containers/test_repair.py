@@ -116,8 +116,12 @@ def test_former_primary_is_cloned_when_its_wal_is_gone(cluster):
     wait_until("its slot is gone", lambda: primary.sql("SELECT count(*) FROM pg_replication_slots") == 1)
     for _ in range(8):
         primary.sql("SELECT pg_switch_wal(); CHECKPOINT")
-    old.start()
-    wait_for_problem(primary, f"PostgreSQL on {old} needs WAL that the primary has deleted")
+    with primary.connect() as session:
+        session.sql("ALTER ROLE postgres PASSWORD 'no node knows this one'")
+        old.start()
+        wait_for_problem(primary, f"PostgreSQL on {old} needs WAL that the primary has deleted")
+        wait_until("it streams", lambda: session.sql("SELECT count(*) = 2 FROM pg_stat_replication WHERE state = 'streaming'"), 300)
+        session.sql("ALTER ROLE postgres PASSWORD %s", [primary.env["POSTGRES_SUPERUSER_PASSWORD"]])
     wait_for_repair(cluster, writer, old)
 
 

@@ -51,8 +51,13 @@ void ReplicaCheck::ask_primary() {
   std::error_code ignored;
   std::filesystem::remove(output, ignored);
   Child psql{{"psql", "-XAtqc", query}, output, kReplicaDeadline, {}};
-  psql.environment = {"PGHOST=127.0.0.1", "PGPORT=" + std::to_string(s.primary_port),  // HAProxy leads to the primary
-                      "PGUSER=postgres",  "PGPASSWORD=" + s.superuser_password,       "PGDATABASE=postgres", "PGCONNECT_TIMEOUT=5"};
+  // HAProxy leads to the primary. The pool's way needs no password, so it also works after ALTER ROLE.
+  psql.environment = {"PGHOST=/run/fluxpg-pool,127.0.0.1",
+                      "PGPORT=1," + std::to_string(s.primary_port),
+                      "PGUSER=postgres",
+                      "PGPASSWORD=" + s.superuser_password,
+                      "PGDATABASE=postgres",
+                      "PGCONNECT_TIMEOUT=5"};
   run_child(context_, psql, [this, output](const Done& done) {
     if (done && read_file(output).value_or("") == "lost\n") context_.feed(supervisor::ReplicaSeen{true});
     again();
