@@ -1,6 +1,6 @@
 fluxpg_module(fluxpg_containers command.cpp containers.cpp daemon_probe.cpp etcd_probe.cpp
   flux_api.cpp interrupt.cpp observer.cpp packet_delay.cpp packet_filter.cpp postgres.cpp processes.cpp sandbox.cpp
   disk.cpp flux_app.cpp router.cpp)
-target_compile_definitions(fluxpg_containers PRIVATE FLUX_APP_FILE="${PROJECT_SOURCE_DIR}/docker/flux-app.json")
+fluxpg_embed(fluxpg_containers kFluxComponent ${PROJECT_SOURCE_DIR}/docker/flux-app.json)
 target_link_libraries(fluxpg_containers PUBLIC fluxpg_scenario fluxpg_http PRIVATE
   nlohmann_json::nlohmann_json PostgreSQL::PostgreSQL PkgConfig::nfqueue Threads::Threads)

@@ -1,10 +1,13 @@
 #include "simulation/containers/flux_app.hpp"
 
-#include <fstream>
 #include <nlohmann/json.hpp>
 #include <sstream>
 
 #include "simulation/containers/failure.hpp"
+
+namespace fluxpg::embedded {
+extern const std::string_view kFluxComponent;
+}
 
 namespace fluxpg::harness {
 
@@ -37,10 +40,10 @@ FluxApp read_component(const nlohmann::json& component) {
 
 const FluxApp& flux_app() {
   try {
-    static const FluxApp kComponent = read_component(nlohmann::json::parse(std::ifstream(FLUX_APP_FILE)));
+    static const FluxApp kComponent = read_component(nlohmann::json::parse(embedded::kFluxComponent));
     return kComponent;
   } catch (const nlohmann::json::exception& error) {
-    throw Failure{kExitUsage, std::string(FLUX_APP_FILE) + " is no component of a Flux app: " + error.what()};
+    throw Failure{kExitUsage, std::string("docker/flux-app.json is no component of a Flux app: ") + error.what()};
   }
 }
 

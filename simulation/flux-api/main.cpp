@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "base/ids.hpp"
+#include "base/version.hpp"
 #include "simulation/flux-api/front.hpp"
 
 namespace {
@@ -83,7 +84,7 @@ int main(int argc, char** argv) {
   std::string listen;
   CLI::App app("A mock of the Flux API that can give wrong answers, for demos and tests.", "mock-flux-api");
   app.footer(kFooter);
-  app.set_version_flag("--version", std::string("mock-flux-api ") + FLUXPG_VERSION);
+  app.set_version_flag("--version", std::string("mock-flux-api ") + fluxpg::version());
   app.add_option("--listen", listen, "address to listen on; port 0 takes a free port and prints it")->required()->type_name("HOST:PORT");
   app.add_option("--backends", options.backends, "number of backends that answer in turn")
       ->check(CLI::Range(std::size_t{1}, fluxpg::flux_api::kMaxBackends))

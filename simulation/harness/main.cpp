@@ -8,10 +8,12 @@
 #include <random>
 
 #include "base/random.hpp"
+#include "base/version.hpp"
 #include "simulation/containers/failure.hpp"
 #include "simulation/containers/interrupt.hpp"
 #include "simulation/harness/scenario_run.hpp"
 #include "simulation/harness/selftest.hpp"
+#include "simulation/scenario/library.hpp"
 #include "simulation/scenario/words.hpp"
 
 namespace fluxpg::harness {
@@ -99,7 +101,7 @@ int run_program(int argc, char** argv) {
   bool original = false;
   CLI::App app("Runs scenarios on real containers while clients write, and checks that no acknowledged row is lost.", "fluxpg-harness");
   app.require_subcommand(1);
-  app.set_version_flag("--version", std::string("fluxpg-harness ") + FLUXPG_VERSION);
+  app.set_version_flag("--version", std::string("fluxpg-harness ") + version());
   app.footer(
       "Exit codes: 0 passed, 1 a violation, 64 a mistake in a file or in the command, 69 Docker, image, memory or permission is missing.");
   if (const char* image = std::getenv("FLUXPG_IMAGE"); image != nullptr && *image != 0) wanted.options.image = image;
@@ -110,7 +112,9 @@ int run_program(int argc, char** argv) {
         ->allow_extra_args(false);  // otherwise it would take the scenario files, too
   };
   CLI::App* const run = app.add_subcommand("run", "runs scenario files one after the other, on the same cluster if possible");
-  run->add_option("FILE", wanted.files, "scenarios with 'runs: real'")->required();
+  run->add_option("FILE", wanted.files, "scenarios with 'runs: real': files, or names from `fluxpg-sim list-scenarios`")
+      ->required()
+      ->transform(scenario::file_of);
   CLI::Option* const times =
       run->add_option("--times", wanted.times, "play each file so often, on one cluster if possible, and end with a table")
           ->check(CLI::Range(1, 1000))

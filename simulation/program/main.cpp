@@ -7,7 +7,9 @@
 #include <filesystem>
 #include <iostream>
 
+#include "base/version.hpp"
 #include "simulation/program/commands.hpp"
+#include "simulation/scenario/library.hpp"
 #include "simulation/sim/mutants.hpp"
 
 namespace {
@@ -48,7 +50,7 @@ interval of the mean.)";
 
 constexpr const char* kScenarioHelp = R"(
 --scenario FILE runs a scenario instead of random faults. It lists faults, expectations, and what must
-never happen. See simulation/scenario/files, list-faults and list-expectations. An example:
+never happen. See list-scenarios, list-faults and list-expectations. An example:
   runs: [sim]
   lasts: 10m
   let: {dead: other}
@@ -79,12 +81,42 @@ void add_replay_options(CLI::App& command, Wanted& wanted) {
   command.add_flag("--trace", wanted.trace, "Print one line per event");
 }
 
+int list_scenarios(const Wanted& wanted) {
+  bool found = false;
+  for (const std::string& name : fluxpg::scenario::library_names()) {
+    if (!name.starts_with(wanted.name)) continue;
+    found = true;
+    std::cout << name << "\t" << fluxpg::scenario::file_of(name) << "\n";
+  }
+  if (!found) std::cerr << "fluxpg-sim: no installed scenario begins with '" << wanted.name << "'\n";
+  return found ? 0 : 64;
+}
+
+auto add_lists(CLI::App& app, Wanted& wanted) {
+  using List = int (*)(const Wanted&);
+  std::vector<std::pair<CLI::App*, List>> lists;
+  const auto add_list = [&](const char* command, const char* what, List list) {
+    lists.emplace_back(app.add_subcommand(command, what), list);
+    lists.back().first->add_option("name", wanted.name, "Show only this entry");
+  };
+  add_list("list-faults", "List the kinds of fault", list_faults);
+  add_list("list-invariants", "List what is checked after every event, and why", list_invariants);
+  add_list("list-excuses", "List what the checker accepts although an invariant forbids it", list_excuses);
+  add_list("list-policies", "List the policies that can remove dead members", list_policies);
+  add_list("list-mutants", "List the safety rules, and what a node does without each", list_mutants);
+  add_list("list-expectations", "List what scenarios can wait for, expect and forbid", list_expectations);
+  add_list("list-states", "List the protocol states that runs should reach", list_states);
+  add_list("list-scenarios", "List the scenarios that come with this program, and their files", list_scenarios);
+  return lists;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   CLI::App app{"Simulates clusters with faults on virtual time, and checks that fluxpg makes no mistake."};
   app.footer(kHelp);
   app.require_subcommand(1);
+  app.set_version_flag("--version", std::string("fluxpg-sim ") + fluxpg::version());
   Wanted wanted;
   CLI::App* run_command = app.add_subcommand("run", "Run many seeds; exit 1 if an invariant is broken or a cluster does not recover");
   CLI::App* compare_command = app.add_subcommand("compare", "Run the same seeds under every policy, and print a table");
@@ -92,7 +124,8 @@ int main(int argc, char** argv) {
   compare_command->footer(kCompareHelp);
   run_command->footer(kScenarioHelp);
   for (CLI::App* command : {run_command, replay_command}) {
-    command->add_option("--scenario", wanted.scenario_file, "Scenario file (YAML) with faults and expectations");
+    command->add_option("--scenario", wanted.scenario_file, "Scenario file (YAML), or a name from list-scenarios")
+        ->transform(fluxpg::scenario::file_of);
     command->add_option("--mutant", wanted.mutant, "Disable this safety rule (see list-mutants)");
     command->add_flag("--replication,!--no-replication", wanted.replication, "Simulate commits and elections in random runs (default)");
   }
@@ -112,19 +145,7 @@ int main(int argc, char** argv) {
   run_command->add_option("--policy", wanted.policy, "Policy that removes dead members (see list-policies)");
   compare_command->add_option("--policy", wanted.policy, "Only this policy (see list-policies)");
   add_replay_options(*replay_command, wanted);
-  using List = int (*)(const Wanted&);
-  std::vector<std::pair<CLI::App*, List>> lists;
-  const auto add_list = [&](const char* command, const char* what, List list) {
-    lists.emplace_back(app.add_subcommand(command, what), list);
-    lists.back().first->add_option("name", wanted.name, "Show only this entry");
-  };
-  add_list("list-faults", "List the kinds of fault", list_faults);
-  add_list("list-invariants", "List what is checked after every event, and why", list_invariants);
-  add_list("list-excuses", "List what the checker accepts although an invariant forbids it", list_excuses);
-  add_list("list-policies", "List the policies that can remove dead members", list_policies);
-  add_list("list-mutants", "List the safety rules, and what a node does without each", list_mutants);
-  add_list("list-expectations", "List what scenarios can wait for, expect and forbid", list_expectations);
-  add_list("list-states", "List the protocol states that runs should reach", list_states);
+  const auto lists = add_lists(app, wanted);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {

@@ -4,3 +4,6 @@ target_link_libraries(fluxpg_ctl PUBLIC fluxpg_status_protocol fluxpg_gossip_net
 
 fluxpg_program(fluxpgctl main.cpp)
 target_link_libraries(fluxpgctl PRIVATE fluxpg_ctl CLI11::CLI11)
+
+add_subdirectory(init)
+target_link_libraries(fluxpgctl PRIVATE fluxpg_init)

@@ -9,9 +9,11 @@
 #include <string>
 #include <vector>
 
+#include "base/version.hpp"
 #include "supervisor/cli/all_nodes.hpp"
 #include "supervisor/cli/connection.hpp"
 #include "supervisor/cli/environment.hpp"
+#include "supervisor/cli/init/init.hpp"
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/cli/verbs.hpp"
 
@@ -69,6 +71,7 @@ struct Options {
   std::string recover_app;
   std::vector<std::string> recover_although;
   StatusRequest request;
+  init::Request new_cluster;
 
   bool is_remote() const { return !connect.empty() || !app.empty(); }
   std::string app_name() const {
@@ -122,10 +125,25 @@ void define_verbs(CLI::App& app, Options& o) {
   app.add_subcommand("backup", "now, list, or check [--restore]: docs/backups.md")->prefix_command();
 }
 
+void define_init(CLI::App& app, Options& o) {
+  init::Request& r = o.new_cluster;
+  CLI::App* verb = app.add_subcommand("init", "the files of a new cluster, with new secrets; never overwrites a file");
+  CLI::Option* flux = verb->add_flag("--flux", r.flux, "print the component for a Flux app");
+  verb->add_option("--nodes", r.nodes, "write docker-compose.yml and .env for these hosts: names or addresses")->excludes(flux);
+  verb->add_option("--dir", r.folder, "where to write them; default: this folder")->excludes(flux);
+  verb->add_option("--app", o.app, "the name of the cluster");
+  verb->add_option("--image", r.image, "the image of the nodes");
+  verb->add_option("--set", r.assignments, "one more variable; an empty value removes one")->type_name("NAME=VALUE");
+  verb->add_option("--cpu", r.cpu, "cores")->needs(flux);
+  verb->add_option("--ram", r.ram, "memory in MB")->needs(flux);
+  verb->add_option("--hdd", r.hdd, "disk in GB")->needs(flux);
+  verb->callback([&o] { o.new_cluster.app = o.app; });
+}
+
 void define_options(CLI::App& app, Options& o) {
   app.footer(kFooter);
   app.require_subcommand(1);
-  app.set_version_flag("--version", "fluxpgctl " FLUXPG_VERSION);
+  app.set_version_flag("--version", std::string("fluxpgctl ") + version());
   if (const char* socket = std::getenv("STATUS_SOCKET"); socket != nullptr && *socket != '\0') o.socket = socket;
   app.add_option("--socket", o.socket, "the daemon's status socket; default: $STATUS_SOCKET, else /run/fluxpg/status.sock");
   app.add_option("--connect", o.connect, "HOST or HOST:GOSSIP_PORT of a node, from any machine");
@@ -223,12 +241,14 @@ int main(int argc, char** argv) {
   Options options;
   define_options(app, options);
   define_verbs(app, options);
+  define_init(app, options);
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& e) {
     return app.exit(e) == 0 ? 0 : kExitUsage;
   }
   if (const CLI::App* backup = app.get_subcommands().front(); backup->get_name() == "backup") return run_backup(backup->remaining());
+  if (app.got_subcommand("init")) return fluxpg::init::run(options.new_cluster);
   complete(options.request, app.get_subcommands().front()->get_name(), options);
   if (options.request.verb == "reader-key") return print_reader_key(options);
   if (options.is_remote()) return run_remote(options);

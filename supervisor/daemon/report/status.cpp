@@ -1,4 +1,6 @@
 // Writes the text of `fluxpgctl status`. The most urgent facts come first: the health, the problems, and what the cluster does about them.
+#include <map>
+
 #include "base/check.hpp"
 #include "supervisor/daemon/report/decision.hpp"
 #include "supervisor/daemon/report/text.hpp"
@@ -111,6 +113,20 @@ std::string database(const NodeStatus& s, const TextOptions& options) {
   return measured ? heading("\nDatabase", options) + table.text(options) : "";
 }
 
+// Empty unless the running nodes differ.
+std::string versions(const NodeStatus& s, const TextOptions& options) {
+  std::map<std::string, std::string> nodes_of;
+  for (const supervisor::MemberRow& row : s.members) {
+    if (row.version.empty() || row.gossip == gossip::State::kDead || row.gossip == gossip::State::kLeft) continue;
+    std::string& nodes = nodes_of[row.version];
+    nodes += (nodes.empty() ? "" : ", ") + row.name;
+  }
+  if (nodes_of.size() < 2) return "";
+  std::string text = heading("\nVersions differ", options);
+  for (const auto& [number, nodes] : nodes_of) text += item(number + ": " + nodes, options);
+  return text;
+}
+
 std::string volumes(const NodeStatus& s, const TextOptions& options) {
   std::string text = heading("\nDisk", options);
   for (const supervisor::Volume& volume : s.volumes) {
@@ -141,7 +157,7 @@ std::string status_text(const NodeStatus& s, const TextOptions& options) {
   if (!s.warnings.empty()) text += heading("\nWarnings", options);
   for (const std::string& warning : s.warnings) text += item(warning, options);
   text += now(s, options);
-  text += heading("\nMembers", options) + members_text(s, options) + database(s, options);
+  text += heading("\nMembers", options) + members_text(s, options) + versions(s, options) + database(s, options);
   if (!s.volumes.empty()) text += volumes(s, options);
   if (s.ballot) text += ballot(*s.ballot, names(s), options);
   if (!s.history.empty()) text += last_decision(s.history.front(), options);

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "base/version.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/platform/clocks.hpp"
 #include "supervisor/daemon/platform/disk.hpp"
@@ -63,7 +64,8 @@ void Daemon::begin() {
   if (failure && failure->exit != 0) return end(failure->exit, failure->sentence);
   disk_.set(failure ? failure->sentence : "");
   if (failure) return context_.later(kDiskRetry, [this] { begin(); });
-  log_.write(Level::kInfo, "fluxpgd " FLUXPG_VERSION " runs for the app " + settings_.app + " as node " + to_text(identity_->id()) + ".");
+  log_.write(Level::kInfo,
+             std::string("fluxpgd ") + version() + " runs for the app " + settings_.app + " as node " + to_text(identity_->id()) + ".");
   address_.look();
 }
 

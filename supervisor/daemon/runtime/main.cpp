@@ -5,6 +5,7 @@
 #include <cstdio>
 #include <cstdlib>
 
+#include "base/version.hpp"
 #include "supervisor/daemon/config/kept_secrets.hpp"
 #include "supervisor/daemon/config/variables.hpp"
 #include "supervisor/daemon/runtime/daemon.hpp"
@@ -32,7 +33,7 @@ int main(int argc, char** argv) {
   }
   CLI::App app{"fluxpgd runs on every node of a PostgreSQL cluster. It replaces dead nodes in etcd, and starts etcd, Patroni and HAProxy."};
   app.footer(kFooter);
-  app.set_version_flag("--version", "fluxpgd " FLUXPG_VERSION);
+  app.set_version_flag("--version", std::string("fluxpgd ") + fluxpg::version());
   std::string file;
   bool check = false, print = false, reference = false;
   app.add_option("--config", file, "YAML file with settings");

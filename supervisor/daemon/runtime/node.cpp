@@ -6,6 +6,7 @@
 #include <sstream>
 #include <utility>
 
+#include "base/version.hpp"
 #include "gossip/wire/codec.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/platform/disk.hpp"
@@ -129,7 +130,7 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   const Settings& s = context_.settings;
   supervisor::AgentConfig config;
   config.app = s.app;
-  config.version = FLUXPG_VERSION;
+  config.version = version();
   config.name = self_.name;
   config.address = self_.address;
   config.local_address = self_.listen;

@@ -1,0 +1,59 @@
+#include "supervisor/cli/init/deployment.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cctype>
+
+#include "base/check.hpp"
+#include "supervisor/daemon/config/spelling.hpp"
+#include "supervisor/daemon/config/weak_secret.hpp"
+
+namespace fluxpg::init {
+
+namespace {
+
+// Hexadecimal digits need no quotes in a URL or a shell.
+std::string new_secret() {
+  std::array<unsigned char, 48> bytes{};
+  const int failed = ::getentropy(bytes.data(), bytes.size());
+  CHECK(failed == 0);
+  std::string text;
+  for (const unsigned char byte : bytes) text += "0123456789abcdef"[byte % 16];
+  return text;
+}
+
+bool is_word(const std::string& text, std::string_view signs) {
+  return std::ranges::all_of(
+      text, [&](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || signs.find(c) != std::string::npos; });
+}
+
+}  // namespace
+
+Expected<Deployment, std::string> make_deployment(runtime::Variables defaults, const Request& request) {
+  if (!is_word(request.image, "._-/:@") || request.image.find("//") != std::string::npos)
+    return unexpected("--image " + request.image + " is no image name such as registry.example.com/fluxpg:1.");
+  runtime::Variables variables = std::move(defaults);
+  for (const char* name : {"CLUSTER_SECRET", "POSTGRES_SUPERUSER_PASSWORD", "POSTGRES_REPLICATION_PASSWORD", "POSTGRES_PASSWORD"})
+    variables[name] = new_secret();
+  for (const std::string& assignment : request.assignments) {
+    const std::string name = assignment.substr(0, assignment.find('='));
+    if (name.empty() || name == assignment || !is_word(name, "_")) return unexpected(std::string("--set needs NAME=VALUE."));
+    if (name == "NODES") return unexpected(std::string("NODES cannot be set with --set: use --nodes."));
+    if (name == "ADVERTISE_ADDRESS") return unexpected(name + " cannot be set with --set, because all nodes get the same variables.");
+    const std::string value = assignment.substr(name.size() + 1);
+    if (!runtime::spelling::is_utf8(value) || value.find_first_of("\r\n") != std::string::npos)
+      return unexpected(name + " must be one line of text in UTF-8.");
+    variables[name] = value;
+    if (value.empty()) variables.erase(name);
+  }
+  if (const auto warnings = runtime::variable_warnings(variables); !warnings.empty()) return unexpected(warnings.front());
+  auto loaded = runtime::load_settings("", runtime::environment_of(variables));
+  if (!loaded) return unexpected(loaded.error());
+  if (const std::string weak = runtime::weak_secret(loaded->settings); !weak.empty())
+    return unexpected(weak + " can be guessed: leave it out, and init makes a strong one.");
+  return Deployment{std::move(variables), std::move(loaded->settings)};
+}
+
+}  // namespace fluxpg::init

@@ -1,0 +1,27 @@
+// Turns a request into the variables and files of a new cluster. Each error is one sentence without a secret.
+#pragma once
+
+#include <string>
+
+#include "supervisor/cli/init/init.hpp"
+#include "supervisor/daemon/config/variables.hpp"
+
+namespace fluxpg::init {
+
+struct Deployment {
+  runtime::Variables variables;
+  runtime::Settings settings;  // what a node makes of them
+};
+
+// Adds new secrets to the defaults, then the request's assignments. Refuses what a node would refuse, or warn of.
+Expected<Deployment, std::string> make_deployment(runtime::Variables defaults, const Request& request);
+
+// The text of .env for the user's own hosts.
+Expected<std::string, std::string> env_file(const Request& request);
+// Writes .env and the compose file, or neither. Never replaces a file.
+Expected<void, std::string> write_host_files(const std::string& folder, const std::string& env);
+
+// The component as JSON, if it is within Flux's limits.
+Expected<std::string, std::string> flux_component(const Request& request);
+
+}  // namespace fluxpg::init

@@ -1,0 +1,77 @@
+// Fills in docker/flux-app.json. The limits are those of FluxOS for version 8 of the specification.
+#include <algorithm>
+#include <cmath>
+#include <nlohmann/json.hpp>
+
+#include "supervisor/cli/init/deployment.hpp"
+
+namespace fluxpg::embedded {
+extern const std::string_view kFluxComponent;
+}
+
+namespace fluxpg::init {
+
+namespace {
+
+constexpr std::size_t kMostVariables = 20;
+constexpr std::size_t kLongestVariable = 400;  // with its name
+constexpr std::size_t kLongestImage = 200;
+
+bool is_banned(int port) {
+  constexpr int kSingle[] = {22, 23, 25, 53, 123, 161, 512, 513, 3388, 3389, 4444, 5800, 5900, 5901, 8384, 27017};
+  constexpr int kHundreds[] = {16100, 16200, 26100, 26200, 30000};
+  return std::ranges::count(kSingle, port) != 0 || std::ranges::count(kHundreds, port - port % 100) != 0;
+}
+
+std::vector<int> in_order(const gossip::Ports& p) { return {p.postgres, p.patroni, p.etcd_client, p.etcd_peer, p.gossip}; }
+
+bool is_allowed(std::optional<double> amount, double step, double most) {
+  return !amount || (*amount >= step && *amount <= most && std::abs(std::remainder(*amount, step)) < 1e-12);
+}
+
+// Empty if Flux accepts the component.
+std::string broken_limit(const Request& request, const Deployment& deployment) {
+  if (request.app.starts_with("flux") || request.app.starts_with("zel")) return "Flux allows no app name that begins with flux or zel.";
+  if (request.image.size() > kLongestImage) return "Flux allows " + std::to_string(kLongestImage) + " characters for --image.";
+  if (!request.image.empty() && request.image.find(':', request.image.rfind('/') + 1) >= request.image.size() - 1)
+    return "Flux needs a tag in --image, as in registry.example.com/fluxpg:1.";
+  if (!is_allowed(request.cpu, 0.1, 15)) return "Flux allows --cpu from 0.1 to 15 cores, in steps of 0.1.";
+  if (!is_allowed(request.ram, 100, 59000)) return "Flux allows --ram from 100 to 59000 MB, in steps of 100.";
+  if (!is_allowed(request.hdd, 1, 820)) return "Flux allows --hdd from 1 to 820 GB, in steps of 1.";
+  if (deployment.variables.size() > kMostVariables) {
+    return "Flux allows " + std::to_string(kMostVariables) + " variables, and these are " + std::to_string(deployment.variables.size()) +
+           ": --set NAME= removes one.";
+  }
+  for (const auto& [name, value] : deployment.variables) {
+    if (name.size() + 1 + value.size() > kLongestVariable)
+      return "Flux allows " + std::to_string(kLongestVariable) + " characters for a variable with its name, and " + name + " has more.";
+  }
+  for (const int port : in_order(deployment.settings.host_ports)) {
+    if (is_banned(port)) return "Flux does not open port " + std::to_string(port) + " for an app: choose another one.";
+  }
+  return "";
+}
+
+}  // namespace
+
+Expected<std::string, std::string> flux_component(const Request& request) {
+  auto component = nlohmann::json::parse(std::string(embedded::kFluxComponent));
+  runtime::Variables defaults;
+  for (const std::string& each : component.at("environmentParameters").get<std::vector<std::string>>())
+    defaults[each.substr(0, each.find('='))] = each.substr(each.find('=') + 1);
+  const auto deployment = make_deployment(std::move(defaults), request);
+  if (!deployment) return unexpected(deployment.error());
+  if (const std::string limit = broken_limit(request, *deployment); !limit.empty()) return unexpected(limit);
+
+  component["environmentParameters"].clear();
+  for (const auto& [name, value] : deployment->variables) component["environmentParameters"].push_back(name + "=" + value);
+  component["containerPorts"] = in_order(deployment->settings.ports);
+  component["ports"] = in_order(deployment->settings.host_ports);
+  if (!request.image.empty()) component["repotag"] = request.image;
+  if (request.cpu) component["cpu"] = *request.cpu;
+  if (request.ram) component["ram"] = std::lround(*request.ram);
+  if (request.hdd) component["hdd"] = std::lround(*request.hdd);
+  return component.dump(2);
+}
+
+}  // namespace fluxpg::init
