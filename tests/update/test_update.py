@@ -114,7 +114,7 @@ def test_mixed_versions_fail_over_and_go_back(make_cluster, image):
 
 
 def documented_commands(heading):
-    section = (ROOT / "docs/compatibility.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
+    section = (ROOT / "docs/changelog.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
     return [textwrap.dedent(block) for block in re.findall(r"```bash\n(.*?)```", section, re.S)]
 
 

@@ -8,6 +8,7 @@
 #include <filesystem>
 #include <tuple>
 
+#include "base/endpoint.hpp"
 #include "base/version.hpp"
 #include "supervisor/cli/init/deployment.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
@@ -58,14 +59,17 @@ Expected<std::string, std::string> env_file(const Request& request) {
     for (const std::string& node : runtime::spelling::words(argument, ", \t\r\n")) nodes += (nodes.empty() ? "" : ",") + node;
   }
   if (nodes.empty()) return unexpected(std::string("init needs --nodes with the names or addresses of your hosts, or --flux."));
-  const auto deployment =
-      make_deployment({{"APP_NAME", request.app.empty() ? "postgres-cluster" : request.app},
-                       {"NODES", nodes},
-                       {"FLUXPG_IMAGE", request.image.empty() ? std::string("fluxpg:") + release_number() : request.image},
-                       {"POSTGRES_DB", "appdb"},
-                       {"POSTGRES_USER", "app"}},
-                      request);
+  auto deployment = make_deployment({{"APP_NAME", request.app.empty() ? "postgres-cluster" : request.app},
+                                     {"NODES", nodes},
+                                     {"FLUXPG_IMAGE", request.image.empty() ? std::string("fluxpg:") + release_number() : request.image},
+                                     {"POSTGRES_DB", "appdb"},
+                                     {"POSTGRES_USER", "app"}},
+                                    request);
   if (!deployment) return unexpected(deployment.error());
+  // One name may stand for several nodes, but one address cannot.
+  if (is_ipv4(nodes)) deployment->variables.emplace("EXPECTED_NODES", "1");
+  if (const auto port = deployment->settings.metrics_port; port != 0 && port != runtime::Settings().metrics_port)
+    deployment->variables.emplace("PUBLISHED_METRICS_PORT", std::to_string(port));
   std::string text = "# The same on every host. It holds the cluster's secrets, so keep it private, and keep a copy.\n";
   for (const auto& [name, value] : deployment->variables) {
     const auto spelt = for_compose(value);
