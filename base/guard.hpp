@@ -62,6 +62,13 @@ enum class Guard : std::uint8_t {
   // Flux API
   kAbsenceWindow,
   kTwoBackends,
+  // NODES
+  kFailedLookupIsNoAbsence,
+  kOneEntryIsNoCluster,
+  kWholeListFounds,
+  kClusterMayCall,
+  kHiddenIsNotGone,
+  kHiddenMayLive,
   // Bootstrap
   kSilentListedBlocks,
   kListSeenLongEnough,

@@ -29,9 +29,12 @@ void Listing::handle(const Now& now, const Answer& answer) {
   std::set<std::string> rows;
   for (const Row& row : good.rows) rows.insert(row.address);
 
+  // A name that does not resolve could mean any address, so absences count only from the next complete answer.
+  const bool in_doubt = (!unresolved_.empty() || !good.unresolved.empty()) && holds(Guard::kFailedLookupIsNoAbsence);
+  unresolved_ = good.unresolved;
   // Marks the start before counting this answer, so that it already counts against addresses that
   // it lacks.
-  if (!has_good_answer() || !is_fresh(now, last_good_)) heard_since_ = Mark{now.boot, good_answers_, points_};
+  if (!has_good_answer() || !is_fresh(now, last_good_) || in_doubt) heard_since_ = Mark{now.boot, good_answers_, points_};
   points_ += is_partial_list(now, rows) ? 1U : 2U;
   ++good_answers_;
   last_good_ = now.boot;
@@ -146,6 +149,11 @@ std::string Listing::describe(const Now& now, const std::string& address) const 
   if (!has_good_answer()) return "unknown: no good answer yet" + fault;
   if (!is_fresh(now, last_good_)) return "unknown: the last good answer is " + whole_seconds(now.boot - last_good_) + " old" + fault;
   const Absence seen = absence(now, address);
+  if (config_.from_nodes) {
+    if (listed_by(now, address) > 0) return "listed in NODES";
+    if (!unresolved_.empty()) return "perhaps listed in NODES, where " + unresolved_.front() + " does not resolve";
+    return "missing in NODES for " + whole_seconds(now.boot - seen.since);
+  }
   if (const std::size_t count = listed_by(now, address); count > 0 && !seen.enough) {
     const auto since = listed_since(address);
     return "listed by " + counted(count, "backend") + " for " + whole_seconds(now.boot - since.value_or(now.boot));

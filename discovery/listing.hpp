@@ -23,6 +23,9 @@ struct ListingConfig {
   Duration memory = std::chrono::hours(3);
   std::size_t max_addresses = 4096;
   std::size_t max_backends = 256;
+  bool from_nodes = false;  // the answers come from NODES
+
+  std::string source() const { return from_nodes ? "NODES" : "the Flux API"; }
 };
 
 enum class Presence : std::uint8_t {
@@ -71,6 +74,8 @@ class Listing {
   std::uint64_t good_answers() const { return good_answers_; }
   // One sentence; empty if the latest answer was valid.
   const std::string& last_fault() const { return last_fault_; }
+  // Names in NODES that have no current address.
+  const std::vector<std::string>& unresolved() const { return unresolved_; }
 
  private:
   // When an answer came, and the counters at that time.
@@ -115,6 +120,7 @@ class Listing {
   std::uint64_t points_ = 0;
   std::map<Fault, std::uint64_t> faults_;
   std::string last_fault_;
+  std::vector<std::string> unresolved_;
 };
 
 }  // namespace fluxpg::discovery

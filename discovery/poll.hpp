@@ -10,6 +10,7 @@
 #include "base/http/client.hpp"
 #include "discovery/parse.hpp"
 #include "discovery/schedule.hpp"
+#include "discovery/source.hpp"
 
 namespace fluxpg::discovery {
 
@@ -27,20 +28,18 @@ Expected<std::uint32_t, Bad> instances_of(const http::Result& result, const std:
 // Returns {base}/apps/{route}/{app}, with the app's name percent-encoded.
 std::string question_url(const std::string& base_url, const std::string& route, const std::string& app);
 
-class Poll {
+class Poll final : public Source {
  public:
   // http::Client::start, or a replacement in tests. Callbacks that come after the Poll was deleted
   // are ignored.
   using Fetch = std::function<void(http::Request, http::Callback)>;
-  using OnAnswer = std::function<void(const Answer&)>;
-  using OnInstances = std::function<void(const Expected<std::uint32_t, Bad>&)>;
 
   Poll(PollConfig config, std::uint64_t seed, Fetch fetch, OnAnswer on_answer, OnInstances on_instances);
 
   // Starts a poll if one is due. Call it whenever the HTTP client has run.
-  void tick(TimePoint now);
-  TimePoint next_deadline() const { return schedule_.next(); }
-  void set_urgent(bool urgent) { schedule_.set_urgent(urgent); }
+  void tick(TimePoint now) override;
+  TimePoint next_deadline() const override { return schedule_.next(); }
+  void set_urgent(bool urgent) override { schedule_.set_urgent(urgent); }
 
  private:
   void compare_with_instances(std::size_t rows, const std::string& base_url);

@@ -43,8 +43,9 @@ constexpr std::size_t kFaults = 14;
 std::string_view to_text(Fault fault);  // name of the fault's counter, such as "not_json"
 
 struct Good {
-  std::string backend;    // header FLUXNODE, or the base URL
-  std::vector<Row> rows;  // sorted, one per address
+  std::string backend;                       // header FLUXNODE, or the base URL
+  std::vector<Row> rows;                     // sorted, one per address
+  std::vector<std::string> unresolved = {};  // names in NODES whose lookup failed
 };
 struct Bad {
   std::string backend;  // may be empty

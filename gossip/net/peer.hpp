@@ -39,6 +39,7 @@ class Peer {
   TimePoint last_used() const { return last_used_; }
   // How long the last TCP connection took to open, which is one round trip. Zero: none has opened.
   Duration round_trip() const { return round_trip_; }
+  Contact contact() const { return state_ == State::kUp ? Contact::kOpen : failure_; }
 
  private:
   enum class State { kPausing, kConnecting, kUp };
@@ -65,6 +66,7 @@ class Peer {
   TimePoint since_;     // start of the attempt, or of the connection once it is up
   TimePoint retry_at_;  // start of the next attempt; only used in kPausing
   Duration round_trip_{};
+  Contact failure_ = Contact::kNoAnswer;
   TimePoint last_used_ = kNever;
   bool syn_sent_ = false;         // the kernel has started to connect; if this stays false, there is no route to the peer
   std::size_t key_ = 0;           // index in config_.keys: the key that worked last, or is tried now

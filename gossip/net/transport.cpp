@@ -107,6 +107,11 @@ class Transport::Impl {
     return incoming != nullptr && incoming->only_reads;
   }
 
+  Contact contact(const Endpoint& endpoint) const {
+    const auto peer = peers_.find(endpoint);
+    return peer == peers_.end() ? Contact::kNoAnswer : peer->second.contact();
+  }
+
   const Counters& counters() const { return counters_; }
 
  private:
@@ -257,6 +262,7 @@ Duration Transport::wait_at_most() const { return impl_->wait_at_most(); }
 void Transport::drive(TimePoint now) { impl_->drive(now); }
 Endpoint Transport::listening() const { return impl_->listening(); }
 bool Transport::only_reads(gossip::Route route) const { return impl_->only_reads(route); }
+Contact Transport::contact(const Endpoint& peer) const { return impl_->contact(peer); }
 const Counters& Transport::counters() const { return impl_->counters(); }
 
 }  // namespace fluxpg::net

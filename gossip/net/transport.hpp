@@ -79,6 +79,9 @@ struct Counters {
   std::map<std::string, std::uint64_t> malformed;  // by reason: "oversized", "multipart", "reader", or an error of Codec::decode
 };
 
+// How the last attempt to connect to a peer ended.
+enum class Contact : std::uint8_t { kNoAnswer, kRefused, kOtherKey, kOpen };
+
 class Transport {
  public:
   using OnMessage = std::function<void(gossip::Route, gossip::Message)>;
@@ -102,6 +105,7 @@ class Transport {
   Endpoint listening() const;
   // True if the sender has the reader key, or if its connection is gone. Of a reader's messages, only a StatusLine is delivered.
   bool only_reads(gossip::Route route) const;
+  Contact contact(const Endpoint& peer) const;
   const Counters& counters() const;
 
  private:

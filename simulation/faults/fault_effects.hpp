@@ -13,6 +13,7 @@ std::vector<FaultKind> faults_of_hosts();
 std::vector<FaultKind> faults_of_links();
 std::vector<FaultKind> faults_of_etcd();
 std::vector<FaultKind> faults_of_flux();
+std::vector<FaultKind> faults_of_names();
 std::vector<FaultKind> faults_of_moments();
 std::vector<FaultKind> faults_of_operators();
 std::vector<FaultKind> faults_of_postgres();

@@ -12,23 +12,30 @@ namespace {
 struct Group {
   std::uint64_t weight;
   std::vector<FaultKind> kinds;
+  std::vector<FaultKind> with_own_list = {};  // drawn in their place
 };
 
 // This group comes last, and is only drawn with replication. The other weights add up to 100.
 constexpr std::uint64_t kWeightOfPostgres = 40;
 
 const std::vector<Group>& groups() {
-  static const std::vector<Group> kGroups = {
-      {34, faults_of_hosts()}, {25, faults_of_links()},     {10, faults_of_etcd()},
-      {15, faults_of_flux()},  {15, faults_of_moments()},   {1, faults_of_operators()},
-      {0, faults_of_gossip()}, {0, faults_of_recoveries()}, {kWeightOfPostgres, faults_of_postgres()}};
+  static const std::vector<Group> kGroups = {{34, faults_of_hosts()},
+                                             {25, faults_of_links()},
+                                             {10, faults_of_etcd()},
+                                             {15, faults_of_flux(), faults_of_names()},
+                                             {15, faults_of_moments()},
+                                             {1, faults_of_operators()},
+                                             {0, faults_of_gossip()},
+                                             {0, faults_of_recoveries()},
+                                             {kWeightOfPostgres, faults_of_postgres()}};
   return kGroups;
 }
 
-const FaultKind& random_kind(Random& random, bool replication) {
+const FaultKind& random_kind(Random& random, bool replication, bool own_list) {
   std::uint64_t draw = random.below(100 + (replication ? kWeightOfPostgres : 0));
   for (const Group& group : groups()) {
-    if (draw < group.weight) return group.kinds[random.below(group.kinds.size())];
+    const auto& kinds = own_list && !group.with_own_list.empty() ? group.with_own_list : group.kinds;
+    if (draw < group.weight) return kinds[random.below(kinds.size())];
     draw -= group.weight;
   }
   CHECK(false);
@@ -40,6 +47,7 @@ const std::vector<FaultKind>& fault_kinds() {
   static const std::vector<FaultKind> kKinds = [] {
     std::vector<FaultKind> all;
     for (const Group& group : groups()) all.insert(all.end(), group.kinds.begin(), group.kinds.end());
+    for (const FaultKind& kind : faults_of_names()) all.push_back(kind);
     return all;
   }();
   return kKinds;
@@ -62,7 +70,8 @@ void inject_random_fault(Simulation& sim, std::size_t hosts, Duration lasts, con
                          const std::vector<std::string>& without) {
   Random& random = sim.fault_random();
   const std::size_t host = random.below(hosts);
-  const FaultKind& kind = only.empty() ? random_kind(random, sim.options().replication) : *find_fault(only[random.below(only.size())]);
+  const FaultKind& kind =
+      only.empty() ? random_kind(random, sim.options().replication, sim.has_own_list()) : *find_fault(only[random.below(only.size())]);
   const Duration time = seconds(1) + random.below(lasts - seconds(1));
   if (!sim.host(host).there || !sim.host(host).daemon || sim.host(host).stopped) return;
   if (std::find(without.begin(), without.end(), kind.name) != without.end()) return;
@@ -78,6 +87,8 @@ void end_all_faults(Simulation& sim) {
   for (std::size_t i = 0; i < sim.hosts(); ++i) {
     Host& host = sim.host(i);
     sim.resume(i);
+    host.dns_down_until = host.dns_alone_until = TimePoint{};
+    sim.set_nodes(i, {});
     host.crash_in.reset();
     host.crash_at_persist = false;
     host.disk_delay = Duration{};

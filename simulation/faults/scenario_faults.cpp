@@ -163,6 +163,12 @@ const std::map<std::string, OnHost> kOnHosts = {
        s.network().set(h, {milliseconds(150), milliseconds(0), 20, 0});
        if (d.lasts) s.at(*d.lasts, [&s, h] { s.network().reset(h); });
      }},
+    {"nodes-set",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       std::vector<std::string> entries;
+       for (const std::size_t listed : d.to) entries.push_back(s.host(listed).name);
+       s.set_nodes(h, std::move(entries));
+     }},
     {"row-removed", [](Sim& s, std::size_t h, const ResolvedFault& d) { list_row(s, h, d, false); }},
     {"row-appears", [](Sim& s, std::size_t h, const ResolvedFault& d) { list_row(s, h, d, true); }},
     {"evictions-paused",

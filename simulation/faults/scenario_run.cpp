@@ -47,6 +47,7 @@ Options options_for(const scenario::Scenario& scenario, std::uint64_t seed) {
   options.hosts = scenario.nodes + scenario.spares;
   options.instances = static_cast<std::uint32_t>(scenario.instances);
   options.backends = scenario.backends;
+  options.list = scenario.list;
   options.strict = scenario.strict;
   if (scenario.in_containers || scenario.replication) {  // like the real nodes
     options.replication = true;

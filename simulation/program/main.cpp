@@ -127,6 +127,8 @@ int main(int argc, char** argv) {
     command->add_option("--scenario", wanted.scenario_file, "Scenario file (YAML), or a name from list-scenarios")
         ->transform(fluxpg::scenario::file_of);
     command->add_option("--mutant", wanted.mutant, "Disable this safety rule (see list-mutants)");
+    command->add_option("--list", wanted.list, "Random runs: the Flux API, or NODES with a name for each node or one for all")
+        ->check(CLI::IsMember({"flux", "names", "one-name"}));
     command->add_flag("--replication,!--no-replication", wanted.replication, "Simulate commits and elections in random runs (default)");
   }
   for (CLI::App* command : {run_command, compare_command, replay_command}) {

@@ -64,6 +64,7 @@ Run run_seed(std::uint64_t seed, const Wanted& wanted, Tell trace, timeline::Tim
   if (wanted.replication && seed % 2 == 1) chaos.fault_lasts = chaos.between = chaos.last_ones = seconds(8);
   Options options = options_of(seed, chaos.nodes, std::move(trace));
   options.replication = wanted.replication;
+  options.list = wanted.list;
   options.strict = seed % kStrictOneOf == 0;
   options.without_rule = find_patroni_mutant(wanted.mutant);
   if (report != nullptr) recorder.attach(options);

@@ -98,7 +98,7 @@ class Reader {
     const Table top(root_, "a scenario",
                     {"runs",   "nodes",     "spares",     "instances", "backends", "seeds",   "founded",   "quick",     "lasts",
                      "shadow", "addresses", "let",        "faults",    "expect",   "never",   "kills",     "tolerates", "replication",
-                     "strict", "hosts",     "round_trip", "disk",      "database", "backups", "variables", "settled"});
+                     "strict", "hosts",     "round_trip", "disk",      "database", "backups", "variables", "settled",   "list"});
     const std::string stem = out_.file.substr(out_.file.rfind('/') + 1);
     out_.name = stem.substr(0, stem.rfind('.'));
     read_runs(top.must("runs"));
@@ -113,6 +113,9 @@ class Reader {
     if (top["strict"]) out_.strict = flag(top["strict"]);
     if (out_.strict && (out_.in_containers || !out_.replication))
       bad(top["strict"], "'strict' needs 'runs: [sim]' and 'replication: true'");
+    if (top["list"]) out_.list = text(top["list"]);
+    if (out_.list != "flux" && (out_.in_containers || (out_.list != "names" && out_.list != "one-name")))
+      bad(top["list"], "'list' must be flux, or with 'runs: [sim]' names or one-name");
     read_hosts(top);
     out_.lasts = duration(top.must("lasts"));
     if (top["shadow"]) out_.shadow = nodes(top["shadow"]);

@@ -97,6 +97,7 @@ struct Scenario {
   std::size_t spares = 0;  // machines that do not run at the start
   std::size_t instances = 3;
   std::size_t backends = 3;
+  std::string list = "flux";  // or NODES: "names" has one for each node, "one-name" one for all
   std::uint64_t seeds = 5;
   // True: starts with a cluster that has been healthy for two minutes; false: nothing runs yet.
   bool founded = true;

@@ -147,6 +147,7 @@ const std::vector<FaultWord> kWords = {
     of_all("api-502", "HTTP 502", kMock),
     of_all("api-truncated", "the answer ends after two thirds", kMock),
     of_all("api-half", "each answer has half of the rows, in turn", kMock),
+    {"nodes-set", "NODES of the node names those in `to` from now on; a running container restarts", kVirtual, true, true, false},
     {"row-removed", "all backends, or one, no longer list the node; then they list it again", kMock, true, false, true, true},
     {"row-appears", "all backends, or one, list the node; then they no longer list it", kMock, true, false, true, true},
     of_nodes("evictions-paused", "an operator pauses evictions on that node; then resumes them", {Need::kStatusSocket}),

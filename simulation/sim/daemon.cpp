@@ -22,6 +22,7 @@ supervisor::AgentConfig Simulation::config(std::size_t index) const {
   config.runs_patroni = options_.runs_patroni;
   config.rules = options_.rules;
   config.listing = options_.listing;
+  config.listing.from_nodes = has_own_list();
   return config;
 }
 
@@ -35,7 +36,7 @@ void Simulation::boot_daemon(std::size_t index) {
   const std::uint64_t life = ++host.life;
   queue_.in(random_.below(milliseconds(50)), [this, index, life] { feed(index, life, supervisor::Tick{}); });
   queue_.in(random_.below(seconds(1)), [this, index, life] { see_processes(index, life); });
-  plan_poll(index, life);
+  has_own_list() ? open_lookup(index, life) : plan_poll(index, life);
 }
 
 void Simulation::feed(std::size_t index, std::uint64_t life, const supervisor::Input& input) {
@@ -67,7 +68,7 @@ void Simulation::handle(std::size_t index, const supervisor::Input& input) {
   perform(index, std::move(actions));
   if (!lives(index, life)) return;
   plan_tick(index);
-  if (daemon.policy || daemon.urgent == daemon.agent.has_silent_voter()) return;
+  if (daemon.policy || daemon.lookup || daemon.urgent == daemon.agent.has_silent_voter()) return;
   daemon.urgent = !daemon.urgent;
   daemon.poll.set_urgent(daemon.urgent);
   if (daemon.poll.next() != kNever) plan_poll(index, life);

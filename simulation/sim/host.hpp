@@ -6,6 +6,7 @@
 #include <optional>
 #include <string>
 
+#include "discovery/node_lookup.hpp"
 #include "discovery/schedule.hpp"
 #include "simulation/policy/policy.hpp"
 #include "simulation/sim/signing.hpp"
@@ -24,7 +25,8 @@ struct Daemon {
   supervisor::Agent agent;
   std::unique_ptr<policy::Policy> policy;  // if set, it decides instead of the agent
   discovery::Schedule poll;
-  std::deque<supervisor::Input> inbox;  // inputs that arrived while it was stopped
+  std::unique_ptr<discovery::NodeLookup> lookup;  // with NODES, in place of `poll`
+  std::deque<supervisor::Input> inbox;            // inputs that arrived while it was stopped
   std::uint64_t poll_generation = 0;
   bool urgent = false;  // the last value that `poll` got from set_urgent()
   std::uint64_t ticks_this_second = 0;
@@ -37,6 +39,9 @@ struct Daemon {
 struct Host {
   std::string address;
   std::string name;
+  std::vector<std::string> nodes;  // NODES, if it differs from what Options::list says
+  TimePoint dns_down_until{};
+  TimePoint dns_alone_until{};  // DNS shows it no other node
   // Clocks. The boot clock is the virtual time plus boot_offset.
   Duration boot_offset{};
   Duration asleep{};  // the steady clock is the boot clock minus this

@@ -86,6 +86,7 @@ bool Invariants::every_survivor_is_unlisted() const {
   for (std::size_t i = 0; i < seen_.hosts(); ++i) {
     const auto identity = seen_.etcd().identity(i);
     if (!identity || seen_.cluster() == nullptr || identity->first != seen_.cluster()->id) continue;
+    if (seen_.has_own_list()) return false;  // NODES has no such excuse
     for (std::size_t backend = 0; backend < seen_.flux().backends(); ++backend) {
       if (!seen_.flux().lists(backend, seen_.host(i).address)) continue;
       if (observed_.empty() || backend >= observed_[i].rows.size()) return false;

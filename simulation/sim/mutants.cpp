@@ -131,6 +131,13 @@ constexpr Mutant kMutants[] = {
     {"recovers-at-once", Guard::kOldVotersStaySilent, "recovers by itself before moved volumes can be heard"},
     {"recovers-by-an-old-list", Guard::kListIsCurrent, "recovers by itself without a new answer of the Flux API"},
     {"founds-over-a-missing-member", Guard::kGoneIsReplaced, "creates a cluster before Flux has replaced a silent member"},
+    // NODES
+    {"failed-lookup-unlists", Guard::kFailedLookupIsNoAbsence, "counts a node as unlisted because its name does not resolve"},
+    {"one-entry-founds", Guard::kOneEntryIsNoCluster, "believes that it is the whole cluster if NODES shows it only itself"},
+    {"part-of-the-list-founds", Guard::kWholeListFounds, "bootstraps although DNS hides some nodes"},
+    {"founds-before-it-is-called", Guard::kClusterMayCall, "bootstraps before a cluster with a longer list can reach it"},
+    {"founds-over-a-hidden-member", Guard::kHiddenIsNotGone, "takes a member for gone because DNS hides it"},
+    {"recovers-over-hidden-voters", Guard::kHiddenMayLive, "lets an operator recover without a warning about voters that DNS hides"},
     // Repair
     {"repairs-without-majority", Guard::kRepairNeedsMajority, "sets data aside although no majority is healthy without it"},
     {"repairs-without-primary", Guard::kRepairNeedsPrimary, "sets data aside although no primary runs"},

@@ -322,7 +322,7 @@ void Invariants::note_listed() {
     rows.resize(seen_.flux().backends());
     for (std::size_t backend = 0; backend < rows.size(); ++backend) {
       Observed::Row& row = rows[backend];
-      if (!seen_.flux().lists(backend, seen_.host(i).address)) continue;
+      if (!seen_.lists(backend, i)) continue;
       if (seen_.now() - row.last > seconds(3)) {
         row.before = row.last;
         row.since = seen_.now();

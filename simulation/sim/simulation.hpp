@@ -30,6 +30,7 @@ struct Options {
   std::size_t hosts = 3;        // machines, including spare ones
   std::uint32_t instances = 3;  // in the app's specification
   std::size_t backends = 3;     // of the Flux API
+  std::string list = "flux";    // or NODES: "names" has one for each node, "one-name" one for all
   bool runs_patroni = true;
   // PostgreSQL's replication is simulated too, with clients that write, and Patroni's elections. Otherwise the first primary stays.
   bool replication = false;
@@ -93,6 +94,8 @@ class Simulation : private etcd_model::Surroundings {
   // Creates a stopped container again at another address, with its disk. The old address stays
   // listed.
   void change_address(std::size_t host);
+  // Restarts a running container with this NODES; empty: the usual one.
+  void set_nodes(std::size_t host, std::vector<std::string> entries);
   // A copy of the disk. restore_disk() returns false if the host has a new id since then.
   struct DiskCopy {
     std::uint64_t identities = 0;
@@ -135,6 +138,9 @@ class Simulation : private etcd_model::Surroundings {
   // nullptr without Options::replication.
   Replication* replication() { return replication_.get(); }
   const Replication* replication() const { return replication_.get(); }
+  bool has_own_list() const { return options_.list != "flux"; }
+  // With NODES: true unless the list of some running node really lacks the host.
+  bool lists(std::size_t backend, std::size_t host) const;
   bool is_voter(std::size_t host) const;
   bool is_member(std::size_t host) const;
   std::size_t leader_host() const;  // hosts() if there is none
@@ -202,6 +208,12 @@ class Simulation : private etcd_model::Surroundings {
   void plan_poll(std::size_t host, std::uint64_t life);
   void poll(std::size_t host, std::uint64_t life);
   bool lives(std::size_t host, std::uint64_t life) const { return hosts_[host].daemon != nullptr && hosts_[host].life == life; }
+
+  // names.cpp
+  std::vector<std::string> entries_of(std::size_t host) const;
+  discovery::Resolved resolve(std::size_t asker, const std::string& name) const;
+  void open_lookup(std::size_t host, std::uint64_t life);
+  void look_up(std::size_t host, std::uint64_t life);
 
   // actions.cpp
   void perform(std::size_t host, supervisor::Actions actions);

@@ -11,7 +11,12 @@ sim = sys.argv[1]
 done = subprocess.run([sim, "run", "--json"], capture_output=True, text=True)
 result = json.loads(done.stdout)
 undrawn = ("gossip-cut-off", "gossip-one-way-cut", "most-away-and-recovered", "others-wiped")  # other tests use them
-faults = [name for name, count in result["faults"].items() if count == 0 and name not in undrawn]
+of_names = ("dns-down", "dns-shows-only-itself", "empty-and-alone", "nodes-mistyped")
+for kind in ("names", "one-name"):
+    own = json.loads(subprocess.run([sim, "run", "--list", kind, "--seeds", "1-40", "--json"], capture_output=True, text=True).stdout)
+    assert own["seeds_with_violations"] == 0, [run for run in own["runs"] if run["violations"]]
+    assert all(own["faults"][name] for name in of_names), own["faults"]
+faults = [name for name, count in result["faults"].items() if count == 0 and name not in undrawn + of_names]
 assert done.returncode == 0 and result["seeds_with_violations"] == 0, [run for run in result["runs"] if run["violations"]]
 assert len(result["faults"]) >= 40 and not faults, f"never injected: {faults}"
 assert result["never_reached"] == [], f"never reached: {result['never_reached']}"

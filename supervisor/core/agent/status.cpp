@@ -186,6 +186,17 @@ void tell_ballot(const Now& now, const Observation& facts, const BallotCollector
   out.problems.push_back("the ballot about " + asked.name + " did not agree: " + verdict::describe(ballots.tally(), facts.names()));
 }
 
+// Lists differ while an operator edits NODES and waits for a healthy cluster between the restarts. So that is only a warning.
+void tell_unlisted(const Now& now, const Observation& facts, const MemberRow& member, NodeStatus& out) {
+  if (member.listed == discovery::Presence::kListed || !facts.alive(member.node)) return;
+  if (!facts.config.listing.from_nodes) {
+    if (member.listed == discovery::Presence::kUnlisted) out.problems.push_back(member.name + " is " + member.note);
+  } else if (facts.listing.unresolved().empty() && !facts.listing.listed(now).empty() && !alive_and_leaving(member.node, facts)) {
+    out.warnings.push_back("NODES on " + out.self_name + " lacks " + facts.address_of(member.node) +
+                           ", which runs and stays in the cluster: add it, or type `fluxpgctl leave` there");
+  }
+}
+
 void tell_problems(const Now& now, const Observation& facts, const Parts& parts, NodeStatus& out) {
   const auto tell = [&out](std::string problem) {
     if (!problem.empty()) out.problems.push_back(std::move(problem));
@@ -242,7 +253,7 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
       tell("voter " + member.name + " (" + member.endpoint + ") does not count as live: " + silent_etcd(now, facts, member.node) +
            ", although its daemon answers; look at etcd's log there");
     }
-    if (member.listed == discovery::Presence::kUnlisted && facts.alive(member.node)) tell(member.name + " is " + member.note);
+    tell_unlisted(now, facts, member, out);
   }
   tell(parts.database.failover().problem(now, facts));
   tell(missing_primary(parts.database.cluster(), facts));
@@ -253,7 +264,8 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
   tell_ballot(now, facts, parts.members.collector(), out);
   const TimePoint good = facts.listing.has_good_answer() ? facts.listing.last_good() : facts.started;
   if (now.boot - good > minutes(3)) {
-    tell("no good answer of the Flux API for " + whole_seconds(now.boot - good) + ": " + facts.listing.last_fault());
+    tell("no good answer of " + facts.config.listing.source() + " for " + whole_seconds(now.boot - good) + ": " +
+         facts.listing.last_fault());
   }
 }
 

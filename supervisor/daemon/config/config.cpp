@@ -184,6 +184,7 @@ std::string Reader::check_and_complete() {
   if (s.replication_password.empty() && (s.patroni_manage || s.secrets.empty())) return missing(row_named("postgres.replication_password"));
   if (s.superuser_password.empty() && (s.user.empty() || s.user == "postgres")) s.superuser_password = s.user_password;
   if (s.superuser_password.empty() && s.patroni_manage) return missing(row_named("postgres.superuser_password"));
+  s.listing.from_nodes = !s.nodes.empty();
   s.secret_is_password = s.secrets.empty();
   if (s.secrets.empty()) s.secrets = {s.replication_password};
   if (s.postgres_bin_dir.empty()) s.postgres_bin_dir = "/usr/lib/postgresql/" + std::to_string(s.postgres_major) + "/bin";

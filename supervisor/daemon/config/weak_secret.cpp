@@ -68,4 +68,10 @@ bool is_public(const std::string& address) {
   return !is_private && !is_of_a_provider && !is_for_tests && !is_in("127.") && !is_in("169.254.");
 }
 
+std::vector<std::string> networks_without_strangers(const std::vector<std::string>& interfaces, std::vector<std::string> attached) {
+  std::erase_if(attached, is_public);
+  if (attached.empty() || std::ranges::any_of(interfaces, is_public)) return {"127.0.0.1/32"};
+  return attached;
+}
+
 }  // namespace fluxpg::runtime

@@ -21,5 +21,8 @@ std::string published_secret_sentence(const std::string& setting);
 
 // True if strangers can reach the address. False for loopback, private and test networks.
 bool is_public(const std::string& address);
+// The attached networks, if they belong to a container or a private site. A machine with a public interface shares even its private
+// network with the other customers of its provider.
+std::vector<std::string> networks_without_strangers(const std::vector<std::string>& interfaces, std::vector<std::string> attached);
 
 }  // namespace fluxpg::runtime

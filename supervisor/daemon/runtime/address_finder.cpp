@@ -35,18 +35,27 @@ void AddressFinder::look() {
   });
 }
 
+bool AddressFinder::adopt(const Expected<discovery::OwnAddress, std::string>& own) {
+  const auto listen = own ? listen_address(context_.settings.listen_address, own->address, interface_addresses())
+                          : Expected<std::string, std::string>(unexpected(own.error()));
+  trouble_.set(listen ? "" : listen.error());
+  if (!listen) return false;
+  address_ = own->address;
+  listen_ = *listen;
+  context_.later(kInterfaces, [this] { watch_interfaces(); });
+  context_.log.write(Level::kInfo, "This node is " + address_ + " and listens on " + *listen + ". " + own->why);
+  found_({address_, *listen});
+  return true;
+}
+
+void AddressFinder::take(const Expected<discovery::OwnAddress, std::string>& own) {
+  if (!adopt(own) && own) context_.later(kRetry, [this, own] { take(own); });
+}
+
 void AddressFinder::decide(const discovery::AddressSources& sources) {
   const auto own = discovery::own_address(sources);
   if (address_.empty()) {
-    const auto listen = own ? listen_address(context_.settings.listen_address, own->address, interface_addresses())
-                            : Expected<std::string, std::string>(unexpected(own.error()));
-    trouble_.set(listen ? "" : listen.error());
-    if (!listen) return again(kRetry);
-    address_ = own->address;
-    listen_ = *listen;
-    context_.later(kInterfaces, [this] { watch_interfaces(); });
-    context_.log.write(Level::kInfo, "This node is " + address_ + " and listens on " + *listen + ". " + own->why);
-    found_({address_, *listen});
+    if (!adopt(own)) return again(kRetry);
   } else if (own && sources.hostinfo && *sources.hostinfo && own->address != address_) {
     if (other_ == own->address) return changed_("This node's address is now " + other_);
     other_ = own->address;

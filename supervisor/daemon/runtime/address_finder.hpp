@@ -20,11 +20,14 @@ class AddressFinder {
   AddressFinder(const Context& context, std::function<void(const Found&)> found, std::function<void(const std::string&)> changed);
 
   void look();
+  // With NODES, EntryFinder calls this, and Flux is not asked.
+  void take(const Expected<discovery::OwnAddress, std::string>& own);
   // Why the address is not known yet; empty if it is known.
   const std::string& trouble() const { return trouble_.sentence(); }
 
  private:
   void decide(const discovery::AddressSources& sources);
+  bool adopt(const Expected<discovery::OwnAddress, std::string>& own);
   void again(Duration wait);
   void watch_interfaces();
 

@@ -66,7 +66,21 @@ void Daemon::begin() {
   if (failure) return context_.later(kDiskRetry, [this] { begin(); });
   log_.write(Level::kInfo,
              std::string("fluxpgd ") + version() + " runs for the app " + settings_.app + " as node " + to_text(identity_->id()) + ".");
-  address_.look();
+  auto keys = derive_cluster_keys(settings_);
+  if (!keys) return end(1, keys.error());
+  keys_ = std::move(*keys);
+  settings_.nodes.empty() ? address_.look() : find_entry();
+}
+
+void Daemon::find_entry() {
+  EntryFinder::Past past;
+  for (const auto& peer : state_.peers) past.peers.insert(peer.address);
+  for (const auto& voter : state_.voters()) {
+    if (voter.node == identity_->id()) past.address = voter.address;
+  }
+  list_ = std::make_unique<OwnList>(context_, identity_->id());
+  entry_.emplace(context_, *list_, gossip_config(keys_), std::move(past), [this](const auto& own) { address_.take(own); });
+  entry_->look();
 }
 
 // Can be called again after a failure, and keeps what is open already.
@@ -113,11 +127,10 @@ void Daemon::open_node(const AddressFinder::Found& found) {
     return end(kExitBadConfiguration, refusal);
   if (const std::string weak = weak_secret(settings_); !weak.empty() && !is_public(found.address))
     log_.write(Level::kWarning, weak + " can be guessed. On a public address this node would not start with it.");
-  auto keys = derive_cluster_keys(settings_);
-  if (!keys) return end(1, keys.error());
   auto node = Node::open(context_, supervisord_,
-                         {found.address, found.listen, identity_.get(), std::move(*keys), state_, settings_.data_dir + "/state.json",
-                          damage_, [this](const StatusRequest& request) { return answer_status(request); }});
+                         {found.address, found.listen, identity_.get(), keys_, state_, settings_.data_dir + "/state.json", damage_,
+                          [this](const StatusRequest& request) { return answer_status(request); }, list_.get(),
+                          [this](const std::string& why) { restart_because(why); }});
   if (!node) return end(1, node.error());
   node_ = std::move(*node);
 }
@@ -125,6 +138,7 @@ void Daemon::open_node(const AddressFinder::Found& found) {
 // All announcements of this node have the old address, so the daemon restarts. supervisord starts
 // it again, and etcd and PostgreSQL continue.
 void Daemon::restart_because(const std::string& sentence) {
+  if (stopping_) return;
   log_.write(Level::kWarning, sentence + ". fluxpgd restarts to use it.");
   stop_requested();
 }

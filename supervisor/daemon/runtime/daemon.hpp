@@ -9,6 +9,7 @@
 #include "supervisor/daemon/platform/signals.hpp"
 #include "supervisor/daemon/processes/supervisord.hpp"
 #include "supervisor/daemon/runtime/address_finder.hpp"
+#include "supervisor/daemon/runtime/entry_finder.hpp"
 #include "supervisor/daemon/runtime/node.hpp"
 #include "supervisor/daemon/status/status_socket.hpp"
 
@@ -35,6 +36,7 @@ class Daemon {
   };
   void begin();
   std::optional<Failure> open();
+  void find_entry();
   void open_node(const AddressFinder::Found& found);
   void restart_because(const std::string& sentence);
   void end(int exit, const std::string& sentence);
@@ -58,6 +60,9 @@ class Daemon {
   supervisor::NodeState state_;
   std::string damage_;  // of the key or the state
   std::unique_ptr<StatusSocket> status_;
+  ClusterKeys keys_;
+  std::unique_ptr<OwnList> list_;  // only with NODES
+  std::optional<EntryFinder> entry_;
   std::unique_ptr<Node> node_;
   bool signalled_ = false;  // a signal has come
   bool asked_ = false;      // the status socket has something to do

@@ -54,6 +54,8 @@ int main(int argc, char** argv) {
     return fluxpg::runtime::kExitBadConfiguration;
   }
   const fluxpg::runtime::Settings& settings = loaded->settings;
+  if (!settings.nodes.empty() && !loaded->sources.contains("postgres.trusted_networks"))
+    loaded->settings.trusted_networks = fluxpg::runtime::own_networks();
   const std::string address = settings.advertise_address.empty() ? settings.flux_node_host_ip : settings.advertise_address;
   if (const std::string refusal = check && !address.empty() ? refuse_weak_secret(settings, address) : ""; !refusal.empty()) {
     std::fprintf(stderr, "%s\n", refusal.c_str());

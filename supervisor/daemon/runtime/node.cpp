@@ -57,6 +57,13 @@ Level level_of(supervisor::Say::Level level) {
 
 }  // namespace
 
+net::TransportConfig gossip_config(const ClusterKeys& keys) {
+  net::TransportConfig config;
+  config.keys = keys.curve;
+  config.codec = codec();
+  return config;
+}
+
 Expected<std::unique_ptr<Node>, std::string> Node::open(const Context& context, ProcessControl& control, Parts parts) {
   std::unique_ptr<Node> node(new Node(context, control, std::move(parts)));
   const auto error = node->open_all();
@@ -97,15 +104,16 @@ std::string Node::open_all() {
       keeps_certificates ? Done() : write_certificates(context_.settings, parts_.keys, self_, now.wall, random_seed());
   if (!certificates) return certificates.error();
 
-  net::TransportConfig config;
+  net::TransportConfig config = gossip_config(parts_.keys);
   config.listen = {self_.listen, context_.settings.ports.gossip};
-  config.keys = parts_.keys.curve;
-  config.codec = codec();
   auto transport = net::Transport::open(
       std::move(config),
       [this](gossip::Route route, gossip::Message message) {
         if (const auto* question = std::get_if<gossip::StatusLine>(&message)) return answer(route, *question);
-        if (const auto* bulletin = std::get_if<gossip::Bulletin>(&message)) return services_.take(*bulletin);
+        if (const auto* bulletin = std::get_if<gossip::Bulletin>(&message)) {
+          if (!list_watch_ || !list_watch_->take(*bulletin)) services_.take(*bulletin);
+          return;
+        }
         context_.feed(supervisor::MessageReceived{route, std::move(message)});
       },
       [this](const Endpoint& endpoint, bool refused) {
@@ -115,7 +123,7 @@ std::string Node::open_all() {
   transport_ = std::move(*transport);
 
   agent_.emplace(agent_config(random_seed()), *parts_.identity, parts_.state, now);
-  open_poll(random_seed());
+  parts_.list == nullptr ? open_poll(random_seed()) : open_list();
   probes_.start();
   reach_.start();
   if (context_.settings.patroni_manage) {
@@ -170,7 +178,7 @@ discovery::PollConfig Node::poll_config() const {
 void Node::open_poll(std::uint64_t seed) {
   const std::uint32_t expected = context_.settings.rules.expected_nodes;
   if (expected != 0) context_.feed(supervisor::InstancesKnown{expected});
-  poll_.emplace(
+  source_ = &poll_.emplace(
       poll_config(), seed,
       [this](http::Request request, http::Callback done) {
         const bool of_specification = request.url.find("/appspecifications/") != std::string::npos;
@@ -185,13 +193,26 @@ void Node::open_poll(std::uint64_t seed) {
       });
 }
 
+void Node::open_list() {
+  OwnList& list = *parts_.list;
+  list.use({[this](const Endpoint& to, const gossip::Bulletin& call) {
+              perform(supervisor::Send{to, call});
+            },
+            [this](const Endpoint& peer) { return transport_->contact(peer); }});
+  const auto status = [this] { return agent_->snapshot(context_.now()); };
+  list_watch_.emplace(context_, list, ListWatch::Host{parts_.identity->id(), self_.address, status, parts_.restart});
+  list.lookup().report_to([this](const discovery::Answer& answer) { context_.feed(supervisor::ListingAnswered{answer}); },
+                          [this](const auto& size) { context_.feed(supervisor::InstancesKnown{*size}); });
+  source_ = &list.lookup();
+}
+
 void Node::drive(Inbox& inbox, bool gossiped) {
   failed_ = failed_ || etcd_.identity_is_gone();
   if (failed_) return;
   const TimePoint now = context_.now().boot;
   if (gossiped || transport_due_ <= now) drive_transport();
-  poll_->set_urgent(agent_->has_silent_voter());
-  poll_->tick(now);
+  source_->set_urgent(agent_->has_silent_voter());
+  source_->tick(now);
   do {
     for (; !inbox.empty() && !failed_; inbox.pop_front()) handle(inbox.front());
     if (!failed_ && agent_->next_deadline() <= context_.now().boot) handle(supervisor::Tick{});
@@ -209,7 +230,7 @@ void Node::drive_transport() {
 }
 
 TimePoint Node::next_deadline() const {
-  return sent_ ? context_.now().boot : std::min({agent_->next_deadline(), poll_->next_deadline(), transport_due_});
+  return sent_ ? context_.now().boot : std::min({agent_->next_deadline(), source_->next_deadline(), transport_due_});
 }
 
 void Node::handle(const supervisor::Input& input) {
@@ -295,10 +316,13 @@ void Node::perform(const supervisor::Say& say) { context_.log.write(level_of(say
 std::vector<Reach::Peer> Node::reachable_peers() const {
   std::vector<Reach::Peer> peers;
   const auto snapshot = agent_->snapshot(context_.now());
+  // With a closed peer port, a founding never gets so far that there are voters.
+  const auto is_round = [](const supervisor::Activity& doing) { return doing.what.starts_with("founding round"); };
+  const bool founds = snapshot.voters == 0 && std::ranges::any_of(snapshot.doing, is_round);
   for (const auto& member : snapshot.members) {
-    const bool serves = member.role == supervisor::EtcdRole::kVoter && member.gossip == gossip::State::kAlive && member.node &&
+    const bool serves = (founds || member.role == supervisor::EtcdRole::kVoter) && member.gossip == gossip::State::kAlive && member.node &&
                         member.node != snapshot.self;
-    if (serves) peers.push_back({member.name, host_name(member.node), member.endpoint.substr(0, member.endpoint.rfind(':'))});
+    if (serves) peers.push_back({member.name, host_name(member.node), member.endpoint.substr(0, member.endpoint.rfind(':')), !founds});
   }
   return peers;
 }
@@ -315,6 +339,7 @@ supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
        {probes_.trouble(), probes_.aside_trouble(), probes_.version_trouble(), hosts_trouble_.sentence(), haproxy_.trouble(), weak_secret_})
     add_problem(trouble);
   if (!published_secret_.empty()) add_problem(published_secret_sentence(published_secret_));
+  if (list_watch_) list_watch_->describe(snapshot);
   for (const std::string& problem : reach_.problems()) add_problem(problem);
   // docker/image/backup writes this file if backups are set up. The first line describes the
   // backups. Each further line is a problem.

@@ -25,11 +25,15 @@
 #include "supervisor/daemon/processes/settings_check.hpp"
 #include "supervisor/daemon/processes/switchover.hpp"
 #include "supervisor/daemon/processes/wal_receiver.hpp"
+#include "supervisor/daemon/runtime/list_watch.hpp"
 #include "supervisor/daemon/runtime/reach.hpp"
 #include "supervisor/daemon/runtime/services.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
 
 namespace fluxpg::runtime {
+
+// Without the address to listen on.
+net::TransportConfig gossip_config(const ClusterKeys& keys);
 
 class Node {
  public:
@@ -42,6 +46,8 @@ class Node {
     std::string state_file;
     std::string damage;  // see AgentConfig
     std::function<StatusReply(const StatusRequest&)> answer_status;
+    OwnList* list = nullptr;  // only with NODES
+    std::function<void(const std::string& why)> restart;
   };
   // The error is one sentence, for example that the gossip port is in use.
   static Expected<std::unique_ptr<Node>, std::string> open(const Context& context, ProcessControl& control, Parts parts);
@@ -68,6 +74,7 @@ class Node {
   supervisor::AgentConfig agent_config(std::uint64_t seed) const;
   discovery::PollConfig poll_config() const;
   void open_poll(std::uint64_t seed);
+  void open_list();
   etcd::Access access(const supervisor::EtcdTarget& target) const;
   void drive_transport();
   void handle(const supervisor::Input& input);
@@ -122,6 +129,8 @@ class Node {
   std::optional<supervisor::Agent> agent_;
   std::unique_ptr<net::Transport> transport_;
   std::optional<discovery::Poll> poll_;
+  std::optional<ListWatch> list_watch_;
+  discovery::Source* source_ = nullptr;
   TimePoint transport_due_{};  // drive it then, even if no descriptor was readable
   QuestionLimit question_limit_;
   bool sent_ = false;

@@ -25,7 +25,7 @@ void Reach::round() {
   });
   const auto& ports = context_.settings.host_ports;  // all instances of an app use the same ports
   for (const Peer& peer : peers) {
-    ask(peer, "client", ports.etcd_client, "/health");
+    if (peer.serves_clients) ask(peer, "client", ports.etcd_client, "/health");
     ask(peer, "peer", ports.etcd_peer, "/version");
   }
   const bool trouble = std::any_of(ports_.begin(), ports_.end(), [](const auto& entry) { return entry.second.failures > 0; });

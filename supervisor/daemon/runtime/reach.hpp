@@ -17,6 +17,7 @@ class Reach {
     std::string name;       // only for people
     std::string host_name;  // in its certificate
     std::string address;
+    bool serves_clients = true;
   };
   // `peers` returns the live nodes that run etcd. It is called for each round.
   Reach(const Context& context, std::function<std::vector<Peer>()> peers) : context_(context), peers_(std::move(peers)) {}

@@ -24,6 +24,7 @@ constexpr const char* kWhat = "founding a cluster";
 constexpr Duration kResendPlan = seconds(1);
 constexpr Duration kRecently = minutes(10);
 constexpr Duration kStopAgain = seconds(30);
+constexpr Duration kClusterCallsWithin = seconds(8);  // two attempts to connect
 
 bool has_no_etcd(const gossip::NodeInfo& info) { return info.data == DataState::kFresh || info.data == DataState::kOnlyPostgres; }
 
@@ -51,6 +52,7 @@ bool is_replaced(const Now& now, const Observation& observed, const NodeId& id, 
 bool is_gone(const Now& now, const Observation& observed, const gossip::MemberView& member, const std::set<std::string>& without) {
   if (observed.alive(member.info.id)) return false;
   if (without.contains(member.info.address) || !holds(Guard::kGoneIsReplaced)) return true;
+  if (observed.config.listing.from_nodes && holds(Guard::kHiddenIsNotGone)) return false;  // DNS may hide a stopped node
   return now.boot - member.since >= observed.config.listing.absence_window &&
          observed.listing.presence(now, member.info.address) == Presence::kUnlisted &&
          bootstrap_candidates(observed, without).size() >= observed.instances;
@@ -64,6 +66,20 @@ std::set<std::string> known_addresses(const Now& now, const Observation& observe
     if (member.state == State::kAlive) known.insert(member.info.address);
   }
   return known;
+}
+
+// Flux deletes what it no longer lists. NODES proves no such thing, so only the whole list may found a cluster. Empty if it is there.
+std::string gap_in_nodes(const Now& now, const Observation& observed, std::set<std::string> known) {
+  if (holds(Guard::kWholeListFounds) && !observed.listing.unresolved().empty())
+    return observed.listing.unresolved().front() + " to resolve, or to be removed from NODES: it may hold the only copy of the data";
+  if (!observed.listing.has_good_answer() || observed.instances == 0) return "the addresses of NODES";
+  known.merge(observed.listing.listed(now));
+  if (known.size() < observed.instances && holds(Guard::kWholeListFounds)) {
+    return std::to_string(observed.instances) + " nodes, but NODES leads to " + std::to_string(known.size()) +
+           ": start the others, or correct NODES or EXPECTED_NODES";
+  }
+  const bool early = now.boot - observed.started < kClusterCallsWithin && holds(Guard::kClusterMayCall);
+  return early ? "a few seconds, in which an existing cluster can reach this node" : "";
 }
 
 bool has_promised(const NodeState& state, std::uint64_t round, const std::string& token) {
@@ -94,10 +110,12 @@ std::vector<Activity> Bootstrap::absences(const Now& now, const Observation& obs
   const std::string what = kWhat;
   std::vector<Activity> result;
   if (!has_no_etcd(observed.gossip.self())) result.push_back({what, "a look at this node's own disk"});
-  if (observed.instances == 0) {
+  const bool on_flux = !observed.config.listing.from_nodes;
+  if (const std::string gap = on_flux ? "" : gap_in_nodes(now, observed, without); !gap.empty()) result.push_back({what, gap});
+  if (on_flux && observed.instances == 0) {
     result.push_back({what, "the number of instances: the Flux API has not told it and EXPECTED_NODES is not set"});
   }
-  if (!observed.listing.has_good_answer())
+  if (on_flux && !observed.listing.has_good_answer())
     result.push_back({what, "a good answer of the Flux API, because it tells which other nodes exist"});
   std::map<std::string, const gossip::MemberView*> by_address;
   for (const auto& [id, member] : observed.gossip.members()) {
@@ -124,7 +142,7 @@ std::vector<Activity> Bootstrap::absences(const Now& now, const Observation& obs
   const std::size_t here = bootstrap_candidates(observed, without).size();
   // One answer of one backend may lack the row of the node that holds the only copy.
   const std::size_t known = known_addresses(now, observed, without).size();
-  if (known < observed.instances && !observed.listing.can_detect_absence(now) && holds(Guard::kListSeenLongEnough)) {
+  if (on_flux && known < observed.instances && !observed.listing.can_detect_absence(now) && holds(Guard::kListSeenLongEnough)) {
     result.push_back({what, "more answers of the Flux API: " + std::to_string(known) + " of " + std::to_string(observed.instances) +
                                 " nodes are known, and one answer may lack a row"});
   }

@@ -14,11 +14,21 @@ using record::Rule;
 
 namespace {
 
-constexpr const char* kInstancesUnknown = "the number of instances to be known: the Flux API has not told it since this daemon started";
+std::string unknown_size(const PlanInput& input) {
+  return input.from_nodes ? "the number of nodes to be known: NODES has not resolved since this daemon started"
+                          : "the number of instances to be known: the Flux API has not told it since this daemon started";
+}
+
+// True if an operator started a new machine after this voter had stopped. Then the stop was no reboot.
+bool is_succeeded(const MemberFacts& voter, const PlanInput& input) {
+  const auto came_later = [&voter](const NewcomerFacts& n) { return n.fresh && n.alive_for < voter.silent_for; };
+  return input.from_nodes && std::ranges::any_of(input.newcomers, came_later);
+}
 
 bool replacement_waits(const PlanInput& input, const MembershipSettings& rules) {
-  return std::ranges::any_of(input.newcomers, [&rules](const NewcomerFacts& n) {
-    const Duration wait = holds(Guard::kReplacementWaitsLong) ? rules.replacement_wait : Duration::zero();
+  const Duration proof = input.from_nodes ? std::min(rules.replacement_wait, rules.dead_for_listed) : rules.replacement_wait;
+  return std::ranges::any_of(input.newcomers, [proof](const NewcomerFacts& n) {
+    const Duration wait = holds(Guard::kReplacementWaitsLong) ? proof : Duration::zero();
     return n.fresh && n.alive_for >= wait && n.listed_for >= wait && n.listed_for > Duration::zero();
   });
 }
@@ -31,7 +41,8 @@ struct Ruling {
 // The rule by which one dead voter may be removed, or what it waits for. A ballot confirms afterwards that the voter is dead.
 Ruling ruling(const MemberFacts& voter, const PlanInput& input, const MembershipSettings& rules, std::size_t dead_voters) {
   const std::string dead = "dead for " + whole_seconds(voter.silent_for);
-  if (holds(Guard::kPlannedStop) && voter.stopping && !voter.leaving && voter.silent_for < rules.listed_grace) {
+  if (holds(Guard::kPlannedStop) && voter.stopping && !voter.leaving && voter.silent_for < rules.listed_grace &&
+      !is_succeeded(voter, input)) {
     return {Rule::kNone, dead + ", announced a planned stop: waited for " + whole_seconds(rules.listed_grace)};
   }
   if (voter.presence == Presence::kUnlisted) {
@@ -152,8 +163,8 @@ std::optional<Change> plan_learner(const PlanInput& input, const MembershipSetti
       return removal(learner, Rule::kGhostLearner,
                      "this learner has made no progress for " + whole_seconds(learner.stuck_for) + ", and there is one slot for learners");
     } else if (table_full) {
-      out.waiting.push_back({"learner " + learner.name,
-                             input.instances == 0 ? std::string(kInstancesUnknown) : "all " + std::to_string(wanted) + " seats are taken"});
+      out.waiting.push_back(
+          {"learner " + learner.name, input.instances == 0 ? unknown_size(input) : "all " + std::to_string(wanted) + " seats are taken"});
     } else if (!learner.in_sync && holds(Guard::kLearnerInSync)) {
       out.waiting.push_back({"promotion of " + learner.name, learner.stuck_for < seconds(5)
                                                                  ? "it has not caught up, or has not answered within 2 s"
@@ -170,7 +181,7 @@ std::optional<Change> plan_join(const PlanInput& input, std::size_t wanted, Plan
   const bool table_full = input.voters.size() >= wanted;
   if (input.instances == 0) {
     for (const NewcomerFacts& newcomer : input.newcomers)
-      out.waiting.push_back({"joining of " + newcomer.name, kInstancesUnknown, newcomer.node});
+      out.waiting.push_back({"joining of " + newcomer.name, unknown_size(input), newcomer.node});
   }
   if (!input.learners.empty() || (table_full && !wants_standby_learner(wanted, input.instances))) return std::nullopt;
   const MemberFacts* dead = nullptr;

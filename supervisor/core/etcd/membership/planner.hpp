@@ -50,6 +50,7 @@ struct PlanInput {
   std::uint32_t instances = 0;             // wanted by the specification; 0: unknown
   std::uint32_t unreplaced_evictions = 0;  // evicted voters without a replacement
   bool paused = false;
+  bool from_nodes = false;  // an operator starts the nodes, and not Flux
 };
 
 struct Plan {

@@ -64,6 +64,8 @@ NewcomerFacts newcomer_facts(const Now& now, const Observation& observed, const 
   const auto listed = observed.listing.listed_since(info.address);
   const bool is_listed = observed.listing.presence(now, info.address) == discovery::Presence::kListed;
   newcomer.listed_for = is_listed && listed ? std::max<Duration>(now.boot - *listed, milliseconds(1)) : Duration::zero();
+  // A new node starts only if its own NODES has it. The survivors of a failure could not restart with a new list and keep their majority.
+  if (observed.config.listing.from_nodes) newcomer.listed_for = std::max<Duration>(newcomer.alive_for, milliseconds(1));
   // It has no data, or only data of this cluster: it was evicted while it was away, or has lost its etcd volume.
   const std::string& system = observed.view.database().empty() ? observed.gossip.self().system_id : observed.view.database();
   const bool ours = info.cluster ? info.cluster == observed.view.list().header.cluster
@@ -107,6 +109,7 @@ PlanInput gather(const Now& now, const Observation& observed, const LearnerProgr
     return last != history.end() && last->change.rule == record::Rule::kGhostLearner;
   };
   std::stable_partition(input.newcomers.begin(), input.newcomers.end(), std::not_fn(failed));
+  input.from_nodes = observed.config.listing.from_nodes;
   input.instances = observed.instances;
   input.unreplaced_evictions = unreplaced_evictions(observed.view.history());
   input.paused = observed.view.paused() || observed.view.patroni_paused();

@@ -85,7 +85,7 @@ std::string awaited(const Now& now, const Observation& observed, const MajorityL
   const Duration window = holds(Guard::kOldVotersStaySilent) ? observed.config.listing.absence_window : Duration::zero();
   if (now.boot < heard + window) return "the lost voters stay silent for " + whole_seconds(window) + ": their volumes may have moved";
   const bool current = observed.listing.last_good() >= heard + window && observed.listing.can_detect_absence(now);
-  return !current && holds(Guard::kListIsCurrent) ? "the Flux API tells which nodes there are now" : "";
+  return !current && holds(Guard::kListIsCurrent) ? observed.config.listing.source() + " tells which nodes there are now" : "";
 }
 
 }  // namespace

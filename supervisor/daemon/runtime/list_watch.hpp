@@ -1,0 +1,49 @@
+// Compares NODES with the nodes that answer: tells why one is missing, and notices when this node's name leads elsewhere.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "supervisor/core/interface/status.hpp"
+#include "supervisor/daemon/runtime/own_list.hpp"
+
+namespace fluxpg::runtime {
+
+class ListWatch {
+ public:
+  struct Host {
+    NodeId id;
+    std::string address;
+    std::function<supervisor::NodeStatus()> status;
+    std::function<void(const std::string& why)> restart;
+  };
+  ListWatch(const Context& context, OwnList& list, Host host);
+
+  // True if the bulletin was a call.
+  bool take(const gossip::Bulletin& bulletin);
+  void describe(supervisor::NodeStatus& status) const;
+
+ private:
+  struct Port {
+    int failures = 0;  // in a row
+    TimePoint try_at;
+  };
+  void look();
+  void try_ports(const discovery::Addresses& databases);
+  void tell(const std::vector<std::string>& sentences, std::vector<std::string>& told) const;
+
+  const Context& context_;
+  OwnList& list_;
+  Host host_;
+  TimePoint started_;
+  discovery::Standing standing_;
+  discovery::Addresses members_;
+  std::map<std::string, TimePoint> silent_since_;
+  std::map<Endpoint, Port> ports_;
+  vitals::Errand knocking_;
+  std::vector<std::string> findings_, closed_ports_;
+};
+
+}  // namespace fluxpg::runtime
