@@ -13,6 +13,7 @@
 #include "supervisor/cli/all_nodes.hpp"
 #include "supervisor/cli/connection.hpp"
 #include "supervisor/cli/environment.hpp"
+#include "supervisor/cli/exporter.hpp"
 #include "supervisor/cli/init/init.hpp"
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/cli/verbs.hpp"
@@ -67,6 +68,7 @@ struct Options {
   bool cancel = false;
   bool rejoin = false;
   bool pending = false;
+  std::optional<std::string> metrics_at;
   std::string argument;
   std::string recover_app;
   std::vector<std::string> recover_although;
@@ -88,7 +90,9 @@ void define_verbs(CLI::App& app, Options& o) {
   app.add_subcommand("members", "one line per node")->fallthrough();
   app.add_subcommand("matrix", "which nodes hear each other, with round-trip times")->fallthrough();
   app.add_subcommand("decisions", "changes of membership, the newest first")->fallthrough();
-  app.add_subcommand("metrics", "counters in Prometheus' text format")->fallthrough();
+  app.add_subcommand("metrics", "counters in Prometheus' text format")
+      ->fallthrough()
+      ->add_option("--listen", o.metrics_at, "[ADDRESS:]PORT: serve those of all nodes there, until Ctrl-C; default address: 127.0.0.1");
   app.add_subcommand("ca", "the certificate with which clients verify PostgreSQL (sslmode=verify-ca)")->fallthrough();
   app.add_subcommand("reader-key", "a key for monitoring, which can only read: set it as CLUSTER_READER_KEY instead of the secret")
       ->fallthrough();
@@ -251,6 +255,7 @@ int main(int argc, char** argv) {
   if (app.got_subcommand("init")) return fluxpg::init::run(options.new_cluster);
   complete(options.request, app.get_subcommands().front()->get_name(), options);
   if (options.request.verb == "reader-key") return print_reader_key(options);
+  if (options.metrics_at) return fail(export_metrics(options.target(), *options.metrics_at));
   if (options.is_remote()) return run_remote(options);
   const Ask ask = [&](const fluxpg::runtime::StatusRequest& request, std::string& why) {
     return fluxpg::ctl::ask(options.socket, request, why);

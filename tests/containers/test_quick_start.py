@@ -95,7 +95,7 @@ def standard_commands_work(checkout):
     listed = wait_until("etcdctl answers", lambda: checkout.exec("etcdctl", "--endpoints=http://localhost:2379", "member", "list"))
     assert listed.count(", started, ") == 3
     assert checkout.exec("psql", "-U", "postgres", "-Atc", "SELECT 1") == "1"
-    assert "updater" in checkout.compose("logs", "postgres-cluster")
+    assert "runs for the app" in checkout.compose("logs", "postgres-cluster")
     for program in ("etcd", "patroni", "updater"):
         checkout.exec("test", "-s", f"/var/log/supervisor/{program}.out.log")
 

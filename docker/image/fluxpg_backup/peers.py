@@ -10,12 +10,14 @@ import yaml
 from .settings import HOME, Settings
 
 STATUS = HOME / "backup-status"
+FIGURES = HOME / "backup-status.figures"  # for the metrics
 
 
 class Report(NamedTuple):
     node: str
     at: float
     lines: list[str]
+    figures: dict[str, float] | None = None
 
 
 def patroni(key: str) -> Any:
@@ -35,25 +37,31 @@ def etcdctl(*command: str, value: str = "") -> str | None:
     return done.stdout if done.returncode == 0 else None
 
 
-def tell(lines: list[str]) -> None:
+def _replace(file: Path, lines: list[str]) -> None:
     """If the disk is full, `fluxpgctl status` has no line about backups. An old one would be wrong."""
-    new = STATUS.with_suffix(".new")
+    new = file.with_name(file.name + ".new")
     try:
         new.write_text("\n".join(lines) + "\n")
-        new.rename(STATUS)
+        new.rename(file)
     except OSError:
         new.unlink(missing_ok=True)
-        STATUS.unlink(missing_ok=True)
+        file.unlink(missing_ok=True)
 
 
-def tell_all(own: Settings, lines: list[str]) -> None:
-    tell(lines)
-    etcdctl("put", f"/fluxpg/{own.app}/backups", value=json.dumps(Report(patroni("name"), time.time(), lines)._asdict()))
+def tell(lines: list[str], figures: dict[str, float] | None = None) -> None:
+    _replace(FIGURES, [f"{name} {value:.0f}" for name, value in {**(figures or {}), "problems": len(lines) - 1}.items()])
+    _replace(STATUS, lines)
+
+
+def tell_all(own: Settings, lines: list[str], figures: dict[str, float] | None = None) -> None:
+    tell(lines, figures)
+    etcdctl("put", f"/fluxpg/{own.app}/backups", value=json.dumps(Report(patroni("name"), time.time(), lines, figures)._asdict()))
 
 
 def last_report(own: Settings) -> Report | None:
     try:
         said = json.loads(etcdctl("get", "--print-value-only", f"/fluxpg/{own.app}/backups") or "")
-        return Report(str(said["node"]), float(said["at"]), [str(line) for line in said["lines"]] or [""])
+        return Report(str(said["node"]), float(said["at"]), [str(line) for line in said["lines"]] or [""],
+                      {name: float(value) for name, value in dict(said.get("figures") or {}).items()})
     except (ValueError, KeyError, TypeError):
         return None

@@ -58,6 +58,8 @@ class Primary:
         if self.backup and self.backup.done():
             error, self.backup = self.backup.exception(), None
             self.failed = "" if not error or isinstance(error, Busy) else str(error)
+            if self.failed:
+                print(f"pgbackrest: error: the backup failed: {self.failed}", flush=True)
             self.look_at, self.back_up_at = 0.0, time.monotonic() + self.pause
             self.pause = min(2 * self.pause, AGAIN_AT_MOST)
         touches = (_touched(wal_queue.GIVEN_UP), _touched(LOOK_NOW))
@@ -79,6 +81,7 @@ class Primary:
             pass
         except (Failed, OSError) as error:
             self.unreadable = str(error)
+            print(f"pgbackrest: error: {error}", flush=True)
         self.look_at = min(self.look_at, time.monotonic() + again)
 
     def lines(self) -> list[str]:
@@ -98,6 +101,15 @@ class Primary:
                             f"To accept that, delete {DATA / INCOMPLETE}")
         if self.own.restore_from:
             said[0] += f". Remove RESTORE_FROM: a later restore would read the backups of {self.own.restore_from}"
+        return said
+
+    def figures(self) -> dict[str, float]:
+        now = time.time()
+        said = {"interval": min(self.own.every, self.own.full_every),
+                "wal_waiting": max(now - min(wal_queue.marked(WAL, "ready").values(), default=now), 0)}
+        if self.found:
+            backups = self.found.backups
+            said |= {"newest": backups[-1].stopped, "bytes": backups[-1].size} if backups else {"newest": 0}
         return said
 
     def sleep(self) -> None:
@@ -120,6 +132,7 @@ def repeated(report: peers.Report, now: float) -> list[str]:
 def run(own: Settings) -> None:
     if own.problem:
         peers.tell(["no backups", own.problem])
+        print(own.problem, flush=True)
         signal.pause()
     primary: Primary | None = None
     report: peers.Report | None = None
@@ -131,12 +144,12 @@ def run(own: Settings) -> None:
                         postgres.wake_archiver(own)  # the last commits of the previous primary have waited already
                     primary = Primary(own, current.timeline)
                 primary.step()
-                report = peers.Report("", time.time(), primary.lines())
-                peers.tell_all(own, report.lines)
+                report = peers.Report("", time.time(), primary.lines(), primary.figures())
+                peers.tell_all(own, report.lines, report.figures)
                 primary.sleep()
                 continue
             if report := peers.last_report(own) or report:
-                peers.tell(repeated(report, time.time()))
+                peers.tell(repeated(report, time.time()), report.figures)
         except (Failed, OSError) as error:  # PostgreSQL has just stopped
             print(error, flush=True)
         time.sleep(CYCLE)

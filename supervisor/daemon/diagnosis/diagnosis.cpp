@@ -74,14 +74,6 @@ class Diagnosis final : public Service {
     return (std::filesystem::path(settings_.log_file).parent_path() / program).string() + ".out.log";
   }
 
-  // With `logging_collector`, PostgreSQL writes there instead. Empty: it does not.
-  std::string collected_log() const {
-    constexpr std::string_view kPlain = "stderr ";
-    const std::string names = read_file(settings_.postgres_data_dir + "/current_logfiles").value_or("");
-    if (!names.starts_with(kPlain)) return "";
-    return (std::filesystem::path(settings_.postgres_data_dir) / names.substr(kPlain.size(), names.find('\n') - kPlain.size())).string();
-  }
-
   std::string quote(const std::string& text) const {
     std::vector<std::string> secrets = settings_.secrets;
     secrets.insert(secrets.end(), {settings_.superuser_password, settings_.replication_password, settings_.user_password});
@@ -109,7 +101,8 @@ class Diagnosis final : public Service {
       return std::nullopt;
     }
     failed_at_ = now;
-    for (const auto& lines : {patroni_log_.read(log_of(kPatroniProgram)), collected_log_.read(collected_log())}) {
+    for (const auto& lines :
+         {patroni_log_.read(log_of(kPatroniProgram)), collected_log_.read(collected_log(settings_.postgres_data_dir))}) {
       for (const std::string& line : lines) {
         if (const auto symptom = postgres_symptom(line)) postgres_.note(now, *symptom);
       }

@@ -15,6 +15,12 @@ constexpr Duration kHaproxyPeriod = seconds(5);
 
 }  // namespace
 
+std::vector<std::string> trusted_networks(const Settings& settings, const std::string& routes) {
+  // On Flux, a private address outside the app's network is the host's owner, or a router that hides strangers.
+  const bool only_the_app = !settings.flux_node_host_ip.empty() && settings.trusted_networks == Settings().trusted_networks;
+  return only_the_app ? attached_networks(routes) : settings.trusted_networks;
+}
+
 HaproxyProcess::HaproxyProcess(const Context& context, ProcessControl& control, const Self& self, Ask ask)
     : context_(context),
       control_(control),
@@ -58,9 +64,7 @@ Expected<bool, std::string> HaproxyProcess::write(const render::ProxySlots& slot
   in.gateway = default_gateway(routes);
   in.is_public = is_public(self_.address);
   in.on_flux = !s.flux_node_host_ip.empty();
-  // On Flux, a private address outside the app's network is the host's owner, or a router that hides strangers.
-  const bool only_the_app = in.on_flux && s.trusted_networks == Settings().trusted_networks;
-  for (const std::string& network : only_the_app ? attached_networks(routes) : s.trusted_networks) in.trusted_networks += network + " ";
+  for (const std::string& network : trusted_networks(s, routes)) in.trusted_networks += network + " ";
   const auto postgres = postgres_settings(s.postgres_settings).value_or(PostgresSettings{});
   const auto sessions = postgres.find("max_connections");
   if (sessions != postgres.end()) in.max_connections = number_from_decimal(sessions->second).value_or(in.max_connections);

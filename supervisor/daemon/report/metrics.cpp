@@ -1,4 +1,6 @@
 // Writes a node's status as metrics for Prometheus. There is no registry, because the status already has all values.
+#include "supervisor/daemon/report/metrics.hpp"
+
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
@@ -71,8 +73,9 @@ const std::map<std::string, Counter>& known_counters() {
   constexpr MetricType kCounter = MetricType::Counter;
   static const std::map<std::string, Counter> kKnown = {
       {"discovery", {kCounter, "The same as fluxpg_discovery_good_answers_total and fluxpg_discovery_bad_answers_total.", {"kind"}, {}}},
-      {"discovery_bad_answers", {kCounter, "Requests to the Flux API without a usable answer, by fault.", {"kind"}, discovery_faults()}},
-      {"discovery_good_answers", {kCounter, "Usable answers of the Flux API.", {}, {}}},
+      {"discovery_bad_answers",
+       {kCounter, "Requests for the list of nodes without a usable answer, by fault.", {"kind"}, discovery_faults()}},
+      {"discovery_good_answers", {kCounter, "Usable answers with the list of nodes.", {}, {}}},
       {"evictions",
        {kCounter,
         "Evictions that ended while this daemon ran, from the decision history in etcd. Every daemon counts all of them: take the maximum, "
@@ -96,7 +99,7 @@ const std::map<std::string, Counter>& known_counters() {
       {"gossip_sent", {kCounter, "Gossip messages sent.", {}, {}}},
       {"gossip_stale_route", {kCounter, "Gossip answers not sent, because the connection of the question is gone.", {}, {}}},
       {"unlisted_evictions_of_many",
-       {kCounter, "Evictions of nodes that the Flux API no longer listed, while there were more than five voters.", {}, {}}},
+       {kCounter, "Evictions of nodes that were no longer listed, while there were more than five voters.", {}, {}}},
       {"verdict",
        {kCounter,
         "Events of ballots that this daemon opened or answered, advisory ones included. The kinds overlap.",
@@ -139,7 +142,8 @@ void members(Families& out, const NodeStatus& s) {
   };
   each("fluxpg_member_alive", "1 if gossip holds the member alive.", [](const auto& row) { return row.gossip == gossip::State::kAlive; });
   each("fluxpg_member_voter", "1 if it votes in etcd.", [](const auto& row) { return row.role == supervisor::EtcdRole::kVoter; });
-  each("fluxpg_member_listed", "1 if the Flux API lists it.", [](const auto& row) { return row.listed == discovery::Presence::kListed; });
+  each("fluxpg_member_listed", "1 if it is in the list of nodes.",
+       [](const auto& row) { return row.listed == discovery::Presence::kListed; });
   each("fluxpg_member_primary", "1 if its PostgreSQL is the primary.",
        [](const auto& row) { return row.postgres == supervisor::PostgresRole::kPrimary; });
 }
@@ -175,7 +179,9 @@ void links(Families& out, const NodeStatus& s) {
 
 }  // namespace
 
-std::string metrics(const NodeStatus& s) {
+std::string metrics(const NodeStatus& s) { return metrics(s, {}); }
+
+std::string metrics(const NodeStatus& s, const std::vector<Reading>& readings) {
   Families out(s.self_name);
   out.gauge("fluxpg_info", "Always 1.", 1, {{"app", s.app}, {"version", s.version}});
   out.gauge("fluxpg_health", "0 healthy, 1 degraded, 2 majority lost.", exit_code(s));
@@ -203,6 +209,11 @@ std::string metrics(const NodeStatus& s) {
   member_vitals(out, s);
   links(out, s);
   counters(out, s);
+  for (const Reading& reading : readings) {
+    Labels labels;
+    for (const auto& [name, value] : reading.labels) labels.push_back({name, value});
+    out.add(reading.name.ends_with("_total") ? MetricType::Counter : MetricType::Gauge, reading.name, reading.help, reading.value, labels);
+  }
   return out.text();
 }
 

@@ -5,6 +5,8 @@
 #include "supervisor/daemon/capture/capture.hpp"
 #include "supervisor/daemon/creation/creation.hpp"
 #include "supervisor/daemon/diagnosis/diagnosis.hpp"
+#include "supervisor/daemon/logs/logs_service.hpp"
+#include "supervisor/daemon/metrics/metrics_service.hpp"
 #include "supervisor/daemon/routing/routing.hpp"
 #include "supervisor/daemon/variables/variables_service.hpp"
 #include "supervisor/daemon/vitals/vitals_service.hpp"
@@ -31,6 +33,8 @@ void Services::start() {
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
   services_.push_back(make_creation(surroundings_));
   services_.push_back(make_capture(surroundings_));
+  services_.push_back(make_logs(surroundings_));
+  services_.push_back(make_metrics(surroundings_));
   services_.push_back(make_routing(surroundings_));
   services_.push_back(make_planned_changes(surroundings_));
   services_.push_back(make_diagnosis(surroundings_));

@@ -1,0 +1,144 @@
+#include "supervisor/daemon/metrics/metrics_service.hpp"
+
+#include "base/http/server.hpp"
+#include "supervisor/daemon/config/weak_secret.hpp"
+#include "supervisor/daemon/metrics/access.hpp"
+#include "supervisor/daemon/metrics/gauges.hpp"
+#include "supervisor/daemon/platform/interfaces.hpp"
+#include "supervisor/daemon/processes/haproxy_process.hpp"
+#include "supervisor/daemon/service/sql_session.hpp"
+#include "supervisor/daemon/vitals/errand.hpp"
+
+namespace fluxpg::runtime::metrics {
+
+namespace {
+
+// A scrape gets the last readings, so that it neither waits for PostgreSQL nor loads it.
+constexpr Duration kReadingPeriod = seconds(5);
+
+SqlLogin pool_console(const Settings& s) {
+  return {{"host", "/var/run/postgresql"},
+          {"port", std::to_string(s.pool_port)},
+          {"user", "fluxpgd"},
+          {"dbname", "pgbouncer"},
+          {"options", ""}};
+}
+
+class MetricsService : public Service {
+ public:
+  explicit MetricsService(const Surroundings& around) : around_(around) {}
+  ~MetricsService() override {
+    if (server_) context_.timers.forget(server_->descriptor());
+  }
+
+  void look(const supervisor::NodeStatus& status) override {
+    if (context_.now().boot < read_at_) return;
+    read_at_ = context_.now().boot + kReadingPeriod;
+    take_readings(status);
+    if (settings_.metrics_port == 0) return;
+    renew_access();
+    server_ ? server_->serve({}) : open();  // serve() also ends clients whose time is over
+  }
+
+  void describe(supervisor::NodeStatus& status) const override {
+    if (!trouble_.sentence().empty()) status.warnings.push_back(trouble_.sentence());
+  }
+
+  std::optional<StatusReply> answer(const StatusRequest& request) override {
+    if (request.verb != "metrics") return std::nullopt;
+    return StatusReply{0, text()};
+  }
+
+ private:
+  std::string text() const {
+    const supervisor::NodeStatus status = around_.status();
+    Readings all = {{"fluxpg_backup_enabled", "1 if backups are set up.", status.backups.empty() ? 0.0 : 1.0}};
+    for (const Readings* part : {&of_backups_, &of_postgres_, &of_pool_}) all.insert(all.end(), part->begin(), part->end());
+    return report::metrics(status, all);
+  }
+
+  // What cannot be measured is left out, because an old value would look like a present one.
+  void take_readings(const supervisor::NodeStatus& status) {
+    const auto own_answers = [&status](const auto& row) { return row.node == status.self && row.vitals && row.vitals->answers; };
+    if (std::ranges::none_of(status.members, own_answers)) {
+      of_postgres_.clear();
+    } else if (!postgres_.busy()) {
+      postgres_.run({postgres_query()}, [this](const SqlResult& rows) { of_postgres_ = rows ? postgres_readings(*rows) : Readings{}; });
+    }
+    if (settings_.patroni_manage && !pool_.busy() && !is_port_of_cluster(settings_, settings_.pool_port))
+      pool_.run({"SHOW POOLS"}, [this](const SqlResult& rows) { of_pool_ = rows ? pool_readings(*rows) : Readings{}; });
+    const auto work = [file = settings_.backup_status_file + ".figures"] { return backup_readings(read_file(file).value_or("")); };
+    if (status.backups.empty() || !errand_.run(work, [this](const Readings& readings) { of_backups_ = readings; })) of_backups_.clear();
+  }
+
+  void renew_access() {
+    const std::string routes = read_file("/proc/net/route").value_or("");
+    const bool exposed = is_public(around_.self.address);
+    access_.networks = trusted_networks(settings_, routes);
+    access_.anybody = exposed ? default_gateway(routes) : "";
+    if (!exposed && settings_.flux_node_host_ip.empty()) return;
+    haproxy_socket(context_)("show table nodes", [this](const Expected<std::string, std::string>& table) {
+      if (table) access_.routers = routers_in(*table);
+    });
+  }
+
+  void open() {
+    const std::uint16_t port = settings_.metrics_port;
+    const auto fail = [&](const std::string& reason) {
+      trouble_.set("This node serves no metrics on port " + std::to_string(port) + ": " + reason +
+                   ". Set METRICS_PORT to a free one, or to 0.");
+    };
+    if (port == settings_.pool_port || is_port_of_cluster(settings_, port)) return fail("another setting has that port");
+    auto server = http::Server::open(
+        {settings_.listen_address.empty() ? "0.0.0.0" : settings_.listen_address, port},
+        [this](const http::Visit& visit) {
+          if (visit.path != "/metrics") return http::Page{404, "The metrics are at /metrics.\n"};
+          return http::Page{200, text(), "text/plain; version=0.0.4; charset=utf-8"};
+        },
+        [this](const std::string& address) { return admits(address); });
+    if (!server) return fail(server.error());
+    trouble_.set("");
+    server_ = std::move(*server);
+    await();
+  }
+
+  bool admits(const std::string& address) {
+    if (access_.admits(address)) return true;
+    if (context_.now().boot < complain_at_) return false;
+    complain_at_ = context_.now().boot + minutes(10);
+    const char* reason =
+        Access{access_.networks}.admits(address) ? "strangers can come from that address" : "it is not in TRUSTED_NETWORKS";
+    context_.log.write(Level::kWarning, address + " gets no metrics, because " + reason + ".");
+    return false;
+  }
+
+  void await() {
+    context_.timers.when_ready(server_->descriptor(), POLLIN, [this] {
+      server_->serve({});
+      await();
+    });
+  }
+
+  const Surroundings& around_;
+  const Context& context_ = around_.context;
+  const Settings& settings_ = context_.settings;
+  SqlSession postgres_{context_, own_postgres(settings_)};
+  SqlSession pool_{context_, pool_console(settings_)};
+  vitals::Errand errand_{context_.timers};
+  Readings of_postgres_, of_pool_, of_backups_;
+  TimePoint read_at_;
+  Access access_;
+  TimePoint complain_at_;
+  Trouble trouble_{context_.log, "This node serves its metrics now."};
+  std::unique_ptr<http::Server> server_;
+};
+
+}  // namespace
+
+}  // namespace fluxpg::runtime::metrics
+
+namespace fluxpg::runtime {
+
+std::unique_ptr<Service> make_metrics(const Surroundings& surroundings) { return std::make_unique<metrics::MetricsService>(surroundings); }
+
+}  // namespace fluxpg::runtime
