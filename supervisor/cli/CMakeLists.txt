@@ -6,4 +6,5 @@ fluxpg_program(fluxpgctl main.cpp)
 target_link_libraries(fluxpgctl PRIVATE fluxpg_ctl CLI11::CLI11)
 
 add_subdirectory(init)
-target_link_libraries(fluxpgctl PRIVATE fluxpg_init)
+add_subdirectory(ui)
+target_link_libraries(fluxpgctl PRIVATE fluxpg_init fluxpg_ui)

@@ -22,7 +22,7 @@ Expected<std::vector<Endpoint>, Failure> seeds_of(const Target& target) {
   std::vector<Endpoint> seeds;
   Failure failure{kExitUsage, "--connect needs HOST or HOST:PORT."};
   for (std::string host; words >> host;) {
-    const auto found = find_daemons(host, target.app, 0);
+    const auto found = find_host(host);
     if (!found && found.error().exit == kExitUsage) return unexpected(found.error());
     if (!found) failure = found.error();
     if (found) seeds.insert(seeds.end(), found->begin(), found->end());

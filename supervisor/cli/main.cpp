@@ -16,6 +16,7 @@
 #include "supervisor/cli/exporter.hpp"
 #include "supervisor/cli/init/init.hpp"
 #include "supervisor/cli/terminal.hpp"
+#include "supervisor/cli/ui/ui.hpp"
 #include "supervisor/cli/verbs.hpp"
 
 namespace fluxpg::ctl {
@@ -49,6 +50,7 @@ From any machine, with CLUSTER_SECRET in the environment or typed when it is ask
   fluxpgctl --connect 203.0.113.7:37946 status      this node; the port is its gossip port, 7946 if it is left out
   fluxpgctl --app orders-db status --all            what each node sees, and which of them have the majority
   fluxpgctl --app orders-db watch                   every change as it happens
+  fluxpgctl --app orders-db ui                      the cluster in a browser, on http://127.0.0.1:8432
 )";
 
 void look_at_terminal(StatusRequest& request) {
@@ -70,6 +72,7 @@ struct Options {
   bool pending = false;
   std::optional<std::string> metrics_at;
   std::string argument;
+  std::string ui_listen = ui::kDefaultListen;
   std::string recover_app;
   std::vector<std::string> recover_although;
   StatusRequest request;
@@ -97,6 +100,9 @@ void define_verbs(CLI::App& app, Options& o) {
   app.add_subcommand("reader-key", "a key for monitoring, which can only read: set it as CLUSTER_READER_KEY instead of the secret")
       ->fallthrough();
   app.add_subcommand("watch", "one line for each change in the cluster, until Ctrl-C")->fallthrough();
+  app.add_subcommand("ui", "serve a page that shows the cluster live, until Ctrl-C")
+      ->fallthrough()
+      ->add_option("--listen", o.ui_listen, "PORT, or ADDRESS:PORT in a container; default: " + o.ui_listen);
   app.add_subcommand("leave", "retire this node for good; shows what it waits for until it has left, Ctrl-C leaves it going")
       ->fallthrough()
       ->add_flag("--cancel", o.cancel, "take the leave back; on a node that has left: join again");
@@ -253,6 +259,7 @@ int main(int argc, char** argv) {
   }
   if (const CLI::App* backup = app.get_subcommands().front(); backup->get_name() == "backup") return run_backup(backup->remaining());
   if (app.got_subcommand("init")) return fluxpg::init::run(options.new_cluster);
+  if (app.got_subcommand("ui")) return fail(ui::serve_page(options.target(), options.ui_listen));
   complete(options.request, app.get_subcommands().front()->get_name(), options);
   if (options.request.verb == "reader-key") return print_reader_key(options);
   if (options.metrics_at) return fail(export_metrics(options.target(), *options.metrics_at));

@@ -32,28 +32,22 @@ std::vector<std::string> split(const std::string& text) {
   return parts;
 }
 
-std::optional<std::string> ipv4_of(const std::string& host) {
-  if (is_ipv4(host)) return host;
+std::vector<Endpoint> ipv4_of(const std::string& host, std::uint16_t port) {
+  if (is_ipv4(host)) return {Endpoint{host, port}};
   ::setenv("RES_OPTIONS", "timeout:1 attempts:1", 0);  // a silent name server must not take longer than a silent node
   addrinfo wanted{};
   wanted.ai_family = AF_INET;
+  wanted.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
-  if (::getaddrinfo(host.c_str(), nullptr, &wanted, &found) != 0 || found == nullptr) return std::nullopt;
+  if (::getaddrinfo(host.c_str(), nullptr, &wanted, &found) != 0) return {};
+  std::vector<Endpoint> all;
   std::array<char, NI_MAXHOST> text{};
-  const int failed = ::getnameinfo(found->ai_addr, found->ai_addrlen, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST);
+  for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {
+    if (::getnameinfo(one->ai_addr, one->ai_addrlen, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) == 0)
+      all.push_back({text.data(), port});
+  }
   ::freeaddrinfo(found);
-  if (failed != 0) return std::nullopt;
-  return text.data();
-}
-
-Expected<std::vector<Endpoint>, Failure> resolved(const std::string& host) {
-  const std::size_t colon = host.rfind(':');
-  const std::string name = host.substr(0, colon);
-  const auto port = colon == std::string::npos ? gossip::Ports{}.gossip : number_from_decimal(host.substr(colon + 1)).value_or(0);
-  if (port < 1 || port > 65535) return unexpected(Failure{kExitUsage, "--connect needs HOST or HOST:PORT, with a port of 1 to 65535."});
-  const auto address = ipv4_of(name);
-  if (!address) return unexpected(Failure{kExitUnreachable, "The host " + name + " has no IPv4 address."});
-  return std::vector<Endpoint>{{*address, static_cast<std::uint16_t>(port)}};
+  return all;
 }
 
 Expected<std::vector<std::string>, Failure> find_secrets(const std::string& app) {
@@ -92,8 +86,22 @@ std::string app_from_environment() {
   return "myapp-postgres";
 }
 
+Expected<std::vector<Endpoint>, Failure> find_host(const std::string& host) {
+  const std::size_t colon = host.rfind(':');
+  const std::string name = host.substr(0, colon);
+  const auto port = colon == std::string::npos ? gossip::Ports{}.gossip : number_from_decimal(host.substr(colon + 1)).value_or(0);
+  if (port < 1 || port > 65535) return unexpected(Failure{kExitUsage, "--connect needs HOST or HOST:PORT, with a port of 1 to 65535."});
+  auto addresses = ipv4_of(name, static_cast<std::uint16_t>(port));
+  if (addresses.empty()) return unexpected(Failure{kExitUnreachable, "The host " + name + " has no IPv4 address."});
+  return addresses;
+}
+
 Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host, const std::string& app, std::uint16_t gossip_port) {
-  if (!host.empty()) return resolved(host);
+  if (!host.empty()) {
+    auto found = find_host(host);
+    if (found) found->resize(1);
+    return found;
+  }
   const auto urls = split(variable("FLUX_API_URL"));
   auto nodes = find_nodes(app, urls.empty() ? discovery::PollConfig{}.base_urls.front() : urls.front(), gossip_port);
   if (!nodes) return unexpected(Failure{kExitUnreachable, nodes.error()});

@@ -23,6 +23,8 @@ std::string app_from_environment();
 // The keys of CLUSTER_READER_KEY, else of CLUSTER_SECRET, else of POSTGRES_REPLICATION_PASSWORD. If all are missing, the person types the
 // secret at the terminal. Takes a tenth of a second for each secret.
 Expected<std::vector<net::CurveKeys>, Failure> find_keys(const std::string& app);
+// Returns all addresses of `host`, which is HOST[:PORT].
+Expected<std::vector<Endpoint>, Failure> find_host(const std::string& host);
 // Returns the endpoint for `host`, which is HOST[:PORT]. If `host` is empty, returns the nodes that the Flux API lists for the app.
 Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host, const std::string& app, std::uint16_t gossip_port);
 

@@ -20,7 +20,7 @@ def files(root, *suffixes):
     if listed.returncode == 0:
         names = [name for name in listed.stdout.split("\0") if name]
     else:  # not a git repository
-        names = [str(path.relative_to(root)) for path in root.rglob("*") if path.relative_to(root).parts[0] not in ("build", ".git")]
+        names = [str(path.relative_to(root)) for path in root.rglob("*") if path.relative_to(root).parts[0] not in ("build", ".git", "node_modules")]
     for name in sorted(set(names)):
         path = root / name
         if path.is_file() and (not suffixes or path.suffix in suffixes):

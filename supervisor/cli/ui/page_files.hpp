@@ -1,0 +1,11 @@
+// The files of the folder page/, which the build puts into the program.
+#pragma once
+
+#include <string_view>
+
+namespace fluxpg::ctl::ui {
+
+// `path` is such as "/index.html". Empty if there is no such file.
+std::string_view page_file(std::string_view path);
+
+}  // namespace fluxpg::ctl::ui
