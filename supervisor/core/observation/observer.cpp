@@ -36,7 +36,7 @@ Observation Observer::observed(const Now& now) const {
           cluster_.liveness,
           cluster_.unclaimed_since,
           started_,
-          instances_,
+          std::max(instances_, running_),
           health_.unwell(now),
           stopping_,
           cluster_.majority_heard_since,
@@ -143,6 +143,7 @@ void Observer::look(const Now& now, Effects& out) {
     cluster_.leaderless_since = now.boot;
   }
   track_members(now);
+  count_running(now);
   if (view.has_list() && !observed(now).hears_majority(now)) {
     cluster_.majority_heard_since = kNever;
   } else if (view.has_list() && cluster_.majority_heard_since == kNever) {
@@ -163,6 +164,19 @@ std::vector<EtcdTarget> Observer::remotes(const Now& now) const {
     (same ? preferred : others).push_back(Observation::etcd_of(*info));
   }
   return preferred.empty() && !state_.cluster() ? others : preferred;
+}
+
+// A cluster grows as soon as new machines run. An operator changes NODES on the old ones later, and needs a healthy cluster for that.
+void Observer::count_running(const Now& now) {
+  running_ = 0;
+  if (!config_.listing.from_nodes || !state_.cluster() || instances_ == 0) return;
+  const Observation facts = observed(now);
+  std::set<std::string> addresses{config_.address};
+  for (const auto& [id, member] : gossip_.members()) {
+    const bool foreign = member.info.cluster && member.info.cluster != state_.cluster();
+    if (facts.alive(id) && !member.info.leaving && !foreign) addresses.insert(member.info.address);
+  }
+  running_ = static_cast<std::uint32_t>(addresses.size());
 }
 
 // Remembers since when an etcd member has no known node, and whether a voter is silent.

@@ -83,6 +83,7 @@ class Observer {
   bool note(const Now& now, gossip::Effects effects, Effects& out);
   void note(const Now& now, const gossip::Answered& answered);
   std::vector<EtcdTarget> remotes(const Now& now) const;
+  void count_running(const Now& now);
   void track_members(const Now& now);
 
   const AgentConfig& config_;
@@ -94,6 +95,7 @@ class Observer {
   discovery::Listing listing_;
   Cluster cluster_;
   std::uint32_t instances_ = 0;
+  std::uint32_t running_ = 0;  // only with NODES
   HostStatus host_;
   bool host_known_ = false;
   PostgresSeen postgres_;
