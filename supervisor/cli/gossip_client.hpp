@@ -15,19 +15,20 @@
 
 namespace fluxpg::ctl {
 
+TimePoint boot_now();
+
 // The answer of one daemon. Without one, `why` says in one sentence what went wrong.
 struct Answer {
   Endpoint from;
   std::optional<runtime::StatusReply> reply;
   std::string why;
   runtime::StatusRequest request = {};  // what was asked
+  TimePoint arrived = boot_now();
 };
 
 // With a silent node, fluxpgctl must end within 2 s, and deriving the keys takes a part of that.
 constexpr Duration kShortPatience = milliseconds(1500);
 constexpr Duration kPatienceOnFlux = seconds(5);  // its hosts are far away, and lose packets
-
-TimePoint boot_now();
 
 class GossipClient {
  public:

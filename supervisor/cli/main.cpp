@@ -13,6 +13,7 @@
 #include "supervisor/cli/all_nodes.hpp"
 #include "supervisor/cli/connection.hpp"
 #include "supervisor/cli/environment.hpp"
+#include "supervisor/cli/events.hpp"
 #include "supervisor/cli/exporter.hpp"
 #include "supervisor/cli/init/init.hpp"
 #include "supervisor/cli/terminal.hpp"
@@ -25,7 +26,7 @@ namespace {
 using runtime::StatusRequest;
 
 constexpr const char* kFooter = R"(Exit codes of status and members: 0 healthy, 1 degraded, 2 majority lost. Of leave: 0 left, 1 refused.
-Of switchover and restart: 0 done, 1 not done.
+Of switchover, restart and alert test: 0 done, 1 not done.
 Of every verb: 3 fluxpgd cannot be reached, 4 unknown member, 64 usage.
 
 Examples:
@@ -150,6 +151,17 @@ void define_init(CLI::App& app, Options& o) {
   verb->callback([&o] { o.new_cluster.app = o.app; });
 }
 
+void define_news(CLI::App& app, Options& o) {
+  app.add_subcommand("events", "what has happened: failovers, joins, removals, repairs, backups, changes of health")
+      ->fallthrough()
+      ->add_option("--since", o.argument, "only that long ago, such as 30m, 12h or 7d");
+  app.add_subcommand("alert", "`alert test` lets a node send one message to ALERT_WEBHOOK")
+      ->fallthrough()
+      ->add_option("WHAT", o.argument, "test")
+      ->required()
+      ->check(CLI::IsMember({"test"}));
+}
+
 void define_options(CLI::App& app, Options& o) {
   app.footer(kFooter);
   app.require_subcommand(1);
@@ -195,14 +207,15 @@ bool is_planned_change(const StatusRequest& request) { return request.verb == "s
 int run(const Ask& ask, StatusRequest request) {
   look_at_terminal(request);  // as late as possible, because Docker sets the size of a new terminal only after the start
   if (request.verb == "watch") return watch(ask, request.json);
-  if ((request.verb == "leave" && request.args.empty()) || is_planned_change(request)) return follow(ask, request);
+  if ((request.verb == "leave" && request.args.empty()) || request.verb == "alert" || is_planned_change(request))
+    return follow(ask, request);
   return once(ask, request);
 }
 
 int run_remote(const Options& o) {
   const StatusRequest& request = o.request;
   const bool changes = !only_reads(request);
-  const bool one_node = changes && request.verb != "evictions" && !is_planned_change(request);
+  const bool one_node = changes && request.verb != "evictions" && request.verb != "alert" && !is_planned_change(request);
   if (one_node && o.connect.empty()) {
     return fail({kExitUsage, "`" + request.verb + "` acts on one node: name it with --connect HOST[:PORT]."});
   }
@@ -212,7 +225,7 @@ int run_remote(const Options& o) {
   if (!remote) return fail(remote.error());
   if (o.all) return compare_all(remote->survey({}), request.json);
   if (changes) {
-    if (const auto exit = confirm(*remote, request, o.yes)) return *exit;
+    if (const auto exit = confirm(*remote, request, o.yes || request.verb == "alert")) return *exit;
   }
   return run([&](const StatusRequest& asked, std::string& why) { return remote->ask(asked, why); }, request);
 }
@@ -251,6 +264,7 @@ int main(int argc, char** argv) {
   Options options;
   define_options(app, options);
   define_verbs(app, options);
+  define_news(app, options);
   define_init(app, options);
   try {
     app.parse(argc, argv);
@@ -263,6 +277,7 @@ int main(int argc, char** argv) {
   complete(options.request, app.get_subcommands().front()->get_name(), options);
   if (options.request.verb == "reader-key") return print_reader_key(options);
   if (options.metrics_at) return fail(export_metrics(options.target(), *options.metrics_at));
+  if (options.request.verb == "events") return show_events(options.target(), options.argument, options.request.json);
   if (options.is_remote()) return run_remote(options);
   const Ask ask = [&](const fluxpg::runtime::StatusRequest& request, std::string& why) {
     return fluxpg::ctl::ask(options.socket, request, why);

@@ -7,6 +7,7 @@
 #include <chrono>
 #include <thread>
 
+#include "supervisor/cli/events.hpp"
 #include "supervisor/cli/terminal.hpp"
 
 namespace fluxpg::ctl {
@@ -67,6 +68,7 @@ int follow(const Ask& ask, StatusRequest request) {
 
 int watch(const Ask& ask, bool json) {
   std::optional<View> before;
+  JournalNews journal;
   bool silent = false;
   while (true) {
     std::string why;
@@ -85,6 +87,7 @@ int watch(const Ask& ask, bool json) {
       for (const std::string& event : events) {
         if (!json) tell(event);
       }
+      if (!json) std::ranges::for_each(journal.fetch(ask), tell);
       if (std::ferror(stdout) != 0) return 0;  // the reader of the pipe has ended
       before = view;
       silent = false;

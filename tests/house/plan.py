@@ -16,7 +16,7 @@ PURE_DISCOVERY = [name + ".hpp" for name in DISCOVERY_PURE]
 ETCD_TYPES = "etcdctl-adapter/types.hpp"
 FACTS = ["supervisor/core/record", *GOSSIP, *PURE_DISCOVERY, ETCD_TYPES]
 OBSERVED = [*FACTS, "supervisor/core/interface", "supervisor/core/observation"]
-SERVICES = ["vitals", "variables", "creation", "capture", "diagnosis", "logs", "metrics", "routing"]  # folders of supervisor/daemon; each may include those before it
+SERVICES = ["vitals", "variables", "creation", "capture", "diagnosis", "logs", "metrics", "routing", "events", "alerts"]  # folders of supervisor/daemon; each may include those before it
 SERVICE_BASE = [*FACTS, "supervisor/core/interface", "base/http",
                 *("supervisor/daemon/" + name for name in ("render", "report", "config", "platform", "processes", "status", "timeline", "service"))]
 ARROWS = {

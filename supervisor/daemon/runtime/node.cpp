@@ -129,8 +129,8 @@ std::string Node::open_all() {
   if (context_.settings.patroni_manage) {
     settings_check_.start();
     replica_check_.start();
-    services_.start();
   }
+  services_.start();
   return "";
 }
 

@@ -2,9 +2,11 @@
 
 #include <utility>
 
+#include "supervisor/daemon/alerts/alerts_service.hpp"
 #include "supervisor/daemon/capture/capture.hpp"
 #include "supervisor/daemon/creation/creation.hpp"
 #include "supervisor/daemon/diagnosis/diagnosis.hpp"
+#include "supervisor/daemon/events/events_service.hpp"
 #include "supervisor/daemon/logs/logs_service.hpp"
 #include "supervisor/daemon/metrics/metrics_service.hpp"
 #include "supervisor/daemon/routing/routing.hpp"
@@ -29,6 +31,10 @@ Services::Services(const Context& context, ProcessControl& control, const Self& 
                     [this] { return host_.completed(status()); }} {}
 
 void Services::start() {
+  surroundings_.context.later({}, [this] { look(); });
+  services_.push_back(make_events(surroundings_));
+  services_.push_back(make_alerts(surroundings_));
+  if (!surroundings_.context.settings.patroni_manage) return;
   services_.push_back(make_vitals(surroundings_));
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
   services_.push_back(make_creation(surroundings_));
@@ -38,7 +44,6 @@ void Services::start() {
   services_.push_back(make_routing(surroundings_));
   services_.push_back(make_planned_changes(surroundings_));
   services_.push_back(make_diagnosis(surroundings_));
-  surroundings_.context.later({}, [this] { look(); });
 }
 
 void Services::look() {

@@ -1,0 +1,39 @@
+// Recognises a problem although its text changes, and tells whether it lasts.
+#pragma once
+
+#include <map>
+#include <set>
+#include <string>
+
+#include "supervisor/core/interface/status.hpp"
+
+namespace fluxpg::runtime::events {
+
+// The numbers are stored, and sent to other nodes.
+enum class Gravity : std::uint8_t { kHealthy = 0, kDegraded = 1, kUnwritable = 2, kMajorityLost = 3 };
+Gravity gravity_of(const supervisor::NodeStatus& status);
+
+// Eight hex digits at most, equal on all nodes.
+std::string digest(std::string_view text);
+// The digest of the first clause without its numbers and their units. The names of nodes stay.
+std::string fingerprint(const std::string& problem);
+
+// A condition lasts once it has held for long enough. Pauses count back at a quarter of the speed, so one that flaps also gets there.
+class Lasting {
+ public:
+  static constexpr Duration kOver = seconds(10);  // after such a pause, a condition that has lasted starts anew
+
+  void take(TimePoint now, const std::set<std::string>& holding, Duration enough);
+  bool lasts(const std::string& condition) const;
+
+ private:
+  struct Account {
+    Duration held{};
+    TimePoint seen{};
+    bool lasts = false;
+  };
+  std::map<std::string, Account> accounts_;
+  TimePoint now_{};
+};
+
+}  // namespace fluxpg::runtime::events
