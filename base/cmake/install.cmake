@@ -9,6 +9,7 @@ install(TARGETS fluxpg-sim-mutants DESTINATION bin COMPONENT tools OPTIONAL)  # 
 install(TARGETS fluxpgd mock-flux-api DESTINATION bin COMPONENT node)
 install(DIRECTORY simulation/scenario/files/ DESTINATION share/fluxpg/scenarios COMPONENT tools)
 install(DIRECTORY docs DESTINATION share/doc/fluxpg COMPONENT tools)
+install(DIRECTORY docker/prometheus DESTINATION share/doc/fluxpg/docker COMPONENT tools)  # where the manual links it
 install(FILES README.md DESTINATION share/doc/fluxpg COMPONENT tools)
 install(FILES LICENSE DESTINATION share/doc/fluxpg RENAME copyright COMPONENT tools)
 

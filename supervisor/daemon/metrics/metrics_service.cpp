@@ -51,7 +51,7 @@ class MetricsService : public Service {
 
  private:
   std::string text() const {
-    const supervisor::NodeStatus status = around_.status();
+    const supervisor::NodeStatus status = around_.whole_status();
     Readings all = {{"fluxpg_backup_enabled", "1 if backups are set up.", status.backups.empty() ? 0.0 : 1.0}};
     for (const Readings* part : {&of_backups_, &of_postgres_, &of_pool_}) all.insert(all.end(), part->begin(), part->end());
     return report::metrics(status, all);

@@ -1,0 +1,1 @@
+fluxpg_test(logs_test unit LINK fluxpg_logs SOURCES relay_test.cpp)
