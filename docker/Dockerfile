@@ -50,8 +50,9 @@ COPY tests/patroni /usr/local/src/patroni/tests/
 RUN /usr/local/src/patroni/install /usr/local/src/patroni/tests
 RUN install -d /etc/etcd /etc/patroni /etc/fluxpg /docker-entrypoint-initdb.d && install -d -m 0700 /run/fluxpg
 COPY docker/image/fluxpg.yml /etc/fluxpg/fluxpg.yml
-# supervisord would sleep for up to a second between stopping two programs, and Flux allows 10 s for all.
-RUN sed -i 's/poller.poll(timeout)/poller.poll(0.02 if self.stopping else timeout)/' /usr/lib/python3/dist-packages/supervisor/supervisord.py
+# supervisord would sleep for a second before it starts the first program, and between stopping two. Flux allows 10 s for a stop.
+RUN sed -i 's/poller.poll(timeout)/poller.poll(0.02 if self.stopping or not self.ticks else timeout)/' \
+      /usr/lib/python3/dist-packages/supervisor/supervisord.py
 COPY docker/image/supervisord.conf /etc/supervisor/supervisord.conf
 COPY docker/image/haproxy.cfg docker/image/node.cfg docker/image/pool.cfg docker/image/gateway.cfg docker/image/route.lua /etc/haproxy/
 COPY docker/image/entrypoint docker/image/healthy docker/image/set-up-database docker/image/check-settings docker/image/backup docker/image/set-up-backups \

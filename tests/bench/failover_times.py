@@ -2,6 +2,7 @@
 """Measures for how long clients cannot write after each kind of fault, and where that time goes.
 
 The rows are the scenarios in failovers/. Rows with equal hosts share a cluster, which is healthy again before each round.
+After Ctrl-C, the table has the rounds that were played.
 Needs root, Docker and the image fluxpg:latest, or FLUXPG_IMAGE.
 """
 import argparse
@@ -10,6 +11,7 @@ import json
 import os
 import pathlib
 import re
+import signal
 import subprocess
 import sys
 import tempfile
@@ -54,6 +56,8 @@ def play(scenarios, options):
             if row in WITH_EXPIRY:
                 command += rounds(row + "-expiry", text + "variables: FAILOVER=expiry\n", options.expiry_times)
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as harness:
+            for stop in (signal.SIGINT, signal.SIGTERM):
+                signal.signal(stop, lambda number, _: harness.send_signal(number))
             for result in map(json.loads, harness.stdout):
                 if "scenario" in result:
                     results[result["scenario"]].append(result)

@@ -39,7 +39,8 @@ std::string loss_json(const supervisor::MajorityLoss& loss);
 using Names = std::map<NodeId, std::string>;
 Names names(const NodeStatus& snapshot);
 std::string explain_text(const record::Record& record, const Signing& verifier, const Names& names = {}, const TextOptions& options = {});
-std::string explain_json(const record::Record& record, const Signing& verifier);
+std::string explain_json(const record::Record& record, const Signing& verifier, const record::ReplacedPrimary& replaced = {});
+std::string explain_json(const record::ReplacedPrimary& replaced);
 std::string explain_text(const record::ReplacedPrimary& replaced, const TextOptions& options = {});
 
 // The open decision, if there is one, then the closed ones, newest first.

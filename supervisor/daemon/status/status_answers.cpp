@@ -27,10 +27,11 @@ StatusReply explain(const StatusRequest& request, const NodeStatus& snapshot, co
     return {kExitUnknownMember,
             "No member is called \"" + member + "\": `fluxpgctl members` shows the present ones, `fluxpgctl decisions` the past."};
   }
-  if (decisions.empty() && request.json) return {0, "null"};
+  if (decisions.empty() && request.json) return {0, text.empty() ? "null" : report::explain_json(snapshot.replaced)};
   if (decisions.empty() && !text.empty()) return {0, text};
   if (decisions.empty()) return {0, "No decision was ever made about " + member + "."};
-  if (request.json) return {0, report::explain_json(decisions.front(), verifier)};
+  if (request.json)
+    return {0, report::explain_json(decisions.front(), verifier, text.empty() ? record::ReplacedPrimary{} : snapshot.replaced)};
   for (std::size_t i = 0; i < decisions.size() && i < kExplainedAtMost; ++i) {
     if (!text.empty()) text += '\n';
     text += report::explain_text(decisions[i], verifier, report::names(snapshot), options);

@@ -1,5 +1,6 @@
 # All nodes restart, with 10 s to stop
 runs: [real]
+settled: 2s
 lasts: 150s
 faults:
   - {name: hit, at: 0s, fault: app-renewed, on: all}

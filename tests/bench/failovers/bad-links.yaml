@@ -1,6 +1,7 @@
 # Five nodes, `bad-links`, host vanishes
 runs: [real]
 nodes: 5
+settled: 2s
 lasts: 150s
 let: {old: primary}
 faults:

@@ -4,6 +4,7 @@ nodes: 5
 hosts: flux
 round_trip: 60ms
 database: 2GB
+settled: 2s
 lasts: 150s
 let: {old: primary}
 faults:

@@ -1,5 +1,6 @@
 # Primary killed, one bridge
 runs: [real]
+settled: 2s
 lasts: 150s
 let: {old: primary}
 faults:

@@ -1,5 +1,6 @@
 # Primary killed while long readers block the standbys
 runs: [real]
+settled: 2s
 lasts: 150s
 let: {old: primary, a: other, b: other}
 faults:

@@ -1,5 +1,6 @@
 # Only PostgreSQL killed
 runs: [real]
+settled: 2s
 lasts: 150s
 faults:
   - {name: hit, at: 0s, fault: postgres-killed, on: primary}

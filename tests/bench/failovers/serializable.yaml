@@ -1,6 +1,7 @@
 # Primary killed, serializable by default
 runs: [real]
 variables: POSTGRES_SETTINGS=default_transaction_isolation=serializable
+settled: 2s
 lasts: 150s
 let: {old: primary}
 faults:

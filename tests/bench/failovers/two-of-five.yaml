@@ -1,6 +1,7 @@
 # Primary and a standby of five killed
 runs: [real]
 nodes: 5
+settled: 2s
 lasts: 150s
 let: {old: primary, a: other}
 faults:

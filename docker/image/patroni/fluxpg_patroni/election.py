@@ -55,6 +55,19 @@ class Election:
         return bool(leader) and before != self._followed
 
 
+def unless_decided(dcs: Any, ask: Callable[[list[Any]], list[Any]], voters: list[Any]) -> list[Any] | None:
+    """Returns the voters' answers, or None as soon as a node has taken the leader key."""
+    cache = dcs._client._kv_cache
+    answers: list[list[Any]] = []
+    thread = threading.Thread(target=lambda: answers.append(ask(voters)), daemon=True)
+    thread.start()
+    while not cache.get(cache._leader_key):
+        if not thread.is_alive():
+            return answers[0]
+        thread.join(0.02)
+    return None
+
+
 def wait_until_detached(postgresql: Any, query: Callable[[str], Any]) -> None:
     end = time.monotonic() + 0.5
     while postgresql.role == "replica" and postgresql.may_receive(query) and time.monotonic() < end:

@@ -3,6 +3,7 @@ import contextlib
 import json
 import logging
 import os
+import select
 import threading
 import time
 from typing import Any, Callable
@@ -16,6 +17,7 @@ REPLACED_FOR = 3  # the loop has this time to stop a primary that was replaced
 KEYLESS_FOR = 10  # and this time to renew a leader key that has expired
 
 STREAMS = "SELECT status = 'streaming' FROM pg_catalog.pg_stat_get_wal_receiver()"
+RECEIVER = "SELECT pid FROM pg_catalog.pg_stat_get_wal_receiver() WHERE status = 'streaming'"
 # PostgreSQL does not tell who holds a pin or a tablespace, so then all transactions that are not brand-new end.
 END_BLOCKERS = """
     SELECT reader.pid, pg_catalog.pg_terminate_backend(reader.pid)
@@ -105,3 +107,24 @@ def end_blocking_readers(patroni: Any) -> None:
     if not patroni.api.query(STREAMS)[0][0]:
         for process, _ in patroni.api.query(END_BLOCKERS):
             logger.warning("Ended session %d, because it kept this standby from following a primary or becoming one", process)
+
+
+def connect_to_voters(patroni: Any) -> None:
+    """Sleeps until the stream ends. A voter's HAProxy answers this request itself, and keeps the connection for 5 s."""
+    def connect(member: Any) -> None:
+        with contextlib.suppress(Exception):  # the vote then opens its own connection
+            patroni.request(member, "OPTIONS", "replica", timeout=2, retries=0)
+
+    postgresql = patroni.postgresql
+    if (postgresql.state, postgresql.role) != ("running", "replica") or not (receivers := patroni.api.query(RECEIVER)):
+        return
+    receiver = os.pidfd_open(receivers[0][0])
+    try:
+        select.select([receiver], [], [])
+    finally:
+        os.close(receiver)
+    keys = patroni.ha.cluster
+    if postgresql.state == "running" and not keys.is_unlocked() and not patroni.received_sigterm:
+        for member in keys.members:
+            if member.name != postgresql.name and keys.sync.matches(member.name):
+                threading.Thread(target=connect, args=(member,), daemon=True).start()
