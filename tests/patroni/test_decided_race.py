@@ -1,5 +1,8 @@
 import threading
+import unittest
+from unittest import mock
 
+from patroni.ha import Ha
 from stage import Stage, until
 
 
@@ -25,3 +28,14 @@ class DecidedRace(Stage):
         race.join(40)
         self.assertFalse(race.is_alive())
         until(lambda: f"port={a.address.split(':')[1]}" in b.sql("SHOW primary_conninfo"))
+
+
+class Bystander(unittest.TestCase):
+    def test_waits_in_a_switchover_only_until_the_key_is_taken(self):
+        ha = mock.Mock(is_healthiest_node=lambda: False)
+        ha.dcs._client._kv_cache.get.side_effect = [None, {"value": "candidate"}]
+        with mock.patch("time.sleep") as sleep, mock.patch("fluxpg_patroni.election.HEAD_START", 600):
+            Ha.process_unhealthy_cluster(ha)
+        sleep.assert_called_once()
+        self.assertLess(sleep.call_args.args[0], 0.1)
+        ha.follow.assert_called_once()

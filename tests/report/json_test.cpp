@@ -43,6 +43,14 @@ TEST(ReportJson, StatusHasAllFields) {
   }
 }
 
+TEST(ReportJson, RemovedPrimaryHasThePartsOfItsFailover) {
+  record::ReplacedPrimary replaced;
+  replaced.name = "node-3";
+  replaced.parts = {{"notice", 1250}};
+  const json j = json::parse(explain_json(signed_removal(), Checksums(), replaced));
+  EXPECT_EQ(j.at("replaced_primary").at("parts"), json::parse(R"([{"name":"notice","seconds":1.25}])"));
+}
+
 TEST(ReportJson, RemovalHasAllFields) {
   const json j = json::parse(explain_json(signed_removal(), Checksums()));
   for (const char* field : {"member_id", "node_id", "epoch", "rule", "outcome", "remover", "decided_at", "votes", "command"}) {

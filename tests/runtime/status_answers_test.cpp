@@ -52,17 +52,6 @@ TEST(StatusAnswers, ExplainShowsWhoReplacedPrimary) {
   EXPECT_NE(reply.body.find("node-2, node-3"), std::string::npos) << reply.body;
 }
 
-TEST(StatusAnswers, ExplainAsJsonHasThePartsOfAFailover) {
-  supervisor::NodeStatus snapshot;
-  snapshot.replaced.name = "node-1";
-  snapshot.replaced.parts = {{"notice", 1250}};
-  StatusRequest request{"explain", {"node-1"}};
-  request.json = true;
-  const std::string body = answer(request, snapshot, NoSigning(), [](const OperatorCommand&) {}).body;
-  for (const char* part : {R"("replaced_primary": {)", R"("name": "notice")", R"("seconds": 1.25)"})
-    EXPECT_NE(body.find(part), std::string::npos) << body;
-}
-
 TEST(StatusAnswers, InvalidCommandIsNotPassedOn) {
   const auto paused = ask("evictions", {"pause"});
   ASSERT_EQ(paused.said.size(), 1u);

@@ -188,8 +188,6 @@ std::string decisions_json(const NodeStatus& snapshot) {
   return dump({{"app", snapshot.app}, {"decisions", std::move(decisions)}});
 }
 
-std::string explain_json(const record::ReplacedPrimary& replaced) { return dump({{"replaced_primary", replaced_json(replaced)}}); }
-
 std::string explain_json(const record::Record& record, const Signing& verifier, const record::ReplacedPrimary& replaced) {
   const CertificateCheck checked = check(record, verifier);
   Json json = decision(record);

@@ -40,7 +40,6 @@ using Names = std::map<NodeId, std::string>;
 Names names(const NodeStatus& snapshot);
 std::string explain_text(const record::Record& record, const Signing& verifier, const Names& names = {}, const TextOptions& options = {});
 std::string explain_json(const record::Record& record, const Signing& verifier, const record::ReplacedPrimary& replaced = {});
-std::string explain_json(const record::ReplacedPrimary& replaced);
 std::string explain_text(const record::ReplacedPrimary& replaced, const TextOptions& options = {});
 
 // The open decision, if there is one, then the closed ones, newest first.

@@ -27,7 +27,7 @@ StatusReply explain(const StatusRequest& request, const NodeStatus& snapshot, co
     return {kExitUnknownMember,
             "No member is called \"" + member + "\": `fluxpgctl members` shows the present ones, `fluxpgctl decisions` the past."};
   }
-  if (decisions.empty() && request.json) return {0, text.empty() ? "null" : report::explain_json(snapshot.replaced)};
+  if (decisions.empty() && request.json) return {0, "null"};
   if (decisions.empty() && !text.empty()) return {0, text};
   if (decisions.empty()) return {0, "No decision was ever made about " + member + "."};
   if (request.json)

@@ -9,6 +9,7 @@ import urllib3
 ABSENCE_LASTS = 10  # seconds. If the others have elected no leader by then, they may need the absent nodes.
 HURRY_LASTS = 30
 QUICK_LOOP = 0.5
+HEAD_START = 2  # of the candidate of a switchover
 
 
 class Since:
@@ -66,6 +67,13 @@ def unless_decided(dcs: Any, ask: Callable[[list[Any]], list[Any]], voters: list
             return answers[0]
         thread.join(0.02)
     return None
+
+
+def wait_for_leader(dcs: Any) -> None:
+    """Returns when another node has the leader key, or has had its time to take it."""
+    cache, end = dcs._client._kv_cache, time.monotonic() + HEAD_START
+    while (cache.get(cache._leader_key) or {}).get("value") in (None, cache._name) and time.monotonic() < end:
+        time.sleep(0.02)
 
 
 def wait_until_detached(postgresql: Any, query: Callable[[str], Any]) -> None:
