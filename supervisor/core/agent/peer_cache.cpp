@@ -9,7 +9,7 @@ namespace fluxpg::supervisor {
 
 namespace {
 
-constexpr Duration kSaveEvery = seconds(5);
+constexpr Duration kSavePeersEvery = seconds(5);
 constexpr std::size_t kMaxPeers = 64;
 
 bool is_voter_or_founder(const NodeState& state, const NodeId& node) {
@@ -44,7 +44,7 @@ gossip::Seeds PeerCache::seeds(const Now& now, const Observation& observed) {
 // Once a node is heard, the nodes that gossip knows replace the saved ones. Voters and founders stay: their etcd may hold the only notice
 // that the cluster was recovered elsewhere.
 void PeerCache::tick(const Now& now, const Observation& observed, Effects& out) {
-  if (now.boot < saved_at_ + kSaveEvery) return;
+  if (now.boot < saved_at_ + kSavePeersEvery) return;
   const auto& members = observed.gossip.members();
   std::vector<Peer> peers;
   bool heard = false;

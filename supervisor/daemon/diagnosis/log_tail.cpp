@@ -14,7 +14,7 @@ namespace {
 
 constexpr std::uintmax_t kMostLogBytes = 256 << 10;
 
-LogTail::Position end_of_log(const std::string& path) {
+LogTail::Position end_position(const std::string& path) {
   struct stat file {};
   if (::stat(path.c_str(), &file) != 0) return {};
   return {file.st_ino, static_cast<std::uintmax_t>(file.st_size)};
@@ -24,7 +24,7 @@ LogTail::Position end_of_log(const std::string& path) {
 
 void LogTail::skip(const std::string& path) {
   path_ = path;
-  at_ = end_of_log(path);
+  at_ = end_position(path);
   begun_.clear();
 }
 
@@ -35,13 +35,13 @@ std::vector<std::string> LogTail::read(const std::string& path) {
 }
 
 void LogTail::follow(const std::string& path, std::uintmax_t most, const Take& take) {
-  const Position end = end_of_log(path);
+  const Position end = end_position(path);
   if (end.inode == 0) return;
   if (end.inode != at_.inode) {
     // supervisord renames its files, and PostgreSQL begins one of another name.
     bool found = false;
     for (const std::string& earlier : {path + ".2", path + ".1", path_ == path ? "" : path_}) {
-      const Position its_end = end_of_log(earlier);
+      const Position its_end = end_position(earlier);
       if (its_end.inode == 0 || (!found && its_end.inode != at_.inode)) continue;
       found = true;
       const std::string unfinished = read_up_to(earlier, its_end.offset, most, take);

@@ -10,7 +10,7 @@ namespace fluxpg::runtime {
 
 namespace {
 constexpr Duration kEndsWithin = seconds(2);
-constexpr Duration kLookAgain = milliseconds(20);
+constexpr Duration kReceiverPoll = milliseconds(20);
 
 // A file of a process. Empty if the process has ended, and an error if that is not known.
 Expected<std::string, std::string> read_of_process(const std::string& proc, int process, const char* file) {
@@ -103,7 +103,7 @@ void WalReceiver::wait(const std::vector<int>& processes, TimePoint until) {
   for (const int process : processes) runs = runs || is_wal_receiver(proc_, process).value_or(true);
   if (!runs) return context_.feed(supervisor::WalReceiverEnded{});
   if (context_.now().boot >= until) return context_.feed(supervisor::WalReceiverEnded{"the WAL receiver has not ended within 2 s"});
-  context_.later(kLookAgain, [this, processes, until] { wait(processes, until); });
+  context_.later(kReceiverPoll, [this, processes, until] { wait(processes, until); });
 }
 
 }  // namespace fluxpg::runtime

@@ -17,7 +17,7 @@ namespace fluxpg::runtime {
 
 namespace {
 
-constexpr Duration kStopPatience = seconds(2);
+constexpr Duration kExitPatience = seconds(2);
 constexpr Duration kLastWords = milliseconds(100);  // time to send the announcement of the stop
 constexpr Duration kDiskRetry = seconds(5);
 
@@ -156,7 +156,7 @@ void Daemon::stop_requested() {
   stopping_ = true;
   node_->prepare_stop([this] {
     context_.feed(supervisor::StopRequested{});
-    context_.later(kStopPatience, [this] { exit_ = 0; });
+    context_.later(kExitPatience, [this] { exit_ = 0; });
   });
 }
 

@@ -12,7 +12,7 @@ namespace fluxpg::supervisor {
 
 namespace {
 
-constexpr Duration kAskAgain = minutes(5);  // longer than a snapshot, a stop and a restore take. A second order would stop the new etcd.
+constexpr Duration kOrderAgain = minutes(5);  // longer than a snapshot, a stop and a restore take. A second order would stop the new etcd.
 constexpr Duration kCommitEvery = seconds(3);
 constexpr std::size_t kMostWrites = 120;  // etcd takes 128 in a transaction (max-txn-ops)
 
@@ -113,7 +113,7 @@ void Restore::tick(const Now& now, const Observation& observed, Effects& out) {
   if (observed.state.is<life::Restored>()) return commit(now, observed, out);
   const auto* restoring = observed.state.as<life::Restoring>();
   if (restoring == nullptr) return;
-  if (asked_ != kNever && now.boot < asked_ + kAskAgain) return;
+  if (asked_ != kNever && now.boot < asked_ + kOrderAgain) return;
   asked_ = now.boot;
   RunEtcd run = observed.own_etcd();
   run.new_cluster = true;

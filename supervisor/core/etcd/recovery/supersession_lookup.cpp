@@ -12,7 +12,7 @@ namespace fluxpg::supervisor {
 namespace {
 
 constexpr Duration kAskEvery = seconds(2);
-constexpr Duration kAskSilentEvery = seconds(1);
+constexpr Duration kLookUpSilentEvery = seconds(1);
 constexpr Duration kOthersHeardWithin = seconds(6);  // after the start, while a voter is silent
 constexpr Duration kAnswerPatience = seconds(20);    // after the start, while no etcd of another cluster has answered
 constexpr Duration kServingPatience = seconds(60);   // the same, if a daemon confirms that such an etcd works
@@ -117,7 +117,7 @@ void SupersessionLookup::tick(const Now& now, const Observation& observed, const
   if (now.boot < ask_at_) return;
   const auto targets = whom(observed, others, down);
   if (targets.empty()) return;
-  ask_at_ = now.boot + (met_ ? kAskEvery : kAskSilentEvery);
+  ask_at_ = now.boot + (met_ ? kAskEvery : kLookUpSilentEvery);
   // Asks each etcd in turn for what its cluster agrees on, and for its own copy. An etcd without a leader answers only the second.
   const bool locally = reads_locally_ || !met_;
   const std::string& app = observed.config.app;

@@ -13,7 +13,7 @@ namespace {
 
 constexpr Duration kEvery = seconds(1);
 constexpr Duration kEveryElsewhere = seconds(10);  // on the other nodes, which only show the progress
-constexpr Duration kTryAgain = seconds(30);
+constexpr Duration kRetryStep = seconds(30);
 constexpr Duration kAnswerWithin = seconds(3);
 
 const SetupStep* find(const std::vector<SetupStep>& steps, const std::string& name) {
@@ -71,7 +71,7 @@ void DatabaseSetup::tick(const Now& now, const Observation& observed, Effects& o
   if (settled_ || !concerned || !observed.config.runs_patroni || !observed.view.patroni_initialized() || now.boot < next_) return;
   const SetupStep* failed = find(observed.config.setup, progress_.failed);
   const bool retries = failed != nullptr && failed->repeatable && progress_.running.empty();
-  next_ = now.boot + (!primary_ ? kEveryElsewhere : retries ? kTryAgain : kEvery);
+  next_ = now.boot + (!primary_ ? kEveryElsewhere : retries ? kRetryStep : kEvery);
   out.ask(Step::kRead, observed.view.voter(), etcd::Range{record::setup_key(observed.config.app), false, false, 1, false}, kAnswerWithin);
 }
 

@@ -20,7 +20,7 @@ bool is_guest(const Observation& observed) {
   return joins && !observed.host.etcd_data && observed.view.founded() && holds(Guard::kGuests);
 }
 
-auto place(const gossip::NodeInfo& info) { return std::tuple(info.timeline, info.lsn); }
+auto wal_place(const gossip::NodeInfo& info) { return std::tuple(info.timeline, info.lsn); }
 
 // True if PostgreSQL on this node may start first in a cluster that was created to keep the copy `first`.
 // If the node with the newest copy was evicted, the live node with the next newest one leads.
@@ -36,7 +36,7 @@ bool leads_database(const Observation& observed, const verdict::DatabaseCopy& fi
   return std::ranges::none_of(observed.gossip.members(), [&](const auto& entry) {
     const gossip::NodeInfo& info = entry.second.info;
     if (!observed.alive(entry.first) || info.system_id != first.system_id) return false;
-    return place(info) > place(own) || (place(info) == place(own) && info.id < own.id);
+    return wal_place(info) > wal_place(own) || (wal_place(info) == wal_place(own) && info.id < own.id);
   });
 }
 

@@ -8,7 +8,7 @@
 namespace fluxpg::supervisor {
 
 namespace {
-constexpr Duration kRetry = seconds(5);
+constexpr Duration kRetryDefaults = seconds(5);
 constexpr Duration kDeadline = seconds(3);
 
 // True if all live nodes have the same POSTGRES_SETTINGS. During an update they differ, and each new remover would write its own.
@@ -34,7 +34,7 @@ void PatroniDefaults::tick(const Now& now, const Observation& observed, bool act
   const auto& config = observed.view.patroni_config();
   if (!acts || !observed.config.runs_patroni || !config || observed.instances == 0 || now.boot < next_) return;
   if (settled_ == Basis{config->mod_revision, observed.instances, settings_agreed(observed)}) return;
-  next_ = now.boot + kRetry;
+  next_ = now.boot + kRetryDefaults;
   out.ask_own(Step::kRead, etcd::Range{record::patroni_written_key(observed.config.app), false, false, 1, false}, kDeadline);
 }
 
