@@ -10,6 +10,7 @@
 #include <sstream>
 
 #include "base/ids.hpp"
+#include "discovery/node_list.hpp"
 #include "discovery/poll.hpp"
 #include "gossip/core/member.hpp"
 #include "supervisor/cli/app_lookup.hpp"
@@ -47,6 +48,20 @@ std::vector<Endpoint> ipv4_of(const std::string& host, std::uint16_t port) {
       all.push_back({text.data(), port});
   }
   ::freeaddrinfo(found);
+  return all;
+}
+
+Expected<std::vector<Endpoint>, Failure> daemons_in_nodes(const std::string& nodes, std::uint16_t port) {
+  const auto entries = discovery::parse_nodes(nodes);
+  if (!entries) return unexpected(Failure{kExitUsage, "NODES is not allowed: " + entries.error() + "."});
+  for (const char* name : {"HOST_GOSSIP_PORT", "GOSSIP_PORT"}) {
+    if (port == 0) port = static_cast<std::uint16_t>(number_from_decimal(variable(name)).value_or(0));
+  }
+  std::vector<Endpoint> all;
+  for (const std::string& entry : *entries) {
+    for (const Endpoint& daemon : ipv4_of(entry, port == 0 ? gossip::Ports{}.gossip : port)) all.push_back(daemon);
+  }
+  if (all.empty()) return unexpected(Failure{kExitUnreachable, "No name in NODES (" + nodes + ") has an IPv4 address."});
   return all;
 }
 
@@ -102,6 +117,7 @@ Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host, c
     if (found) found->resize(1);
     return found;
   }
+  if (const std::string nodes = variable("NODES"); !nodes.empty()) return daemons_in_nodes(nodes, gossip_port);
   const auto urls = split(variable("FLUX_API_URL"));
   auto nodes = find_nodes(app, urls.empty() ? discovery::PollConfig{}.base_urls.front() : urls.front(), gossip_port);
   if (!nodes) return unexpected(Failure{kExitUnreachable, nodes.error()});

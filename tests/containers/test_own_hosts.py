@@ -44,7 +44,7 @@ def follow(site, heading):
 def wait_for_voters(site, count):
     def settled(machine):
         status = json.loads(machine.sh("docker exec fluxpg fluxpgctl --json status").stdout)
-        return status["voters"] == status["voters_live"] == count and not any("NODES" in line for line in status["warnings"])
+        return status["voters"] == status["voters_live"] == count and not any("NODES" in line for line in status.get("warnings", []))
     for machine in site.running():
         wait_until(f"{machine.name} is healthy with {count} voters", lambda: settled(machine), step=2)
 
@@ -129,6 +129,7 @@ def test_one_name_and_wrong_lists(make_cluster):
     says(first, f"db ({third.address}) has another")
     third.replace(env={"CLUSTER_SECRET": None})
     wait_until("the cluster is healthy", lambda: first.exec("fluxpgctl", "status"))
+    wait_until("--app uses NODES", lambda: first.exec("fluxpgctl", "--app", "shop", "status"))
 
     says(start(), f"This node ({cluster.subnet}.14) does not find itself in NODES (db)")
     third.replace(env={"NODES": f"first; {first.address}  gone.invalid, six"}, args=["--add-host=six:2001:db8::1"])
