@@ -17,7 +17,7 @@ constexpr Duration kLoginDeadline = minutes(2);
 // After authentication_timeout, PostgreSQL closes the connection without an error.
 constexpr Duration kShortestLoginTimeout = seconds(1);
 // In looks. A new session is the most expensive check.
-constexpr std::uint64_t kPrimaryLoginEvery = 2;
+constexpr std::uint64_t kPrimaryLoginEvery = 3;
 constexpr std::uint64_t kStandbyLoginEvery = 4;
 constexpr std::uint64_t kHostEvery = 2;
 
