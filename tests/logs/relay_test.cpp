@@ -66,6 +66,7 @@ TEST_F(Relay, SaysNothingOfAHealthyNode) {
          py + "INFO: no action.\nserver signaled\n" + pg + "LOG:  skipping missing configuration file \"postgresql.base.conf\"\n");
   append("patroni", pg + "LOG:  statement: SELECT ' failed ERROR:  x\n\tERROR:  y'\n" + pg + "DETAIL:  z\n");
   append("patroni", pg + "FATAL:  the database system is starting up\n");
+  append("patroni", py + "WARNING: Traceback (most recent call last):\n  File\nBrokenPipeError: [Errno 32]\n");
   EXPECT_EQ(wait(200), "");
 }
 

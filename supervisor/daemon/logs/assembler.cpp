@@ -28,7 +28,7 @@ std::optional<Entry> Assembler::take(const std::string& whole_line) {
     return std::nullopt;
   }
   const bool goes_on = quotes || (!head && continues(line));
-  const bool begins_trace = begins_with_any(line, {"Traceback ", "panic: ", "fatal error: "});
+  const bool begins_trace = begins_with_any(head ? head->text : line, {"Traceback ", "panic: ", "fatal error: "});
   in_trace_ = begins_trace || (in_trace_ && goes_on && (owner_ == "etcd" || line.starts_with(' ')));
   if (!goes_on) return std::exchange(open_, head ? std::move(*head) : read_plain(owner_, line));
   if (open_) append(line);

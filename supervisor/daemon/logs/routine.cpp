@@ -34,6 +34,11 @@ constexpr Habit kHabits[] = {
     {"postgres", kAlways, "LOG: could not accept SSL connection: EOF"},
     {"postgres", kAlways, "LOG: could not accept SSL connection: Connection reset"},
     {"postgres", kPassing, "FATAL: connection to client lost"},
+    {"etcd", kAlways, "transport is closing"},
+    {"patroni", kAlways, "Exception happened during processing of request"},  // its traceback is a message of its own
+    {"patroni", kPassing, "BrokenPipeError"},
+    // A read takes a round trip to the leader, which may be far away.
+    {"etcd", kAlways, "prefix=read-only range"},
     // etcd tells of a slow request twice, and of a silent peer in many ways. fluxpgd names that node.
     {"etcd", kAlways, "request stats"},
     {"etcd", kAlways, "use of closed network connection"},
@@ -44,6 +49,7 @@ constexpr Habit kHabits[] = {
     {"etcd", kPassing, "failed to find remote peer in cluster"},
     {"etcd", kPassing, "failed to reach the peer URL"},
     {"etcd", kPassing, "prober detected unhealthy status"},
+    {"etcd", kPassing, "dropped internal Raft message"},
     {"etcd", kPassing, "took too long"},
     {"etcd", kPassing, "ignored out-of-date read index"},
     // Starts, stops and changes of the primary.
@@ -61,8 +67,9 @@ constexpr Habit kHabits[] = {
 
 Routine routine_of(const Entry& entry) {
   if (entry.level < Level::kWarning) return Routine::kAlways;
+  const std::string& gist = entry.text.starts_with("Traceback ") && !entry.further.empty() ? entry.further.back() : entry.text;
   for (const Habit& habit : kHabits) {
-    if (habit.program == entry.program && mentions(entry.text, {habit.words})) return habit.routine;
+    if (habit.program == entry.program && mentions(gist, {habit.words})) return habit.routine;
   }
   return Routine::kNo;
 }
