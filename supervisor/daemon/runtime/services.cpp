@@ -34,13 +34,13 @@ void Services::start() {
   surroundings_.context.later({}, [this] { look(); });
   services_.push_back(make_events(surroundings_));
   services_.push_back(make_alerts(surroundings_));
+  services_.push_back(make_metrics(surroundings_));
   if (!surroundings_.context.settings.patroni_manage) return;
   services_.push_back(make_vitals(surroundings_));
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
   services_.push_back(make_creation(surroundings_));
   services_.push_back(make_capture(surroundings_));
   services_.push_back(make_logs(surroundings_));
-  services_.push_back(make_metrics(surroundings_));
   services_.push_back(make_routing(surroundings_));
   services_.push_back(make_planned_changes(surroundings_));
   services_.push_back(make_diagnosis(surroundings_));
