@@ -92,7 +92,8 @@ function nodeOf(name, side, views) {
 function direction(from, to, views) {
   // Other nodes pass on a changed state, but not each new round trip.
   const own = views.find((view) => view.name === from.name);
-  if (own && rowOf(own.status, to.name) && !hears(own, to.name)) return { state: 'cut', rtt_ms: null };
+  const starts = views.some((view) => view.name === to.name && view.status.voters === 0);
+  if (own && !starts && rowOf(own.status, to.name) && !hears(own, to.name)) return { state: 'cut', rtt_ms: null };
   const links = (own ? [own] : views).flatMap((view) => view.matrix?.links ?? []);
   return links.find((link) => link.from === from.row?.node_id && link.to === to.row?.node_id);
 }
