@@ -3,7 +3,7 @@ if(NOT FLUXPG_SANITIZE)
   list(APPEND sources memory.cpp)
 endif()
 fluxpg_program(fluxpg-sim ${sources})
-target_link_libraries(fluxpg-sim PRIVATE fluxpg_faults fluxpg_timeline nlohmann_json::nlohmann_json CLI11::CLI11 Threads::Threads)
+target_link_libraries(fluxpg-sim PRIVATE fluxpg_faults fluxpg_chart nlohmann_json::nlohmann_json CLI11::CLI11 Threads::Threads)
 
 # The whole simulator once more, with guards that a run can disable.
 foreach(module verdict gossip_core discovery record interface observation ballot membership bootstrap recovery member failover database repair agent)
