@@ -2,6 +2,7 @@ import threading
 import unittest
 from unittest import mock
 
+import patroni.postgresql  # noqa: F401 - without it, the next import is circular
 from patroni.ha import Ha
 from stage import Stage, until
 

@@ -6,6 +6,7 @@ import unittest
 from unittest import mock
 
 from fluxpg_patroni import planned_stop
+import patroni.postgresql  # noqa: F401 - without it, the next import is circular
 from patroni.ha import Ha
 
 
