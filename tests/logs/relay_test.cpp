@@ -108,7 +108,7 @@ TEST_F(Relay, ShowsNoSecret) {
 
 TEST_F(Relay, CountsRepeats) {
   for (int i = 0; i < 1000; ++i) append("patroni", py + "WARNING: try " + std::to_string(i) + "\n");
-  EXPECT_EQ(wait(200), "warning patroni: try 0\nwarning patroni: try 999 (999 more like this in 60 s)\n");
+  EXPECT_EQ(wait(200), "warning patroni: try 0\nwarning patroni: 999 more like this in 60 s: try 999\n");
 }
 
 TEST_F(Relay, BoundsAFloodThatHidesNoPanic) {

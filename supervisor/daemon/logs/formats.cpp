@@ -54,7 +54,7 @@ std::optional<Entry> read_etcd(const std::string& line) {
     const std::string& name = item.key();
     const bool may_be_data = name.starts_with("request") || name.starts_with("response");
     if (may_be_data || is_one_of(name, {"level", "ts", "msg", "caller", "logger", "stacktrace", "local-member-id"})) continue;
-    entry.text += "; " + name + "=" + field(name);
+    if (!field(name).empty()) entry.text += "; " + name + "=" + field(name);
   }
   return entry;
 }

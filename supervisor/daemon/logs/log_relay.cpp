@@ -37,6 +37,8 @@ std::vector<Entry> LogRelay::collect(const LogFiles& files, TimePoint now) {
     judge(from.assembler.pause());
   }
   if (!any) return result;
+  // A message without a time will get the present one.
+  std::ranges::stable_sort(result, {}, [](const Entry& entry) { return std::pair(entry.time.empty(), entry.time); });
   std::ofstream file(bookmarks_);
   for (const auto& [program, from] : sources_)
     file << program << ' ' << from.tail.position().inode << ' ' << from.tail.position().offset << '\n';

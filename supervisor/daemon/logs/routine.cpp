@@ -37,6 +37,10 @@ constexpr Habit kHabits[] = {
     {"etcd", kAlways, "transport is closing"},
     {"patroni", kAlways, "Exception happened during processing of request"},  // its traceback is a message of its own
     {"patroni", kPassing, "BrokenPipeError"},
+    {"patroni", kPassing, "ConnectionResetError"},
+    {"patroni", kPassing, "SSLEOFError"},
+    {"etcd", kPassing, "endpoint; error=EOF"},
+    {"etcd", kPassing, "endpoint; error=read tcp"},
     // A read takes a round trip to the leader, which may be far away.
     {"etcd", kAlways, "prefix=read-only range"},
     // etcd tells of a slow request twice, and of a silent peer in many ways. fluxpgd names that node.

@@ -72,8 +72,8 @@ std::vector<Entry> Throttle::summaries(TimePoint now) {
     const bool has_ended = now - kind.seen >= kFirstRest;
     if (kind.shown.empty() || kind.repeats == 0 || (now - kind.since < kind.rest && !has_ended)) continue;
     Entry summary = kind.last;
-    summary.text += " (" + std::to_string(kind.repeats) + " more like this in " + whole_seconds(now - kind.since) + ")";
-    if (pay(summary, now)) result.push_back(std::move(summary));
+    summary.text.insert(0, std::to_string(kind.repeats) + " more like this in " + whole_seconds(now - kind.since) + ": ");
+    if (pay(kind.last, now)) result.push_back(std::move(summary));
     kind.since = now;
     kind.repeats = 0;
     kind.rest = std::min(2 * kind.rest, kLongestRest);

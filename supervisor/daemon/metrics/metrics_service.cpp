@@ -31,7 +31,7 @@ class MetricsService : public Service {
     if (server_) context_.timers.forget(server_->descriptor());
   }
 
-  void look(const supervisor::NodeStatus& status) override {
+  void review(const supervisor::NodeStatus& status) override {
     if (context_.now().boot < read_at_) return;
     read_at_ = context_.now().boot + kReadingPeriod;
     take_readings(status);
