@@ -5,7 +5,10 @@ ARG BASE=debian:trixie-slim
 
 FROM ${BASE} AS build
 COPY docker/image/add-packages docker/build-packages /usr/local/sbin/
-RUN xargs -a /usr/local/sbin/build-packages add-packages
+# Most files of these packages are Boost's headers, which msgpack can do without.
+ENV CXXFLAGS=-DMSGPACK_NO_BOOST
+RUN printf 'path-exclude=%s\n' '/usr/include/boost/*/*' '/usr/share/cmake-*/Help/*' '/usr/share/locale/*' '*/lto1' '*lto-dump*' '*san.*' \
+      > /etc/dpkg/dpkg.cfg.d/unused && xargs -a /usr/local/sbin/build-packages add-packages
 WORKDIR /source
 COPY CMakeLists.txt ./
 COPY docker/commit docker/flux-app.json docker/
