@@ -1,7 +1,8 @@
 # Primary and a standby of five killed
 runs: [real]
 nodes: 5
-settled: 2s
+# A standby that has just joined counts against a second loss only after Patroni's next loop.
+settled: 7s
 lasts: 150s
 let: {old: primary, a: other}
 faults:
