@@ -56,6 +56,8 @@ int show_events(const Target& target, const std::string& since, bool json) {
     if (!taken) missing += timeline::plain("The journal of " + answer.name + " is missing. " + why_no_journal(answer), 500) + "\n";
     any = any || taken;
   }
+  for (const std::string& name : (*nodes)->roster().without_address())
+    missing += "The journal of " + timeline::plain(name, 64) + " is missing. No node that answers hears it.\n";
   const std::string text = json ? merged.json() : merged.text();
   if (any) print(stdout, text.empty() ? "No event in that time." : text);
   print(stderr, missing);

@@ -75,4 +75,16 @@ std::string Roster::name(const Endpoint& at) const {
   return at.port == 0 ? at.address : to_text(at);
 }
 
+std::vector<std::string> Roster::without_address() const {
+  std::set<std::string> unknown;
+  for (const auto& [at, entry] : entries_) {
+    if (!entry.view) continue;
+    for (const Member& member : entry.view->members) {
+      if (member.address.empty()) unknown.insert(member.name);
+    }
+  }
+  for (const auto& [at, entry] : entries_) unknown.erase(entry.name);
+  return {unknown.begin(), unknown.end()};
+}
+
 }  // namespace fluxpg::ctl

@@ -22,6 +22,8 @@ class Roster {
   bool counts(const Endpoint& at) const;
   // The address as text, until a daemon has told the name.
   std::string name(const Endpoint& at) const;
+  // Members that cannot be asked: no daemon has heard them since its start.
+  std::vector<std::string> without_address() const;
 
  private:
   struct Entry {

@@ -86,13 +86,13 @@ def test_failover_loss_and_return_are_one_message_each(alerting):
 
     standby.kill()
     receiver.wait_for("majority_lost")
-    new.exec("supervisorctl", "restart", "updater")
-    (failover,) = wait_until("the journal is read again", lambda: events(new, "failover"))
-    assert failover["details"]["seconds"] > 0
     outside = ["docker", "exec", watch, "fluxpgctl", "--connect", new.address]
     alone = run(*outside, "events")
     assert "without a majority" in alone.stdout and old.name in alone.stderr
     assert run(*outside, "alert", "test", check=False).returncode == 64
+    new.exec("supervisorctl", "restart", "updater")
+    (failover,) = wait_until("the journal is read again", lambda: events(new, "failover"))
+    assert failover["details"]["seconds"] > 0
 
     with open(old.folder / JOURNAL, "ab") as journal:
         journal.write(b'\xff\0{"at_ms":')
