@@ -55,7 +55,7 @@ def test_page_follows_failover_partition_and_removal(make_cluster, page):
     wait_until("all links have a round trip", lambda: page.text("#graph .label").count("ms") == 3)
     page.screenshots("healthy")
 
-    delays = {"death": page.delay(threading.Thread(target=first.kill).start, others, calls_dead(first), "h1", first.name)}
+    delays = {"death": page.delay(threading.Thread(target=first.kill).start, others, calls_dead(first), "h1", f"{first.name} is down")}
     second = cluster.primary()
     page.wait_for("#writes", f"Yes{second.name} is the primary")
     page.wait_for("#decisions .voices", f"{second.name} promised")
@@ -71,6 +71,7 @@ def test_page_follows_failover_partition_and_removal(make_cluster, page):
     page.wait_for("#writes", f"Yes, on one side{cluster.primary(rest).name}")
     page.wait_for("#graph .band", "Majority · 2 of 3 voters · writes No majority · 1 of 3 voters · no writes")
     page.wait_for("#timeline", f"{alone.name}: cut off")
+    wait_until("both failovers have their parts", lambda: len(page.texts("#decisions .parts")) >= 2, timeout=60)
     page.screenshots("partition")
     print("seconds from the daemon to the page:", {what: round(seconds, 2) for what, seconds in delays.items()})
 
@@ -80,6 +81,10 @@ def test_page_follows_failover_partition_and_removal(make_cluster, page):
     for voter in rest:
         page.wait_for("#decisions .voices", f"{voter.name} dead")
     page.screenshots("removal")
+    listed = len(page.texts("#events li"))
+    for button in ("#events .more", "#ranges :last-child"):
+        page.driver.find_element("css selector", button).click()
+    assert len(page.texts("#events li")) > listed and page.text("#ranges [aria-pressed=true]") == "90 d"
 
     rest[0].kill()
     page.wait_for("h1", "Majority lost")

@@ -30,6 +30,10 @@ test('a lone survivor is believed', () => {
   assert.deepEqual(lanes, ['healthy,no majority', 'primary,down', 'up,down', 'up']);
 });
 
+test('a primary steps down, and leads again', () => {
+  assert.equal(lanesAfter(['replica', 'a', 'a'], ['health', null, 'abc', { health: 'healthy' }])[1], 'primary,up,primary');
+});
+
 test('a removal ends a lane, unless it was refuted', () => {
   const lane = (outcome) => lanesAfter(['dead', 'c', 'ab'], ['removal', 'c', 'ab', { outcome }])[3];
   assert.deepEqual([lane('done'), lane('refuted')], ['up,down,', 'up,down']);

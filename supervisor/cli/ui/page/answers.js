@@ -1,7 +1,9 @@
 // Answers the questions at the top of the page. It does no I/O.
-/** @import { Answer, Cluster, Side, Tone } from './types.js' */
+/** @import { Answer, Cluster, Node, Side, Tone } from './types.js' */
 import { notesOf } from './problems.js';
 import { count, named, namedAre, sentence, span } from './text.js';
+
+const LONGEST_HEADLINE = 80;
 
 /** @param {Tone} tone @param {string} word @param {string} detail @returns {Answer} */
 const answer = (tone, word, detail = '') => ({ tone, word, detail });
@@ -24,8 +26,11 @@ const badLinks = (cluster) => cluster.links.filter((link) => link.state === 'cut
 /** @param {Cluster} cluster */
 const hasTwoClusters = (cluster) => new Set(cluster.sides.flatMap((side) => side.status.cluster_id ?? [])).size > 1;
 
+/** @param {Node[]} nodes */
+const votersIn = (nodes) => nodes.filter((node) => node.row?.etcd.role === 'voter').length;
+
 /** From here, a dead node looks like one behind a partition. @param {Cluster} cluster */
-const majorityMayHide = (cluster) => cluster.down.filter((node) => node.row?.etcd.role === 'voter').length >= needed(cluster.sides[0]);
+const majorityMayHide = (cluster) => votersIn(cluster.down) >= needed(cluster.sides[0]);
 
 /** @param {Side} side */
 export function writesOn(side) {
@@ -105,7 +110,9 @@ function action(cluster) {
     return answer(main.majority ? 'warn' : 'bad', 'Mend the network', `Reconnect ${named(cutOff(cluster))}. Do not run \`recover\`.`);
   }
   if (main.status.voters === 0) return answer('warn', 'Wait', 'The nodes say below what they wait for.');
-  if (!main.majority && cluster.down.length === 0) return answer('bad', 'Look at etcd', 'The daemons answer. Check its log and its ports.');
+  if (!main.majority && votersIn(main.nodes) >= needed(main)) {
+    return answer('bad', 'Look at etcd', 'Enough nodes run to elect its leader. If this lasts, check its log and its ports.');
+  }
   if (!main.majority) {
     return answer('bad', 'Bring nodes back', `Start or reconnect ${named(cluster.down)}. If gone for good: \`fluxpgctl recover\`.`);
   }
@@ -118,6 +125,9 @@ function action(cluster) {
   if (cluster.down.length > 0) {
     const care = main.status.failures_survivable < 1 ? ' Stop no other node until then.' : '';
     return answer('warn', `Bring ${cluster.down.length === 1 ? 'it' : 'them'} back`, `Start or replace ${named(cluster.down)}.${care}`);
+  }
+  if (found.length === 1 && found[0].endsWith('wanted voters') && votersIn(main.nodes) === main.nodes.length) {
+    return answer('warn', 'Add a node', `${sentence(found[0])} A new node joins by itself.`);
   }
   if (found.length > 0) return answer('warn', `Check ${count(found.length, 'problem')}`, sentence(found[0].split('. ')[0]));
   const link = badLinks(cluster).at(0);
@@ -141,8 +151,11 @@ function health(cluster) {
   if (cluster.down.length > 0) return answer(tone, word, `${namedAre(cluster.down)} down or out of reach`);
   const suspects = cluster.nodes.filter((node) => node.state === 'suspect');
   if (suspects.length > 0) return answer(tone, word, `${namedAre(suspects)} not answering`);
-  if (tone === 'bad') return answer(tone, word, 'All nodes run, but writes do not work');
-  if (main.views.some((view) => view.status.health !== 'healthy')) return answer(tone, word, 'All nodes run, but not all is well');
+  if (tone === 'bad') return answer(tone, word, 'The nodes run, but writes do not work');
+  if (main.views.some((view) => view.status.health !== 'healthy')) {
+    const worst = sentence(problems(main).at(0) ?? '').split(/[.:;,](?: |$)/)[0];
+    return answer(tone, word, worst.includes(' ') && worst.length <= LONGEST_HEADLINE ? worst : 'The nodes run, but report a problem');
+  }
   const broken = badLinks(cluster).length;
   const all = cluster.nodes.length === 1 ? 'The only node works' : `All ${cluster.nodes.length} nodes work`;
   return answer('good', 'Healthy', broken > 0 ? `${all}, with ${count(broken, 'broken link')}` : all);

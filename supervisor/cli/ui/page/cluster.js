@@ -65,7 +65,10 @@ function sidesOf(views) {
   const starting = views.filter((view) => view.status.voters === 0);
   const groups = connectedGroups(views.filter((view) => view.status.voters > 0));
   if (groups.length === 0) return starting.length === 0 ? [] : [sideOf(starting)];
-  const sides = bestFirst(groups.map(sideOf), (side) => [side.majority, side.views.length, side.status.voters_live]);
+  // Right after a cut, the larger side may lack an etcd leader while the smaller one has not noticed anything.
+  const isLarger = (/** @type {Side} */ { views: own, status }) =>
+    2 * own.filter((view) => rowOf(status, view.name)?.etcd.role === 'voter').length > status.voters;
+  const sides = bestFirst(groups.map(sideOf), (side) => [isLarger(side), side.majority, side.views.length, side.status.voters_live]);
   sides[0].views.push(...starting);
   return sides;
 }

@@ -19,9 +19,9 @@ function maker(namespace) {
 export const html = maker('http://www.w3.org/1999/xhtml');
 export const svg = maker('http://www.w3.org/2000/svg');
 
-/** Sets `commands` as code, and keeps a node's name on one line. @param {string} text */
+/** Sets `commands` as code, and keeps a node's name or a quantity on one line. @param {string} text */
 export function prose(text) {
-  return text.split(/(`[^`]+`|node(?:-\d{1,3}){4})/).map((part, i) => {
+  return text.split(/(`[^`]+`|node(?:-\d{1,3}){4}|\b\d[\d.]{0,9} (?:ms|s|min|h|[MG]B)\b)/).map((part, i) => {
     if (i % 2 === 0) return part;
     return part.startsWith('`') ? html('code', '', part.slice(1, -1)) : html('span', 'unbroken', part);
   });

@@ -41,11 +41,12 @@ function decision({ kind, text, details }, when) {
     proof(kind, details));
 }
 
-/** The latest ballot about each member that is still away. @param {Cluster} cluster */
+/** The latest ballot about each member's present absence. @param {Cluster} cluster */
 function ballots({ sides }) {
   return sides.flatMap(({ views, nodes }) => views.flatMap(({ name, status: { ballot, members } }) => {
     const about = (/** @type {{name: string}} */ node) => node.name === ballot?.name;
-    if (!ballot || !members.some(about) || nodes.some(about)) return [];
+    const awayFor = members.find(about)?.gossip_for_seconds ?? -1;
+    if (!ballot || ballot.seconds_ago > awayFor || nodes.some(about)) return [];
     const votes = ballot.votes.map((vote) => ({ ...vote, name: members.find((member) => member.node_id === vote.node_id)?.name }));
     const text = `About ${ballot.name}: ${ballot.state}. It is still a member`;
     return decision({ kind: 'ballot', text, details: { votes, needed: ballot.needed, remover: name } }, `${span(ballot.seconds_ago)} ago`);
@@ -58,8 +59,12 @@ const more = (list, hidden) => (hidden > 0 ? [html('button', { class: 'more', 'd
 /** @param {Event[]} events @param {Cluster} cluster @param {number} now @param {number} most */
 export function decisionList(events, cluster, now, most) {
   const all = events.filter(isDecision).reverse();
-  const cards = [...ballots(cluster), ...all.slice(0, most).map((event) => decision(event, moment(event.at_ms, now)))];
-  return cards.length > 0 ? [...cards, ...more('decisions', all.length - most)] : [html('p', 'quiet', 'None is recorded.')];
+  const cards = [
+    ...all.slice(0, most).map((event) => decision(event, moment(event.at_ms, now))),
+    ...more('decisions', all.length - most),
+    ...ballots(cluster), // last, because each new round changes their height
+  ];
+  return cards.length > 0 ? cards : [html('p', 'quiet', 'None is recorded.')];
 }
 
 /** @param {Event[]} events @param {Cluster} cluster @param {number} now @param {number} most */

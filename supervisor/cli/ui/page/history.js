@@ -60,6 +60,7 @@ export function lanesOf(events, cluster) {
   const deaths = events.filter((event) => event.kind === 'dead');
   const first = events.find(isTakeover);
   let primary = first ? first.details.from : cluster.sides.at(0)?.primary;
+  let demoted = false; // no event tells that the same node is the primary again
   for (const event of events) {
     for (const name of [event.node ?? [], event.seen_by, event.details.from || []].flat()) {
       const node = nodes.get(name) ?? { name, stretches: [] };
@@ -77,7 +78,9 @@ export function lanesOf(events, cluster) {
     const opinions = (present.length > 0 ? present : all).flatMap((node) => node.health ?? []).sort((a, b) => a.at_ms - b.at_ms);
     const health = healthIn(opinions.at(-1));
     extend(whole, event.at_ms, health);
-    for (const node of all) extend(node, event.at_ms, node.away ?? (node.name === primary && health !== 'no majority' ? 'primary' : 'up'));
+    if (event.kind === 'replica' && event.node === primary) demoted = true;
+    if (isTakeover(event) || (event.kind === 'health' && ['healthy', 'degraded'].includes(health))) demoted = false;
+    for (const node of all) extend(node, event.at_ms, node.away ?? (node.name === primary && !demoted ? 'primary' : 'up'));
   }
   return [whole, ...[...nodes.values()].sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }))];
 }

@@ -26,7 +26,7 @@ export function layout(groups, width) {
     const top = next;
     const height = 2 * MARGIN + caption + CARD_HEIGHT + (rows.length - 1) * step;
     rows.forEach((row, r) => {
-      const reach = Math.max(cardWidth / 2 + 30, widest * Math.sin(2 * Math.PI * (r / names.length || 1 / 6)));
+      const reach = Math.max(cardWidth / 2 + 30, widest * Math.sqrt(Math.sin(2 * Math.PI * (r / names.length || 1 / 6))));
       const y = top + MARGIN + (band === 0 ? caption : 0) + CARD_HEIGHT / 2 + r * step;
       row.forEach((name, i) => places.set(name, { x: width / 2 + (row.length === 1 ? 0 : (2 * i - 1) * reach), y, band }));
     });

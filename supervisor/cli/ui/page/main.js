@@ -12,6 +12,7 @@ import { clock, day } from './text.js';
 import { rangeButtons, RANGES, timeline } from './timeline.js';
 
 const POLL_MS = 250;
+const LEAST_WIDTH = 270; // a narrower picture is scaled down
 
 /** @type {State} */
 let state = { now_ms: Date.now(), events_revision: '', reports: [] };
@@ -20,13 +21,13 @@ let failure = '';
 /** @type {History & {revision?: string, lanes: Lane[]}} */
 let past = { events: [], journals: [], lanes: [] };
 /** What the person has chosen. @type {{node?: string, range?: number, most: Record<string, number>}} */
-const chosen = { most: { events: 8, decisions: 3, notes: 4 } };
+const chosen = { most: { events: 8, decisions: 3, notes: 3 } };
 
 /** A part that cannot be drawn says so, and does not stop the others. @param {string} id @param {(width: number) => Element[]} draw */
 function show(id, draw) {
   const part = /** @type {HTMLElement} */ (document.getElementById(id));
   try {
-    fill(part, draw(part.clientWidth));
+    fill(part, draw(Math.max(LEAST_WIDTH, part.clientWidth)));
   } catch (error) {
     fill(part, [html('p', 'quiet', `The nodes' answers are not understood: ${error}`)]);
   }
@@ -52,7 +53,8 @@ function render() {
   show('graph', (width) => graph(cluster, width, chosen.node));
   show('nodes', () => nodeTable(cluster));
   show('ranges', () => rangeButtons(range));
-  const period = { from: now - range, to: now, known: cluster.old ? now - cluster.ageMs : now };
+  const from = Math.max(now - range, Math.min(events.at(0)?.at_ms ?? 0, now - RANGES[0] / 2));
+  const period = { from, to: now, known: cluster.old ? now - cluster.ageMs : now };
   show('timeline', (width) => timeline(past.lanes, events, period, width));
   show('decisions', () => decisionList(events, cluster, now, chosen.most.decisions));
   show('events', () => eventList(events, cluster, now, chosen.most.events));

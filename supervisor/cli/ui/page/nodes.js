@@ -18,7 +18,7 @@ function faultOf({ vitals, role }) {
 /** @param {Node} node */
 export function roleOf({ state, role, row }) {
   if (state === 'suspect') return 'Suspect';
-  if (state === 'up') return { primary: 'Primary', standby: 'Standby', unknown: 'No role yet' }[role];
+  if (state === 'up') return { primary: 'Primary', standby: 'Standby', unknown: 'No role' }[role];
   if (!row || row.gossip === 'unknown') return 'Silent';
   return `${row.gossip === 'left' ? 'Stopped' : 'Down'} for ${span(row.gossip_for_seconds)}`;
 }

@@ -1,5 +1,7 @@
 // Writes times, sizes and names for people.
 
+const DAY_FORMAT = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' });
+
 /** @param {number} seconds */
 export function span(seconds) {
   for (const [size, unit] of /** @type {const} */ ([[86400, 'd'], [3600, 'h'], [60, 'min']])) {
@@ -51,7 +53,7 @@ export function shorten(name, most) {
 export const clock = (ms) => new Date(ms).toTimeString().slice(0, 8);
 
 /** @param {number} ms */
-export const day = (ms) => new Date(ms).toLocaleDateString('en-GB', { day: 'numeric', month: 'short' });
+export const day = (ms) => DAY_FORMAT.format(ms);
 
 /** @param {number} ms @param {number} now */
 export const moment = (ms, now) => (day(ms) === day(now) ? clock(ms) : `${day(ms)} ${clock(ms)}`);

@@ -8,11 +8,12 @@ const MINUTE = 60_000;
 const DAY = 1440 * MINUTE;
 export const RANGES = [2 * MINUTE, 15 * MINUTE, 120 * MINUTE, DAY, 7 * DAY, 90 * DAY];
 const TICKS = [0.25, 0.5, 1, 2, 5, 15, 30, 60, 180, 360, 720, 1440, 2880, 10080, 20160, 43200].map((minutes) => minutes * MINUTE);
+const MARKED = ['join', 'repair', 'clone', 'backup', 'restart'];
 const BAR_HEIGHT = 20;
 const FLAG_HEIGHT = 22;
 const LETTER_WIDTH = 6.8;
 /** @type {Record<string, string>} */
-const LOOKS = { healthy: 'good', degraded: 'warn', 'no writes': 'bad', 'no majority': 'bad', primary: 'primary', up: 'standby',
+const LOOKS = { healthy: 'good', degraded: 'warn', 'no writes': 'bad', 'no majority': 'lost', primary: 'primary', up: 'standby',
   down: 'gone', 'cut off': 'apart' };
 
 /** @typedef {{from: number, to: number, known: number, x: (ms: number) => number}} Axis The lanes end at `known`. */
@@ -55,8 +56,7 @@ function flags(events, axis, bottom) {
     const x = axis.x(event.at_ms);
     const title = svg('title', '', `${moment(event.at_ms, axis.to)} ${event.text}`);
     if (!isDecision(event)) {
-      const marked = ['join', 'repair', 'clone', 'backup', 'restart'].includes(event.kind);
-      return marked ? svg('circle', { class: 'mark', cx: x, cy: FLAG_HEIGHT - 2, r: 3 }, title) : [];
+      return MARKED.includes(event.kind) ? svg('circle', { class: 'mark', cx: x, cy: FLAG_HEIGHT - 2, r: 3 }, title) : [];
     }
     const text = event.kind + (isTakeover(event) && event.details.seconds ? ` ${exactSpan(event.details.seconds)}` : '');
     const fits = x < free;
@@ -77,12 +77,13 @@ export function timeline(lanes, events, period, width) {
   const bottom = FLAG_HEIGHT + shown.length * step + 4;
   const rows = shown.map((lane, i) => svg('g', { transform: `translate(0 ${FLAG_HEIGHT + (i + 1) * step - BAR_HEIGHT})` },
     svg('text', { class: 'lane', y: narrow ? -5 : 14 }, shorten(lane.name, narrow ? 40 : 21)), bars(lane, axis)));
+  const marks = MARKED.filter((kind) => events.some((event) => event.kind === kind && event.at_ms >= axis.from)).join(', ');
   const states = new Set(shown.flatMap((lane) => visible(lane, axis).map(({ state }) => state)));
   return [
     svg('svg', { viewBox: `0 0 ${width} ${bottom + 18}`, role: 'img', 'aria-label': 'The events below on a time axis' },
       ticks(axis, bottom), rows, flags(events, axis, bottom)),
     html('p', 'legend', Object.keys(LOOKS).filter((state) => states.has(state))
-      .map((state) => html('span', `bar ${LOOKS[state]}`, html('i'), state))),
+      .map((state) => html('span', `bar ${LOOKS[state]}`, html('i'), state)), marks && html('span', '', `● ${marks}`)),
   ];
 }
 
