@@ -72,6 +72,7 @@ def test_prometheus_scrapes_both_ways_and_alerts_without_a_majority(make_cluster
         primary.kill()
         new = cluster.wait_streaming()
         wait_until("fluxpgctl goes on without its first node", lambda: query("fluxpg_up") == [0, 1, 1])
+        wait_until("the log tells how the failover ended", lambda: f"The primary is now {new.name}." in new.log())
         new.kill()
         both_see('ALERTS{alertname="FluxpgMajorityLost",alertstate="firing"}', 1)
     run("docker", "stop", exporter)

@@ -57,7 +57,8 @@ class LogsService : public Service {
     files_["supervisord"] = folder / "supervisord.log";
   }
 
-  void look(const supervisor::NodeStatus&) override {
+  void look(const supervisor::NodeStatus& status) override {
+    tell_primary(status.leader_key.value_or(""));
     const Now now = context_.now();
     errand_.run([relay = relay_, files = files_, now] { return show(relay->collect(files, now.boot), now.wall); }, [](bool) {});
     if (now.boot < collector_at_) return;
@@ -69,6 +70,13 @@ class LogsService : public Service {
   }
 
  private:
+  // Without this line, the errors of a failover would have no end.
+  void tell_primary(const std::string& name) {
+    if (name.empty() || name == primary_) return;
+    primary_ = name;
+    context_.log.write(Level::kInfo, "The primary is now " + name + ".");
+  }
+
   std::shared_ptr<LogRelay> make_relay(const char* bookmarks) const {
     const Settings& s = context_.settings;
     return std::make_shared<LogRelay>(std::filesystem::path(s.status_socket).replace_filename(bookmarks), secrets_to_strike(s),
@@ -76,6 +84,7 @@ class LogsService : public Service {
   }
 
   const Context& context_;
+  std::string primary_;
   LogFiles files_;
   std::shared_ptr<LogRelay> relay_ = make_relay("log-bookmarks");
   vitals::Errand errand_{context_.timers};

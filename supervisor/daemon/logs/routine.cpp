@@ -59,6 +59,7 @@ constexpr Habit kHabits[] = {
     // Starts, stops and changes of the primary.
     {"postgres", kAlways, "LOG: background worker \"logical replication launcher\""},
     {"postgres", kAlways, "terminating walreceiver process due to administrator command"},
+    {"postgres", kAlways, "(255.255.255.255)"},  // fluxpgd keeps this standby from a dead primary, and has said so
     {"postgres", kAlways, "specified neither \"primary_conninfo\""},
     {"postgres", kPassing, "LOG: record with incorrect prev-link"},
     {"postgres", kPassing, "FATAL: the database system is "},

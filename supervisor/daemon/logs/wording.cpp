@@ -82,6 +82,7 @@ Entry censored(Entry entry, const std::vector<std::string>& secrets) {
     sql = (sql && same_field) || mentions(line, {"STATEMENT: ", "QUERY: ", "CONTEXT: ", "was running: ", "DETAIL: Process ", "LINE "});
     kept.push_back(clean(line, sql ? start_of_sql_value(line) : kNowhere));
   }
+  if (entry.text.empty() && !kept.empty()) entry.text = kept.back();  // Patroni logs some exceptions without a word
   entry.further = std::move(kept);
   return entry;
 }
