@@ -73,7 +73,7 @@ class Machine(Namespaces):
         if site.images.exists():
             self.copy_images(site.images, self.engine)
         super().__init__(site.folder / f"{self.name}.log", ENGINE, f"--data-root={self.engine}", f"--dns={site.subnet}.2",
-                         f"--cgroup-parent=/{site.folder.name}")
+                         f"--cgroup-parent=/docker/{site.folder.name}")
 
     @staticmethod
     def copy_images(source, target):
