@@ -1,9 +1,10 @@
 import errno
 import json
+import subprocess
 from unittest import mock
 
 from sentinel_stage import comes_true
-from stage import Stage, until
+from stage import BIN, Stage, until
 
 
 class SickDisk(Stage):
@@ -14,7 +15,8 @@ class SickDisk(Stage):
         p.sql("SELECT pg_reload_conf()")
         until(lambda: p.sql("SHOW transaction_read_only") == "on")
         login = rewind._conn_kwargs(leader, a.postgresql.config.rewind_credentials)
-        self.assertTrue(any(rewind.check_leader_is_not_in_recovery(login) for _ in range(20)))  # each try gives up after 3 s
+        source = a.postgresql.config.format_dsn({**login, "password": None})  # as pg_rewind gets it
+        self.assertEqual(subprocess.run([f"{BIN}/psql", "-Xc", "SELECT 1", source]).returncode, 0)
 
         def disk():
             return json.loads(a.patroni.request(leader.member, endpoint="vitals").data)["disk"]
