@@ -50,6 +50,10 @@ TEST(Symptom, WrongSettingIsNoDamage) {
   EXPECT_EQ(of_postgres("FATAL:  an error of a later version"), Cause::kUnknown);
 }
 
+TEST(Symptom, FenceIsNoFault) {
+  EXPECT_FALSE(of_postgres("FATAL:  could not connect to the primary server: connection to server at \"p\" (255.255.255.255) failed"));
+}
+
 TEST(Symptom, ErrorsOfThePrimaryAreToldApart) {
   const std::string refused = "connection to server at \"p\" failed: FATAL:  password authentication failed for user \"replicator\"";
   EXPECT_EQ(of_postgres("FATAL:  could not connect to the primary server: " + refused), Cause::kPassword);

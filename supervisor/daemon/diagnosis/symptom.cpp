@@ -82,6 +82,7 @@ Cause cause_of_transfer(std::string_view message) {
 std::optional<Cause> cause_of_fatal(std::string_view message, bool panic) {
   if (message == "role \"postgres\" does not exist" || message == "database \"postgres\" does not exist") return Cause::kDamage;
   if (is_about_client(message)) return std::nullopt;
+  if (message.find("(255.255.255.255)") != std::string_view::npos) return std::nullopt;  // the fence of a failover
   if (opens_with(message, {"could not connect to the primary", "streaming replication receiver", "could not receive data from WAL stream",
                            "could not start WAL streaming"}))
     return cause_of_transfer(message);
