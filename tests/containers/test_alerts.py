@@ -7,6 +7,7 @@ import time
 import pytest
 
 from cluster import QUICK
+from stores import folder_store
 from waiting import run, wait_until
 
 pytestmark = pytest.mark.slow
@@ -47,8 +48,8 @@ class Receiver(http.server.ThreadingHTTPServer):
 @pytest.fixture
 def alerting(make_cluster, request):
     """Makes a healthy cluster and its receiver."""
-    def make(after, nodes=3, **options):
-        cluster = make_cluster(nodes, start=False, **options)
+    def make(after):
+        cluster = make_cluster(start=False)
         receiver = Receiver(cluster.gateway)
         threading.Thread(target=receiver.serve_forever, daemon=True).start()
         request.addfinalizer(receiver.server_close)
@@ -86,13 +87,14 @@ def test_failover_loss_and_return_are_one_message_each(alerting):
 
     standby.kill()
     receiver.wait_for("majority_lost")
-    outside = ["docker", "exec", watch, "fluxpgctl", "--connect", new.address]
-    alone = run(*outside, "events")
-    assert "without a majority" in alone.stdout and old.name in alone.stderr
-    assert run(*outside, "alert", "test", check=False).returncode == 64
     new.exec("supervisorctl", "restart", "updater")
     (failover,) = wait_until("the journal is read again", lambda: events(new, "failover"))
     assert failover["details"]["seconds"] > 0
+    outside = ["docker", "exec", watch, "fluxpgctl", "--connect", new.address]
+    wait_until("the missing journals are named", lambda: old.name in run(*outside, "events").stderr, timeout=60)
+    alone = run(*outside, "events")
+    assert "without a majority" in alone.stdout and old.name in alone.stderr
+    assert run(*outside, "alert", "test", check=False).returncode == 64
 
     with open(old.folder / JOURNAL, "ab") as journal:
         journal.write(b'\xff\0{"at_ms":')
@@ -135,9 +137,14 @@ def test_partition_with_a_bad_webhook_is_told_once_per_side(alerting):
         assert TOKEN not in node.log() + node.exec("grep", "-rs", TOKEN, "/var/log", check=False).stdout
 
 
-def test_removal_has_its_votes_although_a_journal_hangs(alerting):
-    cluster, _ = alerting("60s", settings=QUICK)
-    gone, stuck = cluster.standbys()
+def test_backup_and_removal_are_noted_although_a_journal_hangs(make_cluster):
+    cluster = make_cluster(start=False, settings=QUICK)
+    folder_store(cluster)
+    cluster.start()
+    cluster.wait_healthy()
+    stuck, gone = cluster.standbys()
+    (backup,) = wait_until("the first backup is noted", lambda: events(stuck, "backup"))
+    assert backup["details"]["bytes"] > 0
     # To open a pipe that has no reader takes for ever, like a write to a disk that hangs.
     wait_until("the journal's next write hangs", lambda: run("mkfifo", stuck.folder / (JOURNAL + ".new")))
     gone.kill()

@@ -1,5 +1,6 @@
 #include "supervisor/daemon/alerts/alerts_service.hpp"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -35,6 +36,8 @@ class AlertsService final : public Service {
       return around_.board.post(kAlertsTopic, "");
     }
     for (const Posting& posting : around_.board.read(kFailoverTopic, kNoticeLasts)) {
+      // After a partition, a failover can arrive before the notice that says that it was told.
+      if (std::ranges::count(around_.board.read(kAlertsTopic, kNoticeLasts), posting.node, &Posting::node) == 0) continue;
       if (const auto failover = timeline::event_from(posting.text)) alerter_.failed_over(*failover);
     }
     if (const auto message = alerter_.look(now(), status, others(status))) {

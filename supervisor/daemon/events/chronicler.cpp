@@ -62,7 +62,7 @@ void Chronicler::note_members(const NodeStatus& status) {
     const std::string& name = entry.first;
     const Known before = entry.second, after = present[name];
     if (after.live && !before.live) note("alive", "info", name, name + " is alive");
-    if (after.replica && !before.replica) note("replica", "info", name, name + " is now a replica");
+    if (after.replica && before.live && !before.replica) note("replica", "info", name, name + " is now a replica");
     if (after.live) continue;
     const MemberRow* row = find_where(status.members, [&name](const MemberRow& one) { return one.name == name && !one.note.empty(); });
     note("dead", "warning", name, name + " is dead: " + (row == nullptr ? "it does not answer" : row->note));
