@@ -49,7 +49,7 @@ def _replace(file: Path, lines: list[str]) -> None:
 
 
 def tell(lines: list[str], figures: dict[str, float] | None = None) -> None:
-    _replace(FIGURES, [f"{name} {value:.0f}" for name, value in {**(figures or {}), "problems": len(lines) - 1}.items()])
+    _replace(FIGURES, [f"{name} {value:.0f}" for name, value in {**(figures or {}), "problems": len(lines) - 1.0}.items()])
     _replace(STATUS, lines)
 
 
