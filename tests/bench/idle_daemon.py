@@ -34,7 +34,23 @@ def megabytes(pid, field):
     return int(re.search(rf"\n{field}: +(\d+)", pathlib.Path(f"/proc/{pid}/smaps_rollup").read_text())[1]) * 1024 / 1e6
 
 
-def main(baseline, seconds=60):
+def compare(clusters, seconds, scraped):
+    daemons = [[daemon_of(node) for node in cluster.nodes] for cluster in clusters]
+    began, before = time.monotonic(), {pid: processor_seconds(pid) for pids in daemons for pid in pids}
+    while time.monotonic() - began < seconds:
+        assert all("fluxpg_health" in http(f"http://{node.address}:9187/metrics") for node in scraped)
+        time.sleep(SCRAPE_PERIOD)
+
+    def cost(pid):
+        share = (processor_seconds(pid) - before[pid]) / (time.monotonic() - began)
+        return 100 * share, megabytes(pid, "Rss"), megabytes(pid, "Anonymous")
+    old, new = ([statistics.mean(column) for column in zip(*map(cost, pids))] for pids in daemons)
+    added = [b - a for a, b in zip(old, new)]
+    for name, (percent, resident, own) in ((clusters[0].image, old), (clusters[1].image, new), ("added", added)):
+        print(f"  {name:20} {percent:6.3f} % of one core {resident:6.1f} MB resident {own:6.1f} MB of it not from files")
+
+
+def main(baseline, seconds=30):
     with contextlib.ExitStack() as at_end:
         images = (baseline, os.environ.get("FLUXPG_IMAGE", "fluxpg:latest"))
         clusters = [at_end.enter_context(contextlib.closing(Cluster(image))) for image in images]
@@ -45,20 +61,11 @@ def main(baseline, seconds=60):
             cluster.start()
         for cluster in clusters:
             cluster.wait_healthy()
-        daemons = [[daemon_of(node) for node in cluster.nodes] for cluster in clusters]
         time.sleep(5)
-        began, before = time.monotonic(), {pid: processor_seconds(pid) for pids in daemons for pid in pids}
-        while time.monotonic() - began < int(seconds):
-            assert all("fluxpg_health" in http(f"http://{node.address}:9187/metrics") for node in clusters[1].nodes)
-            time.sleep(SCRAPE_PERIOD)
-
-        def cost(pid):
-            share = (processor_seconds(pid) - before[pid]) / (time.monotonic() - began)
-            return 100 * share, megabytes(pid, "Rss"), megabytes(pid, "Anonymous")
-        old, new = ([statistics.mean(column) for column in zip(*map(cost, pids))] for pids in daemons)
-    print(f"Mean of three nodes. {images[1]} is scraped every {SCRAPE_PERIOD} s.")
-    for name, (percent, resident, own) in (*zip(images, (old, new)), ("added", [b - a for a, b in zip(old, new)])):
-        print(f"{name:20} {percent:6.3f} % of one core {resident:6.1f} MB resident {own:6.1f} MB of it not from files")
+        print("Mean of three nodes, idle:")
+        compare(clusters, int(seconds), [])
+        print(f"While {images[1]} is scraped every {SCRAPE_PERIOD} s:")
+        compare(clusters, int(seconds), clusters[1].nodes)
 
 
 if __name__ == "__main__":
