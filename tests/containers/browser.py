@@ -62,7 +62,9 @@ class Page:
         self.look("light")
 
     def errors(self):
-        return [entry["message"] for entry in self.driver.get_log("browser") if entry["level"] == "SEVERE"]
+        """Leaves out the requests that Chromium aborts whenever a container's interface comes or goes. The page repeats them."""
+        return [entry["message"] for entry in self.driver.get_log("browser")
+                if entry["level"] == "SEVERE" and "ERR_NETWORK_CHANGED" not in entry["message"]]
 
 
 def process_of(node):

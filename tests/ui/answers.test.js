@@ -61,6 +61,11 @@ test('a minority does not speak for the silent nodes', () => {
   assert.match(answersOf(clusterOf(side('c'))).writes.detail, /they may serve/);
 });
 
+test('a cut-off primary is the old one once another is elected', () => {
+  const roles = (others) => clusterOf([...side('a'), ...others]).nodes.map((node) => node.role).join();
+  assert.deepEqual([roles(side('bc')), roles(newPrimary)], ['primary,standby,standby', 'replaced,primary,standby']);
+});
+
 test('one broken link is no partition', () => {
   const reports = side('abc');
   reports[1].matrix.links.find((link) => link.from === 'b' && link.to === 'c').state = 'cut';

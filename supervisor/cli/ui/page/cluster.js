@@ -135,6 +135,9 @@ export function clusterOf(reports, waitedMs = 0) {
     const side = sides.find((each) => each.views.some((view) => view.name === name)) ??
       sides.find((each) => each.views.some((view) => hears(view, name)));
     const node = nodeOf(name, side, sides.flatMap((each) => each.views));
+    // A primary learns only after seconds that the majority has elected another.
+    const elected = sides[0].majority && sides[0].status.cluster_id === side?.status.cluster_id && sides[0].primary;
+    if (node.role === 'primary' && side !== sides[0] && elected && elected !== name) node.role = 'replaced';
     side?.nodes.push(node);
     return node;
   });

@@ -8,6 +8,7 @@ export const freeBytes = (node) => node.disk?.free_bytes ?? node.vitals?.free_by
 
 /** Empty if PostgreSQL works, or if the node does not measure it. @param {Node} node */
 function faultOf({ vitals, role }) {
+  if (role === 'replaced') return 'must step down';
   if (!vitals) return '';
   if (vitals.disk_full) return 'disk is full';
   if (!vitals.answers) return 'does not answer';
@@ -18,7 +19,7 @@ function faultOf({ vitals, role }) {
 /** @param {Node} node */
 export function roleOf({ state, role, row }) {
   if (state === 'suspect') return 'Suspect';
-  if (state === 'up') return { primary: 'Primary', standby: 'Standby', unknown: 'No role' }[role];
+  if (state === 'up') return { primary: 'Primary', replaced: 'Old primary', standby: 'Standby', unknown: 'No role' }[role];
   if (!row || row.gossip === 'unknown') return 'Silent';
   return `${row.gossip === 'left' ? 'Stopped' : 'Down'} for ${span(row.gossip_for_seconds)}`;
 }

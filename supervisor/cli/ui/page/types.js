@@ -91,7 +91,7 @@
  * @typedef {object} Node
  * @property {string} name
  * @property {'up' | 'suspect' | 'down'} state
- * @property {'primary' | 'standby' | 'unknown'} role
+ * @property {'primary' | 'replaced' | 'standby' | 'unknown'} role
  * @property {Member} [row]
  * @property {Vitals} [vitals]
  * @property {Volume} [disk]
