@@ -139,7 +139,8 @@ Peer::Outcome Peer::outcome_of(int event, TimePoint now) {
 void Peer::end_attempt(TimePoint now, Outcome outcome, News& news) {
   // The handshake with a stopped process fails too, but only at its timeout.
   const bool rejected = outcome == Outcome::kHandshakeFailed && now - since_ < config_.handshake_timeout * 2 / 3;
-  failure_ = rejected ? Contact::kOtherKey : outcome == Outcome::kRefused ? Contact::kRefused : Contact::kNoAnswer;
+  failure_ = rejected && rejected_ ? Contact::kOtherKey : outcome == Outcome::kRefused ? Contact::kRefused : Contact::kNoAnswer;
+  rejected_ = rejected;
   bool at_once = false;
   if (outcome == Outcome::kLost) {
     news.lost = true;

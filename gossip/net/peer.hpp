@@ -67,6 +67,7 @@ class Peer {
   TimePoint retry_at_;  // start of the next attempt; only used in kPausing
   Duration round_trip_{};
   Contact failure_ = Contact::kNoAnswer;
+  bool rejected_ = false;  // the last handshake; one alone may have met a process that was ending
   TimePoint last_used_ = kNever;
   bool syn_sent_ = false;         // the kernel has started to connect; if this stays false, there is no route to the peer
   std::size_t key_ = 0;           // index in config_.keys: the key that worked last, or is tried now

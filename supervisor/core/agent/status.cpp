@@ -263,10 +263,9 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
   }
   tell_ballot(now, facts, parts.members.collector(), out);
   const TimePoint good = facts.listing.has_good_answer() ? facts.listing.last_good() : facts.started;
-  if (now.boot - good > minutes(3)) {
+  if (now.boot - good > minutes(3))
     tell("no good answer of " + facts.config.listing.source() + " for " + whole_seconds(now.boot - good) + ": " +
          facts.listing.last_fault());
-  }
 }
 
 void tell_counters(const Observation& facts, const Reconciler& members, NodeStatus& out) {

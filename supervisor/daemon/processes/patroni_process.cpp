@@ -1,6 +1,7 @@
 #include "supervisor/daemon/processes/patroni_process.hpp"
 
 #include "supervisor/daemon/platform/disk.hpp"
+#include "supervisor/daemon/platform/files.hpp"
 
 namespace fluxpg::runtime {
 
@@ -35,15 +36,19 @@ void PatroniProcess::begin(const supervisor::RunPatroni& run) {
   }
   if (!other_postgres_version(context_.settings).empty()) return finish();  // Probes reports it
   configured_ = run;
+  // A new address gives the node a new name, which Patroni reads only at its start. The agent starts a stopped Patroni again.
+  const std::string before = read_file(context_.settings.patroni_config_file).value_or("");
+  const bool renamed = !before.empty() && before.find("\nname: \"" + self_.name + "\"\n") == std::string::npos;
   const auto written = write_config(run);
   if (!written) return finish("Patroni was not started: " + written.error());
   unread_ = unread_ || *written;
-  control_.programs([this](const Expected<Programs, RpcError>& programs) {
+  control_.programs([this, renamed](const Expected<Programs, RpcError>& programs) {
     if (!programs) return finish("Patroni cannot be started: " + programs.error().message);
     const auto patroni = programs->find(kPatroniProgram);
     if (patroni == programs->end()) return finish("Patroni cannot be started: supervisord has no program with this name.");
     const auto state = patroni->second.state;
     if (state != Process::State::kRunning && state != Process::State::kStarting) return start();
+    if (renamed) return begin(supervisor::StopPatroni{"this node is " + self_.name + " now"});
     if (unread_ && state == Process::State::kRunning) return reload();
     finish();
   });

@@ -85,7 +85,7 @@ def test_the_manual_word_for_word(site):
         wait_until(f"{machine.name} has all {len(writer.acknowledged)} rows", lambda: writer.missing(machine) == [])
 
 
-def test_closed_ports_and_a_new_address(site):
+def test_closed_ports_are_named(site):
     def wait_for(*parts):
         wait_until(f"db1 says {parts}", lambda: all(part in db1.ctl("--json status") for part in parts), step=3)
 
@@ -103,9 +103,13 @@ def test_closed_ports_and_a_new_address(site):
     site.router.sh("iptables -F FORWARD")
     wait_for_voters(site, 3)
 
-    site.router.sh("iptables -t nat -F")
+
+def test_a_name_gets_a_new_address(site):
+    db1, _, db3 = site.add(1), site.add(2), site.add(3, behind_nat=True)
+    follow(site, "Set up")
+    site.router.sh(f"iptables -t nat -F; iptables -t raw -A PREROUTING -d {db3.address} -j DROP")
     db3.publish(f"{site.subnet}.33")
-    wait_for(f"{db3.address}:7946")
+    wait_until("db1 knows the new address", lambda: f"{db3.address}:7946" in db1.ctl("--json status"))
     wait_for_voters(site, 3)
     assert "no decision" in db1.ctl("decisions")
 

@@ -49,7 +49,8 @@ class Namespaces:
     def __init__(self, log, script, *arguments):
         with open(log, "w") as output:
             self.process = subprocess.Popen(["setpriv", "--pdeathsig=KILL", "unshare", "--net", "--pid", "--mount-proc", "--kill-child",
-                                             "bash", "-ec", script, "-", *arguments], stdout=output, stderr=output)
+                                             "bash", "-ec", script, "-", *arguments], stdout=output, stderr=output,
+                                            start_new_session=True)
         self.pid = int(wait_until("it starts", lambda: run("pgrep", "-P", self.process.pid).stdout, timeout=30, step=0.1, quiet=True))
         self.running = True
 
