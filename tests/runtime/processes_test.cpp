@@ -119,6 +119,22 @@ TEST_F(Processes, EtcdDataIsMovedAfterStop) {
   EXPECT_EQ(control_.calls, (std::vector<std::string>{"stop etcd", "start etcd"}));
 }
 
+TEST_F(Processes, RestoredEtcdWaitsUntilPatroniHasEnded) {
+  std::filesystem::create_directories(settings_.etcd_data_dir + ".restored-token");
+  control_.state[kPatroniProgram].state = control_.after_stop = Process::State::kRunning;
+  etcd_.handle(supervisor::RestoreEtcd{run_etcd(), "recovered"});
+  control_.deliver();
+  control_.state[kEtcdProgram].state = control_.after_stop = Process::State::kStopped;
+  advance(seconds(20));
+  EXPECT_TRUE(data_in_place());
+  EXPECT_TRUE(fed_.empty());
+  control_.state[kPatroniProgram].state = Process::State::kStopped;
+  advance(seconds(1));
+  ASSERT_EQ(fed_.size(), 1U);
+  EXPECT_EQ(std::get<supervisor::EtcdRestored>(fed_.front()).error, "");
+  EXPECT_FALSE(data_in_place());
+}
+
 TEST_F(Processes, NumberOfOldDirectoriesIsLimited) {
   control_.state[kEtcdProgram] = {Process::State::kExited, 0};
   for (std::size_t i = 0; i < kMostAside; ++i) {

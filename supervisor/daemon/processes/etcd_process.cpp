@@ -16,13 +16,14 @@ namespace {
 
 constexpr std::size_t kMaxSteps = 8;
 constexpr Duration kStopPatience = seconds(30);
+constexpr Duration kPatroniEndsWithin = seconds(80);  // supervisord kills it after 70 s
 constexpr Duration kCheckStoppedEvery = milliseconds(200);
 constexpr std::size_t kMaxSlug = 40;
 
-bool has_ended(const Expected<Programs, RpcError>& programs) {
+bool has_ended(const Expected<Programs, RpcError>& programs, const std::string& program) {
   if (!programs) return false;  // unknown is not the same as stopped
-  const auto etcd = programs->find(kEtcdProgram);
-  return etcd != programs->end() && (etcd->second.state == Process::State::kStopped || etcd->second.state == Process::State::kExited);
+  const auto found = programs->find(program);
+  return found != programs->end() && (found->second.state == Process::State::kStopped || found->second.state == Process::State::kExited);
 }
 
 }  // namespace
@@ -93,24 +94,24 @@ void EtcdProcess::begin(const supervisor::StopEtcd& stop) {
 }
 
 void EtcdProcess::begin(const supervisor::ArchiveEtcdData& aside) {
-  when_stopped(context_.now().boot + kStopPatience, [this, why = to_text(aside.why)](const Done& stopped) {
+  when_stopped(kEtcdProgram, context_.now().boot + kStopPatience, [this, why = to_text(aside.why)](const Done& stopped) {
     if (!stopped) return fail("etcd's data was not moved aside: " + stopped.error());
     rename(why);
   });
 }
 
-void EtcdProcess::when_stopped(TimePoint give_up, const EtcdRestore::OnDone& then) {
-  control_.programs([this, give_up, then](const Expected<Programs, RpcError>& programs) {
-    if (has_ended(programs)) return then({});
-    if (context_.now().boot >= give_up) return then(unexpected(std::string("supervisord does not report that etcd has stopped.")));
-    context_.later(kCheckStoppedEvery, [this, give_up, then] { when_stopped(give_up, then); });
+void EtcdProcess::when_stopped(const std::string& program, TimePoint give_up, const EtcdRestore::OnDone& then) {
+  control_.programs([this, program, give_up, then](const Expected<Programs, RpcError>& programs) {
+    if (has_ended(programs, program)) return then({});
+    if (context_.now().boot >= give_up) return then(unexpected("supervisord does not report that " + program + " has stopped."));
+    context_.later(kCheckStoppedEvery, [this, program, give_up, then] { when_stopped(program, give_up, then); });
   });
 }
 
 void EtcdProcess::stop_and_wait(const EtcdRestore::OnDone& then) {
   control_.stop(kEtcdProgram, [this, then](Expected<bool, RpcError> stopped) {
     if (!stopped && stopped.error().fault != kNotRunning) return then(unexpected("etcd cannot be stopped: " + stopped.error().message));
-    when_stopped(context_.now().boot + kStopPatience, then);
+    when_stopped(kEtcdProgram, context_.now().boot + kStopPatience, then);
   });
 }
 
@@ -131,7 +132,14 @@ void EtcdProcess::begin(const supervisor::SetMembershipAside&) {
 }
 
 void EtcdProcess::begin(const supervisor::RestoreEtcd& order) {
-  const auto stop = [this](const EtcdRestore::OnDone& then) { stop_and_wait(then); };
+  // A Patroni that is still stopping could win an election by the restored keys, before they are corrected.
+  const auto stop = [this](const EtcdRestore::OnDone& then) {
+    if (!context_.settings.patroni_manage) return stop_and_wait(then);
+    control_.stop(kPatroniProgram, [this, then](const auto&) {
+      when_stopped(kPatroniProgram, context_.now().boot + kPatroniEndsWithin,
+                   [this, then](const Done& ended) { ended ? stop_and_wait(then) : then(ended); });
+    });
+  };
   restore_.run(order, stop, [this, token = order.run.token](const Done& done) {
     context_.feed(supervisor::EtcdRestored{token, done ? "" : done.error()});
     finish();

@@ -42,7 +42,7 @@ class EtcdProcess {
   void begin(const supervisor::RestoreEtcd& restore);
   void begin(const supervisor::SetMembershipAside& aside);
   void stop_and_wait(const EtcdRestore::OnDone& then);
-  void when_stopped(TimePoint give_up, const EtcdRestore::OnDone& then);
+  void when_stopped(const std::string& program, TimePoint give_up, const EtcdRestore::OnDone& then);
   void rename(const std::string& why);
 
   const Context& context_;
