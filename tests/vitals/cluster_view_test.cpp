@@ -63,6 +63,14 @@ TEST_F(ThreeNodes, IdleClusterIsWritableWithoutLag) {
   EXPECT_FALSE(view.needs_opinion(agent.members[0]));
 }
 
+TEST_F(ThreeNodes, FirstPrimaryIsNotHealthyBeforePatronisKeysAreRead) {
+  reports[1].alone = true;
+  agent.commits = supervisor::Commits::kUnknown;
+  EXPECT_THAT(pass(1).problems, ElementsAre(HasSubstr("no standby confirms")));
+  agent.commits = supervisor::Commits::kAsynchronous;
+  EXPECT_THAT(pass(1).problems, IsEmpty());
+}
+
 TEST_F(ThreeNodes, LagCountsFromTheFirstMissingWal) {
   pass(100);
   reports[1].received = 1500;

@@ -199,6 +199,8 @@ void ClusterView::describe_writes(NodeStatus& status) const {
     put_first(status, "the primary " + name + " is sick: " + leader->sick);
   } else if (!leader->commits()) {
     put_first(status, "a new session cannot commit on the primary " + name + ": " + leader->fault);
+  } else if (leader->alone && status.commits == supervisor::Commits::kUnknown && status.members.size() > 1 && status.problems.empty()) {
+    put_first(status, "no standby confirms the commits of the primary " + name + " yet");  // Patroni's keys are read later
   }
 }
 
