@@ -126,6 +126,28 @@ TEST_P(Alerts, EachSideOfAPartitionSpeaksOnce) {
   EXPECT_THAT(kinds_, UnorderedElementsAre("degraded", "majority_lost", "majority_back"));
 }
 
+TEST_P(Alerts, SlowReturnFromAPartitionGetsOneAllClear) {
+  hosts_[0].side = 1;
+  pass(seconds(80));
+  hosts_[0].side = 0;
+  hosts_[0].problem = "it catches up";
+  pass(seconds(30));
+  hosts_[0].problem = "";
+  pass(seconds(30));
+  EXPECT_THAT(kinds_, UnorderedElementsAre("degraded", "majority_lost", "majority_back"));
+}
+
+TEST_P(Alerts, SlowStartDoesNotCountForTheNextProblem) {
+  start(0);
+  for (const int time : {55, 30}) {
+    hosts_[0].problem = "there is no primary";
+    pass(seconds(time));
+    hosts_[0].problem = "";
+    pass(seconds(5));
+  }
+  EXPECT_EQ(attempts(), 0);
+}
+
 TEST_P(Alerts, ThreeSidesGetOneAllClear) {
   hosts_[1].side = 1, hosts_[2].side = 2;
   pass(minutes(3));

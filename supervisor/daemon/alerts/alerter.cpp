@@ -35,6 +35,8 @@ Alerter::Alerter(TimePoint now, Duration after) : started_(now), view_(after), r
 
 void Alerter::learn(TimePoint now, const Notice& other) {
   if (other.told.serial > own_.told.serial) recent_.push_back(now);
+  // What the other side of a partition has told was true until now.
+  if (later(own_.told, other.told) != own_.told) std::fill_n(reached_.begin(), static_cast<int>(other.told.gravity) + 1, now);
   own_.told = later(own_.told, other.told);
   for (const std::string& id : other.failovers) {
     if (told_failovers_.try_emplace(id, now).second && own_.failovers.size() < kRemembered) own_.failovers.insert(id);

@@ -17,7 +17,8 @@ void OwnView::look(TimePoint now, const supervisor::NodeStatus& status, Notice& 
   own.name = status.self_name;
   own.gravity = events::gravity_of(status);
   own.commits = own.gravity < Gravity::kUnwritable && status.writable.value_or(false);
-  was_healthy_ = was_healthy_ || own.gravity == Gravity::kHealthy;
+  // The time that the start took must not count for the next trouble.
+  if (own.gravity == Gravity::kHealthy && !std::exchange(was_healthy_, true)) lasting_ = events::Lasting();
 
   std::vector<std::string> ids;
   for (const std::string& problem : status.problems) ids.push_back(events::fingerprint(problem));
