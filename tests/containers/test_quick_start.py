@@ -17,7 +17,9 @@ class Checkout:
     """A copy of the repository, so that the test touches neither .env nor the volumes of the original."""
 
     def __init__(self, folder):
-        self.folder = shutil.copytree(ROOT, folder, ignore=shutil.ignore_patterns(".git", ".env", "build", ".pytest_cache", "__pycache__"))
+        def left_out(directory, _):
+            return [".git", ".env", "build", "node_modules"] if ROOT.samefile(directory) else [".pytest_cache", "__pycache__"]
+        self.folder = shutil.copytree(ROOT, folder, ignore=left_out)
 
     def run(self, *command, **options):
         return run("env", f"COMPOSE_PROJECT_NAME=fluxpg-test-{os.getpid()}", *command, cwd=self.folder, **options).stdout.strip()
