@@ -83,6 +83,18 @@ TEST(LogEnd, IsAfterLastCompleteRecord) {
   }
 }
 
+TEST(LogEnd, GoesOnAfterASwitchOfSegments) {
+  Database d;
+  d.record();
+  d.write("000000010000000000000001");
+  d.begin(2);
+  for (int records = 1; records <= 20; ++records) {
+    d.record();
+    d.write("000000010000000000000002");
+    ASSERT_EQ(d.end(), (LogEnd{1, d.lsn()})) << records;
+  }
+}
+
 TEST(LogEnd, TruncatedRecordDoesNotCount) {
   Database d;
   for (int i = 0; i < 8; ++i) d.record();

@@ -75,9 +75,10 @@ class WriteAheadLog {
     if (segments_.empty() || !is_written(page_of(checkpoint))) return std::nullopt;
     const Lsn last = last_page(checkpoint);
     Lsn from = checkpoint;
-    // Starts one page earlier, so that every record on the last page is checked against the one
-    // before it.
-    for (Lsn page = last - block_; page > page_of(checkpoint); page -= block_) {
+    // What follows the rest of a record may be old content, and must be checked against that record.
+    // A page that begins with a record may follow a gap: a switch of segments, or a record that a crash cut off.
+    const bool begins_anew = first_record(last) == last + header(last);
+    for (Lsn page = begins_anew ? last : last - block_; page > page_of(checkpoint); page -= block_) {
       if (const auto begins = first_record(page)) {
         from = *begins;
         break;
