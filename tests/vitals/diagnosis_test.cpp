@@ -82,6 +82,8 @@ TEST(Diagnosis, BusyIsNeverSick) {
       {"slow link", kNot, kNot, [](Patient& p) { p.next.unconfirmed += "1"; }},
       {"one of two senders stopped", kNot, kNot, [](Patient& p) { p.next.replies[1] = "long ago", p.f.stopped[1] = "walsender"; }},
       {"very slow link", 5, kNot, [](Patient& p) { p.next.unconfirmed = "740"; }},
+      {"one standby lags", kNot, kNot, [](Patient& p) { p.next.unconfirmed += "1", p.next.late_standbys = 1; }},
+      {"both standbys lag", 0, kNot, [](Patient& p) { p.next.unconfirmed += "1", p.next.late_standbys = 2; }},
       {"fenced", 0, kNot, [](Patient& p) { p.next.replies.clear(); }},
       {"no session for the application", 5, kNot, [](Patient& p) { p.next.crowded = true; }},
       {"no session at all", 5, kNot, [](Patient& p) { p.refuse("53300"); }},

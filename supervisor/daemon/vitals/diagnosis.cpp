@@ -77,6 +77,9 @@ void examine_commits(const Findings& f, TimePoint now, Duration patience, Sympto
   if (f.sample.out_of_ids) out.push_back({"its transaction ids are used up. End old transactions, and run VACUUM in every database"});
   examine_senders(f, out);
   add_wait(out, "the standbys have not confirmed a commit", f.unconfirmed.length(f.sampled_at), Cure::kNone);
+  // In a queue of commits, none is the oldest for long.
+  if (f.sample.late_standbys > 0 && f.sample.replies.size() < f.sample.needed + f.sample.late_standbys)
+    out.push_back({"its standbys lag, so each commit waits for over 5 s"});
 }
 
 }  // namespace

@@ -24,6 +24,8 @@ SELECT CASE WHEN NOT standby THEN left(pg_walfile_name(pg_current_wal_flush_lsn(
   extract(epoch FROM sender_timeout)::int,
   extract(epoch FROM least(nullif(sender_timeout / 2, '0'), nullif(current_setting('wal_receiver_status_interval')::interval, '0')))::int,
   (SELECT max(param2) FROM pg_stat_get_progress_info('BASEBACKUP')),
+  (SELECT count(*) FROM pg_stat_get_wal_senders()
+   WHERE state = 'streaming' AND sync_priority > 0 AND flush_lsn < sent_lsn AND flush_lag > '5 s'),
   (SELECT string_agg(pid || ' ' || extract(epoch FROM reply_time), ' ') FROM pg_stat_get_wal_senders()
    WHERE state = 'streaming' AND sync_priority > 0)
 FROM (SELECT pg_is_in_recovery() AS standby,
@@ -37,7 +39,7 @@ FROM (SELECT pg_is_in_recovery() AS standby,
 }
 
 std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& rows) {
-  if (rows.size() != 1 || rows.front().size() != 14) return std::nullopt;
+  if (rows.size() != 1 || rows.front().size() != 15) return std::nullopt;
   auto field = rows.front().begin();
   const auto number = [&field] { return number_from_decimal(*field++).value_or(0); };
   const auto flag = [&field] { return *field++ == "t"; };
@@ -55,6 +57,7 @@ std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& r
   sample.sender_timeout = seconds(number());
   sample.replies_every = seconds(number());
   sample.clone_bytes = number();
+  sample.late_standbys = number();
   std::istringstream senders(*field);
   for (int pid = 0; senders >> pid;) senders >> sample.replies[pid];
   return sample;

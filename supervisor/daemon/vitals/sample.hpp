@@ -25,6 +25,7 @@ struct Sample {
   Duration sender_timeout{};      // 0: none
   Duration replies_every{};       // of an idle standby; 0: never
   std::uint64_t clone_bytes = 0;  // size of a running base backup
+  std::size_t late_standbys = 0;  // those that confirm WAL only after 5 s
   // The time of the last reply, on the standby's clock, by the process id of each WAL sender that can confirm commits.
   std::map<int, std::string> replies;
 };
