@@ -4,7 +4,7 @@ nodes: 5
 hosts: flux
 round_trip: 60ms
 database: 2GB
-settled: 2s
+settled: 20s  # the five hosts share one disk, which is busy after the load
 lasts: 150s
 let: {old: primary}
 faults:
