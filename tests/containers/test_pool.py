@@ -8,6 +8,26 @@ import pytest
 
 from applications import APP, APP_VARIABLES, Steady, make_table, steady
 from waiting import wait_until
+from wire import Refused, Wire
+
+
+def test_empty_password_opens_nothing(make_cluster):
+    cluster = make_cluster(1, env=APP_VARIABLES)
+    make_table(cluster)
+    node = cluster.nodes[0]
+
+    def log_in(user, database, password=""):
+        with Wire(node.address, 6432, password, user=user, database=database) as session:
+            return session.sql("SELECT user")
+
+    node.sql("CREATE DATABASE x", **APP)
+    for database in ("appdb", "x"):
+        assert wait_until("the pool answers", lambda: log_in("app", database, APP["password"])) == "app"
+    node.sql("ALTER DATABASE x ALLOW_CONNECTIONS false", **APP)
+    node.sql("ALTER ROLE app NOLOGIN")
+    for user, database in (("app", "appdb"), ("postgres", "x"), ("nobody", "appdb")):
+        with pytest.raises(Refused):
+            log_in(user, database)
 
 
 def test_pool_follows_roles_and_rights(make_cluster):

@@ -9,14 +9,17 @@ namespace fluxpg::runtime {
 namespace {
 
 // A client may get a session that is already open, so this repeats PostgreSQL's checks at each login. It runs as the superuser in the
-// client's database, whose owner controls the search path. It never returns NULL, which PgBouncer 1.24 replaces by a fixed text.
+// client's database, whose owner controls the search path. It always returns a secret, if need be one that no password matches:
+// without a row PgBouncer 1.24 accepts an empty password, and for NULL a fixed one.
 constexpr const char* kAuthQuery =
-    "SELECT r.rolname, r.rolpassword FROM pg_catalog.pg_authid r, pg_catalog.pg_database d "
+    "SELECT $1::pg_catalog.name, coalesce((SELECT r.rolpassword FROM pg_catalog.pg_authid r, pg_catalog.pg_database d "
     "WHERE r.rolname OPERATOR(pg_catalog.=) $1 AND d.datname OPERATOR(pg_catalog.=) pg_catalog.current_database() "
     "AND r.rolcanlogin AND pg_catalog.starts_with(r.rolpassword, 'SCRAM-SHA-256$') "
     "AND (r.rolvaliduntil IS NULL OR r.rolvaliduntil OPERATOR(pg_catalog.>) pg_catalog.now()) "
     "AND d.datallowconn AND pg_catalog.has_database_privilege(r.oid, d.oid, 'CONNECT') "
-    "AND (r.rolsuper OR r.rolconnlimit OPERATOR(pg_catalog.<>) 0 AND d.datconnlimit OPERATOR(pg_catalog.<>) 0)";
+    "AND (r.rolsuper OR r.rolconnlimit OPERATOR(pg_catalog.<>) 0 AND d.datconnlimit OPERATOR(pg_catalog.<>) 0)), "
+    "'SCRAM-SHA-256$4096:AAAAAAAAAAAAAAAAAAAAAA==$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=:"
+    "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=')";
 
 // The timeouts for logins are longer than HAProxy's wait for a primary.
 constexpr const char* kFixedPoolSettings = R"(listen_addr = 0.0.0.0
