@@ -2,13 +2,17 @@
 # or HAProxy alone.
 # Built from the repository's root: docker/build, or docker build -f docker/Dockerfile .
 ARG BASE=debian:trixie-slim
+ARG PG_MAJOR=17
 
 FROM ${BASE} AS build
 COPY docker/image/add-packages docker/build-packages /usr/local/sbin/
 # Most files of these packages are Boost's headers, which msgpack can do without.
 ENV CXXFLAGS=-DMSGPACK_NO_BOOST
 RUN printf 'path-exclude=%s\n' '/usr/include/boost/*/*' '/usr/share/cmake-*/Help/*' '/usr/share/locale/*' '*/lto1' '*lto-dump*' '*san.*' \
-      > /etc/dpkg/dpkg.cfg.d/unused && xargs -a /usr/local/sbin/build-packages add-packages
+      > /etc/dpkg/dpkg.cfg.d/unused && xargs -a /usr/local/sbin/build-packages add-packages libkrb5-dev liblua5.4-dev
+COPY docker/image/module/fetch-headers /usr/local/sbin/
+ARG PG_MAJOR
+RUN fetch-headers ${PG_MAJOR}
 WORKDIR /source
 COPY CMakeLists.txt ./
 COPY docker/commit docker/flux-app.json docker/
@@ -20,6 +24,10 @@ COPY etcdctl-adapter etcdctl-adapter/
 COPY supervisor supervisor/
 COPY simulation simulation/
 RUN base/cmake/compile-image
+COPY docker/image/module module/
+COPY docker/image/abandon.c ./
+RUN gcc -shared -fPIC -O2 -s -Wall -D_GNU_SOURCE -fvisibility=hidden -fwrapv -fno-strict-aliasing -isystem /headers module/*.c -o /fluxpg.so \
+    && gcc -shared -fPIC -O2 -s -Wall -I /usr/include/lua5.4 abandon.c -o /abandon.so
 # The commit comes last, so that a new one only links again. The brackets let .git be missing.
 COPY CMakeLists.txt .gi[t] .git/
 ARG FLUXPG_COMMIT=
@@ -27,10 +35,11 @@ RUN base/cmake/compile-image
 
 FROM ${BASE} AS runtime
 COPY docker/image/add-packages /usr/local/sbin/
-ARG PG_MAJOR=17
+ARG PG_MAJOR
 # Fixed user ids: the volumes outlive the image. No service may start, and no default cluster may appear, while packages install.
 RUN groupadd -r -g 999 postgres && useradd -r -u 999 -g postgres -d /var/lib/postgresql -s /bin/bash postgres \
     && groupadd -r -g 998 etcd && useradd -r -u 998 -g etcd -d /var/lib/etcd -s /usr/sbin/nologin etcd \
+    && useradd -r -u 997 -g nogroup -d /nonexistent -s /usr/sbin/nologin pgbouncer \
     && printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d && chmod 755 /usr/sbin/policy-rc.d \
     && mkdir -p /etc/postgresql-common && echo 'create_main_cluster = false' > /etc/postgresql-common/createcluster.conf \
     && add-packages \
@@ -73,7 +82,11 @@ CMD ["/usr/local/bin/entrypoint"]
 
 FROM runtime
 COPY --from=build /programs/ /usr/local/bin/
-# Fails if the packages above lack a library of the programs.
-RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version
+COPY --from=build /abandon.so /usr/local/lib/
+COPY --from=build /fluxpg.so /usr/lib/postgresql/${PG_MAJOR}/lib/
+COPY docker/image/module/postgres-with-module /usr/lib/postgresql/${PG_MAJOR}/bin/
+# Fails if the packages above lack a library of the programs, or PostgreSQL a function that the module calls.
+RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version \
+    && LD_BIND_NOW=1 /usr/lib/postgresql/${PG_MAJOR}/bin/postgres-with-module --version
 ARG FLUXPG_COMMIT=
 LABEL org.opencontainers.image.title=fluxpg org.opencontainers.image.version=0.2.0 org.opencontainers.image.revision="${FLUXPG_COMMIT}"

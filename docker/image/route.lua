@@ -6,11 +6,17 @@
 
 local ROUTE_LASTS = 4 -- seconds, like all times here
 local CLIENT_WAITS = 30
+local POOL_WAITS = 3600 -- PgBouncer ends the waits of its clients itself
 local CONNECTING = 1.5 -- longer than `timeout connect`: by then no client is being connected to a former primary
 local WITHOUT_PRIMARY = 10 -- the sessions of a primary without successor end after this time
 local STEP = 0.02
+local PROBE_TAKES = 0.5
 local CANCEL_REQUEST = string.pack(">I4I4", 16, 80877102)
-local ROLES = { primary = "primary", pooled = "primary", replica = "reader", pool = "reader" } -- by backend
+local LOGIN = string.pack(">I4I4", 27, 3 << 16) .. "user\0fluxpg_probe\0\0"
+local ROLES = { -- by backend
+  primary = "primary", primary_for_strangers = "primary", pooled = "primary", logins = "primary",
+  replica = "reader", replica_for_strangers = "reader", pool = "reader",
+}
 
 local servers = {} -- by backend and name
 local names = {} -- of the nodes' servers, `own` first
@@ -105,9 +111,10 @@ local function end_old_sessions()
       deposed[name] = now()
     elseif since(moment) >= (chosen.primary and CONNECTING or WITHOUT_PRIMARY) then
       deposed[name] = nil
-      servers.primary[name]:shut_sess()
-      if servers.pooled then servers.pooled[name]:shut_sess() end
-      if name ~= chosen.reader then servers.replica[name]:shut_sess() end
+      for backend, role in pairs(ROLES) do
+        -- The gateway's pools follow the primary by themselves.
+        if servers[backend] and backend ~= "pool" and name ~= chosen[role] then servers[backend][name]:shut_sess() end
+      end
     end
   end
 end
@@ -135,18 +142,42 @@ local function confirms(name, port)
   return exchange("OPTIONS /primary HTTP/1.0\r\n\r\n", servers.primary[name]:get_addr():match("^[^:]*"), tonumber(port)):match(" 200 ")
 end
 
-local function await(role, patroni_port)
+-- False if this node's PostgreSQL is down, starts or stops. After one failed login, PgBouncer refuses its clients instead of letting
+-- them wait, so its connections must not get there meanwhile. A server that is only slow counts as open.
+local function is_open(port)
+  local socket, began = core.tcp(), now()
+  socket:settimeout(PROBE_TAKES)
+  local head = socket:connect("unix@/var/run/postgresql/.s.PGSQL." .. port) and socket:send(LOGIN) and socket:receive(5)
+  local body = head and socket:receive(string.unpack(">I4", head, 2) - 4)
+  socket:close()
+  if not body then return since(began) > PROBE_TAKES / 2 end
+  return not body:find("\0C57P", 1, true)
+end
+
+local function await(role, is_ready, at_most)
   local began = now()
   repeat
     if since(chosen_at) > (chosen[role] and 0.25 or STEP) then choose() end
-    if chosen[role] and (not patroni_port or confirms(chosen[role], patroni_port)) then return act.CONTINUE end
+    if chosen[role] and (not is_ready or is_ready(chosen[role])) then return act.CONTINUE end
     core.msleep(math.floor(1000 * (since(began) < 5 and STEP or 5 * STEP)))
-  until since(began) > CLIENT_WAITS
+  until since(began) > (at_most or CLIENT_WAITS)
   return act.DENY
 end
 
 core.register_action("await", { "tcp-req" }, function(_, role) return await(role) end, 1)
-core.register_action("await_confirmed", { "tcp-req" }, function(_, port) return await("primary", port) end, 1)
+core.register_action("await_confirmed", { "tcp-req" }, function(_, port)
+  return await("primary", function(name) return confirms(name, port) end)
+end, 1)
+core.register_action("await_open", { "tcp-req" }, function(_, port)
+  return await("primary", function(name) return name ~= "own" or is_open(port) end, POOL_WAITS)
+end, 1)
+core.register_action("deny_unless_open", { "tcp-req" }, function(_, port) return is_open(port) and act.CONTINUE or act.DENY end, 1)
+
+local function sessions(name, ...)
+  local sum = 0
+  for _, backend in ipairs({ ... }) do sum = sum + (servers[backend] and servers[backend][name]:get_stats().scur or 0) end
+  return sum
+end
 
 -- A request to cancel comes on a new connection, and its session may be on an earlier reader. A server ignores keys that it does not know.
 -- The copies carry the number of their server as their port.
@@ -154,7 +185,7 @@ core.register_action("copy_cancel", { "tcp-req" }, function(txn, backend)
   local request = txn.req:input() == 16 and txn.req:data(0, 16)
   if not request or request:sub(1, 8) ~= CANCEL_REQUEST then return end
   for number, name in ipairs(names) do
-    if readers[name] and name ~= chosen.reader and servers[backend][name]:get_stats().scur > 0 then
+    if readers[name] and name ~= chosen.reader and sessions(name, backend, backend .. "_for_strangers") > 0 then
       local copy = ("PROXY TCP4 127.0.0.1 127.0.0.1 1 %d\r\n"):format(number) .. request
       core.register_task(function() exchange(copy, "abns@fluxpg-cancel-" .. backend) end)
     end
@@ -174,9 +205,13 @@ end)
 core.register_cli({ "route" }, "route use|check|wait|hold PRIMARY READER : say where clients go", function(applet, _, mode, primary, reader)
   route = { mode = mode, primary = primary, reader = reader, at = now() }
   choose()
-  local sessions = 0
-  for name in pairs(deposed) do sessions = sessions + servers.pooled[name]:get_stats().scur end
-  applet:send(sessions .. "\n")
+  local open = 0
+  for name in pairs(deposed) do open = open + sessions(name, "pooled", "logins") end
+  applet:send(open .. "\n")
+end)
+
+core.register_cli({ "abandon" }, "abandon ADDRESS:PORT,... : reset the connections of vanished peers", function(_, _, peers)
+  assert(package.loadlib("/usr/local/lib/abandon.so", "abandon"))("," .. peers .. ",")
 end)
 
 core.register_init(function()

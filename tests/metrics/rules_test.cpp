@@ -2,8 +2,8 @@
 #include <gtest/gtest.h>
 
 #include "supervisor/cli/exporter.hpp"
-#include "supervisor/daemon/metrics/access.hpp"
 #include "supervisor/daemon/metrics/gauges.hpp"
+#include "supervisor/daemon/processes/trust.hpp"
 
 namespace fluxpg::runtime::metrics {
 namespace {
@@ -11,13 +11,16 @@ namespace {
 using testing::HasSubstr;
 
 TEST(MetricsAccess, AdmitsTrustedNetworksButNoAddressThatHidesStrangers) {
-  const Access access{{"172.16.0.0/12", "203.0.113.7/32"},
-                      "172.17.0.1",
-                      routers_in("# table: nodes, type: ip\n0x1: key=172.20.0.1 use=0 exp=9\n0x2: key=203.0.113.7 use=0\n")};
-  for (const char* address : {"127.0.0.1", "172.16.0.0", "172.31.255.255", "203.0.113.7"}) EXPECT_TRUE(access.admits(address)) << address;
-  for (const char* address : {"172.32.0.0", "203.0.113.6", "172.17.0.1", "172.20.0.1", ""}) EXPECT_FALSE(access.admits(address)) << address;
-  EXPECT_TRUE(Access{{"0.0.0.0/0"}}.admits("203.0.113.6"));
-  EXPECT_FALSE(Access{}.admits("10.0.0.1"));
+  const Trust trust{{"172.16.0.0/12", "203.0.113.7/32"},
+                    "172.17.0.1",
+                    true,
+                    nodes_in("# table: nodes, type: ip\n0x1: key=172.20.0.1 use=0 exp=9\n0x2: key=203.0.113.6 use=0\n")};
+  for (const char* address : {"127.0.0.1", "172.16.0.0", "172.31.255.255", "203.0.113.7"})
+    EXPECT_TRUE(trust.admits(address, false)) << address;
+  for (const char* address : {"172.32.0.0", "203.0.113.6", "172.17.0.1", "172.20.0.1", ""})
+    EXPECT_FALSE(trust.admits(address, false)) << address;
+  EXPECT_TRUE(Trust{{"0.0.0.0/0"}}.admits("203.0.113.6"));
+  EXPECT_FALSE(Trust{}.admits("10.0.0.1"));
 }
 
 TEST(MetricsAccess, KnowsThePortsOfTheCluster) {

@@ -125,12 +125,44 @@ TEST(Pools, GiveSessionsBackWhenCrowdedOrHeld) {
 }
 
 TEST(Pools, GatewayOfPublicHostIsRejectedBeforeItsNetwork) {
-  PoolInputs in;
-  in.trusted_networks = {"172.16.0.0/12", "203.0.113.9"};
-  in.anybody = "172.17.0.1";
-  const std::string rules = pool_files(in)["hba.conf"];
-  EXPECT_LT(rules.find("postgres 172.17.0.1/32 reject"), rules.find("postgres 172.16.0.0/12 scram"));
-  EXPECT_LT(rules.find("postgres 203.0.113.9/32 scram"), rules.find("postgres 0.0.0.0/0 reject"));
+  const Trust trust{{"172.16.0.0/12", "203.0.113.9"}, "172.17.0.1", true, {"172.20.0.1", "203.0.113.7"}};
+  EXPECT_TRUE(pool_files({6432, trust.rules()})["hba.conf"].ends_with(R"(
+host all postgres 172.17.0.1/32 reject
+host all postgres 127.0.0.0/8 scram-sha-256
+host all postgres 172.20.0.1/32 reject
+host all postgres 203.0.113.7/32 scram-sha-256
+host all postgres 172.16.0.0/12 scram-sha-256
+host all postgres 203.0.113.9/32 scram-sha-256
+host all postgres 0.0.0.0/0 reject
+host all all 0.0.0.0/0 scram-sha-256
+)"));
+}
+
+TEST(Pools, OnFluxOnlyTheAppIsTrusted) {
+  const std::string routes =
+      "Iface Destination Gateway Flags RefCnt Use Metric Mask\neth0 00000000 010017AC 0003 0 0 0 00000000\n"
+      "eth0 000017AC 00000000 0001 0 0 0 00FFFFFF\n";
+  Settings settings;
+  EXPECT_TRUE(trust_of(settings, "10.0.0.1", routes).admits("192.168.1.1"));
+  EXPECT_TRUE(trust_of(settings, "10.0.0.1", routes).admits("172.23.0.1"));
+  settings.flux_node_host_ip = "203.0.113.7";
+  const Trust trust = trust_of(settings, "203.0.113.7", routes);
+  EXPECT_TRUE(trust.admits("172.23.0.5"));
+  EXPECT_FALSE(trust.admits("172.23.0.1"));
+  EXPECT_FALSE(trust.admits("192.168.1.1"));
+}
+
+TEST(Pools, NeedNewSessionsAfterDefinitionsButNotAfterAFailover) {
+  const auto report = [](const char* name, std::uint64_t changes, const char* settings) {
+    return RouteReport{name, ServerState::kPrimary, 300, 0, 0, kPoolVersion, changes, settings};
+  };
+  EXPECT_FALSE(outdates_sessions(report(kP, 3, "s"), report(kP, 3, "s")));
+  EXPECT_FALSE(outdates_sessions(report(kP, 3, "s"), report(kA, 0, "s")));
+  EXPECT_TRUE(outdates_sessions(report(kP, 3, "s"), report(kP, 4, "s")));
+  EXPECT_TRUE(outdates_sessions(report(kP, 3, "s"), report(kA, 3, "s")));
+  EXPECT_TRUE(outdates_sessions(report(kP, 3, "s"), report(kA, 0, "t")));
+  EXPECT_EQ(route_report_from_json(to_json(report(kP, 3, "s"))), report(kP, 3, "s"));
+  EXPECT_EQ(route_report_from_json(R"({"drained":0,"hold":0,"max_connections":300,"name":"a","state":"primary"})").pool, 0U);
 }
 
 std::vector<PatroniMember> members(const std::string& sync_state_of_b, bool synchronous = true) {

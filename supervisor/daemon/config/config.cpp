@@ -206,6 +206,12 @@ std::string Reader::check_and_complete() {
 
 }  // namespace
 
+bool is_port_of_cluster(const Settings& settings, std::uint16_t port) {
+  const gossip::Ports& p = settings.ports;
+  const auto ports = {p.postgres, p.patroni, p.etcd_client, p.etcd_peer, p.gossip, settings.primary_port, settings.replica_port};
+  return std::ranges::count(ports, port) != 0;
+}
+
 Expected<Loaded, std::string> load_settings(const std::string& file, const Environment& environment) {
   Reader reader(file);
   auto error = reader.read_file();

@@ -91,6 +91,9 @@ struct Settings {
   discovery::ListingConfig listing;
 };
 
+// True if PostgreSQL, Patroni, etcd, gossip or HAProxy listens on this port, or will.
+bool is_port_of_cluster(const Settings& settings, std::uint16_t port);
+
 using Environment = std::function<std::optional<std::string>(const std::string& name)>;
 
 struct Loaded {

@@ -1,11 +1,9 @@
 #include "supervisor/daemon/metrics/metrics_service.hpp"
 
 #include "base/http/server.hpp"
-#include "supervisor/daemon/config/weak_secret.hpp"
-#include "supervisor/daemon/metrics/access.hpp"
 #include "supervisor/daemon/metrics/gauges.hpp"
-#include "supervisor/daemon/platform/interfaces.hpp"
 #include "supervisor/daemon/processes/haproxy_process.hpp"
+#include "supervisor/daemon/processes/trust.hpp"
 #include "supervisor/daemon/service/sql_session.hpp"
 #include "supervisor/daemon/vitals/errand.hpp"
 
@@ -15,14 +13,6 @@ namespace {
 
 // A scrape gets the last readings, so that it neither waits for PostgreSQL nor loads it.
 constexpr Duration kReadingPeriod = seconds(5);
-
-SqlLogin pool_console(const Settings& s) {
-  return {{"host", "/var/run/postgresql"},
-          {"port", std::to_string(s.pool_port)},
-          {"user", "fluxpgd"},
-          {"dbname", "pgbouncer"},
-          {"options", ""}};
-}
 
 class MetricsService : public Service {
  public:
@@ -72,13 +62,12 @@ class MetricsService : public Service {
   }
 
   void renew_access() {
-    const std::string routes = read_file("/proc/net/route").value_or("");
-    const bool exposed = is_public(around_.self.address);
-    access_.networks = trusted_networks(settings_, routes);
-    access_.anybody = exposed ? default_gateway(routes) : "";
-    if (!exposed && settings_.flux_node_host_ip.empty()) return;
-    haproxy_socket(context_)("show table nodes", [this](const Expected<std::string, std::string>& table) {
-      if (table) access_.routers = routers_in(*table);
+    std::vector<std::string> nodes = std::move(trust_.nodes);
+    trust_ = trust_of(settings_, around_.self.address, read_file("/proc/net/route").value_or(""));
+    trust_.nodes = std::move(nodes);
+    if (!trust_.exposed) return;
+    haproxy_socket(context_)(kShowNodes, [this](const Expected<std::string, std::string>& table) {
+      if (table) trust_.nodes = nodes_in(*table);
     });
   }
 
@@ -103,11 +92,10 @@ class MetricsService : public Service {
   }
 
   bool admits(const std::string& address) {
-    if (access_.admits(address)) return true;
+    if (trust_.admits(address, /*trusts_nodes=*/false)) return true;
     if (context_.now().boot < complain_at_) return false;
     complain_at_ = context_.now().boot + minutes(10);
-    const char* reason =
-        Access{access_.networks}.admits(address) ? "strangers can come from that address" : "it is not in TRUSTED_NETWORKS";
+    const char* reason = Trust{trust_.networks}.admits(address) ? "strangers can come from that address" : "it is not in TRUSTED_NETWORKS";
     context_.log.write(Level::kWarning, address + " gets no metrics, because " + reason + ".");
     return false;
   }
@@ -127,7 +115,7 @@ class MetricsService : public Service {
   vitals::Errand errand_{context_.timers};
   Readings of_postgres_, of_pool_, of_backups_;
   TimePoint read_at_;
-  Access access_;
+  Trust trust_;
   TimePoint complain_at_;
   Trouble trouble_{context_.log, "This node serves its metrics now."};
   std::unique_ptr<http::Server> server_;

@@ -4,6 +4,7 @@
 #include "supervisor/daemon/platform/files.hpp"
 #include "supervisor/daemon/platform/interfaces.hpp"
 #include "supervisor/daemon/processes/settings_check.hpp"
+#include "supervisor/daemon/processes/trust.hpp"
 
 namespace fluxpg::runtime {
 
@@ -14,12 +15,6 @@ namespace {
 constexpr Duration kHaproxyPeriod = seconds(5);
 
 }  // namespace
-
-std::vector<std::string> trusted_networks(const Settings& settings, const std::string& routes) {
-  // On Flux, a private address outside the app's network is the host's owner, or a router that hides strangers.
-  const bool only_the_app = !settings.flux_node_host_ip.empty() && settings.trusted_networks == Settings().trusted_networks;
-  return only_the_app ? attached_networks(routes) : settings.trusted_networks;
-}
 
 HaproxyProcess::HaproxyProcess(const Context& context, ProcessControl& control, const Self& self, Ask ask)
     : context_(context),
@@ -61,10 +56,12 @@ Expected<bool, std::string> HaproxyProcess::write(const render::ProxySlots& slot
   in.address = self_.address;
   in.listen = self_.listen;
   const std::string routes = read_file("/proc/net/route").value_or("");
-  in.gateway = default_gateway(routes);
-  in.is_public = is_public(self_.address);
-  in.on_flux = !s.flux_node_host_ip.empty();
-  for (const std::string& network : trusted_networks(s, routes)) in.trusted_networks += network + " ";
+  const Trust trust = trust_of(s, self_.address, routes);
+  // Docker forwards IPv6 from the gateway's address, so that address may be anybody on a public host.
+  if (!is_public(self_.address)) in.gateway = default_gateway(routes);
+  in.anybody = trust.anybody;
+  in.exposed = trust.exposed;
+  for (const std::string& network : trust.networks) in.trusted_networks += network + " ";
   const auto postgres = postgres_settings(s.postgres_settings).value_or(PostgresSettings{});
   const auto sessions = postgres.find("max_connections");
   if (sessions != postgres.end()) in.max_connections = number_from_decimal(sessions->second).value_or(in.max_connections);

@@ -46,9 +46,6 @@ class HaproxyProcess {
   Trouble trouble_;
 };
 
-// `routes` is the content of /proc/net/route.
-std::vector<std::string> trusted_networks(const Settings& settings, const std::string& routes);
-
 // Uses HAProxy's unix socket. It checks for the answer every few milliseconds, so the daemon never
 // blocks.
 HaproxyProcess::Ask haproxy_socket(const Context& context);

@@ -35,30 +35,32 @@ void ReplicaCheck::look(const http::Result& own) {
   lsn_ = state.streaming ? 0 : state.lsn;
   if (state.streaming || (own && postgres_from_patroni(own->body).role == supervisor::PostgresRole::kPrimary))
     context_.feed(supervisor::ReplicaSeen{false});
-  stands_still ? ask_primary() : again();
+  stands_still ? ask_primary(/*as_superuser=*/true) : again();
 }
 
 // Asks the primary whether this node can ever follow it again. That is impossible in two cases:
 // - The primary has deleted the next WAL file.
 // - This node is ahead of the primary, because it was a primary at the same time. An example is
 //   the lost half of a recovered cluster.
-void ReplicaCheck::ask_primary() {
+void ReplicaCheck::ask_primary(bool as_superuser) {
   const Settings& s = context_.settings;
-  const std::string query = "WITH mine AS (SELECT '0/0'::pg_lsn + " + std::to_string(lsn_) +
-                            " AS lsn) SELECT 'lost' FROM mine WHERE pg_current_wal_flush_lsn() < lsn OR NOT EXISTS (SELECT FROM "
-                            "pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$' AND substr(name, 9) <= substr(pg_walfile_name(lsn + 1), 9))";
+  const std::string query =
+      "WITH mine AS (SELECT '0/0'::pg_lsn + " + std::to_string(lsn_) +
+      " AS lsn) SELECT 'lost' FROM mine WHERE pg_current_wal_flush_lsn() < lsn OR NOT EXISTS (SELECT FROM "
+      "pg_ls_dir('pg_wal', false, false) name WHERE name ~ '^[0-9A-F]{24}$' AND substr(name, 9) <= substr(pg_walfile_name(lsn + 1), 9))";
   const std::string output = s.data_dir + "/replica-check.log";
   std::error_code ignored;
   std::filesystem::remove(output, ignored);
   Child psql{{"psql", "-XAtqc", query}, output, kReplicaDeadline, {}};
-  // HAProxy leads to the primary. The pool's way needs no password, so it also works after ALTER ROLE.
-  psql.environment = {"PGHOST=/run/fluxpg-pool,127.0.0.1",
-                      "PGPORT=1," + std::to_string(s.primary_port),
-                      "PGUSER=postgres",
-                      "PGPASSWORD=" + s.superuser_password,
+  // HAProxy leads to the primary. The role of pg_rewind may ask, too, in case ALTER ROLE has changed the superuser's password.
+  psql.environment = {"PGHOST=127.0.0.1",
+                      "PGPORT=" + std::to_string(s.primary_port),
+                      as_superuser ? "PGUSER=postgres" : "PGUSER=rewind",
+                      "PGPASSWORD=" + (as_superuser ? s.superuser_password : s.replication_password),
                       "PGDATABASE=postgres",
                       "PGCONNECT_TIMEOUT=5"};
-  run_child(context_, psql, [this, output](const Done& done) {
+  run_child(context_, psql, [this, output, as_superuser](const Done& done) {
+    if (!done && as_superuser) return ask_primary(/*as_superuser=*/false);
     if (done && read_file(output).value_or("") == "lost\n") context_.feed(supervisor::ReplicaSeen{true});
     again();
   });

@@ -28,7 +28,7 @@ class ReplicaCheck {
  private:
   void again();
   void look(const http::Result& own);
-  void ask_primary();
+  void ask_primary(bool as_superuser);
 
   const Context& context_;
   std::uint64_t lsn_ = 0;  // at the last check without streaming

@@ -14,9 +14,16 @@ constexpr const char* kPrivateNetworks = "10.0.0.0/8 100.64.0.0/10 172.16.0.0/12
 struct Backend {
   const char* name;
   const char* settings;
-  const char* own;   // how this node's server is reached
-  const char* alpn;  // tells the other node's HAProxy what the connection is for
+  const char* own;                // how this node's server is reached
+  const char* alpn;               // tells the other node's HAProxy what the connection is for; an older one knows only the first
+  const char* choice = nullptr;   // the action of route.lua that waits for a server
+  const char* waiting = nullptr;  // where a client waits whose server did not answer
 };
+
+constexpr const char* kOfPrimary = "  default-server weight 0\n";
+constexpr const char* kOfReaders = "  use-server %[dst_port,lua.server_name] if { fc_rcvd_proxy }\n  default-server weight 0 tcp-ut 10s\n";
+constexpr const char* kAsStranger = "\"127.0.0.1:${POSTGRES_PORT}\" source 127.0.0.4";
+constexpr const char* kForPool = "await_open \"${POSTGRES_PORT}\"";
 
 // docker/image/route.lua chooses the servers. The checks of `is_replica` always run, because they also show this node's certificate.
 constexpr Backend kBackends[] = {
@@ -24,25 +31,25 @@ constexpr Backend kBackends[] = {
      "\"127.0.0.2:${PATRONI_API_PORT}\" ssl verify none", "check-alpn http/1.1"},
     {"is_replica", "  option httpchk OPTIONS /replica\n  default-server check inter 10s fall 1 rise 1\n",
      "\"127.0.0.2:${PATRONI_API_PORT}\" ssl verify none", "check-alpn http/1.1"},
-    {"primary",
-     "  tcp-request inspect-delay 35s\n  tcp-request content lua.await primary\n"
-     "  server wait abns@fluxpg-wait-primary backup\n  default-server weight 0\n",
-     "\"127.0.0.1:${POSTGRES_PORT}\"", "alpn fluxpg"},
-    {"pooled",
-     "  tcp-request inspect-delay 35s\n  tcp-request content lua.await primary\n"
-     "  server wait /run/fluxpg-pool/wait backup\n  default-server weight 0\n",
-     "\"/var/run/postgresql/.s.PGSQL.${POSTGRES_PORT}\"", "alpn fluxpg,fluxpg-pool"},
-    {"replica",
-     "  tcp-request inspect-delay 35s\n  tcp-request content lua.await reader\n"
-     "  use-server %[dst_port,lua.server_name] if { fc_rcvd_proxy }\n"
-     "  server wait abns@fluxpg-wait-replica backup\n  default-server weight 0 tcp-ut 10s\n",
-     "\"127.0.0.1:${POSTGRES_PORT}\" source 127.0.0.2", "alpn fluxpg"}};
+    {"primary", kOfPrimary, "\"127.0.0.1:${POSTGRES_PORT}\"", "alpn fluxpg", "await primary", "abns@fluxpg-wait-primary"},
+    {"primary_for_strangers", kOfPrimary, kAsStranger, "alpn fluxpg,fluxpg-stranger", "await primary", "abns@fluxpg-wait-primary-stranger"},
+    {"pooled", kOfPrimary, "\"127.0.0.1:${POSTGRES_PORT}\" source 127.0.0.5", "alpn fluxpg,fluxpg-pooled", kForPool,
+     "/run/fluxpg-pool/wait"},
+    {"logins", kOfPrimary, "\"/var/run/postgresql/.s.PGSQL.${POSTGRES_PORT}\"", "alpn fluxpg,fluxpg-pool", kForPool,
+     "/run/fluxpg-pool/wait-logins"},
+    {"replica_for_strangers", kOfReaders, kAsStranger, "alpn fluxpg,fluxpg-stranger", "await reader", "abns@fluxpg-wait-replica-stranger"},
+    {"replica", kOfReaders, "\"127.0.0.1:${POSTGRES_PORT}\" source 127.0.0.2", "alpn fluxpg", "await reader", "abns@fluxpg-wait-replica"}};
 
 std::string server(std::size_t slot) { return "node" + std::to_string(slot + 1); }
 
 std::string backend_text(const Backend& backend, const ProxySlots& slots) {
-  std::string text = std::string("\nbackend ") + backend.name + " from common\n" + backend.settings + "  server own " + backend.own +
-                     "\n  default-server ssl crt \"${CERTIFICATE}\" ca-file \"${CA}\" verify required " + backend.alpn + "\n";
+  std::string text = std::string("\nbackend ") + backend.name + " from common\n";
+  if (backend.choice != nullptr) {
+    text += std::string("  tcp-request inspect-delay 2h\n  tcp-request content lua.") + backend.choice + "\n  server wait " +
+            backend.waiting + " backup\n";
+  }
+  text += std::string(backend.settings) + "  server own " + backend.own +
+          "\n  default-server ssl crt \"${CERTIFICATE}\" ca-file \"${CA}\" verify required " + backend.alpn + "\n";
   for (std::size_t i = 0; i < slots.size(); ++i) {
     const auto& slot = slots[i];
     text += "  server " + server(i) + " " + (slot ? to_text(*slot) + "\n" : "0.0.0.0:1 disabled\n");
@@ -87,13 +94,12 @@ std::string haproxy_cfg(const HaproxyInputs& in) {
     text += std::string("  setenv ") + name + " \"" + value + "\"\n";
   };
   set("LISTEN", in.listen);
-  // Docker forwards IPv6 from the gateway's address, so that address may be anybody on a public host.
-  set("GATEWAY", in.is_public ? "127.0.0.1" : in.gateway);
-  set("ANYBODY", in.is_public ? in.gateway : "0.0.0.0");
+  set("GATEWAY", in.gateway);
+  set("ANYBODY", in.anybody.empty() ? "0.0.0.0" : in.anybody);
   set("TRUSTED_NETWORKS", in.trusted_networks);
   set("APPLICATIONS", applications(in.trusted_networks));
   set("PRIVATE_NETWORKS", kPrivateNetworks);
-  set("ROUTERS", in.is_public || in.on_flux ? kPrivateNetworks : "0.0.0.0");
+  set("ROUTERS", in.exposed ? kPrivateNetworks : "0.0.0.0");
   set("POSTGRES_PORT", std::to_string(in.postgres_port));
   set("PATRONI_API_PORT", std::to_string(in.patroni_port));
   set("PRIMARY_PORT", std::to_string(in.primary_port));

@@ -26,8 +26,8 @@ struct HaproxyInputs {
   std::string address;                // of this node, as peers reach it
   std::string listen = "127.0.0.1";   // address of its interface
   std::string gateway = "127.0.0.1";  // of its network; the machine's own connections come from there
-  bool is_public = false;             // strangers reach this host
-  bool on_flux = false;
+  std::string anybody;                // this and the next two: see runtime::Trust
+  bool exposed = false;
   std::string trusted_networks;                     // with spaces between them
   std::uint64_t max_connections = kMaxConnections;  // of PostgreSQL
   std::string ca;                                   // path of a file, like `certificate`

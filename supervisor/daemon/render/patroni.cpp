@@ -114,15 +114,18 @@ void account(YAML::Emitter& out, const char* key, const char* user, const std::s
 // Who may log in:
 // - Over the socket, root and postgres of this container are the superuser without a password, because the kernel proves who they are.
 //   `docker exec CONTAINER psql -U postgres` uses this.
-// - So is HAProxy, for the pools: they look up passwords this way, and check the superuser's themselves.
+// - HAProxy is the role fluxpg_pool there, with which the pools look up passwords.
 // - All other logins need a password, also for replication.
-// - HAProxy connects from 127.0.0.3 for clients that are neither nodes nor in a trusted network. They cannot be the superuser.
-void access(YAML::Emitter& out) {
+// - HAProxy connects from 127.0.0.3 and .4 for clients that are neither nodes nor in a trusted network. They cannot be the superuser.
+void access(YAML::Emitter& out, const PatroniInputs& in) {
   list(out, "pg_hba",
-       {"local all postgres peer map=fluxpg", "local all all scram-sha-256", "local replication postgres peer map=fluxpg",
-        "local replication all scram-sha-256", "host all postgres 127.0.0.3/32 reject", "host replication replicator all scram-sha-256",
-        "host all all all scram-sha-256"});
-  list(out, "pg_ident", {"fluxpg root postgres", "fluxpg postgres postgres", "fluxpg haproxy postgres"});
+       {"local all postgres peer map=fluxpg", "local postgres fluxpg_pool peer map=fluxpg", "local all fluxpg_pool reject",
+        "local all all scram-sha-256", "local replication postgres peer map=fluxpg", "local replication all scram-sha-256",
+        "host all fluxpg_pool all reject", "host all postgres 127.0.0.3/32 reject", "host all postgres 127.0.0.4/32 reject",
+        "host replication replicator all scram-sha-256", "host all all all scram-sha-256"});
+  std::vector<std::string> users = {"fluxpg root postgres", "fluxpg postgres postgres", "fluxpg haproxy fluxpg_pool"};
+  if (in.pg_major >= "16") users.push_back(std::string("include_if_exists ") + kOlderPoolsFile);
+  list(out, "pg_ident", users);
 }
 
 void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
@@ -158,7 +161,7 @@ void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
     text(out, "ssl_cert_file", in.postgres_certificate);
     text(out, "ssl_key_file", in.postgres_key);
   }
-  access(out);
+  access(out, in);
 }
 
 }  // namespace

@@ -31,6 +31,8 @@ std::string postgresql_conf(const PostgresqlInputs& in) {
       << "dynamic_shared_memory_type = 'sysv'\n"
       // Patroni, fluxpgd and the backups get in when applications have taken all other sessions.
       << "superuser_reserved_connections = 10\n"
+      // Otherwise a statement keeps its locks until it has something to tell a client that is gone.
+      << "client_connection_check_interval = '1s'\n"
       // A long read on a standby keeps its rows, and may delay the replay. The read port skips that standby meanwhile.
       << "hot_standby_feedback = on\n"
       << "max_standby_streaming_delay = '5min'\n"

@@ -12,12 +12,18 @@ OwnServer::OwnServer(const Context& context, std::function<void()> changed)
 void OwnServer::look(bool hurry) {
   hurry_ = hurry;
   if (std::exchange(asking_, true)) return;
-  session_.run({"SELECT pg_is_in_recovery(), current_setting('max_connections')"}, [this](const SqlResult& result) { take(result); });
+  session_.run(
+      {"SELECT pg_is_in_recovery(), current_setting('max_connections'), current_setting('fluxpg.changes', true), pg_conf_load_time()"},
+      [this](const SqlResult& result) { take(result); });
 }
 
 void OwnServer::take(const SqlResult& result) {
   if (result) {
     max_connections_ = number_from_decimal(result->at(0).at(1)).value_or(0);
+    const std::string before = version();
+    changes_ = number_from_decimal(result->at(0).at(2)).value_or(0);
+    settings_read_ = result->at(0).at(3);
+    if (version() != before) changed_();
     become(result->at(0).at(0) == "t" ? ServerState::kStandby : ServerState::kPrimary);
   } else {
     // A server that is only slow, or that refuses this login, may well serve others.
@@ -40,7 +46,7 @@ void OwnServer::become(ServerState state) {
 void OwnServer::end_idle_readers() {
   if (session_.busy()) return;
   session_.run({"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pg_is_in_recovery() "
-                "AND backend_type = 'client backend' AND state = 'idle' AND client_addr = '127.0.0.2'"},
+                "AND backend_type = 'client backend' AND state = 'idle' AND client_addr IN ('127.0.0.2', '127.0.0.4')"},
                [](const SqlResult&) {});
 }
 

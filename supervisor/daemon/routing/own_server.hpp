@@ -13,6 +13,9 @@ class OwnServer {
   OwnServer(const Context& context, std::function<void()> changed);
   ServerState state() const { return state_; }
   std::uint64_t max_connections() const { return max_connections_; }
+  // Of a primary; otherwise 0 and empty. The first is RouteReport::changes. The second also changes when the settings are read again.
+  std::uint64_t changes() const { return state_ == ServerState::kPrimary ? changes_ : 0; }
+  std::string version() const { return state_ == ServerState::kPrimary ? std::to_string(changes_) + " " + settings_read_ : ""; }
 
   // Asks now. With `hurry` it goes on asking, until a call without it.
   void look(bool hurry);
@@ -28,6 +31,8 @@ class OwnServer {
   SqlSession session_;
   ServerState state_ = ServerState::kUnknown;
   std::uint64_t max_connections_ = 0;
+  std::uint64_t changes_ = 0;
+  std::string settings_read_;
   bool hurry_ = false;
   bool asking_ = false;
 };

@@ -1,7 +1,8 @@
-// Keeps PgBouncer running and within this node's share of PostgreSQL's sessions.
+// Keeps PgBouncer running, within this node's share of PostgreSQL's sessions, and up to date with the database.
 #pragma once
 
 #include "supervisor/daemon/routing/pool_rules.hpp"
+#include "supervisor/daemon/routing/route_rules.hpp"
 #include "supervisor/daemon/service/service.hpp"
 #include "supervisor/daemon/service/sql_session.hpp"
 
@@ -10,27 +11,41 @@ namespace fluxpg::runtime {
 class PoolProcess {
  public:
   explicit PoolProcess(const Surroundings& around);
-  void look(std::uint64_t budget, bool primary_has_no_pool);
-  // Closes each session when its transaction ends. HAProxy lets the new ones wait. PgBouncer's own PAUSE would outlast a dead daemon, and
-  // takes a login that it interrupts for a failed server.
-  void drain(bool wanted);
+  void look(std::uint64_t budget, bool older_nodes);
+  // `primary` is its report, if there is one. During a hold, each session closes when its transaction ends, and HAProxy lets the new ones
+  // wait. PgBouncer's own PAUSE would outlast a dead daemon, and takes a login that it interrupts for a failed server.
+  void follow(ClientRoute::Mode mode, const RouteReport& primary);
+  // Ends the clients that come from these ADDRESS:PORT.
+  void end_clients(const std::set<std::string>& peers);
   const std::string& trouble() const { return trouble_.sentence(); }
 
  private:
-  bool write_files(bool local_logins);
+  TimePoint now() const { return around_.context.now().boot; }
+  bool write_files(bool older_nodes);
+  void reload();
   void take_pools(const SqlResult& pools);
   void set_limits();
+  void renew_sessions();
 
   const Surroundings& around_;
   SqlSession console_;
   Trouble trouble_;
-  bool absent_ = false;               // this node has no pool
-  std::optional<bool> local_logins_;  // of the files; nullopt: not written yet
+  bool absent_ = false;  // this node has no pool
+  std::map<std::string, std::string> files_;
+  std::vector<std::string> nodes_;  // see Trust
+  TimePoint nodes_read_{};
+  std::optional<bool> older_nodes_;  // of the files
   std::uint64_t budget_ = 1;
-  bool drain_ = false;
+  ClientRoute::Mode mode_ = ClientRoute::Mode::kCheck;
   std::vector<std::uint64_t> sessions_;
   std::map<std::string, std::uint64_t> limits_;  // that PgBouncer has
-  TimePoint answered_;
+  TimePoint answered_{};
+
+  RouteReport database_;        // as the primary last described it
+  bool outdated_ = false;       // the sessions are older than that
+  bool other_look_up_ = false;  // the files have one, so a reload would renew the sessions
+  bool renewing_ = false;
+  TimePoint renewal_began_{};
 };
 
 }  // namespace fluxpg::runtime

@@ -13,6 +13,7 @@
 namespace fluxpg::runtime {
 
 constexpr const char* kRouteTopic = "route";
+constexpr std::uint64_t kPoolVersion = 1;
 
 enum class ServerState : std::uint8_t { kUnknown, kDown, kStandby, kPrimary };
 
@@ -23,6 +24,9 @@ struct RouteReport {
   std::uint64_t max_connections = 0;
   std::uint64_t hold = 0;     // the number of its request to hold new transactions; 0: none
   std::uint64_t drained = 0;  // the hold for which its pool has closed all sessions
+  std::uint64_t pool = 0;     // kPoolVersion; 0: a node of 0.2.0
+  std::uint64_t changes = 0;  // of a primary: the definitions since its start that open sessions would not follow
+  std::string settings = {};  // of a primary: PoolServer::settings()
   bool operator==(const RouteReport&) const = default;
 };
 std::string to_json(const RouteReport& report);
@@ -68,6 +72,8 @@ class RouteChooser {
   TimePoint hold_since_{};
 };
 
+// True if the pool needs new sessions after the second of these reports of a primary. Those of a new primary are new anyway.
+bool outdates_sessions(const RouteReport& before, const RouteReport& now);
 bool lags_behind(const std::optional<supervisor::Vitals>& vitals, Duration max_lag);
 // True if no live node's pool has a session on the primary any more.
 bool all_drained(const std::vector<RouteNode>& nodes, std::uint64_t hold);

@@ -7,9 +7,11 @@
 #include "supervisor/daemon/processes/haproxy_process.hpp"
 #include "supervisor/daemon/processes/patroni_answer.hpp"
 #include "supervisor/daemon/routing/change_rules.hpp"
+#include "supervisor/daemon/routing/client_watch.hpp"
 #include "supervisor/daemon/routing/hold_socket.hpp"
 #include "supervisor/daemon/routing/own_server.hpp"
 #include "supervisor/daemon/routing/pool_process.hpp"
+#include "supervisor/daemon/routing/pool_server.hpp"
 
 namespace fluxpg::runtime {
 
@@ -22,6 +24,10 @@ constexpr Duration kDrain = seconds(5);
 // Flux kills a container 10 s after it asked it to stop, and Patroni needs half of that.
 constexpr Duration kCheckpointAtStop = milliseconds(1500);
 constexpr Duration kDrainAtStop = seconds(2);
+// The way in which the pools of 0.2.0 log in must be open on all servers before other pools use it, and until none does.
+constexpr Duration kOlderWayOpens = seconds(3);  // after the first report of such a node; the others count from the last
+constexpr Duration kOlderWayUsed = seconds(10);
+constexpr Duration kOlderWayOpen = seconds(30);
 constexpr int kSupervisordStops = 6;  // its fault code
 
 class Routing final : public Service {
@@ -36,6 +42,10 @@ class Routing final : public Service {
     around.board.listen(kRouteTopic, [this](const Posting& posting) { heard(route_report_from_json(posting.text)); });
     if (std::error_code error; !std::filesystem::exists(kPoolDirectory, error)) return;  // outside the image
     pool_.emplace(around);
+    clients_.emplace(context_, *pool_);
+    pool_server_.emplace(context_, [this] { server_changed(); });
+    uses_older_way_ = pool_server_->admits_older_pools();
+    if (uses_older_way_) older_node_at_ = now();
     patroni_waits_.emplace(context_, std::string(kPoolDirectory) + "/hold", [this] { hold(kDrain); });
   }
 
@@ -53,6 +63,7 @@ class Routing final : public Service {
 
   void describe(supervisor::NodeStatus& status) const override {
     if (pool_ && !pool_->trouble().empty()) status.problems.push_back(pool_->trouble());
+    if (pool_server_ && !pool_server_->trouble().empty()) status.problems.push_back(pool_server_->trouble());
     if (route_.mode == Mode::kHold) status.doing.push_back({"holding new transactions", "the planned stop of " + route_.primary});
   }
 
@@ -74,10 +85,22 @@ class Routing final : public Service {
 
   TimePoint now() const { return context_.now().boot; }
   bool hurries() const { return route_.mode != Mode::kUse && now() - changed_at_ < kHurryFor; }
-  RouteReport own_report() const { return {around_.self.name, server_.state(), server_.max_connections(), hold_, drained_}; }
+  bool heard_older_node(Duration within) const { return older_node_at_ && now() - *older_node_at_ < within; }
+
+  RouteReport own_report() const {
+    return {around_.self.name, server_.state(), server_.max_connections(), hold_,
+            drained_,          kPoolVersion,    server_.changes(),         pool_server_ ? pool_server_->settings() : ""};
+  }
+
+  RouteReport primary_report() const {
+    const auto leads = [this](const RouteNode& node) { return node.current && node.report.name == route_.primary; };
+    const auto primary = std::ranges::find_if(nodes_, leads);
+    return primary == nodes_.end() ? RouteReport{} : primary->report;
+  }
 
   void server_changed() {
     if (server_.state() == ServerState::kDown || server_.state() == ServerState::kStandby) hold_ = 0;
+    if (pool_server_) pool_server_->look(server_.version());
     heard(own_report());
   }
 
@@ -128,9 +151,9 @@ class Routing final : public Service {
     if (std::exchange(route_, route) != route) {
       changed_at_ = now();
       tell_haproxy();
-      if (pool_) pool_->drain(route.mode == Mode::kHold);
       server_.look(hurries());
     }
+    if (pool_) pool_->follow(route.mode, primary_report());
     if (draining_ && (hold_ == 0 || all_drained(nodes_, hold_))) let_primary_stop("the pools have no transaction left");
   }
 
@@ -138,11 +161,20 @@ class Routing final : public Service {
     const auto primary = std::ranges::find_if(nodes_, [this](const RouteNode& node) { return node.report.name == route_.primary; });
     const std::uint64_t sessions = primary == nodes_.end() ? server_.max_connections() : primary->report.max_connections;
     if (sessions != 0) budget_ = pool_budget(sessions, std::max(status.nodes.size(), status.voters));
-    const bool of_release = primary == nodes_.end() && std::ranges::any_of(status.members, [this](const supervisor::MemberRow& member) {
-                              return member.name == route_.primary && member.gossip == gossip::State::kAlive &&
-                                     member.gossip_for_seconds > to_seconds(kReportLasts);
-                            });
-    if (pool_) pool_->look(budget_, of_release);
+    if (!pool_) return;
+    follow_older_nodes();
+    pool_server_->look(server_.version());
+    if (haproxy_ran_) pool_->look(budget_, uses_older_way_);
+    clients_->look(status);
+  }
+
+  void follow_older_nodes() {
+    if (!heard_older_node(kOlderWayOpen)) no_older_node_at_ = now();
+    if (std::ranges::any_of(nodes_, [](const RouteNode& node) { return node.report.pool == 0; })) older_node_at_ = now();
+    pool_server_->admit_older_pools(heard_older_node(kOlderWayOpen));
+    const RouteReport primary = primary_report();
+    const bool is_open = uses_older_way_ || now() - no_older_node_at_ > kOlderWayOpens || (!primary.name.empty() && primary.pool == 0);
+    uses_older_way_ = is_open && heard_older_node(kOlderWayUsed);
   }
 
   // One command at a time, so that an older route cannot overtake a newer one. HaproxyProcess reports an HAProxy that does not run.
@@ -150,6 +182,7 @@ class Routing final : public Service {
     if (std::exchange(telling_, true)) return;
     const std::string command = route_command(route_, around_.self.name) + ";set maxconn frontend from_pool " + std::to_string(budget_);
     haproxy_(command, [this, told = route_](const Expected<std::string, std::string>& sessions) {
+      haproxy_ran_ = haproxy_ran_ || sessions.has_value();
       const bool holds = told.mode == Mode::kHold && drained_ != told.hold;
       const bool empty = !sessions || sessions->starts_with("0\n");
       context_.later({}, [this, told, holds, empty] {
@@ -187,6 +220,11 @@ class Routing final : public Service {
   OwnServer server_;
   SqlSession checkpoint_;
   std::optional<PoolProcess> pool_;
+  std::optional<PoolServer> pool_server_;
+  std::optional<ClientWatch> clients_;
+  std::optional<TimePoint> older_node_at_;
+  TimePoint no_older_node_at_{};
+  bool uses_older_way_ = false;
   std::uint64_t budget_ = 10;  // until max_connections is known
 
   std::optional<std::string> leader_;
@@ -199,6 +237,7 @@ class Routing final : public Service {
   ClientRoute route_;
   TimePoint changed_at_{};
   bool telling_ = false;
+  bool haproxy_ran_ = false;  // PgBouncer would complain until then
   std::uint64_t drained_ = 0;
 
   // On the primary.

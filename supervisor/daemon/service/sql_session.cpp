@@ -43,6 +43,14 @@ SqlLogin own_postgres(const Settings& settings) {
            "-c default_transaction_isolation=read\\ committed"}};
 }
 
+SqlLogin pool_console(const Settings& settings) {
+  return {{"host", "/run/fluxpg-pool/console"},
+          {"port", std::to_string(settings.pool_port)},
+          {"user", "fluxpgd"},
+          {"dbname", "pgbouncer"},
+          {"options", ""}};  // overrides PGOPTIONS
+}
+
 class SqlSession::Impl : public std::enable_shared_from_this<Impl> {
  public:
   Impl(const Context& context, SqlLogin login) : context_(context), login_(std::move(login)) {}

@@ -29,6 +29,7 @@ struct Sql {
 using SqlLogin = std::map<std::string, std::string>;
 // The superuser over the socket, shielded from defaults such as a statement_timeout or read-only transactions.
 SqlLogin own_postgres(const Settings& settings);
+SqlLogin pool_console(const Settings& settings);  // PgBouncer's
 
 // Connects when there is work, and stays connected until a timeout. Statements run in order. Callbacks run later, never inside a
 // call, and never after the destructor. A callback may destroy the session.

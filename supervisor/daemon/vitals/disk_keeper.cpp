@@ -13,7 +13,7 @@ namespace fluxpg::runtime::vitals {
 
 namespace {
 
-// Ends the sessions instead of cancelling them: a cancelled wait for the standbys would acknowledge its commit.
+// A session that waits for the standbys writes nothing more.
 constexpr const char* kEndWriters = R"(
 SELECT pg_terminate_backend(pid) FROM pg_stat_get_activity(NULL)
 WHERE backend_type = 'client backend' AND wait_event IS DISTINCT FROM 'SyncRep' AND pid <> pg_backend_pid()

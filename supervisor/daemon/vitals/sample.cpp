@@ -34,7 +34,7 @@ FROM (SELECT pg_is_in_recovery() AS standby,
         count(*) FILTER (WHERE backend_type = 'client backend') AS sessions,
         bool_or(lower(wait_event) IN ('walwrite', 'walsync', 'walinsert', 'walbufmapping', 'walinitwrite', 'walinitsync', 'xidgen'))
           AS waits_for_wal,
-        min(backend_xid::text) FILTER (WHERE wait_event = 'SyncRep') AS unconfirmed
+        min(coalesce(backend_xid::text, pid::text)) FILTER (WHERE wait_event = 'SyncRep') AS unconfirmed
       FROM pg_stat_get_activity(NULL)) AS server)";
 }
 

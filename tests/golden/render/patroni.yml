@@ -81,15 +81,20 @@ postgresql:
     ssl_key_file: "/tls/postgres.key"
   pg_hba:
     - "local all postgres peer map=fluxpg"
+    - "local postgres fluxpg_pool peer map=fluxpg"
+    - "local all fluxpg_pool reject"
     - "local all all scram-sha-256"
     - "local replication postgres peer map=fluxpg"
     - "local replication all scram-sha-256"
+    - "host all fluxpg_pool all reject"
     - "host all postgres 127.0.0.3/32 reject"
+    - "host all postgres 127.0.0.4/32 reject"
     - "host replication replicator all scram-sha-256"
     - "host all all all scram-sha-256"
   pg_ident:
     - "fluxpg root postgres"
     - "fluxpg postgres postgres"
-    - "fluxpg haproxy postgres"
+    - "fluxpg haproxy fluxpg_pool"
+    - "include_if_exists /run/fluxpg-pool/older-pools.conf"
 watchdog:
   mode: "off"

@@ -1,0 +1,54 @@
+// Counts the statements after which the pools need new sessions. fluxpgd reads the number as the setting fluxpg.changes.
+//
+// An open session keeps the result types of its prepared statements, and the settings that its role had at the login.
+#include "module.h"
+
+#include "utils/guc.h"
+
+static char* unused_value;
+static bool changed;  // by this transaction
+
+static const char* show_changes(void) {
+  static char text[24];
+  snprintf(text, sizeof(text), UINT64_FORMAT, pg_atomic_read_u64(&shared->changes));
+  return text;
+}
+
+void changes_begin_session(void) {
+  DefineCustomStringVariable("fluxpg.changes", "How often the pools needed new sessions.", NULL, &unused_value, "", PGC_INTERNAL,
+                             GUC_NO_SHOW_ALL | GUC_NOT_IN_SAMPLE, NULL, NULL, show_changes);
+}
+
+void changes_follow_transaction(XactEvent event) {
+  if (event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE) return;
+  if (changed && event != XACT_EVENT_ABORT) pg_atomic_add_fetch_u64(&shared->changes, 1);
+  changed = false;
+}
+
+// These wait up to 5 s for the sessions of a database to end, which is enough for the pools to close their idle ones.
+void changes_before_statement(const Node* statement) {
+  const bool renames = IsA(statement, RenameStmt) && ((const RenameStmt*)statement)->renameType == OBJECT_DATABASE;
+  if (renames || IsA(statement, DropdbStmt) || IsA(statement, CreatedbStmt) || IsA(statement, AlterDatabaseStmt))
+    pg_atomic_add_fetch_u64(&shared->changes, 1);
+}
+
+// Any definition counts, except those that applications make all day, and that change no existing statement.
+void changes_after_statement(const Node* statement, bool touched_temporary) {
+  switch (nodeTag(statement)) {
+    case T_AlterSeqStmt:
+    case T_ClusterStmt:
+    case T_CommentStmt:
+    case T_CreateRoleStmt:
+    case T_CreateSchemaStmt:
+    case T_CreateSeqStmt:
+    case T_CreateStmt:
+    case T_CreateTableAsStmt:
+    case T_ExecuteStmt:
+    case T_ExplainStmt:
+    case T_IndexStmt:
+    case T_RefreshMatViewStmt:
+      return;
+    default:
+      changed = changed || !touched_temporary;
+  }
+}

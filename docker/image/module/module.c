@@ -1,0 +1,115 @@
+// Sets PostgreSQL's hooks, and passes each event to the parts of the module.
+#include "module.h"
+
+#include <arpa/inet.h>
+#include <sys/mman.h>
+
+#include "access/transam.h"
+#include "catalog/objectaccess.h"
+#include "executor/executor.h"
+#include "libpq/auth.h"
+#include "miscadmin.h"
+#include "replication/walsender.h"
+#include "storage/ipc.h"
+#include "tcop/utility.h"
+
+#define POOL_ADDRESS "127.0.0.5"  // from which HAProxy connects the pools' sessions: see node.cfg
+
+Shared* shared;
+
+static void follow_transaction(XactEvent event, void* unused) {
+  logins_follow_transaction(event);
+  settings_follow_transaction(event);
+  changes_follow_transaction(event);
+  commits_follow_transaction(event);
+}
+
+static void start_server(void) {
+  const size_t roles = sizeof(Oid) * MaxBackends;
+  if (shared != NULL) {  // after a crash
+    memset((void*)shared->pooled_role, 0, roles);
+    return;
+  }
+  shared = mmap(NULL, sizeof(Shared) + roles, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (shared == MAP_FAILED) ereport(FATAL, errmsg("fluxpg's module gets no shared memory: %m"));
+  pg_atomic_init_u64(&shared->changes, 0);
+  commits_start_server();
+  RegisterXactCallback(follow_transaction, NULL);
+}
+
+static void begin_session(Port* port, int status) {
+  if (status != STATUS_OK) return;
+  const struct sockaddr_in* peer = (const struct sockaddr_in*)&port->raddr.addr;
+  const bool pooled = peer->sin_family == AF_INET && peer->sin_addr.s_addr == inet_addr(POOL_ADDRESS) && !am_walsender;
+  commits_begin_session();
+  changes_begin_session();
+  logins_begin_session(port->user_name, pooled);
+  if (pooled) settings_begin_pooled_session();
+}
+
+static void start_query(QueryDesc* query, int flags) {
+  check_pool_client();
+  standard_ExecutorStart(query, flags);
+}
+
+// A client can also call a function without any statement.
+static void access_object(ObjectAccessType access, Oid catalog, Oid object, int part, void* details) {
+  if (access == OAT_FUNCTION_EXECUTE) check_pool_client();
+}
+
+// Patroni and fluxpgd read only catalogs, so they never wait here.
+#if PG_VERSION_NUM < 160000
+static bool open_tables(List* tables, bool reports) {
+#else
+static bool open_tables(List* tables, List* permissions, bool reports) {
+#endif
+  ListCell* each;
+  foreach (each, tables) {
+    if (lfirst_node(RangeTblEntry, each)->relid >= FirstNormalObjectId) await_inherited_commits();
+  }
+  return true;
+}
+
+static bool ends_prepared_transaction(const Node* statement) {
+  if (!IsA(statement, TransactionStmt)) return false;
+  const TransactionStmtKind kind = ((const TransactionStmt*)statement)->kind;
+  return kind == TRANS_STMT_COMMIT_PREPARED || kind == TRANS_STMT_ROLLBACK_PREPARED;
+}
+
+static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree, ProcessUtilityContext context, ParamListInfo values,
+                        QueryEnvironment* environment, DestReceiver* receiver, QueryCompletion* completion) {
+  Node* statement = plan->utilityStmt;
+  const volatile bool commits = ends_prepared_transaction(statement);
+  const bool defines = context != PROCESS_UTILITY_SUBCOMMAND && GetCommandLogLevel(statement) == LOGSTMT_DDL;
+  const int temporary = MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE;
+  // PgBouncer tells with SET which client comes next.
+  if (!IsA(statement, VariableSetStmt) || ((VariableSetStmt*)statement)->kind != VAR_SET_VALUE) check_pool_client();
+  if (commits || defines) await_inherited_commits();
+  if (defines) changes_before_statement(statement);
+  PG_TRY();
+  {
+    if (commits) hold_signals();
+    if (defines) MyXactFlags &= ~XACT_FLAGS_ACCESSEDTEMPNAMESPACE;
+    standard_ProcessUtility(plan, text, read_only_tree, context, values, environment, receiver, completion);
+    if (defines) changes_after_statement(statement, (MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE) != 0);
+  }
+  PG_FINALLY();
+  {
+    if (defines) MyXactFlags |= temporary;
+    if (commits) release_signals(false);
+  }
+  PG_END_TRY();
+  logins_after_statement(statement);
+  settings_after_statement(statement);
+}
+
+// Runs before main(), so no hook is set yet, and nothing of PostgreSQL may be called.
+static void __attribute__((constructor)) load(void) {
+  unsetenv("LD_PRELOAD");  // other programs, such as the archive's, could not load this library
+  shmem_startup_hook = start_server;
+  ClientAuthentication_hook = begin_session;
+  ExecutorStart_hook = start_query;
+  ExecutorCheckPerms_hook = open_tables;
+  ProcessUtility_hook = run_utility;
+  object_access_hook = access_object;
+}

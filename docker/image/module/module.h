@@ -1,0 +1,41 @@
+// What the parts of the module call of each other.
+#pragma once
+
+#include <postgres.h>  // before all others
+
+#include "access/xact.h"
+#include "nodes/parsenodes.h"
+#include "port/atomics.h"
+
+// The same memory in all processes of a server. It outlasts the restart after a crashed session.
+typedef struct {
+  volatile sig_atomic_t stopping;  // the postmaster has begun to end all sessions
+  pg_atomic_uint64 changes;        // see changes.c
+  volatile Oid pooled_role[];      // by process: the role for which a pool's session runs a transaction
+} Shared;
+extern Shared* shared;
+
+// commits.c
+void commits_start_server(void);
+void commits_begin_session(void);
+void commits_follow_transaction(XactEvent event);
+void hold_signals(void);
+void release_signals(bool cancels);
+void await_inherited_commits(void);
+
+// changes.c
+void changes_begin_session(void);
+void changes_follow_transaction(XactEvent event);
+void changes_before_statement(const Node* statement);
+void changes_after_statement(const Node* statement, bool touched_temporary);
+
+// pool_logins.c
+void logins_begin_session(const char* role, bool pooled);
+void logins_follow_transaction(XactEvent event);
+void logins_after_statement(const Node* statement);
+void check_pool_client(void);
+
+// pool_settings.c
+void settings_begin_pooled_session(void);
+void settings_follow_transaction(XactEvent event);
+void settings_after_statement(const Node* statement);

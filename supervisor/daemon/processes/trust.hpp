@@ -1,0 +1,34 @@
+// Decides from where the superuser may log in, for all ports.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "supervisor/daemon/config/config.hpp"
+
+namespace fluxpg::runtime {
+
+struct Trust {
+  struct Rule {
+    std::string network;  // such as 198.18.0.0/15
+    bool trusted = false;
+  };
+
+  std::vector<std::string> networks;
+  std::string anybody = {};             // Docker's gateway on a public host, from which strangers with IPv6 come
+  bool exposed = false;                 // a private address from which nodes come is a router that hides strangers, too
+  std::vector<std::string> nodes = {};  // addresses from which a certificate of this cluster was shown
+
+  // The first rule that matches decides. HAProxy learns the nodes by itself, so docker/image/node.cfg has these rules as conditions.
+  std::vector<Rule> rules(bool trusts_nodes = true) const;
+  bool admits(const std::string& address, bool trusts_nodes = true) const;
+};
+
+// Without `nodes`. `routes` is the content of /proc/net/route.
+Trust trust_of(const Settings& settings, const std::string& own_address, const std::string& routes);
+
+constexpr const char* kShowNodes = "show table nodes";
+// The addresses in HAProxy's answer to kShowNodes, sorted.
+std::vector<std::string> nodes_in(const std::string& table);
+
+}  // namespace fluxpg::runtime
