@@ -1,4 +1,5 @@
 """Applications that count their errors and pauses, for tests and benchmarks."""
+import concurrent.futures
 import contextlib
 import os
 import re
@@ -98,3 +99,23 @@ def pgbench(nodes, port, clients, *options):
             process.kill()
             process.wait()
     errors += [line for log in logs for line in log.read_text().splitlines() if "error: " in line and "Run was aborted" not in line]
+
+
+@contextlib.contextmanager
+def visiting(node):
+    """Logs in again and again during the block. Yields the list of errors."""
+    def visit():
+        while not ended.wait(0.05):
+            try:
+                node.sql("SELECT 1", port=6432, **APP)
+            except psycopg2.Error as error:
+                errors.append(str(error))
+
+    ended, errors = threading.Event(), []
+    with concurrent.futures.ThreadPoolExecutor(1) as thread:
+        visitor = thread.submit(visit)
+        try:
+            yield errors
+        finally:
+            ended.set()
+    visitor.result()

@@ -91,8 +91,7 @@ def test_read_port_skips_old_data_and_cancels(cluster):
         with stalled(one, "walreceiver"):
             primary.sql("CREATE TABLE news AS SELECT 1 AS n")
             reads_from(one, other)
-            other.sql("SELECT pg_wal_replay_pause()")
-            at_end.callback(other.sql, "SELECT pg_wal_replay_resume()")
+            at_end.enter_context(stalled(other, "startup"))  # Patroni would resume a paused replay
             primary.sql("UPDATE news SET n = 2")
             for host in (cluster.front, *(node.address for node in cluster.nodes)):
                 wait_until(f"{host} serves new data", lambda: all(one.sql("TABLE news", host=host, port=5434) == 2 for _ in range(5)))

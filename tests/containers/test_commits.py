@@ -116,6 +116,8 @@ def test_loss_of_two_of_five_nodes_keeps_all_commits(make_cluster):
     cluster = make_cluster(5)
     old = cluster.wait_healthy()
     wait_until("two standbys confirm each commit", lambda: old.sql("SHOW synchronous_standby_names").startswith("ANY 2"))
+    wait_until("two votes are enough",
+               lambda: '"quorum":2' in old.exec("etcdctl", "--endpoints=localhost:2379", "get", "/service/shop/sync").stdout)
     writer = cluster.writer()
     cluster.kill(old, cluster.standbys()[0])
     new = cluster.wait_streaming()

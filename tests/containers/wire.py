@@ -30,7 +30,7 @@ class Wire:
 
     def __init__(self, host, port, password, *, answer="SCRAM-SHA-256", tls=False, version=(3, 0), source="", before_proof=None,
                  timeout=60, **parameters):
-        self.address, self.key, self.parameters, self.notices, self.salt = (host, port), b"", {}, [], None
+        self.address, self.key, self.parameters, self.notices = (host, port), b"", {}, []
         self.socket = socket.create_connection(self.address, timeout, (source, 0))
         try:
             if tls:
@@ -99,12 +99,12 @@ class Wire:
         self.send(b"p", string(answer) + struct.pack("!I", len(first) + 3) + b"n,," + first)
         challenge = self._request()[4:]
         fields = dict(field.split(b"=", 1) for field in challenge.split(b","))
-        self.salt = base64.b64decode(fields[b"s"])
-        key = mac(hashlib.pbkdf2_hmac("sha256", password.encode(), self.salt, int(fields[b"i"])), b"Client Key")
+        salt = base64.b64decode(fields[b"s"])
+        key = mac(hashlib.pbkdf2_hmac("sha256", password.encode(), salt, int(fields[b"i"])), b"Client Key")
         last = b"c=biws,r=" + fields[b"r"]
         signature = mac(hashlib.sha256(key).digest(), b",".join([first, challenge, last]))
         if before_proof:
-            before_proof()
+            before_proof(salt)
         self.send(b"p", last + b",p=" + base64.b64encode(bytes(a ^ b for a, b in zip(key, signature))))
 
     def result(self):
@@ -133,7 +133,7 @@ class Wire:
         """Returns the first column of the last row, or None."""
         self.begin(statement)
         rows = self.result()
-        return rows[-1][0] if rows else None
+        return rows[-1][0] if rows and rows[-1] else None
 
     def prepare(self, name, statement):
         self.send(b"P", string(name) + string(statement) + b"\0\0")

@@ -5,7 +5,7 @@ import tempfile
 from cluster import ROOT
 from waiting import run
 
-LAST_RELEASE = "ec1d2b7"
+LAST_RELEASE = "e92f632"
 
 
 def released_image(commit):

@@ -1,0 +1,61 @@
+"""Plays each case against a plain PostgreSQL and against our ports, and compares the answers."""
+import concurrent.futures
+import contextlib
+import re
+
+import pytest
+
+import habits
+import logins
+from cluster import ROOT, Cluster
+from differences import DIFFERENCES, EVERY_PORT
+from doors import Door, start_plain
+
+pytestmark = pytest.mark.xdist_group("same_answers")
+
+
+@pytest.fixture(scope="module")
+def shared(image):
+    with contextlib.closing(Cluster(image, env={"POSTGRES_SETTINGS": "max_prepared_transactions=5,fsync=off"})) as made:
+        made.open()
+        made.list([made.add() for _ in range(3)])
+        made.start()
+        made.plain = start_plain(made)
+        made.wait_healthy()
+        yield made
+
+
+@pytest.fixture
+def play(shared, request, logs):
+    """Returns the answer of the plain PostgreSQL, and those of the ports. All play at the same time, so that their waits overlap."""
+    def play(case, ports):
+        primary, standby = shared.primary().address, shared.standbys()[0].address
+        doors = [Door(shared.plain, 5432, shared.plain), *(Door(primary if port == 5432 else standby, port, primary) for port in ports)]
+        with contextlib.ExitStack() as at_end, concurrent.futures.ThreadPoolExecutor(len(doors)) as threads:
+            list(threads.map(Door.prepare, map(at_end.enter_context, doors)))
+            plain, *ours = threads.map(case, doors)
+        print(plain)
+        return plain, dict(zip(ports, ours))
+
+    yield play
+    if not getattr(request.node, "passed", False):
+        shared.keep_logs(logs)
+
+
+@pytest.mark.parametrize("case", logins.READING + habits.READING + logins.ON_THE_PRIMARY + habits.ON_THE_PRIMARY)
+def test_same_answer(play, case):
+    plain, ours = play(case, EVERY_PORT if case in logins.READING + habits.READING else (5432, 5433, 6432))
+    for port, answer in ours.items():
+        assert answer == plain, f"port {port}"
+
+
+@pytest.mark.parametrize("name", DIFFERENCES, ids=lambda name: re.sub(r"\W+", "_", name))
+def test_known_difference(play, name):
+    difference = DIFFERENCES[name]
+    assert play(difference.case, difference.ports) == (difference.plain, dict.fromkeys(difference.ports, difference.ours))
+
+
+def test_manual_states_each_difference():
+    section = (ROOT / "docs/connecting.md").read_text().split("## Differences from PostgreSQL")[1].split("\n## ")[0]
+    rows = [line.split(" | ") for line in section.splitlines() if line.startswith("| ")][1:]
+    assert {row[0][2:]: row[1] for row in rows} == {name: "6432" if each.ports == (6432,) else "all" for name, each in DIFFERENCES.items()}
