@@ -4,7 +4,9 @@
 #include <poll.h>
 #include <sys/socket.h>
 
+#include <array>
 #include <chrono>
+#include <thread>
 
 #include "simulation/containers/containers.hpp"
 
@@ -32,6 +34,8 @@ std::string field(const PGresult* result, int code) {
   const char* text = ::PQresultErrorField(result, code);
   return text == nullptr ? "" : text;
 }
+
+Answer no_answer() { return {false, true, "", "no answer", {}}; }
 
 Answer answer_from(const PGresult* result) {
   const ExecStatusType status = ::PQresultStatus(result);
@@ -73,22 +77,37 @@ std::optional<Session> Session::open(const std::string& address, Duration deadli
 }
 
 Answer Session::ask(const std::string& statement, Duration deadline) {
+  warning_->clear();
+  return ::PQsendQuery(connection_.get(), statement.c_str()) == 0 ? no_answer() : receive(deadline);
+}
+
+Answer Session::ask_with_timeout(const std::string& statement, Duration timeout, Duration deadline) {
+  warning_->clear();
+  if (::PQsendQuery(connection_.get(), statement.c_str()) == 0) return no_answer();
+  if (!wait_for(::PQsocket(connection_.get()), POLLIN, Clock::now() + timeout)) {
+    // PQcancel() has no deadline.
+    std::thread([request = std::shared_ptr<PGcancel>(::PQgetCancel(connection_.get()), ::PQfreeCancel)] {
+      std::array<char, 256> error{};
+      ::PQcancel(request.get(), error.data(), error.size());
+    }).detach();
+  }
+  return receive(deadline);
+}
+
+Answer Session::receive(Duration deadline) {
   const Clock::time_point end = Clock::now() + deadline;
   pg_conn* const connection = connection_.get();
-  Answer lost{false, true, "", "no answer", {}};
-  warning_->clear();
-  if (::PQsendQuery(connection, statement.c_str()) == 0) return lost;
   Answer last;
   while (true) {
     while (::PQisBusy(connection) != 0) {
-      if (!wait_for(::PQsocket(connection), POLLIN, end) || ::PQconsumeInput(connection) == 0) return lost;
+      if (!wait_for(::PQsocket(connection), POLLIN, end) || ::PQconsumeInput(connection) == 0) return no_answer();
     }
     PGresult* const result = ::PQgetResult(connection);
     if (result == nullptr) break;
     last = answer_from(result);
     ::PQclear(result);
   }
-  if (::PQstatus(connection) == CONNECTION_BAD) return lost;
+  if (::PQstatus(connection) == CONNECTION_BAD) return no_answer();
   if (!warning_->empty()) last.ok = false, last.message = *warning_;
   return last;
 }

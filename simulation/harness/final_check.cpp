@@ -46,7 +46,9 @@ std::map<std::size_t, Copy> read_copies(const Machines& machines) {
 
 std::string row_text(const Machines& machines, const RowId& row) {
   return "row " + std::to_string(row.second) + " written at " + machines[row.first % machines.size()].name +
-         (row.first < machines.size() ? "" : " through its proxy");
+         (row.first < machines.size()       ? ""
+          : row.first < 2 * machines.size() ? " through its proxy"
+                                            : " by a client that cancels and repeats");
 }
 
 std::vector<RowId> missing(const std::vector<Acknowledged>& acknowledged, const Copy& copy) {

@@ -85,6 +85,7 @@ class Stage {
     observer_.emplace(machines_, scenario::event_messages());
     writers_.emplace(machines_, Ports::kPostgres);
     applications_.emplace(machines_, Ports::kPrimary);
+    impatient_.emplace(machines_, Ports::kPrimary, /*impatient=*/true);
     oracle_.emplace(machines_, *observer_, *writers_);
     readers_.emplace(machines_, *writers_);
     if (scenario.founded) found();
@@ -124,6 +125,7 @@ class Stage {
     if (!again) {
       oracle_.reset();
       applications_->stop();
+      impatient_->stop();
       readers_->stop();
       writers_->stop();
     }
@@ -131,6 +133,7 @@ class Stage {
     result.stale_reads = readers_->stale() - stale_before;
     auto acknowledged = writers_->acknowledged();
     for (const Acknowledged& row : applications_->acknowledged()) acknowledged.push_back(row);
+    for (const Acknowledged& row : impatient_->acknowledged()) acknowledged.push_back(row);
     result.acknowledged = static_cast<std::size_t>(
         std::count_if(acknowledged.begin(), acknowledged.end(), [this](const Acknowledged& row) { return row.at >= began_; }));
     result.write_outage = writers_->longest_outage(began_, end);
@@ -321,6 +324,7 @@ class Stage {
   std::optional<Writers> writers_;
   std::optional<Readers> readers_;
   std::optional<Writers> applications_;
+  std::optional<Writers> impatient_;
   std::optional<HealthOracle> oracle_;
 };
 

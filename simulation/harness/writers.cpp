@@ -10,11 +10,13 @@ constexpr Duration kBetweenTries = milliseconds(100);
 constexpr Duration kPatience = seconds(5);  // after this time the client closes its connection
 // An application does not give up by itself, so the proxy must end its session with a lost primary.
 constexpr Duration kApplicationPatience = seconds(35);
+constexpr Duration kDriversTimeout = milliseconds(500);
 constexpr Duration kStillPrimary = seconds(2);
 }  // namespace
 
-Writers::Writers(const Machines& machines, int port) : machines_(machines), port_(port) {
-  for (std::size_t node = 0; node < machines.size(); ++node) threads_.emplace_back([this, node] { write(node); });
+Writers::Writers(const Machines& machines, int port, bool impatient) : machines_(machines), port_(port) {
+  for (std::size_t node = 0; node < machines.size(); ++node)
+    threads_.emplace_back([this, node, impatient] { impatient ? write_impatiently(node) : write(node); });
 }
 
 void Writers::stop() {
@@ -46,8 +48,26 @@ void Writers::write(std::size_t node) {
       unanswered_.push_back(std::chrono::steady_clock::now());
     }
     if (direct && answer.code == kNoTable)
-      session->ask("CREATE TABLE IF NOT EXISTS " + std::string(kTable) + " (writer int, number bigint)", kPatience);
+      session->ask("CREATE TABLE IF NOT EXISTS " + std::string(kTable) + " (writer int, number bigint, PRIMARY KEY (writer, number))",
+                   kPatience);
     std::this_thread::sleep_for(answer.ok && direct ? kBetweenRows : kBetweenTries);
+  }
+}
+
+void Writers::write_impatiently(std::size_t node) {
+  const std::size_t writer = 2 * machines_.size() + node;
+  std::optional<Session> session;
+  for (std::uint64_t number = 1; !ended_; std::this_thread::sleep_for(kBetweenTries)) {
+    if (!session) session = machines_[node].init == 0 ? std::nullopt : Session::open(machines_[node].address(), kPatience, port_);
+    if (!session) continue;
+    const std::string values = std::to_string(writer) + ", " + std::to_string(number);
+    const std::string insert = "INSERT INTO " + std::string(kTable) + " VALUES (" + values + ") ON CONFLICT DO NOTHING";
+    if (session->ask_with_timeout(insert, kDriversTimeout, kDriversTimeout).ok) {
+      const std::lock_guard lock(mutex_);
+      acknowledged_.push_back({std::chrono::steady_clock::now(), node, {writer, number++}});
+    } else {
+      session.reset();
+    }
   }
 }
 

@@ -17,8 +17,8 @@ namespace fluxpg::harness {
 
 using SteadyTime = std::chrono::steady_clock::time_point;
 
-// A writer and its row number. Numbers are never reused, so a row without an answer is not written
-// again.
+// A writer and its row number. Numbers are never reused, and only an impatient client writes a row
+// again that got no answer.
 using RowId = std::pair<std::size_t, std::uint64_t>;
 
 struct Acknowledged {
@@ -30,8 +30,9 @@ struct Acknowledged {
 class Writers {
  public:
   // On Ports::kPostgres each client asks only its node's own database. On Ports::kPrimary the clients
-  // act like applications: the node's proxy leads them to the primary.
-  Writers(const Machines& machines, int port);
+  // act like applications: the node's proxy leads them to the primary. Impatient ones cancel a statement
+  // after a timeout, and repeat it in a new session, as the manual advises.
+  Writers(const Machines& machines, int port, bool impatient = false);
   ~Writers() { stop(); }
   Writers(const Writers&) = delete;
   Writers& operator=(const Writers&) = delete;
@@ -52,6 +53,7 @@ class Writers {
 
  private:
   void write(std::size_t node);
+  void write_impatiently(std::size_t node);
 
   const Machines& machines_;
   const int port_;
