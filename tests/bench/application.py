@@ -1,8 +1,7 @@
 #!/usr/bin/python3
 """Measures what an application sees, beside the last release. Needs root, and the image that FLUXPG_IMAGE names (default: fluxpg:latest).
 
-Each image gets one cluster like docker-compose.yml's, with 2 GB per node. It grows to five nodes at the end. The release has no pool, so
-its clients use port 5433, and patronictl switches over.
+Each image gets one cluster like docker-compose.yml's, with 2 GB per node. It grows to five nodes at the end.
 """
 import argparse
 import collections
@@ -23,7 +22,9 @@ from releases import LAST_RELEASE, released_image  # noqa: E402
 from waiting import NOT_YET, run, wait_until  # noqa: E402
 
 RESULTS = {"idle_processor_of_3": ("% of a core", {"p50": 5}), "idle_processor_of_5": ("% of a core", {"p50": 5}),
-           "selects_through_another_node": ("of the primary's own port", None), "unserved_of_1000_clients": ("clients", {"p99": 0}),
+           "selects_through_another_node": ("of the primary's own port", None),
+           "selects_through_a_pool": ("of the primary's own port", None),
+           "selects_at_the_primary": ("transactions a second", None), "unserved_of_1000_clients": ("clients", {"p99": 0}),
            "switchover_errors": ("errors", {"p99": 0}), "switchover_pause": ("s", {"p50": 2}),
            "kill_errors_on_5433": ("errors", {"p99": 1}), "kill_errors_on_pool": ("errors", {"p99": 1})}
 
@@ -38,7 +39,7 @@ def processor_seconds(node):
     return used
 
 
-def idle(cluster, options, _):
+def idle(cluster, options):
     time.sleep(5)
     before = [(processor_seconds(node), time.monotonic()) for node in cluster.nodes]
     time.sleep(options.idle_seconds)
@@ -48,22 +49,23 @@ def idle(cluster, options, _):
         yield f"idle_processor_of_{len(cluster.nodes)}", sum(shares.values())
 
 
-def selects(cluster, options, _):
+def selects(cluster, options):
     def rate(node, port):
         output = run("pgbench", "-nS", "-c8", f"-T{options.select_seconds}", "-h", node.address, "-p", port, env=APP_ENVIRONMENT).stdout
         return float(re.search(r"tps = ([\d.]+)", output)[1])
     primary, other = cluster.primary(), cluster.standbys()[0]
     run("pgbench", "-i", "-h", primary.address, env=APP_ENVIRONMENT)
     for _ in range(3):
-        through, direct = rate(other, 5433), rate(primary, 5432)
-        print(f"{through:.0f} and {direct:.0f} transactions a second")
+        through, pooled, direct = rate(other, 5433), rate(other, 6432), rate(primary, 5432)
         yield "selects_through_another_node", through / direct
+        yield "selects_through_a_pool", pooled / direct
+        yield "selects_at_the_primary", direct
 
 
-def crowd(cluster, _, port):
+def crowd(cluster, _):
     def connect(_):
         with contextlib.suppress(*NOT_YET):
-            return at_end.enter_context(node.connect(port=port, **APP))
+            return at_end.enter_context(node.connect(port=6432, **APP))
 
     def writes(session):
         with contextlib.suppress(*NOT_YET):
@@ -75,39 +77,39 @@ def crowd(cluster, _, port):
         yield "unserved_of_1000_clients", 1000 - list(threads.map(writes, sessions)).count(True)
 
 
-def switchovers(cluster, options, port):
-    for _ in range(options.switchovers if port == 6432 else options.baseline_switchovers):
+def switchovers(cluster, options):
+    for _ in range(options.switchovers):
         cluster.wait_streaming()
-        with pgbench(cluster.nodes, port, 32) as errors, steady(Steady(cluster.nodes[0], port)) as (client,):
-            cluster.nodes[0].exec("fluxpgctl", "switchover") if port == 6432 else cluster.switch_over()
+        with pgbench(cluster.nodes, 6432, 32) as errors, steady(Steady(cluster.nodes[0], 6432)) as (client,):
+            cluster.nodes[0].exec("fluxpgctl", "switchover")
         yield "switchover_errors", len(errors + client.errors)
         yield "switchover_pause", client.pause()
 
 
-def kills(cluster, options, port):
+def kills(cluster, options):
     for _ in range(options.kills):
         old, standbys = cluster.wait_healthy(), cluster.standbys()
         wait_until("a failover would be fast", lambda: not any(node.status()["slow_failover"] for node in standbys))
-        with steady(Steady(standbys[0], 5433), Steady(standbys[0], port)) as (plain, pooled):
+        with steady(Steady(standbys[0], 5433), Steady(standbys[0], 6432)) as (plain, pooled):
             old.kill()
         old.start()
         yield "kill_errors_on_5433", len(plain.errors)
         yield "kill_errors_on_pool", len(pooled.errors)
 
 
-def five(cluster, options, port):
+def five(cluster, options):
     added = [cluster.add(), cluster.add()]
     cluster.list(cluster.nodes)
     cluster.start(*added)
     wait_until("there are five voters", lambda: added[0].status()["voters"] == 5)
     cluster.wait_healthy()
-    yield from idle(cluster, options, port)
+    yield from idle(cluster, options)
 
 
 PARTS = {part.__name__: part for part in (idle, selects, crowd, kills, switchovers, five)}
 
 
-def measure(image, options, port):
+def measure(image, options):
     samples = collections.defaultdict(list)
     with contextlib.closing(Cluster(image, env=APP_VARIABLES, args=[ALIAS, "--memory=2000m"])) as cluster:
         cluster.open()
@@ -116,7 +118,7 @@ def measure(image, options, port):
         start_gateway(cluster)
         make_table(cluster)
         for part in options.parts:
-            for name, value in PARTS[part](cluster, options, port):
+            for name, value in PARTS[part](cluster, options):
                 print(f"{image} {name}: {value:.2f}", flush=True)
                 samples[name].append(value)
     return samples
@@ -125,12 +127,12 @@ def measure(image, options, port):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=list(PARTS))
-    for name, default in (("switchovers", 20), ("baseline-switchovers", 20), ("kills", 5), ("idle-seconds", 60), ("select-seconds", 10)):
+    for name, default in (("switchovers", 20), ("kills", 5), ("idle-seconds", 60), ("select-seconds", 10)):
         parser.add_argument("--" + name, type=int, default=default)
     options = parser.parse_args()
     resource.setrlimit(resource.RLIMIT_NOFILE, (4096, 4096))
-    ours = measure(os.environ.get("FLUXPG_IMAGE", "fluxpg:latest"), options, 6432)
-    release = measure(released_image(LAST_RELEASE), options, 5433)
+    ours = measure(os.environ.get("FLUXPG_IMAGE", "fluxpg:latest"), options)
+    release = measure(released_image(LAST_RELEASE), options)
     for name, values in ours.items():
         unit, goal = RESULTS[name]
         write_result(name, unit, values, f"release {LAST_RELEASE}", release[name], goal)
