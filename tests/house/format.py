@@ -21,7 +21,7 @@ def main():
     if found is None or found.group(1) != VERSION:
         print(f"skipped: the code is formatted with clang-format {VERSION}, this is {found.group(1) if found else 'unknown'}")
         return 77
-    sources = [name for name, _ in house.files(ROOT, ".cpp", ".hpp")]
+    sources = [name for name, _ in house.files(ROOT, ".cpp", ".hpp", ".c", ".h")]
     if subprocess.run([program, "--dry-run", "-Werror", *sources], cwd=ROOT).returncode == 0:
         return 0
     print("format the files above: clang-format -i FILE")

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Lints all files that unlinted.txt does not name: flake8, mypy --strict outside tests/, shellcheck, and clang-tidy for tests.
+"""Lints all files that unlinted.txt does not name: flake8, mypy --strict outside tests/, shellcheck, cppcheck for C, clang-tidy for tests.
 
 tidy.py runs clang-tidy on the product. Both need the files that `cmake --preset release` writes.
 """
@@ -24,6 +24,8 @@ def language(name, text):
         return "python"
     if name.endswith(".sh") or re.match(r"#!.*\b(ba|da)?sh\b", text):
         return "shell"
+    if name.endswith(".c"):
+        return "c"
     return "c++" if name.startswith("tests/") and name.endswith((".cpp", ".hpp")) else None
 
 
@@ -33,6 +35,12 @@ def flake8(files, _):
 
 def shellcheck(files, _):
     yield ["shellcheck", "--external-sources", *files]
+
+
+def cppcheck(files, _):
+    """Needs no headers, which only the image's build has. It must be told the macros of PostgreSQL that are no expressions."""
+    yield ["cppcheck", "--quiet", "--error-exitcode=1", "--enable=warning,performance,portability", "-DPG_VERSION_NUM=170000",
+           "-Dforeach(a,b)=while((a=next(b)))", *files]
 
 
 def mypy(files, build):
@@ -63,7 +71,8 @@ def clang_tidy(files, build):
                "-I.", *defines.values()]
 
 
-TOOLS = {"flake8": ("python", flake8), "mypy": ("python", mypy), "shellcheck": ("shell", shellcheck), "clang-tidy": ("c++", clang_tidy)}
+TOOLS = {"flake8": ("python", flake8), "mypy": ("python", mypy), "shellcheck": ("shell", shellcheck),
+         "cppcheck": ("c", cppcheck), "clang-tidy": ("c++", clang_tidy)}
 
 
 def passes(command):

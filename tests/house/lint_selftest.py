@@ -11,6 +11,7 @@ BAD = {
     "tests/unused.py": ("import os\n", "F401"),
     "docker/untyped": ("#!/usr/bin/python3\ndef same(x):\n    return x\n", "no-untyped-def"),
     "docker/unquoted": ("#!/bin/sh\nls $1\n", "SC2086"),
+    "docker/beyond.c": ("int last(void) {\n  int all[2] = {0};\n  return all[2];\n}\n", "arrayIndexOutOfBounds"),
     "tests/half_test.cpp": ("double half(int x) { return 1.0 * (x / 2); }\n", "bugprone-integer-division"),
 }
 
