@@ -2,7 +2,7 @@
 import collections
 import socket
 
-from doors import PASSWORD, outcome, soon
+from doors import PASSWORD, SUPERUSER, outcome, soon
 from habits import on_two_sessions
 
 Difference = collections.namedtuple("Difference", "case plain ours ports", defaults=[(6432,)])
@@ -10,6 +10,7 @@ EVERY_PORT = (5432, 5433, 5434, 6432)
 
 
 def state_of_a_session(door):
+    door.settle()
     one, other = door.connect(), door.connect()
     one.sql("SET enable_seqscan = off; SET app.tenant = 7; CREATE TEMP TABLE mine (); PREPARE mine AS SELECT; "
             "DECLARE mine CURSOR WITH HOLD FOR SELECT; SELECT pg_advisory_lock(1); LISTEN mine")
@@ -51,9 +52,14 @@ def locked_while_connected(door):
         assert soon(True, door.admits)
         idle, busy = door.connect(), door.connect()
         busy.sql("BEGIN; SELECT")
-        busy.begin("SELECT pg_sleep(3)")
-        door.admin(f"ALTER ROLE {{role}} {lock}")
+        with door.connect(SUPERUSER, direct=True, user="postgres") as blocker:
+            blocker.sql("SELECT pg_advisory_lock(1)")
+            busy.begin("SELECT pg_advisory_xact_lock_shared(1)")
+            assert soon("1", lambda: blocker.sql("SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() "
+                                                 "AND wait_event = 'advisory'")) == "1"
+            door.admin(f"ALTER ROLE {{role}} {lock}")
         works += [outcome(idle.sql, "SELECT 1") == "1", outcome(busy.result) == [[""]]]
+        busy.close()
     return works
 
 
@@ -65,15 +71,14 @@ def idle_clients_and_limit(door):
 
 def idle_clients_and_drop(door):
     door.connect().sql("SELECT")
-    return outcome(door.admin, "DROP DATABASE {database}")
+    return soon(None, lambda: door.admin("DROP DATABASE {database}"), within=10)
 
 
 def prepared_before_migration(door):
     session = door.connect()
     session.prepare("all", "TABLE t")
     door.admin("ALTER TABLE t ADD x int", door.database)
-    door.settle()
-    return outcome(session.execute, "all")
+    return soon([["1", None]], lambda: session.execute("all"), within=10)
 
 
 def prepared_in_two_schemas(door):

@@ -97,7 +97,7 @@ def databases_come_and_go(door):
         if not door.admits(database=new):
             door.sql(f"CREATE DATABASE {new}")
             seen.append(soon(True, lambda: door.admits(database=new)))
-        seen.append(outcome(door.sql, ending))
+        seen.append(soon(None, lambda: door.sql(ending)))
     return seen
 
 

@@ -1,5 +1,6 @@
 """Who gets in. Each case returns what it saw."""
 from doors import PASSWORD, SUPERUSER, outcome, soon
+from waiting import wait_until
 
 LOCKS = {  # how to forbid a login, and how to allow it again
     "NOLOGIN": ("ALTER ROLE {role} NOLOGIN", "ALTER ROLE {role} LOGIN"),
@@ -90,7 +91,7 @@ def limits_leave_room_when_clients_have_left(door):
     for holder in ("ROLE {role}", "DATABASE {database}"):
         door.admin(f"ALTER {holder} CONNECTION LIMIT 2")
         door.settle()
-        one, other = door.connect(), door.connect()
+        one, other = (wait_until("an earlier session has ended", door.connect, quiet=True) for _ in range(2))
         one.sql("BEGIN; SELECT")
         other.sql("BEGIN; SELECT")
         seen.append(door.admits(direct=True))

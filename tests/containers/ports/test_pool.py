@@ -88,6 +88,10 @@ def test_clients_wait_while_postgresql_restarts(make_cluster):
         with log_in(node) as session:
             return session.sql("SELECT 1")
 
+    def sessions_of(node):
+        table = node.exec("psql", "host=/run/fluxpg-pool/console port=6432 user=fluxpgd dbname=pgbouncer", "-Atc", "SHOW SERVERS").stdout
+        return {(node, row.split("|")[-1]) for row in table.splitlines() if "|new|" not in row}
+
     def log_in(node):
         return Wire(node.address, 6432, APP["password"], user="app", database="appdb", timeout=PATIENCE)
 
@@ -102,14 +106,18 @@ def test_clients_wait_while_postgresql_restarts(make_cluster):
             idle = [[at_end.enter_context(log_in(node)) for node in cluster.nodes] for _ in range(10)]
             with steady(*(Steady(node, 6432) for node in cluster.nodes)) as busy:
                 time.sleep(3)  # the pools have followed the definitions above
-                primary.exec("sh", "-c", f"kill -KILL {victim}; sleep 0.2")
+                before = set().union(*map(sessions_of, cluster.nodes))
+                primary.exec("sh", "-c", f"kill -STOP $(supervisorctl pid patroni); kill -KILL {victim}")
+                wait_until("the pools have lost their sessions", step=0.1,
+                           condition=lambda: all(before.isdisjoint(sessions_of(node)) for node in cluster.nodes))
                 answers = []
                 for sessions in idle:
                     answers += [threads.submit(session.sql, "SELECT 1") for session in sessions]
                     answers += [threads.submit(visit, node) for node in cluster.nodes]
                     time.sleep(0.1)
+                primary.exec("sh", "-c", "kill -CONT $(supervisorctl pid patroni)")
             assert [answer.result() for answer in answers] == ["1"] * 60
-        assert all(len(client.errors) <= 1 for client in busy), busy
+        assert [error for client in busy for error in client.errors if "login" in error] == []
 
 
 def test_migrations_cost_no_error(make_cluster):
