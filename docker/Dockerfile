@@ -46,12 +46,11 @@ RUN groupadd -r -g 999 postgres && useradd -r -u 999 -g postgres -d /var/lib/pos
       postgresql-${PG_MAJOR} postgresql-${PG_MAJOR}-pgvector etcd-server etcd-client patroni python3-etcd haproxy supervisor ca-certificates patch \
       pgbackrest pgbouncer locales \
       libcurl4 libzmq5 '^lib(cpp-httplib|fmt|prometheus-cpp-core|tinyxml2-|yaml-cpp)[0-9.]+$' \
-    && localedef -i en_US -f UTF-8 -A /usr/share/locale/locale.alias en_US.UTF-8 \
-    && rm -f /etc/patroni/dcs.yml
-# Another version than Debian's present one, as the URL of a package: see docker/image/patroni/README.md.
+    && localedef -i en_US -f UTF-8 -A /usr/share/locale/locale.alias en_US.UTF-8
+# Another Patroni than the tested one: see docker/image/patroni/README.md.
 ARG PATRONI_DEB=
-RUN [ -z "$PATRONI_DEB" ] || { /usr/lib/apt/apt-helper download-file "$PATRONI_DEB" /tmp/patroni.deb \
-      && dpkg -i /tmp/patroni.deb && rm /tmp/patroni.deb; }
+COPY docker/image/patroni/choose docker/image/patroni/tested /usr/local/src/patroni/
+RUN /usr/local/src/patroni/choose "$PATRONI_DEB" && rm -f /etc/patroni/dcs.yml
 # More Debian packages, separated by blanks or commas, such as "postgresql-17-postgis-3 postgresql-17-cron".
 ARG EXTRA_PACKAGES=
 RUN echo "$EXTRA_PACKAGES" | tr , ' ' | xargs -r add-packages
@@ -62,9 +61,8 @@ COPY tests/patroni /usr/local/src/patroni/tests/
 RUN /usr/local/src/patroni/install /usr/local/src/patroni/tests
 RUN install -d /etc/etcd /etc/patroni /etc/fluxpg /docker-entrypoint-initdb.d && install -d -m 0700 /run/fluxpg
 COPY docker/image/fluxpg.yml /etc/fluxpg/fluxpg.yml
-# supervisord would sleep for a second before it starts the first program, and between stopping two. Flux allows 10 s for a stop.
-RUN sed -i 's/poller.poll(timeout)/poller.poll(0.02 if self.stopping or not self.ticks else timeout)/' \
-      /usr/lib/python3/dist-packages/supervisor/supervisord.py
+COPY docker/image/supervisord.patch /usr/local/src/
+RUN patch --batch --forward --fuzz=0 --no-backup-if-mismatch -d /usr/lib/python3/dist-packages -p1 < /usr/local/src/supervisord.patch
 COPY docker/image/supervisord.conf /etc/supervisor/supervisord.conf
 COPY docker/image/haproxy.cfg docker/image/node.cfg docker/image/pool.cfg docker/image/gateway.cfg docker/image/route.lua /etc/haproxy/
 COPY docker/image/entrypoint docker/image/healthy docker/image/set-up-database docker/image/check-settings docker/image/backup docker/image/set-up-backups \
