@@ -39,6 +39,8 @@ def results(build, step, selected):
     tests = [(case.get("name"), *judge(case)) for case in cases if case.get("name")]
     if step not in PREPARATIONS and not tests and code in (0, PYTEST_FOUND_NO_TEST):
         return seconds, [] if selected else [(step, "failed", "no test was run")]
+    if tests and not selected and all(outcome == "skipped" for _, outcome, _ in tests):
+        tests.append((step, "failed", "every test was skipped"))
     if code != 0 and all(outcome != "failed" for _, outcome, _ in tests):
         tests.append((step, "failed", read(build / f"{step}.log") + f"the step ended with exit code {code}"))
     return seconds, tests
