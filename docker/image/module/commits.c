@@ -81,6 +81,8 @@ void release_signals(bool cancels) {
 }
 
 static void before_commit(void) {
+  // A session that ends drops its temporary tables. Nothing could end that wait, not even a stop of the server.
+  if (proc_exit_inprogress) synchronous_commit = Min(synchronous_commit, SYNCHRONOUS_COMMIT_LOCAL_FLUSH);
   if (!is_session || proc_exit_inprogress) return;
   // WAL senders outlast the sessions of a server that stops.
   if (!am_walsender && (shared->stopping || !PostmasterIsAliveInternal()))

@@ -89,9 +89,10 @@ def test_no_signal_ends_the_wait(cluster):
 def test_restarted_primary_shows_only_confirmed_commits(cluster, end):
     """The postmaster is killed, is asked to stop, or restarts after a session has crashed. None of them may hang on the commit."""
     primary, standbys = cluster.primary(), cluster.standbys()
-    for node in standbys:
-        replication_into(node, works=False)
     with log_in(primary) as first, log_in(primary) as retry:
+        retry.sql("CREATE TEMP TABLE dropped_at_the_end ()")
+        for node in standbys:
+            replication_into(node, works=False)
         process = begin_to_wait(primary, first, INSERT.format(1))
         retry.begin(INSERT.format(1))
         wait_until("the retry waits", lambda: primary.sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'transactionid'"))
