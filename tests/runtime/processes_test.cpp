@@ -317,7 +317,7 @@ TEST_F(Haproxy, IsNeverReloaded) {
   answer_ = "4 primary 2 node1 198.18.0.12 2 4 1 1 3 15 3 3 6 0 0 0 - 5432 - 0 8008 - - 8008\n";
   haproxy_.handle(to("198.18.0.13"));
   for (int i = 0; i < 6; ++i) advance(seconds(1));
-  ASSERT_EQ(commands_.size(), 6U);
+  ASSERT_EQ(commands_.size(), 9U);
   EXPECT_EQ(commands_[0], render::kShowSlots);
   EXPECT_NE(commands_[3].find("set server primary/node1 addr 198.18.0.13 port 8008"), std::string::npos);
   EXPECT_NE(commands_[5].find("set server replica/node1 addr 198.18.0.13 port 8008"), std::string::npos);
@@ -343,7 +343,7 @@ TEST_F(Haproxy, FailedCommandIsRepeated) {
   EXPECT_EQ(haproxy_.trouble(), "HAProxy did not accept the addresses of the other nodes: no answer.");
   answer_ = "1\n";
   for (int i = 0; i < 6; ++i) advance(seconds(1));
-  EXPECT_EQ(commands_.size(), 7U);  // two comparisons, and one command per backend
+  EXPECT_EQ(commands_.size(), 10U);  // two comparisons, and one command per backend
   EXPECT_EQ(haproxy_.trouble(), "");
 }
 

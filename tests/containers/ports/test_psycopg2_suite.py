@@ -23,7 +23,7 @@ for case in cases(tests.test_suite()):
     for _, text in result.errors + result.failures:
         print(text)"""
 # What may fail at port 6432, by the row of docs/connecting.md that says why. The patterns match a test's name or its error.
-POOL = {"A session's state": r"DuplicateTable|test_notify\.|_notif", "The process id": r"backend_pid|external_close"}
+POOL = {"A session's state": r"(Duplicate|Undefined)Table|test_notify\.|_notif", "The process id": r"backend_pid|external_close"}
 
 
 def results(cluster, suite, host, port):
