@@ -320,7 +320,7 @@ TEST_F(Haproxy, IsNeverReloaded) {
   ASSERT_EQ(commands_.size(), 9U);
   EXPECT_EQ(commands_[0], render::kShowSlots);
   EXPECT_NE(commands_[3].find("set server primary/node1 addr 198.18.0.13 port 8008"), std::string::npos);
-  EXPECT_NE(commands_[5].find("set server replica/node1 addr 198.18.0.13 port 8008"), std::string::npos);
+  EXPECT_NE(commands_[8].find("set server replica/node1 addr 198.18.0.13 port 8008"), std::string::npos);
   EXPECT_NE(scratch_.read("servers.cfg").find("server node1 198.18.0.13:8008"), std::string::npos);
   EXPECT_EQ(control_.calls, std::vector<std::string>{"start haproxy"});
 }
