@@ -30,7 +30,7 @@ class Wire:
 
     def __init__(self, host, port, password, *, answer="SCRAM-SHA-256", tls=False, version=(3, 0), source="", before_proof=None,
                  timeout=60, **parameters):
-        self.address, self.key, self.parameters, self.notices = (host, port), b"", {}, []
+        self.address, self.key, self.notices = (host, port), b"", []
         self.socket = socket.create_connection(self.address, timeout, (source, 0))
         try:
             if tls:
@@ -114,9 +114,6 @@ class Wire:
             kind, body = self.receive()
             if kind == b"D":
                 rows.append(list(columns(body)))
-            elif kind == b"S":
-                name, value, _ = body.decode(errors="replace").split("\0")
-                self.parameters[name] = value
             elif kind == b"K":
                 self.key = body
             elif kind == b"E":

@@ -83,7 +83,7 @@ def unknown_role_looks_like_any(door):
         salts = []
         outcome(door.connect, "wrong", user=user, before_proof=salts.append)
         return salts[0]
-    return len(salt("nobody")), salt("nobody") == salt("nobody"), salt("nobody") == salt("somebody")
+    return len(salt("unknown_1")), salt("unknown_1") == salt("unknown_1"), salt("unknown_1") == salt("unknown_2")
 
 
 def limits_leave_room_when_clients_have_left(door):
