@@ -3,6 +3,8 @@ import concurrent.futures
 import re
 import textwrap
 
+import pytest
+
 from cluster import ROOT
 from releases import LAST_RELEASE, released_image
 from stores import archive, backups, folder_store, lose_all_nodes
@@ -51,8 +53,9 @@ def fail_over(cluster, writer):
     assert_whole(cluster, writer)
 
 
-def test_rolling_update_keeps_rows_and_backups(make_cluster, image):
-    cluster = make_cluster(image=released_image(LAST_RELEASE), start=False)
+@pytest.mark.parametrize("release", [LAST_RELEASE, "ec1d2b7"])
+def test_rolling_update_keeps_rows_and_backups(make_cluster, image, release):
+    cluster = make_cluster(image=released_image(release), start=False)
     folder_store(cluster)
     cluster.start()
     primary = cluster.wait_healthy()
