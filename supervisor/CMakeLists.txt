@@ -1,9 +1,9 @@
 # In the order of their dependencies.
 foreach(module record interface observation etcd/ballot etcd/membership etcd/bootstrap etcd/recovery etcd/member
-               postgres/failover postgres/database repair agent)
+               postgres/health postgres/failover postgres/database postgres/repair agent)
   add_subdirectory(core/${module})
 endforeach()
-foreach(module render report config platform processes status timeline service vitals variables creation capture diagnosis logs metrics routing events alerts runtime)
+foreach(module config/render status/report config os status etcd postgres proxy observe health runtime)
   add_subdirectory(daemon/${module})
 endforeach()
 add_subdirectory(cli)

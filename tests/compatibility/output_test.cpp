@@ -5,7 +5,7 @@
 #include <sstream>
 
 #include "tests/compatibility/samples.hpp"
-#include "tests/report/snapshots.hpp"
+#include "tests/unit/supervisor/daemon/status/snapshots.hpp"
 
 namespace fluxpg::compatibility {
 namespace {

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "supervisor/daemon/platform/files.hpp"
+#include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::compatibility {
 

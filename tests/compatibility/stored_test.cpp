@@ -7,11 +7,11 @@
 #include "supervisor/core/record/patroni_cluster.hpp"
 #include "supervisor/core/record/patroni_config.hpp"
 #include "supervisor/daemon/config/config.hpp"
-#include "supervisor/daemon/platform/state_file.hpp"
-#include "supervisor/daemon/report/certificate.hpp"
+#include "supervisor/daemon/os/state_file.hpp"
+#include "supervisor/daemon/status/report/certificate.hpp"
 #include "tests/compatibility/samples.hpp"
-#include "tests/gossip-wire/samples.hpp"
-#include "tests/runtime/scratch.hpp"
+#include "tests/unit/gossip/wire/samples.hpp"
+#include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::compatibility {
 namespace {

@@ -3,10 +3,10 @@
 #include <gtest/gtest.h>
 
 #include "supervisor/daemon/config/config.hpp"
-#include "supervisor/daemon/platform/state_file.hpp"
-#include "supervisor/daemon/processes/postgres_settings.hpp"
+#include "supervisor/daemon/os/postgres_settings.hpp"
+#include "supervisor/daemon/os/state_file.hpp"
 #include "supervisor/daemon/status/status_protocol.hpp"
-#include "tests/runtime/scratch.hpp"
+#include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::runtime {
 namespace {

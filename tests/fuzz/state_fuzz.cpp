@@ -1,6 +1,6 @@
 // Any state file is refused in one line, or gives a state that can be saved and read again.
 #include "base/check.hpp"
-#include "supervisor/daemon/platform/state_file.hpp"
+#include "supervisor/daemon/os/state_file.hpp"
 #include "tests/fuzz/checks.hpp"
 
 using namespace fluxpg;

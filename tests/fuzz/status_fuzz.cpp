@@ -3,7 +3,7 @@
 #include "gossip/wire/codec.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
-#include "tests/report/snapshots.hpp"
+#include "tests/unit/supervisor/daemon/status/snapshots.hpp"
 
 using namespace fluxpg;
 

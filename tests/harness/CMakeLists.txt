@@ -65,11 +65,11 @@ set_tests_properties(Harness.Selftest PROPERTIES LABELS harness TIMEOUT 1200 COS
 # Bad input gives one sentence and an exit code, and starts no container.
 function(refused name code pattern)
   add_test(NAME HarnessProgram.${name} COMMAND ${CMAKE_COMMAND} -DPROGRAM=$<TARGET_FILE:fluxpg-harness> "-DARGUMENTS=${ARGN}" -DCODE=${code}
-    "-DPATTERN=${pattern}" -P ${PROJECT_SOURCE_DIR}/tests/scenario/program.cmake)
+    "-DPATTERN=${pattern}" -P ${PROJECT_SOURCE_DIR}/tests/unit/simulation/scenario/program.cmake)
   set_tests_properties(HarnessProgram.${name} PROPERTIES LABELS "harness;harness-short" TIMEOUT 60)
 endfunction()
 set(files ${PROJECT_SOURCE_DIR}/simulation/scenario/files)
-refused(UnknownFault 64 "unknown-fault.yaml:5: unknown fault" run ${PROJECT_SOURCE_DIR}/tests/scenario/bad/unknown-fault.yaml)
+refused(UnknownFault 64 "unknown-fault.yaml:5: unknown fault" run ${PROJECT_SOURCE_DIR}/tests/unit/simulation/scenario/bad/unknown-fault.yaml)
 refused(SimulatorOnly 64 "only runs in the simulator" run ${files}/restart/new-address.yaml)
 refused(RandomReplacement 64 "may replace nodes" run --random 1 ${files}/failover/dead-replaced.yaml)
 refused(SetTakesOneValue 64 "nowhere.yaml:1: the file cannot be read" run --set SYNCHRONOUS=off nowhere.yaml ${files}/failover/primary-killed.yaml)

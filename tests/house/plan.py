@@ -5,9 +5,9 @@ DISCOVERY_PURE = ["discovery/types", "discovery/listing", "discovery/parse", "di
                   "discovery/node_list", "discovery/node_lookup", "discovery/own_entry"]
 # The parts of the agent. Each may include those before it. `bootstrap` and `recovery` stand side by side.
 AGENT = ["supervisor/core/" + name for name in ("interface", "observation", "etcd/ballot", "etcd/membership", "etcd/bootstrap", "etcd/recovery",
-                                                "etcd/member", "postgres/failover", "postgres/database", "repair", "agent")]
+                                                "etcd/member", "postgres/health", "postgres/failover", "postgres/database", "postgres/repair", "agent")]
 CORES = ["gossip/core", "gossip/verdict", *AGENT]  # may not even include a third-party header
-PURE = CORES + ["supervisor/core/record", "supervisor/daemon/render", "supervisor/daemon/report"] + DISCOVERY_PURE
+PURE = CORES + ["supervisor/core/record", "supervisor/daemon/config/render", "supervisor/daemon/status/report"] + DISCOVERY_PURE
 
 # Module -> modules or headers that it may include, besides itself and base. Only tests include tests and
 # simulation.
@@ -16,13 +16,13 @@ PURE_DISCOVERY = [name + ".hpp" for name in DISCOVERY_PURE]
 ETCD_TYPES = "etcdctl-adapter/types.hpp"
 FACTS = ["supervisor/core/record", *GOSSIP, *PURE_DISCOVERY, ETCD_TYPES]
 OBSERVED = [*FACTS, "supervisor/core/interface", "supervisor/core/observation"]
-SERVICES = ["vitals", "variables", "creation", "capture", "diagnosis", "logs", "metrics", "routing", "events", "alerts"]  # folders of supervisor/daemon; each may include those before it
-SERVICE_BASE = [*FACTS, "supervisor/core/interface", "base/http",
-                *("supervisor/daemon/" + name for name in ("render", "report", "config", "platform", "processes", "status", "timeline", "service"))]
+# The folders of the daemon. Each may include those before it.
+DAEMON = ["supervisor/daemon/" + name for name in ("config/render", "status/report", "config", "os", "status", "etcd", "postgres", "proxy",
+                                                   "observe", "health")]
+DAEMON_BASE = [*FACTS, "supervisor/core/interface", "supervisor/core/postgres/health", "base/http", "gossip/net", "gossip/wire/limits.hpp",
+               "supervisor/daemon/status/status_protocol.hpp"]
 ARROWS = {
-    "supervisor/daemon/service": SERVICE_BASE,
-    **{"supervisor/daemon/" + name: [*SERVICE_BASE, *("supervisor/daemon/" + other for other in SERVICES[:i])] for i, name in enumerate(SERVICES)},
-    "supervisor/daemon/timeline": ["supervisor/daemon/report", "supervisor/daemon/status/status_protocol.hpp"],
+    **{name: [*DAEMON_BASE, *DAEMON[:i]] for i, name in enumerate(DAEMON)},
     "base": [],
     "base/http": [],
     "gossip/verdict": [],
@@ -41,19 +41,16 @@ ARROWS = {
     "supervisor/core/etcd/member": [*OBSERVED, "supervisor/core/etcd/bootstrap", "supervisor/core/etcd/recovery"],
     "supervisor/core/postgres/database": [*OBSERVED, "supervisor/core/postgres/failover"],
     "supervisor/core/postgres/failover": OBSERVED,
-    "supervisor/core/repair": OBSERVED,
+    "supervisor/core/postgres/health": OBSERVED,
+    "supervisor/core/postgres/repair": OBSERVED,
     "supervisor/core/agent": [*FACTS, *AGENT],
-    "supervisor/daemon/render": ["supervisor/core/record"],
-    "supervisor/daemon/report": [*FACTS, "supervisor/core/interface"],
+    "supervisor/daemon/config/render": ["supervisor/core/record"],
+    "supervisor/daemon/status/report": [*FACTS, "supervisor/core/interface"],
     "supervisor/daemon/config": [*FACTS, "supervisor/core/interface"],
-    "supervisor/daemon/platform": ["supervisor/daemon/config", "supervisor/core/interface", "base/http"],
-    "supervisor/daemon/processes": ["supervisor/daemon/platform", "supervisor/daemon/config", "supervisor/core/interface", "supervisor/daemon/render", "gossip/net", "base/http"],
-    "supervisor/daemon/status": ["supervisor/daemon/platform", "supervisor/core/interface", "supervisor/daemon/report", *GOSSIP, "gossip/wire/limits.hpp"],
-    "supervisor/daemon/runtime": [*FACTS, *AGENT, *("supervisor/daemon/" + name for name in ("config", "platform", "processes", "status", "service", *SERVICES)),
-                           "gossip/net", "gossip/wire", "discovery", "etcdctl-adapter", "base/http"],
-    "supervisor/cli": ["supervisor/daemon/status/status_protocol.hpp", "supervisor/daemon/status/status_messages.hpp", *GOSSIP, "gossip/net", "gossip/wire",
-                       "discovery", "base/http", "supervisor/daemon/timeline", "supervisor/daemon/config"],
-    "simulation": [*FACTS, *AGENT, "supervisor/daemon/report"],
+    "supervisor/daemon/runtime": [*DAEMON_BASE, *AGENT, *DAEMON, "gossip/wire", "discovery", "etcdctl-adapter"],
+    "supervisor/cli": [*(f"supervisor/daemon/status/{name}.hpp" for name in ("status_protocol", "status_messages", "event", "timeline")),
+                       *GOSSIP, "gossip/net", "gossip/wire", "discovery", "base/http", "supervisor/daemon/config"],
+    "simulation": [*FACTS, *AGENT, "supervisor/daemon/status/report"],
     "simulation/containers": ["simulation", "base/http"],
     "simulation/harness": ["simulation", "simulation/containers"],
 }

@@ -4,7 +4,7 @@
 usage: coverage.py [--at-least PERCENT] [--missed] [-- OPTIONS OF fluxpg-sim run]
 
 Builds fluxpg-sim with instrumentation in build/coverage. Exits with 1 if the total is below PERCENT.
-The parsers of the Flux API are tested in tests/discovery.
+The parsers of the Flux API are tested in tests/unit/discovery.
 """
 import argparse
 import collections

@@ -1,4 +1,4 @@
-"""Tells fluxpgd what happens, in a file that supervisor/daemon/creation reads."""
+"""Tells fluxpgd what happens, in a file that supervisor/daemon/postgres reads."""
 import contextlib
 import json
 import threading

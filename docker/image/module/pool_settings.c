@@ -10,7 +10,7 @@
 // sessions, and back. So it gets a setting of ours, which says "default" unless the client has chosen.
 #define READ_ONLY "fluxpg.read_only"
 
-// The same as kKeptSettings in supervisor/daemon/routing/pool_rules.cpp, less those that PostgreSQL reports anyway.
+// The same as kKeptSettings in supervisor/daemon/proxy/pool_rules.cpp, less those that PostgreSQL reports anyway.
 static const char* const kReported[] = {"bytea_output",
                                         "check_function_bodies",
                                         "client_min_messages",

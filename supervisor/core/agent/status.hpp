@@ -10,7 +10,7 @@
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/observation/observer.hpp"
 #include "supervisor/core/postgres/database/database.hpp"
-#include "supervisor/core/repair/repair.hpp"
+#include "supervisor/core/postgres/repair/repair.hpp"
 
 namespace fluxpg::supervisor {
 

@@ -1,4 +1,4 @@
-// What `fluxpgctl status` and the metrics show. supervisor/daemon/report turns it into text.
+// What `fluxpgctl status` and the metrics show. supervisor/daemon/status/report turns it into text.
 #pragma once
 
 #include <cstdint>

@@ -1,7 +1,7 @@
 #include "supervisor/daemon/runtime/address_finder.hpp"
 
 #include "discovery/parse.hpp"
-#include "supervisor/daemon/platform/interfaces.hpp"
+#include "supervisor/daemon/os/interfaces.hpp"
 
 namespace fluxpg::runtime {
 

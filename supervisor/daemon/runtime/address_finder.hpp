@@ -5,7 +5,7 @@
 #include <string>
 
 #include "discovery/own_address.hpp"
-#include "supervisor/daemon/platform/context.hpp"
+#include "supervisor/daemon/os/context.hpp"
 
 namespace fluxpg::runtime {
 

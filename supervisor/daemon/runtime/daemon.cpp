@@ -6,12 +6,12 @@
 
 #include "base/version.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
-#include "supervisor/daemon/platform/clocks.hpp"
-#include "supervisor/daemon/platform/disk.hpp"
-#include "supervisor/daemon/platform/state_file.hpp"
-#include "supervisor/daemon/processes/damaged_files.hpp"
+#include "supervisor/daemon/etcd/damaged_files.hpp"
+#include "supervisor/daemon/health/reserve.hpp"
+#include "supervisor/daemon/os/clocks.hpp"
+#include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/os/state_file.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
-#include "supervisor/daemon/vitals/reserve.hpp"
 
 namespace fluxpg::runtime {
 

@@ -5,9 +5,9 @@
 #include <optional>
 #include <string>
 
-#include "supervisor/daemon/platform/lock.hpp"
-#include "supervisor/daemon/platform/signals.hpp"
-#include "supervisor/daemon/processes/supervisord.hpp"
+#include "supervisor/daemon/os/lock.hpp"
+#include "supervisor/daemon/os/signals.hpp"
+#include "supervisor/daemon/os/supervisord.hpp"
 #include "supervisor/daemon/runtime/address_finder.hpp"
 #include "supervisor/daemon/runtime/entry_finder.hpp"
 #include "supervisor/daemon/runtime/node.hpp"

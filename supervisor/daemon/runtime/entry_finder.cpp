@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "supervisor/daemon/platform/interfaces.hpp"
+#include "supervisor/daemon/os/interfaces.hpp"
 
 namespace fluxpg::runtime {
 

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/search.hpp"
-#include "supervisor/daemon/vitals/host_checks.hpp"
+#include "supervisor/daemon/health/host_checks.hpp"
 
 namespace fluxpg::runtime {
 

@@ -9,9 +9,9 @@
 #include "base/version.hpp"
 #include "gossip/wire/codec.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
-#include "supervisor/daemon/platform/disk.hpp"
-#include "supervisor/daemon/platform/state_file.hpp"
-#include "supervisor/daemon/processes/patroni_answer.hpp"
+#include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/os/state_file.hpp"
+#include "supervisor/daemon/postgres/patroni_answer.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
 

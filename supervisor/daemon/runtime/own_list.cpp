@@ -8,8 +8,8 @@
 #include "base/search.hpp"
 #include "discovery/node_list.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
-#include "supervisor/daemon/platform/files.hpp"
-#include "supervisor/daemon/platform/interfaces.hpp"
+#include "supervisor/daemon/os/files.hpp"
+#include "supervisor/daemon/os/interfaces.hpp"
 
 namespace fluxpg::runtime {
 

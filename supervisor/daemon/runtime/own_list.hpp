@@ -9,8 +9,8 @@
 
 #include "discovery/own_entry.hpp"
 #include "gossip/net/transport.hpp"
-#include "supervisor/daemon/platform/context.hpp"
-#include "supervisor/daemon/vitals/errand.hpp"
+#include "supervisor/daemon/os/context.hpp"
+#include "supervisor/daemon/os/errand.hpp"
 
 namespace fluxpg::runtime {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "supervisor/daemon/platform/context.hpp"
-#include "supervisor/daemon/processes/node_files.hpp"
+#include "supervisor/daemon/os/context.hpp"
+#include "supervisor/daemon/os/node_files.hpp"
 
 namespace fluxpg::runtime {
 

@@ -2,17 +2,6 @@
 
 #include <utility>
 
-#include "supervisor/daemon/alerts/alerts_service.hpp"
-#include "supervisor/daemon/capture/capture.hpp"
-#include "supervisor/daemon/creation/creation.hpp"
-#include "supervisor/daemon/diagnosis/diagnosis.hpp"
-#include "supervisor/daemon/events/events_service.hpp"
-#include "supervisor/daemon/logs/logs_service.hpp"
-#include "supervisor/daemon/metrics/metrics_service.hpp"
-#include "supervisor/daemon/routing/routing.hpp"
-#include "supervisor/daemon/variables/variables_service.hpp"
-#include "supervisor/daemon/vitals/vitals_service.hpp"
-
 namespace fluxpg::runtime {
 
 Services::Services(const Context& context, ProcessControl& control, const Self& self, Host host)

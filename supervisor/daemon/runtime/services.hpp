@@ -5,7 +5,7 @@
 #include <memory>
 #include <vector>
 
-#include "supervisor/daemon/service/service.hpp"
+#include "supervisor/daemon/os/service.hpp"
 
 namespace fluxpg::runtime {
 

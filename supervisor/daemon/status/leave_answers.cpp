@@ -1,6 +1,6 @@
 #include "supervisor/daemon/status/leave_answers.hpp"
 
-#include "supervisor/daemon/report/report.hpp"
+#include "supervisor/daemon/status/report/report.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 
 namespace fluxpg::runtime {

@@ -3,8 +3,8 @@
 #include <nlohmann/json.hpp>
 
 #include "base/endpoint.hpp"
-#include "supervisor/daemon/report/report.hpp"
 #include "supervisor/daemon/status/leave_answers.hpp"
+#include "supervisor/daemon/status/report/report.hpp"
 
 namespace fluxpg::runtime {
 

@@ -11,7 +11,7 @@
 #include <cstring>
 #include <filesystem>
 
-#include "supervisor/daemon/platform/files.hpp"
+#include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::runtime {
 

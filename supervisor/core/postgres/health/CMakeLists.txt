@@ -1,0 +1,2 @@
+fluxpg_module(fluxpg_health cluster_view.cpp diagnosis.cpp room.cpp)
+target_link_libraries(fluxpg_health PUBLIC fluxpg_interface)

@@ -1,0 +1,224 @@
+#include "supervisor/core/postgres/health/cluster_view.hpp"
+
+#include <algorithm>
+
+#include "base/search.hpp"
+#include "supervisor/core/postgres/health/diagnosis.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+using supervisor::MemberRow;
+using supervisor::NodeStatus;
+
+namespace {
+
+constexpr Duration kOverdue = seconds(3);
+constexpr std::size_t kMaxPositions = 1024;
+constexpr std::uint64_t kWalPage = 8192;
+constexpr std::uint64_t kCaughtUp = 16 << 20;  // bytes; a standby that lags more has not used its room yet
+
+std::string in_mb(std::uint64_t count) { return std::to_string(count) + " MB"; }
+
+std::string name_in(const NodeStatus& status, const NodeId& node) {
+  const MemberRow* row = find_where(status.members, [&node](const MemberRow& member) { return member.node == node; });
+  return row == nullptr ? short_text(node) : row->name;
+}
+
+void put_first(NodeStatus& status, const std::string& problem) {
+  const bool is_consequence = status.health == supervisor::Health::kMajorityLost;
+  status.problems.insert(is_consequence ? status.problems.end() : status.problems.begin(), problem);
+}
+
+// PostgreSQL flushes whole pages of an open transaction. A standby cannot replay the record that such a page cuts in two.
+std::uint64_t replayable_end(const Report& standby) {
+  const bool cut = standby.received % kWalPage == 0 && standby.received - standby.replayed < 4 * kWalPage;
+  return cut ? standby.received : standby.replayed;
+}
+
+void describe_override(const std::string& name, const Report& report, NodeStatus& status) {
+  if (report.primary && report.overridden == "synchronous_standby_names") {
+    // Patroni's keys then make the standbys look guilty.
+    std::erase_if(status.problems, [](const std::string& problem) {
+      return problem.find("does not confirm commits") != std::string::npos || problem.starts_with("commits ");
+    });
+    const bool intended = status.commits == supervisor::Commits::kAsynchronous || status.commits == supervisor::Commits::kSingleNode;
+    if (report.alone && !intended) status.commits = supervisor::Commits::kOneDisk;
+  }
+  put_first(status, "ALTER SYSTEM has set " + report.overridden + " on " + name +
+                        ", which overrides Patroni and endangers failovers. Run there: ALTER SYSTEM RESET " + report.overridden +
+                        "; SELECT pg_reload_conf()");
+}
+
+void describe_member(const std::string& name, const Report& report, const Report* primary, NodeStatus& status) {
+  if (!report.overridden.empty()) describe_override(name, report, status);
+  if (&report != primary && !report.fault.empty() && !report.down) status.problems.push_back(name + " does not work: " + report.fault);
+  if (!report.stopped.empty()) status.problems.push_back("a signal or a debugger has stopped the " + report.stopped + " on " + name);
+  if (report.lacks_mb != 0) status.problems.push_back("the disk of " + name + " is full: free " + in_mb(report.lacks_mb) + " there");
+  if (report.work.empty()) return;
+  const std::uint64_t total = report.total_mb == 0 && primary != nullptr ? primary->total_mb : report.total_mb;
+  std::string what = name + " " + report.work;
+  if (report.done_mb != 0) what += ": " + in_mb(report.done_mb);
+  if (report.done_mb != 0 && report.done_mb <= total)
+    what += " of " + in_mb(total) + ", " + std::to_string(100 * report.done_mb / total) + " %";
+  status.doing.push_back({what, ""});
+}
+
+}  // namespace
+
+void ClusterView::take(const NodeId& node, TimePoint heard, const Report& report) {
+  Heard& known = heard_[node];
+  if (heard > known.at) doubts_.erase(node);
+  known = {report, heard, report.received == known.report.received ? known.received_at : heard};
+  if (node != primary()) return;
+  flushed_.erase(flushed_.upper_bound(report.received), flushed_.end());  // of an earlier primary
+  flushed_.try_emplace(report.received, heard);
+  if (flushed_.size() <= kMaxPositions) return;
+  // Thins out the older half, so that a long lag gets less exact, and a short one does not.
+  auto position = flushed_.begin();
+  for (std::size_t i = 0; i < kMaxPositions / 4; ++i) position = flushed_.erase(std::next(position));
+}
+
+void ClusterView::take(const NodeId& node, TimePoint now, const SecondOpinion& opinion) {
+  const bool of_disk = !opinion.disk.empty() && opinion.disk_ms >= opinion.postmaster_ms;
+  if (!opinion.primary || (!of_disk && opinion.postmaster_ms == 0)) {
+    doubts_.erase(node);
+    return;
+  }
+  TimePoint since = now - milliseconds(of_disk ? opinion.disk_ms : opinion.postmaster_ms);
+  // The fault may be one that the daemon reported before it fell silent, or that Patroni has reported since.
+  if (const auto last = heard_.find(node); last != heard_.end() && last->second.report.ailing_ms != 0)
+    since = std::min(since, last->second.at - milliseconds(last->second.report.ailing_ms));
+  if (const auto last = doubts_.find(node); last != doubts_.end() && since < last->second.at) since = std::min(since, last->second.since);
+  // A primary sends only WAL that its disk has taken.
+  for (const auto& [other, heard] : heard_) {
+    if (of_disk && other != node && heard.report.streams) since = std::max(since, heard.received_at);
+  }
+  doubts_[node] = {of_disk ? "its disk " + opinion.disk : "PostgreSQL does not answer a new session", since, now};
+}
+
+void ClusterView::advance(TimePoint now) {
+  now_ = now;
+  const auto is_old = [now](const auto& entry) { return now - entry.second.at > kFresh; };
+  std::erase_if(heard_, is_old);
+  std::erase_if(doubts_, is_old);
+}
+
+NodeId ClusterView::primary() const {
+  NodeId newest;
+  const Report* best = nullptr;
+  const auto rank = [](const Report& report) { return std::pair(report.timeline, report.answers); };
+  for (const auto& [node, heard] : heard_) {
+    if (heard.report.primary && (best == nullptr || rank(heard.report) > rank(*best))) newest = node, best = &heard.report;
+  }
+  return newest;
+}
+
+const Report* ClusterView::report_of(const NodeId& node) const {
+  const auto found = heard_.find(node);
+  return found == heard_.end() ? nullptr : &found->second.report;
+}
+
+bool ClusterView::needs_opinion(const MemberRow& member) const {
+  const auto leader = heard_.find(primary());
+  if (leader != heard_.end() && now_ - leader->second.at > kOverdue) return member.node == leader->first;
+  if (leader != heard_.end() && leader->second.report.fit) return false;
+  return member.node && !heard_.contains(member.node) && (member.gossip != gossip::State::kAlive || doubts_.contains(member.node));
+}
+
+supervisor::PrimarySick ClusterView::verdict(const NodeId& self, Duration patience) const {
+  // If no other node works either, the cause is a shared one.
+  const auto has_heir = [this](const NodeId& node) {
+    return std::ranges::any_of(heard_, [&node](const auto& other) { return other.first != node && other.second.report.fit; });
+  };
+  for (const NodeId& node : {self, primary()}) {
+    const Report* report = report_of(node);
+    if (report != nullptr && !report->sick.empty() && has_heir(node)) return {node, report->sick};
+  }
+  for (const auto& [node, doubt] : doubts_) {
+    if (doubt.at - doubt.since >= patience && has_heir(node)) return {node, doubt.why};
+  }
+  return {};
+}
+
+bool ClusterView::too_many_are_full() const {
+  const auto full = std::ranges::count_if(heard_, [](const auto& entry) { return entry.second.report.lacks_mb != 0; });
+  return full != 0 && 2 * full >= std::ssize(heard_);
+}
+
+NodeId ClusterView::roomiest_standby() const {
+  NodeId best;
+  std::uint64_t most = 0;
+  for (const auto& [node, heard] : heard_) {
+    const Report& report = heard.report;
+    const bool able = report.roomy && report.fit && report.streams && vitals_of(heard).lag_bytes.value_or(kCaughtUp) < kCaughtUp;
+    if (able && report.free_mb > most) best = node, most = report.free_mb;
+  }
+  return best;
+}
+
+supervisor::Vitals ClusterView::vitals_of(const Heard& heard) const {
+  const Report& report = heard.report;
+  const Report* leader = report_of(primary());
+  supervisor::Vitals out;
+  out.answers = report.answers;
+  out.primary = &report == leader;
+  out.commits = out.primary && report.commits();
+  out.streams = report.streams;
+  out.received_lsn = report.received;
+  out.replayed_lsn = report.replayed;
+  out.free_bytes = report.free_mb << 20;
+  out.disk_full = report.lacks_mb != 0;
+  if (report.primary || report.replayed == 0 || leader == nullptr) return out;
+  const std::uint64_t end = std::min(replayable_end(report), leader->received);
+  const auto missing = flushed_.upper_bound(end);
+  out.lag_bytes = leader->received - end;
+  out.lag_seconds = missing == flushed_.end() ? 0 : std::max(0.0, to_seconds(heard.at - missing->second));
+  return out;
+}
+
+void ClusterView::describe(NodeStatus& status) const {
+  for (MemberRow& member : status.members) {
+    const auto heard = heard_.find(member.node);
+    if (heard == heard_.end()) continue;
+    member.vitals = vitals_of(heard->second);
+    describe_member(member.name, heard->second.report, report_of(primary()), status);
+  }
+  describe_writes(status);
+}
+
+void ClusterView::describe_writes(NodeStatus& status) const {
+  const Report* leader = report_of(primary());
+  if (leader == nullptr) return describe_silent_primary(status);
+  status.writable = leader->commits();
+  const std::string name = name_in(status, primary());
+  if (leader->refuses && leader->fit) {
+    put_first(status, "the primary " + name +
+                          " refuses writes, because a disk is full. Reads work. Make room with BEGIN READ WRITE; DROP TABLE ...; COMMIT "
+                          "or with TRUNCATE in its place. Writes then return by themselves");
+  } else if (!leader->sick.empty()) {
+    put_first(status, "the primary " + name + " is sick: " + leader->sick);
+  } else if (!leader->commits()) {
+    put_first(status, "a new session cannot commit on the primary " + name + ": " + leader->fault);
+  } else if (leader->alone && status.commits == supervisor::Commits::kUnknown && status.members.size() > 1 && status.problems.empty()) {
+    put_first(status, "no standby confirms the commits of the primary " + name + " yet");  // Patroni's keys are read later
+  }
+}
+
+void ClusterView::describe_silent_primary(NodeStatus& status) const {
+  for (const auto& [node, doubt] : doubts_) {
+    if (doubt.at - doubt.since < kTooLong) continue;
+    status.writable = false;
+    return put_first(status, "a new session cannot commit on the primary " + name_in(status, node) + ": " + doubt.why);
+  }
+  const bool announced = std::ranges::any_of(
+      status.members, [](const MemberRow& member) { return member.postgres == supervisor::PostgresRole::kPrimary && !member.vitals; });
+  const auto* witness =
+      find_where(heard_, [&status](const auto& entry) { return entry.first != status.self && entry.second.report.hears_primary; });
+  const bool followed = std::ranges::any_of(heard_, [](const auto& entry) { return entry.second.report.streams; });
+  if (announced && witness != nullptr) status.writable = witness->second.report.primary_commits;
+  if (!announced && !followed) status.writable = false;
+  // A primary of an older release reports to no node. Patroni's keys then decide alone.
+  if (!status.writable.value_or(announced) && status.problems.empty()) put_first(status, "no primary reports that it can commit");
+}
+
+}  // namespace fluxpg::runtime::vitals

@@ -1,0 +1,57 @@
+// Combines the reports of all nodes: can the cluster commit, how far behind is each standby, and is the primary sick? No I/O.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <vector>
+
+#include "supervisor/core/interface/input.hpp"
+#include "supervisor/core/interface/status.hpp"
+#include "supervisor/core/postgres/health/report.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+constexpr Duration kFresh = seconds(6);  // an older report says nothing; it is repeated every 2 s
+
+class ClusterView {
+ public:
+  void take(const NodeId& node, TimePoint heard, const Report& report);
+  void take(const NodeId& node, TimePoint now, const SecondOpinion& opinion);
+  // The functions below speak of this moment.
+  void advance(TimePoint now);
+
+  // The primary with the newest timeline; zero: none reports.
+  NodeId primary() const;
+  const Report* report_of(const NodeId& node) const;
+  // True if this member's daemon is silent, and its PostgreSQL may be the primary.
+  bool needs_opinion(const supervisor::MemberRow& member) const;
+  supervisor::PrimarySick verdict(const NodeId& self, Duration patience) const;
+  // True if the nodes with room are no majority. Further writes would end the others' PostgreSQL and etcd.
+  bool too_many_are_full() const;
+  // The standby to which a full primary should hand over; zero: none.
+  NodeId roomiest_standby() const;
+  void describe(supervisor::NodeStatus& status) const;
+
+ private:
+  struct Heard {
+    Report report;
+    TimePoint at;
+    TimePoint received_at;  // when its WAL last grew
+  };
+  struct Doubt {
+    std::string why;
+    TimePoint since;
+    TimePoint at;
+  };
+
+  supervisor::Vitals vitals_of(const Heard& heard) const;
+  void describe_writes(supervisor::NodeStatus& status) const;
+  void describe_silent_primary(supervisor::NodeStatus& status) const;
+
+  TimePoint now_;
+  std::map<NodeId, Heard> heard_;  // only fresh ones
+  std::map<NodeId, Doubt> doubts_;
+  std::map<std::uint64_t, TimePoint> flushed_;  // when the primary first reported each position
+};
+
+}  // namespace fluxpg::runtime::vitals

@@ -1,0 +1,68 @@
+// Decides from a node's own findings whether it can commit, and whether it is sick or only busy. No I/O.
+#pragma once
+
+#include <algorithm>
+#include <map>
+#include <string>
+
+#include "supervisor/core/postgres/health/sample.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+// A wait becomes a fault after this time. With the periods of the checks, every node knows of it within 10 s.
+constexpr Duration kTooLong = seconds(5);
+// A fault that may be honest work, such as a slow disk or a crash recovery, gets so many times the patience.
+constexpr int kLongPatience = 6;
+
+// For how long a condition has held without a break.
+class Spell {
+ public:
+  void set(bool holds, TimePoint now) { since_ = holds ? std::min(since_, now) : kNever; }
+  bool holds() const { return since_ != kNever; }
+  Duration length(TimePoint now) const { return holds() ? now - since_ : Duration{}; }
+
+ private:
+  TimePoint since_ = kNever;
+};
+
+// What PostgreSQL last answered to a new session.
+enum class Login : std::uint8_t { kAccepted, kCrowded, kDown, kDamaged, kDenied };
+Login login_from(const std::string& sql_state);
+
+struct Findings {
+  bool primary = false;  // stays while PostgreSQL is down
+  Sample sample;
+  TimePoint sampled_at;
+  std::map<int, TimePoint> replied_at;  // by WAL sender
+  Spell wal_stalls, unconfirmed, crowded;
+  TimePoint flushed_at;
+
+  Login login = Login::kDown;
+  std::string login_error = "it was not asked yet";
+  Spell login_waits, login_fails;
+  bool postmaster_answers = false;  // while the login waits
+  Spell proxy_is_silent;
+
+  Spell disk_waits;  // from the start of the first check that has not succeeded
+  std::string disk_error;
+  TimePoint device_wrote_at;
+
+  std::map<int, std::string> stopped;  // kinds of PostgreSQL's processes that a signal or a debugger holds, by process id
+  Spell upkeep_is_stopped;             // the checkpointer or the WAL writer
+  TimePoint awake_since;               // the daemon has not been held up since
+
+  void take(TimePoint now, Sample next);
+  // True if commits need a standby, and none has replied lately.
+  bool hears_no_standby() const;
+};
+
+struct Diagnosis {
+  bool answers = false;
+  bool fit = false;   // PostgreSQL and the disk work
+  std::string fault;  // why a new session cannot commit, or a standby cannot work; empty: it can
+  std::string sick;   // why this primary should be replaced; empty: it should not
+  Duration ailing{};  // the age of a fault that will make it sick
+};
+Diagnosis diagnose(const Findings& findings, TimePoint now, Duration patience);
+
+}  // namespace fluxpg::runtime::vitals

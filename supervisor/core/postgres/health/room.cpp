@@ -1,0 +1,60 @@
+#include "supervisor/core/postgres/health/room.hpp"
+
+#include <algorithm>
+
+namespace fluxpg::runtime::vitals {
+
+namespace {
+
+constexpr std::uint64_t kExhausted = 20 * kMb;  // the next WAL segment hardly fits
+constexpr std::uint64_t kFastestWriterPerMs = kMb / 2;
+
+// What would be free without any reserve.
+std::uint64_t unused(const Space& space) { return space.free + space.reserve; }
+std::uint64_t kept_unused(const Space& space) { return full_mark(space.size) + whole_reserve(space.size); }
+
+}  // namespace
+
+std::uint64_t full_mark(std::uint64_t size) { return std::min(size / 6, std::clamp(size / 20, 96 * kMb, 1024 * kMb)); }
+std::uint64_t whole_reserve(std::uint64_t size) { return std::min({size / 8, size / 16 + 32 * kMb, 256 * kMb}) / kMb * kMb; }
+
+std::uint64_t wanted_reserve(const Space& space, bool postgres_is_up) {
+  const std::uint64_t whole = whole_reserve(space.size);
+  if (!postgres_is_up) return space.free < kExhausted ? 0 : space.reserve;
+  if (unused(space) >= kept_unused(space)) return whole;
+  if (space.free < kExhausted) return std::min(space.reserve, whole / 2);
+  return unused(space) >= whole / 2 + kExhausted + kMb ? std::max(space.reserve, whole / 2) : space.reserve;
+}
+
+std::uint64_t wanted_etcd_reserve(const Space& space, bool etcd_runs) {
+  constexpr std::uint64_t kLogFile = 64 * kMb;  // etcd allocates each at once
+  const std::uint64_t whole = std::min(space.size / 32, kLogFile + 16 * kMb) / kMb * kMb;
+  if (!etcd_runs) return space.free < kLogFile ? 0 : space.reserve;
+  return unused(space) >= whole + kept_unused(space) ? whole : space.reserve;
+}
+
+std::uint64_t lacking(const Space& space, bool was_full) {
+  const std::uint64_t enough = kept_unused(space) + full_mark(space.size) / 4;
+  return unused(space) < (was_full ? enough : kept_unused(space)) ? enough - unused(space) : 0;
+}
+
+bool is_roomy(const Space& space) { return unused(space) > kept_unused(space) + 2 * full_mark(space.size); }
+
+Duration look_again_after(const Space& space) {
+  if (space.size == 0) return seconds(2);
+  const std::uint64_t distance = unused(space) - std::min(unused(space), kept_unused(space));
+  return milliseconds(std::clamp<std::uint64_t>(distance / kFastestWriterPerMs, 100, 2000));
+}
+
+bool Overdraft::take(const Space& space, bool refuses) {
+  if (!refuses) {
+    *this = {};
+    return false;
+  }
+  floor_ = std::max(floor_, space.free - std::min(full_mark(space.size), space.free) / 4);
+  const bool shrinks = space.free + kMb <= last_free_;
+  if (shrinks || space.free > last_free_) last_free_ = space.free;
+  return shrinks && space.free < floor_;
+}
+
+}  // namespace fluxpg::runtime::vitals

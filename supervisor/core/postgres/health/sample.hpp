@@ -1,0 +1,31 @@
+// One look into PostgreSQL's shared memory. It writes nothing, not even WAL.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+
+#include "base/time.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+struct Sample {
+  std::uint64_t timeline = 0;  // 0: a standby
+  std::uint64_t flushed = 0;
+  std::uint64_t replayed = 0;
+  bool streams = false;
+  bool read_only = false;
+  bool out_of_ids = false;        // PostgreSQL refuses writes to prevent a wraparound
+  bool crowded = false;           // only reserved sessions are free
+  bool waits_for_wal = false;     // a process waits to write WAL
+  std::string unconfirmed;        // one of the transactions that wait for standbys
+  std::size_t needed = 0;         // so many standbys must confirm a commit
+  Duration sender_timeout{};      // 0: none
+  Duration replies_every{};       // of an idle standby; 0: never
+  std::uint64_t clone_bytes = 0;  // size of a running base backup
+  std::size_t late_standbys = 0;  // those that confirm WAL only after 5 s
+  // The time of the last reply, on the standby's clock, by the process id of each WAL sender that can confirm commits.
+  std::map<int, std::string> replies;
+};
+
+}  // namespace fluxpg::runtime::vitals

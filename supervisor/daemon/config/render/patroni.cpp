@@ -1,0 +1,191 @@
+#include "supervisor/daemon/config/render/patroni.hpp"
+
+#include <yaml-cpp/yaml.h>
+
+#include "supervisor/core/record/patroni_config.hpp"
+#include "supervisor/daemon/config/render/postgresql.hpp"
+#include "supervisor/daemon/config/render/yaml.hpp"
+
+namespace fluxpg::render {
+namespace {
+
+class Map {
+ public:
+  Map(YAML::Emitter& out, const char* key) : out_(out) { out_ << YAML::Key << key << YAML::Value << YAML::BeginMap; }
+  ~Map() { out_ << YAML::EndMap; }
+  Map(const Map&) = delete;
+  Map& operator=(const Map&) = delete;
+
+ private:
+  YAML::Emitter& out_;
+};
+
+template <class T>
+void plain(YAML::Emitter& out, const char* key, T value) {
+  out << YAML::Key << key << YAML::Value << value;
+}
+
+void list(YAML::Emitter& out, const char* key, const std::vector<std::string>& values) {
+  out << YAML::Key << key << YAML::Value << YAML::BeginSeq;
+  for (const std::string& value : values) out << YAML::DoubleQuoted << value;
+  out << YAML::EndSeq;
+}
+
+std::string at(const std::string& address, std::uint16_t port) { return to_text(Endpoint{address, port}); }
+
+// Patroni's REST API is behind HAProxy (docker/image/node.cfg), which has the same port on the other addresses. Patroni needs a
+// certificate, because otherwise it tells its peers to use plain HTTP.
+void rest_api(YAML::Emitter& out, const PatroniInputs& in) {
+  {
+    const Map section(out, "restapi");
+    text(out, "listen", at("127.0.0.2", in.patroni_port));
+    text(out, "connect_address", at(in.address, in.host_patroni_port));
+    text(out, "certfile", in.postgres_certificate);
+    text(out, "keyfile", in.postgres_key);
+    const Map authentication(out, "authentication");
+    text(out, "username", "postgres");
+    text(out, "password", in.superuser_password);
+  }
+  const Map section(out, "ctl");  // how Patroni and patronictl ask other nodes
+  text(out, "cacert", in.postgres_ca);
+  text(out, "certfile", in.postgres_certificate);
+  text(out, "keyfile", in.postgres_key);
+}
+
+void etcd(YAML::Emitter& out, const PatroniInputs& in) {
+  const Map section(out, "etcd3");
+  std::vector<std::string> hosts;
+  for (const Endpoint& host : in.etcd_hosts) hosts.push_back(to_text(host));
+  list(out, "hosts", hosts);
+  text(out, "protocol", "https");
+  text(out, "cacert", in.tls.ca);
+  text(out, "cert", in.tls.client_certificate);
+  text(out, "key", in.tls.client_key);
+}
+
+// Patroni reads this section only when it creates the cluster. Later the values are in etcd, where `patronictl edit-config` changes them.
+// The remover keeps some of them up to date (supervisor/core/record/patroni_config.hpp).
+void bootstrap(YAML::Emitter& out, const PatroniInputs& in) {
+  const Map section(out, "bootstrap");
+  {
+    const Map dcs(out, "dcs");
+    // Without a fast failover, a dead primary is replaced when its leader key expires. Patroni's defaults (30, 10
+    // and 10) would make that 10 s longer.
+    // `ttl` must be at least loop_wait + 2 × retry_timeout.
+    plain(out, "ttl", 20);
+    plain(out, "loop_wait", 5);
+    plain(out, "retry_timeout", 5);
+    if (in.quorum_commit) text(out, "synchronous_mode", "quorum");
+    if (in.strict_commit) plain(out, "synchronous_mode_strict", true);
+    plain(out, "maximum_lag_on_failover", record::maximum_lag_on_failover(in.quorum_commit));
+    const Map postgresql(out, "postgresql");
+    plain(out, "use_pg_rewind", true);
+    plain(out, "use_slots", true);
+    const Map parameters(out, "parameters");
+    text(out, "wal_level", "replica");
+    text(out, "hot_standby", "on");
+    text(out, "wal_log_hints", "on");
+    // A client occupies a connection even before it has proved its password. HAProxy keeps some of them free (docker/image/node.cfg).
+    text(out, "max_connections", std::to_string(kMaxConnections));
+    text(out, "max_wal_senders", std::to_string(kMaxConnections));
+    for (const auto& [name, value] : in.parameters) text(out, name.c_str(), value);
+  }
+  out << YAML::Key << "initdb" << YAML::Value << YAML::BeginSeq;
+  out << YAML::BeginMap;
+  text(out, "encoding", "UTF8");
+  out << YAML::EndMap << YAML::BeginMap;
+  text(out, "locale", "C.UTF-8");
+  out << YAML::EndMap << "data-checksums" << YAML::EndSeq;
+}
+
+// With these settings, a login at a fake server fails before that server gets anything that depends on the password.
+void account(YAML::Emitter& out, const char* key, const char* user, const std::string& password, const PatroniInputs& in,
+             const char* channel_binding) {
+  const Map section(out, key);
+  text(out, "username", user);
+  text(out, "password", password);
+  text(out, "sslmode", "verify-ca");
+  text(out, "sslrootcert", in.postgres_ca);
+  text(out, "channel_binding", channel_binding);
+  // Saves a round trip when a standby turns to a new primary.
+  if (std::string(key) == "replication" && in.pg_major >= "17") text(out, "sslnegotiation", "direct");
+}
+
+// Who may log in:
+// - Over the socket, root and postgres of this container are the superuser without a password, because the kernel proves who they are.
+//   `docker exec CONTAINER psql -U postgres` uses this.
+// - HAProxy is the role fluxpg_pool there, with which the pools look up passwords.
+// - All other logins need a password, also for replication.
+// - HAProxy connects from 127.0.0.3 and .4 for clients that are neither nodes nor in a trusted network. They cannot be the superuser.
+void access(YAML::Emitter& out, const PatroniInputs& in) {
+  list(out, "pg_hba",
+       {"local all postgres peer map=fluxpg", "local postgres fluxpg_pool peer map=fluxpg", "local all fluxpg_pool reject",
+        "local all all scram-sha-256", "local replication postgres peer map=fluxpg", "local replication all scram-sha-256",
+        "host all fluxpg_pool all reject", "host all postgres 127.0.0.3/32 reject", "host all postgres 127.0.0.4/32 reject",
+        "host replication replicator all scram-sha-256", "host all all all scram-sha-256"});
+  std::vector<std::string> users = {"fluxpg root postgres", "fluxpg postgres postgres", "fluxpg haproxy fluxpg_pool"};
+  if (in.pg_major >= "16") users.push_back(std::string("include_if_exists ") + kOlderPoolsFile);
+  list(out, "pg_ident", users);
+}
+
+void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
+  const Map section(out, "postgresql");
+  text(out, "listen", at("127.0.0.1", in.postgres_port));  // HAProxy listens on the other addresses
+  text(out, "connect_address", at(in.postgres_host, in.host_postgres_port));
+  text(out, "data_dir", in.data_dir);
+  text(out, "bin_dir", "/usr/lib/postgresql/" + in.pg_major + "/bin");
+  if (!in.creation.empty()) {
+    const Map programs(out, "bin_name");
+    text(out, "initdb", "/usr/local/bin/make-database");
+  }
+  text(out, "pgpass", "/var/lib/postgresql/.pgpass_patroni");
+  plain(out, "use_unix_socket", true);
+  plain(out, "remove_data_directory_on_rewind_failure", true);  // copies the database again; otherwise the node would stay down
+  text(out, "custom_conf", in.postgresql_conf);
+  {
+    const Map basebackup(out, "basebackup");
+    text(out, "checkpoint", "fast");  // otherwise a new replica waits for half a minute before it copies anything
+  }
+  {
+    const Map authentication(out, "authentication");
+    account(out, "superuser", "postgres", in.superuser_password, in, "prefer");  // it also logs in over the socket, without TLS
+    account(out, "replication", "replicator", in.replication_password, in, "require");
+    // pg_rewind's role can read any file of the database, like the replication role. So it has the same password.
+    account(out, "rewind", "rewind", in.replication_password, in, "require");
+  }
+  {
+    const Map parameters(out, "parameters");
+    text(out, "unix_socket_directories", "/var/run/postgresql");
+    text(out, "password_encryption", "scram-sha-256");
+    text(out, "ssl", "on");
+    text(out, "ssl_cert_file", in.postgres_certificate);
+    text(out, "ssl_key_file", in.postgres_key);
+  }
+  access(out, in);
+}
+
+}  // namespace
+
+std::string patroni_yml(const PatroniInputs& in) {
+  YAML::Emitter out;
+  out << YAML::BeginMap;
+  text(out, "scope", in.app);
+  text(out, "namespace", "/service/");
+  text(out, "name", in.name);
+  rest_api(out, in);
+  etcd(out, in);
+  bootstrap(out, in);
+  postgresql(out, in);
+  if (!in.creation.empty()) {
+    const Map section(out, "fluxpg");
+    for (const auto& [name, value] : in.creation) text(out, name.c_str(), value);
+  }
+  {
+    const Map watchdog(out, "watchdog");
+    text(out, "mode", "off");
+  }
+  out << YAML::EndMap;
+  return std::string(out.c_str()) + "\n";
+}
+
+}  // namespace fluxpg::render

@@ -1,0 +1,41 @@
+// Writes Patroni's configuration file, for Patroni 3 and 4. It has passwords, so it needs mode 0600 and the owner postgres.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "base/endpoint.hpp"
+#include "supervisor/daemon/config/render/etcd.hpp"
+
+namespace fluxpg::render {
+
+struct PatroniInputs {
+  std::string app;                     // Patroni's scope
+  std::string name;                    // node name
+  std::string address;                 // IPv4 address at which peers reach this node
+  std::string postgres_host;           // at which other nodes reach PostgreSQL: `address` or a name
+  std::uint16_t postgres_port = 5432;  // in the container
+  std::uint16_t patroni_port = 8008;
+  std::uint16_t host_postgres_port = 5432;  // the host's port that leads to postgres_port
+  std::uint16_t host_patroni_port = 8008;
+  std::vector<Endpoint> etcd_hosts;  // host names; this node's etcd is first
+  TlsFiles tls;                      // only the CA and the client's pair are used
+  std::string postgres_ca;           // path; this CA signed the certificates of all nodes
+  std::string postgres_certificate;  // PostgreSQL and Patroni show it to every client
+  std::string postgres_key;
+  std::string superuser_password;
+  std::string replication_password;
+  std::string pg_major = "17";
+  bool quorum_commit = true;
+  bool strict_commit = false;
+  std::string postgresql_conf;                         // path of the file with PostgreSQL's settings for this machine
+  std::map<std::string, std::string> parameters = {};  // PostgreSQL's settings in a new cluster
+  std::string data_dir = "/var/lib/postgresql/data";
+  std::map<std::string, std::string> creation = {};  // for docker/image/make-database; empty: plain initdb is enough
+};
+
+std::string patroni_yml(const PatroniInputs& inputs);
+
+}  // namespace fluxpg::render

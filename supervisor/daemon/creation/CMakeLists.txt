@@ -1,2 +1,0 @@
-fluxpg_module(fluxpg_creation creation.cpp)
-target_link_libraries(fluxpg_creation PUBLIC fluxpg_service PRIVATE nlohmann_json::nlohmann_json)

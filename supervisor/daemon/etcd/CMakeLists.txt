@@ -1,0 +1,2 @@
+fluxpg_module(fluxpg_etcd_process damaged_files.cpp etcd_process.cpp etcd_restore.cpp)
+target_link_libraries(fluxpg_etcd_process PUBLIC fluxpg_os PRIVATE nlohmann_json::nlohmann_json)

@@ -1,0 +1,92 @@
+#include "supervisor/daemon/etcd/damaged_files.hpp"
+
+#include <filesystem>
+#include <sstream>
+
+#include "gossip/net/keys.hpp"
+#include "supervisor/core/interface/damage.hpp"
+#include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/os/state_file.hpp"
+
+namespace fluxpg::runtime {
+
+namespace {
+
+bool is_absent(const std::string& path) {
+  std::error_code error;
+  return !std::filesystem::exists(path, error) && !error;
+}
+
+std::string repairs_file(const Settings& settings, Repaired part) {
+  return settings.data_dir + (part == Repaired::kMembership ? "/membership-repairs" : "/database-repairs");
+}
+
+}  // namespace
+
+std::string damage_of_own_files(const Settings& settings) {
+  const std::string state_path = settings.data_dir + "/state.json";
+  const std::string key_path = settings.data_dir + "/identity.key";
+  const auto state = load_state(state_path, settings.app);
+  if (!state) {
+    const auto text = read_file(state_path);
+    const std::string damage = text ? state_damage(*text, settings.app) : "";
+    return damage.empty() ? "" : state_path + " " + damage;
+  }
+  if (is_absent(key_path)) return state->member() || has_etcd_data(settings.etcd_data_dir).value_or(false) ? key_path + " is missing" : "";
+  if (!read_file(key_path)) return "";
+  const auto identity = net::load_or_create_identity(key_path);
+  if (!identity) return key_path + " does not contain a key";
+  // Any 64 digits are a key, so a changed digit shows only here.
+  for (const supervisor::KnownVoter& voter : state->voters()) {
+    if (voter.member == state->member() && voter.node && voter.node != (*identity)->id()) return key_path + " is not this member's key";
+  }
+  return "";
+}
+
+Expected<std::unique_ptr<Signing>, std::string> temporary_identity(const Settings& settings) {
+  const std::string path = settings.status_socket + ".key";
+  auto identity = net::load_or_create_identity(path);
+  std::error_code ignored;
+  std::filesystem::remove(path, ignored);
+  return identity;
+}
+
+Done set_membership_aside(const Settings& settings, const std::string& suffix) {
+  const std::string state_path = settings.data_dir + "/state.json";
+  supervisor::NodeState next;
+  next.app = settings.app;
+  if (const auto old = load_state(state_path, settings.app)) {
+    next.life = supervisor::life::Unattached{old->cluster()};
+    next.peers = old->peers;
+    next.clones_postgres = old->clones_postgres;
+    if (old->left()) next.leave = old->leave;
+  }
+  for (const std::string& path : {settings.etcd_data_dir, settings.data_dir + "/identity.key"}) {
+    if (is_absent(path)) continue;
+    if (auto renamed = rename_durably(path, path + suffix); !renamed) return renamed;
+  }
+  if (const auto text = read_file(state_path)) {
+    if (auto kept = write_atomically(state_path + suffix, *text, 0600); !kept) return kept;
+  }
+  return save_state(state_path, next);
+}
+
+// Each line is a unix time in seconds. Damage to this file only shortens a wait.
+std::vector<WallPoint> read_repairs(const Settings& settings, Repaired part) {
+  std::istringstream lines(read_file(repairs_file(settings, part)).value_or(""));
+  std::vector<WallPoint> repairs;
+  for (std::uint32_t at = 0; lines >> at;) repairs.emplace_back(seconds(at));
+  return repairs;
+}
+
+Done note_repair(const Settings& settings, Repaired part, WallPoint now) {
+  std::vector<WallPoint> repairs = read_repairs(settings, part);
+  repairs.push_back(now);
+  std::string text;
+  for (const WallPoint at : repairs) {
+    if (now - at < supervisor::kRepairsCountFor) text += std::to_string(unix_ms(at) / 1000) + "\n";
+  }
+  return write_atomically(repairs_file(settings, part), text, 0600);
+}
+
+}  // namespace fluxpg::runtime

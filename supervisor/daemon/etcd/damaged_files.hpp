@@ -1,0 +1,30 @@
+// Recognises damage to the daemon's own files, sets them aside, and keeps the list of this node's repairs.
+#pragma once
+
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "base/signing.hpp"
+#include "supervisor/daemon/config/config.hpp"
+#include "supervisor/daemon/os/files.hpp"
+
+namespace fluxpg::runtime {
+
+// Where a damaged database is kept, inside its data directory. That is a mount point, so a rename cannot leave it.
+// pg_basebackup, pg_rewind and pgBackRest copy nothing whose name begins with "pgsql_tmp".
+constexpr const char* kOldCopyDirectory = "/pgsql_tmp.set-aside";
+
+// Why this node cannot be the one that it was. Empty if it can, and also if a file is unreadable, newer or of another app.
+std::string damage_of_own_files(const Settings& settings);
+// A key for this process only, with which such a node can ask the others and answer `status`.
+Expected<std::unique_ptr<Signing>, std::string> temporary_identity(const Settings& settings);
+// Appends `suffix` to the names of etcd's data, the key and the state. etcd must be stopped. What a crash in between leaves is damage
+// again.
+Done set_membership_aside(const Settings& settings, const std::string& suffix);
+
+enum class Repaired : std::uint8_t { kMembership, kDatabase };
+std::vector<WallPoint> read_repairs(const Settings& settings, Repaired part);
+Done note_repair(const Settings& settings, Repaired part, WallPoint now);
+
+}  // namespace fluxpg::runtime

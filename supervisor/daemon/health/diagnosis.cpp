@@ -1,0 +1,187 @@
+// Finds out why etcd or PostgreSQL on this node does not work. Every node shows that in `status`, and the agent learns of damage.
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "base/search.hpp"
+#include "supervisor/daemon/etcd/damaged_files.hpp"
+#include "supervisor/daemon/health/data_directory.hpp"
+#include "supervisor/daemon/health/evidence.hpp"
+#include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/os/log_tail.hpp"
+#include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/postgres/patroni_answer.hpp"
+
+namespace fluxpg::runtime {
+
+namespace {
+
+using supervisor::MemberRow;
+using supervisor::NodeStatus;
+
+constexpr const char* kDiagnosisTopic = "diagnosis";
+constexpr Duration kDiagnosisLives = seconds(6);
+constexpr Duration kWorksForGood = seconds(10);  // a standby can open, and then fail at the same record again
+constexpr Duration kEtcdRetries = seconds(45);
+constexpr Duration kPostgresRetries = std::chrono::hours(6);  // each attempt may replay much WAL before it fails
+
+bool postgres_works(const MemberRow& own) {
+  if (own.postgres == supervisor::PostgresRole::kUnknown) return false;
+  return own.postgres == supervisor::PostgresRole::kPrimary || (own.vitals && own.vitals->streams);
+}
+
+// Early enough that neither the clone nor the application runs out of space.
+bool is_short_of_room(const supervisor::Volume& volume) {
+  constexpr std::uint64_t kAmple = std::uint64_t{5} << 30;
+  return volume.free_bytes < volume.bytes / 10 + std::min(volume.bytes / 5, kAmple);
+}
+
+class Diagnosis final : public Service {
+ public:
+  explicit Diagnosis(const Surroundings& surroundings)
+      : context_(surroundings.context),
+        settings_(context_.settings),
+        board_(surroundings.board),
+        own_damage_(damage_of_own_files(settings_)) {
+    etcd_log_.skip(log_of(kEtcdProgram));
+    patroni_log_.skip(log_of(kPatroniProgram));
+    seen_.membership.repairs = read_repairs(settings_, Repaired::kMembership);
+  }
+
+  void look(const NodeStatus& status) override {
+    const MemberRow* own = find_where(status.members, [&status](const MemberRow& row) { return row.node == status.self; });
+    if (own == nullptr) return;
+    const TimePoint now = context_.now().boot;
+    const auto etcd = look_at_etcd(now, *own, status.own_etcd_answers);
+    const auto postgres = look_at_postgres(now, *own);
+    seen_.membership.damage = etcd && etcd->unusable ? quote(etcd->symptom.text) : "";
+    seen_.database.damage = postgres && postgres->unusable ? quote(postgres->symptom.text) : "";
+    seen_.database_starts = !seen_.database_works && (!postgres || postgres->symptom.cause <= Cause::kPatroni);
+    seen_.old_copy_must_go = old_copy_must_go(postgres);
+    context_.feed(seen_);
+    publish(status, etcd, postgres);
+  }
+
+  void describe(NodeStatus& status) const override {
+    for (const Posting& posting : board_.read(kDiagnosisTopic, kDiagnosisLives)) {
+      const MemberRow* row = find_where(status.members, [&posting](const MemberRow& each) { return each.node == posting.node; });
+      if (row != nullptr && row->gossip == gossip::State::kAlive) tell(*row, nlohmann::json::parse(posting.text, nullptr, false), status);
+    }
+  }
+
+ private:
+  // supervisord keeps the logs of all programs beside the daemon's.
+  std::string log_of(const char* program) const {
+    return (std::filesystem::path(settings_.log_file).parent_path() / program).string() + ".out.log";
+  }
+
+  std::string quote(const std::string& text) const {
+    std::vector<std::string> secrets = settings_.secrets;
+    secrets.insert(secrets.end(), {settings_.superuser_password, settings_.replication_password, settings_.user_password});
+    return for_publication(text, std::move(secrets));
+  }
+
+  std::optional<Finding> look_at_etcd(TimePoint now, const MemberRow& own, bool answers) {
+    for (const std::string& line : etcd_log_.read(log_of(kEtcdProgram))) {
+      if (const auto symptom = etcd_symptom(line)) etcd_.note(now, *symptom);
+    }
+    if (answers) return std::nullopt;
+    if (own.role == supervisor::EtcdRole::kVoter && !has_etcd_data(settings_.etcd_data_dir).value_or(true))
+      etcd_.note(now, {Cause::kDamage, "its write-ahead log is missing"});
+    auto finding = etcd_.finding(now);
+    if (finding) seen_.membership.repairs = read_repairs(settings_, Repaired::kMembership);
+    return finding;
+  }
+
+  std::optional<Finding> look_at_postgres(TimePoint now, const MemberRow& own) {
+    seen_.database_works = postgres_works(own);
+    if (seen_.database_works) {
+      if (now - failed_at_ < kWorksForGood) return std::nullopt;
+      postgres_.clear();
+      patroni_log_.skip(log_of(kPatroniProgram));
+      return std::nullopt;
+    }
+    failed_at_ = now;
+    for (const auto& lines :
+         {patroni_log_.read(log_of(kPatroniProgram)), collected_log_.read(collected_log(settings_.postgres_data_dir))}) {
+      for (const std::string& line : lines) {
+        if (const auto symptom = postgres_symptom(line)) postgres_.note(now, *symptom);
+      }
+    }
+    const DataDirectory data = inspect_data_directory(settings_.postgres_data_dir, settings_.postgres_major);
+    if (has_database_ && !data.has_database) postgres_.clear();
+    has_database_ = data.has_database;
+    if (!data.has_database) postgres_.forget_damage();
+    seen_.system_id = data.system_id;
+    seen_.database.repairs = read_repairs(settings_, Repaired::kDatabase);
+    // The files come first, because PostgreSQL takes a damaged control file for one of another version.
+    data.symptom ? files_.note(now, *data.symptom) : files_.clear();
+    return (data.symptom ? files_ : postgres_).finding(now);
+  }
+
+  bool old_copy_must_go(const std::optional<Finding>& postgres) {
+    const auto& repairs = seen_.database.repairs;
+    if (repairs.empty() || repairs.back() == copy_gone_) return false;
+    std::error_code error;
+    if (!std::filesystem::exists(settings_.postgres_data_dir + kOldCopyDirectory, error)) {
+      if (seen_.database_works) copy_gone_ = repairs.back();
+      return false;
+    }
+    if (seen_.database_works && context_.now().wall - repairs.back() > supervisor::kRepairsCountFor) return true;
+    // A clone that fills the disk between two looks frees its room again.
+    if (postgres && postgres->symptom.text.find("No space left") != std::string::npos) return true;
+    const auto volume = volume_of(settings_.postgres_data_dir);
+    return volume && is_short_of_room(*volume);
+  }
+
+  void publish(const NodeStatus& status, const std::optional<Finding>& etcd, const std::optional<Finding>& postgres) {
+    const auto clause = [this](const Symptom& symptom) { return std::string(to_text(symptom.cause)) + ": " + quote(symptom.text); };
+    auto said = nlohmann::json::object();
+    if (!own_damage_.empty()) said["fluxpgd"] = clause({Cause::kDamage, own_damage_});
+    if (etcd) said["etcd"] = clause(etcd->symptom);
+    if (postgres) said["PostgreSQL"] = clause(postgres->symptom);
+    if (said.empty() && !seen_.database_works)
+      said["start"] = has_database_ ? "it starts or catches up" : "it gets its copy of the database";
+    if (const auto* repair = find_where(status.doing, [](const auto& doing) { return doing.what == supervisor::kRepairing; }))
+      said["repair"] = repair->waits_for;
+    board_.post(kDiagnosisTopic, said.empty() ? "" : said.dump());
+  }
+
+  static void tell(const MemberRow& row, const nlohmann::json& said, NodeStatus& status) {
+    const std::string vague = "PostgreSQL on " + row.name + " does not confirm commits yet";
+    const auto is_vague = [&vague](const std::string& problem) { return problem.starts_with(vague); };
+    if (said.contains("PostgreSQL")) std::erase_if(status.problems, is_vague);
+    if (std::string* problem = find_where(status.problems, is_vague); problem != nullptr && said.contains("start"))
+      problem->insert(vague.size(), ": " + text_at(said, "start") + ", and reports no error");
+    const bool self = row.node == status.self;  // the agent tells of its own files and its own repair
+    // The identifier in a damaged control file is not that of another database.
+    if (self && text_at(said, "PostgreSQL").find("pg_control") != std::string::npos)
+      std::erase_if(status.problems,
+                    [](const std::string& problem) { return problem.starts_with("the PostgreSQL data here has the system"); });
+    for (const char* program : {"fluxpgd", "etcd", "PostgreSQL"}) {
+      if (said.contains(program) && !(self && std::string_view(program) == "fluxpgd"))
+        status.problems.push_back(std::string(program) + " on " + row.name + " " + text_at(said, program));
+    }
+    if (said.contains("repair") && !self) status.doing.push_back({"replacing the unusable data of " + row.name, text_at(said, "repair")});
+  }
+
+  const Context& context_;
+  const Settings& settings_;
+  BulletinBoard& board_;
+  std::string own_damage_;
+  LogTail etcd_log_;
+  LogTail patroni_log_;
+  LogTail collected_log_;
+  Evidence etcd_{kEtcdRetries};
+  Evidence postgres_{kPostgresRetries};
+  Evidence files_{kPostgresRetries};
+  supervisor::DataSeen seen_;
+  TimePoint failed_at_{};
+  WallPoint copy_gone_{};  // the old copy of the repair at this time no longer exists
+  bool has_database_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Service> make_diagnosis(const Surroundings& surroundings) { return std::make_unique<Diagnosis>(surroundings); }
+
+}  // namespace fluxpg::runtime

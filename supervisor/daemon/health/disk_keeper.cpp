@@ -1,0 +1,99 @@
+#include "supervisor/daemon/health/disk_keeper.hpp"
+
+#include <signal.h>
+
+#include <filesystem>
+#include <utility>
+
+#include "supervisor/daemon/config/render/postgresql.hpp"
+#include "supervisor/daemon/health/host_checks.hpp"
+#include "supervisor/daemon/health/reserve.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+namespace {
+
+// A session that waits for the standbys writes nothing more.
+constexpr const char* kEndWriters = R"(
+SELECT pg_terminate_backend(pid) FROM pg_stat_get_activity(NULL)
+WHERE backend_type = 'client backend' AND wait_event IS DISTINCT FROM 'SyncRep' AND pid <> pg_backend_pid()
+  AND query !~* '^\s*((begin|start|set)\M[^;]*;\s*)*((drop|truncate|commit)\M[^;]*(;\s*|$))+$'
+  AND (backend_xid IS NOT NULL OR pid::text IN (SELECT substring(name FROM '\d+') FROM pg_ls_tmpdir())))";
+
+// Not ALTER SYSTEM, which needs room and a session, and which clones and backups would inherit. A reload reaches open sessions, too.
+// Both contents have one length, so that the change needs no new block.
+Done switch_writes(const std::string& file, const std::string& data_dir, bool refuse) {
+  const std::string wanted = std::string(refuse ? " " : "#") + "default_transaction_read_only = on\n";
+  if (read_file(file) == wanted) return {};
+  if (auto written = write_in_place(file, wanted); !written) return written;
+  if (const int postmaster = postmaster_of(data_dir); postmaster != 0) ::kill(postmaster, SIGHUP);
+  return {};
+}
+
+}  // namespace
+
+DiskKeeper::DiskKeeper(const Surroundings& around, std::function<void()> changed)
+    : around_(around),
+      changed_(std::move(changed)),
+      errand_(around.context.timers),
+      session_(around.context, own_postgres(around.context.settings)),
+      refusal_(around.context.log, "There is room on the disks again, so writes are allowed.") {
+  around.context.later({}, [this] { look(); });
+}
+
+void DiskKeeper::take(bool postgres_is_up, bool others_are_full) {
+  situation_.postgres_is_up = postgres_is_up;
+  situation_.others_are_full = others_are_full;
+  if (situation_.etcd_runs && last_.etcd.free >= full_mark(last_.etcd.size)) return;
+  around_.control.programs([this](const Expected<Programs, RpcError>& programs) {
+    if (programs && programs->contains(kEtcdProgram))
+      situation_.etcd_runs = programs->at(kEtcdProgram).state == supervisor::Process::State::kRunning;
+  });
+}
+
+void DiskKeeper::fill(Report& report) const {
+  report.free_mb = last_.postgres.free / kMb;
+  report.lacks_mb = (last_.lacks + kMb - 1) / kMb;
+  report.roomy = is_roomy(last_.postgres);
+  report.refuses = last_.refuses;
+}
+
+void DiskKeeper::look() {
+  const Settings& settings = around_.context.settings;
+  const std::string file = std::filesystem::path(settings.patroni_config_file).replace_filename(render::kFullDiskFile);
+  const auto work = [file, postgres = postgres_reserve(settings), etcd = etcd_reserve(settings), now = situation_, lacked = last_.lacks] {
+    Outcome out;
+    out.postgres = postgres.measure();
+    out.lacks = lacking(out.postgres, lacked != 0);
+    const bool refuse = out.lacks != 0 || now.others_are_full;
+    const Done switched = switch_writes(file, postgres.volume, refuse);
+    out.refuses = refuse && switched;
+    if (refuse && !switched) out.error = "A disk is full, but writes cannot be refused: " + switched.error();
+    out.postgres = postgres.resize(out.postgres, wanted_reserve(out.postgres, now.postgres_is_up));
+    out.etcd = etcd.measure();
+    out.etcd = etcd.resize(out.etcd, wanted_etcd_reserve(out.etcd, now.etcd_runs));
+    return out;
+  };
+  if (!errand_.run(work, [this](const Outcome& outcome) { looked(outcome); })) around_.context.later(seconds(1), [this] { look(); });
+}
+
+void DiskKeeper::looked(const Outcome& outcome) {
+  const Outcome before = std::exchange(last_, outcome);
+  refusal_.set(outcome.refuses ? "A disk is full, so PostgreSQL refuses writes. `fluxpgctl status` says how to make room." : outcome.error);
+  if (outcome.lacks != 0 && outcome.postgres.reserve + outcome.etcd.reserve < before.postgres.reserve + before.etcd.reserve)
+    around_.context.log.write(Level::kWarning, "The disk has run out, so a part of its reserve is given up.");
+  if (overdraft_.take(outcome.postgres, outcome.refuses)) end_writers();
+  if (!outcome.refuses) session_.close();
+  if ((before.lacks == 0) != (outcome.lacks == 0) || before.refuses != outcome.refuses) changed_();
+  around_.context.later(outcome.refuses ? milliseconds(100) : look_again_after(outcome.postgres), [this] { look(); });
+}
+
+void DiskKeeper::end_writers() {
+  if (session_.busy()) return;
+  session_.run({kEndWriters}, [this](const SqlResult& ended) {
+    if (!ended || ended->empty()) return;
+    around_.context.log.write(Level::kWarning, "Sessions that went on filling the disk were ended: " + std::to_string(ended->size()) + ".");
+  });
+}
+
+}  // namespace fluxpg::runtime::vitals

@@ -1,0 +1,47 @@
+// Keeps this node's disk from running out: it refuses writes in time, and gives up the reserves if that was too late.
+#pragma once
+
+#include "supervisor/core/postgres/health/report.hpp"
+#include "supervisor/core/postgres/health/room.hpp"
+#include "supervisor/daemon/os/errand.hpp"
+#include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/postgres/sql_session.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+class DiskKeeper {
+ public:
+  struct Situation {
+    bool postgres_is_up = false;
+    bool others_are_full = false;
+    bool etcd_runs = true;
+  };
+
+  // `changed` is called when the disk becomes full, or has room again.
+  DiskKeeper(const Surroundings& around, std::function<void()> changed);
+  void take(bool postgres_is_up, bool others_are_full);
+  void fill(Report& report) const;
+
+ private:
+  struct Outcome {
+    Space postgres, etcd;
+    std::uint64_t lacks = 0;
+    bool refuses = false;
+    std::string error;
+  };
+
+  void look();
+  void looked(const Outcome& outcome);
+  void end_writers();
+
+  const Surroundings& around_;
+  std::function<void()> changed_;
+  Errand errand_;
+  SqlSession session_;
+  Trouble refusal_;
+  Situation situation_;
+  Outcome last_;
+  Overdraft overdraft_;
+};
+
+}  // namespace fluxpg::runtime::vitals

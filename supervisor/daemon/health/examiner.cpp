@@ -1,0 +1,192 @@
+#include "supervisor/daemon/health/examiner.hpp"
+
+#include <unistd.h>
+
+#include <utility>
+
+#include "supervisor/core/postgres/health/room.hpp"
+#include "supervisor/daemon/health/host_checks.hpp"
+#include "supervisor/daemon/health/sample.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+namespace {
+
+constexpr Duration kHeldUp = seconds(4);  // between two looks: the whole machine may have stood still
+// A login that is given up stays behind while it waits for a lock, and uses up a session.
+constexpr Duration kLoginDeadline = minutes(2);
+// After authentication_timeout, PostgreSQL closes the connection without an error.
+constexpr Duration kShortestLoginTimeout = seconds(1);
+// In looks. A new session is the most expensive check.
+constexpr std::uint64_t kPrimaryLoginEvery = 3;
+constexpr std::uint64_t kStandbyLoginEvery = 4;
+constexpr std::uint64_t kHostEvery = 2;
+
+// It must see whether other sessions are read-only, so it does not override that.
+SqlLogin observer(const Settings& settings) {
+  SqlLogin login = own_postgres(settings);
+  std::string& options = login["options"];
+  constexpr std::string_view kWritable = "-c default_transaction_read_only=off";
+  if (const std::size_t at = options.find(kWritable); at != std::string::npos) options.erase(at, kWritable.size());
+  options += " -c lock_timeout=3s -c jit=off";
+  return login;
+}
+
+std::string kind_of_process(const std::string& title) {
+  for (const char* kind : {"checkpointer", "walwriter", "walsender", "walreceiver", "startup", "archiver", "background writer"}) {
+    if (title.find(std::string(": ") + kind) != std::string::npos) return kind;
+  }
+  return "backend";
+}
+
+bool has_kind(const std::map<int, std::string>& processes, const char* kind) {
+  return std::ranges::any_of(processes, [kind](const auto& process) { return process.second == kind; });
+}
+
+}  // namespace
+
+Examiner::Examiner(const Surroundings& around, std::function<void()> sampled)
+    : around_(around),
+      sampled_(std::move(sampled)),
+      newcomer_(around.context, own_postgres(around.context.settings)),
+      resident_(around.context, observer(around.context.settings)),
+      disk_(around.context.timers),
+      inspection_(around.context.timers),
+      postmaster_(around.context.timers),
+      proxy_(around.context.timers),
+      copying_(around.context.timers) {}
+
+void Examiner::look(const supervisor::NodeStatus& status) {
+  if (now() - std::exchange(looked_at_, now()) > kHeldUp) findings_.awake_since = now();
+  follow_role(status);
+  knock_where_silent();
+  if (prepared_) take_sample();
+  if (!prepared_ || looks_ % (findings_.primary ? kPrimaryLoginEvery : kStandbyLoginEvery) == 0) log_in();
+  if (looks_ % kHostEvery == 0) check_host();
+  ++looks_;
+}
+
+// While PostgreSQL does not tell its role, Patroni's last word counts.
+void Examiner::follow_role(const supervisor::NodeStatus& status) {
+  if (prepared_) return;
+  bool succeeded = false;
+  for (const supervisor::MemberRow& member : status.members) {
+    const bool leads = member.postgres == supervisor::PostgresRole::kPrimary;
+    if (member.node != status.self) {
+      succeeded = succeeded || (member.vitals ? member.vitals->primary || (leads && member.vitals->answers) : leads);
+    } else if (member.postgres != supervisor::PostgresRole::kUnknown) {
+      findings_.primary = leads;
+    }
+  }
+  if (succeeded && findings_.login == Login::kDown) findings_.primary = false;
+}
+
+void Examiner::log_in() {
+  if (newcomer_.busy()) return;
+  findings_.login_waits.set(true, now());
+  newcomer_.run({"", {}, kLoginDeadline}, [this, began = now()](const SqlResult& result) {
+    newcomer_.close();
+    // One side has given up, so the wait goes on with the next login. A server that is down refuses that one at once.
+    if (!result && result.error().state.empty() && now() - began >= kShortestLoginTimeout) return;
+    const Login login = result ? Login::kAccepted : login_from(result.error().state);
+    if (std::exchange(findings_.login, login) != login) findings_.login_fails = {};
+    findings_.login_fails.set(!result, now());
+    findings_.login_error = result ? "" : result.error().state.empty() ? "it does not run" : result.error().text.substr(0, 300);
+    findings_.login_waits = {};
+    findings_.postmaster_answers = false;
+    if (result && !prepared_) take_sample();
+  });
+}
+
+void Examiner::take_sample() {
+  if (resident_.busy()) return;
+  const std::string prepare = prepared_ ? "" : "DEALLOCATE ALL; PREPARE vitals AS " + sample_query() + "; ";
+  resident_.run({prepare + "EXECUTE vitals"}, [this](const SqlResult& result) {
+    auto sample = result ? sample_from(*result) : std::nullopt;
+    prepared_ = sample.has_value();
+    if (!sample) return;
+    findings_.take(now(), std::move(*sample));
+    sampled_();
+  });
+}
+
+// Tells a frozen postmaster from a lock, and a frozen HAProxy, through which all others connect, from absent standbys.
+void Examiner::knock_where_silent() {
+  const Settings& settings = around_.context.settings;
+  const std::uint16_t port = settings.ports.postgres;
+  if (findings_.login_waits.holds()) {
+    postmaster_.run([host = own_postgres(settings).at("host"), port] { return knock(host, port); },
+                    [this](bool answered) { findings_.postmaster_answers |= answered && findings_.login_waits.holds(); });
+  }
+  const bool in_doubt = findings_.hears_no_standby() || findings_.proxy_is_silent.holds();
+  if (!in_doubt || !prepared_) return findings_.proxy_is_silent.set(false, now());
+  proxy_.run([host = around_.self.listen, port] { return knock(host, port); },
+             [this, began = now()](bool answered) {
+               findings_.proxy_is_silent.set(!answered && (findings_.hears_no_standby() || findings_.sample.replies.empty()), began);
+             });
+}
+
+Examiner::Host Examiner::inspect(const std::string& data_dir) {
+  Host host;
+  host.sectors = sectors_written(data_dir);
+  host.overridden = overridden_setting(read_file(data_dir + "/postgresql.auto.conf").value_or(""));
+  const int postmaster = postmaster_of(data_dir);
+  for (const ProcessState& process : all_processes()) {
+    if (!process.stopped) continue;
+    const bool is_proxy = process.program == "haproxy" || process.program == "pgbouncer";
+    if (is_proxy && process.parent == ::getppid()) host.stopped_proxy = process.program;
+    if (process.pid == postmaster) host.stopped[process.pid] = "postmaster";
+    if (postmaster != 0 && process.parent == postmaster) host.stopped[process.pid] = kind_of_process(title_of(process.pid));
+  }
+  return host;
+}
+
+void Examiner::check_host() {
+  const std::string& directory = around_.context.settings.postgres_data_dir;
+  const auto written = [this](const std::string& error) {
+    findings_.disk_error = error;
+    findings_.disk_waits.set(!error.empty(), now());
+  };
+  if (disk_.run([directory] { return write_through(directory); }, written)) findings_.disk_waits.set(true, now());
+  inspection_.run([directory] { return inspect(directory); },
+                  [this](const Host& host) {
+                    // The writes came at some time after the last inspection.
+                    if (host.sectors != host_.sectors) findings_.device_wrote_at = now() - seconds(kHostEvery) / 2;
+                    findings_.stopped = host.stopped;
+                    findings_.upkeep_is_stopped.set(has_kind(host.stopped, "checkpointer") || has_kind(host.stopped, "walwriter"), now());
+                    host_ = host;
+                  });
+  if (findings_.login == Login::kDown)
+    copying_.run([directory] { return progress_in(directory); }, [this](const Progress& progress) { progress_ = progress; });
+}
+
+Report Examiner::report() {
+  const Diagnosis diagnosis = diagnose(findings_, now(), around_.context.settings.sick_after);
+  const Sample& sample = findings_.sample;
+  const bool down = findings_.login == Login::kDown;
+  // A sick primary is not cured by going down.
+  if (!down || !findings_.primary || !diagnosis.sick.empty()) sick_ = diagnosis.sick;
+  if (!down) progress_ = {};
+  Report out;
+  out.primary = findings_.primary;
+  out.timeline = sample.timeline;
+  out.answers = diagnosis.answers;
+  out.fit = diagnosis.fit;
+  out.fault = diagnosis.fault;
+  out.sick = sick_;
+  out.ailing_ms = static_cast<std::uint32_t>(to_ms(std::chrono::floor<seconds>(diagnosis.ailing)));
+  out.streams = prepared_ && sample.streams && !has_kind(host_.stopped, "walreceiver");
+  out.alone = out.primary && sample.needed == 0;
+  out.received = down && !out.primary ? 0 : sample.flushed;
+  out.replayed = down && !out.primary ? 0 : sample.replayed;
+  out.down = down && findings_.disk_error.empty() && findings_.disk_waits.length(now()) < kTooLong;
+  if (!host_.stopped_proxy.empty()) out.stopped = "program " + host_.stopped_proxy;
+  if (!host_.stopped.empty()) out.stopped = host_.stopped.begin()->second + " process " + std::to_string(host_.stopped.begin()->first);
+  out.overridden = host_.overridden;
+  out.work = progress_.work;
+  out.done_mb = progress_.done_bytes / kMb;
+  out.total_mb = (down ? progress_.total_bytes : sample.clone_bytes) / kMb;
+  return out;
+}
+
+}  // namespace fluxpg::runtime::vitals

@@ -1,0 +1,50 @@
+// Tries each step that a commit of a new session needs on this node, without writing WAL.
+#pragma once
+
+#include "supervisor/core/postgres/health/diagnosis.hpp"
+#include "supervisor/core/postgres/health/report.hpp"
+#include "supervisor/daemon/health/progress.hpp"
+#include "supervisor/daemon/os/errand.hpp"
+#include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/postgres/sql_session.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+class Examiner {
+ public:
+  // `sampled` is called when PostgreSQL has told its state.
+  Examiner(const Surroundings& around, std::function<void()> sampled);
+  // Call it once a second.
+  void look(const supervisor::NodeStatus& status);
+  Report report();
+
+ private:
+  struct Host {
+    std::map<int, std::string> stopped;
+    std::string stopped_proxy;
+    std::string overridden;
+    std::uint64_t sectors = 0;
+  };
+  static Host inspect(const std::string& data_dir);
+
+  TimePoint now() const { return around_.context.now().boot; }
+  void follow_role(const supervisor::NodeStatus& status);
+  void log_in();
+  void take_sample();
+  void knock_where_silent();
+  void check_host();
+
+  const Surroundings& around_;
+  std::function<void()> sampled_;
+  SqlSession newcomer_, resident_;
+  Errand disk_, inspection_, postmaster_, proxy_, copying_;
+  Findings findings_;
+  Host host_;
+  Progress progress_;
+  std::string sick_;
+  bool prepared_ = false;
+  std::uint64_t looks_ = 0;
+  TimePoint looked_at_;
+};
+
+}  // namespace fluxpg::runtime::vitals

@@ -1,0 +1,52 @@
+// Regularly checks etcd, Patroni and the disk, and tells the agent what has changed.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "supervisor/daemon/os/context.hpp"
+#include "supervisor/daemon/os/process_control.hpp"
+
+namespace fluxpg::runtime {
+
+class Probes {
+ public:
+  // `listen` is the address on which etcd should listen.
+  Probes(const Context& context, ProcessControl& control, const std::string& listen);
+  void start();
+  // Why etcd and Patroni cannot be checked; empty if they can.
+  const std::string& trouble() const { return trouble_.sentence(); }
+  const std::string& aside_trouble() const { return aside_trouble_.sentence(); }
+  const std::string& version_trouble() const { return version_trouble_.sentence(); }
+
+ private:
+  void look_at_processes();
+  void look_at_patroni();
+  void look_aside();
+  void processes_seen(const Expected<Programs, RpcError>& programs);
+  bool is_settled(const supervisor::HostStatus& seen) const;
+  void look_at_disk(supervisor::HostStatus& seen);
+  void patroni_seen(const http::Result& result);
+
+  const Context& context_;
+  ProcessControl& control_;
+  const std::string& listen_;
+  Trouble trouble_;
+  Trouble aside_trouble_;    // too many old directories
+  Trouble version_trouble_;  // another version of PostgreSQL wrote the data
+  TimePoint aside_at_{};
+  bool patroni_runs_ = false;
+  bool patroni_is_down_ = false;  // then no process writes to PostgreSQL's log
+  std::optional<supervisor::HostStatus> processes_;
+  TimePoint processes_told_{};
+  std::optional<supervisor::PostgresSeen> postgres_;
+  TimePoint postgres_told_{};
+};
+
+// Reads Patroni's GET /patroni. The role is only set while PostgreSQL runs.
+supervisor::PostgresSeen postgres_from_patroni(const std::string& body);
+
+// Reads how far PostgreSQL's data goes; nullopt if the answer lacks it.
+std::optional<supervisor::PostgresPlace> place_from_patroni(const std::string& body);
+
+}  // namespace fluxpg::runtime

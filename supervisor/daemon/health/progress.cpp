@@ -1,0 +1,70 @@
+#include "supervisor/daemon/health/progress.hpp"
+
+#include <sys/stat.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <filesystem>
+#include <fstream>
+
+#include "supervisor/daemon/health/host_checks.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+namespace {
+
+bool is_there(const std::string& path) {
+  std::error_code error;
+  return std::filesystem::exists(path, error);
+}
+
+// pgBackRest creates some files at their full size before it fills them.
+std::uint64_t bytes_of_tables(const std::string& directory) {
+  std::uint64_t sum = 0;
+  std::error_code error;
+  for (std::filesystem::recursive_directory_iterator it(directory + "/base", error), end; !error && it != end; it.increment(error)) {
+    struct stat file {};
+    if (::lstat(it->path().c_str(), &file) == 0 && S_ISREG(file.st_mode))
+      sum += static_cast<std::uint64_t>(std::min<off_t>(file.st_size, file.st_blocks * 512));
+  }
+  return sum;
+}
+
+std::uint64_t bytes_in_manifest(const std::string& path) {
+  constexpr std::string_view kSize = "\"size\":";
+  std::uint64_t sum = 0;
+  std::ifstream lines(path);
+  for (std::string line; std::getline(lines, line);) {
+    const std::size_t at = line.find(kSize);
+    if (line.starts_with("pg_data/base/") && at != std::string::npos) sum += std::strtoull(&line[at + kSize.size()], nullptr, 10);
+  }
+  return sum;
+}
+
+// Empty if PostgreSQL replays nothing there.
+std::string segment_in_replay(const std::string& directory) {
+  constexpr std::string_view kRecovering = "startup recovering ";
+  const int postmaster = postmaster_of(directory);
+  if (postmaster == 0) return "";
+  for (const ProcessState& process : all_processes()) {
+    const std::string title = process.parent == postmaster ? title_of(process.pid) : "";
+    if (const std::size_t at = title.find(kRecovering); at != std::string::npos) return title.substr(at + kRecovering.size(), 24);
+  }
+  return "";
+}
+
+}  // namespace
+
+// pg_basebackup writes backup_label first. Both it and pgBackRest write pg_control last.
+Progress progress_in(const std::string& data_dir) {
+  for (const std::string& directory : {data_dir + "/.new", data_dir}) {
+    if (const std::string segment = segment_in_replay(directory); !segment.empty()) return {"replays WAL, now the file " + segment};
+    if (is_there(directory + "/global/pg_control")) continue;
+    const std::string manifest = directory + "/backup.manifest";
+    if (is_there(manifest)) return {"restores a backup", bytes_of_tables(directory), bytes_in_manifest(manifest)};
+    if (is_there(directory + "/backup_label")) return {"clones the database", bytes_of_tables(directory)};
+  }
+  return {};
+}
+
+}  // namespace fluxpg::runtime::vitals

@@ -1,0 +1,37 @@
+#include "supervisor/core/postgres/health/report.hpp"
+
+#include <nlohmann/json.hpp>
+
+namespace fluxpg::runtime::vitals {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Report, primary, timeline, answers, fit, fault, sick, ailing_ms, streams, alone, received,
+                                                replayed, free_mb, lacks_mb, roomy, refuses, down, stopped, overridden, work, done_mb,
+                                                total_mb, hears_primary, primary_commits)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(SecondOpinion, name, primary, disk, disk_ms, postmaster_ms)
+
+namespace {
+
+template <class Value>
+std::optional<Value> parsed(const std::string& text) {
+  try {
+    return nlohmann::json::parse(text).get<Value>();
+  } catch (const nlohmann::json::exception&) {
+    return std::nullopt;
+  }
+}
+
+}  // namespace
+
+std::string to_text(const Report& report) {
+  static const nlohmann::json kDefaults = Report{};
+  nlohmann::json json = report;
+  for (const auto& [name, value] : kDefaults.items()) {
+    if (json[name] == value) json.erase(name);
+  }
+  return json.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
+}
+
+std::optional<Report> report_from(const std::string& text) { return parsed<Report>(text); }
+std::optional<SecondOpinion> opinion_from(const std::string& text) { return parsed<SecondOpinion>(text); }
+
+}  // namespace fluxpg::runtime::vitals

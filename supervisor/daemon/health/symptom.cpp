@@ -1,0 +1,190 @@
+#include "supervisor/daemon/health/symptom.hpp"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "base/guard.hpp"
+#include "base/names.hpp"
+#include "supervisor/daemon/os/log.hpp"
+#include "supervisor/daemon/postgres/patroni_answer.hpp"
+
+namespace fluxpg::runtime {
+
+namespace {
+
+using Phrases = std::initializer_list<std::string_view>;
+constexpr std::size_t kLongestQuote = 400;
+constexpr std::size_t kNotThere = std::string_view::npos;
+
+bool mentions(std::string_view text, Phrases phrases) {
+  return std::ranges::any_of(phrases, [text](std::string_view phrase) { return text.find(phrase) != kNotThere; });
+}
+
+bool opens_with(std::string_view text, Phrases phrases) {
+  return std::ranges::any_of(phrases, [text](std::string_view phrase) { return text.starts_with(phrase); });
+}
+
+// C and Go differ in the case of the first letter.
+bool blames_host(std::string_view text) {
+  return holds(Guard::kHostIsNoDamage) &&
+         mentions(text,
+                  {"o space left on device", "isk quota exceeded", "ead-only file system", ": Permission denied", ": permission denied",
+                   "peration not permitted", "oo many open files", "out of memory", "annot allocate memory", "ddress already in use",
+                   "esource temporarily unavailable", "failed to create new OS thread", "file already locked"});
+}
+
+// A client can put any words into an error, but not at its beginning.
+bool blames_data(std::string_view message) {
+  if (opens_with(message, {"could not open file", "could not read file", "could not open directory", "could not stat file"}))
+    return !mentions(message, {" \"/", ".conf\""});  // PostgreSQL names its data by relative paths
+  if (opens_with(message, {"\"", "lock file", "index \"pg_"}))
+    return mentions(message, {"is not a valid data directory", "\" is empty", "contains unexpected zero page", "is not a btree"});
+  return opens_with(message, {"relation mapping file",
+                              "invalid page in block",
+                              "could not read block",
+                              "could not read from ",
+                              "could not access status of transaction",
+                              "incorrect checksum in control file",
+                              "control file contains invalid",
+                              "could not locate ",
+                              "could not find redo location",
+                              "invalid data in ",
+                              "backup_label contains",
+                              "syntax error in history file",
+                              "required WAL directory",
+                              "bogus data in lock file",
+                              "cache lookup failed",
+                              "catalog is missing",
+                              "pg_attribute catalog is missing",
+                              "could not find pg_class tuple",
+                              "WAL ends before",
+                              "corrupted two-phase state",
+                              "calculated CRC checksum",
+                              "invalid magic number stored",
+                              "incorrect size of file"});
+}
+
+bool is_about_client(std::string_view message) {
+  return opens_with(message, {"the database system is", "terminating ", "password authentication failed", "no pg_hba.conf entry",
+                              "pg_hba.conf rejects", "role \"", "database \"", "sorry, too many", "remaining connection slots",
+                              "too many connections", "unsupported frontend protocol", "connection to client lost",
+                              "canceling authentication", "no PostgreSQL user name", "Peer authentication failed", "permission denied"});
+}
+
+// These errors quote the primary, whose disk and settings are not those of this node.
+Cause cause_of_transfer(std::string_view message) {
+  if (mentions(message, {"password authentication failed", "no password supplied"})) return Cause::kPassword;
+  if (!opens_with(message, {"could not receive data from WAL stream", "could not start WAL streaming"})) return Cause::kUnknown;
+  if (mentions(message, {"has already been removed"})) return Cause::kWalGone;
+  return mentions(message, {"is not in this server's history", "is ahead of the WAL flush position"}) ? Cause::kDiverged : Cause::kUnknown;
+}
+
+std::optional<Cause> cause_of_fatal(std::string_view message, bool panic) {
+  if (message == "role \"postgres\" does not exist" || message == "database \"postgres\" does not exist") return Cause::kDamage;
+  if (is_about_client(message)) return std::nullopt;
+  if (message.find("(255.255.255.255)") != std::string_view::npos) return std::nullopt;  // the fence of a failover
+  if (opens_with(message, {"could not connect to the primary", "streaming replication receiver", "could not receive data from WAL stream",
+                           "could not start WAL streaming"}))
+    return cause_of_transfer(message);
+  if (opens_with(message, {"invalid value for parameter", "unrecognized configuration parameter", "configuration file", "could not load ",
+                           "could not access file", "recovery aborted because of insufficient", "could not map anonymous shared memory"}))
+    return holds(Guard::kSettingIsNoDamage) ? Cause::kSetting : Cause::kDamage;
+  if (blames_host(message)) return Cause::kHost;
+  if (opens_with(message, {"database files are incompatible"})) return Cause::kFormat;
+  if (opens_with(message, {"requested timeline"})) return Cause::kDiverged;
+  if (opens_with(message, {"could not write", "could not fsync", "could not fdatasync"})) return Cause::kHost;
+  return panic || blames_data(message) ? Cause::kDamage : Cause::kUnknown;
+}
+
+std::optional<Cause> cause_of_notice(std::string_view message) {
+  if (opens_with(message, {"redo starts at", "redo in progress", "syncing data directory", "restored log file"})) return Cause::kProgress;
+  // ALTER SYSTEM can write a wrong value, but no wrong syntax.
+  if (opens_with(message, {"syntax error in file"}))
+    return mentions(message, {"/postgresql.auto.conf\""}) ? Cause::kDamage : Cause::kSetting;
+  if (opens_with(message, {"invalid value for parameter", "unrecognized configuration parameter"}) ||
+      mentions(message.substr(0, message.find(':')), {"is outside the valid range for parameter", "requires a Boolean value"}))
+    return Cause::kSetting;
+  if (opens_with(message, {"new timeline"}) && mentions(message, {"forked off", "is not a child"})) return Cause::kDiverged;
+  return std::nullopt;
+}
+
+std::optional<Cause> cause_of(std::string_view level, std::string_view message) {
+  if (level == "FATAL:  " || level == "PANIC:  ") return cause_of_fatal(message, level == "PANIC:  ");
+  if (level == "LOG:  ") return cause_of_notice(message);
+  if (level == ": error: ") return blames_host(message) ? Cause::kHost : cause_of_transfer(message);
+  if (level == " ERROR: " || level == " CRITICAL: ") return Cause::kPatroni;
+  if (level != " INFO: ") return std::nullopt;
+  if (opens_with(message, {"data dir for the cluster is not empty"})) return Cause::kUnknown;
+  const bool works =
+      opens_with(message, {"running pg_rewind", "Waiting for checkpoint", "trying to bootstrap", "bootstrap from", "reinitialize"});
+  return works || message == "doing crash recovery in a single user mode in progress" ? std::optional(Cause::kProgress) : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<Symptom> postgres_symptom(std::string_view line) {
+  if (opens_with(line, {"\t", " "})) return std::nullopt;  // continues a message, which may be a client's text
+  // Patroni's own queries read only the catalog.
+  if (line.starts_with("psycopg") && mentions(line.substr(0, line.find(':')), {"Corrupted"}))
+    return Symptom{Cause::kDamage, std::string(line)};
+  // The first level counts. PostgreSQL's end in two blanks, and Patroni's in one.
+  std::string_view level;
+  std::size_t at = kNotThere;
+  for (const std::string_view each :
+       {"FATAL:  ", "PANIC:  ", "LOG:  ", ":  ", " ERROR:  ", " INFO:  ", " ERROR: ", " CRITICAL: ", " INFO: ", ": error: "}) {
+    if (const std::size_t found = line.find(each); found < at) at = found, level = each;
+  }
+  if (at == kNotThere) return std::nullopt;
+  const std::string_view message = line.substr(at + level.size());
+  // Patroni quotes the output of a recovery in single-user mode.
+  if (level == " INFO:  " && message.starts_with("stderr=") && !mentions(line.substr(0, at), {"["})) return postgres_symptom(message);
+  const auto cause = cause_of(level, message);
+  if (!cause) return std::nullopt;
+  // A file full of noise has an error in each line.
+  if (cause == Cause::kDamage) return Symptom{*cause, std::string(message.substr(0, message.find(" line ")))};
+  return Symptom{*cause, std::string(level == ": error: " ? line : message)};
+}
+
+std::optional<Symptom> etcd_symptom(std::string_view line) {
+  std::string text(line);
+  bool panic = opens_with(line, {"panic: ", "fatal error: "});
+  if (!panic) {
+    if (mentions(line, {"ready to serve client requests"})) return Symptom{Cause::kProgress, ""};
+    if (!opens_with(line, {R"({"level":"fatal")", R"({"level":"panic")"})) return std::nullopt;
+    const auto entry = nlohmann::json::parse(line, nullptr, false);
+    panic = text_at(entry, "level") == "panic";
+    text = text_at(entry, "msg");
+    if (const std::string error = text_at(entry, "error"); !error.empty()) text += ": " + error;
+  }
+  if (blames_host(text)) return Symptom{Cause::kHost, text};
+  if (mentions(text, {"downgrade", " version"}) && holds(Guard::kFormatIsNoDamage)) return Symptom{Cause::kFormat, text};
+  if (mentions(text, {"listen ", "tls:", "x509", "--"})) return Symptom{Cause::kSetting, text};
+  const bool of_data =
+      mentions(text, {"WAL", "wal:", "walpb", "snap", "crc", "backend", "database", "bucket", "corrupt", "unmarshal", "proto:"});
+  return Symptom{panic || of_data ? Cause::kDamage : Cause::kUnknown, text};
+}
+
+bool needs_new_data(Cause cause) { return cause == Cause::kDamage || cause == Cause::kWalGone || cause == Cause::kDiverged; }
+
+const char* to_text(Cause cause) {
+  return name_of(cause, {"starts", "does not work, and Patroni reports", "does not work, and reports", "refuses a setting",
+                         "has WAL that does not fit the primary's", "needs WAL that the primary has deleted", "has damaged data",
+                         "has a password that the primary refuses", "has data of another version", "has a problem with its machine"});
+}
+
+std::string for_publication(std::string text, std::vector<std::string> secrets) {
+  std::ranges::sort(secrets, [](const std::string& a, const std::string& b) { return a.size() > b.size(); });  // one may contain another
+  text = without_secrets(std::move(text), secrets);
+  // Where a quoted password ends is not certain, so the rest of the line goes.
+  for (const std::string_view opening : {"password=", "password =", "PASSWORD", "near token"}) {
+    if (const std::size_t at = text.find(opening); at != kNotThere) text.replace(at + opening.size(), kNotThere, " ***");
+  }
+  const std::size_t scheme = text.find("://");
+  if (const std::size_t host = text.rfind('@'); host != kNotThere && scheme < host) text.replace(scheme + 3, host - scheme - 3, "***");
+  if (text.size() > kLongestQuote) text.replace(kLongestQuote, kNotThere, "...");
+  std::ranges::replace_if(
+      text, [](char c) { return c < ' ' || c > '~'; }, '?');
+  return text;
+}
+
+}  // namespace fluxpg::runtime

@@ -1,0 +1,155 @@
+#include "supervisor/daemon/observe/chronicler.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "base/search.hpp"
+#include "supervisor/core/interface/damage.hpp"
+#include "supervisor/daemon/observe/details.hpp"
+
+namespace fluxpg::runtime::events {
+
+using supervisor::MemberRow;
+using supervisor::NodeStatus;
+
+namespace {
+
+constexpr Duration kNewsTravel = seconds(15);  // until each node has read a change in etcd
+constexpr Duration kWritesPause = seconds(5);  // a shorter stop is part of a failover's event
+constexpr Duration kWorkPauses = seconds(30);
+constexpr std::ptrdiff_t kOldDecisions = 20;  // that a new node takes from etcd
+constexpr std::size_t kMaxEventText = 600;
+
+struct Work {
+  const char* kind;
+  std::string node;
+  std::string text;
+};
+
+std::optional<Work> work_of(const std::string& what, const std::string& self) {
+  const std::string other = "replacing the unusable data of ";
+  const auto repair = [](const std::string& node) { return Work{"repair", node, node + " replaces its unusable data"}; };
+  if (what == supervisor::kRepairing) return repair(self);
+  if (what.starts_with(other)) return repair(what.substr(other.size()));
+  if (what.starts_with("cloning PostgreSQL again")) return Work{"repair", self, self + " is " + what};
+  if (what == "a planned restart") return Work{"restart", self, self + " restarts PostgreSQL on one node after the other"};
+  const std::string node = what.substr(0, what.find(' '));
+  for (const char* copies : {" clones the database", " restores a backup"}) {
+    if (what.starts_with(node + copies)) return Work{"clone", node, node + copies};
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+timeline::Event& Chronicler::note(const std::string& kind, const char* level, const std::string& node, const std::string& text) {
+  // A millisecond apart, the events of one look keep their order.
+  noted_.push_back({unix_ms(now_.wall) + std::ssize(noted_), kind, level, node, text, kind + " " + node});
+  return noted_.back();
+}
+
+void Chronicler::note_members(const NodeStatus& status) {
+  std::map<std::string, Known> present;  // after a lost disk, two rows have one name
+  for (const MemberRow& row : status.members) {
+    if (row.gossip != gossip::State::kAlive && row.gossip != gossip::State::kSuspect) continue;
+    const Known before = members_[row.name];
+    const bool replica =
+        row.postgres == supervisor::PostgresRole::kUnknown ? before.replica : row.postgres == supervisor::PostgresRole::kReplica;
+    present[row.name] = {true, replica};
+  }
+  for (const auto& entry : std::exchange(members_, present)) {
+    if (!settled_) break;
+    const std::string& name = entry.first;
+    const Known before = entry.second, after = present[name];
+    if (after.live && !before.live) note("alive", "info", name, name + " is alive");
+    if (after.replica && before.live && !before.replica) note("replica", "info", name, name + " is now a replica");
+    if (after.live) continue;
+    const MemberRow* row = find_where(status.members, [&name](const MemberRow& one) { return one.name == name && !one.note.empty(); });
+    note("dead", "warning", name, name + " is dead: " + (row == nullptr ? "it does not answer" : row->note));
+  }
+}
+
+void Chronicler::note_decisions(const NodeStatus& status) {
+  const auto id = [](const record::Record& decision) { return std::pair(decision.electorate.cluster, decision.epoch); };
+  const auto fresh = std::min(std::ranges::find(status.history, decided_, id) - status.history.begin(), kOldDecisions);
+  const std::int64_t now_ms = unix_ms(now_.wall);
+  for (auto i = static_cast<std::size_t>(fresh); i-- > 0;) {
+    const record::Record& decision = status.history[i];
+    timeline::Event event = decision_event(decision, status);
+    event.hearsay = now_.boot - out_of_touch_ < kNewsTravel;
+    // The record has the remover's clock, which may be wrong.
+    const bool credible = decision.closed_at_ms <= now_ms && (event.hearsay || decision.closed_at_ms > now_ms - to_ms(kNewsTravel));
+    event.at_ms = credible ? decision.closed_at_ms : now_ms + std::ssize(noted_);
+    noted_.push_back(std::move(event));
+    decided_ = id(decision);
+  }
+}
+
+void Chronicler::note_work(const NodeStatus& status) {
+  std::erase_if(work_, [this](const auto& entry) { return now_.boot - entry.second > kWorkPauses; });
+  for (const supervisor::Activity& doing : status.doing) {
+    const auto work = work_of(doing.what, status.self_name);
+    const bool begins = work && work_.insert_or_assign(work->text, now_.boot).second;
+    if (begins && (settled_ || work->node == status.self_name))
+      note(work->kind, std::string_view(work->kind) == "repair" ? "warning" : "info", work->node, work->text);
+  }
+}
+
+void Chronicler::note_cluster(const NodeStatus& status) {
+  if (status.cluster && std::exchange(cluster_, status.cluster) != status.cluster) {
+    timeline::Event& event = note("cluster", "info", "", "etcd's cluster is now " + to_text(cluster_));
+    event.key += to_text(cluster_);
+    event.unique = event.hearsay = true;  // so the node that learned of it first gives the time
+  }
+  if (std::exchange(evictions_, status.evictions) != status.evictions && settled_)
+    note("evictions", "info", "", std::string("evictions: ") + to_text(evictions_)).key += to_text(evictions_);
+}
+
+void Chronicler::note_health(const NodeStatus& status) {
+  Gravity gravity = gravity_of(status);
+  if (gravity < Gravity::kUnwritable) writable_at_ = now_.boot;
+  if (gravity == Gravity::kUnwritable && now_.boot - writable_at_ < kWritesPause) gravity = Gravity::kDegraded;
+  if (std::exchange(gravity_, gravity) == gravity) return;
+  const std::string state = name_of(gravity, {"is healthy", "is degraded", "cannot commit", "is without a majority"});
+  std::string text =
+      status.app + " " + state + ", " + std::to_string(status.voters_live) + " of " + std::to_string(status.voters) + " voters live";
+  if (!status.problems.empty()) {
+    text += ": " + status.problems.front();
+    named_.insert(fingerprint(status.problems.front()));
+  }
+  timeline::Event& event = note("health", name_of(gravity, {"info", "warning", "critical", "critical"}), "", text);
+  event.key += state;
+  event.details =
+      std::string(R"({"health":")") + to_text(status.health) + (gravity < Gravity::kUnwritable ? "\"}" : R"(","writable":false})");
+}
+
+void Chronicler::note_problems(const NodeStatus& status) {
+  if (status.health == supervisor::Health::kMajorityLost) return;  // the other problems follow from that
+  std::set<std::string> present;
+  for (const std::string& problem : status.problems) {
+    const std::string id = *present.insert(fingerprint(problem)).first;
+    if (lasting_.lasts(id) && named_.insert(id).second) note("problem", "warning", "", problem).key += id;
+  }
+  lasting_.take(now_.boot, present, kProblemLasts);
+  std::erase_if(named_, [&](const std::string& id) { return !present.contains(id) && !lasting_.lasts(id); });
+}
+
+std::vector<timeline::Event> Chronicler::look(const Now& now, const NodeStatus& status) {
+  const bool was_away = now.boot - std::exchange(now_, now).boot > kNewsTravel;
+  if (!started_ || was_away || status.voters == 0 || status.health == supervisor::Health::kMajorityLost) out_of_touch_ = now.boot;
+  if (!started_) {
+    started_ = now.boot;
+    note("start", "info", status.self_name, "fluxpgd " + status.version + " started on " + status.self_name);
+  }
+  note_members(status);
+  note_cluster(status);
+  note_decisions(status);
+  note_work(status);
+  settled_ = settled_ || status.health == supervisor::Health::kHealthy || now.boot - *started_ >= kSettle;
+  if (settled_) note_health(status);
+  note_problems(status);
+  for (timeline::Event& event : noted_) event.text = timeline::plain(event.text, kMaxEventText);
+  return std::exchange(noted_, {});
+}
+
+}  // namespace fluxpg::runtime::events

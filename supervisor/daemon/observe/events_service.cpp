@@ -1,0 +1,136 @@
+// Keeps this node's journal, and answers `fluxpgctl events`.
+#include <algorithm>
+#include <utility>
+
+#include "base/search.hpp"
+#include "supervisor/core/postgres/health/report.hpp"
+#include "supervisor/daemon/observe/chronicler.hpp"
+#include "supervisor/daemon/observe/journal.hpp"
+#include "supervisor/daemon/observe/kept_file.hpp"
+#include "supervisor/daemon/observe/primary_changes.hpp"
+#include "supervisor/daemon/os/files.hpp"
+#include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/proxy/route_rules.hpp"
+#include "supervisor/daemon/status/status_answers.hpp"
+#include "supervisor/daemon/status/timeline.hpp"
+
+namespace fluxpg::runtime {
+namespace events {
+namespace {
+
+constexpr Duration kClockJump = seconds(3);
+constexpr Duration kPostFailover = minutes(1);
+
+class EventsService final : public Service {
+ public:
+  explicit EventsService(const Surroundings& around)
+      : around_(around),
+        path_(around.context.settings.data_dir + "/events.jsonl"),
+        file_(around.context, path_, {[this](const std::string& stored) { return load(stored); }, [this] { return journal_.stored(); }}),
+        last_(around.context.now()) {
+    changed();
+    around.board.listen(kRouteTopic, [this](const Posting& posting) {
+      const RouteReport report = route_report_from_json(posting.text);
+      if (report.hold != 0) primaries_.holds(posting.heard, report.name);
+    });
+  }
+
+  void review(const supervisor::NodeStatus& status) override {
+    const Now now = follow_clock();
+    for (const supervisor::Activity& doing : status.doing) {
+      if (doing.what == "holding new transactions") primaries_.holds(now.boot, doing.waits_for.substr(doing.waits_for.rfind(' ') + 1));
+    }
+    for (const timeline::Event& event : chronicler_.look(now, status)) add(event);
+    for (const timeline::Event& event : primaries_.look(now, status, [this](const NodeId& node) { return timeline_of(node); })) {
+      add(event);
+      if (event.kind != "failover" || event.draft || event.hearsay) continue;
+      around_.board.post(kFailoverTopic, timeline::event_line(event));
+      withdraw_at_ = now.boot + kPostFailover;
+    }
+    if (now.boot >= withdraw_at_) {
+      around_.board.post(kFailoverTopic, "");
+      withdraw_at_ = kNever;
+    }
+    look_at_backups(status);
+    file_.tick();
+  }
+
+  // See Timeline::request().
+  std::optional<StatusReply> answer(const StatusRequest& request) override {
+    if (request.verb != "events") return std::nullopt;
+    const auto age = request.args.empty() ? std::nullopt : number_from_decimal(request.args.front());
+    if (!age) return StatusReply{kExitUsage, "events needs the greatest age in seconds."};
+    const std::int64_t now_ms = unix_ms(follow_clock().wall);
+    // The margin lets the reader match the accounts of a happening at the edge.
+    const auto age_ms = static_cast<std::int64_t>(std::min<std::uint64_t>(*age, UINT32_MAX)) * 1000 + timeline::kSameWithinMs;
+    return StatusReply{0, timeline::reply_head(around_.self.name, revision_, now_ms) +
+                              (contains(request.args, revision_) ? "" : journal_.lines_since(now_ms - age_ms))};
+  }
+
+ private:
+  void changed() {
+    revision_ = "r" + digest(revision_ + around_.self.name + std::to_string(last_.wall.time_since_epoch().count()));
+    file_.changed();
+  }
+
+  void add(const timeline::Event& event) {
+    if (journal_.add(event)) changed();
+  }
+
+  void look_at_backups(const supervisor::NodeStatus& status) {
+    if (status.backups == backups_) return;
+    const auto work = [file = around_.context.settings.backup_status_file + ".figures"] { return read_file(file).value_or(""); };
+    const auto done = [this, on_primary = status.leader_key == status.self_name](const std::string& figures) {
+      if (const auto event = backup_event(figures, unix_ms(last_.wall), on_primary)) add(*event);
+    };
+    if (errand_.run(work, done)) backups_ = status.backups;
+  }
+
+  bool load(const std::string& stored) {
+    const Journal::Loaded loaded = journal_.load(stored);
+    Log& log = around_.context.log;
+    if (loaded.newer_format)
+      log.write(Level::kWarning, path_ + " is of a newer release. Until you delete it, a restart forgets new events.");
+    if (loaded.damaged_lines != 0)
+      log.write(Level::kWarning, path_ + " is damaged. This node skips " + std::to_string(loaded.damaged_lines) + " of its lines.");
+    changed();
+    return !loaded.newer_format;
+  }
+
+  // The reader corrects all times by this clock's present error, so they must move with the clock.
+  Now follow_clock() {
+    const Now before = std::exchange(last_, around_.context.now());
+    const Duration jump = (last_.wall - before.wall) - (last_.boot - before.boot);
+    if (std::chrono::abs(jump) > kClockJump) {
+      journal_.shift(to_ms(jump));
+      changed();
+    }
+    return last_;
+  }
+
+  std::uint64_t timeline_of(const NodeId& node) const {
+    for (const Posting& posting : around_.board.read("vitals", BulletinBoard::kKeep)) {
+      if (posting.node == node) return vitals::report_from(posting.text).value_or(vitals::Report{}).timeline;
+    }
+    return 0;
+  }
+
+  const Surroundings& around_;
+  std::string path_;
+  Journal journal_;
+  KeptFile file_;
+  Chronicler chronicler_;
+  PrimaryChanges primaries_;
+  Now last_;
+  std::string revision_;
+  std::string backups_;
+  vitals::Errand errand_{around_.context.timers};
+  TimePoint withdraw_at_ = kNever;
+};
+
+}  // namespace
+}  // namespace events
+
+std::unique_ptr<Service> make_events(const Surroundings& around) { return std::make_unique<events::EventsService>(around); }
+
+}  // namespace fluxpg::runtime

@@ -1,0 +1,22 @@
+// Finds out which troubles have lasted on this node.
+#pragma once
+
+#include "supervisor/daemon/observe/notice.hpp"
+
+namespace fluxpg::runtime::alerts {
+
+class OwnView {
+ public:
+  static constexpr Duration kFirstStart = seconds(60);  // at least so long, a daemon waits for its first health
+
+  explicit OwnView(Duration after) : after_(after) {}
+  // Sets `name`, `gravity`, `lasting`, `commits` and `problems`.
+  void look(TimePoint now, const supervisor::NodeStatus& status, Notice& own);
+
+ private:
+  Duration after_;
+  bool was_healthy_ = false;
+  events::Lasting lasting_;
+};
+
+}  // namespace fluxpg::runtime::alerts

@@ -1,0 +1,44 @@
+// Notices a new primary, and tells a failover from a planned change.
+#pragma once
+
+#include <functional>
+#include <map>
+#include <vector>
+
+#include "supervisor/daemon/observe/details.hpp"
+
+namespace fluxpg::runtime::events {
+
+// Each witness of a failover posts its event for a minute, so that any node can send the alert.
+constexpr const char* kFailoverTopic = "failover";
+
+// PostgreSQL's timeline on that node; 0: unknown.
+using TimelineOf = std::function<std::uint64_t(const NodeId&)>;
+
+class PrimaryChanges {
+ public:
+  static constexpr Duration kAwaitParts = seconds(15);
+
+  // That primary has the pools hold their clients, which it only does before a planned stop.
+  void holds(TimePoint now, const std::string& name) {
+    if (name == primary_) planned_at_ = now;
+  }
+  // Returns drafts of a failover until its parts are known.
+  std::vector<timeline::Event> look(const Now& now, const supervisor::NodeStatus& status, const TimelineOf& timeline_of);
+
+ private:
+  void follow(TimePoint now, const supervisor::NodeStatus& status);
+  Succession succession(TimePoint now, const supervisor::NodeStatus& status, const std::string& to) const;
+  void tell(const Now& now, const supervisor::NodeStatus& status, bool at_once, std::vector<timeline::Event>& out);
+
+  std::string primary_;
+  TimePoint worked_at_{};
+  std::optional<TimePoint> planned_at_;
+  std::map<std::string, TimePoint> standbys_;  // when each was last seen as one
+  std::int64_t old_replacement_ = 0;           // `leader_revision` of a record that is about an earlier change
+  std::optional<Succession> open_;
+  TimePoint opened_at_{};
+  std::int64_t opened_ms_ = 0;
+};
+
+}  // namespace fluxpg::runtime::events

@@ -1,0 +1,104 @@
+#include "supervisor/daemon/os/disk.hpp"
+
+#include <sys/statvfs.h>
+
+#include <cstdint>
+#include <cstring>
+#include <filesystem>
+
+#include "base/ids.hpp"
+#include "supervisor/daemon/os/files.hpp"
+
+namespace fluxpg::runtime {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+Expected<bool, std::string> nothing_there(const std::string& path, const std::error_code& error) {
+  if (!error || error == std::errc::no_such_file_or_directory) return false;
+  return tl::unexpected<std::string>(path + " cannot be read: " + error.message() + ".");
+}
+
+// True until Patroni has completed a new database (docker/image/patroni). If it is interrupted, it
+// deletes the data and starts from the beginning.
+bool is_new(const std::string& postgres_data_dir) {
+  std::error_code error;
+  return fs::exists(postgres_data_dir + "/.new", error);
+}
+
+}  // namespace
+
+// A failed join leaves member/snap without a log, which is no data. `0.tmp` is a file that etcd
+// prepares for later.
+Expected<bool, std::string> has_etcd_data(const std::string& data_dir) {
+  const std::string log = data_dir + "/member/wal";
+  std::error_code error;
+  for (fs::directory_iterator it(log, error), end; !error && it != end; it.increment(error)) {
+    if (it->path().extension() == ".wal") return true;
+  }
+  return nothing_there(log, error);
+}
+
+Expected<bool, std::string> has_postgres_data(const std::string& data_dir) {
+  std::error_code error;
+  if (fs::exists(data_dir + "/PG_VERSION", error)) return !is_new(data_dir);
+  // A file in place of the directory is an error, too.
+  const fs::directory_iterator looked(data_dir, error);
+  return nothing_there(data_dir, error);
+}
+
+Aside set_aside(const std::string& data_dir) {
+  Aside aside;
+  const fs::path path(data_dir);
+  const std::string prefix = path.filename().string() + ".set-aside-";
+  std::error_code error;
+  for (fs::directory_iterator it(path.parent_path(), error), end; !error && it != end; it.increment(error)) {
+    if (it->path().filename().string().rfind(prefix, 0) != 0) continue;
+    ++aside.directories;
+    std::error_code lost;  // a file may be deleted at this moment
+    for (fs::recursive_directory_iterator file(it->path(), lost), last; !lost && file != last; file.increment(lost)) {
+      std::error_code gone;
+      if (const auto size = file->is_regular_file(gone) ? file->file_size(gone) : 0; !gone) aside.bytes += size;
+    }
+  }
+  return aside;
+}
+
+std::optional<supervisor::Volume> volume_of(const std::string& directory) {
+  struct statvfs found {};
+  if (::statvfs(directory.c_str(), &found) != 0) return std::nullopt;
+  return supervisor::Volume{directory, std::uint64_t{found.f_bavail} * found.f_frsize, std::uint64_t{found.f_blocks} * found.f_frsize};
+}
+
+std::string disk_problem(const std::vector<supervisor::Volume>& volumes) {
+  std::string full;
+  for (const supervisor::Volume& volume : volumes) {
+    if (volume.free_bytes < volume.bytes / 10) full += (full.empty() ? "" : " and ") + volume.path;
+  }
+  return full.empty() ? "" : "less than a tenth of the disk is free: " + full + ". Writes are refused before it is full";
+}
+
+std::string postgres_version(const std::string& data_dir) {
+  const std::string version = read_file(data_dir + "/PG_VERSION", 64).value_or("");
+  const std::string line = version.substr(0, version.find('\n'));
+  return line.size() <= 3 && line.find_first_not_of("0123456789.") == std::string::npos ? line : "";
+}
+
+std::string postgres_system_id(const std::string& data_dir) {
+  const auto control = read_file(data_dir + "/global/pg_control", 64 * 1024);
+  std::uint64_t id = 0;
+  if (!control || control->size() < sizeof(id) || is_new(data_dir)) return "";
+  std::memcpy(&id, control->data(), sizeof(id));  // in the byte order of the machine
+  return id == 0 ? "" : std::to_string(id);
+}
+
+// The process id is not enough: after a restart of the container, another program can have it.
+bool postgres_runs(const std::string& data_dir) {
+  const auto lock = read_file(data_dir + "/postmaster.pid");
+  const auto pid = lock ? number_from_decimal(lock->substr(0, lock->find('\n'))) : std::nullopt;
+  const auto name = pid ? read_file("/proc/" + std::to_string(*pid) + "/comm") : Expected<std::string, std::string>("");
+  return name && *name == "postgres\n";
+}
+
+}  // namespace fluxpg::runtime

@@ -1,0 +1,21 @@
+#include "supervisor/daemon/os/memory.hpp"
+
+#include <unistd.h>
+
+#include <algorithm>
+#include <fstream>
+
+namespace fluxpg::runtime {
+
+std::uint64_t memory_limit(const std::string& cgroup) {
+  auto limit = static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES)) * static_cast<std::uint64_t>(::sysconf(_SC_PAGESIZE));
+  // Paths of cgroup version 2 and 1.
+  for (const char* file : {"/memory.max", "/memory/memory.limit_in_bytes"}) {
+    std::uint64_t bytes = 0;
+    // The text "max" means no limit.
+    if (std::ifstream(cgroup + file) >> bytes) limit = std::min(limit, bytes);
+  }
+  return limit;
+}
+
+}  // namespace fluxpg::runtime

@@ -1,0 +1,54 @@
+// A part of the daemon that cares for the running database, and has no say in membership or elections.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <optional>
+
+#include "supervisor/core/interface/status.hpp"
+#include "supervisor/daemon/os/bulletin_board.hpp"
+#include "supervisor/daemon/os/context.hpp"
+#include "supervisor/daemon/os/node_files.hpp"
+#include "supervisor/daemon/os/process_control.hpp"
+#include "supervisor/daemon/status/status_protocol.hpp"
+
+namespace fluxpg::runtime {
+
+// Outlives the services.
+struct Surroundings {
+  const Context& context;
+  ProcessControl& control;
+  const Self& self;
+  BulletinBoard& board;
+  // The agent's view at this moment, with what the services add. Not for constructors or describe().
+  std::function<supervisor::NodeStatus()> status;
+  // Hands a request to the other services, as if fluxpgctl had sent it.
+  std::function<std::optional<StatusReply>(const StatusRequest&)> ask;
+  // Like `status`, with backups, volumes and all problems: what `fluxpgctl status` shows.
+  std::function<supervisor::NodeStatus()> whole_status = {};
+};
+
+class Service {
+ public:
+  virtual ~Service() = default;
+  // Called once a second, with Surroundings::status.
+  virtual void look(const supervisor::NodeStatus&) {}
+  // Called after that, with Surroundings::whole_status.
+  virtual void review(const supervisor::NodeStatus&) {}
+  // Adds what this service knows, without I/O. A problem makes the node DEGRADED.
+  virtual void describe(supervisor::NodeStatus&) const {}
+  // nullopt: the verb is not this service's.
+  virtual std::optional<StatusReply> answer(const StatusRequest&) { return std::nullopt; }
+  // True if the daemon must not stop before this service calls the function. Only one service may do so.
+  virtual bool delays_stop(const std::function<void()>&) { return false; }
+};
+
+// The first line of each one's source says what it does.
+using MakeService = std::unique_ptr<Service>(const Surroundings&);
+MakeService make_alerts, make_capture, make_creation, make_diagnosis, make_events, make_logs, make_metrics, make_planned_changes,
+    make_routing, make_vitals;
+// `replicate_with` hands a replication password to Patroni.
+std::unique_ptr<Service> make_variables(const Surroundings& surroundings, const ClusterKeys& keys,
+                                        std::function<void(const std::string&)> replicate_with);
+
+}  // namespace fluxpg::runtime

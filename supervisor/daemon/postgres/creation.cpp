@@ -1,0 +1,93 @@
+// Shows on every node how far an import has come, and why a new cluster has no database yet.
+#include <algorithm>
+#include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "base/search.hpp"
+#include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/os/service.hpp"
+
+namespace fluxpg::runtime {
+
+namespace {
+
+constexpr const char* kCreationTopic = "creation";
+constexpr const char* kCreationReport = "/run/postgresql/creation.json";  // written each second by docker/image/fluxpg_creation
+constexpr Duration kCreationReportLasts = seconds(30);                    // bridges the time between two attempts
+constexpr Duration kCreationHeardWithin = seconds(10);
+constexpr Duration kLogProgressEvery = seconds(30);
+constexpr std::size_t kMostCreationReport = 8000;
+constexpr const char* kDataDirectoryWarning = "/etc/fluxpg/pgdata-warning";
+constexpr const char* kNotImported = "IMPORT_FROM has no effect, because the cluster already has a database";
+
+std::string own_creation_report() {
+  std::error_code error;
+  const auto written = std::filesystem::last_write_time(kCreationReport, error);
+  if (error || std::filesystem::file_time_type::clock::now() - written > kCreationReportLasts) return "";
+  return read_file(kCreationReport, kMostCreationReport).value_or("");
+}
+
+std::string reported(const Posting& posting, const char* key) {
+  const auto report = nlohmann::json::parse(posting.text, nullptr, false);
+  return report.contains(key) && report[key].is_string() ? report[key].get<std::string>() : "";
+}
+
+class Creation : public Service {
+ public:
+  explicit Creation(const Surroundings& around) : around_(around) {
+    const Settings& s = around.context.settings;
+    const bool has_data = has_postgres_data(s.postgres_data_dir).value_or(false);
+    over_ = has_data || (s.import_from.empty() && s.initdb_args.empty());
+    if (has_data && !s.import_from.empty() && !read_file(s.postgres_data_dir + "/imported")) warnings_.emplace_back(kNotImported);
+    if (const auto warning = read_file(kDataDirectoryWarning); warning && !warning->empty()) warnings_.push_back(*warning);
+    for (const std::string& warning : warnings_) around.context.log.write(Level::kWarning, warning);
+  }
+
+  void look(const supervisor::NodeStatus& status) override {
+    if (over_) return;
+    over_ = std::ranges::any_of(status.members, [](const auto& member) { return member.postgres == supervisor::PostgresRole::kPrimary; });
+    around_.board.post(kCreationTopic, over_ ? "" : own_creation_report());
+    progress_ = error_ = "";
+    if (over_) return;
+    for (const Posting& posting : around_.board.read(kCreationTopic, kCreationHeardWithin)) {
+      const auto* member = find_where(status.members, [&](const auto& row) { return row.node == posting.node; });
+      const std::string progress = reported(posting, "progress");
+      if (member != nullptr && !progress.empty()) progress_ = member->name + " is " + progress;
+      if (error_.empty()) error_ = reported(posting, "error");
+    }
+    log();
+  }
+
+  void describe(supervisor::NodeStatus& status) const override {
+    if (!error_.empty()) status.problems.insert(status.problems.begin(), error_);
+    if (!progress_.empty()) status.doing.push_back({progress_, ""});
+    status.warnings.insert(status.warnings.end(), warnings_.begin(), warnings_.end());
+  }
+
+ private:
+  void log() {
+    const Context& context = around_.context;
+    if (!error_.empty() && error_ != logged_error_) {
+      logged_error_ = error_;
+      context.log.write(Level::kError, error_);
+    }
+    if (!progress_.empty() && context.now().boot >= log_progress_at_) {
+      log_progress_at_ = context.now().boot + kLogProgressEvery;
+      context.log.write(Level::kInfo, progress_);
+    }
+  }
+
+  const Surroundings& around_;
+  std::vector<std::string> warnings_;
+  bool over_ = false;
+  std::string progress_;
+  std::string error_;
+  std::string logged_error_;
+  TimePoint log_progress_at_{};
+};
+
+}  // namespace
+
+std::unique_ptr<Service> make_creation(const Surroundings& surroundings) { return std::make_unique<Creation>(surroundings); }
+
+}  // namespace fluxpg::runtime

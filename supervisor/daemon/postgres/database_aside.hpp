@@ -1,0 +1,26 @@
+// Sets a damaged database aside, and deletes it later. Other programs do the work, because the disk may be slow.
+#pragma once
+
+#include "supervisor/daemon/os/context.hpp"
+
+namespace fluxpg::runtime {
+
+class DatabaseAside {
+ public:
+  explicit DatabaseAside(const Context& context) : context_(context) {}
+
+  // Both do nothing while earlier work runs. The agent asks again.
+  void move();
+  void delete_old_copy();
+  // Patroni must not start meanwhile.
+  bool moves() const { return moves_; }
+
+ private:
+  void run(bool& running, std::vector<std::string> command, const std::string& success);
+
+  const Context& context_;
+  bool moves_ = false;
+  bool deletes_ = false;
+};
+
+}  // namespace fluxpg::runtime

@@ -1,0 +1,34 @@
+// Runs the first setup of the database, in the same way as the official PostgreSQL image.
+#pragma once
+
+#include <map>
+#include <string>
+#include <vector>
+
+#include "supervisor/core/interface/agent_config.hpp"
+#include "supervisor/daemon/os/context.hpp"
+
+namespace fluxpg::runtime {
+
+// POSTGRES_DB and POSTGRES_USER, if one is set, then the files of the setup directory, sorted by
+// name.
+std::vector<supervisor::SetupStep> setup_steps(const Settings& settings);
+// The first error in the output of psql or of a script. If there is none, the last line.
+std::string error_in(const std::string& output);
+
+// The command, run as PostgreSQL's user if fluxpgd is root and the user exists.
+std::vector<std::string> as_postgres(const Settings& settings, std::vector<std::string> command);
+
+class SetupProcess {
+ public:
+  explicit SetupProcess(const Context& context) : context_(context) {}
+  // The result arrives as SetupStepEnded.
+  void handle(const supervisor::RunSetupStep& step);
+
+ private:
+  std::string output() const { return context_.settings.data_dir + "/setup.log"; }
+
+  const Context& context_;
+};
+
+}  // namespace fluxpg::runtime

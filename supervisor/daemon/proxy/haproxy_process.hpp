@@ -1,0 +1,53 @@
+// Keeps HAProxy running, and tells it the current servers.
+//
+// HAProxy is never reloaded, because each reload leaves an old process until its last session ends.
+// It is restarted if its own settings change, for example this node's address.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "supervisor/daemon/config/render/haproxy.hpp"
+#include "supervisor/daemon/os/context.hpp"
+#include "supervisor/daemon/os/node_files.hpp"
+#include "supervisor/daemon/os/process_control.hpp"
+
+namespace fluxpg::runtime {
+
+class HaproxyProcess {
+ public:
+  // Sends one command to HAProxy's socket. `done` gets the answer.
+  using Ask = std::function<void(const std::string& command, std::function<void(Expected<std::string, std::string>)> done)>;
+
+  HaproxyProcess(const Context& context, ProcessControl& control, const Self& self, Ask ask);
+  void handle(const supervisor::RouteClients& route);
+  const std::string& trouble() const { return trouble_.sentence(); }
+
+ private:
+  void look();
+  void finish(const std::string& trouble = "");
+  void start();
+  void compare(const Expected<std::string, std::string>& answer);
+  void send();
+  // Writes the file, and returns whether a running HAProxy has to start again with it.
+  Expected<bool, std::string> write(const render::ProxySlots& slots);
+
+  const Context& context_;
+  ProcessControl& control_;
+  const Self& self_;
+  Ask ask_;
+  std::vector<render::ProxyServer> wanted_;
+  std::deque<std::string> commands_;
+  bool looks_ = false;
+  bool changed_ = false;  // since the last comparison with HAProxy
+  Trouble trouble_;
+};
+
+// Uses HAProxy's unix socket. It checks for the answer every few milliseconds, so the daemon never
+// blocks.
+HaproxyProcess::Ask haproxy_socket(const Context& context);
+
+}  // namespace fluxpg::runtime

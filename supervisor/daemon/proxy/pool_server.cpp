@@ -1,0 +1,79 @@
+#include "supervisor/daemon/proxy/pool_server.hpp"
+
+#include <utility>
+
+#include "supervisor/daemon/config/render/postgresql.hpp"
+#include "supervisor/daemon/os/files.hpp"
+#include "supervisor/daemon/proxy/pool_rules.hpp"
+
+namespace fluxpg::runtime {
+
+namespace {
+
+constexpr const char* kOlderPools = "fluxpg haproxy postgres\n";
+
+// Changes nothing that is right. Does not wait for the standbys, because each new primary looks again.
+constexpr const char* kKeepRole = R"(SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '3s';
+DO $$ BEGIN
+  IF to_regrole('fluxpg_pool') IS NULL THEN CREATE ROLE fluxpg_pool LOGIN; END IF;
+  IF (SELECT NOT rolcanlogin OR rolsuper OR rolcreaterole OR rolcreatedb OR rolreplication OR rolbypassrls OR rolconnlimit <> -1
+        OR rolpassword IS NOT NULL FROM pg_authid WHERE rolname = 'fluxpg_pool') THEN
+    ALTER ROLE fluxpg_pool LOGIN NOSUPERUSER NOCREATEROLE NOCREATEDB NOREPLICATION NOBYPASSRLS CONNECTION LIMIT -1 PASSWORD NULL;
+  END IF;
+  IF NOT has_database_privilege('fluxpg_pool', 'postgres', 'CONNECT') THEN GRANT CONNECT ON DATABASE postgres TO fluxpg_pool; END IF;
+  IF NOT has_column_privilege('fluxpg_pool', 'pg_authid', 'rolpassword', 'SELECT') THEN
+    GRANT SELECT (rolname, rolpassword, rolcanlogin, rolvaliduntil, rolsuper, rolconnlimit) ON pg_authid TO fluxpg_pool;
+  END IF;
+END $$;)";
+
+// PgBouncer gives each new client the values that it saw first. work_mem differs between hosts, so its default is left out.
+std::string settings_query() {
+  return "SELECT md5(concat(version(), "
+         "(SELECT array_agg(s ORDER BY setdatabase, setrole) FROM pg_db_role_setting s), "
+         "(SELECT array_agg(name || setting ORDER BY name) FROM pg_file_settings WHERE applied AND lower(name) = ANY ('{" +
+         kept_settings() + ",default_transaction_read_only}') AND (name <> 'work_mem' OR sourcefile NOT LIKE '/etc/%'))))";
+}
+
+}  // namespace
+
+PoolServer::PoolServer(const Context& context, std::function<void()> changed)
+    : context_(context),
+      changed_(std::move(changed)),
+      session_(context, own_postgres(context.settings)),
+      trouble_(context.log, "The pools can look up passwords again."),
+      admits_older_(read_file(render::kOlderPoolsFile) == kOlderPools) {}
+
+void PoolServer::admit_older_pools(bool wanted) {
+  if (wanted != admits_older_ && write_atomically(render::kOlderPoolsFile, wanted ? kOlderPools : "", 0644)) {
+    admits_older_ = wanted;
+    must_reload_ = true;
+  }
+  if (!must_reload_ || session_.busy()) return;
+  must_reload_ = false;
+  session_.run({"SELECT pg_reload_conf()"}, [this](const SqlResult& done) {
+    must_reload_ = must_reload_ || !done;
+    if (!session_.busy()) session_.close();
+  });
+}
+
+void PoolServer::look(const std::string& version) {
+  if (version.empty()) {
+    version_ = settings_ = "";
+    return trouble_.set("");
+  }
+  if (version == version_ || session_.busy() || context_.now().boot - failed_at_ < seconds(1)) return;
+  session_.run({kKeepRole + settings_query()}, [this, version](const SqlResult& result) {
+    if (!session_.busy()) session_.close();
+    if (!result) {
+      failed_at_ = context_.now().boot;
+      const bool lasts = result.error().kind == SqlError::Kind::kFailed && result.error().state.starts_with("42");
+      if (lasts) trouble_.set("The pools may not be able to look up passwords: " + result.error().text + ".");
+      return;
+    }
+    trouble_.set("");
+    version_ = version;
+    if (std::exchange(settings_, result->at(0).at(0)) != result->at(0).at(0)) changed_();
+  });
+}
+
+}  // namespace fluxpg::runtime

@@ -1,2 +1,0 @@
-fluxpg_module(fluxpg_service bulletin_board.cpp sql_session.cpp)
-target_link_libraries(fluxpg_service PUBLIC fluxpg_processes fluxpg_status_protocol PRIVATE PostgreSQL::PostgreSQL)

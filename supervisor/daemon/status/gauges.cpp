@@ -1,0 +1,95 @@
+#include "supervisor/daemon/status/gauges.hpp"
+
+#include <algorithm>
+#include <cstdlib>
+#include <sstream>
+
+namespace fluxpg::runtime::metrics {
+
+namespace {
+
+struct Figure {
+  const char* name;
+  const char* help;
+  const char* source;
+  const char* state = nullptr;
+};
+
+constexpr const char* kSessionsHelp = "Sessions of this node's PostgreSQL, with those of the pools and of the cluster itself.";
+
+constexpr Figure kPostgresFigures[] = {
+    {"fluxpg_sessions", kSessionsHelp, "count(*) FILTER (WHERE coalesce(state, '') NOT LIKE 'idle%')", "active"},
+    {"fluxpg_sessions", kSessionsHelp, "count(*) FILTER (WHERE state = 'idle')", "idle"},
+    {"fluxpg_sessions", kSessionsHelp, "count(*) FILTER (WHERE state LIKE 'idle in%')", "idle_in_transaction"},
+    {"fluxpg_sessions_max", "max_connections, without those reserved for superusers.",
+     "current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int"},
+    {"fluxpg_sessions_blocked", "Sessions that wait for a lock.", "count(*) FILTER (WHERE wait_event_type = 'Lock')"},
+    {"fluxpg_oldest_transaction_seconds", "Age of the oldest open transaction.",
+     "greatest(extract(epoch FROM now() - min(xact_start)), 0)"},
+    {"fluxpg_transaction_id_age", "Transactions since the oldest unfrozen one. PostgreSQL refuses writes near 2.1 billion.",
+     "(SELECT max(age(datfrozenxid)) FROM pg_database)"},
+    {"fluxpg_transactions_total", "Transactions that ended in this node's PostgreSQL.",
+     "(SELECT sum(pg_stat_get_db_xact_commit(oid) + pg_stat_get_db_xact_rollback(oid)) FROM pg_database)"},
+};
+
+constexpr Figure kBackupFigures[] = {
+    {"fluxpg_backup_problems", "Problems of the backups that status names.", "problems"},
+    {"fluxpg_backup_newest_timestamp_seconds", "When the newest backup ended. 0: there is none.", "newest"},
+    {"fluxpg_backup_newest_bytes", "Size of the database in the newest backup.", "bytes"},
+    {"fluxpg_backup_interval_seconds", "How often a backup is due.", "interval"},
+    {"fluxpg_backup_wal_waiting_seconds", "For how long complete WAL has waited for the store.", "wal_waiting"},
+};
+
+double number_in(const std::string& text) { return std::strtod(text.c_str(), nullptr); }
+
+}  // namespace
+
+std::string postgres_query() {
+  std::string columns;
+  for (const Figure& figure : kPostgresFigures) columns += std::string(columns.empty() ? "" : ", ") + figure.source;
+  return "SELECT " + columns + " FROM pg_stat_get_activity(NULL) WHERE backend_type = 'client backend' AND pid <> pg_backend_pid()";
+}
+
+Readings postgres_readings(const Rows& rows) {
+  if (rows.size() != 1 || rows[0].size() != std::size(kPostgresFigures)) return {};
+  Readings result;
+  for (const Figure& figure : kPostgresFigures) {
+    result.push_back({figure.name, figure.help, number_in(rows[0][result.size()])});
+    if (figure.state != nullptr) result.back().labels["state"] = figure.state;
+  }
+  return result;
+}
+
+Readings pool_readings(const Rows& rows) {
+  enum Column : std::uint8_t { kClients = 2, kWaiting = 3, kActive = 6, kIdle = 9, kUsed = 10, kWaitSeconds = 13, kWaitMicroseconds = 14 };
+  double clients = 0, waiting = 0, active = 0, idle = 0, longest = 0;
+  for (const auto& row : rows) {
+    if (row.size() <= kWaitMicroseconds || row[0] == "pgbouncer") continue;
+    clients += number_in(row[kClients]);
+    waiting += number_in(row[kWaiting]);
+    active += number_in(row[kActive]);
+    idle += number_in(row[kIdle]) + number_in(row[kUsed]);
+    longest = std::max(longest, number_in(row[kWaitSeconds]) + number_in(row[kWaitMicroseconds]) / 1e6);
+  }
+  const char* of_clients = "Clients of this node's pool. waiting: for a session.";
+  const char* of_sessions = "Sessions that this node's pool has on the primary.";
+  return {{"fluxpg_pool_clients", of_clients, clients, {{"state", "active"}}},
+          {"fluxpg_pool_clients", of_clients, waiting, {{"state", "waiting"}}},
+          {"fluxpg_pool_sessions", of_sessions, active, {{"state", "active"}}},
+          {"fluxpg_pool_sessions", of_sessions, idle, {{"state", "idle"}}},
+          {"fluxpg_pool_wait_seconds", "For how long the oldest waiting client has waited.", longest}};
+}
+
+Readings backup_readings(const std::string& figures) {
+  std::map<std::string, double> values;
+  std::istringstream words(figures);
+  double value = 0;
+  for (std::string name; words >> name >> value;) values[name] = value;
+  Readings result;
+  for (const Figure& figure : kBackupFigures) {
+    if (values.contains(figure.source)) result.push_back({figure.name, figure.help, values[figure.source]});
+  }
+  return result;
+}
+
+}  // namespace fluxpg::runtime::metrics

@@ -1,0 +1,19 @@
+// Turns the answers of PostgreSQL, PgBouncer and the backup program into metrics. No I/O.
+#pragma once
+
+#include "supervisor/daemon/status/report/metrics.hpp"
+
+namespace fluxpg::runtime::metrics {
+
+using Readings = std::vector<report::Reading>;
+using Rows = std::vector<std::vector<std::string>>;
+
+// Reads only memory and the list of databases, so it waits for no application's lock.
+std::string postgres_query();
+Readings postgres_readings(const Rows& rows);
+// From the answer to SHOW POOLS. Sums up all pools, because clients choose their names.
+Readings pool_readings(const Rows& rows);
+// From lines of a name and a number.
+Readings backup_readings(const std::string& figures);
+
+}  // namespace fluxpg::runtime::metrics

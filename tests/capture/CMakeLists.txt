@@ -1,1 +1,0 @@
-fluxpg_test(capture_test unit LINK fluxpg_capture SOURCES slots_test.cpp)

@@ -1,1 +1,0 @@
-fluxpg_test(routing_test unit LINK fluxpg_routing SOURCES rules_test.cpp vanished_clients_test.cpp)

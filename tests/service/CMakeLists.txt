@@ -1,1 +1,0 @@
-fluxpg_test(service_test unit LINK fluxpg_service SOURCES bulletin_board_test.cpp)

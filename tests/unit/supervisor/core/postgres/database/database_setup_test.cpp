@@ -1,0 +1,119 @@
+#include "supervisor/core/postgres/database/database_setup.hpp"
+
+#include "tests/unit/supervisor/core/fixture.hpp"
+
+namespace fluxpg::supervisor {
+namespace {
+
+using namespace test;
+using record::SetupProgress;
+
+const std::string kKey = record::setup_key("app");
+
+class DatabaseSetupTest : public ::testing::Test {
+ protected:
+  DatabaseSetupTest() {
+    core.config.setup = {{"database", "", true}, {"1.sql", "a"}, {"2.sh", "b"}};
+    core.etcd.put(record::patroni_config_key("app"), "{}");
+    core.etcd.put(kKey, record::to_json(SetupProgress{}));
+    core.read();
+  }
+
+  // Ticks until no more requests follow. Returns the steps that ran. Each one ends with its error in `errors`.
+  std::vector<std::string> run(DatabaseSetup& setup, bool primary = true) {
+    std::vector<std::string> ran;
+    for (int quiet = 0; quiet < 3; ++quiet) {
+      core.pass(seconds(31));
+      core.postgres.role = primary ? PostgresRole::kPrimary : PostgresRole::kReplica;
+      setup.tick(core.now, core.observed(), core.out);
+      for (std::vector<Asked> asked = core.asked(); !asked.empty(); asked = core.asked()) {
+        const bool lost = lost_answers-- > 0;
+        if (lost || std::holds_alternative<etcd::Txn>(asked.front().call)) quiet = 0;
+        const etcd::Result answer = core.etcd.answer(asked.front().call);
+        setup.handle(core.observed(), std::get<SetupProgressStep>(asked.front().purpose),
+                     lost ? failure(etcd::ErrorKind::kTimeout) : answer, core.out);
+      }
+      for (const RunSetupStep& step : core.done<RunSetupStep>()) {
+        ran.push_back(step.name);
+        if (dies_in == step.name) return ran;
+        setup.handle(SetupStepEnded{errors[step.name]});
+      }
+    }
+    return ran;
+  }
+  SetupProgress progress() const { return record::setup_from_json(core.etcd.keys.at(kKey).value).value(); }
+
+  CoreFixture core{3};
+  DatabaseSetup here;
+  DatabaseSetup next;  // the same daemon after a restart, or the daemon of the next primary
+  std::map<std::string, std::string> errors;
+  std::string dies_in;
+  int lost_answers = 0;
+};
+
+using Steps = std::vector<std::string>;
+
+TEST_F(DatabaseSetupTest, EachStepRunsOnceInOrder) {
+  EXPECT_EQ(run(here), (Steps{"database", "1.sql", "2.sh"}));
+  EXPECT_TRUE(progress().finished);
+  core.config.setup.push_back({"3.sql", "c"});
+  EXPECT_EQ(run(next), Steps{}) << "a file that is added later is never run";
+}
+
+TEST_F(DatabaseSetupTest, OnlyPrimaryRunsSteps) { EXPECT_EQ(run(here, false), Steps{}); }
+
+TEST_F(DatabaseSetupTest, ClusterWithoutProgressKeyRunsNoStep) {
+  core.etcd.keys.erase(kKey);
+  EXPECT_EQ(run(here), Steps{});
+  EXPECT_EQ(core.etcd.keys.count(kKey), 0U);
+}
+
+TEST_F(DatabaseSetupTest, FailedFileStopsLaterFilesUntilItChanges) {
+  errors["1.sql"] = "ERROR: no such table";
+  EXPECT_EQ(run(here), (Steps{"database", "1.sql", "database"})) << "the database step restores the roles afterwards";
+  EXPECT_EQ(run(next), Steps{});
+  const std::string problem = next.problem(core.observed());
+  EXPECT_NE(problem.find("stopped at 1.sql: ERROR: no such table"), std::string::npos) << problem;
+  errors.clear();
+  core.config.setup[1].content = "corrected";
+  EXPECT_EQ(run(next), (Steps{"1.sql", "2.sh"}));
+  EXPECT_EQ(next.problem(core.observed()), "");
+}
+
+TEST_F(DatabaseSetupTest, FailedDatabaseStepIsRepeated) {
+  errors["database"] = "ERROR: role name is reserved";
+  dies_in = "database";
+  EXPECT_EQ(run(here), Steps{"database"});
+  here.handle(SetupStepEnded{errors["database"]});
+  EXPECT_EQ(run(here), Steps{"database"});
+  EXPECT_NE(here.problem(core.observed()).find("tried again"), std::string::npos);
+  dies_in = "";
+  errors.clear();
+  EXPECT_EQ(run(next), (Steps{"database", "1.sql", "2.sh"}));
+}
+
+TEST_F(DatabaseSetupTest, FileStartedByOtherPrimaryIsNotRunAgain) {
+  dies_in = "1.sql";
+  EXPECT_EQ(run(here), (Steps{"database", "1.sql"}));
+  dies_in = "";
+  EXPECT_EQ(run(next), Steps{"database"});
+  EXPECT_NE(next.problem(core.observed()).find("interrupted"), std::string::npos);
+}
+
+TEST_F(DatabaseSetupTest, LostAnswersRepeatNoStep) {
+  for (int lost = 1; lost < 8; ++lost) {
+    core.etcd.put(kKey, record::to_json(SetupProgress{}));
+    lost_answers = lost;
+    DatabaseSetup setup;
+    EXPECT_EQ(run(setup), (Steps{"database", "1.sql", "2.sh"})) << lost;
+  }
+}
+
+TEST_F(DatabaseSetupTest, EmptySetupIsFinishedAtOnce) {
+  core.config.setup.clear();
+  EXPECT_EQ(run(here), Steps{});
+  EXPECT_TRUE(progress().finished);
+}
+
+}  // namespace
+}  // namespace fluxpg::supervisor

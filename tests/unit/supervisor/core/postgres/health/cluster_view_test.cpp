@@ -1,0 +1,186 @@
+#include "supervisor/core/postgres/health/cluster_view.hpp"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "supervisor/daemon/status/report/report.hpp"
+
+namespace fluxpg::runtime::vitals {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+using testing::IsEmpty;
+
+// Node 1 is the primary, and node 2 looks.
+class ThreeNodes : public testing::Test {
+ protected:
+  ThreeNodes() {
+    for (int i = 1; i <= 3; ++i) {
+      reports[i].answers = reports[i].fit = true;
+      reports[i].primary = i == 1;
+      reports[i].streams = i != 1;
+      reports[i].received = reports[i].replayed = 1000;
+      supervisor::MemberRow& row = agent.members.emplace_back();
+      row.node = id(i);
+      row.name = "node-" + std::to_string(i);
+      row.gossip = gossip::State::kAlive;
+      row.postgres = i == 1 ? supervisor::PostgresRole::kPrimary : supervisor::PostgresRole::kReplica;
+    }
+    agent.self = id(2);
+    pass(1);
+  }
+  static NodeId id(int number) { return {{static_cast<std::uint8_t>(number)}}; }
+  supervisor::NodeStatus pass(int count) {
+    for (int i = 0; i < count; ++i) {
+      now += seconds(1);
+      for (const auto& [number, report] : reports) view.take(id(number), now, report_from(to_text(report)).value());
+      view.advance(now);
+    }
+    supervisor::NodeStatus status = agent;
+    view.describe(status);
+    return status;
+  }
+  void stop_daemon_of_primary() {
+    reports.erase(1);
+    agent.members[0].gossip = gossip::State::kDead;
+    agent.members[0].postgres = supervisor::PostgresRole::kUnknown;
+  }
+  void hear_of_hanging_disk(std::uint32_t ms) { view.take(id(1), now, SecondOpinion{"node-1", true, "does not answer", ms, 0}); }
+  NodeId sick() const { return view.verdict(id(2), seconds(8)).node; }
+
+  std::map<int, Report> reports;
+  supervisor::NodeStatus agent;
+  ClusterView view;
+  TimePoint now{minutes(60)};
+};
+
+TEST_F(ThreeNodes, IdleClusterIsWritableWithoutLag) {
+  const auto status = pass(100);
+  EXPECT_EQ(status.writable, true);
+  EXPECT_THAT(status.problems, IsEmpty());
+  EXPECT_EQ(status.members[2].vitals->lag_seconds, 0);
+  EXPECT_FALSE(view.needs_opinion(agent.members[0]));
+}
+
+TEST_F(ThreeNodes, FirstPrimaryIsNotHealthyBeforePatronisKeysAreRead) {
+  reports[1].alone = true;
+  agent.commits = supervisor::Commits::kUnknown;
+  EXPECT_THAT(pass(1).problems, ElementsAre(HasSubstr("no standby confirms")));
+  agent.commits = supervisor::Commits::kAsynchronous;
+  EXPECT_THAT(pass(1).problems, IsEmpty());
+}
+
+TEST_F(ThreeNodes, LagCountsFromTheFirstMissingWal) {
+  pass(100);
+  reports[1].received = 1500;
+  const auto status = pass(13);
+  EXPECT_THAT(report::status_text(status), HasSubstr("12 s, 500 B"));
+  EXPECT_THAT(report::status_json(status), HasSubstr("\"lag_bytes\": 500"));
+  EXPECT_THAT(report::metrics(status), testing::ContainsRegex("fluxpg_member_lag_seconds.member=\"node-3\"[^ ]* 12"));
+  for (int i = 0; i < 5000; ++i) ++reports[1].received, pass(1);
+  EXPECT_GT(pass(1).members[2].vitals->lag_seconds, 1000);
+}
+
+TEST_F(ThreeNodes, HalfOfARecordIsNoLag) {
+  reports[1].received = reports[3].received = 8192;
+  EXPECT_EQ(pass(14).members[2].vitals->lag_seconds, 0);
+}
+
+TEST_F(ThreeNodes, SickPrimaryNeedsAFitHeir) {
+  reports[1].fault = reports[1].sick = "its disk hangs";
+  EXPECT_THAT(pass(1).problems, ElementsAre("the primary node-1 is sick: its disk hangs"));
+  EXPECT_EQ(sick(), id(1));
+  reports[2].fit = reports[3].fit = false;
+  EXPECT_EQ(pass(1).writable, false);
+  EXPECT_FALSE(sick());
+}
+
+TEST_F(ThreeNodes, NewerTimelineIsThePrimary) {
+  reports[1].fault = reports[1].sick = "its disk hangs";
+  reports[3].primary = true, reports[3].timeline = 2;
+  EXPECT_EQ(pass(1).writable, true);
+  EXPECT_FALSE(sick());
+}
+
+TEST_F(ThreeNodes, StoppedDaemonIsNeitherSickNorHealthy) {
+  stop_daemon_of_primary();
+  const auto status = pass(60);
+  EXPECT_EQ(status.writable, std::nullopt);
+  EXPECT_THAT(status.problems, ElementsAre(HasSubstr("no primary reports")));
+  EXPECT_TRUE(view.needs_opinion(agent.members[0]));
+  view.take(id(1), now, SecondOpinion{"node-1", true, "", 0, 0});
+  EXPECT_FALSE(sick());
+}
+
+TEST_F(ThreeNodes, PatroniContinuesTheCountOfASilentDaemon) {
+  reports[1].ailing_ms = 5000;
+  pass(60);
+  stop_daemon_of_primary();
+  pass(4);
+  hear_of_hanging_disk(200);
+  EXPECT_EQ(sick(), id(1));
+  pass(3);
+  hear_of_hanging_disk(3200);
+  EXPECT_EQ(sick(), id(1));
+  pass(7);
+  EXPECT_FALSE(sick());
+}
+
+TEST_F(ThreeNodes, ArrivingWalRefutesAHangingDisk) {
+  stop_daemon_of_primary();
+  pass(60);
+  ++reports[2].received;
+  pass(1);
+  hear_of_hanging_disk(30'000);
+  EXPECT_FALSE(sick());
+}
+
+TEST_F(ThreeNodes, PrimaryOfOlderReleaseIsNoProblem) {
+  reports.erase(1);
+  EXPECT_THAT(pass(60).problems, IsEmpty());
+  EXPECT_FALSE(view.needs_opinion(agent.members[0]));
+}
+
+TEST_F(ThreeNodes, ThirdNodeSpeaksAcrossACutLink) {
+  reports.erase(1);
+  reports[3].hears_primary = reports[3].primary_commits = true;
+  EXPECT_EQ(pass(60).writable, true);
+  reports[3].primary_commits = false;
+  EXPECT_EQ(pass(1).problems.size(), 1U);
+}
+
+TEST_F(ThreeNodes, OverrideIsBlamedInsteadOfStandbys) {
+  agent.problems = {"PostgreSQL on node-2 does not confirm commits yet"};
+  reports[1].overridden = "synchronous_standby_names", reports[1].alone = true;
+  EXPECT_THAT(pass(1).problems, ElementsAre(HasSubstr("ALTER SYSTEM RESET synchronous_standby_names")));
+  EXPECT_EQ(pass(1).commits, supervisor::Commits::kOneDisk);
+}
+
+TEST_F(ThreeNodes, CloneTakesItsSizeFromThePrimary) {
+  reports[1].total_mb = 400;
+  reports[3].work = "clones the database", reports[3].done_mb = 100;
+  EXPECT_EQ(pass(1).doing.at(0).what, "node-3 clones the database: 100 MB of 400 MB, 25 %");
+}
+
+TEST_F(ThreeNodes, OnlyAFullMajorityStopsWrites) {
+  reports[2].lacks_mb = 1, pass(1);
+  EXPECT_FALSE(view.too_many_are_full());
+  reports[3].lacks_mb = 1, pass(1);
+  EXPECT_TRUE(view.too_many_are_full());
+}
+
+TEST_F(ThreeNodes, RoomOfALaggingStandbyDoesNotCount) {
+  reports[3].roomy = true, reports[3].free_mb = 500, pass(1);
+  EXPECT_EQ(view.roomiest_standby(), id(3));
+  reports[1].received = 400 << 20, pass(1);
+  EXPECT_FALSE(view.roomiest_standby());
+}
+
+TEST(VitalsReport, MalformedTextIsNoReport) {
+  for (const char* text : {"", "[]", "{", R"({"primary":"yes"})"}) EXPECT_FALSE(report_from(text)) << text;
+  EXPECT_TRUE(report_from(R"({"primary":true,"later":1})").value().primary);
+}
+
+}  // namespace
+}  // namespace fluxpg::runtime::vitals

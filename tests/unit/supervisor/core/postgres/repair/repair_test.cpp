@@ -1,0 +1,206 @@
+#include "supervisor/core/postgres/repair/repair.hpp"
+
+#include <functional>
+
+#include "supervisor/core/agent/agent.hpp"
+#include "supervisor/core/etcd/membership/planner_input.hpp"
+#include "tests/unit/supervisor/core/fixture.hpp"
+
+namespace fluxpg::supervisor {
+namespace {
+
+using namespace test;
+
+// n2 is the primary, and the database of this node is damaged.
+class RepairTest : public ::testing::Test {
+ protected:
+  RepairTest() {
+    core.persistent.life = member_of();
+    core.etcd.put("/service/app/config", R"({"synchronous_mode":"quorum"})");
+    core.etcd.put("/service/app/initialize", "7001");
+    leads("n2", "n2");
+    gossip::NodeInfo primary = core.member_info(2);
+    primary.postgres_role = "primary";
+    core.hears(primary);
+    seen.database.damage = "a wrong checksum";
+  }
+  void leads(const std::string& leader, const std::string& in_sync) {
+    core.etcd.put("/service/app/leader", leader);
+    core.etcd.put("/service/app/sync", R"({"leader":")" + in_sync + R"("})");
+  }
+  void damage_only_etcd() { std::swap(seen.database, seen.membership); }
+
+  // Lets half a minute pass, and makes one attempt. Returns what was set aside or deleted.
+  std::string attempt(Repair& node) {
+    core.pass(seconds(26));
+    core.read();
+    core.pass(etcd_works || seen.membership.damage.empty() ? seconds(0) : seconds(4));
+    core.liveness.note(node_id(2), core.now.boot);
+    if (third_vouches) core.liveness.note(node_id(3), core.now.boot);
+    node.take(seen);
+    node.tick(core.now, core.observed(), core.out);
+    for (auto asked = core.asked(); !asked.empty(); asked = core.asked()) {
+      for (const Asked& one : asked) {
+        if (std::holds_alternative<etcd::RevokeLease>(one.call)) core.etcd.keys.erase(record::clone_key("app"));
+        if (std::holds_alternative<etcd::Txn>(one.call)) before_claim();
+        node.take(std::get<RepairStep>(one.purpose), {core.now, core.observed(), core.etcd.answer(one.call)}, core.out);
+      }
+    }
+    return std::string(core.done<SetDatabaseAside>().empty() ? "" : "database") +
+           (core.done<SetMembershipAside>().empty() ? "" : "membership") + (core.done<DeleteOldCopy>().empty() ? "" : "old copy");
+  }
+  std::string attempt() { return attempt(repair); }
+
+  CoreFixture core{3};
+  Repair repair;
+  DataSeen seen;
+  bool etcd_works = false;
+  bool third_vouches = true;
+  std::function<void()> before_claim = [] {};
+};
+
+TEST_F(RepairTest, ClonesOncePerMissingWal) {
+  seen = {};
+  seen.database_starts = true;
+  EXPECT_EQ(attempt(), "");
+  EXPECT_FALSE(repair.doing());
+  repair.take(ReplicaSeen{true});
+  EXPECT_EQ(attempt(), "database");
+  EXPECT_EQ(attempt(), "") << "it is being cloned";
+  repair.take(ReplicaSeen{true});
+  EXPECT_EQ(attempt(), "database") << "the WAL is still missing after the clone";
+}
+
+TEST_F(RepairTest, NeedsMajorityWithoutThisNode) {
+  seen = {};
+  core.config.damage = "the key is missing";
+  third_vouches = false;
+  EXPECT_EQ(attempt(), "") << "the etcd here still runs, and the majority needs it";
+  third_vouches = true;
+  EXPECT_EQ(attempt(), "membership");
+  EXPECT_TRUE(repair.keeps_etcd_down(core.now));
+}
+
+TEST_F(RepairTest, OwnVoteCountsForDatabase) {
+  core.dead(3);
+  EXPECT_EQ(attempt(), "database");
+}
+
+TEST_F(RepairTest, NeedsRunningPrimary) {
+  leads("n3", "n3");
+  EXPECT_EQ(attempt(), "") << "the node that says primary does not hold the key";
+  leads("n2", "n2");
+  core.dead(2);
+  EXPECT_EQ(attempt(), "");
+}
+
+TEST_F(RepairTest, NeedsPrimaryThatSyncNames) {
+  leads("n2", "n1");
+  EXPECT_EQ(attempt(), "");
+  leads("n2", "n2");
+  EXPECT_EQ(attempt(), "database");
+}
+
+TEST_F(RepairTest, LeaderKeepsItsDatabase) {
+  leads("n1", "n1");
+  core.postgres.role = PostgresRole::kPrimary;
+  EXPECT_EQ(attempt(), "");
+  damage_only_etcd();
+  EXPECT_EQ(attempt(), "membership");
+}
+
+TEST_F(RepairTest, ProgramThatWorksKeepsItsData) {
+  seen.membership.damage = "crc mismatch";
+  seen.database_works = etcd_works = true;
+  EXPECT_EQ(attempt(), "");
+}
+
+TEST_F(RepairTest, OtherDatabaseIsKept) {
+  seen.system_id = "7002";
+  EXPECT_EQ(attempt(), "");
+  seen.system_id = "7001";
+  EXPECT_EQ(attempt(), "database");
+}
+
+TEST_F(RepairTest, PausesHoldIt) {
+  core.etcd.put("/service/app/config", R"({"pause":true})");
+  EXPECT_EQ(attempt(), "");
+  core.etcd.put("/service/app/config", "{}");
+  core.etcd.put(record::paused_key("app"), "");
+  seen.membership.damage = "crc mismatch";
+  EXPECT_EQ(attempt(), "database") << "only a new membership needs an eviction";
+}
+
+TEST_F(RepairTest, LeavingNodeIsLeftAlone) {
+  core.persistent.leave = LeaveState{};
+  EXPECT_EQ(attempt(), "");
+}
+
+TEST_F(RepairTest, WaitsLongerAfterEachRepair) {
+  const WallPoint now = core.now.wall;
+  EXPECT_EQ(repair_delay(now, {now}), seconds(30));
+  EXPECT_EQ(repair_delay(now, {now - minutes(9), now - minutes(5), now}), seconds(120));
+  EXPECT_EQ(repair_delay(now, {now - kRepairsCountFor, now + minutes(1)}), seconds(0));
+  seen.database.repairs = {now - minutes(5), now};
+  EXPECT_EQ(attempt(), "");
+  EXPECT_EQ(attempt(), "");
+  EXPECT_EQ(attempt(), "database");
+}
+
+TEST_F(RepairTest, LostLeaderKeyStopsClaim) {
+  before_claim = [this] { core.etcd.keys.erase("/service/app/leader"); };
+  EXPECT_EQ(attempt(), "");
+}
+
+TEST_F(RepairTest, OneNodeAtATime) {
+  Repair other;
+  const DataSeen damaged = seen;
+  EXPECT_EQ(attempt(), "database");
+  for (const bool clones : {true, false}) {
+    seen = {};
+    seen.database_starts = clones;
+    EXPECT_EQ(attempt(), "");
+    seen = damaged;
+    EXPECT_EQ(attempt(other), clones ? "" : "database");
+  }
+}
+
+TEST_F(RepairTest, OldCopyMakesRoomOnlyBesideAPrimary) {
+  EXPECT_EQ(attempt(), "database");
+  seen = {};
+  seen.database_starts = seen.old_copy_must_go = true;
+  EXPECT_EQ(attempt(), "old copy");
+  core.dead(2);
+  EXPECT_EQ(attempt(), "");
+}
+
+TEST(ForgetfulNode, StartsNoEtcd) {
+  for (const std::string damage : {"", "the state is empty"}) {
+    CoreFixture core;
+    core.config.damage = damage;
+    core.host.etcd.state = Process::State::kStopped;
+    core.host.etcd_data = true;
+    Agent agent(core.config, core.signing, core.persistent, core.now);
+    bool started = false;
+    for (int second = 0; second < 30; ++second, core.pass(seconds(1))) {
+      for (const Action& action : agent.handle(core.now, core.host)) started = started || std::holds_alternative<RunEtcd>(action);
+    }
+    EXPECT_EQ(started, damage.empty());
+  }
+}
+
+TEST(ForgetfulNode, PlannedStopOfItsOldIdIsOver) {
+  CoreFixture core;
+  gossip::NodeInfo old = core.member_info(3);
+  old.stopping = true;
+  core.hears(old, gossip::State::kDead, minutes(1));
+  EXPECT_TRUE(member_facts(core.now, core.observed(), core.etcd.members[2]).stopping);
+  gossip::NodeInfo next = info_of(4);
+  next.address = old.address;
+  core.hears(next);
+  core.answers_a_probe(4);
+  EXPECT_FALSE(member_facts(core.now, core.observed(), core.etcd.members[2]).stopping);
+}
+
+}  // namespace
+}  // namespace fluxpg::supervisor

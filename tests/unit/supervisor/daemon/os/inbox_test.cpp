@@ -1,0 +1,25 @@
+#include "supervisor/daemon/os/inbox.hpp"
+
+#include <gtest/gtest.h>
+
+namespace fluxpg::runtime {
+namespace {
+
+template <class... Kinds>
+void enqueue_one_of_each(Inbox& inbox, const std::variant<Kinds...>&) {
+  (enqueue(inbox, Kinds{}), ...);
+}
+
+TEST(Inbox, FloodDropsOnlyGossip) {
+  Inbox inbox;
+  for (std::size_t i = 0; i < kMaxInbox; ++i) {
+    enqueue(inbox, supervisor::MessageReceived{});
+    enqueue(inbox, supervisor::ConnectionLost{});
+  }
+  ASSERT_EQ(inbox.size(), kMaxInbox);
+  enqueue_one_of_each(inbox, supervisor::Input{});
+  EXPECT_EQ(inbox.size(), kMaxInbox + std::variant_size_v<supervisor::Input> - 2);
+}
+
+}  // namespace
+}  // namespace fluxpg::runtime

@@ -1,0 +1,206 @@
+#include <gtest/gtest.h>
+
+#include "supervisor/daemon/postgres/change_rules.hpp"
+#include "supervisor/daemon/proxy/pool_rules.hpp"
+#include "supervisor/daemon/proxy/route_rules.hpp"
+
+namespace fluxpg::runtime {
+namespace {
+
+constexpr const char* kP = "node-10-0-0-1";
+constexpr const char* kA = "node-10-0-0-2";
+constexpr const char* kB = "node-10-0-0-3";
+
+supervisor::Vitals behind(double lag_seconds, std::uint64_t lag_bytes = 0) {
+  supervisor::Vitals vitals;
+  vitals.answers = vitals.streams = true;
+  vitals.lag_seconds = lag_seconds;
+  vitals.lag_bytes = lag_bytes;
+  return vitals;
+}
+
+// As the standby A sees it.
+class Routes : public testing::Test {
+ protected:
+  std::string route(const std::optional<std::string>& leader = kP) {
+    return route_command(chooser_.choose(now_, leader, {p_, a_, b_}), kA);
+  }
+
+  RouteChooser chooser_{seconds(10)};
+  TimePoint now_{seconds(100)};
+  RouteNode p_{{kP, ServerState::kPrimary}};
+  RouteNode a_{{kA, ServerState::kStandby}, true, true, behind(0)};
+  RouteNode b_{{kB, ServerState::kStandby}, false, true, behind(0)};
+};
+
+TEST_F(Routes, LeaderKeyWinsOverAFormerPrimary) {
+  EXPECT_EQ(route(), "route use 10.0.0.1 own");
+  EXPECT_EQ(route(""), "route wait - own");
+  EXPECT_EQ(route(kB), "route wait 10.0.0.3 own");
+  b_.report.state = ServerState::kPrimary;
+  EXPECT_EQ(route(kB), "route use 10.0.0.3 own");
+}
+
+TEST_F(Routes, DoubtIsLeftToTheChecks) {
+  EXPECT_EQ(route(std::nullopt), "route check - own");
+  EXPECT_EQ(route("node-10-0-0-9"), "route check 10.0.0.9 own");
+  EXPECT_EQ(route("a name; with blanks"), "route check - own");
+  p_.report.state = ServerState::kUnknown;
+  EXPECT_EQ(route(), "route check 10.0.0.1 own");
+  p_.report.state = ServerState::kDown;
+  EXPECT_EQ(route(), "route wait 10.0.0.1 own");
+  p_.current = false;
+  EXPECT_EQ(route(), "route check 10.0.0.1 own");
+}
+
+TEST_F(Routes, HoldOfADeadDaemonEndsByItself) {
+  p_.report.hold = 7;
+  p_.current = false;
+  EXPECT_EQ(route(), "route hold 10.0.0.1 own");
+  now_ += RouteChooser::kLongestHold;
+  EXPECT_EQ(route(), "route check 10.0.0.1 own");
+  p_.report.hold = 8;
+  EXPECT_EQ(route(), "route hold 10.0.0.1 own");
+  b_.report.state = ServerState::kPrimary;
+  EXPECT_EQ(route(kB), "route use 10.0.0.3 own");
+}
+
+TEST_F(Routes, OnlyLiveNodesMustDrain) {
+  p_.report.drained = a_.report.drained = 7;
+  b_.report.drained = 6;
+  EXPECT_FALSE(all_drained({p_, a_, b_}, 7));
+  b_.current = false;
+  EXPECT_TRUE(all_drained({p_, a_, b_}, 7));
+}
+
+TEST_F(Routes, LateOrFrozenStandbysAreSkipped) {
+  a_.vitals = behind(11);
+  EXPECT_EQ(route(), "route use 10.0.0.1 10.0.0.3");
+  b_.vitals->streams = false;
+  EXPECT_EQ(route(), "route use 10.0.0.1 -");
+  a_.vitals = behind(9);
+  EXPECT_EQ(route(), "route use 10.0.0.1 own");
+  a_.vitals->answers = false;
+  b_.vitals.reset();
+  EXPECT_EQ(route(), "route use 10.0.0.1 -");
+}
+
+TEST_F(Routes, ReadsGoOnWithoutPrimaryButNotOnOldData) {
+  a_.vitals = behind(60);
+  route();
+  for (RouteNode* node : {&a_, &b_}) node->vitals->streams = false, node->vitals->lag_seconds.reset();
+  EXPECT_EQ(route(""), "route wait - 10.0.0.3");
+}
+
+TEST_F(Routes, NearestReaderIsChosenAndKept) {
+  a_.report.state = ServerState::kPrimary;
+  p_ = {{kP, ServerState::kStandby}, false, true, behind(0), 50};
+  EXPECT_EQ(route(kA), "route use own 10.0.0.3");
+  b_.rtt_ms = 60;
+  EXPECT_EQ(route(kA), "route use own 10.0.0.3");
+}
+
+TEST(RouteReports, SurviveJsonAndBadTextHasNoName) {
+  const RouteReport report{kP, ServerState::kStandby, 300, 1'800'000'000'000, 5};
+  EXPECT_EQ(route_report_from_json(to_json(report)), report);
+  for (const char* bad : {"", "[]", "{", R"({"name":1})", R"({"name":"a","hold":"x"})"}) EXPECT_EQ(route_report_from_json(bad).name, "");
+}
+
+TEST(Pools, OfAllNodesFitIntoMaxConnections) {
+  for (std::uint64_t most = 25; most < 1000; most += 25) {
+    for (std::uint64_t nodes = 1; nodes <= 9; ++nodes) {
+      const std::uint64_t budget = pool_budget(most, nodes);
+      EXPECT_LE(budget * nodes, most - 10);
+      for (std::size_t pools = 1; pools < budget; pools *= 2)
+        EXPECT_LT(pool_limits(budget, std::vector<std::uint64_t>(pools, 3), false)["default_pool_size"] * pools, budget);
+    }
+  }
+}
+
+TEST(Pools, GiveSessionsBackWhenCrowdedOrHeld) {
+  EXPECT_EQ(pool_limits(80, {39, 1}, false)["server_lifetime"], 3600U);
+  EXPECT_EQ(pool_limits(80, {39, 20, 1}, false)["server_lifetime"], 1U);
+  EXPECT_EQ(pool_limits(3, {1, 1, 1}, false)["server_lifetime"], 1U);
+  EXPECT_EQ(pool_limits(80, {26, 1}, true)["server_lifetime"], 0U);
+}
+
+TEST(Pools, GatewayOfPublicHostIsRejectedBeforeItsNetwork) {
+  const Trust trust{{"172.16.0.0/12", "203.0.113.9"}, "172.17.0.1", true, {"172.20.0.1", "203.0.113.7"}};
+  EXPECT_TRUE(pool_files({6432, trust.rules()})["hba.conf"].ends_with(R"(
+host all postgres 172.17.0.1/32 reject
+host all postgres 127.0.0.0/8 scram-sha-256
+host all postgres 172.20.0.1/32 reject
+host all postgres 203.0.113.7/32 scram-sha-256
+host all postgres 172.16.0.0/12 scram-sha-256
+host all postgres 203.0.113.9/32 scram-sha-256
+host all postgres 0.0.0.0/0 reject
+host all all 0.0.0.0/0 scram-sha-256
+)"));
+}
+
+TEST(Pools, OnFluxOnlyTheAppIsTrusted) {
+  const std::string routes =
+      "Iface Destination Gateway Flags RefCnt Use Metric Mask\neth0 00000000 010017AC 0003 0 0 0 00000000\n"
+      "eth0 000017AC 00000000 0001 0 0 0 00FFFFFF\n";
+  Settings settings;
+  EXPECT_TRUE(trust_of(settings, "10.0.0.1", routes).admits("192.168.1.1"));
+  EXPECT_TRUE(trust_of(settings, "10.0.0.1", routes).admits("172.23.0.1"));
+  settings.flux_node_host_ip = "203.0.113.7";
+  const Trust trust = trust_of(settings, "203.0.113.7", routes);
+  EXPECT_TRUE(trust.admits("172.23.0.5"));
+  EXPECT_FALSE(trust.admits("172.23.0.1"));
+  EXPECT_FALSE(trust.admits("192.168.1.1"));
+}
+
+TEST(Pools, NeedNewSessionsAfterDefinitionsButNotAfterAFailover) {
+  const auto report = [](const char* name, std::uint64_t changes, const char* settings) {
+    return RouteReport{name, ServerState::kPrimary, 300, 0, 0, kPoolVersion, changes, settings};
+  };
+  EXPECT_FALSE(outdates_sessions(report(kP, 3, "s"), report(kP, 3, "s")));
+  EXPECT_FALSE(outdates_sessions(report(kP, 3, "s"), report(kA, 0, "s")));
+  EXPECT_TRUE(outdates_sessions(report(kP, 3, "s"), report(kP, 4, "s")));
+  EXPECT_TRUE(outdates_sessions(report(kP, 3, "s"), report(kA, 3, "s")));
+  EXPECT_TRUE(outdates_sessions(report(kP, 3, "s"), report(kA, 0, "t")));
+  EXPECT_EQ(route_report_from_json(to_json(report(kP, 3, "s"))), report(kP, 3, "s"));
+  EXPECT_EQ(route_report_from_json(R"({"drained":0,"hold":0,"max_connections":300,"name":"a","state":"primary"})").pool, 0U);
+}
+
+std::vector<PatroniMember> members(const std::string& sync_state_of_b, bool synchronous = true) {
+  auto all = patroni_members(R"({"members":[{"name":"a","role":"quorum_standby","api_url":"https://10.0.0.2:38008/patroni"},
+      {"name":"p","role":"leader"},{"name":"b","role":"quorum_standby"},7]})");
+  note_replication(all,
+                   R"({"state":"running","role":"primary","replication":[
+      {"application_name":"a","state":"streaming","sync_state":"quorum"},
+      {"application_name":"b","state":"streaming","sync_state":")" +
+                       sync_state_of_b + "\"}]}",
+                   synchronous);
+  return all;
+}
+
+TEST(Changes, NextPrimaryConfirmsCommitsAndLagsLeast) {
+  supervisor::NodeStatus status;
+  for (const char* name : {"a", "b"}) {
+    auto& row = status.members.emplace_back();
+    row.name = name;
+    row.gossip = gossip::State::kAlive;
+    row.vitals = behind(0, row.name == "a" ? 900 : 100);
+  }
+  EXPECT_EQ(next_primary(members("quorum"), status, ""), "b");
+  EXPECT_EQ(next_primary(members("quorum"), status, "a"), "a");
+  EXPECT_EQ(next_primary(members("async"), status, "b"), "");
+  EXPECT_EQ(next_primary(members("async", false), status, "b"), "b");
+  status.members[0].vitals = behind(60, 900);
+  EXPECT_EQ(next_primary(members("quorum"), status, "a"), "a");
+  status.members[0].vitals = behind(60, 1 << 30);
+  status.members[1].gossip = gossip::State::kDead;
+  EXPECT_EQ(next_primary(members("quorum"), status, ""), "");
+}
+
+TEST(Changes, StandbysRestartBeforeAndAfterThePrimary) {
+  EXPECT_EQ(restart_steps(members("quorum"), false), (std::deque<RestartStep>{{"a"}, {"b"}, {"p"}, {"a", true}, {"b", true}}));
+  EXPECT_EQ(to_text(members("quorum").front().api), "10.0.0.2:38008");
+  for (const char* bad : {"", "7", R"({"members":{}})"}) EXPECT_TRUE(patroni_members(bad).empty());
+}
+
+}  // namespace
+}  // namespace fluxpg::runtime
