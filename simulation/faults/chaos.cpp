@@ -36,7 +36,7 @@ void tell(Simulation& sim) {
   for (std::size_t i = 0; i < sim.hosts(); ++i) {
     if (!sim.host(i).daemon) continue;
     const supervisor::NodeStatus seen = sim.snapshot(i);
-    for (const std::string& problem : seen.problems) sim.trace(i, "has a problem: " + problem);
+    for (const supervisor::Problem& problem : seen.problems) sim.trace(i, "has a problem: " + problem.text);
     if (seen.loss) sim.trace(i, "recover: " + supervisor::recover_obstacle(seen.loss, {}));
     for (const supervisor::Activity& doing : seen.doing) sim.trace(i, doing.what + " waits for " + doing.waits_for);
   }

@@ -80,14 +80,10 @@ void watch_absence(Simulation& sim, const Absence& absence) {
 
 void rejoin_by_hand(Simulation& sim, TimePoint until) {
   for (std::size_t i = 0; i < sim.hosts(); ++i) {
-    if (!can_be_asked(std::as_const(sim).host(i))) continue;
-    for (const std::string& problem : sim.snapshot(i).problems) {
-      if (problem.find("recover --rejoin") == std::string::npos) continue;
-      sim.trace(i, "OPERATOR types: fluxpgctl recover --rejoin");
-      sim.excuse("rejoined-by-hand");
-      sim.input(i, supervisor::OperatorCommand{supervisor::OperatorCommand::What::kRejoin, ""});
-      break;
-    }
+    if (!can_be_asked(std::as_const(sim).host(i)) || !sim.snapshot(i).has("rejoin-needed")) continue;
+    sim.trace(i, "OPERATOR types: fluxpgctl recover --rejoin");
+    sim.excuse("rejoined-by-hand");
+    sim.input(i, supervisor::OperatorCommand{supervisor::OperatorCommand::What::kRejoin, ""});
   }
   if (sim.now() < until) sim.at(minutes(1), [&sim, until] { rejoin_by_hand(sim, until); });
 }

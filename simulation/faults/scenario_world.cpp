@@ -105,11 +105,11 @@ std::string ScenarioWorld::last_rule() const {
 scenario::Status ScenarioWorld::status(Node node) const {
   const supervisor::NodeStatus seen = sim_.snapshot(node);
   scenario::Status out;
-  out.health = to_text(seen.health);
+  out.health = to_text(seen.health());
   out.evictions = to_text(seen.evictions);
   out.voters_live = seen.voters_live;
   out.failures_survivable = static_cast<std::size_t>(seen.failures_survivable);
-  out.sentences = seen.problems;
+  for (const supervisor::Problem& problem : seen.problems) out.sentences.push_back(with_code(problem));
   for (const supervisor::Activity& doing : seen.doing)
     out.sentences.push_back(doing.what + (doing.waits_for.empty() ? "" : " waits for: " + doing.waits_for));
   return out;

@@ -311,7 +311,7 @@ supervisor::NodeStatus Simulation::snapshot(std::size_t host) const {
 bool Simulation::has_problem(std::size_t host, const std::string& part) const {
   const supervisor::NodeStatus seen = snapshot(host);
   return std::any_of(seen.problems.begin(), seen.problems.end(),
-                     [&part](const std::string& problem) { return problem.find(part) != std::string::npos; });
+                     [&part](const supervisor::Problem& problem) { return problem.text.find(part) != std::string::npos; });
 }
 
 bool Simulation::over() const { return invariants_->over(); }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "supervisor/core/agent/problems.hpp"
 #include "supervisor/core/etcd/member/etcd_maintenance.hpp"
 #include "supervisor/core/etcd/membership/planner_input.hpp"
 #include "supervisor/core/interface/quorum.hpp"
@@ -13,21 +14,6 @@ namespace fluxpg::supervisor {
 using gossip::State;
 
 namespace {
-
-std::string in_seconds(double s) { return std::to_string(static_cast<long long>(s)) + " s"; }
-
-bool alive_and_leaving(const NodeId& node, const Observation& facts) {
-  const gossip::NodeInfo* info = node ? facts.info(node) : nullptr;
-  return info != nullptr && info->leaving && facts.alive(node);
-}
-
-// Empty if the node's etcd works, or if its daemon does not answer either.
-std::string silent_etcd(const Now& now, const Observation& facts, const NodeId& node) {
-  const bool self = node == facts.self();
-  if (!node || (self ? facts.view.own_answers(now) : !facts.etcd_fails(now, node))) return "";
-  const TimePoint since = self ? std::max(facts.view.own_at(), facts.started) : facts.liveness.last(node, facts.started);
-  return "its etcd has not answered for " + whole_seconds(now.boot - since);
-}
 
 MemberRow row(const Now& now, const Observation& facts, const NodeId& node, const etcd::Member* member) {
   MemberRow out;
@@ -45,15 +31,15 @@ MemberRow row(const Now& now, const Observation& facts, const NodeId& node, cons
     out.gossip = heard->state;
     out.gossip_for_seconds = to_seconds(now.boot - heard->since);
     if (heard->state == State::kDead || heard->state == State::kLeft) out.postgres = PostgresRole::kUnknown;
-    if (heard->info.stopping && heard->state != State::kAlive)
-      out.note = "announced a planned stop " + in_seconds(out.gossip_for_seconds) + " ago";
+    out.goes_on_purpose = heard->info.stopping && heard->state != State::kAlive;
+    if (out.goes_on_purpose) out.note = "announced a planned stop " + whole_seconds(now.boot - heard->since) + " ago";
   }
   if (member != nullptr) {
     out.member = member->id;
     out.role = member->learner ? EtcdRole::kLearner : EtcdRole::kVoter;
     out.leader = facts.view.own() && facts.view.own()->leader == member->id;
     if (out.name.empty()) out.name = facts.name_of(member->id);
-    if (alive_and_leaving(node, facts)) out.note = "leaves for good: it consents to its removal";
+    if (alive_and_leaving(node, facts)) out.goes_on_purpose = true, out.note = "leaves for good: it consents to its removal";
     if (!node) out.note = "no node has registered a key for this member";
   }
   if (member == nullptr && alive_and_leaving(node, facts)) out.note = "has left the cluster";
@@ -168,106 +154,6 @@ void tell_doing(const Now& now, const Observation& facts, const Parts& parts, No
   tell_next_change(now, facts, parts.members, out);
 }
 
-// True if no remover holds the key in etcd: another client wrote it.
-bool remover_key_is_foreign(const Now& now, const Observation& facts, const RemoverLease& lease) {
-  const auto& key = facts.view.remover();
-  if (!key || lease.held() || !facts.view.has_list()) return false;
-  const bool names_this_node = key->node == facts.self() && now.boot - facts.started > seconds(15);
-  return names_this_node || (key->member && facts.view.find(key->member) == nullptr);
-}
-
-// Reports a ballot that did not agree, until its member is gone or back.
-void tell_ballot(const Now& now, const Observation& facts, const BallotCollector& ballots, NodeStatus& out) {
-  const bool agreed = ballots.state() != BallotCollector::State::kNotEnough && ballots.state() != BallotCollector::State::kVetoed;
-  if (agreed || now.boot - ballots.closed_at() >= minutes(1)) return;
-  const record::Change& asked = ballots.change();
-  const bool of_live = asked.rule == record::Rule::kConsent || asked.rule == record::Rule::kLeave;
-  if (facts.view.find(asked.member) == nullptr || (facts.alive(asked.node) && !of_live)) return;
-  out.problems.push_back("the ballot about " + asked.name + " did not agree: " + verdict::describe(ballots.tally(), facts.names()));
-}
-
-// Lists differ while an operator edits NODES and waits for a healthy cluster between the restarts. So that is only a warning.
-void tell_unlisted(const Now& now, const Observation& facts, const MemberRow& member, NodeStatus& out) {
-  if (member.listed == discovery::Presence::kListed || !facts.alive(member.node)) return;
-  if (!facts.config.listing.from_nodes) {
-    if (member.listed == discovery::Presence::kUnlisted) out.problems.push_back(member.name + " is " + member.note);
-  } else if (facts.listing.unresolved().empty() && !facts.listing.listed(now).empty() && !alive_and_leaving(member.node, facts)) {
-    out.warnings.push_back("NODES on " + out.self_name + " lacks " + facts.address_of(member.node) +
-                           ", which runs and stays in the cluster: add it, or type `fluxpgctl leave` there");
-  }
-}
-
-void tell_problems(const Now& now, const Observation& facts, const Parts& parts, NodeStatus& out) {
-  const auto tell = [&out](std::string problem) {
-    if (!problem.empty()) out.problems.push_back(std::move(problem));
-  };
-  for (std::string& problem : parts.observer.problems(now)) tell(std::move(problem));
-  if (!facts.host.unreadable.empty()) tell(facts.host.unreadable + " No program is started on this data, and it is not deleted.");
-  for (std::string& problem : parts.recovery.problems()) tell(std::move(problem));
-  tell(parts.database.setup().problem(facts));
-  if (facts.settings) tell(facts.settings->error);
-  tell(parts.recovery.refusal(now));
-  tell(parts.etcd.problem());
-  tell(facts.view.problem());
-  if (!parts.members.change().flaw().empty()) tell("the open decision in etcd is not carried out: " + parts.members.change().flaw());
-  if (remover_key_is_foreign(now, facts, parts.members.lease())) {
-    tell(
-        "the remover key in etcd belongs to no running node, so no member is added, promoted or evicted. If it stays, delete it: etcdctl "
-        "del " +
-        record::remover_key(facts.config.app));
-  }
-  tell(EtcdMaintenance::problem(facts));
-  if (!facts.postgres.system_id.empty() && !facts.view.database().empty() && facts.postgres.system_id != facts.view.database()) {
-    tell("the PostgreSQL data here has the system identifier " + facts.postgres.system_id + ", the cluster's is " + facts.view.database() +
-         ": Patroni is not started, and nothing is changed");
-  }
-  if (!facts.unwell.empty()) tell("this node abstains from votes: " + facts.unwell);
-  // If this node were killed now, it would not know after its restart that it is a member.
-  if (!facts.state.cluster() && facts.view.own_answers(now) && facts.view.own_is_voter()) {
-    tell("this node has not noted yet that it is a member of its cluster, which takes a moment after etcd's start");
-  }
-  if (facts.state.left()) {
-    tell("this node has left the cluster; `fluxpgctl leave --cancel` lets it join again");
-  } else if (facts.state.cluster() && !facts.view.own_answers(now) &&
-             (facts.host.etcd_data || facts.view.find(facts.state.member()) != nullptr)) {
-    tell("this node's own etcd does not answer" + (facts.view.own_error().empty() ? "" : ": " + facts.view.own_error()));
-  }
-  using Runs = Process::State;
-  const bool patroni_asked_for =
-      facts.config.runs_patroni && parts.database.patroni().is_configured() && !facts.state.left() && !facts.stopping;
-  if (patroni_asked_for && facts.host.patroni.state != Runs::kRunning && facts.host.patroni.state != Runs::kUnknown) {
-    tell("Patroni does not run on this node; it is started again and again");
-  }
-  for (const MemberRow& member : out.members) {
-    const bool voter = member.role == EtcdRole::kVoter;
-    const bool gone = !member.gossip || member.gossip == State::kDead || member.gossip == State::kLeft;
-    if (voter && gone && member.node && facts.reachable_only_through_etcd(now, member.node)) {
-      tell("gossip does not reach voter " + member.name + " (" + member.endpoint +
-           "), but its etcd answers: does its daemon run, and is its gossip port open? If it runs, its votes travel through etcd");
-    } else if (voter && gone) {
-      tell("voter " + member.name + " is " +
-           (member.gossip ? to_text(*member.gossip) + (" for " + in_seconds(member.gossip_for_seconds))
-                          : "silent: no daemon speaks for it"));
-    }
-    if (voter && member.node != facts.self() && facts.etcd_fails(now, member.node)) {
-      tell("voter " + member.name + " (" + member.endpoint + ") does not count as live: " + silent_etcd(now, facts, member.node) +
-           ", although its daemon answers; look at etcd's log there");
-    }
-    tell_unlisted(now, facts, member, out);
-  }
-  tell(parts.database.failover().problem(now, facts));
-  tell(missing_primary(parts.database.cluster(), facts));
-  for (const std::string& name : nodes_that_confirm_nothing(parts.database.cluster(), facts)) {
-    out.problems.push_back("PostgreSQL on " + name +
-                           " does not confirm commits yet. Stop no other node now, or writes may stop for seconds");
-  }
-  tell_ballot(now, facts, parts.members.collector(), out);
-  const TimePoint good = facts.listing.has_good_answer() ? facts.listing.last_good() : facts.started;
-  if (now.boot - good > minutes(3))
-    tell("no good answer of " + facts.config.listing.source() + " for " + whole_seconds(now.boot - good) + ": " +
-         facts.listing.last_fault());
-}
-
 void tell_counters(const Observation& facts, const Reconciler& members, NodeStatus& out) {
   for (const auto& [fault, count] : facts.listing.faults())
     out.counters["discovery_bad_answers." + std::string(discovery::to_text(fault))] = count;
@@ -315,27 +201,10 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   out.replaced = facts.view.replaced();
   out.failures_survivable = out.voters == 0 ? 0 : std::max(0, failures_survivable(out.voters, out.voters_live));
   out.commits = commits(now, parts.database.cluster(), facts);
-  if (std::string problem = commits_problem(out.commits, parts.database.cluster()); !problem.empty())
-    out.problems.push_back(std::move(problem));
   out.own_etcd_answers = facts.view.own_answers(now);
-  if (!facts.config.damage.empty()) out.problems.push_back("fluxpgd on " + out.self_name + " has damaged data: " + facts.config.damage);
-  tell_problems(now, facts, parts, out);
   tell_doing(now, facts, parts, out);
   tell_counters(facts, parts.members, out);
-  const std::size_t wanted = wanted_voters(facts.config.rules.target_voters, facts.instances);
-  if (Recovery::majority_is_lost(now, facts)) {
-    parts.recovery.describe_loss(now, facts, out);
-  } else if (out.voters == 0) {
-    out.problems.insert(out.problems.begin(),
-                        facts.state.cluster() ? "no node has answered yet which members belong to cluster " + to_text(facts.state.cluster())
-                                              : std::string("there is no cluster yet"));
-    out.health = Health::kDegraded;
-  } else {
-    if (out.voters < wanted && facts.instances != 0) {
-      out.problems.push_back("only " + std::to_string(out.voters) + " of " + std::to_string(wanted) + " wanted voters");
-    }
-    out.health = out.problems.empty() && out.voters_live == out.voters ? Health::kHealthy : Health::kDegraded;
-  }
+  tell_problems(now, facts, parts, out);
   return out;
 }
 

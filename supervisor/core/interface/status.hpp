@@ -1,6 +1,7 @@
 // What `fluxpgctl status` and the metrics show. supervisor/daemon/status/report turns it into text.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -10,6 +11,7 @@
 #include "base/names.hpp"
 #include "gossip/core/member.hpp"
 #include "supervisor/core/interface/majority_loss.hpp"
+#include "supervisor/core/interface/problem.hpp"
 #include "supervisor/core/interface/vitals.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
 #include "supervisor/core/record/record.hpp"
@@ -45,6 +47,7 @@ struct MemberRow {
   std::string version;
   std::string note;                   // one sentence, such as "live but unlisted"; empty: nothing special
   std::optional<Vitals> vitals = {};  // nullopt: it sends none, because it is silent or of an older release
+  bool goes_on_purpose = false;       // it has announced a stop, or leaves
 };
 
 struct MatrixLink {
@@ -71,6 +74,9 @@ struct Activity {
   std::string what;
   std::string waits_for;  // empty: nothing
   NodeId newcomer = {};   // the joining node, if there is one
+  // For the parts of the daemon that react to an activity.
+  enum class Kind : std::uint8_t { kOther, kFounding, kRepair, kCopy, kRestart } kind = Kind::kOther;
+  std::string node = {};  // that is repaired, or gets its copy; empty: this one
 };
 
 // `fluxpgctl leave` on this node.
@@ -90,9 +96,8 @@ struct Volume {
 struct NodeStatus {
   std::string app;
   std::string version;
-  Health health = Health::kDegraded;
-  std::vector<std::string> problems;  // one sentence each, the worst first
-  std::vector<std::string> warnings;  // one sentence each; they do not change the health
+  std::vector<Problem> problems;  // the worst first; changed by the functions below
+  std::vector<Problem> warnings;
   Commits commits = Commits::kUnknown;
   std::optional<bool> writable;  // a new session can commit on the primary; nullopt: not measured
   std::size_t voters = 0;
@@ -120,6 +125,23 @@ struct NodeStatus {
   std::string backups;                            // the newest backup; empty: backups are off
   std::vector<record::Record> history;            // newest first
   std::map<std::string, std::uint64_t> counters;  // "discovery_bad_answers.html", "verdict.vetoes", …
+
+  // Does nothing if the sentence is empty.
+  void add(Problem problem) {
+    std::vector<Problem>& list = problem.severity == Severity::kWarning ? warnings : problems;
+    const auto place = std::ranges::upper_bound(list, problem.code, {}, &Problem::code);
+    if (!problem.text.empty()) list.insert(place, std::move(problem));
+  }
+  void warn(Code code, std::string node, std::string text) { add({code, std::move(node), std::move(text), Severity::kWarning}); }
+  // For a problem that another one explains better. Without a node, that of every node.
+  void withdraw(Code code, const std::string& node = "") {
+    std::erase_if(problems, [&](const Problem& problem) { return problem.code == code && (node.empty() || problem.node == node); });
+  }
+  bool has(Code code) const { return std::ranges::count(problems, code, &Problem::code) != 0; }
+  Health health() const {
+    if (problems.empty()) return Health::kHealthy;
+    return problems.front().severity == Severity::kCritical ? Health::kMajorityLost : Health::kDegraded;
+  }
 };
 
 inline const char* to_text(Health health) { return name_of(health, {"healthy", "degraded", "majority_lost"}); }

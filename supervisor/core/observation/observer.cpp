@@ -220,10 +220,9 @@ void Observer::ask_others(const Now& now, Effects& out) {
   }
 }
 
-std::vector<std::string> Observer::problems(const Now& now) const {
-  std::vector<std::string> problems = duplicate_ids_.problems(now.boot);
-  for (std::string& problem : links_.problems(now.boot, gossip_)) problems.push_back(std::move(problem));
-  return problems;
+void Observer::tell_problems(const Now& now, NodeStatus& out) const {
+  for (std::string& text : duplicate_ids_.problems(now.boot)) out.add({"duplicate-identity", "", std::move(text)});
+  for (std::string& text : links_.problems(now.boot, gossip_)) out.add({"gossip-port-closed", "", std::move(text)});
 }
 
 bool Observer::starts_new_cluster() {

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "gossip/core/asymmetric_links.hpp"
+#include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/observation/duplicate_ids.hpp"
 #include "supervisor/core/observation/local_health.hpp"
 #include "supervisor/core/observation/observation.hpp"
@@ -62,7 +63,7 @@ class Observer {
   // Another live node answers with this node's id, and this node may be the copy.
   bool is_copy() const { return duplicate_ids_.keeps_etcd_down(); }
   // Nodes with one id, and links that work in one direction only.
-  std::vector<std::string> problems(const Now& now) const;
+  void tell_problems(const Now& now, NodeStatus& out) const;
 
   // True once, when this node starts etcd as a founder and what it read belongs to an earlier cluster.
   bool starts_new_cluster();

@@ -15,6 +15,7 @@ namespace fluxpg::runtime {
 
 namespace {
 
+using supervisor::Activity;
 using supervisor::MemberRow;
 using supervisor::NodeStatus;
 
@@ -62,6 +63,7 @@ class Diagnosis final : public Service {
   }
 
   void describe(NodeStatus& status) const override {
+    if (has_database_ && seen_.system_id.empty()) status.withdraw("other-database");  // a damaged control file may have any identifier
     for (const Posting& posting : board_.read(kDiagnosisTopic, kDiagnosisLives)) {
       const MemberRow* row = find_where(status.members, [&posting](const MemberRow& each) { return each.node == posting.node; });
       if (row != nullptr && row->gossip == gossip::State::kAlive) tell(*row, nlohmann::json::parse(posting.text, nullptr, false), status);
@@ -134,34 +136,40 @@ class Diagnosis final : public Service {
   }
 
   void publish(const NodeStatus& status, const std::optional<Finding>& etcd, const std::optional<Finding>& postgres) {
-    const auto clause = [this](const Symptom& symptom) { return std::string(to_text(symptom.cause)) + ": " + quote(symptom.text); };
     auto said = nlohmann::json::object();
-    if (!own_damage_.empty()) said["fluxpgd"] = clause({Cause::kDamage, own_damage_});
-    if (etcd) said["etcd"] = clause(etcd->symptom);
-    if (postgres) said["PostgreSQL"] = clause(postgres->symptom);
+    const auto say = [&](const std::string& program, const Symptom& symptom) {
+      said[program] = std::string(to_text(symptom.cause)) + ": " + quote(symptom.text);
+      if (needs_new_data(symptom.cause)) said["repairs " + program] = true;
+    };
+    if (!own_damage_.empty()) say("fluxpgd", {Cause::kDamage, own_damage_});
+    if (etcd) say("etcd", etcd->symptom);
+    if (postgres) say("PostgreSQL", postgres->symptom);
     if (said.empty() && !seen_.database_works)
       said["start"] = has_database_ ? "it starts or catches up" : "it gets its copy of the database";
-    if (const auto* repair = find_where(status.doing, [](const auto& doing) { return doing.what == supervisor::kRepairing; }))
+    if (const auto* repair =
+            find_where(status.doing, [](const auto& doing) { return doing.kind == Activity::Kind::kRepair && doing.node.empty(); }))
       said["repair"] = repair->waits_for;
     board_.post(kDiagnosisTopic, said.empty() ? "" : said.dump());
   }
 
   static void tell(const MemberRow& row, const nlohmann::json& said, NodeStatus& status) {
-    const std::string vague = "PostgreSQL on " + row.name + " does not confirm commits yet";
-    const auto is_vague = [&vague](const std::string& problem) { return problem.starts_with(vague); };
-    if (said.contains("PostgreSQL")) std::erase_if(status.problems, is_vague);
-    if (std::string* problem = find_where(status.problems, is_vague); problem != nullptr && said.contains("start"))
-      problem->insert(vague.size(), ": " + text_at(said, "start") + ", and reports no error");
+    const auto is_vague = [&row](const supervisor::Problem& problem) {
+      return problem.code == "not-confirming" && problem.node == row.name;
+    };
+    if (said.contains("PostgreSQL")) status.withdraw("not-confirming", row.name);
+    if (supervisor::Problem* problem = find_where(status.problems, is_vague); problem != nullptr && said.contains("start"))
+      *problem = supervisor::not_confirming(row.name, text_at(said, "start") + ", and reports no error");
     const bool self = row.node == status.self;  // the agent tells of its own files and its own repair
-    // The identifier in a damaged control file is not that of another database.
-    if (self && text_at(said, "PostgreSQL").find("pg_control") != std::string::npos)
-      std::erase_if(status.problems,
-                    [](const std::string& problem) { return problem.starts_with("the PostgreSQL data here has the system"); });
-    for (const char* program : {"fluxpgd", "etcd", "PostgreSQL"}) {
-      if (said.contains(program) && !(self && std::string_view(program) == "fluxpgd"))
-        status.problems.push_back(std::string(program) + " on " + row.name + " " + text_at(said, program));
+    for (const std::string program : {"fluxpgd", "etcd", "PostgreSQL"}) {
+      if (!said.contains(program) || (self && program == "fluxpgd")) continue;
+      const supervisor::Code code =
+          said.contains("repairs " + program) ? supervisor::Code("data-damaged") : supervisor::Code("program-fails");
+      status.add({code, row.name, std::string(program).append(" on ").append(row.name).append(" ").append(text_at(said, program.c_str())),
+                  supervisor::Severity::kError, program});
     }
-    if (said.contains("repair") && !self) status.doing.push_back({"replacing the unusable data of " + row.name, text_at(said, "repair")});
+    if (said.contains("repair") && !self)
+      status.doing.push_back(
+          {"replacing the unusable data of " + row.name, text_at(said, "repair"), {}, Activity::Kind::kRepair, row.name});
   }
 
   const Context& context_;

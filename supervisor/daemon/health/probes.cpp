@@ -76,6 +76,12 @@ void Probes::start() {
   if (context_.settings.patroni_manage) look_at_patroni();
 }
 
+void Probes::describe(supervisor::NodeStatus& status) const {
+  status.add({"supervisord-silent", status.self_name, trouble_.sentence()});
+  status.add({"old-etcd-copies", status.self_name, aside_trouble_.sentence()});
+  status.add({"other-version", status.self_name, version_trouble_.sentence()});
+}
+
 void Probes::look_at_processes() {
   control_.programs([this](const Expected<Programs, RpcError>& programs) {
     processes_seen(programs);

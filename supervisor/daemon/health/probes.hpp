@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "supervisor/core/interface/status.hpp"
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/process_control.hpp"
 
@@ -14,10 +15,7 @@ class Probes {
   // `listen` is the address on which etcd should listen.
   Probes(const Context& context, ProcessControl& control, const std::string& listen);
   void start();
-  // Why etcd and Patroni cannot be checked; empty if they can.
-  const std::string& trouble() const { return trouble_.sentence(); }
-  const std::string& aside_trouble() const { return aside_trouble_.sentence(); }
-  const std::string& version_trouble() const { return version_trouble_.sentence(); }
+  void describe(supervisor::NodeStatus& status) const;
 
  private:
   void look_at_processes();

@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "supervisor/core/postgres/health/report.hpp"
 #include "supervisor/daemon/health/host_checks.hpp"
 
 namespace fluxpg::runtime::vitals {
@@ -61,8 +62,8 @@ Progress progress_in(const std::string& data_dir) {
     if (const std::string segment = segment_in_replay(directory); !segment.empty()) return {"replays WAL, now the file " + segment};
     if (is_there(directory + "/global/pg_control")) continue;
     const std::string manifest = directory + "/backup.manifest";
-    if (is_there(manifest)) return {"restores a backup", bytes_of_tables(directory), bytes_in_manifest(manifest)};
-    if (is_there(directory + "/backup_label")) return {"clones the database", bytes_of_tables(directory)};
+    if (is_there(manifest)) return {kRestores, bytes_of_tables(directory), bytes_in_manifest(manifest)};
+    if (is_there(directory + "/backup_label")) return {kClones, bytes_of_tables(directory)};
   }
   return {};
 }

@@ -107,7 +107,7 @@ std::vector<Alerter::Due> Alerter::due(TimePoint now, const NodeStatus& status, 
   const auto remember = [&told](const std::string& id) {
     if (told.gravity != Gravity::kHealthy && told.problems.size() < kRemembered) told.problems.insert(id);
   };
-  for (const std::string& problem : status.problems) remember(events::fingerprint(problem));
+  for (const supervisor::Problem& problem : status.problems) remember(events::fingerprint(problem));
   for (const Notice& other : others) {
     for (const auto& [id, problem] : other.problems) remember(id);
   }

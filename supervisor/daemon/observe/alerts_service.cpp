@@ -50,9 +50,10 @@ class AlertsService final : public Service {
   }
 
   void describe(supervisor::NodeStatus& status) const override {
-    if (is_misconfigured()) status.warnings.push_back("this node sends no alerts: " + webhook_.error());
+    if (is_misconfigured()) status.warn("no-alerts", status.self_name, "this node sends no alerts: " + webhook_.error());
     if (!error_.empty() && now() - tried_at_ < kWarnOfFailure)
-      status.warnings.push_back("this node could not send its last alert: " + error_ + ". `fluxpgctl alert test` tries the webhook");
+      status.warn("no-alerts", status.self_name,
+                  "this node could not send its last alert: " + error_ + ". `fluxpgctl alert test` tries the webhook");
   }
 
   std::optional<StatusReply> answer(const StatusRequest& request) override {

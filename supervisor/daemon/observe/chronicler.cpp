@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/search.hpp"
-#include "supervisor/core/interface/damage.hpp"
 #include "supervisor/daemon/observe/details.hpp"
 
 namespace fluxpg::runtime::events {
@@ -26,19 +25,16 @@ struct Work {
   std::string text;
 };
 
-std::optional<Work> work_of(const std::string& what, const std::string& self) {
-  const std::string other = "replacing the unusable data of ";
-  const auto repair = [](const std::string& node) { return Work{"repair", node, node + " replaces its unusable data"}; };
-  if (what == supervisor::kRepairing) return repair(self);
-  if (what.starts_with(other)) return repair(what.substr(other.size()));
-  if (what.starts_with("cloning PostgreSQL again")) return Work{"repair", self, self + " is " + what};
-  if (what == "a planned restart") return Work{"restart", self, self + " restarts PostgreSQL on one node after the other"};
-  const std::string node = what.substr(0, what.find(' '));
-  for (const char* copies : {" clones the database", " restores a backup"}) {
-    if (what.starts_with(node + copies)) return Work{"clone", node, node + copies};
-  }
+std::optional<Work> work_of(const supervisor::Activity& doing, const std::string& self) {
+  using Kind = supervisor::Activity::Kind;
+  const std::string& node = doing.node.empty() ? self : doing.node;
+  if (doing.kind == Kind::kRepair) return Work{"repair", node, node + " replaces its unusable data"};
+  if (doing.kind == Kind::kRestart) return Work{"restart", node, node + " restarts PostgreSQL on one node after the other"};
+  if (doing.kind == Kind::kCopy) return Work{"clone", node, doing.what.substr(0, doing.what.find(':'))};  // without its progress
   return std::nullopt;
 }
+
+std::string code_field(const supervisor::Problem& problem) { return std::string(R"("code":")") + problem.code.text() + '"'; }
 
 }  // namespace
 
@@ -88,7 +84,7 @@ void Chronicler::note_decisions(const NodeStatus& status) {
 void Chronicler::note_work(const NodeStatus& status) {
   std::erase_if(work_, [this](const auto& entry) { return now_.boot - entry.second > kWorkPauses; });
   for (const supervisor::Activity& doing : status.doing) {
-    const auto work = work_of(doing.what, status.self_name);
+    const auto work = work_of(doing, status.self_name);
     const bool begins = work && work_.insert_or_assign(work->text, now_.boot).second;
     if (begins && (settled_ || work->node == status.self_name))
       note(work->kind, std::string_view(work->kind) == "repair" ? "warning" : "info", work->node, work->text);
@@ -114,21 +110,24 @@ void Chronicler::note_health(const NodeStatus& status) {
   std::string text =
       status.app + " " + state + ", " + std::to_string(status.voters_live) + " of " + std::to_string(status.voters) + " voters live";
   if (!status.problems.empty()) {
-    text += ": " + status.problems.front();
+    text += ": " + status.problems.front().text;
     named_.insert(fingerprint(status.problems.front()));
   }
   timeline::Event& event = note("health", name_of(gravity, {"info", "warning", "critical", "critical"}), "", text);
   event.key += state;
-  event.details =
-      std::string(R"({"health":")") + to_text(status.health) + (gravity < Gravity::kUnwritable ? "\"}" : R"(","writable":false})");
+  event.details = "{" + (status.problems.empty() ? "" : code_field(status.problems.front()) + ",") + R"("health":")" +
+                  to_text(status.health()) + (gravity < Gravity::kUnwritable ? "\"}" : R"(","writable":false})");
 }
 
 void Chronicler::note_problems(const NodeStatus& status) {
-  if (status.health == supervisor::Health::kMajorityLost) return;  // the other problems follow from that
+  if (status.health() == supervisor::Health::kMajorityLost) return;  // the other problems follow from that
   std::set<std::string> present;
-  for (const std::string& problem : status.problems) {
+  for (const supervisor::Problem& problem : status.problems) {
     const std::string id = *present.insert(fingerprint(problem)).first;
-    if (lasting_.lasts(id) && named_.insert(id).second) note("problem", "warning", "", problem).key += id;
+    if (!lasting_.lasts(id) || !named_.insert(id).second) continue;
+    timeline::Event& event = note("problem", "warning", "", problem.text);
+    event.key += id;
+    event.details = "{" + code_field(problem) + "}";
   }
   lasting_.take(now_.boot, present, kProblemLasts);
   std::erase_if(named_, [&](const std::string& id) { return !present.contains(id) && !lasting_.lasts(id); });
@@ -136,7 +135,7 @@ void Chronicler::note_problems(const NodeStatus& status) {
 
 std::vector<timeline::Event> Chronicler::look(const Now& now, const NodeStatus& status) {
   const bool was_away = now.boot - std::exchange(now_, now).boot > kNewsTravel;
-  if (!started_ || was_away || status.voters == 0 || status.health == supervisor::Health::kMajorityLost) out_of_touch_ = now.boot;
+  if (!started_ || was_away || status.voters == 0 || status.health() == supervisor::Health::kMajorityLost) out_of_touch_ = now.boot;
   if (!started_) {
     started_ = now.boot;
     note("start", "info", status.self_name, "fluxpgd " + status.version + " started on " + status.self_name);
@@ -145,7 +144,7 @@ std::vector<timeline::Event> Chronicler::look(const Now& now, const NodeStatus& 
   note_cluster(status);
   note_decisions(status);
   note_work(status);
-  settled_ = settled_ || status.health == supervisor::Health::kHealthy || now.boot - *started_ >= kSettle;
+  settled_ = settled_ || status.health() == supervisor::Health::kHealthy || now.boot - *started_ >= kSettle;
   if (settled_) note_health(status);
   note_problems(status);
   for (timeline::Event& event : noted_) event.text = timeline::plain(event.text, kMaxEventText);

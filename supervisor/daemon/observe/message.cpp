@@ -15,7 +15,7 @@ Message headed(const NodeStatus& status, const std::string& kind, const std::str
 std::string standing(const NodeStatus& status) {
   std::string text =
       status.self_name + " sees " + std::to_string(status.voters_live) + " of " + std::to_string(status.voters) + " voters live.";
-  if (status.health == supervisor::Health::kMajorityLost)
+  if (status.health() == supervisor::Health::kMajorityLost)
     return text + " Writes have stopped, unless the others are only cut off from it. `fluxpgctl status --all` shows each side.";
   for (const supervisor::MemberRow& row : status.members) {
     if (row.vitals && row.vitals->commits) text += " The primary " + row.name + " commits.";
@@ -45,11 +45,18 @@ Message health_message(const Told& told, Gravity gravity, const NodeStatus& stat
   std::set<std::string> listed;
   std::vector<std::string> known;
   const auto list = [&](const std::string& id, const std::string& text) {
-    if (listed.insert(id).second) (told.problems.contains(id) && gravity == told.gravity ? known : message.lines).push_back("- " + text);
+    listed.insert(id);
+    (told.problems.contains(id) && gravity == told.gravity ? known : message.lines).push_back("- " + text);
   };
-  for (const std::string& problem : status.problems) list(events::fingerprint(problem), problem);
+  for (const supervisor::Problem& problem : status.problems) {
+    list(events::fingerprint(problem), with_code(problem));
+    message.codes.insert(problem.code.text());
+  }
   for (const Notice& other : others) {
-    for (const auto& [id, problem] : other.problems) list(id, other.name + " says: " + problem);
+    for (const auto& [id, problem] : other.problems) {
+      if (!listed.contains(id)) list(id, other.name + " says: " + problem);
+    }
+    message.codes.insert(other.codes.begin(), other.codes.end());
   }
   message.lines.insert(message.lines.end(), known.begin(), known.end());
   return message;

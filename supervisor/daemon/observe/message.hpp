@@ -13,8 +13,9 @@ struct Message {
   std::string app;
   std::string sender;
   std::string title;
-  std::vector<std::string> lines;  // the most urgent first
-  std::string details = "{}";      // of a failover's event
+  std::vector<std::string> lines;    // the most urgent first
+  std::string details = "{}";        // of a failover's event
+  std::set<std::string> codes = {};  // of the problems in `lines`
 };
 
 Message health_message(const Told& told, Gravity gravity, const supervisor::NodeStatus& status, const std::vector<Notice>& others);

@@ -1,4 +1,6 @@
 // Measures sessions, pool and backups, and serves all metrics to `fluxpgctl metrics` and on METRICS_PORT.
+#include <algorithm>
+
 #include "base/http/server.hpp"
 #include "supervisor/daemon/os/errand.hpp"
 #include "supervisor/daemon/os/service.hpp"
@@ -6,7 +8,6 @@
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 #include "supervisor/daemon/proxy/trust.hpp"
 #include "supervisor/daemon/status/gauges.hpp"
-#include <algorithm>
 
 namespace fluxpg::runtime::metrics {
 
@@ -31,9 +32,7 @@ class MetricsService : public Service {
     server_ ? server_->serve({}) : open();  // serve() also ends clients whose time is over
   }
 
-  void describe(supervisor::NodeStatus& status) const override {
-    if (!trouble_.sentence().empty()) status.warnings.push_back(trouble_.sentence());
-  }
+  void describe(supervisor::NodeStatus& status) const override { status.warn("no-metrics", status.self_name, trouble_.sentence()); }
 
   std::optional<StatusReply> answer(const StatusRequest& request) override {
     if (request.verb != "metrics") return std::nullopt;

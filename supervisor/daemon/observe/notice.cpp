@@ -7,8 +7,8 @@
 namespace fluxpg::runtime::alerts {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Told, serial, gravity, problems)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Notice, name, gravity, lasting, heard, commits, problems, told, failovers, wants, sends,
-                                                limited, backs)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Notice, name, gravity, lasting, heard, commits, problems, codes, told, failovers, wants,
+                                                sends, limited, backs)
 
 const Told& later(const Told& a, const Told& b) {
   return std::tie(a.serial, a.gravity, a.problems) < std::tie(b.serial, b.gravity, b.problems) ? b : a;

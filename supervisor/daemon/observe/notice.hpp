@@ -31,6 +31,7 @@ struct Notice {
   Gravity heard = Gravity::kHealthy;            // from all notices; for nodes that do not hear each other
   bool commits = false;                         // it sees a majority and a working primary
   std::map<std::string, std::string> problems;  // the lasting ones, by their fingerprints
+  std::set<std::string> codes;                  // of these
 
   Told told;
   std::set<std::string> failovers;  // the recent ones that were told

@@ -21,7 +21,7 @@ void OwnView::look(TimePoint now, const supervisor::NodeStatus& status, Notice& 
   if (own.gravity == Gravity::kHealthy && !std::exchange(was_healthy_, true)) lasting_ = events::Lasting();
 
   std::vector<std::string> ids;
-  for (const std::string& problem : status.problems) ids.push_back(events::fingerprint(problem));
+  for (const supervisor::Problem& problem : status.problems) ids.push_back(events::fingerprint(problem));
   std::set<std::string> holding(ids.begin(), ids.end());
   if (own.gravity >= Gravity::kUnwritable) holding.insert("unwritable");
   if (own.gravity == Gravity::kMajorityLost) holding.insert("lost");
@@ -29,9 +29,12 @@ void OwnView::look(TimePoint now, const supervisor::NodeStatus& status, Notice& 
 
   // A problem keeps its first text, or each second would bring a new bulletin.
   const auto before = std::exchange(own.problems, {});
+  own.codes.clear();
   for (std::size_t i = 0; i < ids.size() && own.problems.size() < kPostedProblems; ++i) {
-    if (lasting_.lasts(ids[i]))
-      own.problems.emplace(ids[i], before.contains(ids[i]) ? before.at(ids[i]) : timeline::plain(status.problems[i], kPostedBytes));
+    if (!lasting_.lasts(ids[i])) continue;
+    own.codes.insert(status.problems[i].code.text());
+    own.problems.emplace(ids[i],
+                         before.contains(ids[i]) ? before.at(ids[i]) : timeline::plain(with_code(status.problems[i]), kPostedBytes));
   }
   own.lasting = own.problems.empty() ? Gravity::kHealthy : Gravity::kDegraded;
   if (lasting_.lasts("unwritable") && holding.contains("unwritable")) own.lasting = Gravity::kUnwritable;

@@ -30,8 +30,7 @@ const MemberRow* acting_primary(const NodeStatus& status) {
 
 void PrimaryChanges::follow(TimePoint now, const NodeStatus& status) {
   for (const MemberRow& row : status.members) {
-    if (row.name == primary_ && (row.note.starts_with("announced a planned stop") || row.note.starts_with("leaves for good")))
-      planned_at_ = now;
+    if (row.name == primary_ && row.goes_on_purpose) planned_at_ = now;
     if (row.gossip != gossip::State::kAlive) continue;
     if (row.vitals ? !row.vitals->primary : row.postgres == PostgresRole::kReplica) standbys_[row.name] = now;
     if (row.name == primary_ && (row.vitals ? row.vitals->commits : row.postgres == PostgresRole::kPrimary)) worked_at_ = now;

@@ -1,20 +1,17 @@
 #include "supervisor/daemon/observe/problems.hpp"
 
 #include <algorithm>
-#include <sstream>
 #include <utility>
 
 namespace fluxpg::runtime::events {
 
 namespace {
 constexpr Duration kLongestStep = seconds(5);  // a daemon that was suspended has not seen the time between
-constexpr int kShortestClause = 3;             // words; "backups:" alone says too little
-constexpr int kLongestClause = 12;
 }  // namespace
 
 Gravity gravity_of(const supervisor::NodeStatus& status) {
-  if (status.health == supervisor::Health::kMajorityLost) return Gravity::kMajorityLost;
-  if (status.health == supervisor::Health::kHealthy) return Gravity::kHealthy;
+  if (status.health() == supervisor::Health::kMajorityLost) return Gravity::kMajorityLost;
+  if (status.health() == supervisor::Health::kHealthy) return Gravity::kHealthy;
   return status.writable.value_or(true) ? Gravity::kDegraded : Gravity::kUnwritable;
 }
 
@@ -22,23 +19,6 @@ std::string digest(std::string_view text) {
   std::uint32_t hash = 2166136261U;  // FNV-1a
   for (const char c : text) hash = (hash ^ static_cast<unsigned char>(c)) * 16777619U;
   return to_hex(hash);
-}
-
-std::string fingerprint(const std::string& problem) {
-  std::istringstream words(problem);
-  std::string clause;
-  bool after_number = false;
-  int count = 0;
-  for (std::string word; count < kLongestClause && words >> word;) {
-    const bool ends = word.ends_with(':') || word.ends_with(';') || word.ends_with('.');
-    if (ends) word.pop_back();
-    const bool name = word.starts_with("node-");
-    const bool number = !name && word.find_first_of("0123456789") != std::string::npos;
-    const bool unit = std::exchange(after_number, number) && !name;
-    if (!number && !unit) clause += word + " ";
-    if (++count >= kShortestClause && ends) break;
-  }
-  return digest(clause);
 }
 
 void Lasting::take(TimePoint now, const std::set<std::string>& holding, Duration enough) {

@@ -1,4 +1,4 @@
-// Recognises a problem although its text changes, and tells whether it lasts.
+// Tells how grave the problems are, and whether they last.
 #pragma once
 
 #include <map>
@@ -15,8 +15,7 @@ Gravity gravity_of(const supervisor::NodeStatus& status);
 
 // Eight hex digits at most, equal on all nodes.
 std::string digest(std::string_view text);
-// The digest of the first clause without its numbers and their units. The names of nodes stay.
-std::string fingerprint(const std::string& problem);
+inline std::string fingerprint(const supervisor::Problem& problem) { return digest(problem.id()); }
 
 // A condition lasts once it has held for long enough. Pauses count back at a quarter of the speed, so one that flaps also gets there.
 class Lasting {

@@ -57,15 +57,11 @@ nlohmann::json payload(Format format, const Message& message, std::int64_t now_m
   if (format == Format::kSlack) return {{"text", text}, {"mrkdwn", false}, {"unfurl_links", false}, {"unfurl_media", false}};
   if (format == Format::kDiscord)
     return {{"content", text}, {"allowed_mentions", {{"parse", nlohmann::json::array()}}}, {"flags", kSuppressEmbeds}};
-  return {{"id", message.id},
-          {"kind", message.kind},
-          {"level", message.level},
-          {"app", message.app},
-          {"sender", message.sender},
-          {"at", report::iso_date(now_ms)},
-          {"title", message.title},
-          {"text", text},
-          {"details", nlohmann::json::parse(message.details)}};
+  return {{"id", message.id},         {"kind", message.kind},
+          {"level", message.level},   {"app", message.app},
+          {"sender", message.sender}, {"at", report::iso_date(now_ms)},
+          {"title", message.title},   {"text", text},
+          {"codes", message.codes},   {"details", nlohmann::json::parse(message.details)}};
 }
 
 }  // namespace

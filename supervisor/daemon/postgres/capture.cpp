@@ -57,8 +57,7 @@ class Capture : public Service {
   }
 
   void describe(supervisor::NodeStatus& status) const override {
-    status.problems.insert(status.problems.end(), found_.problems.begin(), found_.problems.end());
-    status.warnings.insert(status.warnings.end(), found_.remarks.begin(), found_.remarks.end());
+    for (const supervisor::Problem& problem : found_) status.add(problem);
   }
 
  private:
@@ -70,7 +69,7 @@ class Capture : public Service {
       if (!answered) return;
       if (rows->front().at(0) != "logical") ask_at_ = around_.context.now().boot + kAskForWalLevelEvery;
       // A slot moves on only at such a record. PostgreSQL writes one every 15 s, and none while it is idle.
-      if (rows->front().at(1) == "f" && !found_.problems.empty())
+      if (rows->front().at(1) == "f" && std::ranges::count(found_, supervisor::Severity::kError, &supervisor::Problem::severity) != 0)
         session_.run({"SELECT pg_log_standby_snapshot()"}, [](const SqlResult&) {});
     });
   }
@@ -78,7 +77,7 @@ class Capture : public Service {
   const Surroundings& around_;
   SqlSession session_;
   TimePoint ask_at_{};
-  SlotFindings found_;
+  std::vector<supervisor::Problem> found_;
 };
 
 }  // namespace

@@ -59,9 +59,10 @@ class Creation : public Service {
   }
 
   void describe(supervisor::NodeStatus& status) const override {
-    if (!error_.empty()) status.problems.insert(status.problems.begin(), error_);
+    status.add({"creation-failed", "", error_});
     if (!progress_.empty()) status.doing.push_back({progress_, ""});
-    status.warnings.insert(status.warnings.end(), warnings_.begin(), warnings_.end());
+    if (progress_.empty() && !error_.empty()) status.doing.push_back({"creating the database", "the next attempt"});
+    for (const std::string& warning : warnings_) status.warn("variable-unused", status.self_name, warning);
   }
 
  private:

@@ -101,21 +101,23 @@ void Passwords::describe(supervisor::NodeStatus& status) const {
   for (const Entry& entry : entries_) {
     const Account& account = entry.account;
     if (entry.step == PasswordStep::kApply && !entry.error.empty()) {
-      status.problems.push_back("the new " + account.variable + " cannot be applied: " + entry.error);
+      status.add({"password-not-applied", "", "the new " + account.variable + " cannot be applied: " + entry.error,
+                  supervisor::Severity::kError, account.variable});
     } else if (entry.step == PasswordStep::kApply || entry.step == PasswordStep::kWait) {
-      status.warnings.push_back(
-          "this node's " + account.variable + " is not in effect yet" +
-          (entry.waits_for.empty() ? "." : ": it waits for " + entry.waits_for + ", which may run an older release."));
+      status.warn("password-not-applied", status.self_name,
+                  "this node's " + account.variable + " is not in effect yet" +
+                      (entry.waits_for.empty() ? "." : ": it waits for " + entry.waits_for + ", which may run an older release."));
     } else if (entry.role == Stored::kOther && entry.record == Stored::kSame && is_comparable(account.password)) {
       const bool replicates = &entry == &entries_.front();
-      (replicates ? status.problems : status.warnings)
-          .push_back("the role " + account.roles.front() + " has another password than " + account.variable +
-                     ", and keeps it until that variable changes." + (replicates ? " Standbys cannot connect again until then." : ""));
+      status.add({"password-differs", "",
+                  "the role " + account.roles.front() + " has another password than " + account.variable +
+                      ", and keeps it until that variable changes." + (replicates ? " Standbys cannot connect again until then." : ""),
+                  replicates ? supervisor::Severity::kError : supervisor::Severity::kWarning});
     }
   }
   const auto missing = [&](const std::string& variable, const std::string& value, const std::string& key) {
     if (set_up_ && !value.empty() && !verifiers_.empty() && !verifiers_.contains(key))
-      status.warnings.push_back(variable + "=" + value + " does not exist: only the first start of a cluster creates it.");
+      status.warn("variable-unused", "", variable + "=" + value + " does not exist: only the first start of a cluster creates it.");
   };
   missing("POSTGRES_USER", context_.settings.user, context_.settings.user);
   missing("POSTGRES_DB", context_.settings.database, "");

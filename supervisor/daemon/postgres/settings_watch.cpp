@@ -70,8 +70,7 @@ void SettingsWatch::keep_names(const std::set<std::string>& names) {
 void SettingsWatch::look(const Census& census, const supervisor::NodeStatus& status) {
   if (names_.empty()) return;
   const TimePoint now = around_.context.now().boot;
-  const bool refused = std::ranges::any_of(status.problems, [](const std::string& problem) { return problem.starts_with(kSettings); });
-  const bool agreed = census.agreed(kSettings) && census.self.serves() && !refused;
+  const bool agreed = census.agreed(kSettings) && census.self.serves() && !status.has("settings-refused");
   settled_ = agreed_.holds_for(agreed, now, kSettlesWithin);
   if (restarting_) follow_restart("--progress");
   if (restart_due_.holds_for(agreed && census.self.is_primary() && !pending_.empty() && !restarting_, now, kAllNoticeWithin)) restart();
@@ -121,10 +120,12 @@ void SettingsWatch::follow_restart(const std::string& argument) {
 
 void SettingsWatch::describe(supervisor::NodeStatus& status) const {
   if (!pending_.empty())
-    status.warnings.push_back("the change of " + pending_ + " waits for a rolling restart" + (refusal_.empty() ? "." : ": " + refusal_));
+    status.warn("restart-pending", "",
+                "the change of " + pending_ + " waits for a rolling restart" + (refusal_.empty() ? "." : ": " + refusal_));
   if (!settled_) return;
   for (const auto& [name, reason] : overridden_)
-    status.warnings.push_back(std::string(name).append(" of POSTGRES_SETTINGS is not in effect: ").append(reason).append("."));
+    status.warn("setting-overridden", status.self_name,
+                std::string(name).append(" of POSTGRES_SETTINGS is not in effect: ").append(reason).append("."));
 }
 
 }  // namespace fluxpg::runtime::variables

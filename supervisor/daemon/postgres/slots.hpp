@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "supervisor/core/interface/problem.hpp"
+
 namespace fluxpg::runtime {
 
 struct LogicalSlot {
@@ -15,13 +17,9 @@ struct LogicalSlot {
   bool lost = false;
 };
 
-struct SlotFindings {
-  std::vector<std::string> problems;  // end by themselves
-  std::vector<std::string> remarks;   // only the slot's user can end them, so the cluster stays healthy
-};
-
 using SlotCopies = std::map<std::string, std::set<std::string>>;  // standby -> the slots that it could serve after a promotion
 
-SlotFindings judge_slots(const std::vector<LogicalSlot>& slots, const SlotCopies& copies);
+// What only the slot's user can end is a warning.
+std::vector<supervisor::Problem> judge_slots(const std::vector<LogicalSlot>& slots, const SlotCopies& copies);
 
 }  // namespace fluxpg::runtime

@@ -63,25 +63,26 @@ class VariablesService : public Service {
   }
 
   void describe(supervisor::NodeStatus& status) const override {
-    status.warnings.insert(status.warnings.end(), settings_.warnings.begin(), settings_.warnings.end());
+    for (const std::string& warning : settings_.warnings) status.warn("variable-unused", status.self_name, warning);
     // Only a warning: operators wait for HEALTHY before they change the next node.
     for (const std::string& name : shared_) {
       if (const std::string nodes = census_.differing(name); !nodes.empty())
-        status.warnings.push_back(std::string(name).append(" differs on ").append(nodes).append(": all live nodes need the same value."));
+        status.warn("variable-differs", "",
+                    std::string(name).append(" differs on ").append(nodes).append(": all live nodes need the same value."));
     }
     passwords_.describe(status);
     watch_.describe(status);
-    for (const std::string& problem : {backup_key_problem_, unsaved_.sentence()}) {
-      if (!problem.empty()) status.problems.push_back(problem);
-    }
+    status.add({"backups-fail", status.self_name, backup_key_problem_});
+    status.add({"secrets-not-saved", status.self_name, unsaved_.sentence()});
     const auto is_behind = [](const Peer& peer) {
       return peer.lives() && peer.claims.contains(kSecretStage) && peer.claims.at(kSecretStage) != Prints{"3"};
     };
     if (!changes_secret() && std::ranges::none_of(census_.others, is_behind)) return;
     const bool begun = census_.differing(kWantedSecret).empty() && census_.untold().empty();
-    (begun ? status.problems : status.warnings)
-        .push_back("the cluster secret changes with POSTGRES_REPLICATION_PASSWORD, for which each node restarts twice, one at a time" +
-                   (step_.waits_for.empty() ? "." : ". This waits for " + step_.waits_for + "."));
+    status.add({"secret-changes", "",
+                "the cluster secret changes with POSTGRES_REPLICATION_PASSWORD, for which each node restarts twice, one at a time" +
+                    (step_.waits_for.empty() ? "." : ". This waits for " + step_.waits_for + "."),
+                begun ? supervisor::Severity::kError : supervisor::Severity::kWarning});
   }
 
  private:

@@ -62,8 +62,8 @@ class Routing final : public Service {
   }
 
   void describe(supervisor::NodeStatus& status) const override {
-    if (pool_ && !pool_->trouble().empty()) status.problems.push_back(pool_->trouble());
-    if (pool_server_ && !pool_server_->trouble().empty()) status.problems.push_back(pool_server_->trouble());
+    if (pool_) status.add({"pool-fails", status.self_name, pool_->trouble()});
+    if (pool_server_) status.add({"pool-fails", "", pool_server_->trouble()});
     if (route_.mode == Mode::kHold) status.doing.push_back({"holding new transactions", "the planned stop of " + route_.primary});
   }
 

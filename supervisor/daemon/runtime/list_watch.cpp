@@ -106,10 +106,9 @@ void ListWatch::tell(const std::vector<std::string>& sentences, std::vector<std:
 
 // A flaw of the list explains the trouble of a sick cluster, but does not harm a healthy one.
 void ListWatch::describe(supervisor::NodeStatus& status) const {
-  const bool healthy = status.health == supervisor::Health::kHealthy;
-  for (const std::string& finding : findings_) (healthy ? status.warnings : status.problems).push_back(finding);
-  for (const std::string& port : closed_ports_) status.problems.push_back(port);
-  if (healthy && !closed_ports_.empty()) status.health = supervisor::Health::kDegraded;
+  const auto severity = status.problems.empty() ? supervisor::Severity::kWarning : supervisor::Severity::kError;
+  for (const std::string& finding : findings_) status.add({"list-flaw", "", finding, severity});
+  for (const std::string& port : closed_ports_) status.add({"port-closed", "", port});
 }
 
 }  // namespace fluxpg::runtime

@@ -317,8 +317,8 @@ std::vector<Reach::Peer> Node::reachable_peers() const {
   std::vector<Reach::Peer> peers;
   const auto snapshot = agent_->snapshot(context_.now());
   // With a closed peer port, a founding never gets so far that there are voters.
-  const auto is_round = [](const supervisor::Activity& doing) { return doing.what.starts_with("founding round"); };
-  const bool founds = snapshot.voters == 0 && std::ranges::any_of(snapshot.doing, is_round);
+  const bool founds =
+      snapshot.voters == 0 && std::ranges::count(snapshot.doing, supervisor::Activity::Kind::kFounding, &supervisor::Activity::kind) != 0;
   for (const auto& member : snapshot.members) {
     const bool serves = (founds || member.role == supervisor::EtcdRole::kVoter) && member.gossip == gossip::State::kAlive && member.node &&
                         member.node != snapshot.self;
@@ -330,27 +330,27 @@ std::vector<Reach::Peer> Node::reachable_peers() const {
 supervisor::NodeStatus Node::snapshot() const { return completed(services_.status()); }
 
 supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
-  const auto add_problem = [&snapshot](const std::string& problem) {
-    if (problem.empty()) return;
-    snapshot.problems.push_back(problem);
-    if (snapshot.health == supervisor::Health::kHealthy) snapshot.health = supervisor::Health::kDegraded;
-  };
-  for (const auto& trouble :
-       {probes_.trouble(), probes_.aside_trouble(), probes_.version_trouble(), hosts_trouble_.sentence(), haproxy_.trouble(), weak_secret_})
-    add_problem(trouble);
-  if (!published_secret_.empty()) add_problem(published_secret_sentence(published_secret_));
+  const std::string& self = self_.name;
+  probes_.describe(snapshot);
+  snapshot.add({"hosts-file", self, hosts_trouble_.sentence()});
+  snapshot.add({"proxy-fails", self, haproxy_.trouble()});
+  snapshot.add({"weak-secret", "", weak_secret_});
+  if (!published_secret_.empty())
+    snapshot.add({"weak-secret", "", published_secret_sentence(published_secret_), supervisor::Severity::kError, "published"});
   if (list_watch_) list_watch_->describe(snapshot);
-  for (const std::string& problem : reach_.problems()) add_problem(problem);
+  reach_.describe(snapshot);
   // docker/image/backup writes this file if backups are set up. The first line describes the
   // backups. Each further line is a problem.
   std::istringstream backups(read_file(context_.settings.backup_status_file).value_or(""));
   std::getline(backups, snapshot.backups);
-  for (std::string problem; std::getline(backups, problem);) add_problem(problem);
+  std::string problem;
+  for (int line = 1; std::getline(backups, problem); ++line)
+    snapshot.add({"backups-fail", "", problem, supervisor::Severity::kError, std::to_string(line)});
   const std::string etcd_volume = context_.settings.etcd_data_dir.substr(0, context_.settings.etcd_data_dir.rfind('/'));
   for (const std::string& directory : {context_.settings.postgres_data_dir, etcd_volume}) {
     if (auto volume = volume_of(directory)) snapshot.volumes.push_back(std::move(*volume));
   }
-  add_problem(disk_problem(snapshot.volumes));
+  snapshot.add({"disk-low", self, disk_problem(snapshot.volumes)});
   const net::Counters& c = transport_->counters();
   auto& counters = snapshot.counters;
   counters["gossip_sent"] = c.sent;

@@ -58,12 +58,11 @@ void Reach::ask(const Peer& peer, const char* what, std::uint16_t port, const ch
   });
 }
 
-std::vector<std::string> Reach::problems() const {
-  std::vector<std::string> result;
+void Reach::describe(supervisor::NodeStatus& status) const {
   for (const auto& [key, port] : ports_) {
-    if (port.failures >= kUnreachableAfter) result.push_back(port.sentence);
+    if (port.failures >= kUnreachableAfter)
+      status.add({"port-closed", key.substr(0, key.find(' ')), port.sentence, supervisor::Severity::kError, key});
   }
-  return result;
 }
 
 }  // namespace fluxpg::runtime

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "supervisor/core/interface/status.hpp"
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
 
@@ -22,7 +23,7 @@ class Reach {
   // `peers` returns the live nodes that run etcd. It is called for each round.
   Reach(const Context& context, std::function<std::vector<Peer>()> peers) : context_(context), peers_(std::move(peers)) {}
   void start();
-  std::vector<std::string> problems() const;
+  void describe(supervisor::NodeStatus& status) const;
 
  private:
   struct Port {

@@ -53,7 +53,6 @@ void Services::look() {
 supervisor::NodeStatus Services::status() const {
   supervisor::NodeStatus seen = host_.agent_status();
   for (const auto& service : services_) service->describe(seen);
-  if (!seen.problems.empty() && seen.health == supervisor::Health::kHealthy) seen.health = supervisor::Health::kDegraded;
   return seen;
 }
 

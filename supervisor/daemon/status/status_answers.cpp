@@ -108,19 +108,23 @@ StatusReply answer_while_starting(const StatusRequest& request, const std::strin
   const bool known = request.verb == "status" || request.verb == "members";
   const std::string sentence = "fluxpgd is starting: " + why;
   if (!known || !request.json) return {kExitDegraded, sentence};
-  const nlohmann::json body = {{"app", app},
-                               {"health", "degraded"},
-                               {"voters", 0},
-                               {"voters_live", 0},
-                               {"failures_survivable", 0},
-                               {"cluster_id", nullptr},
-                               {"self", nullptr},
-                               {"remover", nullptr},
-                               {"epoch", 0},
-                               {"open_decision", nullptr},
-                               {"evictions", "enforce"},
-                               {"members", nlohmann::json::array()},
-                               {"problems", {sentence}}};
+  const supervisor::Code starting = "starting";
+  const nlohmann::json body = {
+      {"app", app},
+      {"health", "degraded"},
+      {"voters", 0},
+      {"voters_live", 0},
+      {"failures_survivable", 0},
+      {"cluster_id", nullptr},
+      {"self", nullptr},
+      {"remover", nullptr},
+      {"epoch", 0},
+      {"open_decision", nullptr},
+      {"evictions", "enforce"},
+      {"members", nlohmann::json::array()},
+      {"problems", {sentence}},
+      {"conditions",
+       {{{"code", starting.text()}, {"node", nullptr}, {"severity", "error"}, {"text", sentence}, {"remedy", starting.remedy()}}}}};
   return {kExitDegraded, body.dump(1, ' ', false, nlohmann::json::error_handler_t::replace)};
 }
 

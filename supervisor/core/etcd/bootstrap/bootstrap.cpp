@@ -162,7 +162,8 @@ void Bootstrap::tick(const Now& now, const Observation& observed, Effects& out) 
   if (state.plan() != nullptr && (promised_at_ == TimePoint{} || slept)) promised_at_ = now.boot;
   if (state.is<life::Abandoning>()) return set_aside(now, observed, out);
   if (state.is<life::Bootstrapping>()) {
-    doing_.push_back({"founding round " + std::to_string(state.plan()->round), "its etcd to commit the founding"});
+    doing_.push_back(
+        {"founding round " + std::to_string(state.plan()->round), "its etcd to commit the founding", {}, Activity::Kind::kFounding});
     if (proposing_ && now.boot >= resend_at_) send_plan(observed, out);
     if (proposing_) resend_at_ = std::max(resend_at_, now.boot + kResendPlan);
     if (!may_abandon(now, observed)) return;
@@ -190,10 +191,12 @@ void Bootstrap::tick(const Now& now, const Observation& observed, Effects& out) 
     }
     doing_.push_back({"founding round " + std::to_string(state.plan()->round),
                       std::to_string(promises_.size()) + " promises; all nodes that could found one must give theirs, more than half of " +
-                          std::to_string(state.plan()->counted)});
+                          std::to_string(state.plan()->counted),
+                      {},
+                      Activity::Kind::kFounding});
     for (const auto& [node, why] : refusals_) doing_.push_back({"promise of " + observed.name_of(node), why});
   } else if (patient) {
-    doing_.push_back({"founding round " + std::to_string(state.plan()->round), "its proposer to start it"});
+    doing_.push_back({"founding round " + std::to_string(state.plan()->round), "its proposer to start it", {}, Activity::Kind::kFounding});
   } else if (furthest && furthest->node != observed.self()) {
     doing_.push_back({kWhat, "a proposal of " + observed.name_of(furthest->node) + ", whose copy of the database goes furthest"});
   } else if (furthest || now.boot >= ready_since_ + observed.config.rules.founding_step * rank) {

@@ -62,22 +62,27 @@ bool Recovery::majority_is_lost(const Now& now, const Observation& observed) {
 
 void Recovery::describe_loss(const Now& now, const Observation& observed, NodeStatus& out) const {
   out.loss = survivors_.situation(now, observed);
-  out.health = Health::kMajorityLost;
   if (out.voters != out.loss->voters) {  // etcd may count another voter than its last list showed
     out.voters = out.loss->voters;
     out.voters_live = out.loss->live;
   }
-  std::vector<std::string> sentences{"the majority is lost: " + std::to_string(out.voters_live) + " of " + std::to_string(out.voters) +
-                                     " voters live, " + std::to_string(out.loss->needed) + " are needed: " + out.loss->cure};
-  if (!out.loss->unsure.empty()) sentences.push_back(out.loss->unsure);
+  out.add({"majority-lost", "",
+           "the majority is lost: " + std::to_string(out.voters_live) + " of " + std::to_string(out.voters) + " voters live, " +
+               std::to_string(out.loss->needed) + " are needed: " + out.loss->cure,
+           Severity::kCritical});
+  out.add({"voters-uncertain", "", out.loss->unsure});
   for (const LostVoter& voter : out.loss->lost) {
-    sentences.push_back("lost: " + named(voter) + ", " + voter.since + ", " +
-                        (voter.listed == discovery::Presence::kUnknown ? "listing unknown" : to_text(voter.listed)));
+    out.add({"voter-lost", voter.name,
+             "lost: " + named(voter) + ", " + voter.since + ", " +
+                 (voter.listed == discovery::Presence::kUnknown ? "listing unknown" : to_text(voter.listed))});
   }
-  if (observed.state.is<life::Member>() && observed.config.runs_patroni) {
-    if (std::string why = own_doubt(now, observed); !why.empty()) sentences.push_back(std::move(why));
-  }
-  out.problems.insert(out.problems.begin(), sentences.begin(), sentences.end());
+  if (observed.state.is<life::Member>() && observed.config.runs_patroni) out.add({"recovery-needs-operator", "", own_doubt(now, observed)});
+}
+
+void Recovery::tell_problems(const Now& now, NodeStatus& out) const {
+  out.add({rejoin_.needs_operator() ? Code("rejoin-needed") : Code("two-clusters"), out.self_name, rejoin_.problem()});
+  out.add({"recovery-failed", out.self_name, restore_.problem()});
+  out.add({"recovery-failed", out.self_name, refusal(now), Severity::kError, "refused"});
 }
 
 std::vector<Activity> Recovery::doing(const NodeState& state) const {

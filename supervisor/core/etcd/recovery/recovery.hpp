@@ -41,7 +41,7 @@ class Recovery {
   void describe_loss(const Now& now, const Observation& observed, NodeStatus& out) const;
   std::vector<Activity> doing(const NodeState& state) const;
   // Nodes with data of another cluster, and a recovery that failed.
-  std::vector<std::string> problems() const { return {rejoin_.problem(), restore_.problem()}; }
+  void tell_problems(const Now& now, NodeStatus& out) const;
   // The last `recover`, if it was refused within the last minute.
   std::string refusal(const Now& now) const { return now.boot - refused_at_ < minutes(1) ? refused_ : ""; }
 

@@ -48,7 +48,7 @@ bool Rejoin::learn(const Observation& observed, Effects& out) const {
 }
 
 bool Rejoin::tick(const Now& now, const Observation& observed, Effects& out) {
-  keeps_down_ = false;
+  keeps_down_ = needs_operator_ = false;
   problem_.clear();
   doing_.clear();
   if (observed.state.restore_order() != nullptr) return false;
@@ -92,6 +92,7 @@ void Rejoin::report_foreign_clusters(const Now& now, const Observation& observed
              to_text(observed.state.cluster()) + "): nothing is changed";
   if (!inquiry_.unproven()) return;
   keeps_down_ = observed.host.etcd.is_down() && holds(Guard::kReturnedStaysDown);
+  needs_operator_ = true;
   problem_ += ". It says that it was recovered from " + observed.name_of(inquiry_.unproven()->superseded.node) +
               ", which was no voter of this node's cluster as far as it knows. If the recovered cluster is the one to keep, type "
               "`fluxpgctl recover --rejoin` here";
@@ -108,6 +109,7 @@ void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effec
   if (lives || (rejected && !told_)) {
     problem_ = said + "; but its majority " + (lives ? "lives" : "lived on, and is lost now") +
                ", and nothing is changed: the app has two clusters";
+    needs_operator_ = !lives;
     if (!lives) problem_ += ". If the recovered cluster is to stay, type `fluxpgctl recover --rejoin` here";
     // If this process was stopped together with its etcd, that etcd's last answer is old. So the leader must be seen for a while.
     if (!lives || (now.boot - lives_since_ < kLivesFor && holds(Guard::kMajorityLivesOn)) || rejected) return;
@@ -119,6 +121,7 @@ void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effec
   const std::vector<std::string> there = majority_there(observed);
   if (!there.empty() && holds(Guard::kLivingMajorityStays) && !told_) {
     few_since_ = kNever;
+    needs_operator_ = true;
     problem_ = said + "; " + enumerated(there) +
                " with data of the old one would be its majority, so that data is left alone and etcd stays as "
                "it is. If the recovered cluster is to stay, type `fluxpgctl recover --rejoin` on each of them";

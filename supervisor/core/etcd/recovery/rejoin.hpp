@@ -30,6 +30,7 @@ class Rejoin {
   bool knows_successor() const { return inquiry_.word().has_value(); }
   bool keeps_etcd_down() const { return keeps_down_; }
   const std::string& problem() const { return problem_; }
+  bool needs_operator() const { return needs_operator_; }  // to run `recover --rejoin`
   const std::vector<Activity>& doing() const { return doing_; }
 
  private:
@@ -46,6 +47,7 @@ class Rejoin {
   TimePoint lives_since_ = kNever;
   TimePoint set_aside_at_{};
   std::string problem_;
+  bool needs_operator_ = false;
   std::vector<Activity> doing_;
 };
 

@@ -24,11 +24,6 @@ std::string name_in(const NodeStatus& status, const NodeId& node) {
   return row == nullptr ? short_text(node) : row->name;
 }
 
-void put_first(NodeStatus& status, const std::string& problem) {
-  const bool is_consequence = status.health == supervisor::Health::kMajorityLost;
-  status.problems.insert(is_consequence ? status.problems.end() : status.problems.begin(), problem);
-}
-
 // PostgreSQL flushes whole pages of an open transaction. A standby cannot replay the record that such a page cuts in two.
 std::uint64_t replayable_end(const Report& standby) {
   const bool cut = standby.received % kWalPage == 0 && standby.received - standby.replayed < 4 * kWalPage;
@@ -38,29 +33,32 @@ std::uint64_t replayable_end(const Report& standby) {
 void describe_override(const std::string& name, const Report& report, NodeStatus& status) {
   if (report.primary && report.overridden == "synchronous_standby_names") {
     // Patroni's keys then make the standbys look guilty.
-    std::erase_if(status.problems, [](const std::string& problem) {
-      return problem.find("does not confirm commits") != std::string::npos || problem.starts_with("commits ");
-    });
+    for (const supervisor::Code code : std::initializer_list<supervisor::Code>{"not-confirming", "one-disk", "commits-wait"})
+      status.withdraw(code);
     const bool intended = status.commits == supervisor::Commits::kAsynchronous || status.commits == supervisor::Commits::kSingleNode;
     if (report.alone && !intended) status.commits = supervisor::Commits::kOneDisk;
   }
-  put_first(status, "ALTER SYSTEM has set " + report.overridden + " on " + name +
-                        ", which overrides Patroni and endangers failovers. Run there: ALTER SYSTEM RESET " + report.overridden +
-                        "; SELECT pg_reload_conf()");
+  status.add({"alter-system", name,
+              "ALTER SYSTEM has set " + report.overridden + " on " + name +
+                  ", which overrides Patroni and endangers failovers. Run there: ALTER SYSTEM RESET " + report.overridden +
+                  "; SELECT pg_reload_conf()"});
 }
 
 void describe_member(const std::string& name, const Report& report, const Report* primary, NodeStatus& status) {
   if (!report.overridden.empty()) describe_override(name, report, status);
-  if (&report != primary && !report.fault.empty() && !report.down) status.problems.push_back(name + " does not work: " + report.fault);
-  if (!report.stopped.empty()) status.problems.push_back("a signal or a debugger has stopped the " + report.stopped + " on " + name);
-  if (report.lacks_mb != 0) status.problems.push_back("the disk of " + name + " is full: free " + in_mb(report.lacks_mb) + " there");
+  if (&report != primary && !report.fault.empty() && !report.down)
+    status.add({"standby-fails", name, name + " does not work: " + report.fault});
+  if (!report.stopped.empty())
+    status.add({"process-stopped", name, "a signal or a debugger has stopped the " + report.stopped + " on " + name});
+  if (report.lacks_mb != 0) status.add({"disk-full", name, "the disk of " + name + " is full: free " + in_mb(report.lacks_mb) + " there"});
   if (report.work.empty()) return;
   const std::uint64_t total = report.total_mb == 0 && primary != nullptr ? primary->total_mb : report.total_mb;
   std::string what = name + " " + report.work;
   if (report.done_mb != 0) what += ": " + in_mb(report.done_mb);
   if (report.done_mb != 0 && report.done_mb <= total)
     what += " of " + in_mb(total) + ", " + std::to_string(100 * report.done_mb / total) + " %";
-  status.doing.push_back({what, ""});
+  using Kind = supervisor::Activity::Kind;
+  status.doing.push_back({what, "", {}, report.work == kClones || report.work == kRestores ? Kind::kCopy : Kind::kOther, name});
 }
 
 }  // namespace
@@ -192,15 +190,16 @@ void ClusterView::describe_writes(NodeStatus& status) const {
   status.writable = leader->commits();
   const std::string name = name_in(status, primary());
   if (leader->refuses && leader->fit) {
-    put_first(status, "the primary " + name +
-                          " refuses writes, because a disk is full. Reads work. Make room with BEGIN READ WRITE; DROP TABLE ...; COMMIT "
-                          "or with TRUNCATE in its place. Writes then return by themselves");
+    status.add({"writes-refused", name,
+                "the primary " + name +
+                    " refuses writes, because a disk is full. Reads work. Make room with BEGIN READ WRITE; DROP TABLE ...; COMMIT "
+                    "or with TRUNCATE in its place. Writes then return by themselves"});
   } else if (!leader->sick.empty()) {
-    put_first(status, "the primary " + name + " is sick: " + leader->sick);
+    status.add({"primary-sick", name, "the primary " + name + " is sick: " + leader->sick});
   } else if (!leader->commits()) {
-    put_first(status, "a new session cannot commit on the primary " + name + ": " + leader->fault);
+    status.add({"cannot-commit", name, "a new session cannot commit on the primary " + name + ": " + leader->fault});
   } else if (leader->alone && status.commits == supervisor::Commits::kUnknown && status.members.size() > 1 && status.problems.empty()) {
-    put_first(status, "no standby confirms the commits of the primary " + name + " yet");  // Patroni's keys are read later
+    status.add({"one-disk", "", "no standby confirms the commits of the primary " + name + " yet"});  // Patroni's keys are read later
   }
 }
 
@@ -208,7 +207,8 @@ void ClusterView::describe_silent_primary(NodeStatus& status) const {
   for (const auto& [node, doubt] : doubts_) {
     if (doubt.at - doubt.since < kTooLong) continue;
     status.writable = false;
-    return put_first(status, "a new session cannot commit on the primary " + name_in(status, node) + ": " + doubt.why);
+    const std::string name = name_in(status, node);
+    return status.add({"cannot-commit", name, "a new session cannot commit on the primary " + name + ": " + doubt.why});
   }
   const bool announced = std::ranges::any_of(
       status.members, [](const MemberRow& member) { return member.postgres == supervisor::PostgresRole::kPrimary && !member.vitals; });
@@ -218,7 +218,8 @@ void ClusterView::describe_silent_primary(NodeStatus& status) const {
   if (announced && witness != nullptr) status.writable = witness->second.report.primary_commits;
   if (!announced && !followed) status.writable = false;
   // A primary of an older release reports to no node. Patroni's keys then decide alone.
-  if (!status.writable.value_or(announced) && status.problems.empty()) put_first(status, "no primary reports that it can commit");
+  if (!status.writable.value_or(announced) && status.problems.empty())
+    status.add({"no-primary", "", "no primary reports that it can commit"});
 }
 
 }  // namespace fluxpg::runtime::vitals

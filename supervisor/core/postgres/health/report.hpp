@@ -7,6 +7,10 @@
 
 namespace fluxpg::runtime::vitals {
 
+// Values of Report::work.
+constexpr const char* kClones = "clones the database";
+constexpr const char* kRestores = "restores a backup";
+
 // The names of the fields are those of the bulletin's JSON.
 struct Report {
   bool primary = false;
@@ -29,7 +33,7 @@ struct Report {
   bool down = false;       // PostgreSQL is not running, or starts
   std::string stopped;     // the kind of a stopped process
   std::string overridden;  // a setting of Patroni that ALTER SYSTEM has set
-  std::string work;        // "clones the database", for example
+  std::string work;        // a copy, or the replay of WAL
   std::uint64_t done_mb = 0;
   std::uint64_t total_mb = 0;  // 0: unknown. A primary gives the size of the clone that it serves
 

@@ -200,8 +200,8 @@ void Repair::act(const Now& now, const Observation& observed, Effects& out) {
 }
 
 std::optional<Activity> Repair::doing() const {
-  if (has_turn_) return Activity{kRepairing, ""};
-  if (job_ == Job::kMembership || job_ == Job::kDatabase) return Activity{kRepairing, waits_for_};
+  if (has_turn_) return Activity{kRepairing, "", {}, Activity::Kind::kRepair};
+  if (job_ == Job::kMembership || job_ == Job::kDatabase) return Activity{kRepairing, waits_for_, {}, Activity::Kind::kRepair};
   return std::nullopt;
 }
 

@@ -113,7 +113,7 @@ Json overview(const NodeStatus& s) {
     if (row.vitals) members.back()["vitals"] = measured(*row.vitals);
   }
   return {{"app", s.app},
-          {"health", to_text(s.health)},
+          {"health", to_text(s.health())},
           {"voters", s.voters},
           {"voters_live", s.voters_live},
           {"failures_survivable", s.failures_survivable},
@@ -136,6 +136,14 @@ Json ballot(const supervisor::BallotView& b) {
           {"needed", b.needed},        {"detail", b.detail},    {"seconds_ago", b.seconds_ago}, {"votes", std::move(votes)}};
 }
 
+Json condition(const supervisor::Problem& p) {
+  return {{"code", p.code.text()},
+          {"node", p.node.empty() ? Json(nullptr) : Json(p.node)},
+          {"severity", to_text(p.severity)},
+          {"text", p.text},
+          {"remedy", p.code.remedy()}};
+}
+
 Json leave(const supervisor::LeaveView& l) {
   return {{"state", to_text(l.state)}, {"waits_for", l.detail.empty() ? Json(nullptr) : Json(l.detail)}, {"since", when(l.since_ms)}};
 }
@@ -148,8 +156,13 @@ std::string status_json(const NodeStatus& s) {
   Json json = overview(s);
   if (s.writable) json["writable"] = *s.writable;
   json["version"] = s.version;
-  json["problems"] = s.problems;
-  if (!s.warnings.empty()) json["warnings"] = s.warnings;
+  for (const char* list : {"problems", "conditions"}) json[list] = Json::array();
+  for (const auto* list : {&s.problems, &s.warnings}) {
+    for (const supervisor::Problem& problem : *list) {
+      json[list == &s.problems ? "problems" : "warnings"].push_back(problem.text);
+      json["conditions"].push_back(condition(problem));
+    }
+  }
   json["backups"] = s.backups.empty() ? Json(nullptr) : Json(s.backups);
   json["doing"] = Json::array();
   for (const supervisor::Activity& doing : s.doing) {

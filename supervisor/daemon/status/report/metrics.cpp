@@ -177,6 +177,17 @@ void links(Families& out, const NodeStatus& s) {
   }
 }
 
+void conditions(Families& out, const NodeStatus& s) {
+  std::map<std::tuple<std::string, std::string, std::string>, int> counts;
+  for (const auto* list : {&s.problems, &s.warnings}) {
+    for (const supervisor::Problem& problem : *list) ++counts[{problem.code.text(), to_text(problem.severity), problem.node}];
+  }
+  for (const auto& [key, count] : counts) {
+    out.gauge("fluxpg_condition", "Problems and warnings with this code.", count,
+              {{"code", std::get<0>(key)}, {"severity", std::get<1>(key)}, {"member", std::get<2>(key)}});
+  }
+}
+
 }  // namespace
 
 std::string metrics(const NodeStatus& s) { return metrics(s, {}); }
@@ -189,7 +200,7 @@ std::string metrics(const NodeStatus& s, const std::vector<Reading>& readings) {
   out.gauge("fluxpg_voters_live", "Voters whose etcd works.", static_cast<double>(s.voters_live));
   out.gauge("fluxpg_failures_survivable", "How many more failures the cluster survives.", s.failures_survivable);
   out.gauge("fluxpg_fast_failover", "1 if a dead primary is replaced within seconds, 0 if only when Patroni's leader key expires.",
-            s.slow_failover.empty() && s.health != supervisor::Health::kMajorityLost ? 1 : 0);
+            s.slow_failover.empty() && s.health() != supervisor::Health::kMajorityLost ? 1 : 0);
   if (s.writable) out.gauge("fluxpg_writable", "1 if a new session can commit on the primary.", *s.writable ? 1 : 0);
   out.gauge("fluxpg_commits_on_one_disk", "1 while the primary goes on without its standbys.",
             s.commits == supervisor::Commits::kOneDisk ? 1 : 0);
@@ -201,6 +212,7 @@ std::string metrics(const NodeStatus& s, const std::vector<Reading>& readings) {
   out.gauge("fluxpg_decision_open", "1 while a change of membership is under way.", s.open_decision ? 1 : 0);
   out.gauge("fluxpg_evictions_enforced", "0 if paused or in shadow.", s.evictions == supervisor::Evictions::kEnforced ? 1 : 0);
   out.gauge("fluxpg_problems", "Problems that status names.", static_cast<double>(s.problems.size()));
+  conditions(out, s);
   for (const supervisor::Volume& volume : s.volumes)
     out.gauge("fluxpg_disk_bytes", "Size of the disk with this directory.", static_cast<double>(volume.bytes), {{"path", volume.path}});
   for (const supervisor::Volume& volume : s.volumes)

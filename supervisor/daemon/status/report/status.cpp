@@ -13,7 +13,7 @@ using supervisor::Health;
 std::string plural(std::size_t count, const char* one, const char* many) { return std::to_string(count) + " " + (count == 1 ? one : many); }
 
 std::string health(const NodeStatus& s, const TextOptions& options) {
-  switch (s.health) {
+  switch (s.health()) {
     case Health::kHealthy:
       return paint("HEALTHY", Color::kGood, options);
     case Health::kDegraded:
@@ -27,12 +27,12 @@ std::string health(const NodeStatus& s, const TextOptions& options) {
 std::string headline(const NodeStatus& s) {
   if (s.voters == 0) return "no etcd voter is known yet";
   std::string text = std::to_string(s.voters_live) + " of " + plural(s.voters, "voter live", "voters live");
-  if (s.health == Health::kMajorityLost) return text + ", " + std::to_string(s.voters / 2 + 1) + " are needed: etcd accepts no change";
+  if (s.health() == Health::kMajorityLost) return text + ", " + std::to_string(s.voters / 2 + 1) + " are needed: etcd accepts no change";
   if (s.failures_survivable <= 0) return text + ", survives NO further failure";
   return text + ", survives " + plural(static_cast<std::size_t>(s.failures_survivable), "more failure", "more failures");
 }
 
-std::string second_line(const NodeStatus& s) {
+std::string second_line(const NodeStatus& s, std::size_t width) {
   std::string text = "evictions ";
   switch (s.evictions) {
     case supervisor::Evictions::kEnforced:
@@ -48,11 +48,15 @@ std::string second_line(const NodeStatus& s) {
   const Names known = names(s);
   text += ", remover " + (s.remover ? name_of(*s.remover, known) : std::string("none"));
   text += ", epoch " + std::to_string(s.epoch.value) + ", as seen by " + (s.self_name.empty() ? short_text(s.self) : s.self_name);
-  return s.version.empty() ? text : text + " (fluxpg " + s.version + ")";
+  text = wrapped(printable(text), width, 0);
+  if (s.version.empty()) return text;
+  const std::string version = "(fluxpg " + printable(s.version) + ")";  // stays in one piece
+  const std::size_t last_line = text.size() - (text.rfind('\n') + 1);
+  return text + (last_line + 1 + version.size() > width ? "\n" : " ") + version;
 }
 
 std::string failover(const NodeStatus& s) {
-  if (s.health == Health::kMajorityLost) return "no primary can be elected until a majority is back";
+  if (s.health() == Health::kMajorityLost) return "no primary can be elected until a majority is back";
   if (s.slow_failover.empty()) return "a dead primary is replaced within seconds";
   return "a dead primary is replaced after about 25 s: " + s.slow_failover;
 }
@@ -147,15 +151,15 @@ std::string status_text(const NodeStatus& s, const TextOptions& options) {
   std::string text = printable(s.app) + ": " + health(s, options) + ", " + headline(s) + "\n";
   if (s.commits == supervisor::Commits::kOneDisk) text += paint("commits are on one disk only", Color::kBad, options) + "\n";
   if (s.commits == supervisor::Commits::kWaiting) text += paint("commits wait for a standby", Color::kBad, options) + "\n";
-  text += paint(wrapped(printable(second_line(s)), options.width, 0), Color::kFaint, options) + "\n";
+  text += paint(second_line(s, options.width), Color::kFaint, options) + "\n";
   text += paint(wrapped(printable(failover(s)), options.width, 0), Color::kFaint, options) + "\n";
   if (!s.backups.empty()) text += paint(wrapped(printable(s.backups), options.width, 0), Color::kFaint, options) + "\n";
   if (!s.problems.empty()) {
     text += heading("\nProblems", options);
-    for (const std::string& problem : s.problems) text += item(problem, options);
+    for (const supervisor::Problem& problem : s.problems) text += item(with_code(problem), options);
   }
   if (!s.warnings.empty()) text += heading("\nWarnings", options);
-  for (const std::string& warning : s.warnings) text += item(warning, options);
+  for (const supervisor::Problem& warning : s.warnings) text += item(with_code(warning), options);
   text += now(s, options);
   text += heading("\nMembers", options) + members_text(s, options) + versions(s, options) + database(s, options);
   if (!s.volumes.empty()) text += volumes(s, options);
@@ -174,7 +178,7 @@ std::string leave_text(const NodeStatus& s) {
 }
 
 int exit_code(const NodeStatus& snapshot) {
-  switch (snapshot.health) {
+  switch (snapshot.health()) {
     case Health::kHealthy:
       return 0;
     case Health::kDegraded:

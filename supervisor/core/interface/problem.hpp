@@ -1,0 +1,128 @@
+// What can be wrong with a cluster. Programs use the code of a problem, and only people read its sentence.
+#pragma once
+
+#include <compare>
+#include <cstdint>
+#include <string>
+#include <string_view>
+
+#include "base/names.hpp"
+
+namespace fluxpg::supervisor {
+
+struct ProblemKind {
+  const char* code;
+  const char* remedy;
+};
+
+// The worst first. A code never changes, and docs/troubleshooting.md explains each.
+inline constexpr ProblemKind kProblemKinds[] = {
+    {"majority-lost", "Start one of the lost voters. If they are gone for good, run `fluxpgctl recover`."},
+    {"voters-uncertain", "Start the named nodes: only they know whether the last change of members took place."},
+    {"voter-lost", "Start that node."},
+    {"recovery-needs-operator", "Start the lost voters, or run `fluxpgctl recover`."},
+    {"starting", "Wait. If it lasts, remove the cause that it names."},
+    {"creation-failed", "Correct the cause. The nodes try again."},
+    {"writes-refused", "Drop or truncate a table, or enlarge the disks."},
+    {"primary-sick", "Remove the cause. Meanwhile a standby takes over, if one can."},
+    {"cannot-commit", "Remove the cause on the primary, or wait for a new one."},
+    {"alter-system", "Run ALTER SYSTEM RESET on that node."},
+    {"no-cluster", "Wait, or start the nodes that the founding waits for."},
+    {"one-disk", "Bring a standby back."},
+    {"commits-wait", "Bring a standby back."},
+    {"duplicate-identity", "Remove the node that runs on a copied volume."},
+    {"gossip-port-closed", "Open that port, and check the node's address."},
+    {"data-unreadable", "Mend the volume or its permissions."},
+    {"rejoin-needed", "If the recovered cluster is the one to keep, run `fluxpgctl recover --rejoin` on this node."},
+    {"two-clusters", "Find out which cluster has your data before you stop any node."},
+    {"recovery-failed", "Correct the cause, and run `fluxpgctl recover` again."},
+    {"setup-stopped", "Correct that file, or finish the set-up by hand."},
+    {"settings-refused", "Correct POSTGRES_SETTINGS."},
+    {"etcd-not-started", "Remove the cause that it names."},
+    {"etcd-key-invalid", "Correct or delete that key in etcd."},
+    {"etcd-full", "Wait. If it lasts, raise etcd.quota_mb on every node."},
+    {"other-database", "Give this node the right volume, or an empty one."},
+    {"abstains", "Wait. If it returns, check the machine's load and clock."},
+    {"joining", "Wait."},
+    {"left", "Remove this node, or run `fluxpgctl leave --cancel`."},
+    {"etcd-silent", "Read etcd's log on that node."},
+    {"patroni-down", "Read Patroni's log on that node."},
+    {"voter-not-heard", "Start fluxpgd there, or open its gossip port."},
+    {"voter-dead", "Start that node, or wait for its replacement."},
+    {"unlisted", "Add that node to the list, or run `fluxpgctl leave` there."},
+    {"sick-primary-stays", "Remove the obstacle that it names, or restart that container."},
+    {"no-primary", "Wait half a minute, then read Patroni's log."},
+    {"not-confirming", "Wait, and stop no other node."},
+    {"ballot-failed", "Start the voters that are missing, or mend the links that `fluxpgctl matrix` shows."},
+    {"no-list", "Check this node's way to the Flux API, or to the names in NODES."},
+    {"too-few-voters", "Add a node."},
+    {"standby-fails", "Remove the cause on that node."},
+    {"process-stopped", "Let that process continue, or restart the container."},
+    {"disk-full", "Free room on that node."},
+    {"password-not-applied", "Give all nodes the same value, and remove the cause that it names."},
+    {"password-differs", "Give the role the variable's password, or change the variable."},
+    {"secret-changes", "Wait, and stop no node."},
+    {"secrets-not-saved", "Mend this node's etcd volume."},
+    {"slot-not-copied", "Let the slot's consumer confirm changes."},
+    {"pool-fails", "Remove the cause that it names."},
+    {"data-damaged", "Wait for the node's repair. Check its disk."},
+    {"program-fails", "Remove the cause that the quoted error names."},
+    {"supervisord-silent", "Restart this container."},
+    {"old-etcd-copies", "Delete those that you do not need."},
+    {"other-version", "Use the image that wrote the data."},
+    {"hosts-file", "Let fluxpgd write that file."},
+    {"proxy-fails", "Read HAProxy's log on this node."},
+    {"weak-secret", "Change that secret, and keep it out of the app's specification."},
+    {"list-flaw", "Correct NODES, or start that node."},
+    {"port-closed", "Open that port, or mend the host's port mapping."},
+    {"backups-fail", "Remove the cause that it names."},
+    {"disk-low", "Free room, or enlarge the disk."},
+    {"own-commits-kept", "Take from that copy what you need, then delete it."},
+    {"variable-unused", "Correct or remove that variable."},
+    {"variable-differs", "Give all nodes the same value."},
+    {"restart-pending", "Wait, or remove the obstacle that it names."},
+    {"setting-overridden", "Undo the other value."},
+    {"slot-unprotected", "Make the slot again, with the option failover."},
+    {"no-alerts", "Correct ALERT_WEBHOOK, and run `fluxpgctl alert test`."},
+    {"no-metrics", "Choose another METRICS_PORT."},
+};
+
+// A code that is not in the list does not compile.
+class Code {
+ public:
+  consteval Code(const char* code) {  // NOLINT(google-explicit-constructor): callers write the code
+    while (std::string_view(kProblemKinds[index_].code) != code) ++index_;
+  }
+  const char* text() const { return kProblemKinds[index_].code; }
+  const char* remedy() const { return kProblemKinds[index_].remedy; }
+  auto operator<=>(const Code&) const = default;
+
+ private:
+  std::size_t index_ = 0;
+};
+
+// A warning leaves the cluster healthy, an error makes it degraded, and only a lost majority is critical.
+enum class Severity : std::uint8_t { kWarning, kError, kCritical };
+inline const char* to_text(Severity severity) { return name_of(severity, {"warning", "error", "critical"}); }
+
+struct Problem {
+  Code code;
+  std::string node;  // the name of the one that it is about; empty: the cluster
+  std::string text;  // one sentence
+  Severity severity = Severity::kError;
+  std::string subject = {};  // tells problems of one code and node apart, such as two variables
+
+  // Stays the same while the sentence changes, and on every node that sees the problem.
+  std::string id() const { return code.text() + (" " + node) + " " + subject; }
+};
+
+inline std::string with_code(const Problem& problem) { return problem.text + " [" + problem.code.text() + "]"; }
+
+// The agent sees this in Patroni's keys, and the daemon may know the reason.
+inline Problem not_confirming(const std::string& node, const std::string& reason) {
+  return {"not-confirming", node,
+          "PostgreSQL on " + node + " does not confirm commits yet" + (reason.empty() ? "" : ": " + reason) +
+              ". Stop no other node now, or writes may stop for seconds"};
+}
+
+}  // namespace fluxpg::supervisor
