@@ -75,7 +75,7 @@ std::string unsettled(const Simulation& sim, const Replication& replication) {
   for (std::size_t i = 0; i < sim.hosts(); ++i) {
     if (sim.host(i).patroni && replication.primary() != i && !replication.streams(i)) return sim.host(i).name + " does not stream";
   }
-  return "";
+  return replication.has_planned_work() ? "the change of secret does not end" : "";
 }
 
 void settle_database(Simulation& sim, Replication& replication) {

@@ -25,6 +25,16 @@ void hang_patroni(Sim& sim, std::size_t host, Duration lasts) {
 void sicken(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->sicken(host, lasts); }
 void doubt(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->doubt(host, lasts); }
 
+void fill_disk(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->fill_disk(host, lasts); }
+void change_setting(Sim& sim, std::size_t /*host*/, Duration /*lasts*/) { sim.replication()->change_setting(); }
+void change_secret(Sim& sim, std::size_t /*host*/, Duration /*lasts*/) { sim.replication()->change_secret(); }
+void slow_restart(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->slow_restart(host, lasts); }
+
+template <supervisor::Work kWork>
+void order(Sim& sim, std::size_t host, Duration /*lasts*/) {
+  sim.input(host, supervisor::WorkOrdered{kWork});
+}
+
 void hang_disk(Sim& sim, std::size_t host, Duration lasts) {
   if (!sim.host(host).there || sim.host(host).stopped) return;
   sicken(sim, host, lasts);
@@ -78,6 +88,13 @@ std::vector<FaultKind> faults_of_postgres() {
        on_host<fail_with_backlog>},
       {"patroni-hangs", "Patroni's loop hangs; its REST API and PostgreSQL continue", on_host<hang_patroni>},
       {"switchover", "an operator requests a switchover to this node", on_host<switch_over>},
+      {"switchover-ordered", "an operator runs fluxpgctl switchover on this node", on_host<order<supervisor::Work::kSwitchover>>},
+      {"restart-ordered", "an operator runs fluxpgctl restart on this node", on_host<order<supervisor::Work::kRestart>>},
+      {"setting-changes", "all nodes get a setting that needs a restart", on_host<change_setting>},
+      {"secret-changes", "all nodes must restart twice for a new secret", on_host<change_secret>},
+      {"restart-is-slow", "the next planned restart of the node's PostgreSQL takes this long", on_host<slow_restart>},
+      {"volume-full", "the node's disk is full", on_host<fill_disk>},
+      {"primary-full", "the primary's disk is full", on_primary<fill_disk>},
       {"primary-vanishes", "the primary's host loses power, and comes back later", on_primary<power_off>},
       {"primary-stopped", "SIGSTOP to all processes of the primary", on_primary<freeze>},
       {"primary-sick", "the primary cannot commit, but its daemon, etcd and Patroni work", on_primary<sicken>},

@@ -182,11 +182,7 @@ const std::map<std::string, OnHost> kOnHosts = {
        if (d.lasts) s.at(*d.lasts, [&s, h] { say_to(s, h, What::kCancelLeave, ""); });
      }},
     {"leave-cancelled", [](Sim& s, std::size_t h, const ResolvedFault&) { say_to(s, h, What::kCancelLeave, ""); }},
-    {"postgres-leads",
-     [](Sim& s, std::size_t h, const ResolvedFault&) {
-       for (std::size_t i = 0; i < s.hosts(); ++i)
-         s.host(i).postgres_role = i == h ? supervisor::PostgresRole::kPrimary : supervisor::PostgresRole::kReplica;
-     }},
+    {"postgres-leads", [](Sim& s, std::size_t h, const ResolvedFault&) { s.make_primary(h); }},
     {"found-without",
      [](Sim& s, std::size_t h, const ResolvedFault& d) {
        for (const std::size_t silent : d.to) say_to(s, h, What::kFoundWithout, s.host(silent).address);

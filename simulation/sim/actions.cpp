@@ -23,6 +23,10 @@ std::size_t Simulation::host_at(const std::string& address) const {
   return hosts_.size();
 }
 
+std::size_t Simulation::host_called(const std::string& name) const {
+  return static_cast<std::size_t>(std::ranges::find(hosts_, name, &Host::name) - hosts_.begin());
+}
+
 void Simulation::perform(std::size_t index, supervisor::Actions actions) {
   const std::uint64_t life = hosts_[index].life;
   for (std::size_t i = 0; i < actions.size(); ++i) {
@@ -227,9 +231,18 @@ void Simulation::perform(std::size_t index, const supervisor::AskPostgres& actio
   if (answers)
     place = supervisor::PostgresPlace{supervisor::PostgresRole::kReplica, hosts_[target].system_id, hosts_[target].timeline,
                                       hosts_[target].lsn};
-  if (answers && replication_) place = replication_->place(target);
-  queue_.in(answers ? milliseconds(20) : action.deadline, [this, index, life = hosts_[index].life, id = action.id, place] {
-    feed(index, life, supervisor::PostgresReplied{id, place});
+  std::map<std::string, bool> standbys;
+  if (answers && replication_) {
+    place = replication_->place(target);
+    standbys = replication_->standbys_of(target);
+  } else if (answers && hosts_[target].postgres_role == supervisor::PostgresRole::kPrimary) {
+    place->role = supervisor::PostgresRole::kPrimary;
+    for (const Host& host : hosts_) {
+      if (&host != &hosts_[target] && host.there && !host.stopped && host.patroni) standbys[host.name] = true;
+    }
+  }
+  queue_.in(answers ? milliseconds(20) : action.deadline, [this, index, life = hosts_[index].life, id = action.id, place, standbys] {
+    feed(index, life, supervisor::PostgresReplied{id, place, standbys});
   });
 }
 

@@ -40,7 +40,19 @@ void CommitCheck::promoted(std::size_t host, const Wal& wal, bool replaced) {
 
 void CommitCheck::give_up(const Wal& wal, Excuse excuse) {
   sim_.excuse(excuse);
+  given_up_.push_back(kept_);
   kept_.truncate(kept_.common(wal));
+}
+
+std::size_t CommitCheck::only_in(const Wal& wal, const std::vector<Wal>& others) const {
+  const auto only_here = [&](const Wal& acknowledged) {
+    std::size_t elsewhere = 0;
+    for (const Wal& other : others) elsewhere = std::max(elsewhere, acknowledged.common(other));
+    return acknowledged.common(wal) - std::min(acknowledged.common(wal), elsewhere);
+  };
+  std::size_t count = only_here(kept_);
+  for (const Wal& acknowledged : given_up_) count += only_here(acknowledged);
+  return count;
 }
 
 void CommitCheck::report(const char* invariant, std::size_t host, const std::string& what) {

@@ -21,6 +21,8 @@ class CommitCheck {
   // An operator has accepted the loss of all commits that this log lacks.
   void give_up(const Wal& wal, Excuse excuse);
 
+  // How many commits that a client was ever told of, also given up ones, are in this log and in none of the others.
+  std::size_t only_in(const Wal& wal, const std::vector<Wal>& others) const;
   std::size_t missing_in(const Wal& wal) const { return kept_.end() - kept_.common(wal); }
   // The node that has acknowledged a commit in the last two seconds.
   std::optional<std::size_t> primary() const { return sim_.now() - last_at_ < seconds(2) ? last_by_ : std::nullopt; }
@@ -29,7 +31,8 @@ class CommitCheck {
   void report(const char* invariant, std::size_t host, const std::string& what);
 
   Simulation& sim_;
-  Wal kept_;  // up to the last acknowledged commit
+  Wal kept_;                   // up to the last acknowledged commit
+  std::vector<Wal> given_up_;  // what `kept_` was before each loss
   TimePoint last_at_{};
   std::optional<std::size_t> last_by_;
   std::optional<std::size_t> newest_;  // the primary that was elected last

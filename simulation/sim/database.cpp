@@ -21,6 +21,7 @@ void Simulation::perform(std::size_t index, const supervisor::RunPatroni& action
   if (!action.system_id_expected.empty() && !on_disk.empty() && on_disk != action.system_id_expected) {
     return trace(index, "does not start Patroni: its data belongs to another database");
   }
+  if (replication_) replication_->keep_data(index, action.keeps_data);
   if (std::exchange(hosts_[index].patroni, true)) return;
   if (replication_) return replication_->start(index);
   const std::uint64_t run = ++hosts_[index].patroni_runs;
@@ -28,6 +29,7 @@ void Simulation::perform(std::size_t index, const supervisor::RunPatroni& action
 }
 
 void Simulation::perform(std::size_t index, const supervisor::StopPatroni&) {
+  if (replication_ && hosts_[index].persistent.left()) replication_->stop_after_leave(index);
   hosts_[index].patroni = false;
   if (replication_) replication_->stop(index);
 }
@@ -94,40 +96,52 @@ void Simulation::make_database(std::size_t index) {
   hosts_[index].lsn = kWrites;
 }
 
-// Another running PostgreSQL takes over after a moment. This is enough for tests of a leave.
-void Simulation::perform(std::size_t index, const supervisor::SwitchOver&) {
-  queue_.in(seconds(2), [this, index, life = hosts_[index].life] {
-    using Answer = supervisor::SwitchoverAnswered;
-    if (replication_) {
-      for (std::size_t i = 0; i < hosts_.size() && hosts_[index].postgres_role == supervisor::PostgresRole::kPrimary; ++i) {
-        if (!replication_->streams(i) || !replication_->switch_over(i)) continue;
-        return feed(index, life, Answer{Answer::Outcome::kAgreed, "PostgreSQL's primary moves to " + hosts_[i].name});
-      }
-      return feed(index, life, Answer{Answer::Outcome::kNobody, "no other PostgreSQL could take over"});
-    }
-    const auto able = [](const Host& host) {
-      return host.there && !host.stopped && host.patroni && !host.system_id.empty() &&
-             host.postgres_role != supervisor::PostgresRole::kPrimary;
-    };
-    const auto next = std::find_if(hosts_.begin(), hosts_.end(), able);
-    if (next == hosts_.end()) return feed(index, life, Answer{Answer::Outcome::kNobody, "no other PostgreSQL could take over"});
-    hosts_[index].postgres_role = supervisor::PostgresRole::kReplica;
-    next->postgres_role = supervisor::PostgresRole::kPrimary;
-    trace(index, "hands the primary role to " + next->name);
-    feed(index, life, Answer{Answer::Outcome::kAgreed, "PostgreSQL's primary moves to " + next->name});
+void Simulation::make_primary(std::size_t index) {
+  for (Host& host : hosts_)
+    host.postgres_role = &host == &hosts_[index] ? supervisor::PostgresRole::kPrimary : supervisor::PostgresRole::kReplica;
+  if (cluster() == nullptr) return;
+  const auto put = [this](const std::string& key, const std::string& value) {
+    etcd_.force_put(now(), cluster()->id, record::patroni_prefix(kApp) + key, value);
+  };
+  std::string standbys;
+  std::size_t quorum = 0;
+  for (const Host& host : hosts_) {
+    if (host.patroni) put("members/" + host.name, "{}");
+    if (!host.patroni || &host == &hosts_[index]) continue;
+    if (!standbys.empty()) standbys += ",", ++quorum;
+    standbys += host.name;
+  }
+  put("leader", hosts_[index].name);
+  put("sync", R"({"leader":")" + hosts_[index].name + R"(","sync_standby":")" + standbys + R"(","quorum":)" + std::to_string(quorum) + "}");
+}
+
+// Without replication the successor takes over after a moment. That is enough for tests of a leave.
+void Simulation::perform(std::size_t index, const supervisor::SwitchOver& action) {
+  const auto done = [this, index, life = hosts_[index].life](const supervisor::PatroniAnswered& answer) { feed(index, life, answer); };
+  if (replication_) return replication_->order_switchover(index, host_called(action.primary), host_called(action.successor), done);
+  queue_.in(seconds(2), [this, index, done, next = host_called(action.successor)] {
+    trace(index, "hands the primary role to " + hosts_[next].name);
+    make_primary(next);
+    done({supervisor::PatroniAnswered::Outcome::kAgreed});
   });
 }
 
-void Simulation::perform(std::size_t index, const supervisor::CloneReplica&) {
-  queue_.in(milliseconds(20), [this, index, life = hosts_[index].life] {
-    if (replication_) {
-      if (!hosts_[index].patroni || replication_->primary().value_or(index) == index) return;  // Patroni refuses
-      replication_->lose_disk(index);
-      replication_->start(index);
-    }
-    feed(index, life, supervisor::CloneStarted{});
-    feed(index, life, supervisor::ReplicaSeen{false});
-  });
+void Simulation::perform(std::size_t index, const supervisor::RestartPostgres& action) {
+  CHECK(replication_);
+  replication_->order_restart(index, host_called(action.node), action.if_pending,
+                              [this, index, life = hosts_[index].life](const auto& answer) { feed(index, life, answer); });
+}
+
+void Simulation::perform(std::size_t index, const supervisor::RestartPrograms&) {
+  CHECK(replication_);
+  replication_->restart_programs(index);
+}
+
+void Simulation::perform(std::size_t index, const supervisor::SetDatabaseAside& action) {
+  if (!replication_ || !hosts_[index].persistent.clones_postgres) return violate("sound-data-stays", hosts_[index].name);
+  hosts_[index].patroni = false;
+  replication_->set_aside(index, action.for_good);
+  queue_.in(milliseconds(20), [this, index, life = hosts_[index].life] { feed(index, life, supervisor::DatabaseSetAside{}); });
 }
 
 void Simulation::perform(std::size_t index, const supervisor::EndWalReceiver&) {

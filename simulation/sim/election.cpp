@@ -199,6 +199,7 @@ void Replication::lead(std::size_t host, const SyncKey& sync) {
 void Replication::open_for_writes(std::size_t host) {
   Node& node = nodes_[host];
   set_role(host, Role::kPrimary);
+  is_back(host);
   node.answered = node.wal.end();
   node.leads_since = sim_.now();
   node.alone_since = kNever;

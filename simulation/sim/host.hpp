@@ -32,6 +32,7 @@ struct Daemon {
   std::uint64_t ticks_this_second = 0;
   TimePoint second_began{};
   bool has_run = false;  // false while its machine has been stopped ever since its start
+  std::optional<supervisor::Work> announced;
   bool policy_polled = false;
   bool writes = false;  // the daemon waits for its disk, and later actions wait, too
 };

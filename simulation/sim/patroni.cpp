@@ -43,6 +43,7 @@ void Replication::stop(std::size_t host) {
 void Replication::lose_disk(std::size_t host) {
   stop(host);
   drop_data(host);
+  nodes_[host].kept.clear();
 }
 
 void Replication::drop_data(std::size_t host) {
@@ -95,8 +96,8 @@ void Replication::announce(std::size_t host, const PatroniKeys& keys) {
   if (keys.leader == host) lease_ends_ = sim_.now() + kTtl;
   const bool primary = node.role == Role::kPrimary || node.crashed_as_primary || node.promotes;
   const char* role = primary ? "primary" : node.role == Role::kStandby ? "replica" : node.data ? "demoted" : "uninitialized";
-  const std::string value =
-      R"({"conn_url":"postgres://)" + seen_.host(host).name + R"(:5432/postgres","knows_absent":true,"role":")" + role + "\"}";
+  const std::string value = R"({"conn_url":"postgres://)" + seen_.host(host).name + R"(:5432/postgres","knows_absent":true,"role":")" +
+                            role + (node.needs_restart ? R"(","pending_restart":true})" : "\"}");
   const etcd::KeyValue* known = store_.find(store_.member(host));
   if (known == nullptr || known->value != value) write(host, {{}, {store_.put(store_.member(host), value)}});
 }
@@ -127,9 +128,10 @@ void Replication::act_as_leader(std::size_t host, const PatroniKeys& keys) {
 
 // A primary that has crashed and still has the key keeps its timeline. Any other node starts as a standby.
 void Replication::start_postgres(std::size_t host, const PatroniKeys& keys) {
+  if (sim_.now() < nodes_[host].starts_from) return;
   nodes_[host].busy = true;
   later(host, seconds(1), [this, host, leader = keys.leader] {
-    nodes_[host].busy = false;
+    nodes_[host].busy = nodes_[host].needs_restart = false;
     plan_loop(host, milliseconds(10));
     if (std::exchange(nodes_[host].crashed_as_primary, false) && leader == host) return open_for_writes(host);
     set_role(host, Role::kStandby);
@@ -172,6 +174,8 @@ void Replication::follow(std::size_t host, std::size_t primary) {
   set_upstream(host, primary);
   const Wal& source = nodes_[primary].wal;
   if (source.timeline() == node.wal.timeline() || source.contains(node.wal) || !reaches_primary(host, primary)) return;
+  if (node.keeps_data) return;
+  if (seen_.host(host).persistent.clones_postgres) check_removal(host, "rewinds");
   sim_.trace(host, "rewinds its copy of the database");
   end_postgres(host);
   node.busy = node.rewinds = true;

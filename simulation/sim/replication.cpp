@@ -7,7 +7,6 @@ namespace fluxpg::simulation {
 
 namespace {
 constexpr Duration kTick = milliseconds(250);  // between two commits, and between two looks at the leader key
-constexpr Duration kSickAfter = seconds(9);
 // A real name contains its address, so only a fence makes it point elsewhere.
 constexpr std::string_view kFenced = "255.255.255.255";
 }  // namespace
@@ -18,12 +17,13 @@ Replication::Replication(Simulation& sim) : sim_(sim), seen_(sim), store_(sim), 
 
 void Replication::tick() {
   sim_.at(kTick, [this] { tick(); });
+  ++ticks_;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     Node& node = nodes_[i];
     if (stands_still(i)) continue;
     if (node.role == Role::kStandby && sim_.now() >= node.replays_from) node.replayed = node.flushed;
-    if (sim_.now() >= node.doubted_from && sim_.now() < node.doubted_until) report_sickness(i);
-    if (node.role != Role::kPrimary || node.shuts_down || sim_.now() < node.sick_until) continue;
+    if ((ticks_ + i) % 4 == 0) look_around(i);
+    if (node.role != Role::kPrimary || node.shuts_down || sim_.now() < node.sick_until || node.report.refuses) continue;
     node.wal.commit();
     node.flushed = node.replayed = node.wal.end();
     stream(i);
@@ -35,25 +35,9 @@ void Replication::tick() {
 }
 
 void Replication::sicken(std::size_t host, Duration lasts) {
-  nodes_[host].sick_until = nodes_[host].doubted_until = sim_.now() + lasts;
-  nodes_[host].doubted_from = sim_.now() + kSickAfter;
+  nodes_[host].sick_since = sim_.now(), nodes_[host].sick_until = sim_.now() + lasts;
 }
-
-void Replication::doubt(std::size_t host, Duration lasts) {
-  nodes_[host].doubted_from = sim_.now();
-  nodes_[host].doubted_until = sim_.now() + lasts;
-}
-
-// Each daemon hears it at another moment.
-void Replication::report_sickness(std::size_t host) {
-  nodes_[host].doubted_from = sim_.now() + seconds(1);
-  if (nodes_[host].role != Role::kPrimary) return;
-  for (std::size_t i = 0; i < nodes_.size(); ++i) {
-    sim_.at(sim_.random().below(seconds(1)), [this, i, node = seen_.host(host).signing->id()] {
-      sim_.input(i, supervisor::PrimarySick{node, "no new session can commit"});
-    });
-  }
-}
+void Replication::doubt(std::size_t host, Duration lasts) { nodes_[host].doubted_until = sim_.now() + lasts; }
 
 void Replication::watch_keys() {
   const std::int64_t revision = store_.read().leader_revision;
@@ -132,7 +116,8 @@ void Replication::reach(Moment moment, std::size_t host) {
 
 void Replication::end_faults() {
   traps_.clear();
-  for (Node& node : nodes_) node.replays_from = node.loops_from = node.sick_until = node.doubted_until = sim_.now();
+  for (Node& node : nodes_)
+    node.replays_from = node.loops_from = node.sick_until = node.doubted_until = node.full_until = node.starts_from = sim_.now();
 }
 
 supervisor::PostgresPlace Replication::place(std::size_t host) const {

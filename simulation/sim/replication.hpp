@@ -12,6 +12,7 @@
 
 #include "simulation/sim/commit_check.hpp"
 #include "simulation/sim/patroni_keys.hpp"
+#include "supervisor/core/postgres/health/diagnosis.hpp"
 
 namespace fluxpg::simulation {
 
@@ -37,11 +38,28 @@ class Replication {
   void hang_patroni(std::size_t host, Duration lasts) { nodes_[host].loops_from = sim_.now() + lasts; }
   // PostgreSQL takes no commit and no new standby, until this time has passed or it is killed.
   void sicken(std::size_t host, Duration lasts);
-  // All daemons hear that this node is sick, whether it is or not.
+  // This node's daemon reports that it is sick, although it is not.
   void doubt(std::size_t host, Duration lasts);
+  void fill_disk(std::size_t host, Duration lasts) { nodes_[host].full_until = sim_.now() + lasts; }
+  // The next planned restart of this node's PostgreSQL takes so long.
+  void slow_restart(std::size_t host, Duration lasts) { nodes_[host].restart_takes = lasts; }
   // Calls `then` with the next node that reaches this moment within this time.
   void when(Moment moment, Duration within, std::function<void(std::size_t)> then);
   void end_faults();
+
+  // planned_work.cpp: what the agents ask for. `asker` is the agent's host.
+  using Answer = std::function<void(const supervisor::PatroniAnswered&)>;
+  void order_switchover(std::size_t asker, std::size_t primary, std::size_t successor, const Answer& answer);
+  void order_restart(std::size_t asker, std::size_t host, bool if_pending, const Answer& answer);
+  void restart_programs(std::size_t host);
+  void stop_after_leave(std::size_t host);
+  void set_aside(std::size_t host, bool for_good);
+  void keep_data(std::size_t host, bool keeps) { nodes_[host].keeps_data = keeps; }
+  std::map<std::string, bool> standbys_of(std::size_t host) const;
+  // All nodes get a setting that needs a restart, or a new secret.
+  void change_setting();
+  void change_secret();
+  bool has_planned_work() const;
 
   // Operators. A request returns false if Patroni refuses it.
   bool switch_over(std::size_t candidate);
@@ -70,6 +88,23 @@ class Replication {
     std::size_t flushed = 0;
     std::size_t replayed = 0;
     TimePoint replays_from{};
+    std::vector<Wal> kept;  // set aside for good
+    TimePoint full_until{};
+    // Planned work.
+    bool needs_restart = false;
+    int secret_steps = 0;  // still to do
+    Duration restart_takes{};
+    TimePoint starts_from{};
+    bool keeps_data = false;
+    bool is_repaired = false;
+    // Only for the invariants.
+    TimePoint taken_down_at{};  // by planned work; TimePoint{}: it is back
+    std::uint64_t taken_down_run = 0;
+    TimePoint confirmed_at{};
+    // What its daemon has measured.
+    std::uint64_t daemon_life = 0;
+    runtime::vitals::Findings findings;
+    runtime::vitals::Report report;
     // PostgreSQL.
     Role role = Role::kDown;
     std::uint64_t run = 0;                // changes when PostgreSQL ends
@@ -83,8 +118,8 @@ class Replication {
     std::map<std::size_t, Sender> senders;
     std::size_t answered = 0;  // clients wait for the records after these
     bool shuts_down = false;   // takes no more commits
+    TimePoint sick_since{};
     TimePoint sick_until{};
-    TimePoint doubted_from{};
     TimePoint doubted_until{};
     TimePoint leads_since{};
     TimePoint had_standby_at{};  // only for the invariant
@@ -126,7 +161,6 @@ class Replication {
 
   // replication.cpp: time, links and etcd.
   void tick();
-  void report_sickness(std::size_t host);
   void watch_keys();
   void expire_keys();
   bool obeys(PatroniRule rule) const { return seen_.options().without_rule != rule; }
@@ -141,6 +175,19 @@ class Replication {
   void write(std::size_t host, etcd::Txn txn, std::function<void(std::int64_t)> then = {});
   bool write_now(std::size_t host, const etcd::Txn& txn);
   void reach(Moment moment, std::size_t host);
+
+  // vitals.cpp: what the daemon's services measure and ask for.
+  void look_around(std::size_t host);
+  void examine(std::size_t host);
+  void tell_others(std::size_t host, const supervisor::Input& input, Service service);
+  void ask_for_work(std::size_t host);
+
+  // planned_work.cpp
+  void check_work(std::size_t host, bool planned);
+  void is_back(std::size_t host);
+  void check_removal(std::size_t host, const std::string& how);
+  void await_switchover(std::size_t successor, TimePoint until, const Answer& answer);
+  void await_start(std::size_t host, std::uint64_t life, const Answer& answer);
 
   // streaming.cpp: PostgreSQL.
   void set_role(std::size_t host, Role role);
@@ -188,6 +235,7 @@ class Replication {
   CommitCheck check_;
   std::vector<Node> nodes_;
   std::vector<Trap> traps_;
+  std::uint64_t ticks_ = 0;
   bool created_ = false;
   std::uint32_t reigns_ = 0;
   std::optional<std::size_t> elected_;  // took the leader key last

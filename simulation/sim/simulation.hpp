@@ -91,6 +91,7 @@ class Simulation : private etcd_model::Surroundings {
   // machine.
   void leap_clock(std::size_t host, Duration by) { hosts_[host].boot_offset += by, hosts_[host].leapt_at = now(); }
   void isolate(std::size_t host);
+  void make_primary(std::size_t host);  // without Options::replication
   // Creates a stopped container again at another address, with its disk. The old address stays
   // listed.
   void change_address(std::size_t host);
@@ -234,10 +235,12 @@ class Simulation : private etcd_model::Surroundings {
   void perform(std::size_t host, const supervisor::SwitchOver& action);
   void perform(std::size_t host, const supervisor::RunSetupStep&) { (void)host; }
   void perform(std::size_t host, const supervisor::EndWalReceiver& action);
-  void perform(std::size_t host, const supervisor::CloneReplica& action);
+  void perform(std::size_t host, const supervisor::RestartPostgres& action);
+  void perform(std::size_t host, const supervisor::RestartPrograms& action);
+  void perform(std::size_t host, const supervisor::AnnounceWork& action) { hosts_[host].daemon->announced = action.work; }
+  void perform(std::size_t host, const supervisor::SetDatabaseAside& action);
   // Simulated disks are lost, but never damaged.
   void perform(std::size_t host, const supervisor::SetMembershipAside&) { violate("sound-data-stays", hosts_[host].name); }
-  void perform(std::size_t host, const supervisor::SetDatabaseAside&) { violate("sound-data-stays", hosts_[host].name); }
   void perform(std::size_t host, const supervisor::DeleteOldCopy&) { violate("sound-data-stays", hosts_[host].name); }
   // database.cpp
   void open_database(std::size_t host, std::uint64_t run);
@@ -253,6 +256,7 @@ class Simulation : private etcd_model::Surroundings {
   void plan_time_out(TimePoint at);
   void time_out_requests();
   std::size_t host_at(const std::string& address) const;
+  std::size_t host_called(const std::string& name) const;
 
   struct Trap {
     std::vector<supervisor::Say::Event> events;

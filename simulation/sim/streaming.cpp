@@ -101,6 +101,8 @@ void Replication::confirm(const Sent& sent) {
   Node& primary = nodes_[sent.primary];
   Sender& sender = primary.senders.try_emplace(sent.standby, Sender{0, sim_.now()}).first->second;
   sender.flushed = standby.flushed;
+  standby.confirmed_at = sim_.now();
+  is_back(sent.standby);
   // Patroni looks once per loop, so it may miss a standby that streams only briefly.
   if (primary.needed > 0 && sim_.now() - sender.since >= kTtl) primary.had_standby_at = sim_.now();
   acknowledge(sent.primary);

@@ -5,7 +5,8 @@ DISCOVERY_PURE = ["discovery/types", "discovery/listing", "discovery/parse", "di
                   "discovery/node_list", "discovery/node_lookup", "discovery/own_entry"]
 # The parts of the agent. Each may include those before it. `bootstrap` and `recovery` stand side by side.
 AGENT = ["supervisor/core/" + name for name in ("interface", "observation", "etcd/ballot", "etcd/membership", "etcd/bootstrap", "etcd/recovery",
-                                                "etcd/member", "postgres/health", "postgres/failover", "postgres/database", "postgres/repair", "agent")]
+                                                "etcd/member", "postgres/health", "postgres/failover", "postgres/database", "postgres/repair",
+                                                "postgres/maintenance", "agent")]
 CORES = ["gossip/core", "gossip/verdict", *AGENT]  # may not even include a third-party header
 PURE = CORES + ["supervisor/core/record", "supervisor/daemon/config/render", "supervisor/daemon/status/report"] + DISCOVERY_PURE
 
@@ -43,6 +44,7 @@ ARROWS = {
     "supervisor/core/postgres/failover": OBSERVED,
     "supervisor/core/postgres/health": OBSERVED,
     "supervisor/core/postgres/repair": OBSERVED,
+    "supervisor/core/postgres/maintenance": [*OBSERVED, "supervisor/core/postgres/health", "supervisor/core/postgres/repair"],
     "supervisor/core/agent": [*FACTS, *AGENT],
     "supervisor/daemon/config/render": ["supervisor/core/record"],
     "supervisor/daemon/status/report": [*FACTS, "supervisor/core/interface"],

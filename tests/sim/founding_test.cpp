@@ -9,7 +9,7 @@ TEST(Bootstrap, ThreeNodesCreateOneCluster) {
   ASSERT_TRUE(sim.run_until([&] { return sim.everybody_works(); }, minutes(1)));
   sim.run_for(minutes(5));
   EXPECT_EQ(sim.evictions(), 0U);
-  for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(sim.snapshot(i).health, supervisor::Health::kHealthy) << i;
+  for (std::size_t i = 0; i < 3; ++i) EXPECT_EQ(sim.snapshot(i).health(), supervisor::Health::kHealthy) << i;
 }
 
 TEST(Bootstrap, FiveNodesCreateOneCluster) {

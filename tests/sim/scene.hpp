@@ -57,7 +57,7 @@ class Scene : public Simulation {
   void tell(std::size_t index) const {
     if (!host(index).daemon) return;
     const supervisor::NodeStatus seen = snapshot(index);
-    for (const std::string& problem : seen.problems) std::cout << host(index).name << " has a problem: " << problem << "\n";
+    for (const auto& problem : seen.problems) std::cout << host(index).name << " has a problem: " << problem.text << "\n";
     for (const supervisor::Activity& doing : seen.doing)
       std::cout << host(index).name << ": " << doing.what << " waits for " << doing.waits_for << "\n";
   }

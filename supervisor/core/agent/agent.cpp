@@ -26,6 +26,7 @@ class Agent::Impl {
   Actions handle(const Now& now, const Input& input);
   TimePoint next_deadline() const { return std::min(step_due(), observer_.next_tick()); }
   NodeStatus snapshot(const Now& now) const;
+  const runtime::vitals::ClusterView& vitals() const { return judge_.view(); }
   bool has_silent_voter() const { return observer_.has_silent_voter(); }
   bool stopped() const { return announcement_.says_that_it_stops(); }
 
@@ -42,17 +43,22 @@ class Agent::Impl {
   bool take(const Now& now, const EtcdReplied& input);
   bool take(const Now&, const HostStatus& input) { return observer_.take(input, out_); }
   bool take(const Now&, const PostgresSeen& input) { return observer_.take(input); }
-  bool take(const Now& now, const PostgresReplied& input) { return recovery_.take(input), database_.take(now, input), true; }
+  bool take(const Now& now, const PostgresReplied& input) {
+    recovery_.take(input), database_.take(now, input);
+    return work_.take(now, observer_.observed(now), input, out_), true;
+  }
   bool take(const Now& now, const EtcdRestored& input);
   bool take(const Now& now, const OperatorCommand& input);
   bool take(const Now&, const StopRequested& input) { return observer_.take(input), true; }
-  bool take(const Now&, const SwitchoverAnswered& input) { return leave_.answered(input, state_, out_), true; }
+  bool take(const Now& now, const PatroniAnswered& input) { return work_.take(now, input, out_), true; }
+  bool take(const Now& now, const OneOf<WorkOrdered, WorkWanted, OlderWorkHeard> auto& input) { return work_.take(now, input), true; }
   bool take(const Now& now, const WalReceiverEnded& input) { return database_.take(now, input, out_), true; }
-  bool take(const Now& now, const PrimarySick& input) { return database_.take(now, input); }
+  bool take(const Now& now, const VitalsHeard& input) { return judge_.take(input), judge(now); }
+  bool take(const Now& now, const OpinionHeard& input) { return judge_.take(now, input), judge(now); }
   bool take(const Now&, const SetupStepEnded& input) { return database_.take(input), true; }
-  bool take(const Now&, const ReplicaSeen& input) { return repair_.take(input), database_.take(input), true; }
-  bool take(const Now&, const DataSeen& input) { return repair_.take(input); }
-  bool take(const Now&, const CloneStarted&);
+  bool take(const Now&, const ReplicaSeen& input) { return work_.repair().take(input), true; }
+  bool take(const Now&, const DataSeen& input) { return work_.repair().take(input); }
+  bool take(const Now&, const DatabaseSetAside&);
   bool take(const Now&, const PostgresSettingsChecked& input) { return observer_.take(input, out_), true; }
 
   // Hands an answer of etcd to the part that asked. True if a step is due.
@@ -67,16 +73,17 @@ class Agent::Impl {
     if (recovery_.take(tag, reply, out_)) forget_cluster();
     return true;
   }
-  bool deliver(RepairStep tag, const EtcdReply& reply) { return repair_.take(tag, reply, out_), true; }
+  bool deliver(TurnStep tag, const EtcdReply& reply) { return work_.take(tag, reply, out_), true; }
   bool deliver(MaintenanceStep tag, const EtcdReply& reply) {
     return maintenance_.handle(reply.now, reply.observed, tag, reply.result, out_), true;
   }
-  bool deliver(OneOf<DefaultsStep, SetupProgressStep, CloneStep, FailoverStep, PrimaryStatus> auto tag, const EtcdReply& reply) {
+  bool deliver(OneOf<DefaultsStep, SetupProgressStep, FailoverStep, PrimaryStatus> auto tag, const EtcdReply& reply) {
     return database_.take(tag, reply, out_), true;
   }
 
   // Without its key or its state, a node does not know what it promised. So it starts no program, and takes part in no decision.
   bool only_watches() const { return !config_.damage.empty() && holds(Guard::kForgetfulOnlyWatches); }
+  bool judge(const Now& now);
   void step(const Now& now);
   TimePoint step_due() const;
   Duration heartbeat(const Observation& observed) const;
@@ -97,7 +104,8 @@ class Agent::Impl {
   Leave leave_;
   EtcdMember etcd_;
   EtcdMaintenance maintenance_;
-  Repair repair_;
+  Judge judge_;
+  Maintenance work_{judge_};
   Database database_;
   TimePoint next_step_{};
   TimePoint due_ = kNever;  // when the runtime calls at the latest
@@ -158,7 +166,7 @@ bool Agent::Impl::take(const Now& now, const EtcdReplied& input) {
   return std::visit([&](const auto& tag) { return deliver(tag, {now, observed, input.result}); }, *purpose);
 }
 
-bool Agent::Impl::take(const Now&, const CloneStarted&) {
+bool Agent::Impl::take(const Now&, const DatabaseSetAside&) {
   if (!state_.clones_postgres) return false;
   NodeState next = state_;
   next.clones_postgres = false;
@@ -202,6 +210,12 @@ bool Agent::Impl::take(const Now& now, const OperatorCommand& input) {
 
 // ---- 2. observe, 3. decide ----
 
+// True if the failover must hear of it now.
+bool Agent::Impl::judge(const Now& now) {
+  const auto verdict = judge_.verdict(now, observer_.observed(now).self(), config_, out_);
+  return verdict && database_.take(now, *verdict);
+}
+
 void Agent::Impl::step(const Now& now) {
   next_step_ = now.boot + heartbeat(observer_.observed(now));
   if (!announcement_.was_made()) observer_.take(now, PeerCache::seeds(now, observer_.observed(now)), out_);
@@ -209,17 +223,17 @@ void Agent::Impl::step(const Now& now) {
   observer_.look(now, out_);
 
   const Observation observed = observer_.observed(now);
-  repair_.tick(now, observed, out_);
+  if (observed.host_known && !only_watches()) leave_.tick(now, observed, work_.answer_to_leave(), out_);
+  work_.tick(now, observed, leave_.asks_maintenance(), out_);
   if (only_watches()) return announce(now, observed), observer_.ask_others(now, out_);
   recovery_.remember_voters(now, observed, out_);
-  if (observed.host_known) leave_.tick(now, observed, database_.failover().holds_leader_key(observed), out_);
   if (observed.host_known && !state_.left()) {
     announce(now, observed);  // a bootstrap relies on what this node says about its own disk
     bootstrap_.tick(now, observed, out_);
     bootstrap_.commit(now, observed, out_);
     if (observer_.starts_new_cluster()) forget_cluster();
     if (recovery_.tick(now, observed, out_)) forget_cluster();
-    etcd_.run(now, observed, recovery_.keeps_etcd_down(state_) || repair_.keeps_etcd_down(now), observer_.is_copy(), out_);
+    etcd_.run(now, observed, recovery_.keeps_etcd_down(state_) || work_.repair().keeps_etcd_down(now), observer_.is_copy(), out_);
   }
   announce(now, observed);
   observer_.ask_others(now, out_);
@@ -231,8 +245,8 @@ void Agent::Impl::step(const Now& now) {
 }
 
 TimePoint Agent::Impl::step_due() const {
-  if (only_watches()) return std::min(next_step_, observer_.next_look());
-  return std::min({next_step_, observer_.next_look(), members_.next_deadline(), database_.next_deadline()});
+  if (only_watches()) return std::min({next_step_, observer_.next_look(), work_.next_deadline()});
+  return std::min({next_step_, observer_.next_look(), members_.next_deadline(), database_.next_deadline(), work_.next_deadline()});
 }
 
 // While all voters live and nothing is under way, a step mostly finds that nothing has changed.
@@ -257,13 +271,14 @@ void Agent::Impl::forget_cluster() {
   observer_.forget_cluster();
   members_ = {};
   maintenance_ = {};
-  repair_ = {};
+  work_.forget_cluster(out_);
   database_.forget_cluster();
   out_.forget();
 }
 
 NodeStatus Agent::Impl::snapshot(const Now& now) const {
-  return describe(now, observer_.observed(now), {observer_, bootstrap_, recovery_, members_, pause_, leave_, etcd_, repair_, database_});
+  return describe(now, observer_.observed(now),
+                  {observer_, bootstrap_, recovery_, members_, pause_, leave_, etcd_, judge_, work_, database_});
 }
 
 Agent::Agent(AgentConfig config, const Signing& signing, NodeState state, const Now& now)
@@ -274,6 +289,7 @@ Agent& Agent::operator=(Agent&&) noexcept = default;
 Actions Agent::handle(const Now& now, const Input& input) { return impl_->handle(now, input); }
 TimePoint Agent::next_deadline() const { return impl_->next_deadline(); }
 NodeStatus Agent::snapshot(const Now& now) const { return impl_->snapshot(now); }
+const runtime::vitals::ClusterView& Agent::vitals() const { return impl_->vitals(); }
 bool Agent::has_silent_voter() const { return impl_->has_silent_voter(); }
 bool Agent::stopped() const { return impl_->stopped(); }
 

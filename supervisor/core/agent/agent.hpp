@@ -7,6 +7,7 @@
 #include "supervisor/core/interface/action.hpp"
 #include "supervisor/core/interface/agent_config.hpp"
 #include "supervisor/core/interface/status.hpp"
+#include "supervisor/core/postgres/health/cluster_view.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -22,6 +23,7 @@ class Agent {
   // When handle(Tick) is due. If the call is late, this node abstains from votes for a while.
   TimePoint next_deadline() const;
   NodeStatus snapshot(const Now& now) const;
+  const runtime::vitals::ClusterView& vitals() const;
   bool has_silent_voter() const;  // then the Flux API is asked more often
   bool stopped() const;           // the stop was announced, so the runtime may exit
 

@@ -148,8 +148,7 @@ void tell_doing(const Now& now, const Observation& facts, const Parts& parts, No
     out.doing.push_back({"etcd's database here has " + size, "the remover to compact and defragment it"});
   }
   if (auto setup = parts.database.setup().doing(facts)) out.doing.push_back(std::move(*setup));
-  if (auto clone = parts.database.clone().doing()) out.doing.push_back(std::move(*clone));
-  if (auto repair = parts.repair.doing()) out.doing.push_back(std::move(*repair));
+  parts.work.describe(out);
   if (auto pause = parts.pause.doing()) out.doing.push_back(std::move(*pause));
   tell_next_change(now, facts, parts.members, out);
 }
@@ -205,6 +204,7 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   tell_doing(now, facts, parts, out);
   tell_counters(facts, parts.members, out);
   tell_problems(now, facts, parts, out);
+  if (parts.judge.has_heard()) parts.judge.view().describe(out);
   return out;
 }
 

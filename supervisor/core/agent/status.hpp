@@ -10,7 +10,7 @@
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/observation/observer.hpp"
 #include "supervisor/core/postgres/database/database.hpp"
-#include "supervisor/core/postgres/repair/repair.hpp"
+#include "supervisor/core/postgres/maintenance/maintenance.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -22,7 +22,8 @@ struct Parts {
   const EvictionPause& pause;
   const Leave& leave;
   const EtcdMember& etcd;
-  const Repair& repair;
+  const Judge& judge;
+  const Maintenance& work;
   const Database& database;
 };
 

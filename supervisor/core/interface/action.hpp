@@ -73,19 +73,16 @@ struct RunPatroni {
   bool by_name = false;                                // other nodes reach PostgreSQL here by node name, not by address
   std::map<std::string, std::string> parameters = {};  // of a new database
   bool strict_commit = false;                          // of a new database
+  bool keeps_data = false;                             // Patroni must not rewind or delete it
   bool operator==(const RunPatroni&) const = default;
 };
 struct StopPatroni {
   std::string why;
 };
-// Asks Patroni to make another node the primary. The answer is SwitchoverAnswered. PostgreSQL's role changes later.
-struct SwitchOver {};
 // Runs a step of the database's first setup on this node, which is the primary. The answer is SetupStepEnded.
 struct RunSetupStep {
   std::string name;
 };
-// Patroni deletes this node's copy of the database and clones the primary's.
-struct CloneReplica {};
 struct Host {
   std::string name;
   std::string address;
@@ -137,8 +134,8 @@ struct Say {
   } event = Event::kNone;
 };
 using Action = std::variant<Send, AskEtcd, Persist, RunEtcd, StopEtcd, ArchiveEtcdData, RestoreEtcd, AskPostgres, RunPatroni, StopPatroni,
-                            WriteHosts, EndWalReceiver, RouteClients, Say, SwitchOver, RunSetupStep, CloneReplica, SetMembershipAside,
-                            SetDatabaseAside, DeleteOldCopy>;
+                            WriteHosts, EndWalReceiver, RouteClients, Say, SwitchOver, RunSetupStep, SetMembershipAside, SetDatabaseAside,
+                            DeleteOldCopy, RestartPostgres, RestartPrograms, AnnounceWork>;
 using Actions = std::vector<Action>;
 
 }  // namespace fluxpg::supervisor

@@ -31,9 +31,10 @@ struct AgentConfig {
   std::int64_t etcd_quota = std::int64_t{2} << 30;  // of etcd's database, in bytes
   bool shadow = false;                              // EVICTIONS=shadow
   bool runs_patroni = true;
-  bool quorum_commit = true;   // SYNCHRONOUS=quorum or strict
-  bool strict_commit = false;  // SYNCHRONOUS=strict
-  bool fast_failover = true;   // FAILOVER=verdict
+  bool quorum_commit = true;         // SYNCHRONOUS=quorum or strict
+  bool strict_commit = false;        // SYNCHRONOUS=strict
+  bool fast_failover = true;         // FAILOVER=verdict
+  Duration sick_after = seconds(8);  // see vitals::diagnose
   std::vector<SetupStep> setup;
   std::map<std::string, std::string> postgres_settings;  // POSTGRES_SETTINGS
   bool automatic_recovery = true;                        // RECOVERY=automatic

@@ -17,22 +17,24 @@ struct DataSeen {
   };
   Part membership;  // etcd's data, this node's key and its state. They only make sense together.
   Part database;
-  std::string system_id;          // from a control file with a valid checksum; empty: there is none
-  bool database_works = false;    // PostgreSQL is the primary, or streams from it
-  bool database_starts = false;   // it does not work yet, and reports no error
-  bool old_copy_must_go = false;  // a database that was set aside takes room that is needed, or is old
+  std::string system_id;           // from a control file with a valid checksum; empty: there is none
+  bool database_works = false;     // PostgreSQL is the primary, or streams from it
+  bool database_starts = false;    // it does not work yet, and reports no error
+  bool database_diverged = false;  // it has WAL that the primary lacks
+  bool old_copy_must_go = false;   // a database that was set aside takes room that is needed, or is old
   bool operator==(const DataSeen&) const = default;
 };
 
 // Stops etcd, and renames its data, the key and the state. The daemon then starts again as a new node.
 struct SetMembershipAside {};
 // Stops Patroni and PostgreSQL, and moves their data out of the way. The next Patroni clones the primary.
-struct SetDatabaseAside {};
-// Deletes what SetDatabaseAside has kept.
+struct SetDatabaseAside {
+  bool for_good = false;  // it may hold commits of its own
+};
+struct DatabaseSetAside {};  // the answer, once all is moved
+// Deletes what SetDatabaseAside has kept, unless that was for good.
 struct DeleteOldCopy {};
 
-// The activity in `status`.
-constexpr const char* kRepairing = "replacing this node's unusable data";
 // Earlier repairs are forgotten after this time.
 constexpr Duration kRepairsCountFor = std::chrono::hours(24);
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <variant>
@@ -11,6 +12,9 @@
 #include "gossip/core/node.hpp"
 #include "supervisor/core/interface/damage.hpp"
 #include "supervisor/core/interface/majority_loss.hpp"
+#include "supervisor/core/interface/vitals.hpp"
+#include "supervisor/core/interface/vitals_report.hpp"
+#include "supervisor/core/interface/work.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -63,6 +67,7 @@ struct PostgresSeen : PostgresPlace {
 struct PostgresReplied {
   RequestId id;
   std::optional<PostgresPlace> place;
+  std::map<std::string, bool> standbys = {};  // those that stream from it; true if PostgreSQL counts on it for commits
 };
 // The end of a RestoreEtcd. With an `error`, etcd's data is as it was before.
 struct EtcdRestored {
@@ -83,11 +88,6 @@ struct OperatorCommand {
   RecoverOrder recover = {};  // kRecover
 };
 struct StopRequested {};
-// The answer to SwitchOver. kNobody: no other node can become the primary.
-struct SwitchoverAnswered {
-  enum class Outcome : std::uint8_t { kAgreed, kFailed, kNobody } outcome = Outcome::kFailed;
-  std::string text;
-};
 struct WalReceiverEnded {
   std::string error;  // empty: PostgreSQL no longer receives
 };
@@ -98,20 +98,25 @@ struct SetupStepEnded {
 // Whether this node's PostgreSQL can never follow the primary again, because their WAL does not fit together.
 struct ReplicaSeen {
   bool wal_is_lost = false;
+  bool is_ahead = false;  // it has WAL that the primary lacks
 };
-// Patroni deletes this node's PostgreSQL data and copies the primary's.
-struct CloneStarted {};
 // PostgreSQL starts with POSTGRES_SETTINGS, or `error` says why not.
 struct PostgresSettingsChecked {
   std::string error;
 };
-// This primary cannot commit, and another node might. A zero `node` ends the doubt, and so do 5 s without a repetition.
-struct PrimarySick {
+// A node's report, also this node's own, and when it last arrived.
+struct VitalsHeard {
   NodeId node;
-  std::string why;
+  TimePoint at;
+  runtime::vitals::Report report;
+};
+struct OpinionHeard {
+  NodeId node;
+  runtime::vitals::SecondOpinion opinion;
 };
 using Input = std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown, EtcdReplied, HostStatus, PostgresSeen,
-                           PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, SwitchoverAnswered, WalReceiverEnded,
-                           SetupStepEnded, ReplicaSeen, DataSeen, CloneStarted, PostgresSettingsChecked, PrimarySick>;
+                           PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, PatroniAnswered, WalReceiverEnded, SetupStepEnded,
+                           ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked, VitalsHeard, OpinionHeard, WorkOrdered,
+                           WorkWanted, OlderWorkHeard>;
 
 }  // namespace fluxpg::supervisor

@@ -119,8 +119,8 @@ struct NodeState {
   ClusterId recovered_from;         // the cluster that an operator replaced with this node's copy; zero: none
   std::vector<Peer> peers;          // addresses of the other nodes, so that this node finds them without the Flux API
   std::optional<LeaveState> leave;  // nullopt: the node does not leave
-  // PostgreSQL's data here belongs to a cluster that was given up. It must be copied from the primary again, because both clusters may have
-  // used the same timeline for different writes.
+  // PostgreSQL's data here may hold commits of its own, such as those of a cluster that was given up. It is set aside for good, and copied
+  // from the primary again, because both may have used the same timeline for different writes.
   bool clones_postgres = false;
   bool operator==(const NodeState&) const = default;
 

@@ -46,19 +46,18 @@ enum class LookupRead : std::uint8_t { kOfAll, kLocal };
 // ---- EtcdMaintenance ----
 enum class MaintenanceStep : std::uint8_t { kStatus, kCompact, kDefragment, kAlarms, kDisarm };
 
-// ---- Repair ----
-enum class RepairStep : std::uint8_t { kRead, kGrant, kClaim, kLease };
+// ---- Maintenance ----
+enum class TurnStep : std::uint8_t { kReadTurn, kKeepAlive, kReadPatroni, kGrant, kWrite, kRevoke };
 
 // ---- Database ----
 enum class DefaultsStep : std::uint8_t { kRead, kWrite };
 enum class SetupProgressStep : std::uint8_t { kRead, kWrite };
-enum class CloneStep : std::uint8_t { kGrant, kClaim, kKeepAlive, kRevoke };
 enum class FailoverStep : std::uint8_t { kCluster, kPromises, kRenew, kPromise, kWake, kHandOver, kEndFence, kTimes };
 struct PrimaryStatus {};
 
 // A type that no part takes does not compile.
-using Purpose = std::variant<ViewStep, SilentVoterStatus, ViewChange, LeaseStep, ChangeStep, VoteRequest, RelayRequest, LearnerStatus,
-                             SurvivorStatus, RestoreCommit, LookupRead, MaintenanceStep, RepairStep, DefaultsStep, SetupProgressStep,
-                             CloneStep, FailoverStep, PrimaryStatus>;
+using Purpose =
+    std::variant<ViewStep, SilentVoterStatus, ViewChange, LeaseStep, ChangeStep, VoteRequest, RelayRequest, LearnerStatus, SurvivorStatus,
+                 RestoreCommit, LookupRead, MaintenanceStep, TurnStep, DefaultsStep, SetupProgressStep, FailoverStep, PrimaryStatus>;
 
 }  // namespace fluxpg::supervisor

@@ -13,6 +13,7 @@
 #include "supervisor/core/interface/majority_loss.hpp"
 #include "supervisor/core/interface/problem.hpp"
 #include "supervisor/core/interface/vitals.hpp"
+#include "supervisor/core/interface/work.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
 #include "supervisor/core/record/record.hpp"
 
@@ -118,6 +119,7 @@ struct NodeStatus {
   std::vector<Activity> doing;
   std::optional<BallotView> ballot;
   std::optional<LeaveView> leave;
+  std::optional<OrderView> order;         // the last switchover or restart that an operator asked this node for
   std::optional<std::string> leader_key;  // the node that holds Patroni's; empty: none; nullopt: it cannot be read
   std::vector<Volume> volumes;
   std::string slow_failover;                      // why a failover would wait for Patroni's leader key to expire; empty: it would not

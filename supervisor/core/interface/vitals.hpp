@@ -3,6 +3,9 @@
 
 #include <cstdint>
 #include <optional>
+#include <string>
+
+#include "base/ids.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -17,6 +20,12 @@ struct Vitals {
   std::uint64_t free_bytes = 0;            // on PostgreSQL's volume
   bool primary = false;                    // the one with the newest timeline, whether it works or not
   bool disk_full = false;
+};
+
+// This primary cannot commit, and another node might. A zero `node` ends the doubt, and so do 5 s without a repetition.
+struct PrimarySick {
+  NodeId node;
+  std::string why;
 };
 
 }  // namespace fluxpg::supervisor

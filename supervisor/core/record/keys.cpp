@@ -33,7 +33,8 @@ std::string patroni_config_key(const std::string& app) { return "/service/" + ap
 std::string patroni_sync_key(const std::string& app) { return "/service/" + app + "/sync"; }
 std::string patroni_written_key(const std::string& app) { return prefix(app) + "patroni"; }
 std::string paused_key(const std::string& app) { return prefix(app) + "paused"; }
-std::string clone_key(const std::string& app) { return prefix(app) + "clone"; }
+// 0.2.0 has this name for the turn of its repairs.
+std::string turn_key(const std::string& app) { return prefix(app) + "clone"; }
 std::string setup_key(const std::string& app) { return prefix(app) + "setup"; }
 std::string superseded_prefix(const std::string& app) { return prefix(app) + "superseded/"; }
 std::string superseded_key(const std::string& app, ClusterId cluster) { return superseded_prefix(app) + to_text(cluster); }

@@ -25,6 +25,9 @@ struct PatroniCluster {
     bool waits_for_standby = false;       // a primary that holds commits back
     bool knows_absent = false;            // its Patroni obeys with_absent(), and wins no election with old votes
     std::vector<TimePart> takeover = {};  // of a primary, since the leader key was free
+    bool may_lead = true;                 // it has no tag `nofailover`
+    bool may_confirm = true;              // it has no tag `nosync`
+    bool needs_restart = false;
     bool operator==(const Member&) const = default;
   };
   std::string primary;  // holder of the leader key; empty: none

@@ -163,7 +163,7 @@ std::string decision_prefix(const std::string& app);
 std::string founded_key(const std::string& app);
 std::string setup_key(const std::string& app);
 // Exists while a replica is cloned again; the value is the node's id.
-std::string clone_key(const std::string& app);
+std::string turn_key(const std::string& app);
 std::string superseded_prefix(const std::string& app);
 std::string superseded_key(const std::string& app, ClusterId cluster);
 std::string paused_key(const std::string& app);  // exists while an operator has paused evictions

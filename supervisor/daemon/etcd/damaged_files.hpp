@@ -14,6 +14,7 @@ namespace fluxpg::runtime {
 // Where a damaged database is kept, inside its data directory. That is a mount point, so a rename cannot leave it.
 // pg_basebackup, pg_rewind and pgBackRest copy nothing whose name begins with "pgsql_tmp".
 constexpr const char* kOldCopyDirectory = "/pgsql_tmp.set-aside";
+constexpr const char* kKeptForGood = "own-commits";  // in that directory: what only an operator deletes
 
 // Why this node cannot be the one that it was. Empty if it can, and also if a file is unreadable, newer or of another app.
 std::string damage_of_own_files(const Settings& settings);

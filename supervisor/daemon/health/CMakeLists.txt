@@ -2,6 +2,5 @@
 fluxpg_module(fluxpg_symptoms data_directory.cpp evidence.cpp symptom.cpp)
 target_link_libraries(fluxpg_symptoms PUBLIC fluxpg_observe PRIVATE nlohmann_json::nlohmann_json)
 
-fluxpg_module(fluxpg_checks diagnosis.cpp disk_keeper.cpp examiner.cpp host_checks.cpp probes.cpp progress.cpp replica_check.cpp
-  report.cpp reserve.cpp sample.cpp vitals_service.cpp)
+fluxpg_module(fluxpg_checks diagnosis.cpp disk_keeper.cpp examiner.cpp host_checks.cpp probes.cpp progress.cpp replica_check.cpp reserve.cpp vitals_service.cpp)
 target_link_libraries(fluxpg_checks PUBLIC fluxpg_postgres fluxpg_symptoms PRIVATE nlohmann_json::nlohmann_json Threads::Threads)

@@ -9,7 +9,7 @@
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/log_tail.hpp"
 #include "supervisor/daemon/os/service.hpp"
-#include "supervisor/daemon/postgres/patroni_answer.hpp"
+#include "supervisor/daemon/postgres/patroni_client.hpp"
 
 namespace fluxpg::runtime {
 
@@ -56,8 +56,10 @@ class Diagnosis final : public Service {
     const auto postgres = look_at_postgres(now, *own);
     seen_.membership.damage = etcd && etcd->unusable ? quote(etcd->symptom.text) : "";
     seen_.database.damage = postgres && postgres->unusable ? quote(postgres->symptom.text) : "";
+    seen_.database_diverged = postgres && postgres->symptom.cause == Cause::kDiverged;
     seen_.database_starts = !seen_.database_works && (!postgres || postgres->symptom.cause <= Cause::kPatroni);
     seen_.old_copy_must_go = old_copy_must_go(postgres);
+    if (!seen_.database_works || now >= look_for_kept_at_) look_for_kept(now);
     context_.feed(seen_);
     publish(status, etcd, postgres);
   }
@@ -120,11 +122,19 @@ class Diagnosis final : public Service {
     return (data.symptom ? files_ : postgres_).finding(now);
   }
 
+  void look_for_kept(TimePoint now) {
+    const std::string folder = settings_.postgres_data_dir + kOldCopyDirectory + "/" + kKeptForGood;
+    std::error_code error;
+    kept_ = std::filesystem::is_empty(folder, error) || error ? "" : folder;
+    look_for_kept_at_ = now + seconds(10);
+  }
+
   bool old_copy_must_go(const std::optional<Finding>& postgres) {
     const auto& repairs = seen_.database.repairs;
     if (repairs.empty() || repairs.back() == copy_gone_) return false;
     std::error_code error;
-    if (!std::filesystem::exists(settings_.postgres_data_dir + kOldCopyDirectory, error)) {
+    const std::filesystem::directory_iterator copies(settings_.postgres_data_dir + kOldCopyDirectory, error);
+    if (std::ranges::all_of(copies, [](const auto& copy) { return copy.path().filename() == kKeptForGood; })) {
       if (seen_.database_works) copy_gone_ = repairs.back();
       return false;
     }
@@ -146,6 +156,7 @@ class Diagnosis final : public Service {
     if (postgres) say("PostgreSQL", postgres->symptom);
     if (said.empty() && !seen_.database_works)
       said["start"] = has_database_ ? "it starts or catches up" : "it gets its copy of the database";
+    if (!kept_.empty()) said["kept"] = kept_;
     if (const auto* repair =
             find_where(status.doing, [](const auto& doing) { return doing.kind == Activity::Kind::kRepair && doing.node.empty(); }))
       said["repair"] = repair->waits_for;
@@ -167,6 +178,10 @@ class Diagnosis final : public Service {
       status.add({code, row.name, std::string(program).append(" on ").append(row.name).append(" ").append(text_at(said, program.c_str())),
                   supervisor::Severity::kError, program});
     }
+    if (said.contains("kept"))
+      status.warn("own-commits-kept", row.name,
+                  row.name + " keeps its former database in " + text_at(said, "kept") +
+                      ", because that may hold commits which the cluster lacks. Take what you need, then delete it: fluxpg never does");
     if (said.contains("repair") && !self)
       status.doing.push_back(
           {"replacing the unusable data of " + row.name, text_at(said, "repair"), {}, Activity::Kind::kRepair, row.name});
@@ -183,6 +198,8 @@ class Diagnosis final : public Service {
   Evidence postgres_{kPostgresRetries};
   Evidence files_{kPostgresRetries};
   supervisor::DataSeen seen_;
+  std::string kept_;  // the folder of databases with commits of their own; empty: there are none
+  TimePoint look_for_kept_at_{};
   TimePoint failed_at_{};
   WallPoint copy_gone_{};  // the old copy of the repair at this time no longer exists
   bool has_database_ = false;

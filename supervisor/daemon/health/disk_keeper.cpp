@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "supervisor/daemon/config/render/postgresql.hpp"
-#include "supervisor/daemon/health/host_checks.hpp"
 #include "supervisor/daemon/health/reserve.hpp"
+#include "supervisor/daemon/os/disk.hpp"
 
 namespace fluxpg::runtime::vitals {
 
@@ -26,7 +26,7 @@ Done switch_writes(const std::string& file, const std::string& data_dir, bool re
   const std::string wanted = std::string(refuse ? " " : "#") + "default_transaction_read_only = on\n";
   if (read_file(file) == wanted) return {};
   if (auto written = write_in_place(file, wanted); !written) return written;
-  if (const int postmaster = postmaster_of(data_dir); postmaster != 0) ::kill(postmaster, SIGHUP);
+  if (const auto postmaster = postmaster_of(data_dir)) ::kill(*postmaster, SIGHUP);
   return {};
 }
 

@@ -1,7 +1,7 @@
 // Keeps this node's disk from running out: it refuses writes in time, and gives up the reserves if that was too late.
 #pragma once
 
-#include "supervisor/core/postgres/health/report.hpp"
+#include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/daemon/os/errand.hpp"
 #include "supervisor/daemon/os/service.hpp"

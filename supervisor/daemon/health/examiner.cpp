@@ -6,7 +6,8 @@
 
 #include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/daemon/health/host_checks.hpp"
-#include "supervisor/daemon/health/sample.hpp"
+#include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/postgres/own_server.hpp"
 
 namespace fluxpg::runtime::vitals {
 
@@ -21,16 +22,6 @@ constexpr Duration kShortestLoginTimeout = seconds(1);
 constexpr std::uint64_t kPrimaryLoginEvery = 3;
 constexpr std::uint64_t kStandbyLoginEvery = 4;
 constexpr std::uint64_t kHostEvery = 2;
-
-// It must see whether other sessions are read-only, so it does not override that.
-SqlLogin observer(const Settings& settings) {
-  SqlLogin login = own_postgres(settings);
-  std::string& options = login["options"];
-  constexpr std::string_view kWritable = "-c default_transaction_read_only=off";
-  if (const std::size_t at = options.find(kWritable); at != std::string::npos) options.erase(at, kWritable.size());
-  options += " -c lock_timeout=3s -c jit=off";
-  return login;
-}
 
 std::string kind_of_process(const std::string& title) {
   for (const char* kind : {"checkpointer", "walwriter", "walsender", "walreceiver", "startup", "archiver", "background writer"}) {
@@ -49,26 +40,32 @@ Examiner::Examiner(const Surroundings& around, std::function<void()> sampled)
     : around_(around),
       sampled_(std::move(sampled)),
       newcomer_(around.context, own_postgres(around.context.settings)),
-      resident_(around.context, observer(around.context.settings)),
       disk_(around.context.timers),
       inspection_(around.context.timers),
       postmaster_(around.context.timers),
       proxy_(around.context.timers),
-      copying_(around.context.timers) {}
+      copying_(around.context.timers) {
+  around.server.when_sampled([this](const Sample& sample) {
+    if (!std::exchange(wants_sample_, false)) return;
+    findings_.take(now(), sample);
+    sampled_();
+  });
+}
 
-void Examiner::look(const supervisor::NodeStatus& status) {
+void Examiner::look(const supervisor::NodeStatus& status, bool restart_is_planned) {
   if (now() - std::exchange(looked_at_, now()) > kHeldUp) findings_.awake_since = now();
   follow_role(status);
   knock_where_silent();
-  if (prepared_) take_sample();
-  if (!prepared_ || looks_ % (findings_.primary ? kPrimaryLoginEvery : kStandbyLoginEvery) == 0) log_in();
+  wants_sample_ = true;
+  findings_.restart_is_planned = restart_is_planned;
+  if (!around_.server.answers() || looks_ % (findings_.primary ? kPrimaryLoginEvery : kStandbyLoginEvery) == 0) log_in();
   if (looks_ % kHostEvery == 0) check_host();
   ++looks_;
 }
 
 // While PostgreSQL does not tell its role, Patroni's last word counts.
 void Examiner::follow_role(const supervisor::NodeStatus& status) {
-  if (prepared_) return;
+  if (around_.server.answers()) return;
   bool succeeded = false;
   for (const supervisor::MemberRow& member : status.members) {
     const bool leads = member.postgres == supervisor::PostgresRole::kPrimary;
@@ -94,19 +91,6 @@ void Examiner::log_in() {
     findings_.login_error = result ? "" : result.error().state.empty() ? "it does not run" : result.error().text.substr(0, 300);
     findings_.login_waits = {};
     findings_.postmaster_answers = false;
-    if (result && !prepared_) take_sample();
-  });
-}
-
-void Examiner::take_sample() {
-  if (resident_.busy()) return;
-  const std::string prepare = prepared_ ? "" : "DEALLOCATE ALL; PREPARE vitals AS " + sample_query() + "; ";
-  resident_.run({prepare + "EXECUTE vitals"}, [this](const SqlResult& result) {
-    auto sample = result ? sample_from(*result) : std::nullopt;
-    prepared_ = sample.has_value();
-    if (!sample) return;
-    findings_.take(now(), std::move(*sample));
-    sampled_();
   });
 }
 
@@ -119,7 +103,7 @@ void Examiner::knock_where_silent() {
                     [this](bool answered) { findings_.postmaster_answers |= answered && findings_.login_waits.holds(); });
   }
   const bool in_doubt = findings_.hears_no_standby() || findings_.proxy_is_silent.holds();
-  if (!in_doubt || !prepared_) return findings_.proxy_is_silent.set(false, now());
+  if (!in_doubt || !around_.server.answers()) return findings_.proxy_is_silent.set(false, now());
   proxy_.run([host = around_.self.listen, port] { return knock(host, port); },
              [this, began = now()](bool answered) {
                findings_.proxy_is_silent.set(!answered && (findings_.hears_no_standby() || findings_.sample.replies.empty()), began);
@@ -130,7 +114,7 @@ Examiner::Host Examiner::inspect(const std::string& data_dir) {
   Host host;
   host.sectors = sectors_written(data_dir);
   host.overridden = overridden_setting(read_file(data_dir + "/postgresql.auto.conf").value_or(""));
-  const int postmaster = postmaster_of(data_dir);
+  const int postmaster = postmaster_of(data_dir).value_or(0);
   for (const ProcessState& process : all_processes()) {
     if (!process.stopped) continue;
     const bool is_proxy = process.program == "haproxy" || process.program == "pgbouncer";
@@ -161,25 +145,11 @@ void Examiner::check_host() {
 }
 
 Report Examiner::report() {
-  const Diagnosis diagnosis = diagnose(findings_, now(), around_.context.settings.sick_after);
   const Sample& sample = findings_.sample;
   const bool down = findings_.login == Login::kDown;
-  // A sick primary is not cured by going down.
-  if (!down || !findings_.primary || !diagnosis.sick.empty()) sick_ = diagnosis.sick;
   if (!down) progress_ = {};
-  Report out;
-  out.primary = findings_.primary;
-  out.timeline = sample.timeline;
-  out.answers = diagnosis.answers;
-  out.fit = diagnosis.fit;
-  out.fault = diagnosis.fault;
-  out.sick = sick_;
-  out.ailing_ms = static_cast<std::uint32_t>(to_ms(std::chrono::floor<seconds>(diagnosis.ailing)));
-  out.streams = prepared_ && sample.streams && !has_kind(host_.stopped, "walreceiver");
-  out.alone = out.primary && sample.needed == 0;
-  out.received = down && !out.primary ? 0 : sample.flushed;
-  out.replayed = down && !out.primary ? 0 : sample.replayed;
-  out.down = down && findings_.disk_error.empty() && findings_.disk_waits.length(now()) < kTooLong;
+  Report out = report_of(findings_, now(), around_.context.settings.sick_after);
+  out.streams = around_.server.answers() && sample.streams && !has_kind(host_.stopped, "walreceiver");
   if (!host_.stopped_proxy.empty()) out.stopped = "program " + host_.stopped_proxy;
   if (!host_.stopped.empty()) out.stopped = host_.stopped.begin()->second + " process " + std::to_string(host_.stopped.begin()->first);
   out.overridden = host_.overridden;

@@ -1,8 +1,8 @@
 // Tries each step that a commit of a new session needs on this node, without writing WAL.
 #pragma once
 
+#include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/postgres/health/diagnosis.hpp"
-#include "supervisor/core/postgres/health/report.hpp"
 #include "supervisor/daemon/health/progress.hpp"
 #include "supervisor/daemon/os/errand.hpp"
 #include "supervisor/daemon/os/service.hpp"
@@ -15,7 +15,7 @@ class Examiner {
   // `sampled` is called when PostgreSQL has told its state.
   Examiner(const Surroundings& around, std::function<void()> sampled);
   // Call it once a second.
-  void look(const supervisor::NodeStatus& status);
+  void look(const supervisor::NodeStatus& status, bool restart_is_planned);
   Report report();
 
  private:
@@ -30,19 +30,17 @@ class Examiner {
   TimePoint now() const { return around_.context.now().boot; }
   void follow_role(const supervisor::NodeStatus& status);
   void log_in();
-  void take_sample();
   void knock_where_silent();
   void check_host();
 
   const Surroundings& around_;
   std::function<void()> sampled_;
-  SqlSession newcomer_, resident_;
+  SqlSession newcomer_;
   Errand disk_, inspection_, postmaster_, proxy_, copying_;
   Findings findings_;
   Host host_;
   Progress progress_;
-  std::string sick_;
-  bool prepared_ = false;
+  bool wants_sample_ = false;  // one a second is enough
   std::uint64_t looks_ = 0;
   TimePoint looked_at_;
 };

@@ -82,12 +82,6 @@ bool knock(const std::string& host, std::uint16_t port) {
   return knock_at(AF_INET, address);
 }
 
-int postmaster_of(const std::string& data_dir) {
-  int pid = 0;
-  std::istringstream(read_file(data_dir + "/postmaster.pid").value_or("")) >> pid;
-  return pid > 0 && read_file("/proc/" + std::to_string(pid) + "/comm").value_or("") == "postgres\n" ? pid : 0;
-}
-
 std::vector<ProcessState> all_processes() {
   std::vector<ProcessState> found;
   std::error_code error;

@@ -17,8 +17,6 @@ std::string overridden_setting(const std::string& auto_conf);
 // `host` is an IPv4 address, or the directory of the socket.
 bool knock(const std::string& host, std::uint16_t port);
 
-// 0: PostgreSQL does not run on this data.
-int postmaster_of(const std::string& data_dir);
 struct ProcessState {
   int pid = 0;
   int parent = 0;

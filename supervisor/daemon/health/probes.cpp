@@ -1,13 +1,12 @@
 #include "supervisor/daemon/health/probes.hpp"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "supervisor/daemon/etcd/etcd_process.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
-#include "supervisor/daemon/postgres/patroni_answer.hpp"
-#include "supervisor/daemon/postgres/wal_end.hpp"
+#include "supervisor/daemon/os/wal_end.hpp"
+#include "supervisor/daemon/postgres/patroni_client.hpp"
 
 namespace fluxpg::runtime {
 
@@ -28,40 +27,7 @@ Process find(const Programs& programs, const char* name) {
   return found == programs.end() ? Process{} : found->second;
 }
 
-bool same(const HostStatus& a, const HostStatus& b) {
-  return a.etcd == b.etcd && a.patroni == b.patroni && a.etcd_data == b.etcd_data && a.etcd_elsewhere == b.etcd_elsewhere &&
-         a.unreadable == b.unreadable && a.postgres_data == b.postgres_data;
-}
-
 }  // namespace
-
-PostgresSeen postgres_from_patroni(const std::string& body) {
-  PostgresSeen seen;
-  const auto answer = nlohmann::json::parse(body, nullptr, false);
-  if (!answer.is_object()) return seen;
-  const std::string system_id = text_at(answer, "database_system_identifier");
-  if (system_id.size() <= 20 && system_id.find_first_not_of("0123456789") == std::string::npos) seen.system_id = system_id;
-  if (text_at(answer, "state") != "running") return seen;
-  const std::string role = text_at(answer, "role");
-  // Patroni 3 uses "master", Patroni 4 "primary".
-  if (role == "master" || role == "primary") seen.role = supervisor::PostgresRole::kPrimary;
-  if (role == "replica" || role == "standby_leader") seen.role = supervisor::PostgresRole::kReplica;
-  return seen;
-}
-
-std::optional<supervisor::PostgresPlace> place_from_patroni(const std::string& body) {
-  const auto answer = nlohmann::json::parse(body, nullptr, false);
-  if (!answer.is_object() || !answer.contains("xlog") || !answer["xlog"].is_object()) return std::nullopt;
-  supervisor::PostgresPlace place = postgres_from_patroni(body);
-  const auto number = [](const nlohmann::json& object, const char* key) {
-    const auto found = object.find(key);
-    return found != object.end() && found->is_number_unsigned() ? found->get<std::uint64_t>() : 0;
-  };
-  place.timeline = static_cast<std::uint32_t>(number(answer, "timeline"));
-  for (const char* key : {"location", "received_location", "replayed_location"})
-    place.lsn = std::max(place.lsn, number(answer["xlog"], key));
-  return place;
-}
 
 Probes::Probes(const Context& context, ProcessControl& control, const std::string& listen)
     : context_(context),
@@ -99,7 +65,7 @@ void Probes::processes_seen(const Expected<Programs, RpcError>& programs) {
   look_at_disk(seen);
   patroni_runs_ = seen.patroni.state == Process::State::kRunning;
   patroni_is_down_ = seen.patroni.state == Process::State::kStopped || seen.patroni.state == Process::State::kExited;
-  if (processes_ && same(*processes_, seen) && now - processes_told_ < kRepeat) return;
+  if (processes_ == seen && now - processes_told_ < kRepeat) return;
   processes_ = seen;
   processes_told_ = now;
   context_.feed(seen);
@@ -138,20 +104,17 @@ void Probes::look_aside() {
 }
 
 void Probes::look_at_patroni() {
-  const auto over = [this](const http::Result& result) {
-    patroni_seen(result);
+  const auto over = [this](const PostgresSeen& seen) {
+    patroni_seen(seen);
     context_.later(kPatroniPeriod, [this] { look_at_patroni(); });
   };
-  if (!patroni_runs_) return over(unexpected(http::Error{}));
-  context_.http.start(ask_own_patroni(context_.settings, "/patroni", kPatroniDeadline), over);
+  patroni_runs_ ? PatroniClient(context_).ask_state(kPatroniDeadline, over) : over({});
 }
 
-void Probes::patroni_seen(const http::Result& result) {
-  PostgresSeen seen;
-  if (result) seen = postgres_from_patroni(result->body);
+void Probes::patroni_seen(PostgresSeen seen) {
   if (seen.system_id.empty()) seen.system_id = postgres_system_id(context_.settings.postgres_data_dir);
   // PostgreSQL may still run after Patroni was killed.
-  const bool stopped = patroni_is_down_ && !postgres_runs(context_.settings.postgres_data_dir);
+  const bool stopped = patroni_is_down_ && !postmaster_of(context_.settings.postgres_data_dir);
   const auto end = stopped ? end_of_log(context_.settings.postgres_data_dir) : std::nullopt;
   if (end) seen.timeline = end->timeline, seen.lsn = end->lsn;
   const TimePoint now = context_.now().boot;

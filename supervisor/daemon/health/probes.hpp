@@ -24,7 +24,7 @@ class Probes {
   void processes_seen(const Expected<Programs, RpcError>& programs);
   bool is_settled(const supervisor::HostStatus& seen) const;
   void look_at_disk(supervisor::HostStatus& seen);
-  void patroni_seen(const http::Result& result);
+  void patroni_seen(supervisor::PostgresSeen seen);
 
   const Context& context_;
   ProcessControl& control_;
@@ -40,11 +40,5 @@ class Probes {
   std::optional<supervisor::PostgresSeen> postgres_;
   TimePoint postgres_told_{};
 };
-
-// Reads Patroni's GET /patroni. The role is only set while PostgreSQL runs.
-supervisor::PostgresSeen postgres_from_patroni(const std::string& body);
-
-// Reads how far PostgreSQL's data goes; nullopt if the answer lacks it.
-std::optional<supervisor::PostgresPlace> place_from_patroni(const std::string& body);
 
 }  // namespace fluxpg::runtime

@@ -7,8 +7,9 @@
 #include <filesystem>
 #include <fstream>
 
-#include "supervisor/core/postgres/health/report.hpp"
+#include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/daemon/health/host_checks.hpp"
+#include "supervisor/daemon/os/disk.hpp"
 
 namespace fluxpg::runtime::vitals {
 
@@ -45,7 +46,7 @@ std::uint64_t bytes_in_manifest(const std::string& path) {
 // Empty if PostgreSQL replays nothing there.
 std::string segment_in_replay(const std::string& directory) {
   constexpr std::string_view kRecovering = "startup recovering ";
-  const int postmaster = postmaster_of(directory);
+  const int postmaster = postmaster_of(directory).value_or(0);
   if (postmaster == 0) return "";
   for (const ProcessState& process : all_processes()) {
     const std::string title = process.parent == postmaster ? title_of(process.pid) : "";

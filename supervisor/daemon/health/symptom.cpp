@@ -1,24 +1,20 @@
 #include "supervisor/daemon/health/symptom.hpp"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "base/guard.hpp"
 #include "base/names.hpp"
+#include "supervisor/daemon/observe/entry.hpp"
 #include "supervisor/daemon/os/log.hpp"
-#include "supervisor/daemon/postgres/patroni_answer.hpp"
 
 namespace fluxpg::runtime {
 
 namespace {
 
+using logs::mentions;
 using Phrases = std::initializer_list<std::string_view>;
 constexpr std::size_t kLongestQuote = 400;
 constexpr std::size_t kNotThere = std::string_view::npos;
-
-bool mentions(std::string_view text, Phrases phrases) {
-  return std::ranges::any_of(phrases, [text](std::string_view phrase) { return text.find(phrase) != kNotThere; });
-}
 
 bool opens_with(std::string_view text, Phrases phrases) {
   return std::ranges::any_of(phrases, [text](std::string_view phrase) { return text.starts_with(phrase); });
@@ -108,12 +104,15 @@ std::optional<Cause> cause_of_notice(std::string_view message) {
   return std::nullopt;
 }
 
-std::optional<Cause> cause_of(std::string_view level, std::string_view message) {
-  if (level == "FATAL:  " || level == "PANIC:  ") return cause_of_fatal(message, level == "PANIC:  ");
-  if (level == "LOG:  ") return cause_of_notice(message);
-  if (level == ": error: ") return blames_host(message) ? Cause::kHost : cause_of_transfer(message);
-  if (level == " ERROR: " || level == " CRITICAL: ") return Cause::kPatroni;
-  if (level != " INFO: ") return std::nullopt;
+std::optional<Cause> cause_of(const logs::Entry& entry) {
+  const std::string_view level = entry.severity, message = entry.message;
+  if (entry.program == "postgres") {
+    if (level == "FATAL" || level == "PANIC") return cause_of_fatal(message, level == "PANIC");
+    return level == "LOG" ? cause_of_notice(message) : std::nullopt;
+  }
+  if (level == "error") return blames_host(message) ? Cause::kHost : cause_of_transfer(message);  // of a tool such as pg_rewind
+  if (entry.level == Level::kError) return Cause::kPatroni;
+  if (level != "INFO") return std::nullopt;
   if (opens_with(message, {"data dir for the cluster is not empty"})) return Cause::kUnknown;
   const bool works =
       opens_with(message, {"running pg_rewind", "Waiting for checkpoint", "trying to bootstrap", "bootstrap from", "reinitialize"});
@@ -127,22 +126,16 @@ std::optional<Symptom> postgres_symptom(std::string_view line) {
   // Patroni's own queries read only the catalog.
   if (line.starts_with("psycopg") && mentions(line.substr(0, line.find(':')), {"Corrupted"}))
     return Symptom{Cause::kDamage, std::string(line)};
-  // The first level counts. PostgreSQL's end in two blanks, and Patroni's in one.
-  std::string_view level;
-  std::size_t at = kNotThere;
-  for (const std::string_view each :
-       {"FATAL:  ", "PANIC:  ", "LOG:  ", ":  ", " ERROR:  ", " INFO:  ", " ERROR: ", " CRITICAL: ", " INFO: ", ": error: "}) {
-    if (const std::size_t found = line.find(each); found < at) at = found, level = each;
-  }
-  if (at == kNotThere) return std::nullopt;
-  const std::string_view message = line.substr(at + level.size());
+  const auto entry = logs::read_head("patroni", std::string(line));
+  if (!entry) return std::nullopt;
+  const std::string_view message = entry->message;
   // Patroni quotes the output of a recovery in single-user mode.
-  if (level == " INFO:  " && message.starts_with("stderr=") && !mentions(line.substr(0, at), {"["})) return postgres_symptom(message);
-  const auto cause = cause_of(level, message);
+  if (entry->program == "patroni" && message.starts_with(" stderr=")) return postgres_symptom(message.substr(1));
+  const auto cause = cause_of(*entry);
   if (!cause) return std::nullopt;
   // A file full of noise has an error in each line.
   if (cause == Cause::kDamage) return Symptom{*cause, std::string(message.substr(0, message.find(" line ")))};
-  return Symptom{*cause, std::string(level == ": error: " ? line : message)};
+  return Symptom{*cause, std::string(entry->severity == "error" ? line : message)};
 }
 
 std::optional<Symptom> etcd_symptom(std::string_view line) {
@@ -150,11 +143,10 @@ std::optional<Symptom> etcd_symptom(std::string_view line) {
   bool panic = opens_with(line, {"panic: ", "fatal error: "});
   if (!panic) {
     if (mentions(line, {"ready to serve client requests"})) return Symptom{Cause::kProgress, ""};
-    if (!opens_with(line, {R"({"level":"fatal")", R"({"level":"panic")"})) return std::nullopt;
-    const auto entry = nlohmann::json::parse(line, nullptr, false);
-    panic = text_at(entry, "level") == "panic";
-    text = text_at(entry, "msg");
-    if (const std::string error = text_at(entry, "error"); !error.empty()) text += ": " + error;
+    const auto entry = logs::read_head("etcd", text);
+    if (!entry || (entry->severity != "fatal" && entry->severity != "panic")) return std::nullopt;
+    panic = entry->severity == "panic";
+    text = entry->message;
   }
   if (blames_host(text)) return Symptom{Cause::kHost, text};
   if (mentions(text, {"downgrade", " version"}) && holds(Guard::kFormatIsNoDamage)) return Symptom{Cause::kFormat, text};

@@ -19,6 +19,8 @@ struct Entry {
   std::string text = {};                  // the first line, without time and level; PostgreSQL's keeps its severity
   std::string time = {};                  // as in 2026-12-25T09:50:55.497; empty: the program wrote none
   std::vector<std::string> further = {};  // lines
+  std::string severity = {};              // as the program calls the level
+  std::string message = {};               // `text` without a severity, and of etcd's fields only with the error
 };
 
 inline bool mentions(std::string_view text, std::initializer_list<std::string_view> any) {

@@ -3,13 +3,14 @@
 #include <utility>
 
 #include "base/search.hpp"
-#include "supervisor/core/postgres/health/report.hpp"
+#include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/daemon/observe/chronicler.hpp"
 #include "supervisor/daemon/observe/journal.hpp"
 #include "supervisor/daemon/observe/kept_file.hpp"
 #include "supervisor/daemon/observe/primary_changes.hpp"
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/postgres/report.hpp"
 #include "supervisor/daemon/proxy/route_rules.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 #include "supervisor/daemon/status/timeline.hpp"

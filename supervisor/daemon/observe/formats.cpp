@@ -38,7 +38,8 @@ std::optional<Entry> read_from_level(const std::string& program, const std::stri
   const std::size_t end = line.find(separator, from);
   const auto level = end == std::string::npos ? std::nullopt : level_called(line.substr(from, end - from));
   if (!level) return std::nullopt;
-  return Entry{program, *level, line.substr(end + separator.size()), leading_time(line)};
+  const std::string text = line.substr(end + separator.size());
+  return Entry{program, *level, text, leading_time(line), {}, line.substr(from, end - from), text};
 }
 
 std::optional<Entry> read_etcd(const std::string& line) {
@@ -50,6 +51,8 @@ std::optional<Entry> read_etcd(const std::string& line) {
   };
   if (!fields.is_object()) return Entry{"etcd", Level::kWarning, "a message is damaged or very long: see etcd.out.log"};
   Entry entry{"etcd", level_called(field("level")).value_or(Level::kWarning), field("msg"), leading_time(field("ts"))};
+  entry.severity = field("level");
+  entry.message = entry.text + (field("error").empty() ? "" : ": " + field("error"));
   for (const auto& item : fields.items()) {
     const std::string& name = item.key();
     const bool may_be_data = name.starts_with("request") || name.starts_with("response");
@@ -76,7 +79,7 @@ std::optional<Entry> read_postgres(const std::string& line) {
     const std::size_t from = prefix.substr(0, end).find_last_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ") + 1;
     auto entry = read_from_level("postgres", line, from, ":  ");
     if (!entry) continue;
-    entry->text = line.substr(from, end - from) + ": " + entry->text;
+    entry->text = entry->severity + ": " + entry->text;
     if (reports_fault(entry->text)) entry->level = Level::kWarning;
     return entry;
   }

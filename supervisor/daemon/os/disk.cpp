@@ -94,11 +94,17 @@ std::string postgres_system_id(const std::string& data_dir) {
 }
 
 // The process id is not enough: after a restart of the container, another program can have it.
-bool postgres_runs(const std::string& data_dir) {
+Expected<int, std::string> postmaster_of(const std::string& data_dir, const std::string& proc) {
   const auto lock = read_file(data_dir + "/postmaster.pid");
-  const auto pid = lock ? number_from_decimal(lock->substr(0, lock->find('\n'))) : std::nullopt;
-  const auto name = pid ? read_file("/proc/" + std::to_string(*pid) + "/comm") : Expected<std::string, std::string>("");
-  return name && *name == "postgres\n";
+  if (!lock) return unexpected(lock.error());
+  const int pid = std::atoi(lock->c_str());
+  const std::string process = proc + "/" + std::to_string(pid);
+  const auto stat = read_file(process + "/stat");
+  std::error_code error;
+  if (!stat && (fs::exists(process, error) || !fs::exists(proc + "/self", error))) return unexpected(stat.error());
+  if (!stat || stat->find(" (postgres) ") == std::string::npos || stat->find(") Z ") != std::string::npos)
+    return unexpected(data_dir + "/postmaster.pid names no running PostgreSQL");
+  return pid;
 }
 
 }  // namespace fluxpg::runtime

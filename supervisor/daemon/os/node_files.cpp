@@ -169,6 +169,7 @@ Expected<bool, std::string> write_patroni_config(const Settings& settings, const
   in.pg_major = std::to_string(settings.postgres_major);
   in.quorum_commit = settings.synchronous != "off";
   in.strict_commit = run.strict_commit;
+  in.keeps_data = run.keeps_data;
   in.parameters = run.parameters;
   in.data_dir = settings.postgres_data_dir;
   in.creation = creation_settings(settings);

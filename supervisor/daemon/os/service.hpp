@@ -1,11 +1,11 @@
-// A part of the daemon that cares for the running database, and has no say in membership or elections.
+// A part of the daemon that cares for the running database. It may ask the agent to take a node down, but never does that itself.
 #pragma once
 
 #include <functional>
 #include <memory>
 #include <optional>
 
-#include "supervisor/core/interface/status.hpp"
+#include "supervisor/core/postgres/health/cluster_view.hpp"
 #include "supervisor/daemon/os/bulletin_board.hpp"
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
@@ -13,6 +13,8 @@
 #include "supervisor/daemon/status/status_protocol.hpp"
 
 namespace fluxpg::runtime {
+
+class OwnServer;
 
 // Outlives the services.
 struct Surroundings {
@@ -22,8 +24,8 @@ struct Surroundings {
   BulletinBoard& board;
   // The agent's view at this moment, with what the services add. Not for constructors or describe().
   std::function<supervisor::NodeStatus()> status;
-  // Hands a request to the other services, as if fluxpgctl had sent it.
-  std::function<std::optional<StatusReply>(const StatusRequest&)> ask;
+  std::function<const runtime::vitals::ClusterView&()> vitals;  // as the agent has them
+  OwnServer& server;
   // Like `status`, with backups, volumes and all problems: what `fluxpgctl status` shows.
   std::function<supervisor::NodeStatus()> whole_status = {};
 };
@@ -39,6 +41,7 @@ class Service {
   virtual void describe(supervisor::NodeStatus&) const {}
   // nullopt: the verb is not this service's.
   virtual std::optional<StatusReply> answer(const StatusRequest&) { return std::nullopt; }
+  virtual void handle(const supervisor::RestartPrograms&) {}
   // True if the daemon must not stop before this service calls the function. Only one service may do so.
   virtual bool delays_stop(const std::function<void()>&) { return false; }
 };
@@ -46,7 +49,7 @@ class Service {
 // The first line of each one's source says what it does.
 using MakeService = std::unique_ptr<Service>(const Surroundings&);
 MakeService make_alerts, make_capture, make_creation, make_diagnosis, make_events, make_logs, make_metrics, make_planned_changes,
-    make_routing, make_vitals;
+    make_replica_check, make_routing, make_vitals;
 // `replicate_with` hands a replication password to Patroni.
 std::unique_ptr<Service> make_variables(const Surroundings& surroundings, const ClusterKeys& keys,
                                         std::function<void(const std::string&)> replicate_with);

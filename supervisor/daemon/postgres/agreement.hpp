@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/spell.hpp"
 #include "supervisor/core/interface/status.hpp"
 
 namespace fluxpg::runtime::variables {
@@ -17,6 +18,7 @@ constexpr const char* kSettings = "POSTGRES_SETTINGS";
 constexpr const char* kAcceptedPassword = "accepted";  // the replication password of the node's database
 constexpr const char* kWantedSecret = "secret";
 constexpr const char* kSecretStage = "stage";  // in plain text
+constexpr const char* kTakesTurns = "turns";   // without a value; 0.2.0 lacks it
 
 Prints prints_of(const std::vector<std::string>& keys, const std::string& name, const std::string& value);
 // True if both have the same value under this name, or none.
@@ -43,18 +45,6 @@ struct Census {
   std::string untold() const;
   // True if all live nodes have this node's value, and are a majority of the voters.
   bool agreed(const std::string& name) const;
-};
-
-// Tells for how long a condition has been true without a break.
-class Lasting {
- public:
-  bool holds_for(bool condition, TimePoint now, Duration time) {
-    since_ = condition ? std::min(since_, now) : kNever;
-    return condition && now - since_ >= time;
-  }
-
- private:
-  TimePoint since_ = kNever;
 };
 
 }  // namespace fluxpg::runtime::variables

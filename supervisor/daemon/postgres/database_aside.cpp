@@ -1,5 +1,7 @@
 #include "supervisor/daemon/postgres/database_aside.hpp"
 
+#include <unistd.h>
+
 #include "supervisor/daemon/etcd/damaged_files.hpp"
 #include "supervisor/daemon/os/child.hpp"
 
@@ -9,28 +11,36 @@ namespace {
 constexpr Duration kAsideDeadline = minutes(30);
 }  // namespace
 
-void DatabaseAside::move() {
+void DatabaseAside::move(bool for_good) {
   if (moves_ || deletes_) return;
   const Settings& s = context_.settings;
   if (const auto noted = note_repair(s, Repaired::kDatabase, context_.now().wall); !noted)
     return context_.log.write(Level::kError, "PostgreSQL's data was not moved aside: " + noted.error());
   const std::string aside = s.postgres_data_dir + kOldCopyDirectory;
-  run(moves_, {"set-database-aside", s.postgres_data_dir, aside}, "PostgreSQL's data was moved aside to " + aside + ".");
+  const std::string folder = for_good ? aside + "/" + kKeptForGood : aside;
+  run(moves_, {"set-database-aside", s.postgres_data_dir, aside, folder}, "PostgreSQL's data was moved aside to " + folder + ".",
+      [this] { context_.feed(supervisor::DatabaseSetAside{}); });
 }
 
 void DatabaseAside::delete_old_copy() {
   if (moves_ || deletes_) return;
   const std::string aside = context_.settings.postgres_data_dir + kOldCopyDirectory;
-  run(deletes_, {"rm", "-rf", "--one-file-system", "--", aside}, aside + " was deleted, because it was a day old or its room was needed.");
+  run(deletes_,
+      {"find", aside, "-mindepth", "1", "-maxdepth", "1", "!", "-name", kKeptForGood, "-exec", "rm", "-rf", "--one-file-system", "--", "{}",
+       "+"},
+      "The old copies in " + aside + " were deleted, because they were a day old or their room was needed.",
+      [aside] { ::rmdir(aside.c_str()); });
 }
 
-void DatabaseAside::run(bool& running, std::vector<std::string> command, const std::string& success) {
+void DatabaseAside::run(bool& running, std::vector<std::string> command, const std::string& success, std::function<void()> then) {
   running = true;
   const std::string output = context_.settings.status_socket + ".repair.log";  // not on the disk that may be full
-  run_child(context_, {std::move(command), output, kAsideDeadline}, [this, &running, success, output](const Done& done) {
-    running = false;
-    context_.log.write(done ? Level::kWarning : Level::kError, done ? success : done.error() + " Its output is in " + output + ".");
-  });
+  run_child(
+      context_, {std::move(command), output, kAsideDeadline}, [this, &running, success, output, then = std::move(then)](const Done& done) {
+        running = false;
+        if (done) then();
+        context_.log.write(done ? Level::kWarning : Level::kError, done ? success : done.error() + " Its output is in " + output + ".");
+      });
 }
 
 }  // namespace fluxpg::runtime

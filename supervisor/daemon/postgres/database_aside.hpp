@@ -10,13 +10,13 @@ class DatabaseAside {
   explicit DatabaseAside(const Context& context) : context_(context) {}
 
   // Both do nothing while earlier work runs. The agent asks again.
-  void move();
+  void move(bool for_good);
   void delete_old_copy();
   // Patroni must not start meanwhile.
   bool moves() const { return moves_; }
 
  private:
-  void run(bool& running, std::vector<std::string> command, const std::string& success);
+  void run(bool& running, std::vector<std::string> command, const std::string& success, std::function<void()> then);
 
   const Context& context_;
   bool moves_ = false;

@@ -4,28 +4,42 @@
 
 namespace fluxpg::runtime {
 
-OwnServer::OwnServer(const Context& context, std::function<void()> changed)
-    : context_(context), changed_(std::move(changed)), session_(context, own_postgres(context.settings)) {
-  session_.when_lost([this] { become(ServerState::kDown); });
+namespace {
+
+// It must see whether other sessions are read-only, so it does not override that.
+SqlLogin observer(const Settings& settings) {
+  SqlLogin login = own_postgres(settings);
+  std::string& options = login["options"];
+  constexpr std::string_view kWritable = "-c default_transaction_read_only=off";
+  if (const std::size_t at = options.find(kWritable); at != std::string::npos) options.erase(at, kWritable.size());
+  options += " -c lock_timeout=3s -c jit=off";
+  return login;
+}
+
+}  // namespace
+
+OwnServer::OwnServer(const Context& context) : context_(context), session_(context, observer(context.settings)) {
+  session_.when_lost([this] { prepared_ = false, become(ServerState::kDown); });
 }
 
 void OwnServer::look(bool hurry) {
   hurry_ = hurry;
   if (std::exchange(asking_, true)) return;
-  session_.run(
-      {"SELECT pg_is_in_recovery(), current_setting('max_connections'), current_setting('fluxpg.changes', true), pg_conf_load_time()"},
-      [this](const SqlResult& result) { take(result); });
+  const std::string prepare = prepared_ ? "" : "DEALLOCATE ALL; PREPARE vitals AS " + vitals::sample_query() + "; ";
+  session_.run({prepare + "EXECUTE vitals"}, [this](const SqlResult& result) { take(result); });
 }
 
 void OwnServer::take(const SqlResult& result) {
-  if (result) {
-    max_connections_ = number_from_decimal(result->at(0).at(1)).value_or(0);
+  auto sample = result ? vitals::sample_from(*result) : std::nullopt;
+  prepared_ = sample.has_value();
+  if (sample) {
     const std::string before = version();
-    changes_ = number_from_decimal(result->at(0).at(2)).value_or(0);
-    settings_read_ = result->at(0).at(3);
-    if (version() != before) changed_();
-    become(result->at(0).at(0) == "t" ? ServerState::kStandby : ServerState::kPrimary);
-  } else {
+    sample_ = std::move(*sample);
+    const bool is_news = version() != before;
+    become(sample_.timeline == 0 ? ServerState::kStandby : ServerState::kPrimary);
+    if (is_news) changed_();
+    sampled_(sample_);
+  } else if (!result && result.error().state != "55P03") {  // a lock on a catalog changes no role
     // A server that is only slow, or that refuses this login, may well serve others.
     const SqlError& error = result.error();
     const bool down = (error.kind == SqlError::Kind::kNoConnection && error.state.empty()) || error.state.starts_with("57P");

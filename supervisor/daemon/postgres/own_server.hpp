@@ -1,21 +1,31 @@
-// Notices within milliseconds that this node's PostgreSQL stops or is promoted.
+// Watches this node's PostgreSQL through one session. It notices within milliseconds that the server stops or is promoted.
 #pragma once
 
 #include <functional>
+#include <vector>
 
+#include "supervisor/daemon/postgres/sample.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
-#include "supervisor/daemon/proxy/route_rules.hpp"
 
 namespace fluxpg::runtime {
 
+enum class ServerState : std::uint8_t { kUnknown, kDown, kStandby, kPrimary };
+
 class OwnServer {
  public:
-  OwnServer(const Context& context, std::function<void()> changed);
+  explicit OwnServer(const Context& context);
+  // `changed` is called when the state or the version changes, and `sampled` after each answer.
+  void when_changed(std::function<void()> changed) { changed_ = std::move(changed); }
+  void when_sampled(std::function<void(const vitals::Sample&)> sampled) { sampled_ = std::move(sampled); }
+
   ServerState state() const { return state_; }
-  std::uint64_t max_connections() const { return max_connections_; }
+  bool answers() const { return prepared_; }
+  std::uint64_t max_connections() const { return sample_.max_connections; }
   // Of a primary; otherwise 0 and empty. The first is RouteReport::changes. The second also changes when the settings are read again.
-  std::uint64_t changes() const { return state_ == ServerState::kPrimary ? changes_ : 0; }
-  std::string version() const { return state_ == ServerState::kPrimary ? std::to_string(changes_) + " " + settings_read_ : ""; }
+  std::uint64_t changes() const { return state_ == ServerState::kPrimary ? sample_.changes : 0; }
+  std::string version() const {
+    return state_ == ServerState::kPrimary ? std::to_string(sample_.changes) + " " + sample_.settings_read : "";
+  }
 
   // Asks now. With `hurry` it goes on asking, until a call without it.
   void look(bool hurry);
@@ -28,11 +38,11 @@ class OwnServer {
 
   const Context& context_;
   std::function<void()> changed_;
+  std::function<void(const vitals::Sample&)> sampled_;
   SqlSession session_;
   ServerState state_ = ServerState::kUnknown;
-  std::uint64_t max_connections_ = 0;
-  std::uint64_t changes_ = 0;
-  std::string settings_read_;
+  vitals::Sample sample_;
+  bool prepared_ = false;
   bool hurry_ = false;
   bool asking_ = false;
 };

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "supervisor/daemon/postgres/patroni_answer.hpp"
+#include "supervisor/daemon/postgres/patroni_client.hpp"
 #include "supervisor/daemon/postgres/scram.hpp"
 
 namespace fluxpg::runtime::variables {
@@ -49,9 +49,9 @@ void Passwords::look(const Census& census) {
   if (!due || !census.self.is_primary()) return;
   // Patroni sets the passwords of a new or restored database before it takes the leader key.
   writing_ = true;
-  context_.http.start(ask_own_patroni(context_.settings, "/primary", seconds(3)), [this](const http::Result& result) {
+  PatroniClient(context_).ask_leadership([this](bool leads) {
     writing_ = false;
-    if (result && result->status == 200) write();
+    if (leads) write();
   });
 }
 

@@ -21,7 +21,7 @@ class Passwords {
     Stored role = Stored::kMissing;
     Stored record = Stored::kMissing;
     PasswordStep step = PasswordStep::kNone;
-    Lasting agreed = {};
+    Spell agreed = {};
     std::string waits_for = {};
     std::string error = {};
   };
@@ -37,7 +37,7 @@ class Passwords {
   std::string accepted_;
   TimePoint read_at_{};
   bool writing_ = false;
-  Lasting runs_;
+  Spell runs_;
   bool set_up_ = false;  // the first start has had its time
 };
 

@@ -53,4 +53,13 @@ SecretStep secret_step(const Census& census) {
   return {next && first_step ? std::optional(kPatienceWithUnwell) : std::nullopt, "a working database on " + unwell};
 }
 
+const Peer* older_node_that_steps(const Census& census) {
+  const Peer* next = &census.self;
+  for (const Peer& peer : census.others) {
+    if (takes_part(peer) && turn(peer) < turn(*next)) next = &peer;
+  }
+  const bool steps = !next->claims.contains(kTakesTurns) && std::get<Prints>(turn(*next)) != Prints{"3"};
+  return steps && census.differing(kWantedSecret).empty() ? next : nullptr;
+}
+
 }  // namespace fluxpg::runtime::variables

@@ -1,4 +1,4 @@
-// Decides when a node takes its next step to the cluster secret of a changed replication password.
+// Decides when a node asks for its next step to the cluster secret of a changed replication password.
 //
 // The steps are those of a rotation by hand: OLD,NEW, then NEW,OLD, then NEW. Nodes work together while they are at most one step
 // apart. Each step restarts the node's programs.
@@ -24,5 +24,7 @@ struct SecretStep {
 };
 // For a node before the last stage.
 SecretStep secret_step(const Census& census);
+// A node of 0.2.0 takes its step without the turn. nullptr: none is about to.
+const Peer* older_node_that_steps(const Census& census);
 
 }  // namespace fluxpg::runtime::variables

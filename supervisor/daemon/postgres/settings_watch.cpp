@@ -1,10 +1,9 @@
 #include "supervisor/daemon/postgres/settings_watch.hpp"
 
 #include <algorithm>
-#include <nlohmann/json.hpp>
 
 #include "supervisor/daemon/config/spelling.hpp"
-#include "supervisor/daemon/postgres/patroni_answer.hpp"
+#include "supervisor/daemon/postgres/patroni_client.hpp"
 
 namespace fluxpg::runtime::variables {
 
@@ -14,7 +13,6 @@ constexpr Duration kWatchEvery = seconds(15);
 constexpr Duration kWatchWhileChanging = seconds(3);
 constexpr Duration kSettlesWithin = seconds(30);
 constexpr Duration kAllNoticeWithin = seconds(10);  // two loops of Patroni
-constexpr int kMostRestarts = 3;
 // Each look would otherwise log the optional files that are missing.
 constexpr const char* kInFiles =
     "SET log_min_messages = fatal; "
@@ -34,17 +32,6 @@ std::map<std::string, std::string> overridden(const PostgresSettings& wanted, co
                                 : "Patroni keeps another value, from patronictl edit-config or because the cluster needs it";
   }
   return result;
-}
-
-std::set<std::string> pending_restarts(const std::string& cluster) {
-  const auto json = nlohmann::json::parse(cluster, nullptr, false);
-  std::set<std::string> names;
-  if (!json.contains("members")) return names;
-  for (const auto& member : json.at("members")) {
-    if (!member.contains("pending_restart_reason")) continue;
-    for (const auto& reason : member.at("pending_restart_reason").items()) names.insert(spelling::lower(reason.key()));
-  }
-  return names;
 }
 
 SettingsWatch::SettingsWatch(const Surroundings& surroundings)
@@ -72,8 +59,8 @@ void SettingsWatch::look(const Census& census, const supervisor::NodeStatus& sta
   const TimePoint now = around_.context.now().boot;
   const bool agreed = census.agreed(kSettings) && census.self.serves() && !status.has("settings-refused");
   settled_ = agreed_.holds_for(agreed, now, kSettlesWithin);
-  if (restarting_) follow_restart("--progress");
-  if (restart_due_.holds_for(agreed && census.self.is_primary() && !pending_.empty() && !restarting_, now, kAllNoticeWithin)) restart();
+  if (restart_due_.holds_for(agreed && census.self.is_primary() && !pending_.empty(), now, kAllNoticeWithin))
+    around_.context.feed(supervisor::WorkWanted{supervisor::Work::kRestart});
   if (!agreed || now < next_read_ || session_.busy()) return;
   next_read_ = now + (settled_ && pending_.empty() ? kWatchEvery : kWatchWhileChanging);
   read();
@@ -83,45 +70,24 @@ void SettingsWatch::read() {
   session_.run({kInFiles}, [this](const SqlResult& rows) {
     session_.close();
     if (!rows) return;
-    const Context& context = around_.context;
-    context.http.start(ask_own_patroni(context.settings, "/cluster", seconds(3)), [this, in_files = *rows](const http::Result& result) {
-      if (result && result->status == 200) take(in_files, result->body);
+    PatroniClient(around_.context).ask_overview(seconds(3), [this, in_files = *rows](const std::optional<PatroniOverview>& overview) {
+      if (overview) take(in_files, overview->pending_restarts);
     });
   });
 }
 
-void SettingsWatch::take(const SqlRows& in_files, const std::string& cluster) {
+void SettingsWatch::take(const SqlRows& in_files, const std::set<std::string>& pending_restarts) {
   overridden_ = overridden(wanted_, in_files);
   pending_.clear();
   // An operator who changes a setting by hand also chooses the time of the restart.
-  for (const std::string& name : pending_restarts(cluster)) {
+  for (const std::string& name : pending_restarts) {
     if (names_.contains(name) && !overridden_.contains(name)) pending_ += (pending_.empty() ? "" : ", ") + name;
   }
   if (settled_ && pending_.empty()) keep_names({});
 }
 
-void SettingsWatch::restart() {
-  restart_due_ = {};
-  if (restarts_ == kMostRestarts) {
-    refusal_ = std::to_string(kMostRestarts) + " attempts have not helped. Try fluxpgctl restart";
-    return;
-  }
-  around_.context.log.write(Level::kInfo, "PostgreSQL restarts on one node after the other, to apply " + pending_ + ".");
-  follow_restart("--pending");
-}
-
-void SettingsWatch::follow_restart(const std::string& argument) {
-  const StatusReply reply = around_.ask({"restart", {argument}}).value_or(StatusReply{1, "run patronictl restart --pending"});
-  // Waiting for a node that is not ready costs the application nothing, so it may go on for ever.
-  if (restarting_ && reply.exit != kUnderWay && reply.body.find("did not begin") == std::string::npos) ++restarts_;
-  restarting_ = reply.exit == kUnderWay;
-  if (!restarting_) refusal_ = reply.exit == 0 ? "" : spelling::trimmed(reply.body);
-}
-
 void SettingsWatch::describe(supervisor::NodeStatus& status) const {
-  if (!pending_.empty())
-    status.warn("restart-pending", "",
-                "the change of " + pending_ + " waits for a rolling restart" + (refusal_.empty() ? "." : ": " + refusal_));
+  if (!pending_.empty()) status.warn("restart-pending", "", "the change of " + pending_ + " waits for a rolling restart.");
   if (!settled_) return;
   for (const auto& [name, reason] : overridden_)
     status.warn("setting-overridden", status.self_name,

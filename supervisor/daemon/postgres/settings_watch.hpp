@@ -1,4 +1,4 @@
-// Sees POSTGRES_SETTINGS through: asks for the restarts that it needs, and names what overrides it.
+// Sees POSTGRES_SETTINGS through: asks the agent for the restarts that it needs, and names what overrides it.
 #pragma once
 
 #include <set>
@@ -12,8 +12,6 @@ namespace fluxpg::runtime::variables {
 
 // Maps each wanted setting that PostgreSQL's files do not end with to the reason. A row has the name, the value and the file.
 std::map<std::string, std::string> overridden(const PostgresSettings& wanted, const SqlRows& in_files);
-// The settings for which a member of Patroni's /cluster needs a restart.
-std::set<std::string> pending_restarts(const std::string& cluster);
 
 class SettingsWatch {
  public:
@@ -24,10 +22,8 @@ class SettingsWatch {
 
  private:
   void read();
-  void take(const SqlRows& in_files, const std::string& cluster);
+  void take(const SqlRows& in_files, const std::set<std::string>& pending_restarts);
   void keep_names(const std::set<std::string>& names);
-  void restart();
-  void follow_restart(const std::string& argument);
 
   const Surroundings& around_;
   SqlSession session_;
@@ -35,11 +31,8 @@ class SettingsWatch {
   std::set<std::string> names_;  // also those of the previous value, because taking one out can need a restart
   std::map<std::string, std::string> overridden_;
   std::string pending_;  // names, with commas
-  std::string refusal_;
-  Lasting agreed_, restart_due_;
+  Spell agreed_, restart_due_;
   bool settled_ = false;  // Patroni has had the time to write the wanted values
-  bool restarting_ = false;
-  int restarts_ = 0;
   TimePoint next_read_{};
 };
 

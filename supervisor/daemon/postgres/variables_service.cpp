@@ -46,6 +46,7 @@ class VariablesService : public Service {
     for (const Account& account : accounts_of(settings_)) claim(account.variable, account.roles.front() + "\n" + account.password);
     for (const auto& [name, prints] : own_) shared_.push_back(name);
     claim(kWantedSecret, settings_.secret_is_password ? settings_.replication_password : settings_.secrets.front());
+    own_[kTakesTurns] = {};
     own_[kSecretStage] = {changes_secret() ? secret_stage(settings_.secrets, settings_.replication_password) : "3"};
   }
 
@@ -59,7 +60,23 @@ class VariablesService : public Service {
     watch_.look(census_, status);
     choose_replication_password();
     keep_what_works();
-    if (changes_secret()) change_secret();
+    if (changes_secret()) ask_for_secret_step();
+    if (const Peer* older = older_node_that_steps(census_))
+      around_.context.feed(supervisor::OlderWorkHeard{"the change of secret on " + older->row.name});
+  }
+
+  void handle(const supervisor::RestartPrograms&) override {
+    if (!changes_secret() || !keep({in_use_, next_secrets(settings_.secrets, settings_.replication_password)})) return;
+    restarting_ = true;
+    around_.context.log.write(Level::kInfo, "This node restarts its programs, as a step to the new cluster secret.");
+    // etcd reads its certificate authorities only when it starts. supervisord stops all programs as at the container's end.
+    const Child reload{{"supervisorctl", "--serverurl", "unix://" + settings_.supervisor_socket, "reload"}, "/dev/null", minutes(1)};
+    run_child(around_.context, reload, [this](const Done& done) {
+      if (done) return;
+      around_.context.log.write(Level::kError, done.error());
+      restarting_ = false;
+      turn_ = {};
+    });
   }
 
   void describe(supervisor::NodeStatus& status) const override {
@@ -132,21 +149,11 @@ class VariablesService : public Service {
     return written.has_value();
   }
 
-  void change_secret() {
+  void ask_for_secret_step() {
     const SecretStep step = secret_step(census_);
     const bool due = turn_.holds_for(step.after && step.after == step_.after, around_.context.now().boot, step.after.value_or(kCalm));
     step_ = step;
-    if (!due || !keep({in_use_, next_secrets(settings_.secrets, settings_.replication_password)})) return;
-    restarting_ = true;
-    around_.context.log.write(Level::kInfo, "This node restarts its programs, as a step to the new cluster secret.");
-    // etcd reads its certificate authorities only when it starts. supervisord stops all programs as at the container's end.
-    const Child reload{{"supervisorctl", "--serverurl", "unix://" + settings_.supervisor_socket, "reload"}, "/dev/null", minutes(1)};
-    run_child(around_.context, reload, [this](const Done& done) {
-      if (done) return;
-      around_.context.log.write(Level::kError, done.error());
-      restarting_ = false;
-      turn_ = {};
-    });
+    if (due) around_.context.feed(supervisor::WorkWanted{supervisor::Work::kSecret, !step.waits_for.empty()});
   }
 
   const Surroundings& around_;
@@ -163,7 +170,7 @@ class VariablesService : public Service {
   Claims own_;
   Census census_;
   SecretStep step_;
-  Lasting turn_;
+  Spell turn_;
   bool restarting_ = false;
 };
 

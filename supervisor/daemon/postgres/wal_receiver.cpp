@@ -4,6 +4,7 @@
 
 #include <filesystem>
 
+#include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::runtime {
@@ -34,19 +35,8 @@ Expected<bool, std::string> is_wal_receiver(const std::string& proc, int process
 }
 
 // A WAL receiver can outlive its postmaster, and /proc can hide the processes of other users. So the postmaster itself must be seen.
-Expected<int, std::string> running_postmaster(const std::string& proc, const std::string& data_dir) {
-  const auto lock = read_file(data_dir + "/postmaster.pid");
-  if (!lock) return unexpected(lock.error());
-  const int postmaster = std::atoi(lock->c_str());
-  const auto stat = read_of_process(proc, postmaster, "stat");
-  if (!stat) return unexpected(stat.error());
-  if (stat->find(" (postgres) ") == std::string::npos || stat->find(") Z ") != std::string::npos)
-    return unexpected(data_dir + "/postmaster.pid names no running PostgreSQL");
-  return postmaster;
-}
-
 Expected<std::vector<int>, std::string> wal_receivers(const std::string& proc, const std::string& data_dir) {
-  const auto postmaster = running_postmaster(proc, data_dir);
+  const auto postmaster = postmaster_of(data_dir, proc);
   if (!postmaster) return unexpected(postmaster.error());
   std::vector<int> result;
   std::error_code error;
@@ -61,7 +51,7 @@ Expected<std::vector<int>, std::string> wal_receivers(const std::string& proc, c
     if (*receives) result.push_back(process);
   }
   if (error) return unexpected(proc + " cannot be listed: " + error.message() + ".");
-  if (running_postmaster(proc, data_dir) != postmaster) return unexpected(std::string("PostgreSQL has stopped during the fence"));
+  if (postmaster_of(data_dir, proc) != postmaster) return unexpected(std::string("PostgreSQL has stopped during the fence"));
   return result;
 }
 

@@ -9,13 +9,12 @@
 
 #include "base/time.hpp"
 #include "supervisor/core/interface/vitals.hpp"
+#include "supervisor/daemon/postgres/own_server.hpp"
 
 namespace fluxpg::runtime {
 
 constexpr const char* kRouteTopic = "route";
 constexpr std::uint64_t kPoolVersion = 1;
-
-enum class ServerState : std::uint8_t { kUnknown, kDown, kStandby, kPrimary };
 
 // A node's bulletin.
 struct RouteReport {

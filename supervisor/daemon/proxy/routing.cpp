@@ -4,9 +4,8 @@
 #include <utility>
 
 #include "supervisor/daemon/os/service.hpp"
-#include "supervisor/daemon/postgres/change_rules.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
-#include "supervisor/daemon/postgres/patroni_answer.hpp"
+#include "supervisor/daemon/postgres/patroni_client.hpp"
 #include "supervisor/daemon/proxy/client_watch.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 #include "supervisor/daemon/proxy/hold_socket.hpp"
@@ -36,9 +35,10 @@ class Routing final : public Service {
       : around_(around),
         context_(around.context),
         haproxy_(haproxy_socket(context_)),
-        server_(context_, [this] { server_changed(); }),
+        server_(around.server),
         checkpoint_(context_, own_postgres(context_.settings)),
         chooser_(context_.settings.replica_max_lag) {
+    server_.when_changed([this] { server_changed(); });
     around.board.listen(kRouteTopic, [this](const Posting& posting) { heard(route_report_from_json(posting.text)); });
     if (std::error_code error; !std::filesystem::exists(kPoolDirectory, error)) return;  // outside the image
     pool_.emplace(around);
@@ -112,13 +112,11 @@ class Routing final : public Service {
   // Patroni watches the leader key, whereas the agent reads it every few seconds.
   void ask_for_leader() {
     if (asking_) context_.http.cancel(*asking_);  // its answer may be older than the news
-    asking_ = context_.http.start(ask_own_patroni(context_.settings, "/cluster", seconds(1)), [this](const http::Result& result) {
+    asking_ = PatroniClient(context_).ask_overview(seconds(1), [this](const std::optional<PatroniOverview>& overview) {
       asking_.reset();
-      const auto members = result && result->status == 200 ? patroni_members(result->body) : std::vector<PatroniMember>{};
-      if (members.empty()) return;
+      if (!overview) return;
       const supervisor::NodeStatus status = around_.status();
-      const auto leader = std::ranges::find_if(members, &PatroniMember::leads);
-      leader_ = leader == members.end() ? "" : leader->name;
+      leader_ = overview->leader;
       agents_leader_ = status.leader_key;
       patroni_answered_ = now();
       decide(status);
@@ -217,7 +215,7 @@ class Routing final : public Service {
   const Surroundings& around_;
   const Context& context_;
   HaproxyProcess::Ask haproxy_;
-  OwnServer server_;
+  OwnServer& server_;
   SqlSession checkpoint_;
   std::optional<PoolProcess> pool_;
   std::optional<PoolServer> pool_server_;

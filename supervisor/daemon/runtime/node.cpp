@@ -11,7 +11,6 @@
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/state_file.hpp"
-#include "supervisor/daemon/postgres/patroni_answer.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
 
@@ -79,11 +78,9 @@ Node::Node(const Context& context, ProcessControl& control, Parts parts)
       patroni_(context, control, self_),
       haproxy_(context, control, self_, haproxy_socket(context)),
       probes_(context, control, self_.listen),
-      switchover_(context, self_),
       setup_(context),
       wal_receiver_(context),
       settings_check_(context),
-      replica_check_(context),
       reach_(context, [this] { return reachable_peers(); }),
       services_(context, control, self_,
                 {parts_.identity->id(), [this] { return agent_->snapshot(context_.now()); },
@@ -91,7 +88,8 @@ Node::Node(const Context& context, ProcessControl& control, Parts parts)
                    perform(supervisor::Send{to, bulletin});
                  },
                  parts_.keys, [this](const std::string& password) { patroni_.replicate_with(password); },
-                 [this](supervisor::NodeStatus status) { return completed(std::move(status)); }}),
+                 [this](supervisor::NodeStatus status) { return completed(std::move(status)); },
+                 [this]() -> const vitals::ClusterView& { return agent_->vitals(); }}),
       hosts_trouble_(context.log, context.settings.hosts_file + " can be written again.") {}
 
 std::string Node::open_all() {
@@ -126,10 +124,7 @@ std::string Node::open_all() {
   parts_.list == nullptr ? open_poll(random_seed()) : open_list();
   probes_.start();
   reach_.start();
-  if (context_.settings.patroni_manage) {
-    settings_check_.start();
-    replica_check_.start();
-  }
+  if (context_.settings.patroni_manage) settings_check_.start();
   services_.start();
   return "";
 }
@@ -149,6 +144,7 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   config.strict_commit = s.synchronous == "strict";
   config.automatic_recovery = s.recovery == "automatic";
   config.fast_failover = s.failover == "verdict";
+  config.sick_after = s.sick_after;
   config.etcd_quota = std::int64_t{s.etcd_quota_mb} << 20;
   config.setup = setup_steps(s);
   config.postgres_settings = postgres_settings(s.postgres_settings).value_or(PostgresSettings{});
@@ -269,14 +265,6 @@ etcd::Access Node::access(const supervisor::EtcdTarget& target) const {
 void Node::perform(const supervisor::AskEtcd& ask) {
   etcd::ask(context_.http, access(ask.target), ask.call, ask.deadline, [this, id = ask.id](etcd::Result result) {
     context_.feed(supervisor::EtcdReplied{id, std::move(result)});
-  });
-}
-
-void Node::perform(const supervisor::AskPostgres& ask) {
-  const Settings& s = context_.settings;
-  http::Request request = ask.own ? ask_own_patroni(s, "/patroni", ask.deadline) : ask_other_patroni(s, ask.endpoint, ask.deadline);
-  context_.http.start(std::move(request), [this, id = ask.id](const http::Result& result) {
-    context_.feed(supervisor::PostgresReplied{id, result ? place_from_patroni(result->body) : std::nullopt});
   });
 }
 

@@ -14,15 +14,14 @@
 #include "supervisor/core/agent/agent.hpp"
 #include "supervisor/daemon/etcd/etcd_process.hpp"
 #include "supervisor/daemon/health/probes.hpp"
-#include "supervisor/daemon/health/replica_check.hpp"
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/inbox.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
 #include "supervisor/daemon/postgres/database_aside.hpp"
 #include "supervisor/daemon/postgres/database_setup.hpp"
+#include "supervisor/daemon/postgres/patroni_client.hpp"
 #include "supervisor/daemon/postgres/patroni_process.hpp"
 #include "supervisor/daemon/postgres/settings_check.hpp"
-#include "supervisor/daemon/postgres/switchover.hpp"
 #include "supervisor/daemon/postgres/wal_receiver.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 #include "supervisor/daemon/runtime/list_watch.hpp"
@@ -89,16 +88,18 @@ class Node {
   void perform(const supervisor::StopEtcd& stop) { etcd_.handle(stop); }
   void perform(const supervisor::ArchiveEtcdData& aside) { etcd_.handle(aside); }
   void perform(const supervisor::RestoreEtcd& restore) { etcd_.handle(restore); }
-  void perform(const supervisor::AskPostgres& ask);
+  void perform(const supervisor::AskPostgres& ask) { patroni_api_.handle(ask); }
   void perform(const supervisor::RunPatroni& run) {
     if (!aside_.moves()) patroni_.handle(run);
   }
   void perform(const supervisor::StopPatroni& stop) { patroni_.handle(stop); }
-  void perform(const supervisor::SwitchOver&) { switchover_.begin(); }
+  void perform(const supervisor::SwitchOver& order) { patroni_api_.handle(order); }
+  void perform(const supervisor::RestartPostgres& order) { patroni_api_.handle(order); }
+  void perform(const supervisor::RestartPrograms& restart) { services_.handle(restart); }
+  void perform(const supervisor::AnnounceWork& work) { services_.handle(work); }
   void perform(const supervisor::RunSetupStep& step) { setup_.handle(step); }
-  void perform(const supervisor::CloneReplica&) { replica_check_.clone(); }
   void perform(const supervisor::SetMembershipAside& aside) { etcd_.handle(aside); }
-  void perform(const supervisor::SetDatabaseAside&) { aside_.move(); }
+  void perform(const supervisor::SetDatabaseAside& aside) { aside_.move(aside.for_good); }
   void perform(const supervisor::DeleteOldCopy&) { aside_.delete_old_copy(); }
   void perform(const supervisor::WriteHosts& hosts);
   void perform(const supervisor::EndWalReceiver& end);
@@ -113,11 +114,10 @@ class Node {
   PatroniProcess patroni_;
   HaproxyProcess haproxy_;
   Probes probes_;
-  Switchover switchover_;
+  PatroniClient patroni_api_{context_};
   SetupProcess setup_;
   WalReceiver wal_receiver_;
   SettingsCheck settings_check_;
-  ReplicaCheck replica_check_;
   DatabaseAside aside_{context_};
   Reach reach_;
   Services services_;

@@ -11,12 +11,14 @@ Services::Services(const Context& context, ProcessControl& control, const Self& 
           [this](const gossip::Bulletin& bulletin) {
             for (const Endpoint& peer : peers_) host_.send(peer, bulletin);
           }),
+      server_(context),
       surroundings_{context,
                     control,
                     self,
                     board_,
                     [this] { return status(); },
-                    [this](const auto& request) { return answer(request); },
+                    host_.reports,
+                    server_,
                     [this] { return host_.completed(status()); }} {}
 
 void Services::start() {
@@ -32,6 +34,7 @@ void Services::start() {
   services_.push_back(make_logs(surroundings_));
   services_.push_back(make_routing(surroundings_));
   services_.push_back(make_planned_changes(surroundings_));
+  services_.push_back(make_replica_check(surroundings_));
   services_.push_back(make_diagnosis(surroundings_));
 }
 

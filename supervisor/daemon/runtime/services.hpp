@@ -6,6 +6,8 @@
 #include <vector>
 
 #include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/postgres/own_server.hpp"
+#include "supervisor/daemon/postgres/planned_changes.hpp"
 
 namespace fluxpg::runtime {
 
@@ -18,6 +20,7 @@ class Services {
     const ClusterKeys& keys;
     std::function<void(const std::string& password)> replicate_with;
     std::function<supervisor::NodeStatus(supervisor::NodeStatus)> completed;
+    std::function<const vitals::ClusterView&()> reports;
   };
   Services(const Context& context, ProcessControl& control, const Self& self, Host host);
   Services(const Services&) = delete;
@@ -27,6 +30,10 @@ class Services {
   void take(const gossip::Bulletin& bulletin) { board_.take(bulletin); }
   supervisor::NodeStatus status() const;
   std::optional<StatusReply> answer(const StatusRequest& request);
+  void handle(const supervisor::AnnounceWork& work) { announce(board_, work); }
+  void handle(const supervisor::RestartPrograms& restart) const {
+    for (const auto& service : services_) service->handle(restart);
+  }
   void prepare_stop(const std::function<void()>& done);
 
  private:
@@ -35,6 +42,7 @@ class Services {
   Host host_;
   std::vector<Endpoint> peers_;
   BulletinBoard board_;
+  OwnServer server_;
   Surroundings surroundings_;
   std::vector<std::unique_ptr<Service>> services_;
 };

@@ -1,6 +1,6 @@
 // Answers the questions at the top of the page. It does no I/O.
 /** @import { Answer, Cluster, Node, Side, Tone } from './types.js' */
-import { notesOf } from './problems.js';
+import { notesOf, problemOf } from './problems.js';
 import { count, named, namedAre, sentence, span } from './text.js';
 
 const LONGEST_HEADLINE = 80;
@@ -46,7 +46,7 @@ export function writesOn(side) {
   }
   if (!primary) return answer('bad', 'No', 'There is no primary.');
   if (status.writable === false) {
-    const cause = status.problems.find((problem) => problem.includes('the primary')) ?? `${primary} cannot commit`;
+    const cause = problemOf(side, 'writes-refused', 'primary-sick', 'cannot-commit') ?? `${primary} cannot commit`;
     return answer('bad', 'No', sentence(cause.split('. ')[0]));
   }
   if (status.commits === 'waiting') return answer('bad', 'No', 'Commits wait for a standby.');
@@ -97,7 +97,7 @@ function backup(side) {
   const [, then, age, rest] = /^(?:as of (.+? UTC): )?the newest backup is (.+?) old(?:; (.*))?/.exec(said) ?? [];
   if (!age) return answer('warn', 'None known', sentence(said));
   if (then) return answer('warn', `Over ${age}`, `That was its age at ${then}, when a primary last reported.`);
-  const fails = problems(side).some((problem) => /^(backups:|WAL waits)/.test(problem));
+  const fails = problemOf(side, 'backups-fail');
   return answer(fails ? 'warn' : 'good', age, sentence(rest ?? ''));
 }
 
@@ -126,7 +126,7 @@ function action(cluster) {
     const care = main.status.failures_survivable < 1 ? ' Stop no other node until then.' : '';
     return answer('warn', `Bring ${cluster.down.length === 1 ? 'it' : 'them'} back`, `Start or replace ${named(cluster.down)}.${care}`);
   }
-  if (found.length === 1 && found[0].endsWith('wanted voters') && votersIn(main.nodes) === main.nodes.length) {
+  if (found.length === 1 && problemOf(main, 'too-few-voters') && votersIn(main.nodes) === main.nodes.length) {
     return answer('warn', 'Add a node', `${sentence(found[0])} A new node joins by itself.`);
   }
   if (found.length > 0) return answer('warn', `Check ${count(found.length, 'problem')}`, sentence(found[0].split('. ')[0]));

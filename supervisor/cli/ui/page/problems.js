@@ -9,6 +9,10 @@ function notesIn(status) {
   return [...status.problems.map(of('problem')), ...(status.warnings ?? []).map(of('warning')), ...work.map(of('now'))];
 }
 
+/** The first problem with one of these codes. @param {Side} side @param {string[]} codes */
+export const problemOf = (side, ...codes) => side.views.flatMap((view) => view.status.conditions ?? [])
+  .find((condition) => codes.includes(condition.code))?.text;
+
 /** Each note once, with the nodes that report it. @param {Side} side @returns {Note[]} */
 export function notesOf(side) {
   /** @type {Map<string, Note>} */

@@ -23,6 +23,7 @@
  * @property {Member[]} members
  * @property {string[]} problems
  * @property {string[]} [warnings]
+ * @property {{code: string, text: string}[]} [conditions] Nodes of 0.2.0 have none
  * @property {{what: string, waits_for: string | null}[]} [doing]
  * @property {boolean} [writable]
  * @property {string} [commits]

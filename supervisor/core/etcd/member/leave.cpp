@@ -9,7 +9,6 @@ namespace {
 
 using Stage = LeaveState::Stage;
 
-constexpr Duration kSwitchoverEvery = seconds(10);  // Patroni refuses a second switchover during the first
 constexpr Duration kTransferEvery = seconds(3);
 constexpr Duration kStopEvery = seconds(5);
 constexpr Duration kEndsByItself = seconds(10);  // etcd, once it has learned that it was removed
@@ -109,27 +108,20 @@ void Leave::enter(const Now& now, Stage stage, const NodeState& state, Effects& 
   if (stage == Stage::kLeft) out.warn("this node has left the cluster");
 }
 
-void Leave::answered(const SwitchoverAnswered& answer, const NodeState& state, Effects& out) {
-  using Outcome = SwitchoverAnswered::Outcome;
-  if (!state.leave || state.consents()) return;
-  if (answer.outcome == Outcome::kNobody) return refuse(answer.text, state, out);
-  answer.outcome == Outcome::kAgreed ? out.info(answer.text) : out.warn(answer.text);
+bool Leave::may_stop(const Observation& observed, const LeaveAnswer& answer) {
+  asks_ = observed.config.runs_patroni && observed.host.patroni.is_up() && !answer.granted;
+  return !asks_;
 }
 
-std::string Leave::hand_over(const Now& now, const Observation& observed, bool holds_leader_key, Effects& out) {
+std::string Leave::hand_over(const Now& now, const Observation& observed, const LeaveAnswer& answer, Effects& out) {
   if (!holds(Guard::kHandsOverFirst)) return "";
-  // Patroni does not always say the role, for example while PostgreSQL starts. Then its leader key counts.
-  const bool unknown = observed.postgres.role == PostgresRole::kUnknown && observed.host.patroni.is_up();
-  if (observed.postgres.role == PostgresRole::kPrimary || (unknown && holds_leader_key)) {
-    if (now.boot >= next_switchover_) {
-      next_switchover_ = now.boot + kSwitchoverEvery;
-      out.push(SwitchOver{});
-    }
+  if (observed.postgres.role == PostgresRole::kPrimary) {
+    asks_ = true;
     return "another node to become PostgreSQL's primary";
   }
   const auto& own = observed.view.own();
   const bool leads = observed.view.own_answers(now) && own->leader == own->header.member;
-  if (!leads) return "";
+  if (!leads) return observed.state.consents() || may_stop(observed, answer) ? "" : answer.waits_for;
   if (now.boot >= next_transfer_) {
     next_transfer_ = now.boot + kTransferEvery;
     const std::vector<MemberId> able = who_could_lead(observed, own->header.member);
@@ -139,18 +131,20 @@ std::string Leave::hand_over(const Now& now, const Observation& observed, bool h
   return "another voter to lead etcd";
 }
 
-void Leave::stop_processes(const Now& now, const Observation& observed, Effects& out) {
+void Leave::stop_processes(const Now& now, const Observation& observed, const LeaveAnswer& answer, Effects& out) {
   if (left_at_ == kNever) left_at_ = now.boot;
+  if (may_stop(observed, answer) && answer.granted) out.push(StopPatroni{"this node has left the cluster"});
   if (now.boot < next_stop_) return;
   next_stop_ = now.boot + kStopEvery;
-  if (observed.host.patroni.is_up()) out.push(StopPatroni{"this node has left the cluster"});
   if (observed.host.etcd.is_up() && now.boot - left_at_ >= kEndsByItself) out.push(StopEtcd{"this node has left the cluster"});
 }
 
-void Leave::tick(const Now& now, const Observation& observed, bool holds_leader_key, Effects& out) {
+void Leave::tick(const Now& now, const Observation& observed, const LeaveAnswer& answer, Effects& out) {
+  asks_ = false;
   if (!observed.state.leave) return;
   waits_for_.clear();
-  if (observed.state.left()) return stop_processes(now, observed, out);
+  if (!answer.refusal.empty() && !observed.state.consents()) return refuse(answer.refusal, observed.state, out);
+  if (observed.state.left()) return stop_processes(now, observed, answer, out);
   const etcd::Member* seat = seat_of(observed);
   const bool current =
       observed.view.list_is_current(now) && (!observed.state.cluster() || observed.view.list().header.cluster == observed.state.cluster());
@@ -160,11 +154,11 @@ void Leave::tick(const Now& now, const Observation& observed, bool holds_leader_
   if (observed.state.consents()) {
     if (observed.postgres.role == PostgresRole::kPrimary && holds(Guard::kHandsOverFirst))
       return enter(now, Stage::kHandsOver, observed.state, out);
-    if (waits_for_.empty()) waits_for_ = hand_over(now, observed, holds_leader_key, out);  // this node may have become etcd's leader again
+    if (waits_for_.empty()) waits_for_ = hand_over(now, observed, answer, out);  // this node may have become etcd's leader again
     if (waits_for_.empty()) waits_for_ = waits_for_removal(observed, seat);
     return;
   }
-  if (waits_for_.empty()) waits_for_ = hand_over(now, observed, holds_leader_key, out);
+  if (waits_for_.empty()) waits_for_ = hand_over(now, observed, answer, out);
   if (waits_for_.empty()) enter(now, Stage::kConsents, observed.state, out);
 }
 

@@ -18,21 +18,22 @@ class Leave {
  public:
   void begin(const Now& now, const Observation& observed, Effects& out);
   void cancel(const NodeState& state, Effects& out);
-  void answered(const SwitchoverAnswered& answer, const NodeState& state, Effects& out);
-  // `holds_leader_key`: Patroni's leader key in etcd names this node.
-  void tick(const Now& now, const Observation& observed, bool holds_leader_key, Effects& out);
+  // `answer`: that of Maintenance, which is asked while asks_maintenance() is true.
+  void tick(const Now& now, const Observation& observed, const LeaveAnswer& answer, Effects& out);
+  bool asks_maintenance() const { return asks_; }
   std::optional<LeaveView> view(const NodeState& state) const;
 
  private:
   void refuse(const std::string& why, const NodeState& state, Effects& out);
   void enter(const Now& now, LeaveState::Stage stage, const NodeState& state, Effects& out);
   // What another node must take over first. Empty: nothing.
-  std::string hand_over(const Now& now, const Observation& observed, bool holds_leader_key, Effects& out);
-  void stop_processes(const Now& now, const Observation& observed, Effects& out);
+  std::string hand_over(const Now& now, const Observation& observed, const LeaveAnswer& answer, Effects& out);
+  bool may_stop(const Observation& observed, const LeaveAnswer& answer);
+  void stop_processes(const Now& now, const Observation& observed, const LeaveAnswer& answer, Effects& out);
 
   std::string waits_for_;
   std::string refused_;  // why the last `leave` was refused
-  TimePoint next_switchover_{};
+  bool asks_ = false;
   TimePoint next_transfer_{};
   std::size_t transfers_ = 0;
   TimePoint left_at_ = kNever;  // when this process saw that the node has left

@@ -11,9 +11,7 @@ void Database::tick(const Now& now, const Observation& observed, bool is_remover
     NodeState next = observed.state;
     next.clones_postgres = false;
     out.become(std::move(next));
-    c.clone.handle(ReplicaSeen{false});
   }
-  c.clone.tick(now, observed, out);
   c.setup.tick(now, observed, out);
   c.failover.tick(now, observed, out);
   if (c.failover.ready()) c.patroni.tick(now, observed, c.failover.keys().all_use_names(), out);

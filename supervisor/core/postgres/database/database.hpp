@@ -1,11 +1,10 @@
-// Takes care of PostgreSQL on this node: Patroni and its settings, the first set-up, clones, failover and the routes of HAProxy.
+// Takes care of PostgreSQL on this node: Patroni and its settings, the first set-up, failover and the routes of HAProxy.
 #pragma once
 
 #include "supervisor/core/postgres/database/database_servers.hpp"
 #include "supervisor/core/postgres/database/database_setup.hpp"
 #include "supervisor/core/postgres/database/patroni.hpp"
 #include "supervisor/core/postgres/database/patroni_defaults.hpp"
-#include "supervisor/core/postgres/database/replica_clone.hpp"
 #include "supervisor/core/postgres/failover/failover.hpp"
 
 namespace fluxpg::supervisor {
@@ -19,14 +18,12 @@ class Database {
   void take(SetupProgressStep step, const EtcdReply& reply, Effects& out) {
     of_cluster_.setup.handle(reply.observed, step, reply.result, out);
   }
-  void take(CloneStep step, const EtcdReply& reply, Effects& out) { of_cluster_.clone.handle(reply.observed, step, reply.result, out); }
   void take(FailoverStep step, const EtcdReply& reply, Effects& out) { of_cluster_.failover.handle(step, reply, out); }
   void take(PrimaryStatus tag, const EtcdReply& reply, Effects&) { of_cluster_.failover.handle(tag, reply); }
   void take(const Now& now, const PostgresReplied& input) { of_cluster_.failover.handle(now, input); }
   void take(const Now& now, const WalReceiverEnded& input, Effects& out) { of_cluster_.failover.handle(now, input, out); }
   bool take(const Now& now, const PrimarySick& input) { return of_cluster_.failover.handle(now, input); }
   void take(const SetupStepEnded& input) { of_cluster_.setup.handle(input); }
-  void take(const ReplicaSeen& input) { of_cluster_.clone.handle(input); }
 
   void tick(const Now& now, const Observation& observed, bool is_remover, Effects& out);
   TimePoint next_deadline() const { return of_cluster_.failover.next_deadline(); }
@@ -38,12 +35,10 @@ class Database {
   const Patroni& patroni() const { return of_cluster_.patroni; }
   const DatabaseSetup& setup() const { return of_cluster_.setup; }
   const Failover& failover() const { return of_cluster_.failover; }
-  const ReplicaClone& clone() const { return of_cluster_.clone; }
 
  private:
   struct OfCluster {
     PatroniDefaults defaults;
-    ReplicaClone clone;
     DatabaseSetup setup;
     Failover failover;
     Patroni patroni;

@@ -66,6 +66,7 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
   if (!view.patroni_initialized() && settings_work) wanted.parameters = observed.config.postgres_settings;
   wanted.strict_commit =
       view.patroni_initialized() ? wanted_.strict_commit : record::is_strict(observed.config.strict_commit, observed.instances);
+  wanted.keeps_data = observed.state.clones_postgres && holds(Guard::kOwnCommitsAreNotRewound);
   if (wanted == wanted_ && (!down || now.boot < retry_at_)) return;
   wanted_ = wanted;
   retry_at_ = now.boot + kStartAgain;

@@ -15,7 +15,6 @@ namespace {
 constexpr Duration kOverdue = seconds(3);
 constexpr std::size_t kMaxPositions = 1024;
 constexpr std::uint64_t kWalPage = 8192;
-constexpr std::uint64_t kCaughtUp = 16 << 20;  // bytes; a standby that lags more has not used its room yet
 
 std::string in_mb(std::uint64_t count) { return std::to_string(count) + " MB"; }
 
@@ -143,15 +142,9 @@ bool ClusterView::too_many_are_full() const {
   return full != 0 && 2 * full >= std::ssize(heard_);
 }
 
-NodeId ClusterView::roomiest_standby() const {
-  NodeId best;
-  std::uint64_t most = 0;
-  for (const auto& [node, heard] : heard_) {
-    const Report& report = heard.report;
-    const bool able = report.roomy && report.fit && report.streams && vitals_of(heard).lag_bytes.value_or(kCaughtUp) < kCaughtUp;
-    if (able && report.free_mb > most) best = node, most = report.free_mb;
-  }
-  return best;
+std::optional<supervisor::Vitals> ClusterView::vitals_of(const NodeId& node) const {
+  const auto found = heard_.find(node);
+  return found == heard_.end() ? std::nullopt : std::optional(vitals_of(found->second));
 }
 
 supervisor::Vitals ClusterView::vitals_of(const Heard& heard) const {

@@ -7,7 +7,7 @@
 
 #include "supervisor/core/interface/input.hpp"
 #include "supervisor/core/interface/status.hpp"
-#include "supervisor/core/postgres/health/report.hpp"
+#include "supervisor/core/interface/vitals_report.hpp"
 
 namespace fluxpg::runtime::vitals {
 
@@ -28,8 +28,7 @@ class ClusterView {
   supervisor::PrimarySick verdict(const NodeId& self, Duration patience) const;
   // True if the nodes with room are no majority. Further writes would end the others' PostgreSQL and etcd.
   bool too_many_are_full() const;
-  // The standby to which a full primary should hand over; zero: none.
-  NodeId roomiest_standby() const;
+  std::optional<supervisor::Vitals> vitals_of(const NodeId& node) const;
   void describe(supervisor::NodeStatus& status) const;
 
  private:

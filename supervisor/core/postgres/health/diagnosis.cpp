@@ -3,6 +3,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/guard.hpp"
+
 namespace fluxpg::runtime::vitals {
 
 namespace {
@@ -42,7 +44,8 @@ void examine_login(const Findings& f, TimePoint now, Symptoms& out) {
     add_wait(out, "PostgreSQL has not answered a new session", f.login_waits.length(now), Cure::kFailover);
   }
   if (f.login == Login::kAccepted || f.login == Login::kCrowded) return;
-  const Cure cure = f.login == Login::kDamaged ? Cure::kFailover : f.login == Login::kDown ? Cure::kPerhaps : Cure::kNone;
+  const bool stays_down = f.login == Login::kDown && !(f.restart_is_planned && holds(Guard::kRestartIsNoSickness));
+  const Cure cure = f.login == Login::kDamaged ? Cure::kFailover : stays_down ? Cure::kPerhaps : Cure::kNone;
   out.push_back({"PostgreSQL takes no new session: " + f.login_error, f.login_fails.length(now), cure});
 }
 
@@ -129,6 +132,26 @@ Diagnosis diagnose(const Findings& f, TimePoint now, Duration patience) {
     if (symptom.cure == Cure::kFailover) out.ailing = std::max(out.ailing, watched);
     if (out.sick.empty() && watched >= patience * (symptom.cure == Cure::kFailover ? 1 : kLongPatience)) out.sick = symptom.text;
   }
+  return out;
+}
+
+Report report_of(Findings& f, TimePoint now, Duration patience) {
+  const Diagnosis diagnosis = diagnose(f, now, patience);
+  const bool down = f.login == Login::kDown;
+  // A sick primary is not cured by going down.
+  if (!down || !f.primary || !diagnosis.sick.empty()) f.sick = diagnosis.sick;
+  Report out;
+  out.primary = f.primary;
+  out.timeline = f.sample.timeline;
+  out.answers = diagnosis.answers;
+  out.fit = diagnosis.fit;
+  out.fault = diagnosis.fault;
+  out.sick = f.sick;
+  out.ailing_ms = static_cast<std::uint32_t>(to_ms(std::chrono::floor<seconds>(diagnosis.ailing)));
+  out.alone = out.primary && f.sample.needed == 0;
+  out.received = down && !out.primary ? 0 : f.sample.flushed;
+  out.replayed = down && !out.primary ? 0 : f.sample.replayed;
+  out.down = down && f.disk_error.empty() && f.disk_waits.length(now) < kTooLong;
   return out;
 }
 

@@ -5,6 +5,8 @@
 #include <map>
 #include <string>
 
+#include "base/spell.hpp"
+#include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/postgres/health/sample.hpp"
 
 namespace fluxpg::runtime::vitals {
@@ -13,17 +15,6 @@ namespace fluxpg::runtime::vitals {
 constexpr Duration kTooLong = seconds(5);
 // A fault that may be honest work, such as a slow disk or a crash recovery, gets so many times the patience.
 constexpr int kLongPatience = 6;
-
-// For how long a condition has held without a break.
-class Spell {
- public:
-  void set(bool holds, TimePoint now) { since_ = holds ? std::min(since_, now) : kNever; }
-  bool holds() const { return since_ != kNever; }
-  Duration length(TimePoint now) const { return holds() ? now - since_ : Duration{}; }
-
- private:
-  TimePoint since_ = kNever;
-};
 
 // What PostgreSQL last answered to a new session.
 enum class Login : std::uint8_t { kAccepted, kCrowded, kDown, kDamaged, kDenied };
@@ -50,6 +41,8 @@ struct Findings {
   std::map<int, std::string> stopped;  // kinds of PostgreSQL's processes that a signal or a debugger holds, by process id
   Spell upkeep_is_stopped;             // the checkpointer or the WAL writer
   TimePoint awake_since;               // the daemon has not been held up since
+  bool restart_is_planned = false;
+  std::string sick;  // as last reported
 
   void take(TimePoint now, Sample next);
   // True if commits need a standby, and none has replied lately.
@@ -64,5 +57,7 @@ struct Diagnosis {
   Duration ailing{};  // the age of a fault that will make it sick
 };
 Diagnosis diagnose(const Findings& findings, TimePoint now, Duration patience);
+// The part of this node's report that follows from its findings.
+Report report_of(Findings& findings, TimePoint now, Duration patience);
 
 }  // namespace fluxpg::runtime::vitals

@@ -24,6 +24,9 @@ struct Sample {
   Duration replies_every{};       // of an idle standby; 0: never
   std::uint64_t clone_bytes = 0;  // size of a running base backup
   std::size_t late_standbys = 0;  // those that confirm WAL only after 5 s
+  std::uint64_t max_connections = 0;
+  std::uint64_t changes = 0;  // see RouteReport
+  std::string settings_read;  // when they were read
   // The time of the last reply, on the standby's clock, by the process id of each WAL sender that can confirm commits.
   std::map<int, std::string> replies;
 };

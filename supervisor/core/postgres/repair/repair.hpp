@@ -1,11 +1,10 @@
-// Decides when this node sets aside data with which etcd, PostgreSQL or the daemon cannot start.
+// Decides when this node sets aside data with which etcd, PostgreSQL or the daemon cannot start, or that cannot follow the primary.
 //
 // A node with a damaged membership returns under a new id, because the old one may have given votes that it no longer knows of. The
 // other nodes evict the old id, as after a lost disk.
 #pragma once
 
 #include "supervisor/core/interface/effects.hpp"
-#include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {
@@ -13,37 +12,38 @@ namespace fluxpg::supervisor {
 // How long the next repair must still wait after these. A disk that damages each new copy must not keep the primary busy with clones.
 Duration repair_delay(WallPoint now, const std::vector<WallPoint>& repairs);
 
+// Maintenance gives it the turn, and Patroni's keys as it has just read them.
 class Repair {
  public:
   bool take(const DataSeen& seen);  // true if it is news
-  void take(const ReplicaSeen& seen) { wal_is_lost_ = seen.wal_is_lost; }
-  void take(RepairStep step, const EtcdReply& reply, Effects& out);
-  void tick(const Now& now, const Observation& observed, Effects& out);
+  void take(const ReplicaSeen& seen) { replica_ = seen; }
 
+  // True if something here must be set aside. The next three functions speak of that.
+  bool is_due(const Now& now, const Observation& observed);
+  std::string obstacle(const Now& now, const Observation& observed) const { return obstacle(job_, now, observed); }
+  std::string missing_source(const Observation& observed, const record::PatroniCluster& patroni) const {
+    return missing_source(job_, observed, patroni);
+  }
+  void act(const Now& now, const Observation& observed, Effects& out);
+
+  // A clone that fails gives up its turn, so that it does not block the other nodes.
+  bool goes_on(const Now& now, const Observation& observed) const;
   bool keeps_etcd_down(const Now& now) const { return job_ == Job::kMembership && now.boot < acts_until_; }
-  std::optional<Activity> doing() const;
+
+  // Deleting an old copy takes no node down, so it needs no turn. The clone may need its room.
+  bool old_copy_must_go() const { return seen_.old_copy_must_go; }
+  void delete_old_copy(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) const;
 
  private:
   enum class Job : std::uint8_t { kNone, kMembership, kDatabase, kOldCopy };
 
   std::string cause(Job job, const Now& now, const Observation& observed) const;
   std::string obstacle(Job job, const Now& now, const Observation& observed) const;
-  std::string missing_source(const Observation& observed) const;
-  void choose(const Now& now, const Observation& observed);
-  void keep_turn(const Now& now, const Observation& observed, Effects& out);
-  etcd::Txn claim(const Observation& observed) const;
-  void act(const Now& now, const Observation& observed, Effects& out);
-  void ask(const Observation& observed, RepairStep step, etcd::Call call, Effects& out);
+  static std::string missing_source(Job job, const Observation& observed, const record::PatroniCluster& patroni);
 
   DataSeen seen_;
-  bool wal_is_lost_ = false;
+  ReplicaSeen replica_;
   Job job_ = Job::kNone;
-  std::string waits_for_;
-  record::PatroniCluster patroni_;  // read anew for each attempt
-  etcd::LeaseId lease_;             // of the key that gives one node at a time its turn
-  bool has_turn_ = false;
-  bool asked_ = false;
-  TimePoint next_{};
   TimePoint acts_until_{};
 };
 

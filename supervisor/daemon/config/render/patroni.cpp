@@ -140,7 +140,8 @@ void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
   }
   text(out, "pgpass", "/var/lib/postgresql/.pgpass_patroni");
   plain(out, "use_unix_socket", true);
-  plain(out, "remove_data_directory_on_rewind_failure", true);  // copies the database again; otherwise the node would stay down
+  plain(out, "remove_data_directory_on_rewind_failure", !in.keeps_data);  // otherwise the node would stay down
+  if (in.keeps_data) plain(out, "use_pg_rewind", false), plain(out, "remove_data_directory_on_diverged_timelines", false);
   text(out, "custom_conf", in.postgresql_conf);
   {
     const Map basebackup(out, "basebackup");

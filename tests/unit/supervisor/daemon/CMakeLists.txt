@@ -14,15 +14,15 @@ fluxpg_test(certificates_test unit LINK fluxpg_certificates OpenSSL::Crypto SOUR
 # Three real etcd members with the rendered files.
 fluxpg_test(etcd_accepts_test native TIMEOUT 120 LINK fluxpg_render fluxpg_certificates SOURCES config/etcd_accepts_test.cpp)
 fluxpg_test(report_test unit LINK fluxpg_report nlohmann_json::nlohmann_json
-            SOURCES ../core/record/samples.cpp status/snapshots.cpp status/certificate_test.cpp status/explain_test.cpp status/json_test.cpp status/metrics_test.cpp
+            SOURCES ../core/record/samples.cpp status/snapshots.cpp status/certificate_test.cpp status/explain_test.cpp status/json_test.cpp status/problem_test.cpp status/metrics_test.cpp
                     status/select_test.cpp status/status_test.cpp status/text_test.cpp status/versions_test.cpp)
 target_compile_definitions(report_test PRIVATE GOLDEN_DIR="${PROJECT_SOURCE_DIR}/tests/golden")
 fluxpg_test(routing_test unit LINK fluxpg_proxy SOURCES proxy/rules_test.cpp proxy/vanished_clients_test.cpp)
 fluxpg_test(runtime_test unit LINK fluxpg_checks fluxpg_proxy SOURCES config/config_test.cpp
   postgres/database_setup_test.cpp os/disk_test.cpp os/durability_test.cpp os/files_test.cpp os/inbox_test.cpp etcd/processes_test.cpp
   postgres/settings_check_test.cpp status/status_answers_test.cpp status/status_socket_test.cpp os/supervisord_test.cpp
-  postgres/switchover_test.cpp postgres/wal_end_test.cpp postgres/wal_receiver_test.cpp)
-fluxpg_test(wal_end_of_postgres_test native LINK fluxpg_checks fluxpg_status SOURCES postgres/wal_end_of_postgres_test.cpp)
+  postgres/patroni_client_test.cpp os/wal_end_test.cpp postgres/wal_receiver_test.cpp)
+fluxpg_test(wal_end_of_postgres_test native LINK fluxpg_checks fluxpg_status SOURCES os/wal_end_of_postgres_test.cpp)
 fluxpg_test(service_test unit LINK fluxpg_os SOURCES os/bulletin_board_test.cpp)
 fluxpg_test(variables_test unit LINK fluxpg_postgres fluxpg_render yaml-cpp::yaml-cpp SOURCES postgres/changes_test.cpp config/typed_test.cpp)
-fluxpg_test(vitals_test unit LINK fluxpg_checks fluxpg_report SOURCES ../core/postgres/health/cluster_view_test.cpp ../core/postgres/health/diagnosis_test.cpp health/disk_test.cpp)
+fluxpg_test(vitals_test unit LINK fluxpg_checks SOURCES ../core/postgres/health/cluster_view_test.cpp postgres/sample_test.cpp health/disk_test.cpp)

@@ -4,7 +4,7 @@ import test from 'node:test';
 import { answersOf } from '../../../../../supervisor/cli/ui/page/answers.js';
 import { clusterOf } from '../../../../../supervisor/cli/ui/page/cluster.js';
 import { notesOf } from '../../../../../supervisor/cli/ui/page/problems.js';
-import { report, side } from './reports.js';
+import { having, report, side } from './reports.js';
 
 const silent = (each) => ({ ...each, error: 'It refuses the connection.' });
 const five = { all: 'abcde' };
@@ -25,7 +25,7 @@ const CASES = {
   'cut-off primary, while the others elect': [[report('a'), ...side('bc', { health: 'majority_lost' })],
     'bc|a / Partition / No / None / Mend the network'],
   'an election is no reason to recover': [side('bc', { health: 'majority_lost' }), 'bc / Majority lost / No / None / Look at etcd'],
-  'after a removal': [side('ab', { all: 'ab', health: 'degraded', problems: ['only 2 of 3 wanted voters'] }),
+  'after a removal': [side('ab', { all: 'ab', health: 'degraded', ...having('too-few-voters', 'only 2 of 3 wanted voters') }),
     'ab / Degraded / Yes / None / Add a node'],
   '1|1|1': [[...side('a'), ...side('b'), ...side('c')], 'a|b|c / Partition / No / None / Mend the network'],
   '3|2, and the page reaches one of the three': [[...side('de', five), side('abc', five)[1]],
@@ -76,7 +76,7 @@ test('one broken link is no partition', () => {
 
 test('the age of the backup', () => {
   const said = (backups, problems = []) => {
-    const { tone, word } = answersOf(clusterOf(side('abc', { backups, problems }))).backup;
+    const { tone, word } = answersOf(clusterOf(side('abc', { backups, ...having('backups-fail', ...problems) }))).backup;
     return `${tone} ${word}`;
   };
   const fine = 'the newest backup is 5 h old; losing all nodes now would lose the last 30 s of writes';

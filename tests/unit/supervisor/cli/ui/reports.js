@@ -19,4 +19,6 @@ export function report(name, { all = 'abc', side = all, primary = all[0], ...sta
   };
 }
 
+export const having = (code, ...problems) => ({ problems, conditions: problems.map((text) => ({ code, text })) });
+
 export const side = (names, options = {}) => [...names].map((name) => report(name, { side: names, ...options }));

@@ -252,8 +252,7 @@ TEST_F(IsolatedVoter, StoppedPatroniIsReported) {
       core.pass(seconds(1));
       handle(HostStatus{{Process::State::kRunning, 0}, {patroni, 1}, true, true, ""});
     }
-    const std::vector<std::string> problems = agent->snapshot(core.now).problems;
-    return std::any_of(problems.begin(), problems.end(), [](const std::string& p) { return p.rfind("Patroni does not run", 0) == 0; });
+    return agent->snapshot(core.now).has("patroni-down");
   };
   EXPECT_TRUE(reported(Process::State::kExited));
   EXPECT_FALSE(reported(Process::State::kRunning));
@@ -270,8 +269,7 @@ TEST_F(IsolatedVoter, UnsavedMembershipIsReported) {
       core.pass(seconds(1));
       handle(HostStatus{{Process::State::kRunning, 0}, {}, true, true, ""});
     }
-    const std::vector<std::string> problems = agent->snapshot(core.now).problems;
-    return std::none_of(problems.begin(), problems.end(), [](const std::string& p) { return p.rfind("this node has not noted", 0) == 0; });
+    return !agent->snapshot(core.now).has("joining");
   };
   EXPECT_FALSE(saved());
   core.etcd.put(record::founded_key("app"), record::to_json(record::Founded{"token4", kCluster, 4, {}, 0}));

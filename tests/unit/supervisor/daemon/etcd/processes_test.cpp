@@ -7,6 +7,7 @@
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/interfaces.hpp"
 #include "supervisor/daemon/os/lock.hpp"
+#include "supervisor/daemon/postgres/patroni_client.hpp"
 #include "supervisor/daemon/postgres/patroni_process.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
@@ -229,7 +230,9 @@ TEST_F(Processes, AgentLearnsOfChanges) {
   control_.reachable = false;
   advance(seconds(1));
   EXPECT_EQ(std::get<supervisor::HostStatus>(fed_.back()).etcd.state, Process::State::kUnknown);
-  EXPECT_NE(probes.trouble(), "");
+  supervisor::NodeStatus status;
+  probes.describe(status);
+  EXPECT_TRUE(status.has("supervisord-silent"));
 }
 
 // Nothing on the disk is about to change then, and each check costs processor time.

@@ -44,8 +44,9 @@ class Alerts : public testing::TestWithParam<unsigned> {
     if (!hosts_[i].problem.empty()) add_problem(status, hosts_[i].problem);
     for (std::size_t other = 0; other < 3; ++other) {
       if (together(i, other)) continue;
-      add_problem(status, "voter node-" + std::to_string(other) + " is dead for " + whole_seconds(now_.time_since_epoch()));
-      if (--status.voters_live == 1) status.health = supervisor::Health::kMajorityLost;
+      const std::string name = "node-" + std::to_string(other);
+      status.add({"voter-dead", name, "voter " + name + " is dead for " + whole_seconds(now_.time_since_epoch())});
+      if (--status.voters_live == 1) status.add({"majority-lost", "", "the majority is lost", supervisor::Severity::kCritical});
     }
     return status;
   }

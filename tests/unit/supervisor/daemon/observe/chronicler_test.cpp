@@ -97,7 +97,7 @@ TEST_F(Chronicle, RemovalHasItsVotesAndThisNodesClock) {
 TEST_F(Chronicle, ProblemsAndRepairsAreToldOnce) {
   add_problem(status_, "it rains");
   add_problem(status_, "it snows");
-  status_.doing = {{"replacing the unusable data of node-1", ""}};
+  status_.doing = {{"replacing the unusable data of node-1", "", {}, supervisor::Activity::Kind::kRepair, "node-1"}};
   EXPECT_THAT(pass(200), ElementsAre("repair: node-1 replaces its unusable data", "health: shop is degraded, 3 of 3 voters live: it rains",
                                      "problem: it snows"));
 }
@@ -110,11 +110,10 @@ TEST(BackupEvent, NeedsABackup) {
   EXPECT_EQ(event.text, "a backup of 31 MB is complete");
 }
 
-TEST(Fingerprint, IgnoresNumbersAndDetailsButNotNodes) {
-  EXPECT_EQ(fingerprint("voter node-1 is dead for 9 s"), fingerprint("voter node-1 is dead for 12 min"));
-  EXPECT_EQ(fingerprint("its etcd does not answer: refused"), fingerprint("its etcd does not answer"));
-  EXPECT_NE(fingerprint("voter node-1 is dead for 9 s"), fingerprint("voter node-2 is dead for 9 s"));
-  EXPECT_NE(fingerprint("backups: the last one failed"), fingerprint("backups: the restore is incomplete"));
+TEST(Fingerprint, IgnoresTheSentenceButNotCodeOrNode) {
+  EXPECT_EQ(fingerprint({"voter-dead", "node-1", "dead for 9 s"}), fingerprint({"voter-dead", "node-1", "silent"}));
+  EXPECT_NE(fingerprint({"voter-dead", "node-1", "dead"}), fingerprint({"voter-dead", "node-2", "dead"}));
+  EXPECT_NE(fingerprint({"voter-dead", "node-1", "dead"}), fingerprint({"etcd-silent", "node-1", "dead"}));
 }
 
 }  // namespace

@@ -9,7 +9,6 @@ namespace fluxpg::runtime {
 inline supervisor::NodeStatus healthy_status(std::size_t self) {
   supervisor::NodeStatus status;
   status.app = "shop";
-  status.health = supervisor::Health::kHealthy;
   status.voters = status.voters_live = 3;
   status.writable = true;
   status.leader_key = "node-0";
@@ -27,8 +26,7 @@ inline supervisor::NodeStatus healthy_status(std::size_t self) {
 }
 
 inline void add_problem(supervisor::NodeStatus& status, const std::string& problem) {
-  status.health = supervisor::Health::kDegraded;
-  status.problems.push_back(problem);
+  status.add({"standby-fails", "", problem, supervisor::Severity::kError, problem});
 }
 
 }  // namespace fluxpg::runtime

@@ -113,12 +113,10 @@ TEST(ChangedSettings, ReplaceAndRestoreTheFirstValues) {
             std::string::npos);
 }
 
-TEST(ChangedSettings, OverridesAndRestartsAreFound) {
+TEST(ChangedSettings, OverridesAreFound) {
   const auto found =
       overridden({{"a", "1"}, {"b", "1"}, {"c", "1"}}, {{"a", "1", "/postgresql.conf"}, {"b", "2", "/postgresql.auto.conf"}});
   EXPECT_TRUE(!found.contains("a") && found.at("b").starts_with("ALTER SYSTEM") && found.at("c").starts_with("Patroni"));
-  EXPECT_EQ(pending_restarts(R"({"members":[{},{"pending_restart_reason":{"A":{}}}]})"), std::set<std::string>{"a"});
-  EXPECT_TRUE(pending_restarts("no JSON").empty());
 }
 
 }  // namespace

@@ -2,7 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include "supervisor/daemon/health/replica_check.hpp"
 #include "supervisor/daemon/os/memory.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
@@ -38,17 +37,6 @@ TEST(MemoryLimit, ControlGroupLimits) {
   std::filesystem::create_directory(scratch / "memory");
   scratch.write("memory/memory.limit_in_bytes", "52428800\n");
   EXPECT_EQ(memory_limit(scratch / ""), 52428800U);
-}
-
-TEST(ReplicaStateOf, ReadsStreamingFromPatroni) {
-  const auto answer = [](const std::string& more) {
-    return replica_state(R"({"state":"running","role":"replica","xlog":{"received_location":0,"replayed_location":67109888},"timeline":1)" +
-                         more + "}");
-  };
-  EXPECT_EQ(answer(""), (ReplicaState{true, false, 67109888}));
-  EXPECT_EQ(answer(R"(,"replication_state":"streaming")"), (ReplicaState{true, true, 67109888}));
-  EXPECT_EQ(replica_state(R"({"state":"running","role":"primary","xlog":{"location":5}})"), ReplicaState{});
-  EXPECT_EQ(replica_state("no JSON"), ReplicaState{});
 }
 
 }  // namespace

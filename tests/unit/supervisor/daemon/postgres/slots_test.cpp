@@ -6,25 +6,25 @@ namespace fluxpg::runtime {
 namespace {
 
 TEST(LogicalSlots, CopiedSlotIsNotMentioned) {
-  const SlotFindings found = judge_slots({{"cdc", true, true, false}}, {{"a", {"cdc"}}, {"b", {"cdc"}}});
-  EXPECT_TRUE(found.problems.empty());
-  EXPECT_TRUE(found.remarks.empty());
+  const auto found = judge_slots({{"cdc", true, true, false}}, {{"a", {"cdc"}}, {"b", {"cdc"}}});
+  EXPECT_TRUE(found.empty());
 }
 
 TEST(LogicalSlots, MissingCopyOfUsedSlotIsProblem) {
-  const SlotFindings found = judge_slots({{"cdc", true, true, false}}, {{"a", {"other"}}, {"b", {"cdc"}}, {"c", {}}});
-  ASSERT_EQ(found.problems.size(), 1U);
-  EXPECT_TRUE(found.problems[0].starts_with("a failover to a or c would lose the slot cdc."));
+  const auto found = judge_slots({{"cdc", true, true, false}}, {{"a", {"other"}}, {"b", {"cdc"}}, {"c", {}}});
+  ASSERT_EQ(found.size(), 1U);
+  EXPECT_EQ(found[0].severity, supervisor::Severity::kError);
+  EXPECT_TRUE(found[0].text.starts_with("a failover to a or c would lose the slot cdc."));
 }
 
 TEST(LogicalSlots, UnusedPlainAndLostSlotsKeepClusterHealthy) {
-  const SlotFindings found =
+  const auto found =
       judge_slots({{"unused", true, false, false}, {"plain", false, true, false}, {"old", true, false, true}}, {{"a", {"other"}}});
-  EXPECT_TRUE(found.problems.empty());
-  ASSERT_EQ(found.remarks.size(), 3U);
-  EXPECT_TRUE(found.remarks[0].starts_with("a failover to a would lose the slot unused."));
-  EXPECT_TRUE(found.remarks[1].ends_with("without the option failover"));
-  EXPECT_TRUE(found.remarks[2].starts_with("the slot old was given up"));
+  for (const auto& each : found) EXPECT_EQ(each.severity, supervisor::Severity::kWarning);
+  ASSERT_EQ(found.size(), 3U);
+  EXPECT_TRUE(found[0].text.starts_with("a failover to a would lose the slot unused."));
+  EXPECT_TRUE(found[1].text.ends_with("without the option failover"));
+  EXPECT_TRUE(found[2].text.starts_with("the slot old was given up"));
 }
 
 }  // namespace

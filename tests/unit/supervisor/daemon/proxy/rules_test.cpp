@@ -1,6 +1,5 @@
 #include <gtest/gtest.h>
 
-#include "supervisor/daemon/postgres/change_rules.hpp"
 #include "supervisor/daemon/proxy/pool_rules.hpp"
 #include "supervisor/daemon/proxy/route_rules.hpp"
 
@@ -163,43 +162,6 @@ TEST(Pools, NeedNewSessionsAfterDefinitionsButNotAfterAFailover) {
   EXPECT_TRUE(outdates_sessions(report(kP, 3, "s"), report(kA, 0, "t")));
   EXPECT_EQ(route_report_from_json(to_json(report(kP, 3, "s"))), report(kP, 3, "s"));
   EXPECT_EQ(route_report_from_json(R"({"drained":0,"hold":0,"max_connections":300,"name":"a","state":"primary"})").pool, 0U);
-}
-
-std::vector<PatroniMember> members(const std::string& sync_state_of_b, bool synchronous = true) {
-  auto all = patroni_members(R"({"members":[{"name":"a","role":"quorum_standby","api_url":"https://10.0.0.2:38008/patroni"},
-      {"name":"p","role":"leader"},{"name":"b","role":"quorum_standby"},7]})");
-  note_replication(all,
-                   R"({"state":"running","role":"primary","replication":[
-      {"application_name":"a","state":"streaming","sync_state":"quorum"},
-      {"application_name":"b","state":"streaming","sync_state":")" +
-                       sync_state_of_b + "\"}]}",
-                   synchronous);
-  return all;
-}
-
-TEST(Changes, NextPrimaryConfirmsCommitsAndLagsLeast) {
-  supervisor::NodeStatus status;
-  for (const char* name : {"a", "b"}) {
-    auto& row = status.members.emplace_back();
-    row.name = name;
-    row.gossip = gossip::State::kAlive;
-    row.vitals = behind(0, row.name == "a" ? 900 : 100);
-  }
-  EXPECT_EQ(next_primary(members("quorum"), status, ""), "b");
-  EXPECT_EQ(next_primary(members("quorum"), status, "a"), "a");
-  EXPECT_EQ(next_primary(members("async"), status, "b"), "");
-  EXPECT_EQ(next_primary(members("async", false), status, "b"), "b");
-  status.members[0].vitals = behind(60, 900);
-  EXPECT_EQ(next_primary(members("quorum"), status, "a"), "a");
-  status.members[0].vitals = behind(60, 1 << 30);
-  status.members[1].gossip = gossip::State::kDead;
-  EXPECT_EQ(next_primary(members("quorum"), status, ""), "");
-}
-
-TEST(Changes, StandbysRestartBeforeAndAfterThePrimary) {
-  EXPECT_EQ(restart_steps(members("quorum"), false), (std::deque<RestartStep>{{"a"}, {"b"}, {"p"}, {"a", true}, {"b", true}}));
-  EXPECT_EQ(to_text(members("quorum").front().api), "10.0.0.2:38008");
-  for (const char* bad : {"", "7", R"({"members":{}})"}) EXPECT_TRUE(patroni_members(bad).empty());
 }
 
 }  // namespace

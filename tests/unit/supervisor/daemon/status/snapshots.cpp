@@ -51,7 +51,6 @@ NodeStatus healthy() {
   NodeStatus s;
   s.app = "orders-db";
   s.version = "0.1.0";
-  s.health = supervisor::Health::kHealthy;
   s.backups = "the newest backup is 5 h old; losing all nodes now would lose the last 30 s of writes";
   s.replaced = {"node-2", {"node-1", "node-3"}, 1700000000000};
   s.voters = s.voters_live = 3;
@@ -80,11 +79,11 @@ NodeStatus healthy() {
 
 NodeStatus degraded() {
   NodeStatus s = healthy();
-  s.health = supervisor::Health::kDegraded;
   s.voters_live = 2;
   s.failures_survivable = 0;
-  s.problems = {"node-198-18-0-13 is dead since 31 s and still votes: one more failure stops every write.",
-                "No replacement is listed yet; the Flux network starts one only after the row of the dead instance is gone."};
+  s.problems = {
+      {"voter-dead", "node-198-18-0-13", "node-198-18-0-13 is dead since 31 s and still votes: one more failure stops every write."},
+      {"too-few-voters", "", "No replacement is listed yet; the Flux network starts one only after the row of the dead instance is gone."}};
   supervisor::MemberRow& dead = s.members[2];
   dead.gossip = gossip::State::kDead;
   dead.gossip_for_seconds = 31.4;
@@ -113,14 +112,14 @@ NodeStatus degraded() {
 
 NodeStatus majority_lost() {
   NodeStatus s = degraded();
-  s.health = supervisor::Health::kMajorityLost;
   s.voters_live = 1;
   s.ballot.reset();
   s.remover.reset();
   s.evictions = supervisor::Evictions::kPaused;
   s.members[1].gossip = gossip::State::kSuspect;
   s.members[1].gossip_for_seconds = 2;
-  s.problems = {"1 of 3 voters answers, 2 are needed. It comes back when node-198-18-0-12 or node-198-18-0-13 does."};
+  s.problems = {{"majority-lost", "", "1 of 3 voters answers, 2 are needed. It comes back when node-198-18-0-12 or node-198-18-0-13 does.",
+                 supervisor::Severity::kCritical}};
   s.doing.clear();
   return s;
 }
@@ -129,6 +128,7 @@ NodeStatus empty() {
   NodeStatus s;
   s.app = "orders-db";
   s.self = node(1);
+  s.add({"no-cluster", "", "there is no cluster yet"});
   return s;
 }
 

@@ -23,7 +23,7 @@ Told ask(const std::string& verb, std::vector<std::string> args = {}) {
   Told told;
   supervisor::NodeStatus snapshot;
   snapshot.app = "orders";
-  snapshot.health = supervisor::Health::kMajorityLost;
+  snapshot.add({"majority-lost", "", "the majority is lost", supervisor::Severity::kCritical});
   told.reply = answer({verb, std::move(args)}, snapshot, NoSigning(), [&](OperatorCommand says) { told.said.push_back(std::move(says)); });
   return told;
 }

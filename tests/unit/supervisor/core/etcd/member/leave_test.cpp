@@ -6,7 +6,6 @@ namespace fluxpg::supervisor::test {
 namespace {
 
 using Stage = LeaveState::Stage;
-using Outcome = SwitchoverAnswered::Outcome;
 
 // Node 1 is an etcd follower. All nodes are alive.
 struct LeaveTest : ::testing::Test {
@@ -21,7 +20,7 @@ struct LeaveTest : ::testing::Test {
     core->asked();
   }
   void begin() { leave.begin(core->now, core->observed(), core->out); }
-  void tick() { leave.tick(core->now, core->observed(), holds_leader_key, core->out); }
+  void tick() { leave.tick(core->now, core->observed(), answer, core->out); }
   void cancel() { leave.cancel(core->persistent, core->out); }
   // Advances the time, reads etcd and ticks.
   void later(Duration time = seconds(1)) {
@@ -38,7 +37,7 @@ struct LeaveTest : ::testing::Test {
 
   std::unique_ptr<CoreFixture> core;
   Leave leave;
-  bool holds_leader_key = false;
+  LeaveAnswer answer{true};
 };
 
 TEST_F(LeaveTest, FollowerSavesConsentAtOnce) {
@@ -99,11 +98,8 @@ TEST_F(LeaveTest, PrimarySwitchesOverFirst) {
   begin();
   tick();
   tick();
-  EXPECT_EQ(core->done<SwitchOver>().size(), 1U) << "one at a time";
+  EXPECT_TRUE(leave.asks_maintenance());
   EXPECT_EQ(detail(), "another node to become PostgreSQL's primary");
-  leave.answered({Outcome::kFailed, "busy"}, core->persistent, core->out);
-  for (int i = 0; i < 10; ++i) later();
-  EXPECT_EQ(core->done<SwitchOver>().size(), 1U) << "a failed switchover is repeated";
   EXPECT_EQ(stage(), Stage::kHandsOver);
   core->postgres.role = PostgresRole::kReplica;
   later();
@@ -113,14 +109,13 @@ TEST_F(LeaveTest, PrimarySwitchesOverFirst) {
   EXPECT_EQ(stage(), Stage::kHandsOver);
 }
 
-TEST_F(LeaveTest, LeaderKeyCountsWhileTheRoleIsUnknown) {
-  core->postgres.role = PostgresRole::kUnknown;  // Patroni did not answer in time
-  holds_leader_key = true;
+TEST_F(LeaveTest, ConsentWaitsForMaintenance) {
+  answer = {false, "another standby"};
   begin();
   tick();
   EXPECT_EQ(stage(), Stage::kHandsOver);
-  EXPECT_EQ(core->done<SwitchOver>().size(), 1U);
-  holds_leader_key = false;
+  EXPECT_EQ(detail(), "another standby");
+  answer = {true};
   later();
   EXPECT_EQ(stage(), Stage::kConsents);
 }
@@ -129,7 +124,8 @@ TEST_F(LeaveTest, IsRefusedWithoutHealthyReplica) {
   core->postgres.role = PostgresRole::kPrimary;
   begin();
   tick();
-  leave.answered({Outcome::kNobody, "no healthy replica"}, core->persistent, core->out);
+  answer = {false, "", "no healthy replica"};
+  tick();
   EXPECT_EQ(stage(), std::nullopt);
   EXPECT_EQ(leave.view(core->persistent)->state, LeaveView::State::kRefused);
   EXPECT_EQ(detail(), "no healthy replica");
@@ -177,6 +173,10 @@ TEST_F(LeaveTest, NodeStopsItsProcessesAfterRemoval) {
   EXPECT_TRUE(core->done<StopPatroni>().empty());
   remove_member();
   EXPECT_EQ(stage(), Stage::kLeft);
+  answer = {};
+  later();
+  EXPECT_TRUE(core->done<StopPatroni>().empty() && leave.asks_maintenance());
+  answer = {true};
   later();
   EXPECT_EQ(core->done<StopPatroni>().size(), 1U);
   EXPECT_TRUE(core->done<StopEtcd>().empty()) << "a removed etcd ends by itself";
@@ -184,6 +184,7 @@ TEST_F(LeaveTest, NodeStopsItsProcessesAfterRemoval) {
   EXPECT_FALSE(core->done<StopEtcd>().empty());
   core->host.etcd.state = core->host.patroni.state = Process::State::kStopped;
   core->done<StopPatroni>();
+  answer = {};
   for (int i = 0; i < 6; ++i) later();
   EXPECT_TRUE(core->done<StopPatroni>().empty());
   EXPECT_EQ(leave.view(core->persistent)->state, LeaveView::State::kLeft);

@@ -3,6 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "supervisor/daemon/postgres/report.hpp"
 #include "supervisor/daemon/status/report/report.hpp"
 
 namespace fluxpg::runtime::vitals {
@@ -11,6 +12,13 @@ namespace {
 using testing::ElementsAre;
 using testing::HasSubstr;
 using testing::IsEmpty;
+
+std::vector<std::string> sentences(const supervisor::NodeStatus& status) {
+  std::vector<std::string> all;
+  all.reserve(status.problems.size());
+  for (const supervisor::Problem& problem : status.problems) all.push_back(problem.text);
+  return all;
+}
 
 // Node 1 is the primary, and node 2 looks.
 class ThreeNodes : public testing::Test {
@@ -58,7 +66,7 @@ class ThreeNodes : public testing::Test {
 TEST_F(ThreeNodes, IdleClusterIsWritableWithoutLag) {
   const auto status = pass(100);
   EXPECT_EQ(status.writable, true);
-  EXPECT_THAT(status.problems, IsEmpty());
+  EXPECT_THAT(sentences(status), IsEmpty());
   EXPECT_EQ(status.members[2].vitals->lag_seconds, 0);
   EXPECT_FALSE(view.needs_opinion(agent.members[0]));
 }
@@ -66,9 +74,9 @@ TEST_F(ThreeNodes, IdleClusterIsWritableWithoutLag) {
 TEST_F(ThreeNodes, FirstPrimaryIsNotHealthyBeforePatronisKeysAreRead) {
   reports[1].alone = true;
   agent.commits = supervisor::Commits::kUnknown;
-  EXPECT_THAT(pass(1).problems, ElementsAre(HasSubstr("no standby confirms")));
+  EXPECT_THAT(sentences(pass(1)), ElementsAre(HasSubstr("no standby confirms")));
   agent.commits = supervisor::Commits::kAsynchronous;
-  EXPECT_THAT(pass(1).problems, IsEmpty());
+  EXPECT_THAT(sentences(pass(1)), IsEmpty());
 }
 
 TEST_F(ThreeNodes, LagCountsFromTheFirstMissingWal) {
@@ -89,7 +97,7 @@ TEST_F(ThreeNodes, HalfOfARecordIsNoLag) {
 
 TEST_F(ThreeNodes, SickPrimaryNeedsAFitHeir) {
   reports[1].fault = reports[1].sick = "its disk hangs";
-  EXPECT_THAT(pass(1).problems, ElementsAre("the primary node-1 is sick: its disk hangs"));
+  EXPECT_THAT(sentences(pass(1)), ElementsAre("the primary node-1 is sick: its disk hangs"));
   EXPECT_EQ(sick(), id(1));
   reports[2].fit = reports[3].fit = false;
   EXPECT_EQ(pass(1).writable, false);
@@ -107,7 +115,7 @@ TEST_F(ThreeNodes, StoppedDaemonIsNeitherSickNorHealthy) {
   stop_daemon_of_primary();
   const auto status = pass(60);
   EXPECT_EQ(status.writable, std::nullopt);
-  EXPECT_THAT(status.problems, ElementsAre(HasSubstr("no primary reports")));
+  EXPECT_THAT(sentences(status), ElementsAre(HasSubstr("no primary reports")));
   EXPECT_TRUE(view.needs_opinion(agent.members[0]));
   view.take(id(1), now, SecondOpinion{"node-1", true, "", 0, 0});
   EXPECT_FALSE(sick());
@@ -138,7 +146,7 @@ TEST_F(ThreeNodes, ArrivingWalRefutesAHangingDisk) {
 
 TEST_F(ThreeNodes, PrimaryOfOlderReleaseIsNoProblem) {
   reports.erase(1);
-  EXPECT_THAT(pass(60).problems, IsEmpty());
+  EXPECT_THAT(sentences(pass(60)), IsEmpty());
   EXPECT_FALSE(view.needs_opinion(agent.members[0]));
 }
 
@@ -151,9 +159,9 @@ TEST_F(ThreeNodes, ThirdNodeSpeaksAcrossACutLink) {
 }
 
 TEST_F(ThreeNodes, OverrideIsBlamedInsteadOfStandbys) {
-  agent.problems = {"PostgreSQL on node-2 does not confirm commits yet"};
+  agent.add(supervisor::not_confirming("node-2", ""));
   reports[1].overridden = "synchronous_standby_names", reports[1].alone = true;
-  EXPECT_THAT(pass(1).problems, ElementsAre(HasSubstr("ALTER SYSTEM RESET synchronous_standby_names")));
+  EXPECT_THAT(sentences(pass(1)), ElementsAre(HasSubstr("ALTER SYSTEM RESET synchronous_standby_names")));
   EXPECT_EQ(pass(1).commits, supervisor::Commits::kOneDisk);
 }
 
@@ -168,13 +176,6 @@ TEST_F(ThreeNodes, OnlyAFullMajorityStopsWrites) {
   EXPECT_FALSE(view.too_many_are_full());
   reports[3].lacks_mb = 1, pass(1);
   EXPECT_TRUE(view.too_many_are_full());
-}
-
-TEST_F(ThreeNodes, RoomOfALaggingStandbyDoesNotCount) {
-  reports[3].roomy = true, reports[3].free_mb = 500, pass(1);
-  EXPECT_EQ(view.roomiest_standby(), id(3));
-  reports[1].received = 400 << 20, pass(1);
-  EXPECT_FALSE(view.roomiest_standby());
 }
 
 TEST(VitalsReport, MalformedTextIsNoReport) {

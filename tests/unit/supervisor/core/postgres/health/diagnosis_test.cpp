@@ -99,26 +99,15 @@ TEST(Diagnosis, BusyIsNeverSick) {
 TEST(Diagnosis, OldSampleProvesNoCommit) {
   Patient patient;
   patient.second([](Patient&) {});
-  EXPECT_THAT(diagnose(patient.f, patient.now + seconds(7), seconds(8)).fault, testing::HasSubstr("does not answer"));
+  EXPECT_THAT(diagnose(patient.f, patient.now + seconds(7), seconds(8)).fault, ::testing::HasSubstr("does not answer"));
 }
 
-TEST(Sample, EachFormOfStandbyNamesGivesItsNumber) {
-  const std::map<std::string, std::size_t> forms{
-      {"", 0},         {"*", 1}, {"\"node-7\"", 1}, {"a2,b3", 1}, {"ANY 2 (\"node-1\",b)", 2}, {"3(a,b,c)", 3}, {"first 12 (*)", 12},
-      {"\"a 5 (\"", 1}};
-  for (const auto& [names, needed] : forms) EXPECT_EQ(standbys_needed(names), needed) << names;
-}
-
-TEST(Sample, RowOfPrimaryIsRead) {
-  const auto sample =
-      sample_from({{"0000001A", "90", "90", "", "f", "f", "t", "", "", "ANY 1 (a)", "10", "2", "-1", "1", "41 17.5 42 18.5"}});
-  ASSERT_TRUE(sample);
-  EXPECT_EQ(sample->timeline, 26U);
-  EXPECT_EQ(sample->late_standbys, 1U);
-  EXPECT_TRUE(sample->crowded);
-  EXPECT_EQ(sample->clone_bytes, 0U);
-  EXPECT_EQ(sample->replies.at(42), "18.5");
-  EXPECT_FALSE(sample_from({}));
+TEST(Diagnosis, PlannedRestartIsNoSickness) {
+  expect_courses({
+      {"down", 0, 48, [](Patient& p) { p.refuse("57P03"); }},
+      {"restarts", 0, kNot, [](Patient& p) { p.refuse("57P03"), p.f.restart_is_planned = true; }},
+      {"restarts on a frozen disk", 5, 8, [](Patient& p) { p.begin(p.f.disk_waits), p.f.restart_is_planned = true; }},
+  });
 }
 
 }  // namespace

@@ -1,10 +1,8 @@
 #include "supervisor/core/postgres/repair/repair.hpp"
 
-#include <functional>
-
 #include "supervisor/core/agent/agent.hpp"
 #include "supervisor/core/etcd/membership/planner_input.hpp"
-#include "tests/unit/supervisor/core/fixture.hpp"
+#include "tests/unit/supervisor/core/postgres/maintenance/fixture.hpp"
 
 namespace fluxpg::supervisor {
 namespace {
@@ -12,62 +10,37 @@ namespace {
 using namespace test;
 
 // n2 is the primary, and the database of this node is damaged.
-class RepairTest : public ::testing::Test {
+class RepairTest : public MaintenanceFixture {
  protected:
-  RepairTest() {
-    core.persistent.life = member_of();
-    core.etcd.put("/service/app/config", R"({"synchronous_mode":"quorum"})");
-    core.etcd.put("/service/app/initialize", "7001");
-    leads("n2", "n2");
-    gossip::NodeInfo primary = core.member_info(2);
-    primary.postgres_role = "primary";
-    core.hears(primary);
-    seen.database.damage = "a wrong checksum";
-  }
-  void leads(const std::string& leader, const std::string& in_sync) {
-    core.etcd.put("/service/app/leader", leader);
-    core.etcd.put("/service/app/sync", R"({"leader":")" + in_sync + R"("})");
-  }
+  RepairTest() { seen.database.damage = "a wrong checksum"; }
   void damage_only_etcd() { std::swap(seen.database, seen.membership); }
 
   // Lets half a minute pass, and makes one attempt. Returns what was set aside or deleted.
-  std::string attempt(Repair& node) {
+  std::string attempt() {
     core.pass(seconds(26));
-    core.read();
-    core.pass(etcd_works || seen.membership.damage.empty() ? seconds(0) : seconds(4));
-    core.liveness.note(node_id(2), core.now.boot);
-    if (third_vouches) core.liveness.note(node_id(3), core.now.boot);
-    node.take(seen);
-    node.tick(core.now, core.observed(), core.out);
-    for (auto asked = core.asked(); !asked.empty(); asked = core.asked()) {
-      for (const Asked& one : asked) {
-        if (std::holds_alternative<etcd::RevokeLease>(one.call)) core.etcd.keys.erase(record::clone_key("app"));
-        if (std::holds_alternative<etcd::Txn>(one.call)) before_claim();
-        node.take(std::get<RepairStep>(one.purpose), {core.now, core.observed(), core.etcd.answer(one.call)}, core.out);
-      }
-    }
-    return std::string(core.done<SetDatabaseAside>().empty() ? "" : "database") +
+    each_step = [this] { core.pass(etcd_works || seen.membership.damage.empty() ? seconds(0) : seconds(4)); };
+    work.repair().take(seen);
+    for (int round = 0; round < 6 && !work.repair().keeps_etcd_down(core.now); ++round) run(milliseconds(500));
+    const auto aside = core.done<SetDatabaseAside>();
+    return std::string(aside.empty()       ? ""
+                       : aside[0].for_good ? "database for good"
+                                           : "database") +
            (core.done<SetMembershipAside>().empty() ? "" : "membership") + (core.done<DeleteOldCopy>().empty() ? "" : "old copy");
   }
-  std::string attempt() { return attempt(repair); }
 
-  CoreFixture core{3};
-  Repair repair;
   DataSeen seen;
   bool etcd_works = false;
-  bool third_vouches = true;
-  std::function<void()> before_claim = [] {};
 };
 
 TEST_F(RepairTest, ClonesOncePerMissingWal) {
   seen = {};
   seen.database_starts = true;
   EXPECT_EQ(attempt(), "");
-  EXPECT_FALSE(repair.doing());
-  repair.take(ReplicaSeen{true});
+  EXPECT_FALSE(turn_is_taken());
+  work.repair().take(ReplicaSeen{true});
   EXPECT_EQ(attempt(), "database");
   EXPECT_EQ(attempt(), "") << "it is being cloned";
-  repair.take(ReplicaSeen{true});
+  work.repair().take(ReplicaSeen{true});
   EXPECT_EQ(attempt(), "database") << "the WAL is still missing after the clone";
 }
 
@@ -78,7 +51,7 @@ TEST_F(RepairTest, NeedsMajorityWithoutThisNode) {
   EXPECT_EQ(attempt(), "") << "the etcd here still runs, and the majority needs it";
   third_vouches = true;
   EXPECT_EQ(attempt(), "membership");
-  EXPECT_TRUE(repair.keeps_etcd_down(core.now));
+  EXPECT_TRUE(work.repair().keeps_etcd_down(core.now));
 }
 
 TEST_F(RepairTest, OwnVoteCountsForDatabase) {
@@ -127,8 +100,13 @@ TEST_F(RepairTest, PausesHoldIt) {
   EXPECT_EQ(attempt(), "");
   core.etcd.put("/service/app/config", "{}");
   core.etcd.put(record::paused_key("app"), "");
+  EXPECT_EQ(attempt(), "");
+}
+
+TEST_F(RepairTest, NewMembershipNeedsEvictions) {
+  core.config.shadow = true;
   seen.membership.damage = "crc mismatch";
-  EXPECT_EQ(attempt(), "database") << "only a new membership needs an eviction";
+  EXPECT_EQ(attempt(), "database");
 }
 
 TEST_F(RepairTest, LeavingNodeIsLeftAlone) {
@@ -148,21 +126,32 @@ TEST_F(RepairTest, WaitsLongerAfterEachRepair) {
 }
 
 TEST_F(RepairTest, LostLeaderKeyStopsClaim) {
-  before_claim = [this] { core.etcd.keys.erase("/service/app/leader"); };
+  before_write = [this] { core.etcd.keys.erase("/service/app/leader"); };
   EXPECT_EQ(attempt(), "");
 }
 
-TEST_F(RepairTest, OneNodeAtATime) {
-  Repair other;
-  const DataSeen damaged = seen;
+TEST_F(RepairTest, TurnLastsWhileTheCloneGoesOn) {
   EXPECT_EQ(attempt(), "database");
   for (const bool clones : {true, false}) {
     seen = {};
     seen.database_starts = clones;
     EXPECT_EQ(attempt(), "");
-    seen = damaged;
-    EXPECT_EQ(attempt(other), clones ? "" : "database");
+    EXPECT_EQ(turn_is_taken(), clones);
   }
+}
+
+// The old and the new cluster may have used the same timeline for different writes, so streaming proves nothing.
+TEST_F(RepairTest, DataOfAnAbandonedClusterIsKeptForGood) {
+  seen = {};
+  seen.database_works = core.persistent.clones_postgres = true;
+  EXPECT_EQ(attempt(), "database for good");
+}
+
+TEST_F(RepairTest, DataThatIsAheadIsKeptForGood) {
+  seen = {};
+  work.repair().take(ReplicaSeen{true, true});
+  EXPECT_EQ(attempt(), "database for good");
+  EXPECT_TRUE(core.persistent.clones_postgres) << "an interrupted move must keep the rest, too";
 }
 
 TEST_F(RepairTest, OldCopyMakesRoomOnlyBesideAPrimary) {

@@ -9,7 +9,7 @@
 #include <cstdlib>
 #include <thread>
 
-#include "supervisor/daemon/postgres/wal_end.hpp"
+#include "supervisor/daemon/os/wal_end.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::runtime {

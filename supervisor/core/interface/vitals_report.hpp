@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 
 namespace fluxpg::runtime::vitals {
@@ -44,9 +43,6 @@ struct Report {
   bool commits() const { return primary && fault.empty() && !refuses; }
   bool operator==(const Report&) const = default;
 };
-std::string to_text(const Report& report);
-// Missing fields keep their defaults, and unknown ones are ignored.
-std::optional<Report> report_from(const std::string& text);
 
 // The answer of a node's Patroni to GET /vitals.
 struct SecondOpinion {
@@ -56,6 +52,5 @@ struct SecondOpinion {
   std::uint32_t disk_ms = 0;
   std::uint32_t postmaster_ms = 0;  // for how long it has not answered
 };
-std::optional<SecondOpinion> opinion_from(const std::string& text);
 
 }  // namespace fluxpg::runtime::vitals

@@ -1,4 +1,4 @@
-#include "supervisor/daemon/postgres/wal_end.hpp"
+#include "supervisor/daemon/os/wal_end.hpp"
 
 #include <algorithm>
 #include <cstring>

@@ -1,5 +1,5 @@
 // Reads a log that the test creates byte by byte. wal_end_of_postgres_test.cpp uses a real one.
-#include "supervisor/daemon/postgres/wal_end.hpp"
+#include "supervisor/daemon/os/wal_end.hpp"
 
 #include <gtest/gtest.h>
 #include <sys/prctl.h>
@@ -158,16 +158,16 @@ TEST(LogEnd, DamagedDataHasNoEnd) {
 
 TEST(RunningPostgres, LockFileNamesRunningProcess) {
   const test::Scratch scratch;
-  EXPECT_FALSE(postgres_runs(scratch / ""));
+  EXPECT_FALSE(postmaster_of(scratch / ""));
   scratch.write("postmaster.pid", std::to_string(::getpid()) + "\n/data\n");
-  EXPECT_FALSE(postgres_runs(scratch / "")) << "another program has this process id now";
+  EXPECT_FALSE(postmaster_of(scratch / "")) << "another program has this process id now";
   char before[16];
   ::prctl(PR_GET_NAME, before);
   ::prctl(PR_SET_NAME, "postgres");
-  EXPECT_TRUE(postgres_runs(scratch / ""));
+  EXPECT_TRUE(postmaster_of(scratch / ""));
   ::prctl(PR_SET_NAME, before);
   scratch.write("postmaster.pid", "nonsense");
-  EXPECT_FALSE(postgres_runs(scratch / ""));
+  EXPECT_FALSE(postmaster_of(scratch / ""));
 }
 
 }  // namespace

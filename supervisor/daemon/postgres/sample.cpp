@@ -1,4 +1,4 @@
-#include "supervisor/daemon/health/sample.hpp"
+#include "supervisor/daemon/postgres/sample.hpp"
 
 #include <sstream>
 
@@ -26,6 +26,7 @@ SELECT CASE WHEN NOT standby THEN left(pg_walfile_name(pg_current_wal_flush_lsn(
   (SELECT max(param2) FROM pg_stat_get_progress_info('BASEBACKUP')),
   (SELECT count(*) FROM pg_stat_get_wal_senders()
    WHERE state = 'streaming' AND sync_priority > 0 AND flush_lsn < sent_lsn AND flush_lag > '5 s'),
+  current_setting('max_connections'), current_setting('fluxpg.changes', true), pg_conf_load_time(),
   (SELECT string_agg(pid || ' ' || extract(epoch FROM reply_time), ' ') FROM pg_stat_get_wal_senders()
    WHERE state = 'streaming' AND sync_priority > 0)
 FROM (SELECT pg_is_in_recovery() AS standby,
@@ -39,7 +40,7 @@ FROM (SELECT pg_is_in_recovery() AS standby,
 }
 
 std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& rows) {
-  if (rows.size() != 1 || rows.front().size() != 15) return std::nullopt;
+  if (rows.size() != 1 || rows.front().size() != 18) return std::nullopt;
   auto field = rows.front().begin();
   const auto number = [&field] { return number_from_decimal(*field++).value_or(0); };
   const auto flag = [&field] { return *field++ == "t"; };
@@ -58,6 +59,9 @@ std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& r
   sample.replies_every = seconds(number());
   sample.clone_bytes = number();
   sample.late_standbys = number();
+  sample.max_connections = number();
+  sample.changes = number();
+  sample.settings_read = *field++;
   std::istringstream senders(*field);
   for (int pid = 0; senders >> pid;) senders >> sample.replies[pid];
   return sample;

@@ -1,4 +1,4 @@
-#include "supervisor/core/postgres/health/report.hpp"
+#include "supervisor/daemon/postgres/report.hpp"
 
 #include <nlohmann/json.hpp>
 

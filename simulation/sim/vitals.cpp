@@ -1,0 +1,98 @@
+// What the daemon's services do beside the simulated replication. They only measure: the judgement is the real code.
+#include "simulation/sim/replication.hpp"
+#include "supervisor/core/postgres/health/room.hpp"
+
+namespace fluxpg::simulation {
+
+namespace vitals = runtime::vitals;
+
+namespace {
+constexpr std::uint64_t kDiskSize = 10'000 * vitals::kMb;
+constexpr std::uint64_t kRecordSize = 100;
+}  // namespace
+
+void Replication::examine(std::size_t host) {
+  Node& node = nodes_[host];
+  vitals::Findings& found = node.findings;
+  const TimePoint now = sim_.now() + seen_.host(host).boot_offset;
+  const bool hangs = sim_.now() < node.sick_until && node.role != Role::kDown;
+  found.login_waits.set(hangs, now);
+  found.restart_is_planned = false;
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    if (seen_.host(i).daemon && seen_.host(i).daemon->announced == supervisor::Work::kRestart && connects(host, i, Service::kGossip))
+      found.restart_is_planned = true;
+  }
+  if (hangs) return;
+  found.login = node.role == Role::kDown ? vitals::Login::kDown : vitals::Login::kAccepted;
+  found.login_error = "it does not run";
+  found.login_fails.set(node.role == Role::kDown, now);
+  if (node.role == Role::kDown) {
+    found.primary = found.primary && node.crashed_as_primary;
+    return;
+  }
+  vitals::Sample sample;
+  sample.timeline = node.role == Role::kPrimary ? node.wal.timeline() : 0;
+  sample.flushed = node.flushed * kRecordSize;
+  sample.replayed = node.replayed * kRecordSize;
+  sample.needed = node.needed;
+  for (const auto& [standby, sender] : node.senders) sample.replies[static_cast<int>(standby)];
+  found.take(now, std::move(sample));
+}
+
+void Replication::tell_others(std::size_t host, const supervisor::Input& input, Service service) {
+  for (std::size_t i = 0; i < nodes_.size(); ++i) {
+    if (i == host || !seen_.host(i).daemon || !seen_.network().passes(host, i, service) || seen_.network().loses(host, i, sim_.random()))
+      continue;
+    sim_.at(seen_.network().delay(host, i, sim_.random()), [this, i, copy = input]() mutable {
+      if (auto* heard = std::get_if<supervisor::VitalsHeard>(&copy)) heard->at = sim_.now() + seen_.host(i).boot_offset;
+      sim_.input(i, copy);
+    });
+  }
+}
+
+// Once a second.
+void Replication::look_around(std::size_t host) {
+  Node& node = nodes_[host];
+  const Host& machine = seen_.host(host);
+  if (!machine.daemon || machine.daemon_hangs || machine.daemon->writes) {
+    node.daemon_life = 0;
+    if (node.role != Role::kPrimary || sim_.now() >= node.sick_until) return;
+    const auto ms = static_cast<std::uint32_t>(to_ms(sim_.now() - node.sick_since));
+    return tell_others(host, supervisor::OpinionHeard{machine.signing->id(), {machine.name, true, "", 0, ms}}, Service::kPatroni);
+  }
+  const TimePoint now = sim_.now() + machine.boot_offset;
+  if (std::exchange(node.daemon_life, machine.life) != machine.life) node.findings = {}, node.findings.awake_since = now;
+  examine(host);
+  const vitals::Space space{kDiskSize, sim_.now() < node.full_until ? 0 : kDiskSize / 2, 0};
+  vitals::Report report = vitals::report_of(node.findings, now, supervisor::AgentConfig{}.sick_after);
+  report.streams = node.receives;
+  report.lacks_mb = vitals::lacking(space, node.report.lacks_mb != 0) / vitals::kMb;
+  report.roomy = vitals::is_roomy(space);
+  report.refuses = report.lacks_mb != 0 || (report.primary && machine.daemon->agent.vitals().too_many_are_full());
+  if (sim_.now() < node.doubted_until && report.primary) report.sick = "no new session can commit";
+  const bool is_news =
+      std::tie(report.primary, report.answers, report.sick) != std::tie(node.report.primary, node.report.answers, node.report.sick);
+  node.report = report;
+  const supervisor::VitalsHeard heard{machine.signing->id(), now, std::move(report)};
+  if (is_news || ticks_ % 8 < 4) tell_others(host, heard, Service::kGossip);
+  sim_.input(host, heard);
+  ask_for_work(host);
+}
+
+void Replication::ask_for_work(std::size_t host) {
+  const Node& node = nodes_[host];
+  if (seen_.host(host).persistent.clones_postgres || node.is_repaired) {
+    supervisor::DataSeen seen;
+    seen.database_works = node.receives || node.role == Role::kPrimary;
+    seen.database_starts = !seen.database_works;
+    nodes_[host].is_repaired = seen.database_starts;
+    sim_.input(host, seen);
+  }
+  const auto needs_restart = [](const Node& each) { return each.needs_restart && each.role != Role::kDown; };
+  if (node.role == Role::kPrimary && std::ranges::any_of(nodes_, needs_restart))
+    sim_.input(host, supervisor::WorkWanted{supervisor::Work::kRestart});
+  // The real nodes ask in an order. Here all ask at once, so that only the turn keeps them apart.
+  if (node.secret_steps > 0) sim_.input(host, supervisor::WorkWanted{supervisor::Work::kSecret});
+}
+
+}  // namespace fluxpg::simulation

@@ -1,0 +1,116 @@
+#include "supervisor/core/postgres/maintenance/maintenance.hpp"
+
+#include <utility>
+
+#include "base/guard.hpp"
+
+namespace fluxpg::supervisor {
+
+namespace {
+
+constexpr Duration kOrderBeginsWithin = seconds(30);
+constexpr Duration kBusyRounds = milliseconds(500);
+constexpr Duration kWaitingRounds = seconds(2);
+constexpr Duration kWorkRests = seconds(10);  // two loops of Patroni, so that its keys show the result
+constexpr Duration kFullDiskRests = minutes(1);
+constexpr int kMostRestartAttempts = 3;
+
+const char* activity_of(Work work) {
+  return name_of(work, {"replacing this node's unusable data", "a switchover away from the full disk", "a planned switchover",
+                        "handing over before the leave", "a planned restart", "a restart for the new cluster secret"});
+}
+
+}  // namespace
+
+void Maintenance::take(const Now& now, const WorkOrdered& order) {
+  const auto is_under_way = [](const auto& job) { return job.second.ordered || job.second.begun(); };
+  if (std::ranges::any_of(jobs_, is_under_way)) {
+    if (!order_ || order_->state != OrderView::State::kUnderWay) order_ = {order.work, OrderView::State::kFailed, kOtherWorkRuns};
+    return;
+  }
+  jobs_[order.work] = {order.work, true, order.successor, order.only_pending, false, now.boot + kOrderBeginsWithin};
+  order_ = {order.work};
+  next_round_ = now.boot;
+}
+
+// Work that has begun goes on, although its cause may seem gone meanwhile.
+void Maintenance::want(const Now& now, Work work, bool wanted) {
+  const auto job = jobs_.find(work);
+  if (job != jobs_.end() && !wanted && !job->second.ordered && !job->second.begun()) jobs_.erase(job);
+  if (wanted && now.boot >= rests_until_[work]) jobs_.try_emplace(work, Job{work});
+}
+
+void Maintenance::end(const Now& now, Work work, const Move& result, Effects& out) {
+  const Job job = std::move(jobs_.extract(work).mapped());
+  const bool done = result.kind == Move::Kind::kDone;
+  const std::string name = work == Work::kRestart ? "restart" : "switchover";
+  const std::string text = (done ? "" : "The " + name + (job.begun() ? " did not finish: " : " did not begin: ")) + result.text + ".";
+  out.say(done ? Say::Level::kInfo : Say::Level::kWarning, text);
+  if (job.ordered) order_ = {work, done ? OrderView::State::kDone : OrderView::State::kFailed, text};
+  if (work == Work::kRestart && !job.ordered && (job.has_restarted || !done)) ++restart_attempts_;
+  if (work == Work::kLeave && !job.begun()) leave_.refusal = "this node is PostgreSQL's primary, and no healthy replica could take over";
+  if (!done || work == Work::kRestart || work == Work::kFullDisk)
+    rests_until_[work] = now.boot + (work == Work::kFullDisk ? kFullDiskRests : kWorkRests);
+}
+
+// What holds this work up, as far as that is known without a round.
+std::string Maintenance::standing_obstacle(const Now& now, const Observation& observed, Work work) const {
+  if (std::string why = work == Work::kRepair ? repair_.obstacle(now, observed) : ""; !why.empty()) return why;
+  if (!observed.view.has_list() || (!observed.view.list_is_current(now) && work != Work::kRepair)) return "etcd to answer";
+  if (observed.stopping && work != Work::kRepair) return "the end of this node's stop";
+  if (observed.view.patroni_paused() && holds(Guard::kWorkObeysPause)) return "the end of Patroni's pause";
+  if (observed.view.paused() && holds(Guard::kWorkObeysPause)) return "evictions to be resumed";
+  if (now.boot < older_until_ && holds(Guard::kOlderWorkIsMinded)) return "the end of " + older_work_;
+  if (work == Work::kRestart && !jobs_.at(work).ordered && restart_attempts_ >= kMostRestartAttempts)
+    return "`fluxpgctl restart`, because " + std::to_string(kMostRestartAttempts) + " attempts have not helped";
+  return "";
+}
+
+bool Maintenance::hurries() const {
+  return (has_turn_ && (down_.empty() || !turn_.is_for(Work::kRepair))) || (order_ && order_->state == OrderView::State::kUnderWay);
+}
+
+void Maintenance::tick(const Now& now, const Observation& observed, bool leaves, Effects& out) {
+  want(now, Work::kRepair, repair_.is_due(now, observed));
+  want(now, Work::kFullDisk, judge_->is_full(now));
+  want(now, Work::kLeave, leaves);
+  for (const auto& [work, wish] : wishes_) {
+    want(now, work, now.boot < wish.until);
+    if (jobs_.contains(work)) jobs_.at(work).despite_unwell = wish.despite_unwell;
+  }
+  const auto late = std::ranges::find_if(jobs_, [&now](const auto& job) { return now.boot > job.second.deadline; });
+  if (late != jobs_.end()) end(now, late->first, {Move::Kind::kFail, "it waited in vain for " + late->second.waits_for}, out);
+
+  bool has_work = has_turn_ || repair_.old_copy_must_go() || (!knows_turn_ && judge_->has_heard());
+  std::optional<Work> runs;
+  for (auto& [work, job] : jobs_) {
+    const std::string obstacle = job.begun() ? "" : standing_obstacle(now, observed, work);
+    if (!obstacle.empty()) job.waits_for = obstacle;
+    has_work = has_work || obstacle.empty();
+    if (work != Work::kRepair && (job.begun() || (has_turn_ && turn_.is_for(work)))) runs = work;
+  }
+  if (std::exchange(announced_, runs) != runs) out.push(AnnounceWork{runs});
+  if (in_round_ || now.boot < next_round_ || (!has_work && !hurries())) return;
+  next_round_ = now.boot + (hurries() ? kBusyRounds : kWaitingRounds);
+  round_began_ = now.boot;
+  if (has_work && observed.view.has_list()) ask(observed, TurnStep::kReadTurn, etcd::Range{record::turn_key(observed.config.app)}, out);
+}
+
+LeaveAnswer Maintenance::answer_to_leave() {
+  leave_.waits_for = jobs_.contains(Work::kLeave) ? jobs_.at(Work::kLeave).waits_for : "its turn";
+  return std::exchange(leave_, {});
+}
+
+void Maintenance::describe(NodeStatus& out) const {
+  using Kind = Activity::Kind;
+  out.order = order_;
+  const bool repairs = has_turn_ && turn_.is_for(Work::kRepair) && !down_.empty();
+  if (repairs) out.doing.push_back({activity_of(Work::kRepair), "", {}, Kind::kRepair});
+  for (const auto& [work, job] : jobs_) {
+    const Kind kind = work == Work::kRepair ? Kind::kRepair : work == Work::kRestart && job.begun() ? Kind::kRestart : Kind::kOther;
+    if (!repairs || work != Work::kRepair) out.doing.push_back({activity_of(work), job.waits_for, {}, kind});
+    if (job.ordered) out.order->text = "Waiting for " + job.waits_for + ".";
+  }
+}
+
+}  // namespace fluxpg::supervisor

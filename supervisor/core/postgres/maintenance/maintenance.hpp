@@ -1,0 +1,97 @@
+// Decides which node may go down. Switchovers, restarts, changes of the secret, full disks, leaves and repairs all ask here.
+//
+// While there is work, a round reads the turn, Patroni's keys and the primary's standbys, and makes at most one move. The turn is taken a
+// round before the first move, and kept until the node that went down is back.
+#pragma once
+
+#include <map>
+#include <optional>
+
+#include "supervisor/core/postgres/health/judge.hpp"
+#include "supervisor/core/postgres/maintenance/moves.hpp"
+#include "supervisor/core/postgres/maintenance/turn.hpp"
+#include "supervisor/core/postgres/repair/repair.hpp"
+
+namespace fluxpg::supervisor {
+
+class Maintenance {
+ public:
+  // `judge` must outlive this object.
+  explicit Maintenance(const Judge& judge) : judge_(&judge) {}
+
+  void take(const Now& now, const WorkOrdered& order);
+  void take(const Now& now, const WorkWanted& wish) { wishes_[wish.work] = {now.boot + kWishLasts, wish.despite_unwell}; }
+  void take(const Now& now, const OlderWorkHeard& older) { older_work_ = older.what, older_until_ = now.boot + kWishLasts; }
+  void take(const Now& now, const PatroniAnswered& answer, Effects& out);
+  void take(const Now& now, const Observation& observed, const PostgresReplied& reply, Effects& out);
+  void take(TurnStep step, const EtcdReply& reply, Effects& out);
+  // `leaves`: Leave asks whether this node's PostgreSQL may stop.
+  void tick(const Now& now, const Observation& observed, bool leaves, Effects& out);
+  TimePoint next_deadline() const { return hurries() && !in_round_ ? next_round_ : kNever; }
+  void forget_cluster(Effects& out) {
+    if (announced_) out.push(AnnounceWork{});
+    *this = Maintenance(*judge_);
+  }
+
+  // A grant or a refusal is given once.
+  LeaveAnswer answer_to_leave();
+  Repair& repair() { return repair_; }
+  void describe(NodeStatus& out) const;
+
+ private:
+  struct Wish {
+    TimePoint until{};
+    bool despite_unwell = false;
+  };
+  struct Choice {
+    Work work = Work::kRepair;
+    Move move = {};
+    bool moves = false;  // false: it only takes the turn
+  };
+
+  // maintenance.cpp: the jobs.
+  void want(const Now& now, Work work, bool wanted);
+  void end(const Now& now, Work work, const Move& result, Effects& out);
+  std::string standing_obstacle(const Now& now, const Observation& observed, Work work) const;
+  bool hurries() const;
+
+  // rounds.cpp
+  void ask(const Observation& observed, TurnStep step, etcd::Call call, Effects& out);
+  void took_turn(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out);
+  void took_patroni(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out);
+  void await_return(const Now& now, const Situation& situation);
+  Move move_of(const Now& now, const Observation& observed, Job& job);
+  void decide(const Now& now, const Observation& observed, Effects& out);
+  void make_move(const Now& now, const Observation& observed, Effects& out);
+
+  const Judge* judge_;
+  Repair repair_;
+  std::map<Work, Job> jobs_;
+  std::map<Work, Wish> wishes_;
+  std::map<Work, TimePoint> rests_until_;
+  int restart_attempts_ = 0;  // for changed settings
+  std::optional<OrderView> order_;
+  LeaveAnswer leave_;
+  std::string older_work_;
+  TimePoint older_until_{};
+  std::optional<Work> announced_;
+
+  // The present round.
+  bool in_round_ = false;
+  TimePoint round_began_{};
+  TimePoint next_round_{};
+  Turn turn_;
+  record::PatroniCluster patroni_;
+  PostgresReplied primary_;
+  Choice choice_;
+
+  // The turn.
+  bool knows_turn_ = false;  // it may be this node's from before the daemon's start
+  bool has_turn_ = false;
+  std::optional<Work> told_;  // Patroni has not answered this job's move yet
+  std::string down_;          // the node that is not back yet
+  TimePoint moves_from_{};    // no move and no return counts earlier
+  TimePoint gives_up_at_{};   // the turn is not kept longer for a node that stays down
+};
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,159 @@
+#include "supervisor/core/postgres/maintenance/moves.hpp"
+
+#include <limits>
+
+#include "base/guard.hpp"
+#include "base/search.hpp"
+
+namespace fluxpg::supervisor {
+
+namespace {
+
+using MoveKind = Move::Kind;
+
+// Clients wait while the next primary replays the rest. A standby that a long read holds up is late, but may have little to replay.
+constexpr double kSuccessorLagSeconds = 5;
+constexpr std::uint64_t kReplayedAtOnce = 64 << 20;
+constexpr std::uint64_t kHasUsedItsRoom = 16 << 20;  // a standby that lags more may still fill its disk
+constexpr std::uint64_t kUnknownLag = std::numeric_limits<std::uint64_t>::max();
+
+record::PatroniCluster::Member member_called(const Situation& s, const std::string& name) {
+  const auto found = s.patroni.members.find(name);
+  return found == s.patroni.members.end() ? record::PatroniCluster::Member{} : found->second;
+}
+
+// A WAL sender outlives a vanished standby by seconds, so gossip and the standby's own report must agree.
+bool is_dependable(const Situation& s, const std::string& name) {
+  const gossip::NodeInfo* node = node_called(s.observed, name);
+  if (node == nullptr || !s.is_ready(name) || !member_called(s, name).may_confirm) return false;
+  const gossip::MemberView* heard = s.observed.heard(node->id);
+  const auto vitals = s.vitals.vitals_of(node->id);
+  return (heard == nullptr || heard->state == gossip::State::kAlive) && !node->stopping && (!vitals || vitals->answers);
+}
+
+// What must happen before this standby may stop; empty: nothing. A cluster of two has no other standby to wait for.
+std::string missing_standby(const Situation& s, const std::string& name) {
+  const record::PatroniCluster& c = s.patroni;
+  const std::size_t nodes = s.observed.instances == 0 ? c.members.size() : s.observed.instances;
+  if (!c.quorum_commit || name == c.primary || !holds(Guard::kLastStandbyStays)) return "";
+  if (!s.primary_runs()) return name == c.sync_primary || contains(c.standbys, name) ? "a primary" : "";
+  if (nodes <= 2 || !s.primary.standbys.contains(name)) return "";
+  const auto others =
+      std::ranges::count_if(s.primary.standbys, [&](const auto& each) { return each.first != name && is_dependable(s, each.first); });
+  return others >= std::max<std::int64_t>(1, std::ssize(c.standbys) - c.quorum) ? "" : "another standby, because commits need " + name;
+}
+
+// What a restart waits for; empty: nothing. Unlike a switchover it is never urgent.
+std::string late_node(const Situation& s) {
+  for (const auto& [name, member] : s.patroni.members) {
+    if (!s.is_ready(name) && holds(Guard::kRestartNeedsAll)) return name + " to catch up with the primary";
+  }
+  return "";
+}
+
+Move hand_over(const Job& job, const Situation& s) {
+  const std::string& primary = s.patroni.primary;
+  if (primary == job.first_primary) return {MoveKind::kWait, primary + " to hand over"};
+  if (primary == job.successor || (job.successor.empty() && job.begun())) return {MoveKind::kDone, primary + " is the primary"};
+  if (job.begun()) return {MoveKind::kFail, primary + " became the primary instead of " + job.successor};
+  if (job.ordered && s.patroni.members.size() == 1) return {MoveKind::kFail, "there is no standby"};
+  const bool full = job.work == Work::kFullDisk;
+  if (std::string next = successor(s, job.successor, full); !next.empty()) return {MoveKind::kSwitchOver, std::move(next), primary};
+  return {MoveKind::kWaitForSuccessor,
+          (job.successor.empty() ? "a standby" : job.successor) + (full ? " with room" : " to catch up with the primary")};
+}
+
+// A standby needs a higher limit, such as max_connections, before the primary, and can take a lower one only after it.
+std::deque<Job::Restart> all_restarts(const record::PatroniCluster& cluster, bool only_pending) {
+  std::deque<Job::Restart> all;
+  for (const auto& [leads, if_pending] : {std::pair(false, only_pending), std::pair(true, only_pending), std::pair(false, true)}) {
+    for (const auto& [name, member] : cluster.members) {
+      if ((name == cluster.primary) == leads) all.push_back({name, if_pending});
+    }
+  }
+  return all;
+}
+
+// The primary restarts in its place. That needs no election, and only so can it take a lower limit.
+Move restart_next(Job& job, const Situation& s) {
+  if (std::string late = late_node(s); !late.empty()) return {MoveKind::kWait, std::move(late)};
+  if (!job.begun()) job.restarts = all_restarts(s.patroni, job.only_pending);
+  for (const Job::Restart& each : job.restarts) {
+    if (!s.patroni.members.contains(each.node)) return {MoveKind::kWait, each.node + " to come back"};
+  }
+  for (; !job.restarts.empty(); job.restarts.pop_front()) {
+    const Job::Restart& next = job.restarts.front();
+    std::string missing = missing_standby(s, next.node);
+    if (missing.empty()) return {MoveKind::kRestart, "", next.node};
+    if (!next.if_pending || member_called(s, next.node).needs_restart) return {MoveKind::kWait, std::move(missing)};
+  }
+  return {MoveKind::kDone, job.has_restarted ? "PostgreSQL has restarted, and all standbys stream" : "No node needs a restart"};
+}
+
+Move change_secret(const Job& job, const Situation& s) {
+  const std::string& self = s.observed.config.name;
+  if (!job.despite_unwell) {
+    for (const MemberId voter : s.observed.view.electorate().voters) {  // etcd restarts, too
+      if (!s.observed.alive(s.observed.node_of(voter))) return {MoveKind::kWait, s.observed.name_of(voter) + " to come back"};
+    }
+    for (std::string missing : {late_node(s), missing_standby(s, self)}) {
+      if (!missing.empty()) return {MoveKind::kWait, std::move(missing)};
+    }
+  }
+  const bool hands_over = s.patroni.primary == self && !successor(s, "", false).empty();
+  return hands_over ? hand_over(job, s) : Move{MoveKind::kRestartPrograms, "", self};
+}
+
+Move let_go(const Situation& s) {
+  const std::string& self = s.observed.config.name;
+  if (s.observed.postgres.role == PostgresRole::kPrimary) return {MoveKind::kWait, "this node to become a standby"};
+  std::string missing = missing_standby(s, self);
+  return missing.empty() ? Move{MoveKind::kLetGo, "", self} : Move{MoveKind::kWait, std::move(missing)};
+}
+
+}  // namespace
+
+bool Situation::is_ready(const std::string& name) const {
+  if (!primary_runs() || name == patroni.primary) return primary_runs();
+  const auto found = primary.standbys.find(name);
+  if (found == primary.standbys.end()) return false;
+  return !patroni.quorum_commit || !member_called(*this, name).may_confirm || (found->second && contains(patroni.standbys, name));
+}
+
+const gossip::NodeInfo* node_called(const Observation& observed, const std::string& name) {
+  const gossip::NodeInfo* found = name == observed.config.name ? &observed.gossip.self() : nullptr;
+  for (const auto& [id, member] : observed.gossip.members()) {
+    if (member.info.name == name && (found == nullptr || !observed.alive(found->id))) found = &member.info;
+  }
+  return found;
+}
+
+std::string successor(const Situation& s, const std::string& wanted, bool needs_room) {
+  std::string best;
+  std::pair<bool, std::uint64_t> least;
+  for (const auto& [name, confirms] : s.primary.standbys) {
+    if (!is_dependable(s, name) || !member_called(s, name).may_lead || (!wanted.empty() && name != wanted)) continue;
+    const gossip::NodeInfo& node = *node_called(s.observed, name);
+    const Vitals vitals = s.vitals.vitals_of(node.id).value_or(Vitals{});
+    const runtime::vitals::Report* report = s.vitals.report_of(node.id);
+    const std::uint64_t lag = vitals.lag_bytes.value_or(kUnknownLag);
+    const bool late = vitals.lag_seconds.value_or(0) > kSuccessorLagSeconds && lag > kReplayedAtOnce;
+    const bool has_room = report != nullptr && report->roomy && report->fit && lag < kHasUsedItsRoom;
+    if ((late || node.leaving || (needs_room && !has_room)) && holds(Guard::kSuccessorIsFit)) continue;
+    const std::pair rank(vitals.disk_full, lag);
+    if (best.empty() || rank < least) best = name, least = rank;
+  }
+  return best;
+}
+
+Move next_move(Job& job, const Situation& s) {
+  const bool leads = s.patroni.primary == s.observed.config.name;
+  if (job.work == Work::kLeave && !job.begun() && !leads) return let_go(s);
+  if (job.work == Work::kFullDisk && !job.begun() && !leads) return {MoveKind::kWait, "Patroni's leader key"};
+  if (!s.primary_runs() && !(job.despite_unwell && !job.begun()))
+    return {MoveKind::kWait, s.patroni.primary.empty() ? "a primary" : s.patroni.primary + " to run as the primary"};
+  if (job.work == Work::kRestart) return restart_next(job, s);
+  return job.work == Work::kSecret && !job.begun() ? change_secret(job, s) : hand_over(job, s);
+}
+
+}  // namespace fluxpg::supervisor

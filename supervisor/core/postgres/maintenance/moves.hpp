@@ -1,0 +1,58 @@
+// Finds the next move of a piece of planned work: which node may go down, and who follows a primary.
+#pragma once
+
+#include <deque>
+
+#include "supervisor/core/observation/observation.hpp"
+#include "supervisor/core/postgres/health/cluster_view.hpp"
+
+namespace fluxpg::supervisor {
+
+// What was just read.
+struct Situation {
+  const Observation& observed;
+  const record::PatroniCluster& patroni;
+  const PostgresReplied& primary;  // Patroni's keys are seconds old, so the primary itself says who streams
+  const runtime::vitals::ClusterView& vitals;
+
+  bool primary_runs() const { return primary.place && primary.place->role == PostgresRole::kPrimary; }
+  // True for the running primary, and for a standby that streams and, if it should, confirms commits.
+  bool is_ready(const std::string& name) const;
+};
+
+// After a lost disk two nodes have one name, so a live one comes first. nullptr: gossip knows none.
+const gossip::NodeInfo* node_called(const Observation& observed, const std::string& name);
+// The ready standby that has the least to replay, or `wanted` if that one is fit. Empty: there is none.
+std::string successor(const Situation& situation, const std::string& wanted, bool needs_room);
+
+struct Job {
+  Work work = Work::kRepair;
+  bool ordered = false;  // by an operator
+  std::string successor = {};
+  bool only_pending = true;
+  bool despite_unwell = false;
+  TimePoint deadline = kNever;
+  std::string waits_for = "its turn";
+  std::string first_primary = {};  // at the first move; empty: there was none yet
+  struct Restart {
+    std::string node;
+    bool if_pending = false;
+  };
+  std::deque<Restart> restarts = {};  // still to do
+  bool has_restarted = false;
+
+  bool begun() const { return !first_primary.empty(); }
+};
+
+struct Move {
+  // From kSwitchOver on, `node` goes down.
+  enum class Kind : std::uint8_t { kWait, kWaitForSuccessor, kDone, kFail, kSwitchOver, kRestart, kRestartPrograms, kLetGo, kRepair } kind;
+  std::string text = {};  // what it waits for, or why it ends; of a switchover: the successor
+  std::string node = {};
+  bool operator==(const Move&) const = default;
+};
+
+// Not for a repair. Leaves the next restart at the front of `job.restarts`.
+Move next_move(Job& job, const Situation& situation);
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,12 @@
+// The bulletin by which a node tells of its planned work. 0.2.0 has no other lock for switchovers and restarts.
+#pragma once
+
+#include "supervisor/core/interface/work.hpp"
+#include "supervisor/daemon/os/bulletin_board.hpp"
+
+namespace fluxpg::runtime {
+
+void announce(BulletinBoard& board, const supervisor::AnnounceWork& announced);
+bool restart_is_announced(const BulletinBoard& board);
+
+}  // namespace fluxpg::runtime

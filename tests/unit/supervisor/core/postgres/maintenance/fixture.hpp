@@ -1,0 +1,69 @@
+// Runs Maintenance on node n1, beside the primary n2 and the standby n3.
+#pragma once
+
+#include <functional>
+
+#include "supervisor/core/postgres/maintenance/maintenance.hpp"
+#include "tests/unit/supervisor/core/fixture.hpp"
+
+namespace fluxpg::supervisor::test {
+
+class MaintenanceFixture : public ::testing::Test {
+ protected:
+  MaintenanceFixture() {
+    core.persistent.life = member_of();
+    core.etcd.put("/service/app/config", R"({"synchronous_mode":"quorum"})");
+    core.etcd.put("/service/app/initialize", "7001");
+    for (const std::string name : {"n1", "n2", "n3"}) core.etcd.put("/service/app/members/" + name, "{}");
+    leads("n2", "n2");
+    gossip::NodeInfo primary = core.member_info(2);
+    primary.postgres_role = "primary";
+    core.hears(primary);
+  }
+  void leads(const std::string& leader, const std::string& in_sync) {
+    standbys.clear();
+    std::string names;
+    for (const std::string name : {"n1", "n2", "n3"}) {
+      if (name != leader) standbys[name] = true, names += name + ",";
+    }
+    core.etcd.put("/service/app/leader", leader);
+    core.etcd.put("/service/app/sync", R"({"quorum":1,"leader":")" + in_sync + R"(","sync_standby":")" + names + R"("})");
+  }
+  bool turn_is_taken() const { return core.etcd.keys.contains(record::turn_key("app")); }
+
+  void run(Duration time) {
+    for (const TimePoint end = core.now.boot + time; core.now.boot < end; core.pass(milliseconds(500))) {
+      core.read();
+      core.liveness.note(node_id(2), core.now.boot);
+      if (third_vouches) core.liveness.note(node_id(3), core.now.boot);
+      each_step();
+      work.tick(core.now, core.observed(), leaves, core.out);
+      for (bool asks = true; asks;) asks = answer();
+    }
+  }
+
+  CoreFixture core{3};
+  Judge judge;
+  Maintenance work{judge};
+  std::map<std::string, bool> standbys;  // as the primary tells them
+  bool leaves = false;
+  bool third_vouches = true;
+  std::function<void()> each_step = [] {};
+  std::function<void()> before_write = [] {};
+
+ private:
+  bool answer() {
+    const std::vector<Asked> asked = core.asked();
+    for (const Asked& one : asked) {
+      if (std::holds_alternative<etcd::RevokeLease>(one.call)) core.etcd.keys.erase(record::turn_key("app"));
+      if (std::holds_alternative<etcd::Txn>(one.call) && turn_is_taken()) before_write();
+      work.take(std::get<TurnStep>(one.purpose), {core.now, core.observed(), core.etcd.answer(one.call)}, core.out);
+    }
+    const std::vector<AskPostgres> questions = core.done<AskPostgres>();
+    for (const AskPostgres& one : questions)
+      work.take(core.now, core.observed(), {one.id, PostgresPlace{PostgresRole::kPrimary, ""}, standbys}, core.out);
+    return !asked.empty() || !questions.empty();
+  }
+};
+
+}  // namespace fluxpg::supervisor::test

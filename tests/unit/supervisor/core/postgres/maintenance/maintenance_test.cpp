@@ -1,0 +1,225 @@
+#include <gmock/gmock.h>
+
+#include "tests/unit/supervisor/core/postgres/maintenance/fixture.hpp"
+
+namespace fluxpg::supervisor {
+namespace {
+
+using ::testing::HasSubstr;
+using Answered = PatroniAnswered::Outcome;
+
+class PlannedWork : public test::MaintenanceFixture {
+ protected:
+  void order(Work what, const std::string& successor = "") { work.take(core.now, WorkOrdered{what, successor}); }
+  void patroni_says(Answered outcome) { work.take(core.now, PatroniAnswered{outcome, "no"}, core.out); }
+  // The moves of this time, such as "restart n3? " for one that Patroni may skip.
+  std::string moves(Duration time = seconds(3)) {
+    run(time);
+    std::string all;
+    for (const auto& each : core.done<SwitchOver>()) all += each.primary + " to " + each.successor + " ";
+    for (const auto& each : core.done<RestartPostgres>()) all += "restart " + each.node + (each.if_pending ? "? " : " ");
+    return core.done<RestartPrograms>().empty() ? all : all + "programs ";
+  }
+  std::string progress() const {
+    NodeStatus status;
+    work.describe(status);
+    return status.order.value_or(OrderView{}).text;
+  }
+  void wish(Work what, bool despite_unwell = false) {
+    each_step = [=, this] { work.take(core.now, WorkWanted{what, despite_unwell}); };
+  }
+  // Each node repeats its report, in which the primary has written 1 GB.
+  void report(std::uint8_t primary, const std::function<void(std::uint8_t, runtime::vitals::Report&)>& change) {
+    each_step = [=, this] {
+      for (std::uint8_t node = 1; node <= 3; ++node) {
+        runtime::vitals::Report said;
+        said.answers = said.fit = said.roomy = true;
+        said.primary = node == primary;
+        said.received = said.replayed = 1 << 30;
+        change(node, said);
+        judge.take({test::node_id(node), core.now.boot, said});
+      }
+      judge.verdict(core.now, test::node_id(1), core.config, core.out);
+    };
+  }
+};
+
+TEST_F(PlannedWork, StandbysRestartBeforeAndAfterThePrimary) {
+  order(Work::kRestart);
+  std::string all;
+  for (int step = 0; step < 6; ++step) all += moves(), patroni_says(Answered::kAgreed);
+  EXPECT_EQ(all, "restart n1 restart n3 restart n2 restart n1? restart n3? ");
+  EXPECT_EQ(progress(), "PostgreSQL has restarted, and all standbys stream.");
+  EXPECT_FALSE(turn_is_taken());
+  const auto announced = core.done<AnnounceWork>();
+  ASSERT_EQ(announced.size(), 2U);
+  EXPECT_EQ(announced[0].work, Work::kRestart);
+  EXPECT_EQ(announced[1].work, std::nullopt);
+}
+
+TEST_F(PlannedWork, WaitsForTheTurn) {
+  core.etcd.put(record::turn_key("app"), to_text(test::node_id(3)));  // as 0.2.0 writes it
+  order(Work::kSwitchover);
+  EXPECT_EQ(moves(), "");
+  EXPECT_EQ(progress(), "Waiting for its turn, which another node has for a repair.");
+  core.etcd.keys.erase(record::turn_key("app"));
+  EXPECT_EQ(moves(), "n2 to n1 ");
+}
+
+TEST_F(PlannedWork, KeepsTheTurnUntilTheOldPrimaryIsBack) {
+  order(Work::kSwitchover, "n3");
+  EXPECT_EQ(moves(), "n2 to n3 ");
+  leads("n3", "n3");
+  standbys.erase("n2");
+  patroni_says(Answered::kAgreed);
+  run(seconds(20));
+  EXPECT_EQ(progress(), "n3 is the primary.");
+  EXPECT_TRUE(turn_is_taken());
+  standbys["n2"] = true;
+  run(seconds(1));
+  EXPECT_FALSE(turn_is_taken());
+}
+
+TEST_F(PlannedWork, NodeThatStaysDownBlocksNoRepair) {
+  order(Work::kRestart);
+  EXPECT_EQ(moves(), "restart n1 ");
+  standbys.erase("n1");
+  patroni_says(Answered::kAgreed);
+  EXPECT_EQ(moves(seconds(65)), "");
+  EXPECT_FALSE(turn_is_taken());
+  run(kStepTakes);
+  EXPECT_EQ(progress(), "The restart did not finish: it waited in vain for n1 to catch up with the primary.");
+}
+
+TEST_F(PlannedWork, TurnOutlastsTheDaemon) {
+  wish(Work::kSecret);
+  EXPECT_EQ(moves(), "programs ");
+  work = Maintenance(judge);
+  standbys.erase("n1");
+  report(2, [](std::uint8_t, auto&) {});
+  run(seconds(30));
+  EXPECT_TRUE(turn_is_taken());
+  standbys["n1"] = true;
+  run(seconds(1));
+  EXPECT_FALSE(turn_is_taken());
+}
+
+TEST_F(PlannedWork, BothPausesHoldIt) {
+  core.etcd.put(record::paused_key("app"), "");
+  order(Work::kSwitchover);
+  EXPECT_EQ(moves(seconds(31)), "");
+  EXPECT_EQ(progress(), "The switchover did not begin: it waited in vain for evictions to be resumed.");
+  core.etcd.keys.erase(record::paused_key("app"));
+  core.etcd.put("/service/app/config", R"({"pause":true})");
+  wish(Work::kSecret);
+  EXPECT_EQ(moves(seconds(20)), "");
+  core.etcd.put("/service/app/config", "{}");
+  EXPECT_EQ(moves(seconds(20)).substr(0, 9), "programs ");
+}
+
+TEST_F(PlannedWork, WaitsForWorkOfOlderNodes) {
+  each_step = [this] { work.take(core.now, OlderWorkHeard{"a restart"}); };
+  order(Work::kRestart);
+  EXPECT_EQ(moves(seconds(10)), "");
+  each_step = [] {};
+  EXPECT_EQ(moves(seconds(6)), "restart n1 ");
+}
+
+TEST_F(PlannedWork, NewLeaderStopsTheMove) {
+  before_write = [this] { core.etcd.put("/service/app/leader", "n2"); };
+  order(Work::kRestart);
+  EXPECT_EQ(moves(), "");
+}
+
+TEST_F(PlannedWork, SleepStopsTheMove) {
+  before_write = [this] { core.pass(seconds(9)), core.read(); };
+  order(Work::kRestart);
+  EXPECT_EQ(moves(), "");
+}
+
+TEST_F(PlannedWork, LastStandbyStays) {
+  core.etcd.keys.erase("/service/app/members/n3");
+  standbys.erase("n3");
+  order(Work::kRestart);
+  EXPECT_EQ(moves(), "");
+  EXPECT_EQ(progress(), "Waiting for another standby, because commits need n1.");
+  core.instances = 2;
+  EXPECT_EQ(moves(), "restart n1 ") << "a cluster of two has no other";
+}
+
+TEST_F(PlannedWork, VanishedStandbyDoesNotCount) {
+  core.dead(3);  // the primary still has its WAL sender
+  leaves = true;
+  run(seconds(5));
+  EXPECT_FALSE(work.answer_to_leave().granted);
+  core.hears(core.member_info(3));
+  run(seconds(5));
+  EXPECT_TRUE(work.answer_to_leave().granted);
+}
+
+TEST_F(PlannedWork, RestartWaitsForEveryNode) {
+  core.etcd.put("/service/app/members/n4", "{}");
+  order(Work::kRestart);
+  EXPECT_EQ(moves(), "");
+  EXPECT_THAT(progress(), HasSubstr("n4 to catch up"));
+}
+
+TEST_F(PlannedWork, FirstStepOfASecretNeedNotWaitForEver) {
+  standbys.erase("n3");
+  wish(Work::kSecret);
+  EXPECT_EQ(moves(), "");
+  wish(Work::kSecret, true);
+  EXPECT_EQ(moves(seconds(5)), "programs ");
+}
+
+TEST_F(PlannedWork, PrimaryHandsOverBeforeItsProgramsRestart) {
+  leads("n1", "n1");
+  wish(Work::kSecret);
+  EXPECT_EQ(moves(), "n1 to n2 ");
+  leads("n2", "n2");
+  patroni_says(Answered::kAgreed);
+  EXPECT_EQ(moves(), "programs ");
+}
+
+TEST_F(PlannedWork, SettingsGetThreeAttempts) {
+  wish(Work::kRestart);
+  std::string all;
+  for (int i = 0; i < 6; ++i) all += moves(seconds(15)), patroni_says(Answered::kFailed);
+  EXPECT_EQ(all, "restart n1? restart n1? restart n1? ");
+}
+
+TEST_F(PlannedWork, SuccessorHasLeastToReplay) {
+  report(2, [](std::uint8_t node, auto& said) { said.replayed -= node == 1 ? 900000U : node == 3 ? 100000U : 0U; });
+  order(Work::kSwitchover);
+  EXPECT_EQ(moves(), "n2 to n3 ");
+}
+
+TEST_F(PlannedWork, SuccessorMustConfirmAndBeAllowed) {
+  standbys["n1"] = false;
+  core.etcd.put("/service/app/members/n3", R"({"tags":{"nofailover":true}})");
+  order(Work::kSwitchover);
+  EXPECT_EQ(moves(), "");
+}
+
+TEST_F(PlannedWork, FullPrimaryNeedsASuccessorWithRoom) {
+  leads("n1", "n1");
+  report(1, [](std::uint8_t node, auto& said) {
+    said.lacks_mb = node == 1 ? 1 : 0;
+    said.roomy = node == 3;
+    if (node == 3) said.replayed = 1000;  // its room will be used up
+  });
+  EXPECT_EQ(moves(seconds(20)), "");
+  report(1, [](std::uint8_t node, auto& said) { said.lacks_mb = node == 1 ? 1 : 0, said.roomy = node == 3; });
+  EXPECT_EQ(moves(seconds(5)), "n1 to n3 ");
+}
+
+TEST_F(PlannedWork, LeaveOfAPrimaryWithoutSuccessorIsRefused) {
+  leads("n1", "n1");
+  standbys.clear();
+  leaves = true;
+  run(seconds(35));
+  EXPECT_THAT(work.answer_to_leave().refusal, HasSubstr("no healthy replica"));
+}
+
+}  // namespace
+}  // namespace fluxpg::supervisor
