@@ -7,10 +7,9 @@ import time
 import pytest
 
 from cluster import QUICK
-from stores import folder_store
+from stores import configure, folder_store
 from waiting import run, wait_until
 
-pytestmark = pytest.mark.slow
 TOKEN = "token-of-the-webhook"
 JOURNAL = "etcd/fluxpg/events.jsonl"
 
@@ -48,8 +47,12 @@ class Receiver(http.server.ThreadingHTTPServer):
 @pytest.fixture
 def alerting(make_cluster, request):
     """Makes a healthy cluster and its receiver."""
-    def make(after):
+    def make(after, own_hosts=False):
         cluster = make_cluster(start=False)
+        if own_hosts:
+            run("docker", "rm", "-f", f"{cluster.name}-2")  # the mock
+            addresses = ",".join(node.address for node in cluster.nodes)
+            configure(cluster, {"NODES": addresses, "ADVERTISE_ADDRESS": None, "FLUX_API_URL": None})
         receiver = Receiver(cluster.gateway)
         threading.Thread(target=receiver.serve_forever, daemon=True).start()
         request.addfinalizer(receiver.server_close)
@@ -74,6 +77,20 @@ def block(node, others, action="-A"):
         run("nsenter", "-t", process, "-n", "iptables", action, chain, side, ",".join(other.address for other in others), "-j", "DROP")
 
 
+def test_sick_primary_on_own_hosts_is_replaced_and_reported(alerting):
+    cluster, receiver = alerting("40s", own_hosts=True)
+    writer = cluster.writer()
+    old, others = cluster.wait_streaming(), cluster.standbys()
+    old.exec("sh", "-c", "kill -STOP $(psql -U postgres -Atc 'SELECT pid FROM pg_stat_replication')")
+    cluster.primary(others)
+    wait_until("a standby names the cause", lambda: any("The primary is sick" in node.log() for node in others))
+    wait_until("an alert names the old primary",
+               lambda: any(one["kind"] == "failover" and one["details"]["from"] == old.name for one in receiver.taken))
+    writer.wait_for_more()
+    assert writer.missing(cluster.primary(others)) == []
+
+
+@pytest.mark.slow
 def test_failover_loss_and_return_are_one_message_each(alerting):
     cluster, receiver = alerting("40s")
     old = cluster.primary()
@@ -111,6 +128,7 @@ def test_failover_loss_and_return_are_one_message_each(alerting):
     assert [receiver.kinds().count(kind) for kind in ("failover", "majority_lost", "majority_back")] == [len(events(new, "failover")), 1, 1]
 
 
+@pytest.mark.slow
 def test_partition_with_a_bad_webhook_is_told_once_per_side(alerting):
     cluster, receiver = alerting("25s")
     assert cluster.nodes[0].ctl("switchover").returncode == 0
@@ -137,6 +155,7 @@ def test_partition_with_a_bad_webhook_is_told_once_per_side(alerting):
         assert TOKEN not in node.log() + node.exec("grep", "-rs", TOKEN, "/var/log", check=False).stdout
 
 
+@pytest.mark.slow
 def test_backup_and_removal_are_noted_although_a_journal_hangs(make_cluster):
     cluster = make_cluster(start=False, settings=QUICK)
     folder_store(cluster)

@@ -9,8 +9,6 @@ from cluster import PGDATA, ROOT
 from sources import APP, AS_APP, PASSWORD, RELATIONS, contents, source_beside
 from waiting import wait_until
 
-pytestmark = pytest.mark.slow
-
 
 def wait_for_sentence(node, sentence):
     wait_until(f"status and log say {sentence}", lambda: sentence in json.dumps(node.status()) and sentence in node.log())
@@ -53,6 +51,7 @@ def test_import_begins_again_when_its_node_is_killed(make_cluster):
     restore_own_dump(primary, **AS_APP)
 
 
+@pytest.mark.slow
 def test_bad_source_is_named_and_a_corrected_one_is_imported_once(make_cluster):
     cluster = make_cluster(1, start=False, env=APP, disk="1500M")
     node = cluster.nodes[0]
@@ -80,6 +79,7 @@ def test_bad_source_is_named_and_a_corrected_one_is_imported_once(make_cluster):
         assert cluster.primary().sql("SELECT count(*) FROM orders", **AS_APP) == 0
 
 
+@pytest.mark.slow
 def test_habits_of_the_official_image(make_cluster):
     login = {"dbname": "host=a 'b\" é", "user": "-O'Neil \"$x\" \\", "password": "md5" + "0123456789abcdef" * 2}
     cluster = make_cluster(start=False, env={"POSTGRES_DB": login["dbname"], "POSTGRES_USER": login["user"],

@@ -8,7 +8,6 @@ import pytest
 
 from waiting import wait_until
 
-pytestmark = pytest.mark.slow
 ASIDE = "postgres/pgsql_tmp.set-aside"
 
 
@@ -66,9 +65,10 @@ PAIRS = {
     "key-pg_version": (("etcd/fluxpg/identity.key", empty), ("postgres/PG_VERSION", noise(0, 3))),
     "etcd_folder-origins": (("etcd/data/member", shutil.rmtree), ("postgres/pg_logical/replorigin_checkpoint", noise(0, 8))),
 }
+IN_CI = "etcd_wal-pg_control"
 
 
-@pytest.mark.parametrize("pair", PAIRS)
+@pytest.mark.parametrize("pair", [pair if pair == IN_CI else pytest.param(pair, marks=pytest.mark.slow) for pair in PAIRS])
 def test_standbys_replace_damaged_files(cluster, pair):
     primary, (a, b), writer = cluster.primary(), cluster.standbys(), cluster.writer()
     keys = {node: (node.folder / "etcd/fluxpg/identity.key").read_text() for node in (a, b)}
@@ -85,6 +85,7 @@ def test_standbys_replace_damaged_files(cluster, pair):
     assert list(b.folder.glob(ASIDE + "/*/base")) or "its room was needed" in b.log()
 
 
+@pytest.mark.slow
 def test_primary_replaces_its_etcd_and_stays_primary(cluster):
     primary, writer = cluster.primary(), cluster.writer()
     started = primary.sql("SELECT pg_postmaster_start_time()")
@@ -95,6 +96,7 @@ def test_primary_replaces_its_etcd_and_stays_primary(cluster):
     assert primary.is_primary() and primary.sql("SELECT pg_postmaster_start_time()") == started
 
 
+@pytest.mark.slow
 def test_former_primary_is_repaired_on_a_disk_without_room_for_two_copies(make_cluster):
     cluster = make_cluster(disk="1500M")
     old, writer = cluster.wait_healthy(), cluster.writer()
@@ -108,6 +110,7 @@ def test_former_primary_is_repaired_on_a_disk_without_room_for_two_copies(make_c
     assert "its room was needed" in old.log() and not (old.folder / ASIDE).exists()
 
 
+@pytest.mark.slow
 def test_former_primary_is_cloned_when_its_wal_is_gone(cluster):
     old, writer = cluster.primary(), cluster.writer()
     old.exec("patronictl", "edit-config", "--force", "-s", "member_slots_ttl=0", "-p", "wal_keep_size=16MB")
@@ -125,6 +128,7 @@ def test_former_primary_is_cloned_when_its_wal_is_gone(cluster):
     wait_for_repair(cluster, writer, old)
 
 
+@pytest.mark.slow
 def test_wrong_setting_and_password_are_named_and_not_repaired(cluster):
     primary, (a, b) = cluster.primary(), cluster.standbys()
     a.sql("ALTER SYSTEM SET shared_preload_libraries = 'no_such_library'")
@@ -139,6 +143,7 @@ def test_wrong_setting_and_password_are_named_and_not_repaired(cluster):
     assert not set_aside(a) and not set_aside(b)
 
 
+@pytest.mark.slow
 def test_last_copy_is_left_alone(make_cluster):
     cluster = make_cluster(1)
     node = cluster.wait_healthy()

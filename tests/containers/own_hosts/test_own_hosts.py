@@ -12,7 +12,6 @@ from cluster import ROOT
 from machines import Site
 from waiting import run, wait_until
 
-pytestmark = pytest.mark.slow
 PAGE = (ROOT / "docs/own-hosts.md").read_text()
 OF_FLUX = re.compile(r".*flux(?!pg).*", re.IGNORECASE)
 
@@ -49,6 +48,7 @@ def wait_for_voters(site, count):
         wait_until(f"{machine.name} is healthy with {count} voters", lambda: settled(machine), step=2)
 
 
+@pytest.mark.slow
 def test_the_manual_word_for_word(site):
     db1, db2, db3 = site.add(1), site.add(2, behind_nat=True), site.add(3)
     site.records["db1.example.com", db1.address] = "127.0.1.1"
@@ -85,6 +85,7 @@ def test_the_manual_word_for_word(site):
         wait_until(f"{machine.name} has all {len(writer.acknowledged)} rows", lambda: writer.missing(machine) == [])
 
 
+@pytest.mark.slow
 def test_closed_ports_are_named(site):
     def wait_for(*parts):
         wait_until(f"db1 says {parts}", lambda: all(part in db1.ctl("--json status") for part in parts), step=3)
@@ -104,6 +105,7 @@ def test_closed_ports_are_named(site):
     wait_for_voters(site, 3)
 
 
+@pytest.mark.slow
 def test_a_name_gets_a_new_address(site):
     db1, _, db3 = site.add(1), site.add(2), site.add(3, behind_nat=True)
     follow(site, "Set up")
