@@ -14,7 +14,7 @@ from waiting import run
 
 
 def pytest_configure(config):
-    config.addinivalue_line("markers", "slow: runs in the tier `containers`, but not in CI")
+    config.addinivalue_line("markers", "slow: runs in its whole tier, but not in CI")
     if threading.current_thread() is threading.main_thread():
         signal.signal(signal.SIGTERM, signal.default_int_handler)  # so that the fixtures clean up
 

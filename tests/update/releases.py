@@ -21,3 +21,7 @@ def released_image(commit):
             run(ROOT / "docker/base-image", timeout=1800)
             run("docker", "build", "-f", "docker/Dockerfile", "-t", image, ".", cwd=source, timeout=3600)
     return image
+
+
+if __name__ == "__main__":
+    print(released_image(LAST_RELEASE))

@@ -1,4 +1,6 @@
 """The ports of old and new nodes work while the primary moves between them."""
+import pytest
+
 from applications import APP, APP_VARIABLES, Steady, make_table, pgbench, steady, visiting
 from releases import LAST_RELEASE, released_image
 from waiting import wait_until
@@ -9,6 +11,7 @@ def haproxy_is_superuser(node):
     return node.exec("psql", "-wU", "postgres", "-c", "SELECT", user="haproxy", check=False).returncode == 0
 
 
+@pytest.mark.slow
 def test_switchovers_cost_no_error_while_nodes_are_replaced(make_cluster, image):
     """Twenty switchovers: with one new node, with two, while the pools leave the old way to log in, and after that."""
     def switch_over(times):

@@ -53,7 +53,7 @@ def fail_over(cluster, writer):
     assert_whole(cluster, writer)
 
 
-@pytest.mark.parametrize("release", [LAST_RELEASE, "ec1d2b7"])
+@pytest.mark.parametrize("release", [LAST_RELEASE, pytest.param("ec1d2b7", marks=pytest.mark.slow)])
 def test_rolling_update_keeps_rows_and_backups(make_cluster, image, release):
     cluster = make_cluster(image=released_image(release), start=False)
     folder_store(cluster)
@@ -91,6 +91,7 @@ def test_rolling_update_keeps_rows_and_backups(make_cluster, image, release):
     assert rows_before.isdisjoint(missing) and writer.acknowledged[-1] in missing
 
 
+@pytest.mark.slow
 def test_mixed_versions_fail_over_and_go_back(make_cluster, image):
     old = released_image(LAST_RELEASE)
     cluster = make_cluster(image=old)
@@ -121,6 +122,7 @@ def documented_commands(heading):
     return [textwrap.dedent(block) for block in re.findall(r"```bash\n(.*?)```", section, re.S)]
 
 
+@pytest.mark.slow
 def test_update_from_3bfee28(make_cluster, image):
     prepare, count_standbys = documented_commands("From 3bfee28")
     cluster = make_cluster(image=released_image("3bfee28"))

@@ -1,0 +1,32 @@
+"""CI tries every capability of the product on containers."""
+import sys
+
+import pytest
+
+from cluster import ROOT
+from waiting import run
+
+SICK_ON_OWN_HOSTS = "test_sick_primary_on_own_hosts_is_replaced_and_reported"
+TESTS = {
+    "repair": "test_standbys_replace_damaged_files[etcd_wal-pg_control]",
+    "sick primary": SICK_ON_OWN_HOSTS,
+    "full disk": "test_node_starts_on_a_disk_without_a_free_block",
+    "backup and restore": "test_a_backup_after_an_overflow_is_restored",
+    "import": "test_import_begins_again_when_its_node_is_killed",
+    "pool": "test_clients_wait_while_postgresql_restarts",
+    "own hosts": SICK_ON_OWN_HOSTS,
+    "alerts": SICK_ON_OWN_HOSTS,
+    "update": "test_rolling_update_keeps_rows_and_backups[e92f632]",
+}
+
+
+def in_ci(tier):
+    assert f" {tier}-short" in (ROOT / "tests/run").read_text().split("    all) ")[1].split(";;")[0]
+    listed = run(sys.executable, "-m", "pytest", "--collect-only", "-q", "-m", "not slow", f"tests/{tier}", cwd=ROOT).stdout
+    return {line.partition("::")[2] for line in listed.splitlines()}
+
+
+def test_each_capability_has_a_test_in_ci():
+    tests = in_ci("containers") | in_ci("update")
+    if missing := [f"{capability}: {test}" for capability, test in TESTS.items() if test not in tests]:
+        pytest.fail("\n".join(["These tests are missing, or marked slow:", *missing]))
