@@ -33,7 +33,7 @@ class Steady:
     """One session that writes every 50 ms, and connects again after an error."""
 
     def __init__(self, node, port, host=None):
-        self.errors, self.times = [], []
+        self.errors, self.times, self.error_times = [], [], []
         self._where = {"host": host or node.address, "port": port}
         self._stopped = threading.Event()
         self._thread = threading.Thread(target=self._write, args=(node,), daemon=True)
@@ -60,10 +60,19 @@ class Steady:
                         time.sleep(0.05)
             except (psycopg2.Error, OSError) as error:
                 self.errors.append(f"{time.strftime('%T')} {error}".strip())
+                self.error_times.append(time.monotonic())
 
     def wait_for_more(self):
         goal = len(self.times) + 5
         wait_until(f"writes through {self._where}", lambda: len(self.times) >= goal, step=0.1, quiet=True)
+
+    def errors_apart_from(self, moments, slack=5):
+        """Returns the errors of each interruption that has none of these moments in or near it."""
+        def is_near(at):
+            begin = max((written for written in self.times if written < at), default=at)
+            end = min((written for written in self.times if written > at), default=at)
+            return any(begin - slack < moment < end + slack for moment in moments)
+        return [error for error, at in zip(self.errors, self.error_times) if not is_near(at)]
 
     def pause(self):
         return max((later - earlier for earlier, later in zip(self.times, self.times[1:])), default=0)

@@ -1,10 +1,15 @@
 """Variables as people type them, and changes of them in a running cluster."""
+import concurrent.futures
+import contextlib
 import random
+import threading
+import time
 
 import psycopg2
 import pytest
 
 import stores
+from applications import APP_VARIABLES, Steady, make_table, steady
 from waiting import run, wait_until
 
 ODD = r""" $$'"\:#%s,= {a}${B}`;ä€*"""
@@ -144,6 +149,56 @@ def test_changed_settings_take_effect_and_altered_password_stays(make_cluster):
         node.replace(env={"POSTGRES_SETTINGS": None})
     wait_for_setting(cluster, "max_connections", "300")
     cluster.wait_healthy()
+
+
+@contextlib.contextmanager
+def watching_postgres(nodes):
+    """Yields the moments at which each node's PostgreSQL was down, and a line for each time that several were."""
+    def is_down(node):
+        return run("pg_isready", "-h", node.address, "-U", "postgres", "-t", 20, check=False).returncode != 0
+
+    def watch():
+        while not ended.wait(0.3):
+            down = [node for node in nodes if is_down(node)]
+            for node in down:
+                moments[node].append(time.monotonic())
+            if len(down) > 1 and is_down(down[0]):  # the first may have come back before the second went down
+                together.append(f"{time.strftime('%T')} {down}")
+
+    ended, moments, together = threading.Event(), {node: [] for node in nodes}, []
+    with concurrent.futures.ThreadPoolExecutor(1) as thread:
+        watcher = thread.submit(watch)
+        try:
+            yield moments, together
+        finally:
+            ended.set()
+    watcher.result()
+
+
+@pytest.mark.slow
+def test_new_setting_and_secret_restart_one_node_at_a_time(make_cluster):
+    """Without CLUSTER_SECRET, the new password and the new setting each need rolling restarts."""
+    cluster = make_cluster(env=APP_VARIABLES)
+    make_table(cluster)
+    primary, nodes = cluster.primary(), cluster.nodes
+    wait_until("the variables are recorded", lambda: primary.sql("SELECT count(*) FROM pg_roles WHERE rolname ~ '^fluxpg_last'") == 3)
+    old_key, writers = primary.exec("fluxpgctl", "reader-key").stdout.strip(), [cluster.writer([node], port=6432) for node in nodes]
+    with watching_postgres(nodes) as (down, together), steady(*(Steady(node, 6432) for node in nodes)) as clients:
+        for node in [*cluster.standbys(), primary]:
+            cluster.wait_healthy()
+            change(node, POSTGRES_SETTINGS="max_connections=400", POSTGRES_REPLICATION_PASSWORD="the new replicator")
+        wait_until("no node trusts the old secret",
+                   lambda: all(old_key not in node.exec("fluxpgctl", "reader-key").stdout for node in nodes), timeout=900, step=5)
+        wait_for_setting(cluster, "max_connections", "400")
+        primary = cluster.wait_healthy()
+    assert [writer.missing(primary) for writer in writers] == [[], [], []]
+    assert primary.sql("SELECT true", user="replicator", password="the new replicator")
+    with pytest.raises(psycopg2.OperationalError, match="password authentication failed"):
+        primary.connect(user="replicator", password=cluster.env["POSTGRES_REPLICATION_PASSWORD"])
+    reconnect_standbys(cluster)
+    assert all(down.values()), "the test has seen no restart of a node"
+    errors = [f"{node}: {error}" for node, client in zip(nodes, clients) for error in client.errors_apart_from(down[node])]
+    assert not together and not errors, "\n".join(["down together:", *together, "errors at a node that did not restart:", *errors])
 
 
 @pytest.mark.slow
