@@ -37,6 +37,9 @@ def results(build, step, selected):
     except (FileNotFoundError, xml.etree.ElementTree.ParseError):
         cases = []
     tests = [(case.get("name"), *judge(case)) for case in cases if case.get("name")]
+    if remembered := read(build / f"remembered-{step}").splitlines():
+        tests += [(name, "remembered", "") for name in remembered]
+        code = 0 if code == PYTEST_FOUND_NO_TEST else code
     if step not in PREPARATIONS and not tests and code in (0, PYTEST_FOUND_NO_TEST):
         return seconds, [] if selected else [(step, "failed", "no test was run")]
     if tests and not selected and all(outcome == "skipped" for _, outcome, _ in tests):
@@ -48,14 +51,20 @@ def results(build, step, selected):
 
 def counted(tests):
     counts = collections.Counter(outcome for _, outcome, _ in tests)
+    counts["passed"] += counts["remembered"]
     return ", ".join(f"{counts[outcome]} {outcome}" for outcome in ("passed", "failed", "skipped"))
+
+
+def remembered_among(tests):
+    return sum(outcome == "remembered" for _, outcome, _ in tests)
 
 
 def main(build, selected, *steps):
     everything = []
     for step in steps:
         seconds, tests = results(pathlib.Path(build), step, selected)
-        print(f"{step}: {counted(tests) + ' in ' if tests else ''}{seconds} s")
+        note = f" ({remembered_among(tests)} remembered)" if remembered_among(tests) else ""
+        print(f"{step}: {counted(tests) + ' in ' if tests else ''}{seconds} s{note}")
         everything += tests
     if not everything:
         everything.append((selected, "failed", "no test of these tiers has this name"))
@@ -64,6 +73,8 @@ def main(build, selected, *steps):
         print(f"---- {name}", *(line[:400] for line in output.strip().splitlines()[-LAST_LINES:]), sep="\n")
     for name, _ in failed:
         print(f"FAILED: {name}")
+    if remembered := remembered_among(everything):
+        print(f"{remembered} of the passed tests are remembered from earlier runs of this source. To forget them, remove {build}/passed.")
     print(counted(everything))
     return 1 if failed else 0
 
