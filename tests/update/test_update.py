@@ -25,10 +25,19 @@ def identities(node):
 
 
 def published_names(node):
-    """The JSON fields, counters and metrics of a running daemon, without the counters that appear only after an event."""
+    """The JSON fields, counters and metrics of a running daemon, without those that appear only after an event."""
     status = node.status()
     counters = [key for key in status["counters"] if not re.match(r"(verdict|evictions|gossip_malformed|discovery.bad\w*)\.", key)]
-    return {*status, *counters, *re.findall(r"^# TYPE (.*)", node.ctl("metrics").stdout, re.M)}
+    return {*status, *counters, *re.findall(r"^# TYPE (.*)", node.ctl("metrics").stdout, re.M)} - {"warnings"}
+
+
+def wait_for_names(node, names):
+    """Some metrics appear only after the first measurement."""
+    def has_all():
+        lost = names - published_names(node)
+        print("not published:", lost)
+        return not lost
+    wait_until(f"{node} publishes all names of the release", has_all, step=2)
 
 
 def assert_whole(cluster, writer):
@@ -73,7 +82,7 @@ def test_rolling_update_keeps_rows_and_backups(make_cluster, image, release):
         update(node, image)
         assert_whole(cluster, writer)
     assert identities(primary) == members
-    assert names - published_names(primary) == set()
+    wait_for_names(primary, names)
     writer.stop()
     for node in cluster.nodes:
         wait_until(f"{node} has all rows", lambda: not writer.missing(node))
