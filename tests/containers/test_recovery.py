@@ -1,10 +1,11 @@
 """The database outlives etcd's majority and etcd's data."""
+import re
 import time
 
 import pytest
 
-from cluster import QUICK
-from waiting import wait_until
+from cluster import PGDATA, QUICK, ROOT
+from waiting import run, wait_until
 from witnesses import members, names, pid, says, voters, wait_for_all_rows, wait_for_write
 
 SYSTEM_ID = "SELECT system_identifier FROM pg_control_system()"
@@ -26,6 +27,27 @@ def recover(survivor, lost):
     assert done.returncode == 0, done
 
 
+def commit_alone_and_die(primary, standby):
+    process = run("docker", "inspect", "--format={{.State.Pid}}", standby.container).stdout.strip()
+    rule = ("INPUT", "-s", primary.address, "-p", "tcp", "--sport", 5432, "-j", "DROP")
+    wait_for_write(primary)
+    run("nsenter", "-t", process, "-n", "iptables", "-A", *rule)
+    primary.rows("SET synchronous_commit = local; CREATE TABLE only_here AS SELECT 'kept' AS word; SELECT 1")
+    primary.kill()
+    run("nsenter", "-t", process, "-n", "iptables", "-D", *rule)
+
+
+def read_kept_database(node, query):
+    """As the manual says."""
+    start = re.search(r"^postgres -D COPY.*", (ROOT / "docs/troubleshooting.md").read_text(), re.M)[0].replace("COPY", "/tmp/copy")
+    script = f"""cp -a {PGDATA}/pgsql_tmp.set-aside/own-commits/* /tmp/copy; rm -f /tmp/copy/standby.signal; chmod 700 /tmp/copy
+                 PATH=$PATH:$(echo /usr/lib/postgresql/*/bin); {start} > /tmp/copy.log 2>&1 &
+                 for _ in $(seq 100); do psql -p 5555 -Atc '{query}' && break; sleep 1; done; kill $!; cat /tmp/copy.log >&2"""
+    done = node.exec("sh", "-c", script, user="postgres", check=False)
+    print(done.stderr)
+    return done.stdout.strip()
+
+
 def test_lost_majority_is_recovered_and_rejoins(cluster):
     """The survivor is a standby of a second primary, so the nodes that return have different timelines."""
     earlier = cluster.writer()
@@ -34,8 +56,8 @@ def test_lost_majority_is_recovered_and_rejoins(cluster):
     old_id = lost[0].status()["cluster_id"]
     lost[0].kill()
     lost.append(cluster.primary())
-    lost[1].kill()
-    survivor, = cluster.running()
+    survivor, = cluster.standbys()
+    commit_alone_and_die(lost[1], survivor)
     recover(survivor, lost)
     wait_for_write(survivor)
     assert earlier.missing(survivor) == []
@@ -53,12 +75,15 @@ def test_lost_majority_is_recovered_and_rejoins(cluster):
         wait_until(f"{node} gives up the old cluster",
                    lambda: any(node.folder.glob("etcd/data.set-aside-*")) or node.exec("fluxpgctl", "recover", "--rejoin"))
     wait_until("three voters", lambda: voters(survivor) == names(cluster.nodes), step=3)
+    wait_until("status names both former databases",
+               lambda: {one["node"] for one in survivor.status()["conditions"] if one["code"] == "own-commits-kept"} == set(names(lost)))
     cluster.wait_healthy()
     for node in lost:
         assert node.status()["cluster_id"] == new_id
         assert any(node.folder.glob("etcd/data.set-aside-*cluster-given-up*"))
     wait_for_all_rows(earlier, lost)
     wait_for_all_rows(later, lost)
+    assert read_kept_database(lost[1], "SELECT word FROM only_here") == "kept"
 
 
 @pytest.mark.slow

@@ -133,7 +133,7 @@ def documented_commands(heading):
 
 @pytest.mark.slow
 def test_update_from_3bfee28(make_cluster, image):
-    prepare, count_standbys = documented_commands("From 3bfee28")
+    prepare, count_standbys = documented_commands("From the first 0.1.0")
     cluster = make_cluster(image=released_image("3bfee28"))
     primary = cluster.primary()
     wait_until("two standbys stream", lambda: primary.sql("SELECT count(*) = 2 FROM pg_stat_replication WHERE state = 'streaming'"))
