@@ -1,44 +1,55 @@
 """The patches of Patroni: the tests of tests/patroni pass in the image, and each fails without its patch."""
+import re
+
 import pytest
 
 from cluster import ROOT
 from waiting import run
 
 SOURCE = "/usr/local/src/patroni"
-PATCHES = sorted(file.stem for file in (ROOT / "docker/image/patroni/patches").glob("*.patch"))
-TESTS = {patch: test for patch in PATCHES if (ROOT / "tests/patroni" / (test := f"test_{patch[3:].replace('-', '_')}.py")).exists()}
+PATCH = "patch --quiet --force --fuzz=0 -d /usr/lib/python3/dist-packages -p1"
+FILES = sorted((ROOT / "docker/image/patroni/patches").glob("*.patch"))
+PATCHES = [file.stem for file in FILES]
+TESTS = [(file.stem, test) for file in FILES for test in re.findall(r"^Test: +(\S+)$", file.read_text(), re.M)]
 
 
 def in_image(image, script, without=()):
-    undo = "".join(f"patch -s -R -d /usr/lib/python3/dist-packages -p1 < {SOURCE}/patches/{patch}.patch\n" for patch in reversed(without))
+    undo = "".join(f"{PATCH} -R < {SOURCE}/patches/{patch}.patch\n" for patch in reversed(without))
     return run("docker", "run", "--rm", "--init", "--network=none", "--no-healthcheck", image, "sh", "-ec", undo + script,
                check=False, timeout=900)
 
 
-@pytest.mark.parametrize("patch", TESTS)
-def test_patch_prevents_its_fault(image, patch):
-    done = in_image(image, f"{SOURCE}/tests/run {TESTS[patch]}")
+def test_each_test_is_named_by_one_patch():
+    assert sorted(test for _, test in TESTS) == sorted(file.name for file in (ROOT / "tests/patroni").glob("test_*.py"))
+
+
+@pytest.mark.parametrize("patch, test", TESTS)
+def test_patch_prevents_its_fault(image, patch, test):
+    done = in_image(image, f"{SOURCE}/tests/run {test}")
     assert done.returncode == 0, done.stderr[-3000:]
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("patch", TESTS)
-def test_fault_shows_without_its_patch(image, patch):
-    done = in_image(image, f"{SOURCE}/tests/run {TESTS[patch]}", without=PATCHES[PATCHES.index(patch):])
+@pytest.mark.parametrize("patch, test", TESTS)
+def test_fault_shows_without_its_patch(image, patch, test):
+    """A later patch stays out only if it does not apply without this one."""
+    later = PATCHES[PATCHES.index(patch) + 1:]
+    redo = "".join(f"{PATCH} --dry-run < {SOURCE}/patches/{each}.patch && {PATCH} < {SOURCE}/patches/{each}.patch\n" for each in later)
+    done = in_image(image, f"{redo}{SOURCE}/tests/run {test}", without=[patch, *later])
     assert "FAILED (failures=1)" in done.stderr and "not within" not in done.stderr, done.stderr[-3000:]
 
 
 def test_build_names_the_patch_that_does_not_apply(image):
     change = "sed -i 's/random.shuffle(machines)/pass/' /usr/lib/python3/dist-packages/patroni/dcs/etcd.py"
     done = in_image(image, f"{change}; {SOURCE}/install {SOURCE}/tests", without=PATCHES)
-    assert done.returncode == 1 and "01-own-etcd.patch does not apply" in done.stderr and "README.md" in done.stderr
+    assert done.returncode == 1 and "02-etcd.patch does not apply" in done.stderr and "README.md" in done.stderr
 
 
 @pytest.mark.parametrize("needed_patch", ["kept", "deleted"])
 def test_build_tests_another_version(image, needed_patch):
     script = f"""cd {SOURCE}; sed -i 's/^version=.*/version=another/' tested
                  find tests -name 'test_*' ! -name test_lagging_standby.py -delete
-                 [ {needed_patch} = kept ] || rm patches/0[5-9]* patches/[1-9]*
+                 [ {needed_patch} = kept ] || rm patches/0[89]* patches/1*
                  ./install {SOURCE}/tests"""
     done = in_image(image, script, without=PATCHES)
     assert "Ran 1 test" in done.stderr
