@@ -11,11 +11,21 @@ PATCH = "patch --quiet --force --fuzz=0 -d /usr/lib/python3/dist-packages -p1"
 FILES = sorted((ROOT / "docker/image/patroni/patches").glob("*.patch"))
 PATCHES = [file.stem for file in FILES]
 TESTS = [(file.stem, test) for file in FILES for test in re.findall(r"^Test: +(\S+)$", file.read_text(), re.M)]
+# The tests are in the upstream archive, so the other files of the package may be missing.
+FETCH = """
+sed -i 's/^Types: deb$/Types: deb deb-src/' /etc/apt/sources.list.d/*.sources || sed -i 'p; s/^deb /deb-src /' /etc/apt/sources.list
+apt-get update -qq; cd /suite; apt-get source -qq --download-only --tar-only patroni || true
+apt-get install -qq --download-only --no-install-recommends -o Dir::Cache::archives=/suite \
+  python3-pytest python3-boto3 python3-kazoo python3-pysyncobj"""
+PLAY = """
+dpkg -i /suite/*.deb > /dev/null; install -d -o postgres /tmp/suite; cd /tmp/suite; version=$(dpkg-query -W -f '${Version}' patroni)
+tar -xf /suite/patroni_${version%-*}.orig.tar.* --strip-components=1 --wildcards --no-wildcards-match-slash '*/tests' '*/postgres?.yml'
+runuser -u postgres -- python3 -m pytest -q --tb=short --show-capture=no tests"""
 
 
-def in_image(image, script, without=()):
+def in_image(image, script, without=(), options=()):
     undo = "".join(f"{PATCH} -R < {SOURCE}/patches/{patch}.patch\n" for patch in reversed(without))
-    return run("docker", "run", "--rm", "--init", "--network=none", "--no-healthcheck", image, "sh", "-ec", undo + script,
+    return run("docker", "run", "--rm", "--init", "--network=none", "--no-healthcheck", *options, image, "sh", "-ec", undo + script,
                check=False, timeout=900)
 
 
@@ -37,6 +47,16 @@ def test_fault_shows_without_its_patch(image, patch, test):
     redo = "".join(f"{PATCH} --dry-run < {SOURCE}/patches/{each}.patch && {PATCH} < {SOURCE}/patches/{each}.patch\n" for each in later)
     done = in_image(image, f"{redo}{SOURCE}/tests/run {test}", without=[patch, *later])
     assert "FAILED (failures=1)" in done.stderr and "not within" not in done.stderr, done.stderr[-3000:]
+
+
+@pytest.mark.slow
+def test_patronis_own_tests_fail_only_as_listed(image, tmp_path):
+    run("docker", "run", "--rm", "--no-healthcheck", f"--volume={tmp_path}:/suite", image, "sh", "-ec", FETCH)
+    done = in_image(image, PLAY, options=[f"--volume={tmp_path}:/suite:ro"])
+    print(done.stdout, done.stderr)
+    listed = re.findall(r"^tests/\S+", (ROOT / "tests/patroni/changed_on_purpose.txt").read_text(), re.M)
+    assert set(re.findall(r"^(?:FAILED|ERROR) (\S+)", done.stdout, re.M)) == set(listed)
+    assert int(re.search(r"(\d+) passed", done.stdout)[1]) > 600
 
 
 def test_build_names_the_patch_that_does_not_apply(image):
