@@ -17,10 +17,10 @@ sed -i 's/^Types: deb$/Types: deb deb-src/' /etc/apt/sources.list.d/*.sources ||
 apt-get update -qq; cd /suite; apt-get source -qq --download-only --tar-only patroni || true
 apt-get install -qq --download-only --no-install-recommends -o Dir::Cache::archives=/suite \
   python3-pytest python3-boto3 python3-kazoo python3-pysyncobj"""
-PLAY = """
-dpkg -i /suite/*.deb > /dev/null; install -d -o postgres /tmp/suite; cd /tmp/suite; version=$(dpkg-query -W -f '${Version}' patroni)
-tar -xf /suite/patroni_${version%-*}.orig.tar.* --strip-components=1 --wildcards --no-wildcards-match-slash '*/tests' '*/postgres?.yml'
-runuser -u postgres -- python3 -m pytest -q --tb=short --show-capture=no tests"""
+PLAY = f"""
+dpkg -i /suite/*.deb > /dev/null; install -d -o postgres /tmp/suite; cd /tmp/suite; version=$(dpkg-query -W -f '${{Version}}' patroni)
+tar -xf /suite/patroni_${{version%-*}}.orig.tar.* --strip-components=1 --wildcards --no-wildcards-match-slash '*/tests' '*/postgres?.yml'
+PYTHONPATH={SOURCE}/tests runuser -u postgres -- python3 -m pytest -p upstream_mocks -q --tb=short --show-capture=no tests"""
 
 
 def in_image(image, script, without=(), options=()):

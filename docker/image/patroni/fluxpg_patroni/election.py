@@ -56,15 +56,9 @@ class Election:
         return bool(leader) and before != self._followed
 
 
-def _watched(dcs: Any) -> Any:
-    """The keys as etcd's watch reports them. None with etcd's API 2, which Patroni's own tests use."""
-    return getattr(dcs._client, "_kv_cache", None)
-
-
 def unless_decided(dcs: Any, ask: Callable[[list[Any]], list[Any]], voters: list[Any]) -> list[Any] | None:
     """Returns the voters' answers, or None as soon as a node has taken the leader key."""
-    if not (cache := _watched(dcs)):
-        return ask(voters)
+    cache = dcs._client._kv_cache
     answers: list[list[Any]] = []
     thread = threading.Thread(target=lambda: answers.append(ask(voters)), daemon=True)
     thread.start()
@@ -77,9 +71,7 @@ def unless_decided(dcs: Any, ask: Callable[[list[Any]], list[Any]], voters: list
 
 def wait_for_leader(dcs: Any) -> None:
     """Returns when another node has the leader key, or has had its time to take it."""
-    if not (cache := _watched(dcs)):
-        return time.sleep(HEAD_START)
-    end = time.monotonic() + HEAD_START
+    cache, end = dcs._client._kv_cache, time.monotonic() + HEAD_START
     while (cache.get(cache._leader_key) or {}).get("value") in (None, cache._name) and time.monotonic() < end:
         time.sleep(0.02)
 

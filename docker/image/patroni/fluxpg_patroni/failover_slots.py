@@ -18,8 +18,6 @@ HOLD = "standbys_not_known_yet"  # no slot has this name, so consumers wait
 
 def end_consumers(postmaster: psutil.Process) -> None:
     """A shutdown waits until each consumer has confirmed all changes, which some never do. Only their senders name a database."""
-    if not hasattr(postmaster, "children"):  # a mock of Patroni's own tests
-        return
     with contextlib.suppress(psutil.Error):
         for child in postmaster.children():
             with contextlib.suppress(psutil.Error):

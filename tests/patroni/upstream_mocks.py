@@ -1,0 +1,51 @@
+"""A pytest plugin for Patroni's own tests. It gives their mocks what our patches need.
+
+It replaces these functions of ours, so that suite does not exercise them:
+- Postgresql.checkpoint_timeline and Postgresql.position_on_disk, and with it wal_end: the mocks have no WAL.
+- election.unless_decided and election.wait_for_leader: the mocks use etcd's API 2, which has no watched keys.
+
+Also, passwords are not hashed, a postmaster has no consumers to end, and the check right after Ha.acquire_lock always finds the key.
+"""
+import os
+from unittest.mock import Mock
+
+import psycopg2.extensions
+import pytest
+from fluxpg_patroni import election, wal_end
+from patroni.postgresql import Postgresql  # first, or Patroni's imports form a circle
+from patroni.ha import Ha
+
+from tests import MockPostmaster
+
+INITDB, ACQUIRE_LOCK = Postgresql.initdb, Ha.acquire_lock
+
+
+def initdb(postgresql, *args, **kwargs):
+    """The mock of the program makes no folder."""
+    os.makedirs(postgresql._new, exist_ok=True)
+    return INITDB(postgresql, *args, **kwargs)
+
+
+def acquire_lock(ha):
+    """The mock of etcd forgets who took the key, so the next look at it finds this node."""
+    has_lock = ha.has_lock
+
+    def once(*_):
+        ha.has_lock = has_lock
+        return True
+
+    if taken := ACQUIRE_LOCK(ha):
+        ha.has_lock = once
+    return taken
+
+
+@pytest.fixture(autouse=True)
+def complete_mocks(monkeypatch):
+    monkeypatch.setattr(MockPostmaster, "children", Mock(return_value=[]), raising=False)
+    monkeypatch.setattr(psycopg2.extensions, "encrypt_password", lambda password, *_: password)
+    monkeypatch.setattr(Ha, "acquire_lock", acquire_lock)
+    monkeypatch.setattr(Postgresql, "initdb", initdb)
+    monkeypatch.setattr(Postgresql, "checkpoint_timeline", lambda self: self.get_replica_timeline())
+    monkeypatch.setattr(Postgresql, "position_on_disk", lambda self, _, timeline: wal_end.Position(timeline or 0, self.last_operation()))
+    monkeypatch.setattr(election, "unless_decided", lambda _, ask, voters: ask(voters))
+    monkeypatch.setattr(election, "wait_for_leader", Mock())
