@@ -1,9 +1,13 @@
-// Scripts and dashboards find every JSON field and every metric that a release printed.
+// Scripts and dashboards find every JSON field, event and metric that a release printed.
 #include <map>
 #include <nlohmann/json.hpp>
 #include <set>
 #include <sstream>
 
+#include "supervisor/daemon/observe/journal.hpp"
+#include "supervisor/daemon/status/gauges.hpp"
+#include "supervisor/daemon/status/report/counters.hpp"
+#include "supervisor/daemon/status/timeline.hpp"
 #include "tests/compatibility/samples.hpp"
 #include "tests/unit/supervisor/daemon/status/snapshots.hpp"
 
@@ -13,7 +17,7 @@ namespace {
 using nlohmann::json;
 using Names = std::set<std::string>;
 
-constexpr const char* kLastRelease = "ec1d2b7";
+constexpr const char* kLastRelease = "e92f632";
 
 std::map<std::string, std::uint64_t> counters_of_last_release() {
   for (const Sample& sample : samples_of("json")) {
@@ -30,6 +34,10 @@ supervisor::NodeStatus full_status() {
   s.history = {report::signed_removal()};
   s.volumes = {{"/var/lib/etcd", 1, 2}};
   s.counters = counters_of_last_release();
+  s.writable = true;
+  s.warn("disk-low", "node-1", "a sentence");
+  s.replaced.parts = {{"notice", 1}};
+  s.members.front().vitals = {.lag_bytes = 0, .lag_seconds = 0};
   s.loss = supervisor::MajorityLoss{};
   s.loss->lost = {{{2}, s.self, "node-2", "198.18.0.12", "a minute", discovery::Presence::kListed, "it is listed"}};
   s.loss->survivors = {{s.self, "node-1", "198.18.0.11", true, s.cluster, supervisor::EtcdCopy::kOfVoter, gossip::DataState::kHasEtcd, 9, 2,
@@ -79,7 +87,11 @@ Names metric_names(const std::string& text) {
 }
 
 TEST(Compatibility, MetricsKeepNameTypeAndLabels) {
-  const Names now = metric_names(report::metrics(full_status()));
+  using namespace runtime::metrics;
+  Readings readings = {backups_enabled(true)};
+  for (const Readings& part : {postgres_readings({std::vector<std::string>(8, "0")}), pool_readings({})})
+    readings.insert(readings.end(), part.begin(), part.end());
+  const Names now = metric_names(report::metrics(full_status(), readings));
   for (const Sample& sample : samples_of("metrics")) {
     const Names before = metric_names(sample.text);
     EXPECT_TRUE(before.contains("# TYPE fluxpg_health gauge")) << sample.path;
@@ -89,15 +101,39 @@ TEST(Compatibility, MetricsKeepNameTypeAndLabels) {
 
 // The reports print whichever counters they get, so the tests above miss a rename where the counting happens. The tier `update`
 // compares running daemons.
-TEST(Compatibility, DaemonStillNamesEachCounter) {
+TEST(Compatibility, DaemonStillNamesEachCounterAndEvent) {
   std::string code;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(SOURCE_DIR "/supervisor")) {
     const std::filesystem::path& path = entry.path();
     if (path.string().ends_with("pp") && path.parent_path().filename() != "report") code += runtime::read_file(path).value();
   }
-  for (const auto& [key, count] : counters_of_last_release()) {
-    const auto says = [&](const std::string& text) { return code.find('"' + text + '"') != std::string::npos; };
-    EXPECT_TRUE(says(key) || says(key.substr(0, key.find('.')) + ".")) << key;
+  const auto says = [&code](const std::string& text) { return code.find('"' + text + '"') != std::string::npos; };
+  auto named = counters_of_last_release();
+  std::erase_if(named, [&says](const auto& each) { return !says(each.first) && !says(each.first.substr(0, each.first.find('.')) + "."); });
+  EXPECT_EQ(report::with_earlier_names(named), counters_of_last_release());
+  for (const Sample& sample : samples_of("events")) {
+    const json printed = json::parse(sample.text);
+    for (const json& event : printed.at("events")) {
+      EXPECT_TRUE(says(event.at("kind"))) << event;
+      for (const auto& detail : event.at("details").items()) EXPECT_TRUE(says(detail.key())) << event;
+    }
+  }
+}
+
+TEST(Compatibility, JournalsOpenAndPrintAsBefore) {
+  timeline::Timeline merged;
+  for (const Sample& sample : samples_of("journal")) {
+    runtime::events::Journal journal;
+    journal.load(sample.text);
+    EXPECT_EQ(journal.stored(), sample.text) << sample.path;
+    ASSERT_TRUE(merged.take({0, timeline::reply_head(sample.commit, "1", 0) + journal.lines_since(0)}, 0));
+  }
+  Names now;
+  add_fields(json::parse(merged.json()), "", now);
+  for (const Sample& sample : samples_of("events")) {
+    Names before;
+    add_fields(json::parse(sample.text), "", before);
+    for (const std::string& field : before) EXPECT_TRUE(now.contains(field)) << sample.path << " has " << field;
   }
 }
 

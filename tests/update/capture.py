@@ -51,6 +51,9 @@ def samples(cluster):
     remover = wait_until("there is a remover", lambda: [one for one in cluster.running() if (s := one.status())["remover"] == s["self"]])[0]
     yield "json/status-running.json", remover.ctl("--json", "status").stdout
     yield "metrics/running.prom", remover.ctl("metrics").stdout
+    if (events := remover.ctl("--json", "events")).returncode == 0:
+        yield "events/running.json", events.stdout
+        yield "journal/running.jsonl", (remover.folder / "etcd/fluxpg/events.jsonl").read_text()
 
     cluster.kill(*cluster.standbys())
     node, = cluster.running()

@@ -42,7 +42,7 @@ class MetricsService : public Service {
  private:
   std::string text() const {
     const supervisor::NodeStatus status = around_.whole_status();
-    Readings all = {{"fluxpg_backup_enabled", "1 if backups are set up.", status.backups.empty() ? 0.0 : 1.0}};
+    Readings all = {backups_enabled(!status.backups.empty())};
     for (const Readings* part : {&of_backups_, &of_postgres_, &of_pool_}) all.insert(all.end(), part->begin(), part->end());
     return report::metrics(status, all);
   }

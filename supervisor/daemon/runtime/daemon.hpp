@@ -6,11 +6,11 @@
 #include <string>
 
 #include "supervisor/daemon/os/lock.hpp"
-#include "supervisor/daemon/os/signals.hpp"
 #include "supervisor/daemon/os/supervisord.hpp"
 #include "supervisor/daemon/runtime/address_finder.hpp"
 #include "supervisor/daemon/runtime/entry_finder.hpp"
 #include "supervisor/daemon/runtime/node.hpp"
+#include "supervisor/daemon/runtime/signals.hpp"
 #include "supervisor/daemon/status/status_socket.hpp"
 
 namespace fluxpg::runtime {

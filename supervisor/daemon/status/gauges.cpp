@@ -80,6 +80,8 @@ Readings pool_readings(const Rows& rows) {
           {"fluxpg_pool_wait_seconds", "For how long the oldest waiting client has waited.", longest}};
 }
 
+report::Reading backups_enabled(bool enabled) { return {"fluxpg_backup_enabled", "1 if backups are set up.", enabled ? 1.0 : 0.0}; }
+
 Readings backup_readings(const std::string& figures) {
   std::map<std::string, double> values;
   std::istringstream words(figures);

@@ -13,6 +13,7 @@ std::string postgres_query();
 Readings postgres_readings(const Rows& rows);
 // From the answer to SHOW POOLS. Sums up all pools, because clients choose their names.
 Readings pool_readings(const Rows& rows);
+report::Reading backups_enabled(bool enabled);
 // From lines of a name and a number.
 Readings backup_readings(const std::string& figures);
 

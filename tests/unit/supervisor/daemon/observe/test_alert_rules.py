@@ -69,5 +69,5 @@ def test_each_rule_has_a_case_and_uses_metrics_that_exist():
     rules = RULES.read_text()
     assert set(re.findall(r"alert: Fluxpg(\w+)", rules)) == {name for _, alerts in CASES.values() for name in alerts.split()}
     sources = "".join((ROOT / "supervisor" / name).read_text()
-                      for name in ("daemon/report/metrics.cpp", "daemon/metrics/gauges.cpp", "cli/exporter.cpp"))
+                      for name in ("daemon/status/report/metrics.cpp", "daemon/status/gauges.cpp", "cli/exporter.cpp"))
     assert set(re.findall(r"fluxpg_\w+", rules)) <= set(re.findall(r"fluxpg_\w+", sources))

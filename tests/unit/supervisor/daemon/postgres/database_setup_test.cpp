@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
-#include "tests/unit/supervisor/daemon/os/scratch.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
+#include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::runtime {
 namespace {

@@ -1,4 +1,4 @@
-#include "supervisor/daemon/os/signals.hpp"
+#include "supervisor/daemon/runtime/signals.hpp"
 
 #include <signal.h>
 #include <sys/signalfd.h>
