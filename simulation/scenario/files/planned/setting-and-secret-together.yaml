@@ -11,4 +11,3 @@ expect:
   - {from: 3m, within: 30s, that: [{works: primary}, {voters: 3}]}
 never:
   - that: {removals: "> 0"}
-kills: [takes-no-turn]
