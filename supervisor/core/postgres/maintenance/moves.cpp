@@ -34,10 +34,10 @@ bool is_dependable(const Situation& s, const std::string& name) {
 // What must happen before this standby may stop; empty: nothing. A cluster of two has no other standby to wait for.
 std::string missing_standby(const Situation& s, const std::string& name) {
   const record::PatroniCluster& c = s.patroni;
-  const std::size_t nodes = s.observed.instances == 0 ? c.members.size() : s.observed.instances;
+  const bool of_two = s.observed.instances != 0 && s.observed.instances <= 2;
   if (!c.quorum_commit || name == c.primary || !holds(Guard::kLastStandbyStays)) return "";
   if (!s.primary_runs()) return name == c.sync_primary || contains(c.standbys, name) ? "a primary" : "";
-  if (nodes <= 2 || !s.primary.standbys.contains(name)) return "";
+  if (of_two || !s.primary.standbys.contains(name)) return "";
   const auto others =
       std::ranges::count_if(s.primary.standbys, [&](const auto& each) { return each.first != name && is_dependable(s, each.first); });
   return others >= std::max<std::int64_t>(1, std::ssize(c.standbys) - c.quorum) ? "" : "another standby, because commits need " + name;
@@ -92,16 +92,17 @@ Move restart_next(Job& job, const Situation& s) {
 
 Move change_secret(const Job& job, const Situation& s) {
   const std::string& self = s.observed.config.name;
+  const std::string next = s.patroni.primary == self ? successor(s, "", false) : "";
   if (!job.despite_unwell) {
     for (const MemberId voter : s.observed.view.electorate().voters) {  // etcd restarts, too
       if (!s.observed.alive(s.observed.node_of(voter))) return {MoveKind::kWait, s.observed.name_of(voter) + " to come back"};
     }
-    for (std::string missing : {late_node(s), missing_standby(s, self)}) {
+    // A primary hands over only if it may stop afterwards. It then has the successor's place.
+    for (std::string missing : {late_node(s), missing_standby(s, next.empty() ? self : next)}) {
       if (!missing.empty()) return {MoveKind::kWait, std::move(missing)};
     }
   }
-  const bool hands_over = s.patroni.primary == self && !successor(s, "", false).empty();
-  return hands_over ? hand_over(job, s) : Move{MoveKind::kRestartPrograms, "", self};
+  return !next.empty() ? hand_over(job, s) : Move{MoveKind::kRestartPrograms, "", self};
 }
 
 Move let_go(const Situation& s) {

@@ -143,6 +143,8 @@ TEST_F(PlannedWork, LastStandbyStays) {
   order(Work::kRestart);
   EXPECT_EQ(moves(), "");
   EXPECT_EQ(progress(), "Waiting for another standby, because commits need n1.");
+  core.instances = 0;
+  EXPECT_EQ(moves(), "") << "the size of the cluster is not known yet";
   core.instances = 2;
   EXPECT_EQ(moves(), "restart n1 ") << "a cluster of two has no other";
 }
@@ -179,6 +181,13 @@ TEST_F(PlannedWork, PrimaryHandsOverBeforeItsProgramsRestart) {
   leads("n2", "n2");
   patroni_says(Answered::kAgreed);
   EXPECT_EQ(moves(), "programs ");
+}
+
+TEST_F(PlannedWork, PrimaryThatCouldNotStopDoesNotHandOver) {
+  leads("n1", "n1");
+  core.etcd.put("/service/app/sync", R"({"quorum":0,"leader":"n1","sync_standby":"n2,n3"})");
+  wish(Work::kSecret);
+  EXPECT_EQ(moves(), "");
 }
 
 TEST_F(PlannedWork, SettingsGetThreeAttempts) {
