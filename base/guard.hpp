@@ -192,6 +192,22 @@ enum class Guard : std::uint8_t {
   kRestartNeedsAll,
   kSuccessorIsFit,
   kRestartIsNoSickness,
+  kRefusedSettingStops,
+  // Healing
+  kMildestFirst,
+  kAidIsGivenOnce,
+  kAidSparesPrimary,
+  kAidObeysPause,
+  kAidIsPatient,
+  kPatroniNeedsEtcd,
+  kRepairIsTriedOnce,
+  kSourceIsVerified,
+  kSuccessorIsSound,
+  kHoldingsGiveWay,
+  kMarginKeepsWrites,
+  kUnknownDeviceMayWork,
+  kNameHasOnePatroni,
+  kNameHasOneNode,
   kCount,
 };
 

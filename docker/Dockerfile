@@ -67,7 +67,7 @@ COPY docker/image/supervisord.conf /etc/supervisor/supervisord.conf
 COPY docker/image/haproxy.cfg docker/image/node.cfg docker/image/pool.cfg docker/image/gateway.cfg docker/image/route.lua /etc/haproxy/
 COPY docker/image/entrypoint docker/image/healthy docker/image/set-up-database docker/image/check-settings docker/image/backup docker/image/set-up-backups \
      /usr/local/bin/
-COPY docker/image/pgbackrest-push docker/image/set-database-aside /usr/local/bin/
+COPY docker/image/first-aid docker/image/pgbackrest-push docker/image/set-database-aside /usr/local/bin/
 COPY docker/image/fluxpg_backup /usr/lib/python3/dist-packages/fluxpg_backup/
 RUN python3 -m compileall -q /usr/lib/python3/dist-packages/fluxpg_backup
 COPY docker/image/data-directory docker/image/make-database /usr/local/bin/

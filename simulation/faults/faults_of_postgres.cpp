@@ -7,6 +7,7 @@ namespace fluxpg::simulation {
 namespace {
 
 using Moment = Replication::Moment;
+using Hindrance = Replication::Hindrance;
 using Effect = void (*)(Sim&, std::size_t, Duration);
 
 constexpr Duration kMomentComesWithin = minutes(2);
@@ -29,6 +30,16 @@ void fill_disk(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->
 void change_setting(Sim& sim, std::size_t /*host*/, Duration /*lasts*/) { sim.replication()->change_setting(); }
 void change_secret(Sim& sim, std::size_t /*host*/, Duration /*lasts*/) { sim.replication()->change_secret(); }
 void slow_restart(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->slow_restart(host, lasts); }
+
+void change_to_bad_setting(Sim& sim, std::size_t /*host*/, Duration /*lasts*/) { sim.replication()->change_to_bad_setting(); }
+void damage_pages(Sim& sim, std::size_t host, Duration /*lasts*/) { sim.replication()->damage_pages(host); }
+void pile_up_wal(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->pile_up_wal(host, lasts); }
+void freeze_process(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->freeze_process(host, lasts > seconds(30)); }
+
+template <Hindrance kHindrance>
+void hinder(Sim& sim, std::size_t host, Duration /*lasts*/) {
+  sim.replication()->hinder(host, kHindrance);
+}
 
 template <supervisor::Work kWork>
 void order(Sim& sim, std::size_t host, Duration /*lasts*/) {
@@ -93,6 +104,15 @@ std::vector<FaultKind> faults_of_postgres() {
       {"setting-changes", "all nodes get a setting that needs a restart", on_host<change_setting>},
       {"secret-changes", "all nodes must restart twice for a new secret", on_host<change_secret>},
       {"restart-is-slow", "the next planned restart of the node's PostgreSQL takes this long", on_host<slow_restart>},
+      {"setting-is-bad", "all nodes get a setting with which PostgreSQL does not start", on_host<change_to_bad_setting>},
+      {"lock-file-left", "PostgreSQL dies, and does not start until a file is cleared", on_host<hinder<Hindrance::kLeftover>>},
+      {"orphan-left", "PostgreSQL dies, and does not start until all its processes are ended", on_host<hinder<Hindrance::kOrphan>>},
+      {"database-broken", "PostgreSQL dies, and does not start with this data", on_host<hinder<Hindrance::kDamage>>},
+      {"never-starts", "PostgreSQL dies, and does not start with new data either", on_host<hinder<Hindrance::kCurse>>},
+      {"process-stopped", "one process of PostgreSQL is stopped; for more than 30 s: by a debugger", on_host<freeze_process>},
+      {"pages-damaged", "a table on this node has a damaged page", on_host<damage_pages>},
+      {"primary-damaged", "a table on the primary has a damaged page", on_primary<damage_pages>},
+      {"wal-piles-up", "the node holds 100 MB more WAL each second", on_host<pile_up_wal>},
       {"volume-full", "the node's disk is full", on_host<fill_disk>},
       {"primary-full", "the primary's disk is full", on_primary<fill_disk>},
       {"primary-vanishes", "the primary's host loses power, and comes back later", on_primary<power_off>},

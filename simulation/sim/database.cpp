@@ -138,10 +138,14 @@ void Simulation::perform(std::size_t index, const supervisor::RestartPrograms&) 
 }
 
 void Simulation::perform(std::size_t index, const supervisor::SetDatabaseAside& action) {
-  if (!replication_ || !hosts_[index].persistent.clones_postgres) return violate("sound-data-stays", hosts_[index].name);
+  if (!replication_) return violate("sound-data-stays", hosts_[index].name);
   hosts_[index].patroni = false;
   replication_->set_aside(index, action.for_good);
   queue_.in(milliseconds(20), [this, index, life = hosts_[index].life] { feed(index, life, supervisor::DatabaseSetAside{}); });
+}
+
+void Simulation::perform(std::size_t index, const supervisor::GiveFirstAid& action) {
+  if (replication_) replication_->give_first_aid(index, action.kind);
 }
 
 void Simulation::perform(std::size_t index, const supervisor::EndWalReceiver&) {

@@ -196,6 +196,22 @@ constexpr Mutant kMutants[] = {
     {"restarts-beside-a-late-node", Guard::kRestartNeedsAll, "restarts a node while another one has not caught up"},
     {"hands-over-to-anybody", Guard::kSuccessorIsFit, "chooses a successor that lags, is full or leaves"},
     {"restart-is-sickness", Guard::kRestartIsNoSickness, "replaces a primary because its planned restart takes long"},
+    {"spreads-a-bad-setting", Guard::kRefusedSettingStops, "restarts further nodes with settings that one has refused"},
+    // Healing
+    {"sets-aside-first", Guard::kMildestFirst, "sets a database aside before it has cleared and restarted"},
+    {"repeats-first-aid", Guard::kAidIsGivenOnce, "restarts a node again and again, although that does not help"},
+    {"aids-a-working-primary", Guard::kAidSparesPrimary, "restarts a primary that answers, because of errors in its log"},
+    {"aids-in-a-pause", Guard::kAidObeysPause, "gives first aid while an operator has paused Patroni"},
+    {"aids-at-once", Guard::kAidIsPatient, "ends a stopped process or a silent Patroni without waiting"},
+    {"blames-patroni-for-etcd", Guard::kPatroniNeedsEtcd, "kills a Patroni that is silent because etcd does not work"},
+    {"repeats-a-repair", Guard::kRepairIsTriedOnce, "sets data aside again, although the last new copy never worked"},
+    {"clones-unverified", Guard::kSourceIsVerified, "gives up a copy with damaged pages before the primary's were read"},
+    {"hands-over-to-damage", Guard::kSuccessorIsSound, "chooses a successor with damaged pages, or an unread one after damage"},
+    {"hoards-wal", Guard::kHoldingsGiveWay, "refuses writes because of WAL or temporary files that it could give up"},
+    {"refuses-for-a-standby", Guard::kMarginKeepsWrites, "refuses writes for a full standby that can still receive"},
+    {"unknown-device-hangs", Guard::kUnknownDeviceMayWork, "takes a busy disk for hung, because it has no counters"},
+    {"shares-a-name", Guard::kNameHasOnePatroni, "starts Patroni while one at another address has its name"},
+    {"keeps-a-taken-name", Guard::kNameHasOneNode, "keeps a name that another node has taken to a new address"},
 };
 
 }  // namespace

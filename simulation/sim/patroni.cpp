@@ -44,12 +44,15 @@ void Replication::lose_disk(std::size_t host) {
   stop(host);
   drop_data(host);
   nodes_[host].kept.clear();
+  nodes_[host].on_trial = false;
 }
 
 void Replication::drop_data(std::size_t host) {
   Node& node = nodes_[host];
   if (node.rewinds) sim_.trace(host, "its rewind has failed, so it deletes its copy of the database");
   node.data = node.rewinds = false;
+  node.damage_id = 0;
+  if (node.hindrance != Hindrance::kCurse) node.hindrance = Hindrance::kNone;
   node.wal = {};
   node.flushed = node.replayed = 0;
   sim_.host(host).system_id.clear();
@@ -97,7 +100,9 @@ void Replication::announce(std::size_t host, const PatroniKeys& keys) {
   const bool primary = node.role == Role::kPrimary || node.crashed_as_primary || node.promotes;
   const char* role = primary ? "primary" : node.role == Role::kStandby ? "replica" : node.data ? "demoted" : "uninitialized";
   const std::string value = R"({"conn_url":"postgres://)" + seen_.host(host).name + R"(:5432/postgres","knows_absent":true,"role":")" +
-                            role + (node.needs_restart ? R"(","pending_restart":true})" : "\"}");
+                            role + R"(","api_url":"https://)" + seen_.host(host).address + ":8008\"" +
+                            (node.needs_restart ? R"(,"pending_restart":true)" : "") +
+                            (node.refuses_setting ? R"(,"refuses_settings":true})" : "}");
   const etcd::KeyValue* known = store_.find(store_.member(host));
   if (known == nullptr || known->value != value) write(host, {{}, {store_.put(store_.member(host), value)}});
 }
@@ -128,10 +133,17 @@ void Replication::act_as_leader(std::size_t host, const PatroniKeys& keys) {
 
 // A primary that has crashed and still has the key keeps its timeline. Any other node starts as a standby.
 void Replication::start_postgres(std::size_t host, const PatroniKeys& keys) {
-  if (sim_.now() < nodes_[host].starts_from) return;
+  if (nodes_[host].hindrance != Hindrance::kNone && keys.leader == host) {
+    nodes_[host].crashed_as_primary = false;
+    write(host, {{store_.has("leader", keys.leader_revision)}, {store_.remove("leader")}});
+  }
+  if (sim_.now() < nodes_[host].starts_from || nodes_[host].hindrance != Hindrance::kNone) return;
   nodes_[host].busy = true;
   later(host, seconds(1), [this, host, leader = keys.leader] {
-    nodes_[host].busy = nodes_[host].needs_restart = false;
+    nodes_[host].busy = false;
+    if (nodes_[host].hindrance != Hindrance::kNone) return;
+    nodes_[host].needs_restart = nodes_[host].is_frozen = false;
+    nodes_[host].refuses_setting = setting_is_bad_;
     plan_loop(host, milliseconds(10));
     if (std::exchange(nodes_[host].crashed_as_primary, false) && leader == host) return open_for_writes(host);
     set_role(host, Role::kStandby);
@@ -152,7 +164,7 @@ void Replication::create_or_clone(std::size_t host, const PatroniKeys& keys) {
     return plan_loop(host, seconds(1));
   }
   const std::size_t primary = *keys.leader;
-  if (!reaches_primary(host, primary)) return;
+  if (!reaches_primary(host, primary) || nodes_[primary].damage_id != 0) return;  // a clone checks each page
   nodes_[host].busy = true;
   later(host, seconds(3), [this, host, primary, run = nodes_[primary].run] {
     nodes_[host].busy = false;

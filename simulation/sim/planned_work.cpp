@@ -91,7 +91,8 @@ void Replication::order_restart(std::size_t asker, std::size_t host, bool if_pen
 void Replication::await_start(std::size_t host, std::uint64_t life, const Answer& answer) {
   sim_.at(kPatroniPolls, [=, this] {
     if (nodes_[host].life != life) return answer({Outcome::kFailed, "Patroni did not answer"});
-    nodes_[host].role == Role::kDown ? await_start(host, life, answer) : answer({Outcome::kAgreed});
+    if (nodes_[host].role == Role::kDown) return await_start(host, life, answer);
+    answer({nodes_[host].refuses_setting ? Outcome::kFailed : Outcome::kAgreed, "PostgreSQL did not start with the new settings"});
   });
 }
 
@@ -111,16 +112,18 @@ void Replication::stop_after_leave(std::size_t host) {
 }
 
 void Replication::set_aside(std::size_t host, bool for_good) {
-  check_work(host, false);
+  check_repair(host);
+  check_work(host, nodes_[host].damage_id != 0 && !seen_.host(host).persistent.clones_postgres);
   sim_.count("happened: a database was set aside");
   stop(host);
   for_good ? nodes_[host].kept.push_back(nodes_[host].wal) : check_removal(host, "deletes");
   drop_data(host);
-  nodes_[host].is_repaired = true;
+  nodes_[host].on_trial = true;
 }
 
 void Replication::change_setting() {
-  for (Node& node : nodes_) node.needs_restart = node.role != Role::kDown;
+  setting_is_bad_ = false;
+  for (Node& node : nodes_) node.needs_restart = node.role != Role::kDown, node.refuses_setting = false;
 }
 
 void Replication::change_secret() {

@@ -116,8 +116,14 @@ void Replication::reach(Moment moment, std::size_t host) {
 
 void Replication::end_faults() {
   traps_.clear();
-  for (Node& node : nodes_)
+  faults_ended_at_ = sim_.now();
+  setting_is_bad_ = false;
+  for (Node& node : nodes_) {
     node.replays_from = node.loops_from = node.sick_until = node.doubted_until = node.full_until = node.starts_from = sim_.now();
+    node.hindrance = Hindrance::kNone;
+    node.damage_id = 0;
+    node.refuses_setting = false;
+  }
 }
 
 supervisor::PostgresPlace Replication::place(std::size_t host) const {

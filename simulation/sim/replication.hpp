@@ -13,6 +13,7 @@
 #include "simulation/sim/commit_check.hpp"
 #include "simulation/sim/patroni_keys.hpp"
 #include "supervisor/core/postgres/health/diagnosis.hpp"
+#include "supervisor/core/postgres/health/room.hpp"
 
 namespace fluxpg::simulation {
 
@@ -23,6 +24,9 @@ class Replication {
  public:
   // Steps that are too short for a random fault to hit.
   enum class Moment : std::uint8_t { kVotesCounted, kTimelineClaimed, kPromoted, kRewinds };
+
+  // What keeps PostgreSQL from starting, by its cure: clearing, a restart, a new copy, or none.
+  enum class Hindrance : std::uint8_t { kNone, kLeftover, kOrphan, kDamage, kCurse };
 
   explicit Replication(Simulation& sim);
 
@@ -46,6 +50,15 @@ class Replication {
   // Calls `then` with the next node that reaches this moment within this time.
   void when(Moment moment, Duration within, std::function<void(std::size_t)> then);
   void end_faults();
+
+  // ailments.cpp
+  void hinder(std::size_t host, Hindrance hindrance);
+  void damage_pages(std::size_t host);
+  void change_to_bad_setting();
+  void pile_up_wal(std::size_t host, Duration lasts) { nodes_[host].wal_piles_until = sim_.now() + lasts; }
+  // A process that replication does not need. `stays`: a debugger holds it.
+  void freeze_process(std::size_t host, bool stays) { nodes_[host].is_frozen = true, nodes_[host].stays_frozen = stays; }
+  void give_first_aid(std::size_t host, supervisor::GiveFirstAid::Kind kind);
 
   // planned_work.cpp: what the agents ask for. `asker` is the agent's host.
   using Answer = std::function<void(const supervisor::PatroniAnswered&)>;
@@ -96,7 +109,15 @@ class Replication {
     Duration restart_takes{};
     TimePoint starts_from{};
     bool keeps_data = false;
-    bool is_repaired = false;
+    // Ailments.
+    Hindrance hindrance = Hindrance::kNone;
+    std::uint64_t hindrance_id = 0, damage_id = 0;
+    Spell fails;
+    bool on_trial = false, is_frozen = false, stays_frozen = false, refuses_setting = false;
+    std::vector<std::uint64_t> searches_for, searched_for;
+    TimePoint search_ends{}, wal_piles_until{};
+    std::uint64_t held_wal = 0;
+    runtime::vitals::Budget budget;
     // Only for the invariants.
     TimePoint taken_down_at{};  // by planned work; TimePoint{}: it is back
     std::uint64_t taken_down_run = 0;
@@ -182,6 +203,12 @@ class Replication {
   void tell_others(std::size_t host, const supervisor::Input& input, Service service);
   void ask_for_work(std::size_t host);
 
+  // ailments.cpp
+  void tell_of_data(std::size_t host);
+  void check_repair(std::size_t host);
+  void report_pages(std::size_t host, runtime::vitals::Report& report);
+  void report_room(std::size_t host, runtime::vitals::Report& report);
+
   // planned_work.cpp
   void check_work(std::size_t host, bool planned);
   void is_back(std::size_t host);
@@ -237,6 +264,9 @@ class Replication {
   std::vector<Trap> traps_;
   std::uint64_t ticks_ = 0;
   bool created_ = false;
+  bool setting_is_bad_ = false;
+  std::uint64_t ailments_ = 0;
+  TimePoint faults_ended_at_{};
   std::uint32_t reigns_ = 0;
   std::optional<std::size_t> elected_;  // took the leader key last
   std::int64_t watched_ = 0;            // revision of the leader key

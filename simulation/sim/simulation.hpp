@@ -239,7 +239,10 @@ class Simulation : private etcd_model::Surroundings {
   void perform(std::size_t host, const supervisor::RestartPrograms& action);
   void perform(std::size_t host, const supervisor::AnnounceWork& action) { hosts_[host].daemon->announced = action.work; }
   void perform(std::size_t host, const supervisor::SetDatabaseAside& action);
-  // Simulated disks are lost, but never damaged.
+  void perform(std::size_t host, const supervisor::GiveFirstAid& action);
+  // A simulated host has one name for ever, so its Patroni waits until the node that had it before is evicted.
+  void perform(std::size_t, const supervisor::TakeName&) { count("happened: a node asked for another name"); }
+  // Simulated etcd data is lost, but never damaged.
   void perform(std::size_t host, const supervisor::SetMembershipAside&) { violate("sound-data-stays", hosts_[host].name); }
   void perform(std::size_t host, const supervisor::DeleteOldCopy&) { violate("sound-data-stays", hosts_[host].name); }
   // database.cpp

@@ -1,13 +1,11 @@
 // What the daemon's services do beside the simulated replication. They only measure: the judgement is the real code.
 #include "simulation/sim/replication.hpp"
-#include "supervisor/core/postgres/health/room.hpp"
 
 namespace fluxpg::simulation {
 
 namespace vitals = runtime::vitals;
 
 namespace {
-constexpr std::uint64_t kDiskSize = 10'000 * vitals::kMb;
 constexpr std::uint64_t kRecordSize = 100;
 }  // namespace
 
@@ -63,11 +61,12 @@ void Replication::look_around(std::size_t host) {
   const TimePoint now = sim_.now() + machine.boot_offset;
   if (std::exchange(node.daemon_life, machine.life) != machine.life) node.findings = {}, node.findings.awake_since = now;
   examine(host);
-  const vitals::Space space{kDiskSize, sim_.now() < node.full_until ? 0 : kDiskSize / 2, 0};
   vitals::Report report = vitals::report_of(node.findings, now, supervisor::AgentConfig{}.sick_after);
   report.streams = node.receives;
-  report.lacks_mb = vitals::lacking(space, node.report.lacks_mb != 0) / vitals::kMb;
-  report.roomy = vitals::is_roomy(space);
+  report_room(host, report);
+  report_pages(host, report);
+  if (node.is_frozen && node.role != Role::kDown) report.stopped = "backend process";
+  if (node.refuses_setting) report.refused_settings = "an error";
   report.refuses = report.lacks_mb != 0 || (report.primary && machine.daemon->agent.vitals().too_many_are_full());
   if (sim_.now() < node.doubted_until && report.primary) report.sick = "no new session can commit";
   const bool is_news =
@@ -81,13 +80,7 @@ void Replication::look_around(std::size_t host) {
 
 void Replication::ask_for_work(std::size_t host) {
   const Node& node = nodes_[host];
-  if (seen_.host(host).persistent.clones_postgres || node.is_repaired) {
-    supervisor::DataSeen seen;
-    seen.database_works = node.receives || node.role == Role::kPrimary;
-    seen.database_starts = !seen.database_works;
-    nodes_[host].is_repaired = seen.database_starts;
-    sim_.input(host, seen);
-  }
+  tell_of_data(host);
   const auto needs_restart = [](const Node& each) { return each.needs_restart && each.role != Role::kDown; };
   if (node.role == Role::kPrimary && std::ranges::any_of(nodes_, needs_restart))
     sim_.input(host, supervisor::WorkWanted{supervisor::Work::kRestart});

@@ -1,5 +1,8 @@
 """What the tests of a cluster's health share."""
 import contextlib
+import errno
+import os
+import shutil
 import time
 
 from waiting import run, wait_until
@@ -15,8 +18,34 @@ def wait_for_problem(node, words):
     return status
 
 
+def conditions(node, code):
+    return [each["text"] for each in node.status()["conditions"] if each["code"] == code]
+
+
+def wait_for_condition(node, code, *words):
+    """Returns the first sentence of a problem or warning with this code and these words."""
+    found = wait_until(f"{node} says [{code}] {words}", lambda: [text for text in conditions(node, code) if all(w in text for w in words)])
+    print(found[0])
+    return found[0]
+
+
+def was_set_aside(node):
+    return "moved aside to" in node.log()
+
+
 def passes_health_check(node):
     return node.exec("healthy", check=False).returncode == 0
+
+
+def leave_free(node, megabytes):
+    """Fills the node's own disk at once, and returns the file that does it."""
+    assert node.folder.is_mount()
+    with open(node.folder / "junk", "ab") as junk:
+        try:
+            os.posix_fallocate(junk.fileno(), junk.tell(), max(shutil.disk_usage(node.folder).free - (megabytes << 20), 1))
+        except OSError as error:  # the file's own metadata needs a block, too; ext4 keeps what it has allocated
+            assert error.errno == errno.ENOSPC
+    return node.folder / "junk"
 
 
 def timeline(primary):

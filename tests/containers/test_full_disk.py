@@ -1,33 +1,17 @@
 """A full disk refuses writes, and nothing else."""
-import errno
-import os
-import shutil
-
 import psycopg2
 import psycopg2.errors
 import pytest
 
-from symptoms import passes_health_check, wait_for_problem
+from symptoms import leave_free, passes_health_check, wait_for_problem
 from waiting import wait_until
 
-MB = 1 << 20
 APPLICATION = {"POSTGRES_USER": "app", "POSTGRES_PASSWORD": "application-of-the-test"}
 APP = {"user": "app", "dbname": "app", "password": APPLICATION["POSTGRES_PASSWORD"], "port": 5433}
 
 
 def insert(megabytes):
     return f"INSERT INTO bulk SELECT repeat('x', 1000) FROM generate_series(1, {megabytes}000)"
-
-
-def leave_free(node, megabytes):
-    """Fills the node's own disk at once, and returns the file that does it."""
-    assert node.folder.is_mount()
-    with open(node.folder / "junk", "ab") as junk:
-        try:
-            os.posix_fallocate(junk.fileno(), junk.tell(), shutil.disk_usage(node.folder).free - megabytes * MB)
-        except OSError as error:  # the file's own metadata needs a block, too; ext4 keeps what it has allocated
-            assert error.errno == errno.ENOSPC
-    return node.folder / "junk"
 
 
 def start(make_cluster, nodes):

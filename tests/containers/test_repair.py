@@ -61,7 +61,7 @@ def wait_for_repair(cluster, writer, *nodes):
 PAIRS = {
     "etcd_wal-pg_control": (("etcd/data/member/wal/*.wal", noise_in_a_record), ("postgres/global/pg_control", empty)),
     "etcd_db-filenode_map": (("etcd/data/member/snap/db", noise(0, 16384)), ("postgres/global/pg_filenode.map", noise(8, 64))),
-    "own_files-auto_conf": (("etcd/fluxpg/*", empty), ("postgres/postgresql.auto.conf", noise(0, 200))),
+    "own_files-xact": (("etcd/fluxpg/*", empty), ("postgres/pg_xact", shutil.rmtree)),
     "key-pg_version": (("etcd/fluxpg/identity.key", empty), ("postgres/PG_VERSION", noise(0, 3))),
     "etcd_folder-origins": (("etcd/data/member", shutil.rmtree), ("postgres/pg_logical/replorigin_checkpoint", noise(0, 8))),
 }
@@ -129,18 +129,17 @@ def test_former_primary_is_cloned_when_its_wal_is_gone(cluster):
 
 
 @pytest.mark.slow
-def test_wrong_setting_and_password_are_named_and_not_repaired(cluster):
-    primary, (a, b) = cluster.primary(), cluster.standbys()
-    a.sql("ALTER SYSTEM SET shared_preload_libraries = 'no_such_library'")
-    a.kill()
-    a.start()
-    primary.sql("ALTER ROLE replicator PASSWORD 'another-password'")
-    primary.sql("SELECT pg_terminate_backend(pid) FROM pg_stat_replication")
-    wait_for_problem(primary, f"PostgreSQL on {a} refuses a setting", "no_such_library")
-    wait_for_problem(a, f"PostgreSQL on {b} has a password that the primary refuses")
+def test_trouble_of_the_machine_is_named_and_not_repaired(cluster):
+    primary, (node, _) = cluster.primary(), cluster.standbys()
+    node.kill()
+    (node.folder / "postgres/global/pg_filenode.map").chmod(0)
+    node.start()
+    wait_for_problem(primary, f"PostgreSQL on {node} has a problem with its machine", "Permission denied")
+    wait_for_problem(primary, f"{node} needs an operator")
     time.sleep(30)  # damage would be set aside by now
-    assert cluster.env["POSTGRES_REPLICATION_PASSWORD"] not in primary.ctl("status").stdout
-    assert not set_aside(a) and not set_aside(b)
+    assert not set_aside(node) and node.log().count("restarts Patroni and PostgreSQL") == 1
+    (node.folder / "postgres/global/pg_filenode.map").chmod(0o600)
+    cluster.wait_healthy()
 
 
 @pytest.mark.slow

@@ -9,6 +9,9 @@ For supervisord and Patroni:
   backup run                on every node: the primary starts each backup when it is due
   backup restore            makes the data of a new cluster with RESTORE
   backup timeline           the highest timeline in the store, for the first promotion after a recovery
+
+For fluxpgd:
+  backup give-up-wal        gives up the WAL that the store does not take, because the disk needs the room
 """
 import contextlib
 import functools
@@ -17,12 +20,13 @@ import pwd
 import sys
 from collections.abc import Callable
 
-from . import commands, restore, service, settings
+from . import commands, restore, service, settings, wal_queue
 from .errors import Failed
 
 VERBS: dict[str, Callable[[settings.Settings], None]] = {
     "run": service.run, "restore": restore.restore, "list": commands.show_list, "check": commands.check,
     "check --restore": commands.check_restore, "now": functools.partial(commands.now, kind="diff"), "timeline": commands.show_timeline,
+    "give-up-wal": lambda _: wal_queue.make_room(settings.WAL),
     **{f"now {kind}": functools.partial(commands.now, kind=kind) for kind in ("full", "diff", "incr")}}
 
 
@@ -47,4 +51,5 @@ def main(arguments: list[str]) -> None:
         sys.exit(str(error))
     finally:
         with contextlib.suppress(OSError):
-            service.LOOK_NOW.touch()
+            if verb != "give-up-wal":
+                service.LOOK_NOW.touch()

@@ -110,6 +110,7 @@ class Primary:
         if self.found:
             backups = self.found.backups
             said |= {"newest": backups[-1].stopped, "bytes": backups[-1].size} if backups else {"newest": 0}
+            said |= {"intact": backup.stopped for backup in backups if not backup.damaged_pages}
         return said
 
     def sleep(self) -> None:

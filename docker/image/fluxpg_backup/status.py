@@ -34,11 +34,11 @@ def lines(facts: Facts) -> list[str]:
         said.append("backups: commits are not sent to the store in time. Undo your change of archive_mode, archive_command or "
                     "archive_timeout")
     if found and found.backups and found.backups[-1].damaged_pages:
-        said.append("backups: PostgreSQL's data has damaged pages. Make a replica the primary (patronictl switchover), and copy this "
-                    "node's database again (patronictl reinit). `fluxpgctl backup list` shows which backups are intact")
+        said.append("backups: the newest backup has damaged pages. When the nodes have mended them, run `fluxpgctl backup now full`. "
+                    "`fluxpgctl backup list` shows which backups are intact")
     if facts.now - facts.waits_since > TOO_LATE:
         said.append(f"WAL waits for the archive since {utc(facts.waits_since)}{facts.archive_error and ': '}{facts.archive_error}. "
-                    "Writes go on. When it fills a fifth of the volume it is given up, and what was written until the next backup "
+                    "Writes go on. When it fills a fifth of the volume, or the disk, it is given up, and what was written until the next backup "
                     "cannot be restored to a moment")
     return said
 

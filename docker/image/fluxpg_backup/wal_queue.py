@@ -8,6 +8,7 @@ import os
 import re
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 from . import pgbackrest
@@ -17,6 +18,7 @@ from .wal import SEGMENT_NAME, SEGMENT_SIZE
 
 SPOOL = Path("/var/spool/pgbackrest/archive/main/out")
 GIVEN_UP = HOME / "backup-given-up"  # touched when a segment does not reach the store
+STANDS_STILL = 20  # seconds for which the oldest file has waited
 
 
 def marked(wal: Path, mark: str) -> dict[str, float]:
@@ -28,14 +30,30 @@ def marked(wal: Path, mark: str) -> dict[str, float]:
     return found
 
 
+def _waiting(wal: Path) -> dict[str, float]:
+    return {name: since for name, since in marked(wal, "ready").items() if re.fullmatch(SEGMENT_NAME + r"(\.partial)?", name)}
+
+
+def _give_up(wal: Path, names: set[str]) -> None:
+    for name in names:
+        with contextlib.suppress(FileNotFoundError):
+            _mark(wal, name, "ready").rename(_mark(wal, name, "done"))
+
+
+def make_room(wal: Path) -> None:
+    """For a disk that is almost full. A queue that moves on frees its room by itself."""
+    waiting = _waiting(wal)
+    if waiting and (last_error() or time.time() - min(waiting.values()) > STANDS_STILL):
+        _note(f"{len(waiting)} WAL files are given up, because the disk needs the room")
+        _give_up(wal, set(waiting))
+
+
 def push(file: Path, limit: int) -> int:
     """Returns 0 if PostgreSQL may delete the file."""
-    waiting = [name for name in marked(file.parent, "ready") if re.fullmatch(SEGMENT_NAME + r"(\.partial)?", name)]
+    waiting = _waiting(file.parent)
     if len(waiting) * SEGMENT_SIZE > limit:
         _note(f"{len(waiting)} WAL files are given up, because they fill a fifth of the volume")
-        for name in set(waiting) - {file.name}:
-            with contextlib.suppress(FileNotFoundError):
-                _mark(file.parent, name, "ready").rename(_mark(file.parent, name, "done"))
+        _give_up(file.parent, set(waiting) - {file.name})
         if file.name in waiting:
             return 0
     # Not a pipe, because pgBackRest leaves a process behind that would hold it open. Not on the disk, which may be full.

@@ -3,6 +3,7 @@
 // An open session keeps the result types of its prepared statements, and the settings that its role had at the login.
 #include "module.h"
 
+#include "catalog/pg_class.h"
 #include "utils/guc.h"
 
 static char* unused_value;
@@ -33,7 +34,12 @@ void changes_before_statement(const Node* statement) {
 }
 
 // Any definition counts, except those that applications make all day, and that change no existing statement.
+// A new unlogged table counts, so that `status` names it at once.
 void changes_after_statement(const Node* statement, bool touched_temporary) {
+  const RangeVar* made = IsA(statement, CreateStmt)          ? ((const CreateStmt*)statement)->relation
+                         : IsA(statement, CreateTableAsStmt) ? ((const CreateTableAsStmt*)statement)->into->rel
+                                                             : NULL;
+  changed = changed || (made != NULL && made->relpersistence == RELPERSISTENCE_UNLOGGED);
   switch (nodeTag(statement)) {
     case T_AlterSeqStmt:
     case T_ClusterStmt:

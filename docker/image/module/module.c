@@ -85,6 +85,7 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
   // PgBouncer tells with SET which client comes next.
   if (!IsA(statement, VariableSetStmt) || ((VariableSetStmt*)statement)->kind != VAR_SET_VALUE) check_pool_client();
   if (commits || defines) await_inherited_commits();
+  if (defines) habits_before_statement(statement);
   if (defines) changes_before_statement(statement);
   PG_TRY();
   {
@@ -99,6 +100,7 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
     if (commits) release_signals(false);
   }
   PG_END_TRY();
+  habits_after_statement(statement);
   logins_after_statement(statement);
   settings_after_statement(statement);
 }

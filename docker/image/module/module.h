@@ -29,6 +29,10 @@ void changes_follow_transaction(XactEvent event);
 void changes_before_statement(const Node* statement);
 void changes_after_statement(const Node* statement, bool touched_temporary);
 
+// habits.c
+void habits_before_statement(const Node* statement);
+void habits_after_statement(const Node* statement);
+
 // pool_logins.c
 void logins_begin_session(const char* role, bool pooled);
 void logins_follow_transaction(XactEvent event);

@@ -224,6 +224,7 @@ void Agent::Impl::step(const Now& now) {
 
   const Observation observed = observer_.observed(now);
   if (observed.host_known && !only_watches()) leave_.tick(now, observed, work_.answer_to_leave(), out_);
+  work_.look_after_node(now, observed, database_.patroni_is_silent(observed), out_);
   work_.tick(now, observed, leave_.asks_maintenance(), out_);
   if (only_watches()) return announce(now, observed), observer_.ask_others(now, out_);
   recovery_.remember_voters(now, observed, out_);

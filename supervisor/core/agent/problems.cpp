@@ -4,6 +4,7 @@
 #include "supervisor/core/interface/quorum.hpp"
 #include "supervisor/core/observation/last_known_voters.hpp"
 #include "supervisor/core/postgres/database/commits.hpp"
+#include "supervisor/core/postgres/database/own_name.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -114,7 +115,9 @@ void tell_database(const Now& now, const Observation& facts, const Database& dat
   }
   using Runs = Process::State;
   const bool patroni_asked_for = facts.config.runs_patroni && database.patroni().is_configured() && !facts.state.left() && !facts.stopping;
-  if (patroni_asked_for && facts.host.patroni.state != Runs::kRunning && facts.host.patroni.state != Runs::kUnknown)
+  if (const std::string other = name_is_used_at(facts, cluster); !other.empty() && facts.host.patroni.is_down())
+    out.add({"name-in-use", out.self_name, "Patroni does not start here while etcd has a Patroni of this name at " + other});
+  else if (patroni_asked_for && facts.host.patroni.state != Runs::kRunning && facts.host.patroni.state != Runs::kUnknown)
     out.add({"patroni-down", out.self_name, "Patroni does not run on this node; it is started again and again"});
   out.add({"sick-primary-stays", cluster.primary, database.failover().problem(now, facts)});
   out.add({"no-primary", "", missing_primary(cluster, facts)});

@@ -76,6 +76,10 @@ struct RunPatroni {
   bool keeps_data = false;                             // Patroni must not rewind or delete it
   bool operator==(const RunPatroni&) const = default;
 };
+// Saves this name for the node, and restarts the daemon with it.
+struct TakeName {
+  std::string name;
+};
 struct StopPatroni {
   std::string why;
 };
@@ -135,7 +139,7 @@ struct Say {
 };
 using Action = std::variant<Send, AskEtcd, Persist, RunEtcd, StopEtcd, ArchiveEtcdData, RestoreEtcd, AskPostgres, RunPatroni, StopPatroni,
                             WriteHosts, EndWalReceiver, RouteClients, Say, SwitchOver, RunSetupStep, SetMembershipAside, SetDatabaseAside,
-                            DeleteOldCopy, RestartPostgres, RestartPrograms, AnnounceWork>;
+                            DeleteOldCopy, RestartPostgres, RestartPrograms, AnnounceWork, GiveFirstAid, TakeName>;
 using Actions = std::vector<Action>;
 
 }  // namespace fluxpg::supervisor

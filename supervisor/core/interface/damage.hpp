@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "base/names.hpp"
 #include "base/time.hpp"
 
 namespace fluxpg::supervisor {
@@ -13,10 +14,12 @@ struct DataSeen {
   struct Part {
     std::string damage;              // why its program cannot start with it; empty: no damage is known
     std::vector<WallPoint> repairs;  // when it was set aside before, oldest first
+    bool never_worked = false;       // since it was last set aside
     bool operator==(const Part&) const = default;
   };
   Part membership;  // etcd's data, this node's key and its state. They only make sense together.
   Part database;
+  std::string failure;             // the error that keeps ending PostgreSQL's start, if first aid may help
   std::string system_id;           // from a control file with a valid checksum; empty: there is none
   bool database_works = false;     // PostgreSQL is the primary, or streams from it
   bool database_starts = false;    // it does not work yet, and reports no error
@@ -24,6 +27,16 @@ struct DataSeen {
   bool old_copy_must_go = false;   // a database that was set aside takes room that is needed, or is old
   bool operator==(const DataSeen&) const = default;
 };
+
+// The remedies that keep all data, the mildest first.
+struct GiveFirstAid {
+  enum class Kind : std::uint8_t {
+    kClear,        // removes what a crash left behind, and lets stopped processes continue
+    kKillPatroni,  // supervisord starts it again, and PostgreSQL keeps running
+    kRestart,      // ends Patroni and every process of PostgreSQL, and clears. The agent starts Patroni again
+  } kind = Kind::kClear;
+};
+inline const char* to_text(GiveFirstAid::Kind kind) { return name_of(kind, {"clear", "kill-patroni", "restart"}); }
 
 // Stops etcd, and renames its data, the key and the state. The daemon then starts again as a new node.
 struct SetMembershipAside {};

@@ -23,6 +23,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"recovery-needs-operator", "Start the lost voters, or run `fluxpgctl recover`."},
     {"starting", "Wait. If it lasts, remove the cause that it names."},
     {"creation-failed", "Correct the cause. The nodes try again."},
+    {"no-sound-copy", "Restore the backup that it names, or drop the damaged tables."},
     {"writes-refused", "Drop or truncate a table, or enlarge the disks."},
     {"primary-sick", "Remove the cause. Meanwhile a standby takes over, if one can."},
     {"cannot-commit", "Remove the cause on the primary, or wait for a new one."},
@@ -37,7 +38,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"two-clusters", "Find out which cluster has your data before you stop any node."},
     {"recovery-failed", "Correct the cause, and run `fluxpgctl recover` again."},
     {"setup-stopped", "Correct that file, or finish the set-up by hand."},
-    {"settings-refused", "Correct POSTGRES_SETTINGS."},
+    {"settings-refused", "Correct the setting that the quoted error names."},
     {"etcd-not-started", "Remove the cause that it names."},
     {"etcd-key-invalid", "Correct or delete that key in etcd."},
     {"etcd-full", "Wait. If it lasts, raise etcd.quota_mb on every node."},
@@ -46,6 +47,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"joining", "Wait."},
     {"left", "Remove this node, or run `fluxpgctl leave --cancel`."},
     {"etcd-silent", "Read etcd's log on that node."},
+    {"name-in-use", "Wait half a minute. If it lasts, remove the node that runs on a copied volume."},
     {"patroni-down", "Read Patroni's log on that node."},
     {"voter-not-heard", "Start fluxpgd there, or open its gossip port."},
     {"voter-dead", "Start that node, or wait for its replacement."},
@@ -65,6 +67,9 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"secrets-not-saved", "Mend this node's etcd volume."},
     {"slot-not-copied", "Let the slot's consumer confirm changes."},
     {"pool-fails", "Remove the cause that it names."},
+    {"roles-not-kept", "Remove the cause that it names."},
+    {"remedy-failed", "Remove the cause on that node. fluxpg does not try again."},
+    {"pages-damaged", "Wait for the node's repair. Check its disk."},
     {"data-damaged", "Wait for the node's repair. Check its disk."},
     {"program-fails", "Remove the cause that the quoted error names."},
     {"supervisord-silent", "Restart this container."},
@@ -76,6 +81,11 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"list-flaw", "Correct NODES, or start that node."},
     {"port-closed", "Open that port, or mend the host's port mapping."},
     {"backups-fail", "Remove the cause that it names."},
+    {"ids-run-out", "End what holds the ids back, then run VACUUM (FREEZE) in that database."},
+    {"collation-changed", "Run the commands that it names."},
+    {"out-of-memory", "Give the node more memory, or lower work_mem and the number of sessions."},
+    {"unlogged-tables", "Make the tables logged, unless they may become empty."},
+    {"setting-not-shared", "Set it with `patronictl edit-config`, and run ALTER SYSTEM RESET."},
     {"disk-low", "Free room, or enlarge the disk."},
     {"own-commits-kept", "Take from that copy what you need, then delete it."},
     {"variable-unused", "Correct or remove that variable."},
@@ -117,6 +127,10 @@ struct Problem {
 };
 
 inline std::string with_code(const Problem& problem) { return problem.text + " [" + problem.code.text() + "]"; }
+
+inline Problem remedy_failed(const std::string& node, const std::string& reason) {
+  return {"remedy-failed", node, node + " needs an operator, because " + reason, Severity::kError, reason};
+}
 
 // The agent sees this in Patroni's keys, and the daemon may know the reason.
 inline Problem not_confirming(const std::string& node, const std::string& reason) {

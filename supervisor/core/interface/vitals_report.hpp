@@ -2,7 +2,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
+#include <vector>
 
 namespace fluxpg::runtime::vitals {
 
@@ -28,6 +30,20 @@ struct Report {
   std::uint64_t lacks_mb = 0;  // not 0: the disk is full, until so much more is free
   bool roomy = false;          // it could take over from a full primary
   bool refuses = false;        // writes, because of full disks
+  bool has_margin = false;     // a full standby can still receive
+  std::string fills;           // what takes the room, if little is left
+  // A standby deletes WAL, and writes all its pages, only at a checkpoint of the primary. It needs one after this position.
+  std::uint64_t wants_checkpoint = 0;
+
+  bool doubts_pages = false;                // PostgreSQL has met a wrong checksum, and the search for that page goes on
+  std::string damaged;                      // the tables with damaged pages
+  std::uint64_t damage_id = 0;              // new for each damage that a new copy would mend; 0: there is none
+  std::vector<std::uint64_t> verified_for;  // the damage of other nodes after which all pages here were read, and were sound
+  std::string intact_backup;                // when the newest one without damaged pages ended
+
+  std::string refused_settings;                  // the error because of which PostgreSQL runs with its last working ones
+  std::string refused_alter_system;              // the same for postgresql.auto.conf, which was put back
+  std::map<std::string, std::uint16_t> altered;  // each setting of ALTER SYSTEM, with a hash of its value
 
   bool down = false;       // PostgreSQL is not running, or starts
   std::string stopped;     // the kind of a stopped process

@@ -12,9 +12,11 @@
 namespace fluxpg::supervisor {
 
 // The most urgent first.
-enum class Work : std::uint8_t { kRepair, kFullDisk, kSwitchover, kLeave, kRestart, kSecret };
+enum class Work : std::uint8_t { kRepair, kFullDisk, kDamagedPages, kSwitchover, kLeave, kRestart, kSecret };
 // The turn in etcd has these names.
-inline const char* to_text(Work work) { return name_of(work, {"repair", "full-disk", "switchover", "leave", "restart", "secret"}); }
+inline const char* to_text(Work work) {
+  return name_of(work, {"repair", "full-disk", "damaged-pages", "switchover", "leave", "restart", "secret"});
+}
 
 constexpr Duration kWishLasts = seconds(3);  // without a repetition
 constexpr Duration kStepTakes = minutes(5);  // at most: a checkpoint, or a standby's replay after its start

@@ -80,6 +80,8 @@ PatroniCluster::Member member_from(const Json& json) {
   member.may_lead = !is_on(tags, "nofailover");
   member.may_confirm = !is_on(tags, "nosync");
   member.needs_restart = is_on(json, "pending_restart");
+  member.refuses_settings = is_on(json, "refuses_settings");
+  member.address = host_of(text_at(json, "api_url"));
   member.takeover = parts_at(json, "takeover");
   return member;
 }

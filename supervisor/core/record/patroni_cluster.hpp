@@ -28,6 +28,8 @@ struct PatroniCluster {
     bool may_lead = true;                 // it has no tag `nofailover`
     bool may_confirm = true;              // it has no tag `nosync`
     bool needs_restart = false;
+    bool refuses_settings = false;  // PostgreSQL did not start with the present ones, and runs with the last that worked
+    std::string address = {};       // of its Patroni
     bool operator==(const Member&) const = default;
   };
   std::string primary;  // holder of the leader key; empty: none

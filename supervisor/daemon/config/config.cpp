@@ -221,4 +221,12 @@ Expected<Loaded, std::string> load_settings(const std::string& file, const Envir
   return reader.take();
 }
 
+std::vector<std::string> all_secrets(const Settings& settings) {
+  std::vector<std::string> secrets = settings.secrets;
+  secrets.push_back(settings.superuser_password);
+  secrets.push_back(settings.replication_password);
+  secrets.push_back(settings.user_password);
+  return secrets;
+}
+
 }  // namespace fluxpg::runtime

@@ -36,6 +36,7 @@ struct Settings {
   std::string recovery = "automatic";
   std::string failover = "verdict";
   Duration sick_after = seconds(8);
+  Duration check_pages_every = std::chrono::hours(7 * 24);
   std::uint16_t metrics_port = 9187;  // 0: off
   std::string alert_webhook;
   std::string alert_format;
@@ -109,5 +110,8 @@ Expected<Loaded, std::string> load_settings(const std::string& file, const Envir
 std::string effective_text(const Loaded& loaded);
 // Every setting with its names, default, allowed values and meaning, as a Markdown table.
 std::string reference_text();
+
+// What no log and no status may show.
+std::vector<std::string> all_secrets(const Settings& settings);
 
 }  // namespace fluxpg::runtime

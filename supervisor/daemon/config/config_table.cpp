@@ -82,6 +82,8 @@ void add_programs(Rows& t) {
                      "quorum: a commit waits for a standby, up to 30 s if there is none. strict: without limit. "
                      "off: faster, and a failover can lose commits"));
   t.push_back(time("postgres.sick_after", "SICK_AFTER", AT(sick_after), 5 * kS, kHour, "a primary that hangs for so long is replaced"));
+  t.push_back(time("postgres.check_pages_every", "CHECK_PAGES_EVERY", AT(check_pages_every), 10 * kS, 24 * 3650 * kHour,
+                   "the node reads all its tables and indexes once in this time, to find damaged pages"));
   t.push_back(choice("postgres.recovery", "RECOVERY", AT(recovery), "automatic|manual",
                      "automatic: a node with every commit replaces a wiped majority. manual: only `fluxpgctl recover` does"));
   t.push_back(choice("postgres.failover", "FAILOVER", AT(failover), "verdict|expiry",

@@ -89,4 +89,13 @@ Done note_repair(const Settings& settings, Repaired part, WallPoint now) {
   return write_atomically(repairs_file(settings, part), text, 0600);
 }
 
+bool is_on_trial(const Settings& settings, Repaired part) { return !is_absent(repairs_file(settings, part) + ".on-trial"); }
+
+// A failure only allows one more repair.
+void set_on_trial(const Settings& settings, Repaired part, bool on_trial) {
+  const std::string mark = repairs_file(settings, part) + ".on-trial";
+  std::error_code ignored;
+  on_trial ? void(write_atomically(mark, "", 0600)) : void(std::filesystem::remove(mark, ignored));
+}
+
 }  // namespace fluxpg::runtime

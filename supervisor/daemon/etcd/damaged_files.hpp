@@ -27,5 +27,8 @@ Done set_membership_aside(const Settings& settings, const std::string& suffix);
 enum class Repaired : std::uint8_t { kMembership, kDatabase };
 std::vector<WallPoint> read_repairs(const Settings& settings, Repaired part);
 Done note_repair(const Settings& settings, Repaired part, WallPoint now);
+// From the moment at which the old data is out of the way, until the new data has worked.
+bool is_on_trial(const Settings& settings, Repaired part);
+void set_on_trial(const Settings& settings, Repaired part, bool on_trial);
 
 }  // namespace fluxpg::runtime

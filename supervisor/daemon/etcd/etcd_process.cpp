@@ -124,6 +124,7 @@ void EtcdProcess::begin(const supervisor::SetMembershipAside&) {
     if (!done) return fail("etcd's data was not moved aside: " + done.error());
     const std::string suffix = aside_name("", context_.now().wall, "damaged");
     done = set_membership_aside(s, suffix);
+    if (done) set_on_trial(s, Repaired::kMembership, true);
     identity_is_gone_ = true;  // after an error, too: the next start finds out what is left
     context_.log.write(
         Level::kWarning,

@@ -1,6 +1,7 @@
 // Finds out why etcd or PostgreSQL on this node does not work. Every node shows that in `status`, and the agent learns of damage.
 #include <filesystem>
 #include <nlohmann/json.hpp>
+#include <utility>
 
 #include "base/search.hpp"
 #include "supervisor/daemon/etcd/damaged_files.hpp"
@@ -46,7 +47,10 @@ class Diagnosis final : public Service {
     etcd_log_.skip(log_of(kEtcdProgram));
     patroni_log_.skip(log_of(kPatroniProgram));
     seen_.membership.repairs = read_repairs(settings_, Repaired::kMembership);
+    seen_.membership.never_worked = is_on_trial(settings_, Repaired::kMembership);
   }
+
+  void first_aid_was_given() override { postgres_.clear(); }
 
   void look(const NodeStatus& status) override {
     const MemberRow* own = find_where(status.members, [&status](const MemberRow& row) { return row.node == status.self; });
@@ -56,6 +60,8 @@ class Diagnosis final : public Service {
     const auto postgres = look_at_postgres(now, *own);
     seen_.membership.damage = etcd && etcd->unusable ? quote(etcd->symptom.text) : "";
     seen_.database.damage = postgres && postgres->unusable ? quote(postgres->symptom.text) : "";
+    seen_.failure = postgres && is_failure(*postgres, *own) ? quote(postgres->symptom.text) : "";
+    seen_.database.never_worked = on_trial_ && !(postgres && postgres->symptom.cause == Cause::kWalGone);
     seen_.database_diverged = postgres && postgres->symptom.cause == Cause::kDiverged;
     seen_.database_starts = !seen_.database_works && (!postgres || postgres->symptom.cause <= Cause::kPatroni);
     seen_.old_copy_must_go = old_copy_must_go(postgres);
@@ -78,16 +84,13 @@ class Diagnosis final : public Service {
     return (std::filesystem::path(settings_.log_file).parent_path() / program).string() + ".out.log";
   }
 
-  std::string quote(const std::string& text) const {
-    std::vector<std::string> secrets = settings_.secrets;
-    secrets.insert(secrets.end(), {settings_.superuser_password, settings_.replication_password, settings_.user_password});
-    return for_publication(text, std::move(secrets));
-  }
+  std::string quote(const std::string& text) const { return for_publication(text, all_secrets(settings_)); }
 
   std::optional<Finding> look_at_etcd(TimePoint now, const MemberRow& own, bool answers) {
     for (const std::string& line : etcd_log_.read(log_of(kEtcdProgram))) {
       if (const auto symptom = etcd_symptom(line)) etcd_.note(now, *symptom);
     }
+    if (answers && std::exchange(seen_.membership.never_worked, false)) set_on_trial(settings_, Repaired::kMembership, false);
     if (answers) return std::nullopt;
     if (own.role == supervisor::EtcdRole::kVoter && !has_etcd_data(settings_.etcd_data_dir).value_or(true))
       etcd_.note(now, {Cause::kDamage, "its write-ahead log is missing"});
@@ -100,6 +103,7 @@ class Diagnosis final : public Service {
     seen_.database_works = postgres_works(own);
     if (seen_.database_works) {
       if (now - failed_at_ < kWorksForGood) return std::nullopt;
+      if (std::exchange(on_trial_, false)) set_on_trial(settings_, Repaired::kDatabase, false);
       postgres_.clear();
       patroni_log_.skip(log_of(kPatroniProgram));
       return std::nullopt;
@@ -117,9 +121,18 @@ class Diagnosis final : public Service {
     if (!data.has_database) postgres_.forget_damage();
     seen_.system_id = data.system_id;
     seen_.database.repairs = read_repairs(settings_, Repaired::kDatabase);
+    on_trial_ = is_on_trial(settings_, Repaired::kDatabase);
+    files_are_wrong_ = data.symptom.has_value();
     // The files come first, because PostgreSQL takes a damaged control file for one of another version.
     data.symptom ? files_.note(now, *data.symptom) : files_.clear();
     return (data.symptom ? files_ : postgres_).finding(now);
+  }
+
+  // No restart mends the two files that the daemon checks itself.
+  bool is_failure(const Finding& finding, const MemberRow& own) const {
+    const bool is_down = !own.vitals || !own.vitals->answers;
+    const Cause cause = finding.symptom.cause;
+    return finding.lasts && has_database_ && !files_are_wrong_ && may_pass(cause) && (is_down || cause == Cause::kDamage);
   }
 
   void look_for_kept(TimePoint now) {
@@ -157,6 +170,9 @@ class Diagnosis final : public Service {
     if (said.empty() && !seen_.database_works)
       said["start"] = has_database_ ? "it starts or catches up" : "it gets its copy of the database";
     if (!kept_.empty()) said["kept"] = kept_;
+    for (const supervisor::Problem& problem : status.problems) {
+      if (problem.code == "remedy-failed" && problem.node == status.self_name) said["operator"] = problem.subject;
+    }
     if (const auto* repair =
             find_where(status.doing, [](const auto& doing) { return doing.kind == Activity::Kind::kRepair && doing.node.empty(); }))
       said["repair"] = repair->waits_for;
@@ -178,6 +194,7 @@ class Diagnosis final : public Service {
       status.add({code, row.name, std::string(program).append(" on ").append(row.name).append(" ").append(text_at(said, program.c_str())),
                   supervisor::Severity::kError, program});
     }
+    if (said.contains("operator") && !self) status.add(supervisor::remedy_failed(row.name, text_at(said, "operator")));
     if (said.contains("kept"))
       status.warn("own-commits-kept", row.name,
                   row.name + " keeps its former database in " + text_at(said, "kept") +
@@ -203,6 +220,8 @@ class Diagnosis final : public Service {
   TimePoint failed_at_{};
   WallPoint copy_gone_{};  // the old copy of the repair at this time no longer exists
   bool has_database_ = false;
+  bool files_are_wrong_ = false;
+  bool on_trial_ = is_on_trial(settings_, Repaired::kDatabase);
 };
 
 }  // namespace

@@ -6,8 +6,10 @@
 #include <utility>
 
 #include "supervisor/daemon/config/render/postgresql.hpp"
+#include "supervisor/daemon/health/disk_usage.hpp"
 #include "supervisor/daemon/health/reserve.hpp"
 #include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/postgres/own_server.hpp"
 
 namespace fluxpg::runtime::vitals {
 
@@ -21,9 +23,14 @@ WHERE backend_type = 'client backend' AND wait_event IS DISTINCT FROM 'SyncRep' 
   AND (backend_xid IS NOT NULL OR pid::text IN (SELECT substring(name FROM '\d+') FROM pg_ls_tmpdir())))";
 
 // Not ALTER SYSTEM, which needs room and a session, and which clones and backups would inherit. A reload reaches open sessions, too.
-// Both contents have one length, so that the change needs no new block.
-Done switch_writes(const std::string& file, const std::string& data_dir, bool refuse) {
-  const std::string wanted = std::string(refuse ? " " : "#") + "default_transaction_read_only = on\n";
+// All contents have one length, so that a change needs no new block.
+Done switch_writes(const std::string& file, const std::string& data_dir, bool refuse, std::uint64_t wal_limit) {
+  std::string wanted = refuse ? "default_transaction_read_only = on\n" : "";
+  if (wal_limit != 0)
+    wanted +=
+        "min_wal_size = 32MB\nwal_keep_size = 16MB\nmax_wal_size = " + std::to_string(std::min<std::uint64_t>(wal_limit / 2 / kMb, 1024)) +
+        "MB\n";
+  wanted.resize(256, '\n');
   if (read_file(file) == wanted) return {};
   if (auto written = write_in_place(file, wanted); !written) return written;
   if (const auto postmaster = postmaster_of(data_dir)) ::kill(*postmaster, SIGHUP);
@@ -36,6 +43,8 @@ DiskKeeper::DiskKeeper(const Surroundings& around, std::function<void()> changed
     : around_(around),
       changed_(std::move(changed)),
       errand_(around.context.timers),
+      survey_(around.context.timers),
+      giving_way_(around.context),
       session_(around.context, own_postgres(around.context.settings)),
       refusal_(around.context.log, "There is room on the disks again, so writes are allowed.") {
   around.context.later({}, [this] { look(); });
@@ -53,7 +62,13 @@ void DiskKeeper::take(bool postgres_is_up, bool others_are_full) {
 
 void DiskKeeper::fill(Report& report) const {
   report.free_mb = last_.postgres.free / kMb;
-  report.lacks_mb = (last_.lacks + kMb - 1) / kMb;
+  report.lacks_mb = (last_.found.budget.lacks + kMb - 1) / kMb;
+  report.has_margin = report.lacks_mb != 0 && has_margin(last_.postgres);
+  report.fills = fills_;
+  if (!fills_.empty() && giving_way_.users_wal() > last_.found.wal / 2)
+    report.fills += ". The slot " + giving_way_.users_slot() + " holds that WAL: let its consumer catch up, or drop it";
+  constexpr std::uint64_t kCheckpointEvery = 32 * kMb;
+  if (last_.found.budget.wal_gives_way && !report.primary) report.wants_checkpoint = report.received / kCheckpointEvery * kCheckpointEvery;
   report.roomy = is_roomy(last_.postgres);
   report.refuses = last_.refuses;
 }
@@ -61,12 +76,19 @@ void DiskKeeper::fill(Report& report) const {
 void DiskKeeper::look() {
   const Settings& settings = around_.context.settings;
   const std::string file = std::filesystem::path(settings.patroni_config_file).replace_filename(render::kFullDiskFile);
-  const auto work = [file, postgres = postgres_reserve(settings), etcd = etcd_reserve(settings), now = situation_, lacked = last_.lacks] {
+  const auto work = [file, postgres = postgres_reserve(settings), etcd = etcd_reserve(settings), now = situation_,
+                     before = last_.found.budget, users_wal = giving_way_.users_wal()] {
     Outcome out;
     out.postgres = postgres.measure();
-    out.lacks = lacking(out.postgres, lacked != 0);
-    const bool refuse = out.lacks != 0 || now.others_are_full;
-    const Done switched = switch_writes(file, postgres.volume, refuse);
+    GivingWay::Found& found = out.found;
+    found.wal = wal_bytes(postgres.volume);
+    found.temporary = temporary_bytes(postgres.volume);
+    Holdings held{found.wal, users_wal};
+    for (const auto& [pid, bytes] : found.temporary) held.temporary += bytes;
+    found.budget = budget_of(out.postgres, held, before);
+    found.archive_is_behind = found.budget.all_gives_way && archive_is_behind(postgres.volume);
+    const bool refuse = found.budget.lacks != 0 || now.others_are_full;
+    const Done switched = switch_writes(file, postgres.volume, refuse, found.budget.wal_limit);
     out.refuses = refuse && switched;
     if (refuse && !switched) out.error = "A disk is full, but writes cannot be refused: " + switched.error();
     out.postgres = postgres.resize(out.postgres, wanted_reserve(out.postgres, now.postgres_is_up));
@@ -80,12 +102,31 @@ void DiskKeeper::look() {
 void DiskKeeper::looked(const Outcome& outcome) {
   const Outcome before = std::exchange(last_, outcome);
   refusal_.set(outcome.refuses ? "A disk is full, so PostgreSQL refuses writes. `fluxpgctl status` says how to make room." : outcome.error);
-  if (outcome.lacks != 0 && outcome.postgres.reserve + outcome.etcd.reserve < before.postgres.reserve + before.etcd.reserve)
+  const bool is_full = outcome.found.budget.lacks != 0;
+  if (situation_.postgres_is_up) giving_way_.take(outcome.found, around_.server.state() == ServerState::kPrimary);
+  // The user's settings come back, until WAL is over its budget again.
+  if (within_budget_.holds_for(!outcome.found.budget.wal_gives_way, around_.context.now().boot, minutes(10)))
+    last_.found.budget.wal_limit = 0;
+  survey();
+  if (is_full && outcome.postgres.reserve + outcome.etcd.reserve < before.postgres.reserve + before.etcd.reserve)
     around_.context.log.write(Level::kWarning, "The disk has run out, so a part of its reserve is given up.");
   if (overdraft_.take(outcome.postgres, outcome.refuses)) end_writers();
   if (!outcome.refuses) session_.close();
-  if ((before.lacks == 0) != (outcome.lacks == 0) || before.refuses != outcome.refuses) changed_();
+  const bool margin_ends = is_full && has_margin(before.postgres) != has_margin(outcome.postgres);
+  if ((before.found.budget.lacks != 0) != is_full || before.refuses != outcome.refuses || margin_ends) changed_();
   around_.context.later(outcome.refuses ? milliseconds(100) : look_again_after(outcome.postgres), [this] { look(); });
+}
+
+void DiskKeeper::survey() {
+  const Space space = last_.postgres;
+  const TimePoint now = around_.context.now().boot;
+  if (last_.found.budget.lacks == 0 && space.free >= space.size / 10) return fills_.clear(), void(survey_at_ = {});
+  if (now < survey_at_) return;
+  survey_.run([directory = around_.context.settings.postgres_data_dir, space] { return what_fills(directory, space); },
+              [this, now](const std::string& fills) {
+                fills_ = fills;
+                survey_at_ = now + std::max<Duration>(seconds(5), 100 * (around_.context.now().boot - now));
+              });
 }
 
 void DiskKeeper::end_writers() {

@@ -1,8 +1,10 @@
-// Keeps this node's disk from running out: it refuses writes in time, and gives up the reserves if that was too late.
+// Keeps this node's disk from running out: it gives up what it holds back, then refuses writes, and then gives up the reserves.
 #pragma once
 
+#include "base/spell.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/postgres/health/room.hpp"
+#include "supervisor/daemon/health/giving_way.hpp"
 #include "supervisor/daemon/os/errand.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
@@ -25,7 +27,7 @@ class DiskKeeper {
  private:
   struct Outcome {
     Space postgres, etcd;
-    std::uint64_t lacks = 0;
+    GivingWay::Found found;
     bool refuses = false;
     std::string error;
   };
@@ -33,15 +35,20 @@ class DiskKeeper {
   void look();
   void looked(const Outcome& outcome);
   void end_writers();
+  void survey();
 
   const Surroundings& around_;
   std::function<void()> changed_;
-  Errand errand_;
+  Errand errand_, survey_;
+  GivingWay giving_way_;
   SqlSession session_;
   Trouble refusal_;
   Situation situation_;
   Outcome last_;
   Overdraft overdraft_;
+  Spell within_budget_;
+  std::string fills_;
+  TimePoint survey_at_{};
 };
 
 }  // namespace fluxpg::runtime::vitals

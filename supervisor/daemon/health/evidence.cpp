@@ -45,7 +45,7 @@ std::optional<Finding> Evidence::finding(TimePoint now) const {
     // Of the errors of one attempt, the first is the reason for the others.
     const auto rank = std::tuple(error.cause, unusable, error.last, lines_ - error.order);
     if (best && rank < best_rank) continue;
-    best = Finding{{error.cause, text}, unusable};
+    best = Finding{{error.cause, text}, unusable, lasts && !error.overtaken};
     best_rank = rank;
   }
   return best;

@@ -11,6 +11,7 @@ namespace fluxpg::runtime {
 struct Finding {
   Symptom symptom;
   bool unusable = false;  // the program will never start with this data
+  bool lasts = false;     // the error ends one attempt after the other
 };
 
 class Evidence {

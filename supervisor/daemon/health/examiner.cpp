@@ -6,6 +6,7 @@
 
 #include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/daemon/health/host_checks.hpp"
+#include "supervisor/daemon/health/symptom.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 
@@ -113,7 +114,11 @@ void Examiner::knock_where_silent() {
 Examiner::Host Examiner::inspect(const std::string& data_dir) {
   Host host;
   host.sectors = sectors_written(data_dir);
-  host.overridden = overridden_setting(read_file(data_dir + "/postgresql.auto.conf").value_or(""));
+  const std::string auto_conf = read_file(data_dir + "/postgresql.auto.conf").value_or("");
+  host.overridden = overridden_setting(auto_conf);
+  host.altered = altered_settings(auto_conf);
+  host.refused_settings = refusal_in("/var/run/postgresql/refused-settings");
+  host.refused_alter_system = refusal_in("/var/run/postgresql/refused-alter-system", data_dir + "/postgresql.auto.conf");
   const int postmaster = postmaster_of(data_dir).value_or(0);
   for (const ProcessState& process : all_processes()) {
     if (!process.stopped) continue;
@@ -136,6 +141,7 @@ void Examiner::check_host() {
                   [this](const Host& host) {
                     // The writes came at some time after the last inspection.
                     if (host.sectors != host_.sectors) findings_.device_wrote_at = now() - seconds(kHostEvery) / 2;
+                    findings_.device_counts = host.sectors != 0;
                     findings_.stopped = host.stopped;
                     findings_.upkeep_is_stopped.set(has_kind(host.stopped, "checkpointer") || has_kind(host.stopped, "walwriter"), now());
                     host_ = host;
@@ -153,6 +159,11 @@ Report Examiner::report() {
   if (!host_.stopped_proxy.empty()) out.stopped = "program " + host_.stopped_proxy;
   if (!host_.stopped.empty()) out.stopped = host_.stopped.begin()->second + " process " + std::to_string(host_.stopped.begin()->first);
   out.overridden = host_.overridden;
+  out.altered = host_.altered;
+  const auto quote = [this](const std::string& error) {
+    return error.empty() ? error : for_publication(error, all_secrets(around_.context.settings));
+  };
+  if (!down) out.refused_settings = quote(host_.refused_settings), out.refused_alter_system = quote(host_.refused_alter_system);
   out.work = progress_.work;
   out.done_mb = progress_.done_bytes / kMb;
   out.total_mb = (down ? progress_.total_bytes : sample.clone_bytes) / kMb;

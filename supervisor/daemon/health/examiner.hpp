@@ -23,6 +23,8 @@ class Examiner {
     std::map<int, std::string> stopped;
     std::string stopped_proxy;
     std::string overridden;
+    std::map<std::string, std::uint16_t> altered;
+    std::string refused_settings, refused_alter_system;
     std::uint64_t sectors = 0;
   };
   static Host inspect(const std::string& data_dir);

@@ -2,7 +2,6 @@
 
 #include <arpa/inet.h>
 #include <fcntl.h>
-#include <strings.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/sysmacros.h>
@@ -15,6 +14,7 @@
 #include <sstream>
 
 #include "base/ids.hpp"
+#include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::runtime::vitals {
@@ -58,14 +58,36 @@ std::uint64_t sectors_written(const std::string& directory) {
   return seventh;
 }
 
+std::map<std::string, std::uint16_t> altered_settings(const std::string& auto_conf) {
+  std::map<std::string, std::string> values;
+  std::istringstream lines(auto_conf);
+  for (std::string line; std::getline(lines >> std::ws, line) && values.size() < 100;) {
+    const std::size_t end = std::min(line.find_first_of(" \t="), line.size());
+    const std::string name = spelling::lower(line.substr(0, end));
+    if (!name.empty() && name.size() < 100 && name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_.") == std::string::npos)
+      values[name] = line.substr(std::min(line.find_first_not_of(" \t=", end), line.size()));
+  }
+  std::map<std::string, std::uint16_t> hashes;
+  for (const auto& [name, value] : values) {
+    for (const char c : value + "\n") hashes[name] = static_cast<std::uint16_t>(hashes[name] * 257 + static_cast<unsigned char>(c));
+  }
+  return hashes;
+}
+
 std::string overridden_setting(const std::string& auto_conf) {
+  const auto altered = altered_settings(auto_conf);
   for (const char* setting : {"synchronous_standby_names", "primary_conninfo", "primary_slot_name"}) {
-    std::istringstream lines(auto_conf);
-    for (std::string line; std::getline(lines >> std::ws, line);) {
-      if (::strcasecmp(line.substr(0, line.find_first_of(" \t=")).c_str(), setting) == 0) return setting;
-    }
+    if (altered.contains(setting)) return setting;
   }
   return "";
+}
+
+std::string refusal_in(const std::string& file, const std::string& settings) {
+  const auto text = read_file(file);
+  std::error_code error;
+  if (!text || (!settings.empty() && std::filesystem::last_write_time(settings, error) > std::filesystem::last_write_time(file, error)))
+    return "";
+  return text->substr(0, text->find('\n'));
 }
 
 bool knock(const std::string& host, std::uint16_t port) {

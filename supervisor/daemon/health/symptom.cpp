@@ -33,8 +33,8 @@ bool blames_host(std::string_view text) {
 bool blames_data(std::string_view message) {
   if (opens_with(message, {"could not open file", "could not read file", "could not open directory", "could not stat file"}))
     return !mentions(message, {" \"/", ".conf\""});  // PostgreSQL names its data by relative paths
-  if (opens_with(message, {"\"", "lock file", "index \"pg_"}))
-    return mentions(message, {"is not a valid data directory", "\" is empty", "contains unexpected zero page", "is not a btree"});
+  if (opens_with(message, {"\"", "index \"pg_"}))
+    return mentions(message, {"is not a valid data directory", "contains unexpected zero page", "is not a btree"});
   return opens_with(message, {"relation mapping file",
                               "invalid page in block",
                               "could not read block",
@@ -48,7 +48,6 @@ bool blames_data(std::string_view message) {
                               "backup_label contains",
                               "syntax error in history file",
                               "required WAL directory",
-                              "bogus data in lock file",
                               "cache lookup failed",
                               "catalog is missing",
                               "pg_attribute catalog is missing",
@@ -70,9 +69,10 @@ bool is_about_client(std::string_view message) {
 // These errors quote the primary, whose disk and settings are not those of this node.
 Cause cause_of_transfer(std::string_view message) {
   if (mentions(message, {"password authentication failed", "no password supplied"})) return Cause::kPassword;
-  if (!opens_with(message, {"could not receive data from WAL stream", "could not start WAL streaming"})) return Cause::kUnknown;
+  if (!opens_with(message, {"could not receive data from WAL stream", "could not start WAL streaming"})) return Cause::kNoPrimary;
   if (mentions(message, {"has already been removed"})) return Cause::kWalGone;
-  return mentions(message, {"is not in this server's history", "is ahead of the WAL flush position"}) ? Cause::kDiverged : Cause::kUnknown;
+  return mentions(message, {"is not in this server's history", "is ahead of the WAL flush position"}) ? Cause::kDiverged
+                                                                                                      : Cause::kNoPrimary;
 }
 
 std::optional<Cause> cause_of_fatal(std::string_view message, bool panic) {
@@ -94,10 +94,7 @@ std::optional<Cause> cause_of_fatal(std::string_view message, bool panic) {
 
 std::optional<Cause> cause_of_notice(std::string_view message) {
   if (opens_with(message, {"redo starts at", "redo in progress", "syncing data directory", "restored log file"})) return Cause::kProgress;
-  // ALTER SYSTEM can write a wrong value, but no wrong syntax.
-  if (opens_with(message, {"syntax error in file"}))
-    return mentions(message, {"/postgresql.auto.conf\""}) ? Cause::kDamage : Cause::kSetting;
-  if (opens_with(message, {"invalid value for parameter", "unrecognized configuration parameter"}) ||
+  if (opens_with(message, {"syntax error in file", "invalid value for parameter", "unrecognized configuration parameter"}) ||
       mentions(message.substr(0, message.find(':')), {"is outside the valid range for parameter", "requires a Boolean value"}))
     return Cause::kSetting;
   if (opens_with(message, {"new timeline"}) && mentions(message, {"forked off", "is not a child"})) return Cause::kDiverged;
@@ -134,7 +131,8 @@ std::optional<Symptom> postgres_symptom(std::string_view line) {
   const auto cause = cause_of(*entry);
   if (!cause) return std::nullopt;
   // A file full of noise has an error in each line.
-  if (cause == Cause::kDamage) return Symptom{*cause, std::string(message.substr(0, message.find(" line ")))};
+  if (cause == Cause::kDamage || message.starts_with("syntax error in file"))
+    return Symptom{*cause, std::string(message.substr(0, message.find(" line ")))};
   return Symptom{*cause, std::string(entry->severity == "error" ? line : message)};
 }
 
@@ -158,10 +156,15 @@ std::optional<Symptom> etcd_symptom(std::string_view line) {
 
 bool needs_new_data(Cause cause) { return cause == Cause::kDamage || cause == Cause::kWalGone || cause == Cause::kDiverged; }
 
+bool may_pass(Cause cause) {
+  return cause == Cause::kUnknown || cause == Cause::kSetting || cause == Cause::kDamage || cause == Cause::kHost;
+}
+
 const char* to_text(Cause cause) {
-  return name_of(cause, {"starts", "does not work, and Patroni reports", "does not work, and reports", "refuses a setting",
-                         "has WAL that does not fit the primary's", "needs WAL that the primary has deleted", "has damaged data",
-                         "has a password that the primary refuses", "has data of another version", "has a problem with its machine"});
+  return name_of(
+      cause, {"starts", "does not work, and Patroni reports", "does not work, and reports", "does not work, and reports",
+              "refuses a setting", "has WAL that does not fit the primary's", "needs WAL that the primary has deleted", "has damaged data",
+              "has a password that the primary refuses", "has data of another version", "has a problem with its machine"});
 }
 
 std::string for_publication(std::string text, std::vector<std::string> secrets) {

@@ -13,6 +13,7 @@ namespace fluxpg::runtime {
 enum class Cause : std::uint8_t {
   kProgress,  // no error: a recovery, a rewind or a clone runs
   kPatroni,   // an error of Patroni, mostly the result of another one
+  kNoPrimary,
   kUnknown,
   kSetting,
   kDiverged,  // Patroni may still rewind it
@@ -34,6 +35,8 @@ std::optional<Symptom> etcd_symptom(std::string_view line);
 
 // True if a new copy of the data helps.
 bool needs_new_data(Cause cause);
+// True if the cause is on this node, so that clearing or a restart may help.
+bool may_pass(Cause cause);
 // Continues "PostgreSQL on NODE ...".
 const char* to_text(Cause cause);
 // One short line of ASCII without secrets, and without anything that looks like a password in a connection string.

@@ -5,6 +5,7 @@
 #include "supervisor/core/postgres/health/cluster_view.hpp"
 #include "supervisor/daemon/health/disk_keeper.hpp"
 #include "supervisor/daemon/health/examiner.hpp"
+#include "supervisor/daemon/health/page_checker.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
 #include "supervisor/daemon/postgres/planned_changes.hpp"
@@ -19,7 +20,11 @@ constexpr const char* kTopic = "vitals";
 class VitalsService : public Service {
  public:
   explicit VitalsService(const Surroundings& around)
-      : around_(around), examiner_(around, [this] { publish(); }), keeper_(around, [this] { publish(); }) {
+      : around_(around),
+        examiner_(around, [this] { publish(); }),
+        keeper_(around, [this] { publish(); }),
+        pages_(around),
+        checkpoints_(around.context, own_postgres(around.context.settings)) {
     around.board.listen(kTopic, [this](const Posting& posting) { heard(posting); });
   }
 
@@ -29,7 +34,9 @@ class VitalsService : public Service {
       if (posting.node != self_) heard(posting);
     }
     examiner_.look(status, restart_is_announced(around_.board));
+    pages_.look();
     publish();
+    make_wanted_checkpoint();
     keeper_.take(own_.answers, own_.primary && around_.vitals().too_many_are_full());
     for (const supervisor::MemberRow& member : status.members) {
       if (around_.vitals().needs_opinion(member)) ask_patroni(member);
@@ -48,6 +55,7 @@ class VitalsService : public Service {
     if (!self_) return;
     Report report = examiner_.report();
     keeper_.fill(report);
+    pages_.fill(report);
     if (const Report* primary = around_.vitals().report_of(around_.vitals().primary()); primary != nullptr && !report.primary) {
       report.hears_primary = true;
       report.primary_commits = primary->commits();
@@ -58,6 +66,15 @@ class VitalsService : public Service {
                                                                    : "A new session cannot commit on this node: " + report.fault + ".");
     }
     if (std::exchange(own_, report) != report) around_.board.post(kTopic, to_text(report));
+  }
+
+  void make_wanted_checkpoint() {
+    const std::uint64_t wanted = around_.vitals().wanted_checkpoint();
+    if (!own_.primary || !own_.answers || checkpoints_.busy() || wanted <= checkpoint_at_ || wanted > own_.received) return;
+    checkpoints_.run({"CHECKPOINT", {}, minutes(10)}, [this, position = own_.received](const SqlResult& done) {
+      if (done) checkpoint_at_ = position;
+      checkpoints_.close();
+    });
   }
 
   // A daemon that must save its state hangs with its disk. Only an answer counts as evidence, because silence may be a slow link.
@@ -74,6 +91,9 @@ class VitalsService : public Service {
   const Surroundings& around_;
   Examiner examiner_;
   DiskKeeper keeper_;
+  PageChecker pages_;
+  SqlSession checkpoints_;
+  std::uint64_t checkpoint_at_ = 0;  // the position before the last one that was made for a standby
   NodeId self_;
   Report own_;
   std::set<NodeId> asked_;

@@ -18,4 +18,15 @@ std::uint64_t memory_limit(const std::string& cgroup) {
   return limit;
 }
 
+std::uint64_t memory_kills(const std::string& cgroup) {
+  for (const char* file : {"/memory.events", "/memory/memory.oom_control"}) {
+    std::ifstream lines(cgroup + file);
+    std::uint64_t count = 0;
+    for (std::string name; lines >> name >> count;) {
+      if (name == "oom_kill") return count;
+    }
+  }
+  return 0;
+}
+
 }  // namespace fluxpg::runtime

@@ -26,6 +26,14 @@ Expected<bool, std::string> write_if_changed(const std::string& path, const std:
   return true;
 }
 
+std::string digest_of_pairs(const Settings& settings) {
+  std::string all;
+  for (const std::string pair : {"/server", "/client", "/patroni", "/postgres"}) {
+    for (const char* part : {".crt", ".key"}) all += read_file(settings.etcd_tls_dir + pair + part).value_or("") + "\n";
+  }
+  return std::to_string(std::hash<std::string>()(all)) + "\n";
+}
+
 }  // namespace
 
 std::string setup_fault(const Settings& s) {
@@ -76,7 +84,7 @@ PostgresTls postgres_tls(const Settings& s) {
   return {d + "/postgres-ca.crt", d + "/postgres.crt", d + "/postgres.key"};
 }
 
-Done write_certificates(const Settings& settings, const ClusterKeys& keys, const Self& self, WallPoint now, std::uint64_t serial) {
+Done write_certificates(const Settings& settings, const ClusterKeys& keys, const Self& self, std::uint64_t serial) {
   std::string trusted;
   std::string trusted_by_clients;
   for (const auto& seed : keys.ca_seeds) trusted += render::ca_certificate(seed, settings.app);
@@ -96,9 +104,9 @@ Done write_certificates(const Settings& settings, const ClusterKeys& keys, const
   if (done) done = write_atomically(files.ca, trusted, 0644);
   if (done) done = write_atomically(postgres_tls(settings).ca, trusted_by_clients, 0644);
   const auto before = read_file(marker);
-  if (!done || (before && *before == made_for)) return done;
+  if (!done || (before && *before == made_for + digest_of_pairs(settings))) return done;
 
-  const render::NodePairs pairs = render::mint(keys.ca_seeds.front(), settings.app, self.host_name, addresses, now, serial);
+  const render::NodePairs pairs = render::mint(keys.ca_seeds.front(), settings.app, self.host_name, addresses, serial);
   const std::string patroni_crt = patroni_tls(settings).client_certificate;
   const std::string patroni_key = patroni_tls(settings).client_key;
   done = write_atomically(files.server_certificate, pairs.server.certificate, 0644);
@@ -107,11 +115,11 @@ Done write_certificates(const Settings& settings, const ClusterKeys& keys, const
   if (done) done = write_atomically(files.client_key, pairs.client.key, kPrivate, settings.etcd_user);
   if (done) done = write_atomically(patroni_crt, pairs.client.certificate, 0644);
   if (done) done = write_atomically(patroni_key, pairs.client.key, kPrivate, settings.patroni_user);
-  const render::Pair postgres = render::mint_postgres(keys.postgres_ca_seeds.front(), settings.app, self.host_name, addresses, now, serial);
+  const render::Pair postgres = render::mint_postgres(keys.postgres_ca_seeds.front(), settings.app, self.host_name, addresses, serial);
   if (done) done = write_atomically(postgres_tls(settings).certificate, postgres.certificate, 0644);
   if (done) done = write_atomically(postgres_tls(settings).key, postgres.key, kPrivate, settings.patroni_user);
   // Written last, so that a crash before this creates them again.
-  if (done) done = write_atomically(marker, made_for, 0644);
+  if (done) done = write_atomically(marker, made_for + digest_of_pairs(settings), 0644);
   return done;
 }
 

@@ -41,9 +41,9 @@ struct PostgresTls {
 };
 PostgresTls postgres_tls(const Settings& settings);
 
-// Writes the trusted CAs. Creates this node's certificates if they are missing, or were made for
+// Writes the trusted CAs. Creates this node's certificates if they are missing, have changed, or were made for
 // another CA, name or address.
-Done write_certificates(const Settings& settings, const ClusterKeys& keys, const Self& self, WallPoint now, std::uint64_t serial);
+Done write_certificates(const Settings& settings, const ClusterKeys& keys, const Self& self, std::uint64_t serial);
 
 // Returns true if the file has changed. write_patroni_config does the same.
 Expected<bool, std::string> write_etcd_config(const Settings& settings, const Self& self, const supervisor::RunEtcd& run);

@@ -41,7 +41,9 @@ class Service {
   virtual void describe(supervisor::NodeStatus&) const {}
   // nullopt: the verb is not this service's.
   virtual std::optional<StatusReply> answer(const StatusRequest&) { return std::nullopt; }
-  virtual void handle(const supervisor::RestartPrograms&) {}
+  virtual void restart_programs() {}
+  // Earlier errors of PostgreSQL say nothing about its next start.
+  virtual void first_aid_was_given() {}
   // True if the daemon must not stop before this service calls the function. Only one service may do so.
   virtual bool delays_stop(const std::function<void()>&) { return false; }
 };
@@ -49,7 +51,7 @@ class Service {
 // The first line of each one's source says what it does.
 using MakeService = std::unique_ptr<Service>(const Surroundings&);
 MakeService make_alerts, make_capture, make_creation, make_diagnosis, make_events, make_logs, make_metrics, make_planned_changes,
-    make_replica_check, make_routing, make_vitals;
+    make_replica_check, make_routing, make_vitals, make_wear;
 // `replicate_with` hands a replication password to Patroni.
 std::unique_ptr<Service> make_variables(const Surroundings& surroundings, const ClusterKeys& keys,
                                         std::function<void(const std::string&)> replicate_with);

@@ -18,8 +18,15 @@ void DatabaseAside::move(bool for_good) {
     return context_.log.write(Level::kError, "PostgreSQL's data was not moved aside: " + noted.error());
   const std::string aside = s.postgres_data_dir + kOldCopyDirectory;
   const std::string folder = for_good ? aside + "/" + kKeptForGood : aside;
-  run(moves_, {"set-database-aside", s.postgres_data_dir, aside, folder}, "PostgreSQL's data was moved aside to " + folder + ".",
-      [this] { context_.feed(supervisor::DatabaseSetAside{}); });
+  run(moves_, {"set-database-aside", s.postgres_data_dir, aside, folder}, "PostgreSQL's data was moved aside to " + folder + ".", [this] {
+    set_on_trial(context_.settings, Repaired::kDatabase, true);
+    context_.feed(supervisor::DatabaseSetAside{});
+  });
+}
+
+void DatabaseAside::give(const supervisor::GiveFirstAid& aid) {
+  if (moves_) return;
+  run(moves_, {"first-aid", to_text(aid.kind), context_.settings.postgres_data_dir}, "", [] {});
 }
 
 void DatabaseAside::delete_old_copy() {
@@ -39,6 +46,7 @@ void DatabaseAside::run(bool& running, std::vector<std::string> command, const s
       context_, {std::move(command), output, kAsideDeadline}, [this, &running, success, output, then = std::move(then)](const Done& done) {
         running = false;
         if (done) then();
+        if (done && success.empty()) return;
         context_.log.write(done ? Level::kWarning : Level::kError, done ? success : done.error() + " Its output is in " + output + ".");
       });
 }

@@ -1,4 +1,4 @@
-// Sets a damaged database aside, and deletes it later. Other programs do the work, because the disk may be slow.
+// Gives first aid, sets a damaged database aside, and deletes it later. Other programs do the work, because the disk may be slow.
 #pragma once
 
 #include "supervisor/daemon/os/context.hpp"
@@ -9,7 +9,8 @@ class DatabaseAside {
  public:
   explicit DatabaseAside(const Context& context) : context_(context) {}
 
-  // Both do nothing while earlier work runs. The agent asks again.
+  // These do nothing while earlier work runs. The agent then asks again, or goes on to its next remedy.
+  void give(const supervisor::GiveFirstAid& aid);
   void move(bool for_good);
   void delete_old_copy();
   // Patroni must not start meanwhile.

@@ -20,6 +20,7 @@ class OwnServer {
 
   ServerState state() const { return state_; }
   bool answers() const { return prepared_; }
+  const vitals::Sample& sample() const { return sample_; }
   std::uint64_t max_connections() const { return sample_.max_connections; }
   // Of a primary; otherwise 0 and empty. The first is RouteReport::changes. The second also changes when the settings are read again.
   std::uint64_t changes() const { return state_ == ServerState::kPrimary ? sample_.changes : 0; }

@@ -12,11 +12,34 @@ std::string between(char quote, const std::string& text) {
   return result + quote;
 }
 
-std::string alter(const std::string& role, const std::string& verifier) {
+}  // namespace
+
+std::string new_password(const std::string& role, const std::string& verifier) {
   return "ALTER ROLE " + between('"', role) + " PASSWORD " + between('\'', verifier) + "; ";
 }
 
-}  // namespace
+// The standbys may need this very change to connect.
+std::string own_transaction(const std::string& statements) {
+  return "SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '3s'; SET LOCAL pg_stat_statements.track_utility = off; " +
+         statements;
+}
+
+std::string role_faults_query() {
+  return R"(
+SELECT string_agg(cure, '; ' ORDER BY step) || '; '
+FROM (VALUES ('replicator'), ('rewind')) own (name) LEFT JOIN pg_authid ON rolname = name, LATERAL (
+  SELECT 1, 'CREATE ROLE ' || name WHERE oid IS NULL
+  UNION ALL SELECT 2, format('ALTER ROLE %s LOGIN CONNECTION LIMIT -1 VALID UNTIL %L', name, 'infinity')
+  WHERE NOT coalesce(rolcanlogin AND rolconnlimit = -1 AND coalesce(rolvaliduntil, 'infinity') = 'infinity', false)
+  UNION ALL SELECT 2, 'ALTER ROLE replicator REPLICATION' WHERE name = 'replicator' AND rolreplication IS NOT TRUE
+  UNION ALL SELECT 2, 'GRANT CONNECT ON DATABASE postgres TO ' || name WHERE has_database_privilege(oid, 'postgres', 'CONNECT') IS NOT TRUE
+  UNION ALL SELECT 2, format('ALTER ROLE %s %s RESET ALL', name, (SELECT format('IN DATABASE %I', datname) FROM pg_database d WHERE d.oid = setdatabase))
+  FROM pg_db_role_setting WHERE setrole = oid
+  UNION ALL SELECT 2, format('GRANT EXECUTE ON FUNCTION %s TO rewind', needed)
+  FROM unnest(ARRAY['pg_ls_dir(text, boolean, boolean)', 'pg_stat_file(text, boolean)', 'pg_read_binary_file(text)',
+                    'pg_read_binary_file(text, bigint, bigint, boolean)']) needed
+  WHERE name = 'rewind' AND has_function_privilege(oid, needed, 'EXECUTE') IS NOT TRUE) cures (step, cure))";
+}
 
 std::vector<Account> accounts_of(const Settings& s) {
   std::vector<Account> accounts{
@@ -36,14 +59,12 @@ PasswordStep password_step(Stored role, Stored record, bool agreed, bool of_repl
 }
 
 std::string password_statements(const Account& account, PasswordStep step, Stored record) {
-  // The standbys may need this very change to connect.
-  std::string sql =
-      "SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '3s'; SET LOCAL pg_stat_statements.track_utility = off; ";
+  std::string sql;
   if (record == Stored::kMissing) sql += "CREATE ROLE " + account.record + " NOLOGIN; ";
   if (step == PasswordStep::kApply) {
-    for (const std::string& role : account.roles) sql += alter(role, scram::for_login(account.password));
+    for (const std::string& role : account.roles) sql += new_password(role, scram::for_login(account.password));
   }
-  return sql + alter(account.record, scram::of_bytes(account.password));
+  return own_transaction(sql + new_password(account.record, scram::of_bytes(account.password)));
 }
 
 }  // namespace fluxpg::runtime::variables

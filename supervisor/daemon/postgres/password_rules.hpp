@@ -26,5 +26,10 @@ PasswordStep password_step(Stored role, Stored record, bool agreed, bool of_repl
 
 // One transaction. It has verifiers instead of the password.
 std::string password_statements(const Account& account, PasswordStep step, Stored record);
+// The same for statements that mend the roles of replication.
+std::string own_transaction(const std::string& statements);
+std::string new_password(const std::string& role, const std::string& verifier);
+// Returns the statements that give the roles of replication what they need, apart from their password; empty: they have it.
+std::string role_faults_query();
 
 }  // namespace fluxpg::runtime::variables

@@ -87,7 +87,7 @@ supervisor::PatroniAnswered outcome_from_patroni(const std::string& node, const 
   if (result->body == "restart conditions are not satisfied") return {Outcome::kNotNeeded};
   const bool goes_on = result->body.ends_with("status unknown") || result->body.ends_with("still starting");
   if (result->status == 200 || goes_on) return {Outcome::kAgreed};
-  return {Outcome::kFailed, "Patroni on " + node + " says: " + result->body.substr(0, 200)};
+  return {Outcome::kFailed, "Patroni on " + node + " says: " + result->body.substr(0, 500)};
 }
 
 // This node's Patroni is reached past HAProxy.

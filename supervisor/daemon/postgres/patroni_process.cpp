@@ -36,9 +36,10 @@ void PatroniProcess::begin(const supervisor::RunPatroni& run) {
   }
   if (!other_postgres_version(context_.settings).empty()) return finish();  // Probes reports it
   configured_ = run;
-  // A new address gives the node a new name, which Patroni reads only at its start. The agent starts a stopped Patroni again.
+  // A new name or address comes with new certificates, so Patroni must stop. The agent starts it again.
   const std::string before = read_file(context_.settings.patroni_config_file).value_or("");
-  const bool renamed = !before.empty() && before.find("\nname: \"" + self_.name + "\"\n") == std::string::npos;
+  const auto lacks = [&before](const std::string& text) { return !before.empty() && before.find(text) == std::string::npos; };
+  const bool renamed = lacks("\nname: \"" + self_.name + "\"\n") || lacks("connect_address: \"" + self_.address + ":");
   const auto written = write_config(run);
   if (!written) return finish("Patroni was not started: " + written.error());
   unread_ = unread_ || *written;
@@ -48,7 +49,7 @@ void PatroniProcess::begin(const supervisor::RunPatroni& run) {
     if (patroni == programs->end()) return finish("Patroni cannot be started: supervisord has no program with this name.");
     const auto state = patroni->second.state;
     if (state != Process::State::kRunning && state != Process::State::kStarting) return start();
-    if (renamed) return begin(supervisor::StopPatroni{"this node is " + self_.name + " now"});
+    if (renamed) return begin(supervisor::StopPatroni{"this node is " + self_.name + " at " + self_.address + " now"});
     if (unread_ && state == Process::State::kRunning) return reload();
     finish();
   });

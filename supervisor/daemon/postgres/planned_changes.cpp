@@ -37,7 +37,9 @@ class PlannedChanges final : public Service {
     StatusReply reply = argument == "--progress" ? progress(work) : begin(work, argument);
     if (request.json) {
       const char* state = reply.exit == 0 ? "done" : reply.exit == kUnderWay ? "under way" : "failed";
-      reply.body = nlohmann::json{{"state", state}, {"detail", reply.body}}.dump(1, ' ', false, nlohmann::json::error_handler_t::replace);
+      nlohmann::json json{{"state", state}, {"detail", reply.body}};
+      if (!warnings_.empty()) json["warnings"] = warnings_;
+      reply.body = json.dump(1, ' ', false, nlohmann::json::error_handler_t::replace);
     }
     return reply;
   }
@@ -72,11 +74,18 @@ class PlannedChanges final : public Service {
     if (under_way || !changing_nodes(around_.board).empty()) return {kExitDegraded, supervisor::kOtherWorkRuns};
     argument_ = argument;
     around_.context.feed(supervisor::WorkOrdered{work, work == Work::kSwitchover ? argument : "", !argument.empty()});
-    return {kUnderWay, ""};
+    warnings_.clear();
+    for (const supervisor::Problem& warning : status.warnings) {
+      if (work == Work::kSwitchover && warning.code == "unlogged-tables") warnings_.push_back(warning.text);
+    }
+    std::string text;
+    for (const std::string& warning : warnings_) text += "Warning: " + warning + ".\n";
+    return {kUnderWay, text};
   }
 
   const Surroundings& around_;
   std::string argument_;  // of the last order
+  std::vector<std::string> warnings_;
 };
 
 }  // namespace

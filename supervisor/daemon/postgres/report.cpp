@@ -6,7 +6,9 @@ namespace fluxpg::runtime::vitals {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Report, primary, timeline, answers, fit, fault, sick, ailing_ms, streams, alone, received,
                                                 replayed, free_mb, lacks_mb, roomy, refuses, down, stopped, overridden, work, done_mb,
-                                                total_mb, hears_primary, primary_commits)
+                                                total_mb, hears_primary, primary_commits, has_margin, fills, wants_checkpoint, doubts_pages,
+                                                damaged, damage_id, verified_for, intact_backup, refused_settings, refused_alter_system,
+                                                altered)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(SecondOpinion, name, primary, disk, disk_ms, postmaster_ms)
 
 namespace {

@@ -27,6 +27,9 @@ SELECT CASE WHEN NOT standby THEN left(pg_walfile_name(pg_current_wal_flush_lsn(
   (SELECT count(*) FROM pg_stat_get_wal_senders()
    WHERE state = 'streaming' AND sync_priority > 0 AND flush_lsn < sent_lsn AND flush_lag > '5 s'),
   current_setting('max_connections'), current_setting('fluxpg.changes', true), pg_conf_load_time(),
+  CASE WHEN current_setting('data_checksums')::bool THEN
+    (SELECT coalesce(extract(epoch FROM greatest(max(pg_stat_get_db_checksum_last_failure(oid)), pg_stat_get_db_checksum_last_failure(0))), 0)
+     FROM pg_database) END,
   (SELECT string_agg(pid || ' ' || extract(epoch FROM reply_time), ' ') FROM pg_stat_get_wal_senders()
    WHERE state = 'streaming' AND sync_priority > 0)
 FROM (SELECT pg_is_in_recovery() AS standby,
@@ -40,7 +43,7 @@ FROM (SELECT pg_is_in_recovery() AS standby,
 }
 
 std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& rows) {
-  if (rows.size() != 1 || rows.front().size() != 18) return std::nullopt;
+  if (rows.size() != 1 || rows.front().size() != 19) return std::nullopt;
   auto field = rows.front().begin();
   const auto number = [&field] { return number_from_decimal(*field++).value_or(0); };
   const auto flag = [&field] { return *field++ == "t"; };
@@ -62,6 +65,7 @@ std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& r
   sample.max_connections = number();
   sample.changes = number();
   sample.settings_read = *field++;
+  sample.checksum_failed = *field++;
   std::istringstream senders(*field);
   for (int pid = 0; senders >> pid;) senders >> sample.replies[pid];
   return sample;

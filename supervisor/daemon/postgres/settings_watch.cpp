@@ -16,7 +16,8 @@ constexpr Duration kAllNoticeWithin = seconds(10);  // two loops of Patroni
 // Each look would otherwise log the optional files that are missing.
 constexpr const char* kInFiles =
     "SET log_min_messages = fatal; "
-    "SELECT DISTINCT ON (1) lower(name), setting, sourcefile FROM pg_file_settings ORDER BY 1, seqno DESC";
+    "SELECT DISTINCT ON (1) lower(name), setting, sourcefile FROM pg_file_settings WHERE sourcefile !~ '/full-disk.conf$' "
+    "ORDER BY 1, seqno DESC";
 
 std::string names_path(const Settings& settings) { return settings.data_dir + "/settings-names"; }
 

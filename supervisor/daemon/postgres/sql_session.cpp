@@ -31,16 +31,17 @@ SqlRows rows_of(const PGresult* result) {
 }  // namespace
 
 SqlLogin own_postgres(const Settings& settings) {
-  return {{"host", "/var/run/postgresql"},
-          {"port", std::to_string(settings.ports.postgres)},
-          {"user", "postgres"},
-          {"dbname", "postgres"},
-          {"application_name", "fluxpgd"},
-          {"client_encoding", "UTF8"},
-          {"options",
-           "-c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0 -c idle_session_timeout=0 -c log_statement=none "
-           "-c log_min_duration_statement=-1 -c log_min_error_statement=panic -c default_transaction_read_only=off "
-           "-c default_transaction_isolation=read\\ committed"}};
+  return {
+      {"host", "/var/run/postgresql"},
+      {"port", std::to_string(settings.ports.postgres)},
+      {"user", "postgres"},
+      {"dbname", "postgres"},
+      {"application_name", "fluxpgd"},
+      {"client_encoding", "UTF8"},
+      {"options",
+       "-c role=none -c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0 -c idle_session_timeout=0 -c log_statement=none "
+       "-c log_min_duration_statement=-1 -c log_min_error_statement=panic -c default_transaction_read_only=off "
+       "-c default_transaction_isolation=read\\ committed"}};
 }
 
 SqlLogin pool_console(const Settings& settings) {

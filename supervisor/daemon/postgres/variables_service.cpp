@@ -5,6 +5,7 @@
 #include "supervisor/daemon/config/kept_secrets.hpp"
 #include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/postgres/passwords.hpp"
 #include "supervisor/daemon/postgres/scram.hpp"
 #include "supervisor/daemon/postgres/secret_change.hpp"
@@ -56,7 +57,7 @@ class VariablesService : public Service {
     around_.board.post(kTopic, nlohmann::json(own_).dump());
     count(status);
     if (restarting_) return;
-    passwords_.look(census_);
+    passwords_.look(census_, around_.server.changes());
     watch_.look(census_, status);
     choose_replication_password();
     keep_what_works();
@@ -65,7 +66,7 @@ class VariablesService : public Service {
       around_.context.feed(supervisor::OlderWorkHeard{"the change of secret on " + older->row.name});
   }
 
-  void handle(const supervisor::RestartPrograms&) override {
+  void restart_programs() override {
     if (!changes_secret() || !keep({in_use_, next_secrets(settings_.secrets, settings_.replication_password)})) return;
     restarting_ = true;
     around_.context.log.write(Level::kInfo, "This node restarts its programs, as a step to the new cluster secret.");

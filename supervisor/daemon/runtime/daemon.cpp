@@ -21,14 +21,6 @@ constexpr Duration kExitPatience = seconds(2);
 constexpr Duration kLastWords = milliseconds(100);  // time to send the announcement of the stop
 constexpr Duration kDiskRetry = seconds(5);
 
-std::vector<std::string> all_secrets(const Settings& settings) {
-  std::vector<std::string> secrets = settings.secrets;
-  secrets.push_back(settings.superuser_password);
-  secrets.push_back(settings.replication_password);
-  secrets.push_back(settings.user_password);
-  return secrets;
-}
-
 // Rounds up, because waking too early would make the loop spin.
 int poll_timeout(Duration wait) {
   const auto ms = std::chrono::ceil<milliseconds>(wait).count();

@@ -11,6 +11,7 @@
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/state_file.hpp"
+#include "supervisor/daemon/runtime/kept_name.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
 
@@ -23,12 +24,6 @@ constexpr Duration kWriteHostsAgain = seconds(2);
 std::uint64_t random_seed() {
   std::random_device device;
   return (static_cast<std::uint64_t>(device()) << 32) | device();
-}
-
-std::string name_of(const std::string& address) {
-  std::string name = "node-" + address;
-  std::replace(name.begin(), name.end(), '.', '-');
-  return name;
 }
 
 // The transport keeps only views of the reasons, so the codec must own their texts.
@@ -73,7 +68,8 @@ Expected<std::unique_ptr<Node>, std::string> Node::open(const Context& context, 
 Node::Node(const Context& context, ProcessControl& control, Parts parts)
     : context_(context),
       parts_(std::move(parts)),
-      self_{host_name(parts_.identity->id()), name_of(parts_.address), parts_.address, parts_.listen},
+      self_{host_name(parts_.identity->id()), kept_name(context.settings, parts_.state, parts_.identity->id(), parts_.address),
+            parts_.address, parts_.listen},
       etcd_(context, control, self_),
       patroni_(context, control, self_),
       haproxy_(context, control, self_, haproxy_socket(context)),
@@ -98,9 +94,10 @@ std::string Node::open_all() {
   if (!weak.empty()) weak_secret_ = weak_secret_sentence(weak, self_.address, true);
   // Programs that still run need the certificates of the real id.
   const bool keeps_certificates = !parts_.damage.empty() && read_file(postgres_tls(context_.settings).key);
-  const auto certificates =
-      keeps_certificates ? Done() : write_certificates(context_.settings, parts_.keys, self_, now.wall, random_seed());
+  const auto certificates = keeps_certificates ? Done() : write_certificates(context_.settings, parts_.keys, self_, random_seed());
   if (!certificates) return certificates.error();
+
+  if (const Done kept = keep_name(context_.settings, self_.name); !kept) context_.log.write(Level::kWarning, kept.error());
 
   net::TransportConfig config = gossip_config(parts_.keys);
   config.listen = {self_.listen, context_.settings.ports.gossip};
@@ -299,6 +296,11 @@ void Node::perform(const supervisor::EndWalReceiver& end) {
   wal_receiver_.end(end.primary);
 }
 
+void Node::perform(const supervisor::TakeName& take) {
+  if (const Done kept = keep_name(context_.settings, take.name); !kept) context_.log.write(Level::kError, kept.error());
+  parts_.restart("Another node has the name " + self_.name + ", so that of this one is now " + take.name);
+}
+
 void Node::perform(const supervisor::Say& say) { context_.log.write(level_of(say.level), say.text); }
 
 std::vector<Reach::Peer> Node::reachable_peers() const {
@@ -338,7 +340,9 @@ supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
   for (const std::string& directory : {context_.settings.postgres_data_dir, etcd_volume}) {
     if (auto volume = volume_of(directory)) snapshot.volumes.push_back(std::move(*volume));
   }
-  snapshot.add({"disk-low", self, disk_problem(snapshot.volumes)});
+  const vitals::Report* own = agent_->vitals().report_of(snapshot.self);
+  const std::string low = disk_problem(snapshot.volumes);
+  snapshot.add({"disk-low", self, low.empty() || own == nullptr || own->fills.empty() ? low : low + ". It holds " + own->fills});
   const net::Counters& c = transport_->counters();
   auto& counters = snapshot.counters;
   counters["gossip_sent"] = c.sent;

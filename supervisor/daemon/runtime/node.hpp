@@ -95,7 +95,9 @@ class Node {
   void perform(const supervisor::StopPatroni& stop) { patroni_.handle(stop); }
   void perform(const supervisor::SwitchOver& order) { patroni_api_.handle(order); }
   void perform(const supervisor::RestartPostgres& order) { patroni_api_.handle(order); }
-  void perform(const supervisor::RestartPrograms& restart) { services_.handle(restart); }
+  void perform(const supervisor::RestartPrograms&) { services_.tell(&Service::restart_programs); }
+  void perform(const supervisor::GiveFirstAid& aid) { aside_.give(aid), services_.tell(&Service::first_aid_was_given); }
+  void perform(const supervisor::TakeName& take);
   void perform(const supervisor::AnnounceWork& work) { services_.handle(work); }
   void perform(const supervisor::RunSetupStep& step) { setup_.handle(step); }
   void perform(const supervisor::SetMembershipAside& aside) { etcd_.handle(aside); }

@@ -31,6 +31,7 @@ void Services::start() {
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
   services_.push_back(make_creation(surroundings_));
   services_.push_back(make_capture(surroundings_));
+  services_.push_back(make_wear(surroundings_));
   services_.push_back(make_logs(surroundings_));
   services_.push_back(make_routing(surroundings_));
   services_.push_back(make_planned_changes(surroundings_));

@@ -31,8 +31,8 @@ class Services {
   supervisor::NodeStatus status() const;
   std::optional<StatusReply> answer(const StatusRequest& request);
   void handle(const supervisor::AnnounceWork& work) { announce(board_, work); }
-  void handle(const supervisor::RestartPrograms& restart) const {
-    for (const auto& service : services_) service->handle(restart);
+  void tell(void (Service::*news)()) const {
+    for (const auto& service : services_) (*service.*news)();
   }
   void prepare_stop(const std::function<void()>& done);
 

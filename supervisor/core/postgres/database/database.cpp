@@ -1,6 +1,18 @@
 #include "supervisor/core/postgres/database/database.hpp"
 
+#include <utility>
+
+#include "supervisor/core/postgres/database/own_name.hpp"
+
 namespace fluxpg::supervisor {
+
+// A Patroni that runs is told its new address.
+bool Database::may_run_patroni(const Observation& observed, Effects& out) {
+  if (!observed.host_known || observed.host.patroni.is_up()) return true;
+  const std::string name = next_name(observed, cluster());
+  if (!name.empty() && !std::exchange(takes_name_, true)) out.push(TakeName{name});
+  return name.empty() && name_is_used_at(observed, cluster()).empty();
+}
 
 void Database::tick(const Now& now, const Observation& observed, bool is_remover, Effects& out) {
   OfCluster& c = of_cluster_;
@@ -14,7 +26,7 @@ void Database::tick(const Now& now, const Observation& observed, bool is_remover
   }
   c.setup.tick(now, observed, out);
   c.failover.tick(now, observed, out);
-  if (c.failover.ready()) c.patroni.tick(now, observed, c.failover.keys().all_use_names(), out);
+  if (c.failover.ready() && may_run_patroni(observed, out)) c.patroni.tick(now, observed, c.failover.keys().all_use_names(), out);
   routes_.tick(now, observed, out);
 }
 

@@ -30,6 +30,11 @@ class Database {
   // This node has changed its cluster.
   void forget_cluster() { of_cluster_ = {}; }
 
+  // True if Patroni should run here, and has no key in etcd.
+  bool patroni_is_silent(const Observation& observed) const {
+    return patroni().is_configured() && cluster().config_revision != 0 && !cluster().members.contains(observed.config.name);
+  }
+
   // ---- for status ----
   const record::PatroniCluster& cluster() const { return of_cluster_.failover.keys().cluster(); }
   const Patroni& patroni() const { return of_cluster_.patroni; }
@@ -43,6 +48,9 @@ class Database {
     Failover failover;
     Patroni patroni;
   };
+  bool may_run_patroni(const Observation& observed, Effects& out);
+
+  bool takes_name_ = false;
   ClientRoutes routes_;
   OfCluster of_cluster_;
 };

@@ -39,7 +39,11 @@ void list_hosts(const Observation& observed, bool ready, const std::set<std::str
     if (find_where(nodes, [&name](const auto& node) { return node.first == name; })) return;
     nodes.emplace_back(name, fenced.count(name) > 0 ? kNowhere : address);
   };
-  for (const auto& [id, member] : members) add_node(member.info.name, member.info.address);
+  for (const bool lives : {true, false}) {  // a node that lost its disk shares its name with its former self
+    for (const auto& [id, member] : members) {
+      if (observed.alive(id) == lives) add_node(member.info.name, member.info.address);
+    }
+  }
   // Gossip has one address per node. If a node's volume was copied, that may be the copy's.
   for (const auto& [member, binding] : bindings) {
     if (!binding.address.empty()) add_node(binding.name, binding.address);

@@ -2,8 +2,10 @@
 
 #include <algorithm>
 
+#include "base/guard.hpp"
 #include "base/search.hpp"
 #include "supervisor/core/postgres/health/diagnosis.hpp"
+#include "supervisor/core/postgres/health/wear.hpp"
 
 namespace fluxpg::runtime::vitals {
 
@@ -49,7 +51,11 @@ void describe_member(const std::string& name, const Report& report, const Report
     status.add({"standby-fails", name, name + " does not work: " + report.fault});
   if (!report.stopped.empty())
     status.add({"process-stopped", name, "a signal or a debugger has stopped the " + report.stopped + " on " + name});
-  if (report.lacks_mb != 0) status.add({"disk-full", name, "the disk of " + name + " is full: free " + in_mb(report.lacks_mb) + " there"});
+  if (report.lacks_mb != 0) {
+    status.add({"disk-full", name,
+                "the disk of " + name + " is full: free " + in_mb(report.lacks_mb) + " there" +
+                    (report.fills.empty() ? "" : ". It holds " + report.fills)});
+  }
   if (report.work.empty()) return;
   const std::uint64_t total = report.total_mb == 0 && primary != nullptr ? primary->total_mb : report.total_mb;
   std::string what = name + " " + report.work;
@@ -138,8 +144,31 @@ supervisor::PrimarySick ClusterView::verdict(const NodeId& self, Duration patien
 }
 
 bool ClusterView::too_many_are_full() const {
-  const auto full = std::ranges::count_if(heard_, [](const auto& entry) { return entry.second.report.lacks_mb != 0; });
+  const auto full = std::ranges::count_if(heard_, [](const auto& entry) {
+    return entry.second.report.lacks_mb != 0 && !(entry.second.report.has_margin && holds(Guard::kMarginKeepsWrites));
+  });
   return full != 0 && 2 * full >= std::ssize(heard_);
+}
+
+std::uint64_t ClusterView::wanted_checkpoint() const {
+  std::uint64_t highest = 0;
+  for (const auto& [node, heard] : heard_) highest = std::max(highest, heard.report.wants_checkpoint);
+  return highest;
+}
+
+std::vector<std::uint64_t> ClusterView::damage_ids() const {
+  std::vector<std::uint64_t> ids;
+  for (const auto& [node, heard] : heard_) {
+    if (heard.report.damage_id != 0) ids.push_back(heard.report.damage_id);
+  }
+  std::ranges::sort(ids);
+  return ids;
+}
+
+bool ClusterView::is_verified(const NodeId& source, const NodeId& node) const {
+  const Report *sound = report_of(source), *damaged = report_of(node);
+  return sound != nullptr && damaged != nullptr && sound->damage_id == 0 && !sound->doubts_pages &&
+         contains(sound->verified_for, damaged->damage_id);
 }
 
 std::optional<supervisor::Vitals> ClusterView::vitals_of(const NodeId& node) const {
@@ -168,12 +197,16 @@ supervisor::Vitals ClusterView::vitals_of(const Heard& heard) const {
 }
 
 void ClusterView::describe(NodeStatus& status) const {
+  NamedReports reports;
   for (MemberRow& member : status.members) {
     const auto heard = heard_.find(member.node);
     if (heard == heard_.end()) continue;
     member.vitals = vitals_of(heard->second);
     describe_member(member.name, heard->second.report, report_of(primary()), status);
+    reports.emplace_back(member.name, &heard->second.report);
   }
+  describe_pages(reports, status);
+  describe_settings(reports, status);
   describe_writes(status);
 }
 

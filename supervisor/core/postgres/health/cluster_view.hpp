@@ -26,8 +26,14 @@ class ClusterView {
   // True if this member's daemon is silent, and its PostgreSQL may be the primary.
   bool needs_opinion(const supervisor::MemberRow& member) const;
   supervisor::PrimarySick verdict(const NodeId& self, Duration patience) const;
-  // True if the nodes with room are no majority. Further writes would end the others' PostgreSQL and etcd.
+  // True if the nodes that can take further writes are no majority. These would end the others' PostgreSQL and etcd.
   bool too_many_are_full() const;
+  // The highest position after which a standby needs a checkpoint; 0: none does.
+  std::uint64_t wanted_checkpoint() const;
+  // Report::damage_id of all nodes, sorted.
+  std::vector<std::uint64_t> damage_ids() const;
+  // True if `source` has read all its pages since `node` found its damage, and has none.
+  bool is_verified(const NodeId& source, const NodeId& node) const;
   std::optional<supervisor::Vitals> vitals_of(const NodeId& node) const;
   void describe(supervisor::NodeStatus& status) const;
 

@@ -28,6 +28,7 @@ void add_wait(Symptoms& out, const std::string& text, Duration length, Cure cure
 
 // A device that still completes writes is slow, and would be as slow on the next node under the same load.
 Cure cure_of_stall(const Findings& f, TimePoint now, Duration patience) {
+  if (!f.device_counts && holds(Guard::kUnknownDeviceMayWork)) return Cure::kPerhaps;
   return now - f.device_wrote_at < patience * 3 / 4 ? Cure::kPerhaps : Cure::kFailover;
 }
 

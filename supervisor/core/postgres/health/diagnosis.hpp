@@ -37,6 +37,7 @@ struct Findings {
   Spell disk_waits;  // from the start of the first check that has not succeeded
   std::string disk_error;
   TimePoint device_wrote_at;
+  bool device_counts = true;  // btrfs, ZFS and NFS have no device whose writes could be read
 
   std::map<int, std::string> stopped;  // kinds of PostgreSQL's processes that a signal or a debugger holds, by process id
   Spell upkeep_is_stopped;             // the checkpointer or the WAL writer

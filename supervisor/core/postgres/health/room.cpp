@@ -1,12 +1,16 @@
 #include "supervisor/core/postgres/health/room.hpp"
 
 #include <algorithm>
+#include <bit>
+
+#include "base/guard.hpp"
 
 namespace fluxpg::runtime::vitals {
 
 namespace {
 
 constexpr std::uint64_t kExhausted = 20 * kMb;  // the next WAL segment hardly fits
+constexpr std::uint64_t kLeastWal = 64 * kMb;   // PostgreSQL needs about that to work
 constexpr std::uint64_t kFastestWriterPerMs = kMb / 2;
 
 // What would be free without any reserve.
@@ -40,9 +44,27 @@ std::uint64_t lacking(const Space& space, bool was_full) {
 
 bool is_roomy(const Space& space) { return unused(space) > kept_unused(space) + 2 * full_mark(space.size); }
 
+bool has_margin(const Space& space) { return space.free >= std::max(2 * kExhausted, full_mark(space.size) / 3); }
+
+Budget budget_of(const Space& space, const Holdings& held, const Budget& before) {
+  Budget out;
+  out.lacks = lacking(space, before.lacks != 0);
+  if (space.size == 0 || !holds(Guard::kHoldingsGiveWay)) return out;
+  const std::uint64_t without = unused(space) + held.wal + held.temporary;
+  out.wal = std::max(kLeastWal, (without - std::min(without, kept_unused(space))) / 2);
+  out.wal_gives_way = held.wal > out.wal;
+  out.all_gives_way = unused(space) < kept_unused(space) + full_mark(space.size) / 2;
+  out.wal_limit = out.wal < 4 * before.wal_limit ? before.wal_limit : 0;
+  if (out.wal_gives_way && (out.wal_limit == 0 || out.wal < out.wal_limit)) out.wal_limit = std::bit_floor(out.wal);
+  // What is about to be given up counts as room, but only while the disk outlasts the wait for it.
+  const std::uint64_t yields = held.temporary + held.wal - std::min(held.wal, std::max(kLeastWal, held.users_wal));
+  if (before.lacks == 0 && has_margin(space) && lacking({space.size, space.free + yields, space.reserve}, false) == 0) out.lacks = 0;
+  return out;
+}
+
 Duration look_again_after(const Space& space) {
   if (space.size == 0) return seconds(2);
-  const std::uint64_t distance = unused(space) - std::min(unused(space), kept_unused(space));
+  const std::uint64_t distance = unused(space) - std::min(unused(space), kept_unused(space) + full_mark(space.size) / 2);
   return milliseconds(std::clamp<std::uint64_t>(distance / kFastestWriterPerMs, 100, 2000));
 }
 

@@ -1,4 +1,4 @@
-// Decides when a disk counts as full, and how much of it is held in reserve. No I/O.
+// Decides when a disk counts as full, how much of it is held in reserve, and what gives way before writes do. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -25,8 +25,27 @@ std::uint64_t wanted_etcd_reserve(const Space& space, bool etcd_runs);
 // How much must be freed before writes return; 0: the disk is not full.
 std::uint64_t lacking(const Space& space, bool was_full);
 bool is_roomy(const Space& space);
+// True if a standby can go on receiving, even though its disk is full.
+bool has_margin(const Space& space);
 // The nearer the mark, the sooner the next look.
 Duration look_again_after(const Space& space);
+
+// What takes room, and is no data. In bytes.
+struct Holdings {
+  std::uint64_t wal = 0;
+  std::uint64_t users_wal = 0;  // the part of it that the slots of applications hold
+  std::uint64_t temporary = 0;  // files of queries
+};
+
+struct Budget {
+  std::uint64_t wal = 0;        // at most so much may be held
+  bool wal_gives_way = false;   // first that for absent standbys
+  bool all_gives_way = false;   // also queries with temporary files, WAL for a slow standby, and WAL that the archive does not take
+  std::uint64_t wal_limit = 0;  // for PostgreSQL's settings, so it changes seldom; 0: none
+  std::uint64_t lacks = 0;      // see lacking()
+};
+// WAL gets half of the room that would be left without it.
+Budget budget_of(const Space& space, const Holdings& held, const Budget& before);
 
 // Notices writes that go on although they are refused: a transaction that began before, or a client that asks for READ WRITE.
 class Overdraft {

@@ -25,8 +25,9 @@ struct Sample {
   std::uint64_t clone_bytes = 0;  // size of a running base backup
   std::size_t late_standbys = 0;  // those that confirm WAL only after 5 s
   std::uint64_t max_connections = 0;
-  std::uint64_t changes = 0;  // see RouteReport
-  std::string settings_read;  // when they were read
+  std::uint64_t changes = 0;    // see RouteReport
+  std::string settings_read;    // when they were read
+  std::string checksum_failed;  // when a page last had a wrong one; "0": never; empty: the pages have none
   // The time of the last reply, on the standby's clock, by the process id of each WAL sender that can confirm commits.
   std::map<int, std::string> replies;
 };

@@ -12,12 +12,13 @@ constexpr Duration kOrderBeginsWithin = seconds(30);
 constexpr Duration kBusyRounds = milliseconds(500);
 constexpr Duration kWaitingRounds = seconds(2);
 constexpr Duration kWorkRests = seconds(10);  // two loops of Patroni, so that its keys show the result
-constexpr Duration kFullDiskRests = minutes(1);
+constexpr Duration kFlightRests = minutes(1);
 constexpr int kMostRestartAttempts = 3;
 
 const char* activity_of(Work work) {
-  return name_of(work, {"replacing this node's unusable data", "a switchover away from the full disk", "a planned switchover",
-                        "handing over before the leave", "a planned restart", "a restart for the new cluster secret"});
+  return name_of(work,
+                 {"replacing this node's unusable data", "a switchover away from the full disk", "a switchover away from the damaged pages",
+                  "a planned switchover", "handing over before the leave", "a planned restart", "a restart for the new cluster secret"});
 }
 
 }  // namespace
@@ -49,8 +50,7 @@ void Maintenance::end(const Now& now, Work work, const Move& result, Effects& ou
   if (job.ordered) order_ = {work, done ? OrderView::State::kDone : OrderView::State::kFailed, text};
   if (work == Work::kRestart && !job.ordered && (job.has_restarted || !done)) ++restart_attempts_;
   if (work == Work::kLeave && !job.begun()) leave_.refusal = "this node is PostgreSQL's primary, and no healthy replica could take over";
-  if (!done || work == Work::kRestart || work == Work::kFullDisk)
-    rests_until_[work] = now.boot + (work == Work::kFullDisk ? kFullDiskRests : kWorkRests);
+  if (!done || work == Work::kRestart || flees(work)) rests_until_[work] = now.boot + (flees(work) ? kFlightRests : kWorkRests);
 }
 
 // What holds this work up, as far as that is known without a round.
@@ -73,6 +73,8 @@ bool Maintenance::hurries() const {
 void Maintenance::tick(const Now& now, const Observation& observed, bool leaves, Effects& out) {
   want(now, Work::kRepair, repair_.is_due(now, observed));
   want(now, Work::kFullDisk, judge_->is_full(now));
+  const runtime::vitals::Report* own = judge_->view().report_of(observed.self());
+  want(now, Work::kDamagedPages, own != nullptr && own->primary && own->damage_id != 0);
   want(now, Work::kLeave, leaves);
   for (const auto& [work, wish] : wishes_) {
     want(now, work, now.boot < wish.until);
@@ -104,11 +106,16 @@ LeaveAnswer Maintenance::answer_to_leave() {
 void Maintenance::describe(NodeStatus& out) const {
   using Kind = Activity::Kind;
   out.order = order_;
+  if (!repair_.needs_operator().empty()) out.add(remedy_failed(out.self_name, repair_.needs_operator()));
   const bool repairs = has_turn_ && turn_.is_for(Work::kRepair) && !down_.empty();
-  if (repairs) out.doing.push_back({activity_of(Work::kRepair), "", {}, Kind::kRepair});
+  const auto tell_repair = [&](const std::string& waits_for) {
+    out.doing.push_back(repair_.only_restarts() ? Activity{"restarting this node's frozen PostgreSQL", waits_for}
+                                                : Activity{activity_of(Work::kRepair), waits_for, {}, Kind::kRepair});
+  };
+  if (repairs || jobs_.contains(Work::kRepair)) tell_repair(repairs ? "" : jobs_.at(Work::kRepair).waits_for);
   for (const auto& [work, job] : jobs_) {
-    const Kind kind = work == Work::kRepair ? Kind::kRepair : work == Work::kRestart && job.begun() ? Kind::kRestart : Kind::kOther;
-    if (!repairs || work != Work::kRepair) out.doing.push_back({activity_of(work), job.waits_for, {}, kind});
+    const Kind kind = work == Work::kRestart && job.begun() ? Kind::kRestart : Kind::kOther;
+    if (work != Work::kRepair) out.doing.push_back({activity_of(work), job.waits_for, {}, kind});
     if (job.ordered) out.order->text = "Waiting for " + job.waits_for + ".";
   }
 }

@@ -1,4 +1,4 @@
-// Decides which node may go down. Switchovers, restarts, changes of the secret, full disks, leaves and repairs all ask here.
+// Decides which node may go down. Switchovers, restarts, changes of the secret, full disks, damage, leaves and repairs all ask here.
 //
 // While there is work, a round reads the turn, Patroni's keys and the primary's standbys, and makes at most one move. The turn is taken a
 // round before the first move, and kept until the node that went down is back.
@@ -33,6 +33,10 @@ class Maintenance {
     *this = Maintenance(*judge_);
   }
 
+  // Call it before tick(). `patroni_is_silent`: it should run, and has no key in etcd.
+  void look_after_node(const Now& now, const Observation& observed, bool patroni_is_silent, Effects& out) {
+    repair_.look(now, observed, judge_->view().report_of(observed.self()), patroni_is_silent, out);
+  }
   // A grant or a refusal is given once.
   LeaveAnswer answer_to_leave();
   Repair& repair() { return repair_; }

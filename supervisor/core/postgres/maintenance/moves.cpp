@@ -1,6 +1,7 @@
 #include "supervisor/core/postgres/maintenance/moves.hpp"
 
 #include <limits>
+#include <tuple>
 
 #include "base/guard.hpp"
 #include "base/search.hpp"
@@ -57,10 +58,11 @@ Move hand_over(const Job& job, const Situation& s) {
   if (primary == job.successor || (job.successor.empty() && job.begun())) return {MoveKind::kDone, primary + " is the primary"};
   if (job.begun()) return {MoveKind::kFail, primary + " became the primary instead of " + job.successor};
   if (job.ordered && s.patroni.members.size() == 1) return {MoveKind::kFail, "there is no standby"};
-  const bool full = job.work == Work::kFullDisk;
-  if (std::string next = successor(s, job.successor, full); !next.empty()) return {MoveKind::kSwitchOver, std::move(next), primary};
-  return {MoveKind::kWaitForSuccessor,
-          (job.successor.empty() ? "a standby" : job.successor) + (full ? " with room" : " to catch up with the primary")};
+  if (std::string next = successor(s, job.successor, job.work); !next.empty()) return {MoveKind::kSwitchOver, std::move(next), primary};
+  const char* lacks = job.work == Work::kFullDisk       ? " with room"
+                      : job.work == Work::kDamagedPages ? " whose pages are all read and sound"
+                                                        : " to catch up with the primary";
+  return {MoveKind::kWaitForSuccessor, (job.successor.empty() ? "a standby" : job.successor) + lacks};
 }
 
 // A standby needs a higher limit, such as max_connections, before the primary, and can take a lower one only after it.
@@ -78,6 +80,13 @@ std::deque<Job::Restart> all_restarts(const record::PatroniCluster& cluster, boo
 Move restart_next(Job& job, const Situation& s) {
   if (std::string late = late_node(s); !late.empty()) return {MoveKind::kWait, std::move(late)};
   if (!job.begun()) job.restarts = all_restarts(s.patroni, job.only_pending);
+  // Settings that a node has refused are tried on no other one. An operator's restart tries them there again.
+  const auto* refusing = find_where(s.patroni.members, [](const auto& member) { return member.second.refuses_settings; });
+  if (!job.begun() && refusing != nullptr && holds(Guard::kRefusedSettingStops)) {
+    if (!job.ordered) return {MoveKind::kWait, "other settings than those that " + refusing->first + " has refused"};
+    if (!job.only_pending) job.restarts.erase(std::ranges::find(job.restarts, refusing->first, &Job::Restart::node));
+    job.restarts.push_front({refusing->first, false});
+  }
   for (const Job::Restart& each : job.restarts) {
     if (!s.patroni.members.contains(each.node)) return {MoveKind::kWait, each.node + " to come back"};
   }
@@ -92,7 +101,7 @@ Move restart_next(Job& job, const Situation& s) {
 
 Move change_secret(const Job& job, const Situation& s) {
   const std::string& self = s.observed.config.name;
-  const std::string next = s.patroni.primary == self ? successor(s, "", false) : "";
+  const std::string next = s.patroni.primary == self ? successor(s, "", job.work) : "";
   if (!job.despite_unwell) {
     for (const MemberId voter : s.observed.view.electorate().voters) {  // etcd restarts, too
       if (!s.observed.alive(s.observed.node_of(voter))) return {MoveKind::kWait, s.observed.name_of(voter) + " to come back"};
@@ -129,9 +138,9 @@ const gossip::NodeInfo* node_called(const Observation& observed, const std::stri
   return found;
 }
 
-std::string successor(const Situation& s, const std::string& wanted, bool needs_room) {
+std::string successor(const Situation& s, const std::string& wanted, Work work) {
   std::string best;
-  std::pair<bool, std::uint64_t> least;
+  std::tuple<bool, bool, std::uint64_t> least;
   for (const auto& [name, confirms] : s.primary.standbys) {
     if (!is_dependable(s, name) || !member_called(s, name).may_lead || (!wanted.empty() && name != wanted)) continue;
     const gossip::NodeInfo& node = *node_called(s.observed, name);
@@ -140,17 +149,27 @@ std::string successor(const Situation& s, const std::string& wanted, bool needs_
     const std::uint64_t lag = vitals.lag_bytes.value_or(kUnknownLag);
     const bool late = vitals.lag_seconds.value_or(0) > kSuccessorLagSeconds && lag > kReplayedAtOnce;
     const bool has_room = report != nullptr && report->roomy && report->fit && lag < kHasUsedItsRoom;
-    if ((late || node.leaving || (needs_room && !has_room)) && holds(Guard::kSuccessorIsFit)) continue;
-    const std::pair rank(vitals.disk_full, lag);
+    if ((late || node.leaving || (work == Work::kFullDisk && !has_room)) && holds(Guard::kSuccessorIsFit)) continue;
+    const bool damaged = report != nullptr && report->damage_id != 0;
+    const bool unproved = work == Work::kDamagedPages && (vitals.disk_full || !s.vitals.is_verified(node.id, s.observed.self()));
+    if (unproved && holds(Guard::kSuccessorIsSound)) continue;
+    const std::tuple rank(damaged && holds(Guard::kSuccessorIsSound), vitals.disk_full, lag);
     if (best.empty() || rank < least) best = name, least = rank;
   }
   return best;
 }
 
+std::string missing_for_new_copy(const Situation& s) {
+  const gossip::NodeInfo* primary = node_called(s.observed, s.patroni.primary);
+  const bool verified = primary != nullptr && s.vitals.is_verified(primary->id, s.observed.self());
+  if (!verified && holds(Guard::kSourceIsVerified)) return "a primary whose pages are all read and sound";
+  return missing_standby(s, s.observed.config.name);
+}
+
 Move next_move(Job& job, const Situation& s) {
   const bool leads = s.patroni.primary == s.observed.config.name;
   if (job.work == Work::kLeave && !job.begun() && !leads) return let_go(s);
-  if (job.work == Work::kFullDisk && !job.begun() && !leads) return {MoveKind::kWait, "Patroni's leader key"};
+  if (flees(job.work) && !job.begun() && !leads) return {MoveKind::kWait, "Patroni's leader key"};
   if (!s.primary_runs() && !(job.despite_unwell && !job.begun()))
     return {MoveKind::kWait, s.patroni.primary.empty() ? "a primary" : s.patroni.primary + " to run as the primary"};
   if (job.work == Work::kRestart) return restart_next(job, s);

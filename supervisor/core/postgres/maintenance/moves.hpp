@@ -23,7 +23,11 @@ struct Situation {
 // After a lost disk two nodes have one name, so a live one comes first. nullptr: gossip knows none.
 const gossip::NodeInfo* node_called(const Observation& observed, const std::string& name);
 // The ready standby that has the least to replay, or `wanted` if that one is fit. Empty: there is none.
-std::string successor(const Situation& situation, const std::string& wanted, bool needs_room);
+std::string successor(const Situation& situation, const std::string& wanted, Work work);
+// What this standby waits for before it replaces a database that has damaged pages; empty: nothing.
+std::string missing_for_new_copy(const Situation& situation);
+// True if the primary itself asks to go, because of its disk.
+constexpr bool flees(Work work) { return work == Work::kFullDisk || work == Work::kDamagedPages; }
 
 struct Job {
   Work work = Work::kRepair;

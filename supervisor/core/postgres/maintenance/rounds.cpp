@@ -62,7 +62,8 @@ void Maintenance::took_patroni(const EtcdReply& reply, const etcd::RangeResult& 
   if (!patroni_.paused) repair_.delete_old_copy(reply.now, observed, patroni_, out);
   primary_ = {};
   const gossip::NodeInfo* primary = patroni_.primary.empty() ? nullptr : node_called(observed, patroni_.primary);
-  const bool only_repairs = jobs_.size() == jobs_.count(Work::kRepair) && (down_.empty() || turn_.is_for(Work::kRepair));
+  const bool only_repairs =
+      jobs_.size() == jobs_.count(Work::kRepair) && !repair_.is_for_pages() && (down_.empty() || turn_.is_for(Work::kRepair));
   if (primary == nullptr || only_repairs) return decide(reply.now, observed, out);
   in_round_ = true;
   primary_.id = out.number();
@@ -89,10 +90,12 @@ void Maintenance::await_return(const Now& now, const Situation& situation) {
 Move Maintenance::move_of(const Now& now, const Observation& observed, Job& job) {
   if (told_ == job.work || (job.begun() && round_began_ < moves_from_)) return {Move::Kind::kWait, job.waits_for};
   Move move{Move::Kind::kRepair, "", observed.config.name};
-  if (job.work != Work::kRepair) move = next_move(job, {observed, patroni_, primary_, judge_->view()});
+  const Situation situation{observed, patroni_, primary_, judge_->view()};
+  if (job.work != Work::kRepair) move = next_move(job, situation);
   if (move.kind < Move::Kind::kSwitchOver && job.begun()) return move;
   std::string obstacle = standing_obstacle(now, observed, job.work);
   if (obstacle.empty() && job.work == Work::kRepair) obstacle = repair_.missing_source(observed, patroni_);
+  if (obstacle.empty() && job.work == Work::kRepair && repair_.is_for_pages()) obstacle = missing_for_new_copy(situation);
   if (obstacle.empty() && patroni_.paused && holds(Guard::kWorkObeysPause)) obstacle = "the end of Patroni's pause";
   if (obstacle.empty() && move.kind >= Move::Kind::kSwitchOver) {
     if (has_turn_ ? !turn_.is_for(job.work) : holds(Guard::kOneTurn)) obstacle = turn_.obstacle();

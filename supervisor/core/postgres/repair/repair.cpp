@@ -53,6 +53,24 @@ bool Repair::take(const DataSeen& seen) {
   return std::exchange(seen_, seen) != seen;
 }
 
+void Repair::look(const Now& now, const Observation& observed, const runtime::vitals::Report* own, bool patroni_is_silent, Effects& out) {
+  pages_are_damaged_ = own != nullptr && own->damage_id != 0 && !own->primary;
+  if (now.boot >= acts_until_ && observed.config.damage.empty()) aid_.tick(now, observed, {seen_, own, patroni_is_silent}, out);
+  const bool gives_up = !aid_.gave_up_on().empty() && seen_.database.damage.empty();
+  needs_operator_ = gives_up ? "clearing and a restart have not helped: " + aid_.gave_up_on() : "";
+  for (const Job job : {Job::kDatabase, Job::kMembership}) {
+    if (!has_not_helped(job, observed)) continue;
+    if (const std::string why = cause(job, now, observed); !why.empty()) needs_operator_ = "its new data fails as well: " + why;
+  }
+}
+
+// WAL that was deleted during a clone says nothing about the next one.
+bool Repair::has_not_helped(Job job, const Observation& observed) const {
+  if (!holds(Guard::kRepairIsTriedOnce)) return false;
+  if (job == Job::kMembership) return seen_.membership.never_worked;
+  return job != Job::kFrozen && seen_.database.never_worked && !replica_.wal_is_lost && !observed.state.clones_postgres;
+}
+
 // Empty: the job is not due.
 std::string Repair::cause(Job job, const Now& now, const Observation& observed) const {
   const bool looks_again = holds(Guard::kRepairSparesWhatWorks);
@@ -60,9 +78,13 @@ std::string Repair::cause(Job job, const Now& now, const Observation& observed) 
     if (!observed.config.damage.empty()) return observed.config.damage;
     return observed.view.own_answers(now) && looks_again ? "" : seen_.membership.damage;
   }
+  if (job == Job::kFrozen) return aid_.needs_restart();
+  if (job == Job::kPages) return pages_are_damaged_ ? "it has damaged pages" : "";
   if (observed.state.clones_postgres && observed.config.runs_patroni) return "it may hold commits that the primary lacks";
   if (seen_.database_works && looks_again) return "";
-  return replica_.wal_is_lost ? "its WAL does not fit the primary's any more" : seen_.database.damage;
+  if (replica_.wal_is_lost) return "its WAL does not fit the primary's any more";
+  const bool aid_is_left = !seen_.failure.empty() && !aid_.has_failed(seen_.failure);
+  return aid_is_left && holds(Guard::kMildestFirst) ? "" : seen_.database.damage;
 }
 
 std::string Repair::obstacle(Job job, const Now& now, const Observation& observed) const {
@@ -77,7 +99,7 @@ std::string Repair::obstacle(Job job, const Now& now, const Observation& observe
   if (!seen_.system_id.empty() && seen_.system_id != view.database() && holds(Guard::kRepairOwnDatabaseOnly))
     return "an operator, because the PostgreSQL data here is not a copy of the cluster's database";
   if (membership && observed.config.shadow && holds(Guard::kRepairNeedsEvictions)) return "evictions, which are in shadow mode";
-  if (job == Job::kOldCopy || !holds(Guard::kRepairWaitsGrow)) return "";
+  if (job == Job::kOldCopy || job == Job::kFrozen || !holds(Guard::kRepairWaitsGrow)) return "";
   const Duration delay = repair_delay(now.wall, (membership ? seen_.membership : seen_.database).repairs);
   return delay == Duration::zero() ? "" : "another " + whole_seconds(delay) + ", because this is not its first repair. Check the disk";
 }
@@ -86,7 +108,7 @@ std::string Repair::obstacle(Job job, const Now& now, const Observation& observe
 std::string Repair::missing_source(Job job, const Observation& observed, const record::PatroniCluster& patroni) {
   if (!observed.config.runs_patroni) return "";
   const std::string& primary = patroni.primary;
-  if (job == Job::kDatabase && primary == observed.config.name && holds(Guard::kRepairSparesLeader))
+  if (job != Job::kMembership && job != Job::kOldCopy && primary == observed.config.name && holds(Guard::kRepairSparesLeader))
     return "another node to become the primary: until then, the data here is the newest copy";
   if (!runs_as_primary(observed, primary) && holds(Guard::kRepairNeedsPrimary))
     return "a running primary: without it, the data here may be the last or the newest copy";
@@ -99,8 +121,8 @@ std::string Repair::missing_source(Job job, const Observation& observed, const r
 bool Repair::is_due(const Now& now, const Observation& observed) {
   if (now.boot < acts_until_) return false;
   job_ = Job::kNone;
-  for (const Job job : {Job::kMembership, Job::kDatabase}) {
-    if (cause(job, now, observed).empty()) continue;
+  for (const Job job : {Job::kMembership, Job::kFrozen, Job::kDatabase, Job::kPages}) {
+    if (cause(job, now, observed).empty() || has_not_helped(job, observed)) continue;
     job_ = job;
     if (obstacle(job, now, observed).empty()) break;
   }
@@ -109,6 +131,8 @@ bool Repair::is_due(const Now& now, const Observation& observed) {
 
 void Repair::act(const Now& now, const Observation& observed, Effects& out) {
   acts_until_ = now.boot + kActionTakes;
+  done_ = job_;
+  if (job_ == Job::kFrozen) return aid_.restart(now, out);
   if (job_ == Job::kMembership) {
     out.warn("this node sets its etcd data and its identity aside, and joins as a new member: " + cause(job_, now, observed));
     return out.push(SetMembershipAside{});

@@ -6,6 +6,7 @@
 
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/observation/observation.hpp"
+#include "supervisor/core/postgres/repair/first_aid.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -18,12 +19,20 @@ class Repair {
   bool take(const DataSeen& seen);  // true if it is news
   void take(const ReplicaSeen& seen) { replica_ = seen; }
 
-  // True if something here must be set aside. The next three functions speak of that.
+  // `own`: this node's report.
+  void look(const Now& now, const Observation& observed, const runtime::vitals::Report* own, bool patroni_is_silent, Effects& out);
+  // What only an operator can mend; empty: nothing.
+  const std::string& needs_operator() const { return needs_operator_; }
+
+  // True if something here must be set aside or restarted. The next five functions speak of that.
   bool is_due(const Now& now, const Observation& observed);
   std::string obstacle(const Now& now, const Observation& observed) const { return obstacle(job_, now, observed); }
   std::string missing_source(const Observation& observed, const record::PatroniCluster& patroni) const {
     return missing_source(job_, observed, patroni);
   }
+  // The database works, so it may go only as a healthy standby may.
+  bool is_for_pages() const { return job_ == Job::kPages; }
+  bool only_restarts() const { return (job_ == Job::kNone ? done_ : job_) == Job::kFrozen; }
   void act(const Now& now, const Observation& observed, Effects& out);
 
   // A clone that fails gives up its turn, so that it does not block the other nodes.
@@ -35,15 +44,20 @@ class Repair {
   void delete_old_copy(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) const;
 
  private:
-  enum class Job : std::uint8_t { kNone, kMembership, kDatabase, kOldCopy };
+  enum class Job : std::uint8_t { kNone, kMembership, kFrozen, kDatabase, kPages, kOldCopy };
 
   std::string cause(Job job, const Now& now, const Observation& observed) const;
   std::string obstacle(Job job, const Now& now, const Observation& observed) const;
+  bool has_not_helped(Job job, const Observation& observed) const;
   static std::string missing_source(Job job, const Observation& observed, const record::PatroniCluster& patroni);
 
   DataSeen seen_;
   ReplicaSeen replica_;
+  FirstAid aid_;
+  bool pages_are_damaged_ = false;
+  std::string needs_operator_;
   Job job_ = Job::kNone;
+  Job done_ = Job::kNone;
   TimePoint acts_until_{};
 };
 

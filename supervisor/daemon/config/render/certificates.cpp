@@ -27,7 +27,6 @@ using Owned = std::unique_ptr<T, Free>;
 constexpr std::time_t kDay = 86400;
 constexpr std::time_t kCaFrom = 1767225600;               // 2026-01-01, fixed because every node must create the same certificate
 constexpr std::time_t kCaTo = kCaFrom + 20 * 365 * kDay;  // 2045-12-27
-constexpr std::time_t kNodeLife = 10 * 365 * kDay;
 
 // A CA that signs certificates. The functions below only CHECK the results of OpenSSL. With these arguments,
 // it can only fail if no memory is free.
@@ -60,15 +59,14 @@ void set_name(X509_NAME* name, const std::string& common_name) {
   CHECK(X509_NAME_add_entry_by_NID(name, NID_commonName, MBSTRING_UTF8, bytes, static_cast<int>(text.size()), -1, 0) == 1);
 }
 
-Owned<X509> blank(EVP_PKEY* public_key, const std::string& subject, const std::string& issuer, std::uint64_t serial, std::time_t from,
-                  std::time_t to) {
+Owned<X509> blank(EVP_PKEY* public_key, const std::string& subject, const std::string& issuer, std::uint64_t serial) {
   Owned<X509> certificate(X509_new());
   CHECK(certificate != nullptr);
   X509* const c = certificate.get();
   CHECK(X509_set_version(c, X509_VERSION_3) == 1);
   CHECK(ASN1_INTEGER_set_uint64(X509_get_serialNumber(c), serial) == 1);
-  CHECK(ASN1_TIME_set(X509_getm_notBefore(c), from) != nullptr);
-  CHECK(ASN1_TIME_set(X509_getm_notAfter(c), to) != nullptr);
+  CHECK(ASN1_TIME_set(X509_getm_notBefore(c), kCaFrom) != nullptr);
+  CHECK(ASN1_TIME_set(X509_getm_notAfter(c), kCaTo) != nullptr);
   set_name(X509_get_subject_name(c), subject);
   set_name(X509_get_issuer_name(c), issuer);
   CHECK(X509_set_pubkey(c, public_key) == 1);
@@ -97,7 +95,7 @@ void sign(X509* certificate, const Authority& by) { CHECK(X509_sign(certificate,
 // Adds all key identifiers and critical flags of RFC 5280, because Python 3.13 rejects a certificate without them.
 Authority with_certificate(Authority ca) {
   CHECK(ca.key != nullptr);
-  ca.certificate = blank(ca.key.get(), ca.name, ca.name, 1, kCaFrom, kCaTo);
+  ca.certificate = blank(ca.key.get(), ca.name, ca.name, 1);
   X509* const c = ca.certificate.get();
   extend(c, c, NID_basic_constraints, "critical,CA:TRUE");
   extend(c, c, NID_key_usage, "critical,keyCertSign,cRLSign");
@@ -123,11 +121,11 @@ struct Subject {
 };
 
 // Creates a pair. Its key has the same type as the key of the CA.
-Pair issue(const Authority& ca, const Subject& subject, std::time_t from, std::uint64_t serial) {
+Pair issue(const Authority& ca, const Subject& subject, std::uint64_t serial) {
   const Owned<EVP_PKEY> key(ca.digest == nullptr ? EVP_PKEY_Q_keygen(nullptr, nullptr, "ED25519")
                                                  : EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-256"));
   CHECK(key != nullptr);
-  const Owned<X509> certificate = blank(key.get(), subject.name, ca.name, serial, from, from + kDay + kNodeLife);
+  const Owned<X509> certificate = blank(key.get(), subject.name, ca.name, serial);
   X509* const c = certificate.get();
   X509* const issuer = ca.certificate.get();
   extend(c, issuer, NID_basic_constraints, "critical,CA:FALSE");
@@ -146,26 +144,24 @@ std::string server_names(const std::string& host_name, const std::vector<std::st
   return names;
 }
 
-std::time_t yesterday(WallPoint now) { return unix_ms(now) / 1000 - kDay; }
-
 }  // namespace
 
 std::string ca_certificate(const CaSeed& seed, const std::string& app) { return pem(etcd_ca(seed, app).certificate.get()); }
 
 NodePairs mint(const CaSeed& seed, const std::string& app, const std::string& host_name, const std::vector<std::string>& addresses,
-               WallPoint now, std::uint64_t serial) {
+               std::uint64_t serial) {
   const Authority ca = etcd_ca(seed, app);
   // etcd also uses the server's pair as a client: its gateway calls etcd itself with it, and etcd 3.4 calls its peers.
-  Pair server = issue(ca, {host_name, "serverAuth,clientAuth", server_names(host_name, addresses)}, yesterday(now), serial);
-  Pair client = issue(ca, {host_name + " client", "clientAuth", ""}, yesterday(now), serial ^ 1);
+  Pair server = issue(ca, {host_name, "serverAuth,clientAuth", server_names(host_name, addresses)}, serial);
+  Pair client = issue(ca, {host_name + " client", "clientAuth", ""}, serial ^ 1);
   return {std::move(server), std::move(client)};
 }
 
 std::string postgres_ca_certificate(const CaSeed& seed, const std::string& app) { return pem(postgres_ca(seed, app).certificate.get()); }
 
 Pair mint_postgres(const CaSeed& seed, const std::string& app, const std::string& host_name, const std::vector<std::string>& addresses,
-                   WallPoint now, std::uint64_t serial) {
-  return issue(postgres_ca(seed, app), {host_name, "serverAuth,clientAuth", server_names(host_name, addresses)}, yesterday(now), serial);
+                   std::uint64_t serial) {
+  return issue(postgres_ca(seed, app), {host_name, "serverAuth,clientAuth", server_names(host_name, addresses)}, serial);
 }
 
 }  // namespace fluxpg::render

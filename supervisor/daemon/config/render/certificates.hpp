@@ -6,8 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "base/time.hpp"
-
 namespace fluxpg::render {
 
 using CaSeed = std::array<std::uint8_t, 32>;  // a private key; secret
@@ -30,9 +28,9 @@ struct NodePairs {
 };
 
 // Creates both pairs, with new keys. The server's certificate is for `host_name`, `addresses` (IPv4), localhost and 127.0.0.1.
-// They are valid for ten years, and from a day before `now`, because clocks differ. `serial` should be random.
+// They are valid as long as the CA, so that a wrong clock cannot spoil them. `serial` should be random.
 NodePairs mint(const CaSeed& seed, const std::string& app, const std::string& host_name, const std::vector<std::string>& addresses,
-               WallPoint now, std::uint64_t serial);
+               std::uint64_t serial);
 
 // Returns the certificate of the CA for PostgreSQL, Patroni and HAProxy. Its key is P-256, because a password login with channel binding
 // needs the hash function of the certificate's signature. Ed25519 has none.
@@ -41,6 +39,6 @@ NodePairs mint(const CaSeed& seed, const std::string& app, const std::string& ho
 std::string postgres_ca_certificate(const CaSeed& seed, const std::string& app);
 // Creates PostgreSQL's pair, for the same names as etcd's server. HAProxy and Patroni use it too, also as clients of other nodes.
 Pair mint_postgres(const CaSeed& seed, const std::string& app, const std::string& host_name, const std::vector<std::string>& addresses,
-                   WallPoint now, std::uint64_t serial);
+                   std::uint64_t serial);
 
 }  // namespace fluxpg::render

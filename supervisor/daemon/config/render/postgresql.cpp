@@ -24,9 +24,8 @@ std::string postgresql_conf(const PostgresqlInputs& in) {
          "timezone = 'Etc/UTC'\n"
          "log_timezone = 'Etc/UTC'\n"
          "default_text_search_config = 'pg_catalog.english'\n"
-      << "include_if_exists = '" << in.data_dir << "/postgresql.base.conf'\n"
-      << "include_if_exists = '" << kFullDiskFile
-      << "'\n"
+      << "include_if_exists = '" << in.data_dir
+      << "/postgresql.base.conf'\n"
       // Containers have 64 MB of /dev/shm, too little for parallel queries.
       << "dynamic_shared_memory_type = 'sysv'\n"
       // Patroni, fluxpgd and the backups get in when applications have taken all other sessions.

@@ -8,7 +8,7 @@ namespace fluxpg::render {
 
 constexpr std::uint64_t kMaxConnections = 300;  // in a new cluster; POSTGRES_SETTINGS can change it
 
-// Lies beside the rendered file, and makes transactions read-only while a disk is full.
+// Lies beside the rendered file. While room is short it limits WAL, or makes transactions read-only. Patroni includes it last.
 constexpr const char* kFullDiskFile = "full-disk.conf";
 
 // A part of pg_ident.conf. It lets the pools of 0.2.0 in while such nodes run.

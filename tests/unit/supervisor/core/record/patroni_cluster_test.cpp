@@ -20,7 +20,8 @@ TEST(PatroniClusterTest, ReadsKeys) {
   EXPECT_EQ(cluster.standbys, (std::vector<std::string>{"node-198-18-0-12", "node-198-18-0-13"}));
   EXPECT_TRUE(cluster.quorum_commit);
   EXPECT_TRUE(cluster.paused);
-  EXPECT_EQ(cluster.members.at("node-198-18-0-12"), (PatroniCluster::Member{"node-198-18-0-12", true}));
+  EXPECT_EQ(cluster.members.at("node-198-18-0-12"),
+            (PatroniCluster::Member{.host = "node-198-18-0-12", .replica = true, .address = "198.18.0.12"}));
   EXPECT_EQ(cluster.members.at("node-198-18-0-11"), (PatroniCluster::Member{"198.18.0.11", false}));
 }
 

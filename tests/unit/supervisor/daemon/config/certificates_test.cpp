@@ -45,9 +45,7 @@ std::string refusal(const std::string& leaf, const std::vector<std::string>& aut
   return X509_verify_cert_error_string(X509_STORE_CTX_get_error(context.get()));
 }
 
-NodePairs node(const CaSeed& ca, const std::string& app = "orders") {
-  return mint(ca, app, "n-aa", {"198.18.0.11", "172.17.0.2"}, wall_from_unix_ms(kNow), 77);
-}
+NodePairs node(const CaSeed& ca, const std::string& app = "orders") { return mint(ca, app, "n-aa", {"198.18.0.11", "172.17.0.2"}, 77); }
 
 TEST(Ca, IsEqualOnAllNodes) {
   EXPECT_EQ(ca_certificate(seed(1), "orders"), ca_certificate(seed(1), "orders"));
@@ -93,17 +91,16 @@ TEST(NodePairs, BothSecretsAreTrusted) {
   EXPECT_EQ(refusal(node(seed(2)).server.certificate, both, X509_PURPOSE_SSL_SERVER, kNow), "");
 }
 
-TEST(NodePairs, ValidForTenYears) {
+TEST(NodePairs, ValidAsLongAsTheCaWhateverTheClockSaid) {
   const std::string ca = ca_certificate(seed(1), "orders");
   const std::string server = node(seed(1)).server.certificate;
-  constexpr std::int64_t kDay = 86'400'000;
-  EXPECT_EQ(refusal(server, {ca}, X509_PURPOSE_SSL_SERVER, kNow - kDay + 1000), "");
-  EXPECT_EQ(refusal(server, {ca}, X509_PURPOSE_SSL_SERVER, kNow + 3649 * kDay), "");
-  EXPECT_EQ(refusal(server, {ca}, X509_PURPOSE_SSL_SERVER, kNow - kDay - 1000), "certificate is not yet valid");
-  EXPECT_EQ(refusal(server, {ca}, X509_PURPOSE_SSL_SERVER, kNow + 3651 * kDay), "certificate has expired");
+  constexpr std::int64_t kFrom = 1'767'225'600'000, kTo = kFrom + 20LL * 365 * 86'400'000;
+  EXPECT_EQ(refusal(server, {ca}, X509_PURPOSE_SSL_SERVER, kFrom + 1000), "");
+  EXPECT_EQ(refusal(server, {ca}, X509_PURPOSE_SSL_SERVER, kTo - 1000), "");
+  EXPECT_EQ(refusal(server, {ca}, X509_PURPOSE_SSL_SERVER, kTo + 1000), "certificate has expired");
 }
 
-Pair postgres(const CaSeed& ca) { return mint_postgres(ca, "orders", "n-aa", {"198.18.0.11"}, wall_from_unix_ms(kNow), 77); }
+Pair postgres(const CaSeed& ca) { return mint_postgres(ca, "orders", "n-aa", {"198.18.0.11"}, 77); }
 
 TEST(PostgresPair, AnyNodesCaVerifiesIt) {
   CaSeed high = seed(0xff);  // above the order of the curve

@@ -76,7 +76,7 @@ class EtcdCluster : public testing::Test {
 
   void start(int i) {
     fs::create_directories(home(i));
-    const NodePairs pairs = mint(ca_, "orders", name(i), {address(i)}, WallPoint(std::chrono::seconds(std::time(nullptr))), 42);
+    const NodePairs pairs = mint(ca_, "orders", name(i), {address(i)}, 42);
     write(home(i) / "ca.crt", ca_certificate(ca_, "orders"));
     write_pair(i, "server", pairs.server);
     write_pair(i, "client", pairs.client);
@@ -139,7 +139,7 @@ TEST_F(EtcdCluster, NeedsClientCertificate) {
 
   CaSeed other;
   other.fill(10);
-  write_pair(0, "stranger", mint(other, "orders", "n-0", {}, WallPoint(std::chrono::seconds(std::time(nullptr))), 1).client);
+  write_pair(0, "stranger", mint(other, "orders", "n-0", {}, 1).client);
   EXPECT_NE(ask(with_ca() + with_pair(0, "stranger") + kList).exit_code, 0) << "another secret's certificate";
   write(home(0) / "other-ca.crt", ca_certificate(other, "orders"));
   EXPECT_EQ(ask("--cacert " + (home(0) / "other-ca.crt").string() + with_pair(1, "client") + kList).exit_code, 60) << "another secret's CA";

@@ -20,12 +20,12 @@ std::optional<Cause> of_etcd(const std::string& message, const std::string& erro
 }
 
 TEST(Symptom, DamagedFilesAreDamage) {
-  for (const char* message : {"PANIC:  could not locate a valid checkpoint record at 0/3000060",
-                              "PANIC:  replication checkpoint has wrong magic 0 instead of 307747550",
-                              "FATAL:  relation mapping file \"global/pg_filenode.map\" contains invalid data",
-                              "FATAL:  could not open directory \"pg_notify\": No such file or directory",
-                              "FATAL:  invalid page in block 0 of relation global/1260", "FATAL:  \"base/5\" is not a valid data directory",
-                              "LOG:  syntax error in file \"/d/postgresql.auto.conf\" line 1, near end of line"})
+  for (const char* message :
+       {"PANIC:  could not locate a valid checkpoint record at 0/3000060",
+        "PANIC:  replication checkpoint has wrong magic 0 instead of 307747550",
+        "FATAL:  relation mapping file \"global/pg_filenode.map\" contains invalid data",
+        "FATAL:  could not open directory \"pg_notify\": No such file or directory",
+        "FATAL:  invalid page in block 0 of relation global/1260", "FATAL:  \"base/5\" is not a valid data directory"})
     EXPECT_EQ(of_postgres(message), Cause::kDamage) << message;
   EXPECT_EQ(cause_in(postgres_symptom("2026-01-02 03:04:05,678 INFO:  stderr=2026-01-02 [9] PANIC:  wrong magic")), Cause::kDamage);
   EXPECT_EQ(of_postgres("FATAL:  role \"postgres\" does not exist"), Cause::kDamage);
@@ -50,6 +50,13 @@ TEST(Symptom, WrongSettingIsNoDamage) {
   EXPECT_EQ(of_postgres("FATAL:  an error of a later version"), Cause::kUnknown);
 }
 
+TEST(Symptom, LeftoversAreNoDamage) {
+  for (const char* message : {"FATAL:  lock file \"/var/run/postgresql/.s.PGSQL.5432.lock\" is empty",
+                              "FATAL:  bogus data in lock file \"postmaster.pid\": \"x\""})
+    EXPECT_EQ(of_postgres(message), Cause::kUnknown) << message;
+  EXPECT_FALSE(may_pass(of_postgres("FATAL:  could not connect to the primary server: timeout expired").value()));
+}
+
 TEST(Symptom, FenceIsNoFault) {
   EXPECT_FALSE(of_postgres("FATAL:  could not connect to the primary server: connection to server at \"p\" (255.255.255.255) failed"));
 }
@@ -60,7 +67,7 @@ TEST(Symptom, ErrorsOfThePrimaryAreToldApart) {
   EXPECT_EQ(cause_in(postgres_symptom("pg_basebackup: error: " + refused)), Cause::kPassword);
   const std::string stream = "FATAL:  could not receive data from WAL stream: ERROR:  ";
   EXPECT_EQ(of_postgres(stream + "requested WAL segment 000000010000000000000003 has already been removed"), Cause::kWalGone);
-  EXPECT_EQ(of_postgres(stream + "could not read from WAL segment"), Cause::kUnknown);
+  EXPECT_EQ(of_postgres(stream + "could not read from WAL segment"), Cause::kNoPrimary);
 }
 
 TEST(Symptom, ClientsAndNormalStartsSayNothing) {

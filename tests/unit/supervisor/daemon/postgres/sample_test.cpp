@@ -14,7 +14,7 @@ TEST(Sample, EachFormOfStandbyNamesGivesItsNumber) {
 
 TEST(Sample, RowOfPrimaryIsRead) {
   const auto sample = sample_from(
-      {{"0000001A", "90", "90", "", "f", "f", "t", "", "", "ANY 1 (a)", "10", "2", "-1", "1", "300", "7", "noon", "41 17.5 42 18.5"}});
+      {{"0000001A", "90", "90", "", "f", "f", "t", "", "", "ANY 1 (a)", "10", "2", "-1", "1", "300", "7", "noon", "0", "41 17.5 42 18.5"}});
   ASSERT_TRUE(sample);
   EXPECT_EQ(sample->timeline, 26U);
   EXPECT_EQ(sample->late_standbys, 1U);

@@ -53,6 +53,10 @@ void expect_courses(const std::vector<Course>& courses) {
   }
 }
 
+TEST(Diagnosis, DeviceWithoutCountersMayBeBusy) {
+  expect_courses({{"stall on btrfs", 5, 48, [](Patient& p) { p.begin(p.f.disk_waits), p.f.device_counts = false; }}});
+}
+
 TEST(Diagnosis, FaultOfTheNodeMakesItSick) {
   expect_courses({
       {"frozen postmaster", 5, 8, [](Patient& p) { p.begin(p.f.login_waits); }},

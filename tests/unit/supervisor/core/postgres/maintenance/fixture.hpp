@@ -31,12 +31,28 @@ class MaintenanceFixture : public ::testing::Test {
   }
   bool turn_is_taken() const { return core.etcd.keys.contains(record::turn_key("app")); }
 
+  // Each node repeats its report, in which the primary has written 1 GB.
+  void report(std::uint8_t primary, const std::function<void(std::uint8_t, runtime::vitals::Report&)>& change) {
+    each_step = [=, this] {
+      for (std::uint8_t node = 1; node <= 3; ++node) {
+        runtime::vitals::Report said;
+        said.answers = said.fit = said.roomy = true;
+        said.primary = node == primary;
+        said.received = said.replayed = 1 << 30;
+        change(node, said);
+        judge.take({test::node_id(node), core.now.boot, said});
+      }
+      judge.verdict(core.now, test::node_id(1), core.config, core.out);
+    };
+  }
+
   void run(Duration time) {
     for (const TimePoint end = core.now.boot + time; core.now.boot < end; core.pass(milliseconds(500))) {
       core.read();
       core.liveness.note(node_id(2), core.now.boot);
       if (third_vouches) core.liveness.note(node_id(3), core.now.boot);
       each_step();
+      work.look_after_node(core.now, core.observed(), patroni_is_silent, core.out);
       work.tick(core.now, core.observed(), leaves, core.out);
       for (bool asks = true; asks;) asks = answer();
     }
@@ -47,6 +63,7 @@ class MaintenanceFixture : public ::testing::Test {
   Maintenance work{judge};
   std::map<std::string, bool> standbys;  // as the primary tells them
   bool leaves = false;
+  bool patroni_is_silent = false;
   bool third_vouches = true;
   std::function<void()> each_step = [] {};
   std::function<void()> before_write = [] {};

@@ -28,20 +28,6 @@ class PlannedWork : public test::MaintenanceFixture {
   void wish(Work what, bool despite_unwell = false) {
     each_step = [=, this] { work.take(core.now, WorkWanted{what, despite_unwell}); };
   }
-  // Each node repeats its report, in which the primary has written 1 GB.
-  void report(std::uint8_t primary, const std::function<void(std::uint8_t, runtime::vitals::Report&)>& change) {
-    each_step = [=, this] {
-      for (std::uint8_t node = 1; node <= 3; ++node) {
-        runtime::vitals::Report said;
-        said.answers = said.fit = said.roomy = true;
-        said.primary = node == primary;
-        said.received = said.replayed = 1 << 30;
-        change(node, said);
-        judge.take({test::node_id(node), core.now.boot, said});
-      }
-      judge.verdict(core.now, test::node_id(1), core.config, core.out);
-    };
-  }
 };
 
 TEST_F(PlannedWork, StandbysRestartBeforeAndAfterThePrimary) {
@@ -220,6 +206,41 @@ TEST_F(PlannedWork, FullPrimaryNeedsASuccessorWithRoom) {
   EXPECT_EQ(moves(seconds(20)), "");
   report(1, [](std::uint8_t node, auto& said) { said.lacks_mb = node == 1 ? 1 : 0, said.roomy = node == 3; });
   EXPECT_EQ(moves(seconds(5)), "n1 to n3 ");
+}
+
+TEST_F(PlannedWork, RefusedSettingsAreTriedOnNoOtherNode) {
+  core.etcd.put("/service/app/members/n3", R"({"refuses_settings":true})");
+  wish(Work::kRestart);
+  EXPECT_EQ(moves(seconds(20)), "");
+  order(Work::kRestart);
+  EXPECT_EQ(moves(), "restart n3 ");
+}
+
+TEST_F(PlannedWork, DamagedPrimaryNeedsASuccessorVerifiedSince) {
+  leads("n1", "n1");
+  for (const std::uint64_t searched : {4U, 5U}) {
+    report(1, [searched](std::uint8_t node, auto& said) {
+      said.damage_id = node == 1 ? 5 : 0;
+      if (node == 3) said.verified_for = {searched};
+    });
+    EXPECT_EQ(moves(seconds(10)), searched == 5 ? "n1 to n3 " : "");
+  }
+}
+
+TEST_F(PlannedWork, DamagedStandbyNeedsAVerifiedPrimaryAndAnotherStandby) {
+  const auto is_replaced = [this](bool verified) {
+    report(2, [verified](std::uint8_t node, auto& said) {
+      said.damage_id = node == 1 ? 5 : 0;
+      if (verified) said.verified_for = {5};
+    });
+    run(seconds(10));
+    return !core.done<SetDatabaseAside>().empty();
+  };
+  EXPECT_FALSE(is_replaced(false));
+  standbys.erase("n3");
+  EXPECT_FALSE(is_replaced(true));
+  standbys["n3"] = true;
+  EXPECT_TRUE(is_replaced(true));
 }
 
 TEST_F(PlannedWork, LeaveOfAPrimaryWithoutSuccessorIsRefused) {

@@ -125,6 +125,14 @@ TEST_F(RepairTest, WaitsLongerAfterEachRepair) {
   EXPECT_EQ(attempt(), "database");
 }
 
+TEST_F(RepairTest, CopyThatNeverWorkedIsNotReplaced) {
+  seen.database.never_worked = seen.membership.never_worked = true;
+  EXPECT_EQ(attempt(), "");
+  EXPECT_EQ(work.repair().needs_operator(), "its new data fails as well: a wrong checksum");
+  damage_only_etcd();
+  EXPECT_EQ(attempt(), "");
+}
+
 TEST_F(RepairTest, LostLeaderKeyStopsClaim) {
   before_write = [this] { core.etcd.keys.erase("/service/app/leader"); };
   EXPECT_EQ(attempt(), "");

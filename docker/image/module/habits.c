@@ -1,0 +1,62 @@
+// Refuses the statements that would break the cluster in a way that fluxpgd cannot mend, and warns of ALTER SYSTEM.
+#include "module.h"
+
+#include "catalog/pg_authid.h"
+#include "commands/defrem.h"
+#include "miscadmin.h"
+#include "storage/fd.h"
+#include "utils/acl.h"
+
+#define ASK_ALL_NODES "exec /usr/bin/python3 -I -m fluxpg_patroni.tablespaces 2> /dev/null"
+
+static bool turns_off(const List* options, const char* name) {
+  ListCell* each;
+  foreach (each, options) {
+    DefElem* option = lfirst_node(DefElem, each);
+    if (strcmp(option->defname, name) != 0) continue;
+    if (option->arg != NULL && IsA(option->arg, Boolean) ? !boolVal(option->arg) : !defGetBoolean(option)) return true;
+  }
+  return false;
+}
+
+static void keep(const char* kind, const char* name) {
+  if (name == NULL || strcmp(name, "postgres") != 0) return;
+  ereport(ERROR, errcode(ERRCODE_OBJECT_IN_USE), errmsg("the cluster needs the %s \"postgres\" to manage PostgreSQL", kind));
+}
+
+static void check_location(const char* folder) {
+  if (folder[0] != '/' || !superuser()) return;  // in the data directory, or PostgreSQL refuses it
+  char why[300] = "";
+  setenv("FLUXPG_LOCATION", folder, 1);
+  FILE* answer = OpenPipeStream(ASK_ALL_NODES, "r");
+  const bool said = answer != NULL && fgets(why, sizeof(why), answer) != NULL;
+  if (answer != NULL && ClosePipeStream(answer) == 0 && !said) return;
+  ereport(ERROR, errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
+          errmsg("a tablespace in \"%s\" is refused: %s", folder, said ? why : "the other nodes cannot be asked"),
+          errhint("Every node needs a volume there, and so does each node that joins later."));
+}
+
+void habits_before_statement(const Node* statement) {
+  if (IsA(statement, CreateTableSpaceStmt)) {
+    check_location(((const CreateTableSpaceStmt*)statement)->location);
+  } else if (IsA(statement, AlterRoleStmt)) {
+    const AlterRoleStmt* alter = (const AlterRoleStmt*)statement;
+    const bool locks_out = turns_off(alter->options, "canlogin") || turns_off(alter->options, "superuser");
+    if (locks_out && get_rolespec_oid(alter->role, true) == BOOTSTRAP_SUPERUSERID) keep("role", "postgres");
+  } else if (IsA(statement, RenameStmt)) {
+    const RenameStmt* rename = (const RenameStmt*)statement;
+    if (rename->renameType == OBJECT_ROLE) keep("role", rename->subname);
+    if (rename->renameType == OBJECT_DATABASE) keep("database", rename->subname);
+  } else if (IsA(statement, DropdbStmt)) {
+    keep("database", ((const DropdbStmt*)statement)->dbname);
+  } else if (IsA(statement, AlterDatabaseStmt)) {
+    const AlterDatabaseStmt* alter = (const AlterDatabaseStmt*)statement;
+    if (turns_off(alter->options, "allow_connections")) keep("database", alter->dbname);
+  }
+}
+
+void habits_after_statement(const Node* statement) {
+  if (!IsA(statement, AlterSystemStmt) || ((const AlterSystemStmt*)statement)->setstmt->kind != VAR_SET_VALUE) return;
+  ereport(WARNING, errmsg("ALTER SYSTEM changes only this node, so the setting does not outlast a switchover or failover"),
+          errhint("patronictl edit-config -p NAME=VALUE changes all nodes."));
+}

@@ -1,0 +1,59 @@
+#include "supervisor/core/postgres/health/wear.hpp"
+
+#include <algorithm>
+
+namespace fluxpg::runtime::vitals {
+
+void describe_pages(const NamedReports& reports, supervisor::NodeStatus& status) {
+  std::string backup;
+  for (const auto& [name, report] : reports) {
+    if (!report->damaged.empty()) {
+      status.add({"pages-damaged", name, name + " has damaged pages in " + report->damaged});
+    } else if (report->doubts_pages) {
+      status.add(
+          {"pages-damaged", name, "PostgreSQL on " + name + " has read a page with a wrong checksum. The node checks all its files"});
+    }
+    backup = std::max(backup, report->intact_backup);
+  }
+  const auto is_damaged = [](const auto& each) { return each.second->damage_id != 0; };
+  const auto may_be_sound = [](const auto& each) { return each.second->damage_id == 0 && !each.second->down; };
+  if (std::ranges::none_of(reports, is_damaged) || std::ranges::any_of(reports, may_be_sound)) return;
+  status.add({"no-sound-copy", "",
+              "every running node has damaged pages, so nothing is replaced or deleted. " +
+                  (backup.empty() ? "No intact backup is known" : "The newest intact backup ended at " + backup)});
+}
+
+void describe_settings(const NamedReports& reports, supervisor::NodeStatus& status) {
+  for (const auto& [name, report] : reports) {
+    if (!report->refused_settings.empty()) {
+      status.add({"settings-refused", name,
+                  "PostgreSQL on " + name +
+                      " did not start with the new settings, and runs with the last ones that worked: " + report->refused_settings});
+    }
+    if (!report->refused_alter_system.empty()) {
+      status.add({"settings-refused", name,
+                  "PostgreSQL on " + name + " did not start with what ALTER SYSTEM had set. That is undone, and kept in " +
+                      "postgresql.auto.conf.refused: " + report->refused_alter_system,
+                  supervisor::Severity::kWarning, "ALTER SYSTEM"});
+    }
+    std::string own;
+    for (const auto& setting : report->altered) {
+      const auto shares = [&setting](const auto& other) {
+        const auto found = other.second->altered.find(setting.first);
+        return other.second->down || (found != other.second->altered.end() && found->second == setting.second);
+      };
+      if (setting.first != report->overridden && !std::ranges::all_of(reports, shares)) own += (own.empty() ? "" : ", ") + setting.first;
+    }
+    if (own.empty()) continue;
+    status.warn(
+        "setting-not-shared", name,
+        std::string("ALTER SYSTEM has set ")
+            .append(own)
+            .append(" on ")
+            .append(name)
+            .append(", and not so on all nodes. It does not outlast a switchover or failover. Use patronictl edit-config -p NAME=VALUE, "
+                    "and run ALTER SYSTEM RESET there"));
+  }
+}
+
+}  // namespace fluxpg::runtime::vitals

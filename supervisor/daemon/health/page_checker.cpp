@@ -1,0 +1,224 @@
+#include "supervisor/daemon/health/page_checker.hpp"
+
+#include <algorithm>
+#include <random>
+#include <set>
+#include <sstream>
+#include <utility>
+
+#include "supervisor/core/postgres/health/room.hpp"
+#include "supervisor/daemon/postgres/own_server.hpp"
+#include "supervisor/daemon/status/event.hpp"
+#include "supervisor/daemon/status/report/text.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+namespace {
+
+constexpr std::uint64_t kSlowStep = kMb;
+constexpr std::uint64_t kFastStep = 64 * kMb;
+constexpr std::size_t kMostSuspects = 100;
+constexpr std::size_t kMostNames = 5;
+constexpr Duration kSaveEvery = minutes(10);
+constexpr Duration kSearchRests = seconds(10);
+
+constexpr const char* kWrittenUpTo = "CHECKPOINT; SELECT redo_lsn - '0/0' FROM pg_control_checkpoint()";
+// Long values lie in a table of their own.
+constexpr const char* kTableName = R"(
+SELECT format('%s of the database %I', coalesce((SELECT oid::regclass FROM pg_class WHERE reltoastrelid = found), found), current_database())
+FROM pg_filenode_relation($1::oid, $2::oid) found WHERE found IS NOT NULL)";
+
+std::string progress_file(const Settings& settings) { return settings.data_dir + "/checked-pages"; }
+
+std::string intact_backup_in(const std::string& figures) {
+  std::istringstream words(figures);
+  std::int64_t value = 0;
+  for (std::string name; words >> name >> value;) {
+    if (name == "intact") return report::iso_date(value * 1000);
+  }
+  return "";
+}
+
+}  // namespace
+
+PageChecker::PageChecker(const Surroundings& around)
+    : around_(around),
+      reading_(around.context.timers),
+      rereading_(around.context.timers),
+      saving_(around.context.timers),
+      session_(around.context, own_postgres(around.context.settings)) {}
+
+// The file has the last failure that was searched for, and the place of the slow walk. With known damage it has no failure, so that the
+// next daemon searches again.
+void PageChecker::load() {
+  loaded_ = true;
+  std::istringstream words(read_file(progress_file(around_.context.settings)).value_or("0"));
+  words >> handled_failure_ >> slow_.place.offset >> slow_.place.path;
+  slow_.place.offset -= slow_.place.offset % kPageSize;
+  walked_at_ = now();
+  save_at_ = now() + kSaveEvery;
+}
+
+void PageChecker::save() {
+  const std::string text =
+      (suspects_.empty() ? handled_failure_ : "damaged") + " " + std::to_string(slow_.place.offset) + " " + slow_.place.path + "\n";
+  const auto write = [file = progress_file(around_.context.settings), text] { return write_atomically(file, text, 0600).has_value(); };
+  if (saving_.run(write, [](bool) {})) save_at_ = now() + kSaveEvery;
+}
+
+void PageChecker::look() {
+  const bool readable = around_.server.answers() && !around_.server.sample().checksum_failed.empty();
+  if (readable && !loaded_) load();
+  if (!suspects_.empty()) examine_suspects();
+  if (!readable) {  // a rewind or a clone may replace the files
+    search_.reset();
+    searched_for_.clear();
+    return;
+  }
+  if (!search_) begin_search();
+  search_ ? search() : walk_slowly();
+  if (now() >= save_at_) save();
+}
+
+void PageChecker::begin_search() {
+  std::vector<std::uint64_t> damage = around_.vitals().damage_ids();
+  const std::string& failure = around_.server.sample().checksum_failed;
+  const bool has_failed = failure != handled_failure_ && (failure != "0" || handled_failure_ == "damaged");
+  const bool is_asked = !std::ranges::includes(searched_for_, damage);
+  if (!is_asked && !(has_failed && now() >= search_again_at_)) return;
+  search_.emplace();
+  searches_for_ = std::move(damage);
+  search_began_ = now();
+  failure_ = failure;
+}
+
+void PageChecker::search() {
+  const auto step = [before = *search_, directory = around_.context.settings.postgres_data_dir] {
+    PageWalk walk = before;
+    walk.step(directory, kFastStep);
+    return walk;
+  };
+  reading_.run(step, [this, from = search_->place](const PageWalk& walk) {
+    if (!search_ || search_->place != from) return;
+    suspect(walk.found);
+    search_ = walk;
+    if (!walk.ended) return walk.place == from ? void() : search();
+    search_.reset();
+    searched_for_ = searches_for_;
+    handled_failure_ = failure_;
+    search_again_at_ = now() + std::max(kSearchRests, 10 * (now() - search_began_));  // a client may read that page again and again
+    save_at_ = {};
+  });
+}
+
+void PageChecker::walk_slowly() {
+  const double share = to_seconds(now() - std::exchange(walked_at_, now())) / to_seconds(around_.context.settings.check_pages_every);
+  credit_ = std::min<double>(credit_ + share * static_cast<double>(slow_.total), 16 * kFastStep);
+  if (slow_.files && credit_ < kSlowStep) return;
+  const auto bytes = static_cast<std::uint64_t>(credit_);
+  const auto step = [before = slow_, directory = around_.context.settings.postgres_data_dir, bytes] {
+    PageWalk walk = before;
+    walk.step(directory, bytes);
+    return walk;
+  };
+  reading_.run(step, [this, bytes](const PageWalk& walk) {
+    credit_ -= static_cast<double>(bytes);
+    suspect(walk.found);
+    slow_ = walk.ended ? PageWalk{} : walk;
+  });
+}
+
+void PageChecker::suspect(const std::vector<BadPage>& pages) {
+  for (const BadPage& page : pages) {
+    // Those that no copy mends must not crowd out the others.
+    if (suspects_.size() < (page.unlogged ? kMostSuspects / 2 : kMostSuspects)) suspects_.try_emplace(page.place.path, Suspect{page});
+  }
+}
+
+void PageChecker::examine_suspects() {
+  if (std::exchange(examines_, true)) return;
+  const bool waits = std::ranges::any_of(suspects_, [](const auto& each) { return !each.second.damaged && each.second.seen_at != 0; });
+  if (!waits || !around_.server.answers()) return read_again(0);
+  session_.run({kWrittenUpTo, {}, minutes(10)}, [this](const SqlResult& rows) {
+    session_.close();
+    read_again(rows ? number_from_decimal(rows->at(0).at(0)).value_or(0) : 0);
+  });
+}
+
+// A search ends a file at its first bad page. So if that one has changed, the rest of the file is read.
+void PageChecker::read_again(std::uint64_t written_up_to) {
+  std::vector<Place> places;
+  for (const auto& [path, each] : suspects_) places.push_back(each.page.place);
+  const auto read = [places, directory = around_.context.settings.postgres_data_dir,
+                     figures = around_.context.settings.backup_status_file + ".figures"] {
+    std::map<std::string, PagesRead> again;
+    for (const Place& place : places) {
+      PagesRead& result = again[place.path] = read_pages(directory, place, kPageSize);
+      if (!result.bad) result = read_pages(directory, place, 1024 * kMb);
+    }
+    return std::pair(again, intact_backup_in(read_file(figures).value_or("")));
+  };
+  examines_ = rereading_.run(read, [this, written_up_to](const auto& result) {
+    examines_ = false;
+    intact_backup_ = result.second;
+    for (const auto& [path, again] : result.first) {
+      Suspect& each = suspects_.at(path);
+      if (again.failed) continue;
+      if (!again.bad) {
+        suspects_.erase(path);
+      } else if (*again.bad != each.page) {
+        each = {*again.bad};
+      } else if (each.seen_at == 0) {
+        if (around_.server.answers()) each.seen_at = around_.server.sample().replayed;
+      } else if (written_up_to >= each.seen_at && !std::exchange(each.damaged, true)) {
+        around_.context.log.write(Level::kWarning,
+                                  "The file " + path + " has a damaged page at byte " + std::to_string(each.page.place.offset) + ".");
+        save_at_ = {};
+      }
+    }
+    const bool mendable =
+        std::ranges::any_of(suspects_, [](const auto& each) { return each.second.damaged && !each.second.page.unlogged; });
+    damage_id_ = !mendable ? 0 : damage_id_ != 0 ? damage_id_ : std::uint64_t{std::random_device()()} + 1;
+    if (suspects_.empty()) save_at_ = {};
+    const auto unnamed = std::ranges::find_if(suspects_, [](const auto& each) { return each.second.damaged && each.second.table.empty(); });
+    if (unnamed != suspects_.end() && !of_table_ && around_.server.answers()) look_up_table(unnamed->first);
+  });
+}
+
+void PageChecker::look_up_table(const std::string& path) {
+  const auto named = [this, path](const SqlResult& rows) {
+    if (const auto each = suspects_.find(path); each != suspects_.end())
+      each->second.table = rows && !rows->empty() ? timeline::plain(rows->front().at(0), 200) : "the file " + path;
+    of_table_.reset();
+  };
+  const Relation relation = relation_of(path);
+  of_table_.emplace(around_.context, own_postgres(around_.context.settings));
+  of_table_->run({"SELECT datname FROM pg_database WHERE oid = $1::oid", {relation.database}}, [=, this](const SqlResult& rows) {
+    SqlLogin login = own_postgres(around_.context.settings);
+    if (rows && !rows->empty()) login["dbname"] = rows->front().at(0);
+    of_table_.emplace(around_.context, login);
+    of_table_->run({kTableName, {relation.tablespace, relation.file}}, named);
+  });
+}
+
+void PageChecker::fill(Report& report) const {
+  std::set<std::string> tables;
+  bool waits = false;
+  for (const auto& [path, each] : suspects_) {
+    if (each.damaged) tables.insert(each.table.empty() ? "the file " + path : each.table + (each.page.unlogged ? " (unlogged)" : ""));
+    waits = waits || !each.damaged;
+    if (!each.damaged && !report.primary) report.wants_checkpoint = std::max(report.wants_checkpoint, each.seen_at);
+  }
+  std::size_t named = 0;
+  for (const std::string& table : tables) {
+    if (named++ < kMostNames) report.damaged += (report.damaged.empty() ? "" : ", ") + table;
+  }
+  if (named > kMostNames) report.damaged += " and " + std::to_string(named - kMostNames) + " more";
+  const std::string& failure = around_.server.sample().checksum_failed;
+  report.doubts_pages = loaded_ && tables.empty() && failure.size() > 1 && (failure != handled_failure_ || (waits && failure == failure_));
+  report.damage_id = damage_id_;
+  if (damage_id_ != 0) report.intact_backup = intact_backup_;
+  if (!waits && damage_id_ == 0) report.verified_for = searched_for_;
+}
+
+}  // namespace fluxpg::runtime::vitals

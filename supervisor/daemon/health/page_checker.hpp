@@ -1,0 +1,60 @@
+// Finds this node's damaged pages. It reads all files slowly, and at full speed after a wrong checksum here or on another node.
+//
+// A page may be half written, and after a crash it may wait in memory for its next write. So it counts as damaged only if a checkpoint has
+// left it as it was.
+#pragma once
+
+#include <map>
+
+#include "supervisor/core/interface/vitals_report.hpp"
+#include "supervisor/daemon/health/page_walk.hpp"
+#include "supervisor/daemon/os/errand.hpp"
+#include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/postgres/sql_session.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+class PageChecker {
+ public:
+  explicit PageChecker(const Surroundings& around);
+  // Call it once a second.
+  void look();
+  void fill(Report& report) const;
+
+ private:
+  struct Suspect {
+    BadPage page;
+    std::uint64_t seen_at = 0;  // the position in the WAL
+    bool damaged = false;
+    std::string table = {};  // empty: not looked up yet
+  };
+
+  TimePoint now() const { return around_.context.now().boot; }
+  void load();
+  void save();
+  void begin_search();
+  void walk_slowly();
+  void search();
+  void suspect(const std::vector<BadPage>& pages);
+  void examine_suspects();
+  void read_again(std::uint64_t written_up_to);
+  void look_up_table(const std::string& path);
+
+  const Surroundings& around_;
+  Errand reading_, rereading_, saving_;
+  SqlSession session_;
+  std::optional<SqlSession> of_table_;
+  PageWalk slow_;
+  double credit_ = 0;  // bytes that the slow walk may read
+  TimePoint walked_at_{}, save_at_{};
+  std::optional<PageWalk> search_;
+  std::vector<std::uint64_t> searches_for_, searched_for_;  // the damage of any node
+  std::string failure_, handled_failure_;                   // Sample::checksum_failed, when the last search began and ended
+  TimePoint search_began_{}, search_again_at_{};
+  std::map<std::string, Suspect> suspects_;  // by file
+  std::uint64_t damage_id_ = 0;
+  std::string intact_backup_;
+  bool loaded_ = false, examines_ = false;
+};
+
+}  // namespace fluxpg::runtime::vitals

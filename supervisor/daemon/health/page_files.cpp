@@ -1,0 +1,143 @@
+#include "supervisor/daemon/health/page_files.hpp"
+
+#include <fcntl.h>
+#include <unistd.h>
+
+#include <algorithm>
+#include <array>
+#include <cerrno>
+#include <cstdlib>
+#include <cstring>
+#include <filesystem>
+#include <memory>
+#include <string_view>
+
+#include "supervisor/daemon/config/spelling.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+namespace {
+
+constexpr std::size_t kReadAtOnce = 1 << 20;
+constexpr std::uint32_t kPagesOfAFile = 131072;
+constexpr std::size_t kChecksumAt = 8;
+constexpr const char* kDigits = "0123456789";
+
+// The start values of PostgreSQL's 32 parallel sums.
+constexpr std::array<std::uint32_t, 32> kLanes{
+    0x5B1F36E9, 0xB8525960, 0x02AB50AA, 0x1DE66D2A, 0x79FF467A, 0x9BB9F8A3, 0x217E7CD2, 0x83E13D2C, 0xF8D4474F, 0xE39EB970, 0x42C6AE16,
+    0x993216FA, 0x7B093B5D, 0x98DAFF3C, 0xF718902A, 0x0B1C9CDB, 0xE58F764B, 0x187636BC, 0x5D7B3BB1, 0xE73DE7DE, 0x92BEC979, 0xCCA6C0B2,
+    0x304A0979, 0x85AA43D4, 0x783125BB, 0x6CA8EAA2, 0xE407EAC6, 0x4B5CFC3E, 0x9FBF8C76, 0x15CA20BE, 0xF2CA9FD3, 0x959BD756};
+
+// Such as 16384, 16384_vm or 16384.2, but not the files of temporary tables.
+bool holds_pages(std::string_view name) {
+  const std::size_t number = std::min(name.find_first_not_of(kDigits), name.size());
+  std::string_view rest = name.substr(number);
+  for (const std::string_view fork : {"_fsm", "_vm", "_init"}) rest.remove_prefix(rest.starts_with(fork) ? fork.size() : 0);
+  return number > 0 &&
+         (rest.empty() || (rest.size() > 1 && rest[0] == '.' && rest.find_first_not_of(kDigits, 1) == std::string_view::npos));
+}
+
+// Descends so many levels, and takes the files there.
+bool add_files(const std::string& data_dir, const std::string& folder, int levels, std::vector<PageFile>& files) {
+  std::error_code error;
+  bool complete = true;
+  for (std::filesystem::directory_iterator it(data_dir + "/" + folder, error), end; !error && it != end; it.increment(error)) {
+    const std::string name = it->path().filename();
+    const std::string path = std::string(folder).append("/").append(name);
+    std::error_code gone;
+    if (levels > 0 && !name.starts_with("pgsql_tmp")) complete = add_files(data_dir, path, levels - 1, files) && complete;
+    if (levels > 0 || !holds_pages(name)) continue;
+    if (const std::uint64_t bytes = it->file_size(gone); !gone && bytes > 0) files.push_back({path, bytes});
+  }
+  return complete && (!error || error == std::errc::no_such_file_or_directory || error == std::errc::not_a_directory);
+}
+
+// PostgreSQL adds pages of zeros to a file, and fills them later.
+bool is_sound(const char* page, std::uint32_t block) {
+  std::uint16_t stored = 0;
+  std::memcpy(&stored, page + kChecksumAt, sizeof stored);
+  return stored == 0 ? std::all_of(page, page + kPageSize, [](char c) { return c == 0; }) : stored == page_checksum(page, block);
+}
+
+// Some file systems refuse to read past their cache.
+ssize_t read_directly(const std::string& file, char* into, std::size_t bytes, std::uint64_t offset) {
+  ssize_t got = -EINVAL;
+  for (const int direct : {O_DIRECT, 0}) {
+    if (got != -EINVAL) break;
+    const int fd = ::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | direct);
+    got = fd < 0 ? -1 : ::pread(fd, into, bytes, static_cast<off_t>(offset));
+    if (got < 0) got = -errno;
+    if (fd >= 0) ::close(fd);
+  }
+  return got;
+}
+
+}  // namespace
+
+std::uint16_t page_checksum(const char* page, std::uint32_t block) {
+  std::array<std::uint32_t, kLanes.size()> sums = kLanes, row{};
+  const auto mix = [&sums, &row] {
+    for (std::size_t lane = 0; lane < sums.size(); ++lane) {
+      const std::uint32_t value = sums[lane] ^ row[lane];
+      sums[lane] = (value * 16777619U) ^ (value >> 17);
+    }
+  };
+  for (std::size_t at = 0; at < kPageSize; at += sizeof row) {
+    std::memcpy(row.data(), page + at, sizeof row);
+    if (at == 0) std::memset(&row[kChecksumAt / 4], 0, 2);
+    mix();
+  }
+  row = {};
+  mix(), mix();
+  for (const std::uint32_t sum : sums) block ^= sum;
+  return static_cast<std::uint16_t>(block % 65535 + 1);
+}
+
+std::optional<std::vector<PageFile>> page_files(const std::string& data_dir) {
+  std::vector<PageFile> files;
+  if (!add_files(data_dir, "base", 1, files) || !add_files(data_dir, "global", 0, files) || !add_files(data_dir, "pg_tblspc", 3, files))
+    return std::nullopt;
+  std::ranges::sort(files, {}, &PageFile::path);
+  return files.empty() ? std::nullopt : std::optional(std::move(files));
+}
+
+PagesRead read_pages(const std::string& data_dir, const Place& from, std::uint64_t bytes) {
+  const std::string file = data_dir + "/" + from.path;
+  const std::size_t name = file.rfind('/'), dot = file.find('.', name);
+  const auto first = dot == std::string::npos ? 0 : static_cast<std::uint32_t>(std::atoi(&file[dot + 1])) * kPagesOfAFile;
+  const std::unique_ptr<char, void (*)(void*)> buffer(static_cast<char*>(std::aligned_alloc(kPageSize, kReadAtOnce)), std::free);
+  PagesRead out;
+  out.failed = buffer == nullptr;
+  const auto blame = [&](std::size_t content) {
+    std::error_code error;
+    const bool unlogged = std::filesystem::exists(file.substr(0, file.find_first_of("._", name)) + "_init", error);
+    out.bad = {{from.path, from.offset + out.bytes}, content, unlogged && !file.ends_with("_init")};
+  };
+  for (std::size_t step = kReadAtOnce; out.bytes < bytes && !out.bad && !out.failed;) {
+    const std::size_t wanted = std::min<std::uint64_t>(step, bytes - out.bytes);
+    const ssize_t got = read_directly(file, buffer.get(), wanted, from.offset + out.bytes);
+    if (got == -EIO && wanted > kPageSize) {
+      step = kPageSize;
+      continue;
+    }
+    if (got == -EIO) blame(0), out.bytes += kPageSize;
+    out.failed = got < 0 && got != -EIO && got != -ENOENT;
+    for (std::size_t at = 0; static_cast<ssize_t>(at + kPageSize) <= got && !out.bad; at += kPageSize, out.bytes += kPageSize) {
+      const char* page = buffer.get() + at;
+      if (!is_sound(page, first + static_cast<std::uint32_t>((from.offset + out.bytes) / kPageSize)))
+        blame(std::hash<std::string_view>()({page, kPageSize}));
+    }
+    if (got < static_cast<ssize_t>(wanted)) break;
+  }
+  return out;
+}
+
+Relation relation_of(const std::string& path) {
+  const std::vector<std::string> parts = spelling::words(path, "/");
+  const std::string file = parts.back().substr(0, parts.back().find_first_not_of(kDigits));
+  if (parts.front() == "global") return {"1664", "0", file};
+  return {parts.front() == "base" ? "0" : parts.at(1), parts.at(parts.size() - 2), file};
+}
+
+}  // namespace fluxpg::runtime::vitals

@@ -1,0 +1,56 @@
+"""A node keeps its name when its address changes."""
+import pytest
+
+from waiting import wait_until
+
+
+def own_list(make_cluster):
+    cluster = make_cluster(start=False, env={"FLUX_API_URL": None})
+    move(cluster, {node: node.address for node in cluster.nodes})
+    return cluster, cluster.wait_healthy()
+
+
+def move(cluster, addresses):
+    for node, address in addresses.items():
+        node.remove()
+        node.address = address
+        node.env["NODES"] = ",".join(addresses.values())
+    cluster.start(*addresses)
+
+
+def test_cluster_starts_at_new_addresses(make_cluster):
+    cluster, _ = own_list(make_cluster)
+    writer = cluster.writer()
+    cluster.kill()
+    move(cluster, {node: f"{cluster.subnet}.{101 + number}" for number, node in enumerate(cluster.nodes)})
+    primary = cluster.wait_healthy()
+    writer.wait_for_more()
+    assert writer.missing(primary) == []
+    assert {member["name"] for member in primary.status()["members"]} == {node.name for node in cluster.nodes}
+
+
+@pytest.mark.slow
+def test_node_that_lags_does_not_win_at_the_primarys_address(make_cluster):
+    cluster, primary = own_list(make_cluster)
+    (lags, other), writer = cluster.standbys(), cluster.writer()
+    lags.stop()
+    writer.wait_for_more(20)
+    writer.stop()
+    cluster.kill()
+    move(cluster, {lags: primary.address, primary: lags.address, other: other.address})
+    new = cluster.wait_healthy()
+    assert new is not lags and writer.missing(new) == []
+
+
+@pytest.mark.slow
+def test_new_node_at_a_former_address_takes_another_name(cluster):
+    moved, new = cluster.standbys()[0], cluster.add()
+    new.address, moved.address = moved.address, f"{cluster.subnet}.101"
+    moved.replace()
+    cluster.list(cluster.nodes[:3])
+    cluster.wait_healthy()
+    cluster.list(cluster.nodes)
+    new.start()
+    new.name = wait_until("it has a name of its own", lambda: (name := new.patroni()["patroni"]["name"]) != moved.name and name)
+    assert new.name.startswith(moved.name + "-")
+    cluster.wait_streaming()

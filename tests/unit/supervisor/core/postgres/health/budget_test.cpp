@@ -1,0 +1,59 @@
+#include <gtest/gtest.h>
+
+#include "base/random.hpp"
+#include "supervisor/core/postgres/health/cluster_view.hpp"
+#include "supervisor/core/postgres/health/room.hpp"
+#include "tests/support/fake_signing.hpp"
+
+namespace fluxpg::runtime::vitals {
+namespace {
+
+// Its mark is 100 MB, and its reserve 157 MB.
+Space with_free(std::uint64_t mb) { return {2000 * kMb, mb * kMb, whole_reserve(2000 * kMb)}; }
+
+TEST(Budget, HoldingsGiveWayBeforeWritesDo) {
+  EXPECT_FALSE(budget_of(with_free(330), {32 * kMb}, {}).wal_gives_way);
+  const Budget early = budget_of(with_free(218), {144 * kMb}, {});
+  EXPECT_TRUE(early.wal_gives_way && !early.all_gives_way);
+  EXPECT_EQ(early.wal_limit, 128 * kMb);
+  for (const Holdings& held : {Holdings{300 * kMb}, Holdings{32 * kMb, 0, 200 * kMb}}) {
+    const Budget late = budget_of(with_free(60), held, {});
+    EXPECT_TRUE(late.all_gives_way);
+    EXPECT_EQ(late.lacks, 0U);
+    EXPECT_NE(budget_of(with_free(30), held, {}).lacks, 0U) << "it has not given way in time";
+  }
+  EXPECT_NE(budget_of(with_free(60), {300 * kMb, 300 * kMb}, {}).lacks, 0U) << "an application's slot is not ours to give up";
+}
+
+// Each change of the limit reloads PostgreSQL's settings.
+TEST(Budget, LimitComesToRestWhileWalComesAndGoes) {
+  Random random(1);
+  for (int disk = 0; disk < 500; ++disk) {
+    const std::uint64_t room = 100 + random.below(1700U);
+    Budget budget;
+    int changes = 0;
+    for (int step = 0; step < 100; ++step) {
+      const std::uint64_t wal = random.below(room);
+      const Budget next = budget_of(with_free(room - wal), {wal * kMb}, budget);
+      changes += next.wal_limit == budget.wal_limit ? 0 : 1;
+      ASSERT_LE(next.wal_limit, next.wal);
+      budget = next;
+    }
+    ASSERT_LE(changes, 1) << room;
+  }
+}
+
+TEST(Budget, FullStandbyStopsWritesOnlyWithoutMargin) {
+  for (const std::uint64_t free_mb : {80U, 30U}) {
+    ClusterView view;
+    Report standby;
+    standby.lacks_mb = 1;
+    standby.has_margin = has_margin(with_free(free_mb));
+    view.take(fluxpg::testing::node_id(1), {}, Report{});
+    view.take(fluxpg::testing::node_id(2), {}, standby);
+    EXPECT_EQ(view.too_many_are_full(), free_mb == 30);
+  }
+}
+
+}  // namespace
+}  // namespace fluxpg::runtime::vitals
