@@ -61,7 +61,7 @@ def wait_for_repair(cluster, writer, *nodes):
 PAIRS = {
     "etcd_wal-pg_control": (("etcd/data/member/wal/*.wal", noise_in_a_record), ("postgres/global/pg_control", empty)),
     "etcd_db-filenode_map": (("etcd/data/member/snap/db", noise(0, 16384)), ("postgres/global/pg_filenode.map", noise(8, 64))),
-    "own_files-xact": (("etcd/fluxpg/*", empty), ("postgres/pg_xact", shutil.rmtree)),
+    "own_files-database_map": (("etcd/fluxpg/*", empty), ("postgres/base/5/pg_filenode.map", noise(8, 64))),
     "key-pg_version": (("etcd/fluxpg/identity.key", empty), ("postgres/PG_VERSION", noise(0, 3))),
     "etcd_folder-origins": (("etcd/data/member", shutil.rmtree), ("postgres/pg_logical/replorigin_checkpoint", noise(0, 8))),
 }
@@ -82,7 +82,7 @@ def test_standbys_replace_damaged_files(cluster, pair):
     wait_for_repair(cluster, writer, b, a)
     assert [(node.folder / "etcd/fluxpg/identity.key").read_text() == keys[node] for node in (a, b)] == [False, True]
     assert [path.parent.name for path in set_aside(a)] == ["etcd"] and not set_aside(primary)
-    assert list(b.folder.glob(ASIDE + "/*/base")) or "its room was needed" in b.log()
+    assert list(b.folder.glob(ASIDE + "/*/base")) or "their room was needed" in b.log()
 
 
 @pytest.mark.slow
@@ -107,7 +107,7 @@ def test_former_primary_is_repaired_on_a_disk_without_room_for_two_copies(make_c
         os.posix_fallocate(ballast.fileno(), 0, shutil.disk_usage(old.folder).free - (20 << 20))
     old.start()
     wait_for_repair(cluster, writer, old)
-    assert "its room was needed" in old.log() and not (old.folder / ASIDE).exists()
+    assert "their room was needed" in old.log() and not (old.folder / ASIDE).exists()
 
 
 @pytest.mark.slow
@@ -132,13 +132,13 @@ def test_former_primary_is_cloned_when_its_wal_is_gone(cluster):
 def test_trouble_of_the_machine_is_named_and_not_repaired(cluster):
     primary, (node, _) = cluster.primary(), cluster.standbys()
     node.kill()
-    (node.folder / "postgres/global/pg_filenode.map").chmod(0)
+    (node.folder / "postgres/pg_logical/replorigin_checkpoint").chmod(0)
     node.start()
     wait_for_problem(primary, f"PostgreSQL on {node} has a problem with its machine", "Permission denied")
     wait_for_problem(primary, f"{node} needs an operator")
     time.sleep(30)  # damage would be set aside by now
     assert not set_aside(node) and node.log().count("restarts Patroni and PostgreSQL") == 1
-    (node.folder / "postgres/global/pg_filenode.map").chmod(0o600)
+    (node.folder / "postgres/pg_logical/replorigin_checkpoint").chmod(0o600)
     cluster.wait_healthy()
 
 

@@ -2,12 +2,21 @@
 #include "module.h"
 
 #include "catalog/pg_authid.h"
+#include "catalog/pg_database.h"
+#include "commands/dbcommands.h"
 #include "commands/defrem.h"
 #include "miscadmin.h"
 #include "storage/fd.h"
+#include "storage/lmgr.h"
+#include "storage/proc.h"
 #include "utils/acl.h"
 
 #define ASK_ALL_NODES "exec /usr/bin/python3 -I -m fluxpg_patroni.tablespaces 2> /dev/null"
+#if PG_VERSION_NUM < 160000
+#define OWNS_DATABASE(database) pg_database_ownercheck(database, GetUserId())
+#else
+#define OWNS_DATABASE(database) object_ownercheck(DatabaseRelationId, database, GetUserId())
+#endif
 
 static bool turns_off(const List* options, const char* name) {
   ListCell* each;
@@ -36,6 +45,22 @@ static void check_location(const char* folder) {
           errhint("Every node needs a volume there, and so does each node that joins later."));
 }
 
+static bool superuser_is_in(Oid database) {
+  for (int i = 0; i < MaxBackends; i++) {
+    const volatile PGPROC* process = &ProcGlobal->allProcs[i];
+    if (process->pid != 0 && process->databaseId == database && process->roleId == BOOTSTRAP_SUPERUSERID) return true;
+  }
+  return false;
+}
+
+// fluxpgd looks into each database for a moment, and DROP DATABASE WITH (FORCE) may not end a superuser's session.
+static void await_visitor(const char* name) {
+  const Oid database = get_database_oid(name, true);
+  if (!OidIsValid(database) || superuser() || !OWNS_DATABASE(database)) return;
+  LockSharedObject(DatabaseRelationId, database, 0, AccessExclusiveLock);  // keeps new sessions out
+  for (int i = 0; i < 200 && superuser_is_in(database); i++) pg_usleep(10000);
+}
+
 void habits_before_statement(const Node* statement) {
   if (IsA(statement, CreateTableSpaceStmt)) {
     check_location(((const CreateTableSpaceStmt*)statement)->location);
@@ -48,7 +73,9 @@ void habits_before_statement(const Node* statement) {
     if (rename->renameType == OBJECT_ROLE) keep("role", rename->subname);
     if (rename->renameType == OBJECT_DATABASE) keep("database", rename->subname);
   } else if (IsA(statement, DropdbStmt)) {
-    keep("database", ((const DropdbStmt*)statement)->dbname);
+    const DropdbStmt* drop = (const DropdbStmt*)statement;
+    keep("database", drop->dbname);
+    if (drop->options != NIL) await_visitor(drop->dbname);
   } else if (IsA(statement, AlterDatabaseStmt)) {
     const AlterDatabaseStmt* alter = (const AlterDatabaseStmt*)statement;
     if (turns_off(alter->options, "allow_connections")) keep("database", alter->dbname);

@@ -58,6 +58,12 @@ def test_status_warns_before_postgresql_stops(make_cluster):
         node.sql(command, dbname=ODD)
     wait_until("the warning ends", lambda: not conditions(node, "collation-changed"))
 
+    node.sql("CREATE ROLE owner LOGIN PASSWORD 'owner'")
+    node.sql("CREATE DATABASE brief OWNER owner")
+    with node.connect(dbname="brief") as visitor:  # as the daemon's, but longer
+        visitor.sql("SET idle_session_timeout = '1s'")
+        node.sql("DROP DATABASE brief WITH (FORCE)", user="owner", password="owner")
+
     node.exec("python3", "-c", "held = b'x' * (600 << 20)", check=False)
     wait_for_condition(node, "out-of-memory", "400 MB")
 

@@ -53,7 +53,7 @@ def test_slow_reading_finds_damage_and_nothing_else(make_cluster):
     standby = cluster.standbys()[0]
     primary.exec("sh", "-c", "pgbench -U postgres -iq -s 3 && pgbench -U postgres -T 30 -c 2", user="postgres")
     assert not any("damaged page" in node.log() for node in cluster.nodes)
-    damage(standby, "pg_proc", block=20)
+    damage(standby, "t", block=200)
     wait_until("it is repaired", lambda: was_set_aside(standby), step=2)
     assert cluster.wait_healthy() is primary
 

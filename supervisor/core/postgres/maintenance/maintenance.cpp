@@ -38,7 +38,8 @@ void Maintenance::take(const Now& now, const WorkOrdered& order) {
 void Maintenance::want(const Now& now, Work work, bool wanted) {
   const auto job = jobs_.find(work);
   if (job != jobs_.end() && !wanted && !job->second.ordered && !job->second.begun()) jobs_.erase(job);
-  if (wanted && now.boot >= rests_until_[work]) jobs_.try_emplace(work, Job{work});
+  // Patroni does not notice a change that comes during PostgreSQL's start, so a second attempt restarts every node.
+  if (wanted && now.boot >= rests_until_[work]) jobs_.try_emplace(work, Job{.work = work, .only_pending = restart_attempts_ == 0});
 }
 
 void Maintenance::end(const Now& now, Work work, const Move& result, Effects& out) {

@@ -180,7 +180,7 @@ TEST_F(PlannedWork, SettingsGetThreeAttempts) {
   wish(Work::kRestart);
   std::string all;
   for (int i = 0; i < 6; ++i) all += moves(seconds(15)), patroni_says(Answered::kFailed);
-  EXPECT_EQ(all, "restart n1? restart n1? restart n1? ");
+  EXPECT_EQ(all, "restart n1? restart n1 restart n1 ");
 }
 
 TEST_F(PlannedWork, SuccessorHasLeastToReplay) {
