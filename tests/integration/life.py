@@ -60,7 +60,6 @@ class Life(Cluster):
         run(*inside, "addr", "flush", "dev", "eth0")
         run(*inside, "addr", "add", f"{address}/24", "dev", "eth0")
         node.address = address
-        node.name = "node-" + address.replace(".", "-")
         self.host_says(node, address)
 
     def list_rows(self, addresses, backend=None):

@@ -41,7 +41,7 @@ def new_address_keeps_member_id(rounds=3 if LONG else 1):
             time.sleep(5)
             c.wait_healthy(3, 30)
             check(set(witness.members()) == before, f"members {witness.members()}, before {before}")
-            check(witness.members()[member][0] == mover.name, "its member name does not fit its address")
+            check(witness.members()[member][0] == mover.name, "it has not kept its name")
             check(removals(witness) == [], "a member was removed")
 
 

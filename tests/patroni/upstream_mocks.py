@@ -50,6 +50,6 @@ def complete_mocks(monkeypatch):
     monkeypatch.setattr(Postgresql, "position_on_disk", lambda self, _, timeline: wal_end.Position(timeline or 0, self.last_operation()))
     monkeypatch.setattr(last_settings, "parameters", lambda config: config["parameters"].copy())
     monkeypatch.setattr(last_settings, "refusal", lambda *_: "")
-    monkeypatch.setattr(last_settings, "_Start", lambda _, start: Mock(run=start))
+    monkeypatch.setattr(Postgresql, "start", Postgresql.start.__wrapped__)
     monkeypatch.setattr(election, "unless_decided", lambda _, ask, voters: ask(voters))
     monkeypatch.setattr(election, "wait_for_leader", Mock())

@@ -51,7 +51,8 @@ def test_status_warns_before_postgresql_stops(make_cluster):
     assert node.status()["conditions"] == []
     node.sql(f"CREATE DATABASE {QUOTED} LOCALE 'en_US.UTF-8' TEMPLATE template0")
     node.sql("CREATE TABLE t (name text PRIMARY KEY, n int UNIQUE)", dbname=ODD)
-    node.sql("UPDATE pg_database SET datcollversion = '2.1' WHERE datname = %s; DROP TABLE IF EXISTS none", [ODD])
+    node.sql("UPDATE pg_database SET datcollversion = '2.1' WHERE datname = %s; "
+             "DROP TABLE IF EXISTS none", [ODD])
     text = wait_for_condition(node, "collation-changed", "public.t_pkey")
     assert "t_n_key" not in text
     for command in text.split("one after the other: ")[1].split("; "):
@@ -68,5 +69,6 @@ def test_status_warns_before_postgresql_stops(make_cluster):
     wait_for_condition(node, "out-of-memory", "400 MB")
 
     node.sql("BEGIN; SELECT txid_current(); PREPARE TRANSACTION 'forgotten'")
-    node.sql("UPDATE pg_database SET datfrozenxid = (4294967296 - 600000000)::text::xid WHERE datname = %s; DROP TABLE IF EXISTS none", [ODD])
+    node.sql("UPDATE pg_database SET datfrozenxid = (4294967296 - 600000000)::text::xid WHERE datname = %s; "
+             "DROP TABLE IF EXISTS none", [ODD])
     wait_for_condition(node, "ids-run-out", "27 %", "'forgotten'")

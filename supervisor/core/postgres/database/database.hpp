@@ -30,9 +30,9 @@ class Database {
   // This node has changed its cluster.
   void forget_cluster() { of_cluster_ = {}; }
 
-  // True if Patroni should run here, and has no key in etcd.
+  // True if Patroni should run here, and has no key in etcd. Before the first primary has written `status`, it need not have one.
   bool patroni_is_silent(const Observation& observed) const {
-    return patroni().is_configured() && cluster().config_revision != 0 && !cluster().members.contains(observed.config.name);
+    return patroni().is_configured() && !cluster().status.empty() && !cluster().members.contains(observed.config.name);
   }
 
   // ---- for status ----
