@@ -43,6 +43,7 @@ Examples:
   fluxpgctl recover                     the majority is lost: every copy that is left, what would bring it back, what would be done
   fluxpgctl recover --app orders-db     do it: the cluster is made anew from this node's copy
   fluxpgctl backup now                  make a backup; also: backup list, backup check --restore
+  fluxpgctl backup extract --at '10m ago' --table orders > orders.sql
   fluxpgctl ca > ca.crt                 then: psql "... sslmode=verify-ca sslrootcert=ca.crt"
   fluxpgctl --json status | jq .health
 
@@ -133,7 +134,7 @@ void define_verbs(CLI::App& app, Options& o) {
       ->fallthrough()
       ->add_option("--without", o.argument, "the silent address; it must not hold the only copy of the data")
       ->required();
-  app.add_subcommand("backup", "now, list, or check [--restore]: docs/backups.md")->prefix_command();
+  app.add_subcommand("backup", "now, list [--drops], extract, check [--restore], activate or take-over: docs/backups.md")->prefix_command();
 }
 
 void define_init(CLI::App& app, Options& o) {

@@ -154,6 +154,7 @@ class Cluster:
         self.name = f"{LABEL}-{secrets.token_hex(4)}"  # also of the network
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix=self.name + "-", dir="/var/tmp"))
         self.nodes, self._writers, self._apps = [], [], {}
+        self.beside = []  # nodes of other clusters in the same network
         if settings:
             (self.folder / "fluxpg.yml").write_text(json.dumps({"log": {"file": "/var/log/supervisor/updater.out.log"}, **settings}))
             self.args.append(f"--volume={self.folder}/fluxpg.yml:/etc/fluxpg/fluxpg.yml:ro")
@@ -184,7 +185,7 @@ class Cluster:
 
     def add(self, image=None, env=None, args=(), disk=None):
         """Returns a new node, neither listed nor started. `disk` is a size such as "1500M"."""
-        node = Node(self, 11 + len(self.nodes), image or self.image, {**self.env, **(env or {})}, [*self.args, *args])
+        node = Node(self, 11 + len(self.nodes) + len(self.beside), image or self.image, {**self.env, **(env or {})}, [*self.args, *args])
         self.nodes.append(node)
         if size := disk or self.disk:
             run("mkfs.ext4", "-q", "-m0", f"{node.folder}.disk", size)
@@ -263,7 +264,7 @@ class Cluster:
         return writer
 
     def keep_logs(self, folder):
-        for node in self.nodes:
+        for node in [*self.nodes, *self.beside]:
             with contextlib.suppress(*NOT_YET):
                 if node.exists:
                     node.save_logs()
@@ -272,7 +273,7 @@ class Cluster:
             print(f"The logs are in {folder}")
 
     def close(self):
-        disks = [node.folder for node in self.nodes if node.folder.is_mount()]
+        disks = [node.folder for node in [*self.nodes, *self.beside] if node.folder.is_mount()]
         for disk in disks:
             run("fsfreeze", "-u", disk, check=False)  # a process that waits for a frozen disk cannot be killed
         for writer in self._writers:

@@ -3,14 +3,17 @@ import contextlib
 import fcntl
 import json
 import os
-import socket
+import shutil
 import subprocess
+
+import pytest
 
 from cluster import ROOT
 from waiting import run, wait_until
 
 POSTGRES = 999  # the user's id in the image
 S3_PORT = 9443
+S3_KEY = "key-of-the-test"
 
 
 def configure(cluster, env, args=()):
@@ -28,23 +31,34 @@ def folder_store(cluster):
     return folder
 
 
+def minio():
+    """Debian has no S3 server that is quick to set up, so this one is conda-forge's."""
+    folder = ROOT / "build/minio"
+    with open(__file__) as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not (folder / "bin/minio").exists():
+            if not shutil.which("micromamba"):
+                pytest.skip("the S3 server is installed with micromamba, which is missing")
+            run("micromamba", "create", "-y", "-p", folder, "-c", "conda-forge", "minio-server", timeout=600)
+    return folder / "bin/minio"
+
+
 @contextlib.contextmanager
 def s3_store(cluster):
     """Yields the process of an S3 server that all nodes use as their store."""
-    program, folder = ROOT / "build/s3/node_modules/.bin/s3rver", cluster.folder / "s3"
-    with open(__file__) as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
-        if not program.exists():
-            run("npm", "install", "--no-audit", "--no-fund", "--prefix", ROOT / "build/s3", "s3rver@3.7.1", timeout=600)
-    (folder / "data").mkdir(parents=True)
-    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=store", "-keyout", "key", "-out", "cert", cwd=folder)
-    configure(cluster, {"BACKUP_TYPE": "s3", "BACKUP_S3_BUCKET": "backups", "BACKUP_S3_ENDPOINT": "store", "BACKUP_S3_REGION": "any",
-                        "BACKUP_S3_KEY": "S3RVER", "BACKUP_S3_KEY_SECRET": "S3RVER", "BACKUP_S3_URI_STYLE": "path",
+    program, folder = minio(), cluster.folder / "s3"
+    (folder / "data/backups").mkdir(parents=True)
+    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=store", "-keyout", "private.key", "-out", "public.crt",
+        cwd=folder)
+    configure(cluster, {"BACKUP_TYPE": "s3", "BACKUP_S3_BUCKET": "backups", "BACKUP_S3_ENDPOINT": "store", "BACKUP_S3_REGION": "us-east-1",
+                        "BACKUP_S3_KEY": S3_KEY, "BACKUP_S3_KEY_SECRET": S3_KEY, "BACKUP_S3_URI_STYLE": "path",
                         "BACKUP_STORAGE_HOST": cluster.gateway, "BACKUP_STORAGE_PORT": S3_PORT, "BACKUP_STORAGE_VERIFY_TLS": "n"})
-    with subprocess.Popen(["node", program, "--silent", "-d", "data", "-a", cluster.gateway, "-p", str(S3_PORT), "--key", "key",
-                           "--cert", "cert", "--no-vhost-buckets", "--configure-bucket", "backups"], cwd=folder) as server:
+    environment = {"MINIO_ROOT_USER": S3_KEY, "MINIO_ROOT_PASSWORD": S3_KEY, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off", "HOME": folder}
+    with subprocess.Popen([program, "server", "--quiet", "--certs-dir", ".", "--address", f"{cluster.gateway}:{S3_PORT}", "data"],
+                          cwd=folder, env=environment) as server:
         try:
-            wait_until("the store listens", lambda: socket.create_connection((cluster.gateway, S3_PORT), 5)).close()
+            wait_until("the store is ready", lambda: run("curl", "-fsk", "--noproxy", "*",
+                                                         f"https://{cluster.gateway}:{S3_PORT}/minio/health/cluster"))
             yield server
         finally:
             server.kill()
@@ -115,3 +129,21 @@ def restored(cluster, wish="latest"):
 
 def numbers(node):
     return [n for n, in node.rows("SELECT n FROM t ORDER BY n")]
+
+
+def copy_beside(cluster, image=None, **env):
+    """Returns the only node of a second cluster with the same variables, when it has restored the database."""
+    copy = cluster.add(image, {"RESTORE": "latest", "EXPECTED_NODES": 1, "FLUX_API_URL": None, **env})
+    copy.env["NODES"] = copy.address
+    cluster.nodes.remove(copy)
+    cluster.beside.append(copy)
+    copy.start()
+    return cluster.primary([copy])
+
+
+def in_lone_container(cluster, *arguments, env=None, args=(), **options):
+    """Runs `fluxpgctl backup` where there is no node."""
+    needed = {name: value for name, value in cluster.env.items() if name.startswith(("BACKUP_", "APP_NAME"))} | (env or {})
+    return run("docker", "run", "--rm", f"--label=fluxpg-test={cluster.name}", f"--network={cluster.name}", *cluster.args, *args,
+               *(f"--env={name}={value}" for name, value in needed.items()), cluster.image, "fluxpgctl", "backup", *arguments,
+               check=False, **options)

@@ -1,15 +1,11 @@
-"""The commands for people: now, list and check."""
-import re
-import subprocess
-import tempfile
+"""The commands for people: now, list, check, activate and take-over."""
 import time
-from pathlib import Path
 
-from . import listing, peers, pgbackrest, postgres, store, upkeep
-from .errors import OTHER_CHANGES, OTHER_DATABASE, Busy, Failed
-from .plan import Plan, plan
-from .recovery import Recovery
-from .settings import CONF, HOME, Settings
+from . import claim, drops, listing, notes, origin, outside, peers, pgbackrest, postgres, proof, store, tenure, upkeep, writer
+from .claim import Role, Watch
+from .errors import OTHER_CHANGES, BadBackup, Busy, Failed, NotWriter
+from .plan import Plan
+from .settings import Settings
 from .text import gigabytes, span
 from .wal import SEGMENT_SIZE, parse_lsn
 
@@ -20,8 +16,18 @@ def _require_primary(own: Settings) -> None:
         raise Failed("The primary makes the backups. Type this there" + (f": {report.node}" if report else ""))
 
 
-def now(own: Settings, kind: str) -> None:
+def _require_writer(own: Settings) -> None:
     _require_primary(own)
+    end = time.monotonic() + 2 * claim.GONE
+    if writer.role() == Role.WAITS:
+        print("Waiting to learn whether the cluster that wrote to the store before still lives.", flush=True)
+    while writer.role() == Role.WAITS and time.monotonic() < end:
+        time.sleep(2)
+    writer.require()
+
+
+def now(own: Settings, kind: str) -> None:
+    _require_writer(own)
     waits = mended = False
     while True:
         begun = time.time()
@@ -31,6 +37,8 @@ def now(own: Settings, kind: str) -> None:
             mended = True
             upkeep.back_up(own, kind)
             break
+        except NotWriter:
+            raise
         except Busy:
             if not waits:
                 print("Another backup is being made. This one starts when it is complete.", flush=True)
@@ -42,8 +50,36 @@ def now(own: Settings, kind: str) -> None:
     print(f"{found.backups[-1].label}: {gigabytes(found.backups[-1].size)} in {span(time.time() - begun)}")
 
 
-def show_list(own: Settings) -> None:
-    print("\n".join(listing.lines(store.read(own))))
+def show_list(own: Settings, conf: str, of_drops: bool) -> None:
+    inventory = store.read(own, conf)
+    since = inventory.backups[0].stopped if inventory.backups else time.time()
+    print("\n".join(drops.lines(drops.read(conf, since)) if of_drops else listing.lines(inventory)))
+
+
+def activate(own: Settings) -> None:
+    _require_primary(own)
+    was_off = "off" in notes.read(postgres.live(own))
+    outside.turn_on(postgres.live(own))
+    print("Subscriptions, scheduled jobs and alerts are on " + ("again, as they were before the restore." if was_off else "already."))
+
+
+def take_over(own: Settings) -> None:
+    _require_primary(own)
+    watch = Watch()
+    if not writer.is_owner(writer.read_claim()):
+        if why := tenure.obstacle(own):
+            raise Failed(f"this cluster cannot take the store over: {why}")
+        print(f"Making sure that the store's writer is gone. That takes {claim.GONE} s.", flush=True)
+    while not writer.is_owner(writer.read_claim()):
+        if (watch := writer.look(watch)).seen:
+            raise Failed("another cluster still writes to the store. Stop it first, or set another BACKUP_PATH here")
+        if watch.silence >= claim.GONE:
+            tenure.take(own, watch, lent=False)
+        time.sleep(tenure.WHILE_WAITING)
+    if (found := writer.read_claim()) and found.lent_by and found.cluster == origin.cluster():
+        writer.write_claim(found._replace(lent_by=""))
+    print("This cluster writes to the store.")
+    activate(own)
 
 
 def show_timeline(_: Settings) -> None:
@@ -51,7 +87,7 @@ def show_timeline(_: Settings) -> None:
 
 
 def check(own: Settings) -> None:
-    _require_primary(own)
+    _require_writer(own)
     found = upkeep.mend(own)
     pgbackrest.run(*upkeep.timeouts(), "check")
     print("WAL reaches the archive.", flush=True)
@@ -61,27 +97,21 @@ def check(own: Settings) -> None:
 
 def check_restore(own: Settings) -> None:
     """Does what RESTORE=latest does, in a scratch directory."""
-    if postgres.current_segment(own):
+    if postgres.current_segment(own) and writer.role() == Role.WRITES:
         check(own)
     begun = time.time()
     try:
-        database, replayed = postgres.identifier(own), postgres.sql(own, "SELECT pg_last_wal_replay_lsn() WHERE pg_is_in_recovery()")
-    except Failed:  # a node without a database can check the store, too
-        database, replayed = 0, ""
-    inventory = store.read(own)
-    way = plan(inventory)
-    if database not in (0, inventory.database):
-        raise Failed(OTHER_DATABASE)
-    with tempfile.TemporaryDirectory(dir=HOME, prefix="restore-") as directory:
-        outcome = Recovery(own, CONF, Path(directory)).run(inventory, way)
-        if outcome.missing:
-            raise Failed(f"a restore would be incomplete: {outcome.missing}. It reaches {outcome.end}. Type `fluxpgctl backup now`")
-        pages = subprocess.run([f"{own.bin}/pg_checksums", "--check", "-D", directory], capture_output=True, text=True)
-    blocks = re.search(r"Blocks scanned: +(\d+)", pages.stdout)
-    if pages.returncode != 0 or not blocks:
-        raise Failed("the newest backup has damaged pages: " + pages.stderr.strip())
-    print(f"The newest backup was restored and started in {span(time.time() - begun)}. The checksums of its {blocks[1]} pages are right.")
-    print("; ".join(filter(None, (f"RESTORE=latest reaches {outcome.end}", way.left_out, _behind(way, replayed)))) + ".")
+        replayed = postgres.sql(own, "SELECT pg_last_wal_replay_lsn() WHERE pg_is_in_recovery()")
+    except Failed:
+        replayed = ""
+    try:
+        outcome, pages = proof.try_restore(own)
+    except BadBackup as error:
+        proof.record(own, error)
+        raise
+    proof.record(own, None)
+    print(f"The newest backup was restored and started in {span(time.time() - begun)}. The checksums of its {pages} pages are right.")
+    print("; ".join(filter(None, (f"RESTORE=latest reaches {outcome.end}", outcome.way.left_out, _behind(outcome.way, replayed)))) + ".")
 
 
 def _behind(way: Plan, replayed: str) -> str:

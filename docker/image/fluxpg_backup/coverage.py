@@ -24,6 +24,8 @@ class Coverage(NamedTuple):
     missing: str  # why a restore would not reach this database, even after all that waits is archived
     resend: tuple[str, ...]  # files of pg_wal that the store needs
     collides: bool  # the store would refuse the WAL of a backup that starts now
+    ahead: tuple[Backup, ...] = ()  # dated in the future, and left out of `backups`
+    highest_timeline: int = 0  # in the store
 
 
 def coverage(store: Inventory, local: Local, limit: int) -> Coverage:
@@ -52,4 +54,6 @@ def coverage(store: Inventory, local: Local, limit: int) -> Coverage:
     ahead = [segment.number for segment in store.segments if segment.timeline == timeline and segment.number > local.reached]
     while own and not starts(soon, own[-1], lineage):
         own.pop()
-    return Coverage(tuple(own), OTHER_CHANGES if ahead else missing, tuple(sorted([*names, *map(str, resend)])), local.reached + 1 in ahead)
+    return Coverage(tuple(backup for backup in own if not backup.is_ahead(local.now)), OTHER_CHANGES if ahead else missing,
+                    tuple(sorted([*names, *map(str, resend)])), local.reached + 1 in ahead,
+                    tuple(backup for backup in store.backups if backup.is_ahead(local.now)), max([0, *store.lineages, *store.histories]))

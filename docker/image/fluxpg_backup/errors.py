@@ -13,6 +13,18 @@ class Busy(Failed):
     """Another process of pgBackRest holds the lock: it makes a backup or archives WAL."""
 
 
+class NotWriter(Busy):
+    """Another cluster has the store, or may have it."""
+
+
+class BadBackup(Failed):
+    """Another backup may work."""
+
+
+class NoRoom(Failed):
+    """This node has no place for a second database."""
+
+
 class Cancelled(Failed):
     """The work is no longer wanted."""
 

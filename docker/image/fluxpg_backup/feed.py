@@ -60,9 +60,12 @@ class Feed:
     def _fetch(self, index: int) -> None:
         """If this fails, the restore_command tries again and keeps the reason."""
         if index > self.position:
-            file = self.scratch / str(self.segments[index])
-            pgbackrest.run(*self.get, file.name, str(file), conf=self.conf)
+            file = self.fetch(self.segments[index])
             file.rename(file.with_suffix(".ahead"))
+
+    def fetch(self, segment: Segment) -> Path:
+        pgbackrest.run(*self.get, str(segment), str(self.scratch / str(segment)), conf=self.conf)
+        return self.scratch / str(segment)
 
     def close(self) -> None:
         self.threads.shutdown(cancel_futures=True)

@@ -18,6 +18,11 @@ class Backup(NamedTuple):
     size: int = 0
     stored: int = 0
     damaged_pages: bool = False
+    needs: tuple[str, ...] = ()  # the backups that have the rest of its files
+
+    def is_ahead(self, now: float) -> bool:
+        """True if a clock was wrong by more than a day."""
+        return self.started > now + 86400
 
     @property
     def numbers(self) -> range:

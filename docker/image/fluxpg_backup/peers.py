@@ -10,7 +10,8 @@ import yaml
 from .settings import HOME, Settings
 
 STATUS = HOME / "backup-status"
-FIGURES = HOME / "backup-status.figures"  # for the metrics
+FIGURES = HOME / "backup-status.figures"  # for the metrics, and for a promotion
+HELD_BACK = HOME / "backup-status.copy"  # why subscriptions, jobs and alerts are off
 
 
 class Report(NamedTuple):
@@ -18,6 +19,7 @@ class Report(NamedTuple):
     at: float
     lines: list[str]
     figures: dict[str, float] | None = None
+    held_back: str = ""
 
 
 def patroni(key: str) -> Any:
@@ -48,20 +50,25 @@ def _replace(file: Path, lines: list[str]) -> None:
         file.unlink(missing_ok=True)
 
 
-def tell(lines: list[str], figures: dict[str, float] | None = None) -> None:
+def tell(lines: list[str], figures: dict[str, float] | None = None, held_back: str = "") -> None:
+    if held_back:
+        _replace(HELD_BACK, [held_back])
+    else:
+        HELD_BACK.unlink(missing_ok=True)
     _replace(FIGURES, [f"{name} {value:.0f}" for name, value in {**(figures or {}), "problems": len(lines) - 1.0}.items()])
     _replace(STATUS, lines)
 
 
-def tell_all(own: Settings, lines: list[str], figures: dict[str, float] | None = None) -> None:
-    tell(lines, figures)
-    etcdctl("put", f"/fluxpg/{own.app}/backups", value=json.dumps(Report(patroni("name"), time.time(), lines, figures)._asdict()))
+def tell_all(own: Settings, lines: list[str], figures: dict[str, float] | None = None, held_back: str = "") -> None:
+    tell(lines, figures, held_back)
+    report = Report(patroni("name"), time.time(), lines, figures, held_back)
+    etcdctl("put", f"/fluxpg/{own.app}/backups", value=json.dumps(report._asdict()))
 
 
 def last_report(own: Settings) -> Report | None:
     try:
         said = json.loads(etcdctl("get", "--print-value-only", f"/fluxpg/{own.app}/backups") or "")
         return Report(str(said["node"]), float(said["at"]), [str(line) for line in said["lines"]] or [""],
-                      {name: float(value) for name, value in dict(said.get("figures") or {}).items()})
+                      {name: float(value) for name, value in dict(said.get("figures") or {}).items()}, str(said.get("held_back", "")))
     except (ValueError, KeyError, TypeError):
         return None

@@ -6,7 +6,7 @@ import subprocess
 from typing import Any
 
 from .errors import OTHER_CHANGES, OTHER_DATABASE, Busy, Failed, Undecodable
-from .settings import CONF, NO_TIMEOUTS
+from .settings import CONF
 
 COMMAND = ["pgbackrest", "--stanza=main", "--log-level-console=off", "--log-level-stderr=error"]
 REFUSAL = "different checksum"
@@ -28,10 +28,11 @@ def sentence(text: str) -> str:
     return (error[1] if error else " ".join(text.split()) or "no reason was given").rstrip(":") + (f": {answer[1]}" if answer else "")
 
 
-def run(*arguments: str, conf: str = CONF, nice: bool = False) -> bytes:
-    done = subprocess.run([*["nice"] * nice, *COMMAND, f"--config={conf}", *arguments], input=b"", capture_output=True,
-                          env={**os.environ, "PGOPTIONS": NO_TIMEOUTS})
-    if done.returncode != 0:
+def run(*arguments: str, conf: str = CONF, nice: bool = False, content: bytes = b"", env: dict[str, str] | None = None) -> bytes:
+    done = subprocess.run([*["nice"] * nice, *COMMAND, f"--config={conf}", *arguments], input=content, capture_output=True,
+                          env={**os.environ, **(env or {})})
+    is_missing = "--ignore-missing" in arguments and done.returncode == 1 and not done.stderr
+    if done.returncode != 0 and not is_missing:
         raise failure(done.stderr.decode(errors="replace"))
     return done.stdout
 

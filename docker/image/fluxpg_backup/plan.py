@@ -21,8 +21,11 @@ class Plan(NamedTuple):
     left_out: str  # what the store has beside this timeline
 
 
-def plan(store: Inventory, moment: float = LATEST) -> Plan:
-    """How to get the database as it was at that moment, or as near to it as possible. Fails if no backup starts."""
+def plan(store: Inventory, moment: float = LATEST, failed: frozenset[str] = frozenset()) -> Plan:
+    """How to get the database as it was at that moment, or as near to it as possible. Fails if no backup starts.
+
+    Begins with the newest backup that has neither damaged pages nor `failed`, if that leads as far as the newest one.
+    """
     earlier = [backup for backup in store.backups if backup.stopped < moment]
     if not earlier:
         raise Failed("the store has no backup" + (" from before that time" if store.backups else ""))
@@ -30,9 +33,11 @@ def plan(store: Inventory, moment: float = LATEST) -> Plan:
     for timeline in timelines if moment == LATEST else timelines[:1]:  # another one would pass the moment with other rows
         undated = _undated(store, timeline, moment)
         lineage = _with_successor(store, timeline, undated or max(store.lineages))
-        backup = next((backup for backup in reversed(earlier) if starts(store, backup, lineage)), None)
-        if backup:
-            segments, missing = _replay(store, backup, lineage, moment)
+        if usable := [backup for backup in reversed(earlier) if starts(store, backup, lineage)]:
+            segments, missing = _replay(store, usable[0], lineage, moment)
+            preferred = sorted(usable, key=lambda backup: (backup.label in failed, backup.damaged_pages))
+            backup = next(backup for backup in preferred if _replay(store, backup, lineage, moment)[1] == missing)
+            segments = segments if backup is usable[0] else _replay(store, backup, lineage, moment)[0]
             if timeline != timelines[0]:
                 missing = missing or _unreachable(store, timelines[0])
             if undated:

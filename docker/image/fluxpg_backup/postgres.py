@@ -1,17 +1,49 @@
-"""Asks this node's PostgreSQL."""
+"""Asks this node's PostgreSQL, or that of a restore."""
+import json
 import subprocess
+from typing import Any, NamedTuple
 
 from .errors import Failed
-from .settings import NO_TIMEOUTS, Settings
+from .settings import Settings
 from .wal import Segment
 
 
+class Server(NamedTuple):
+    own: Settings
+    host: str
+    port: str
+
+    def environment(self, database: str) -> dict[str, str]:
+        """Settings of the database or of the role are meant for the application."""
+        options = ("-c search_path=pg_catalog -c default_transaction_read_only=off -c synchronous_commit=local -c lock_timeout=10s "
+                   "-c role=none")
+        return {"PGHOST": self.host, "PGPORT": self.port, "PGUSER": "postgres", "PGDATABASE": database, "PGCONNECT_TIMEOUT": "20",
+                "PGOPTIONS": f"{self.own.no_timeouts} {options}"}
+
+    def sql(self, statements: str, database: str = "postgres", **texts: str) -> str:
+        """Each of `texts` is a literal, written :'name'."""
+        done = subprocess.run([f"{self.own.bin}/psql", "-XqAt", "-vON_ERROR_STOP=1", *(f"-v{name}={text}" for name, text in texts.items())],
+                              env={**self.environment(database), "PGCLIENTENCODING": "UTF8"}, input=statements, capture_output=True,
+                              text=True, errors="surrogateescape")
+        if done.returncode != 0:
+            raise Failed("PostgreSQL does not answer: " + done.stderr.partition("\n")[0])
+        return done.stdout.strip()
+
+    def values(self, query: str, database: str = "postgres", **texts: str) -> list[Any]:
+        """The only column."""
+        return list(json.loads(self.sql(f"SELECT json_agg(value) FROM ({query}) found (value)", database, **texts) or "[]"))
+
+    def databases(self) -> dict[str, str]:
+        """Those that take sessions, by their number."""
+        return dict(self.values("SELECT ARRAY[oid::text, datname] FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY oid"))
+
+
+def live(own: Settings) -> Server:
+    return Server(own, "/var/run/postgresql", own.port)
+
+
 def sql(own: Settings, statement: str) -> str:
-    done = subprocess.run([f"{own.bin}/psql", "-X", "-U", "postgres", "-p", own.port, "-qAtc", statement],
-                          env={"PGCONNECT_TIMEOUT": "20", "PGOPTIONS": NO_TIMEOUTS}, capture_output=True, text=True)
-    if done.returncode != 0:
-        raise Failed("PostgreSQL does not answer: " + done.stderr.partition("\n")[0])
-    return done.stdout.strip()
+    return live(own).sql(statement)
 
 
 def current_segment(own: Settings) -> Segment | None:

@@ -16,6 +16,10 @@ class Records(NamedTuple):
     lives: dict[int, Life]
     forks: dict[int, Fork]
 
+    @property
+    def last(self) -> float:
+        return max((life.last for life in self.lives.values()), default=0)
+
 
 def parse(dump: str, timeline: int) -> Records:
     """Reads the output of pg_waldump for a segment of that timeline, from its end."""

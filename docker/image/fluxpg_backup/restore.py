@@ -1,14 +1,15 @@
 """`backup restore`: Patroni calls it to make the data of a new cluster with RESTORE."""
-import datetime
+import contextlib
 import os
+import secrets
 import shutil
 import time
 
-from . import peers, store
+from . import claim, kept_settings, moments, origin, outside, peers, reach, store, writer
 from .errors import Cancelled, Failed
-from .plan import LATEST, plan
-from .recovery import Recovery
-from .settings import DATA, INCOMPLETE, RESTORED, SOURCE, Settings
+from .plan import LATEST
+from .recovery import Outcome, Recovery
+from .settings import CONF, DATA, INCOMPLETE, RESTORED, SOURCE, Settings
 from .text import utc
 
 NEW = DATA / ".new"  # where a restore works. Patroni removes it when the database is complete, and begins again if it finds it
@@ -25,12 +26,15 @@ class Restoring:
         self.lines = ["no database yet", f"RESTORE={own.restore}: {peers.patroni('name')} restores since {utc(time.time())}"]
         last = peers.last_report(own)
         self.lines += [line for line in (last.lines if last else []) if line.startswith(f"RESTORE={own.restore} failed")]
-        self.next = 0.0
+        self.next, self.watch = 0.0, writer.kept_watch()
 
     def beat(self) -> None:
         if time.monotonic() >= self.next:
             self.next = time.monotonic() + 10
-            peers.tell_all(self.own, self.lines)
+            with contextlib.suppress(Failed):  # the restore tells of a store that is away
+                self.watch = writer.look(self.watch, SOURCE)
+                writer.keep_watch(self.watch)
+            peers.tell_all(self.own, self.lines, held_back=_held_back(self.watch))
             self.check_others()
         if os.getppid() == 1:
             raise Cancelled("Patroni has ended")
@@ -46,14 +50,38 @@ class Restoring:
         return database is not None
 
 
+def _held_back(watch: claim.Watch) -> str:
+    """A drill must not page anybody, but a restore after a loss that fails should."""
+    return outside.BESIDE if watch.seen else outside.FOR_NOW if watch.sign and watch.silence < claim.GONE else ""
+
+
 def restore(own: Settings) -> None:
     try:
         _restore(own)
     except (Failed, OSError) as error:
         if not (DATA / "PG_VERSION").exists():
             shutil.rmtree(NEW, ignore_errors=True)
-        peers.tell_all(own, ["no database yet", f"RESTORE={own.restore} failed on {peers.patroni('name')}, and is tried again: {error}"])
+        peers.tell_all(own, ["no database yet", f"RESTORE={own.restore} failed on {peers.patroni('name')}, and is tried again: {error}"],
+                       held_back=_held_back(writer.kept_watch()))
         raise Failed(f"RESTORE={own.restore} failed: {error}") from None
+
+
+def _choose(own: Settings) -> tuple[str, float, str]:
+    """The store, the moment, and a remark. A time that a cluster has gone on from is left over from that restore."""
+    if not own.target:
+        return SOURCE, LATEST, ""
+    if (found := writer.read_claim(CONF)) and own.wish in found.used:
+        return CONF, LATEST, (f"that is the latest state, because RESTORE={own.restore} was used before. To go back again, restore with "
+                              "a time that differs by a fraction of a second")
+    moment = moments.parse(own.target).timestamp()
+    reach.require_past(moment)
+    return SOURCE, moment, ""
+
+
+def _describe(outcome: Outcome, remark: str) -> str:
+    older = outcome.passed_over and f"an older backup was used, because {outcome.passed_over}"
+    damaged = "its backup has damaged pages, and no other one leads there" * outcome.way.backup.damaged_pages
+    return " ".join("; ".join(filter(None, (outcome.end, outcome.way.left_out, older, damaged, remark))).split())
 
 
 def _restore(own: Settings) -> None:
@@ -63,16 +91,25 @@ def _restore(own: Settings) -> None:
         raise Failed(f"{DATA} is not empty")
     restoring = Restoring(own)
     restoring.beat()
-    inventory = store.read(own, SOURCE)
-    way = plan(inventory, datetime.datetime.fromisoformat(own.target).timestamp() if own.target else LATEST)
+    conf, moment, remark = _choose(own)
+    inventory = store.read(own, conf)
+    reach.plan_for(own, conf, inventory, moment)
     NEW.mkdir(0o700)
-    outcome = Recovery(own, SOURCE, NEW, restoring.beat).run(inventory, way, own.target)
-    end = "; ".join(filter(None, (outcome.end, way.left_out)))
+    recovery = Recovery(own, conf, NEW, restoring.beat)
+    outcome = recovery.run(inventory, moment)
+    with recovery.opened() as server:
+        kept_settings.bring_back(server, conf, NEW)
+        outside.turn_off(server)
+        timeline = int(server.sql("SELECT timeline_id FROM pg_control_checkpoint()"))
+    wish = own.wish if moment != LATEST else ""
+    origin.write(NEW, origin.Origin(secrets.token_hex(8), timeline, moments.parse_logged(outcome.end), wish))
+    end = _describe(outcome, remark)
     (NEW / RESTORED).write_text(f"{time.time()}\n{end}")
     (NEW / INCOMPLETE).unlink(missing_ok=True)  # the backup may have that of an earlier restore
     if outcome.missing:
         (NEW / INCOMPLETE).write_text(outcome.missing)
-    print(f"RESTORE={own.restore}: restored {way.backup.label} up to {end}" + (outcome.missing and f". INCOMPLETE: {outcome.missing}"))
+    print(f"RESTORE={own.restore}: restored {outcome.way.backup.label} up to {end}"
+          + (outcome.missing and f". INCOMPLETE: {outcome.missing}"))
     while not restoring.check_others():  # this node may be cut off
         restoring.beat()
         time.sleep(1)

@@ -1,15 +1,19 @@
 """`backup run`: the primary watches the store and starts each backup when it is due. The other nodes repeat its report."""
 import contextlib
 import signal
+import subprocess
+import threading
 import time
 from concurrent import futures
 from pathlib import Path
 from typing import Any
 
-from . import peers, postgres, status, upkeep, wal_queue
+from . import drops, kept_settings, origin, peers, postgres, proof, status, upkeep, wal_queue, writer
+from .claim import Role
 from .coverage import Coverage
 from .errors import OTHER_CHANGES, Busy, Failed
-from .settings import DATA, HOME, INCOMPLETE, RESTORED, WAL, Settings
+from .settings import DATA, HOME, INCOMPLETE, WAL, Settings
+from .tenure import Tenure
 from .text import utc
 
 LOOK_NOW = HOME / "backup-look"  # a command touches it, so that `status` agrees with its answer
@@ -23,13 +27,14 @@ SILENT = 900  # a primary that has told nothing for longer may have no settings 
 TELL_OF_RESTORE = 86400
 
 
-def due(own: Settings, found: Coverage, now: float) -> str | None:
-    """The kind of backup to make now."""
+def due(own: Settings, found: Coverage, now: float, damaged_since: float = 0) -> str | None:
+    """The kind of backup to make now. Behind a full one with a date in the future, pgBackRest makes no other."""
     if found.collides:
         return None
-    if not any(backup.kind == "full" and now - backup.started < own.full_every for backup in found.backups):
+    fresh = [backup for backup in found.backups if now - backup.started < own.full_every and backup.started > damaged_since]
+    if not any(backup.kind == "full" for backup in (*fresh, *found.ahead)):
         return "full"
-    return "diff" if found.missing not in ("", OTHER_CHANGES) or now - found.backups[-1].started >= own.every else None
+    return "diff" if not found.backups or found.missing not in ("", OTHER_CHANGES) or now - found.backups[-1].started >= own.every else None
 
 
 def _touched(file: Path) -> int:
@@ -41,7 +46,7 @@ class Primary:
 
     def __init__(self, own: Settings, timeline: int) -> None:
         self.own, self.timeline = own, timeline
-        self.threads = futures.ThreadPoolExecutor(2)
+        self.threads = futures.ThreadPoolExecutor(3)
         self.look: futures.Future[Coverage] | None = None
         self.backup: futures.Future[None] | None = None
         self.found: Coverage | None = None
@@ -50,6 +55,9 @@ class Primary:
         self.look_at = self.back_up_at = 0.0
         self.pause = AGAIN
         self.unreadable = self.failed = ""
+        self.proof = proof.Proof()
+        self.chores: futures.Future[None] | None = None
+        self.settings_touched = 0
 
     def step(self) -> None:
         if self.look and self.look.done():
@@ -66,18 +74,34 @@ class Primary:
         if not self.look and (time.monotonic() >= self.look_at or touches != self.touches):
             self.touches, self.look_at = touches, time.monotonic() + LOOK_AT_STORE
             self.look = self.threads.submit(upkeep.mend, self.own)
-        kind = self.found and due(self.own, self.found, time.time())
+        kind = self.found and due(self.own, self.found, time.time(), self.proof.damaged_since)
         if kind and not (self.look or self.backup or self.unreadable) and time.monotonic() >= self.back_up_at:
             self.backup = self.threads.submit(upkeep.back_up, self.own, kind, nice=True)
+
+    def do_chores(self) -> None:
+        self.proof = proof.read(self.own) or self.proof
+        if self.found and (not self.chores or self.chores.done()):
+            self.chores = self.threads.submit(self._send_notes)
+
+    def _send_notes(self) -> None:
+        """A failure is tried again, and a look tells of it."""
+        touched = _touched(DATA / kept_settings.DYNAMIC)
+        if touched != self.settings_touched:
+            writer.require()
+            kept_settings.keep(postgres.live(self.own), DATA)
+            self.settings_touched = touched
+        if drops.wait_to_be_sent():
+            writer.require()
+            drops.send()
 
     def _end_look(self, look: futures.Future[Coverage]) -> None:
         again = CYCLE
         try:
             self.found, self.given_up, self.unreadable = look.result(), self.touches[0], ""
             again = AGAIN if self.found.missing or self.found.resend else LOOK_AT_STORE
-            if not due(self.own, self.found, time.time()):
+            if not due(self.own, self.found, time.time(), self.proof.damaged_since):
                 self.failed, self.pause, self.back_up_at = "", AGAIN, 0.0
-        except Busy:  # WAL is being archived
+        except Busy:  # WAL is being archived, or the store is not ours
             pass
         except (Failed, OSError) as error:
             self.unreadable = str(error)
@@ -91,25 +115,19 @@ class Primary:
                                          _touched(wal_queue.GIVEN_UP) != self.given_up, self.unreadable, self.failed))
         if self.backup:
             said[0] += ". A backup is being made"
-        if self.own.restore:
-            said[0] += ". RESTORE has no effect, because there is a database"
-        with contextlib.suppress(FileNotFoundError, ValueError):
-            at, end = (DATA / RESTORED).read_text().split("\n")
-            if now - float(at) < TELL_OF_RESTORE:
-                said[0] += f". This database was restored up to {end}"
-                said.append(f"backups: the restore is incomplete: {(DATA / INCOMPLETE).read_text()}. Later writes are missing. "
-                            f"To accept that, delete {DATA / INCOMPLETE}")
-        if self.own.restore_from:
-            said[0] += f". Remove RESTORE_FROM: a later restore would read the backups of {self.own.restore_from}"
-        return said
+        remark, problem = proof.lines(self.proof, self.own, now)
+        return [said[0] + (remark and f". {remark}"), *said[1:], *filter(None, [problem])]
 
     def figures(self) -> dict[str, float]:
         now = time.time()
         said = {"interval": min(self.own.every, self.own.full_every),
                 "wal_waiting": max(now - min(wal_queue.marked(WAL, "ready").values(), default=now), 0)}
+        if self.proof.passed_at:
+            said["verified"] = self.proof.passed_at
         if self.found:
             backups = self.found.backups
-            said |= {"newest": backups[-1].stopped, "bytes": backups[-1].size} if backups else {"newest": 0}
+            said["timeline"] = self.found.highest_timeline
+            said |= {"newest": backups[-1].stopped, "bytes": backups[-1].size, "oldest": backups[0].stopped} if backups else {"newest": 0}
             said |= {"intact": backup.stopped for backup in backups if not backup.damaged_pages}
         return said
 
@@ -119,6 +137,49 @@ class Primary:
             futures.wait(jobs, CYCLE, futures.FIRST_COMPLETED)
         else:
             time.sleep(CYCLE)
+
+
+def of_restore(own: Settings, said: list[str]) -> list[str]:
+    """Adds to the lines where this database came from."""
+    first, *problems = said
+    if own.restore:
+        first += ". RESTORE has no effect, because there is a database"
+    at, end = origin.restored()
+    if time.time() - at < TELL_OF_RESTORE:
+        first += f". This database was restored up to {end}"
+        with contextlib.suppress(FileNotFoundError):
+            problems.append(f"backups: the restore is incomplete: {(DATA / INCOMPLETE).read_text()}. Later writes are missing. "
+                            f"To accept that, delete {DATA / INCOMPLETE}")
+    if own.restore_from:
+        first += f". Remove RESTORE_FROM: a later restore would read the backups of {own.restore_from}"
+    return [first, *problems]
+
+
+def of_other_store(role: Role, error: str) -> list[str]:
+    """The lines of a cluster that is not the store's writer."""
+    if role == Role.DISPLACED:
+        return ["no backups", f"backups: {writer.SENTENCES[role]}"]
+    return [writer.SENTENCES[role], *([f"backups: {error}"] if error and role == Role.WAITS else [])]
+
+
+class Prover:
+    """A standby runs the proof when it is due. The primary does so only if none has for a day, or if it is alone."""
+
+    def __init__(self, own: Settings) -> None:
+        self.own, self.ask_at = own, 0.0
+        self.process: subprocess.Popen[bytes] | None = None
+
+    def step(self, report: peers.Report, is_primary: bool) -> None:
+        if time.monotonic() < self.ask_at or (self.process and self.process.poll() is None) or time.time() - report.at > STALE:
+            return
+        self.ask_at, figures = time.monotonic() + min(self.own.verify_every / 4, LOOK_AT_STORE), report.figures or {}
+        if "oldest" not in figures:
+            return
+        is_overdue = time.time() - figures.get("verified", figures["oldest"]) > self.own.verify_every + 86400
+        if is_primary and not is_overdue and postgres.sql(self.own, "SELECT 1 FROM pg_stat_replication LIMIT 1"):
+            return
+        if proof.begin(self.own, figures):
+            self.process = subprocess.Popen(["/usr/local/bin/backup", "prove"])
 
 
 def repeated(report: peers.Report, now: float) -> list[str]:
@@ -137,20 +198,33 @@ def run(own: Settings) -> None:
         signal.pause()
     primary: Primary | None = None
     report: peers.Report | None = None
+    tenure, prover = Tenure(own), Prover(own)
+    threading.Thread(target=tenure.run, daemon=True).start()
     while True:
         try:
-            if current := postgres.current_segment(own):
+            current = postgres.current_segment(own)
+            tenure.follow(current is not None)
+            if current and tenure.role not in (None, Role.WRITES):
+                primary = None
+                report = peers.Report("", time.time(), of_restore(own, of_other_store(tenure.role or Role.WAITS, tenure.error)), {})
+                peers.tell_all(own, report.lines, report.figures, tenure.outside())
+                time.sleep(CYCLE / 3 if tenure.role == Role.WAITS else CYCLE)
+                continue
+            if current:
                 if not primary or primary.timeline != current.timeline:
                     if current.timeline > 1:
                         postgres.wake_archiver(own)  # the last commits of the previous primary have waited already
                     primary = Primary(own, current.timeline)
                 primary.step()
-                report = peers.Report("", time.time(), primary.lines(), primary.figures())
-                peers.tell_all(own, report.lines, report.figures)
+                primary.do_chores()
+                report = peers.Report("", time.time(), of_restore(own, primary.lines()), primary.figures())
+                peers.tell_all(own, report.lines, report.figures, tenure.outside())
+                prover.step(report, is_primary=True)
                 primary.sleep()
                 continue
             if report := peers.last_report(own) or report:
-                peers.tell(repeated(report, time.time()), report.figures)
+                peers.tell(repeated(report, time.time()), report.figures, report.held_back)
+                prover.step(report, is_primary=False)
         except (Failed, OSError) as error:  # PostgreSQL has just stopped
             print(error, flush=True)
         time.sleep(CYCLE)

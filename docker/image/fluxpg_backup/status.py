@@ -46,6 +46,8 @@ def lines(facts: Facts) -> list[str]:
 def _summary(facts: Facts, gap: bool) -> str:
     if not facts.found:
         return "no backup of this database is known"
+    if not facts.found.backups and facts.found.ahead:
+        return "the only backups have dates in the future"
     if not facts.found.backups:
         return "there is no backup yet; losing all nodes now would lose everything"
     age = f"the newest backup is {span(facts.now - facts.found.backups[-1].stopped)} old"

@@ -13,5 +13,10 @@ def utc(seconds: float) -> str:
     return time.strftime("%Y-%m-%d %H:%M:%S UTC", time.gmtime(seconds))
 
 
+def printable(name: str) -> str:
+    """A name of the user's must not control the terminal."""
+    return "".join(letter if letter.isprintable() else "?" for letter in name)
+
+
 def gigabytes(size: int) -> str:
     return f"{size / 1e9:.1f} GB"

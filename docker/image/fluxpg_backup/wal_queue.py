@@ -48,14 +48,16 @@ def make_room(wal: Path) -> None:
         _give_up(wal, set(waiting))
 
 
-def push(file: Path, limit: int) -> int:
-    """Returns 0 if PostgreSQL may delete the file."""
+def push(file: Path, limit: int, holds: bool = False) -> int:
+    """Returns 0 if PostgreSQL may delete the file. With `holds` it waits, as if the store were away."""
     waiting = _waiting(file.parent)
     if len(waiting) * SEGMENT_SIZE > limit:
         _note(f"{len(waiting)} WAL files are given up, because they fill a fifth of the volume")
         _give_up(file.parent, set(waiting) - {file.name})
         if file.name in waiting:
             return 0
+    if holds:
+        return 1
     # Not a pipe, because pgBackRest leaves a process behind that would hold it open. Not on the disk, which may be full.
     with open(os.memfd_create("output"), "w+", errors="replace") as output:
         code = subprocess.run([*pgbackrest.COMMAND, "archive-push", str(file)], stdout=output, stderr=output).returncode

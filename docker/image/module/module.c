@@ -5,7 +5,6 @@
 #include <sys/mman.h>
 
 #include "access/transam.h"
-#include "catalog/objectaccess.h"
 #include "executor/executor.h"
 #include "libpq/auth.h"
 #include "miscadmin.h"
@@ -21,6 +20,7 @@ static void follow_transaction(XactEvent event, void* unused) {
   logins_follow_transaction(event);
   settings_follow_transaction(event);
   changes_follow_transaction(event);
+  drops_follow_transaction(event);
   commits_follow_transaction(event);
 }
 
@@ -35,6 +35,7 @@ static void start_server(void) {
   pg_atomic_init_u64(&shared->changes, 0);
   commits_start_server();
   RegisterXactCallback(follow_transaction, NULL);
+  RegisterSubXactCallback(drops_follow_subtransaction, NULL);
 }
 
 static void begin_session(Port* port, int status) {
@@ -55,6 +56,7 @@ static void start_query(QueryDesc* query, int flags) {
 // A client can also call a function without any statement.
 static void access_object(ObjectAccessType access, Oid catalog, Oid object, int part, void* details) {
   if (access == OAT_FUNCTION_EXECUTE) check_pool_client();
+  drops_access_object(access, catalog, object, part);
 }
 
 // Patroni and fluxpgd read only catalogs, so they never wait here.

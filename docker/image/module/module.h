@@ -4,6 +4,7 @@
 #include <postgres.h>  // before all others
 
 #include "access/xact.h"
+#include "catalog/objectaccess.h"
 #include "nodes/parsenodes.h"
 #include "port/atomics.h"
 
@@ -28,6 +29,11 @@ void changes_begin_session(void);
 void changes_follow_transaction(XactEvent event);
 void changes_before_statement(const Node* statement);
 void changes_after_statement(const Node* statement, bool touched_temporary);
+
+// drops.c
+void drops_access_object(ObjectAccessType access, Oid catalog, Oid object, int part);
+void drops_follow_transaction(XactEvent event);
+void drops_follow_subtransaction(SubXactEvent event, SubTransactionId id, SubTransactionId parent, void* unused);
 
 // habits.c
 void habits_before_statement(const Node* statement);

@@ -81,6 +81,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"list-flaw", "Correct NODES, or start that node."},
     {"port-closed", "Open that port, or mend the host's port mapping."},
     {"backups-fail", "Remove the cause that it names."},
+    {"restored-copy", "Type `fluxpgctl backup activate` if this cluster is to replace the one that it was restored from."},
     {"ids-run-out", "End what holds the ids back, then run VACUUM (FREEZE) in that database."},
     {"collation-changed", "Run the commands that it names."},
     {"out-of-memory", "Give the node more memory, or lower work_mem and the number of sessions."},

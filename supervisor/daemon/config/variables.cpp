@@ -22,8 +22,8 @@ constexpr const char* kBackupSecrets =
 constexpr const char* kBackupFlags = "BACKUP_STORAGE_VERIFY_TLS|BACKUP_BUNDLE|BACKUP_BLOCK|BACKUP_HARDLINK|BACKUP_S3_REQUESTER_PAYS";
 // Of fluxpgctl and the image's scripts.
 constexpr const char* kWithoutRow =
-    "CLUSTER_READER_KEY|RESTORE|RESTORE_FROM|IMPORT_FROM|PGDATA|POSTGRES_INITDB_ARGS|BACKUP_TYPE|BACKUP_PATH|BACKUP_EVERY|BACKUP_FULL_"
-    "EVERY";
+    "CLUSTER_READER_KEY|RESTORE|RESTORE_FROM|IMPORT_FROM|PGDATA|POSTGRES_INITDB_ARGS|BACKUP_TYPE|BACKUP_PATH|BACKUP_EVERY|"
+    "BACKUP_FULL_EVERY|BACKUP_VERIFY_EVERY";
 
 bool is_among(const std::string& name, const char* names) { return std::ranges::count(spelling::words(names, "|"), name) != 0; }
 

@@ -17,6 +17,10 @@ constexpr const char* kAlertsTopic = "alerts";
 constexpr Duration kNoticeLasts = seconds(8);
 constexpr Duration kWarnOfFailure = std::chrono::hours(24);
 
+bool is_copy(const supervisor::NodeStatus& status) {
+  return std::ranges::count(status.warnings, supervisor::Code("restored-copy"), &supervisor::Problem::code) != 0;
+}
+
 class AlertsService final : public Service {
  public:
   explicit AlertsService(const Surroundings& around)
@@ -30,7 +34,7 @@ class AlertsService final : public Service {
   }
 
   void review(const supervisor::NodeStatus& status) override {
-    if (!webhook_) return;
+    if (!webhook_ || is_copy(status)) return;
     if (status.leave && status.leave->state == supervisor::LeaveView::State::kLeft) {
       posted_ = {};
       return around_.board.post(kAlertsTopic, "");

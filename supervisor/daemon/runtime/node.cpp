@@ -8,6 +8,7 @@
 
 #include "base/version.hpp"
 #include "gossip/wire/codec.hpp"
+#include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/state_file.hpp"
@@ -336,6 +337,7 @@ supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
   std::string problem;
   for (int line = 1; std::getline(backups, problem); ++line)
     snapshot.add({"backups-fail", "", problem, supervisor::Severity::kError, std::to_string(line)});
+  snapshot.warn("restored-copy", "", spelling::trimmed(read_file(context_.settings.backup_status_file + ".copy").value_or("")));
   const std::string etcd_volume = context_.settings.etcd_data_dir.substr(0, context_.settings.etcd_data_dir.rfind('/'));
   for (const std::string& directory : {context_.settings.postgres_data_dir, etcd_volume}) {
     if (auto volume = volume_of(directory)) snapshot.volumes.push_back(std::move(*volume));

@@ -15,6 +15,8 @@ TESTS = {
     "last working settings": "test_setting_that_does_not_start_stops_at_one_standby",
     "damaged pages": "test_damaged_primary_hands_over_to_the_sound_standby",
     "backup and restore": "test_a_backup_after_an_overflow_is_restored",
+    "drill on S3": "test_drill_changes_nothing_in_the_store[s3]",
+    "extract": "test_dropped_table_and_database_come_back",
     "import": "test_import_begins_again_when_its_node_is_killed",
     "pool": "test_clients_wait_while_postgresql_restarts",
     "own hosts": SICK_ON_OWN_HOSTS,

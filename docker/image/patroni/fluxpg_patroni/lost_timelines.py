@@ -1,18 +1,29 @@
-"""Finds the timeline numbers that lost nodes may have used, and that etcd no longer knows."""
+"""Finds the timeline numbers that lost nodes or another cluster may have used, and that etcd does not know."""
+import contextlib
+import re
 import subprocess
+from pathlib import Path
 
 from . import timelines
 
 LOST_PRIMARY = "lost-primary"  # the leader in /sync after `fluxpgctl recover`
 UNSEEN = 10  # so many promotions may have happened without the survivors
+FIGURES = Path("/var/lib/postgresql/backup-status.figures")
 ASK_STORE = ["timeout", "8", "/usr/local/bin/backup", "timeline"]  # it must end well before the leader key expires
 
 
 def highest(wal_dir: str, known: int, sync_leader: str | None, has_history: bool) -> int:
-    """Returns 0, unless this may be the first promotion after `recover` or after the loss of all of etcd's data."""
+    """Asks the store only for the first promotion after `recover`, or after the loss of all of etcd's data."""
     if sync_leader == LOST_PRIMARY:
         return max(timelines.next_number(wal_dir, known) - 1 + UNSEEN, _in_store())
-    return 0 if sync_leader or has_history else _in_store()
+    found = _last_seen_in_store() if sync_leader or has_history else _in_store()
+    return found if found > known else 0
+
+
+def _last_seen_in_store() -> int:
+    with contextlib.suppress(OSError):
+        return max(map(int, re.findall(r"^timeline (\d+)$", FIGURES.read_text(), re.M)), default=0)
+    return 0
 
 
 def _in_store() -> int:

@@ -1,0 +1,71 @@
+"""Decides which cluster writes to a store. No I/O.
+
+The writer renews a claim in the store. Another cluster watches for changes, by its own clock alone.
+"""
+import enum
+from collections.abc import Mapping
+from typing import NamedTuple
+
+RENEW = 20  # seconds, as all that follow
+TRUSTED = 40  # a writer that has not read its claim for so long reads it before it writes
+GONE = 75
+GONE_AFTER_LIFE = 600  # for a writer that this cluster has seen at work
+BLIND = 45  # between two looks. After a longer time the store may have been away for the writer, too
+
+
+class Claim(NamedTuple):
+    cluster: str  # the system identifier, and for a restored database what its restore has added
+    at: float = 0
+    stuck_since: float = 0  # since when WAL waits for the store
+    taken_at: float = 0  # from another cluster
+    lent_by: str = ""  # gets the store back if it returns
+    used: tuple[str, ...] = ()  # the times of RESTORE from which a cluster has gone on
+    tips: Mapping[str, str] = {}  # the last WAL of a writer of 0.2.0, which has no claim
+
+
+class Watch(NamedTuple):
+    sign: str = ""  # changes with all that the writer does
+    since: float = 0
+    looked: float = 0
+    seen: bool = False  # it has changed
+
+    def after(self, sign: str, now: float) -> "Watch":
+        changed = bool(self.sign) and sign != self.sign
+        goes_on = sign == self.sign and 0 <= now - self.looked <= BLIND
+        return Watch(sign, self.since if goes_on else now, now, self.seen or changed)
+
+    @property
+    def silence(self) -> float:
+        return self.looked - self.since
+
+
+class Role(enum.StrEnum):
+    WRITES = "writes"
+    WAITS = "waits"  # to learn whether the writer lives. Its WAL waits, too
+    COPY = "copy"  # restored beside a writer that lives. It keeps no WAL
+    DISPLACED = "displaced"  # it was the writer, and another one lives
+
+
+def owns(cluster: str, restored: bool, claim: Claim | None, store_is_empty: bool) -> bool:
+    """True if no other cluster has to be waited for. A store without a claim belongs to the cluster that has made its database."""
+    if store_is_empty:
+        return True
+    return cluster in (claim.cluster, claim.lent_by) if claim else not restored
+
+
+def may_take(watch: Watch, lacks_commits: bool) -> bool:
+    """A forgotten drill must not become what RESTORE=latest means when the real cluster is lost."""
+    if not watch.seen:
+        return watch.silence >= GONE
+    return watch.silence >= GONE_AFTER_LIFE and not lacks_commits
+
+
+def taken(claim: Claim | None, cluster: str, now: float, lent: bool, tips: Mapping[str, str]) -> Claim:
+    if not claim:
+        return Claim(cluster, now, taken_at=now, tips=tips)
+    return Claim(cluster, now, taken_at=now, lent_by=claim.cluster if lent else "", used=claim.used)
+
+
+def older_writer_lives(claim: Claim, tips: Mapping[str, str]) -> bool:
+    """An idle cluster of 0.2.0 looks gone, until it writes again."""
+    return any(tips.get(timeline, last) > last for timeline, last in claim.tips.items())
