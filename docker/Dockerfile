@@ -44,7 +44,7 @@ RUN groupadd -r -g 999 postgres && useradd -r -u 999 -g postgres -d /var/lib/pos
     && mkdir -p /etc/postgresql-common && echo 'create_main_cluster = false' > /etc/postgresql-common/createcluster.conf \
     && add-packages \
       postgresql-${PG_MAJOR} postgresql-${PG_MAJOR}-pgvector etcd-server etcd-client patroni python3-etcd haproxy supervisor ca-certificates patch \
-      pgbackrest pgbouncer locales \
+      pgbackrest pgbouncer locales tzdata-legacy \
       libcurl4 libzmq5 '^lib(cpp-httplib|fmt|prometheus-cpp-core|tinyxml2-|yaml-cpp)[0-9.]+$' \
     && localedef -i en_US -f UTF-8 -A /usr/share/locale/locale.alias en_US.UTF-8
 # Another Patroni than the tested one: see docker/image/patroni/README.md.
@@ -70,8 +70,9 @@ COPY docker/image/entrypoint docker/image/healthy docker/image/set-up-database d
 COPY docker/image/first-aid docker/image/pgbackrest-push docker/image/set-database-aside /usr/local/bin/
 COPY docker/image/fluxpg_backup /usr/lib/python3/dist-packages/fluxpg_backup/
 RUN python3 -m compileall -q /usr/lib/python3/dist-packages/fluxpg_backup
-COPY docker/image/data-directory docker/image/make-database /usr/local/bin/
+COPY docker/image/data-directory docker/image/database-import docker/image/make-database /usr/local/bin/
 COPY docker/image/fluxpg_creation /usr/lib/python3/dist-packages/fluxpg_creation/
+RUN python3 -m compileall -q /usr/lib/python3/dist-packages/fluxpg_creation
 ENV LANG=C.UTF-8 PG_MAJOR=${PG_MAJOR} PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml
 VOLUME ["/var/lib/postgresql/data", "/var/lib/etcd"]
 EXPOSE 5432 5433 5434 6432 8008 2379 2380 7946

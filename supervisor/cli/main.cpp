@@ -135,6 +135,7 @@ void define_verbs(CLI::App& app, Options& o) {
       ->add_option("--without", o.argument, "the silent address; it must not hold the only copy of the data")
       ->required();
   app.add_subcommand("backup", "now, list [--drops], extract, check [--restore], activate or take-over: docs/backups.md")->prefix_command();
+  app.add_subcommand("import", "check URL, report, finish or cancel: docs/importing.md")->prefix_command();
 }
 
 void define_init(CLI::App& app, Options& o) {
@@ -192,15 +193,13 @@ int fail(const Failure& failure) {
   return failure.exit;
 }
 
-// Replaces this process by the image's backup program. Backups work without fluxpgd.
-int run_backup(std::vector<std::string> arguments) {
-  static constexpr const char* kProgram = "/usr/local/bin/backup";
-  std::vector<char*> words{const_cast<char*>(kProgram)};  // NOLINT(cppcoreguidelines-pro-type-const-cast): execv changes nothing
+// Replaces this process by a program of the image. These work without fluxpgd.
+int run_in_image(std::string program, std::vector<std::string> arguments) {
+  std::vector<char*> words{program.data()};
   for (std::string& argument : arguments) words.push_back(argument.data());
   words.push_back(nullptr);
-  ::execv(kProgram, words.data());
-  return fail({kExitUsage,
-               std::string(kProgram) + " cannot be run: " + std::strerror(errno) + ". Type this command in a container of the cluster."});
+  ::execv(program.c_str(), words.data());
+  return fail({kExitUsage, program + " cannot be run: " + std::strerror(errno) + ". Type this command in a container of the cluster."});
 }
 
 bool is_planned_change(const StatusRequest& request) { return request.verb == "switchover" || request.verb == "restart"; }
@@ -272,7 +271,8 @@ int main(int argc, char** argv) {
   } catch (const CLI::ParseError& e) {
     return app.exit(e) == 0 ? 0 : kExitUsage;
   }
-  if (const CLI::App* backup = app.get_subcommands().front(); backup->get_name() == "backup") return run_backup(backup->remaining());
+  if (app.got_subcommand("backup")) return run_in_image("/usr/local/bin/backup", app.get_subcommands().front()->remaining());
+  if (app.got_subcommand("import")) return run_in_image("/usr/local/bin/database-import", app.get_subcommands().front()->remaining());
   if (app.got_subcommand("init")) return fluxpg::init::run(options.new_cluster);
   if (app.got_subcommand("ui")) return fail(ui::serve_page(options.target(), options.ui_listen));
   complete(options.request, app.get_subcommands().front()->get_name(), options);

@@ -62,8 +62,12 @@ class Source:
     def url(self, password=PASSWORD, database="shop"):
         return f"postgresql://postgres:{password}@{self.host}:{self.port}/{database}"
 
-    def connect(self, database="shop"):
-        return Session(host=self.host, port=self.port, user="postgres", password=PASSWORD, dbname=database)
+    def connect(self, database="shop", user="postgres", password=PASSWORD):
+        return Session(host=self.host, port=self.port, user=user, password=password, dbname=database)
+
+    def ours(self):
+        """What an import has left here."""
+        return self.sql("SELECT ARRAY(SELECT slot_name::text FROM pg_replication_slots UNION ALL SELECT pubname FROM pg_publication)")
 
     def sql(self, statement, values=None, database="shop"):
         with self.connect(database) as session:
@@ -71,7 +75,7 @@ class Source:
 
 
 @contextlib.contextmanager
-def source_beside(cluster, megabytes):
+def source_beside(cluster, megabytes, options=""):
     """Listens in the cluster's network alone."""
     source = Source(cluster.gateway)
     with tempfile.TemporaryDirectory(dir="/var/tmp") as folder:
@@ -83,7 +87,9 @@ def source_beside(cluster, megabytes):
         tool("initdb", "--no-sync", "--locale=C", "--encoding=UTF8", f"--pwfile={folder}/password")
         pathlib.Path(folder, "data/pg_hba.conf").write_text("host all all samenet scram-sha-256\n")
         try:
-            tool("pg_ctl", "start", "-l", f"{folder}/log", "-o", f"-F -h {source.host} -p {source.port} -k {folder}")
+            source.control = lambda verb: tool("pg_ctl", verb, "-l", f"{folder}/log", "-t", "20", "-o",
+                                               f"-F -h {source.host} -p {source.port} -k {folder} {options}")
+            source.control("start")
             source.sql("CREATE DATABASE shop", database="postgres")
             source.sql(SHOP, [megabytes * ROWS_IN_MEGABYTE])
             yield source

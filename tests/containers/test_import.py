@@ -43,11 +43,13 @@ def test_import_begins_again_when_its_node_is_killed(make_cluster):
         for node in cluster.nodes:
             assert contents(wait_until("the application logs in", lambda: node.connect(**AS_APP))) == expected
         assert contents(source.connect()) == expected
-    assert primary.rows(f"SELECT DISTINCT relowner::regrole FROM {RELATIONS}", **AS_APP) == [("app",)]
+    owners = primary.rows(f"SELECT DISTINCT relowner::regrole::text FROM {RELATIONS} ORDER BY 1", **AS_APP)
+    assert owners == [("app",), ("sales",)]
     settings = [primary.sql(f"SHOW {name}", **AS_APP) for name in ("search_path", "timezone", "is_superuser")]
     assert settings == ['public, "Books"', "Asia/Tokyo", "off"]
     assert primary.sql("SELECT datcollate FROM pg_database WHERE datname = 'appdb'") == "C"
     primary.sql("ALTER TABLE orders DROP CONSTRAINT orders_pkey", **AS_APP)  # pg_restore --clean cannot drop a key of partitions
+    primary.sql("GRANT CREATE ON SCHEMA public TO sales", **AS_APP)  # or nobody but a superuser could give it a table
     restore_own_dump(primary, **AS_APP)
 
 

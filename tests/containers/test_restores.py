@@ -113,7 +113,7 @@ def test_a_timeline_of_unknown_origin_gets_standbys(single):
     store = folder_store(single)
     node = start_with_backup(single)
     commit(restored(single), 1)
-    lost = [*store.glob("archive/main/*/*.history"), *store.glob("archive/main/*/00000002*/*")]
+    lost = [*store.glob("archive/main/*/*.history"), *store.glob("archive/main/*/00000016*/*")]
     node.exec("fluxpgctl", "backup", "now", "full")
     node.exec("supervisorctl", "stop", "backup")  # it would heal the store
     commit(node, 2)

@@ -78,6 +78,9 @@ def take_over(own: Settings) -> None:
         time.sleep(tenure.WHILE_WAITING)
     if (found := writer.read_claim()) and found.lent_by and found.cluster == origin.cluster():
         writer.write_claim(found._replace(lent_by=""))
+    while writer.role() != Role.WRITES and writer.is_owner(writer.read_claim()):  # until the service has seen it, too
+        time.sleep(1)
+    writer.require()
     print("This cluster writes to the store.")
     activate(own)
 

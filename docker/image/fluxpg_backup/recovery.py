@@ -30,6 +30,7 @@ SETTINGS = {"listen_addresses": "", "port": "5432", "hot_standby": "off", "ssl":
             "external_pid_file": "", "archive_cleanup_command": "", "recovery_end_command": "", "session_preload_libraries": ""}
 SCRATCH_SETTINGS = {"archive_mode": "off", "fsync": "off", "min_wal_size": "32MB", "max_wal_size": "256MB", "wal_keep_size": "0",
                     "shared_buffers": "64MB", "huge_pages": "off"}
+LEFT_TO_OTHERS = 20  # numbers of timelines, because the cluster that wrote the store may still live, or return
 DROP_WITHIN = 8  # segments before the end, in which an unfinished DROP DATABASE is looked for
 
 
@@ -145,7 +146,8 @@ class Recovery:
         wal = self.data / "pg_wal"
         for timeline in set(store.lineages[target].parts) - {1}:
             (wal / history_name(timeline)).write_text(format_history(timeline, store.forks))
-        placeholders = [wal / history_name(timeline) for timeline in range(target + 1, max([*store.lineages, *store.histories]) + 1)]
+        taken = max([*store.lineages, *store.histories]) + LEFT_TO_OTHERS
+        placeholders = [wal / history_name(timeline) for timeline in range(target + 1, taken + 1)]
         for file in placeholders:
             file.touch()
         return placeholders

@@ -1,1 +1,1 @@
-"""Chooses the place for PostgreSQL's data, and makes the data of a new cluster."""
+"""Chooses the place for PostgreSQL's data, makes the data of a new cluster, and imports a database into it."""

@@ -21,7 +21,7 @@ URL = re.compile(rf"postgres(?:ql)?://(?:(?P<user>[^:]*)(?::(?P<password>.*))?@)
 
 class InitdbOptions(NamedTuple):
     words: list[str]
-    choose_locale: bool
+    chosen: dict[str, str]  # by the long name, without dashes in front
 
 
 class Address(NamedTuple):
@@ -38,14 +38,14 @@ def initdb_options(text: str) -> InitdbOptions:
     except (ValueError, getopt.GetoptError) as error:
         reason = str(error).replace("not recognized", "is not supported")
         raise Failed(f"{reason}; it can choose the encoding, the locales and the text search") from None
-    words, choose_locale = [], False
+    words, chosen = [], {}
     for option, value in found:
         name = SHORT.get(option, option)[2:]
         name += "=" if name + "=" in LOCALE + OTHER + WITHOUT_EFFECT else ""
-        choose_locale = choose_locale or name in LOCALE
+        chosen[name.rstrip("=")] = value
         if name not in WITHOUT_EFFECT:
             words.append(f"--{name}{value}")
-    return InitdbOptions(words, choose_locale)
+    return InitdbOptions(words, chosen)
 
 
 def address(text: str) -> Address:

@@ -7,29 +7,21 @@ import time
 from pathlib import Path
 from typing import Any, Iterator
 
-import psycopg2
-
-from .errors import Failed, first_error
+from .errors import Failed, restore_error
+from .session import Session
 
 FOLDER = Path("/run/postgresql/import")  # for the socket and the logs
 # Durability is not needed, because Patroni deletes the data after any interruption. Imported jobs and triggers must not run yet.
 SETTINGS = {"listen_addresses": "", "port": "5432", "unix_socket_directories": str(FOLDER), "hba_file": f"{FOLDER}/hba", "fsync": "off",
             "full_page_writes": "off", "synchronous_commit": "off", "wal_level": "minimal", "max_wal_senders": "0", "autovacuum": "off",
             "temp_file_limit": "-1", "log_line_prefix": "", "log_min_messages": "fatal",
-            "default_transaction_read_only": "off", "event_triggers": "off", "cron.launch_active_jobs": "off"}
-
-
-def identifier(name: str) -> str:
-    return '"' + name.replace('"', '""') + '"'
-
-
-def literal(text: str) -> str:
-    return "'" + text.replace("'", "''") + "'"
+            "default_transaction_read_only": "off", "max_logical_replication_workers": "0",
+            "cron.launch_active_jobs": "off"}
 
 
 class Server:
     def __init__(self, programs: Path, data: Path) -> None:
-        self.programs, self.data = programs, data
+        self.programs, self.data, self.major = programs, data, int(programs.parent.name)
         shutil.rmtree(FOLDER, ignore_errors=True)
         FOLDER.mkdir(0o700)
         (FOLDER / "hba").write_text("local all all trust\n")
@@ -48,7 +40,7 @@ class Server:
             process.wait()
 
     def error_of(self, program: str) -> str:
-        return first_error((FOLDER / program).read_text(errors="replace"))
+        return restore_error((FOLDER / program).read_text(errors="replace"))
 
     def initdb(self, *arguments: str) -> None:
         with self.child("initdb", *arguments, str(self.data), stdout=subprocess.DEVNULL) as process:
@@ -58,7 +50,8 @@ class Server:
     @contextlib.contextmanager
     def running(self, settings: dict[str, str]) -> Iterator[None]:
         """Shuts down cleanly if the block succeeds."""
-        options = (f"--{name}={value}" for name, value in {**settings, **SETTINGS}.items())
+        newer = {"event_triggers": "off"} if self.major >= 17 else {}
+        options = (f"--{name}={value}" for name, value in {**settings, **SETTINGS, **newer}.items())
         with self.child("postgres", "-D", str(self.data), *options) as process:
             while subprocess.run([str(self.programs / "pg_isready"), "-q", "-h", str(FOLDER)]).returncode != 0:
                 if process.poll() is not None:
@@ -69,11 +62,5 @@ class Server:
             if process.wait() != 0:
                 raise Failed(self.error_of("postgres"))
 
-    def sql(self, statement: str, database: str = "template1") -> list[Any]:
-        """Returns the first column."""
-        with contextlib.closing(psycopg2.connect(host=str(FOLDER), user="postgres", dbname=database, client_encoding="UTF8",
-                                                 options="-c search_path=pg_catalog")) as connection:
-            connection.autocommit = True
-            cursor = connection.cursor()
-            cursor.execute(statement)
-            return [row[0] for row in cursor.fetchall()] if cursor.description else []
+    def session(self, database: str, user: str = "postgres") -> Session:
+        return Session(host=str(FOLDER), user=user, dbname=database, options="-c role=none")

@@ -61,8 +61,16 @@ static void await_visitor(const char* name) {
   for (int i = 0; i < 200 && superuser_is_in(database); i++) pg_usleep(10000);
 }
 
+static void keep_certificate(const VariableSetStmt* set) {
+  if (set->kind != VAR_SET_VALUE || (pg_strcasecmp(set->name, "ssl_cert_file") != 0 && pg_strcasecmp(set->name, "ssl_key_file") != 0)) return;
+  ereport(ERROR, errcode(ERRCODE_OBJECT_IN_USE), errmsg("the other nodes need the cluster's own %s", set->name),
+          errhint("POSTGRES_TLS_CERT and POSTGRES_TLS_KEY set the certificate that clients get."));
+}
+
 void habits_before_statement(const Node* statement) {
-  if (IsA(statement, CreateTableSpaceStmt)) {
+  if (IsA(statement, AlterSystemStmt)) {
+    keep_certificate(((const AlterSystemStmt*)statement)->setstmt);
+  } else if (IsA(statement, CreateTableSpaceStmt)) {
     check_location(((const CreateTableSpaceStmt*)statement)->location);
   } else if (IsA(statement, AlterRoleStmt)) {
     const AlterRoleStmt* alter = (const AlterRoleStmt*)statement;

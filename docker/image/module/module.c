@@ -21,6 +21,7 @@ static void follow_transaction(XactEvent event, void* unused) {
   settings_follow_transaction(event);
   changes_follow_transaction(event);
   drops_follow_transaction(event);
+  importing_follow_transaction();
   commits_follow_transaction(event);
 }
 
@@ -50,12 +51,14 @@ static void begin_session(Port* port, int status) {
 
 static void start_query(QueryDesc* query, int flags) {
   check_pool_client();
+  importing_before_statement();
   standard_ExecutorStart(query, flags);
 }
 
 // A client can also call a function without any statement.
 static void access_object(ObjectAccessType access, Oid catalog, Oid object, int part, void* details) {
   if (access == OAT_FUNCTION_EXECUTE) check_pool_client();
+  if (access == OAT_FUNCTION_EXECUTE) importing_before_statement();
   drops_access_object(access, catalog, object, part);
 }
 
@@ -86,6 +89,7 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
   const int temporary = MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE;
   // PgBouncer tells with SET which client comes next.
   if (!IsA(statement, VariableSetStmt) || ((VariableSetStmt*)statement)->kind != VAR_SET_VALUE) check_pool_client();
+  if (!IsA(statement, TransactionStmt) && !IsA(statement, VariableSetStmt)) importing_before_statement();
   if (commits || defines) await_inherited_commits();
   if (defines) habits_before_statement(statement);
   if (defines) changes_before_statement(statement);
@@ -116,4 +120,5 @@ static void __attribute__((constructor)) load(void) {
   ExecutorCheckPerms_hook = open_tables;
   ProcessUtility_hook = run_utility;
   object_access_hook = access_object;
+  certificate_load();
 }

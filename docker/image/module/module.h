@@ -39,6 +39,13 @@ void drops_follow_subtransaction(SubXactEvent event, SubTransactionId id, SubTra
 void habits_before_statement(const Node* statement);
 void habits_after_statement(const Node* statement);
 
+// importing.c
+void importing_before_statement(void);
+void importing_follow_transaction(void);
+
+// own_certificate.c
+void certificate_load(void);
+
 // pool_logins.c
 void logins_begin_session(const char* role, bool pooled);
 void logins_follow_transaction(XactEvent event);

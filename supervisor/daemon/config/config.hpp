@@ -81,6 +81,7 @@ struct Settings {
   std::string user_password;
   std::string initdb_args;
   std::string import_from;
+  bool import_follow = false;
   std::string postgres_settings;
   std::string postgres_check_program = "/usr/local/bin/check-settings";
   std::string setup_dir = "/docker-entrypoint-initdb.d";

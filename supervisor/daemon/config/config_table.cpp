@@ -72,6 +72,7 @@ void add_programs(Rows& t) {
                    "of postgres.user; without that role the default of postgres.superuser_password"));
   t.push_back(text("postgres.initdb_args", "POSTGRES_INITDB_ARGS", Kind::kText, AT(initdb_args), "encoding and locales of a new cluster"));
   t.push_back(text("postgres.import_from", "IMPORT_FROM", Kind::kPassword, AT(import_from), "URL of a database that a new cluster copies"));
+  t.push_back(text("postgres.import_follow", "IMPORT_FOLLOW", Kind::kFlag, AT(import_follow), "follow it until `fluxpgctl import finish`"));
   t.push_back(text("postgres.setup_dir", "", Kind::kPath, AT(setup_dir), "its *.sh, *.sql and *.sql.gz run once, at the first start"));
   t.push_back(text("postgres.setup_program", "", Kind::kPath, AT(setup_program), "runs one step of the first start"));
   t.push_back(text("postgres.backup_status_file", "", Kind::kPath, AT(backup_status_file), "what `status` says about backups"));

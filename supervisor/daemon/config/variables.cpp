@@ -23,7 +23,7 @@ constexpr const char* kBackupFlags = "BACKUP_STORAGE_VERIFY_TLS|BACKUP_BUNDLE|BA
 // Of fluxpgctl and the image's scripts.
 constexpr const char* kWithoutRow =
     "CLUSTER_READER_KEY|RESTORE|RESTORE_FROM|IMPORT_FROM|PGDATA|POSTGRES_INITDB_ARGS|BACKUP_TYPE|BACKUP_PATH|BACKUP_EVERY|"
-    "BACKUP_FULL_EVERY|BACKUP_VERIFY_EVERY";
+    "BACKUP_FULL_EVERY|BACKUP_VERIFY_EVERY|POSTGRES_TLS_CERT|POSTGRES_TLS_CERT_FILE|POSTGRES_TLS_KEY|POSTGRES_TLS_KEY_FILE";
 
 bool is_among(const std::string& name, const char* names) { return std::ranges::count(spelling::words(names, "|"), name) != 0; }
 

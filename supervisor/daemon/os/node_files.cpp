@@ -48,11 +48,8 @@ std::string setup_fault(const Settings& s) {
 
 std::map<std::string, std::string> creation_settings(const Settings& s) {
   if (s.initdb_args.empty() && s.import_from.empty()) return {};
-  return {{"initdb_args", s.initdb_args},
-          {"import_from", s.import_from},
-          {"user", s.user},
-          {"database", s.database},
-          {"fault", setup_fault(s)}};
+  return {{"initdb_args", s.initdb_args}, {"import_from", s.import_from}, {"follow", s.import_follow ? "on" : ""}, {"user", s.user},
+          {"database", s.database},       {"fault", setup_fault(s)}};
 }
 
 Expected<ClusterKeys, std::string> derive_cluster_keys(const Settings& settings) {

@@ -39,6 +39,7 @@ class Creation : public Service {
     const bool has_data = has_postgres_data(s.postgres_data_dir).value_or(false);
     over_ = has_data || (s.import_from.empty() && s.initdb_args.empty());
     if (has_data && !s.import_from.empty() && !read_file(s.postgres_data_dir + "/imported")) warnings_.emplace_back(kNotImported);
+    if (s.import_follow && s.import_from.empty() && !has_data) warnings_.emplace_back("IMPORT_FOLLOW has no effect without IMPORT_FROM");
     if (const auto warning = read_file(kDataDirectoryWarning); warning && !warning->empty()) warnings_.push_back(*warning);
     for (const std::string& warning : warnings_) around.context.log.write(Level::kWarning, warning);
   }

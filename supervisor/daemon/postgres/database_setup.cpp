@@ -49,7 +49,7 @@ std::vector<std::string> environment(const Settings& s) {
       "PGHOST=/var/run/postgresql", "HOME=/var/lib/postgresql",   "PGPORT=" + std::to_string(s.ports.postgres)};
   result.push_back("PGDATA=" + s.postgres_data_dir);
   static constexpr std::array kNotPassedOn{
-      "PATH=", "POSTGRES_SUPERUSER_PASSWORD=", "POSTGRES_REPLICATION_PASSWORD=", "CLUSTER_SECRET=", "IMPORT_FROM="};
+      "PATH=", "POSTGRES_SUPERUSER_PASSWORD=", "POSTGRES_REPLICATION_PASSWORD=", "CLUSTER_SECRET=", "IMPORT_FROM=", "POSTGRES_TLS_KEY="};
   const auto begins_alike = [](const std::string& one, const std::string& other) {
     return one.compare(0, one.find('=') + 1, other, 0, other.find('=') + 1) == 0;
   };

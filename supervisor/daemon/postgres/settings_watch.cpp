@@ -26,6 +26,7 @@ std::string names_path(const Settings& settings) { return settings.data_dir + "/
 std::map<std::string, std::string> overridden(const PostgresSettings& wanted, const SqlRows& in_files) {
   std::map<std::string, std::string> result;
   for (const auto& setting : wanted) {
+    if (setting.first == "ssl_cert_file" || setting.first == "ssl_key_file") continue;  // see own_certificate.cpp
     const auto row = std::ranges::find_if(in_files, [&](const auto& each) { return each[0] == setting.first; });
     if (row != in_files.end() && (*row)[1] == setting.second) continue;
     result[setting.first] = row != in_files.end() && (*row)[2].ends_with("postgresql.auto.conf")

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "supervisor/daemon/proxy/certificate_pair.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 
 namespace fluxpg::runtime {
@@ -34,8 +35,9 @@ bool PoolProcess::write_files(bool older_nodes) {
   Trust trust = trust_of(s, around_.self.address, read_file("/proc/net/route").value_or(""));
   trust.nodes = nodes_;
   auto files = pool_files({s.pool_port, trust.rules(), older_nodes});
-  files["server.crt"] = read_file(postgres_tls(s).certificate).value_or("");
-  files["server.key"] = read_file(postgres_tls(s).key).value_or("");
+  const auto own = read_file(kOwnCertificateFile);
+  files["server.crt"] = own ? *own : read_file(postgres_tls(s).certificate).value_or("");
+  files["server.key"] = own ? *own : read_file(postgres_tls(s).key).value_or("");
   if (files == files_) return true;
   for (const auto& [name, text] : files) {
     if (files_[name] == text) continue;

@@ -30,6 +30,8 @@ void Services::start() {
   services_.push_back(make_vitals(surroundings_));
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
   services_.push_back(make_creation(surroundings_));
+  services_.push_back(make_import_watch(surroundings_));
+  services_.push_back(make_own_certificate(surroundings_));
   services_.push_back(make_capture(surroundings_));
   services_.push_back(make_wear(surroundings_));
   services_.push_back(make_logs(surroundings_));

@@ -18,6 +18,8 @@ TESTS = {
     "drill on S3": "test_drill_changes_nothing_in_the_store[s3]",
     "extract": "test_dropped_table_and_database_come_back",
     "import": "test_import_begins_again_when_its_node_is_killed",
+    "import with following": "test_following_survives_a_failover_and_finishes",
+    "own certificate": "test_renewed_certificate_reaches_all_ports",
     "pool": "test_clients_wait_while_postgresql_restarts",
     "own hosts": SICK_ON_OWN_HOSTS,
     "alerts": SICK_ON_OWN_HOSTS,

@@ -4,7 +4,7 @@ from urllib.parse import quote
 
 import pytest
 
-from fluxpg_creation.arguments import address, initdb_options
+from fluxpg_creation.arguments import LOCALE, address, initdb_options
 from fluxpg_creation.errors import Failed, first_error
 
 
@@ -14,7 +14,8 @@ from fluxpg_creation.errors import Failed, first_error
     ("--locale-provider icu --icu-rules='&a < b'", ["--locale-provider=icu", "--icu-rules=&a < b"], True),
     ("-k --auth-host=scram-sha-256 -A trust", ["--data-checksums"], False)])
 def test_initdb_options_are_read_as_by_a_shell(text, words, locale):
-    assert initdb_options(text) == (words, locale)
+    assert initdb_options(text).words == words
+    assert bool(initdb_options(text).chosen.keys() & {name.rstrip("=") for name in LOCALE}) == locale
 
 
 @pytest.mark.parametrize("text, named", [("-D /x", "-D"), ("--waldir=/x", "--waldir"), ("--username=me", "--username"), ("/x", "/x"),

@@ -1,0 +1,42 @@
+"""Queries that mean the same in PostgreSQL 14 and later."""
+
+USERS = "nspname !~ '^(pg_|information_schema$)'"
+
+
+def not_of_extension(catalog: str, oid: str) -> str:
+    return f"NOT EXISTS (SELECT FROM pg_depend WHERE classid = '{catalog}'::regclass AND objid = {oid} AND deptype = 'e')"
+
+
+RELATIONS = f"pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE {USERS} AND {not_of_extension('pg_class', 'c.oid')}"
+ROUTINES = (f"pg_proc p JOIN pg_namespace n ON n.oid = pronamespace WHERE {USERS} AND NOT EXISTS "
+            "(SELECT FROM pg_depend WHERE classid = 'pg_proc'::regclass AND objid = p.oid AND deptype IN ('e', 'i'))")
+NAME = "format('%I.%I', nspname, relname)"
+TABLES = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'r' ORDER BY relpages, 1"
+LOGGED_TABLES = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'r' AND relpersistence = 'p' ORDER BY 1"
+SEQUENCES = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'S' ORDER BY 1"
+FILLED_VIEWS = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'm' AND relispopulated ORDER BY c.oid"
+
+# One line for each owner, grant and policy. MAINTAIN is new in PostgreSQL 17.
+RIGHTS = f"""
+WITH owned (what, owner, acl) AS (
+  SELECT {NAME}, relowner, relacl FROM {RELATIONS} AND relkind IN ('r', 'p', 'v', 'm', 'f', 'S')
+  UNION ALL SELECT format('%s.%I', name, attname), owner, attacl FROM pg_attribute
+    JOIN (SELECT c.oid, {NAME}, relowner FROM {RELATIONS}) r (id, name, owner) ON attrelid = id WHERE attacl <> '{{}}' AND NOT attisdropped
+  UNION ALL SELECT format('%I.%I(%s)', nspname, proname, oidvectortypes(proargtypes)), proowner, coalesce(proacl, acldefault('f', proowner))
+    FROM {ROUTINES}
+  UNION ALL SELECT format('schema %I', nspname), nspowner, nspacl FROM pg_namespace n
+    WHERE {USERS} AND {not_of_extension('pg_namespace', 'n.oid')})
+SELECT format('%s owns %s', owner::regrole, what) FROM owned
+UNION SELECT format('%s may %s%s on %s', CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END,
+                    CASE WHEN is_grantable THEN 'grant ' END, privilege_type, what)
+  FROM owned, aclexplode(acl) WHERE grantee <> owner AND privilege_type <> 'MAINTAIN'
+UNION SELECT format('%s has row-level security%s', {NAME}, CASE WHEN relforcerowsecurity THEN ', forced' END)
+  FROM {RELATIONS} AND relrowsecurity
+UNION SELECT format('%I.%I has the %s policy %I for %s to %s', schemaname, tablename, lower(permissive), policyname, cmd, roles)
+  FROM pg_policies WHERE {not_of_extension('pg_class', "format('%I.%I', schemaname, tablename)::regclass")}"""
+MEMBERSHIPS = """
+SELECT r.rolname, m.rolname, bool_or(admin_option), bool_or(coalesce((to_json(a) ->> 'inherit_option')::bool, m.rolinherit)),
+       bool_or(coalesce((to_json(a) ->> 'set_option')::bool, true))
+FROM pg_auth_members a JOIN pg_roles r ON r.oid = roleid JOIN pg_roles m ON m.oid = member
+WHERE m.rolname !~ '^pg_' GROUP BY 1, 2 ORDER BY 1, 2"""
+SORTING = "SELECT string_agg(word, '' ORDER BY word) FROM unnest(ARRAY['a', 'B', 'b', 'A', '_c', 'a b', 'ab', '1']) word"
