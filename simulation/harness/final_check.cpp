@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <thread>
 
 #include "base/ids.hpp"
 #include "simulation/containers/postgres.hpp"
@@ -48,7 +49,8 @@ std::string row_text(const Machines& machines, const RowId& row) {
   return "row " + std::to_string(row.second) + " written at " + machines[row.first % machines.size()].name +
          (row.first < machines.size()       ? ""
           : row.first < 2 * machines.size() ? " through its proxy"
-                                            : " by a client that cancels and repeats");
+          : row.first < 3 * machines.size() ? " by a client that cancels and repeats"
+                                            : " through its pool");
 }
 
 std::vector<RowId> missing(const std::vector<Acknowledged>& acknowledged, const Copy& copy) {
@@ -118,6 +120,22 @@ FinalState check_databases(const Machines& machines, const Observer& observer, c
   state.lost = missing(acknowledged, copies[judged]);
   judge_rows(machines, judged, state);
   return state;
+}
+
+std::vector<std::string> check_every_copy(const Machines& machines, const std::vector<Acknowledged>& acknowledged) {
+  std::vector<std::string> violations;
+  const auto end = std::chrono::steady_clock::now() + kUntilPrimary;
+  for (const Machine& machine : machines) {
+    std::optional<Copy> copy;
+    while (!((copy = read_copy(machine.address())) && missing(acknowledged, *copy).empty())) {
+      std::this_thread::sleep_for(milliseconds(500));
+      if (std::chrono::steady_clock::now() < end) continue;
+      violations.push_back(machine.name + (copy ? " lacks " + std::to_string(missing(acknowledged, *copy).size()) + " acknowledged rows"
+                                                : " has no database that can be read"));
+      break;
+    }
+  }
+  return violations;
 }
 
 }  // namespace fluxpg::harness

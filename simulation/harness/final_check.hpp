@@ -19,5 +19,7 @@ struct FinalState {
 };
 
 FinalState check_databases(const Machines& machines, const Observer& observer, const std::vector<Acknowledged>& acknowledged);
+// Gives the standbys a minute to replay the rows. Returns the violations.
+std::vector<std::string> check_every_copy(const Machines& machines, const std::vector<Acknowledged>& acknowledged);
 
 }  // namespace fluxpg::harness

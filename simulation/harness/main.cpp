@@ -13,6 +13,7 @@
 #include "simulation/containers/interrupt.hpp"
 #include "simulation/harness/scenario_run.hpp"
 #include "simulation/harness/selftest.hpp"
+#include "simulation/harness/storm.hpp"
 #include "simulation/scenario/library.hpp"
 #include "simulation/scenario/words.hpp"
 
@@ -96,6 +97,16 @@ int list_faults() {
   return 0;
 }
 
+CLI::App* define_storm(CLI::App& app, Storm& storm, RunOptions& options) {
+  CLI::App* const command = app.add_subcommand("storm", "plays rounds of three random faults or planned actions at once, on one cluster");
+  command->add_option("--seed", storm.seed, "the same number gives the same rounds")->capture_default_str();
+  command->add_option("--rounds", storm.rounds)->check(CLI::Range(1, 1000))->capture_default_str();
+  command->add_option("--nodes", storm.nodes)->check(CLI::Range(3, 9))->capture_default_str();
+  command->add_option("--report", options.report, "writes a page per round, the nodes' logs and failed rounds into this folder")
+      ->type_name("DIR");
+  return command;
+}
+
 int run_program(int argc, char** argv) {
   Wanted wanted;
   bool original = false;
@@ -138,6 +149,8 @@ int run_program(int argc, char** argv) {
   run->add_flag("--original-updater", original,
                 "fluxpgd evicts as the original updater did: at once, if one answer of the Flux API lacks a member");
   add_options(run);
+  Storm storm;
+  add_options(define_storm(app, storm, wanted.options));
   CLI::App* const list = app.add_subcommand("list", "lists the faults that the harness supports");
   CLI::App* const selftest =
       app.add_subcommand("selftest", "breaks the daemon and the harness on purpose, and checks that each mistake is reported");
@@ -150,6 +163,7 @@ int run_program(int argc, char** argv) {
   if (original) wanted.options.sabotage = Sabotage::kDaemonEvictsAtOnce;
   std::ostream& progress = wanted.json ? std::cerr : std::cout;
   wanted.options.tell = [&progress](const std::string& line) { progress << line << std::endl; };
+  if (app.got_subcommand("storm")) return run_storm(storm, wanted.options);
   if (list->parsed()) return list_faults();
   return selftest->parsed() ? run_selftest(wanted.options) : run_files(wanted);
 }

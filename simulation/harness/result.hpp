@@ -20,6 +20,7 @@ struct Result {
   std::size_t seconds_with_rows = 0;  // the seconds in which a row was acknowledged
   // The longest time in which not all etcd voters worked; nullopt: one did not work at the end.
   std::optional<Duration> voters_back = Duration{};
+  Duration answered{};       // when the last expectation with `after` was decided
   Duration stale_reads{};    // how long an old primary still answered
   std::size_t clusters = 0;  // etcd clusters with a leader at the end
   std::size_t voters = 0;    // in etcd's member list at the end

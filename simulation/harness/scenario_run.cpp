@@ -86,6 +86,7 @@ class Stage {
     writers_.emplace(machines_, Ports::kPostgres);
     applications_.emplace(machines_, Ports::kPrimary);
     impatient_.emplace(machines_, Ports::kPrimary, /*impatient=*/true);
+    if (options.storm) pooled_.emplace(machines_, Ports::kPool);
     oracle_.emplace(machines_, *observer_, *writers_);
     readers_.emplace(machines_, *writers_);
     if (scenario.founded) found();
@@ -134,6 +135,7 @@ class Stage {
     auto acknowledged = writers_->acknowledged();
     for (const Acknowledged& row : applications_->acknowledged()) acknowledged.push_back(row);
     for (const Acknowledged& row : impatient_->acknowledged()) acknowledged.push_back(row);
+    if (pooled_) std::ranges::copy(pooled_->acknowledged(), std::back_inserter(acknowledged));
     result.acknowledged = static_cast<std::size_t>(
         std::count_if(acknowledged.begin(), acknowledged.end(), [this](const Acknowledged& row) { return row.at >= began_; }));
     result.write_outage = writers_->longest_outage(began_, end);
@@ -148,6 +150,7 @@ class Stage {
     result.voters = world.voters();
     if (state.lost) result.lost = state.lost->size();
     result.violations.insert(result.violations.end(), state.violations.begin(), state.violations.end());
+    if (options_.storm && result.lost == 0U) append(result.violations, check_every_copy(machines_, acknowledged));
     if (!options_.report.empty())
       write_report(scenario.name + (again ? "-" + std::to_string(round) : ""), recorder.finish(result, began_, end - began_));
     return result;
@@ -293,7 +296,7 @@ class Stage {
     Clock::time_point open = Clock::now();
     const auto applications_wait = [&] { return writers_->primary() && applications_->last_row() < open; };
     while (!is_over() && (whole_ || !runner.answered() || applications_wait())) {
-      if (!runner.answered()) open = Clock::now();
+      if (!runner.answered()) open = Clock::now(), result.answered = world.now();
       stop_if_interrupted();
       std::this_thread::sleep_for(kStep);
       advance();
@@ -325,6 +328,7 @@ class Stage {
   std::optional<Readers> readers_;
   std::optional<Writers> applications_;
   std::optional<Writers> impatient_;
+  std::optional<Writers> pooled_;
   std::optional<HealthOracle> oracle_;
 };
 
@@ -355,7 +359,7 @@ bool Rounds::can_share(const Scenario& scenario) {
 }
 
 Result Rounds::play(const Scenario& scenario) {
-  const bool shared = can_share(scenario);
+  const bool shared = options_.storm || can_share(scenario);
   if (!shared || (stage_ && !stage_->fits(scenario))) stage_.reset();
   if (!shared) return run_scenario(scenario, options_);
   if (!stage_) stage_ = std::make_unique<Stage>(scenario, options_, whole_);

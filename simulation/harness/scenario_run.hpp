@@ -21,6 +21,7 @@ struct RunOptions {
   bool brief = false;                // a scenario ends as soon as its expectations are met
   std::size_t patience_seconds = 0;  // added to the `within` of each expectation
   std::string report;                // folder for one HTML page per run; empty: none
+  bool storm = false;                // all rounds share a cluster, clients also use the pool, and every node must have every row
   Sabotage sabotage = Sabotage::kNone;
   std::function<void(const std::string&)> tell;  // called with each line of progress
 };

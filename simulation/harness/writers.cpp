@@ -27,7 +27,7 @@ void Writers::stop() {
 
 void Writers::write(std::size_t node) {
   const bool direct = port_ == Ports::kPostgres;
-  const std::size_t writer = direct ? node : machines_.size() + node;
+  const std::size_t writer = (direct ? 0 : port_ == Ports::kPool ? 3 : 1) * machines_.size() + node;
   const Duration patience = direct ? kPatience : kApplicationPatience;
   std::optional<Session> session;
   for (std::uint64_t number = 1; !ended_; ++number) {

@@ -29,7 +29,7 @@ struct Acknowledged {
 
 class Writers {
  public:
-  // On Ports::kPostgres each client asks only its node's own database. On Ports::kPrimary the clients
+  // On Ports::kPostgres each client asks only its node's own database. On the others the clients
   // act like applications: the node's proxy leads them to the primary. Impatient ones cancel a statement
   // after a timeout, and repeat it in a new session, as the manual advises.
   Writers(const Machines& machines, int port, bool impatient = false);

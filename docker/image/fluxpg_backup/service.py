@@ -55,7 +55,7 @@ class Primary:
         self.look_at = self.back_up_at = 0.0
         self.pause = AGAIN
         self.unreadable = self.failed = ""
-        self.proof = proof.Proof()
+        self.proof, self.read_proof_at = proof.Proof(), 0.0
         self.chores: futures.Future[None] | None = None
         self.settings_touched = 0
 
@@ -79,7 +79,8 @@ class Primary:
             self.backup = self.threads.submit(upkeep.back_up, self.own, kind, nice=True)
 
     def do_chores(self) -> None:
-        self.proof = proof.read(self.own) or self.proof
+        if time.monotonic() >= self.read_proof_at:
+            self.proof, self.read_proof_at = proof.read(self.own) or self.proof, time.monotonic() + AGAIN
         if self.found and (not self.chores or self.chores.done()):
             self.chores = self.threads.submit(self._send_notes)
 

@@ -53,7 +53,7 @@ class Tenure:
     def __init__(self, own: Settings) -> None:
         self.own, self.server = own, postgres.live(own)
         self.role: Role | None = None
-        self.notes: notes.Notes | None = None
+        self.notes: notes.Notes = {}
         self.error = ""
         self.watch = self.source_watch = Watch()
         self.primary_at = self.tips_at = -float("inf")
@@ -62,7 +62,7 @@ class Tenure:
 
     def follow(self, is_primary: bool) -> None:
         if is_primary and not self.is_primary:
-            self.role = self.notes = None
+            self.role, self.notes = None, notes.read(self.server)
             self.source_watch = writer.kept_watch()
             self.watch = Watch() if self.own.restore_from else self.source_watch
             writer.WATCH.unlink(missing_ok=True)
@@ -84,8 +84,6 @@ class Tenure:
 
     def outside(self) -> str:
         """Why subscriptions, jobs and alerts are off; empty if they are on."""
-        if self.notes is None:
-            return outside.FOR_NOW if origin.read().name else ""
         return "" if "off" not in self.notes else outside.BESIDE if self.notes.get("beside") else outside.FOR_NOW
 
     def step(self) -> None:
@@ -94,7 +92,7 @@ class Tenure:
                 if found.cluster == origin.cluster():
                     writer.write_claim(found._replace(at=time.time()))
             return
-        if self.notes is None or self.notes.keys() - {"settings"}:
+        if self.notes.keys() - {"settings"}:
             with contextlib.suppress(Failed):  # a PostgreSQL that is too busy still has its store
                 self.notes = notes.read(self.server)
         found = writer.read_claim()
@@ -102,7 +100,7 @@ class Tenure:
             self._renew(found)
         else:
             self._watch()
-        if self.outside() == outside.FOR_NOW and self.notes is not None:
+        if self.outside() == outside.FOR_NOW:
             self._judge_source()
 
     def _become(self, role: Role) -> None:
@@ -131,7 +129,7 @@ class Tenure:
         writer.write_claim(found._replace(at=time.time(), stuck_since=stuck_since, used=used))
         self._become(Role.WRITES)
         self.watch = Watch()
-        if self.notes and self.notes.keys() & {"copy", "seen"}:
+        if self.notes.keys() & {"copy", "seen"}:
             self.notes = notes.update(self.server, copy=None, seen=None)
 
     def _watch(self) -> None:

@@ -11,7 +11,7 @@ from .session import Session, identifier, open_source
 
 STANDS_STILL = 30  # seconds without progress after which the wait for the last change ends
 WATCH_FOR_WRITES = 0.5
-COUNT_UP_TO = 1_500_000_000  # bytes, so that the pause stays short
+COUNT_UP_TO = 300_000_000  # bytes, so that the pause stays short
 APPLIED = f"SELECT remote_lsn FROM pg_replication_origin_status, pg_subscription s WHERE external_id = 'pg_' || s.oid AND {following.OWN}"
 WRITERS = """SELECT (SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND backend_xid IS NOT NULL
   AND usesysid IS NOT NULL) + (SELECT count(*) FROM pg_prepared_xacts WHERE database = current_database())"""

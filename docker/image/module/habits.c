@@ -62,7 +62,8 @@ static void await_visitor(const char* name) {
 }
 
 static void keep_certificate(const VariableSetStmt* set) {
-  if (set->kind != VAR_SET_VALUE || (pg_strcasecmp(set->name, "ssl_cert_file") != 0 && pg_strcasecmp(set->name, "ssl_key_file") != 0)) return;
+  if (set->kind != VAR_SET_VALUE || (pg_strcasecmp(set->name, "ssl_cert_file") != 0 && pg_strcasecmp(set->name, "ssl_key_file") != 0))
+    return;
   ereport(ERROR, errcode(ERRCODE_OBJECT_IN_USE), errmsg("the other nodes need the cluster's own %s", set->name),
           errhint("POSTGRES_TLS_CERT and POSTGRES_TLS_KEY set the certificate that clients get."));
 }

@@ -18,7 +18,7 @@ constexpr std::size_t kLargestPem = 1 << 16;
 
 struct OwnCertificate {
   std::string error;
-  std::string ignored;  // a setting that a variable overrides
+  std::string ignored = {};  // a setting that a variable overrides
   std::int64_t expires_at = 0;
 };
 

@@ -1,11 +1,14 @@
 """A store has one writer, a copy acts on nothing outside, and expiry keeps what a restore needs."""
 import contextlib
 import json
+import threading
+import time
 
 import pytest
 
 from stores import (archive, backups, copy_beside, folder_store, lose_all_nodes, moment, numbers, restored, s3_store, start_with_backup,
                     status_text, wait_for_status)
+from test_alerts import Receiver
 from waiting import wait_until
 
 
@@ -143,3 +146,21 @@ def test_subscription_goes_on_after_a_loss(make_cluster):
     assert cluster.primary().sql(enabled) is None
     assert wait_until("it is on again", lambda: node.sql(enabled)) == "runs"
     wait_for_status(node, "would lose the last")
+
+
+@pytest.mark.slow
+def test_copy_pages_nobody(make_cluster):
+    cluster = make_cluster(1, start=False)
+    folder_store(cluster)
+    archive(start_with_backup(cluster))
+    with Receiver(cluster.gateway) as receiver:
+        threading.Thread(target=receiver.serve_forever, daemon=True).start()
+        copy = copy_beside(cluster, ALERT_WEBHOOK=f"http://{cluster.gateway}:{receiver.server_port}/", ALERT_AFTER="10s")
+        copy.exec("sh", "-c", "chmod 0 /usr/sbin/pgbouncer && supervisorctl stop pgbouncer")
+        wait_for_status(copy, "PgBouncer does not answer")
+        wait_for_status(copy, "may still use them")
+        time.sleep(20)
+        assert receiver.taken == []
+        copy.exec("fluxpgctl", "backup", "activate")
+        receiver.wait_for("degraded")
+        receiver.shutdown()

@@ -104,6 +104,9 @@ class Life(Past):
 
 def play(module, seeds):
     module.AFTER_RESTORE = min(module.AFTER_RESTORE, WEEK)
+    found = store("1:2 1:4 1:6", "1:2-7")
+    on_older = Inventory((*found.backups[:2], found.backups[2]._replace(kind="diff", needs=("1:2",))), found.segments, lives=found.lives)
+    assert module.expiry(on_older, Retention(1), 10 ** 5, LONG_AGO).backups == (), "a kept backup loses its files"
     counts = collections.Counter()
     for seed in seeds:
         chance = random.Random(seed)
