@@ -100,6 +100,8 @@ def start_with_backup(cluster):
     primary = cluster.wait_streaming()
     primary.sql("CREATE TABLE t (n bigint)")
     wait_for_status(primary, "would lose the last")
+    if database := primary.env.get("POSTGRES_DB"):
+        wait_until("its database is set up", lambda: primary.sql("SELECT 1 FROM pg_extension WHERE extname = 'vector'", dbname=database))
     return primary
 
 

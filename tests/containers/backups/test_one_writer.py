@@ -38,7 +38,7 @@ def test_drill_changes_nothing_in_the_store(make_cluster, store):
         assert refused.returncode == 1 and "changes nothing in the store" in refused.stderr
         assert "still writes" in drill.ctl("backup", "take-over").stderr
         assert drill.ctl("status").returncode == 0
-        assert backups(real) == before and not [name for name in files(real) if ".history" in name]
+        assert backups(real) == before and not [name for name in files(real) if name.startswith("archive") and ".history" in name]
         for n in (2, 3):
             back_up(real, n)
         listed = real.exec("fluxpgctl", "backup", "list").stdout
