@@ -88,7 +88,7 @@ def test_cluster_that_returns_writes_only_when_its_successor_is_gone(make_cluste
     old.kill()
     new = copy_beside(cluster)
     back_up(new, 1)
-    assert "restored-copy" not in new.ctl("--json", "status").stdout
+    wait_until("it is no copy", lambda: "restored-copy" not in new.ctl("--json", "status").stdout)
     old.start()
     wait_for_status(old, "another cluster writes to the store")
     assert old.ctl("status").returncode == 1 and old.ctl("backup", "now").returncode == 1
