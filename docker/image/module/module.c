@@ -35,6 +35,7 @@ static void start_server(void) {
   if (shared == MAP_FAILED) ereport(FATAL, errmsg("fluxpg's module gets no shared memory: %m"));
   pg_atomic_init_u64(&shared->changes, 0);
   commits_start_server();
+  following_start_server();
   RegisterXactCallback(follow_transaction, NULL);
   RegisterSubXactCallback(drops_follow_subtransaction, NULL);
 }

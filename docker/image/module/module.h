@@ -35,6 +35,9 @@ void drops_access_object(ObjectAccessType access, Oid catalog, Oid object, int p
 void drops_follow_transaction(XactEvent event);
 void drops_follow_subtransaction(SubXactEvent event, SubTransactionId id, SubTransactionId parent, void* unused);
 
+// following.c
+void following_start_server(void);
+
 // habits.c
 void habits_before_statement(const Node* statement);
 void habits_after_statement(const Node* statement);
