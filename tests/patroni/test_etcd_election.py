@@ -14,9 +14,9 @@ class EtcdElection(unittest.TestCase):
         Etcd3Client._do_http_request(client, mock.Mock(), HOSTS, send, "POST", "")
         return [call.args[1] for call in send.call_args_list]
 
-    def test_standby_gives_its_own_etcd_a_second_try(self):
+    def test_standby_gives_its_own_etcd_time_for_an_election(self):
         self.assertEqual(self.asked(timeouts=1, is_standby=True), ["own", "own"])
-        self.assertEqual(self.asked(timeouts=2, is_standby=True), ["own", "own", "other"])
+        self.assertEqual(self.asked(timeouts=4, is_standby=True), ["own"] * 4 + ["other"])
 
     def test_primary_moves_on_at_once(self):
         self.assertEqual(self.asked(timeouts=1, is_standby=False), ["own", "other"])

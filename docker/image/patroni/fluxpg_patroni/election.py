@@ -1,10 +1,14 @@
 """Keeps a leader race from waiting for absent nodes, for the next loop, or for one request after the other."""
+import concurrent.futures
 import contextlib
+import logging
 import threading
 import time
 from typing import Any, Callable, Iterator
 
 import urllib3
+
+logger = logging.getLogger(__name__)
 
 ABSENCE_LASTS = 10  # seconds. If the others have elected no leader by then, they may need the absent nodes.
 HURRY_LASTS = 30
@@ -54,6 +58,50 @@ class Election:
         leader = self._ha.cluster.leader
         before, self._followed = self._followed, leader and leader.version
         return bool(leader) and before != self._followed
+
+
+class MemberKey:
+    """A standby does not wait for its member key and its lease. A newer value never arrives before an older one."""
+
+    def __init__(self, ha: Any) -> None:
+        self._ha = ha
+        self._writer = concurrent.futures.ThreadPoolExecutor(1)
+        self._writes: list[concurrent.futures.Future[None]] = []
+
+    def write(self, data: dict[str, Any]) -> bool:
+        dcs = self._ha.dcs
+        self._writes = [write for write in self._writes if not write.cancel() and not write.done()]
+        if dcs._client.is_patient():
+            self._writes.append(self._writer.submit(self._renew_and_write, dcs, data))
+            return True
+        concurrent.futures.wait(self._writes)
+        return bool(dcs.touch_member(data))
+
+    @staticmethod
+    def _renew_and_write(dcs: Any, data: dict[str, Any]) -> None:
+        try:
+            dcs.retry(dcs._do_refresh_lease, True)
+            dcs.touch_member(data)
+        except Exception as error:  # the next loop tries again
+            logger.error("The member key was not renewed: %r", error)
+
+
+def unless_beaten(cache: Any, txn: dict[str, Any], send: Callable[[], dict[str, Any]]) -> dict[str, Any] | None:
+    """Returns etcd's answer to an attempt at the leader key, or None once another node has it and the attempt can no longer succeed."""
+    def is_beaten() -> bool:
+        expected = txn["compare"][1]
+        rewritten = int((cache.get(expected["key"]) or {}).get("mod_revision", 0)) > int(expected["mod_revision"])
+        return rewritten and (cache.get(cache._leader_key) or {}).get("value") not in (None, cache._name)
+
+    if not cache:
+        return send()
+    sender = concurrent.futures.ThreadPoolExecutor(1)
+    answer = sender.submit(send)
+    sender.shutdown(wait=False)
+    while not is_beaten():
+        if concurrent.futures.wait([answer], 0.02).done:
+            return None if is_beaten() else answer.result()
+    return None
 
 
 def unless_decided(dcs: Any, ask: Callable[[list[Any]], list[Any]], voters: list[Any]) -> list[Any] | None:
