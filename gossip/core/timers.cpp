@@ -154,7 +154,8 @@ void Node::Impl::ask_member(const NodeId& id, bool wants_statement) {
   probe.target = id;
   probe.endpoint = member.info.gossip_endpoint();
   probe.sent = now_.boot;
-  probe.deadline = now_.boot + probe_timeout(config_, member.rtt, health_.level());
+  // The end of the first try only brings a second one, and a late answer still counts.
+  probe.deadline = now_.boot + probe_timeout(config_, probe.kind == Probe::Kind::kMember ? member.rtt / 2 : member.rtt, health_.level());
   probe.wants_statement = wants_statement;
   const Nonce nonce = random_.nonce();
   if (probes_.add(nonce, probe)) send_ping(nonce, probe);
