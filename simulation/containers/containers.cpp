@@ -117,6 +117,7 @@ void Containers::create(std::size_t node) {
   for (const std::string& each : variables(node)) append(command, {"-e", each});
   append(command, {options_.image, "sh", "-c", "trap exit TERM; " + (options_.hosts.flux ? Router::wait_for_link() + "; " : "") + kStart});
   must_run(command);
+  if (options_.hosts.processor > 0) limit_processor({node}, 0);
   hosts_[node].made = true;
   ++hosts_[node].containers;
 }
@@ -189,6 +190,7 @@ void Containers::move(std::size_t node) {
 }
 
 void Containers::limit_processor(const Nodes& nodes, double share) {
+  if (share <= 0) share = static_cast<double>(options_.hosts.processor) / 100;
   if (share <= 0 && options_.hosts.flux) share = flux_app().processors;
   constexpr int kPeriod = 100'000;  // microseconds
   Words command = {"docker", "update", "--cpu-period", std::to_string(kPeriod), "--cpu-quota"};

@@ -85,6 +85,13 @@ std::uint64_t megabytes(const YAML::Node& node) {
   return size.ends_with("GB") ? count * 1024 : count;
 }
 
+std::size_t percent(const YAML::Node& node) {
+  const std::string share = text(node);
+  const std::uint64_t count = share.ends_with('%') ? number_from_decimal(share.substr(0, share.size() - 1)).value_or(0) : 0;
+  if (count == 0 || count > 100) bad(node, "'" + share + "' is not a share of a core from 1% to 100%");
+  return count;
+}
+
 bool flag(const YAML::Node& node) {
   if (text(node) != "true" && text(node) != "false") bad(node, "'" + text(node) + "' must be true or false");
   return text(node) == "true";
@@ -96,9 +103,9 @@ class Reader {
 
   Scenario read() {
     const Table top(root_, "a scenario",
-                    {"runs",   "nodes",     "spares",     "instances", "backends", "seeds",   "founded",   "quick",     "lasts",
-                     "shadow", "addresses", "let",        "faults",    "expect",   "never",   "kills",     "tolerates", "replication",
-                     "strict", "hosts",     "round_trip", "disk",      "database", "backups", "variables", "settled",   "list"});
+                    {"runs",       "nodes", "spares",   "instances", "backends",  "seeds",   "founded",   "quick",       "lasts",  "shadow",
+                     "addresses",  "let",   "faults",   "expect",    "never",     "kills",   "tolerates", "replication", "strict", "hosts",
+                     "round_trip", "disk",  "database", "backups",   "variables", "settled", "list",      "processor"});
     const std::string stem = out_.file.substr(out_.file.rfind('/') + 1);
     out_.name = stem.substr(0, stem.rfind('.'));
     read_runs(top.must("runs"));
@@ -153,7 +160,7 @@ class Reader {
   }
 
   void read_hosts(const Table& top) {
-    for (const char* key : {"hosts", "round_trip", "disk", "database", "backups", "variables", "settled"}) {
+    for (const char* key : {"hosts", "round_trip", "disk", "database", "processor", "backups", "variables", "settled"}) {
       if (top[key] && !out_.in_containers) bad(top[key], std::string("'") + key + "' is for containers, but 'runs' does not contain real");
     }
     if (top["hosts"]) check_known(top["hosts"], "hosts", text(top["hosts"]), {"bridge", "flux"});
@@ -162,6 +169,7 @@ class Reader {
     if (top["disk"]) out_.hosts.disk = megabytes(top["disk"]);
     if (top["database"]) out_.hosts.database = megabytes(top["database"]);
     if (top["database"] && !out_.founded) bad(top["database"], "'database' needs a cluster, and this scenario starts without one");
+    if (top["processor"]) out_.hosts.processor = percent(top["processor"]);
     if (top["backups"]) out_.hosts.backups = flag(top["backups"]);
     if (top["settled"]) out_.settled = duration(top["settled"]);
     if (top["variables"]) out_.variables = words(top["variables"]);

@@ -84,6 +84,7 @@ struct Hosts {
   Duration round_trip{};
   std::uint64_t disk = 0;      // megabytes of each node's own file system; 0: Docker's volumes, or `hdd` on Flux hosts
   std::uint64_t database = 0;  // megabytes of pgbench's tables at the start
+  std::size_t processor = 0;   // percent of a core for each node; 0: no limit, or that of Flux hosts
   bool backups = false;        // into a folder that all nodes share
   bool operator==(const Hosts&) const = default;
 };

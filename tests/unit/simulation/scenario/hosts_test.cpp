@@ -17,9 +17,10 @@ Expected<Scenario, std::string> with_lines(const std::string& lines) {
 TEST(ScenarioHosts, AllFieldsAreRead) {
   const auto read = with_lines(
       "runs: real\nhosts: flux\nround_trip: 60ms\ndisk: 3GB\ndatabase: 500MB\nbackups: true\nvariables: [A=b=c]\nsettled: 0s\n"
+      "processor: 20%\n"
       "faults: [{at: 1s, fault: postgres-hangs, on: primary, with: walwriter}]");
   ASSERT_TRUE(read) << read.error();
-  EXPECT_EQ(read->hosts, (Hosts{true, milliseconds(60), 3072, 500, true}));
+  EXPECT_EQ(read->hosts, (Hosts{true, milliseconds(60), 3072, 500, 20, true}));
   EXPECT_EQ(read->variables, Names{"A=b=c"});
   EXPECT_EQ(read->settled, Duration{});
   EXPECT_EQ(read->steps.at(0).fault.with, "walwriter");
@@ -28,6 +29,7 @@ TEST(ScenarioHosts, AllFieldsAreRead) {
 TEST(ScenarioHosts, MistakesGetOneSentence) {
   const std::pair<const char*, const char*> mistakes[] = {
       {"runs: real\nhosts: cloud", "unknown hosts 'cloud'; known: bridge, flux"},
+      {"runs: real\nprocessor: 0.2", "'0.2' is not a share of a core from 1% to 100%"},
       {"runs: sim\nhosts: flux", "'hosts' is for containers"},
       {"runs: real\ndisk: 2", "'2' is not a size"},
       {"runs: real\ndatabase: 0GB", "'0GB' is not a size"},
