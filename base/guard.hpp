@@ -167,6 +167,7 @@ enum class Guard : std::uint8_t {
   kSetupRunsOnce,
   // Failover
   kPrimaryIsAsked,
+  kPatienceGrows,
   kFenceComesFirst,
   kAllStandbysPromise,
   kHandOverCompares,

@@ -171,6 +171,7 @@ constexpr Mutant kMutants[] = {
     {"repeats-setup-files", Guard::kSetupRunsOnce, "runs a setup file again that another primary had started"},
     // Failover
     {"fails-over-unasked", Guard::kPrimaryIsAsked, "replaces a primary although its etcd or Patroni answers"},
+    {"never-more-patient", Guard::kPatienceGrows, "gives a primary only one second, although other suspicions have just proved false"},
     {"promises-unfenced", Guard::kFenceComesFirst, "promises to stop replication from the old primary, but continues it"},
     {"fails-over-without-promises", Guard::kAllStandbysPromise, "replaces a primary although a standby may still confirm its commits"},
     {"hands-over-blindly", Guard::kHandOverCompares, "deletes the leader key although a standby has withdrawn its promise"},

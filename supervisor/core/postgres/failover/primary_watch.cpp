@@ -7,10 +7,8 @@
 namespace fluxpg::supervisor {
 
 namespace {
-// The primary counts as dead if gossip, etcd and Patroni have been silent for this time.
+// The primary counts as dead if gossip, etcd and Patroni have been silent for this time. Each level of patience adds it again.
 constexpr Duration kSilence = seconds(1);
-constexpr Duration kAskAgain = seconds(2);
-constexpr Duration kAnswerTakes = seconds(1);
 constexpr Duration kReportLasts = seconds(5);
 
 // After a lost disk, gossip knows two nodes with this name: the dead one, and the new one at the
@@ -25,14 +23,15 @@ const gossip::MemberView* find(const Observation& observed, const std::string& n
 }  // namespace
 
 void PrimaryWatch::tick(const Now& now, const Observation& observed, const std::string& primary, Effects& out) {
+  patience_.tick(now.boot, observed.gossip);
   const gossip::MemberView* silent = find(observed, primary, false);
   if (silent == nullptr || find(observed, primary, true) != nullptr || !observed.unwell.empty()) return suspicion_.reset();
-  if (!suspicion_) suspicion_ = Suspicion{now.boot};
-  if (suspicion_->asked_at != kNever && now.boot - suspicion_->asked_at < kAskAgain) return;
+  if (!suspicion_) suspicion_ = Suspicion{now.boot, kSilence * (1 + patience_.level())};
+  if (suspicion_->asked_at != kNever && now.boot - suspicion_->asked_at < suspicion_->ask_again()) return;
   suspicion_->asked_at = now.boot;
-  out.ask(PrimaryStatus{}, Observation::etcd_of(silent->info), etcd::GetStatus{}, kAnswerTakes);
+  out.ask(PrimaryStatus{}, Observation::etcd_of(silent->info), etcd::GetStatus{}, suspicion_->needs);
   suspicion_->patroni_asked = out.number();
-  out.push(AskPostgres{suspicion_->patroni_asked, false, {silent->info.address, silent->info.ports.patroni}, kAnswerTakes});
+  out.push(AskPostgres{suspicion_->patroni_asked, false, {silent->info.address, silent->info.ports.patroni}, suspicion_->needs});
 }
 
 void PrimaryWatch::handle(const Now& now, const etcd::Result& status) {
@@ -49,6 +48,7 @@ void PrimaryWatch::handle(const Now& now, const PostgresReplied& reply) {
 
 bool PrimaryWatch::handle(const Now& now, const PrimarySick& sick) {
   const bool news = sick.node != reported_.node;
+  if (news) reported_since_ = now.boot;
   reported_ = sick;
   reported_at_ = now.boot;
   return news;
@@ -57,16 +57,17 @@ bool PrimaryWatch::handle(const Now& now, const PrimarySick& sick) {
 bool PrimaryWatch::is_dead(const Now& now) const {
   if (!suspicion_) return false;
   if (!holds(Guard::kPrimaryIsAsked)) return true;
-  return now.boot - suspicion_->since >= kSilence && suspicion_->etcd_is_silent && suspicion_->patroni_is_silent;
+  return now.boot - suspicion_->since >= suspicion_->needs && suspicion_->etcd_is_silent && suspicion_->patroni_is_silent;
 }
 
 bool PrimaryWatch::answers(const Now& now, const Observation& observed, const std::string& primary) const {
   if (find(observed, primary, true) != nullptr) return true;
-  return suspicion_ && suspicion_->answered_at != kNever && now.boot - suspicion_->answered_at < kAskAgain * 2;
+  return suspicion_ && suspicion_->answered_at != kNever && now.boot - suspicion_->answered_at < suspicion_->ask_again() * 2;
 }
 
 std::string PrimaryWatch::sickness(const Now& now, const Observation& observed, const std::string& primary) const {
   if (!reported_.node || now.boot - reported_at_ >= kReportLasts) return "";
+  if (now.boot - reported_since_ < observed.config.sick_after * patience_.level() / 2) return "";
   const gossip::NodeInfo* node = observed.info(reported_.node);
   if (node == nullptr || node->name != primary) return "";
   return reported_.why.empty() ? "it cannot commit" : reported_.why;

@@ -7,6 +7,7 @@
 
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/observation/observation.hpp"
+#include "supervisor/core/postgres/failover/patience.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -35,16 +36,20 @@ class PrimaryWatch {
  private:
   struct Suspicion {
     TimePoint since;
+    Duration needs;  // this much silence
     TimePoint asked_at = kNever;
     TimePoint answered_at = kNever;
     bool etcd_is_silent = false;
     bool patroni_is_silent = false;
     RequestId patroni_asked = {};
+    Duration ask_again() const { return needs + seconds(1); }
   };
   std::optional<Suspicion> suspicion_;
   std::size_t oddities_ = 0;  // silent nodes, and primaries without the leader key
   PrimarySick reported_;
   TimePoint reported_at_{};
+  TimePoint reported_since_{};
+  Patience patience_;
 };
 
 }  // namespace fluxpg::supervisor

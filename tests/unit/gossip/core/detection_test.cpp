@@ -81,16 +81,16 @@ TEST_F(GossipNode, OwnProbeDecidesAboutDeath) {
   for (const std::size_t i : {2u, 3u, 4u}) meet(i);
   rumor(alive(1, 1), 1);
   const Ping ping = sent<Ping>(where(1)).at(0);
-  // The member answers this ping after 400 ms. The node therefore waits 1.2 s for each later
-  // answer. Two failed pings then take longer than the shortest timeout of a suspicion.
+  // The member answers this ping after 400 ms. The node therefore waits 0.6 s for a first try,
+  // and 1.2 s for a second. Two failed pings then take longer than the shortest timeout of a suspicion.
   pass(milliseconds(400), {2, 3, 4});
   receive(Ack{ping.nonce, id_of(1), Incarnation{1}, {}, {}, {}});
   pass(milliseconds(1), {1, 2, 3, 4});
   for (const std::size_t accuser : {2u, 3u, 4u}) rumor(bad(State::kSuspect, 1, 1, accuser));
   ASSERT_EQ(node_.members().at(id_of(1)).accusers.size(), 3u);
-  pass(milliseconds(2000), {2, 3, 4});
+  pass(milliseconds(1500), {2, 3, 4});
   EXPECT_EQ(state(1), State::kSuspect);
-  pass(milliseconds(1000), {2, 3, 4});
+  pass(milliseconds(500), {2, 3, 4});
   EXPECT_EQ(state(1), State::kDead);
 }
 

@@ -56,6 +56,42 @@ TEST_F(SickPrimary, IsReplacedAndNamedAbsent) {
   EXPECT_EQ(failover.fenced().count("n3"), 1U);
 }
 
+struct SlowCluster : SickPrimary {
+  void refutes(int times) {
+    for (int i = 0; i < times; ++i) {
+      for (const gossip::State state : {gossip::State::kSuspect, gossip::State::kAlive}) {
+        core.hears(core.member_info(2), state, Duration{});
+        run(milliseconds(200));
+      }
+    }
+  }
+};
+
+TEST_F(SlowCluster, DeadPrimaryGetsAtMostFiveSeconds) {
+  refutes(9);
+  core.dead(3, Duration{});
+  run(milliseconds(4500));
+  EXPECT_TRUE(ended.empty());
+  run(seconds(1));
+  EXPECT_EQ(ended, std::vector<std::string>{"n3"});
+}
+
+TEST_F(SlowCluster, SickPrimaryGetsMoreTime) {
+  refutes(2);
+  is_sick_for(7);
+  EXPECT_TRUE(ended.empty());
+  is_sick_for(2);
+  EXPECT_EQ(ended, std::vector<std::string>{"n3"});
+}
+
+TEST_F(SlowCluster, CalmMinuteEndsThePatience) {
+  refutes(4);
+  run(minutes(1));
+  core.dead(3, Duration{});
+  run(seconds(2));
+  EXPECT_EQ(ended, std::vector<std::string>{"n3"});
+}
+
 TEST_F(SickPrimary, FenceEndsWhenReportsEnd) {
   is_sick_for(5);
   EXPECT_EQ(ended.size(), 1U);
