@@ -72,10 +72,10 @@ list(REMOVE_ITEM sources_of_fluxpgd ${sources_of_fluxpgctl})
 fluxpg_unit(shared -O1 fluxpgctl .)
 set(sources_of_fluxpgctl ${only_ctl})
 
-# Code that runs once, or waits for a person, is not worth optimising.
-fluxpg_unit(ctl -O0 fluxpgctl .)
-fluxpg_unit(mock -O0 mock-flux-api .)
-fluxpg_unit(start -O0 fluxpgd "/(main|log)\\.cpp$")
+# Code that runs once, or waits for a person, is not worth optimising. -Og compiles fastest.
+fluxpg_unit(ctl -Og fluxpgctl .)
+fluxpg_unit(mock -Og mock-flux-api .)
+fluxpg_unit(start -Og fluxpgd "/(main|log)\\.cpp$")
 fluxpg_unit(core -O1 fluxpgd "/supervisor/core/")
 fluxpg_unit(daemon -O1 fluxpgd .)
 
