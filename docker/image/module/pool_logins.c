@@ -50,13 +50,19 @@ static void tell_pool(const char* digest, void* unused) {
 // PgBouncer would not set a long value, so its client would pass with the digest of another one.
 static bool is_short(char** digest, void** unused, GucSource source) { return *digest == NULL || strlen(*digest) < DIGEST_SIZE; }
 
+// Keeps the last digest, because each statement asks for it.
 static bool digest_of(HeapTuple role, char digest[DIGEST_SIZE]) {
+  static char last_secret[256], last_digest[DIGEST_SIZE];
   bool missing;
   const char* error;
   const Datum stored = SysCacheGetAttr(AUTHOID, role, Anum_pg_authid_rolpassword, &missing);
   if (missing) return false;
   char* secret = TextDatumGetCString(stored);
-  const bool made = pg_md5_hash(secret, strlen(secret), digest, &error);
+  const bool is_known = last_secret[0] != '\0' && strcmp(secret, last_secret) == 0;
+  if (!is_known) last_secret[0] = '\0';
+  const bool made = is_known || pg_md5_hash(secret, strlen(secret), last_digest, &error);
+  if (made && strlen(secret) < sizeof(last_secret)) strcpy(last_secret, secret);
+  memcpy(digest, last_digest, DIGEST_SIZE);
   pfree(secret);
   return made;
 }
