@@ -22,11 +22,16 @@ from releases import LAST_RELEASE, released_image  # noqa: E402
 from waiting import NOT_YET, run, wait_until  # noqa: E402
 
 RESULTS = {"idle_processor_of_3": ("% of a core", {"p50": 5}), "idle_processor_of_5": ("% of a core", {"p50": 5}),
-           "selects_through_another_node": ("of the primary's own port", None),
-           "selects_through_a_pool": ("of the primary's own port", None),
-           "selects_at_the_primary": ("transactions a second", None), "unserved_of_1000_clients": ("clients", {"p99": 0}),
+           "selects_on_plain_postgresql": ("transactions a second", None), "selects_at_the_primary": ("of plain PostgreSQL", None),
+           "selects_through_another_node": ("of plain PostgreSQL", None), "selects_through_a_pool": ("of plain PostgreSQL", None),
+           "unserved_of_1000_clients": ("clients", {"p99": 0}),
            "switchover_errors": ("errors", {"p99": 0}), "switchover_pause": ("s", {"p50": 2}),
            "kill_errors_on_5433": ("errors", {"p99": 1}), "kill_errors_on_pool": ("errors", {"p99": 1})}
+PLAIN = """PATH=/usr/lib/postgresql/$PG_MAJOR/bin:$PATH
+initdb -N -A trust -U app data; echo 'hostssl all all all trust' >> data/pg_hba.conf
+echo 'CREATE DATABASE appdb' | postgres --single -D data postgres
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=plain -keyout data/server.key -out data/server.crt
+exec postgres -D data -h '*' -c ssl=on -c shared_buffers=500MB"""
 
 
 def processor_seconds(node):
@@ -49,17 +54,32 @@ def idle(cluster, options):
         yield f"idle_processor_of_{len(cluster.nodes)}", sum(shares.values())
 
 
+def start_plain(cluster):
+    """The image's PostgreSQL with TLS, and nothing of fluxpg."""
+    cluster.run_beside(4, "sh", "-ec", PLAIN, args=["--user=postgres", "--workdir=/tmp"])
+    address = f"{cluster.subnet}.4"
+    wait_until("the plain PostgreSQL has its tables", lambda: run("pgbench", "-i", "-h", address, env=APP_ENVIRONMENT))
+    return address
+
+
 def selects(cluster, options):
-    def rate(node, port):
-        output = run("pgbench", "-nS", "-c8", f"-T{options.select_seconds}", "-h", node.address, "-p", port, env=APP_ENVIRONMENT).stdout
+    """Also prints where the processor time of a transaction goes."""
+    def rate(address, port):
+        before = [processor_seconds(node) for node in (primary, other)]
+        output = run("pgbench", "-nS", "-c8", f"-T{options.select_seconds}", "-h", address, "-p", port, env=APP_ENVIRONMENT).stdout
+        count = int(re.search(r"actually processed: (\d+)", output)[1])
+        time.sleep(0.2)  # a session that ends hands its time to the postmaster
+        parts = [f"{where} {name} {1e6 * seconds / count:.0f}" for where, node, used in zip(("primary's", "other's"), (primary, other), before)
+                 for name, seconds in (processor_seconds(node) - used).items() if seconds / count > 2e-6]
+        print(f"{address}:{port} {count} transactions; microseconds of each: {', '.join(parts)}")
         return float(re.search(r"tps = ([\d.]+)", output)[1])
-    primary, other = cluster.primary(), cluster.standbys()[0]
+    primary, other, alone = cluster.primary(), cluster.standbys()[0], start_plain(cluster)
     run("pgbench", "-i", "-h", primary.address, env=APP_ENVIRONMENT)
-    for _ in range(3):
-        through, pooled, direct = rate(other, 5433), rate(other, 6432), rate(primary, 5432)
-        yield "selects_through_another_node", through / direct
-        yield "selects_through_a_pool", pooled / direct
-        yield "selects_at_the_primary", direct
+    for _ in range(options.select_rounds):
+        plain = rate(alone, 5432)
+        yield "selects_on_plain_postgresql", plain
+        for name, node, port in (("at_the_primary", primary, 5432), ("through_another_node", other, 5433), ("through_a_pool", other, 6432)):
+            yield "selects_" + name, rate(node.address, port) / plain
 
 
 def crowd(cluster, _):
@@ -127,7 +147,7 @@ def measure(image, options):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=list(PARTS))
-    for name, default in (("switchovers", 20), ("kills", 5), ("idle-seconds", 60), ("select-seconds", 10)):
+    for name, default in (("switchovers", 20), ("kills", 5), ("idle-seconds", 60), ("select-seconds", 10), ("select-rounds", 5)):
         parser.add_argument("--" + name, type=int, default=default)
     options = parser.parse_args()
     resource.setrlimit(resource.RLIMIT_NOFILE, (4096, 4096))
