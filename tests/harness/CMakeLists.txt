@@ -59,6 +59,8 @@ endforeach()
 list(TRANSFORM random PREPEND ${PROJECT_SOURCE_DIR}/simulation/scenario/files/failover/)
 list(TRANSFORM random APPEND .yaml)
 harness_test(Random --random 4 --seed 1 ${random})
+add_test(NAME Harness.Storm COMMAND fluxpg-harness storm --seed 1 --rounds 6 --report ${PROJECT_BINARY_DIR}/logs/Harness.Storm)
+set_tests_properties(Harness.Storm PROPERTIES LABELS harness TIMEOUT 1200 FIXTURES_REQUIRED harness_image)
 add_test(NAME Harness.Selftest COMMAND fluxpg-harness selftest)
 set_tests_properties(Harness.Selftest PROPERTIES LABELS harness TIMEOUT 1200 COST 1000 FIXTURES_REQUIRED harness_image)
 

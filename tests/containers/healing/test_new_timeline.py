@@ -1,8 +1,11 @@
 """A standby that turns to a new primary takes the begun WAL segment from its own disk, and ends up with the primary's bytes."""
+import contextlib
 import re
+import shutil
 
 import pytest
 
+from cluster import ROOT
 from waiting import run, wait_until
 
 PORTS = {"old": 5501, "new": 5502, "standby": 5503}
@@ -62,13 +65,20 @@ class Servers:
         wait_until("the standby has the primary's bytes", lambda: self.shell(compare), 60, 0.1)
 
 
+@contextlib.contextmanager
+def running(image, *options):
+    container = run("docker", "run", "-d", "--init", "--network=none", "--no-healthcheck", "--label=fluxpg-test", *options, image,
+                    "sleep", 900).stdout.strip()
+    try:
+        yield Servers(container)
+    finally:
+        run("docker", "rm", "-fv", container)
+
+
 @pytest.fixture
 def servers(image):
-    container = run("docker", "run", "-d", "--init", "--network=none", "--no-healthcheck", "--label=fluxpg-test", image, "sleep", 900)
-    try:
-        yield Servers(container.stdout.strip())
-    finally:
-        run("docker", "rm", "-fv", container.stdout.strip())
+    with running(image) as made:
+        yield made
 
 
 @pytest.mark.parametrize("behind", [False, True])
@@ -106,3 +116,19 @@ def test_bytes_beyond_the_fork_do_not_enter_the_new_timeline(servers):
     servers.start("standby")
     servers.follow("standby", "new")
     servers.wait_for_same_bytes(segment, just_after_the_fork)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("guard, mutant, test", [
+    ("? end_of_valid_records(&begun)", "? begun.end", test_damaged_bytes_come_from_the_primary),
+    ("begun.end = Min(begun.end, fork)", "", test_bytes_beyond_the_fork_do_not_enter_the_new_timeline)], ids=["checksums", "fork"])
+def test_wrong_bytes_arrive_without_the_guard(image, tmp_path, guard, mutant, test):
+    source = shutil.copytree(ROOT / "docker/image/module", tmp_path / "module") / "following.c"
+    assert guard in source.read_text()
+    source.write_text(source.read_text().replace(guard, mutant))
+    compiler = run("docker", "build", "-q", "-f", "docker/Dockerfile", "--target=build", ".", cwd=ROOT, timeout=3600).stdout.strip()
+    command = re.search(r"gcc .* -o /fluxpg.so", (ROOT / "docker/Dockerfile").read_text())[0].replace("/fluxpg.so", "fluxpg.so")
+    run("docker", "run", "--rm", f"--volume={tmp_path}:/mutant", "--workdir=/mutant", compiler, "sh", "-c", command)
+    with running(image, f"--volume={tmp_path}/fluxpg.so:/usr/lib/postgresql/17/lib/fluxpg.so") as servers:
+        with pytest.raises(AssertionError, match="differ: byte"):
+            test(servers)
