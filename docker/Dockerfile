@@ -88,4 +88,4 @@ COPY docker/image/module/postgres-with-module /usr/lib/postgresql/${PG_MAJOR}/bi
 RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version \
     && LD_BIND_NOW=1 /usr/lib/postgresql/${PG_MAJOR}/bin/postgres-with-module --version
 ARG FLUXPG_COMMIT=
-LABEL org.opencontainers.image.title=fluxpg org.opencontainers.image.version=0.2.0 org.opencontainers.image.revision="${FLUXPG_COMMIT}"
+LABEL org.opencontainers.image.title=fluxpg org.opencontainers.image.version=0.3.0 org.opencontainers.image.revision="${FLUXPG_COMMIT}"
