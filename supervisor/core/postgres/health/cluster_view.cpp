@@ -236,15 +236,16 @@ void ClusterView::describe_silent_primary(NodeStatus& status) const {
     const std::string name = name_in(status, node);
     return status.add({"cannot-commit", name, "a new session cannot commit on the primary " + name + ": " + doubt.why});
   }
-  const bool announced = std::ranges::any_of(
+  const MemberRow* announced = find_where(
       status.members, [](const MemberRow& member) { return member.postgres == supervisor::PostgresRole::kPrimary && !member.vitals; });
   const auto* witness =
       find_where(heard_, [&status](const auto& entry) { return entry.first != status.self && entry.second.report.hears_primary; });
   const bool followed = std::ranges::any_of(heard_, [](const auto& entry) { return entry.second.report.streams; });
-  if (announced && witness != nullptr) status.writable = witness->second.report.primary_commits;
-  if (!announced && !followed) status.writable = false;
-  // A primary of an older release reports to no node. Patroni's keys then decide alone.
-  if (!status.writable.value_or(announced) && status.problems.empty())
+  if (announced != nullptr && witness != nullptr) status.writable = witness->second.report.primary_commits;
+  if (announced == nullptr && !followed) status.writable = false;
+  // A primary of 0.1.0 reports to no node. Patroni's keys then decide alone.
+  const bool cannot_report = announced != nullptr && announced->version.starts_with("0.1.");
+  if (!status.writable.value_or(cannot_report) && status.problems.empty())
     status.add({"no-primary", "", "no primary reports that it can commit"});
 }
 

@@ -144,7 +144,14 @@ TEST_F(ThreeNodes, ArrivingWalRefutesAHangingDisk) {
   EXPECT_FALSE(sick());
 }
 
+TEST_F(ThreeNodes, PrimaryThatHasNotReportedSinceACutIsNotHealthy) {
+  agent.members[0].version = "0.2.0+e92f632";
+  reports.erase(1);
+  EXPECT_THAT(sentences(pass(60)), ElementsAre(HasSubstr("no primary reports")));
+}
+
 TEST_F(ThreeNodes, PrimaryOfOlderReleaseIsNoProblem) {
+  agent.members[0].version = "0.1.0";
   reports.erase(1);
   EXPECT_THAT(sentences(pass(60)), IsEmpty());
   EXPECT_FALSE(view.needs_opinion(agent.members[0]));
