@@ -104,6 +104,7 @@ enum class Guard : std::uint8_t {
   kOutnumberedStaysDown,
   kUnreadableIsNotFresh,
   kCopyStaysDown,
+  kRestartNeedsCut,
   // Recovery
   kRecoverAppNamed,
   kRecoverLostOnly,

@@ -24,6 +24,7 @@ PATIENCE = 600  # seconds, in case the program hangs
 # one must fail this unit test, which is compiled with rules that can be disabled (tests/CMakeLists.txt).
 CORE, GOSSIP, VERDICT, DISCOVERY = "supervisor_test", "gossip_core_test", "verdict_test", "discovery_test"
 UNIT_TESTS = {
+    "restarts-electing-etcd": (CORE, "LeaderlessEtcd.StaysWithoutACut"),
     "founds-beside-etcd-data": (CORE, "MissingThirdNode.BlocksIfItIsUnlistedAndHasEtcdData"),
     "gives-up-as-founders-return": (CORE, "StartedPlan.ReturningFounderRestartsPatience"),
     "restarts-a-given-up-plan": (CORE, "AbandonedPlan.IsNeverPromisedOrStartedAgain"),

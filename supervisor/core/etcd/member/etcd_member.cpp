@@ -55,6 +55,8 @@ void EtcdMember::tick(const Now& now, const Observation& observed, bool conflict
     note_cluster(now, observed, out);
   }
   if (!observed.stopping && move(now, observed, out)) return;
+  if (!observed.stopping && cut_.needs_restart(now, observed, out))
+    out.push(StopEtcd{"it has no leader although the others answer again, so it needs new connections"});
   if (!observed.host.etcd.is_down() || observed.stopping) {
     next_try_ = kNever;
     return;

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "supervisor/core/etcd/member/healed_cut.hpp"
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/observation/observation.hpp"
@@ -33,6 +34,7 @@ class EtcdMember {
   TimePoint next_try_ = kNever;
   TimePoint next_move_{};  // when a running etcd may be stopped again because it listens on an old address
   Duration backoff_{};
+  HealedCut cut_;
 };
 
 }  // namespace fluxpg::supervisor

@@ -1,0 +1,44 @@
+#include "supervisor/core/etcd/member/healed_cut.hpp"
+
+#include "base/guard.hpp"
+
+namespace fluxpg::supervisor {
+
+namespace {
+constexpr Duration kElectionTakes = seconds(3);
+constexpr Duration kAskVotersEvery = seconds(2);
+constexpr Duration kAnswerLasts = seconds(5);
+}  // namespace
+
+bool HealedCut::needs_restart(const Now& now, const Observation& observed, Effects& out) {
+  const EtcdView& view = observed.view;
+  const bool runs = observed.host.etcd.state == Process::State::kRunning && view.own_answers(now);
+  if (!runs || view.own_has_leader(now) || !view.has_list() || !observed.state.is<life::Member>()) {
+    *this = {};
+    return false;
+  }
+  if (leaderless_since_ == kNever) leaderless_since_ = now.boot, ask_at_ = now.boot + kElectionTakes;
+  const bool asks = now.boot >= ask_at_;
+  if (asks) ask_at_ = now.boot + kAskVotersEvery;
+  const verdict::Electorate electorate = view.electorate();
+  std::size_t reached = 0;
+  for (const MemberId voter : electorate.voters) {
+    const NodeId node = observed.node_of(voter);
+    const TimePoint answered = observed.liveness.last_answer(node);
+    const bool own = voter == observed.state.member();
+    if (own || (answered > leaderless_since_ && now.boot - answered < kAnswerLasts)) ++reached;
+    if (own || !asks) continue;
+    if (auto etcd = observed.etcd_of(voter, node)) out.ask(SilentVoterStatus{}, std::move(*etcd), etcd::GetStatus{}, kAskVotersEvery);
+  }
+  if (reached < electorate.majority()) {
+    was_cut_ = was_cut_ || now.boot - leaderless_since_ >= kElectionTakes + kAnswerLasts;
+    reached_since_ = kNever;
+    return false;
+  }
+  if (reached_since_ == kNever) reached_since_ = now.boot;
+  if (now.boot - reached_since_ < kElectionTakes || (!was_cut_ && holds(Guard::kRestartNeedsCut))) return false;
+  *this = {};
+  return true;
+}
+
+}  // namespace fluxpg::supervisor
