@@ -5,9 +5,9 @@
 namespace fluxpg::supervisor {
 
 namespace {
-constexpr Duration kElectionTakes = seconds(3);
+constexpr Duration kTimeToElect = seconds(3);
 constexpr Duration kAskVotersEvery = seconds(2);
-constexpr Duration kAnswerLasts = seconds(5);
+constexpr Duration kReachLasts = seconds(5);
 }  // namespace
 
 bool HealedCut::needs_restart(const Now& now, const Observation& observed, Effects& out) {
@@ -17,7 +17,7 @@ bool HealedCut::needs_restart(const Now& now, const Observation& observed, Effec
     *this = {};
     return false;
   }
-  if (leaderless_since_ == kNever) leaderless_since_ = now.boot, ask_at_ = now.boot + kElectionTakes;
+  if (leaderless_since_ == kNever) leaderless_since_ = now.boot, ask_at_ = now.boot + kTimeToElect;
   const bool asks = now.boot >= ask_at_;
   if (asks) ask_at_ = now.boot + kAskVotersEvery;
   const verdict::Electorate electorate = view.electorate();
@@ -26,17 +26,17 @@ bool HealedCut::needs_restart(const Now& now, const Observation& observed, Effec
     const NodeId node = observed.node_of(voter);
     const TimePoint answered = observed.liveness.last_answer(node);
     const bool own = voter == observed.state.member();
-    if (own || (answered > leaderless_since_ && now.boot - answered < kAnswerLasts)) ++reached;
+    if (own || (answered > leaderless_since_ && now.boot - answered < kReachLasts)) ++reached;
     if (own || !asks) continue;
     if (auto etcd = observed.etcd_of(voter, node)) out.ask(SilentVoterStatus{}, std::move(*etcd), etcd::GetStatus{}, kAskVotersEvery);
   }
   if (reached < electorate.majority()) {
-    was_cut_ = was_cut_ || now.boot - leaderless_since_ >= kElectionTakes + kAnswerLasts;
+    was_cut_ = was_cut_ || now.boot - leaderless_since_ >= kTimeToElect + kReachLasts;
     reached_since_ = kNever;
     return false;
   }
   if (reached_since_ == kNever) reached_since_ = now.boot;
-  if (now.boot - reached_since_ < kElectionTakes || (!was_cut_ && holds(Guard::kRestartNeedsCut))) return false;
+  if (now.boot - reached_since_ < kTimeToElect || (!was_cut_ && holds(Guard::kRestartNeedsCut))) return false;
   *this = {};
   return true;
 }

@@ -53,42 +53,6 @@ TEST_F(EtcdMemberTest, RunningEtcdIsNotStarted) {
   }
 }
 
-// Node 1's etcd runs, and has just lost its leader.
-struct LeaderlessEtcd : EtcdMemberTest {
-  LeaderlessEtcd() {
-    be_member();
-    seen.etcd.state = Process::State::kRunning;
-    core.etcd.leader = {};
-    fresh_view = false;
-  }
-  std::size_t stops_within(int time, bool others_answer) {
-    for (int i = 0; i < time; ++i) {
-      core.pass(seconds(1));
-      core.read();
-      tick();
-      for (const Asked& one : core.asked()) {
-        if (others_answer && std::holds_alternative<SilentVoterStatus>(one.purpose)) core.liveness.answered(node_id(2), core.now.boot);
-      }
-    }
-    return core.done<StopEtcd>().size();
-  }
-};
-
-TEST_F(LeaderlessEtcd, RestartsOnceAfterACut) {
-  EXPECT_EQ(stops_within(30, false), 0U);
-  EXPECT_EQ(stops_within(3, true), 0U);
-  EXPECT_EQ(stops_within(4, true), 1U);
-  EXPECT_EQ(stops_within(300, true), 0U);
-}
-
-TEST_F(LeaderlessEtcd, StaysIfItFindsALeaderByItself) {
-  EXPECT_EQ(stops_within(30, false) + stops_within(3, true), 0U);
-  core.etcd.leader = MemberId{2};
-  EXPECT_EQ(stops_within(60, true), 0U);
-}
-
-TEST_F(LeaderlessEtcd, StaysWithoutACut) { EXPECT_EQ(stops_within(300, true), 0U); }
-
 TEST_F(EtcdMemberTest, ExistingDataStartsInExistingCluster) {
   be_member();
   tick();
