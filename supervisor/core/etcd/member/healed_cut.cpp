@@ -12,7 +12,8 @@ constexpr Duration kReachLasts = seconds(5);
 
 bool HealedCut::needs_restart(const Now& now, const Observation& observed, Effects& out) {
   const EtcdView& view = observed.view;
-  const bool runs = observed.host.etcd.state == Process::State::kRunning && view.own_answers(now);
+  // Without a leader, reads time out, and the own etcd is asked only every few seconds.
+  const bool runs = observed.host.etcd.state == Process::State::kRunning && view.own() && now.boot - view.own_at() < 2 * kReachLasts;
   if (!runs || view.own_has_leader(now) || !view.has_list() || !observed.state.is<life::Member>()) {
     *this = {};
     return false;

@@ -14,7 +14,7 @@ struct LeaderlessEtcd : ::testing::Test {
   std::size_t stops_within(int time, bool others_answer) {
     for (int i = 0; i < time; ++i) {
       core.pass(seconds(1));
-      core.read();
+      if (i % 5 == 0) core.read();
       member.tick(core.now, core.observed(), false, core.out);
       for (const Asked& one : core.asked()) {
         if (others_answer && std::holds_alternative<SilentVoterStatus>(one.purpose)) core.liveness.answered(node_id(2), core.now.boot);
