@@ -69,7 +69,8 @@ def selects(cluster, options):
         output = run("pgbench", "-nS", "-c8", f"-T{options.select_seconds}", "-h", address, "-p", port, env=APP_ENVIRONMENT).stdout
         count = int(re.search(r"actually processed: (\d+)", output)[1])
         time.sleep(0.2)  # a session that ends hands its time to the postmaster
-        parts = [f"{where} {name} {1e6 * seconds / count:.0f}" for where, node, used in zip(("primary's", "other's"), (primary, other), before)
+        parts = [f"{whose} {name} {1e6 * seconds / count:.0f}"
+                 for whose, node, used in zip(("primary's", "other's"), (primary, other), before)
                  for name, seconds in (processor_seconds(node) - used).items() if seconds / count > 2e-6]
         print(f"{address}:{port} {count} transactions; microseconds of each: {', '.join(parts)}")
         return float(re.search(r"tps = ([\d.]+)", output)[1])
