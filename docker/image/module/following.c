@@ -40,7 +40,8 @@ static int read_page(XLogReaderState* reader, XLogRecPtr page, int needed, XLogR
 // The replay may have read another file, or this one may be damaged since. So only records with the right checksum count.
 static XLogRecPtr end_of_valid_records(Begun* begun) {
   XLogRecPtr valid = begun->start;
-  XLogReaderState* reader = XLogReaderAllocate(wal_segment_size, NULL, XL_ROUTINE(.page_read = read_page), begun);
+  XLogReaderRoutine routine = {.page_read = read_page};
+  XLogReaderState* reader = XLogReaderAllocate(wal_segment_size, NULL, &routine, begun);
   if (reader == NULL) return valid;
   char* error;
   if (XLogFindNextRecord(reader, begun->start) != InvalidXLogRecPtr) {
