@@ -1,6 +1,15 @@
 import json
+import unittest
 
+from fluxpg_patroni.last_settings import ERROR
 from stage import Stage, until
+
+
+class Reason(unittest.TestCase):
+    def test_early_client_is_not_the_reason(self):
+        early = "2026-01-01 12:00:00.437 UTC [116] FATAL:  the database system is starting up\n"
+        self.assertIsNone(ERROR.search(early))
+        self.assertEqual(ERROR.search(early + "2026-01-01 12:00:00.441 UTC [115] FATAL:  no such library\n")[1], "no such library")
 
 
 class LastSettings(Stage):

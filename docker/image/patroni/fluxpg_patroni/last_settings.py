@@ -22,7 +22,7 @@ MEMORY = "fluxpg-settings.json"
 AUTO = "postgresql.auto.conf"
 LOG = Path("/var/log/supervisor/patroni.out.log")
 OF_THE_NODE = re.compile(r"archive_(mode|command)|ssl|ssl_(cert|key)_file|unix_socket_directories")  # no user chooses these
-ERROR = re.compile(r"(?:FATAL|PANIC): +(?!the database system|terminating |could not connect to the primary)(.*)")
+ERROR = re.compile(r"(?:FATAL|PANIC): +(?! |the database system|terminating |could not connect to the primary)(.*)")
 NOT_OF_SETTINGS = re.compile(r"lock file|pre-existing shared memory|No space left")
 
 
