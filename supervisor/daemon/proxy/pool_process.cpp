@@ -10,7 +10,8 @@ namespace fluxpg::runtime {
 namespace {
 
 constexpr Duration kReadNodesEvery = seconds(5);
-constexpr Duration kRenewEvery = seconds(2);  // at most; DROP DATABASE waits 5 s for that
+constexpr Duration kReadDatabasesEvery = seconds(20);  // far below autodb_idle_timeout
+constexpr Duration kRenewEvery = seconds(2);           // at most; DROP DATABASE waits 5 s for that
 constexpr Duration kRenewalWaits = seconds(1);
 
 void ignore_answer(const SqlResult&) {}
@@ -85,6 +86,12 @@ void PoolProcess::take_pools(const SqlResult& pools) {
   trouble_.set("");
   sessions_ = sessions_of_pools(*pools);
   set_limits();
+  if (now() - databases_read_ < kReadDatabasesEvery) return;
+  databases_read_ = now();
+  console_.run({"SHOW DATABASES"}, [this, rows = *pools](const SqlResult& databases) {
+    if (!databases) return;
+    for (const std::string& command : keep_used_databases(rows, *databases)) console_.run({command}, ignore_answer);
+  });
 }
 
 void PoolProcess::follow(ClientRoute::Mode mode, const RouteReport& primary) {

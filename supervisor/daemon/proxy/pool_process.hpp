@@ -40,6 +40,7 @@ class PoolProcess {
   std::vector<std::uint64_t> sessions_;
   std::map<std::string, std::uint64_t> limits_;  // that PgBouncer has
   TimePoint answered_{};
+  TimePoint databases_read_{};
 
   RouteReport database_;        // as the primary last described it
   bool outdated_ = false;       // the sessions are older than that

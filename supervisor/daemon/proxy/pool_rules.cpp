@@ -89,6 +89,24 @@ bool is_logging_in(const std::vector<std::vector<std::string>>& rows) {
   return std::ranges::any_of(rows, [](const auto& row) { return row.size() > kLoginColumn && row[kLoginColumn] != "0"; });
 }
 
+std::set<std::string> keep_used_databases(const std::vector<std::vector<std::string>>& pools,
+                                          const std::vector<std::vector<std::string>>& databases) {
+  constexpr std::size_t kActiveClients = 2, kWaitingClients = 3;
+  std::set<std::string> unlisted, commands;
+  for (const auto& row : pools) {
+    if (row.size() > kWaitingClients && (row[kActiveClients] != "0" || row[kWaitingClients] != "0")) unlisted.insert(row[0]);
+  }
+  for (const auto& row : databases) {
+    if (!row.empty()) unlisted.erase(row[0]);
+  }
+  for (const std::string& name : unlisted) {
+    std::string command = "ENABLE \"";
+    for (const char letter : name) command.append(letter == '"' ? 2 : 1, letter);
+    commands.insert(command + '"');
+  }
+  return commands;
+}
+
 std::vector<std::uint64_t> sessions_of_pools(const std::vector<std::vector<std::string>>& rows) {
   std::vector<std::uint64_t> sessions;
   for (const auto& row : rows) {

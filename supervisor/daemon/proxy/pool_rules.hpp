@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -27,6 +28,11 @@ std::uint64_t pool_budget(std::uint64_t max_connections, std::uint64_t nodes);
 
 // The open sessions of each pool that has any, from the answer to SHOW POOLS.
 std::vector<std::uint64_t> sessions_of_pools(const std::vector<std::vector<std::string>>& rows);
+
+// PgBouncer takes a database for unused while its only clients are logging in. Unless a further one comes, it later ends them all.
+// Returns the commands that mark such databases as used, from the answers to SHOW POOLS and SHOW DATABASES.
+std::set<std::string> keep_used_databases(const std::vector<std::vector<std::string>>& pools,
+                                          const std::vector<std::vector<std::string>>& databases);
 
 // True if PgBouncer is opening a session.
 bool is_logging_in(const std::vector<std::vector<std::string>>& rows);

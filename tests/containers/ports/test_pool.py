@@ -133,6 +133,24 @@ def test_migrations_cost_no_error(make_cluster):
 
 
 @pytest.mark.slow
+def test_client_stays_after_a_slow_login(make_cluster):
+    cluster = make_cluster(1, env=APP_VARIABLES)
+    make_table(cluster)
+    node = cluster.nodes[0]
+    wait_until("the pool answers", lambda: node.sql("SELECT true", port=6432, **APP))
+    node.sql('CREATE DATABASE "seldom ""used"";"')
+    with node.connect() as holder, concurrent.futures.ThreadPoolExecutor() as threads:
+        holder.sql("BEGIN; LOCK pg_authid")
+        login = threads.submit(node.connect, port=6432, **{**APP, "dbname": 'seldom "used";'})
+        time.sleep(2)
+        assert not login.done()
+        holder.sql("COMMIT")
+        with login.result() as client:
+            time.sleep(125)  # PgBouncer forgets an unused database after two minutes
+            assert client.sql("SELECT true")
+
+
+@pytest.mark.slow
 def test_many_roles_share_few_sessions(make_cluster):
     cluster = make_cluster(1, env={**APP_VARIABLES, "POSTGRES_SETTINGS": "max_connections=25"})
     make_table(cluster)

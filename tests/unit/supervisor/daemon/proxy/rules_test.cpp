@@ -123,6 +123,12 @@ TEST(Pools, GiveSessionsBackWhenCrowdedOrHeld) {
   EXPECT_EQ(pool_limits(80, {26, 1}, true)["server_lifetime"], 0U);
 }
 
+TEST(Pools, DatabaseWithClientsIsKept) {
+  const std::vector<std::vector<std::string>> pools = {
+      {"listed", "a", "1", "0"}, {"left", "a", "0", "0"}, {"a \"b\"", "a", "0", "1"}, {"shop", "a", "2", "0"}, {"shop", "b", "1", "0"}};
+  EXPECT_EQ(keep_used_databases(pools, {{"listed"}}), (std::set<std::string>{R"(ENABLE "a ""b""")", R"(ENABLE "shop")"}));
+}
+
 TEST(Pools, GatewayOfPublicHostIsRejectedBeforeItsNetwork) {
   const Trust trust{{"172.16.0.0/12", "203.0.113.9"}, "172.17.0.1", true, {"172.20.0.1", "203.0.113.7"}};
   EXPECT_TRUE(pool_files({6432, trust.rules()})["hba.conf"].ends_with(R"(
