@@ -111,7 +111,7 @@ def test_standby_proves_the_backups(make_cluster, room):
     if not room:
         standby.exec("sed", "-i", "s/^FOR_WAL = .*/FOR_WAL = 1 << 50/", "/usr/lib/python3/dist-packages/fluxpg_backup/scratch.py")
     wait_for_status(standby, "restored on trial" if room else "verified without a restore")
-    assert "fluxpg_backup_verified_timestamp_seconds" in primary.ctl("metrics").stdout
+    wait_until("the primary knows it", lambda: "fluxpg_backup_verified_timestamp_seconds" in primary.ctl("metrics").stdout, step=2)
     shutil.rmtree(store / "backup/main" / backups(primary)[-1] / "bundle")
     wait_for_status(primary, "failed their proof")
     assert "failed their proof" in standby.log("backup") and "failed their proof" not in primary.log("backup")

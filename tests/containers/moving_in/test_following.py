@@ -122,6 +122,7 @@ def test_cancel_leaves_nothing_in_the_source(make_cluster, when):
 def test_another_fluxpg_is_followed_through_its_switchover(make_cluster):
     old = make_cluster(2, env={**APP, "POSTGRES_SETTINGS": "wal_level=logical", "TRUSTED_NETWORKS": "198.18.0.0/15"})
     first = old.wait_healthy()
+    wait_until("the application can log in", lambda: first.sql("SELECT to_regtype('vector')", **AS_APP))
     first.sql("CREATE TABLE t (n serial PRIMARY KEY, v vector); INSERT INTO t (v) VALUES ('[1]')", **AS_APP)
     url = f"postgresql://postgres:{first.env['POSTGRES_SUPERUSER_PASSWORD']}@{first.address}:5433/appdb"
     new = old.add(env={"APP_NAME": "next", "IMPORT_FROM": url, "IMPORT_FOLLOW": "on"})
