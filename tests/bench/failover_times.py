@@ -1,4 +1,4 @@
-#!/usr/bin/env python3
+#!/usr/bin/python3
 """Measures for how long clients cannot write after each kind of fault, and where that time goes.
 
 The rows are the scenarios in failovers/. Rows with equal hosts share a cluster, which is healthy again before each round.
@@ -16,14 +16,17 @@ import subprocess
 import sys
 import tempfile
 
-from measure import write_result
-
 HERE = pathlib.Path(__file__).resolve().parent
+sys.path[:0] = [str(HERE.parent / folder) for folder in ("containers", "update")]
+from measure import write_result  # noqa: E402
+from releases import LAST_RELEASE, released_image  # noqa: E402
+
 HARNESS = pathlib.Path(os.environ.get("FLUXPG_BUILD", HERE.parents[1] / "build")) / "bin/fluxpg-harness"
 # Seconds. In this order the rows need the fewest clusters, and the first round meets a new one.
 GOALS = {"new-primary": 5, "long-reader": 5, "postgres-killed": 4, "all-restart": 10, "killed": 2, "serializable": 5,
          "two-of-five": 5, "bad-links": 8, "flux": 5}
 WITH_EXPIRY = ("killed", "flux")
+INTERRUPTED = 130
 
 
 def read_options():
@@ -31,6 +34,7 @@ def read_options():
     parser.add_argument("--rows", nargs="+", choices=GOALS, default=list(GOALS))
     parser.add_argument("--times", type=int, default=5, help="rounds of each row (5)")
     parser.add_argument("--expiry-times", type=int, help="rounds with FAILOVER=expiry (as --times)")
+    parser.add_argument("--beside-release", action="store_true", help="then plays the same rounds with the last release")
     parser.add_argument("--database", default="2GB", help="size in the row flux (2GB)")
     parser.add_argument("--report", metavar="DIR", help="for a page per round, and the nodes' logs")
     options = parser.parse_args()
@@ -41,8 +45,8 @@ def read_options():
     return options
 
 
-def play(scenarios, options):
-    """Returns the harness's exit code, and the results of each scenario."""
+def play(scenarios, options, release=None):
+    """Returns the harness's exit code, and the results of each scenario. `release` is a commit, for another image than ours."""
     results = collections.defaultdict(list)
     with tempfile.TemporaryDirectory() as folder:
         def rounds(name, text, times):
@@ -50,10 +54,12 @@ def play(scenarios, options):
             file.write_text(text)
             return [file] * times
 
-        command = [HARNESS, "run", "--json", "--brief", *(["--report", options.report] if options.report else [])]
+        command = [HARNESS, "run", "--json", "--brief", *(["--image", released_image(release)] if release else [])]
+        if options.report:
+            command += ["--report", pathlib.Path(options.report, release or "")]
         for row, text in scenarios.items():
             command += rounds(row, text, options.times)
-            if row in WITH_EXPIRY:
+            if row in WITH_EXPIRY and not release:
                 command += rounds(row + "-expiry", text + "variables: FAILOVER=expiry\n", options.expiry_times)
         with subprocess.Popen(command, stdout=subprocess.PIPE, text=True) as harness:
             for stop in (signal.SIGINT, signal.SIGTERM):
@@ -86,19 +92,21 @@ def main():
     scenarios = {row: (HERE / "failovers" / f"{row}.yaml").read_text().replace("2GB", options.database)
                  for row in GOALS if row in options.rows}
     code, results = play(scenarios, options)
-    table = ["| No writes for | Rounds | Median | Longest | Goal | Through 5433 | `FAILOVER=expiry` | Parts of the median round |",
-             "|---" * 8 + "|"]
+    released = play(scenarios, options, LAST_RELEASE)[1] if options.beside_release and code != INTERRUPTED else {}
+    table = ["| No writes for | Rounds | Median | Longest | Goal | Through 5433 | `FAILOVER=expiry` | Last release "
+             "| Parts of the median round |", "|---" * 9 + "|"]
     for row, text in scenarios.items():
         if not (rounds := results[row]):
             continue
         title, parts, expiry = re.match("# (.*)", text)[1], parts_of_median(rounds), outages(results[row + "-expiry"])
         direct, proxied = outages(rounds), outages(rounds, "application_outage_s")
+        before = outages(released.get(row, []))
         failed = sum(not each["passed"] for each in rounds + results[row + "-expiry"])
         write_result("failover-" + row, "s", direct, "FAILOVER=expiry", expiry, {"p50": GOALS[row]},
-                     title=title, through_5433=proxied, parts=parts, failed_rounds=failed)
+                     title=title, through_5433=proxied, parts=parts, failed_rounds=failed, last_release=before)
         cells = [title, f"{len(rounds)}" + (f", {failed} FAILED" if failed else ""),
                  *(f"{time} s" for time in (median(direct), direct[-1], GOALS[row], median(proxied))),
-                 f"{median(expiry)} s (of {len(expiry)})" if expiry else "",
+                 *(f"{median(times)} s (of {len(times)})" if times else "" for times in (expiry, before)),
                  ", ".join(f"{name} {time:.1f}" for name, time in parts.items())]
         table.append("| " + " | ".join(cells) + " |")
     print("", *table, sep="\n")
