@@ -1,6 +1,8 @@
 #include "supervisor/daemon/proxy/pool_rules.hpp"
 
 #include <algorithm>
+#include <iomanip>
+#include <sstream>
 
 #include "base/ids.hpp"
 
@@ -100,9 +102,9 @@ std::set<std::string> keep_used_databases(const std::vector<std::vector<std::str
     if (!row.empty()) unlisted.erase(row[0]);
   }
   for (const std::string& name : unlisted) {
-    std::string command = "ENABLE \"";
-    for (const char letter : name) command.append(letter == '"' ? 2 : 1, letter);
-    commands.insert(command + '"');
+    std::ostringstream command;
+    command << "ENABLE " << std::quoted(name, '"', '"');
+    commands.insert(command.str());
   }
   return commands;
 }
