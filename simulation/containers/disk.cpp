@@ -65,7 +65,7 @@ void Disk::turn_read_only() const {
 // Each mount namespace that was made meanwhile keeps the aborted file system alive. Only another file gets a new one.
 void Disk::check() const {
   must_run({"umount", folder_});
-  const std::string copy = std::string(image()) + ".copy";
+  const std::string copy = image() + ".copy";
   must_run({"cp", "--sparse=always", image(), copy});
   must_run({"mv", copy, image()});
   run({"e2fsck", "-y", image()});
