@@ -143,14 +143,15 @@ local function confirms(name, port)
 end
 
 -- False if this node's PostgreSQL is down, starts or stops. After one failed login, PgBouncer refuses its clients instead of letting
--- them wait, so its connections must not get there meanwhile. A server that is only slow counts as open.
+-- them wait, so its connections must not get there meanwhile. A slow server counts as open while it is the chosen primary: one that
+-- cleans up after a crash is silent too, but fluxpgd has then lost its session.
 local function is_open(port)
   local socket, began = core.tcp(), now()
   socket:settimeout(PROBE_TAKES)
   local head = socket:connect("unix@/var/run/postgresql/.s.PGSQL." .. port) and socket:send(LOGIN) and socket:receive(5)
   local body = head and socket:receive(string.unpack(">I4", head, 2) - 4)
   socket:close()
-  if not body then return since(began) > PROBE_TAKES / 2 end
+  if not body then return since(began) > PROBE_TAKES / 2 and chosen.primary == "own" end
   return not body:find("\0C57P", 1, true)
 end
 

@@ -97,17 +97,19 @@ def test_clients_wait_while_postgresql_restarts(make_cluster):
 
     cluster = make_cluster(env=APP_VARIABLES)
     make_table(cluster)
-    for victim in ("$(head -n 1 /var/lib/postgresql/data/postmaster.pid)", None):
+    on_a_busy_machine = "kill -STOP $server; pkill -KILL -P $server; sleep 1; kill -CONT $server"
+    for crash in ("kill -KILL $server", "kill -KILL $checkpointer", on_a_busy_machine):
         primary = cluster.wait_healthy()
         for node in cluster.nodes:
             wait_until("the pool answers", lambda: visit(node))
-        victim = victim or primary.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'")
+        checkpointer = primary.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'")
+        victims = f"server=$(head -n 1 /var/lib/postgresql/data/postmaster.pid) checkpointer={checkpointer}"
         with contextlib.ExitStack() as at_end, concurrent.futures.ThreadPoolExecutor(60) as threads:
             idle = [[at_end.enter_context(log_in(node)) for node in cluster.nodes] for _ in range(10)]
             with steady(*(Steady(node, 6432) for node in cluster.nodes)) as busy:
                 time.sleep(3)  # the pools have followed the definitions above
                 before = set().union(*map(sessions_of, cluster.nodes))
-                primary.exec("sh", "-c", f"kill -STOP $(supervisorctl pid patroni); kill -KILL {victim}")
+                primary.exec("sh", "-c", f"kill -STOP $(supervisorctl pid patroni); {victims}; {crash}")
                 wait_until("the pools have lost their sessions", step=0.1,
                            condition=lambda: all(before.isdisjoint(sessions_of(node)) for node in cluster.nodes))
                 answers = []
