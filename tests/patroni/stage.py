@@ -18,12 +18,17 @@ BIN = max(glob.glob("/usr/lib/postgresql/*/bin"))
 LOGIN = {"username": "postgres"}
 DYNAMIC = {"ttl": 600, "loop_wait": 30, "retry_timeout": 60, "synchronous_mode": "quorum", "maximum_lag_on_failover": 1 << 40}
 PARAMETERS = {"fsync": "off", "shared_buffers": "4MB", "wal_retrieve_retry_interval": "50ms", "log_min_messages": "panic"}
+GIVEN_PORTS = set()
 
 
 def free_address():
-    """Clients have the address 127.0.0.1, so none of them can take this port meanwhile."""
-    with socket.create_server(("127.0.0.9", 0)) as probe:
-        return f"127.0.0.9:{probe.getsockname()[1]}"
+    """Clients have the address 127.0.0.1, so none of them can take this port meanwhile. The kernel may offer a port twice."""
+    while True:
+        with socket.create_server(("127.0.0.9", 0)) as probe:
+            port = probe.getsockname()[1]
+        if port not in GIVEN_PORTS:
+            GIVEN_PORTS.add(port)
+            return f"127.0.0.9:{port}"
 
 
 def until(condition, *nodes):
