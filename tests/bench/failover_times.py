@@ -80,11 +80,18 @@ def median(ranked):
 
 def parts_of_median(rounds):
     """The parts of one real round add up to its outage, unlike the medians of all parts."""
-    middle = median(sorted(rounds, key=lambda each: each["write_outage_s"]))
-    if len(middle["failovers"]) != 1:
+    # A last round may end before the new primary has logged its parts.
+    timed = [each for each in rounds if len(each["failovers"]) == 1]
+    if not timed:
         return {}
+    middle = median(sorted(timed, key=lambda each: each["write_outage_s"]))
     parts = middle["failovers"][0]
     return {**parts, "gossip and proxy": round(middle["application_outage_s"] - sum(parts.values()), 2)}
+
+
+def in_brief(rounds):
+    failed = sum(not each["passed"] for each in rounds)
+    return f"{median(outages(rounds))} s (of {len(rounds)}{f', {failed} FAILED' if failed else ''})" if rounds else ""
 
 
 def main():
@@ -92,21 +99,23 @@ def main():
     scenarios = {row: (HERE / "failovers" / f"{row}.yaml").read_text().replace("2GB", options.database)
                  for row in GOALS if row in options.rows}
     code, results = play(scenarios, options)
-    released = play(scenarios, options, LAST_RELEASE)[1] if options.beside_release and code != INTERRUPTED else {}
+    released = {}
+    if options.beside_release and code != INTERRUPTED:
+        code_of_release, released = play(scenarios, options, LAST_RELEASE)
+        code = code or code_of_release
     table = ["| No writes for | Rounds | Median | Longest | Goal | Through 5433 | `FAILOVER=expiry` | Last release "
              "| Parts of the median round |", "|---" * 9 + "|"]
     for row, text in scenarios.items():
         if not (rounds := results[row]):
             continue
         title, parts, expiry = re.match("# (.*)", text)[1], parts_of_median(rounds), outages(results[row + "-expiry"])
-        direct, proxied = outages(rounds), outages(rounds, "application_outage_s")
-        before = outages(released.get(row, []))
+        direct, proxied, before = outages(rounds), outages(rounds, "application_outage_s"), released.get(row, [])
         failed = sum(not each["passed"] for each in rounds + results[row + "-expiry"])
         write_result("failover-" + row, "s", direct, "FAILOVER=expiry", expiry, {"p50": GOALS[row]},
-                     title=title, through_5433=proxied, parts=parts, failed_rounds=failed, last_release=before)
+                     title=title, through_5433=proxied, parts=parts, failed_rounds=failed, last_release=outages(before))
         cells = [title, f"{len(rounds)}" + (f", {failed} FAILED" if failed else ""),
                  *(f"{time} s" for time in (median(direct), direct[-1], GOALS[row], median(proxied))),
-                 *(f"{median(times)} s (of {len(times)})" if times else "" for times in (expiry, before)),
+                 in_brief(results[row + "-expiry"]), in_brief(before),
                  ", ".join(f"{name} {time:.1f}" for name, time in parts.items())]
         table.append("| " + " | ".join(cells) + " |")
     print("", *table, sep="\n")
