@@ -222,7 +222,7 @@ def closed_ports_are_reported():
             rule = ("-i", "eth0", "-p", "tcp", "--dport", str(port), "-j", "DROP")
             run("ip", "netns", "exec", shut.ns, "iptables", "-I", "INPUT", *rule)
             start = time.monotonic()
-            wait_until(f"{name} is named", lambda: says(witness, name, shut.address), 90)
+            wait_until(f"{name} is named", lambda: says(witness, name, shut.address), 360)  # an open port is tried every five minutes
             print(f"{name}: named after {time.monotonic() - start:.1f} s\n{shut.ctl('status').stdout}{witness.ctl('status').stdout}")
             if port == 7946:
                 wait_until("the node itself reports it", lambda: says(shut, "gossip port"), 60)
