@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Measures what an application sees, beside the last release. Needs root, and the image that FLUXPG_IMAGE names (default: fluxpg:latest).
 
-Each image gets one cluster like docker-compose.yml's, with 2 GB per node. It grows to five nodes at the end.
+Each image gets one cluster like docker-compose.yml's, with 2 GB per node. Both run at once, and grow to five nodes at the end.
 """
 import argparse
 import collections
@@ -130,18 +130,26 @@ def five(cluster, options):
 PARTS = {part.__name__: part for part in (idle, selects, crowd, kills, switchovers, five)}
 
 
-def measure(image, options):
-    samples = collections.defaultdict(list)
-    with contextlib.closing(Cluster(image, env=APP_VARIABLES, args=[ALIAS, "--memory=2000m"])) as cluster:
-        cluster.open()
-        cluster.list([cluster.add() for _ in range(3)])
-        cluster.start()
-        start_gateway(cluster)
-        make_table(cluster)
+def start_cluster(image, at_end):
+    cluster = at_end.enter_context(contextlib.closing(Cluster(image, env=APP_VARIABLES, args=[ALIAS, "--memory=2000m"])))
+    cluster.open()
+    cluster.list([cluster.add() for _ in range(3)])
+    cluster.start()
+    start_gateway(cluster)
+    make_table(cluster)
+    return cluster
+
+
+def measure(images, options):
+    """The images take turns with each sample, because the speed of a virtual machine drifts."""
+    samples = [collections.defaultdict(list) for _ in images]
+    with contextlib.ExitStack() as at_end:
+        clusters = [start_cluster(image, at_end) for image in images]
         for part in options.parts:
-            for name, value in PARTS[part](cluster, options):
-                print(f"{image} {name}: {value:.2f}", flush=True)
-                samples[name].append(value)
+            for turn in zip(*(PARTS[part](cluster, options) for cluster in clusters)):
+                for image, of_image, (name, value) in zip(images, samples, turn):
+                    print(f"{image} {name}: {value:.2f}", flush=True)
+                    of_image[name].append(value)
     return samples
 
 
@@ -152,8 +160,7 @@ def main():
         parser.add_argument("--" + name, type=int, default=default)
     options = parser.parse_args()
     resource.setrlimit(resource.RLIMIT_NOFILE, (4096, 4096))
-    ours = measure(os.environ.get("FLUXPG_IMAGE", "fluxpg:latest"), options)
-    release = measure(released_image(LAST_RELEASE), options)
+    ours, release = measure([os.environ.get("FLUXPG_IMAGE", "fluxpg:latest"), released_image(LAST_RELEASE)], options)
     for name, values in ours.items():
         unit, goal = RESULTS[name]
         write_result(name, unit, values, f"release {LAST_RELEASE}", release[name], goal)

@@ -41,9 +41,10 @@ def fill(node, megabytes):
     archive(node)
 
 
-def follows(primary):
+def follows(standby, primary):
     position = primary.sql("SELECT pg_current_wal_flush_lsn()")
     wait_until("the standby has caught up", lambda: primary.sql(STREAMS, [position]), HOUR, step=0.5)
+    wait_until("the standby answers", lambda: standby.sql("SELECT true"), HOUR, step=0.5)
 
 
 def diverge(standby, megabytes):
@@ -74,11 +75,11 @@ def measure(cluster, megabytes):
     cluster.list(cluster.nodes, instances=2)
     with timed(times, "clone"):
         second.start()
-        follows(first)
+        follows(second, first)
     diverge(second, megabytes)
     with timed(times, "rewind"):
         second.exec("supervisorctl", "signal", "CONT", "patroni")
-        follows(first)
+        follows(second, first)
     log = second.log("patroni")
     assert "pg_rewind exit code=0" in log and log.count("replica has been created") == 1, "it was not rewound, or cloned twice"
     assert second.rows(CONTENT, timeout=HOUR) == content
