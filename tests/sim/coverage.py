@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Shows which lines of the pure modules the simulator's default run executes.
+"""Shows which lines of the pure modules the simulator's default run executes, and a tenth as many seeds with NODES.
 
 usage: coverage.py [--at-least PERCENT] [--missed] [-- OPTIONS OF fluxpg-sim run]
 
@@ -21,6 +21,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = pathlib.Path(os.environ.get("FLUXPG_BUILD", ROOT / "build")) / "coverage"
 MODULES = ("gossip/core", "gossip/verdict", "discovery", "supervisor/core/record",
            *(f"supervisor/core/{name}" for name in ("interface", "observation", "etcd", "postgres", "agent")))
+WITH_OWN_LIST = ["--list", "names", "--seeds", "1-40"]
 
 
 def must(command, **more):
@@ -71,7 +72,8 @@ def main():
         print("skipped: gcov is not installed")
         sys.exit(77)
     program = build()
-    print(must([program, "run", *wanted.options]).splitlines()[-1])
+    for options in [wanted.options] if wanted.options else [[], WITH_OWN_LIST]:
+        print(must([program, "run", *options]).splitlines()[-1])
     found = counts()
     modules = {module: [0, 0] for module in MODULES}
     for path, lines in sorted(found.items()):
