@@ -76,6 +76,17 @@ void tell_members(const Now& now, const Observation& facts, NodeStatus& out) {
   std::ranges::sort(out.members, [](const MemberRow& a, const MemberRow& b) { return a.name < b.name; });
 }
 
+// Patroni's key comes first. It outlasts a node's daemon, and gossip may have the address of a copied volume.
+void tell_addresses(const Observation& facts, const record::PatroniCluster& patroni, NodeStatus& out) {
+  for (const auto& [id, member] : facts.gossip.members()) {
+    if (facts.alive(id) || !out.addresses.contains(member.info.name)) out.addresses[member.info.name] = member.info.address;
+  }
+  if (!out.leader_key) return;  // the keys may be old
+  for (const auto& [name, member] : patroni.members) {
+    if (!member.address.empty()) out.addresses[name] = member.address;
+  }
+}
+
 void tell_links(const Observation& facts, NodeStatus& out) {
   for (const auto& [from, row] : facts.gossip.links()) {
     for (const auto& [to, link] : row.to) {
@@ -197,6 +208,7 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
                                                : facts.state.cluster();
   out.slow_failover = parts.database.failover().obstacle(now, facts);
   if (parts.database.failover().ready() && facts.view.list_is_current(now)) out.leader_key = parts.database.cluster().primary;
+  tell_addresses(facts, parts.database.cluster(), out);
   out.replaced = facts.view.replaced();
   out.failures_survivable = out.voters == 0 ? 0 : std::max(0, failures_survivable(out.voters, out.voters_live));
   out.commits = commits(now, parts.database.cluster(), facts);

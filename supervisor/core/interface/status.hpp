@@ -121,6 +121,8 @@ struct NodeStatus {
   std::optional<LeaveView> leave;
   std::optional<OrderView> order;         // the last switchover or restart that an operator asked this node for
   std::optional<std::string> leader_key;  // the node that holds Patroni's; empty: none; nullopt: it cannot be read
+  // Where each node's PostgreSQL runs now, by name. A node keeps its name when it moves, so the name does not tell.
+  std::map<std::string, std::string> addresses;
   std::vector<Volume> volumes;
   std::string slow_failover;                      // why a failover would wait for Patroni's leader key to expire; empty: it would not
   record::ReplacedPrimary replaced;               // the last primary that was replaced within seconds; without a name: none yet

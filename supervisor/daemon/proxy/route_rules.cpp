@@ -16,12 +16,10 @@ constexpr Duration kStandbysFollow = seconds(5);  // a new primary
 
 const char* state_name(ServerState state) { return name_of(state, {"unknown", "down", "standby", "primary"}); }
 
-// A node's name holds its address, so this also works for a node that gossip does not know.
-std::string routed_address(const std::string& name, const std::string& self) {
+std::string routed_address(const std::string& name, const std::string& self, const std::map<std::string, std::string>& addresses) {
   if (name == self) return "own";
-  std::string address = name.substr(name.find('-') + 1);
-  std::ranges::replace(address, '-', '.');
-  return is_ipv4(address) ? address : "-";
+  const auto found = addresses.find(name);
+  return found != addresses.end() && is_ipv4(found->second) ? found->second : "-";
 }
 
 }  // namespace
@@ -99,9 +97,9 @@ bool all_drained(const std::vector<RouteNode>& nodes, std::uint64_t hold) {
   return std::ranges::all_of(nodes, [hold](const RouteNode& node) { return !node.current || node.report.drained == hold; });
 }
 
-std::string route_command(const ClientRoute& route, const std::string& self) {
-  return std::string("route ") + name_of(route.mode, {"use", "check", "wait", "hold"}) + " " + routed_address(route.primary, self) + " " +
-         routed_address(route.reader, self);
+std::string route_command(const ClientRoute& route, const std::string& self, const std::map<std::string, std::string>& addresses) {
+  return std::string("route ") + name_of(route.mode, {"use", "check", "wait", "hold"}) + " " +
+         routed_address(route.primary, self, addresses) + " " + routed_address(route.reader, self, addresses);
 }
 
 }  // namespace fluxpg::runtime

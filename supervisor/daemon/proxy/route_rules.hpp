@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -76,7 +77,7 @@ bool outdates_sessions(const RouteReport& before, const RouteReport& now);
 bool lags_behind(const std::optional<supervisor::Vitals>& vitals, Duration max_lag);
 // True if no live node's pool has a session on the primary any more.
 bool all_drained(const std::vector<RouteNode>& nodes, std::uint64_t hold);
-// The command for docker/image/route.lua.
-std::string route_command(const ClientRoute& route, const std::string& self);
+// The command for docker/image/route.lua. `addresses`: see NodeStatus.
+std::string route_command(const ClientRoute& route, const std::string& self, const std::map<std::string, std::string>& addresses);
 
 }  // namespace fluxpg::runtime

@@ -125,6 +125,7 @@ class Routing final : public Service {
 
   void gather(const supervisor::NodeStatus& status) {
     nodes_.clear();
+    addresses_ = status.addresses;
     for (const Posting& posting : around_.board.read(kRouteTopic, BulletinBoard::kKeep)) {
       RouteNode node{route_report_from_json(posting.text), posting.node == status.self, false};
       if (node.report.name.empty() || (!node.self && node.report.name == around_.self.name)) continue;
@@ -178,7 +179,8 @@ class Routing final : public Service {
   // One command at a time, so that an older route cannot overtake a newer one. HaproxyProcess reports an HAProxy that does not run.
   void tell_haproxy() {
     if (std::exchange(telling_, true)) return;
-    const std::string command = route_command(route_, around_.self.name) + ";set maxconn frontend from_pool " + std::to_string(budget_);
+    const std::string command =
+        route_command(route_, around_.self.name, addresses_) + ";set maxconn frontend from_pool " + std::to_string(budget_);
     haproxy_(command, [this, told = route_](const Expected<std::string, std::string>& sessions) {
       haproxy_ran_ = haproxy_ran_ || sessions.has_value();
       const bool holds = told.mode == Mode::kHold && drained_ != told.hold;
@@ -232,6 +234,7 @@ class Routing final : public Service {
 
   RouteChooser chooser_;
   std::vector<RouteNode> nodes_;
+  std::map<std::string, std::string> addresses_;
   ClientRoute route_;
   TimePoint changed_at_{};
   bool telling_ = false;

@@ -18,6 +18,14 @@ def move(cluster, addresses):
     cluster.start(*addresses)
 
 
+def assert_every_port_serves(cluster, primary):
+    primary.sql("CREATE TABLE IF NOT EXISTS through_ports (port int)")
+    for node in cluster.running():
+        for port in (5433, 6432):
+            node.sql(f"INSERT INTO through_ports VALUES ({port})", port=port)
+        assert node.sql("SELECT 1", port=5434) == 1
+
+
 def test_cluster_starts_at_new_addresses(make_cluster):
     cluster, _ = own_list(make_cluster)
     writer = cluster.writer()
@@ -26,6 +34,7 @@ def test_cluster_starts_at_new_addresses(make_cluster):
     primary = cluster.wait_healthy()
     writer.wait_for_more()
     assert writer.missing(primary) == []
+    assert_every_port_serves(cluster, primary)
     assert {member["name"] for member in primary.status()["members"]} == {node.name for node in cluster.nodes}
 
 
@@ -40,6 +49,7 @@ def test_node_that_lags_does_not_win_at_the_primarys_address(make_cluster):
     move(cluster, {lags: primary.address, primary: lags.address, other: other.address})
     new = cluster.wait_healthy()
     assert new is not lags and writer.missing(new) == []
+    assert_every_port_serves(cluster, new)
 
 
 @pytest.mark.slow
@@ -54,3 +64,5 @@ def test_new_node_at_a_former_address_takes_another_name(cluster):
     new.name = wait_until("it has a name of its own", lambda: (name := new.patroni()["patroni"]["name"]) != moved.name and name)
     assert new.name.startswith(moved.name + "-")
     cluster.wait_streaming()
+    for candidate in (moved, new):
+        assert_every_port_serves(cluster, cluster.switch_over(candidate))

@@ -22,10 +22,11 @@ supervisor::Vitals behind(double lag_seconds, std::uint64_t lag_bytes = 0) {
 class Routes : public testing::Test {
  protected:
   std::string route(const std::optional<std::string>& leader = kP) {
-    return route_command(chooser_.choose(now_, leader, {p_, a_, b_}), kA);
+    return route_command(chooser_.choose(now_, leader, {p_, a_, b_}), kA, addresses_);
   }
 
   RouteChooser chooser_{seconds(10)};
+  std::map<std::string, std::string> addresses_{{kP, "10.0.0.1"}, {kB, "10.0.0.3"}, {"node-10-0-0-9", "10.0.0.9"}};
   TimePoint now_{seconds(100)};
   RouteNode p_{{kP, ServerState::kPrimary}};
   RouteNode a_{{kA, ServerState::kStandby}, true, true, behind(0)};
@@ -38,6 +39,17 @@ TEST_F(Routes, LeaderKeyWinsOverAFormerPrimary) {
   EXPECT_EQ(route(kB), "route wait 10.0.0.3 own");
   b_.report.state = ServerState::kPrimary;
   EXPECT_EQ(route(kB), "route use 10.0.0.3 own");
+}
+
+TEST_F(Routes, NameSaysNothingAboutTheAddress) {
+  a_.report.state = ServerState::kDown;
+  addresses_ = {{kP, "10.0.0.3"}, {kB, "10.0.0.77"}};
+  EXPECT_EQ(route(), "route use 10.0.0.3 10.0.0.77");
+  p_.report.name = "node-10-0-0-1-3fa9c2d1";
+  addresses_[p_.report.name] = "10.0.0.1";
+  EXPECT_EQ(route(p_.report.name), "route use 10.0.0.1 10.0.0.77");
+  addresses_ = {{kB, "10.0.0.1;shutdown frontend to_cluster"}};
+  EXPECT_EQ(route(kB), "route wait - -");
 }
 
 TEST_F(Routes, DoubtIsLeftToTheChecks) {
