@@ -122,4 +122,5 @@ static void __attribute__((constructor)) load(void) {
   ProcessUtility_hook = run_utility;
   object_access_hook = access_object;
   certificate_load();
+  testimony_load();
 }

@@ -59,3 +59,6 @@ void check_pool_client(void);
 void settings_begin_pooled_session(void);
 void settings_follow_transaction(XactEvent event);
 void settings_after_statement(const Node* statement);
+
+// testimony.c
+void testimony_load(void);
