@@ -1,8 +1,10 @@
 """A data directory that is a mount point, and holds things that are not part of the database."""
 import os
 import shutil
+import subprocess
 
-KEPT = {"pgsql_tmp.set-aside", "lost+found"}
+ASIDE = "pgsql_tmp.set-aside"
+KEPT = {ASIDE, "lost+found"}
 
 
 def has_kept_entries(path: str) -> bool:
@@ -11,6 +13,17 @@ def has_kept_entries(path: str) -> bool:
 
 def database_entries(path: str) -> list[str]:
     return [name for name in os.listdir(path) if name not in KEPT]
+
+
+def set_aside(path: str) -> bool:
+    """Keeps a database that once was complete. Only fluxpgd deletes it, because it knows whether another copy is sound."""
+    there = {name for name in ("base", ".new", "backup_manifest.tmp", "backup_label", "global/pg_control")
+             if os.path.exists(os.path.join(path, name))}
+    if "base" not in there or there & {".new", "backup_manifest.tmp"} or there == {"base", "backup_label"}:
+        return False
+    aside = os.path.join(os.path.abspath(path), ASIDE)
+    subprocess.run(["/usr/local/bin/set-database-aside", path, aside, aside])  # after a failure, Patroni comes here again
+    return True
 
 
 def remove_database(path: str) -> None:

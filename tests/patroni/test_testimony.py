@@ -1,0 +1,17 @@
+import json
+import pathlib
+import tempfile
+
+from fluxpg_patroni import testimony
+from stage import Stage
+
+
+class Testimony(Stage):
+    def test_failed_clone_is_told(self):
+        file = pathlib.Path(self.enterContext(tempfile.NamedTemporaryFile()).name)
+        testimony.FILE = str(file)
+        self.a.crash()
+        self.a.postgresql.bootstrap.basebackup(f"postgresql://nobody@{self.p.address}/postgres", {}, {})
+        said = {(line["process"], line["severity"]): line["message"] for line in map(json.loads, file.read_text().splitlines())}
+        self.assertIn('role "nobody" does not exist', said.get(("pg_basebackup", "error"), ""))
+        self.assertIn("pg_basebackup exited", said[("patroni", "ERROR")])
