@@ -2,6 +2,9 @@
 
 #include <sys/resource.h>
 
+#include <algorithm>
+#include <fstream>
+
 #include "base/ids.hpp"
 #include "simulation/containers/failure.hpp"
 #include "simulation/containers/flux_app.hpp"
@@ -56,6 +59,19 @@ void Containers::save_logs(std::size_t node) const {
   const std::string folder = options_.logs + "/" + machines_[node].name + "." + std::to_string(hosts_[node].containers);
   run({"mkdir", "-p", folder});
   run({"docker", "cp", machines_[node].container + ":/var/log/supervisor/.", folder});
+}
+
+std::string Containers::keep_logs() {
+  if (options_.logs.empty()) options_.logs = "/var/tmp/" + sandbox_.network() + "-logs";
+  run({"mkdir", "-p", options_.logs});
+  constexpr const char* kState =
+      "fluxpgctl status; patronictl list; etcdctl get --prefix /service/; cat /etc/hosts; "
+      "psql -U postgres -xc 'TABLE pg_stat_replication' -c 'TABLE pg_replication_slots' -c 'SHOW synchronous_standby_names'";
+  for (std::size_t node = 0; node < hosts_.size(); ++node) {
+    if (machines_[node].init != 0)
+      std::ofstream(options_.logs + "/" + machines_[node].name + ".txt") << exec(node, {"sh", "-c", kState}).out;
+  }
+  return options_.logs;
 }
 
 const Router& Containers::router(std::size_t node) {
@@ -186,7 +202,11 @@ void Containers::lose_postgres_volume(std::size_t node) { lose_volume(node, kPos
 void Containers::move(std::size_t node) {
   remove(node);
   if (const auto old = std::exchange(hosts_[node].router, std::nullopt)) old->remove();
-  machines_[node].host = next_address_++;
+  const auto is_used = [this](int host) {
+    return std::ranges::any_of(machines_, [host](const Machine& each) { return each.host == host; });
+  };
+  while (is_used(next_address_)) next_address_ = next_address_ == kLastNewAddress ? kFirstNewAddress : next_address_ + 1;
+  machines_[node].host = next_address_;
 }
 
 void Containers::limit_processor(const Nodes& nodes, double share) {

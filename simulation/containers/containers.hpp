@@ -59,6 +59,9 @@ class Containers {
   void start_application(const Words& command) const;
   void remove_application() const;
 
+  // Notes the state of each node, and saves the logs at the end, even if no folder was given. Returns the folder.
+  std::string keep_logs();
+
   Disk disk(std::size_t node) const { return Disk(Sandbox::folder() + "/" + machines_[node].name); }
   const Router& router(std::size_t node);  // of a Flux host; makes it if there is none
 
@@ -81,7 +84,8 @@ class Containers {
   PacketFilter& filter_;
   NodeOptions options_;
   std::vector<Host> hosts_;
-  int next_address_ = 101;  // for nodes that move
+  static constexpr int kFirstNewAddress = 101, kLastNewAddress = 250;  // for nodes that move
+  int next_address_ = kFirstNewAddress;
 };
 
 }  // namespace fluxpg::harness

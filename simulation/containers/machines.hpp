@@ -31,6 +31,7 @@ using Machines = std::deque<Machine>;
 struct Ports {
   static constexpr int kPostgres = 5432;
   static constexpr int kPrimary = 5433;
+  static constexpr int kReplica = 5434;
   static constexpr int kPool = 6432;
   static constexpr int kPatroni = 8008;
   static constexpr int kEtcdClient = 2379;

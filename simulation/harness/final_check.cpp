@@ -14,6 +14,7 @@ namespace {
 
 constexpr Duration kOneAnswer = seconds(5);
 constexpr Duration kUntilPrimary = seconds(60);
+constexpr Duration kUntilPortServes = seconds(25);  // a node needs 20 s to notice that it does not
 constexpr std::size_t kNamed = 5;
 
 struct Copy {
@@ -120,6 +121,31 @@ FinalState check_databases(const Machines& machines, const Observer& observer, c
   state.lost = missing(acknowledged, copies[judged]);
   judge_rows(machines, judged, state);
   return state;
+}
+
+std::vector<std::string> check_ports(const Machines& machines, const Observer& observer) {
+  std::vector<std::string> violations;
+  for (std::size_t node = 0; node < machines.size(); ++node) {
+    const auto says_healthy = [&] {
+      const auto says = observer.view(node).says;
+      return machines[node].init != 0 && says && says->status.health == "healthy";
+    };
+    for (const int port : {Ports::kPrimary, Ports::kReplica, Ports::kPool}) {
+      const auto serves = [&] {
+        auto session = Session::open(machines[node].address(), kOneAnswer, port);
+        return session &&
+               session->ask(port == Ports::kReplica ? "SELECT 1" : "CREATE TABLE harness_port (); DROP TABLE harness_port", kOneAnswer).ok;
+      };
+      const auto end = std::chrono::steady_clock::now() + kUntilPortServes;
+      while (says_healthy() && !serves()) {
+        std::this_thread::sleep_for(milliseconds(500));
+        if (std::chrono::steady_clock::now() < end) continue;
+        violations.push_back(machines[node].name + " says HEALTHY, but its port " + std::to_string(port) + " does not serve");
+        break;
+      }
+    }
+  }
+  return violations;
 }
 
 std::vector<std::string> check_every_copy(const Machines& machines, const std::vector<Acknowledged>& acknowledged) {

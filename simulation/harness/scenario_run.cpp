@@ -151,6 +151,7 @@ class Stage {
     if (state.lost) result.lost = state.lost->size();
     result.violations.insert(result.violations.end(), state.violations.begin(), state.violations.end());
     if (options_.storm && result.lost == 0U) append(result.violations, check_every_copy(machines_, acknowledged));
+    if (state.primary) append(result.violations, check_ports(machines_, *observer_));
     if (!options_.report.empty())
       write_report(scenario.name + (again ? "-" + std::to_string(round) : ""), recorder.finish(result, began_, end - began_));
     return result;
@@ -226,13 +227,15 @@ class Stage {
     sabotage(options_.sabotage, containers_, all);
   }
 
-  void require_health(Duration settled) const {
+  void require_health(Duration settled) {
     const std::string lacks = wait_until_healthy(settled, [] {});
-    if (!lacks.empty()) throw Failure{kExitUnavailable, "the cluster is not healthy after 5 minutes; it still lacks " + lacks};
+    if (!lacks.empty())
+      throw Failure{kExitUnavailable,
+                    "the cluster is not healthy after 5 minutes; it still lacks " + lacks + ". The logs are in " + containers_.keep_logs()};
   }
 
   // Ends when the standbys have replayed it, because a backlog would be another scenario.
-  void fill_database() const {
+  void fill_database() {
     const std::string scale = std::to_string((first_.hosts.database + kMegabytesPerScale - 1) / kMegabytesPerScale);
     tell("writing " + std::to_string(first_.hosts.database) + " MB");
     const char* const script = R"sh(export PGUSER=postgres; pgbench -iq -s "$0"; psql -c CHECKPOINT

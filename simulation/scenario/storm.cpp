@@ -48,7 +48,8 @@ std::string storm_round(std::uint64_t seed, std::size_t round, std::size_t nodes
   std::string after;
   for (const std::string node : {"a", "b", "c"}) {
     std::swap(left[random.below(left.size())], left.back());
-    const StormFault chosen = left.back();
+    // In every second round one node moves, so that the primary soon has another address than the one in its name.
+    const StormFault chosen = round % 2 == 1 && node == "a" ? StormFault{"address-changes"} : left.back();
     left.pop_back();
     const std::uint64_t at = random.below(kBeginWithin);
     const std::uint64_t lasts = kShortest + random.below(kLongest - kShortest + 1);

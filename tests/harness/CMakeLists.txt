@@ -11,7 +11,7 @@ set(groups Killed Links Slow Restarts WrongLists SickDisks FrozenPostgres FluxRe
 set(Killed primary-isolated postgres-alone-passes all-killed)
 set(Links primary-vanished primary-led-etcd standby-killed standby-isolated remover-isolated one-way-link etcd-cut replication-cut)
 set(Slow slow-nodes postgres-killed flapping-link bad-links)
-set(Restarts primary-killed cut-heals-meanwhile restarts-at-random etcd-hung-not-live)
+set(Restarts primary-killed cut-heals-meanwhile restarts-at-random etcd-hung-not-live primary-has-moved)
 set(WrongLists gossip-cut half-list primary-unlisted)
 set(SickDisks disk-hangs disk-fills disk-read-only standby-disk-hangs)
 set(FrozenPostgres postmaster-frozen wal-senders-frozen control-file-emptied clients-cut-off)
