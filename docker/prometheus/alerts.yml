@@ -21,6 +21,12 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "A new session cannot commit. `fluxpgctl status` says why."}
 
+      - alert: FluxpgPortFails
+        expr: fluxpg_port_works == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "Port {{ $labels.port }} of {{ or $labels.by $labels.instance }} does not serve the application."}
+
       - alert: FluxpgCommitsWait
         expr: max by (job) (fluxpg_commits_waiting and fluxpg_health < 2) == 1
         for: 1m

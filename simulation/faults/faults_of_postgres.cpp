@@ -32,7 +32,11 @@ void change_secret(Sim& sim, std::size_t /*host*/, Duration /*lasts*/) { sim.rep
 void slow_restart(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->slow_restart(host, lasts); }
 
 void change_to_bad_setting(Sim& sim, std::size_t /*host*/, Duration /*lasts*/) { sim.replication()->change_to_bad_setting(); }
-void damage_pages(Sim& sim, std::size_t host, Duration /*lasts*/) { sim.replication()->damage_pages(host); }
+void damage_pages(Sim& sim, std::size_t host, Duration /*lasts*/) { sim.replication()->damage_pages(host, true); }
+void rot_pages(Sim& sim, std::size_t host, Duration /*lasts*/) { sim.replication()->damage_pages(host, false); }
+void lose_wal(Sim& sim, std::size_t host, Duration /*lasts*/) { sim.replication()->lose_wal(host); }
+void stop_archive(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->stop_archive(host, lasts); }
+void run_large_query(Sim& sim, std::size_t host, Duration /*lasts*/) { sim.replication()->run_large_query(host); }
 void pile_up_wal(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->pile_up_wal(host, lasts); }
 void freeze_process(Sim& sim, std::size_t host, Duration lasts) { sim.replication()->freeze_process(host, lasts > seconds(30)); }
 
@@ -112,7 +116,11 @@ std::vector<FaultKind> faults_of_postgres() {
       {"process-stopped", "one process of PostgreSQL is stopped; for more than 30 s: by a debugger", on_host<freeze_process>},
       {"pages-damaged", "a table on this node has a damaged page", on_host<damage_pages>},
       {"primary-damaged", "a table on the primary has a damaged page", on_primary<damage_pages>},
-      {"wal-piles-up", "the node holds 100 MB more WAL each second", on_host<pile_up_wal>},
+      {"pages-rot", "a table on this node has a damaged page, which no query reads", on_host<rot_pages>},
+      {"wal-lost", "the primary has deleted the WAL that this standby needs", on_host<lose_wal>},
+      {"wal-piles-up", "the node holds 50 MB more WAL each second for each slow or absent standby", on_host<pile_up_wal>},
+      {"archive-stops", "the backup repository takes none of the primary's WAL", on_primary<stop_archive>},
+      {"query-fills-disk", "a query on the primary writes temporary files until it is ended", on_primary<run_large_query>},
       {"volume-full", "the node's disk is full", on_host<fill_disk>},
       {"primary-full", "the primary's disk is full", on_primary<fill_disk>},
       {"primary-vanishes", "the primary's host loses power, and comes back later", on_primary<power_off>},

@@ -8,8 +8,7 @@ namespace vitals = runtime::vitals;
 namespace {
 constexpr Duration kErrorLasts = seconds(10);
 constexpr Duration kSearchTakes = seconds(3);
-constexpr std::uint64_t kVolume = 10'000 * vitals::kMb;
-constexpr std::uint64_t kWalOfASecond = 100 * vitals::kMb;  // while it piles up
+constexpr Duration kStandsStill = seconds(30);
 }  // namespace
 
 void Replication::hinder(std::size_t host, Hindrance hindrance) {
@@ -21,8 +20,36 @@ void Replication::hinder(std::size_t host, Hindrance hindrance) {
   node.fails = {};
 }
 
-void Replication::damage_pages(std::size_t host) {
-  if (nodes_[host].data && nodes_[host].damage_id == 0) nodes_[host].damage_id = ++ailments_;
+void Replication::damage_pages(std::size_t host, bool noticed) {
+  Node& node = nodes_[host];
+  if (node.data && node.damage_id == 0) node.damage_id = ++ailments_, node.damage_is_known = noticed;
+}
+
+void Replication::lose_wal(std::size_t host) {
+  if (!nodes_[host].data || nodes_[host].role == Role::kPrimary) return;
+  nodes_[host].lacks_wal = true;
+  end_wal_receiver(host);
+}
+
+void Replication::ask_for_sound_copy(std::size_t host, std::uint64_t id) {
+  nodes_[host].wants_sound_copy = id;
+  nodes_[host].agent_life = seen_.host(host).life;
+  if (id != 0) nodes_[host].asked_at = ++ailments_;
+}
+
+// Nobody can know of damage that came after the search.
+bool Replication::has_sound_copy_beside(std::size_t host) const {
+  const std::uint64_t asked_at = nodes_[host].wants_sound_copy == 0 ? ailments_ : nodes_[host].asked_at;
+  return std::ranges::any_of(
+      nodes_, [&](const Node& node) { return &node != &nodes_[host] && node.data && (node.damage_id == 0 || node.damage_id > asked_at); });
+}
+
+void Replication::delete_old_copy(std::size_t host) {
+  Node& node = nodes_[host];
+  if (!std::exchange(node.old_copy, std::nullopt)) return;
+  sim_.count("happened: an old copy was deleted");
+  if (!has_sound_copy_beside(host) && !(node.data && (node.damage_id == 0 || node.damage_id > node.asked_at)))
+    sim_.violate("sound-data-stays", seen_.host(host).name + " deletes its old copy, although all others are damaged");
 }
 
 void Replication::change_to_bad_setting() {
@@ -62,7 +89,13 @@ void Replication::tell_of_data(std::size_t host) {
   seen.database_starts = !seen.database_works && !fails;
   node.on_trial = node.on_trial && !seen.database_works;
   seen.database.never_worked = node.on_trial;
+  seen.old_copy = node.old_copy;
+  seen.short_of_room = node.old_copy && sim_.now() < node.full_until;
   sim_.input(host, seen);
+  const auto leader = store_.read().leader;
+  if (node.stands_still.holds_for(node.lacks_wal && node.role == Role::kStandby, sim_.now(), kStandsStill) && leader &&
+      reaches_primary(host, *leader))
+    sim_.input(host, supervisor::ReplicaSeen{true, false, true});
 }
 
 void Replication::check_repair(std::size_t host) {
@@ -70,6 +103,9 @@ void Replication::check_repair(std::size_t host) {
   const std::string& name = seen_.host(host).name;
   if (seen_.host(host).persistent.clones_postgres) return;
   const bool is_broken = node.hindrance == Hindrance::kDamage || node.hindrance == Hindrance::kCurse;
+  if (node.damage_id == 0 && !has_sound_copy_beside(host))
+    return sim_.violate("sound-data-stays", name + " gives up the only copy without damaged pages");
+  if (node.lacks_wal) return;
   if (!is_broken && node.damage_id == 0 && sim_.now() - faults_ended_at_ > seconds(10))
     return sim_.violate("sound-data-stays", name + " sets a sound database aside");
   if (is_broken && node.on_trial) return sim_.violate("remedy-once", name + " replaces a database that has never worked");
@@ -78,30 +114,19 @@ void Replication::check_repair(std::size_t host) {
     sim_.violate("sound-data-stays", name + " gives up its copy for a damaged one");
 }
 
-// Each damage that is heard of starts a search, which finds this node's own at once.
+// Each damage and each request that is heard of starts a search, which finds this node's own damage.
 void Replication::report_pages(std::size_t host, vitals::Report& report) {
   Node& node = nodes_[host];
   const std::vector<std::uint64_t> heard = seen_.host(host).daemon->agent.vitals().damage_ids();
   if (node.role == Role::kDown) node.searched_for.clear(), node.searches_for.clear();
   if (node.role != Role::kDown && node.searches_for != heard) node.searches_for = heard, node.search_ends = sim_.now() + kSearchTakes;
-  if (sim_.now() >= node.search_ends) node.searched_for = node.searches_for;
-  report.damage_id = node.damage_id;
-  report.damaged = node.damage_id == 0 ? "" : "a table";
-  if (node.damage_id == 0) report.verified_for = node.searched_for;
-}
-
-void Replication::report_room(std::size_t host, vitals::Report& report) {
-  Node& node = nodes_[host];
-  const bool is_full = sim_.now() < node.full_until;
-  node.held_wal = node.budget.wal_gives_way || sim_.now() >= node.wal_piles_until ? 0 : node.held_wal + kWalOfASecond;
-  const vitals::Space space{kVolume, is_full ? 0 : kVolume / 4 - std::min(kVolume / 4, node.held_wal), 0};
-  const std::uint64_t lacked = node.budget.lacks;
-  node.budget = vitals::budget_of(space, {node.held_wal}, node.budget);
-  if (node.budget.lacks != 0 && lacked == 0 && !is_full)
-    sim_.violate("writes-come-first", seen_.host(host).name + " is full of WAL that it holds");
-  report.lacks_mb = node.budget.lacks / vitals::kMb;
-  report.has_margin = vitals::has_margin(space);
-  report.roomy = vitals::is_roomy(space);
+  if (sim_.now() >= node.search_ends && std::exchange(node.searched_for, node.searches_for) != node.searches_for)
+    node.damage_is_known = true;
+  report.damage_id = node.damage_is_known ? node.damage_id : 0;
+  report.damaged = report.damage_id == 0 ? "" : "a table";
+  if (report.damage_id == 0) report.verified_for = node.searched_for;
+  report.wants_sound_copy = node.wants_sound_copy;
+  report.reads_on_request = true;
 }
 
 }  // namespace fluxpg::simulation

@@ -144,6 +144,24 @@ void Simulation::perform(std::size_t index, const supervisor::SetDatabaseAside& 
   queue_.in(milliseconds(20), [this, index, life = hosts_[index].life] { feed(index, life, supervisor::DatabaseSetAside{}); });
 }
 
+void Simulation::perform(std::size_t index, const supervisor::DeleteOldCopy&) {
+  replication_ ? replication_->delete_old_copy(index) : violate("sound-data-stays", hosts_[index].name);
+}
+
+void Simulation::perform(std::size_t index, const supervisor::AskForSoundCopy& action) {
+  if (replication_) replication_->ask_for_sound_copy(index, action.id);
+}
+
+void Simulation::perform(std::size_t index, const supervisor::EndQuery&) {
+  CHECK(replication_);
+  replication_->end_query(index);
+}
+
+void Simulation::perform(std::size_t index, const supervisor::FreeWal& action) {
+  CHECK(replication_);
+  replication_->free_wal(index, action);
+}
+
 void Simulation::perform(std::size_t index, const supervisor::GiveFirstAid& action) {
   if (replication_) replication_->give_first_aid(index, action.kind);
 }

@@ -214,6 +214,26 @@ constexpr Mutant kMutants[] = {
     {"unknown-device-hangs", Guard::kUnknownDeviceMayWork, "takes a busy disk for hung, because it has no counters"},
     {"shares-a-name", Guard::kNameHasOnePatroni, "starts Patroni while one at another address has its name"},
     {"keeps-a-taken-name", Guard::kNameHasOneNode, "keeps a name that another node has taken to a new address"},
+    {"empty-node-keeps-name", Guard::kEmptyNodeYieldsName, "keeps the name of a node with data while it waits for its own clone"},
+    {"believes-errors-alone", Guard::kFailureIsSeen, "restarts or replaces a database because of its errors, although it takes sessions"},
+    {"believes-wal-errors", Guard::kPrimaryConfirmsWal, "takes its WAL for lost or forked without asking the primary"},
+    {"kills-for-idle-process", Guard::kStoppedMustHarm, "restarts a working standby because one of its processes is stopped"},
+    {"kills-the-last-standby", Guard::kFrozenLastStandbyStays, "restarts a frozen standby that still confirms commits, and is the last"},
+    {"counts-old-restarts", Guard::kAttemptsAreReset, "takes a new pending restart for one that has failed, and restarts all nodes"},
+    {"restarts-for-module-again", Guard::kModuleRestartsOnce, "restarts a server again and again, although it never gets the module"},
+    {"hears-any-process", Guard::kClientsAreNoWitnesses, "takes the message of a process that may run a client's code for evidence"},
+    // Losing a copy
+    {"unread-is-sound", Guard::kSoundMeansRead, "takes a copy for sound although its node has not read its pages"},
+    {"sets-aside-unproved", Guard::kAsideNeedsSoundCopy, "sets its database aside although the primary's may be damaged"},
+    {"deletes-unproved", Guard::kDeleteNeedsSoundCopy, "deletes an old copy although the primary's may be damaged"},
+    {"discards-unproved", Guard::kDiscardNeedsSoundCopy, "discards WAL although no write needs the room, and no other copy is sound"},
+    {"discards-for-a-query", Guard::kQueriesGoFirst, "discards WAL for room that the end of a query would free"},
+    {"discards-on-one-look", Guard::kShortageIsMeasuredTwice, "discards WAL because of a single measurement"},
+    {"discards-all-at-once", Guard::kOneStepAtATime, "discards more WAL before it has measured what the last step has freed"},
+    {"discards-needed-wal", Guard::kNeededStandbysKeepWal, "discards the WAL of a standby that commits need"},
+    {"discards-moving-archive", Guard::kMovingArchiveKeepsWal, "discards WAL that the backup repository is still taking"},
+    {"discards-in-vain", Guard::kDiscardMustFree, "discards WAL that something else still holds"},
+    {"checkpoints-on-demand", Guard::kCheckpointsAreRationed, "makes every checkpoint that a standby asks for"},
 };
 
 }  // namespace

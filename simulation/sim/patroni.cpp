@@ -44,13 +44,14 @@ void Replication::lose_disk(std::size_t host) {
   stop(host);
   drop_data(host);
   nodes_[host].kept.clear();
+  nodes_[host].old_copy.reset();
   nodes_[host].on_trial = false;
 }
 
 void Replication::drop_data(std::size_t host) {
   Node& node = nodes_[host];
-  if (node.rewinds) sim_.trace(host, "its rewind has failed, so it deletes its copy of the database");
-  node.data = node.rewinds = false;
+  if (node.rewinds) sim_.trace(host, "its rewind has failed, so it sets its copy of the database aside");
+  node.data = node.rewinds = node.lacks_wal = false;
   node.damage_id = 0;
   if (node.hindrance != Hindrance::kCurse) node.hindrance = Hindrance::kNone;
   node.wal = {};

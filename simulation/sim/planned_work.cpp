@@ -113,10 +113,11 @@ void Replication::stop_after_leave(std::size_t host) {
 
 void Replication::set_aside(std::size_t host, bool for_good) {
   check_repair(host);
-  check_work(host, nodes_[host].damage_id != 0 && !seen_.host(host).persistent.clones_postgres);
+  check_work(host, nodes_[host].damage_id != 0 && !nodes_[host].lacks_wal && !seen_.host(host).persistent.clones_postgres);
   sim_.count("happened: a database was set aside");
   stop(host);
   for_good ? nodes_[host].kept.push_back(nodes_[host].wal) : check_removal(host, "deletes");
+  if (!for_good) nodes_[host].old_copy = seen_.clocks(host).wall;
   drop_data(host);
   nodes_[host].on_trial = true;
 }

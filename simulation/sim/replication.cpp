@@ -122,7 +122,8 @@ void Replication::end_faults() {
     node.replays_from = node.loops_from = node.sick_until = node.doubted_until = node.full_until = node.starts_from = sim_.now();
     node.hindrance = Hindrance::kNone;
     node.damage_id = 0;
-    node.refuses_setting = false;
+    node.refuses_setting = node.lacks_wal = node.room.query_runs = false;
+    node.room.wal_piles_until = node.room.archive_stops_until = sim_.now();
   }
 }
 

@@ -53,12 +53,22 @@ class Replication {
 
   // ailments.cpp
   void hinder(std::size_t host, Hindrance hindrance);
-  void damage_pages(std::size_t host);
+  // `noticed`: a query has met the page. Otherwise only a search finds it.
+  void damage_pages(std::size_t host, bool noticed);
+  void lose_wal(std::size_t host);  // no primary has the WAL that this standby needs
   void change_to_bad_setting();
-  void pile_up_wal(std::size_t host, Duration lasts) { nodes_[host].wal_piles_until = sim_.now() + lasts; }
   // A process that replication does not need. `stays`: a debugger holds it.
   void freeze_process(std::size_t host, bool stays) { nodes_[host].is_frozen = true, nodes_[host].stays_frozen = stays; }
   void give_first_aid(std::size_t host, supervisor::GiveFirstAid::Kind kind);
+  void ask_for_sound_copy(std::size_t host, std::uint64_t id);
+  void delete_old_copy(std::size_t host);
+
+  // room.cpp
+  void pile_up_wal(std::size_t host, Duration lasts) { nodes_[host].room.wal_piles_until = sim_.now() + lasts; }
+  void stop_archive(std::size_t host, Duration lasts) { nodes_[host].room.archive_stops_until = sim_.now() + lasts; }
+  void run_large_query(std::size_t host) { nodes_[host].room.query_runs = true; }
+  void end_query(std::size_t host) { nodes_[host].room.query_runs = false; }
+  void free_wal(std::size_t host, const supervisor::FreeWal& step);
 
   // planned_work.cpp: what the agents ask for. `asker` is the agent's host.
   using Answer = std::function<void(const supervisor::PatroniAnswered&)>;
@@ -93,6 +103,16 @@ class Replication {
     std::size_t flushed = 0;
     TimePoint since;
   };
+  // What takes room on a node's volume, in bytes.
+  struct Room {
+    std::map<std::size_t, std::uint64_t> slots;  // by host. This node's own stands for a node that is gone
+    std::uint64_t unarchived = 0, temporary = 0;
+    TimePoint wal_piles_until{}, archive_stops_until{};
+    bool query_runs = false;
+    runtime::vitals::Budget budget;
+    TimePoint was_short_at{};  // for the invariant: writes needed the room, even without the temporary files
+    bool frees_wal = false;
+  };
   struct Node {
     // Disk.
     bool data = false;
@@ -115,15 +135,20 @@ class Replication {
     Spell fails;
     bool on_trial = false, is_frozen = false, stays_frozen = false, refuses_setting = false;
     std::vector<std::uint64_t> searches_for, searched_for;
-    TimePoint search_ends{}, wal_piles_until{};
-    std::uint64_t held_wal = 0;
-    runtime::vitals::Budget budget;
+    TimePoint search_ends{};
+    bool damage_is_known = false, lacks_wal = false;
+    Spell stands_still;
+    std::optional<WallPoint> old_copy;
+    std::uint64_t wants_sound_copy = 0;
+    std::uint64_t asked_at = 0;  // the number of ailments when it asked for that
+    Room room;
     // Only for the invariants.
     TimePoint taken_down_at{};  // by planned work; TimePoint{}: it is back
     std::uint64_t taken_down_run = 0;
     TimePoint confirmed_at{};
     // What its daemon has measured.
-    std::uint64_t daemon_life = 0;
+    std::uint64_t daemon_life = 0;  // 0 also while it hangs
+    std::uint64_t agent_life = 0;
     runtime::vitals::Findings findings;
     runtime::vitals::Report report;
     // PostgreSQL.
@@ -207,7 +232,12 @@ class Replication {
   void tell_of_data(std::size_t host);
   void check_repair(std::size_t host);
   void report_pages(std::size_t host, runtime::vitals::Report& report);
+  bool has_sound_copy_beside(std::size_t host) const;
+
+  // room.cpp
+  void use_room(std::size_t host);
   void report_room(std::size_t host, runtime::vitals::Report& report);
+  void check_discard(std::size_t host, const supervisor::FreeWal& step);
 
   // planned_work.cpp
   void check_work(std::size_t host, bool planned);

@@ -109,6 +109,8 @@ class Simulation : private etcd_model::Surroundings {
   // the agent's host.
   void when_said(std::vector<supervisor::Say::Event> events, Duration within, std::function<void(std::size_t)> then);
   void forget_traps() { traps_.clear(); }
+  Now clocks(std::size_t host) const;
+  std::size_t host_called(const std::string& name) const;
   void input(std::size_t host, const supervisor::Input& input) { feed(host, hosts_[host].life, input); }
 
   // The functions below that return non-const references assume a change, and raise the version.
@@ -191,7 +193,6 @@ class Simulation : private etcd_model::Surroundings {
     return host.stopped || host.daemon_hangs || (host.daemon && host.daemon->writes);
   }
   void read_inbox(std::size_t host);
-  Now clocks(std::size_t host) const;
   supervisor::AgentConfig config(std::size_t host) const;
   void new_identity(std::size_t host);
   void boot_daemon(std::size_t host);
@@ -244,7 +245,10 @@ class Simulation : private etcd_model::Surroundings {
   void perform(std::size_t, const supervisor::TakeName&) { count("happened: a node asked for another name"); }
   // Simulated etcd data is lost, but never damaged.
   void perform(std::size_t host, const supervisor::SetMembershipAside&) { violate("sound-data-stays", hosts_[host].name); }
-  void perform(std::size_t host, const supervisor::DeleteOldCopy&) { violate("sound-data-stays", hosts_[host].name); }
+  void perform(std::size_t host, const supervisor::DeleteOldCopy& action);
+  void perform(std::size_t host, const supervisor::AskForSoundCopy& action);
+  void perform(std::size_t host, const supervisor::EndQuery& action);
+  void perform(std::size_t host, const supervisor::FreeWal& action);
   // database.cpp
   void open_database(std::size_t host, std::uint64_t run);
   void make_database(std::size_t host);
@@ -259,7 +263,6 @@ class Simulation : private etcd_model::Surroundings {
   void plan_time_out(TimePoint at);
   void time_out_requests();
   std::size_t host_at(const std::string& address) const;
-  std::size_t host_called(const std::string& name) const;
 
   struct Trap {
     std::vector<supervisor::Say::Event> events;

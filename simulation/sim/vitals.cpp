@@ -60,6 +60,7 @@ void Replication::look_around(std::size_t host) {
   }
   const TimePoint now = sim_.now() + machine.boot_offset;
   if (std::exchange(node.daemon_life, machine.life) != machine.life) node.findings = {}, node.findings.awake_since = now;
+  if (std::exchange(node.agent_life, machine.life) != machine.life) node.wants_sound_copy = 0, node.room.frees_wal = false;
   examine(host);
   vitals::Report report = vitals::report_of(node.findings, now, supervisor::AgentConfig{}.sick_after);
   report.streams = node.receives;
@@ -82,8 +83,9 @@ void Replication::ask_for_work(std::size_t host) {
   const Node& node = nodes_[host];
   tell_of_data(host);
   const auto needs_restart = [](const Node& each) { return each.needs_restart && each.role != Role::kDown; };
-  if (node.role == Role::kPrimary && std::ranges::any_of(nodes_, needs_restart))
-    sim_.input(host, supervisor::WorkWanted{supervisor::Work::kRestart});
+  const bool is_pending = std::ranges::any_of(nodes_, needs_restart);
+  if (node.role == Role::kPrimary && (is_pending || ticks_ % 60 < 4))
+    sim_.input(host, supervisor::WorkWanted{.work = supervisor::Work::kRestart, .is_over = !is_pending});
   // The real nodes ask in an order. Here all ask at once, so that only the turn keeps them apart.
   if (node.secret_steps > 0) sim_.input(host, supervisor::WorkWanted{supervisor::Work::kSecret});
 }

@@ -43,7 +43,7 @@ ARROWS = {
     "supervisor/core/postgres/database": [*OBSERVED, "supervisor/core/postgres/failover"],
     "supervisor/core/postgres/failover": OBSERVED,
     "supervisor/core/postgres/health": OBSERVED,
-    "supervisor/core/postgres/repair": OBSERVED,
+    "supervisor/core/postgres/repair": [*OBSERVED, "supervisor/core/postgres/health"],
     "supervisor/core/postgres/maintenance": [*OBSERVED, "supervisor/core/postgres/health", "supervisor/core/postgres/repair"],
     "supervisor/core/agent": [*FACTS, *AGENT],
     "supervisor/daemon/config/render": ["supervisor/core/record"],

@@ -6,7 +6,7 @@ from typing import NamedTuple
 from .errors import OTHER_CHANGES, Failed
 from .inventory import Backup, Inventory, Life
 from .plan import plan, starts
-from .wal import SEGMENT_SIZE, Fork, Lineage, Segment, history_name, parse_history
+from .wal import Fork, Lineage, Segment, history_name, parse_history
 
 
 class Local(NamedTuple):
@@ -28,7 +28,7 @@ class Coverage(NamedTuple):
     highest_timeline: int = 0  # in the store
 
 
-def coverage(store: Inventory, local: Local, limit: int) -> Coverage:
+def coverage(store: Inventory, local: Local) -> Coverage:
     """A standby marks WAL as archived, although its primary may die before it is. So a new primary can often close a gap."""
     timeline = local.current.timeline
     lineage = Lineage(timeline, local.forks)
@@ -36,8 +36,6 @@ def coverage(store: Inventory, local: Local, limit: int) -> Coverage:
     since = own[-1] if own else None
     resend = {segment for segment in local.kept - store.segments
               if since and since.numbers.start <= segment.number < local.current.number and lineage.segment(segment.number) == segment}
-    if len(resend | local.waiting) * SEGMENT_SIZE > limit * 3 // 4:  # they would be given up again
-        resend = set()
     names = [history_name(each) for each, fork in local.forks.items()
              if each >= (since or local.current).timeline and parse_history(each, store.histories.get(each, "")).get(each) != fork]
     written = {Segment(timeline, number) for number in range(local.current.number, local.reached + 1)}

@@ -29,7 +29,6 @@ class Settings(NamedTuple):
     app: str
     bin: str  # of PostgreSQL
     port: str
-    queue_max: int  # bytes of WAL that may wait for the store
     restore: str = ""
     restore_from: str = ""
     target: str = ""  # the moment that RESTORE names, with its time zone

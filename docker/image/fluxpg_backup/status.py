@@ -38,7 +38,7 @@ def lines(facts: Facts) -> list[str]:
                     "`fluxpgctl backup list` shows which backups are intact")
     if facts.now - facts.waits_since > TOO_LATE:
         said.append(f"WAL waits for the archive since {utc(facts.waits_since)}{facts.archive_error and ': '}{facts.archive_error}. "
-                    "Writes go on. When it fills a fifth of the volume, or the disk, it is given up, and what was written "
+                    "Writes go on. When a write needs its room, it is given up, and what was written "
                     "until the next backup cannot be restored to a moment")
     return said
 

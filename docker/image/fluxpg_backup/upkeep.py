@@ -81,4 +81,4 @@ def _compare(own: Settings, recent: bool) -> Coverage:
     history = WAL / history_name(before.timeline)
     forks = parse_history(before.timeline, history.read_text()) if history.exists() else {}
     local = Local(time.time(), before, forks, waiting | _segments("ready"), _segments("done") - waiting, after.number)
-    return coverage(inventory, local, own.queue_max)
+    return coverage(inventory, local)

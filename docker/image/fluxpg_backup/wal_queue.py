@@ -1,24 +1,22 @@
-"""The WAL that waits for the store, and its limit.
+"""The WAL that waits for the store. fluxpgd decides when the disk needs its room.
 
-pgBackRest 2.55 has a limit of its own, which is not used. It drops history files, and tells only the log. It also does not hold behind a
-refused segment, or while the first file that waits is a small one.
+pgBackRest 2.55 has a limit of its own, which is not used. It drops WAL although the disk has room, drops history files, and tells only
+the log.
 """
 import contextlib
 import os
 import re
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 from . import pgbackrest
 from .errors import Failed
 from .settings import HOME
-from .wal import SEGMENT_NAME, SEGMENT_SIZE
+from .wal import SEGMENT_NAME
 
 SPOOL = Path("/var/spool/pgbackrest/archive/main/out")
 GIVEN_UP = HOME / "backup-given-up"  # touched when a segment does not reach the store
-STANDS_STILL = 20  # seconds for which the oldest file has waited
 
 
 def marked(wal: Path, mark: str) -> dict[str, float]:
@@ -30,32 +28,18 @@ def marked(wal: Path, mark: str) -> dict[str, float]:
     return found
 
 
-def _waiting(wal: Path) -> dict[str, float]:
-    return {name: since for name, since in marked(wal, "ready").items() if re.fullmatch(SEGMENT_NAME + r"(\.partial)?", name)}
-
-
-def _give_up(wal: Path, names: set[str]) -> None:
-    for name in names:
+def make_room(wal: Path) -> None:
+    """Gives up all segments that wait. History files are small, and every later restore needs them."""
+    waiting = [name for name in marked(wal, "ready") if re.fullmatch(SEGMENT_NAME + r"(\.partial)?", name)]
+    if waiting:
+        _note(f"{len(waiting)} WAL files are given up, because the disk needs the room")
+    for name in waiting:
         with contextlib.suppress(FileNotFoundError):
             _mark(wal, name, "ready").rename(_mark(wal, name, "done"))
 
 
-def make_room(wal: Path) -> None:
-    """For a disk that is almost full. A queue that moves on frees its room by itself."""
-    waiting = _waiting(wal)
-    if waiting and (last_error() or time.time() - min(waiting.values()) > STANDS_STILL):
-        _note(f"{len(waiting)} WAL files are given up, because the disk needs the room")
-        _give_up(wal, set(waiting))
-
-
-def push(file: Path, limit: int, holds: bool = False) -> int:
+def push(file: Path, holds: bool = False) -> int:
     """Returns 0 if PostgreSQL may delete the file. With `holds` it waits, as if the store were away."""
-    waiting = _waiting(file.parent)
-    if len(waiting) * SEGMENT_SIZE > limit:
-        _note(f"{len(waiting)} WAL files are given up, because they fill a fifth of the volume")
-        _give_up(file.parent, set(waiting) - {file.name})
-        if file.name in waiting:
-            return 0
     if holds:
         return 1
     # Not a pipe, because pgBackRest leaves a process behind that would hold it open. Not on the disk, which may be full.

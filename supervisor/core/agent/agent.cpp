@@ -8,6 +8,7 @@
 #include "supervisor/core/agent/peer_cache.hpp"
 #include "supervisor/core/agent/status.hpp"
 #include "supervisor/core/etcd/member/etcd_maintenance.hpp"
+#include "supervisor/core/postgres/repair/room_keeper.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -59,6 +60,8 @@ class Agent::Impl {
   bool take(const Now&, const ReplicaSeen& input) { return work_.repair().take(input), true; }
   bool take(const Now&, const DataSeen& input) { return work_.repair().take(input); }
   bool take(const Now&, const DatabaseSetAside&);
+  bool take(const Now& now, const DiskSeen& input) { return room_.take(now, observer_.observed(now).self(), input, out_), false; }
+  bool take(const Now& now, const WalFreed& input) { return room_.take(now, input), false; }
   bool take(const Now&, const PostgresSettingsChecked& input) { return observer_.take(input, out_), true; }
 
   // Hands an answer of etcd to the part that asked. True if a step is due.
@@ -105,7 +108,9 @@ class Agent::Impl {
   EtcdMember etcd_;
   EtcdMaintenance maintenance_;
   Judge judge_;
-  Maintenance work_{judge_};
+  SoundCopy sound_{judge_.view()};
+  RoomKeeper room_{judge_.view(), sound_};
+  Maintenance work_{judge_, sound_};
   Database database_;
   TimePoint next_step_{};
   TimePoint due_ = kNever;  // when the runtime calls at the latest
@@ -226,6 +231,7 @@ void Agent::Impl::step(const Now& now) {
   if (observed.host_known && !only_watches()) leave_.tick(now, observed, work_.answer_to_leave(), out_);
   work_.look_after_node(now, observed, database_.patroni_is_silent(observed), out_);
   work_.tick(now, observed, leave_.asks_maintenance(), out_);
+  sound_.tick(now, work_.repair().needs_sound_copy() || room_.needs_sound_copy(), out_);
   if (only_watches()) return announce(now, observed), observer_.ask_others(now, out_);
   recovery_.remember_voters(now, observed, out_);
   if (observed.host_known && !state_.left()) {

@@ -8,6 +8,7 @@
 #include "supervisor/core/etcd/membership/planner_input.hpp"
 #include "supervisor/core/interface/quorum.hpp"
 #include "supervisor/core/postgres/database/commits.hpp"
+#include "supervisor/core/postgres/database/own_name.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -42,6 +43,8 @@ MemberRow row(const Now& now, const Observation& facts, const NodeId& node, cons
     if (alive_and_leaving(node, facts)) out.goes_on_purpose = true, out.note = "leaves for good: it consents to its removal";
     if (!node) out.note = "no node has registered a key for this member";
   }
+  if (const std::string at = facts.address_of(node); out.note.empty() && !at.empty() && has_moved(out.name, at))
+    out.note = "has moved to " + at;
   if (member == nullptr && alive_and_leaving(node, facts)) out.note = "has left the cluster";
   if (node) out.listed = facts.presence(now, node);
   const bool alive = node && facts.alive(node);

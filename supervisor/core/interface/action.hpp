@@ -137,9 +137,10 @@ struct Say {
     kFoundingPromised,
   } event = Event::kNone;
 };
-using Action = std::variant<Send, AskEtcd, Persist, RunEtcd, StopEtcd, ArchiveEtcdData, RestoreEtcd, AskPostgres, RunPatroni, StopPatroni,
-                            WriteHosts, EndWalReceiver, RouteClients, Say, SwitchOver, RunSetupStep, SetMembershipAside, SetDatabaseAside,
-                            DeleteOldCopy, RestartPostgres, RestartPrograms, AnnounceWork, GiveFirstAid, TakeName>;
+using Action =
+    std::variant<Send, AskEtcd, Persist, RunEtcd, StopEtcd, ArchiveEtcdData, RestoreEtcd, AskPostgres, RunPatroni, StopPatroni, WriteHosts,
+                 EndWalReceiver, RouteClients, Say, SwitchOver, RunSetupStep, SetMembershipAside, SetDatabaseAside, DeleteOldCopy,
+                 RestartPostgres, RestartPrograms, AnnounceWork, GiveFirstAid, TakeName, AskForSoundCopy, EndQuery, FreeWal>;
 using Actions = std::vector<Action>;
 
 }  // namespace fluxpg::supervisor

@@ -1,6 +1,8 @@
 // The inputs and actions with which a node replaces its own damaged data.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -19,12 +21,14 @@ struct DataSeen {
   };
   Part membership;  // etcd's data, this node's key and its state. They only make sense together.
   Part database;
-  std::string failure;             // the error that keeps ending PostgreSQL's start, if first aid may help
-  std::string system_id;           // from a control file with a valid checksum; empty: there is none
-  bool database_works = false;     // PostgreSQL is the primary, or streams from it
-  bool database_starts = false;    // it does not work yet, and reports no error
-  bool database_diverged = false;  // it has WAL that the primary lacks
-  bool old_copy_must_go = false;   // a database that was set aside takes room that is needed, or is old
+  std::string failure;                // the error that keeps ending PostgreSQL's start, if first aid may help
+  std::string system_id;              // from a control file with a valid checksum; empty: there is none
+  bool database_works = false;        // PostgreSQL is the primary, or streams from it
+  bool database_starts = false;       // it does not work yet, and reports no error
+  bool database_diverged = false;     // it has WAL that the primary lacks
+  bool blames_wal = false;            // `database.damage` says that its WAL does not fit the primary's
+  std::optional<WallPoint> old_copy;  // when the newest database that may be deleted was set aside; nullopt: there is none
+  bool short_of_room = false;         // for a clone or for the application
   bool operator==(const DataSeen&) const = default;
 };
 
@@ -47,6 +51,10 @@ struct SetDatabaseAside {
 struct DatabaseSetAside {};  // the answer, once all is moved
 // Deletes what SetDatabaseAside has kept, unless that was for good.
 struct DeleteOldCopy {};
+// Asks all nodes to read their pages. Each one that finds them sound repeats `id` in its report. 0 withdraws the request.
+struct AskForSoundCopy {
+  std::uint64_t id = 0;
+};
 
 // Earlier repairs are forgotten after this time.
 constexpr Duration kRepairsCountFor = std::chrono::hours(24);

@@ -11,6 +11,7 @@
 #include "etcdctl-adapter/types.hpp"
 #include "gossip/core/node.hpp"
 #include "supervisor/core/interface/damage.hpp"
+#include "supervisor/core/interface/disk.hpp"
 #include "supervisor/core/interface/majority_loss.hpp"
 #include "supervisor/core/interface/vitals.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
@@ -95,10 +96,11 @@ struct WalReceiverEnded {
 struct SetupStepEnded {
   std::string error;
 };
-// Whether this node's PostgreSQL can never follow the primary again, because their WAL does not fit together.
+// What the primary says about the WAL of this node's PostgreSQL, which does not stream. A new answer replaces the last one.
 struct ReplicaSeen {
-  bool wal_is_lost = false;
-  bool is_ahead = false;  // it has WAL that the primary lacks
+  bool wal_is_lost = false;   // it runs, has made no progress for a long time, and can never follow the primary again
+  bool is_ahead = false;      // it has WAL that the primary lacks
+  bool does_not_fit = false;  // the primary has deleted the WAL that it needs, or has another history
 };
 // PostgreSQL starts with POSTGRES_SETTINGS, or `error` says why not.
 struct PostgresSettingsChecked {
@@ -117,6 +119,6 @@ struct OpinionHeard {
 using Input = std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown, EtcdReplied, HostStatus, PostgresSeen,
                            PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, PatroniAnswered, WalReceiverEnded, SetupStepEnded,
                            ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked, VitalsHeard, OpinionHeard, WorkOrdered,
-                           WorkWanted, OlderWorkHeard>;
+                           WorkWanted, OlderWorkHeard, DiskSeen, WalFreed>;
 
 }  // namespace fluxpg::supervisor

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 
@@ -20,6 +21,7 @@ struct Vitals {
   std::uint64_t free_bytes = 0;            // on PostgreSQL's volume
   bool primary = false;                    // the one with the newest timeline, whether it works or not
   bool disk_full = false;
+  std::map<std::string, bool> ports = {};  // for applications; true: it leads to the right server
 };
 
 // This primary cannot commit, and another node might. A zero `node` ends the doubt, and so do 5 s without a repetition.

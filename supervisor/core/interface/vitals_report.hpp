@@ -35,22 +35,32 @@ struct Report {
   // A standby deletes WAL, and writes all its pages, only at a checkpoint of the primary. It needs one after this position.
   std::uint64_t wants_checkpoint = 0;
 
-  bool doubts_pages = false;                // PostgreSQL has met a wrong checksum, and the search for that page goes on
-  std::string damaged;                      // the tables with damaged pages
-  std::uint64_t damage_id = 0;              // new for each damage that a new copy would mend; 0: there is none
-  std::vector<std::uint64_t> verified_for;  // the damage of other nodes after which all pages here were read, and were sound
-  std::string intact_backup;                // when the newest one without damaged pages ended
+  bool doubts_pages = false;                 // PostgreSQL has met a wrong checksum, and the search for that page goes on
+  std::string damaged;                       // the tables with damaged pages
+  std::uint64_t damage_id = 0;               // new for each damage that a new copy would mend; 0: there is none
+  std::vector<std::uint64_t> verified_for;   // the damage of other nodes after which all pages here were read, and were sound
+  std::uint64_t wants_sound_copy = 0;        // see AskForSoundCopy. `verified_for` answers it
+  bool reads_on_request = false;             // false: a node of 0.3.0, which does not answer that
+  std::vector<std::string> damaged_indexes;  // files that the primary should replace by rebuilding their index
+  bool rebuilds = false;                     // the primary is doing so
+  std::string intact_backup;                 // when the newest one without damaged pages ended
 
   std::string refused_settings;                  // the error because of which PostgreSQL runs with its last working ones
   std::string refused_alter_system;              // the same for postgresql.auto.conf, which was put back
   std::map<std::string, std::uint16_t> altered;  // each setting of ALTER SYSTEM, with a hash of its value
 
-  bool down = false;       // PostgreSQL is not running, or starts
-  std::string stopped;     // the kind of a stopped process
-  std::string overridden;  // a setting of Patroni that ALTER SYSTEM has set
-  std::string work;        // a copy, or the replay of WAL
+  bool down = false;                  // PostgreSQL is not running, or starts
+  std::string stopped;                // the kind of a stopped process
+  bool only_session_stopped = false;  // that process serves one client
+  bool login_is_damaged = false;      // new sessions fail with an error about a file
+  bool lacks_module = false;          // PostgreSQL runs without docker/image/module
+  std::string overridden;             // a setting of Patroni that ALTER SYSTEM has set
+  std::string work;                   // a copy, or the replay of WAL
   std::uint64_t done_mb = 0;
   std::uint64_t total_mb = 0;  // 0: unknown. A primary gives the size of the clone that it serves
+
+  // This node's ports for applications, each with the reason why it does not serve them; empty: it does.
+  std::map<std::string, std::string> ports;
 
   // For nodes whose link to the primary is cut.
   bool hears_primary = false;

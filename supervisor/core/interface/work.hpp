@@ -33,6 +33,7 @@ struct WorkOrdered {
 struct WorkWanted {
   Work work = Work::kRestart;
   bool despite_unwell = false;  // the nodes that do not work may need this very change
+  bool is_over = false;         // nothing is wanted any more, so the attempts so far have helped
 };
 // A node of 0.2.0 takes the turn only for repairs. The daemon hears of its other work, and repeats this while it lasts.
 struct OlderWorkHeard {

@@ -1,15 +1,20 @@
 // Finds out why etcd or PostgreSQL on this node does not work. Every node shows that in `status`, and the agent learns of damage.
+#include <sys/stat.h>
+
 #include <filesystem>
 #include <nlohmann/json.hpp>
 #include <utility>
 
 #include "base/search.hpp"
+#include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/daemon/etcd/damaged_files.hpp"
 #include "supervisor/daemon/health/data_directory.hpp"
 #include "supervisor/daemon/health/evidence.hpp"
+#include "supervisor/daemon/health/replica_check.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/log_tail.hpp"
 #include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
 
 namespace fluxpg::runtime {
@@ -31,10 +36,16 @@ bool postgres_works(const MemberRow& own) {
   return own.postgres == supervisor::PostgresRole::kPrimary || (own.vitals && own.vitals->streams);
 }
 
-// Early enough that neither the clone nor the application runs out of space.
-bool is_short_of_room(const supervisor::Volume& volume) {
-  constexpr std::uint64_t kAmple = std::uint64_t{5} << 30;
-  return volume.free_bytes < volume.bytes / 10 + std::min(volume.bytes / 5, kAmple);
+// When the newest database that may be deleted was set aside, by this daemon or by Patroni.
+std::optional<WallPoint> newest_old_copy(const std::string& data_dir) {
+  std::optional<WallPoint> newest;
+  std::error_code error;
+  for (std::filesystem::directory_iterator it(data_dir + kOldCopyDirectory, error), end; !error && it != end; it.increment(error)) {
+    struct stat found {};
+    if (it->path().filename() != kKeptForGood && ::lstat(it->path().c_str(), &found) == 0)
+      newest = std::max(newest, std::optional(WallPoint(seconds(found.st_mtime))));
+  }
+  return newest;
 }
 
 class Diagnosis final : public Service {
@@ -43,9 +54,10 @@ class Diagnosis final : public Service {
       : context_(surroundings.context),
         settings_(context_.settings),
         board_(surroundings.board),
+        server_(surroundings.server),
         own_damage_(damage_of_own_files(settings_)) {
     etcd_log_.skip(log_of(kEtcdProgram));
-    patroni_log_.skip(log_of(kPatroniProgram));
+    testimony_.skip(kTestimonyFile);
     seen_.membership.repairs = read_repairs(settings_, Repaired::kMembership);
     seen_.membership.never_worked = is_on_trial(settings_, Repaired::kMembership);
   }
@@ -64,8 +76,10 @@ class Diagnosis final : public Service {
     seen_.database.never_worked = on_trial_ && !(postgres && postgres->symptom.cause == Cause::kWalGone);
     seen_.database_diverged = postgres && postgres->symptom.cause == Cause::kDiverged;
     seen_.database_starts = !seen_.database_works && (!postgres || postgres->symptom.cause <= Cause::kPatroni);
-    seen_.old_copy_must_go = old_copy_must_go(postgres);
-    if (!seen_.database_works || now >= look_for_kept_at_) look_for_kept(now);
+    seen_.blames_wal = seen_.database_diverged || (postgres && postgres->symptom.cause == Cause::kWalGone);
+    replica_.look(*own, seen_.blames_wal ? &postgres->symptom : nullptr);
+    if (!seen_.database_works || seen_.old_copy || now >= look_for_kept_at_) look_for_kept(now);
+    seen_.short_of_room = seen_.old_copy && is_short_of_room(postgres);
     context_.feed(seen_);
     publish(status, etcd, postgres);
   }
@@ -105,16 +119,14 @@ class Diagnosis final : public Service {
       if (now - failed_at_ < kWorksForGood) return std::nullopt;
       if (std::exchange(on_trial_, false)) set_on_trial(settings_, Repaired::kDatabase, false);
       postgres_.clear();
-      patroni_log_.skip(log_of(kPatroniProgram));
+      testimony_.skip(kTestimonyFile);
       return std::nullopt;
     }
     failed_at_ = now;
-    for (const auto& lines :
-         {patroni_log_.read(log_of(kPatroniProgram)), collected_log_.read(collected_log(settings_.postgres_data_dir))}) {
-      for (const std::string& line : lines) {
-        if (const auto symptom = postgres_symptom(line)) postgres_.note(now, *symptom);
-      }
+    for (const std::string& line : testimony_.read(kTestimonyFile)) {
+      if (const auto symptom = postgres_symptom(line)) postgres_.note(now, *symptom);
     }
+    if (const auto symptom = session_symptom(server_.error().state, server_.error().text)) postgres_.note(now, *symptom);
     const DataDirectory data = inspect_data_directory(settings_.postgres_data_dir, settings_.postgres_major);
     if (has_database_ && !data.has_database) postgres_.clear();
     has_database_ = data.has_database;
@@ -139,23 +151,15 @@ class Diagnosis final : public Service {
     const std::string folder = settings_.postgres_data_dir + kOldCopyDirectory + "/" + kKeptForGood;
     std::error_code error;
     kept_ = std::filesystem::is_empty(folder, error) || error ? "" : folder;
+    seen_.old_copy = newest_old_copy(settings_.postgres_data_dir);
     look_for_kept_at_ = now + seconds(10);
   }
 
-  bool old_copy_must_go(const std::optional<Finding>& postgres) {
-    const auto& repairs = seen_.database.repairs;
-    if (repairs.empty() || repairs.back() == copy_gone_) return false;
-    std::error_code error;
-    const std::filesystem::directory_iterator copies(settings_.postgres_data_dir + kOldCopyDirectory, error);
-    if (std::ranges::all_of(copies, [](const auto& copy) { return copy.path().filename() == kKeptForGood; })) {
-      if (seen_.database_works) copy_gone_ = repairs.back();
-      return false;
-    }
-    if (seen_.database_works && context_.now().wall - repairs.back() > supervisor::kRepairsCountFor) return true;
+  bool is_short_of_room(const std::optional<Finding>& postgres) const {
     // A clone that fills the disk between two looks frees its room again.
     if (postgres && postgres->symptom.text.find("No space left") != std::string::npos) return true;
     const auto volume = volume_of(settings_.postgres_data_dir);
-    return volume && is_short_of_room(*volume);
+    return volume && vitals::needs_room_of_old_copy({volume->bytes, volume->free_bytes});
   }
 
   void publish(const NodeStatus& status, const std::optional<Finding>& etcd, const std::optional<Finding>& postgres) {
@@ -207,10 +211,11 @@ class Diagnosis final : public Service {
   const Context& context_;
   const Settings& settings_;
   BulletinBoard& board_;
+  const OwnServer& server_;
   std::string own_damage_;
+  ReplicaCheck replica_{context_};
   LogTail etcd_log_;
-  LogTail patroni_log_;
-  LogTail collected_log_;
+  LogTail testimony_;
   Evidence etcd_{kEtcdRetries};
   Evidence postgres_{kPostgresRetries};
   Evidence files_{kPostgresRetries};
@@ -218,7 +223,6 @@ class Diagnosis final : public Service {
   std::string kept_;  // the folder of databases with commits of their own; empty: there are none
   TimePoint look_for_kept_at_{};
   TimePoint failed_at_{};
-  WallPoint copy_gone_{};  // the old copy of the repair at this time no longer exists
   bool has_database_ = false;
   bool files_are_wrong_ = false;
   bool on_trial_ = is_on_trial(settings_, Repaired::kDatabase);

@@ -62,13 +62,13 @@ void DiskKeeper::take(bool postgres_is_up, bool others_are_full) {
 
 void DiskKeeper::fill(Report& report) const {
   report.free_mb = last_.postgres.free / kMb;
-  report.lacks_mb = (last_.found.budget.lacks + kMb - 1) / kMb;
+  report.lacks_mb = (last_.budget.lacks + kMb - 1) / kMb;
   report.has_margin = report.lacks_mb != 0 && has_margin(last_.postgres);
   report.fills = fills_;
-  if (!fills_.empty() && giving_way_.users_wal() > last_.found.wal / 2)
+  if (!fills_.empty() && giving_way_.users_wal() > last_.wal / 2)
     report.fills += ". The slot " + giving_way_.users_slot() + " holds that WAL: let its consumer catch up, or drop it";
   constexpr std::uint64_t kCheckpointEvery = 32 * kMb;
-  if (last_.found.budget.wal_gives_way && !report.primary) report.wants_checkpoint = report.received / kCheckpointEvery * kCheckpointEvery;
+  if (last_.budget.wal_gives_way && !report.primary) report.wants_checkpoint = report.received / kCheckpointEvery * kCheckpointEvery;
   report.roomy = is_roomy(last_.postgres);
   report.refuses = last_.refuses;
 }
@@ -76,19 +76,17 @@ void DiskKeeper::fill(Report& report) const {
 void DiskKeeper::look() {
   const Settings& settings = around_.context.settings;
   const std::string file = std::filesystem::path(settings.patroni_config_file).replace_filename(render::kFullDiskFile);
-  const auto work = [file, postgres = postgres_reserve(settings), etcd = etcd_reserve(settings), now = situation_,
-                     before = last_.found.budget, users_wal = giving_way_.users_wal()] {
+  const auto work = [file, postgres = postgres_reserve(settings), etcd = etcd_reserve(settings), now = situation_, before = last_.budget,
+                     users_wal = giving_way_.users_wal()] {
     Outcome out;
     out.postgres = postgres.measure();
-    GivingWay::Found& found = out.found;
-    found.wal = wal_bytes(postgres.volume);
-    found.temporary = temporary_bytes(postgres.volume);
-    Holdings held{found.wal, users_wal};
-    for (const auto& [pid, bytes] : found.temporary) held.temporary += bytes;
-    found.budget = budget_of(out.postgres, held, before);
-    found.archive_is_behind = found.budget.all_gives_way && archive_is_behind(postgres.volume);
-    const bool refuse = found.budget.lacks != 0 || now.others_are_full;
-    const Done switched = switch_writes(file, postgres.volume, refuse, found.budget.wal_limit);
+    out.wal = wal_bytes(postgres.volume);
+    out.temporary = temporary_bytes(postgres.volume);
+    Holdings held{out.wal, users_wal};
+    for (const auto& [pid, bytes] : out.temporary) held.temporary += bytes;
+    out.budget = budget_of(out.postgres, held, before);
+    const bool refuse = out.budget.lacks != 0 || now.others_are_full;
+    const Done switched = switch_writes(file, postgres.volume, refuse, out.budget.wal_limit);
     out.refuses = refuse && switched;
     if (refuse && !switched) out.error = "A disk is full, but writes cannot be refused: " + switched.error();
     out.postgres = postgres.resize(out.postgres, wanted_reserve(out.postgres, now.postgres_is_up));
@@ -96,31 +94,33 @@ void DiskKeeper::look() {
     out.etcd = etcd.resize(out.etcd, wanted_etcd_reserve(out.etcd, now.etcd_runs));
     return out;
   };
-  if (!errand_.run(work, [this](const Outcome& outcome) { looked(outcome); })) around_.context.later(seconds(1), [this] { look(); });
+  const auto done = [this, began = around_.context.now().boot](const Outcome& outcome) { looked(began, outcome); };
+  if (!errand_.run(work, done)) around_.context.later(seconds(1), [this] { look(); });
 }
 
-void DiskKeeper::looked(const Outcome& outcome) {
+void DiskKeeper::looked(TimePoint began, const Outcome& outcome) {
   const Outcome before = std::exchange(last_, outcome);
   refusal_.set(outcome.refuses ? "A disk is full, so PostgreSQL refuses writes. `fluxpgctl status` says how to make room." : outcome.error);
-  const bool is_full = outcome.found.budget.lacks != 0;
-  if (situation_.postgres_is_up) giving_way_.take(outcome.found, around_.server.state() == ServerState::kPrimary);
+  const bool is_full = outcome.budget.lacks != 0;
+  if (situation_.postgres_is_up)
+    giving_way_.complete(
+        {began, outcome.wal, outcome.budget.wal, outcome.budget.shortfall, outcome.temporary, {}, around_.server.sample().needed});
   // The user's settings come back, until WAL is over its budget again.
-  if (within_budget_.holds_for(!outcome.found.budget.wal_gives_way, around_.context.now().boot, minutes(10)))
-    last_.found.budget.wal_limit = 0;
+  if (within_budget_.holds_for(!outcome.budget.wal_gives_way, around_.context.now().boot, minutes(10))) last_.budget.wal_limit = 0;
   survey();
   if (is_full && outcome.postgres.reserve + outcome.etcd.reserve < before.postgres.reserve + before.etcd.reserve)
     around_.context.log.write(Level::kWarning, "The disk has run out, so a part of its reserve is given up.");
   if (overdraft_.take(outcome.postgres, outcome.refuses)) end_writers();
   if (!outcome.refuses) session_.close();
   const bool margin_ends = is_full && has_margin(before.postgres) != has_margin(outcome.postgres);
-  if ((before.found.budget.lacks != 0) != is_full || before.refuses != outcome.refuses || margin_ends) changed_();
+  if ((before.budget.lacks != 0) != is_full || before.refuses != outcome.refuses || margin_ends) changed_();
   around_.context.later(outcome.refuses ? milliseconds(100) : look_again_after(outcome.postgres), [this] { look(); });
 }
 
 void DiskKeeper::survey() {
   const Space space = last_.postgres;
   const TimePoint now = around_.context.now().boot;
-  if (last_.found.budget.lacks == 0 && space.free >= space.size / 10) return fills_.clear(), void(survey_at_ = {});
+  if (last_.budget.lacks == 0 && space.free >= space.size / 10) return fills_.clear(), void(survey_at_ = {});
   if (now < survey_at_) return;
   survey_.run([directory = around_.context.settings.postgres_data_dir, space] { return what_fills(directory, space); },
               [this, now](const std::string& fills) {

@@ -1,4 +1,5 @@
-// Keeps this node's disk from running out: it gives up what it holds back, then refuses writes, and then gives up the reserves.
+// Keeps this node's disk from running out: it measures for the agent, which frees room, then refuses writes, and then gives up
+// the reserves.
 #pragma once
 
 #include "base/spell.hpp"
@@ -23,17 +24,20 @@ class DiskKeeper {
   DiskKeeper(const Surroundings& around, std::function<void()> changed);
   void take(bool postgres_is_up, bool others_are_full);
   void fill(Report& report) const;
+  GivingWay& giving_way() { return giving_way_; }
 
  private:
   struct Outcome {
     Space postgres, etcd;
-    GivingWay::Found found;
+    Budget budget;
+    std::uint64_t wal = 0;
+    std::map<int, std::uint64_t> temporary;  // by process
     bool refuses = false;
     std::string error;
   };
 
   void look();
-  void looked(const Outcome& outcome);
+  void looked(TimePoint began, const Outcome& outcome);
   void end_writers();
   void survey();
 

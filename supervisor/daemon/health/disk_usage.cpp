@@ -41,12 +41,6 @@ std::uint64_t wal_bytes(const std::string& data_dir) {
   return count * size;
 }
 
-bool archive_is_behind(const std::string& data_dir) {
-  int waiting = 0;
-  each_entry(data_dir + "/pg_wal/archive_status", [&waiting](const auto& mark) { waiting += mark.extension() == ".ready" ? 1 : 0; });
-  return waiting > 4;
-}
-
 // A file is called pgsql_tmpPID.N, and the folder of a parallel query pgsql_tmpPID.N.fileset.
 std::map<int, std::uint64_t> temporary_bytes(const std::string& data_dir) {
   std::map<int, std::uint64_t> bytes;

@@ -9,8 +9,6 @@
 namespace fluxpg::runtime::vitals {
 
 std::uint64_t wal_bytes(const std::string& data_dir);
-// True if more than a few files of WAL wait for the archive.
-bool archive_is_behind(const std::string& data_dir);
 // The temporary files of queries, by the process that has made them.
 std::map<int, std::uint64_t> temporary_bytes(const std::string& data_dir);
 // Such as "700 MB of tables and indexes, 96 MB of WAL", the largest first. Reads all directories.

@@ -8,6 +8,7 @@
 #include "supervisor/daemon/health/host_checks.hpp"
 #include "supervisor/daemon/health/symptom.hpp"
 #include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/os/process_title.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 
 namespace fluxpg::runtime::vitals {
@@ -24,11 +25,13 @@ constexpr std::uint64_t kPrimaryLoginEvery = 3;
 constexpr std::uint64_t kStandbyLoginEvery = 4;
 constexpr std::uint64_t kHostEvery = 2;
 
+constexpr const char* kSession = "backend";
+
 std::string kind_of_process(const std::string& title) {
-  for (const char* kind : {"checkpointer", "walwriter", "walsender", "walreceiver", "startup", "archiver", "background writer"}) {
-    if (title.find(std::string(": ") + kind) != std::string::npos) return kind;
+  for (const char* kind : {"checkpointer", "walwriter", "walreceiver", "startup", "archiver", "background writer"}) {
+    if (background_work(title).starts_with(kind)) return kind;
   }
-  return "backend";
+  return title.find(": walsender ") == std::string::npos ? kSession : "walsender";  // only the name in `status` depends on this
 }
 
 bool has_kind(const std::map<int, std::string>& processes, const char* kind) {
@@ -157,7 +160,11 @@ Report Examiner::report() {
   Report out = report_of(findings_, now(), around_.context.settings.sick_after);
   out.streams = around_.server.answers() && sample.streams && !has_kind(host_.stopped, "walreceiver");
   if (!host_.stopped_proxy.empty()) out.stopped = "program " + host_.stopped_proxy;
-  if (!host_.stopped.empty()) out.stopped = host_.stopped.begin()->second + " process " + std::to_string(host_.stopped.begin()->first);
+  for (const auto& [process, kind] : host_.stopped) {
+    if (!out.stopped.empty() && (kind == kSession || !out.only_session_stopped)) continue;
+    out.stopped = kind + " process " + std::to_string(process);
+    out.only_session_stopped = kind == kSession;
+  }
   out.overridden = host_.overridden;
   out.altered = host_.altered;
   const auto quote = [this](const std::string& error) {

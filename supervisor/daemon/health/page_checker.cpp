@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "supervisor/core/postgres/health/room.hpp"
+#include "supervisor/daemon/health/relation_session.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/status/event.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
@@ -21,11 +22,13 @@ constexpr std::size_t kMostSuspects = 100;
 constexpr std::size_t kMostNames = 5;
 constexpr Duration kSaveEvery = minutes(10);
 constexpr Duration kSearchRests = seconds(10);
+constexpr Duration kRebuildBegins = seconds(30);  // or its result has arrived
 
 constexpr const char* kWrittenUpTo = "CHECKPOINT; SELECT redo_lsn - '0/0' FROM pg_control_checkpoint()";
 // Long values lie in a table of their own.
 constexpr const char* kTableName = R"(
-SELECT format('%s of the database %I', coalesce((SELECT oid::regclass FROM pg_class WHERE reltoastrelid = found), found), current_database())
+SELECT format('%s of the database %I', coalesce((SELECT oid::regclass FROM pg_class WHERE reltoastrelid = found), found), current_database()),
+  (SELECT relkind = 'i' FROM pg_class WHERE oid = found)
 FROM pg_filenode_relation($1::oid, $2::oid) found WHERE found IS NOT NULL)";
 
 std::string progress_file(const Settings& settings) { return settings.data_dir + "/checked-pages"; }
@@ -72,7 +75,8 @@ void PageChecker::look() {
   if (!suspects_.empty()) examine_suspects();
   if (!readable) {  // a rewind or a clone may replace the files
     search_.reset();
-    searched_for_.clear();
+    // Without checksums there is nothing to read, and no repair may wait for that.
+    searched_for_ = around_.server.answers() ? around_.vitals().damage_ids() : std::vector<std::uint64_t>{};
     return;
   }
   if (!search_) begin_search();
@@ -148,9 +152,14 @@ void PageChecker::examine_suspects() {
 // A search ends a file at its first bad page. So if that one has changed, the rest of the file is read.
 void PageChecker::read_again(std::uint64_t written_up_to) {
   std::vector<Place> places;
-  for (const auto& [path, each] : suspects_) places.push_back(each.page.place);
-  const auto read = [places, directory = around_.context.settings.postgres_data_dir,
+  std::vector<std::string> maps;
+  for (auto& [path, each] : suspects_) {
+    places.push_back(each.page.place);
+    if (each.damaged && is_map(path) && !std::exchange(each.cleared, true)) maps.push_back(path);
+  }
+  const auto read = [places, maps, directory = around_.context.settings.postgres_data_dir,
                      figures = around_.context.settings.backup_status_file + ".figures"] {
+    for (const std::string& path : maps) clear_bad_pages(directory, path);
     std::map<std::string, PagesRead> again;
     for (const Place& place : places) {
       PagesRead& result = again[place.path] = read_pages(directory, place, kPageSize);
@@ -171,40 +180,50 @@ void PageChecker::read_again(std::uint64_t written_up_to) {
       } else if (each.seen_at == 0) {
         if (around_.server.answers()) each.seen_at = around_.server.sample().replayed;
       } else if (written_up_to >= each.seen_at && !std::exchange(each.damaged, true)) {
-        around_.context.log.write(Level::kWarning,
-                                  "The file " + path + " has a damaged page at byte " + std::to_string(each.page.place.offset) + ".");
+        around_.context.log.write(Level::kWarning, "The file " + path + " has a damaged page at byte " +
+                                                       std::to_string(each.page.place.offset) +
+                                                       (is_map(path) ? ". It is cleared, because PostgreSQL fills this map again." : "."));
         save_at_ = {};
       }
     }
-    const bool mendable =
-        std::ranges::any_of(suspects_, [](const auto& each) { return each.second.damaged && !each.second.page.unlogged; });
-    damage_id_ = !mendable ? 0 : damage_id_ != 0 ? damage_id_ : std::uint64_t{std::random_device()()} + 1;
+    judge_damage();
     if (suspects_.empty()) save_at_ = {};
     const auto unnamed = std::ranges::find_if(suspects_, [](const auto& each) { return each.second.damaged && each.second.table.empty(); });
     if (unnamed != suspects_.end() && !of_table_ && around_.server.answers()) look_up_table(unnamed->first);
   });
 }
 
+void PageChecker::judge_damage() {
+  const Report* primary = around_.vitals().report_of(around_.vitals().primary());
+  const bool is_rebuilding = primary != nullptr && primary->rebuilds;
+  bool needs_copy = false;
+  for (auto& [path, each] : suspects_) {
+    if (!each.damaged) continue;
+    if (each.not_rebuilt.holds_for(!is_rebuilding, now(), kRebuildBegins) || (primary != nullptr && primary->damage_id != 0))
+      each.awaits_rebuild = false;
+    const bool may_be_mended = is_map(path) ? !each.cleared : each.awaits_rebuild || (each.table.empty() && around_.server.answers());
+    needs_copy = needs_copy || (!may_be_mended && !each.page.unlogged);
+  }
+  damage_id_ = !needs_copy ? 0 : damage_id_ != 0 ? damage_id_ : std::uint64_t{std::random_device()()} + 1;
+}
+
 void PageChecker::look_up_table(const std::string& path) {
-  const auto named = [this, path](const SqlResult& rows) {
-    if (const auto each = suspects_.find(path); each != suspects_.end())
-      each->second.table = rows && !rows->empty() ? timeline::plain(rows->front().at(0), 200) : "the file " + path;
+  ask_about_file(around_.context, of_table_, path, kTableName, [this, path](const SqlResult& rows) {
+    const bool found = rows && !rows->empty();
+    if (const auto each = suspects_.find(path); each != suspects_.end()) {
+      each->second.table = found ? timeline::plain(rows->front().at(0), 200) : "the file " + path;
+      each->second.awaits_rebuild = found && rows->front().at(1) == "t" && !is_map(path);
+    }
     of_table_.reset();
-  };
-  const Relation relation = relation_of(path);
-  of_table_.emplace(around_.context, own_postgres(around_.context.settings));
-  of_table_->run({"SELECT datname FROM pg_database WHERE oid = $1::oid", {relation.database}}, [=, this](const SqlResult& rows) {
-    SqlLogin login = own_postgres(around_.context.settings);
-    if (rows && !rows->empty()) login["dbname"] = rows->front().at(0);
-    of_table_.emplace(around_.context, login);
-    of_table_->run({kTableName, {relation.tablespace, relation.file}}, named);
   });
 }
 
 void PageChecker::fill(Report& report) const {
   std::set<std::string> tables;
-  bool waits = false;
+  bool waits = false, is_unsound = false;
   for (const auto& [path, each] : suspects_) {
+    is_unsound = is_unsound || !each.damaged || !each.page.unlogged;
+    if (each.awaits_rebuild && report.damaged_indexes.size() < kMostNames) report.damaged_indexes.push_back(path);
     if (each.damaged) tables.insert(each.table.empty() ? "the file " + path : each.table + (each.page.unlogged ? " (unlogged)" : ""));
     waits = waits || !each.damaged;
     if (!each.damaged && !report.primary) report.wants_checkpoint = std::max(report.wants_checkpoint, each.seen_at);
@@ -218,7 +237,8 @@ void PageChecker::fill(Report& report) const {
   report.doubts_pages = loaded_ && tables.empty() && failure.size() > 1 && (failure != handled_failure_ || (waits && failure == failure_));
   report.damage_id = damage_id_;
   if (damage_id_ != 0) report.intact_backup = intact_backup_;
-  if (!waits && damage_id_ == 0) report.verified_for = searched_for_;
+  if (!is_unsound) report.verified_for = searched_for_;
+  report.reads_on_request = true;
 }
 
 }  // namespace fluxpg::runtime::vitals

@@ -1,11 +1,13 @@
 // Finds this node's damaged pages. It reads all files slowly, and at full speed after a wrong checksum here or on another node.
 //
 // A page may be half written, and after a crash it may wait in memory for its next write. So it counts as damaged only if a checkpoint has
-// left it as it was.
+// left it as it was. What PostgreSQL can rebuild is then mended in place: a map here, and an index on the primary. Only if that does not
+// help, or for a table, the node reports damage that needs a new copy.
 #pragma once
 
 #include <map>
 
+#include "base/spell.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/daemon/health/page_walk.hpp"
 #include "supervisor/daemon/os/errand.hpp"
@@ -26,7 +28,10 @@ class PageChecker {
     BadPage page;
     std::uint64_t seen_at = 0;  // the position in the WAL
     bool damaged = false;
-    std::string table = {};  // empty: not looked up yet
+    std::string table = {};       // empty: not looked up yet
+    bool cleared = false;         // a map, whose bad pages were overwritten
+    bool awaits_rebuild = false;  // an index
+    Spell not_rebuilt = {};       // the primary is not at work on any index
   };
 
   TimePoint now() const { return around_.context.now().boot; }
@@ -38,6 +43,7 @@ class PageChecker {
   void suspect(const std::vector<BadPage>& pages);
   void examine_suspects();
   void read_again(std::uint64_t written_up_to);
+  void judge_damage();
   void look_up_table(const std::string& path);
 
   const Surroundings& around_;

@@ -133,6 +133,28 @@ PagesRead read_pages(const std::string& data_dir, const Place& from, std::uint64
   return out;
 }
 
+bool is_page_file(const std::string& path) {
+  const std::vector<std::string> parts = spelling::words(path, "/");
+  return parts.size() >= 2 && holds_pages(parts.back());
+}
+
+bool is_map(const std::string& path) {
+  const std::string name = std::filesystem::path(path).stem();
+  return name.ends_with("_fsm") || name.ends_with("_vm");
+}
+
+void clear_bad_pages(const std::string& data_dir, const std::string& path) {
+  const int fd = is_map(path) ? ::open((data_dir + "/" + path).c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW) : -1;
+  if (fd < 0) return;
+  const std::array<char, kPageSize> zeros{};
+  for (Place from{path, 0}; const auto bad = read_pages(data_dir, from, kPagesOfAFile * kPageSize).bad;) {
+    if (::pwrite(fd, zeros.data(), zeros.size(), static_cast<off_t>(bad->place.offset)) < 0) break;
+    from.offset = bad->place.offset + kPageSize;
+  }
+  ::fsync(fd);
+  ::close(fd);
+}
+
 Relation relation_of(const std::string& path) {
   const std::vector<std::string> parts = spelling::words(path, "/");
   const std::string file = parts.back().substr(0, parts.back().find_first_not_of(kDigits));

@@ -10,6 +10,7 @@
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/daemon/health/host_checks.hpp"
 #include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/os/process_title.hpp"
 
 namespace fluxpg::runtime::vitals {
 
@@ -50,7 +51,7 @@ std::string segment_in_replay(const std::string& directory) {
   if (postmaster == 0) return "";
   for (const ProcessState& process : all_processes()) {
     const std::string title = process.parent == postmaster ? title_of(process.pid) : "";
-    if (const std::size_t at = title.find(kRecovering); at != std::string::npos) return title.substr(at + kRecovering.size(), 24);
+    if (const auto work = background_work(title); work.starts_with(kRecovering)) return std::string(work.substr(kRecovering.size(), 24));
   }
   return "";
 }

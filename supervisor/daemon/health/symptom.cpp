@@ -1,6 +1,7 @@
 #include "supervisor/daemon/health/symptom.hpp"
 
 #include <algorithm>
+#include <nlohmann/json.hpp>
 
 #include "base/guard.hpp"
 #include "base/names.hpp"
@@ -29,7 +30,6 @@ bool blames_host(std::string_view text) {
                    "esource temporarily unavailable", "failed to create new OS thread", "file already locked"});
 }
 
-// A client can put any words into an error, but not at its beginning.
 bool blames_data(std::string_view message) {
   if (opens_with(message, {"could not open file", "could not read file", "could not open directory", "could not stat file"}))
     return !mentions(message, {" \"/", ".conf\""});  // PostgreSQL names its data by relative paths
@@ -59,6 +59,7 @@ bool blames_data(std::string_view message) {
                               "incorrect size of file"});
 }
 
+// What a sound server answers to a session, too.
 bool is_about_client(std::string_view message) {
   return opens_with(message, {"the database system is", "terminating ", "password authentication failed", "no pg_hba.conf entry",
                               "pg_hba.conf rejects", "role \"", "database \"", "sorry, too many", "remaining connection slots",
@@ -75,7 +76,7 @@ Cause cause_of_transfer(std::string_view message) {
                                                                                                       : Cause::kNoPrimary;
 }
 
-std::optional<Cause> cause_of_fatal(std::string_view message, bool panic) {
+std::optional<Cause> cause_of_fatal(std::string_view state, std::string_view message, bool panic) {
   if (message == "role \"postgres\" does not exist" || message == "database \"postgres\" does not exist") return Cause::kDamage;
   if (is_about_client(message)) return std::nullopt;
   if (message.find("(255.255.255.255)") != std::string_view::npos) return std::nullopt;  // the fence of a failover
@@ -85,11 +86,12 @@ std::optional<Cause> cause_of_fatal(std::string_view message, bool panic) {
   if (opens_with(message, {"invalid value for parameter", "unrecognized configuration parameter", "configuration file", "could not load ",
                            "could not access file", "recovery aborted because of insufficient", "could not map anonymous shared memory"}))
     return holds(Guard::kSettingIsNoDamage) ? Cause::kSetting : Cause::kDamage;
-  if (blames_host(message)) return Cause::kHost;
+  if (blames_host(message) || (state.starts_with("53") && holds(Guard::kHostIsNoDamage))) return Cause::kHost;  // insufficient resources
   if (opens_with(message, {"database files are incompatible"})) return Cause::kFormat;
   if (opens_with(message, {"requested timeline"})) return Cause::kDiverged;
   if (opens_with(message, {"could not write", "could not fsync", "could not fdatasync"})) return Cause::kHost;
-  return panic || blames_data(message) ? Cause::kDamage : Cause::kUnknown;
+  const bool is_corrupted = state == "XX001" || state == "XX002";
+  return panic || is_corrupted || blames_data(message) ? Cause::kDamage : Cause::kUnknown;
 }
 
 std::optional<Cause> cause_of_notice(std::string_view message) {
@@ -101,46 +103,55 @@ std::optional<Cause> cause_of_notice(std::string_view message) {
   return std::nullopt;
 }
 
-std::optional<Cause> cause_of(const logs::Entry& entry) {
-  const std::string_view level = entry.severity, message = entry.message;
-  if (entry.program == "postgres") {
-    if (level == "FATAL" || level == "PANIC") return cause_of_fatal(message, level == "PANIC");
-    return level == "LOG" ? cause_of_notice(message) : std::nullopt;
-  }
-  if (level == "error") return blames_host(message) ? Cause::kHost : cause_of_transfer(message);  // of a tool such as pg_rewind
-  if (entry.level == Level::kError) return Cause::kPatroni;
-  if (level != "INFO") return std::nullopt;
+std::optional<Cause> cause_of_patroni(std::string_view severity, std::string_view message) {
+  if (severity == "ERROR" || severity == "CRITICAL") return Cause::kPatroni;
+  if (severity != "INFO") return std::nullopt;
   if (opens_with(message, {"data dir for the cluster is not empty"})) return Cause::kUnknown;
   const bool works =
       opens_with(message, {"running pg_rewind", "Waiting for checkpoint", "trying to bootstrap", "bootstrap from", "reinitialize"});
   return works || message == "doing crash recovery in a single user mode in progress" ? std::optional(Cause::kProgress) : std::nullopt;
 }
 
-}  // namespace
+std::optional<Cause> cause_of(std::string_view process, std::string_view severity, std::string_view state, std::string_view message) {
+  if (process == "patroni") return cause_of_patroni(severity, message);
+  if (process == "pg_rewind" || process == "pg_basebackup") return blames_host(message) ? Cause::kHost : cause_of_transfer(message);
+  const bool ends = severity == "FATAL" || severity == "PANIC";
+  const auto cause = ends ? cause_of_fatal(state, message, severity == "PANIC") : cause_of_notice(message);
+  if (process == "checkpointer") return cause == Cause::kHost ? cause : std::nullopt;  // it explains a start that fails on a full disk
+  const bool is_witness = process == "postmaster" || process == "startup" || process == "walreceiver" || process == "single-user";
+  return is_witness || !holds(Guard::kClientsAreNoWitnesses) ? cause : std::nullopt;
+}
 
-std::optional<Symptom> postgres_symptom(std::string_view line) {
-  if (opens_with(line, {"\t", " "})) return std::nullopt;  // continues a message, which may be a client's text
-  // Patroni's own queries read only the catalog.
-  if (line.starts_with("psycopg") && mentions(line.substr(0, line.find(':')), {"Corrupted"}))
-    return Symptom{Cause::kDamage, std::string(line)};
-  const auto entry = logs::read_head("patroni", std::string(line));
-  if (!entry) return std::nullopt;
-  const std::string_view message = entry->message;
-  // Patroni quotes the output of a recovery in single-user mode.
-  if (entry->program == "patroni" && message.starts_with(" stderr=")) return postgres_symptom(message.substr(1));
-  const auto cause = cause_of(*entry);
+std::optional<Symptom> symptom_of(std::optional<Cause> cause, std::string_view message) {
   if (!cause) return std::nullopt;
   // A file full of noise has an error in each line.
-  if (cause == Cause::kDamage || message.starts_with("syntax error in file"))
-    return Symptom{*cause, std::string(message.substr(0, message.find(" line ")))};
-  return Symptom{*cause, std::string(entry->severity == "error" ? line : message)};
+  const bool has_lines = cause == Cause::kDamage || message.starts_with("syntax error in file");
+  return Symptom{*cause, std::string(has_lines ? message.substr(0, message.find(" line ")) : message)};
+}
+
+}  // namespace
+
+std::optional<Symptom> postgres_symptom(std::string_view testimony) {
+  const auto fields = nlohmann::json::parse(testimony, nullptr, false);
+  const auto field = [&fields](const char* name) {
+    return fields.contains(name) && fields[name].is_string() ? fields[name].get<std::string>() : "";
+  };
+  const std::string process = field("process"), message = field("message");
+  return symptom_of(cause_of(process, field("severity"), field("state"), message),
+                    process.starts_with("pg_") ? process + ": " + message : message);
+}
+
+std::optional<Symptom> session_symptom(std::string_view sql_state, std::string_view message) {
+  // Clients can cause these: a lock, a cancel, or too many sessions.
+  if (sql_state.empty() || opens_with(sql_state, {"55P03", "57", "53300", "40", "25"})) return std::nullopt;
+  return symptom_of(cause_of_fatal(sql_state, message, false), message);
 }
 
 std::optional<Symptom> etcd_symptom(std::string_view line) {
   std::string text(line);
   bool panic = opens_with(line, {"panic: ", "fatal error: "});
   if (!panic) {
-    if (mentions(line, {"ready to serve client requests"})) return Symptom{Cause::kProgress, ""};
+    if (mentions(line, {R"("msg":"ready to serve client requests")"})) return Symptom{Cause::kProgress, ""};
     const auto entry = logs::read_head("etcd", text);
     if (!entry || (entry->severity != "fatal" && entry->severity != "panic")) return std::nullopt;
     panic = entry->severity == "panic";

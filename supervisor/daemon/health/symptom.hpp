@@ -1,4 +1,7 @@
-// Tells what a line in the log of etcd, Patroni or PostgreSQL says about a program that does not work.
+// Tells what a message of etcd, Patroni or PostgreSQL says about a program that does not work.
+//
+// PostgreSQL's log is no evidence, because any client can write to it. The testimony is: our module copies into it the messages of the
+// server's own processes, and fluxpg_patroni/testimony.py those of Patroni and its tools.
 #pragma once
 
 #include <cstdint>
@@ -29,8 +32,12 @@ struct Symptom {
   std::string text;  // without time and process id, so that the same error has the same text
 };
 
+constexpr const char* kTestimonyFile = "/var/run/postgresql/testimony.jsonl";
+
 // nullopt: the line says nothing about that. Only errors that are known to come from the data count as damage.
-std::optional<Symptom> postgres_symptom(std::string_view line);
+std::optional<Symptom> postgres_symptom(std::string_view testimony);
+// For the error with which PostgreSQL has answered the daemon's own session.
+std::optional<Symptom> session_symptom(std::string_view sql_state, std::string_view message);
 std::optional<Symptom> etcd_symptom(std::string_view line);
 
 // True if a new copy of the data helps.

@@ -5,7 +5,9 @@
 #include "supervisor/core/postgres/health/cluster_view.hpp"
 #include "supervisor/daemon/health/disk_keeper.hpp"
 #include "supervisor/daemon/health/examiner.hpp"
+#include "supervisor/daemon/health/index_rebuilder.hpp"
 #include "supervisor/daemon/health/page_checker.hpp"
+#include "supervisor/daemon/health/port_probes.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
 #include "supervisor/daemon/postgres/planned_changes.hpp"
@@ -24,7 +26,8 @@ class VitalsService : public Service {
         examiner_(around, [this] { publish(); }),
         keeper_(around, [this] { publish(); }),
         pages_(around),
-        checkpoints_(around.context, own_postgres(around.context.settings)) {
+        indexes_(around),
+        ports_(around) {
     around.board.listen(kTopic, [this](const Posting& posting) { heard(posting); });
   }
 
@@ -35,12 +38,21 @@ class VitalsService : public Service {
     }
     examiner_.look(status, restart_is_announced(around_.board));
     pages_.look();
+    indexes_.look(own_);
+    ports_.look(status);
     publish();
-    make_wanted_checkpoint();
     keeper_.take(own_.answers, own_.primary && around_.vitals().too_many_are_full());
     for (const supervisor::MemberRow& member : status.members) {
       if (around_.vitals().needs_opinion(member)) ask_patroni(member);
     }
+  }
+
+  void describe(supervisor::NodeStatus& status) const override { ports_.describe(status); }
+
+  void perform(const supervisor::Action& action) override {
+    if (const auto* ask = std::get_if<supervisor::AskForSoundCopy>(&action)) wants_sound_copy_ = ask->id;
+    if (const auto* end = std::get_if<supervisor::EndQuery>(&action)) keeper_.giving_way().perform(*end);
+    if (const auto* step = std::get_if<supervisor::FreeWal>(&action)) keeper_.giving_way().perform(*step);
   }
 
  private:
@@ -56,6 +68,9 @@ class VitalsService : public Service {
     Report report = examiner_.report();
     keeper_.fill(report);
     pages_.fill(report);
+    ports_.fill(report);
+    report.rebuilds = indexes_.is_busy();
+    report.wants_sound_copy = wants_sound_copy_;
     if (const Report* primary = around_.vitals().report_of(around_.vitals().primary()); primary != nullptr && !report.primary) {
       report.hears_primary = true;
       report.primary_commits = primary->commits();
@@ -66,15 +81,6 @@ class VitalsService : public Service {
                                                                    : "A new session cannot commit on this node: " + report.fault + ".");
     }
     if (std::exchange(own_, report) != report) around_.board.post(kTopic, to_text(report));
-  }
-
-  void make_wanted_checkpoint() {
-    const std::uint64_t wanted = around_.vitals().wanted_checkpoint();
-    if (!own_.primary || !own_.answers || checkpoints_.busy() || wanted <= checkpoint_at_ || wanted > own_.received) return;
-    checkpoints_.run({"CHECKPOINT", {}, minutes(10)}, [this, position = own_.received](const SqlResult& done) {
-      if (done) checkpoint_at_ = position;
-      checkpoints_.close();
-    });
   }
 
   // A daemon that must save its state hangs with its disk. Only an answer counts as evidence, because silence may be a slow link.
@@ -92,8 +98,9 @@ class VitalsService : public Service {
   Examiner examiner_;
   DiskKeeper keeper_;
   PageChecker pages_;
-  SqlSession checkpoints_;
-  std::uint64_t checkpoint_at_ = 0;  // the position before the last one that was made for a standby
+  IndexRebuilder indexes_;
+  PortProbes ports_;
+  std::uint64_t wants_sound_copy_ = 0;
   NodeId self_;
   Report own_;
   std::set<NodeId> asked_;

@@ -42,6 +42,8 @@ class Service {
   // nullopt: the verb is not this service's.
   virtual std::optional<StatusReply> answer(const StatusRequest&) { return std::nullopt; }
   virtual void restart_programs() {}
+  // Carries out the agent's action, if it is this service's.
+  virtual void perform(const supervisor::Action&) {}
   // Earlier errors of PostgreSQL say nothing about its next start.
   virtual void first_aid_was_given() {}
   // True if the daemon must not stop before this service calls the function. Only one service may do so.
@@ -51,7 +53,7 @@ class Service {
 // The first line of each one's source says what it does.
 using MakeService = std::unique_ptr<Service>(const Surroundings&);
 MakeService make_alerts, make_capture, make_creation, make_diagnosis, make_events, make_import_watch, make_logs, make_metrics,
-    make_own_certificate, make_planned_changes, make_replica_check, make_routing, make_vitals, make_wear;
+    make_own_certificate, make_planned_changes, make_routing, make_vitals, make_wear;
 // `replicate_with` hands a replication password to Patroni.
 std::unique_ptr<Service> make_variables(const Surroundings& surroundings, const ClusterKeys& keys,
                                         std::function<void(const std::string&)> replicate_with);

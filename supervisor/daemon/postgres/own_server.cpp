@@ -32,6 +32,7 @@ void OwnServer::look(bool hurry) {
 void OwnServer::take(const SqlResult& result) {
   auto sample = result ? vitals::sample_from(*result) : std::nullopt;
   prepared_ = sample.has_value();
+  error_ = result ? SqlError{} : result.error();
   if (sample) {
     const std::string before = version();
     sample_ = std::move(*sample);

@@ -20,6 +20,7 @@ class OwnServer {
 
   ServerState state() const { return state_; }
   bool answers() const { return prepared_; }
+  const SqlError& error() const { return error_; }  // of the last attempt, unless it answers
   const vitals::Sample& sample() const { return sample_; }
   std::uint64_t max_connections() const { return sample_.max_connections; }
   // Of a primary; otherwise 0 and empty. The first is RouteReport::changes. The second also changes when the settings are read again.
@@ -43,6 +44,7 @@ class OwnServer {
   SqlSession session_;
   ServerState state_ = ServerState::kUnknown;
   vitals::Sample sample_;
+  SqlError error_;
   bool prepared_ = false;
   bool hurry_ = false;
   bool asking_ = false;

@@ -63,6 +63,7 @@ std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& r
   sample.clone_bytes = number();
   sample.late_standbys = number();
   sample.max_connections = number();
+  sample.lacks_module = field->empty();
   sample.changes = number();
   sample.settings_read = *field++;
   sample.checksum_failed = *field++;

@@ -85,6 +85,7 @@ void SettingsWatch::take(const SqlRows& in_files, const std::set<std::string>& p
   for (const std::string& name : pending_restarts) {
     if (names_.contains(name) && !overridden_.contains(name)) pending_ += (pending_.empty() ? "" : ", ") + name;
   }
+  if (pending_.empty()) around_.context.feed(supervisor::WorkWanted{.work = supervisor::Work::kRestart, .is_over = true});
   if (settled_ && pending_.empty()) keep_names({});
 }
 

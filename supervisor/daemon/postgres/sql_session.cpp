@@ -41,7 +41,19 @@ SqlLogin own_postgres(const Settings& settings) {
       {"options",
        "-c role=none -c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0 -c idle_session_timeout=0 -c log_statement=none "
        "-c log_min_duration_statement=-1 -c log_min_error_statement=panic -c default_transaction_read_only=off "
-       "-c default_transaction_isolation=read\\ committed"}};
+       "-c default_transaction_isolation=read\\ committed -c local_preload_libraries="}};
+}
+
+SqlLogin through_port(const Settings& settings, std::uint16_t port, bool as_superuser) {
+  return {{"host", "127.0.0.1"},
+          {"port", std::to_string(port)},
+          {"user", as_superuser ? "postgres" : "rewind"},
+          {"password", as_superuser ? settings.superuser_password : settings.replication_password},
+          {"dbname", "postgres"},
+          {"application_name", "fluxpgd"},
+          {"sslmode", "disable"},  // the HAProxies encrypt the way between two nodes
+          {"gssencmode", "disable"},
+          {"options", ""}};
 }
 
 SqlLogin pool_console(const Settings& settings) {

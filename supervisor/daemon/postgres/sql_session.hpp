@@ -29,6 +29,8 @@ struct Sql {
 using SqlLogin = std::map<std::string, std::string>;
 // The superuser over the socket, shielded from defaults such as a statement_timeout or read-only transactions.
 SqlLogin own_postgres(const Settings& settings);
+// As an application logs in at a port of this node. The role of pg_rewind serves when ALTER ROLE has changed the superuser's password.
+SqlLogin through_port(const Settings& settings, std::uint16_t port, bool as_superuser);
 SqlLogin pool_console(const Settings& settings);  // PgBouncer's
 
 // Connects when there is work, and stays connected until a timeout. Statements run in order. Callbacks run later, never inside a

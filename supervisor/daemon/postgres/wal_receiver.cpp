@@ -6,6 +6,7 @@
 
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/files.hpp"
+#include "supervisor/daemon/os/process_title.hpp"
 
 namespace fluxpg::runtime {
 
@@ -31,7 +32,7 @@ int parent_in(const std::string& stat) {
 Expected<bool, std::string> is_wal_receiver(const std::string& proc, int process) {
   const auto title = read_of_process(proc, process, "cmdline");
   if (!title) return unexpected(title.error());
-  return title->starts_with("postgres:") && title->find("walreceiver") != std::string::npos;
+  return background_work(title->c_str()).starts_with("walreceiver");
 }
 
 // A WAL receiver can outlive its postmaster, and /proc can hide the processes of other users. So the postmaster itself must be seen.

@@ -103,6 +103,9 @@ class Node {
   void perform(const supervisor::SetMembershipAside& aside) { etcd_.handle(aside); }
   void perform(const supervisor::SetDatabaseAside& aside) { aside_.move(aside.for_good); }
   void perform(const supervisor::DeleteOldCopy&) { aside_.delete_old_copy(); }
+  void perform(const supervisor::AskForSoundCopy& ask) { services_.perform(ask); }
+  void perform(const supervisor::EndQuery& end) { services_.perform(end); }
+  void perform(const supervisor::FreeWal& step) { services_.perform(step); }
   void perform(const supervisor::WriteHosts& hosts);
   void perform(const supervisor::EndWalReceiver& end);
   void perform(const supervisor::RouteClients& route) { haproxy_.handle(route); }

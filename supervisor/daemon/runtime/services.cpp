@@ -37,7 +37,6 @@ void Services::start() {
   services_.push_back(make_logs(surroundings_));
   services_.push_back(make_routing(surroundings_));
   services_.push_back(make_planned_changes(surroundings_));
-  services_.push_back(make_replica_check(surroundings_));
   services_.push_back(make_diagnosis(surroundings_));
 }
 

@@ -31,6 +31,9 @@ class Services {
   supervisor::NodeStatus status() const;
   std::optional<StatusReply> answer(const StatusRequest& request);
   void handle(const supervisor::AnnounceWork& work) { announce(board_, work); }
+  void perform(const supervisor::Action& action) const {
+    for (const auto& service : services_) service->perform(action);
+  }
   void tell(void (Service::*news)()) const {
     for (const auto& service : services_) (*service.*news)();
   }

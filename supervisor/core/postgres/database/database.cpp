@@ -8,9 +8,10 @@ namespace fluxpg::supervisor {
 
 // A Patroni that runs is told its new address.
 bool Database::may_run_patroni(const Observation& observed, Effects& out) {
-  if (!observed.host_known || observed.host.patroni.is_up()) return true;
+  if (!observed.host_known) return true;
   const std::string name = next_name(observed, cluster());
   if (!name.empty() && !std::exchange(takes_name_, true)) out.push(TakeName{name});
+  if (observed.host.patroni.is_up()) return name.empty();
   return name.empty() && name_is_used_at(observed, cluster()).empty();
 }
 

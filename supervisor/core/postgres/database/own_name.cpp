@@ -12,6 +12,10 @@ std::string name_for(std::string address) {
   return "node-" + address;
 }
 
+bool has_moved(const std::string& name, const std::string& address) {
+  return name.starts_with(name_for("")) && !(name + "-").starts_with(name_for(address) + "-");
+}
+
 std::string name_is_used_at(const Observation& observed, const record::PatroniCluster& patroni) {
   const auto member = patroni.members.find(observed.config.name);
   if (member == patroni.members.end() || !holds(Guard::kNameHasOnePatroni)) return "";
@@ -24,6 +28,10 @@ std::string next_name(const Observation& observed, const record::PatroniCluster&
   const auto key = patroni.members.find(own.name);
   const std::string used_at = key == patroni.members.end() ? "" : key->second.address;
   if (!holds(Guard::kNameHasOneNode)) return "";
+  // A running Patroni may have confirmed commits under its name, unless it still waits for its clone. That gets its control file last.
+  const bool runs = observed.host.patroni.is_up();
+  const bool is_empty = observed.postgres.system_id.empty() && observed.postgres.role == PostgresRole::kUnknown;
+  if (runs && !(is_empty && holds(Guard::kEmptyNodeYieldsName))) return "";
   // Of two nodes with data, the one at the name's address got it later, and may have confirmed commits under it.
   const auto claim = [&](bool has_data, const std::string& address, const NodeId& node) {
     return std::tuple(has_data, address == used_at, name_for(address) == own.name, node);
@@ -32,7 +40,7 @@ std::string next_name(const Observation& observed, const record::PatroniCluster&
     if (node == observed.self() || name != own.name) return false;
     const std::string address = observed.address_of(node);
     return !address.empty() && address != own.address &&
-           claim(has_data, address, node) > claim(observed.host.postgres_data, own.address, observed.self());
+           claim(has_data, address, node) > claim(observed.host.postgres_data && !runs, own.address, observed.self());
   };
   const bool lives = std::ranges::any_of(observed.gossip.members(), [&](const auto& entry) {
     return observed.alive(entry.first) && is_stronger(entry.first, entry.second.info.name, !entry.second.info.system_id.empty());

@@ -7,6 +7,8 @@ namespace fluxpg::supervisor {
 
 // Such as "node-198-18-0-11".
 std::string name_for(std::string address);
+// True if this name was given for another address.
+bool has_moved(const std::string& name, const std::string& address);
 // The other address at which a Patroni has this node's name; empty: none. After a move it is this node's own, until that key expires.
 std::string name_is_used_at(const Observation& observed, const record::PatroniCluster& patroni);
 // The name that this node must take, because its present one belongs to another node; empty: it keeps that.

@@ -5,6 +5,7 @@
 #include "base/guard.hpp"
 #include "base/search.hpp"
 #include "supervisor/core/postgres/health/diagnosis.hpp"
+#include "supervisor/core/postgres/health/ports.hpp"
 #include "supervisor/core/postgres/health/wear.hpp"
 
 namespace fluxpg::runtime::vitals {
@@ -49,8 +50,15 @@ void describe_member(const std::string& name, const Report& report, const Report
   if (!report.overridden.empty()) describe_override(name, report, status);
   if (&report != primary && !report.fault.empty() && !report.down)
     status.add({"standby-fails", name, name + " does not work: " + report.fault});
-  if (!report.stopped.empty())
-    status.add({"process-stopped", name, "a signal or a debugger has stopped the " + report.stopped + " on " + name});
+  if (!report.stopped.empty()) {
+    status.add({"process-stopped", name, "a signal or a debugger has stopped the " + report.stopped + " on " + name,
+                report.only_session_stopped ? supervisor::Severity::kWarning : supervisor::Severity::kError});
+  }
+  if (report.lacks_module) {
+    status.add({"module-missing", name,
+                "PostgreSQL on " + name + " runs without fluxpg's module, so it may show unconfirmed commits and cannot serve the pool"});
+  }
+  describe_ports(name, report, status);
   if (report.lacks_mb != 0) {
     status.add({"disk-full", name,
                 "the disk of " + name + " is full: free " + in_mb(report.lacks_mb) + " there" +
@@ -156,10 +164,18 @@ std::uint64_t ClusterView::wanted_checkpoint() const {
   return highest;
 }
 
+std::vector<std::pair<NodeId, const Report*>> ClusterView::reports() const {
+  std::vector<std::pair<NodeId, const Report*>> all;
+  all.reserve(heard_.size());
+  for (const auto& [node, heard] : heard_) all.emplace_back(node, &heard.report);
+  return all;
+}
+
 std::vector<std::uint64_t> ClusterView::damage_ids() const {
   std::vector<std::uint64_t> ids;
   for (const auto& [node, heard] : heard_) {
     if (heard.report.damage_id != 0) ids.push_back(heard.report.damage_id);
+    if (heard.report.wants_sound_copy != 0) ids.push_back(heard.report.wants_sound_copy);
   }
   std::ranges::sort(ids);
   return ids;
@@ -188,6 +204,7 @@ supervisor::Vitals ClusterView::vitals_of(const Heard& heard) const {
   out.replayed_lsn = report.replayed;
   out.free_bytes = report.free_mb << 20;
   out.disk_full = report.lacks_mb != 0;
+  for (const auto& [port, fault] : report.ports) out.ports[port] = fault.empty();
   if (report.primary || report.replayed == 0 || leader == nullptr) return out;
   const std::uint64_t end = std::min(replayable_end(report), leader->received);
   const auto missing = flushed_.upper_bound(end);

@@ -30,7 +30,9 @@ class ClusterView {
   bool too_many_are_full() const;
   // The highest position after which a standby needs a checkpoint; 0: none does.
   std::uint64_t wanted_checkpoint() const;
-  // Report::damage_id of all nodes, sorted.
+  // All nodes that have reported lately.
+  std::vector<std::pair<NodeId, const Report*>> reports() const;
+  // What all nodes must read their pages for: each Report::damage_id and Report::wants_sound_copy, sorted.
   std::vector<std::uint64_t> damage_ids() const;
   // True if `source` has read all its pages since `node` found its damage, and has none.
   bool is_verified(const NodeId& source, const NodeId& node) const;

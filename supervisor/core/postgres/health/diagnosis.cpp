@@ -149,6 +149,8 @@ Report report_of(Findings& f, TimePoint now, Duration patience) {
   out.fault = diagnosis.fault;
   out.sick = f.sick;
   out.ailing_ms = static_cast<std::uint32_t>(to_ms(std::chrono::floor<seconds>(diagnosis.ailing)));
+  out.login_is_damaged = f.login == Login::kDamaged;
+  out.lacks_module = !down && f.sample.lacks_module;
   out.alone = out.primary && f.sample.needed == 0;
   out.received = down && !out.primary ? 0 : f.sample.flushed;
   out.replayed = down && !out.primary ? 0 : f.sample.replayed;

@@ -44,6 +44,8 @@ std::uint64_t lacking(const Space& space, bool was_full) {
 
 bool is_roomy(const Space& space) { return unused(space) > kept_unused(space) + 2 * full_mark(space.size); }
 
+bool needs_room_of_old_copy(const Space& space) { return space.free < space.size / 10 + std::min(space.size / 5, 5 * 1024 * kMb); }
+
 bool has_margin(const Space& space) { return space.free >= std::max(2 * kExhausted, full_mark(space.size) / 3); }
 
 Budget budget_of(const Space& space, const Holdings& held, const Budget& before) {
@@ -53,7 +55,8 @@ Budget budget_of(const Space& space, const Holdings& held, const Budget& before)
   const std::uint64_t without = unused(space) + held.wal + held.temporary;
   out.wal = std::max(kLeastWal, (without - std::min(without, kept_unused(space))) / 2);
   out.wal_gives_way = held.wal > out.wal;
-  out.all_gives_way = unused(space) < kept_unused(space) + full_mark(space.size) / 2;
+  const std::uint64_t safe = kept_unused(space) + full_mark(space.size) / 2;
+  out.shortfall = safe - std::min(safe, unused(space));
   out.wal_limit = out.wal < 4 * before.wal_limit ? before.wal_limit : 0;
   if (out.wal_gives_way && (out.wal_limit == 0 || out.wal < out.wal_limit)) out.wal_limit = std::bit_floor(out.wal);
   // What is about to be given up counts as room, but only while the disk outlasts the wait for it.

@@ -25,6 +25,8 @@ std::uint64_t wanted_etcd_reserve(const Space& space, bool etcd_runs);
 // How much must be freed before writes return; 0: the disk is not full.
 std::uint64_t lacking(const Space& space, bool was_full);
 bool is_roomy(const Space& space);
+// True early enough that neither a clone nor the application runs out of room because of an old copy.
+bool needs_room_of_old_copy(const Space& space);
 // True if a standby can go on receiving, even though its disk is full.
 bool has_margin(const Space& space);
 // The nearer the mark, the sooner the next look.
@@ -39,8 +41,8 @@ struct Holdings {
 
 struct Budget {
   std::uint64_t wal = 0;        // at most so much may be held
-  bool wal_gives_way = false;   // first that for absent standbys
-  bool all_gives_way = false;   // also queries with temporary files, WAL for a slow standby, and WAL that the archive does not take
+  bool wal_gives_way = false;   // there is more than that
+  std::uint64_t shortfall = 0;  // not 0: writes are about to be refused, unless so much is freed
   std::uint64_t wal_limit = 0;  // for PostgreSQL's settings, so it changes seldom; 0: none
   std::uint64_t lacks = 0;      // see lacking()
 };

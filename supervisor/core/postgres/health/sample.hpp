@@ -25,7 +25,8 @@ struct Sample {
   std::uint64_t clone_bytes = 0;  // size of a running base backup
   std::size_t late_standbys = 0;  // those that confirm WAL only after 5 s
   std::uint64_t max_connections = 0;
-  std::uint64_t changes = 0;    // see RouteReport
+  std::uint64_t changes = 0;  // see RouteReport
+  bool lacks_module = false;
   std::string settings_read;    // when they were read
   std::string checksum_failed;  // when a page last had a wrong one; "0": never; empty: the pages have none
   // The time of the last reply, on the standby's clock, by the process id of each WAL sender that can confirm commits.

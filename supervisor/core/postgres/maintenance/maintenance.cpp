@@ -34,12 +34,29 @@ void Maintenance::take(const Now& now, const WorkOrdered& order) {
   next_round_ = now.boot;
 }
 
+void Maintenance::take(const Now& now, const WorkWanted& wish) {
+  if (!wish.is_over) return void(wishes_[wish.work] = {now.boot + kWishLasts, wish.despite_unwell});
+  // While a node restarts, its pending settings do not show.
+  const bool is_calm = !(jobs_.contains(Work::kRestart) && jobs_.at(Work::kRestart).begun()) && now.boot >= rests_until_[Work::kRestart];
+  if (wish.work == Work::kRestart && is_calm && holds(Guard::kAttemptsAreReset)) restart_attempts_ = 0;
+}
+
 // Work that has begun goes on, although its cause may seem gone meanwhile.
 void Maintenance::want(const Now& now, Work work, bool wanted) {
   const auto job = jobs_.find(work);
   if (job != jobs_.end() && !wanted && !job->second.ordered && !job->second.begun()) jobs_.erase(job);
   // Patroni does not notice a change that comes during PostgreSQL's start, so a second attempt restarts every node.
   if (wanted && now.boot >= rests_until_[work]) jobs_.try_emplace(work, Job{.work = work, .only_pending = restart_attempts_ == 0});
+}
+
+// A server without the module restarts alone, because settings that are pending elsewhere may wait for an operator.
+void Maintenance::want_restart(const Now& now, const runtime::vitals::Report* own) {
+  const bool lacks_module = own != nullptr && own->lacks_module;
+  if (own != nullptr && own->fit && !lacks_module && !jobs_.contains(Work::kRestart)) restarted_for_module_ = false;
+  const bool for_module = lacks_module && !(restarted_for_module_ && holds(Guard::kModuleRestartsOnce));
+  want(now, Work::kRestart, for_module || (wishes_.contains(Work::kRestart) && now.boot < wishes_.at(Work::kRestart).until));
+  const auto job = jobs_.find(Work::kRestart);
+  if (job != jobs_.end() && !job->second.ordered && !job->second.begun()) job->second.only_here = for_module;
 }
 
 void Maintenance::end(const Now& now, Work work, const Move& result, Effects& out) {
@@ -49,7 +66,8 @@ void Maintenance::end(const Now& now, Work work, const Move& result, Effects& ou
   const std::string text = (done ? "" : "The " + name + (job.begun() ? " did not finish: " : " did not begin: ")) + result.text + ".";
   out.say(done ? Say::Level::kInfo : Say::Level::kWarning, text);
   if (job.ordered) order_ = {work, done ? OrderView::State::kDone : OrderView::State::kFailed, text};
-  if (work == Work::kRestart && !job.ordered && (job.has_restarted || !done)) ++restart_attempts_;
+  if (job.only_here) restarted_for_module_ = job.begun();
+  if (work == Work::kRestart && !job.ordered && !job.only_here && (job.has_restarted || !done)) ++restart_attempts_;
   if (work == Work::kLeave && !job.begun()) leave_.refusal = "this node is PostgreSQL's primary, and no healthy replica could take over";
   if (!done || work == Work::kRestart || flees(work)) rests_until_[work] = now.boot + (flees(work) ? kFlightRests : kWorkRests);
 }
@@ -62,7 +80,7 @@ std::string Maintenance::standing_obstacle(const Now& now, const Observation& ob
   if (observed.view.patroni_paused() && holds(Guard::kWorkObeysPause)) return "the end of Patroni's pause";
   if (observed.view.paused() && holds(Guard::kWorkObeysPause)) return "evictions to be resumed";
   if (now.boot < older_until_ && holds(Guard::kOlderWorkIsMinded)) return "the end of " + older_work_;
-  if (work == Work::kRestart && !jobs_.at(work).ordered && restart_attempts_ >= kMostRestartAttempts)
+  if (work == Work::kRestart && !jobs_.at(work).ordered && !jobs_.at(work).only_here && restart_attempts_ >= kMostRestartAttempts)
     return "`fluxpgctl restart`, because " + std::to_string(kMostRestartAttempts) + " attempts have not helped";
   return "";
 }
@@ -77,8 +95,9 @@ void Maintenance::tick(const Now& now, const Observation& observed, bool leaves,
   const runtime::vitals::Report* own = judge_->view().report_of(observed.self());
   want(now, Work::kDamagedPages, own != nullptr && own->primary && own->damage_id != 0);
   want(now, Work::kLeave, leaves);
+  want_restart(now, own);
   for (const auto& [work, wish] : wishes_) {
-    want(now, work, now.boot < wish.until);
+    if (work != Work::kRestart) want(now, work, now.boot < wish.until);
     if (jobs_.contains(work)) jobs_.at(work).despite_unwell = wish.despite_unwell;
   }
   const auto late = std::ranges::find_if(jobs_, [&now](const auto& job) { return now.boot > job.second.deadline; });

@@ -16,11 +16,11 @@ namespace fluxpg::supervisor {
 
 class Maintenance {
  public:
-  // `judge` must outlive this object.
-  explicit Maintenance(const Judge& judge) : judge_(&judge) {}
+  // Both must outlive this object.
+  Maintenance(const Judge& judge, const SoundCopy& sound) : judge_(&judge), sound_(&sound), repair_(judge.view(), sound) {}
 
   void take(const Now& now, const WorkOrdered& order);
-  void take(const Now& now, const WorkWanted& wish) { wishes_[wish.work] = {now.boot + kWishLasts, wish.despite_unwell}; }
+  void take(const Now& now, const WorkWanted& wish);
   void take(const Now& now, const OlderWorkHeard& older) { older_work_ = older.what, older_until_ = now.boot + kWishLasts; }
   void take(const Now& now, const PatroniAnswered& answer, Effects& out);
   void take(const Now& now, const Observation& observed, const PostgresReplied& reply, Effects& out);
@@ -30,12 +30,12 @@ class Maintenance {
   TimePoint next_deadline() const { return hurries() && !in_round_ ? next_round_ : kNever; }
   void forget_cluster(Effects& out) {
     if (announced_) out.push(AnnounceWork{});
-    *this = Maintenance(*judge_);
+    *this = Maintenance(*judge_, *sound_);
   }
 
   // Call it before tick(). `patroni_is_silent`: it should run, and has no key in etcd.
   void look_after_node(const Now& now, const Observation& observed, bool patroni_is_silent, Effects& out) {
-    repair_.look(now, observed, judge_->view().report_of(observed.self()), patroni_is_silent, out);
+    repair_.look(now, observed, patroni_is_silent, out);
   }
   // A grant or a refusal is given once.
   LeaveAnswer answer_to_leave();
@@ -55,6 +55,7 @@ class Maintenance {
 
   // maintenance.cpp: the jobs.
   void want(const Now& now, Work work, bool wanted);
+  void want_restart(const Now& now, const runtime::vitals::Report* own);
   void end(const Now& now, Work work, const Move& result, Effects& out);
   std::string standing_obstacle(const Now& now, const Observation& observed, Work work) const;
   bool hurries() const;
@@ -69,11 +70,13 @@ class Maintenance {
   void make_move(const Now& now, const Observation& observed, Effects& out);
 
   const Judge* judge_;
+  const SoundCopy* sound_;
   Repair repair_;
   std::map<Work, Job> jobs_;
   std::map<Work, Wish> wishes_;
   std::map<Work, TimePoint> rests_until_;
   int restart_attempts_ = 0;  // for changed settings
+  bool restarted_for_module_ = false;
   std::optional<OrderView> order_;
   LeaveAnswer leave_;
   std::string older_work_;

@@ -80,9 +80,10 @@ std::deque<Job::Restart> all_restarts(const record::PatroniCluster& cluster, boo
 Move restart_next(Job& job, const Situation& s) {
   if (std::string late = late_node(s); !late.empty()) return {MoveKind::kWait, std::move(late)};
   if (!job.begun()) job.restarts = all_restarts(s.patroni, job.only_pending);
+  if (!job.begun() && job.only_here) job.restarts = {{s.observed.config.name, false}};
   // Settings that a node has refused are tried on no other one. An operator's restart tries them there again.
   const auto* refusing = find_where(s.patroni.members, [](const auto& member) { return member.second.refuses_settings; });
-  if (!job.begun() && refusing != nullptr && holds(Guard::kRefusedSettingStops)) {
+  if (!job.begun() && !job.only_here && refusing != nullptr && holds(Guard::kRefusedSettingStops)) {
     if (!job.ordered) return {MoveKind::kWait, "other settings than those that " + refusing->first + " has refused"};
     if (!job.only_pending) job.restarts.erase(std::ranges::find(job.restarts, refusing->first, &Job::Restart::node));
     job.restarts.push_front({refusing->first, false});
@@ -159,10 +160,10 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
   return best;
 }
 
-std::string missing_for_new_copy(const Situation& s) {
+std::string missing_for_repair(const Situation& s, bool for_pages) {
   const gossip::NodeInfo* primary = node_called(s.observed, s.patroni.primary);
   const bool verified = primary != nullptr && s.vitals.is_verified(primary->id, s.observed.self());
-  if (!verified && holds(Guard::kSourceIsVerified)) return "a primary whose pages are all read and sound";
+  if (for_pages && !verified && holds(Guard::kSourceIsVerified)) return "a primary whose pages are all read and sound";
   return missing_standby(s, s.observed.config.name);
 }
 

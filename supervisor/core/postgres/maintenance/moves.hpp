@@ -24,8 +24,8 @@ struct Situation {
 const gossip::NodeInfo* node_called(const Observation& observed, const std::string& name);
 // The ready standby that has the least to replay, or `wanted` if that one is fit. Empty: there is none.
 std::string successor(const Situation& situation, const std::string& wanted, Work work);
-// What this standby waits for before it replaces a database that has damaged pages; empty: nothing.
-std::string missing_for_new_copy(const Situation& situation);
+// What this standby waits for before a repair takes it down although it works; empty: nothing. `for_pages`: it replaces its database.
+std::string missing_for_repair(const Situation& situation, bool for_pages);
 // True if the primary itself asks to go, because of its disk.
 constexpr bool flees(Work work) { return work == Work::kFullDisk || work == Work::kDamagedPages; }
 
@@ -44,6 +44,7 @@ struct Job {
   };
   std::deque<Restart> restarts = {};  // still to do
   bool has_restarted = false;
+  bool only_here = false;  // a restart of this node alone
 
   bool begun() const { return !first_primary.empty(); }
 };

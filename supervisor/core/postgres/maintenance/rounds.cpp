@@ -63,7 +63,7 @@ void Maintenance::took_patroni(const EtcdReply& reply, const etcd::RangeResult& 
   primary_ = {};
   const gossip::NodeInfo* primary = patroni_.primary.empty() ? nullptr : node_called(observed, patroni_.primary);
   const bool only_repairs =
-      jobs_.size() == jobs_.count(Work::kRepair) && !repair_.is_for_pages() && (down_.empty() || turn_.is_for(Work::kRepair));
+      jobs_.size() == jobs_.count(Work::kRepair) && !repair_.takes_down_a_standby() && (down_.empty() || turn_.is_for(Work::kRepair));
   if (primary == nullptr || only_repairs) return decide(reply.now, observed, out);
   in_round_ = true;
   primary_.id = out.number();
@@ -95,7 +95,8 @@ Move Maintenance::move_of(const Now& now, const Observation& observed, Job& job)
   if (move.kind < Move::Kind::kSwitchOver && job.begun()) return move;
   std::string obstacle = standing_obstacle(now, observed, job.work);
   if (obstacle.empty() && job.work == Work::kRepair) obstacle = repair_.missing_source(observed, patroni_);
-  if (obstacle.empty() && job.work == Work::kRepair && repair_.is_for_pages()) obstacle = missing_for_new_copy(situation);
+  if (obstacle.empty() && job.work == Work::kRepair && repair_.takes_down_a_standby())
+    obstacle = missing_for_repair(situation, repair_.is_for_pages());
   if (obstacle.empty() && patroni_.paused && holds(Guard::kWorkObeysPause)) obstacle = "the end of Patroni's pause";
   if (obstacle.empty() && move.kind >= Move::Kind::kSwitchOver) {
     if (has_turn_ ? !turn_.is_for(job.work) : holds(Guard::kOneTurn)) obstacle = turn_.obstacle();

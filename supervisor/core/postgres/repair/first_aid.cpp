@@ -27,14 +27,17 @@ FirstAid::Ailment FirstAid::find(const Now& now, const Observation& observed, co
       silent_.holds_for(runs && signs.patroni_is_silent && (etcd_works || !holds(Guard::kPatroniNeedsEtcd)), now.boot, patience);
   const bool stopped = stopped_.holds_for(own != nullptr && !own->primary && !own->stopped.empty(), now.boot, patience);
   const bool serves = signs.data.database_works || (own != nullptr && own->primary && own->answers);
-  if (!signs.data.failure.empty() && !(serves && holds(Guard::kAidSparesPrimary))) return {signs.data.failure};
-  if (stopped) return {"the " + own->stopped + " is stopped", Aid::kRestart, true};
-  return {silent ? "Patroni does not announce itself in etcd" : "", Aid::kKillPatroni};
+  if (!signs.data.failure.empty() && signs.failure_is_seen && !(serves && holds(Guard::kAidSparesPrimary))) return {signs.data.failure};
+  if (own != nullptr && own->login_is_damaged) return {"new sessions fail with an error about a file", std::nullopt};
+  const bool does_harm = stopped && (!own->fit || !own->streams || signs.replay_is_late || !holds(Guard::kStoppedMustHarm));
+  if (does_harm) return {"the " + own->stopped + " is stopped", Aid::kRestart, true};
+  if (silent) return {"Patroni does not announce itself in etcd", Aid::kKillPatroni};
+  return {stopped ? "the " + own->stopped + " is stopped" : "", std::nullopt};
 }
 
 void FirstAid::tick(const Now& now, const Observation& observed, const Signs& signs, Effects& out) {
   const Ailment ailment = find(now, observed, signs);
-  const bool well = signs.data.database_works && !stopped_.holds() && !silent_.holds();
+  const bool well = signs.data.database_works && !stopped_.holds() && !silent_.holds() && ailment.text.empty();
   if (well_.holds_for(well, now.boot, kCuredAfter)) remedies_.clear();
   frozen_ = gave_up_ = "";
   const bool paused = observed.view.patroni_paused() && holds(Guard::kAidObeysPause);
@@ -42,12 +45,13 @@ void FirstAid::tick(const Now& now, const Observation& observed, const Signs& si
   const auto known = remedies_.find(ailment.text);
   const int given = known != remedies_.end() ? known->second : remedies_.size() < kMostAilments ? 0 : 2;
   if (given == 0) return give(now, ailment.text, Aid::kClear, out);
+  if (!ailment.second) return;
   if (given > 1 && holds(Guard::kAidIsGivenOnce)) {
     gave_up_ = ailment.text;
   } else if (ailment.takes_turn) {
     frozen_ = ailment.text;
   } else {
-    give(now, ailment.text, ailment.second, out);
+    give(now, ailment.text, *ailment.second, out);
   }
 }
 

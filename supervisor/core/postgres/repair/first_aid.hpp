@@ -4,6 +4,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 
 #include "base/spell.hpp"
 #include "supervisor/core/interface/effects.hpp"
@@ -17,6 +18,8 @@ class FirstAid {
     const DataSeen& data;
     const runtime::vitals::Report* report = nullptr;  // this node's
     bool patroni_is_silent = false;                   // it has no key in etcd
+    bool failure_is_seen = false;                     // neither the daemon nor Patroni can use PostgreSQL
+    bool replay_is_late = false;
   };
   void tick(const Now& now, const Observation& observed, const Signs& signs, Effects& out);
 
@@ -30,8 +33,8 @@ class FirstAid {
 
  private:
   struct Ailment {
-    std::string text;  // empty: there is none
-    GiveFirstAid::Kind second = GiveFirstAid::Kind::kRestart;
+    std::string text;                                                         // empty: there is none
+    std::optional<GiveFirstAid::Kind> second = GiveFirstAid::Kind::kRestart;  // nullopt: only clearing is tried
     bool takes_turn = false;
   };
   Ailment find(const Now& now, const Observation& observed, const Signs& signs);

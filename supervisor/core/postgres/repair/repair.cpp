@@ -12,7 +12,9 @@ namespace {
 constexpr Duration kActionTakes = seconds(20);
 constexpr Duration kFirstRepairDelay = seconds(30);
 constexpr std::ptrdiff_t kMostDoublings = 10;
-constexpr Duration kVouchedLately = seconds(25);  // each voter is asked every 10 s
+constexpr Duration kVouchedLately = seconds(25);     // each voter is asked every 10 s
+constexpr Duration kFailureCountsFor = seconds(30);  // a standby may take sessions between two failures at the same record
+constexpr double kReplayIsLateSeconds = 30;
 
 bool majority_is_healthy(const Now& now, const Observation& observed, bool own_vote_counts) {
   if (!observed.view.list_is_current(now)) return false;
@@ -26,12 +28,14 @@ bool majority_is_healthy(const Now& now, const Observation& observed, bool own_v
   return static_cast<std::size_t>(healthy) >= electorate.majority();
 }
 
-bool runs_as_primary(const Observation& observed, const std::string& name) {
-  if (name == observed.config.name) return observed.postgres.role == PostgresRole::kPrimary;
-  return std::ranges::any_of(observed.gossip.members(), [&name](const auto& entry) {
-    const gossip::NodeInfo& info = entry.second.info;
-    return entry.second.state == gossip::State::kAlive && info.name == name && info.postgres_role == to_text(PostgresRole::kPrimary);
-  });
+// nullopt: the node of this name does not run as the primary.
+std::optional<NodeId> running_primary(const Observation& observed, const std::string& name) {
+  if (name == observed.config.name) return observed.postgres.role == PostgresRole::kPrimary ? std::optional(observed.self()) : std::nullopt;
+  for (const auto& [id, member] : observed.gossip.members()) {
+    const gossip::NodeInfo& info = member.info;
+    if (member.state == gossip::State::kAlive && info.name == name && info.postgres_role == to_text(PostgresRole::kPrimary)) return id;
+  }
+  return std::nullopt;
 }
 
 }  // namespace
@@ -53,9 +57,19 @@ bool Repair::take(const DataSeen& seen) {
   return std::exchange(seen_, seen) != seen;
 }
 
-void Repair::look(const Now& now, const Observation& observed, const runtime::vitals::Report* own, bool patroni_is_silent, Effects& out) {
+void Repair::look(const Now& now, const Observation& observed, bool patroni_is_silent, Effects& out) {
+  const runtime::vitals::Report* own = view_->report_of(observed.self());
   pages_are_damaged_ = own != nullptr && own->damage_id != 0 && !own->primary;
-  if (now.boot >= acts_until_ && observed.config.damage.empty()) aid_.tick(now, observed, {seen_, own, patroni_is_silent}, out);
+  streams_ = own != nullptr && own->streams;
+  const bool is_old = seen_.old_copy && seen_.database_works && now.wall - *seen_.old_copy > kRepairsCountFor;
+  old_copy_must_go_ = is_old || (seen_.old_copy && seen_.short_of_room);
+  // What PostgreSQL says of itself is one fact. The second is that two other programs get no session.
+  const bool is_unusable = own != nullptr && !own->fit && observed.postgres.role == PostgresRole::kUnknown;
+  if (is_unusable || !holds(Guard::kFailureIsSeen)) failure_counts_until_ = now.boot + kFailureCountsFor;
+  const bool is_late =
+      own != nullptr && !own->stopped.empty() && view_->vitals_of(observed.self())->lag_seconds.value_or(0) > kReplayIsLateSeconds;
+  if (now.boot >= acts_until_ && observed.config.damage.empty())
+    aid_.tick(now, observed, {seen_, own, patroni_is_silent, now.boot < failure_counts_until_, is_late}, out);
   const bool gives_up = !aid_.gave_up_on().empty() && seen_.database.damage.empty();
   needs_operator_ = gives_up ? "clearing and a restart have not helped: " + aid_.gave_up_on() : "";
   for (const Job job : {Job::kDatabase, Job::kMembership}) {
@@ -83,6 +97,7 @@ std::string Repair::cause(Job job, const Now& now, const Observation& observed) 
   if (observed.state.clones_postgres && observed.config.runs_patroni) return "it may hold commits that the primary lacks";
   if (seen_.database_works && looks_again) return "";
   if (replica_.wal_is_lost) return "its WAL does not fit the primary's any more";
+  if (seen_.blames_wal ? !replica_.does_not_fit && holds(Guard::kPrimaryConfirmsWal) : now.boot >= failure_counts_until_) return "";
   const bool aid_is_left = !seen_.failure.empty() && !aid_.has_failed(seen_.failure);
   return aid_is_left && holds(Guard::kMildestFirst) ? "" : seen_.database.damage;
 }
@@ -105,15 +120,21 @@ std::string Repair::obstacle(Job job, const Now& now, const Observation& observe
 }
 
 // Patroni names a leader in /sync only after an election, which a node without all acknowledged commits cannot win.
-std::string Repair::missing_source(Job job, const Observation& observed, const record::PatroniCluster& patroni) {
+std::string Repair::missing_source(Job job, const Observation& observed, const record::PatroniCluster& patroni) const {
   if (!observed.config.runs_patroni) return "";
   const std::string& primary = patroni.primary;
   if (job != Job::kMembership && job != Job::kOldCopy && primary == observed.config.name && holds(Guard::kRepairSparesLeader))
     return "another node to become the primary: until then, the data here is the newest copy";
-  if (!runs_as_primary(observed, primary) && holds(Guard::kRepairNeedsPrimary))
+  const std::optional<NodeId> source = running_primary(observed, primary);
+  if (!source && holds(Guard::kRepairNeedsPrimary))
     return "a running primary: without it, the data here may be the last or the newest copy";
   if (patroni.quorum_commit && patroni.sync_primary != primary && holds(Guard::kRepairNeedsAllCommits))
     return "a primary that is known to have all acknowledged commits";
+  // Damaged pages are a request of their own, which Maintenance checks.
+  const bool loses_copy =
+      (job == Job::kDatabase && holds(Guard::kAsideNeedsSoundCopy)) || (job == Job::kOldCopy && holds(Guard::kDeleteNeedsSoundCopy));
+  if (loses_copy && source && !sound_->is_on(*source))
+    return "a primary whose pages are all read and sound: until then, the data here may be the only sound copy";
   return "";
 }
 

@@ -7,6 +7,7 @@
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/observation/observation.hpp"
 #include "supervisor/core/postgres/repair/first_aid.hpp"
+#include "supervisor/core/postgres/repair/sound_copy.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -16,11 +17,14 @@ Duration repair_delay(WallPoint now, const std::vector<WallPoint>& repairs);
 // Maintenance gives it the turn, and Patroni's keys as it has just read them.
 class Repair {
  public:
+  // Both must outlive this object.
+  Repair(const runtime::vitals::ClusterView& view, const SoundCopy& sound) : view_(&view), sound_(&sound) {}
+
   bool take(const DataSeen& seen);  // true if it is news
   void take(const ReplicaSeen& seen) { replica_ = seen; }
 
-  // `own`: this node's report.
-  void look(const Now& now, const Observation& observed, const runtime::vitals::Report* own, bool patroni_is_silent, Effects& out);
+  void look(const Now& now, const Observation& observed, bool patroni_is_silent, Effects& out);
+  bool needs_sound_copy() const { return job_ == Job::kDatabase || old_copy_must_go_; }
   // What only an operator can mend; empty: nothing.
   const std::string& needs_operator() const { return needs_operator_; }
 
@@ -32,6 +36,10 @@ class Repair {
   }
   // The database works, so it may go only as a healthy standby may.
   bool is_for_pages() const { return job_ == Job::kPages; }
+  // The same for a frozen standby that still confirms commits.
+  bool takes_down_a_standby() const {
+    return is_for_pages() || (job_ == Job::kFrozen && streams_ && holds(Guard::kFrozenLastStandbyStays));
+  }
   bool only_restarts() const { return (job_ == Job::kNone ? done_ : job_) == Job::kFrozen; }
   void act(const Now& now, const Observation& observed, Effects& out);
 
@@ -40,7 +48,7 @@ class Repair {
   bool keeps_etcd_down(const Now& now) const { return job_ == Job::kMembership && now.boot < acts_until_; }
 
   // Deleting an old copy takes no node down, so it needs no turn. The clone may need its room.
-  bool old_copy_must_go() const { return seen_.old_copy_must_go; }
+  bool old_copy_must_go() const { return old_copy_must_go_; }
   void delete_old_copy(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) const;
 
  private:
@@ -49,12 +57,15 @@ class Repair {
   std::string cause(Job job, const Now& now, const Observation& observed) const;
   std::string obstacle(Job job, const Now& now, const Observation& observed) const;
   bool has_not_helped(Job job, const Observation& observed) const;
-  static std::string missing_source(Job job, const Observation& observed, const record::PatroniCluster& patroni);
+  std::string missing_source(Job job, const Observation& observed, const record::PatroniCluster& patroni) const;
 
+  const runtime::vitals::ClusterView* view_;
+  const SoundCopy* sound_;
   DataSeen seen_;
   ReplicaSeen replica_;
   FirstAid aid_;
-  bool pages_are_damaged_ = false;
+  bool pages_are_damaged_ = false, streams_ = false, old_copy_must_go_ = false;
+  TimePoint failure_counts_until_{};
   std::string needs_operator_;
   Job job_ = Job::kNone;
   Job done_ = Job::kNone;

@@ -90,7 +90,8 @@ Json measured(const supervisor::Vitals& v) {
           {"lag_bytes", v.lag_bytes ? Json(*v.lag_bytes) : Json(nullptr)},
           {"lag_seconds", v.lag_seconds ? Json(*v.lag_seconds) : Json(nullptr)},
           {"free_bytes", v.free_bytes},
-          {"disk_full", v.disk_full}};
+          {"disk_full", v.disk_full},
+          {"ports", v.ports}};
 }
 
 Json replaced_json(const record::ReplacedPrimary& replaced) {

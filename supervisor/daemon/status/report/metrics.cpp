@@ -133,6 +133,14 @@ void counters(Families& out, const NodeStatus& s) {
   }
 }
 
+void own_ports(Families& out, const NodeStatus& s) {
+  for (const supervisor::MemberRow& row : s.members) {
+    if (row.node != s.self || !row.vitals) continue;
+    for (const auto& [port, works] : row.vitals->ports)
+      out.gauge("fluxpg_port_works", "1 if this port of this node leads to the right server.", works ? 1 : 0, {{"port", port}});
+  }
+}
+
 void members(Families& out, const NodeStatus& s) {
   const auto each = [&](const char* name, const char* help, auto holds) {
     for (const supervisor::MemberRow& row : s.members) {
@@ -202,6 +210,7 @@ std::string metrics(const NodeStatus& s, const std::vector<Reading>& readings) {
   out.gauge("fluxpg_fast_failover", "1 if a dead primary is replaced within seconds, 0 if only when Patroni's leader key expires.",
             s.slow_failover.empty() && s.health() != supervisor::Health::kMajorityLost ? 1 : 0);
   if (s.writable) out.gauge("fluxpg_writable", "1 if a new session can commit on the primary.", *s.writable ? 1 : 0);
+  own_ports(out, s);
   out.gauge("fluxpg_commits_on_one_disk", "1 while the primary goes on without its standbys.",
             s.commits == supervisor::Commits::kOneDisk ? 1 : 0);
   out.gauge("fluxpg_commits_waiting", "1 while commits wait, because too few standbys stream.",

@@ -5,10 +5,9 @@ from fluxpg_backup import peers, service, status, upkeep
 from fluxpg_backup.coverage import Coverage, Local, coverage
 from fluxpg_backup.errors import Busy, Failed
 from fluxpg_backup.settings import Settings
-from fluxpg_backup.wal import SEGMENT_SIZE
 from notation import backup, forks, segments, store
 
-OWN = Settings("shop", "", "", 8 * SEGMENT_SIZE, every=5000, full_every=50000)
+OWN = Settings("shop", "", "", every=5000, full_every=50000)
 WELL = status.Facts(3000, Coverage((backup("1:2"),), "", (), False), 30, 3000)
 
 
@@ -25,7 +24,7 @@ CASES = {
     "writes during the look": (store("1:2", "1:2-5 1:7"), local("1:5-8"), [], None, True),
     "the end was given up": (store("1:2", "1:2-3"), local("1:5"), [], "diff", False),
     "pg_wal closes the gap": (store("1:2", "1:2", "1>2@4.5"), local("2:4", "1>2@4.5", kept="1:2-4"), segments("1:3"), None, True),
-    "too much to send again": (store("1:2", "1:2"), local("1:20", kept="1:2-19"), [], "diff", False),
+    "much to send again": (store("1:2", "1:2"), local("1:20", kept="1:2-19"), segments("1:3-19"), None, True),
     "the history is lost": (store("1:2 2:9", "1:2 2:9"), local("2:10", "1>2@4.5"), ["00000002.history"], None, True),
     "the history is another's": (store("1:2", "1:2-3", "1>2@3.5"), local("2:4", "1>2@4.5"), ["00000002.history"], None, True),
     "old histories have expired": (store("3:9", "3:9", "2>3@5"), local("3:10", "1>2@4 2>3@5"), [], None, True),
@@ -40,7 +39,7 @@ CASES = {
 @pytest.mark.parametrize("case", CASES)
 def test_coverage(case):
     inventory, primary, resend, kind, reached = CASES[case]
-    found = coverage(inventory, primary, OWN.queue_max)
+    found = coverage(inventory, primary)
     assert list(found.resend) == [str(name) for name in resend]
     assert service.due(OWN, found, 3000) == kind
     assert ("the last 30 s" in status.lines(WELL._replace(found=found))[0]) == reached

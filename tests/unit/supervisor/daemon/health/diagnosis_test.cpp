@@ -1,10 +1,15 @@
 #include <gtest/gtest.h>
 
+#include <iomanip>
+#include <sstream>
+
 #include "gossip/net/keys.hpp"
 #include "supervisor/daemon/etcd/damaged_files.hpp"
 #include "supervisor/daemon/health/data_directory.hpp"
 #include "supervisor/daemon/health/evidence.hpp"
+#include "supervisor/daemon/health/wal_fit.hpp"
 #include "supervisor/daemon/os/log_tail.hpp"
+#include "supervisor/daemon/os/process_title.hpp"
 #include "supervisor/daemon/os/state_file.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
@@ -12,9 +17,15 @@ namespace fluxpg::runtime {
 namespace {
 
 std::optional<Cause> cause_in(const std::optional<Symptom>& symptom) { return symptom ? std::optional(symptom->cause) : std::nullopt; }
-std::optional<Cause> of_postgres(const std::string& message) {
-  return cause_in(postgres_symptom("2026-01-02 03:04:05.678 UTC [91] " + message));
+// `message` begins with its severity, as in the log.
+std::optional<Symptom> testified(const std::string& message, const std::string& process = "startup", const std::string& state = "XX000") {
+  const std::size_t colon = message.find(":  ");
+  std::ostringstream line;
+  line << R"({"process":")" << process << R"(","severity":")" << message.substr(0, colon) << R"(","state":")" << state << R"(","message":)"
+       << std::quoted(message.substr(colon + 3)) << "}";
+  return postgres_symptom(line.str());
 }
+std::optional<Cause> of_postgres(const std::string& message) { return cause_in(testified(message)); }
 std::optional<Cause> of_etcd(const std::string& message, const std::string& error) {
   return cause_in(etcd_symptom(R"({"level":"fatal","msg":")" + message + R"(","error":")" + error + R"("})"));
 }
@@ -27,9 +38,9 @@ TEST(Symptom, DamagedFilesAreDamage) {
         "FATAL:  could not open directory \"pg_notify\": No such file or directory",
         "FATAL:  invalid page in block 0 of relation global/1260", "FATAL:  \"base/5\" is not a valid data directory"})
     EXPECT_EQ(of_postgres(message), Cause::kDamage) << message;
-  EXPECT_EQ(cause_in(postgres_symptom("2026-01-02 03:04:05,678 INFO:  stderr=2026-01-02 [9] PANIC:  wrong magic")), Cause::kDamage);
-  EXPECT_EQ(of_postgres("FATAL:  role \"postgres\" does not exist"), Cause::kDamage);
-  EXPECT_EQ(cause_in(postgres_symptom("psycopg2.errors.DataCorrupted: could not read blocks 19..19")), Cause::kDamage);
+  EXPECT_EQ(cause_in(testified("PANIC:  wrong magic", "single-user")), Cause::kDamage);
+  EXPECT_EQ(cause_in(session_symptom("28000", "role \"postgres\" does not exist")), Cause::kDamage);
+  EXPECT_EQ(cause_in(session_symptom("XX001", "words of a later version")), Cause::kDamage);
   EXPECT_EQ(of_etcd("failed to read WAL, cannot be repaired", "walpb: crc mismatch"), Cause::kDamage);
   EXPECT_EQ(cause_in(etcd_symptom("panic: freepages: failed to get all reachable pages")), Cause::kDamage);
 }
@@ -64,7 +75,7 @@ TEST(Symptom, FenceIsNoFault) {
 TEST(Symptom, ErrorsOfThePrimaryAreToldApart) {
   const std::string refused = "connection to server at \"p\" failed: FATAL:  password authentication failed for user \"replicator\"";
   EXPECT_EQ(of_postgres("FATAL:  could not connect to the primary server: " + refused), Cause::kPassword);
-  EXPECT_EQ(cause_in(postgres_symptom("pg_basebackup: error: " + refused)), Cause::kPassword);
+  EXPECT_EQ(cause_in(testified("error:  " + refused, "pg_basebackup")), Cause::kPassword);
   const std::string stream = "FATAL:  could not receive data from WAL stream: ERROR:  ";
   EXPECT_EQ(of_postgres(stream + "requested WAL segment 000000010000000000000003 has already been removed"), Cause::kWalGone);
   EXPECT_EQ(of_postgres(stream + "could not read from WAL segment"), Cause::kNoPrimary);
@@ -78,6 +89,40 @@ TEST(Symptom, ClientsAndNormalStartsSayNothing) {
     EXPECT_EQ(of_postgres(message), std::nullopt) << message;
   EXPECT_FALSE(postgres_symptom("\tPANIC:  x"));
   EXPECT_FALSE(etcd_symptom(R"({"level":"warn","msg":"slow WAL"})"));
+}
+
+TEST(Symptom, OnlyTheServersOwnProcessesAreHeard) {
+  for (const std::string message : {"PANIC:  invalid page in block 0", "LOG:  new timeline 9 forked off", "LOG:  redo starts at 0/1"}) {
+    EXPECT_TRUE(testified(message));
+    for (const char* process : {"client backend", "autovacuum worker", "checkpointer", "patroni", ""})
+      EXPECT_FALSE(testified(message, process)) << process;
+    EXPECT_FALSE(postgres_symptom("2026-01-02 03:04:05.678 UTC [91] " + message)) << "a line of the log";
+  }
+  EXPECT_EQ(cause_in(testified("PANIC:  could not write to file", "checkpointer", "53100")), Cause::kHost);
+  EXPECT_FALSE(etcd_symptom(R"({"level":"warn","msg":"rejected connection","server-name":"ready to serve client requests"})"));
+  for (const char* state : {"53300", "55P03", "57014", "57P03", ""}) EXPECT_FALSE(session_symptom(state, "could not read block")) << state;
+}
+
+TEST(ProcessTitle, ClientCannotPassForTheServer) {
+  EXPECT_EQ(background_work("postgres: shop: walreceiver streaming 0/3000148"), "walreceiver streaming 0/3000148");
+  EXPECT_EQ(background_work("postgres: checkpointer "), "checkpointer ");
+  EXPECT_EQ(background_work("postgres: shop: walreceiver appdb 127.0.0.3(41234) authentication"), "");
+  EXPECT_EQ(background_work("postgres: shop: startup recovering 00000001 [local] idle"), "");
+  EXPECT_EQ(background_work("grep postgres: shop: walreceiver"), "");
+}
+
+TEST(WalFit, ForkIsFoundInThePrimarysHistory) {
+  const std::string second = "1\t0/5000000\tno recovery target\n", third = second + "\n2\t1/0\tno recovery target\n";
+  EXPECT_FALSE(has_forked({1, 0x9000000}, 1, ""));
+  EXPECT_FALSE(has_forked({1, 0x5000000}, 3, third));
+  EXPECT_FALSE(has_forked({2, 0xF0000000, second}, 3, third));
+  EXPECT_FALSE(has_forked({}, 3, third));
+  EXPECT_FALSE(has_forked({1, 0x9000000}, 3, "")) << "the primary's history could not be read";
+  EXPECT_TRUE(has_forked({1, 0x5000008}, 3, third));
+  EXPECT_TRUE(has_forked({2, 0x6000000, second}, 3, second)) << "the primary has skipped that timeline";
+  EXPECT_TRUE(has_forked({2, 0x6000000, "1\t0/4000000\tanother promotion\n"}, 2, second));
+  EXPECT_EQ(segment_named_in("requested WAL segment 000000010000000000000003 has already been removed"), "000000010000000000000003");
+  EXPECT_EQ(segment_named_in("could not read from WAL segment"), "");
 }
 
 TEST(Symptom, PublicationHasNoSecrets) {
@@ -105,7 +150,7 @@ TEST(Evidence, DamageMustReturnAndLast) {
 
 TEST(Evidence, RunningRecoveryIsNoDamage) {
   Evidence evidence = failed_at({0, 5, 10});
-  evidence.note(second(11), postgres_symptom("LOG:  redo in progress, elapsed time: 10.00 s").value_or(Symptom{}));
+  evidence.note(second(11), testified("LOG:  redo in progress, elapsed time: 10.00 s").value_or(Symptom{}));
   EXPECT_FALSE(unusable(evidence, 12));
   evidence.note(second(300), {Cause::kDamage, "bad page"});
   EXPECT_TRUE(unusable(evidence, 300)) << "the recovery ended in the same error";

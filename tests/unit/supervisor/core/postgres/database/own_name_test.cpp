@@ -38,6 +38,21 @@ TEST_F(OwnName, NewNodeYieldsToTheOneThatMoved) {
   EXPECT_EQ(next("node-198-18-0-4", true, false), "") << "seen from the node that moved";
 }
 
+TEST_F(OwnName, NodeThatWaitsForItsCloneYields) {
+  core.host.patroni.state = Process::State::kRunning;
+  const std::string own = "node-198-18-0-1-" + short_text(core.observed().self());
+  EXPECT_EQ(next("node-198-18-0-1", false, true, "198.18.0.1"), own);
+  EXPECT_EQ(next("node-198-18-0-1", true, true, "198.18.0.1"), own) << "the clone has brought PG_VERSION, but no control file";
+  core.postgres.system_id = "7001";
+  EXPECT_EQ(next("node-198-18-0-1", true, true, "198.18.0.4"), "") << "it may have confirmed commits";
+}
+
+TEST(NodeName, TellsOfAMove) {
+  EXPECT_FALSE(has_moved("node-198-18-0-1", "198.18.0.1"));
+  EXPECT_FALSE(has_moved("node-198-18-0-1-3fa9c2d1", "198.18.0.1"));
+  EXPECT_TRUE(has_moved("node-198-18-0-11", "198.18.0.1"));
+}
+
 TEST_F(OwnName, NodeThatReturnsYieldsToOneThatHasUsedTheName) {
   EXPECT_EQ(next("node-198-18-0-4", true, true), "node-198-18-0-1");
   EXPECT_EQ(next("node-198-18-0-1", true, true), "");

@@ -14,11 +14,11 @@ Space with_free(std::uint64_t mb) { return {2000 * kMb, mb * kMb, whole_reserve(
 TEST(Budget, HoldingsGiveWayBeforeWritesDo) {
   EXPECT_FALSE(budget_of(with_free(330), {32 * kMb}, {}).wal_gives_way);
   const Budget early = budget_of(with_free(218), {144 * kMb}, {});
-  EXPECT_TRUE(early.wal_gives_way && !early.all_gives_way);
+  EXPECT_TRUE(early.wal_gives_way && early.shortfall == 0);
   EXPECT_EQ(early.wal_limit, 128 * kMb);
   for (const Holdings& held : {Holdings{300 * kMb}, Holdings{32 * kMb, 0, 200 * kMb}}) {
     const Budget late = budget_of(with_free(60), held, {});
-    EXPECT_TRUE(late.all_gives_way);
+    EXPECT_EQ(late.shortfall, 90 * kMb);
     EXPECT_EQ(late.lacks, 0U);
     EXPECT_NE(budget_of(with_free(30), held, {}).lacks, 0U) << "it has not given way in time";
   }

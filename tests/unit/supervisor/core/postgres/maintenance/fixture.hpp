@@ -39,6 +39,9 @@ class MaintenanceFixture : public ::testing::Test {
         said.answers = said.fit = said.roomy = true;
         said.primary = node == primary;
         said.received = said.replayed = 1 << 30;
+        said.streams = !said.primary;
+        said.reads_on_request = true;
+        said.verified_for = {asked};
         change(node, said);
         judge.take({test::node_id(node), core.now.boot, said});
       }
@@ -54,13 +57,17 @@ class MaintenanceFixture : public ::testing::Test {
       each_step();
       work.look_after_node(core.now, core.observed(), patroni_is_silent, core.out);
       work.tick(core.now, core.observed(), leaves, core.out);
+      sound.tick(core.now, work.repair().needs_sound_copy(), core.out);
+      for (const AskForSoundCopy& request : core.done<AskForSoundCopy>()) asked = request.id;
       for (bool asks = true; asks;) asks = answer();
     }
   }
 
   CoreFixture core{3};
   Judge judge;
-  Maintenance work{judge};
+  SoundCopy sound{judge.view()};
+  Maintenance work{judge, sound};
+  std::uint64_t asked = 0;               // for a sound copy
   std::map<std::string, bool> standbys;  // as the primary tells them
   bool leaves = false;
   bool patroni_is_silent = false;
@@ -70,8 +77,8 @@ class MaintenanceFixture : public ::testing::Test {
 
  private:
   bool answer() {
-    const std::vector<Asked> asked = core.asked();
-    for (const Asked& one : asked) {
+    const std::vector<Asked> calls = core.asked();
+    for (const Asked& one : calls) {
       if (std::holds_alternative<etcd::RevokeLease>(one.call)) core.etcd.keys.erase(record::turn_key("app"));
       if (std::holds_alternative<etcd::Txn>(one.call) && turn_is_taken()) before_write();
       work.take(std::get<TurnStep>(one.purpose), {core.now, core.observed(), core.etcd.answer(one.call)}, core.out);
@@ -79,7 +86,7 @@ class MaintenanceFixture : public ::testing::Test {
     const std::vector<AskPostgres> questions = core.done<AskPostgres>();
     for (const AskPostgres& one : questions)
       work.take(core.now, core.observed(), {one.id, PostgresPlace{PostgresRole::kPrimary, ""}, standbys}, core.out);
-    return !asked.empty() || !questions.empty();
+    return !calls.empty() || !questions.empty();
   }
 };
 

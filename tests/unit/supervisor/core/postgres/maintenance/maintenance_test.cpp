@@ -43,6 +43,33 @@ TEST_F(PlannedWork, StandbysRestartBeforeAndAfterThePrimary) {
   EXPECT_EQ(announced[1].work, std::nullopt);
 }
 
+TEST_F(PlannedWork, LaterPendingRestartTouchesOnlyItsNodes) {
+  for (int change = 0; change < 5; ++change) {
+    std::string all;
+    wish(Work::kRestart);
+    for (int step = 0; step < 5; ++step) {
+      all += moves();
+      each_step = [] {};
+      patroni_says(step == 0 ? Answered::kAgreed : Answered::kNotNeeded);
+    }
+    EXPECT_EQ(all, "restart n1? restart n3? restart n2? restart n1? restart n3? ") << change;
+    each_step = [this] { work.take(core.now, WorkWanted{.work = Work::kRestart, .is_over = true}); };
+    run(minutes(1));
+  }
+}
+
+TEST_F(PlannedWork, ServerWithoutModuleRestartsAloneAndOnce) {
+  bool lacks = true;
+  report(2, [&lacks](std::uint8_t node, auto& said) { said.lacks_module = lacks && node == 1; });
+  EXPECT_EQ(moves(), "restart n1 ");
+  patroni_says(Answered::kAgreed);
+  EXPECT_EQ(moves(minutes(2)), "");
+  lacks = false;
+  run(seconds(5));
+  lacks = true;
+  EXPECT_EQ(moves(), "restart n1 ") << "it had the module in between";
+}
+
 TEST_F(PlannedWork, WaitsForTheTurn) {
   core.etcd.put(record::turn_key("app"), to_text(test::node_id(3)));  // as 0.2.0 writes it
   order(Work::kSwitchover);

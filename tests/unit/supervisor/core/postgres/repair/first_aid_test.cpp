@@ -5,7 +5,10 @@ namespace {
 
 class FirstAidTest : public test::MaintenanceFixture {
  protected:
-  FirstAidTest() { core.host.patroni.state = Process::State::kRunning; }
+  FirstAidTest() {
+    core.host.patroni.state = Process::State::kRunning;
+    report(2, [this](std::uint8_t node, auto& said) { said.fit = said.answers = node != 1 || seen.database_works; });
+  }
 
   std::string remedies(Duration time) {
     work.repair().take(seen);
@@ -50,7 +53,7 @@ TEST_F(FirstAidTest, ErrorWithEverNewWordsEnds) {
 }
 
 TEST_F(FirstAidTest, PrimaryThatAnswersIsLeftAlone) {
-  report(1, [](std::uint8_t, auto& said) { said.stopped = "backend process 7"; });
+  report(1, [](std::uint8_t, auto& said) { said.stopped = "backend process 7", said.fit = false; });
   seen.failure = "an error";
   EXPECT_EQ(remedies(minutes(3)), "");
 }
@@ -63,13 +66,33 @@ TEST_F(FirstAidTest, PatronisPauseHoldsIt) {
 }
 
 TEST_F(FirstAidTest, FrozenStandbyContinuesThenRestartsInItsTurn) {
-  report(2, [](std::uint8_t, auto& said) { said.stopped = "walreceiver process 7"; });
+  report(2, [](std::uint8_t, auto& said) { said.stopped = "walreceiver process 7", said.streams = false; });
   core.etcd.put(record::turn_key("app"), to_text(test::node_id(3)));
   EXPECT_EQ(remedies(seconds(59)), "");
   EXPECT_EQ(remedies(minutes(1)), "clear ");
   core.etcd.keys.erase(record::turn_key("app"));
   EXPECT_EQ(remedies(minutes(5)), "restart ");
   EXPECT_TRUE(asks_for_operator());
+}
+
+TEST_F(FirstAidTest, StoppedProcessOfAWorkingStandbyOnlyContinues) {
+  report(2, [](std::uint8_t, auto& said) { said.stopped = "backend process 7"; });
+  EXPECT_EQ(remedies(minutes(10)), "clear ");
+  EXPECT_FALSE(asks_for_operator());
+}
+
+TEST_F(FirstAidTest, LastStandbyThatConfirmsIsNotKilled) {
+  report(2, [](std::uint8_t node, auto& said) { said.stopped = "postmaster process 7", said.fit = node != 1; });
+  standbys.erase("n3");
+  EXPECT_EQ(remedies(minutes(5)), "clear ");
+  standbys["n3"] = true;
+  EXPECT_EQ(remedies(seconds(10)), "restart ");
+}
+
+TEST_F(FirstAidTest, DamagedLoginClearsOnceAndAtOnce) {
+  report(1, [](std::uint8_t, auto& said) { said.login_is_damaged = true; });
+  EXPECT_EQ(remedies(seconds(1)), "clear ");
+  EXPECT_EQ(remedies(minutes(5)), "");
 }
 
 TEST_F(FirstAidTest, SilentPatroniIsKilledOnlyBesideAWorkingEtcd) {

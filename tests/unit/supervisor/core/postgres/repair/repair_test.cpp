@@ -18,7 +18,14 @@ class RepairTest : public MaintenanceFixture {
   // Lets half a minute pass, and makes one attempt. Returns what was set aside or deleted.
   std::string attempt() {
     core.pass(seconds(26));
-    each_step = [this] { core.pass(etcd_works || seen.membership.damage.empty() ? seconds(0) : seconds(4)); };
+    report(2, [this](std::uint8_t node, auto& said) {
+      if (node == 1) said.fit = said.answers = takes_sessions, said.streams = false;
+      if (node == 2) of_primary(said);
+    });
+    each_step = [this, reports = each_step] {
+      core.pass(etcd_works || seen.membership.damage.empty() ? seconds(0) : seconds(4));
+      reports();
+    };
     work.repair().take(seen);
     for (int round = 0; round < 6 && !work.repair().keeps_etcd_down(core.now); ++round) run(milliseconds(500));
     const auto aside = core.done<SetDatabaseAside>();
@@ -29,7 +36,8 @@ class RepairTest : public MaintenanceFixture {
   }
 
   DataSeen seen;
-  bool etcd_works = false;
+  bool etcd_works = false, takes_sessions = false;
+  std::function<void(runtime::vitals::Report&)> of_primary = [](auto&) {};
 };
 
 TEST_F(RepairTest, ClonesOncePerMissingWal) {
@@ -165,10 +173,57 @@ TEST_F(RepairTest, DataThatIsAheadIsKeptForGood) {
 TEST_F(RepairTest, OldCopyMakesRoomOnlyBesideAPrimary) {
   EXPECT_EQ(attempt(), "database");
   seen = {};
-  seen.database_starts = seen.old_copy_must_go = true;
+  seen.database_starts = seen.short_of_room = true;
+  seen.old_copy = core.now.wall;
   EXPECT_EQ(attempt(), "old copy");
   core.dead(2);
   EXPECT_EQ(attempt(), "");
+}
+
+TEST_F(RepairTest, OldCopyWaitsForADayAndASoundPrimary) {
+  seen = {};
+  seen.database_works = true;
+  seen.old_copy = core.now.wall - std::chrono::hours(23);
+  EXPECT_EQ(attempt(), "");
+  seen.old_copy = core.now.wall - std::chrono::hours(25);
+  of_primary = [](auto& said) { said.verified_for = {}; };
+  EXPECT_EQ(attempt(), "");
+  of_primary = [](auto&) {};
+  EXPECT_EQ(attempt(), "old copy");
+}
+
+TEST_F(RepairTest, PrimaryMustHaveReadItsPagesAndFoundThemSound) {
+  of_primary = [](auto& said) { said.verified_for = {7}; };
+  EXPECT_EQ(attempt(), "") << "it has read them for an earlier request";
+  of_primary = [](auto& said) { said.doubts_pages = true; };
+  EXPECT_EQ(attempt(), "");
+  of_primary = [](auto& said) { said.reads_on_request = false, said.damage_id = 7; };
+  EXPECT_EQ(attempt(), "");
+  of_primary = [](auto& said) { said.reads_on_request = false, said.verified_for = {}; };
+  EXPECT_EQ(attempt(), "database") << "a primary of 0.3.0 never answers the request";
+}
+
+TEST_F(RepairTest, ErrorsAloneProveNothing) {
+  seen.failure = seen.database.damage;
+  takes_sessions = true;
+  for (int round = 0; round < 4; ++round) EXPECT_EQ(attempt(), "") << "the daemon gets a session";
+  takes_sessions = false;
+  core.postgres.role = PostgresRole::kReplica;
+  EXPECT_EQ(attempt(), "") << "Patroni has a session";
+  EXPECT_TRUE(core.done<GiveFirstAid>().empty());
+}
+
+TEST_F(RepairTest, PrimaryMustConfirmThatWalDoesNotFit) {
+  seen.blames_wal = takes_sessions = true;
+  EXPECT_EQ(attempt(), "");
+  work.repair().take(ReplicaSeen{.does_not_fit = true});
+  EXPECT_EQ(attempt(), "database");
+}
+
+TEST_F(RepairTest, PrimarysWordAloneIsNotEnough) {
+  seen = {};
+  work.repair().take(ReplicaSeen{.does_not_fit = true});
+  EXPECT_EQ(attempt(), "") << "Patroni may rewind it, or the backups may have that WAL";
 }
 
 TEST(ForgetfulNode, StartsNoEtcd) {

@@ -1,0 +1,133 @@
+#include "supervisor/core/postgres/repair/room_keeper.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "supervisor/core/postgres/health/room.hpp"
+
+namespace fluxpg::supervisor {
+
+namespace {
+
+using runtime::vitals::kMb;
+using Holder = DiskSeen::Holder;
+
+constexpr std::uint64_t kWorthEnding = 8 * kMb;
+constexpr Duration kQueryDeletesFiles = milliseconds(150);
+constexpr Duration kQueryIsToldAgain = seconds(2);    // an earlier signal could hit the client's next statement
+constexpr Duration kQueryEndsWithin = seconds(5);     // or it never does
+constexpr std::uint64_t kWorthDiscarding = 32 * kMb;  // two segments
+constexpr Duration kArchiveStandsAfter = seconds(30);
+constexpr Duration kCheckpointAgain = seconds(10);
+// After each checkpoint, commits write whole pages to the WAL again.
+constexpr std::size_t kMostGrants = 2;
+constexpr Duration kGrantsCountFor = minutes(2);
+
+// Without quorum commit, the cluster still needs one standby for a failover.
+std::size_t standbys_to_keep(const DiskSeen& seen) { return std::max<std::size_t>(seen.needed, 1); }
+
+// The holders whose WAL could go, the largest first, and how much the others hold in any case.
+struct Holdings {
+  std::vector<Holder> could_go;
+  std::uint64_t stays = 0;
+};
+
+Holdings sort_holders(const DiskSeen& seen, bool last_resort) {
+  std::vector<Holder> holders = seen.holders;
+  std::ranges::stable_sort(holders, {}, &Holder::held);
+  Holdings out;
+  std::size_t kept = 0;
+  for (Holder& holder : holders) {
+    bool stays = holder.kind == Holder::Kind::kApplication || (holder.kind != Holder::Kind::kAbsentStandby && !last_resort);
+    if (holder.kind == Holder::Kind::kStandby && (holder.confirms || seen.needed == 0) && kept++ < standbys_to_keep(seen))
+      stays = stays || holds(Guard::kNeededStandbysKeepWal);
+    if (holder.kind == Holder::Kind::kArchive && !holder.fails && holder.stands_for < kArchiveStandsAfter)
+      stays = stays || holds(Guard::kMovingArchiveKeepsWal);
+    stays ? void(out.stays = holder.held) : void(out.could_go.insert(out.could_go.begin(), std::move(holder)));
+  }
+  return out;
+}
+
+}  // namespace
+
+void RoomKeeper::take(const Now& now, const NodeId& self, const DiskSeen& seen, Effects& out) {
+  const std::uint64_t of_queries = end_queries(now, seen, out);
+  if (seen.began < measured_from_ && holds(Guard::kOneStepAtATime)) return;
+  const bool is_short = seen.shortfall > (holds(Guard::kQueriesGoFirst) ? of_queries : 0);
+  // A query may delete its files in the middle of one measurement.
+  const bool last_resort = (std::exchange(was_short_, is_short) || !holds(Guard::kShortageIsMeasuredTwice)) && is_short;
+  std::optional<FreeWal> step = discard(self, seen, last_resort, out);
+  if (!step && (checkpoint_frees_wal(now, seen) || grants_checkpoint(now, self, seen))) step = FreeWal{};
+  if (!step) return;
+  measured_from_ = kNever;
+  out.push(std::move(*step));
+}
+
+// One at a time, the largest first.
+std::uint64_t RoomKeeper::end_queries(const Now& now, const DiskSeen& seen, Effects& out) {
+  std::erase_if(ended_, [&seen](const auto& each) { return !seen.temporary.contains(each.first); });
+  std::uint64_t to_be_freed = 0;
+  std::pair<std::uint64_t, int> largest;
+  bool waits = false;
+  for (const auto& [process, bytes] : seen.temporary) {
+    const auto ended = ended_.find(process);
+    const bool is_new = ended == ended_.end();
+    if (is_new ? bytes >= kWorthEnding : now.boot - ended->second.first < kQueryEndsWithin) to_be_freed += bytes;
+    waits = waits || (!is_new && now.boot - ended->second.last < kQueryDeletesFiles);
+    if (is_new || now.boot - ended->second.last >= kQueryIsToldAgain) largest = std::max(largest, {bytes, process});
+  }
+  if (seen.shortfall == 0 || waits || largest.first < kWorthEnding) return to_be_freed;
+  ended_.try_emplace(largest.second, EndedQuery{now.boot, now.boot}).first->second.last = now.boot;
+  out.warn("The query of process " + std::to_string(largest.second) + " is ended, because its " + std::to_string(largest.first / kMb) +
+           " MB of temporary files are filling the disk.");
+  out.push(EndQuery{largest.second});
+  return to_be_freed;
+}
+
+std::optional<FreeWal> RoomKeeper::discard(const NodeId& self, const DiskSeen& seen, bool last_resort, Effects& out) {
+  needs_sound_copy_ = false;
+  const Holdings holdings = sort_holders(seen, last_resort);
+  if (seen.wal <= seen.wal_budget || holdings.could_go.empty()) return std::nullopt;
+  const Holder& holder = holdings.could_go.front();
+  if (holder.held <= seen.wal_budget / 2) return std::nullopt;
+  if (holder.held < holdings.stays + kWorthDiscarding && holds(Guard::kDiscardMustFree)) return std::nullopt;
+  needs_sound_copy_ = !last_resort;
+  if (!last_resort && !sound_->is_beside(self) && holds(Guard::kDiscardNeedsSoundCopy)) return std::nullopt;
+  const std::string why =
+      last_resort ? "writes would otherwise be refused." : "the disk needs the room, and another node has a sound copy.";
+  if (holder.kind == Holder::Kind::kArchive) {
+    out.warn("The WAL that waits for the backup repository is discarded, because " + why);
+    return FreeWal{FreeWal::Discard::kUnarchived};
+  }
+  out.warn("The WAL that the slot " + holder.slot + " held was given up, because " + why);
+  return FreeWal{FreeWal::Discard::kSlot, holder.slot, holder.kind == Holder::Kind::kStandby};
+}
+
+// Files that PostgreSQL has prepared for later stay, so a checkpoint may free nothing.
+bool RoomKeeper::checkpoint_frees_wal(const Now& now, const DiskSeen& seen) {
+  std::uint64_t held = 0;
+  for (const Holder& holder : seen.holders) held = std::max(held, holder.held);
+  const std::uint64_t unheld = seen.wal - std::min(seen.wal, held);
+  if (seen.wal <= seen.wal_budget || unheld <= std::max(seen.wal_budget / 2, 2 * kWorthDiscarding)) return wal_at_checkpoint_ = 0, false;
+  if (unheld <= wal_at_checkpoint_ && now.boot < checkpoint_again_at_) return false;
+  wal_at_checkpoint_ = unheld;
+  checkpoint_again_at_ = now.boot + kCheckpointAgain;
+  return true;
+}
+
+// A standby deletes WAL only at a checkpoint of the primary. It gets as many as it asks for only if commits depend on it.
+bool RoomKeeper::grants_checkpoint(const Now& now, const NodeId& self, const DiskSeen& seen) {
+  const runtime::vitals::Report* own = view_->report_of(self);
+  const std::uint64_t wanted = view_->wanted_checkpoint();
+  if (own == nullptr || !own->primary || wanted <= granted_up_to_ || wanted > own->received) return false;
+  std::erase_if(granted_, [&now](TimePoint at) { return now.boot - at >= kGrantsCountFor; });
+  const auto content =
+      std::ranges::count_if(view_->reports(), [](const auto& each) { return each.second->streams && each.second->wants_checkpoint == 0; });
+  if (std::cmp_greater_equal(content, standbys_to_keep(seen)) && granted_.size() >= kMostGrants && holds(Guard::kCheckpointsAreRationed))
+    return false;
+  granted_.push_back(now.boot);
+  granted_up_to_ = own->received;
+  return true;
+}
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,25 @@
+// Runs SQL in the database to which the file of a table or index belongs.
+#pragma once
+
+#include <optional>
+
+#include "supervisor/daemon/health/page_files.hpp"
+#include "supervisor/daemon/postgres/sql_session.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+// Opens `session` there, and runs `query` with the file's tablespace as $1 and its number as $2.
+inline void ask_about_file(const Context& context, std::optional<SqlSession>& session, const std::string& path, const char* query,
+                           const std::function<void(const SqlResult&)>& done) {
+  const Relation relation = relation_of(path);
+  session.emplace(context, own_postgres(context.settings));
+  session->run({"SELECT datname FROM pg_database WHERE oid = $1::oid", {relation.database}},
+               [&context, &session, relation, query, done](const SqlResult& rows) {
+                 SqlLogin login = own_postgres(context.settings);
+                 if (rows && !rows->empty()) login["dbname"] = rows->front().at(0);
+                 session.emplace(context, login);
+                 session->run({query, {relation.tablespace, relation.file}}, done);
+               });
+}
+
+}  // namespace fluxpg::runtime::vitals

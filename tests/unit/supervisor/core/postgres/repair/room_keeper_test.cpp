@@ -1,0 +1,121 @@
+#include "supervisor/core/postgres/repair/room_keeper.hpp"
+
+#include "supervisor/core/postgres/health/room.hpp"
+#include "tests/unit/supervisor/core/fixture.hpp"
+
+namespace fluxpg::supervisor {
+namespace {
+
+using runtime::vitals::kMb;
+using Kind = DiskSeen::Holder::Kind;
+
+// This node is the primary, and has 400 MB of WAL against a budget of 200 MB.
+class RoomKeeperTest : public ::testing::Test {
+ protected:
+  RoomKeeperTest() {
+    seen.wal = 400 * kMb, seen.wal_budget = 200 * kMb, seen.needed = 1;
+    reports[0].primary = reports[1].streams = reports[2].streams = true;
+    for (auto& report : reports) report.reads_on_request = true;
+  }
+
+  // The steps after so many measurements, 100 ms apart. A step ends at once, and takes its holder away.
+  std::string steps(int measurements) {
+    std::string all;
+    for (int i = 0; i < measurements; ++i, core.pass(milliseconds(100))) {
+      for (std::uint8_t node = 0; node < 3; ++node)
+        view.take(test::node_id(static_cast<std::uint8_t>(node + 1)), core.now.boot, reports[node]);
+      seen.began = core.now.boot;
+      keeper.take(core.now, test::node_id(1), seen, core.out);
+      sound.tick(core.now, keeper.needs_sound_copy(), core.out);
+      for (const AskForSoundCopy& request : core.done<AskForSoundCopy>()) asked = request.id;
+      for (const EndQuery& end : core.done<EndQuery>()) all += "query " + std::to_string(end.process) + " ";
+      for (const FreeWal& step : core.done<FreeWal>()) {
+        all += step.discard == FreeWal::Discard::kNothing ? "checkpoint " : step.slot.empty() ? "archive " : step.slot + " ";
+        if (step.discard != FreeWal::Discard::kNothing)
+          std::erase_if(seen.holders, [&step](const auto& each) { return each.slot == step.slot; });
+        if (seen.holders.empty()) seen.wal = 32 * kMb;
+        keeper.take(core.now, WalFreed{});
+      }
+    }
+    return all;
+  }
+
+  test::CoreFixture core;
+  runtime::vitals::ClusterView view;
+  SoundCopy sound{view};
+  RoomKeeper keeper{view, sound};
+  std::array<runtime::vitals::Report, 3> reports;
+  DiskSeen seen;
+  std::uint64_t asked = 0;
+};
+
+TEST_F(RoomKeeperTest, AbsentStandbyLosesWalBesideASoundCopy) {
+  seen.holders = {{Kind::kAbsentStandby, "a", 400 * kMb}};
+  EXPECT_EQ(steps(50), "");
+  reports[0].verified_for = {asked};
+  EXPECT_EQ(steps(50), "") << "its own copy is not another one";
+  reports[1].verified_for = {asked};
+  EXPECT_EQ(steps(1), "a ");
+}
+
+TEST_F(RoomKeeperTest, ArchiveLosesWalOnlyForAWrite) {
+  seen.holders = {{Kind::kArchive, "", 400 * kMb, false, true}};
+  EXPECT_EQ(steps(50), "");
+  seen.shortfall = kMb;
+  EXPECT_EQ(steps(1), "");
+  EXPECT_EQ(steps(1), "archive ");
+}
+
+TEST_F(RoomKeeperTest, QueryEndsAndWalStays) {
+  seen.holders = {{Kind::kArchive, "", 400 * kMb, false, true}};
+  seen.temporary = {{7, 100 * kMb}, {8, kMb}};
+  seen.shortfall = 20 * kMb;
+  EXPECT_EQ(steps(15), "query 7 ");
+  EXPECT_EQ(steps(45), "query 7 query 7 archive ") << "a query that does not end must not cost the writes";
+}
+
+TEST_F(RoomKeeperTest, SlowArchiveKeepsItsWal) {
+  seen.holders = {{Kind::kArchive, "", 400 * kMb, false, false, seconds(10)}};
+  seen.shortfall = kMb;
+  EXPECT_EQ(steps(50), "");
+  seen.holders[0].stands_for = minutes(1);
+  EXPECT_EQ(steps(1), "archive ");
+}
+
+TEST_F(RoomKeeperTest, FurthestStandbyGoesFirstAndNeededOnesStay) {
+  seen.needed = 2;
+  seen.holders = {{Kind::kStandby, "a", 300 * kMb, true},
+                  {Kind::kStandby, "b", 400 * kMb, true},
+                  {Kind::kStandby, "c", 350 * kMb, true},
+                  {Kind::kStandby, "d", 0, true},
+                  {Kind::kStandby, "unasked", 0, false}};
+  EXPECT_EQ(steps(5), "");
+  seen.shortfall = kMb;
+  EXPECT_EQ(steps(2), "b ");
+  EXPECT_EQ(steps(20), "c ");
+}
+
+TEST_F(RoomKeeperTest, NothingGoesThatFreesNothing) {
+  seen.holders = {
+      {Kind::kApplication, "feed", 390 * kMb}, {Kind::kAbsentStandby, "a", 400 * kMb}, {Kind::kArchive, "", 300 * kMb, false, true}};
+  seen.shortfall = kMb;
+  EXPECT_EQ(steps(200), "");
+}
+
+TEST_F(RoomKeeperTest, CheckpointsAreRationedUnlessCommitsNeedTheStandby) {
+  seen.wal = 0;
+  const auto checkpoints_of_a_minute = [this] {
+    std::size_t count = 0;
+    for (int second = 0; second < 60; ++second) {
+      reports[1].wants_checkpoint = reports[0].received += 32 * kMb;
+      count += steps(10).empty() ? 0U : 1U;
+    }
+    return count;
+  };
+  EXPECT_EQ(checkpoints_of_a_minute(), 2U);
+  reports[2].streams = false;
+  EXPECT_EQ(checkpoints_of_a_minute(), 60U);
+}
+
+}  // namespace
+}  // namespace fluxpg::supervisor
