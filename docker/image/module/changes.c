@@ -35,11 +35,11 @@ void changes_before_statement(const Node* statement) {
 
 // Any definition counts, except those that applications make all day, and that change no existing statement.
 // A new unlogged table counts, so that `status` names it at once.
-void changes_after_statement(const Node* statement, bool touched_temporary) {
+Change change_by(const Node* statement) {
   const RangeVar* made = IsA(statement, CreateStmt)          ? ((const CreateStmt*)statement)->relation
                          : IsA(statement, CreateTableAsStmt) ? ((const CreateTableAsStmt*)statement)->into->rel
                                                              : NULL;
-  changed = changed || (made != NULL && made->relpersistence == RELPERSISTENCE_UNLOGGED);
+  if (made != NULL && made->relpersistence == RELPERSISTENCE_UNLOGGED) return CHANGES_ALWAYS;
   switch (nodeTag(statement)) {
     case T_AlterSeqStmt:
     case T_ClusterStmt:
@@ -53,8 +53,12 @@ void changes_after_statement(const Node* statement, bool touched_temporary) {
     case T_ExplainStmt:
     case T_IndexStmt:
     case T_RefreshMatViewStmt:
-      return;
+      return CHANGES_NOTHING;
     default:
-      changed = changed || !touched_temporary;
+      return CHANGES_UNLESS_TEMPORARY;
   }
+}
+
+void changes_after_statement(Change change, bool touched_temporary) {
+  if (change == CHANGES_ALWAYS || (change == CHANGES_UNLESS_TEMPORARY && !touched_temporary)) changed = true;
 }

@@ -91,8 +91,11 @@ void habits_before_statement(const Node* statement) {
   }
 }
 
-void habits_after_statement(const Node* statement) {
-  if (!IsA(statement, AlterSystemStmt) || ((const AlterSystemStmt*)statement)->setstmt->kind != VAR_SET_VALUE) return;
+bool habits_alters_system(const Node* statement) {
+  return IsA(statement, AlterSystemStmt) && ((const AlterSystemStmt*)statement)->setstmt->kind == VAR_SET_VALUE;
+}
+
+void habits_warn_of_alter_system(void) {
   ereport(WARNING, errmsg("ALTER SYSTEM changes only this node, so the setting does not outlast a switchover or failover"),
           errhint("patronictl edit-config -p NAME=VALUE changes all nodes."));
 }

@@ -82,6 +82,22 @@ static bool ends_prepared_transaction(const Node* statement) {
   return kind == TRANS_STMT_COMMIT_PREPARED || kind == TRANS_STMT_ROLLBACK_PREPARED;
 }
 
+// What the module needs to know of a statement after it has run. A statement that ends its transaction, such as a CALL that rolls back,
+// may free its own plan. So this is decided beforehand, and points to nothing in the plan.
+typedef struct {
+  Change change;
+  bool alters_system;
+  bool sets_read_only;
+  RoleSpec* locked_role;
+} Effects;
+
+static Effects effects_of(const Node* statement, bool defines) {
+  return (Effects){.change = defines ? change_by(statement) : CHANGES_NOTHING,
+                   .alters_system = habits_alters_system(statement),
+                   .sets_read_only = settings_sets_read_only(statement),
+                   .locked_role = logins_copy_locked_role(statement)};
+}
+
 static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree, ProcessUtilityContext context, ParamListInfo values,
                         QueryEnvironment* environment, DestReceiver* receiver, QueryCompletion* completion) {
   Node* statement = plan->utilityStmt;
@@ -94,12 +110,13 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
   if (commits || defines) await_inherited_commits();
   if (defines) habits_before_statement(statement);
   if (defines) changes_before_statement(statement);
+  const Effects effects = effects_of(statement, defines);
   PG_TRY();
   {
     if (commits) hold_signals();
     if (defines) MyXactFlags &= ~XACT_FLAGS_ACCESSEDTEMPNAMESPACE;
     standard_ProcessUtility(plan, text, read_only_tree, context, values, environment, receiver, completion);
-    if (defines) changes_after_statement(statement, (MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE) != 0);
+    changes_after_statement(effects.change, (MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE) != 0);
   }
   PG_FINALLY();
   {
@@ -107,9 +124,9 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
     if (commits) release_signals(false);
   }
   PG_END_TRY();
-  habits_after_statement(statement);
-  logins_after_statement(statement);
-  settings_after_statement(statement);
+  if (effects.alters_system) habits_warn_of_alter_system();
+  if (effects.sets_read_only) settings_apply_read_only();
+  if (effects.locked_role != NULL) logins_lock_role(effects.locked_role);
 }
 
 // Runs before main(), so no hook is set yet, and nothing of PostgreSQL may be called.

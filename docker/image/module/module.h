@@ -25,10 +25,12 @@ void release_signals(bool cancels);
 void await_inherited_commits(void);
 
 // changes.c
+typedef enum { CHANGES_NOTHING, CHANGES_UNLESS_TEMPORARY, CHANGES_ALWAYS } Change;
 void changes_begin_session(void);
 void changes_follow_transaction(XactEvent event);
 void changes_before_statement(const Node* statement);
-void changes_after_statement(const Node* statement, bool touched_temporary);
+Change change_by(const Node* statement);
+void changes_after_statement(Change change, bool touched_temporary);
 
 // drops.c
 void drops_access_object(ObjectAccessType access, Oid catalog, Oid object, int part);
@@ -40,7 +42,8 @@ void following_start_server(void);
 
 // habits.c
 void habits_before_statement(const Node* statement);
-void habits_after_statement(const Node* statement);
+bool habits_alters_system(const Node* statement);
+void habits_warn_of_alter_system(void);
 
 // importing.c
 void importing_before_statement(void);
@@ -52,13 +55,15 @@ void certificate_load(void);
 // pool_logins.c
 void logins_begin_session(const char* role, bool pooled);
 void logins_follow_transaction(XactEvent event);
-void logins_after_statement(const Node* statement);
+RoleSpec* logins_copy_locked_role(const Node* statement);
+void logins_lock_role(const RoleSpec* name);
 void check_pool_client(void);
 
 // pool_settings.c
 void settings_begin_pooled_session(void);
 void settings_follow_transaction(XactEvent event);
-void settings_after_statement(const Node* statement);
+bool settings_sets_read_only(const Node* statement);
+void settings_apply_read_only(void);
 
 // testimony.c
 void testimony_load(void);

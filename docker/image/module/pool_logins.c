@@ -94,19 +94,25 @@ void logins_begin_session(const char* role, bool pooled) {
 
 static volatile Oid* own_pooled_role(void) { return &shared->pooled_role[MyProc - ProcGlobal->allProcs]; }
 
-// A running transaction may never send another statement, so it is ended when its role is locked or gets a new password.
-void logins_after_statement(const Node* statement) {
-  if (!IsA(statement, AlterRoleStmt)) return;
+// The role that the statement locks or gives a new password, or NULL. The copy lasts, because ALTER ROLE does not end its transaction.
+RoleSpec* logins_copy_locked_role(const Node* statement) {
+  if (!IsA(statement, AlterRoleStmt)) return NULL;
   const AlterRoleStmt* change = (const AlterRoleStmt*)statement;
   ListCell* each;
   foreach (each, change->options) {
     const DefElem* option = lfirst(each);
-    if (strcmp(option->defname, "password") != 0 && (strcmp(option->defname, "canlogin") != 0 || boolVal(option->arg))) continue;
-    const Oid role = get_rolespec_oid(change->role, false);
-    const MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
-    locked_roles = list_append_unique_oid(locked_roles, role);
-    MemoryContextSwitchTo(before);
+    if (strcmp(option->defname, "password") == 0 || (strcmp(option->defname, "canlogin") == 0 && !boolVal(option->arg)))
+      return copyObjectImpl(change->role);
   }
+  return NULL;
+}
+
+// A running transaction of that role may never send another statement, so it is ended when this one commits.
+void logins_lock_role(const RoleSpec* name) {
+  const Oid role = get_rolespec_oid(name, false);
+  const MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
+  locked_roles = list_append_unique_oid(locked_roles, role);
+  MemoryContextSwitchTo(before);
 }
 
 void logins_follow_transaction(XactEvent event) {

@@ -105,9 +105,12 @@ void settings_follow_transaction(XactEvent event) {
   if (strcmp(told_read_only->last_reported, show_read_only()) != 0) SetConfigOption(READ_ONLY, "default", PGC_USERSET, PGC_S_SESSION);
 }
 
-void settings_after_statement(const Node* statement) {
-  if (told_read_only == NULL || !IsA(statement, VariableSetStmt)) return;
+bool settings_sets_read_only(const Node* statement) {
+  if (told_read_only == NULL || !IsA(statement, VariableSetStmt)) return false;
   const char* name = ((const VariableSetStmt*)statement)->name;
-  if (name == NULL || strcmp(name, READ_ONLY) != 0) return;
+  return name != NULL && strcmp(name, READ_ONLY) == 0;
+}
+
+void settings_apply_read_only(void) {
   SetConfigOption(read_only->gen.name, strcmp(wanted_read_only, "default") == 0 ? NULL : wanted_read_only, PGC_USERSET, PGC_S_SESSION);
 }
