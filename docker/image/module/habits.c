@@ -1,10 +1,14 @@
 // Refuses the statements that would break the cluster in a way that fluxpgd cannot mend, and warns of ALTER SYSTEM.
 #include "module.h"
 
+#include <sys/stat.h>
+
 #include "catalog/pg_authid.h"
 #include "catalog/pg_database.h"
+#include "catalog/pg_tablespace.h"
 #include "commands/dbcommands.h"
 #include "commands/defrem.h"
+#include "common/relpath.h"
 #include "miscadmin.h"
 #include "storage/fd.h"
 #include "storage/lmgr.h"
@@ -33,8 +37,24 @@ static void keep(const char* kind, const char* name) {
   ereport(ERROR, errcode(ERRCODE_OBJECT_IN_USE), errmsg("the cluster needs the %s \"postgres\" to manage PostgreSQL", kind));
 }
 
+static char new_location[MAXPGPATH];  // of the last CREATE TABLESPACE
+
+static void note_location(const char* location) {
+  char* folder = pstrdup(location);
+  canonicalize_path(folder);
+  strlcpy(new_location, folder, sizeof(new_location));
+  pfree(folder);
+}
+
+// True only if PostgreSQL is sure to refuse the folder: it cannot set its mode, or cannot make a new folder in it.
+static bool is_refused_here(const char* folder) {
+  struct stat state;
+  if (stat(folder, &state) != 0 || !S_ISDIR(state.st_mode) || chmod(folder, state.st_mode & ALLPERMS) != 0) return true;
+  return stat(psprintf("%s/%s", folder, TABLESPACE_VERSION_DIRECTORY), &state) == 0;
+}
+
 static void check_location(const char* folder) {
-  if (folder[0] != '/' || !superuser()) return;  // in the data directory, or PostgreSQL refuses it
+  if (folder[0] == '\0' || is_refused_here(folder)) return;  // an empty location is in the data directory
   char why[300] = "";
   setenv("FLUXPG_LOCATION", folder, 1);
   FILE* answer = OpenPipeStream(ASK_ALL_NODES, "r");
@@ -43,6 +63,11 @@ static void check_location(const char* folder) {
   ereport(ERROR, errcode(ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE),
           errmsg("a tablespace in \"%s\" is refused: %s", folder, said ? why : "the other nodes cannot be asked"),
           errhint("Every node needs a volume there, and so does each node that joins later."));
+}
+
+// At this point PostgreSQL has checked all of a new tablespace but its folder, and has not yet told the standbys of it.
+void habits_access_object(ObjectAccessType access, Oid catalog) {
+  if (access == OAT_POST_CREATE && catalog == TableSpaceRelationId) check_location(new_location);
 }
 
 static bool superuser_is_in(Oid database) {
@@ -72,7 +97,7 @@ void habits_before_statement(const Node* statement) {
   if (IsA(statement, AlterSystemStmt)) {
     keep_certificate(((const AlterSystemStmt*)statement)->setstmt);
   } else if (IsA(statement, CreateTableSpaceStmt)) {
-    check_location(((const CreateTableSpaceStmt*)statement)->location);
+    note_location(((const CreateTableSpaceStmt*)statement)->location);
   } else if (IsA(statement, AlterRoleStmt)) {
     const AlterRoleStmt* alter = (const AlterRoleStmt*)statement;
     const bool locks_out = turns_off(alter->options, "canlogin") || turns_off(alter->options, "superuser");

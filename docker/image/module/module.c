@@ -60,6 +60,7 @@ static void start_query(QueryDesc* query, int flags) {
 static void access_object(ObjectAccessType access, Oid catalog, Oid object, int part, void* details) {
   if (access == OAT_FUNCTION_EXECUTE) check_pool_client();
   if (access == OAT_FUNCTION_EXECUTE) importing_before_statement();
+  habits_access_object(access, catalog);
   drops_access_object(access, catalog, object, part);
 }
 

@@ -41,6 +41,7 @@ void drops_follow_subtransaction(SubXactEvent event, SubTransactionId id, SubTra
 void following_start_server(void);
 
 // habits.c
+void habits_access_object(ObjectAccessType access, Oid catalog);
 void habits_before_statement(const Node* statement);
 bool habits_alters_system(const Node* statement);
 void habits_warn_of_alter_system(void);
