@@ -84,6 +84,7 @@ COPY --from=build /programs/ /usr/local/bin/
 COPY --from=build /abandon.so /usr/local/lib/
 COPY --from=build /fluxpg.so /usr/lib/postgresql/${PG_MAJOR}/lib/
 COPY docker/image/module/postgres-with-module /usr/lib/postgresql/${PG_MAJOR}/bin/
+COPY docker/image/module/pg_ctl /usr/local/bin/
 # Fails if the packages above lack a library of the programs, or PostgreSQL a function that the module calls.
 RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version \
     && LD_BIND_NOW=1 /usr/lib/postgresql/${PG_MAJOR}/bin/postgres-with-module --version

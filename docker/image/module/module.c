@@ -34,6 +34,8 @@ static void start_server(void) {
   shared = mmap(NULL, sizeof(Shared) + roles, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (shared == MAP_FAILED) ereport(FATAL, errmsg("fluxpg's module gets no shared memory: %m"));
   pg_atomic_init_u64(&shared->changes, 0);
+  // `pg_ctl restart` runs the program that the postmaster is about to note in postmaster.opts. All else uses only this path's folder.
+  strlcat(my_exec_path, "-with-module", MAXPGPATH);
   commits_start_server();
   following_start_server();
   RegisterXactCallback(follow_transaction, NULL);
