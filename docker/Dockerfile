@@ -27,7 +27,8 @@ RUN base/cmake/compile-image
 COPY docker/image/module module/
 COPY docker/image/abandon.c ./
 RUN gcc -shared -fPIC -O2 -s -Wall -D_GNU_SOURCE -fvisibility=hidden -fwrapv -fno-strict-aliasing -isystem /headers module/*.c -o /fluxpg.so \
-    && gcc -shared -fPIC -O2 -s -Wall -I /usr/include/lua5.4 abandon.c -o /abandon.so
+    && gcc -shared -fPIC -O2 -s -Wall -I /usr/include/lua5.4 abandon.c -o /abandon.so \
+    && sed -n 's/^#define PG_VERSION "\(.*\)"$/\1/p' /headers/pg_config.h > module/headers-version
 # The commit comes last, so that a new one only links again. The brackets let .git be missing.
 COPY CMakeLists.txt .gi[t] .git/
 ARG FLUXPG_COMMIT=
@@ -80,6 +81,8 @@ HEALTHCHECK --interval=10s --timeout=5s --start-period=2m CMD ["/usr/local/bin/h
 CMD ["/usr/local/bin/entrypoint"]
 
 FROM runtime
+COPY --from=build /source/module/check-headers /source/module/headers-version /usr/local/src/module/
+RUN /usr/local/src/module/check-headers /usr/lib/postgresql/${PG_MAJOR}/bin/postgres /usr/local/src/module/headers-version
 COPY --from=build /programs/ /usr/local/bin/
 COPY --from=build /abandon.so /usr/local/lib/
 COPY --from=build /fluxpg.so /usr/lib/postgresql/${PG_MAJOR}/lib/
