@@ -135,6 +135,7 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
 // Runs before main(), so no hook is set yet, and nothing of PostgreSQL may be called.
 static void __attribute__((constructor)) load(void) {
   unsetenv("LD_PRELOAD");  // other programs, such as the archive's, could not load this library
+  check_server_version();
   shmem_startup_hook = start_server;
   ClientAuthentication_hook = begin_session;
   ExecutorStart_hook = start_query;

@@ -68,3 +68,7 @@ void settings_apply_read_only(void);
 
 // testimony.c
 void testimony_load(void);
+
+// version.c
+extern int server_minor_version;
+void check_server_version(void);
