@@ -16,6 +16,9 @@
 #include "replication/walreceiver.h"
 #include "utils/timestamp.h"
 
+// The WAL receiver's protocol is private, so any minor version may change it. docs/contributing.md says how to test a new one.
+#define TESTED_VERSION "17.12"
+
 static WalReceiverFunctionsType unchanged;
 
 // A WAL receiver has one connection in its life.
@@ -135,8 +138,21 @@ static char* identify(WalReceiverConn* connection, TimeLineID* timeline) {
   return server_id;
 }
 
+static bool is_tested(void) {
+  const char* tested = getenv("FLUXPG_TESTED_VERSION");
+  if (tested == NULL) tested = TESTED_VERSION;
+  char running[24];
+  snprintf(running, sizeof(running), "%d.%d", PG_MAJORVERSION_NUM, server_minor_version);
+  if (strcmp(running, tested) == 0) return true;
+  ereport(LOG, errmsg("fluxpg's shortcut to a new primary is off, because it was tested with PostgreSQL %s and this is %s: "
+                      "failovers work, but take longer",
+                      tested, running));
+  return false;
+}
+
 // A WAL receiver loads this library just before it connects, and nothing can step in between. So the postmaster loads it for all.
 void following_start_server(void) {
+  if (!is_tested()) return;
   load_file("$libdir/libpqwalreceiver", false);
   unchanged = *WalReceiverFunctions;
   WalReceiverFunctions->walrcv_identify_system = identify;

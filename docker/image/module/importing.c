@@ -53,9 +53,10 @@ static void send_held_back(WalReceiverConn* connection, const char* message, int
   send_unchanged(connection, changed, size);
 }
 
-// The process that applies the changes has read its subscription in a transaction before it connects.
+// The process that applies the changes has read its subscription in a transaction before it connects. Its parallel workers never
+// connect, so they may lack the functions.
 void importing_follow_transaction(void) {
-  if (send_unchanged != NULL || MySubscription == NULL) return;
+  if (send_unchanged != NULL || MySubscription == NULL || WalReceiverFunctions == NULL) return;
   if (strcmp(MySubscription->name, SUBSCRIPTION) != 0) return;
   send_unchanged = WalReceiverFunctions->walrcv_send;
   WalReceiverFunctions->walrcv_send = send_held_back;

@@ -1,5 +1,6 @@
 """A standby that turns to a new primary takes the begun WAL segment from its own disk, and ends up with the primary's bytes."""
 import contextlib
+import os
 import re
 import shutil
 
@@ -10,20 +11,14 @@ from waiting import run, wait_until
 
 PORTS = {"old": 5501, "new": 5502, "standby": 5503}
 SETTINGS = "fsync = off\nlog_replication_commands = on\nwal_retrieve_retry_interval = 50ms\nautovacuum = off\nwal_keep_size = 1GB"
+IS_OFF = "LOG: .* shortcut to a new primary is off"
 
 
-class Servers:
-    """Three PostgreSQL servers with fluxpg's module in one container, without Patroni."""
+class Container:
+    """Runs PostgreSQL servers with fluxpg's module, without Patroni."""
 
     def __init__(self, container):
         self.container = container
-        self.shell(f"initdb -N -A trust old && echo '{SETTINGS}' >> old/postgresql.conf")
-        self.start("old")
-        for name in ("new", "standby"):
-            self.shell(f"pg_basebackup -N -c fast -R -p {PORTS['old']} -D {name}")
-            self.start(name)
-        self.sql("old", "CREATE TABLE t AS SELECT generate_series(1, 20000) n")
-        self.write("old", "new", "standby")
 
     def shell(self, script):
         return run("docker", "exec", "-u", "postgres", "-w", "/tmp", self.container, "sh", "-ec",
@@ -34,6 +29,20 @@ class Servers:
 
     def start(self, name):
         self.shell(f"pg_ctl start -D {name} -l {name}.log -o '-p {PORTS[name]}' -p $(which postgres-with-module)")
+
+
+class Servers(Container):
+    """A primary and two standbys."""
+
+    def __init__(self, container):
+        super().__init__(container)
+        self.shell(f"initdb -N -A trust old && echo '{SETTINGS}' >> old/postgresql.conf")
+        self.start("old")
+        for name in ("new", "standby"):
+            self.shell(f"pg_basebackup -N -c fast -R -p {PORTS['old']} -D {name}")
+            self.start(name)
+        self.sql("old", "CREATE TABLE t AS SELECT generate_series(1, 20000) n")
+        self.write("old", "new", "standby")
 
     def follow(self, name, primary):
         self.sql(name, f"ALTER SYSTEM SET primary_conninfo = 'port={PORTS.get(primary, 1)}'")
@@ -66,19 +75,37 @@ class Servers:
 
 
 @contextlib.contextmanager
-def running(image, *options):
+def running(image, *options, kind=Servers):
     container = run("docker", "run", "-d", "--init", "--network=none", "--no-healthcheck", "--label=fluxpg-test", *options, image,
                     "sleep", 900).stdout.strip()
     try:
-        yield Servers(container)
+        yield kind(container)
     finally:
         run("docker", "rm", "-fv", container)
 
 
+@contextlib.contextmanager
+def with_shortcut(image, *options):
+    """Skips the test on a version of PostgreSQL with which following.c was not tested, unless FLUXPG_TESTED_VERSION names it."""
+    with running(image, "--env=FLUXPG_TESTED_VERSION", *options) as servers:
+        if line := servers.shell(f"grep '{IS_OFF}' standby.log || true"):
+            assert "FLUXPG_TESTED_VERSION" not in os.environ, line
+            pytest.skip(line)
+        yield servers
+
+
 @pytest.fixture
 def servers(image):
-    with running(image) as made:
+    with with_shortcut(image) as made:
         yield made
+
+
+def compile_module(folder, before=":"):
+    """Compiles folder/module as the Dockerfile does, after the command `before`. Returns the option that puts it into a container."""
+    compiler = run("docker", "build", "-q", "-f", "docker/Dockerfile", "--target=build", ".", cwd=ROOT, timeout=3600).stdout.strip()
+    command = re.search(r"gcc .* -o /fluxpg.so", (ROOT / "docker/Dockerfile").read_text())[0].replace("/fluxpg.so", "fluxpg.so")
+    run("docker", "run", "--rm", f"--volume={folder}:/mutant", "--workdir=/mutant", compiler, "sh", "-ec", f"{before}; {command}")
+    return f"--volume={folder}/fluxpg.so:/usr/lib/postgresql/17/lib/fluxpg.so"
 
 
 @pytest.mark.parametrize("behind", [False, True])
@@ -94,6 +121,16 @@ def test_only_what_is_missing_is_sent(servers, behind):
     assert all(offset > 1_000_000 for _, offset in servers.starts())
     assert servers.shell("grep -c 'command: IDENTIFY_SYSTEM' new.log") == "1"
     assert servers.shell(f"ls standby/pg_wal/archive_status | grep 00000001{segment}") == f"00000001{segment}.done"
+
+
+def test_untested_version_follows_without_the_shortcut(image):
+    with running(image, "--env=FLUXPG_TESTED_VERSION=17.0") as servers:
+        segment = servers.promote()
+        servers.follow("standby", "new")
+        servers.write("new", "standby")
+        servers.wait_for_same_bytes(segment)
+        assert {offset for _, offset in servers.starts()} == {0}
+        assert servers.shell(f"grep -c '{IS_OFF}' standby.log") == "1"
 
 
 def test_damaged_bytes_come_from_the_primary(servers):
@@ -126,9 +163,6 @@ def test_wrong_bytes_arrive_without_the_guard(image, tmp_path, guard, mutant, te
     source = shutil.copytree(ROOT / "docker/image/module", tmp_path / "module") / "following.c"
     assert guard in source.read_text()
     source.write_text(source.read_text().replace(guard, mutant))
-    compiler = run("docker", "build", "-q", "-f", "docker/Dockerfile", "--target=build", ".", cwd=ROOT, timeout=3600).stdout.strip()
-    command = re.search(r"gcc .* -o /fluxpg.so", (ROOT / "docker/Dockerfile").read_text())[0].replace("/fluxpg.so", "fluxpg.so")
-    run("docker", "run", "--rm", f"--volume={tmp_path}:/mutant", "--workdir=/mutant", compiler, "sh", "-c", command)
-    with running(image, f"--volume={tmp_path}/fluxpg.so:/usr/lib/postgresql/17/lib/fluxpg.so") as servers:
+    with with_shortcut(image, compile_module(tmp_path)) as servers:
         with pytest.raises(AssertionError, match="differ: byte"):
             test(servers)
