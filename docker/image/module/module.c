@@ -36,6 +36,7 @@ static void start_server(void) {
   pg_atomic_init_u64(&shared->changes, 0);
   // `pg_ctl restart` runs the program that the postmaster is about to note in postmaster.opts. All else uses only this path's folder.
   strlcat(my_exec_path, "-with-module", MAXPGPATH);
+  testimony_start_server();
   commits_start_server();
   following_start_server();
   RegisterXactCallback(follow_transaction, NULL);

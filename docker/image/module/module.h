@@ -68,6 +68,7 @@ void settings_apply_read_only(void);
 
 // testimony.c
 void testimony_load(void);
+void testimony_start_server(void);
 
 // version.c
 extern int server_minor_version;
