@@ -3,7 +3,8 @@ import psycopg2
 import pytest
 
 from symptoms import conditions, wait_for_condition, was_set_aside
-from waiting import wait_until
+from test_new_timeline import Container, running
+from waiting import run, wait_until
 
 HABITS = """
     ALTER ROLE replicator PASSWORD 'from a dump' NOREPLICATION VALID UNTIL '2001-01-01' CONNECTION LIMIT 0;
@@ -43,6 +44,30 @@ def test_habits_are_mended_refused_or_named(cluster):
     dead.start()
     assert writer.missing(cluster.wait_healthy()) == [] and not was_set_aside(dead)
     assert cluster.primary().sql("SELECT has_function_privilege('rewind', 'pg_read_binary_file(text)', 'EXECUTE')")
+
+
+@pytest.mark.slow
+def test_postgresql_refuses_a_tablespace_in_its_own_words(image):
+    """No node can be asked here, so each statement that PostgreSQL would accept gets fluxpg's refusal."""
+    with running(image, kind=Container) as box:
+        box.shell("initdb -N old; mkdir good used \"it's\"; mkdir -m 0 closed; touch file; pg_ctl start -D old -l log -o '-p 5501';"
+                  "psql -p 5501 -c \"CREATE TABLESPACE used LOCATION '/tmp/used'\"")
+
+        def errors(statements):
+            return run("docker", "exec", "-i", box.container, "psql", "-Upostgres", "-p5501", input=";\n".join(statements)).stderr
+
+        places = ("/no/such", "/usr", "/tmp/file", "/tmp/file/below", "/tmp/used", "/tmp/used/no/..", "/tmp/it''s",
+                  "/" + "x" * 1100, "good", "")
+        wrong = [*(f"CREATE TABLESPACE t LOCATION '{place}'" for place in places),
+                 *(f"CREATE TABLESPACE {name} LOCATION '/tmp/good'" for name in ("used", "pg_t", "t OWNER nobody")),
+                 "CREATE TABLESPACE t LOCATION '/tmp/good' WITH (nosuch = 1)", "BEGIN; CREATE TABLESPACE t LOCATION '/tmp/good'"]
+        plain = errors(wrong)
+        assert plain.count("ERROR") == len(wrong)
+        box.shell("pg_ctl stop -D old")
+        box.start("old")
+        assert errors(wrong) == plain
+        for place in ("/tmp/good", "/tmp/no/../good/", "/tmp/closed", "/" * 1100 + "tmp/good"):
+            assert "the other nodes cannot be asked" in errors([f"CREATE TABLESPACE t LOCATION '{place}'"])
 
 
 def test_status_warns_before_postgresql_stops(make_cluster):
