@@ -1,0 +1,69 @@
+"""PostgreSQL's own tests, from Debian's source package, give the same results through a standby's port as on a plain server with TLS."""
+import difflib
+import re
+import shutil
+
+import pytest
+
+from cluster import ROOT
+from ports.doors import PLAIN, SUPERUSER
+from waiting import run, wait_until
+from wire import Wire
+
+PORTS = [5433]
+# The driver and the schedule of each suite. Debian's packages have the drivers.
+SUITES = {"regress": ("pg_regress", "parallel_schedule"), "isolation": ("pg_isolation_regress", "isolation_schedule")}
+PLAY = """
+home=/usr/lib/postgresql/$PG_MAJOR
+exec $home/lib/pgxs/src/test/{suite}/{driver} --bindir=$home/bin --dlpath=/suites/lib --inputdir=/suites/{suite} \
+  --expecteddir=/suites/{suite} --schedule=/suites/{suite}/{schedule} --outputdir=/suites/{output} --host={host} --port={port}"""
+
+
+@pytest.fixture(scope="session")
+def suites(image, tmp_path_factory):
+    """The folder with the suites. Clients and servers all need it, because the tests read and write files on both sides."""
+    folder = tmp_path_factory.mktemp("suites")
+    run("docker", "run", "--rm", "--no-healthcheck", f"--volume={folder}:/suites", f"--volume={ROOT}/docker/image/module:/module:ro",
+        f"--volume={ROOT}/tests/postgres/fetch-suites:/fetch-suites:ro", image, "/fetch-suites", timeout=1200)
+    return folder
+
+
+def play(cluster, suites, suite, host, port, logs):
+    """Returns the output of each failed test, and None for each other one."""
+    driver, schedule = SUITES[suite]
+    output = f"{suite}-{port}"
+    wait_until(f"port {port} answers", lambda: Wire(host, port, SUPERUSER, user="postgres").close() is None)
+    printed = run("docker", "run", "--rm", *cluster.placement(f"{cluster.name}-suite", f"{cluster.subnet}.5"), "--user=postgres",
+                  f"--volume={suites}:/suites", "--env=PGUSER=postgres", f"--env=PGPASSWORD={SUPERUSER}", cluster.image, "sh", "-c",
+                  PLAY.format(suite=suite, driver=driver, schedule=schedule, output=output, host=host, port=port),
+                  check=False, timeout=3600)
+    verdicts = {name: verdict for verdict, name in re.findall(r"^(ok|not ok) +\d+ +[-+] (\S+)", printed.stdout, re.M)}
+    assert f"\n1..{len(verdicts)}\n" in printed.stdout, printed.stdout[-2000:] + printed.stderr
+    failed = [name for name in verdicts if verdicts[name] != "ok"]
+    print(f"{suite} at port {port}: {len(verdicts) - len(failed)} of {len(verdicts)} pass; failed: {failed}")
+    if failed:
+        logs.mkdir(parents=True, exist_ok=True)
+        shutil.copy(suites / output / "regression.diffs", logs / f"{output}.diffs")
+    results = suites / output / "results"
+    return {name: (results / f"{name}.out").read_text(errors="replace") if name in failed else None for name in verdicts}
+
+
+@pytest.mark.parametrize("port", PORTS)
+@pytest.mark.parametrize("suite", SUITES)
+def test_suite_has_the_same_results(make_cluster, suites, logs, suite, port):
+    volume = f"--volume={suites}:/suites"
+    cluster = make_cluster(start=False, args=[volume], env={"POSTGRES_SETTINGS": "max_prepared_transactions=5"})  # as in PLAIN
+    server = cluster.run_beside(4, "sh", "-ec", PLAIN, args=["--user=postgres", volume])
+    plain = play(cluster, suites, suite, f"{cluster.subnet}.4", 5432, logs)
+    run("docker", "rm", "-fv", server)
+    assert list(plain.values()).count(None) > 0.95 * len(plain), "the comparison means little if the plain server fails"
+
+    cluster.start()
+    primary = cluster.wait_healthy()
+    ours = play(cluster, suites, suite, cluster.standbys()[0].address, port, logs)
+    different = [name for name in plain if ours[name] != plain[name]]
+    for name in different:
+        if ours[name] and plain[name]:
+            print(*difflib.unified_diff(plain[name].splitlines(), ours[name].splitlines(), f"plain {name}", name, lineterm=""), sep="\n")
+    assert different == [], f"see the *.diffs in {logs}"
+    assert cluster.wait_streaming() is primary
