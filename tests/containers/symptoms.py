@@ -59,6 +59,24 @@ def wal_rests(primary, seconds):
 
 
 @contextlib.contextmanager
+def firewall(node, table, *rule):
+    """A rule for the packets that the node sends."""
+    iptables = ["nsenter", "-t", run("docker", "inspect", "-f", "{{.State.Pid}}", node.container).stdout.strip(), "-n", "iptables", "-t", table]
+    run(*iptables, "-I", "OUTPUT", "-p", "tcp", *rule)
+    yield
+    run(*iptables, "-D", "OUTPUT", "-p", "tcp", *rule)
+
+
+def lose_wal_of(node, primary):
+    """Makes the primary delete the WAL that this stopped node needs."""
+    primary.exec("patronictl", "edit-config", "--force", "-s", "member_slots_ttl=0", "-p", "wal_keep_size=16MB")
+    wait_until("its slot is gone", lambda: not primary.sql("SELECT count(*) FROM pg_replication_slots WHERE slot_name = %s",
+                                                           [node.name.replace("-", "_")]))
+    for _ in range(8):
+        primary.sql("SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal(); CHECKPOINT")
+
+
+@contextlib.contextmanager
 def narrow_link(node, rate):
     """What the node sends beyond this rate queues for up to 150 ms, and is then dropped."""
     tc = ["nsenter", "-t", run("docker", "inspect", "-f", "{{.State.Pid}}", node.container).stdout.strip(), "-n", "tc", "qdisc"]

@@ -9,6 +9,7 @@ import pytest
 
 from stores import (archive, backups, close_segment, folder_store, lose_all_nodes, moment, numbers, restored, s3_store, start_with_backup,
                     status_text, stored_file, wait_for_status)
+from symptoms import leave_free
 from waiting import wait_until
 
 
@@ -17,10 +18,18 @@ def waiting_segments(node):
 
 
 def overflow(node):
-    """Writes more WAL than may wait on a disk of 1,500 MB."""
-    for _ in range(26):
+    """Writes WAL that the store does not take, until a write needs its room."""
+    junk = leave_free(node, 300)
+    close_segment(node)
+    wait_until("the archive fails", lambda: node.sql("SELECT last_failed_time > now() - interval '10 s' FROM pg_stat_archiver"))
+
+    def is_given_up():
         close_segment(node)
-    wait_until("WAL is given up", lambda: waiting_segments(node) < 19)
+        return "backup repository is discarded" in node.log()
+    wait_until("WAL is given up", is_given_up, step=0.2)
+    wait_until("it is gone", lambda: waiting_segments(node) < 5)
+    junk.unlink()
+    wait_until("writes are allowed", lambda: node.sql("SHOW transaction_read_only") == "off")
 
 
 def test_a_backup_after_an_overflow_is_restored(make_cluster):
@@ -65,7 +74,9 @@ def test_a_refused_segment_does_not_fill_the_disk(make_cluster):
     node = start_with_backup(cluster)
     last = stored_file(store, archive(node))
     last.with_name(f"{int(last.name[:24], 16) + 2:024X}{last.name[24:]}").hardlink_to(last)
-    overflow(node)
+    for _ in range(6):
+        close_segment(node)
+    wait_until("no WAL waits", lambda: waiting_segments(node) == 0)
     node.sql("INSERT INTO t VALUES (1)")
     wait_until("a new backup is made", lambda: len(backups(node)) > 1)
     archive(node)

@@ -11,6 +11,7 @@ TESTS = {
     "repair": "test_standbys_replace_damaged_files[etcd_wal-pg_control]",
     "sick primary": SICK_ON_OWN_HOSTS,
     "full disk": "test_node_starts_on_a_disk_without_a_free_block",
+    "health at the ports": "test_port_that_does_not_serve_is_a_problem",
     "first aid": "test_power_cut_on_all_hosts_needs_no_operator",
     "last working settings": "test_setting_that_does_not_start_stops_at_one_standby",
     "damaged pages": "test_damaged_primary_hands_over_to_the_sound_standby",

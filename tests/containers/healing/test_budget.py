@@ -1,4 +1,6 @@
 """What fluxpg holds back on a disk gives way before a write is refused."""
+import time
+
 import psycopg2.errors
 import pytest
 
@@ -70,3 +72,33 @@ def test_archive_gives_way_and_the_slot_of_an_application_is_named(make_cluster)
     wait_for_condition(node, "disk-full", "MB of WAL", "The slot feed")
     node.sql("SELECT pg_drop_replication_slot('feed')")
     wait_until("writes return", lambda: node.sql("INSERT INTO t VALUES (1) RETURNING n"))
+
+
+@pytest.mark.slow
+def test_query_ends_and_the_waiting_wal_stays(make_cluster):
+    cluster = make_cluster(1, disk="2G", start=False)
+    store = folder_store(cluster)
+    cluster.start()
+    node = cluster.wait_healthy()
+    wait_until("there is a backup", lambda: "newest backup" in str(node.status()["backups"]))
+    store.chmod(0)
+    write_wal(node, 30)  # more than a fifth of the volume
+    leave_free(node, 300)
+    for _ in range(2):
+        with pytest.raises(psycopg2.errors.QueryCanceled):
+            node.sql("SELECT count(*) FROM (SELECT generate_series(1, 40000000) ORDER BY 1 DESC) sorted")
+    assert node.sql("SELECT count(*) FROM pg_ls_archive_statusdir() WHERE name ~ 'ready'") >= 30
+    assert "discarded" not in node.log() and not has_refused(node)
+
+
+@pytest.mark.slow
+def test_nearly_full_standby_orders_few_checkpoints(make_cluster):
+    cluster = make_cluster(disk="2G")
+    primary, (a, _) = cluster.wait_healthy(), cluster.standbys()
+    wait_until("the reserve exists", lambda: (a.folder / "postgres/pg_stat_tmp/fluxpg-reserve").stat().st_size)
+    leave_free(a, 500)
+    before = primary.log("patroni").count("checkpoint starting: immediate")
+    for _ in range(12):
+        write_wal(primary, 2)
+        time.sleep(1.5)
+    assert primary.log("patroni").count("checkpoint starting: immediate") - before <= 2 and not has_refused(primary)

@@ -1,6 +1,7 @@
 """A node keeps its name when its address changes."""
 import pytest
 
+from cluster import PGDATA
 from waiting import wait_until
 
 
@@ -66,3 +67,21 @@ def test_new_node_at_a_former_address_takes_another_name(cluster):
     cluster.wait_streaming()
     for candidate in (moved, new):
         assert_every_port_serves(cluster, cluster.switch_over(candidate))
+
+
+@pytest.mark.slow
+def test_node_with_data_gets_its_name_back_from_an_empty_one(cluster):
+    primary, (moved, _), new = cluster.primary(), cluster.standbys(), cluster.add()
+    moved.stop()
+    primary.exec("install", "-m0", "/dev/null", f"{PGDATA}/unreadable")  # no clone gets to its end
+    new.address, moved.address = moved.address, f"{cluster.subnet}.101"
+    cluster.list([node for node in cluster.nodes if node is not moved])
+    new.start()
+    wait_until("the empty node has the name", lambda: new.patroni()["patroni"]["name"] == moved.name)
+    cluster.list(cluster.nodes)
+    moved.replace()
+    wait_until("the node with data streams", lambda: moved.sql("SELECT status = 'streaming' FROM pg_stat_wal_receiver"))
+    assert moved.patroni()["patroni"]["name"] == moved.name
+    primary.exec("rm", f"{PGDATA}/unreadable")
+    new.name = wait_until("it has a name of its own", lambda: (name := new.patroni()["patroni"]["name"]) != moved.name and name)
+    cluster.wait_streaming()

@@ -5,7 +5,7 @@ import psycopg2.errors
 import pytest
 
 from stores import folder_store
-from symptoms import wait_for_condition, was_set_aside
+from symptoms import lose_wal_of, wait_for_condition, was_set_aside
 from waiting import wait_until
 
 TABLE = "CREATE TABLE t AS SELECT n, repeat('x', 100) FROM generate_series(1, 20000) n; CREATE INDEX by_n ON t (n)"
@@ -23,8 +23,8 @@ def fill(cluster):
     return primary
 
 
-def damage(node, relation, block=3):
-    with open(node.folder / "postgres" / node.sql("SELECT pg_relation_filepath(%s)", [relation]), "r+b") as file:
+def damage(node, relation, block=3, fork=""):
+    with open(node.folder / "postgres" / (node.sql("SELECT pg_relation_filepath(%s)", [relation]) + fork), "r+b") as file:
         file.seek(block * 8192 + 4000)
         file.write(b"damage" * 11)
     node.sql("SELECT count(pg_buffercache_evict(bufferid)) FROM pg_buffercache WHERE relfilenode = pg_relation_filenode(%s)", [relation])
@@ -78,3 +78,41 @@ def test_without_a_sound_copy_nothing_is_deleted(make_cluster):
     assert primary.is_primary() and not any(map(was_set_aside, cluster.nodes))
     primary.sql("DROP TABLE t")
     cluster.wait_healthy()
+
+
+@pytest.mark.slow
+def test_only_sound_copy_stays_although_its_wal_is_lost(make_cluster):
+    cluster = make_cluster()
+    primary, (a, b) = fill(cluster), cluster.standbys()
+    a.stop()
+    lose_wal_of(a, primary)
+    for node in (primary, b):
+        damage(node, "t")  # no query reads it
+    a.start()
+    wait_for_condition(b, "no-sound-copy", f"{a} cannot follow the primary, but keeps an older copy", "pg_dump")
+    time.sleep(20)  # a repair would have begun by now
+    print(a.ctl("status").stdout)
+    assert not was_set_aside(a)
+    primary.exec("psql", "-Upostgres", "-vON_ERROR_STOP=1", input=a.exec("pg_dump", "-U", "postgres", "--clean", "-t", "t", "postgres").stdout)
+    assert cluster.wait_healthy() is primary and was_set_aside(a) and not was_set_aside(b)
+    assert [node.sql("SELECT count(repeat) FROM t") for node in cluster.nodes] == [20000] * 3
+
+
+@pytest.mark.slow
+def test_maps_and_indexes_are_mended_in_place(make_cluster):
+    cluster = make_cluster(env={"CHECK_PAGES_EVERY": "10s"})
+    primary, (a, b) = fill(cluster), cluster.standbys()
+    for node, fork in ((primary, "_vm"), (primary, "_fsm"), (b, "_vm")):
+        damage(node, "t", 0, fork)
+    for node, index, block in ((a, "by_n", 3), (primary, "pg_ts_dict_oid_index", 1), (primary, "by_n", 5)):
+        old = primary.sql("SELECT pg_relation_filenode(%s)", [index])
+        wait_until(f"{node} has that file", lambda: node.sql("SELECT pg_relation_filenode(%s)", [index]) == old)
+        primary.sql("CHECKPOINT")
+        damage(node, index, block)
+        wait_until(f"{index} is rebuilt", lambda: primary.sql("SELECT pg_relation_filenode(%s)", [index]) != old)
+    for node, maps in ((primary, 2), (b, 1)):
+        wait_until(f"{node} clears its maps", lambda: node.log().count("It is cleared") == maps)
+    assert cluster.wait_healthy() is primary and not any(map(was_set_aside, cluster.nodes))
+    for node in cluster.nodes:
+        assert node.sql("SET enable_seqscan = off; SELECT count(*) FROM t WHERE n > 0") == 20000
+    assert primary.sql("SELECT count(*) FROM pg_index WHERE NOT indisvalid") == 0

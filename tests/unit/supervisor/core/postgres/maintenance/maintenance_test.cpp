@@ -107,7 +107,7 @@ TEST_F(PlannedWork, NodeThatStaysDownBlocksNoRepair) {
 TEST_F(PlannedWork, TurnOutlastsTheDaemon) {
   wish(Work::kSecret);
   EXPECT_EQ(moves(), "programs ");
-  work = Maintenance(judge);
+  work = Maintenance(judge, sound);
   standbys.erase("n1");
   report(2, [](std::uint8_t, auto&) {});
   run(seconds(30));

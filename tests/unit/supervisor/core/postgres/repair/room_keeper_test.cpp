@@ -7,7 +7,7 @@ namespace fluxpg::supervisor {
 namespace {
 
 using runtime::vitals::kMb;
-using Kind = DiskSeen::Holder::Kind;
+using Holds = DiskSeen::Holder::Kind;
 
 // This node is the primary, and has 400 MB of WAL against a budget of 200 MB.
 class RoomKeeperTest : public ::testing::Test {
@@ -50,7 +50,7 @@ class RoomKeeperTest : public ::testing::Test {
 };
 
 TEST_F(RoomKeeperTest, AbsentStandbyLosesWalBesideASoundCopy) {
-  seen.holders = {{Kind::kAbsentStandby, "a", 400 * kMb}};
+  seen.holders = {{Holds::kAbsentStandby, "a", 400 * kMb}};
   EXPECT_EQ(steps(50), "");
   reports[0].verified_for = {asked};
   EXPECT_EQ(steps(50), "") << "its own copy is not another one";
@@ -59,7 +59,7 @@ TEST_F(RoomKeeperTest, AbsentStandbyLosesWalBesideASoundCopy) {
 }
 
 TEST_F(RoomKeeperTest, ArchiveLosesWalOnlyForAWrite) {
-  seen.holders = {{Kind::kArchive, "", 400 * kMb, false, true}};
+  seen.holders = {{Holds::kArchive, "", 400 * kMb, false, true}};
   EXPECT_EQ(steps(50), "");
   seen.shortfall = kMb;
   EXPECT_EQ(steps(1), "");
@@ -67,7 +67,7 @@ TEST_F(RoomKeeperTest, ArchiveLosesWalOnlyForAWrite) {
 }
 
 TEST_F(RoomKeeperTest, QueryEndsAndWalStays) {
-  seen.holders = {{Kind::kArchive, "", 400 * kMb, false, true}};
+  seen.holders = {{Holds::kArchive, "", 400 * kMb, false, true}};
   seen.temporary = {{7, 100 * kMb}, {8, kMb}};
   seen.shortfall = 20 * kMb;
   EXPECT_EQ(steps(15), "query 7 ");
@@ -75,7 +75,7 @@ TEST_F(RoomKeeperTest, QueryEndsAndWalStays) {
 }
 
 TEST_F(RoomKeeperTest, SlowArchiveKeepsItsWal) {
-  seen.holders = {{Kind::kArchive, "", 400 * kMb, false, false, seconds(10)}};
+  seen.holders = {{Holds::kArchive, "", 400 * kMb, false, false, seconds(10)}};
   seen.shortfall = kMb;
   EXPECT_EQ(steps(50), "");
   seen.holders[0].stands_for = minutes(1);
@@ -84,11 +84,11 @@ TEST_F(RoomKeeperTest, SlowArchiveKeepsItsWal) {
 
 TEST_F(RoomKeeperTest, FurthestStandbyGoesFirstAndNeededOnesStay) {
   seen.needed = 2;
-  seen.holders = {{Kind::kStandby, "a", 300 * kMb, true},
-                  {Kind::kStandby, "b", 400 * kMb, true},
-                  {Kind::kStandby, "c", 350 * kMb, true},
-                  {Kind::kStandby, "d", 0, true},
-                  {Kind::kStandby, "unasked", 0, false}};
+  seen.holders = {{Holds::kStandby, "a", 300 * kMb, true},
+                  {Holds::kStandby, "b", 400 * kMb, true},
+                  {Holds::kStandby, "c", 350 * kMb, true},
+                  {Holds::kStandby, "d", 0, true},
+                  {Holds::kStandby, "unasked", 0, false}};
   EXPECT_EQ(steps(5), "");
   seen.shortfall = kMb;
   EXPECT_EQ(steps(2), "b ");
@@ -97,7 +97,7 @@ TEST_F(RoomKeeperTest, FurthestStandbyGoesFirstAndNeededOnesStay) {
 
 TEST_F(RoomKeeperTest, NothingGoesThatFreesNothing) {
   seen.holders = {
-      {Kind::kApplication, "feed", 390 * kMb}, {Kind::kAbsentStandby, "a", 400 * kMb}, {Kind::kArchive, "", 300 * kMb, false, true}};
+      {Holds::kApplication, "feed", 390 * kMb}, {Holds::kAbsentStandby, "a", 400 * kMb}, {Holds::kArchive, "", 300 * kMb, false, true}};
   seen.shortfall = kMb;
   EXPECT_EQ(steps(200), "");
 }
