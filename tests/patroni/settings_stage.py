@@ -1,0 +1,47 @@
+"""What the tests of refused settings share."""
+import json
+import pathlib
+import tempfile
+
+from stage import Stage, until
+
+NO_LIBRARY = "no_such_library"
+
+
+def scratch_folders():
+    return list(pathlib.Path(tempfile.gettempdir()).glob("fluxpg-scratch-server-*"))
+
+
+class SettingsStage(Stage):
+    """The standby `a` gets the settings."""
+
+    def setUp(self):
+        super().setUp()
+        self.a.ha.while_not_sync_standby = lambda restart: restart()  # it would wait for a loop of the primary
+        self.data = pathlib.Path(self.a.postgresql.data_dir)
+        self.auto, self.copy = self.data / "postgresql.auto.conf", self.data / "postgresql.auto.conf.refused"
+
+    def tearDown(self):
+        self.assertEqual(scratch_folders(), [])
+
+    def set_for_all(self, **parameters):
+        self.p.dcs.set_config_value(json.dumps({**self.keys().config.data, "postgresql": {"parameters": parameters}}))
+        until(lambda: self.a.dcs.get_cluster().config.data.get("postgresql") == {"parameters": parameters})
+        self.a.patroni.config.set_dynamic_configuration(self.a.dcs.get_cluster().config)
+        self.a.patroni.reload_config()
+
+    def append(self, *lines):
+        self.auto.write_text(self.auto.read_text() + "".join(line + "\n" for line in lines))
+
+    def notices(self):
+        return [file.read_text().partition("\n")[0] for file in sorted(self.data.glob("refused-*"))]
+
+    def restart_refuses(self, *names):
+        restarted, answer = self.a.ha.restart({})
+        self.assertTrue(self.a.postgresql.is_running(), answer)
+        blamed = [name for notice in self.notices() for name in notice.partition(":")[0].split(", ")]
+        self.assertEqual((restarted, sorted(blamed)), (not names, sorted(names)), answer)
+        return answer
+
+    def assert_shows(self, **values):
+        self.assertEqual({name: self.a.sql(f"SHOW {name}") for name in values}, values)

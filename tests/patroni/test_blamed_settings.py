@@ -1,0 +1,109 @@
+import contextlib
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import unittest
+from unittest import mock
+
+import psycopg2
+from fluxpg_patroni import last_settings
+from settings_stage import NO_LIBRARY, SettingsStage, scratch_folders
+from stage import BIN, until
+
+
+class Evidence(SettingsStage):
+    @contextlib.contextmanager
+    def first_start_is_killed(self):
+        wait = self.a.postgresql.wait_for_port_open
+
+        def kill(postmaster, timeout):
+            patched.side_effect = wait
+            postmaster.kill()
+            until(lambda: not postmaster.is_running() and not os.path.exists(f"/proc/{postmaster.pid}"))
+            return wait(postmaster, timeout)
+        with mock.patch.object(self.a.postgresql, "wait_for_port_open", side_effect=kill) as patched:
+            yield
+
+    def test_killed_postmaster_blames_nothing(self):
+        (self.data / "more.conf").write_text("temp_buffers = '9MB'\n")
+        self.append("work_mem = '7MB'", "include 'more.conf'", "min_wal_size = '2MB'")
+        self.set_for_all(max_connections=120)
+        with self.first_start_is_killed():
+            self.a.ha.restart({})
+        self.assertEqual((self.notices(), self.copy.exists()), ([], False))
+        self.a.start()
+        self.assert_shows(work_mem="7MB", temp_buffers="9MB", max_connections="120")
+
+    def test_too_many_clients_stop_nothing(self):
+        self.append("work_mem = '7MB'")
+        clients, started = [], []
+
+        def take_all_sessions():
+            started.append(self.a.postgresql.is_running().pid)
+            with contextlib.suppress(psycopg2.OperationalError):
+                for _ in range(200):
+                    clients.append(psycopg2.connect(f"postgresql://postgres@{self.a.address}/postgres"))
+        self.assertTrue(self.a.postgresql.restart(after_start=take_all_sessions))
+        self.assertEqual((self.notices(), [self.a.postgresql.is_running().pid]), ([], started))
+        self.assertNotIn("work_mem", (self.data / "fluxpg-settings.json").read_text())
+        for client in clients:
+            client.close()
+
+    def test_disturbed_scratch_server_proves_nothing(self):
+        programs = self.data.parent / "bin"
+        programs.mkdir()
+        for program in pathlib.Path(BIN).iterdir():
+            (programs / program.name).symlink_to(program)
+        self.a.postgresql._bin_dir = str(programs)
+        self.append("work_mem = '7MB'")
+        for fault in ("kill -KILL $$", "echo 'FATAL:  could not write: No space left on device' >&2; exit 1",
+                      "echo 'LOG:  startup process (PID 1) was terminated by signal 9: Killed' >&2; exit 1"):
+            (programs / "postgres").unlink()
+            (programs / "postgres").write_text(f"""#!/bin/sh
+                case $2 in *scratch*) if grep -q 7MB "$2/postgresql.auto.conf"; then {fault}; fi; esac; exec {BIN}/postgres "$@" """)
+            (programs / "postgres").chmod(0o700)
+            with self.first_start_is_killed():
+                self.a.ha.restart({})
+            self.assertEqual((self.notices(), self.copy.exists()), ([], False), fault)
+            self.a.start()
+
+    def test_folder_of_a_killed_patroni_is_removed(self):
+        script = ("import os; from unittest.mock import MagicMock; from fluxpg_patroni import scratch_server as s\n"
+                  "s.ScratchServer = MagicMock()\nwith s.created(None, bool): os.kill(os.getpid(), 9)")
+        self.assertEqual((subprocess.run([sys.executable, "-c", script]).returncode, len(scratch_folders())), (-signal.SIGKILL, 1))
+        self.a.patroni.reload_config()
+
+    @unittest.skipUnless(os.path.exists(f"{BIN}/postgres-with-module"), "the build tests Patroni before it adds the module")
+    def test_a_refusal_that_depends_on_the_data_needs_the_servers_testimony(self):
+        self.a.postgresql.pgcommand = lambda name: f"{BIN}/{name}" + "-with-module" * (name == "postgres")
+        self.append("log_min_messages = fatal")  # the module hears only what PostgreSQL logs
+        self.a.sql("SELECT pg_create_physical_replication_slot('s' || n) FROM generate_series(1, 6) n")
+        self.set_for_all(max_replication_slots=4, work_mem="9MB", shared_preload_libraries=NO_LIBRARY)
+        self.assertIn("too many replication slots", self.restart_refuses("max_replication_slots", "shared_preload_libraries"))
+        self.assert_shows(max_replication_slots="10", work_mem="9MB")
+
+        self.append("no_such_setting = 1")
+        wanted = self.auto.read_text()
+        self.a.crash()
+        (self.data / "pg_logical/replorigin_checkpoint").write_text("damaged")
+        self.assertFalse(self.a.postgresql.start())
+        self.assertEqual((self.notices(), self.auto.read_text(), self.copy.exists()), ([], wanted, False))
+
+
+class Search(unittest.TestCase):
+    def test_settings_that_work_only_together_stay(self):
+        def error_after(undone):
+            return "refused" * (not {"bad", "worse"} <= set(undone) or ("key" in undone) != ("certificate" in undone))
+        self.assertEqual(list(last_settings._fewest(["bad", "certificate", "key", "worse"], error_after)), ["bad", "worse"])
+
+    def test_only_last_words_of_the_server_name_a_setting(self):
+        undos = [last_settings.Undo(False, name, None) for name in ("fsync", "wal_level", "work_mem")]
+        for process, severity, message, named in [
+                ("startup", "FATAL", 'slot exists, but "wal_level" < "logical"', ["wal_level"]), ("patroni", "FATAL", "wal_level", []),
+                ("walreceiver", "FATAL", "wal_level", []), ("postmaster", "LOG", "wal_level", []),
+                ("startup", "PANIC", "could not fsync file", []), ("postmaster", "FATAL", "maintenance_work_mem", [])]:
+            line = json.dumps({"process": process, "severity": severity, "message": message, "hint": ""})
+            self.assertEqual([undo.name for undo in last_settings._named(undos, f"a torn line\n{line}\n")], named, line)
