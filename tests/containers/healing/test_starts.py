@@ -65,6 +65,53 @@ def test_setting_that_does_not_start_stops_at_one_standby(cluster):
     assert not any(map(was_set_aside, cluster.nodes))
 
 
+KILL_TWO_POSTMASTERS = f"""
+old=$(head -1 {PGDATA}/postmaster.pid); kill -KILL $old
+until new=$(head -1 {PGDATA}/postmaster.pid 2> /dev/null) && [ "${{new:-$old}}" != $old ]; do :; done; kill -KILL $new"""
+
+
+def test_only_a_refused_setting_is_undone(cluster):
+    primary, (a, _) = cluster.primary(), cluster.standbys()
+    a.sql("ALTER SYSTEM SET work_mem = '77MB'")
+    a.exec("timeout", "120", "sh", "-c", KILL_TWO_POSTMASTERS)
+    assert wait_until("it runs again", lambda: a.sql("SHOW work_mem")) == "77MB"
+    assert not (a.folder / "postgres/postgresql.auto.conf.refused").exists()
+    cluster.wait_streaming()
+
+    def change(setting, query, value):
+        primary.exec("patronictl", "edit-config", "--force", "-p", setting)
+        wait_until(f"it has {setting}", lambda: primary.sql(query) == value)
+
+    def restart():
+        primary.exec("patronictl", "restart", "--force", primary.env["APP_NAME"], primary.name)
+
+    change("synchronous_commit=off", "SHOW synchronous_commit", "off")
+    restart()
+    change("synchronous_commit=null", "SHOW synchronous_commit", "on")
+    change("shared_preload_libraries=no_such_library", "SELECT bool_or(pending_restart) FROM pg_settings", True)
+    restart()
+    assert primary.sql("SHOW synchronous_commit") == "on"
+    wait_for_condition(a, "settings-refused", primary.name, 'shared_preload_libraries: could not access file "no_such_library"')
+    change("temp_buffers=9MB", "SHOW temp_buffers", "9MB")
+
+
+@pytest.mark.slow
+def test_first_aid_lets_a_node_without_a_database_clone(cluster):
+    empty, spoilt = cluster.standbys()
+    for node in (empty, spoilt):
+        node.wipe("postgres")
+        (node.folder / "postgres").mkdir()
+        for name in ("pg_notify", "pg_replslot", "pg_stat_tmp") if node is spoilt else ():  # as version 0.3.0 has left it
+            (node.folder / "postgres" / name).mkdir()
+        run("chown", "-R", "999:999", node.folder / "postgres")
+        if node is empty:
+            run("docker", "run", "--rm", "--network=none", f"--volume={node.folder}/postgres:{PGDATA}", node.image,
+                "first-aid", "clear", PGDATA)
+            assert not list((node.folder / "postgres").iterdir())
+        node.start()
+        cluster.wait_healthy()
+
+
 @pytest.mark.slow
 def test_removed_setting_that_a_slot_needs_stays(make_cluster):
     cluster = make_cluster(env={"POSTGRES_SETTINGS": "wal_level=logical"})
