@@ -1,9 +1,10 @@
 """`backup extract`: writes a database or some tables as pg_dump would have at an earlier moment."""
+import contextlib
 import difflib
 import os
 import sys
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
@@ -11,6 +12,7 @@ from . import child, moments, reach, scratch, store, writer
 from .errors import Failed, NoRoom
 from .plan import LATEST
 from .postgres import Server
+from .recovery import Recovery
 from .settings import Settings
 from .text import printable, span, utc
 
@@ -119,6 +121,19 @@ def _dump(server: Server, database: str, options: list[str], progress: Progress)
             raise Failed("the dump is incomplete: " + (" ".join(dump.log()[:600].split()) or "its reader has ended"))
 
 
+def _with_advice(error: NoRoom) -> Failed:
+    return Failed(f"{error}. Name a larger disk with --scratch, or use a container on another machine")
+
+
+@contextlib.contextmanager
+def _recovery(own: Settings, conf: str, parent: Path, progress: Progress) -> Iterator[Recovery]:
+    try:
+        with scratch.recovery(own, conf, parent, progress.beat) as recovery:
+            yield recovery
+    except scratch.OutOfRoom as error:
+        raise _with_advice(error) from None
+
+
 def extract(own: Settings, conf: str, at: str, database: str, typed: list[str], parent: Path) -> None:
     moment = LATEST if at.strip().lower() == "latest" else moments.parse_typed(at, time.time())
     reach.require_past(moment)
@@ -130,12 +145,12 @@ def extract(own: Settings, conf: str, at: str, database: str, typed: list[str], 
     try:
         scratch.require_room(own, parent, reach.plan_for(own, conf, inventory, moment))
     except NoRoom as error:
-        raise Failed(f"{error}. Name a larger disk with --scratch, or use a container on another machine") from None
+        raise _with_advice(error) from None
     if moment != LATEST:
         _await_wal(own, conf, moment, progress)
     inventory = store.read(own, conf) if is_recent else inventory
     progress.say(f"Restoring {at if moment == LATEST else utc(moment)} in {parent}")
-    with scratch.recovery(own, conf, parent, progress.beat) as recovery:
+    with _recovery(own, conf, parent, progress) as recovery:
         progress.doing = lambda: recovery.doing()
         outcome = recovery.run(inventory, moment)
         if outcome.missing:

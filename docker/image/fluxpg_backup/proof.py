@@ -6,6 +6,7 @@ import re
 import subprocess
 import time
 from collections.abc import Callable
+from concurrent.futures import Future, ThreadPoolExecutor
 from typing import NamedTuple
 
 from . import origin, peers, pgbackrest, scratch, store
@@ -108,18 +109,24 @@ def begin(own: Settings, figures: dict[str, float]) -> bool:
 
 def prove(own: Settings) -> None:
     """`backup prove`. The service runs it as a process of its own."""
-    told = time.monotonic()
+    told, thread = time.monotonic(), ThreadPoolExecutor(1)
+    telling: Future[None] | None = None
+
+    def tell() -> None:
+        if before := read(own):
+            _write(own, before._replace(at=time.time()))
 
     def beat() -> None:
-        nonlocal told
-        if time.monotonic() - told > BEAT and (before := read(own)):
-            told = time.monotonic()
-            _write(own, before._replace(at=time.time()))
+        """The restore goes on growing while etcd does not answer, so its watcher must not wait."""
+        nonlocal told, telling
+        if time.monotonic() - told > BEAT and (not telling or telling.done()):
+            told, telling = time.monotonic(), thread.submit(tell)
 
     os.nice(19)
     try:
         try:
-            try_restore(own, beat)
+            with thread:  # a late beat would overwrite the result
+                try_restore(own, beat)
             record(own, None)
         except NoRoom:
             way = plan(store.read(own))
