@@ -11,6 +11,8 @@ from waiting import run, wait_until
 from wire import Wire
 
 PORTS = [5433]
+# As on the plain server. The feedback of a slow standby would keep VACUUM from marking pages as visible, which changes some plans.
+SETTINGS = "max_prepared_transactions=5,fsync=off,hot_standby_feedback=off"
 # The driver and the schedule of each suite. Debian's packages have the drivers.
 SUITES = {"regress": ("pg_regress", "parallel_schedule"), "isolation": ("pg_isolation_regress", "isolation_schedule")}
 PLAY = """
@@ -52,7 +54,7 @@ def play(cluster, suites, suite, host, port, logs):
 @pytest.mark.parametrize("suite", SUITES)
 def test_suite_has_the_same_results(make_cluster, suites, logs, suite, port):
     volume = f"--volume={suites}:/suites"
-    cluster = make_cluster(start=False, args=[volume], env={"POSTGRES_SETTINGS": "max_prepared_transactions=5"})  # as in PLAIN
+    cluster = make_cluster(start=False, args=[volume], env={"POSTGRES_SETTINGS": SETTINGS})
     server = cluster.run_beside(4, "sh", "-ec", PLAIN, args=["--user=postgres", volume])
     plain = play(cluster, suites, suite, f"{cluster.subnet}.4", 5432, logs)
     run("docker", "rm", "-fv", server)
