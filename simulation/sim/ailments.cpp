@@ -92,10 +92,9 @@ void Replication::tell_of_data(std::size_t host) {
   seen.old_copy = node.old_copy;
   seen.short_of_room = node.old_copy && sim_.now() < node.full_until;
   sim_.input(host, seen);
+  if (!node.stands_still.holds_for(node.lacks_wal && node.role == Role::kStandby, sim_.now(), kStandsStill) || !sim_.cluster()) return;
   const auto leader = store_.read().leader;
-  if (node.stands_still.holds_for(node.lacks_wal && node.role == Role::kStandby, sim_.now(), kStandsStill) && leader &&
-      reaches_primary(host, *leader))
-    sim_.input(host, supervisor::ReplicaSeen{true, false, true});
+  if (leader && reaches_primary(host, *leader)) sim_.input(host, supervisor::ReplicaSeen{true, false, true});
 }
 
 void Replication::check_repair(std::size_t host) {

@@ -20,7 +20,7 @@ apt-get install -qq --download-only --no-install-recommends -o Dir::Cache::archi
 PLAY = f"""
 dpkg -i /suite/*.deb > /dev/null; install -d -o postgres /tmp/suite; cd /tmp/suite; version=$(dpkg-query -W -f '${{Version}}' patroni)
 tar -xf /suite/patroni_${{version%-*}}.orig.tar.* --strip-components=1 --wildcards --no-wildcards-match-slash '*/tests' '*/postgres?.yml'
-PYTHONPATH={SOURCE}/tests runuser -u postgres -- python3 -m pytest -p upstream_mocks -q --tb=short --show-capture=no tests"""
+PYTHONPATH={SOURCE}/tests/support runuser -u postgres -- python3 -m pytest -p upstream_mocks -q --tb=short --show-capture=no tests"""
 
 
 def in_image(image, script, without=(), options=()):

@@ -3,5 +3,6 @@ fluxpg_module(fluxpg_symptoms data_directory.cpp evidence.cpp symptom.cpp wal_fi
 target_link_libraries(fluxpg_symptoms PUBLIC fluxpg_observe PRIVATE nlohmann_json::nlohmann_json)
 
 fluxpg_module(fluxpg_checks diagnosis.cpp disk_keeper.cpp disk_usage.cpp examiner.cpp giving_way.cpp import_watch.cpp host_checks.cpp
-  index_rebuilder.cpp page_checker.cpp page_files.cpp page_walk.cpp port_probes.cpp probes.cpp progress.cpp replica_check.cpp reserve.cpp vitals_service.cpp wear_service.cpp)
+  pages/index_rebuilder.cpp pages/page_checker.cpp pages/page_files.cpp pages/page_walk.cpp port_probes.cpp probes.cpp progress.cpp
+  replica_check.cpp reserve.cpp vitals_service.cpp wear_service.cpp)
 target_link_libraries(fluxpg_checks PUBLIC fluxpg_postgres fluxpg_symptoms PRIVATE nlohmann_json::nlohmann_json Threads::Threads)

@@ -1,5 +1,4 @@
-// Keeps this node's disk from running out: it measures for the agent, which frees room, then refuses writes, and then gives up
-// the reserves.
+// Keeps this node's disk from running out: it measures, frees the room that the agent names, refuses writes, and spends the reserves.
 #pragma once
 
 #include "base/spell.hpp"

@@ -4,7 +4,7 @@
 #include <filesystem>
 
 #include "supervisor/daemon/health/disk_usage.hpp"
-#include "supervisor/daemon/health/page_walk.hpp"
+#include "supervisor/daemon/health/pages/page_walk.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::runtime::vitals {

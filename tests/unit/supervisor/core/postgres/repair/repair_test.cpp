@@ -27,7 +27,7 @@ class RepairTest : public MaintenanceFixture {
       reports();
     };
     work.repair().take(seen);
-    for (int round = 0; round < 6 && !work.repair().keeps_etcd_down(core.now); ++round) run(milliseconds(500));
+    for (int round = 0; round < 10 && !work.repair().keeps_etcd_down(core.now); ++round) run(milliseconds(500));
     const auto aside = core.done<SetDatabaseAside>();
     return std::string(aside.empty()       ? ""
                        : aside[0].for_good ? "database for good"

@@ -1,4 +1,4 @@
-#include "supervisor/daemon/health/page_walk.hpp"
+#include "supervisor/daemon/health/pages/page_walk.hpp"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "supervisor/daemon/health/page_checker.hpp"
+#include "supervisor/daemon/health/pages/page_checker.hpp"
 
 #include <algorithm>
 #include <random>
@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "supervisor/core/postgres/health/room.hpp"
-#include "supervisor/daemon/health/relation_session.hpp"
+#include "supervisor/daemon/health/pages/relation_session.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/status/event.hpp"
 #include "supervisor/daemon/status/report/text.hpp"

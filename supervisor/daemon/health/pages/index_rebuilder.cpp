@@ -1,7 +1,7 @@
-#include "supervisor/daemon/health/index_rebuilder.hpp"
+#include "supervisor/daemon/health/pages/index_rebuilder.hpp"
 
 #include "supervisor/core/postgres/health/room.hpp"
-#include "supervisor/daemon/health/relation_session.hpp"
+#include "supervisor/daemon/health/pages/relation_session.hpp"
 #include "supervisor/daemon/status/event.hpp"
 
 namespace fluxpg::runtime::vitals {

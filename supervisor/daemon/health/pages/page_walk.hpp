@@ -3,7 +3,7 @@
 
 #include <memory>
 
-#include "supervisor/daemon/health/page_files.hpp"
+#include "supervisor/daemon/health/pages/page_files.hpp"
 
 namespace fluxpg::runtime::vitals {
 

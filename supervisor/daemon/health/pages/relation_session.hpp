@@ -3,7 +3,7 @@
 
 #include <optional>
 
-#include "supervisor/daemon/health/page_files.hpp"
+#include "supervisor/daemon/health/pages/page_files.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
 namespace fluxpg::runtime::vitals {

@@ -1,4 +1,4 @@
-#include "supervisor/daemon/health/page_files.hpp"
+#include "supervisor/daemon/health/pages/page_files.hpp"
 
 #include <fcntl.h>
 #include <unistd.h>

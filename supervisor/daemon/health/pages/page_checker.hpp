@@ -9,7 +9,7 @@
 
 #include "base/spell.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
-#include "supervisor/daemon/health/page_walk.hpp"
+#include "supervisor/daemon/health/pages/page_walk.hpp"
 #include "supervisor/daemon/os/errand.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
