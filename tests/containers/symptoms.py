@@ -61,7 +61,8 @@ def wal_rests(primary, seconds):
 @contextlib.contextmanager
 def firewall(node, table, *rule):
     """A rule for the packets that the node sends."""
-    iptables = ["nsenter", "-t", run("docker", "inspect", "-f", "{{.State.Pid}}", node.container).stdout.strip(), "-n", "iptables", "-t", table]
+    pid = run("docker", "inspect", "-f", "{{.State.Pid}}", node.container).stdout.strip()
+    iptables = ["nsenter", "-t", pid, "-n", "iptables", "-t", table]
     run(*iptables, "-I", "OUTPUT", "-p", "tcp", *rule)
     yield
     run(*iptables, "-D", "OUTPUT", "-p", "tcp", *rule)

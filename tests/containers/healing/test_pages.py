@@ -93,7 +93,8 @@ def test_only_sound_copy_stays_although_its_wal_is_lost(make_cluster):
     time.sleep(20)  # a repair would have begun by now
     print(a.ctl("status").stdout)
     assert not was_set_aside(a)
-    primary.exec("psql", "-Upostgres", "-vON_ERROR_STOP=1", input=a.exec("pg_dump", "-U", "postgres", "--clean", "-t", "t", "postgres").stdout)
+    dump = a.exec("pg_dump", "-U", "postgres", "--clean", "-t", "t", "postgres").stdout
+    primary.exec("psql", "-Upostgres", "-vON_ERROR_STOP=1", input=dump)
     assert cluster.wait_healthy() is primary and was_set_aside(a) and not was_set_aside(b)
     assert [node.sql("SELECT count(repeat) FROM t") for node in cluster.nodes] == [20000] * 3
 
