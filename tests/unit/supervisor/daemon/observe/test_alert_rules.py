@@ -26,6 +26,7 @@ CASES = {
     "no majority": ([LOST, LOST, None], "MajorityLost NodeUnreachable"),
     "all are dead": ([None] * 3, "ClusterUnreachable"),
     "no primary": ([{"writable": 0}] * 3, "NotWritable"),
+    "a port fails": ([{'port_works port="5433"': 0}, {}, {}], "PortFails"),
     "commits wait": ([{"commits_waiting": 1}] * 3, "CommitsWait"),
     "one disk": ([{"commits_on_one_disk": 1}] * 3, "CommitsOnOneDisk"),
     "slow failover": ([{"fast_failover": 0}] * 3, "SlowFailover"),

@@ -127,9 +127,8 @@ TEST_F(RepairTest, WaitsLongerAfterEachRepair) {
   EXPECT_EQ(repair_delay(now, {now}), seconds(30));
   EXPECT_EQ(repair_delay(now, {now - minutes(9), now - minutes(5), now}), seconds(120));
   EXPECT_EQ(repair_delay(now, {now - kRepairsCountFor, now + minutes(1)}), seconds(0));
-  seen.database.repairs = {now - minutes(5), now};
-  EXPECT_EQ(attempt(), "");
-  EXPECT_EQ(attempt(), "");
+  seen.database.repairs = {now - minutes(9), now - minutes(5), now};
+  for (int round = 0; round < 3; ++round) EXPECT_EQ(attempt(), "");
   EXPECT_EQ(attempt(), "database");
 }
 
