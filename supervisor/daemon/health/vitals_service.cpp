@@ -1,4 +1,5 @@
 // Measures whether the database works, and tells the agent and the other nodes.
+#include <filesystem>
 #include <set>
 #include <utility>
 
@@ -69,6 +70,9 @@ class VitalsService : public Service {
     keeper_.fill(report);
     pages_.fill(report);
     ports_.fill(report);
+    std::error_code ignored;  // outside the image there is no module, so a restart would not help
+    report.lacks_module =
+        report.lacks_module && std::filesystem::exists(around_.context.settings.postgres_bin_dir + "/postgres-with-module", ignored);
     report.rebuilds = indexes_.is_busy();
     report.wants_sound_copy = wants_sound_copy_;
     if (const Report* primary = around_.vitals().report_of(around_.vitals().primary()); primary != nullptr && !report.primary) {
