@@ -26,6 +26,9 @@ constexpr Duration kGrantsCountFor = minutes(2);
 // Without quorum commit, the cluster still needs one standby for a failover.
 std::size_t standbys_to_keep(const DiskSeen& seen) { return std::max<std::size_t>(seen.needed, 1); }
 
+// A volume that could not be measured has no budget.
+bool is_over_budget(const DiskSeen& seen) { return seen.wal_budget != 0 && seen.wal > seen.wal_budget; }
+
 // The holders whose WAL could go, the largest first, and how much the others hold in any case.
 struct Holdings {
   std::vector<Holder> could_go;
@@ -87,7 +90,7 @@ std::uint64_t RoomKeeper::end_queries(const Now& now, const DiskSeen& seen, Effe
 std::optional<FreeWal> RoomKeeper::discard(const NodeId& self, const DiskSeen& seen, bool last_resort, Effects& out) {
   needs_sound_copy_ = false;
   const Holdings holdings = sort_holders(seen, last_resort);
-  if (seen.wal <= seen.wal_budget || holdings.could_go.empty()) return std::nullopt;
+  if (!is_over_budget(seen) || holdings.could_go.empty()) return std::nullopt;
   const Holder& holder = holdings.could_go.front();
   if (holder.held <= seen.wal_budget / 2) return std::nullopt;
   if (holder.held < holdings.stays + kWorthDiscarding && holds(Guard::kDiscardMustFree)) return std::nullopt;
@@ -108,7 +111,7 @@ bool RoomKeeper::checkpoint_frees_wal(const Now& now, const DiskSeen& seen) {
   std::uint64_t held = 0;
   for (const Holder& holder : seen.holders) held = std::max(held, holder.held);
   const std::uint64_t unheld = seen.wal - std::min(seen.wal, held);
-  if (seen.wal <= seen.wal_budget || unheld <= std::max(seen.wal_budget / 2, 2 * kWorthDiscarding)) return wal_at_checkpoint_ = 0, false;
+  if (!is_over_budget(seen) || unheld <= std::max(seen.wal_budget / 2, 2 * kWorthDiscarding)) return wal_at_checkpoint_ = 0, false;
   if (unheld <= wal_at_checkpoint_ && now.boot < checkpoint_again_at_) return false;
   wal_at_checkpoint_ = unheld;
   checkpoint_again_at_ = now.boot + kCheckpointAgain;
