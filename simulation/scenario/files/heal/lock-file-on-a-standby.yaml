@@ -7,4 +7,3 @@ faults:
   - {at: 1s, fault: lock-file-left, on: a}
 expect:
   - {from: 1m, within: 30s, that: {primary: old}}
-kills: [sets-aside-first]
