@@ -53,7 +53,8 @@ SqlLogin through_port(const Settings& settings, std::uint16_t port, bool as_supe
           {"application_name", "fluxpgd"},
           {"sslmode", "disable"},  // the HAProxies encrypt the way between two nodes
           {"gssencmode", "disable"},
-          {"options", ""}};
+          {"options",  // only settings that each pool admits
+           "-c role=none -c search_path=pg_catalog -c statement_timeout=0 -c default_transaction_isolation=read\\ committed"}};
 }
 
 SqlLogin pool_console(const Settings& settings) {

@@ -77,6 +77,9 @@ def test_no_client_makes_evidence(make_cluster):
     primary.sql("""CREATE FUNCTION say(words text, ends bool) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
                    IF ends THEN RAISE '%', words USING ERRCODE = 'XX001'; END IF; RAISE LOG '%', words; END $$""", dbname="appdb")
     wait_until("the standby has it", lambda: waits.sql("SELECT to_regproc('say') IS NOT NULL", dbname="appdb"))
+    # An application that owns the database `postgres` could define better matches for the functions that fluxpgd calls.
+    primary.sql("CREATE FUNCTION next_byte(pg_lsn, int) RETURNS pg_lsn RETURN '0/1'::pg_lsn; "
+                "CREATE OPERATOR + (FUNCTION = next_byte, LEFTARG = pg_lsn, RIGHTARG = int)")
     # As if it had far to go before it is consistent: it replays, and takes no session.
     recovers.sql("ALTER SYSTEM SET hot_standby = off")
     recovers.exec("sed", "-i", 's/"$@"/"$@" -c hot_standby=off/', "/usr/lib/postgresql/17/bin/postgres-with-module")
