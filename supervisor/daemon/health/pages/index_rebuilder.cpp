@@ -15,11 +15,11 @@ constexpr std::uint64_t kRoomPerIndexByte = 4;  // for the new index, its WAL an
 constexpr const char* kIndexOfFile = R"(
 SELECT oid, oid::regclass, pg_relation_size(oid), oid < 16384 FROM pg_class
 WHERE oid = pg_filenode_relation($1::oid, $2::oid) AND relkind = 'i')";
-// A concurrent rebuild that fails leaves an invalid index behind, which each write must still keep up.
+// A concurrent rebuild that fails leaves an invalid index behind, which each write must still keep up: the new one, or later the old one.
 constexpr const char* kLeftovers = R"(
 SELECT left_over.oid::regclass FROM pg_index own JOIN pg_class named ON named.oid = own.indexrelid
   JOIN pg_index other ON other.indrelid = own.indrelid AND NOT other.indisvalid JOIN pg_class left_over ON left_over.oid = other.indexrelid
-WHERE own.indexrelid = $1::oid AND starts_with(named.relname, substring(left_over.relname FROM '^(.*)_ccnew\d*$')))";
+WHERE own.indexrelid = $1::oid AND starts_with(named.relname, substring(left_over.relname FROM '^(.*)_cc(?:new|old)\d*$')))";
 
 }  // namespace
 
@@ -45,6 +45,7 @@ void IndexRebuilder::rebuild(const std::vector<std::string>& index) {
   const std::string name = timeline::plain(index.at(1), 200);
   around_.context.log.write(Level::kWarning, "The index " + name + " is rebuilt, because a node has found a damaged page in it.");
   session_->run({of_catalog ? "SET lock_timeout = '3s'" : "SET lock_timeout = '5min'"}, [](const SqlResult&) {});
+  session_->run({"SET transaction_timeout = 0"}, [](const SqlResult&) {});
   const std::string statement = (of_catalog ? "REINDEX INDEX " : "REINDEX INDEX CONCURRENTLY ") + index.at(1);
   session_->run({statement, {}, kRebuildTakes}, [this, name, id = index.at(0)](const SqlResult& done) {
     if (done) return session_.reset();
@@ -55,8 +56,9 @@ void IndexRebuilder::rebuild(const std::vector<std::string>& index) {
 
 void IndexRebuilder::drop_leftovers(const std::string& index, const std::function<void()>& done) {
   session_->run({kLeftovers, {index}}, [this, done](const SqlResult& leftovers) {
+    session_->run({"SET lock_timeout = 0"}, [](const SqlResult&) {});  // this wait holds up no write
     for (const auto& row : leftovers.value_or(SqlRows{}))
-      session_->run({"DROP INDEX CONCURRENTLY IF EXISTS " + row.at(0), {}, minutes(5)}, [](const SqlResult&) {});
+      session_->run({"DROP INDEX CONCURRENTLY IF EXISTS " + row.at(0), {}, kRebuildTakes}, [](const SqlResult&) {});
     session_->run({""}, [done](const SqlResult&) { done(); });
   });
 }

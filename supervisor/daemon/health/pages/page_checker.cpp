@@ -73,7 +73,8 @@ void PageChecker::look() {
   const bool readable = around_.server.answers() && !around_.server.sample().checksum_failed.empty();
   if (readable && !loaded_) load();
   if (!suspects_.empty()) examine_suspects();
-  if (!readable) {  // a rewind or a clone may replace the files
+  if (!around_.server.answers() && around_.server.state() == ServerState::kUnknown) return;  // it is only slow
+  if (!readable) {                                                                           // a rewind or a clone may replace the files
     search_.reset();
     // Without checksums there is nothing to read, and no repair may wait for that.
     searched_for_ = around_.server.answers() ? around_.vitals().damage_ids() : std::vector<std::uint64_t>{};
