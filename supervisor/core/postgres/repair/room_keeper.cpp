@@ -40,10 +40,14 @@ Holdings sort_holders(const DiskSeen& seen, bool last_resort) {
   std::ranges::stable_sort(holders, {}, &Holder::held);
   Holdings out;
   std::size_t kept = 0;
+  // While too few standbys confirm, commits wait for an absent one. Its WAL would buy room for no write.
+  auto awaited = static_cast<std::ptrdiff_t>(seen.needed) -
+                 std::ranges::count_if(holders, [](const Holder& each) { return each.kind == Holder::Kind::kStandby; });
   for (Holder& holder : holders) {
     bool stays = holder.kind == Holder::Kind::kApplication || (holder.kind != Holder::Kind::kAbsentStandby && !last_resort);
     if (holder.kind == Holder::Kind::kStandby && (holder.confirms || seen.needed == 0) && kept++ < standbys_to_keep(seen))
       stays = stays || holds(Guard::kNeededStandbysKeepWal);
+    if (holder.kind == Holder::Kind::kAbsentStandby && awaited-- > 0) stays = stays || holds(Guard::kNeededStandbysKeepWal);
     if (holder.kind == Holder::Kind::kArchive && !holder.fails && holder.stands_for < kArchiveStandsAfter)
       stays = stays || holds(Guard::kMovingArchiveKeepsWal);
     stays ? void(out.stays = holder.held) : void(out.could_go.insert(out.could_go.begin(), std::move(holder)));

@@ -50,12 +50,24 @@ class RoomKeeperTest : public ::testing::Test {
 };
 
 TEST_F(RoomKeeperTest, AbsentStandbyLosesWalBesideASoundCopy) {
-  seen.holders = {{Holds::kAbsentStandby, "a", 400 * kMb}};
+  seen.holders = {{Holds::kAbsentStandby, "a", 400 * kMb}, {Holds::kStandby, "b", 0, true}};
   EXPECT_EQ(steps(50), "");
   reports[0].verified_for = {asked};
   EXPECT_EQ(steps(50), "") << "its own copy is not another one";
   reports[1].verified_for = {asked};
   EXPECT_EQ(steps(1), "a ");
+}
+
+TEST_F(RoomKeeperTest, AbsentStandbyForWhichCommitsWaitKeepsItsWal) {
+  seen.holders = {{Holds::kAbsentStandby, "a", 400 * kMb}, {Holds::kAbsentStandby, "b", 300 * kMb}};
+  seen.shortfall = kMb;
+  EXPECT_EQ(steps(50), "a ");
+}
+
+TEST_F(RoomKeeperTest, VolumeThatWasNotMeasuredLosesNothing) {
+  seen.holders = {{Holds::kArchive, "", 400 * kMb, false, true}};
+  seen.shortfall = kMb, seen.wal_budget = 0;
+  EXPECT_EQ(steps(50), "");
 }
 
 TEST_F(RoomKeeperTest, ArchiveLosesWalOnlyForAWrite) {
