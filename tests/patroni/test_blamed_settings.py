@@ -104,6 +104,7 @@ class Search(unittest.TestCase):
         for process, severity, message, named in [
                 ("startup", "FATAL", 'slot exists, but "wal_level" < "logical"', ["wal_level"]), ("patroni", "FATAL", "wal_level", []),
                 ("walreceiver", "FATAL", "wal_level", []), ("postmaster", "LOG", "wal_level", []),
-                ("startup", "PANIC", "could not fsync file", []), ("postmaster", "FATAL", "maintenance_work_mem", [])]:
+                ("startup", "PANIC", "could not fsync file", []), ("postmaster", "FATAL", "maintenance_work_mem", []),
+                ("startup", "FATAL", "out of shared memory: increase work_mem", [])]:
             line = json.dumps({"process": process, "severity": severity, "message": message, "hint": ""})
             self.assertEqual([undo.name for undo in last_settings._named(undos, f"a torn line\n{line}\n")], named, line)

@@ -45,6 +45,14 @@ class LastSettings(SettingsStage):
         self.assert_shows(ignore_checksum_failure="off", work_mem="7MB")
         self.assertEqual(self.copy.read_bytes(), bytes(range(256)))
 
+    def test_mistyped_line_undoes_no_other(self):
+        self.set_for_all(synchronous_commit="off")
+        self.append("statement_timeout = '9min'")
+        self.restart_refuses()
+        self.auto.write_text("synchronous_commit = on\nlog_line_prefix = %m [%p]\nwork_mem = '7MB'\n")
+        self.restart_refuses("postgresql.auto.conf")
+        self.assert_shows(synchronous_commit="on", work_mem="7MB", statement_timeout="0")
+
     def test_several_refused_settings_leave_those_that_need_each_other(self):
         good = {"max_connections": "300", "superuser_reserved_connections": "200"}
         self.set_for_all(**good, shared_preload_libraries=NO_LIBRARY, timezone="Nowhere/Land")

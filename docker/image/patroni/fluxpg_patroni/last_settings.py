@@ -90,6 +90,8 @@ def _fewest(undos: list[Undo], error_after: Callable[[list[Undo]], str]) -> Refu
 def _named(undos: list[Undo], testimony: str) -> Refused:
     """The setting that the postmaster or the startup process has named in its last words."""
     for said in map(_object, testimony.split("\n")):
+        if re.search("out of (shared )?memory|could not map", said.get("message", "")):
+            continue  # the hint names settings, but clients or the host may have taken the memory
         if said.get("process") in ("postmaster", "startup") and said.get("severity") in ("FATAL", "PANIC"):
             for undo in undos:
                 name = re.escape(undo.name)

@@ -86,8 +86,10 @@ class Settings(NamedTuple):
             changed = (name for name in sorted(now | then) if now.get(name) != then.get(name))
             return [Undo(in_auto, name, value) for name in changed if (value := _safe(name, then.get(name))) != now.get(name)]
 
-        if all(map(LINE.fullmatch, self.alter_system.split("\n"))):
-            of_auto = between(True, _entries(self.alter_system), _entries(last.alter_system))
-        else:
-            of_auto = [Undo(True, AUTO, Settings({}, "").after(between(True, {}, _entries(last.alter_system))).alter_system)]
+        lines, now, then = self.alter_system.split("\n"), _entries(self.alter_system), _entries(last.alter_system)
+        of_auto = between(True, now, then)
+        if not all(map(LINE.fullmatch, lines)):
+            readable = Settings({}, "".join(line + "\n" for line in lines if LINE.fullmatch(line)))
+            # A file without any entry is damaged, and not just mistyped.
+            of_auto = [Undo(True, AUTO, readable.alter_system), *of_auto] if now else [Undo(True, AUTO, readable.after(of_auto).alter_system)]
         return of_auto + between(False, self.of_users(), last.of_users())
