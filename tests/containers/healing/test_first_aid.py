@@ -79,3 +79,13 @@ def test_directory_without_a_complete_database_is_left_alone(shell, content):
 def test_scratch_folders_without_a_database_are_removed(shell):
     assert shell(f"""empty; mkdir {SCRATCH} pgsql_tmp.set-aside
                      touch pg_stat_tmp/fluxpg-reserve patroni.dynamic.json; clear; ls -A""") == "pgsql_tmp.set-aside\n"
+
+
+@pytest.mark.parametrize("megabytes, into, kept", [(1, "aside", "1"), (30, "aside", "0"), (1, "aside/own-commits", "1")])
+def test_tablespace_is_set_aside_if_it_fits(image, megabytes, into, kept):
+    script = f"""cd /data; mkdir -p base global pg_tblspc aside /space/PG_17; touch PG_VERSION; ln -s /space pg_tblspc/16500
+        head -c {megabytes}M /dev/zero > /space/PG_17/rows; set-database-aside /data /data/aside /data/{into}
+        echo $(ls /space) $(ls /data) $(find /data -name rows | wc -l)"""
+    done = run("docker", "run", "--rm", "--no-healthcheck", "--network=none", "--user=postgres", "--tmpfs=/data:size=20m,mode=1777",
+               "--tmpfs=/space:size=40m,mode=1777", image, "sh", "-ec", script)
+    assert done.stdout.split() == ["aside", kept]

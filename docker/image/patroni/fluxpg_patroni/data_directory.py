@@ -2,6 +2,7 @@
 import os
 import shutil
 import subprocess
+from typing import Any
 
 ASIDE = "pgsql_tmp.set-aside"
 KEPT = {ASIDE, "lost+found"}
@@ -53,3 +54,14 @@ def finish_clone(target: str, path: str) -> None:
         os.fsync(directory)
     finally:
         os.close(directory)
+
+
+def primary_lacks_wal(login: dict[str, Any], position: int) -> bool:
+    """True if the primary has deleted the WAL that follows this position."""
+    from patroni.postgresql.connection import get_connection_cursor  # that package imports this module
+
+    with get_connection_cursor(**login) as cursor:
+        cursor.execute("""SET search_path = pg_catalog;
+            SELECT min(substr(name, 9)) > substr(pg_walfile_name('0/1'::pg_lsn + %s::numeric), 9)
+            FROM pg_ls_dir('pg_wal', false, false) name WHERE name ~ '^[0-9A-F]{24}$'""", [position])
+        return cursor.fetchone()[0] is True
