@@ -5,7 +5,7 @@ import tempfile
 from cluster import ROOT
 from waiting import run
 
-LAST_RELEASE = "e92f632"
+LAST_RELEASE = "358753f9"
 
 
 def released_image(commit):

@@ -62,7 +62,7 @@ def fail_over(cluster, writer):
     assert_whole(cluster, writer)
 
 
-@pytest.mark.parametrize("release", [LAST_RELEASE, *(pytest.param(each, marks=pytest.mark.slow) for each in ("ec1d2b7", "358753f9"))])
+@pytest.mark.parametrize("release", [LAST_RELEASE, *(pytest.param(each, marks=pytest.mark.slow) for each in ("ec1d2b7", "e92f632"))])
 def test_rolling_update_keeps_rows_and_backups(make_cluster, image, release):
     cluster = make_cluster(image=released_image(release), start=False)
     folder_store(cluster)

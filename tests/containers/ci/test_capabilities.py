@@ -24,7 +24,7 @@ TESTS = {
     "pool": "test_clients_wait_while_postgresql_restarts",
     "own hosts": SICK_ON_OWN_HOSTS,
     "alerts": SICK_ON_OWN_HOSTS,
-    "update": "test_rolling_update_keeps_rows_and_backups[e92f632]",
+    "update": "test_rolling_update_keeps_rows_and_backups[358753f9]",
 }
 
 
