@@ -91,5 +91,6 @@ class Settings(NamedTuple):
         if not all(map(LINE.fullmatch, lines)):
             readable = Settings({}, "".join(line + "\n" for line in lines if LINE.fullmatch(line)))
             # A file without any entry is damaged, and not just mistyped.
-            of_auto = [Undo(True, AUTO, readable.alter_system), *of_auto] if now else [Undo(True, AUTO, readable.after(of_auto).alter_system)]
+            whole = Undo(True, AUTO, readable.after([] if now else of_auto).alter_system)
+            of_auto = [whole, *of_auto] if now else [whole]
         return of_auto + between(False, self.of_users(), last.of_users())
