@@ -19,6 +19,7 @@ inline constexpr ExcuseText kExcuses[] = {
     {"late-promotion", "A node finished its promotion after it was replaced. It must still acknowledge nothing."},
     {"no-database-left", "Every copy of the database was lost, so no commit is expected."},
     {"standby-just-failed", "Planned work took down the last standby, because the other one had failed in the last 20 s."},
+    {"clock-leapt-in-repair", "A node gave up its turn before it was back, because its clock had leapt past the time that it waits."},
     // The cluster
     {"no-etcd-copy-left", "Every voter lost its disk. The run ends there.", "run: no copy left"},
     {"recovered-by-hand", "Most voters were lost, so the operator ran `fluxpgctl recover`."},

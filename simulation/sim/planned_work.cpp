@@ -22,8 +22,9 @@ void Replication::check_work(std::size_t host, bool planned) {
     const Node& other = nodes_[i];
     if (i == host) continue;
     const bool is_down = other.run != other.taken_down_run || lately(other.taken_down_at, seconds(1));
+    const std::string what = "planned work takes " + name + " down before " + seen_.host(i).name + " is back";
     if (is_down && lately(other.taken_down_at, kStillDownByPlan))
-      sim_.violate("one-node-down", "planned work takes " + name + " down before " + seen_.host(i).name + " is back");
+      seen_.host(i).leapt_at > other.taken_down_at ? sim_.excuse("clock-leapt-in-repair") : sim_.violate("one-node-down", what);
     streams = streams || other.receives;
     has_streamed = has_streamed || lately(other.confirmed_at, kLossIsNoticed);
   }

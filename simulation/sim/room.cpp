@@ -51,7 +51,8 @@ void Replication::report_room(std::size_t host, runtime::vitals::Report& report)
   room.budget = runtime::vitals::budget_of(space, {wal, 0, room.temporary}, room.budget);
   if (room.budget.shortfall > room.temporary) room.was_short_at = sim_.now();
   const bool only_absent = std::ranges::none_of(room.slots, [&node](const auto& slot) { return node.senders.contains(slot.first); });
-  if (room.budget.lacks != 0 && lacked == 0 && !is_full && only_absent && room.temporary == 0 && node.role != Role::kDown &&
+  const bool could_commit = node.senders.size() >= node.needed;
+  if (room.budget.lacks != 0 && lacked == 0 && !is_full && only_absent && could_commit && room.temporary == 0 && node.role != Role::kDown &&
       wal > kRoom * 2 / 3)
     sim_.violate("writes-come-first", seen_.host(host).name + " is full of WAL that it holds");
   report.lacks_mb = room.budget.lacks / kMb;
@@ -64,6 +65,9 @@ void Replication::report_room(std::size_t host, runtime::vitals::Report& report)
   for (const auto& [peer, held] : room.slots)
     seen.holders.push_back(
         {node.senders.contains(peer) ? Holder::Kind::kStandby : Holder::Kind::kAbsentStandby, seen_.host(peer).name, held, true});
+  for (const auto& [peer, sender] : node.senders) {
+    if (!room.slots.contains(peer)) seen.holders.push_back({Holder::Kind::kStandby, seen_.host(peer).name, 0, true});
+  }
   if (room.unarchived != 0) seen.holders.push_back({Holder::Kind::kArchive, "", room.unarchived, false, true});
   sim_.input(host, seen);
 }
