@@ -20,6 +20,7 @@ class RepairTest : public MaintenanceFixture {
     core.pass(seconds(26));
     report(2, [this](std::uint8_t node, auto& said) {
       if (node == 1) said.fit = said.answers = takes_sessions, said.streams = false;
+      if (node == 1) said.primary = core.postgres.role == PostgresRole::kPrimary;
       if (node == 2) of_primary(said);
     });
     each_step = [this, reports = each_step] {
@@ -85,6 +86,7 @@ TEST_F(RepairTest, NeedsPrimaryThatSyncNames) {
 TEST_F(RepairTest, LeaderKeepsItsDatabase) {
   leads("n1", "n1");
   core.postgres.role = PostgresRole::kPrimary;
+  work.repair().take(ReplicaSeen{true});
   EXPECT_EQ(attempt(), "");
   damage_only_etcd();
   EXPECT_EQ(attempt(), "membership");
