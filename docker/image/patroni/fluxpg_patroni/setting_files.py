@@ -90,7 +90,8 @@ class Settings(NamedTuple):
         of_auto = between(True, now, then)
         if not all(map(LINE.fullmatch, lines)):
             readable = Settings({}, "".join(line + "\n" for line in lines if LINE.fullmatch(line)))
-            # A file without any entry is damaged, and not just mistyped.
-            whole = Undo(True, AUTO, readable.after([] if now else of_auto).alter_system)
-            of_auto = [whole, *of_auto] if now else [whole]
+            if now:
+                of_auto.insert(0, Undo(True, AUTO, readable.alter_system))
+            else:  # a file without any entry is damaged, and not just mistyped
+                of_auto = [Undo(True, AUTO, readable.after(of_auto).alter_system)]
         return of_auto + between(False, self.of_users(), last.of_users())
