@@ -142,6 +142,7 @@ UNIT_TESTS = {
     "discards-for-a-query": (CORE, "RoomKeeperTest.QueryEndsAndWalStays"),
     "discards-on-one-look": (CORE, "RoomKeeperTest.ArchiveLosesWalOnlyForAWrite"),
     "discards-moving-archive": (CORE, "RoomKeeperTest.SlowArchiveKeepsItsWal"),
+    "discards-needed-wal": (CORE, "RoomKeeperTest.AbsentStandbyForWhichCommitsWaitKeepsItsWal"),
     "discards-in-vain": (CORE, "RoomKeeperTest.NothingGoesThatFreesNothing"),
     "checkpoints-on-demand": (CORE, "RoomKeeperTest.CheckpointsAreRationedUnlessCommitsNeedTheStandby"),
     "forgetful-node-takes-part": (CORE, "ForgetfulNode.StartsNoEtcd"),
