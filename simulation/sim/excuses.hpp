@@ -19,7 +19,8 @@ inline constexpr ExcuseText kExcuses[] = {
     {"late-promotion", "A node finished its promotion after it was replaced. It must still acknowledge nothing."},
     {"no-database-left", "Every copy of the database was lost, so no commit is expected."},
     {"standby-just-failed", "Planned work took down the last standby, because the other one had failed in the last 20 s."},
-    {"clock-leapt-in-repair", "A node gave up its turn before it was back, because its clock had leapt past the time that it waits."},
+    {"clock-leapt-in-repair", "A repaired node released the maintenance lock early, because its clock jumped past its 20 s wait."},
+    {"full-while-commits-wait", "The primary's disk filled with WAL for an absent standby that its commits were waiting for."},
     // The cluster
     {"no-etcd-copy-left", "Every voter lost its disk. The run ends there.", "run: no copy left"},
     {"recovered-by-hand", "Most voters were lost, so the operator ran `fluxpgctl recover`."},

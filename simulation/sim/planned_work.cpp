@@ -22,15 +22,20 @@ void Replication::check_work(std::size_t host, bool planned) {
     const Node& other = nodes_[i];
     if (i == host) continue;
     const bool is_down = other.run != other.taken_down_run || lately(other.taken_down_at, seconds(1));
-    const std::string what = "planned work takes " + name + " down before " + seen_.host(i).name + " is back";
-    if (is_down && lately(other.taken_down_at, kStillDownByPlan))
-      seen_.host(i).leapt_at > other.taken_down_at ? sim_.excuse("clock-leapt-in-repair") : sim_.violate("one-node-down", what);
+    if (is_down && lately(other.taken_down_at, kStillDownByPlan)) {
+      if (sim_.now() + seen_.host(i).boot_offset >= other.repair_waits_until) {
+        sim_.excuse("clock-leapt-in-repair");
+      } else {
+        sim_.violate("one-node-down", "planned work takes " + name + " down before " + seen_.host(i).name + " is back");
+      }
+    }
     streams = streams || other.receives;
     has_streamed = has_streamed || lately(other.confirmed_at, kLossIsNoticed);
   }
   Node& node = nodes_[host];
   node.taken_down_at = sim_.now();
   node.taken_down_run = node.run;
+  node.repair_waits_until = kNever;
   const bool confirms = node.receives && nodes_[*node.upstream].needed > 0 && nodes_[*node.upstream].senders.contains(host);
   if (!planned || !confirms || streams || seen_.options().instances < 3 || sim_.over()) return;
   has_streamed ? sim_.excuse("standby-just-failed") : sim_.violate("last-standby-stays", "planned work takes " + name + " down");
@@ -115,6 +120,7 @@ void Replication::stop_after_leave(std::size_t host) {
 void Replication::set_aside(std::size_t host, bool for_good) {
   check_repair(host);
   check_work(host, nodes_[host].damage_id != 0 && !nodes_[host].lacks_wal && !seen_.host(host).persistent.clones_postgres);
+  nodes_[host].repair_waits_until = sim_.now() + seen_.host(host).boot_offset + kStillDownByPlan;
   sim_.count("happened: a database was set aside");
   stop(host);
   for_good ? nodes_[host].kept.push_back(nodes_[host].wal) : check_removal(host, "deletes");

@@ -145,6 +145,7 @@ class Replication {
     // Only for the invariants.
     TimePoint taken_down_at{};  // by planned work; TimePoint{}: it is back
     std::uint64_t taken_down_run = 0;
+    TimePoint repair_waits_until = kNever;  // on its own boot clock, which may leap
     TimePoint confirmed_at{};
     // What its daemon has measured.
     std::uint64_t daemon_life = 0;  // 0 also while it hangs

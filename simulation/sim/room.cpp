@@ -51,10 +51,14 @@ void Replication::report_room(std::size_t host, runtime::vitals::Report& report)
   room.budget = runtime::vitals::budget_of(space, {wal, 0, room.temporary}, room.budget);
   if (room.budget.shortfall > room.temporary) room.was_short_at = sim_.now();
   const bool only_absent = std::ranges::none_of(room.slots, [&node](const auto& slot) { return node.senders.contains(slot.first); });
-  const bool could_commit = node.senders.size() >= node.needed;
-  if (room.budget.lacks != 0 && lacked == 0 && !is_full && only_absent && could_commit && room.temporary == 0 && node.role != Role::kDown &&
-      wal > kRoom * 2 / 3)
-    sim_.violate("writes-come-first", seen_.host(host).name + " is full of WAL that it holds");
+  if (room.budget.lacks != 0 && lacked == 0 && !is_full && only_absent && room.temporary == 0 && node.role != Role::kDown &&
+      wal > kRoom * 2 / 3) {
+    if (node.senders.size() < node.needed) {
+      sim_.excuse("full-while-commits-wait");
+    } else {
+      sim_.violate("writes-come-first", seen_.host(host).name + " is full of WAL that it holds");
+    }
+  }
   report.lacks_mb = room.budget.lacks / kMb;
   report.has_margin = runtime::vitals::has_margin(space);
   report.roomy = runtime::vitals::is_roomy(space);
