@@ -206,7 +206,7 @@ void Containers::move(std::size_t node) {
     return std::ranges::any_of(machines_, [host](const Machine& each) { return each.host == host; });
   };
   while (is_used(next_address_)) next_address_ = next_address_ == kLastNewAddress ? kFirstNewAddress : next_address_ + 1;
-  machines_[node].host = next_address_;
+  filter_.follow(node, [&] { machines_[node].host = next_address_; });
 }
 
 void Containers::limit_processor(const Nodes& nodes, double share) {

@@ -107,6 +107,17 @@ void PacketFilter::restore(std::size_t node) {
   }
 }
 
+void PacketFilter::follow(std::size_t node, const std::function<void()>& change_address) {
+  const auto change_all = [&](const char* action) {
+    for (const Cut& cut : cuts_) {
+      if (cut.from == node) change(action, cut);
+    }
+  };
+  change_all("-D");
+  change_address();
+  change_all("-A");
+}
+
 // A full cut must refuse all connections. A lossy link must have dropped some packets.
 std::optional<std::string> PacketFilter::problem(const std::vector<Cut>& cuts) const {
   std::vector<std::future<std::string>> checks;

@@ -1,6 +1,7 @@
 // Cuts or degrades links between nodes, with packet filter rules in the containers' networks.
 #pragma once
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -34,6 +35,8 @@ class PacketFilter {
   void remove_all();
   // Call this after a container has started, because its old rules are gone.
   void restore(std::size_t node);
+  // Calls `change_address`, and moves the cuts of this node's packets to its new address.
+  void follow(std::size_t node, const std::function<void()>& change_address);
   // Why a cut does not work; nullopt if all of them work.
   std::optional<std::string> problem(const std::vector<Cut>& cuts) const;
 
