@@ -37,7 +37,9 @@ def test_a_backup_after_an_overflow_is_restored(make_cluster):
     store = folder_store(cluster)
     archive(start_with_backup(cluster))
     store.chmod(0)
-    primary = cluster.switch_over()
+    cluster.switch_over()
+    primary = cluster.wait_streaming()
+    primary.exec("fluxpgctl", "evictions", "pause")  # on a busy machine the disk gets full, and the primary would hand over
     overflow(primary)
     store.chmod(0o755)
     archive(primary)
