@@ -9,7 +9,8 @@ COPY docker/image/add-packages docker/build-packages /usr/local/sbin/
 # Most files of these packages are Boost's headers, which msgpack can do without.
 ENV CXXFLAGS=-DMSGPACK_NO_BOOST
 RUN printf 'path-exclude=%s\n' '/usr/include/boost/*/*' '/usr/share/cmake-*/Help/*' '/usr/share/locale/*' '*/lto1' '*lto-dump*' '*san.*' \
-      > /etc/dpkg/dpkg.cfg.d/unused && xargs -a /usr/local/sbin/build-packages add-packages libkrb5-dev liblua5.4-dev
+      > /etc/dpkg/dpkg.cfg.d/unused && xargs -a /usr/local/sbin/build-packages add-packages libkrb5-dev liblua5.4-dev \
+      libevent-dev make patch xz-utils
 COPY docker/image/module/fetch-headers /usr/local/sbin/
 ARG PG_MAJOR
 RUN fetch-headers ${PG_MAJOR}
@@ -24,9 +25,14 @@ COPY etcdctl-adapter etcdctl-adapter/
 COPY supervisor supervisor/
 COPY simulation simulation/
 RUN base/cmake/compile-image
+# Another PgBouncer than the usual one: see docker/image/pgbouncer/README.md.
+ARG PGBOUNCER_SOURCE=
+COPY docker/image/pgbouncer /usr/local/src/pgbouncer/
+RUN /usr/local/src/pgbouncer/build "$PGBOUNCER_SOURCE"
 COPY docker/image/module module/
 COPY docker/image/abandon.c ./
-RUN gcc -shared -fPIC -O2 -s -Wall -D_GNU_SOURCE -fvisibility=hidden -fwrapv -fno-strict-aliasing -isystem /headers module/*.c -o /fluxpg.so \
+RUN gcc -shared -fPIC -O2 -s -Wall -D_GNU_SOURCE -fvisibility=hidden -fwrapv -fno-strict-aliasing -isystem /headers module/*.c module/pool/*.c \
+      -o /fluxpg.so \
     && gcc -shared -fPIC -O2 -s -Wall -I /usr/include/lua5.4 abandon.c -o /abandon.so \
     && sed -n 's/^#define PG_VERSION "\(.*\)"$/\1/p' /headers/pg_config.h > module/headers-version
 # The commit comes last, so that a new one only links again. The brackets let .git be missing.
@@ -45,8 +51,8 @@ RUN groupadd -r -g 999 postgres && useradd -r -u 999 -g postgres -d /var/lib/pos
     && mkdir -p /etc/postgresql-common && echo 'create_main_cluster = false' > /etc/postgresql-common/createcluster.conf \
     && add-packages \
       postgresql-${PG_MAJOR} postgresql-${PG_MAJOR}-pgvector etcd-server etcd-client patroni python3-etcd haproxy supervisor ca-certificates patch \
-      pgbackrest pgbouncer locales tzdata-legacy \
-      libcurl4 libzmq5 '^lib(cpp-httplib|fmt|prometheus-cpp-core|tinyxml2-|yaml-cpp)[0-9.]+$' \
+      pgbackrest locales tzdata-legacy \
+      libcurl4 libzmq5 '^lib(cpp-httplib|fmt|prometheus-cpp-core|tinyxml2-|yaml-cpp)[0-9.]+$' '^libevent-[0-9.]+-[0-9t]+$' \
     && localedef -i en_US -f UTF-8 -A /usr/share/locale/locale.alias en_US.UTF-8
 # Another Patroni than the tested one: see docker/image/patroni/README.md.
 ARG PATRONI_DEB=
@@ -84,12 +90,14 @@ FROM runtime
 COPY --from=build /source/module/check-headers /source/module/headers-version /usr/local/src/module/
 RUN /usr/local/src/module/check-headers /usr/lib/postgresql/${PG_MAJOR}/bin/postgres /usr/local/src/module/headers-version
 COPY --from=build /programs/ /usr/local/bin/
+COPY --from=build /pgbouncer/pgbouncer /usr/sbin/
+COPY --from=build /pgbouncer/debian/copyright /usr/share/doc/pgbouncer/
 COPY --from=build /abandon.so /usr/local/lib/
 COPY --from=build /fluxpg.so /usr/lib/postgresql/${PG_MAJOR}/lib/
 COPY docker/image/module/postgres-with-module /usr/lib/postgresql/${PG_MAJOR}/bin/
 COPY docker/image/module/pg_ctl /usr/local/bin/
 # Fails if the packages above lack a library of the programs, or PostgreSQL a function that the module calls.
-RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version \
+RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version && pgbouncer --version \
     && LD_BIND_NOW=1 /usr/lib/postgresql/${PG_MAJOR}/bin/postgres-with-module --version
 ARG FLUXPG_COMMIT=
 LABEL org.opencontainers.image.title=fluxpg org.opencontainers.image.version=0.3.0 org.opencontainers.image.revision="${FLUXPG_COMMIT}"

@@ -90,6 +90,12 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "Clients of the pool on {{ $labels.by }} wait for a session."}
 
+      - alert: FluxpgPoolPinned
+        expr: fluxpg_pool_pinned_clients >= fluxpg_pool_pinned_clients_limit > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "The pool on {{ $labels.by }} refuses further advisory locks, temporary tables and LISTEN."}
+
       - alert: FluxpgTransactionIdsRunOut
         expr: max by (job) (fluxpg_transaction_id_age) > 1e9
         for: 10m

@@ -21,9 +21,11 @@ from measure import write_result  # noqa: E402
 from releases import LAST_RELEASE, released_image  # noqa: E402
 from waiting import NOT_YET, run, wait_until  # noqa: E402
 
+POOL_LOADS = {"8_clients": ["-c8"], "1000_clients": ["-c1000"], "1000_prepared": ["-c1000", "-Mprepared"], "new_connections": ["-c8", "-C"]}
 RESULTS = {"idle_processor_of_3": ("% of a core", {"p50": 5}), "idle_processor_of_5": ("% of a core", {"p50": 5}),
            "selects_on_plain_postgresql": ("transactions a second", None), "selects_at_the_primary": ("of plain PostgreSQL", None),
            "selects_through_another_node": ("of plain PostgreSQL", None), "selects_through_a_pool": ("of plain PostgreSQL", None),
+           **{f"pool_with_{name}": ("transactions a second", None) for name in POOL_LOADS},
            "unserved_of_1000_clients": ("clients", {"p99": 0}),
            "switchover_errors": ("errors", {"p99": 0}), "switchover_pause": ("s", {"p50": 2}),
            "kill_errors_on_5433": ("errors", {"p99": 1}), "kill_errors_on_pool": ("errors", {"p99": 1})}
@@ -83,6 +85,16 @@ def selects(cluster, options):
             yield "selects_" + name, rate(node.address, port) / plain
 
 
+def pool(cluster, options):
+    """Selects at a standby's pool."""
+    run("pgbench", "-i", "-h", cluster.primary().address, env=APP_ENVIRONMENT)
+    for _ in range(options.select_rounds):
+        for name, load in POOL_LOADS.items():
+            output = run("pgbench", "-nS", *load, f"-T{options.select_seconds * (3 if '1000' in name else 1)}", "-p6432",
+                         "-h", cluster.standbys()[0].address, env=APP_ENVIRONMENT, timeout=600).stdout
+            yield f"pool_with_{name}", float(re.search(r"tps = ([\d.]+)", output)[1])
+
+
 def crowd(cluster, _):
     def connect(_):
         with contextlib.suppress(*NOT_YET):
@@ -127,7 +139,7 @@ def five(cluster, options):
     yield from idle(cluster, options)
 
 
-PARTS = {part.__name__: part for part in (idle, selects, crowd, kills, switchovers, five)}
+PARTS = {part.__name__: part for part in (idle, selects, pool, crowd, kills, switchovers, five)}
 
 
 def start_cluster(image, at_end):

@@ -89,7 +89,7 @@ Names metric_names(const std::string& text) {
 TEST(Compatibility, MetricsKeepNameTypeAndLabels) {
   using namespace runtime::metrics;
   Readings readings = {backups_enabled(true)};
-  for (const Readings& part : {postgres_readings({std::vector<std::string>(8, "0")}), pool_readings({})})
+  for (const Readings& part : {postgres_readings({std::vector<std::string>(8, "0")}), pool_readings({}, {{"0", "0", "0", "0"}})})
     readings.insert(readings.end(), part.begin(), part.end());
   const Names now = metric_names(report::metrics(full_status(), readings));
   for (const Sample& sample : samples_of("metrics")) {

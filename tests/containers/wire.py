@@ -30,7 +30,7 @@ class Wire:
 
     def __init__(self, host, port, password, *, answer="SCRAM-SHA-256", tls=False, version=(3, 0), source="", before_proof=None,
                  timeout=60, **parameters):
-        self.address, self.key, self.notices = (host, port), b"", []
+        self.address, self.key, self.notices, self.parameters = (host, port), b"", [], {}
         self.socket = socket.create_connection(self.address, timeout, (source, 0))
         try:
             if tls:
@@ -75,6 +75,8 @@ class Wire:
     def receive(self):
         kind, size = struct.unpack("!cI", self._read(5))
         body = self._read(size - 4)
+        if kind == b"S":
+            self.parameters.update([body.split(b"\0")[:2]])
         if kind not in b"EN":
             return kind, body
         fields = {field[:1]: field[1:].decode(errors="replace") for field in body.split(b"\0")}

@@ -10,7 +10,7 @@ from ports.doors import PLAIN, SUPERUSER
 from waiting import run, wait_until
 from wire import Wire
 
-PORTS = [5433]
+PORTS = [5433, 6432]
 # As on the plain server. The feedback of a slow standby would keep VACUUM from marking pages as visible, which changes some plans.
 SETTINGS = "max_prepared_transactions=5,fsync=off,hot_standby_feedback=off"
 # The driver and the schedule of each suite. Debian's packages have the drivers.

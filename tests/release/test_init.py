@@ -43,6 +43,8 @@ class Init(unittest.TestCase):
         self.assertEqual((self.folder / "docker-compose.yml").read_text(), (ROOT / "docker/host/docker-compose.yml").read_text())
         self.assertEqual((self.folder / ".env").stat().st_mode & 0o777, 0o600)
         self.assertNotRegex(said, "[0-9a-f]{48}")
+        self.assertIn("postgresql://app:PASSWORD@127.0.0.1:6432/appdb?sslmode=require", said)
+        self.assertIn("postgresql://app:PASSWORD@pg:6432/appdb?sslmode=require", self.init("--flux").stderr)
 
     def test_each_secret_is_new(self):
         made = [self.env("--nodes", NODES), variables(json.loads(self.init("--flux").stdout)["environmentParameters"])]

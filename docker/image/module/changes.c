@@ -1,6 +1,6 @@
-// Counts the statements after which the pools need new sessions. fluxpgd reads the number as the setting fluxpg.changes.
+// Counts the definitions, so that fluxpgd knows when to look at the database again. It reads the number as the setting fluxpg.changes.
 //
-// An open session keeps the result types of its prepared statements, and the settings that its role had at the login.
+// Pools of 0.3.0 then need new sessions: theirs keep the result types of prepared statements, and the settings of their role.
 #include "module.h"
 
 #include "catalog/pg_class.h"

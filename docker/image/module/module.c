@@ -10,13 +10,17 @@
 #include "miscadmin.h"
 #include "replication/walsender.h"
 #include "storage/ipc.h"
+#include "storage/proc.h"
 #include "tcop/utility.h"
 
 #define POOL_ADDRESS "127.0.0.5"  // from which HAProxy connects the pools' sessions: see node.cfg
 
 Shared* shared;
 
+volatile Slot* own_slot(void) { return &shared->slots[MyProc - ProcGlobal->allProcs]; }
+
 static void follow_transaction(XactEvent event, void* unused) {
+  sequences_follow_transaction(event);
   logins_follow_transaction(event);
   settings_follow_transaction(event);
   changes_follow_transaction(event);
@@ -26,12 +30,12 @@ static void follow_transaction(XactEvent event, void* unused) {
 }
 
 static void start_server(void) {
-  const size_t roles = sizeof(Oid) * MaxBackends;
+  const size_t slots = sizeof(Slot) * MaxBackends;
   if (shared != NULL) {  // after a crash
-    memset((void*)shared->pooled_role, 0, roles);
+    memset((void*)shared->slots, 0, slots);
     return;
   }
-  shared = mmap(NULL, sizeof(Shared) + roles, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  shared = mmap(NULL, sizeof(Shared) + slots, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
   if (shared == MAP_FAILED) ereport(FATAL, errmsg("fluxpg's module gets no shared memory: %m"));
   pg_atomic_init_u64(&shared->changes, 0);
   // `pg_ctl restart` runs the program that the postmaster is about to note in postmaster.opts. All else uses only this path's folder.
@@ -49,8 +53,9 @@ static void begin_session(Port* port, int status) {
   const bool pooled = peer->sin_family == AF_INET && peer->sin_addr.s_addr == inet_addr(POOL_ADDRESS) && !am_walsender;
   commits_begin_session();
   changes_begin_session();
+  const bool kept = pooled && kept_begin_session(port);
   logins_begin_session(port->user_name, pooled);
-  if (pooled) settings_begin_pooled_session();
+  if (pooled && !kept) settings_begin_pooled_session();
 }
 
 static void start_query(QueryDesc* query, int flags) {
@@ -63,6 +68,7 @@ static void start_query(QueryDesc* query, int flags) {
 static void access_object(ObjectAccessType access, Oid catalog, Oid object, int part, void* details) {
   if (access == OAT_FUNCTION_EXECUTE) check_pool_client();
   if (access == OAT_FUNCTION_EXECUTE) importing_before_statement();
+  if (access == OAT_FUNCTION_EXECUTE) kept_before_function(object);
   habits_access_object(access, catalog);
   drops_access_object(access, catalog, object, part);
 }
@@ -108,12 +114,14 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
   const volatile bool commits = ends_prepared_transaction(statement);
   const bool defines = context != PROCESS_UTILITY_SUBCOMMAND && GetCommandLogLevel(statement) == LOGSTMT_DDL;
   const int temporary = MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE;
-  // PgBouncer tells with SET which client comes next.
+  // A pool of 0.3.0 tells with SET which client comes next.
   if (!IsA(statement, VariableSetStmt) || ((VariableSetStmt*)statement)->kind != VAR_SET_VALUE) check_pool_client();
   if (!IsA(statement, TransactionStmt) && !IsA(statement, VariableSetStmt)) importing_before_statement();
   if (commits || defines) await_inherited_commits();
   if (defines) habits_before_statement(statement);
   if (defines) changes_before_statement(statement);
+  if (defines) vacate_before_statement(statement);
+  kept_before_statement(statement, defines);
   const Effects effects = effects_of(statement, defines);
   PG_TRY();
   {
@@ -128,6 +136,7 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
     if (commits) release_signals(false);
   }
   PG_END_TRY();
+  kept_after_statement(defines);
   if (effects.alters_system) habits_warn_of_alter_system();
   if (effects.sets_read_only) settings_apply_read_only();
   if (effects.locked_role != NULL) logins_lock_role(effects.locked_role);

@@ -5,16 +5,27 @@
 
 #include "access/xact.h"
 #include "catalog/objectaccess.h"
+#include "libpq/libpq-be.h"
 #include "nodes/parsenodes.h"
 #include "port/atomics.h"
+
+// What others need to know of a pool's session.
+typedef struct {
+  Oid pooled_role;   // for which it runs a transaction
+  uint32 pinned_by;  // the pool whose client cannot leave it
+  Oid free_in;       // its database, while it has no client
+} Slot;
 
 // The same memory in all processes of a server. It outlasts the restart after a crashed session.
 typedef struct {
   volatile sig_atomic_t stopping;  // the postmaster has begun to end all sessions
   pg_atomic_uint64 changes;        // see changes.c
-  volatile Oid pooled_role[];      // by process: the role for which a pool's session runs a transaction
+  volatile Oid vacated;            // see pool/vacating.c
+  volatile time_t vacated_until;
+  volatile Slot slots[];  // by process
 } Shared;
 extern Shared* shared;
+volatile Slot* own_slot(void);
 
 // commits.c
 void commits_start_server(void);
@@ -53,14 +64,26 @@ void importing_follow_transaction(void);
 // own_certificate.c
 void certificate_load(void);
 
-// pool_logins.c
+// pool/logins.c
 void logins_begin_session(const char* role, bool pooled);
 void logins_follow_transaction(XactEvent event);
 RoleSpec* logins_copy_locked_role(const Node* statement);
 void logins_lock_role(const RoleSpec* name);
 void check_pool_client(void);
 
-// pool_settings.c
+// pool/session.c
+bool kept_begin_session(Port* port);
+void kept_before_function(Oid function);
+void kept_before_statement(const Node* statement, bool defines);
+void kept_after_statement(bool defines);
+
+// pool/sequences.c
+void sequences_follow_transaction(XactEvent event);
+
+// pool/vacating.c
+void vacate_before_statement(const Node* statement);
+
+// pool/older_pools.c
 void settings_begin_pooled_session(void);
 void settings_follow_transaction(XactEvent event);
 bool settings_sets_read_only(const Node* statement);

@@ -31,6 +31,14 @@ bool is_word(const std::string& text, std::string_view signs) {
 
 }  // namespace
 
+std::string how_to_connect(const runtime::Settings& settings, const std::string& host) {
+  const bool has_role = !settings.user.empty();
+  const auto shown = [](const std::string& name, const char* placeholder) { return is_word(name, "_-.") ? name : placeholder; };
+  return "Applications connect to postgresql://" + shown(has_role ? settings.user : "postgres", "USER") + ":PASSWORD@" + host + ":" +
+         std::to_string(settings.pool_port) + "/" + shown(settings.database.empty() ? "postgres" : settings.database, "DATABASE") +
+         "?sslmode=require\nPASSWORD is the value of " + (has_role ? "POSTGRES_PASSWORD." : "POSTGRES_SUPERUSER_PASSWORD.");
+}
+
 Expected<Deployment, std::string> make_deployment(runtime::Variables defaults, const Request& request) {
   if (!is_word(request.image, "._-/:@") || request.image.find("//") != std::string::npos)
     return unexpected("--image " + request.image + " is no image name such as registry.example.com/fluxpg:1.");

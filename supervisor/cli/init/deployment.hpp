@@ -16,12 +16,18 @@ struct Deployment {
 // Adds new secrets to the defaults, then the request's assignments. Refuses what a node would refuse, or warn of.
 Expected<Deployment, std::string> make_deployment(runtime::Variables defaults, const Request& request);
 
+struct Output {
+  std::string text;
+  std::string advice;  // how applications connect
+};
+std::string how_to_connect(const runtime::Settings& settings, const std::string& host);
+
 // The text of .env for the user's own hosts.
-Expected<std::string, std::string> env_file(const Request& request);
+Expected<Output, std::string> env_file(const Request& request);
 // Writes .env and the compose file, or neither. Never replaces a file.
 Expected<void, std::string> write_host_files(const std::string& folder, const std::string& env);
 
 // The component as JSON, if it is within Flux's limits.
-Expected<std::string, std::string> flux_component(const Request& request);
+Expected<Output, std::string> flux_component(const Request& request);
 
 }  // namespace fluxpg::init

@@ -54,7 +54,7 @@ std::string broken_limit(const Request& request, const Deployment& deployment) {
 
 }  // namespace
 
-Expected<std::string, std::string> flux_component(const Request& request) {
+Expected<Output, std::string> flux_component(const Request& request) {
   auto component = nlohmann::json::parse(std::string(embedded::kFluxComponent));
   runtime::Variables defaults;
   for (const std::string& each : component.at("environmentParameters").get<std::vector<std::string>>())
@@ -71,7 +71,7 @@ Expected<std::string, std::string> flux_component(const Request& request) {
   if (request.cpu) component["cpu"] = *request.cpu;
   if (request.ram) component["ram"] = std::lround(*request.ram);
   if (request.hdd) component["hdd"] = std::lround(*request.hdd);
-  return component.dump(2);
+  return Output{component.dump(2), how_to_connect(deployment->settings, component.at("name").get<std::string>())};
 }
 
 }  // namespace fluxpg::init

@@ -53,7 +53,7 @@ Expected<void, std::string> write_new(const std::filesystem::path& path, std::st
 
 }  // namespace
 
-Expected<std::string, std::string> env_file(const Request& request) {
+Expected<Output, std::string> env_file(const Request& request) {
   std::string nodes;
   for (const std::string& argument : request.nodes) {
     for (const std::string& node : runtime::spelling::words(argument, ", \t\r\n")) nodes += (nodes.empty() ? "" : ",") + node;
@@ -76,7 +76,7 @@ Expected<std::string, std::string> env_file(const Request& request) {
     if (!spelt) return unexpected(name + " has a backslash, ${ or a mix of quotes, which each version of compose reads differently.");
     text += name + "=" + *spelt + "\n";
   }
-  return text;
+  return Output{text, how_to_connect(deployment->settings, "127.0.0.1")};
 }
 
 Expected<void, std::string> write_host_files(const std::string& folder, const std::string& env) {

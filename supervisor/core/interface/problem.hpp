@@ -91,6 +91,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"ids-run-out", "End what holds the ids back, then run VACUUM (FREEZE) in that database."},
     {"collation-changed", "Run the commands that it names."},
     {"out-of-memory", "Give the node more memory, or lower work_mem and the number of sessions."},
+    {"pool-pinned", "Raise max_connections, or let fewer clients hold such state at a time."},
     {"unlogged-tables", "Make the tables logged, unless they may become empty."},
     {"setting-not-shared", "Set it with `patronictl edit-config`, and run ALTER SYSTEM RESET."},
     {"disk-low", "Free room, or enlarge the disk."},

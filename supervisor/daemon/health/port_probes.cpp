@@ -17,7 +17,6 @@ constexpr const char* kWhichServer =
 
 // Passwords, rights and limits have problems of their own. PgBouncer can refuse a password only after it has asked the primary.
 bool comes_from_server(const SqlError& error) {
-  if (error.state == "08P01") return error.text.ends_with("authentication failed");
   return error.state.starts_with("28") || error.state.starts_with("42") || error.state == "53300";
 }
 

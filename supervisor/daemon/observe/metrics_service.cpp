@@ -47,6 +47,14 @@ class MetricsService : public Service {
     return report::metrics(status, all);
   }
 
+  void read_pool() {
+    pool_.run({"SHOW POOLS"}, [this](const SqlResult& pools) {
+      if (!pools) return of_pool_.clear();
+      pool_.run({"SHOW SESSIONS"},
+                [this, rows = *pools](const SqlResult& sessions) { of_pool_ = pool_readings(rows, sessions.value_or(SqlRows{})); });
+    });
+  }
+
   // What cannot be measured is left out, because an old value would look like a present one.
   void take_readings(const supervisor::NodeStatus& status) {
     const auto own_answers = [&status](const auto& row) { return row.node == status.self && row.vitals && row.vitals->answers; };
@@ -55,8 +63,7 @@ class MetricsService : public Service {
     } else if (!postgres_.busy()) {
       postgres_.run({postgres_query()}, [this](const SqlResult& rows) { of_postgres_ = rows ? postgres_readings(*rows) : Readings{}; });
     }
-    if (settings_.patroni_manage && !pool_.busy() && !is_port_of_cluster(settings_, settings_.pool_port))
-      pool_.run({"SHOW POOLS"}, [this](const SqlResult& rows) { of_pool_ = rows ? pool_readings(*rows) : Readings{}; });
+    if (settings_.patroni_manage && !pool_.busy() && !is_port_of_cluster(settings_, settings_.pool_port)) read_pool();
     const auto work = [file = settings_.backup_status_file + ".figures"] { return backup_readings(read_file(file).value_or("")); };
     if (status.backups.empty() || !errand_.run(work, [this](const Readings& readings) { of_backups_ = readings; })) of_backups_.clear();
   }

@@ -4,7 +4,7 @@
 
 #include "supervisor/daemon/config/render/postgresql.hpp"
 #include "supervisor/daemon/os/files.hpp"
-#include "supervisor/daemon/proxy/pool_rules.hpp"
+#include "supervisor/daemon/proxy/older_pools.hpp"
 
 namespace fluxpg::runtime {
 
@@ -25,14 +25,6 @@ DO $$ BEGIN
     GRANT SELECT (rolname, rolpassword, rolcanlogin, rolvaliduntil, rolsuper, rolconnlimit) ON pg_authid TO fluxpg_pool;
   END IF;
 END $$;)";
-
-// PgBouncer gives each new client the values that it saw first. work_mem differs between hosts, so its default is left out.
-std::string settings_query() {
-  return "SELECT md5(concat(version(), "
-         "(SELECT array_agg(s ORDER BY setdatabase, setrole) FROM pg_db_role_setting s), "
-         "(SELECT array_agg(name || setting ORDER BY name) FROM pg_file_settings WHERE applied AND lower(name) = ANY ('{" +
-         kept_settings() + ",default_transaction_read_only}') AND (name <> 'work_mem' OR sourcefile NOT LIKE '/etc/%'))))";
-}
 
 }  // namespace
 
@@ -62,7 +54,7 @@ void PoolServer::look(const std::string& version) {
     return trouble_.set("");
   }
   if (version == version_ || session_.busy() || context_.now().boot - failed_at_ < seconds(1)) return;
-  session_.run({kKeepRole + settings_query()}, [this, version](const SqlResult& result) {
+  session_.run({kKeepRole + settings_digest_query()}, [this, version](const SqlResult& result) {
     if (!session_.busy()) session_.close();
     if (!result) {
       failed_at_ = context_.now().boot;

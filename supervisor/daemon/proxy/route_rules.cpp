@@ -27,7 +27,7 @@ std::string routed_address(const std::string& name, const std::string& self, con
 std::string to_json(const RouteReport& r) {
   const nlohmann::json value{{"name", r.name},       {"state", state_name(r.state)}, {"max_connections", r.max_connections},
                              {"hold", r.hold},       {"drained", r.drained},         {"pool", r.pool},
-                             {"changes", r.changes}, {"settings", r.settings}};
+                             {"changes", r.changes}, {"settings", r.settings},       {"pinned", r.pinned}};
   return value.dump();
 }
 
@@ -35,8 +35,8 @@ RouteReport route_report_from_json(const std::string& text) {
   try {
     const auto value = nlohmann::json::parse(text);
     const auto count = [&value](const char* key) { return value.value(key, std::uint64_t{0}); };
-    RouteReport report{value.value("name", ""), ServerState::kUnknown, count("max_connections"), count("hold"),
-                       count("drained"),        count("pool"),         count("changes"),         value.value("settings", "")};
+    RouteReport report{value.value("name", ""), ServerState::kUnknown, count("max_connections"),    count("hold"),  count("drained"),
+                       count("pool"),           count("changes"),      value.value("settings", ""), count("pinned")};
     for (const ServerState state : {ServerState::kDown, ServerState::kStandby, ServerState::kPrimary}) {
       if (value.value("state", "") == state_name(state)) report.state = state;
     }
@@ -85,8 +85,12 @@ void RouteChooser::choose_reader(const std::vector<RouteNode>& nodes, bool has_p
   reader_ = best == nullptr ? "" : best->report.name;
 }
 
-bool outdates_sessions(const RouteReport& before, const RouteReport& now) {
-  return now.settings != before.settings || (now.changes != 0 && (now.changes != before.changes || now.name != before.name));
+bool leaves_primary(const ClientRoute& before, const ClientRoute& now) {
+  using Mode = ClientRoute::Mode;
+  if (before.mode == Mode::kHold || now.mode == Mode::kHold || before.mode == Mode::kWait) return false;
+  if (now.mode == Mode::kWait) return true;
+  if (before.primary.empty() || now.primary.empty()) return false;  // that etcd cannot be read says nothing about the primary
+  return now.primary != before.primary || (before.mode == Mode::kUse && now.mode == Mode::kCheck);
 }
 
 bool lags_behind(const std::optional<supervisor::Vitals>& vitals, Duration max_lag) {

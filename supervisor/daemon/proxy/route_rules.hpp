@@ -15,7 +15,7 @@
 namespace fluxpg::runtime {
 
 constexpr const char* kRouteTopic = "route";
-constexpr std::uint64_t kPoolVersion = 1;
+constexpr std::uint64_t kPoolVersion = 2;
 
 // A node's bulletin.
 struct RouteReport {
@@ -24,9 +24,10 @@ struct RouteReport {
   std::uint64_t max_connections = 0;
   std::uint64_t hold = 0;     // the number of its request to hold new transactions; 0: none
   std::uint64_t drained = 0;  // the hold for which its pool has closed all sessions
-  std::uint64_t pool = 0;     // kPoolVersion; 0: a node of 0.2.0
+  std::uint64_t pool = 0;     // kPoolVersion; 1: a node of 0.3.0; 0: one of 0.2.0
   std::uint64_t changes = 0;  // of a primary: the definitions since its start that open sessions would not follow
   std::string settings = {};  // of a primary: PoolServer::settings()
+  std::uint64_t pinned = 0;   // PoolProcess::pinned_at_limit()
   bool operator==(const RouteReport&) const = default;
 };
 std::string to_json(const RouteReport& report);
@@ -72,8 +73,8 @@ class RouteChooser {
   TimePoint hold_since_{};
 };
 
-// True if the pool needs new sessions after the second of these reports of a primary. Those of a new primary are new anyway.
-bool outdates_sessions(const RouteReport& before, const RouteReport& now);
+// True if the primary of `before` has stopped, has fallen silent or has a successor. A planned stop is not meant.
+bool leaves_primary(const ClientRoute& before, const ClientRoute& now);
 bool lags_behind(const std::optional<supervisor::Vitals>& vitals, Duration max_lag);
 // True if no live node's pool has a session on the primary any more.
 bool all_drained(const std::vector<RouteNode>& nodes, std::uint64_t hold);

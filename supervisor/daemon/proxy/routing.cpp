@@ -9,6 +9,7 @@
 #include "supervisor/daemon/proxy/client_watch.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 #include "supervisor/daemon/proxy/hold_socket.hpp"
+#include "supervisor/daemon/proxy/older_pools.hpp"
 #include "supervisor/daemon/proxy/pool_process.hpp"
 #include "supervisor/daemon/proxy/pool_server.hpp"
 
@@ -17,8 +18,9 @@ namespace fluxpg::runtime {
 namespace {
 
 constexpr Duration kReportLasts = seconds(5);
-constexpr Duration kAgentReadsKey = seconds(7);  // by then the agent knows what Patroni knew
-constexpr Duration kHurryFor = seconds(45);      // longer than an expiry of the leader key
+constexpr Duration kAgentReadsKey = seconds(7);    // by then the agent knows what Patroni knew
+constexpr Duration kAllHaveReported = seconds(5);  // after the start of the daemon
+constexpr Duration kHurryFor = seconds(45);        // longer than an expiry of the leader key
 constexpr Duration kDrain = seconds(5);
 // Flux kills a container 10 s after it asked it to stop, and Patroni needs half of that.
 constexpr Duration kCheckpointAtStop = milliseconds(1500);
@@ -64,6 +66,13 @@ class Routing final : public Service {
   void describe(supervisor::NodeStatus& status) const override {
     if (pool_) status.add({"pool-fails", status.self_name, pool_->trouble()});
     if (pool_server_) status.add({"pool-fails", "", pool_server_->trouble()});
+    for (const RouteNode& node : nodes_) {
+      if (!node.current || node.report.pinned == 0) continue;
+      status.warn("pool-pinned", node.report.name,
+                  "the pool of " + node.report.name +
+                      " refuses further advisory locks, temporary tables, held cursors and LISTEN, because " +
+                      std::to_string(node.report.pinned) + " of its clients already need a session of their own");
+    }
     if (route_.mode == Mode::kHold) status.doing.push_back({"holding new transactions", "the planned stop of " + route_.primary});
   }
 
@@ -88,8 +97,15 @@ class Routing final : public Service {
   bool heard_older_node(Duration within) const { return older_node_at_ && now() - *older_node_at_ < within; }
 
   RouteReport own_report() const {
-    return {around_.self.name, server_.state(), server_.max_connections(), hold_,
-            drained_,          kPoolVersion,    server_.changes(),         pool_server_ ? pool_server_->settings() : ""};
+    return {around_.self.name,
+            server_.state(),
+            server_.max_connections(),
+            hold_,
+            drained_,
+            kPoolVersion,
+            server_.changes(),
+            pool_server_ ? pool_server_->settings() : "",
+            pool_ ? pool_->pinned_at_limit() : 0};
   }
 
   RouteReport primary_report() const {
@@ -152,7 +168,7 @@ class Routing final : public Service {
       tell_haproxy();
       server_.look(hurries());
     }
-    if (pool_) pool_->follow(route.mode, primary_report());
+    if (pool_) pool_->follow(route, primary_report());
     if (draining_ && (hold_ == 0 || all_drained(nodes_, hold_))) let_primary_stop("the pools have no transaction left");
   }
 
@@ -163,7 +179,11 @@ class Routing final : public Service {
     if (!pool_) return;
     follow_older_nodes();
     pool_server_->look(server_.version());
-    if (haproxy_ran_) pool_->look(budget_, uses_older_way_);
+    // A client that keeps its session would be ended by an older primary, so the pool starts once the versions are known.
+    knows_versions_ =
+        knows_versions_ || now() - started_at_ > kAllHaveReported || (!status.nodes.empty() && nodes_.size() >= status.nodes.size());
+    if (haproxy_ran_ && knows_versions_)
+      pool_->look({budget_, may_keep_sessions(pool_->keeps_sessions(), nodes_, primary_report()), uses_older_way_});
     clients_->look(status);
   }
 
@@ -179,14 +199,14 @@ class Routing final : public Service {
   // One command at a time, so that an older route cannot overtake a newer one. HaproxyProcess reports an HAProxy that does not run.
   void tell_haproxy() {
     if (std::exchange(telling_, true)) return;
-    const std::string command =
-        route_command(route_, around_.self.name, addresses_) + ";set maxconn frontend from_pool " + std::to_string(budget_);
+    const std::string command = route_command(route_, around_.self.name, addresses_);
     haproxy_(command, [this, told = route_](const Expected<std::string, std::string>& sessions) {
       haproxy_ran_ = haproxy_ran_ || sessions.has_value();
       const bool holds = told.mode == Mode::kHold && drained_ != told.hold;
       const bool empty = !sessions || sessions->starts_with("0\n");
       context_.later({}, [this, told, holds, empty] {
         telling_ = false;
+        if (holds && pool_) pool_->drain(told.hold);
         if (holds && empty) {
           drained_ = told.hold;
           decide(around_.status());
@@ -225,6 +245,8 @@ class Routing final : public Service {
   std::optional<TimePoint> older_node_at_;
   TimePoint no_older_node_at_{};
   bool uses_older_way_ = false;
+  TimePoint started_at_ = now();
+  bool knows_versions_ = false;
   std::uint64_t budget_ = 10;  // until max_connections is known
 
   std::optional<std::string> leader_;

@@ -61,7 +61,7 @@ Readings postgres_readings(const Rows& rows) {
   return result;
 }
 
-Readings pool_readings(const Rows& rows) {
+Readings pool_readings(const Rows& rows, const Rows& sessions) {
   enum Column : std::uint8_t { kClients = 2, kWaiting = 3, kActive = 6, kIdle = 9, kUsed = 10, kWaitSeconds = 13, kWaitMicroseconds = 14 };
   double clients = 0, waiting = 0, active = 0, idle = 0, longest = 0;
   for (const auto& row : rows) {
@@ -72,12 +72,19 @@ Readings pool_readings(const Rows& rows) {
     idle += number_in(row[kIdle]) + number_in(row[kUsed]);
     longest = std::max(longest, number_in(row[kWaitSeconds]) + number_in(row[kWaitMicroseconds]) / 1e6);
   }
+  enum SessionColumn : std::uint8_t { kKept, kPinned, kMostPinned, kBetweenTransactions };
+  if (sessions.empty() || sessions[0].size() <= kBetweenTransactions) return {};
+  const auto count = [&sessions](SessionColumn column) { return number_in(sessions[0][column]); };
+  const double resting = std::min(active, count(kBetweenTransactions));
   const char* of_clients = "Clients of this node's pool. waiting: for a session.";
   const char* of_sessions = "Sessions that this node's pool has on the primary.";
   return {{"fluxpg_pool_clients", of_clients, clients, {{"state", "active"}}},
           {"fluxpg_pool_clients", of_clients, waiting, {{"state", "waiting"}}},
-          {"fluxpg_pool_sessions", of_sessions, active, {{"state", "active"}}},
-          {"fluxpg_pool_sessions", of_sessions, idle, {{"state", "idle"}}},
+          {"fluxpg_pool_sessions", of_sessions, active - resting, {{"state", "active"}}},
+          {"fluxpg_pool_sessions", of_sessions, idle + resting, {{"state", "idle"}}},
+          {"fluxpg_pool_kept_clients", "Clients that have a session, and whose state can move to another.", count(kKept)},
+          {"fluxpg_pool_pinned_clients", "Clients that need a session of their own, for example for an advisory lock.", count(kPinned)},
+          {"fluxpg_pool_pinned_clients_limit", "How many clients of this node's pool may be pinned.", count(kMostPinned)},
           {"fluxpg_pool_wait_seconds", "For how long the oldest waiting client has waited.", longest}};
 }
 

@@ -22,6 +22,8 @@ TESTS = {
     "import with following": "test_following_survives_a_failover_and_finishes",
     "own certificate": "test_renewed_certificate_reaches_all_ports",
     "pool": "test_clients_wait_while_postgresql_restarts",
+    "sessions through the pool": "test_every_answer_is_that_of_postgresql[1-3]",
+    "a real application": "test_job_queue_wakes_up",
     "own hosts": SICK_ON_OWN_HOSTS,
     "alerts": SICK_ON_OWN_HOSTS,
     "update": "test_rolling_update_keeps_rows_and_backups[358753f9]",

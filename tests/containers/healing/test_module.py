@@ -95,7 +95,8 @@ DO $$ BEGIN ALTER ROLE pool NOLOGIN; DROP TABLE t; RAISE 'undo'; EXCEPTION WHEN 
 SANITIZED = r"""
 COPY . /module/
 RUN add-packages gcc libc6-dev libssl-dev libkrb5-dev && /module/fetch-headers $PG_MAJOR && cd /usr/lib/postgresql/$PG_MAJOR \
-  && gcc -shared -fPIC -O1 -g -fsanitize=address -D_GNU_SOURCE -fvisibility=hidden -isystem /headers /module/*.c -o lib/fluxpg.so \
+  && gcc -shared -fPIC -O1 -g -fsanitize=address -D_GNU_SOURCE -fvisibility=hidden -isystem /headers /module/*.c /module/pool/*.c \
+    -o lib/fluxpg.so \
   && options=detect_leaks=0:detect_stack_use_after_return=0:abort_on_error=1 \
   && sed -i "s|^LD_PRELOAD=|ASAN_OPTIONS=$options LD_PRELOAD=$(gcc -print-file-name=libasan.so):|" bin/postgres-with-module"""
 

@@ -3,46 +3,14 @@ import collections
 import socket
 
 from doors import PASSWORD, SUPERUSER, outcome, soon
-from habits import on_two_sessions
 
 Difference = collections.namedtuple("Difference", "case plain ours ports", defaults=[(6432,)])
 EVERY_PORT = (5432, 5433, 5434, 6432)
 
 
-def state_of_a_session(door):
-    door.settle()
-    one, other = door.connect(), door.connect()
-    one.sql("SET enable_seqscan = off; SET app.tenant = 7; CREATE TEMP TABLE mine (); PREPARE mine AS SELECT; "
-            "DECLARE mine CURSOR WITH HOLD FOR SELECT; SELECT pg_advisory_lock(1); LISTEN mine")
-    return other.sql("SELECT current_setting('enable_seqscan') = 'off' OR current_setting('app.tenant', true) = '7' "
-                     "OR to_regclass('mine') IS NOT NULL OR EXISTS (SELECT pg_listening_channels())") == "t"
-
-
-def process_of_a_session(door):
-    session = door.connect()
-    return len(set(on_two_sessions(door, lambda: session.sql("SELECT pg_backend_pid()"))))
-
-
-def reset(door):
-    return door.sql("RESET statement_timeout; SHOW statement_timeout", statement_timeout="7s")
-
-
-def unusual_paths(door):
-    paths = ("my-schema", "a," * 150 + "a")
-    return [door.admits(search_path=path, work_mem="7MB") for path in paths]
-
-
-def server_default(door):
-    session = door.connect()
-    session.sql("SELECT")
-    door.admin("ALTER SYSTEM SET lock_timeout = '7min'")
-    try:
-        door.admin("SELECT pg_reload_conf()")
-        assert soon("7min", lambda: door.sql("SHOW lock_timeout")) == "7min"
-        return session.sql("SHOW lock_timeout")
-    finally:
-        door.admin("ALTER SYSTEM RESET lock_timeout")
-        door.admin("SELECT pg_reload_conf()")
+def crowd_shares_processes(door):
+    """A node's share is 80 sessions."""
+    return len({session.sql("SELECT pg_backend_pid()") for session in [door.connect() for _ in range(85)]}) < 85
 
 
 def locked_while_connected(door):
@@ -66,28 +34,9 @@ def locked_while_connected(door):
 def idle_clients_and_limit(door):
     door.admin("ALTER ROLE {role} CONNECTION LIMIT 1")
     door.connect().sql("SELECT")
-    return door.admits()
-
-
-def idle_clients_and_drop(door):
-    door.connect().sql("SELECT")
-    return soon(None, lambda: door.admin("DROP DATABASE {database}"), within=10)
-
-
-def prepared_before_migration(door):
-    session = door.connect()
-    session.prepare("all", "TABLE t")
-    door.admin("ALTER TABLE t ADD x int", door.database)
-    return soon([["1", None]], lambda: session.execute("all"), within=10)
-
-
-def prepared_in_two_schemas(door):
-    door.admin("SET ROLE {role}; CREATE SCHEMA a; CREATE TABLE a.t AS SELECT 1 AS n, 2 AS x", door.database)
-    door.settle()
-    one, other = door.connect(), door.connect(search_path="a")
-    one.prepare("all", "TABLE t")
-    other.prepare("all", "TABLE t")
-    return outcome(other.execute, "all")
+    admits = door.admits()
+    door.admin("ALTER ROLE {role} CONNECTION LIMIT -1")
+    return admits
 
 
 def replication(door):
@@ -114,18 +63,8 @@ def client_leaves(door):
 DIFFERENCES = {
     "A client that leaves": Difference(client_leaves, "1", "0", EVERY_PORT),
     "The client's address": Difference(lambda door: door.sql("SELECT inet_client_addr() << '127.0.0.0/8'"), "f", "t", EVERY_PORT),
-    "A session's state": Difference(state_of_a_session, False, True),
-    "The process id": Difference(process_of_a_session, 1, 2),
-    "Other settings at login": Difference(lambda door: door.admits(options="-c enable_seqscan=off"), True, False),
-    "`RESET`": Difference(reset, "7s", "0"),
-    "An unusual `search_path`": Difference(unusual_paths, [True, True], [False, False]),
-    "A new default of the server": Difference(server_default, "7min", "0"),
-    "A role that is locked": Difference(locked_while_connected, [True] * 4, [False] * 4),
-    "`CONNECTION LIMIT`": Difference(idle_clients_and_limit, False, True),
-    "`DROP DATABASE`": Difference(idle_clients_and_drop, "55006", None),
-    "A statement prepared before a migration": Difference(prepared_before_migration, "0A000", [["1", None]]),
-    "The same statement in two schemas": Difference(prepared_in_two_schemas, [["1", "2"]], "0A000"),
-    "Error codes of a login": Difference(lambda door: outcome(door.connect, "wrong"), "28P01", "08P01"),
-    "Channel binding": Difference(lambda door: door.libpq_admits("channel_binding=require"), True, False),
-    "Replication": Difference(replication, True, False),
-    "Reserved names": Difference(reserved_name, True, False)}
+    "A change of session": Difference(crowd_shares_processes, False, True),
+    "Locked roles and `CONNECTION LIMIT`": Difference(lambda door: (idle_clients_and_limit(door), locked_while_connected(door)),
+                                                      (False, [True] * 4), (True, [False] * 4)),
+    "Special logins": Difference(lambda door: [door.libpq_admits("channel_binding=require"), replication(door), reserved_name(door)],
+                                 [True] * 3, [False] * 3)}

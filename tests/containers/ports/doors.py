@@ -86,10 +86,3 @@ class Door(contextlib.ExitStack):
     def libpq_admits(self, parameters):
         return run("psql", f"host={self.host} port={self.port} user={self.role} {parameters}", "-Xwc", "SELECT", check=False,
                    env={"PGPASSWORD": PASSWORD, "PATH": "/usr/bin"}).returncode == 0
-
-    def settle(self):
-        """Waits until a pool has stopped opening new sessions because of earlier definitions."""
-        with self.connect() as session:
-            seen = []
-            wait_until("the session stays the same", step=0.5, quiet=True,
-                       condition=lambda: seen.append(session.sql("SELECT pg_backend_pid()")) or seen[-7:] == seen[-1:] * 7)

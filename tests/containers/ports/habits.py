@@ -15,16 +15,6 @@ def values(session, names):
     return {name: session.sql(f"SHOW {name}") for name in names}
 
 
-def on_two_sessions(door, action):
-    """A pool gives out the session that was used last, unless another client has it."""
-    first = action()
-    with door.connect() as other:
-        other.sql("BEGIN; SELECT")
-        second = action()
-        other.sql("COMMIT")
-    return first, second
-
-
 def settings_stay_with_their_client(door):
     settings = {**SETTINGS, "default_transaction_read_only": "on", "role": "pg_monitor"}
     door.admin("GRANT pg_monitor TO {role}")
@@ -33,16 +23,16 @@ def settings_stay_with_their_client(door):
     for name, value in settings.items():
         setter.sql(f"SELECT set_config('{name}', '{value}', false)")
     seen = [values(earlier, settings) == before, values(door.connect(), settings) == before]
-    seen += on_two_sessions(door, lambda: values(setter, settings))
+    seen.append(values(setter, settings))
     setter.sql("DISCARD ALL")
-    return seen, on_two_sessions(door, lambda: values(setter, settings) == before)
+    return seen, values(setter, settings) == before
 
 
 def settings_of_one_transaction_end_with_it(door):
     session = door.connect()
     session.sql("BEGIN; SET LOCAL default_transaction_read_only = on; SET LOCAL search_path = a; COMMIT")
     outcome(session.sql, "SET statement_timeout = 7000; SELECT 1 / 0")
-    return on_two_sessions(door, lambda: values(session, ["default_transaction_read_only", "search_path", "statement_timeout"]))
+    return values(session, ["default_transaction_read_only", "search_path", "statement_timeout"])
 
 
 def settings_can_be_given_at_login(door):
@@ -66,7 +56,6 @@ def defaults_reach_new_clients(door):
     busy, seen = door.connect(), []
     for holder, name, value in (("ROLE {role}", "timezone", "Asia/Tokyo"), ("DATABASE {database}", "statement_timeout", "7s"),
                                 ("ROLE {role} IN DATABASE {database}", "enable_seqscan", "off")):
-        door.settle()
         door.admin(f"ALTER {holder} SET {name} = '{value}'")
         seen.append(soon(value, lambda: busy.sql("SELECT") or door.sql(f"SHOW {name}")))
     return seen, busy.sql("SHOW timezone") == "Asia/Tokyo"
@@ -83,7 +72,6 @@ def prepared_statements_follow_migrations(door):
     for statement, migration, rows in (("TABLE t", "ALTER TABLE t ADD x int", [["1", None]]),
                                        ("TABLE t", "DO $$ BEGIN ALTER TABLE t ALTER n TYPE bool USING true; END $$", [["t", None]]),
                                        ("TABLE v", "CREATE OR REPLACE VIEW v AS SELECT 1, 2 AS b", [["1", "2"]])):
-        door.settle()
         prepared(statement)
         door.admin(migration, door.database)
         seen.append(soon(rows, lambda: prepared(statement)))

@@ -90,7 +90,6 @@ def limits_leave_room_when_clients_have_left(door):
     seen = []
     for holder in ("ROLE {role}", "DATABASE {database}"):
         door.admin(f"ALTER {holder} CONNECTION LIMIT 2")
-        door.settle()
         one, other = (wait_until("an earlier session has ended", door.connect, quiet=True) for _ in range(2))
         one.sql("BEGIN; SELECT")
         other.sql("BEGIN; SELECT")

@@ -22,8 +22,6 @@ for case in cases(tests.test_suite()):
     print("RESULT", case.id(), "skipped" if result.skipped else "passed" if result.wasSuccessful() else "failed", flush=True)
     for _, text in result.errors + result.failures:
         print(text)"""
-# What may fail at port 6432, by the row of docs/connecting.md that says why. The patterns match a test's name or its error.
-POOL = {"A session's state": r"(Duplicate|Undefined)Table|test_notify\.|_notif", "The process id": r"backend_pid|external_close"}
 
 
 def results(cluster, suite, host, port):
@@ -49,5 +47,4 @@ def test_psycopg2_has_the_same_results(make_cluster, image, tmp_path):
     standby = cluster.standbys()[0].address
     assert results(cluster, tmp_path, standby, 5433)[0] == plain
     pooled, texts = results(cluster, tmp_path, standby, 6432)
-    explained = "|".join(POOL.values())
-    assert [texts[name] for name in plain if pooled[name] != plain[name] and not re.search(explained, texts[name])] == []
+    assert [texts[name] for name in plain if pooled[name] != plain[name]] == []

@@ -7,6 +7,7 @@ import pytest
 
 import habits
 import logins
+import own_state
 from cluster import ROOT, Cluster
 from differences import DIFFERENCES, EVERY_PORT
 from doors import Door, start_plain
@@ -49,6 +50,12 @@ def test_same_answer(play, case):
         assert answer == plain, f"port {port}"
 
 
+@pytest.mark.parametrize("case", own_state.CASES)
+def test_state_is_the_clients_own(play, case):
+    plain, ours = play(case, (6432,))
+    assert ours[6432] == plain
+
+
 @pytest.mark.parametrize("name", DIFFERENCES, ids=lambda name: re.sub(r"\W+", "_", name))
 def test_known_difference(play, name):
     difference = DIFFERENCES[name]
@@ -58,4 +65,5 @@ def test_known_difference(play, name):
 def test_manual_states_each_difference():
     section = (ROOT / "docs/connecting.md").read_text().split("## Differences from PostgreSQL")[1].split("\n## ")[0]
     rows = [line.split(" | ") for line in section.splitlines() if line.startswith("| ")][1:]
+    assert len(rows) <= 5
     assert {row[0][2:]: row[1] for row in rows} == {name: "6432" if each.ports == (6432,) else "all" for name, each in DIFFERENCES.items()}

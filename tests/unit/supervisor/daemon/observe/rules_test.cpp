@@ -34,7 +34,9 @@ TEST(Readings, PoolsAreSummedWithoutTheConsole) {
   Rows rows(3, {"shop", "app", "7", "2", "0", "0", "3", "0", "0", "1", "1", "0", "0", "4", "500000", "transaction"});
   rows[0][0] = "pgbouncer";
   rows.push_back({"short"});
-  const std::string text = report::metrics({}, pool_readings(rows));
+  const std::string text = report::metrics({}, pool_readings(rows, {{"3", "2", "60", "4"}}));
+  EXPECT_THAT(text, HasSubstr("fluxpg_pool_sessions{state=\"active\",by=\"\"} 2\nfluxpg_pool_sessions{state=\"idle\",by=\"\"} 8\n"));
+  EXPECT_THAT(text, HasSubstr("fluxpg_pool_pinned_clients{by=\"\"} 2\n"));
   EXPECT_THAT(text, HasSubstr("fluxpg_pool_clients{state=\"active\",by=\"\"} 14\nfluxpg_pool_clients{state=\"waiting\",by=\"\"} 4\n"));
   EXPECT_THAT(text, HasSubstr("fluxpg_pool_wait_seconds{by=\"\"} 4.5\n"));
 }

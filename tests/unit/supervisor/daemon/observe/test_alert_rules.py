@@ -12,6 +12,7 @@ MINUTES = 90
 LAG, SESSIONS, NEWEST = 'member_lag_seconds member="c"', 'sessions state="active"', "backup_newest_timestamp_seconds"
 WELL = {"info": 1, "health": 0, "writable": 1, "commits_waiting": 0, "commits_on_one_disk": 0, "failures_survivable": 1, "fast_failover": 1,
         LAG: 0, 'disk_bytes path="/"': 100, 'disk_free_bytes path="/"': 50, SESSIONS: 5, 'sessions state="idle"': 50, "sessions_max": 100,
+        "pool_pinned_clients": 59, "pool_pinned_clients_limit": 60,
         "pool_wait_seconds": 0, "transaction_id_age": 1000, NEWEST: f"0+60x{MINUTES}", "backup_interval_seconds": 600, "backup_problems": 0}
 FRAIL = {"health": 1, "failures_survivable": 0}
 LOST = {"health": 2, "failures_survivable": 0, "writable": 0, "fast_failover": 0, "commits_waiting": 1}
@@ -34,6 +35,7 @@ CASES = {
     "disk": ([{'disk_free_bytes path="/"': 19}, {}, {}], "DiskFills"),
     "sessions": ([{SESSIONS: 41}, {}, {}], "SessionsRunOut"),
     "pool": ([{"pool_wait_seconds": 6}, {}, {}], "PoolWaits"),
+    "pinned": ([{"pool_pinned_clients": 60}, {}, {}], "PoolPinned"),
     "no vacuum": ([{"transaction_id_age": 1100000000}] * 3, "TransactionIdsRunOut"),
     "no backup": ([{NEWEST: 0}] * 3, "BackupOld"),
     "a standby has an old report": ([{NEWEST: 0}, {}, {}], ""),

@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "supervisor/daemon/proxy/older_pools.hpp"
 #include "supervisor/daemon/proxy/pool_rules.hpp"
 #include "supervisor/daemon/proxy/route_rules.hpp"
 
@@ -122,23 +123,27 @@ TEST(Pools, OfAllNodesFitIntoMaxConnections) {
     for (std::uint64_t nodes = 1; nodes <= 9; ++nodes) {
       const std::uint64_t budget = pool_budget(most, nodes);
       EXPECT_LE(budget * nodes, most - 10);
-      for (std::size_t pools = 1; pools < budget; pools *= 2)
-        EXPECT_LT(pool_limits(budget, std::vector<std::uint64_t>(pools, 3), false)["default_pool_size"] * pools, budget);
     }
   }
 }
 
-TEST(Pools, GiveSessionsBackWhenCrowdedOrHeld) {
-  EXPECT_EQ(pool_limits(80, {39, 1}, false)["server_lifetime"], 3600U);
-  EXPECT_EQ(pool_limits(80, {39, 20, 1}, false)["server_lifetime"], 1U);
-  EXPECT_EQ(pool_limits(3, {1, 1, 1}, false)["server_lifetime"], 1U);
-  EXPECT_EQ(pool_limits(80, {26, 1}, true)["server_lifetime"], 0U);
+TEST(Pools, KeepSessionsOnceNoOlderNodeRuns) {
+  const RouteReport older{kP, ServerState::kPrimary, 300, 0, 0, 1}, ours{kA, ServerState::kPrimary, 300, 0, 0, kPoolVersion};
+  EXPECT_FALSE(may_keep_sessions(false, {{ours}, {older}}, ours));
+  EXPECT_TRUE(may_keep_sessions(false, {{ours}}, {}));
+  EXPECT_TRUE(may_keep_sessions(true, {{ours}, {older}}, ours));
+  EXPECT_TRUE(may_keep_sessions(true, {{ours}, {older}}, {}));
+  EXPECT_FALSE(may_keep_sessions(true, {{ours}, {older}}, older));
 }
 
-TEST(Pools, DatabaseWithClientsIsKept) {
-  const std::vector<std::vector<std::string>> pools = {
-      {"listed", "a", "1", "0"}, {"left", "a", "0", "0"}, {"a \"b\"", "a", "0", "1"}, {"shop", "a", "2", "0"}, {"shop", "b", "1", "0"}};
-  EXPECT_EQ(keep_used_databases(pools, {{"listed"}}), (std::set<std::string>{R"(ENABLE "a ""b""")", R"(ENABLE "shop")"}));
+TEST(Pools, LeaveOnlyAPrimaryThatIsInDoubt) {
+  using Mode = ClientRoute::Mode;
+  const ClientRoute used{Mode::kUse, kP};
+  for (const ClientRoute& route : {ClientRoute{Mode::kCheck, kP}, {Mode::kWait, kP}, {Mode::kWait, ""}, {Mode::kUse, kA}})
+    EXPECT_TRUE(leaves_primary(used, route));
+  for (const ClientRoute& route : {used, {Mode::kCheck, ""}, {Mode::kHold, kP}}) EXPECT_FALSE(leaves_primary(used, route));
+  for (const ClientRoute& route : {ClientRoute{Mode::kCheck, kP}, {Mode::kCheck, ""}, {Mode::kWait, kA}, {Mode::kHold, kA}})
+    EXPECT_FALSE(leaves_primary(route, used));
 }
 
 TEST(Pools, GatewayOfPublicHostIsRejectedBeforeItsNetwork) {

@@ -1,8 +1,8 @@
 // Repeats PostgreSQL's checks of a login before each statement of a pool's client, which gets a session that is already open.
 //
 // The setting fluxpg.login is a digest of the secret against which PgBouncer has checked that client. The look-up of the secret reports
-// it. PgBouncer keeps it with the client, and sets it in each session that the client gets.
-#include "module.h"
+// it. PgBouncer keeps it with the client, and names it in each handover. A pool of 0.3.0 sets it instead.
+#include "pool.h"
 
 #include <signal.h>
 
@@ -77,13 +77,19 @@ static void count_as_connection(bool counts) {
   pg_memory_barrier();
 }
 
+void logins_take_digest(const char* digest) {
+  static char of_client[DIGEST_SIZE];
+  strlcpy(login = of_client, digest, sizeof(of_client));
+}
+
 void logins_begin_session(const char* role, bool pooled) {
+  is_pooled = pooled;
+  if (pooled) count_as_connection(false);
+  if (is_kept) return logins_take_digest("");
   DefineCustomStringVariable(LOGIN, "Tells with which password a client of the pool has logged in.", NULL, &login, "", PGC_USERSET,
                              GUC_NO_SHOW_ALL | GUC_NO_RESET_ALL | GUC_NOT_IN_SAMPLE | (pooled ? GUC_REPORT : 0), is_short,
                              pooled ? NULL : tell_pool, NULL);
-  is_pooled = pooled;
   if (!pooled) return;
-  count_as_connection(false);
   char digest[DIGEST_SIZE];
   const HeapTuple row = SearchSysCache1(AUTHNAME, CStringGetDatum(role));
   if (!HeapTupleIsValid(row)) return;
@@ -91,8 +97,6 @@ void logins_begin_session(const char* role, bool pooled) {
   if (digest_of(row, digest)) SetConfigOption(LOGIN, digest, PGC_USERSET, PGC_S_SESSION);
   ReleaseSysCache(row);
 }
-
-static volatile Oid* own_pooled_role(void) { return &shared->pooled_role[MyProc - ProcGlobal->allProcs]; }
 
 // The role that the statement locks or gives a new password, or NULL. The copy lasts, because ALTER ROLE does not end its transaction.
 RoleSpec* logins_copy_locked_role(const Node* statement) {
@@ -119,12 +123,12 @@ void logins_follow_transaction(XactEvent event) {
   if (event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE) return;
   if (is_pooled) {
     checked_statement = 0;
-    *own_pooled_role() = InvalidOid;
+    own_slot()->pooled_role = InvalidOid;
     count_as_connection(false);
   }
   for (int i = 0; locked_roles != NIL && event == XACT_EVENT_COMMIT && i < MaxBackends; ++i) {
     const int process = ProcGlobal->allProcs[i].pid;
-    if (process > 0 && list_member_oid(locked_roles, shared->pooled_role[i])) kill(process, SIGTERM);
+    if (process > 0 && list_member_oid(locked_roles, shared->slots[i].pooled_role)) kill(process, SIGTERM);
   }
   locked_roles = NIL;
 }
@@ -182,7 +186,7 @@ void check_pool_client(void) {
   const int database_limit = ((Form_pg_database)GETSTRUCT(of_database))->datconnlimit;
   ReleaseSysCache(of_database);
   ReleaseSysCache(of_role);
-  *own_pooled_role() = role;
+  own_slot()->pooled_role = role;
   if (!has_turn) await_turn(role, role_limit, database_limit);
   checked_statement = GetCurrentStatementStartTimestamp();
 }

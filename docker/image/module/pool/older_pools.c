@@ -1,8 +1,9 @@
-// Reports a session's settings to PgBouncer, which keeps them with the client, and sets them in each session that the client gets.
-#include "module.h"
+// Serves pools that share their sessions after each transaction: those of 0.3.0, and ours while such a node runs.
+//
+// It reports a list of settings to PgBouncer, which keeps them with the client, and sets them in each session that the client gets.
+#include "pool.h"
 
 #include "utils/builtins.h"
-#include "utils/guc_tables.h"
 #include "utils/memutils.h"
 #include "utils/varlena.h"
 
@@ -10,7 +11,7 @@
 // sessions, and back. So it gets a setting of ours, which says "default" unless the client has chosen.
 #define READ_ONLY "fluxpg.read_only"
 
-// The same as kKeptSettings in supervisor/daemon/proxy/pool_rules.cpp, less those that PostgreSQL reports anyway.
+// The same as kTrackedSettings in supervisor/daemon/proxy/older_pools.cpp, less those that PostgreSQL reports anyway.
 static const char* const kReported[] = {"bytea_output",
                                         "check_function_bodies",
                                         "client_min_messages",

@@ -1,0 +1,135 @@
+"""Two clients take turns with the pool's last session, and neither gets anything that is the other's."""
+import contextlib
+import struct
+import time
+
+import pytest
+
+from cluster import Cluster
+from doors import outcome
+from waiting import wait_until
+from wire import Wire, string
+
+pytestmark = pytest.mark.xdist_group("one_session")
+SESSIONS = 8
+SET_UP = """CREATE ROLE one LOGIN PASSWORD 'p'; CREATE ROLE other LOGIN PASSWORD 'p'; CREATE ROLE third LOGIN PASSWORD 'p';
+CREATE TABLE numbers (n int); CREATE TABLE notes (note text); CREATE SEQUENCE s; GRANT ALL ON numbers, notes, s TO PUBLIC"""
+
+
+def message(kind, body=b""):
+    return kind + struct.pack("!I", len(body) + 4) + body
+
+
+@pytest.fixture(scope="module")
+def node(image):
+    with contextlib.closing(Cluster(image, env={"POSTGRES_SETTINGS": "max_connections=26"})) as cluster:
+        cluster.open()
+        cluster.list([cluster.add()])
+        cluster.start()
+        made = cluster.wait_healthy()
+        made.sql(SET_UP)
+        wait_until("the pool has all its sessions",
+                   lambda: f"max_sessions = {SESSIONS}\n" in made.exec("cat", "/run/fluxpg-pool/pgbouncer.ini").stdout)
+        yield made
+
+
+@pytest.fixture
+def log_in(node):
+    """The look-up of passwords has a session, too. Open transactions take all but one of the others."""
+    def connect(user="one", **login):
+        return at_end.enter_context(Wire(node.address, 6432, "p", user=user, **{"database": "postgres", **login}))
+
+    with contextlib.ExitStack() as at_end:
+        for client in [connect() for _ in range(SESSIONS - 2)]:
+            client.sql("BEGIN")
+        yield connect
+    node.sql("SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE usename IN ('one', 'other', 'third'); TRUNCATE notes")
+
+
+def test_two_clients_have_the_same_session(log_in):
+    assert log_in().sql("SELECT pg_backend_pid()") == log_in().sql("SELECT pg_backend_pid()")
+
+
+def test_rest_of_a_packet_runs_in_no_other_session(node, log_in):
+    hidden = message(b"Q", string("INSERT INTO notes VALUES (session_user)"))
+    sender = log_in()
+    sender.begin("COPY numbers FROM STDIN")
+    sender.receive()
+    sender.socket.sendall(message(b"d", b"no number\n") + message(b"d", b"x" * 100 + hidden)[:-len(hidden)])
+    assert outcome(sender.result) == "22P02"
+    for user in ("other", "third"):
+        outcome(log_in, user, timeout=2)
+    sender.socket.sendall(hidden + message(b"c"))
+    assert sender.sql("SELECT 1") == "1" and node.rows("TABLE notes") == []
+
+
+def test_end_of_a_failed_copy_shifts_no_answer(log_in):
+    first, second = log_in(), log_in()
+    first.socket.sendall(message(b"Q", string("COPY nowhere FROM STDIN")) + message(b"d", b"1\n") + message(b"c"))
+    assert outcome(first.result) == "42P01"
+    assert second.sql("SELECT 2") == "2"
+    first.socket.sendall(message(b"Q", string("SELECT 1 / 0")) + message(b"Q", string("SELECT 'secret', pg_sleep(0.5)")))
+    assert outcome(first.result) == "22012"
+    assert second.sql("SELECT 3") == "3" and first.result() == [["secret", ""]]
+
+
+def test_unnamed_statement_is_not_inherited(log_in):
+    first, second = log_in(), log_in()
+    first.prepare("", "SELECT 'secret'")
+    assert outcome(second.sql, b"SELECT '\xff'") == "22021"
+    assert outcome(second.execute, "") == "26000"
+
+
+def test_used_temp_buffers_refuse_no_other_size(log_in):
+    first, second = log_in(), log_in()
+    second.sql("SET temp_buffers = '32MB'")
+    first.sql("CREATE TEMP TABLE brief ON COMMIT DROP AS SELECT 1")
+    assert second.sql("SHOW temp_buffers") == "32MB"
+
+
+def test_seed_and_names_like_the_modules_are_not_inherited(log_in):
+    def next_client_after(statement, **login):
+        with log_in(**login) as client:
+            client.sql(statement)
+        with log_in() as client:
+            return client.sql("SELECT coalesce(current_setting('fluxpg.own', true), random()::text)")
+
+    for statement, login in (("BEGIN; SET LOCAL seed = 0.5; COMMIT", {}), ("", {"options": "-c seed=0.25"}), ("SET fluxpg.own = 1", {})):
+        assert next_client_after(statement, **login) != next_client_after(statement, **login)
+
+
+def test_compiled_query_has_the_last_values(log_in):
+    first, second = log_in(), log_in()
+    drawn = first.sql("SET jit = on; SET jit_above_cost = 0; SELECT nextval('s')")
+    second.sql("SELECT nextval('s')")
+    assert first.sql("SELECT pg_jit_available()") == "t"
+    assert first.sql("SELECT currval('s') || ' ' || lastval() FROM generate_series(1, 2)") == f"{drawn} {drawn}"
+
+
+def test_backslash_keeps_its_meaning(log_in):
+    first, second = log_in(), log_in()
+    first.sql(r"PREPARE path AS SELECT 'a\\b'; SET standard_conforming_strings = off")
+    second.sql("SELECT")
+    assert first.sql("EXECUTE path") == r"a\\b"
+    first.sql("BEGIN; SET LOCAL standard_conforming_strings = on")
+    first.sql(r"PREPARE either AS SELECT 'a\\b'; COMMIT")
+    second.begin("SELECT")
+    time.sleep(0.5)
+    assert first.sql("EXECUTE either") == r"a\\b"
+
+
+def test_cancelled_statement_does_not_run_later(node, log_in):
+    first, second = log_in(), log_in()
+    second.sql("BEGIN")
+    first.begin("INSERT INTO notes VALUES ('cancelled')")
+    time.sleep(0.5)
+    first.cancel()
+    second.sql("COMMIT")
+    assert outcome(first.result) == "57014" and node.rows("TABLE notes") == []
+
+
+def test_failed_login_does_not_keep_its_pool_from_a_session(node, log_in):
+    assert outcome(log_in, "other", database="later") == "3D000"
+    node.sql("CREATE DATABASE later")
+    log_in().sql("SELECT")
+    assert log_in("other", database="later").sql("SELECT current_database()") == "later"

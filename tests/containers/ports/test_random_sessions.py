@@ -1,0 +1,64 @@
+"""More clients than sessions play at the pool and at a plain PostgreSQL, with switchovers in between. FLUXPG_SEEDS=A-B selects seeds."""
+import contextlib
+import os
+import random
+
+import pytest
+
+from doors import SUPERUSER, start_plain
+from random_sessions import SET_UP, Player, query
+from wire import Refused, Wire
+
+CLIENTS, STEPS = 12, 1500
+SETTINGS = "max_connections=39,fsync=off"  # seven sessions for each node
+
+
+def on_both(places, statement):
+    for place in places:
+        with Wire(*place, SUPERUSER, user="postgres") as session:
+            session.sql(statement)
+
+
+def migrate(places, chance, players):
+    for player in players:
+        if player.in_transaction:
+            player.play(query("COMMIT"))
+    number = chance.randrange(10 ** 9)
+    on_both(places, chance.choice([f"ALTER TABLE public.t ADD c{number} int", f"ALTER ROLE player SET app.tenant = 'r{number}'",
+                                   f"ALTER ROLE player SET lock_timeout = '{60000 + number % 999}ms'", "ANALYZE public.t"]))
+
+
+def switch_over(cluster, places, players):
+    """A client keeps its connection, unless it is pinned. A new primary skips values of the sequences."""
+    old = cluster.primary()
+    assert old.ctl("switchover").returncode == 0 and cluster.wait_streaming() is not old
+    on_both(places, "SELECT setval('s', 500), setval('hidden', 600), setval('ids_id_seq', 700)")
+    for player in players:
+        try:
+            player.play(query("SELECT 1"))
+        except Refused as error:
+            assert player.may_be_pinned and error.state == "57P01" and "cannot move" in str(error)
+            player.log_in()
+
+
+@pytest.mark.parametrize("seeds", [os.environ.get("FLUXPG_SEEDS", "1-3")])
+def test_every_answer_is_that_of_postgresql(make_cluster, seeds):
+    cluster = make_cluster(env={"POSTGRES_SETTINGS": SETTINGS})
+    places = [(start_plain(cluster), 5432), (cluster.nodes[0].address, 6432)]
+    cluster.wait_healthy()
+    on_both(places, SET_UP)
+    first, last = map(int, seeds.split("-"))
+    for seed in range(first, last + 1):
+        print("seed", seed)
+        chance = random.Random(seed)
+        with contextlib.ExitStack() as at_end:
+            players = [at_end.enter_context(contextlib.closing(Player(places, chance))) for _ in range(CLIENTS)]
+            for step in range(1, STEPS + 1):
+                # Each of these clients holds a session, so the next step would wait for ever if there were more.
+                chance.choice(players).step(may_begin=sum(each.in_transaction for each in players) < 2,
+                                            may_pin=sum(each.may_be_pinned for each in players) < 3)
+                if step % 150 == 0:
+                    migrate(places, chance, players)
+                if step == 900:
+                    switch_over(cluster, places, players)
+            assert cluster.primary().sql("SELECT count(*) FROM pg_stat_activity WHERE usename = 'player'") < CLIENTS

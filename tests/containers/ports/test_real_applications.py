@@ -1,0 +1,126 @@
+"""Programs that we did not write, unchanged: two copies of each, with port 6432 as their only address, before and after a failover."""
+import contextlib
+import itertools
+import json
+import subprocess
+import urllib.parse
+
+import pytest
+
+from applications import APP, APP_VARIABLES, make_table
+from cluster import ROOT, http
+from waiting import run, wait_until
+
+QUEUE = ROOT / "build/job-queue"
+REDMINE = """RUN echo 'redmine redmine/instances/default/dbconfig-install boolean false' | debconf-set-selections \\
+  && add-packages dbconfig-no-thanks redmine redmine-pgsql puma"""
+REDMINE_STARTS = """cd /usr/share/redmine; export RAILS_ENV=production REDMINE_LANG=en
+until bin/rake db:migrate; do sleep 2; done   # Rails refuses while the other copy holds its advisory lock
+exec bin/rails server -u puma -b 0.0.0.0 -p 80"""
+REDMINE_DATA = "Redmine::DefaultData::Loader.load('en'); Setting.rest_api_enabled = '1'; User.update_all(must_change_passwd: false)"
+MEDIAWIKI = "RUN add-packages mediawiki php-pgsql php-cli"
+MEDIAWIKI_INSTALLS = """php /usr/share/mediawiki/maintenance/run.php install --dbtype postgres --dbserver "$PGHOST" --dbport 6432 \
+  --dbname appdb --dbuser app --dbpass "$PGPASSWORD" --server http://wiki --scriptpath '' --pass a-long-test-password --confpath /shared \
+  Wiki Admin"""
+MEDIAWIKI_STARTS = """sed "s/^.wgDBserver = .*/\\$wgDBserver = '$PGHOST';/" /shared/LocalSettings.php > /etc/mediawiki/LocalSettings.php
+exec php -S 0.0.0.0:80 -t /var/lib/mediawiki"""
+
+
+@pytest.fixture
+def cluster(make_cluster):
+    made = make_cluster(env=APP_VARIABLES)
+    make_table(made)
+    return made
+
+
+@contextlib.contextmanager
+def image_with(image, name, line):
+    tag = f"fluxpg-test:{name}"
+    run("docker", "build", "-q", "-t", tag, "-", input=f"FROM {image}\n{line}\n", timeout=1800)
+    try:
+        yield tag
+    finally:
+        run("docker", "rmi", "--no-prune", "--force", tag, check=False)
+
+
+def url_of(node):
+    return f"postgresql://app:{urllib.parse.quote(APP['password'])}@{node.address}:6432/appdb?sslmode=require"
+
+
+def fail_over(cluster):
+    cluster.primary().kill()
+    return cluster.primary()
+
+
+def test_job_queue_wakes_up(cluster, tmp_path):
+    """Graphile Worker looks for jobs only once an hour here, so each one that runs was announced by NOTIFY."""
+    def job_runs(primary):
+        wait_until("both copies listen", lambda: primary.sql("SELECT count(*) = 2 FROM pg_stat_activity WHERE query ~ '^LISTEN'"))
+        number = next(numbers)
+        nodes[0].sql("SELECT graphile_worker.add_job('note', %s::json)", [json.dumps({"n": number})], port=6432, **APP)
+        wait_until("the job has run", lambda: primary.sql("SELECT count(*) = 1 FROM t WHERE n = %s", [number], **APP), timeout=30)
+
+    if not (QUEUE / "node_modules/graphile-worker").exists():
+        run("npm", "install", "--no-audit", "--no-fund", "--prefix", QUEUE, "graphile-worker@0.16.6", "pg@8.16.3", timeout=600)
+    (tmp_path / "tasks").mkdir()
+    (tmp_path / "tasks/note.js").write_text("module.exports = (job, { query }) => query('INSERT INTO t VALUES ($1)', [job.n])\n")
+    nodes, numbers = cluster.standbys(), itertools.count()
+    with contextlib.ExitStack() as at_end:
+        for node in nodes:
+            copy = subprocess.Popen(["node", QUEUE / "node_modules/graphile-worker/dist/cli.js", "--poll-interval=3600000",
+                                     "--connection", url_of(node) + "&uselibpqcompat=true"], cwd=tmp_path)
+            at_end.callback(copy.wait)
+            at_end.callback(copy.kill)
+        job_runs(cluster.primary())
+        job_runs(fail_over(cluster))
+
+
+@pytest.mark.slow
+def test_redmine_installs_migrates_and_saves(cluster, image):
+    def ask(copy, path, body=None):
+        return json.loads(http(f"http://{cluster.subnet}.{copy}{path}", "POST" if body else "GET", body,
+                               {"Authorization": "Basic YWRtaW46YWRtaW4="}))  # admin:admin
+
+    def saves(subject):
+        for copy, other in ((5, 6), (6, 5)):
+            made = ask(copy, "/issues.json", {"issue": {"project_id": "shop", "subject": subject}})["issue"]["id"]
+            assert ask(other, f"/issues/{made}.json")["issue"]["subject"] == subject
+
+    with image_with(image, "redmine", REDMINE) as redmine:
+        copies = [cluster.run_beside(5 + number, "sh", "-ec", REDMINE_STARTS, image=redmine, args=[f"--env=DATABASE_URL={url_of(node)}"])
+                  for number, node in enumerate(cluster.standbys())]
+        for copy in (5, 6):
+            wait_until("Redmine answers", lambda: http(f"http://{cluster.subnet}.{copy}/login"), step=3, timeout=600)
+        in_redmine = ("docker", "exec", "--env=RAILS_ENV=production", "--workdir=/usr/share/redmine", copies[0])
+        run(*in_redmine, "bin/rails", "runner", REDMINE_DATA, timeout=300)
+        ask(5, "/projects.json", {"project": {"name": "Shop", "identifier": "shop"}})
+        saves("before")
+        run(*in_redmine, "bin/rake", "db:rollback", "db:migrate", timeout=300)  # while both copies use their pools
+        fail_over(cluster)
+        saves("after")
+
+
+@pytest.mark.slow
+def test_mediawiki_saves_a_page(cluster, image, tmp_path):
+    def api(copy, **values):
+        data = urllib.parse.urlencode({"format": "json", "formatversion": 2, **values})
+        return json.loads(run("curl", "-fsS", "--noproxy", "*", "-d", data, f"http://{cluster.subnet}.{copy}/api.php").stdout)
+
+    def saves(text):
+        for copy, other in ((5, 6), (6, 5)):
+            assert api(copy, action="edit", title=f"Page {copy}", text=text, token="+\\")["edit"]["result"] == "Success"
+            assert api(other, action="parse", page=f"Page {copy}", prop="wikitext")["parse"]["wikitext"] == text
+
+    def options(node):
+        return [f"--volume={tmp_path}:/shared", f"--env=PGHOST={node.address}", f"--env=PGPASSWORD={APP['password']}"]
+
+    with image_with(image, "mediawiki", MEDIAWIKI) as mediawiki:
+        nodes = cluster.standbys()
+        run("docker", "run", "--rm", *cluster.placement(f"{cluster.name}-install", f"{cluster.subnet}.7"), *options(nodes[0]), mediawiki,
+            "sh", "-ec", MEDIAWIKI_INSTALLS, timeout=600)
+        for number, node in enumerate(nodes):
+            cluster.run_beside(5 + number, "sh", "-ec", MEDIAWIKI_STARTS, image=mediawiki, args=options(node))
+            wait_until("MediaWiki answers", lambda: api(5 + number, action="query", meta="siteinfo")["query"])
+        saves("before")
+        fail_over(cluster)
+        saves("after")
