@@ -3,7 +3,8 @@ import pytest
 
 from applications import APP, APP_VARIABLES, Steady, make_table, pgbench, steady, visiting
 from releases import LAST_RELEASE, released_image
-from waiting import wait_until
+from waiting import PATIENCE, wait_until
+from wire import Wire
 from witnesses import wait_for_write
 
 
@@ -11,9 +12,16 @@ def haproxy_is_superuser(node):
     return node.exec("psql", "-wU", "postgres", "-c", "SELECT", user="haproxy", check=False).returncode == 0
 
 
+def client_with_state(node):
+    client = Wire(node.address, 6432, APP["password"], user="app", database="appdb", timeout=PATIENCE)
+    client.sql("""SET search_path = "Ab", public; SET statement_timeout = '7s'""")
+    client.prepare("state", "SELECT current_setting('search_path'), current_setting('statement_timeout')")
+    return client
+
+
 @pytest.mark.slow
 def test_switchovers_cost_no_error_while_nodes_are_replaced(make_cluster, image):
-    """Twenty switchovers: with one new node, with two, while the pools leave the old way to log in, and after that."""
+    """Twenty switchovers: with one new node, with two, and with three. The first new pool's clients then have their own sessions."""
     def switch_over(times):
         for _ in range(times):
             successor = cluster.nodes[(cluster.nodes.index(cluster.wait_healthy()) + 1) % 3]
@@ -22,6 +30,7 @@ def test_switchovers_cost_no_error_while_nodes_are_replaced(make_cluster, image)
 
     cluster = make_cluster(image=released_image(LAST_RELEASE), env=APP_VARIABLES)
     make_table(cluster)
+    early = None
     for replaced, times in zip(cluster.nodes, (6, 6, 8)):
         others = [node for node in cluster.nodes if node is not replaced]
         with pgbench(others, 6432, 8, "-R20") as errors, steady(*(Steady(node, 6432) for node in others)) as clients, \
@@ -30,10 +39,17 @@ def test_switchovers_cost_no_error_while_nodes_are_replaced(make_cluster, image)
             replaced.replace(image=image)
             cluster.wait_healthy()
             wait_until("the new pool answers", lambda: replaced.sql("SELECT true", port=6432, **APP))
+            early = early or client_with_state(replaced)
             with steady(Steady(replaced, 6432)) as (client,), visiting(replaced) as third:
                 switch_over(times)
         assert errors + first + second + third + [error for each in (*clients, client) for error in each.errors] == []
         for node in cluster.nodes:
             wait_for_write(node)
             assert node.sql("SELECT true", port=5434)
+    with early, client_with_state(cluster.nodes[0]) as late:
+        early.sql("SET app.tenant = early")
+        late.sql("SET app.tenant = late")
+        switch_over(1)
+        for client, tenant in ((early, "early"), (late, "late")):
+            assert client.execute("state") == [['"Ab", public', "7s"]] and client.sql("SHOW app.tenant") == tenant
     wait_until("the old way is closed", lambda: not any(map(haproxy_is_superuser, cluster.nodes)))
