@@ -90,8 +90,9 @@ def pool(cluster, options):
     run("pgbench", "-i", "-h", cluster.primary().address, env=APP_ENVIRONMENT)
     for _ in range(options.select_rounds):
         for name, load in POOL_LOADS.items():
-            output = run("pgbench", "-nS", *load, f"-T{options.select_seconds * (3 if '1000' in name else 1)}", "-p6432",
-                         "-h", cluster.standbys()[0].address, env=APP_ENVIRONMENT, timeout=600).stdout
+            length = "-t20" if "1000" in name else f"-T{options.select_seconds}"  # -T would count the time of the logins
+            output = run("pgbench", "-nS", *load, length, "-p6432", "-h", cluster.standbys()[0].address, env=APP_ENVIRONMENT,
+                         timeout=600).stdout
             yield f"pool_with_{name}", float(re.search(r"tps = ([\d.]+)", output)[1])
 
 

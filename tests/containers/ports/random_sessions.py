@@ -1,7 +1,7 @@
 """Random sessions of several clients. Each step is played at two servers, which must give the same answers."""
 import struct
 
-from wire import Refused, Wire, string
+from wire import Wire, string
 
 PASSWORD = "player"
 SET_UP = f"""
@@ -103,7 +103,7 @@ class Player:
         for session in self.sessions:
             try:
                 session.sql("ROLLBACK; SELECT pg_advisory_unlock_all()")  # a session ends a moment after its client
-            except Refused:
+            except OSError:
                 pass
             session.close()
 
