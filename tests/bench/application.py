@@ -89,10 +89,10 @@ def pool(cluster, options):
     """Selects at a standby's pool."""
     run("pgbench", "-i", "-h", cluster.primary().address, env=APP_ENVIRONMENT)
     for _ in range(options.select_rounds):
-        for name, load in POOL_LOADS.items():
+        for name in options.pool_loads:
             length = "-t20" if "1000" in name else f"-T{options.select_seconds}"  # -T would count the time of the logins
-            output = run("pgbench", "-nS", *load, length, "-p6432", "-h", cluster.standbys()[0].address, env=APP_ENVIRONMENT,
-                         timeout=600).stdout
+            output = run("pgbench", "-nS", *POOL_LOADS[name], length, "-p6432", "-h", cluster.standbys()[0].address,
+                         env=APP_ENVIRONMENT, timeout=600).stdout
             yield f"pool_with_{name}", float(re.search(r"tps = ([\d.]+)", output)[1])
 
 
@@ -169,6 +169,7 @@ def measure(images, options):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=list(PARTS))
+    parser.add_argument("--pool-loads", nargs="+", choices=POOL_LOADS, default=list(POOL_LOADS))
     for name, default in (("switchovers", 20), ("kills", 5), ("idle-seconds", 60), ("select-seconds", 10), ("select-rounds", 5)):
         parser.add_argument("--" + name, type=int, default=default)
     options = parser.parse_args()

@@ -14,6 +14,10 @@ namespace {
 constexpr Duration kReadNodesEvery = seconds(5);
 constexpr Duration kRenewEvery = seconds(2);  // at most; DROP DATABASE waits 5 s for that
 
+constexpr std::size_t kPinned = 1, kMostPinned = 2;  // columns of SHOW SESSIONS
+
+std::uint64_t count_in(const SqlRows& sessions, std::size_t column) { return number_from_decimal(sessions.at(0).at(column)).value_or(0); }
+
 void ignore_answer(const SqlResult&) {}
 
 }  // namespace
@@ -78,8 +82,7 @@ void PoolProcess::take_sessions(const SqlResult& sessions) {
   }
   answered_ = now();
   trouble_.set("");
-  const auto count = [&sessions](std::size_t column) { return number_from_decimal(sessions->at(0).at(column)).value_or(0); };
-  if (count(1) >= count(2)) pinned_at_limit_ = count(1);
+  if (const std::uint64_t pinned = count_in(*sessions, kPinned); pinned >= count_in(*sessions, kMostPinned)) pinned_at_limit_ = pinned;
 }
 
 // A client that gives its session back in time waits for the next primary, instead of sending a statement to a dead one.
@@ -91,9 +94,17 @@ void PoolProcess::follow(const ClientRoute& route, const RouteReport& primary) {
   if (leaves_primary(std::exchange(route_, route), route) || is_outdated) console_.run({"RECONNECT"}, ignore_answer);
 }
 
-void PoolProcess::drain(std::uint64_t hold) {
-  if (files_.empty() || std::exchange(drained_, hold) == hold) return;
-  console_.run({"DRAIN"}, [this](const SqlResult& done) { drained_ = done ? drained_ : 0; });
+bool PoolProcess::drain(std::uint64_t hold, std::uint64_t open) {
+  if (files_.empty()) return open == 0;
+  if (std::exchange(hold_, hold) != hold) {
+    has_only_pinned_ = false;
+    console_.run({"RECONNECT"}, [this](const SqlResult& done) { hold_ = done ? hold_ : 0; });
+  } else if (!has_only_pinned_ && !console_.busy()) {
+    console_.run({"SHOW SESSIONS"}, [this, hold, open](const SqlResult& sessions) {
+      has_only_pinned_ = sessions && hold == hold_ && count_in(*sessions, kPinned) >= open;
+    });
+  }
+  return open == 0 || has_only_pinned_;
 }
 
 void PoolProcess::end_clients(const std::set<std::string>& peers) {

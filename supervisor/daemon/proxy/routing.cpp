@@ -3,6 +3,7 @@
 #include <filesystem>
 #include <utility>
 
+#include "base/ids.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
@@ -21,6 +22,7 @@ constexpr Duration kReportLasts = seconds(5);
 constexpr Duration kAgentReadsKey = seconds(7);    // by then the agent knows what Patroni knew
 constexpr Duration kAllHaveReported = seconds(5);  // after the start of the daemon
 constexpr Duration kHurryFor = seconds(45);        // longer than an expiry of the leader key
+constexpr std::uint64_t kUnknownCount = UINT64_MAX;
 constexpr Duration kDrain = seconds(5);
 // Flux kills a container 10 s after it asked it to stop, and Patroni needs half of that.
 constexpr Duration kCheckpointAtStop = milliseconds(1500);
@@ -175,13 +177,13 @@ class Routing final : public Service {
   void look_at_pool(const supervisor::NodeStatus& status) {
     const auto primary = std::ranges::find_if(nodes_, [this](const RouteNode& node) { return node.report.name == route_.primary; });
     const std::uint64_t sessions = primary == nodes_.end() ? server_.max_connections() : primary->report.max_connections;
-    if (sessions != 0) budget_ = pool_budget(sessions, std::max(status.nodes.size(), status.voters));
+    const std::size_t nodes = std::max(status.nodes.size(), status.voters);
+    if (sessions != 0) budget_ = pool_budget(sessions, nodes);
     if (!pool_) return;
     follow_older_nodes();
     pool_server_->look(server_.version());
     // A client that keeps its session would be ended by an older primary, so the pool starts once the versions are known.
-    knows_versions_ =
-        knows_versions_ || now() - started_at_ > kAllHaveReported || (!status.nodes.empty() && nodes_.size() >= status.nodes.size());
+    knows_versions_ = knows_versions_ || now() - started_at_ > kAllHaveReported || (status.voters != 0 && nodes_.size() >= nodes);
     if (haproxy_ran_ && knows_versions_)
       pool_->look({budget_, may_keep_sessions(pool_->keeps_sessions(), nodes_, primary_report()), uses_older_way_});
     clients_->look(status);
@@ -203,10 +205,10 @@ class Routing final : public Service {
     haproxy_(command, [this, told = route_](const Expected<std::string, std::string>& sessions) {
       haproxy_ran_ = haproxy_ran_ || sessions.has_value();
       const bool holds = told.mode == Mode::kHold && drained_ != told.hold;
-      const bool empty = !sessions || sessions->starts_with("0\n");
-      context_.later({}, [this, told, holds, empty] {
+      const std::uint64_t open = sessions ? number_from_decimal(sessions->substr(0, sessions->find('\n'))).value_or(kUnknownCount) : 0;
+      context_.later({}, [this, told, holds, open] {
         telling_ = false;
-        if (holds && pool_) pool_->drain(told.hold);
+        const bool empty = holds && pool_ ? pool_->drain(told.hold, open) : open == 0;
         if (holds && empty) {
           drained_ = told.hold;
           decide(around_.status());

@@ -34,6 +34,14 @@ def with_state(node):
     return session, [["kept", "Mine", "Asia/Tokyo", session.sql("SELECT nextval('s')")]]
 
 
+def check_smaller_share(node):
+    """As when nodes are added. Clients that were there before get the new limit, too."""
+    with log_in(node) as first, log_in(node) as second, log_in(node) as third:
+        console(node, "SET max_sessions = 3")
+        time.sleep(1)
+        assert [outcome(client.sql, "LISTEN news") for client in (first, second, third)] == [None, None, "53400"]
+
+
 def test_pinned_clients_leave_sessions_to_the_others(make_cluster):
     cluster = make_cluster(1, env=FEW)
     make_table(cluster)
@@ -72,6 +80,7 @@ def test_pinned_clients_leave_sessions_to_the_others(make_cluster):
     before = console(node, "SHOW USERS").count("\n"), console(node, "SHOW POOLS").count("\n")
     assert {outcome(log_in, node, user=f"guess{number}") for number in range(200)} == {"28P01"}
     assert (console(node, "SHOW USERS").count("\n"), console(node, "SHOW POOLS").count("\n")) == before
+    check_smaller_share(node)
 
 
 def test_state_outlasts_its_server_unless_it_is_pinned(make_cluster):
@@ -100,14 +109,18 @@ def test_state_outlasts_its_server_unless_it_is_pinned(make_cluster):
     with moving:
         for fault in (switch_over, crash, stop, kill):
             cluster.wait_healthy()
-            with log_in(node) as locking, log_in(node) as terminated:
+            with log_in(node) as locking, log_in(node) as waiting, log_in(node) as terminated:
                 locking.sql("SELECT pg_advisory_lock(1)")
+                waiting.begin("SELECT pg_advisory_lock(1)")
+                wait_until("a client waits", lambda: cluster.primary().sql("SELECT count(*) FROM pg_locks WHERE NOT granted"))
                 cluster.primary().sql("SELECT pg_terminate_backend(%s, 10000)", [int(terminated.sql("SELECT pg_backend_pid()"))])
                 assert outcome(terminated.sql, "SELECT 1") == "57P01"
                 fault()
                 assert moving.execute("all") == expected
                 with pytest.raises(Refused, match="57P01 .* cannot move"):
                     locking.receive()
+                with pytest.raises(Refused):
+                    waiting.result()
 
 
 @pytest.mark.slow

@@ -1,4 +1,5 @@
 """Two clients take turns with the pool's last session, and neither gets anything that is the other's."""
+import concurrent.futures
 import contextlib
 import struct
 import time
@@ -126,6 +127,18 @@ def test_cancelled_statement_does_not_run_later(node, log_in):
     first.cancel()
     second.sql("COMMIT")
     assert outcome(first.result) == "57014" and node.rows("TABLE notes") == []
+
+
+def test_cancel_without_a_key_ends_no_login(log_in):
+    holder = log_in()
+    holder.sql("BEGIN")
+    with concurrent.futures.ThreadPoolExecutor() as threads:
+        login = threads.submit(log_in)
+        time.sleep(1)
+        holder.key = bytes(8)
+        holder.cancel()
+        holder.sql("COMMIT")
+        assert login.result().sql("SELECT 1") == "1"
 
 
 def test_failed_login_does_not_keep_its_pool_from_a_session(node, log_in):

@@ -57,9 +57,9 @@ bool session_take_client(PgSocket* server, PgSocket* client) {
   return false;
 }
 
-// Only a server could refuse the statement, and keep the client.
+// Only a server could refuse the statement, and keep the client. Until its greeting, a client has no key.
 void session_cancel_wait(PgSocket* client) {
-  if (client->session.keeps && client->state == CL_WAITING)
+  if (client->session.is_greeted && client->state == CL_WAITING)
     disconnect_client_sqlstate(client, true, "57014", "the statement was cancelled while it waited for a session; connect again");
 }
 
@@ -167,7 +167,7 @@ void session_after_answer(PgSocket* server) {
     client->session.is_welcomed = true;
     sessions_are_outdated = sessions_are_outdated || server->close_needed;
     sbuf_continue(&client->sbuf);
-  } else if (server->close_needed && (!server->session.is_pinned || server->session.is_drained)) {
+  } else if (server->close_needed && !server->session.is_pinned) {
     disconnect_server(server, true, "close_needed");
   }
 }

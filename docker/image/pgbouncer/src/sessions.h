@@ -17,7 +17,6 @@ struct Session {
   bool is_welcomed;            // client: its session has answered the login
   bool is_pinned;              // server: its client has state that cannot move
   bool is_spent;               // server: it serves no other client
-  bool is_drained;             // server: it must close, even if it is pinned
 };
 
 extern int cf_keep_sessions;
@@ -54,7 +53,6 @@ bool sessions_are_all_open(void);
 bool sessions_may_open_another(PgPool* pool);
 bool login_may_work_soon(PgPool* pool, const char* sqlstate);
 void sessions_per_loop(void);
-bool admin_cmd_drain(PgSocket* admin, const char* arg);
 bool admin_show_sessions(PgSocket* admin, const char* arg);
 
 // logins.c

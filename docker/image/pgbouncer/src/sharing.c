@@ -138,11 +138,11 @@ static void set_idle_free(PgPool* pool) {
 }
 
 void sessions_per_loop(void) {
-  static int kept_before;
+  static int limit_before = -1;  // sessions learn it in a handover
   static usec_t looked_at;
   if (cf_max_sessions == 0 || cf_pause_mode != P_NONE) return;
-  if (cf_keep_sessions && !kept_before) FOR_EACH(PgPool, pool, &pool_list) tag_pool_dirty(pool);
-  kept_before = cf_keep_sessions;
+  if (cf_keep_sessions && limit_before != most_pinned()) FOR_EACH(PgPool, pool, &pool_list) tag_pool_dirty(pool);
+  limit_before = cf_keep_sessions ? most_pinned() : -1;
   if (sessions_are_outdated || get_cached_time() - looked_at > LOOK_EVERY) {
     sessions_are_outdated = false;
     looked_at = get_cached_time();
@@ -156,18 +156,6 @@ void sessions_per_loop(void) {
     if (is_full || pool->last_login_failed) take_back(pool);
     if (statlist_empty(&pool->waiting_client_list)) set_idle_free(pool);
   }
-}
-
-static void drain(PgSocket* server) { server->session.is_drained = true; }
-
-// As RECONNECT, which lets a pinned client keep its session. This ends such a client between two transactions.
-bool admin_cmd_drain(PgSocket* admin, const char* arg) {
-  if (!admin->admin_user) return admin_error(admin, "admin access needed");
-  FOR_EACH(PgPool, pool, &pool_list) {
-    tag_pool_dirty(pool);
-    for_each_server(pool, drain);
-  }
-  return admin_ready(admin, "DRAIN");
 }
 
 bool admin_show_sessions(PgSocket* admin, const char* arg) {
