@@ -15,6 +15,7 @@ QUEUE = ROOT / "build/job-queue"
 REDMINE = """RUN echo 'redmine redmine/instances/default/dbconfig-install boolean false' | debconf-set-selections \\
   && add-packages dbconfig-no-thanks redmine redmine-pgsql puma"""
 REDMINE_STARTS = """cd /usr/share/redmine; export RAILS_ENV=production REDMINE_LANG=en
+printf 'production:\\n  adapter: postgresql\\n' > /etc/redmine/default/database.yml
 until bin/rake db:migrate; do sleep 2; done   # Rails refuses while the other copy holds its advisory lock
 exec bin/rails server -u puma -b 0.0.0.0 -p 80"""
 REDMINE_DATA = "Redmine::DefaultData::Loader.load('en'); Setting.rest_api_enabled = '1'; User.update_all(must_change_passwd: false)"
