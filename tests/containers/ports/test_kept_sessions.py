@@ -137,6 +137,7 @@ def test_five_thousand_clients_keep_their_state(make_cluster):
     node = cluster.standbys()[0]
     cluster.primary().sql("CREATE SEQUENCE s", **APP)
     with contextlib.ExitStack() as at_end, concurrent.futures.ThreadPoolExecutor(200) as threads:
+        admin = at_end.enter_context(cluster.primary().connect())  # first, because it uses select()
         sessions = [at_end.enter_context(log_in(node)) for _ in range(4990)]  # the node's own checks need a few
         assert all(threads.map(check, enumerate(sessions)))
-        assert cluster.primary().sql("SELECT count(*) FROM pg_stat_activity WHERE usename = 'app'") <= 80
+        assert admin.sql("SELECT count(*) FROM pg_stat_activity WHERE usename = 'app'") <= 80

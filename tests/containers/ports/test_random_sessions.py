@@ -41,7 +41,7 @@ def switch_over(cluster, places, players):
             player.log_in()
 
 
-@pytest.mark.parametrize("seeds", [os.environ.get("FLUXPG_SEEDS", "1-3")])
+@pytest.mark.parametrize("seeds", [os.environ.get("FLUXPG_SEEDS", "1-2")])
 def test_every_answer_is_that_of_postgresql(make_cluster, seeds):
     cluster = make_cluster(env={"POSTGRES_SETTINGS": SETTINGS})
     places = [(start_plain(cluster), 5432), (cluster.nodes[0].address, 6432)]

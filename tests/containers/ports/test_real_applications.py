@@ -55,8 +55,11 @@ def fail_over(cluster):
 
 def test_job_queue_wakes_up(cluster, tmp_path):
     """Graphile Worker looks for jobs only once an hour here, so each one that runs was announced by NOTIFY."""
+    def wait_for_listeners(primary, count):
+        wait_until("the copies listen", lambda: primary.sql("SELECT count(*) FROM pg_stat_activity WHERE query ~ '^LISTEN'") == count)
+
     def job_runs(primary):
-        wait_until("both copies listen", lambda: primary.sql("SELECT count(*) = 2 FROM pg_stat_activity WHERE query ~ '^LISTEN'"))
+        wait_for_listeners(primary, 2)
         number = next(numbers)
         nodes[0].sql("SELECT graphile_worker.add_job('note', %s::json)", [json.dumps({"n": number})], port=6432, **APP)
         wait_until("the job has run", lambda: primary.sql("SELECT count(*) = 1 FROM t WHERE n = %s", [number], **APP), timeout=30)
@@ -67,7 +70,8 @@ def test_job_queue_wakes_up(cluster, tmp_path):
     (tmp_path / "tasks/note.js").write_text("module.exports = (job, { query }) => query('INSERT INTO t VALUES ($1)', [job.n])\n")
     nodes, numbers = cluster.standbys(), itertools.count()
     with contextlib.ExitStack() as at_end:
-        for node in nodes:
+        for started, node in enumerate(nodes):
+            wait_for_listeners(cluster.primary(), started)  # two new copies would both create their schema, on any PostgreSQL
             copy = subprocess.Popen(["node", QUEUE / "node_modules/graphile-worker/dist/cli.js", "--poll-interval=3600000",
                                      "--connection", url_of(node) + "&uselibpqcompat=true"], cwd=tmp_path)
             at_end.callback(copy.wait)
