@@ -1,6 +1,7 @@
 """Two clients take turns with the pool's last session, and neither gets anything that is the other's."""
 import concurrent.futures
 import contextlib
+import select
 import struct
 import time
 
@@ -139,6 +140,15 @@ def test_cancel_without_a_key_ends_no_login(log_in):
         holder.cancel()
         holder.sql("COMMIT")
         assert login.result().sql("SELECT 1") == "1"
+
+
+def test_no_result_comes_before_its_query_ends(node, log_in):
+    client = log_in()
+    with node.connect() as holder:
+        holder.sql("SELECT pg_advisory_lock(3)")
+        client.begin("SELECT 1; SELECT pg_advisory_lock(3)")
+        assert select.select([client.socket], [], [], 1)[0] == []
+    assert client.result() == [["1"], [""]]
 
 
 def test_failed_login_does_not_keep_its_pool_from_a_session(node, log_in):

@@ -9,7 +9,6 @@
 #include "catalog/pg_language.h"
 #include "catalog/pg_namespace.h"
 #include "catalog/pg_proc.h"
-#include "libpq/libpq.h"
 #include "miscadmin.h"
 #include "storage/proc.h"
 #include "utils/fmgroids.h"
@@ -54,8 +53,7 @@ static void claim(const char* what) {
             errmsg("%s needs a session of its own, but %d clients of this node's pool already have one", what, most_pinned),
             errhint("Raise max_connections, or let fewer clients hold advisory locks, temporary tables, cursors or LISTEN at a time."));
   }
-  report_status();
-  pq_flush();
+  report_status_now();
 }
 
 // `row` describes a function that is not built in.

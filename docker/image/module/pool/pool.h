@@ -14,7 +14,7 @@
 // session.c
 extern bool is_kept;                                              // this is a session that a client of the pool keeps
 void report_entry(const char* key, const StringInfoData* value);  // NULL: the client no longer has it
-void report_status(void);
+void report_status_now(void);
 void end_quietly(void);
 void need_transaction(void);
 

@@ -30,7 +30,8 @@ static const PQcommMethods* of_socket;
 static MemoryContext scratch;
 static bool has_started, has_client, has_had_client, is_spent;
 static bool had_event_triggers, discards_sequences;
-static int muted;  // for so many answers, because no client waits for them
+static bool holds_result;  // of an earlier statement of this query
+static int muted;          // for so many answers, because no client waits for them
 
 static void report(char kind, const char* key, const StringInfoData* value) {
   StringInfoData message;
@@ -44,10 +45,16 @@ static void report(char kind, const char* key, const StringInfoData* value) {
 
 void report_entry(const char* key, const StringInfoData* value) { report(value != NULL ? 'p' : 'd', key, value); }
 
-void report_status(void) {
+static void report_status(void) {
   static const char* reported;
   const char* status = is_pinned() ? "pinned" : has_hidden_too_many() ? "worn" : is_spent ? "spent" : "clean";
   if (reported == NULL || strcmp(reported, status) != 0) report('s', reported = status, NULL);
+}
+
+// Unless that would send a result early: a client that gets one may block until it has the others.
+void report_status_now(void) {
+  report_status();
+  if (!holds_result) pq_flush();
 }
 
 // This may run in a signal handler.
@@ -181,6 +188,9 @@ static int put_message(char type, const char* data, size_t size) {
     case PqMsg_ParseComplete:
       statements_follow_parse();
       break;
+    case PqMsg_CommandComplete:
+      holds_result = true;
+      break;
     case PqMsg_CloseComplete:
       statements_may_differ = true;
       break;
@@ -197,6 +207,7 @@ static int put_message(char type, const char* data, size_t size) {
       muted = 0;
       break;
     case PqMsg_ReadyForQuery:
+      holds_result = false;
       if (data[0] == 'I') between_transactions(report_state);
       if (muted == 0) break;
       --muted;
