@@ -146,7 +146,7 @@ void session_write_move(PktBuf* to, PgSocket* client) {
   PgSocket* server = client->link;
   struct StateEntry *entry, *next;
   const int before = to->write_pos;
-  HASH_ITER(hh, client->session.entries, entry, next) {
+  for (entry = client->session.entries; entry != NULL; entry = entry->hh.next) {
     const struct StateEntry* there = find_entry(server, entry->key);
     if (there != NULL && there->value == entry->value) continue;
     if (to->write_pos == before) begin_handover(to, server, 'm', 1);
