@@ -22,7 +22,7 @@ TESTS = {
     "import with following": "test_following_survives_a_failover_and_finishes",
     "own certificate": "test_renewed_certificate_reaches_all_ports",
     "pool": "test_clients_wait_while_postgresql_restarts",
-    "sessions through the pool": "test_every_answer_is_that_of_postgresql[1-3]",
+    "sessions through the pool": "test_every_answer_is_that_of_postgresql[1-2]",
     "a real application": "test_job_queue_wakes_up",
     "own hosts": SICK_ON_OWN_HOSTS,
     "alerts": SICK_ON_OWN_HOSTS,

@@ -34,7 +34,7 @@ def test_damaged_primary_hands_over_to_the_sound_standby(make_cluster):
     cluster = make_cluster()
     old = fill(cluster)
     (unsound, sound), writer = sorted(cluster.standbys(), key=str), cluster.writer()
-    damage(unsound, "by_n")  # nothing has read that yet
+    damage(unsound, "t", block=200)  # Nothing has read that yet. An index would be rebuilt, and the copy kept.
     damage(old, "t")
     with pytest.raises(psycopg2.errors.DataCorrupted):
         old.sql("SELECT count(repeat) FROM t")
