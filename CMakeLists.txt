@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
-project(fluxpg VERSION 0.3.0 LANGUAGES CXX)
+project(fluxpg VERSION 0.3.0 LANGUAGES C CXX)
 
 option(FLUXPG_TESTS "Build the tests" ON)
 option(FLUXPG_LARGE_UNITS "Add the target image-programs" OFF)
@@ -44,6 +44,14 @@ find_package(OpenSSL REQUIRED)
 find_package(tinyxml2 CONFIG REQUIRED)
 find_package(prometheus-cpp CONFIG REQUIRED COMPONENTS core)
 find_package(PostgreSQL REQUIRED)
+file(GLOB installed /usr/include/postgresql/*/server)
+find_path(POSTGRES_HEADERS storage/checksum_impl.h PATHS ${installed} ${PostgreSQL_INCLUDE_DIRS} PATH_SUFFIXES server)
+if(NOT POSTGRES_HEADERS)
+  string(REGEX MATCH "[0-9]+" major ${PostgreSQL_VERSION_STRING})
+  execute_process(COMMAND ${PROJECT_SOURCE_DIR}/base/cmake/fetch-postgres-headers ${major} ${PROJECT_BINARY_DIR}/postgres-headers
+                  COMMAND_ERROR_IS_FATAL ANY)
+  set(POSTGRES_HEADERS ${PROJECT_BINARY_DIR}/postgres-headers CACHE PATH "The headers of PostgreSQL's server" FORCE)
+endif()
 pkg_check_modules(nfqueue IMPORTED_TARGET libnetfilter_queue)  # only the harness needs it, and the image is built without it
 pkg_check_modules(sodium REQUIRED IMPORTED_TARGET libsodium)
 pkg_check_modules(httplib REQUIRED IMPORTED_TARGET cpp-httplib)
@@ -145,6 +153,7 @@ add_custom_target(write-version ${write_version} BYPRODUCTS ${version_source} CO
 fluxpg_module(fluxpg_version ${version_source})
 set_target_properties(fluxpg_version PROPERTIES UNITY_BUILD OFF)
 
+include(base/cmake/contract.cmake)
 include(base/cmake/embed.cmake)
 add_subdirectory(base)
 add_subdirectory(gossip)
@@ -153,6 +162,7 @@ add_subdirectory(etcdctl-adapter)
 add_subdirectory(supervisor)
 add_subdirectory(simulation)
 if(FLUXPG_TESTS)
+  add_subdirectory(database)  # the image gets it through docker/image/CMakeLists.txt
   add_subdirectory(tests)
 endif()
 if(FLUXPG_LARGE_UNITS)

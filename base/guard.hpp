@@ -175,7 +175,6 @@ enum class Guard : std::uint8_t {
   kSyncIsRewritten,
   kFenceIsKept,
   kFenceSurvivesRestart,
-  kNewPrimaryRests,
   kEnoughPromise,
   kAbsentAreNamed,
   kOlderPatroniIsMinded,

@@ -15,7 +15,7 @@ if(TARGET fluxpg-harness)
   add_dependencies(tests-harness fluxpg-harness)
   add_dependencies(tests-harness-short fluxpg-harness)
 endif()
-add_dependencies(tests-bench adapter_bench fluxpg-sim fluxpgd fluxpgctl mock-flux-api)
+add_dependencies(tests-bench fluxpgd fluxpgctl mock-flux-api)
 
 # The same unit tests with safety rules that can be disabled. sim/mutants.py checks that some test needs each rule.
 add_library(fluxpg_disabled_guard OBJECT support/disabled_guard.cpp ${PROJECT_SOURCE_DIR}/simulation/sim/mutants.cpp)

@@ -7,6 +7,8 @@ import pathlib
 import sys
 import xml.etree.ElementTree
 
+import capabilities
+
 PREPARATIONS = ("packages", "build", "image")
 LAST_LINES = 25
 PYTEST_FOUND_NO_TEST = 5
@@ -46,6 +48,10 @@ def results(build, step, selected):
         tests.append((step, "failed", "every test was skipped"))
     if code != 0 and all(outcome != "failed" for _, outcome, _ in tests):
         tests.append((step, "failed", read(build / f"{step}.log") + f"the step ended with exit code {code}"))
+    ran = {name.partition("@")[0] for name, outcome, _ in tests if outcome != "skipped"}  # xdist adds the group
+    for capability, test in capabilities.TESTS.get(step, {}).items():
+        if test not in ran and not selected:
+            tests.append((capability, "failed", f"{test} was skipped, or is no test of {step}"))
     return seconds, tests
 
 

@@ -21,14 +21,10 @@ constexpr const char* kStart = "printf %s \"$SETTINGS\" > /etc/fluxpg/fluxpg.yml
 // tests/integration. An eviction then takes 20 s instead of 80 s.
 std::string settings(bool quick) {
   const std::string poll = quick ? "2s" : "10s";
-  std::string text = R"({"log":{"file":"/var/log/supervisor/updater.out.log"},"flux":{"poll_period":")" + poll + "\"},";
-  // A scenario begins a few seconds after the first election.
-  std::string rules = R"("rules":{"primary_rest":"3s")";
-  if (quick) {
-    text += R"("listing":{"absence_window":"10s"},)";
-    rules += R"(,"dead_for_unlisted":"5s","dead_for_listed":"15s","replacement_wait":"15s","identity_wait":"1s")";
-  }
-  return text + rules + "}}";
+  const std::string text = R"({"log":{"file":"/var/log/supervisor/updater.out.log"},"flux":{"poll_period":")" + poll + "\"}";
+  if (!quick) return text + "}";
+  return text + R"(,"listing":{"absence_window":"10s"},)" +
+         R"("rules":{"dead_for_unlisted":"5s","dead_for_listed":"15s","replacement_wait":"15s","identity_wait":"1s"}})";
 }
 
 // Flux allows 100,000 open files, but a container cannot have more than this machine allows.

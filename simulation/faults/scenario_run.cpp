@@ -51,7 +51,6 @@ Options options_for(const scenario::Scenario& scenario, std::uint64_t seed) {
   options.strict = scenario.strict;
   if (scenario.in_containers || scenario.replication) {  // like the real nodes
     options.replication = true;
-    options.rules.primary_rest = seconds(3);
   }
   if (scenario.quick) {
     const scenario::QuickWaits waits;

@@ -184,7 +184,6 @@ constexpr Mutant kMutants[] = {
     {"trusts-older-patroni", Guard::kOlderPatroniIsMinded, "relies on election rules that a node of an older release lacks"},
     {"goes-round-in-circles", Guard::kNoCircles, "replaces one sick primary after the other, although that does not help"},
     {"believes-older-keys", Guard::kKeysOnlyAdvance, "ends a fence because of keys from before that fence"},
-    {"fails-over-twice", Guard::kNewPrimaryRests, "replaces a primary while the last election may still run"},
     {"writes-settings-alone", Guard::kSettingsAgreed, "applies its POSTGRES_SETTINGS although another node has different ones"},
     // Planned work
     {"takes-no-turn", Guard::kOneTurn, "takes a node down while another node has the turn"},
@@ -193,7 +192,7 @@ constexpr Mutant kMutants[] = {
     {"awaits-no-return", Guard::kTurnAwaitsReturn, "gives up the turn before the node is back"},
     {"forgets-its-turn", Guard::kTurnSurvivesRestart, "gives up the turn when its daemon has restarted"},
     {"works-in-a-pause", Guard::kWorkObeysPause, "takes a node down while an operator has paused evictions or Patroni"},
-    {"ignores-older-work", Guard::kOlderWorkIsMinded, "takes a node down during the planned work of a node of 0.2.0"},
+    {"ignores-older-work", Guard::kOlderWorkIsMinded, "takes a node down beside a node that does planned work without the turn"},
     {"stops-the-last-standby", Guard::kLastStandbyStays, "takes down a standby that commits need"},
     {"restarts-beside-a-late-node", Guard::kRestartNeedsAll, "restarts a node while another one has not caught up"},
     {"hands-over-to-anybody", Guard::kSuccessorIsFit, "chooses a successor that lags, is full or leaves"},

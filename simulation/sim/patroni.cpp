@@ -1,4 +1,4 @@
-// Patroni's loop in the simulated replication. See ha.py of Patroni 4.0.7, with docker/image/patroni/patches.
+// Patroni's loop in the simulated replication. See ha.py of Patroni 4.0.7, with database/patroni/patches.
 #include <algorithm>
 #include <utility>
 

@@ -1,7 +1,7 @@
 // Models PostgreSQL's replication and Patroni with quorum commit, to check that a failover loses no acknowledged commit.
 //
 // Every primary gets a new commit four times per second. It acknowledges a commit when enough standbys have flushed it. Patroni is
-// version 4.0.7 with docker/image/patroni/patches. fluxpg's part is the real code.
+// version 4.0.7 with database/patroni/patches. fluxpg's part is the real code.
 #pragma once
 
 #include <functional>

@@ -1,5 +1,6 @@
 #include "supervisor/cli/environment.hpp"
 
+#include <fluxpg/contract.h>
 #include <unistd.h>
 
 #include "supervisor/daemon/config/kept_secrets.hpp"
@@ -9,7 +10,7 @@ namespace fluxpg::ctl {
 
 namespace {
 
-constexpr const char* kSettingsOfImage = "/etc/fluxpg/fluxpg.yml";
+constexpr const char* kSettingsOfImage = FLUXPG_DAEMON_CONFIG;
 
 runtime::Environment own_environment() { return runtime::environment_of(runtime::clean_own_environment()); }
 

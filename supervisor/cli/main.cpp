@@ -1,4 +1,5 @@
 // fluxpgctl: sends a request to fluxpgd and prints the answer. The daemon formats the text.
+#include <fluxpg/contract.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
@@ -63,7 +64,7 @@ void look_at_terminal(StatusRequest& request) {
 }
 
 struct Options {
-  std::string socket = "/run/fluxpg/status.sock";
+  std::string socket = FLUXPG_STATUS_SOCKET;
   std::string connect;
   std::string app;
   std::uint16_t gossip_port = 0;  // on the app's hosts; 0: take it from the app's specification
@@ -169,7 +170,7 @@ void define_options(CLI::App& app, Options& o) {
   app.require_subcommand(1);
   app.set_version_flag("--version", std::string("fluxpgctl ") + version());
   if (const char* socket = std::getenv("STATUS_SOCKET"); socket != nullptr && *socket != '\0') o.socket = socket;
-  app.add_option("--socket", o.socket, "the daemon's status socket; default: $STATUS_SOCKET, else /run/fluxpg/status.sock");
+  app.add_option("--socket", o.socket, "the daemon's status socket; default: $STATUS_SOCKET, else " FLUXPG_STATUS_SOCKET);
   app.add_option("--connect", o.connect, "HOST or HOST:GOSSIP_PORT of a node, from any machine");
   app.add_option("--app", o.app, "the Flux app whose nodes are asked, from any machine; with --connect: the app of that node");
   app.add_option("--gossip-port", o.gossip_port, "with --app: the hosts' gossip port, if the app's specification is encrypted")

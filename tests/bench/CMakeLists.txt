@@ -1,21 +1,13 @@
 # Benchmarks are scripts that write result files. docs/measurements.md has the method and the results.
 include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
 
-fluxpg_program(adapter_bench adapter_bench.cpp)
-target_link_libraries(adapter_bench PRIVATE fluxpg_etcd fluxpg_test_support)
-
 function(bench name timeout script)
   fluxpg_script_test(Bench.${name} bench ${timeout} ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARGN})
 endfunction()
 
-bench(AdapterCall 120 adapter.py)
 bench(LargeDatabase 7200 large_database.py)
-bench(StatusCall 180 status_call.py)
-bench(IdleCostOfThree 240 idle_cost.py 3)
-bench(IdleCostOfFive 300 idle_cost.py 5)
 bench(KilledNode 1500 detection.py killed)
 bench(VanishedNode 900 detection.py vanished)
-bench(CostOfVitals 600 vitals_cost.py)
 bench(Import 1800 importing.py)
 bench(FirstSqlWrite 900 first_write.py)
 if(TARGET fluxpg-harness)
@@ -23,5 +15,4 @@ if(TARGET fluxpg-harness)
   add_dependencies(tests-bench fluxpg-harness)
 endif()
 bench(Application 3600 application.py)
-bench(SimulatedSeconds 900 simulator.py)
 fluxpg_script_test(Bench.ReadsOutputOfDockerUp unit 120 ${CMAKE_CURRENT_SOURCE_DIR}/first_write.py --selftest)

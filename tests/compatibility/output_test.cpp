@@ -17,7 +17,7 @@ namespace {
 using nlohmann::json;
 using Names = std::set<std::string>;
 
-constexpr const char* kLastRelease = "e92f632";
+constexpr const char* kLastRelease = "358753f9";
 
 std::map<std::string, std::uint64_t> counters_of_last_release() {
   for (const Sample& sample : samples_of("json")) {
@@ -88,7 +88,7 @@ Names metric_names(const std::string& text) {
 
 TEST(Compatibility, MetricsKeepNameTypeAndLabels) {
   using namespace runtime::metrics;
-  Readings readings = {backups_enabled(true)};
+  Readings readings = backup_readings(full_status());
   for (const Readings& part : {postgres_readings({std::vector<std::string>(8, "0")}), pool_readings({}, {{"0", "0", "0", "0"}})})
     readings.insert(readings.end(), part.begin(), part.end());
   const Names now = metric_names(report::metrics(full_status(), readings));

@@ -19,7 +19,7 @@ VARIABLES = {"APP_NAME": "shop", "POSTGRES_SUPERUSER_PASSWORD": "superuser-of-th
              "POSTGRES_REPLICATION_PASSWORD": "replicator-of-the-test"}
 # Settings of fluxpgd with which an eviction takes 20 s instead of 80 s.
 QUICK = {"flux": {"poll_period": "2s"}, "listing": {"absence_window": "10s"},
-         "rules": {"primary_rest": "3s", "dead_for_unlisted": "5s", "dead_for_listed": "15s", "replacement_wait": "15s",
+         "rules": {"dead_for_unlisted": "5s", "dead_for_listed": "15s", "replacement_wait": "15s",
                    "identity_wait": "1s"}}
 
 

@@ -1,18 +1,13 @@
 """Stores for the backups of a test cluster. Make one before the nodes start."""
-import contextlib
 import fcntl
 import json
 import os
-import shutil
-import subprocess
 
-import pytest
-
-from cluster import ROOT
 from waiting import run, wait_until
 
 POSTGRES = 999  # the user's id in the image
-S3_PORT = 9443
+STORE = 8  # the host of a store in the cluster's network
+INSTALL = "apt-get install -y --no-install-recommends"
 S3_KEY = "key-of-the-test"
 
 
@@ -31,37 +26,29 @@ def folder_store(cluster):
     return folder
 
 
-def minio():
-    """Debian has no S3 server that is quick to set up, so this one is conda-forge's."""
-    folder = ROOT / "build/minio"
+def server_image(name, steps):
+    """Docker's cache keeps it."""
     with open(__file__) as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not (folder / "bin/minio").exists():
-            if not shutil.which("micromamba"):
-                pytest.skip("the S3 server is installed with micromamba, which is missing")
-            run("micromamba", "create", "-y", "-p", folder, "-c", "conda-forge", "minio-server", timeout=600)
-    return folder / "bin/minio"
+        run("docker", "build", "-q", "-t", f"fluxpg-test:{name}", "-", timeout=1800,
+            input=f"FROM debian:trixie-slim\nENV DEBIAN_FRONTEND=noninteractive\nRUN apt-get update && {steps}")
+    return f"fluxpg-test:{name}"
 
 
-@contextlib.contextmanager
+def with_certificate(command):
+    return "sh", "-ec", f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=store -keyout /key -out /certificate; exec {command}"
+
+
 def s3_store(cluster):
-    """Yields the process of an S3 server that all nodes use as their store."""
-    program, folder = minio(), cluster.folder / "s3"
-    (folder / "data/backups").mkdir(parents=True)
-    run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=store", "-keyout", "private.key", "-out", "public.crt",
-        cwd=folder)
-    configure(cluster, {"BACKUP_TYPE": "s3", "BACKUP_S3_BUCKET": "backups", "BACKUP_S3_ENDPOINT": "store", "BACKUP_S3_REGION": "us-east-1",
-                        "BACKUP_S3_KEY": S3_KEY, "BACKUP_S3_KEY_SECRET": S3_KEY, "BACKUP_S3_URI_STYLE": "path",
-                        "BACKUP_STORAGE_HOST": cluster.gateway, "BACKUP_STORAGE_PORT": S3_PORT, "BACKUP_STORAGE_VERIFY_TLS": "n"})
-    environment = {"MINIO_ROOT_USER": S3_KEY, "MINIO_ROOT_PASSWORD": S3_KEY, "MINIO_BROWSER": "off", "MINIO_UPDATE": "off", "HOME": folder}
-    with subprocess.Popen([program, "server", "--quiet", "--certs-dir", ".", "--address", f"{cluster.gateway}:{S3_PORT}", "data"],
-                          cwd=folder, env=environment) as server:
-        try:
-            wait_until("the store is ready", lambda: run("curl", "-fsk", "--noproxy", "*",
-                                                         f"https://{cluster.gateway}:{S3_PORT}/minio/health/cluster"))
-            yield server
-        finally:
-            server.kill()
+    """Returns the container of an S3 server that all nodes use as their store. It is Debian's Moto, which checks no signature."""
+    image = server_image("s3", f"{INSTALL} python3-moto python3-flask python3-flask-cors openssl")
+    server = cluster.run_beside(STORE, *with_certificate("python3 -m moto.server -H 0.0.0.0 -p 443 -c /certificate -k /key"), image=image)
+    wait_until("the bucket is made", lambda: run("curl", "-fsk", "--noproxy", "*", "-XPUT", f"https://{cluster.subnet}.{STORE}/backups"))
+    configure(cluster, {"BACKUP_TYPE": "s3", "BACKUP_S3_BUCKET": "backups", "BACKUP_S3_ENDPOINT": "store",
+                        "BACKUP_S3_REGION": "us-east-1", "BACKUP_S3_KEY": S3_KEY, "BACKUP_S3_KEY_SECRET": S3_KEY,
+                        "BACKUP_S3_URI_STYLE": "path", "BACKUP_STORAGE_HOST": f"{cluster.subnet}.{STORE}",
+                        "BACKUP_STORAGE_VERIFY_TLS": "n"})
+    return server
 
 
 def backups(node):

@@ -11,7 +11,7 @@ from applications import ALIAS, APP, APP_VARIABLES, Steady, make_table, pgbench,
 from cluster import Cluster
 from waiting import run, wait_until
 
-pytestmark = [pytest.mark.slow, pytest.mark.xdist_group("applications")]
+pytestmark = pytest.mark.xdist_group("applications")
 STARTED = "SELECT pg_postmaster_start_time()"  # tells the servers apart
 
 
@@ -63,6 +63,7 @@ def undisturbed(cluster, nodes, plain_errors=1):
     assert all(len(client.errors) <= plain_errors for client in plain), plain
 
 
+@pytest.mark.slow
 def test_application_may_use_all_sessions_but_the_reserve(cluster):
     node = cluster.standbys()[0]
     for host in (cluster.front, node.address):
@@ -77,6 +78,7 @@ def test_application_may_use_all_sessions_but_the_reserve(cluster):
             assert all(session.sql("SELECT true") for session in sessions)
 
 
+@pytest.mark.slow
 def test_read_port_skips_old_data_and_cancels(cluster):
     def sleeper(**where):
         connection = at_end.enter_context(contextlib.closing(psycopg2.connect(**where, **APP)))
@@ -103,6 +105,7 @@ def test_read_port_skips_old_data_and_cancels(cluster):
     reads_from(one, one)
 
 
+@pytest.mark.slow
 def test_long_read_outlives_vacuum(cluster):
     primary, standby = cluster.primary(), cluster.standbys()[0]
     primary.sql("CREATE TABLE stock AS SELECT 1 AS n FROM generate_series(1, 10000)")
@@ -130,6 +133,7 @@ def test_switchover_costs_no_error(cluster):
         cluster.switch_over(one)
 
 
+@pytest.mark.slow
 def test_long_transaction_does_not_block_a_switchover(cluster):
     old, node = cluster.primary(), cluster.standbys()[0]
     with undisturbed(cluster, [node]), node.connect(port=6432, **APP) as endless:
@@ -140,6 +144,7 @@ def test_long_transaction_does_not_block_a_switchover(cluster):
 
 
 @pytest.mark.parametrize("how", ["switchover", "kill"])
+@pytest.mark.slow
 def test_blocked_replay_does_not_block_a_promotion(cluster, how):
     old, standbys = cluster.primary(), cluster.standbys()
     with contextlib.ExitStack() as readers:
@@ -151,6 +156,7 @@ def test_blocked_replay_does_not_block_a_promotion(cluster, how):
     assert len(client.errors) <= (how == "kill")
 
 
+@pytest.mark.slow
 def test_restart_costs_no_error(cluster):
     before = [node.sql(STARTED) for node in cluster.nodes]
     with undisturbed(cluster, cluster.nodes):
@@ -159,6 +165,7 @@ def test_restart_costs_no_error(cluster):
     assert all(node.sql(STARTED) > started for node, started in zip(cluster.nodes, before))
 
 
+@pytest.mark.slow
 def test_stop_of_the_primary_costs_no_error(cluster):
     old, standbys = cluster.primary(), cluster.standbys()
     wait_until("the gateway uses a standby", lambda: old.sql("SELECT pg_is_in_recovery()", host=cluster.front, port=5434))
@@ -167,6 +174,7 @@ def test_stop_of_the_primary_costs_no_error(cluster):
     assert client.errors == []
 
 
+@pytest.mark.slow
 def test_killed_primary_costs_one_error(cluster):
     old, node = cluster.primary(), cluster.standbys()[0]
     with steady(*(Steady(node, port, host) for port in (5433, 6432) for host in (node.address, cluster.front))) as clients:
@@ -174,6 +182,7 @@ def test_killed_primary_costs_one_error(cluster):
     assert all(len(client.errors) <= 1 for client in clients), clients
 
 
+@pytest.mark.slow
 def test_hold_ends_without_its_daemon(cluster):
     """The primary asks for a hold and does not stop. Its own pool has no daemon to release it."""
     primary = cluster.primary()
@@ -185,6 +194,7 @@ def test_hold_ends_without_its_daemon(cluster):
     assert [client.errors for client in clients] == [[]] * 3
 
 
+@pytest.mark.slow
 def test_examples_of_the_manual_outlive_a_switchover(cluster, tmp_path):
     """Through the pool they may not try a second time."""
     def all_write():
@@ -203,6 +213,7 @@ def test_examples_of_the_manual_outlive_a_switchover(cluster, tmp_path):
     assert written <= {number for number, in node.rows("SELECT id FROM orders", port=5433, **APP)}
 
 
+@pytest.mark.slow
 def test_leave_of_the_primary_costs_no_error(cluster):
     old = cluster.primary()
     with undisturbed(cluster, cluster.nodes):

@@ -1,7 +1,6 @@
 """A cluster keeps its store fit for a restore, whatever happens to the primary or to the store."""
 import contextlib
 import json
-import signal
 import subprocess
 import time
 
@@ -10,7 +9,7 @@ import pytest
 from stores import (archive, backups, close_segment, folder_store, lose_all_nodes, moment, numbers, restored, s3_store, start_with_backup,
                     status_text, stored_file, wait_for_status)
 from symptoms import leave_free
-from waiting import wait_until
+from waiting import run, wait_until
 
 
 def waiting_segments(node):
@@ -32,6 +31,7 @@ def overflow(node):
     wait_until("writes are allowed", lambda: node.sql("SHOW transaction_read_only") == "off")
 
 
+@pytest.mark.slow
 def test_a_backup_after_an_overflow_is_restored(make_cluster):
     cluster = make_cluster(start=False, disk="1500M")
     store = folder_store(cluster)
@@ -139,39 +139,39 @@ def test_backups_wait_for_each_other(make_cluster):
 def test_a_failover_leaves_no_gap_in_the_archive(make_cluster):
     """The store does not answer while the primary dies, so only the standbys still have the last WAL."""
     cluster = make_cluster(start=False)
-    with s3_store(cluster) as server:
-        old = start_with_backup(cluster)
-        cluster.wait_healthy()
-        server.send_signal(signal.SIGSTOP)
-        for n in range(3):
-            close_segment(old)
-            old.sql("INSERT INTO t VALUES (%s)", [n])
-        before = moment(old)
-        old.kill()
-        new = cluster.wait_streaming()
-        new.sql("INSERT INTO t VALUES (3)")
-        server.send_signal(signal.SIGCONT)
-        archive(new)
-        wait_until("the archive has no gap", lambda: "Except" not in new.exec("fluxpgctl", "backup", "list").stdout, step=5)
-        assert numbers(restored(cluster, before)) == [0, 1, 2]
+    server = s3_store(cluster)
+    old = start_with_backup(cluster)
+    cluster.wait_healthy()
+    run("docker", "pause", server)
+    for n in range(3):
+        close_segment(old)
+        old.sql("INSERT INTO t VALUES (%s)", [n])
+    before = moment(old)
+    old.kill()
+    new = cluster.wait_streaming()
+    new.sql("INSERT INTO t VALUES (3)")
+    run("docker", "unpause", server)
+    archive(new)
+    wait_until("the archive has no gap", lambda: "Except" not in new.exec("fluxpgctl", "backup", "list").stdout, step=5)
+    assert numbers(restored(cluster, before)) == [0, 1, 2]
 
 
 @pytest.mark.slow
 def test_all_nodes_are_lost_under_writes(make_cluster):
     cluster = make_cluster(start=False)
-    with s3_store(cluster):
-        start_with_backup(cluster)
-        writer = cluster.writer()
-        writer.wait_for_more(800)  # more than a minute, in which only archive_timeout ends segments
-        writer.stop()
-        lost = time.monotonic()
-        lose_all_nodes(cluster, RESTORE="latest")
-        primary = cluster.wait_streaming()
-        primary.sql("INSERT INTO t VALUES (1)")
-        missing = writer.missing(primary)
-        assert [n for n, at in zip(writer.acknowledged, writer.times) if n in missing and lost - at >= 60] == []
-        for node in cluster.nodes:
-            wait_until(f"{node} has the same rows", lambda: numbers(node) == [1] and writer.missing(node) == missing)
+    s3_store(cluster)
+    start_with_backup(cluster)
+    writer = cluster.writer()
+    writer.wait_for_more(800)  # more than a minute, in which only archive_timeout ends segments
+    writer.stop()
+    lost = time.monotonic()
+    lose_all_nodes(cluster, RESTORE="latest")
+    primary = cluster.wait_streaming()
+    primary.sql("INSERT INTO t VALUES (1)")
+    missing = writer.missing(primary)
+    assert [n for n, at in zip(writer.acknowledged, writer.times) if n in missing and lost - at >= 60] == []
+    for node in cluster.nodes:
+        wait_until(f"{node} has the same rows", lambda: numbers(node) == [1] and writer.missing(node) == missing)
 
 
 @pytest.mark.slow

@@ -26,6 +26,7 @@ def first_lines(node):
     return "\n".join(node.ctl("status").stdout.splitlines()[:3])
 
 
+@pytest.mark.slow
 def test_restarted_standby_keeps_commits_that_it_had_not_replayed(cluster):
     primary, (complete, behind) = cluster.primary(), cluster.standbys()
     primary.sql("CREATE TABLE t (n bigint)")

@@ -28,7 +28,6 @@ def wait_for_writes(session):
     wait_until("writes return", lambda: session.sql("UPDATE kept SET n = n RETURNING n"))
 
 
-@pytest.mark.slow
 def test_application_fills_all_disks_and_makes_room(make_cluster):
     cluster, primary = start(make_cluster, 3)
     standby = cluster.standbys()[0]

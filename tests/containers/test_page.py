@@ -12,7 +12,6 @@ from browser import chromium, process_of
 from cluster import LABEL, QUICK, http
 from waiting import run, wait_until
 
-pytestmark = pytest.mark.slow
 MARKUP = "<img src=x onerror=alert(1)></script><b id=injected>&amp; `<i id=injected>`"
 
 
@@ -44,6 +43,7 @@ def calls_dead(node):
     return lambda status: any(row["name"] == node.name and row["gossip"] == "dead" for row in status["members"])
 
 
+@pytest.mark.slow
 def test_page_follows_failover_partition_and_removal(make_cluster, page):
     cluster = make_cluster(settings={**QUICK, "rules": {**QUICK["rules"], "dead_for_listed": "600s"}})
     first = cluster.wait_healthy()

@@ -8,7 +8,7 @@ from waiting import run
 
 SOURCE = "/usr/local/src/patroni"
 PATCH = "patch --quiet --force --fuzz=0 -d /usr/lib/python3/dist-packages -p1"
-FILES = sorted((ROOT / "docker/image/patroni/patches").glob("*.patch"))
+FILES = sorted((ROOT / "database/patroni/patches").glob("*.patch"))
 PATCHES = [file.stem for file in FILES]
 TESTS = [(file.stem, test) for file in FILES for test in re.findall(r"^Test: +(\S+)$", file.read_text(), re.M)]
 # The tests are in the upstream archive, so the other files of the package may be missing.
@@ -25,8 +25,8 @@ PYTHONPATH={SOURCE}/tests/support runuser -u postgres -- python3 -m pytest -p up
 
 def in_image(image, script, without=(), options=()):
     undo = "".join(f"{PATCH} -R < {SOURCE}/patches/{patch}.patch\n" for patch in reversed(without))
-    return run("docker", "run", "--rm", "--init", "--network=none", "--no-healthcheck", *options, image, "sh", "-ec", undo + script,
-               check=False, timeout=900)
+    return run("docker", "run", "--rm", "--init", "--network=none", "--no-healthcheck", f"--volume={ROOT}/tests/patroni:/tests:ro",
+               *options, image, "sh", "-ec", f"cp -r /tests {SOURCE}; chmod -R a+rX {SOURCE}\n{undo}{script}", check=False, timeout=900)
 
 
 def test_each_test_is_named_by_one_patch():
@@ -61,7 +61,7 @@ def test_patronis_own_tests_fail_only_as_listed(image, tmp_path):
 
 def test_build_names_the_patch_that_does_not_apply(image):
     change = "sed -i 's/random.shuffle(machines)/pass/' /usr/lib/python3/dist-packages/patroni/dcs/etcd.py"
-    done = in_image(image, f"{change}; {SOURCE}/install {SOURCE}/tests", without=PATCHES)
+    done = in_image(image, f"{change}; {SOURCE}/install", without=PATCHES)
     assert done.returncode == 1 and "02-etcd.patch does not apply" in done.stderr and "README.md" in done.stderr
 
 
@@ -70,7 +70,7 @@ def test_build_tests_another_version(image, needed_patch):
     script = f"""cd {SOURCE}; sed -i 's/^version=.*/version=another/' tested
                  find tests -name 'test_*' ! -name test_lagging_standby.py -delete
                  [ {needed_patch} = kept ] || rm patches/0[89]* patches/1*
-                 ./install {SOURCE}/tests"""
+                 ./install; ./install {SOURCE}/tests"""
     done = in_image(image, script, without=PATCHES)
     assert "Ran 1 test" in done.stderr
     assert (done.returncode, "the test above fails" in done.stderr) == ((0, False) if needed_patch == "kept" else (1, True))

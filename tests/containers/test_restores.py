@@ -22,16 +22,16 @@ def commit(node, n):
 
 @pytest.mark.slow
 def test_a_dropped_table_is_restored_beside_the_cluster(single):
-    with s3_store(single):
-        node = start_with_backup(single)
-        node.sql("INSERT INTO t SELECT generate_series(1, 1000)")
-        before = moment(node)
-        node.sql("DROP TABLE t")
-        archive(node)
-        beside = single.add(env={"APP_NAME": "shop-before", "RESTORE": before, "RESTORE_FROM": "shop"})
-        single.list([beside])
-        beside.start()
-        assert len(numbers(single.primary([beside]))) == 1000
+    s3_store(single)
+    node = start_with_backup(single)
+    node.sql("INSERT INTO t SELECT generate_series(1, 1000)")
+    before = moment(node)
+    node.sql("DROP TABLE t")
+    archive(node)
+    beside = single.add(env={"APP_NAME": "shop-before", "RESTORE": before, "RESTORE_FROM": "shop"})
+    single.list([beside])
+    beside.start()
+    assert len(numbers(single.primary([beside]))) == 1000
 
 
 @pytest.mark.slow

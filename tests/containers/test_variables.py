@@ -41,7 +41,7 @@ def test_backups_get_clean_variables_and_keep_their_key(image):
     first, changed, faulty = in_bare_image(image, f"""
         echo 'a #secret' > /secret; fluxpgd --run set-up-backups; cat {CONF}; echo ----
         touch /var/lib/postgresql/data/PG_VERSION
-        POSTGRES_REPLICATION_PASSWORD=new fluxpgd --run set-up-backups; cat {CONF} /run/fluxpg/backup-key-problem; echo ----
+        POSTGRES_REPLICATION_PASSWORD=new fluxpgd --run set-up-backups; cat {CONF} /run/postgresql/reports/backup-key.json; echo ----
         rm /secret; fluxpgd --run set-up-backups; cat /etc/pgbackrest/fluxpg.json
         """, APP_NAME='"shop"', BACKUP_TYPE="S3\r", BACKUP_S3_KEY_SECRET_FILE="/secret", BACKUP_EVERY="12 hours",
                                            BACKUP_ENABLED="true", BACKUP_DIR="/backups").split("----\n")
@@ -201,7 +201,6 @@ def test_new_setting_and_secret_restart_one_node_at_a_time(make_cluster):
     assert not together and not errors, "\n".join(["down together:", *together, "errors at a node that did not restart:", *errors])
 
 
-@pytest.mark.slow
 def test_rotation_of_the_cluster_secret_loses_no_write(cluster):
     old, new = cluster.env["POSTGRES_REPLICATION_PASSWORD"], "b7720e9d14c83fa6519c"
     writer = cluster.writer()

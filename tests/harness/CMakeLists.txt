@@ -80,8 +80,9 @@ refused(MissingFile 64 "cannot be read" run nowhere.yaml)
 refused(MissingImage 69 "the image nowhere is missing" run --image nowhere ${files}/failover/primary-killed.yaml)
 
 # Shows that the search for acknowledged rows can fail.
-add_test(NAME Harness.RowsAreLostWithoutQuorumCommit COMMAND fluxpg-harness run --set SYNCHRONOUS=off ${files}/failover/primary-isolated.yaml)
-set_tests_properties(Harness.RowsAreLostWithoutQuorumCommit PROPERTIES LABELS harness TIMEOUT 1200 FIXTURES_REQUIRED harness_image
+add_test(NAME Harness.RowsAreLostWithoutQuorumCommit COMMAND fluxpg-harness run --patience 180 --set SYNCHRONOUS=off
+  ${files}/failover/primary-isolated.yaml)
+set_tests_properties(Harness.RowsAreLostWithoutQuorumCommit PROPERTIES LABELS "harness;harness-short" TIMEOUT 1200 FIXTURES_REQUIRED harness_image
   PASS_REGULAR_EXPRESSION "acknowledged rows are missing in the final database")
 add_test(NAME Harness.RowsAreLostWithoutTheModule
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/without-module $<TARGET_FILE:fluxpg-harness> ${files}/failover/primary-isolated.yaml)

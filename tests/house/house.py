@@ -12,6 +12,7 @@ import sys
 
 import cpp
 import plan
+import sharing
 
 
 def files(root, *suffixes):
@@ -103,7 +104,7 @@ def purity(root, _build):
                 yield name, line, "a header must not include a heavy library; use one .cpp file"
         if any(within(name, place) for place in plan.CORES):
             for line, included, quoted in cpp.includes(text):
-                if not quoted and not re.fullmatch(r"[a-z_0-9]+", included):
+                if not quoted and not re.fullmatch(r"[a-z_0-9]+|fluxpg/contract\.h", included):
                     yield name, line, f"<{included}> is not part of the standard library, but a core may include nothing else"
 
 
@@ -180,6 +181,20 @@ def folders(root, _build):
             yield folder, 1, f"holds {count} files, {plan.MAX_FILES} are allowed"
 
 
+def product(root):
+    """Simulator and harness are left out: a scenario says which sentence it expects."""
+    return {name: text for name, text in files(root) if name.split("/")[0] in plan.PRODUCT and not name.endswith(".md")}
+
+
+def contract(root, _build):
+    yield from sharing.repeated_facts(product(root))
+    yield from sharing.unknown_codes(product(root))
+
+
+def sentences(root, _build):
+    yield from sharing.searched_sentences(product(root))
+
+
 def symbols(root, build):
     sources = [name for name, _ in files(root, ".cpp")]
     # All of discovery is one library. Its other parts use no clock and no socket either.
@@ -196,7 +211,7 @@ def symbols(root, build):
                     yield module, 1, f"{library.name} calls {symbol}"
 
 
-CHECKS = {check.__name__: check for check in (arrows, lengths, purity, pages, messages, folders, symbols)}
+CHECKS = {check.__name__: check for check in (arrows, lengths, purity, pages, messages, folders, contract, sentences, symbols)}
 
 
 def main():

@@ -68,7 +68,7 @@ def clang_tidy(files, build):
         unit = build / "lint" / (names[0].replace("/", "-") + ".cxx")
         unit.write_text("".join(f'#include "{name}"\n' for name in names))
         yield ["clang-tidy", "--quiet", "--config-file=.clang-tidy", f"--header-filter=({'|'.join(names)})$", unit, "--", "-std=c++20",
-               "-I.", *defines.values()]
+               "-I.", f"-I{build}/include", *defines.values()]
 
 
 TOOLS = {"flake8": ("python", flake8), "mypy": ("python", mypy), "shellcheck": ("shell", shellcheck),

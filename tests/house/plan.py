@@ -57,6 +57,22 @@ ARROWS = {
     "simulation/harness": ["simulation", "simulation/containers"],
 }
 
+PRODUCT = ["base", "gossip", "discovery", "etcdctl-adapter", "supervisor", "database", "docker"]
+
+# The files that search the sentences of other programs, and whose these are.
+TOOLS = "database/tools/fluxpg/"
+READERS = {
+    **dict.fromkeys(["supervisor/daemon/health/symptom.cpp", "supervisor/daemon/observe/formats.cpp", "supervisor/daemon/observe/wording.cpp",
+                     "database/extension/pool/statements.c", "database/extension/testimony.c", TOOLS + "common/private_server.py",
+                     *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "scratch_server", "wal_end")),
+                     *(TOOLS + name + ".py" for name in ("backup/proof", "backup/records", "backup/recovery", "importing/errors",
+                                                         "importing/following"))], "PostgreSQL and its programs"),
+    **dict.fromkeys([TOOLS + "backup/pgbackrest.py", TOOLS + "backup/upkeep.py"], "pgBackRest"),
+    **dict.fromkeys(["supervisor/daemon/health/diagnosis.cpp", TOOLS + "backup/scratch.py"], "the C library"),
+    "supervisor/daemon/observe/webhook.cpp": "curl",
+    "supervisor/daemon/postgres/patroni_client.cpp": "Patroni",
+}
+
 MAX_FILE_LINES = 400
 MAX_FUNCTION_LINES = 70
 MAX_FILES = 40  # in one folder

@@ -170,6 +170,28 @@ class Checks(unittest.TestCase):
         self.accepted("folders", forty)
         self.refused("folders", {**forty, "base/b.cpp": ""}, "base:1: holds 41 files")
 
+    # contract, sentences
+
+    def test_a_shared_fact_is_written_once(self):
+        contract = {"database/tools/fluxpg/contract.py": 'RUN = "/run/pool"\nHOLD = f"{RUN}/hold"\nFROM = "127.0.0.2"\n'}
+        self.accepted("contract", {**contract, "supervisor/a.cpp": '// in /run/pool\nf("/run/pools", "127.0.0.25", FLUXPG_HOLD);\n'})
+        self.refused("contract", {"supervisor/a.cpp": 'f("/run/pool/hold");\n'}, "take HOLD from")
+        self.refused("contract", {"supervisor/a.cpp": "", "database/a.cfg": "  source 127.0.0.2\n"}, "database/a.cfg:1: repeats 127.0.0.2")
+
+    def test_a_tool_reports_only_known_codes(self):
+        codes = {"supervisor/core/interface/problem.hpp": '    {"backups-fail", "Wait."},\n'}
+        self.accepted("contract", {**codes, "database/a.py": 'Condition("backups-fail", "gap", "x")\n'})
+        self.refused("contract", {"database/a.py": 'Condition("backup-fails", "gap", "x")\n'}, "the code backup-fails")
+
+    def test_a_sentence_of_ours_is_not_searched(self):
+        self.accepted("sentences", {"database/a.py": 'say(f"the newest backup is {age} old")\nif kind == "full":\n    pass\n',
+                                    next(iter(plan.READERS)): 'text.find("No space left")\n'})
+        for name, line in (("b.cpp", 'if (line.starts_with("the newest backup")) f();'), ("b.cpp", 'return what == "newest backup";'),
+                           ("b.py", 'if "the newest backup" in line: f()'), ("b.js", "f(/^the newest backup is (.+?) old/.exec(said));"),
+                           ("b", "status | grep -q 'newest backup'")):
+            self.refused("sentences", {f"supervisor/{name}": line + "\n"}, "Use a code or a field")
+            (self.root / "supervisor" / name).unlink()
+
     # symbols
 
     def compile(self, module, source):

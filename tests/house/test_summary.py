@@ -31,3 +31,13 @@ def test_totals_and_exit_code_follow_the_results(tmp_path, cases, code, selected
     assert done.stdout.splitlines()[-1] == "%d passed, %d failed, %d skipped" % counts
     assert done.returncode == counts[1]
     assert shown in done.stdout
+
+
+@pytest.mark.parametrize("case, code", [('<testcase name="{}@group"/>', 0), ('<testcase name="{}"><skipped/></testcase>', 1), ("", 1)])
+def test_capability_without_its_test_fails_the_run(tmp_path, case, code):
+    cases = PASSED + case.format("test_update_keeps_rows_and_backups[358753f9]")
+    (tmp_path / "junit-update-short.xml").write_text(f"<testsuite>{cases}</testsuite>")
+    (tmp_path / "ended-update-short").write_text("0 7")
+    done = subprocess.run([sys.executable, pathlib.Path(__file__).parents[1] / "summary.py", tmp_path, "", "update-short"],
+                          capture_output=True, text=True)
+    assert (done.returncode, "FAILED: a rolling update" in done.stdout) == (code, bool(code))

@@ -12,6 +12,7 @@ import tempfile
 import time
 import urllib.request
 
+PROXY = os.path.abspath(os.path.join(os.environ.get("FLUXPG_BUILD", "build"), "database/proxy"))  # HAProxy's files, as CMake has filled them
 BIN = os.environ.get("FLUXPG_BIN") or os.path.join(os.environ.get("FLUXPG_BUILD", "build"), "bin")
 NET = int(os.environ.get("FLUXPG_NET", "0"))  # two runs on one machine need different numbers
 PREFIX = f"fpg{NET}-"

@@ -14,7 +14,7 @@ import sys
 import time
 
 sys.path.insert(0, os.path.dirname(__file__))
-from native import APP, Cluster, Node, read, run, wait_until  # noqa: E402
+from native import APP, PROXY, Cluster, Node, read, run, wait_until  # noqa: E402
 from test_native import check, main  # noqa: E402
 from test_recover import says  # noqa: E402
 
@@ -34,8 +34,8 @@ class DatabaseNode(Node):
             os.makedirs(f"{self.home}/{folder}", mode=0o700, exist_ok=True)
             shutil.chown(f"{self.home}/{folder}", "postgres")
         with open(f"{self.home}/haproxy.cfg", "w") as file:
-            file.write(read("docker/image/haproxy.cfg").replace("/run/fluxpg/", f"{self.home}/run/")
-                       .replace("/etc/haproxy", os.path.abspath("docker/image")))
+            file.write(read(PROXY + "/haproxy.cfg").replace("/run/fluxpg/", f"{self.home}/run/")
+                       .replace("/etc/haproxy", PROXY))
         with open(f"{self.home}/supervisord.conf", "a") as file:
             file.write(f"""[program:patroni]
 command=/usr/bin/env -i PATH=/usr/bin:/bin HOME=/var/lib/postgresql LANG=C.UTF-8 {PATRONI} {self.home}/patroni.yml
@@ -48,7 +48,7 @@ stopwaitsecs=70
 stdout_logfile={self.home}/log/patroni.log
 redirect_stderr=true
 [program:haproxy]
-command=haproxy -db -f {self.home}/haproxy.cfg -f {self.home}/servers.cfg -f {os.path.abspath("docker/image/node.cfg")}
+command=haproxy -db -f {self.home}/haproxy.cfg -f {self.home}/servers.cfg -f {PROXY}/node.cfg
 autostart=false
 autorestart=true
 startretries=1000000

@@ -15,6 +15,8 @@ import threading
 import time
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
+from native import PROXY
+
 NODES = {"127.0.0.2": "node 1", "127.0.0.3": "node 2"}
 primaries = {"127.0.0.2"}
 
@@ -74,7 +76,7 @@ def replaced(text, pairs):
 @contextlib.contextmanager
 def haproxy(text, ready):
     """Runs HAProxy, and waits for a line of its log."""
-    text = replaced(text, [(r"^  (user|group|stats socket) .*\n", ""), ("/etc/haproxy", os.path.abspath("docker/image")),
+    text = replaced(text, [(r"^  (user|group|stats socket) .*\n", ""), ("/etc/haproxy", PROXY),
                            ("abns@fluxpg", f"abns@test-{os.getpid()}")])
     with tempfile.NamedTemporaryFile("w", suffix=".cfg") as file:
         file.write(text)
@@ -94,12 +96,12 @@ def haproxy(text, ready):
 
 
 def gateway_settings(postgres, to_primary):
-    """docker/image/gateway.cfg for NODES."""
+    """database/proxy/gateway.cfg for NODES."""
     patroni = free_port()
     for address in NODES:
         threading.Thread(target=ThreadingHTTPServer((address, patroni), Patroni).serve_forever, daemon=True).start()
     servers = "".join(rf"  server node{i} {address}:\1\n" for i, address in enumerate(NODES, 1))
-    return replaced(read("docker/image/haproxy.cfg") + read("docker/image/gateway.cfg"), [
+    return replaced(read(PROXY + "/haproxy.cfg") + read(PROXY + "/gateway.cfg"), [
         (r"^  server-template .* nodes:(.*) resolvers .*\n", servers), ("bind :5433", f"bind :{to_primary}"),
         ("bind :(5434|6432)", lambda _: f"bind :{free_port()}"), (r'"\${PATRONI_API_PORT}"', str(patroni)), (r'"\${PO.*}"', str(postgres))])
 
@@ -152,7 +154,7 @@ def client_learns_that_its_server_is_gone():
 
 
 def gateway_of_public_host_is_a_stranger():
-    """docker/image/node.cfg tells PostgreSQL who connects by the address from which HAProxy itself connects: 127.0.0.3 means a stranger."""
+    """database/proxy/node.cfg tells PostgreSQL who connects by the address from which HAProxy itself connects: 127.0.0.3 means a stranger."""
     gateway, listen = "127.0.0.9", "127.0.0.2"
     postgres, patroni, to_primary, to_replica = (free_port() for _ in range(4))
     serve(("127.0.0.1", postgres), lambda source: source)
@@ -165,7 +167,7 @@ def gateway_of_public_host_is_a_stranger():
                     ("LISTEN", listen), ("GATEWAY", "127.0.0.1"), ("ANYBODY", anybody), ("POSTGRES_PORT", postgres), ("PATRONI_API_PORT", patroni),
                     ("PRIMARY_PORT", to_primary), ("REPLICA_PORT", to_replica), ("CA", f"{keys}/x.crt"), ("CERTIFICATE", f"{keys}/x.crt"))])
             servers = servers.replace("198.18.0.", "127.0.0.")
-            with haproxy(read("docker/image/haproxy.cfg") + servers + read("docker/image/node.cfg"), "is DOWN"):
+            with haproxy(read(PROXY + "/haproxy.cfg") + servers + read(PROXY + "/node.cfg"), "is DOWN"):
                 got = ask((listen, postgres), source=gateway)
             if got != expected:
                 sys.exit(f"ANYBODY={anybody}: PostgreSQL sees {got}, not {expected}")

@@ -8,10 +8,6 @@ from wire import Wire
 from witnesses import wait_for_write
 
 
-def haproxy_is_superuser(node):
-    return node.exec("psql", "-wU", "postgres", "-c", "SELECT", user="haproxy", check=False).returncode == 0
-
-
 def client_with_state(node):
     client = Wire(node.address, 6432, APP["password"], user="app", database="appdb", timeout=PATIENCE)
     client.sql("""SET search_path = "Ab", public; SET statement_timeout = '7s'""")
@@ -52,4 +48,3 @@ def test_switchovers_cost_no_error_while_nodes_are_replaced(make_cluster, image)
         switch_over(1)
         for client, tenant in ((early, "early"), (late, "late")):
             assert client.execute("state") == [['"Ab", public', "7s"]] and client.sql("SHOW app.tenant") == tenant
-    wait_until("the old way is closed", lambda: not any(map(haproxy_is_superuser, cluster.nodes)))

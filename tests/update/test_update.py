@@ -8,6 +8,7 @@ import pytest
 from cluster import ROOT
 from releases import LAST_RELEASE, released_image
 from stores import archive, backups, folder_store, lose_all_nodes
+from symptoms import wait_for_condition
 from waiting import wait_until
 
 FILL = "CREATE TABLE filled AS SELECT n, md5(random()::text) AS text FROM generate_series(1, 50000) n"
@@ -62,8 +63,17 @@ def fail_over(cluster, writer):
     assert_whole(cluster, writer)
 
 
+def update_all_at_once(cluster, image):
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        list(pool.map(lambda node: node.stop(), cluster.nodes))
+    for node in cluster.nodes:
+        node.replace(image=image)
+    return cluster.wait_healthy()
+
+
 @pytest.mark.parametrize("release", [LAST_RELEASE, *(pytest.param(each, marks=pytest.mark.slow) for each in ("ec1d2b7", "e92f632"))])
-def test_rolling_update_keeps_rows_and_backups(make_cluster, image, release):
+def test_update_keeps_rows_and_backups(make_cluster, image, release):
+    """Only the last release is replaced node by node."""
     cluster = make_cluster(image=released_image(release), start=False)
     folder_store(cluster)
     cluster.start()
@@ -78,8 +88,12 @@ def test_rolling_update_keeps_rows_and_backups(make_cluster, image, release):
     moment = primary.sql("SELECT to_char(now() AT TIME ZONE 'UTC' + '1 s', 'YYYY-MM-DD HH24:MI:SS')")
     writer.wait_for_more(20)
 
-    for node in [*cluster.standbys(), primary]:
-        update(node, image)
+    if release == LAST_RELEASE:
+        for node in [*cluster.standbys(), primary]:
+            update(node, image)
+            assert_whole(cluster, writer)
+    else:
+        update_all_at_once(cluster, image)
         assert_whole(cluster, writer)
     assert identities(primary) == members
     wait_for_names(primary, names)
@@ -126,6 +140,18 @@ def test_mixed_versions_fail_over_and_go_back(make_cluster, image):
         assert_whole(cluster, writer)
 
 
+@pytest.mark.slow
+def test_node_beside_an_earlier_release_names_the_way_and_waits(make_cluster, image):
+    cluster = make_cluster(image=released_image("e92f632"))
+    primary, writer = cluster.wait_healthy(), cluster.writer()
+    early = cluster.standbys()[0]
+    update(early, image)
+    wait_for_condition(early, "node-too-old", primary.name, "by way of 0.3.0")
+    assert early.ctl("switchover", early.name).returncode != 0 and cluster.primary() is primary
+    update(early, released_image(LAST_RELEASE))
+    assert_whole(cluster, writer)
+
+
 def documented_commands(heading):
     section = (ROOT / "docs/changelog.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
     return [textwrap.dedent(block) for block in re.findall(r"```bash\n(.*?)```", section, re.S)]
@@ -142,12 +168,7 @@ def test_update_from_3bfee28(make_cluster, image):
 
     primary.exec("bash", "-ec", prepare)
     wait_until("both standbys have everything", lambda: primary.exec("bash", "-ec", count_standbys).stdout == "2\n")
-    with concurrent.futures.ThreadPoolExecutor() as pool:
-        list(pool.map(lambda node: node.stop(), cluster.nodes))
-    for node in cluster.nodes:
-        node.replace(image=image)
-
-    primary = cluster.wait_healthy()
+    primary = update_all_at_once(cluster, image)
     assert identities(primary) == members
     assert names - published_names(primary) == set()
     fail_over(cluster, cluster.writer())

@@ -52,7 +52,7 @@ class Agent::Impl {
   bool take(const Now& now, const OperatorCommand& input);
   bool take(const Now&, const StopRequested& input) { return observer_.take(input), true; }
   bool take(const Now& now, const PatroniAnswered& input) { return work_.take(now, input, out_), true; }
-  bool take(const Now& now, const OneOf<WorkOrdered, WorkWanted, OlderWorkHeard> auto& input) { return work_.take(now, input), true; }
+  bool take(const Now& now, const OneOf<WorkOrdered, WorkWanted> auto& input) { return work_.take(now, input), true; }
   bool take(const Now& now, const WalReceiverEnded& input) { return database_.take(now, input, out_), true; }
   bool take(const Now& now, const VitalsHeard& input) { return judge_.take(input), judge(now); }
   bool take(const Now& now, const OpinionHeard& input) { return judge_.take(now, input), judge(now); }

@@ -209,7 +209,7 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   out.cluster = facts.view.has_list()          ? facts.view.list().header.cluster
                 : facts.state.voters().empty() ? ClusterId{}
                                                : facts.state.cluster();
-  out.slow_failover = parts.database.failover().obstacle(now, facts);
+  out.slow_failover = parts.database.failover().obstacle(facts);
   if (parts.database.failover().ready() && facts.view.list_is_current(now)) out.leader_key = parts.database.cluster().primary;
   tell_addresses(facts, parts.database.cluster(), out);
   out.replaced = facts.view.replaced();

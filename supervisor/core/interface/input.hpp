@@ -119,6 +119,6 @@ struct OpinionHeard {
 using Input = std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown, EtcdReplied, HostStatus, PostgresSeen,
                            PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, PatroniAnswered, WalReceiverEnded, SetupStepEnded,
                            ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked, VitalsHeard, OpinionHeard, WorkOrdered,
-                           WorkWanted, OlderWorkHeard, DiskSeen, WalFreed>;
+                           WorkWanted, DiskSeen, WalFreed>;
 
 }  // namespace fluxpg::supervisor

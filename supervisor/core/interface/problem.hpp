@@ -3,6 +3,7 @@
 
 #include <compare>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -28,6 +29,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"primary-sick", "Remove the cause. Meanwhile a standby takes over, if one can."},
     {"cannot-commit", "Remove the cause on the primary, or wait for a new one."},
     {"alter-system", "Run ALTER SYSTEM RESET on that node."},
+    {"node-too-old", "Update all nodes to 0.3.0 first, and then to this release."},
     {"no-cluster", "Wait, or start the nodes that the founding waits for."},
     {"one-disk", "Bring a standby back."},
     {"commits-wait", "Bring a standby back."},
@@ -110,6 +112,13 @@ class Code {
  public:
   consteval Code(const char* code) {  // NOLINT(google-explicit-constructor): callers write the code
     while (std::string_view(kProblemKinds[index_].code) != code) ++index_;
+  }
+  static std::optional<Code> named(std::string_view text) {
+    Code code = "starting";
+    for (code.index_ = 0; code.index_ < std::size(kProblemKinds); ++code.index_) {
+      if (code.text() == text) return code;
+    }
+    return std::nullopt;
   }
   const char* text() const { return kProblemKinds[index_].code; }
   const char* remedy() const { return kProblemKinds[index_].remedy; }

@@ -52,7 +52,7 @@ enum class TurnStep : std::uint8_t { kReadTurn, kKeepAlive, kReadPatroni, kGrant
 // ---- Database ----
 enum class DefaultsStep : std::uint8_t { kRead, kWrite };
 enum class SetupProgressStep : std::uint8_t { kRead, kWrite };
-enum class FailoverStep : std::uint8_t { kCluster, kPromises, kRenew, kPromise, kWake, kHandOver, kEndFence, kTimes };
+enum class FailoverStep : std::uint8_t { kCluster, kPromises, kRenew, kPromise, kHandOver, kEndFence, kTimes };
 struct PrimaryStatus {};
 
 // A type that no part takes does not compile.

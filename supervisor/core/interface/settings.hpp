@@ -33,7 +33,6 @@ struct MembershipSettings {
   Duration founding_step = seconds(3);          // delay between the nodes that may propose a bootstrap. 500 ms … 60 s
   Duration founding_patience = seconds(60);     // a bootstrap plan may be replaced after this time. 10 s … 1 h
   Duration identity_wait = seconds(3);          // before etcd starts on existing data, for another node with the same id. 0 … 60 s
-  Duration primary_rest = seconds(30);          // between two failovers, beside an older Patroni. 1 s … 10 min
   // Like dead_for_unlisted, with more than kManyVoters. 5 s … 1 h
   Duration dead_for_unlisted_of_many = seconds(30);
   std::uint32_t history = 200;  // closed decisions kept in etcd. 10 … 1000

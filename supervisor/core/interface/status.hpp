@@ -76,8 +76,9 @@ struct Activity {
   std::string waits_for;  // empty: nothing
   NodeId newcomer = {};   // the joining node, if there is one
   // For the parts of the daemon that react to an activity.
-  enum class Kind : std::uint8_t { kOther, kFounding, kRepair, kCopy, kRestart } kind = Kind::kOther;
-  std::string node = {};  // that is repaired, or gets its copy; empty: this one
+  enum class Kind : std::uint8_t { kOther, kFounding, kRepair, kCopy, kRestart, kHold } kind = Kind::kOther;
+  std::string node = {};   // that is repaired, gets its copy, or will stop; empty: this one
+  std::string brief = {};  // of a copy: `what` without its progress
 };
 
 // `fluxpgctl leave` on this node.
@@ -93,6 +94,8 @@ struct Volume {
   std::uint64_t free_bytes = 0;
   std::uint64_t bytes = 0;
 };
+
+using Figures = std::map<std::string, double>;
 
 struct NodeStatus {
   std::string app;
@@ -127,6 +130,7 @@ struct NodeStatus {
   std::string slow_failover;                      // why a failover would wait for Patroni's leader key to expire; empty: it would not
   record::ReplacedPrimary replaced;               // the last primary that was replaced within seconds; without a name: none yet
   std::string backups;                            // the newest backup; empty: backups are off
+  Figures backup_figures;                         // as docs/backups.md lists them
   std::vector<record::Record> history;            // newest first
   std::map<std::string, std::uint64_t> counters;  // "discovery_bad_answers.html", "verdict.vetoes", …
 

@@ -53,7 +53,7 @@ struct Report {
   std::string stopped;                // the kind of a stopped process
   bool only_session_stopped = false;  // that process serves one client
   bool login_is_damaged = false;      // new sessions fail with an error about a file
-  bool lacks_module = false;          // PostgreSQL runs without docker/image/module
+  bool lacks_module = false;          // PostgreSQL runs without database/extension
   std::string overridden;             // a setting of Patroni that ALTER SYSTEM has set
   std::string work;                   // a copy, or the replay of WAL
   std::uint64_t done_mb = 0;

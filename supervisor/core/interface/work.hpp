@@ -35,10 +35,6 @@ struct WorkWanted {
   bool despite_unwell = false;  // the nodes that do not work may need this very change
   bool is_over = false;         // nothing is wanted any more, so the attempts so far have helped
 };
-// A node of 0.2.0 takes the turn only for repairs. The daemon hears of its other work, and repeats this while it lasts.
-struct OlderWorkHeard {
-  std::string what;
-};
 // The answer to SwitchOver and RestartPostgres. kAgreed: it is done, or goes on.
 struct PatroniAnswered {
   enum class Outcome : std::uint8_t { kAgreed, kNotNeeded, kFailed } outcome = Outcome::kFailed;

@@ -123,6 +123,14 @@ const gossip::NodeInfo* Observation::node_at_same_address(const Now& now, const 
   return nullptr;
 }
 
+std::vector<const gossip::NodeInfo*> Observation::too_old() const {
+  std::vector<const gossip::NodeInfo*> found;
+  for (const auto& [id, member] : gossip.members()) {
+    if (alive(id) && (member.info.version.starts_with("0.1.") || member.info.version.starts_with("0.2."))) found.push_back(&member.info);
+  }
+  return found;
+}
+
 std::vector<const gossip::NodeInfo*> Observation::with_etcd() const {
   std::vector<const gossip::NodeInfo*> result;
   for (const auto& [id, member] : gossip.members()) {

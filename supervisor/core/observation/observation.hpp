@@ -100,6 +100,8 @@ struct Observation {
   bool etcd_fails(const Now& now, const NodeId& node) const { return alive(node) && liveness.etcd_fails(node, now.boot); }
   // True if gossip reports the node dead, and its etcd has answered since. Then only its daemon is gone or unreachable.
   bool reachable_only_through_etcd(const Now& now, const NodeId& node) const;
+  // The live nodes of a release before the last one. They do planned work without the turn.
+  std::vector<const gossip::NodeInfo*> too_old() const;
   std::vector<const gossip::NodeInfo*> with_etcd() const;                  // live members of any cluster, without suspects
   std::vector<const gossip::NodeInfo*> members_of_other_clusters() const;  // of these, those of another cluster than this node's
   // True if a majority of the voters answers this node, through gossip or etcd. This node counts.

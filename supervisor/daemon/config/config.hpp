@@ -1,6 +1,8 @@
 // Defines the daemon's settings, and reads them from a YAML file and the environment.
 #pragma once
 
+#include <fluxpg/contract.h>
+
 #include <functional>
 #include <map>
 #include <optional>
@@ -52,15 +54,15 @@ struct Settings {
   Duration flux_poll_period = seconds(60);
   Duration flux_deadline = seconds(8);
 
-  std::string data_dir = "/var/lib/etcd/fluxpg";
-  std::string status_socket = "/run/fluxpg/status.sock";
+  std::string data_dir = FLUXPG_DAEMON_DATA;
+  std::string status_socket = FLUXPG_STATUS_SOCKET;
   std::string hosts_file = "/etc/hosts";
-  std::string supervisor_socket = "/run/supervisor.sock";
+  std::string supervisor_socket = FLUXPG_SUPERVISOR_SOCKET;
   std::string log_file;
   std::string log_level = "info";
 
-  std::string etcd_data_dir = "/var/lib/etcd/data";
-  std::string etcd_config_file = "/etc/etcd/etcd.yml";
+  std::string etcd_data_dir = FLUXPG_ETCD_VOLUME "/data";
+  std::string etcd_config_file = FLUXPG_ETCD_CONFIG;
   std::string etcd_tls_dir = "/etc/fluxpg/tls";
   std::string etcd_local_address = "127.0.0.1";
   std::string etcd_user = "etcd";
@@ -69,11 +71,11 @@ struct Settings {
   std::uint32_t etcd_quota_mb = 2048;
 
   bool patroni_manage = true;
-  std::string patroni_config_file = "/etc/patroni/patroni.yml";
+  std::string patroni_config_file = FLUXPG_PATRONI_CONFIG;
   std::string patroni_user = "postgres";
-  std::string haproxy_config_file = "/etc/haproxy/servers.cfg";
-  std::string haproxy_socket = "/run/fluxpg/haproxy.sock";
-  std::string postgres_data_dir = "/var/lib/postgresql/data";
+  std::string haproxy_config_file = FLUXPG_HAPROXY_SERVERS;
+  std::string haproxy_socket = FLUXPG_HAPROXY_SOCKET;
+  std::string postgres_data_dir = FLUXPG_DATA_VOLUME;
   std::string postgres_bin_dir;
   std::uint32_t postgres_major = 17;
   std::string database;  // created at the first start
@@ -86,7 +88,8 @@ struct Settings {
   std::string postgres_check_program = "/usr/local/bin/check-settings";
   std::string setup_dir = "/docker-entrypoint-initdb.d";
   std::string setup_program = "/usr/local/bin/set-up-database";
-  std::string backup_status_file = "/var/lib/postgresql/backup-status";
+  Duration primary_rest = seconds(30);  // has no effect, but files may name it
+  std::string backup_status_file = FLUXPG_BACKUP_REPORT;
 
   supervisor::MembershipSettings rules;
   gossip::Config gossip;

@@ -166,8 +166,7 @@ void add_rules(Rows& t) {
   t.push_back(time("rules.founding_step", "", AT(rules.founding_step), 500 * kMs, kMin, "rank i proposes i steps later"));
   t.push_back(time("rules.founding_patience", "", AT(rules.founding_patience), 10 * kS, kHour, "an uncommitted plan may then be replaced"));
   t.push_back(time("rules.identity_wait", "", AT(rules.identity_wait), 0, kMin, "before etcd starts: does another answer with our id?"));
-  t.push_back(time("rules.primary_rest", "", AT(rules.primary_rest), kS, 10 * kMin,
-                   "a primary is not replaced for so long after its election, if a node of an older release may still count votes"));
+  t.push_back(time("rules.primary_rest", "", AT(primary_rest), kS, 10 * kMin, "has no effect"));
   t.push_back(number("rules.history", "", AT(rules.history), 10, 1000, "closed decisions kept in etcd"));
 }
 

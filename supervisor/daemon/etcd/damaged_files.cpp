@@ -1,5 +1,7 @@
 #include "supervisor/daemon/etcd/damaged_files.hpp"
 
+#include <sys/stat.h>
+
 #include <filesystem>
 #include <sstream>
 
@@ -96,6 +98,17 @@ void set_on_trial(const Settings& settings, Repaired part, bool on_trial) {
   const std::string mark = repairs_file(settings, part) + ".on-trial";
   std::error_code ignored;
   on_trial ? void(write_atomically(mark, "", 0600)) : void(std::filesystem::remove(mark, ignored));
+}
+
+std::optional<WallPoint> newest_old_copy(const std::string& data_dir) {
+  std::optional<WallPoint> newest;
+  std::error_code error;
+  for (std::filesystem::directory_iterator it(data_dir + kOldCopyDirectory, error), end; !error && it != end; it.increment(error)) {
+    struct stat found {};
+    if (it->path().filename() != kKeptForGood && ::lstat(it->path().c_str(), &found) == 0)
+      newest = std::max(newest, std::optional(WallPoint(seconds(found.st_mtime))));
+  }
+  return newest;
 }
 
 }  // namespace fluxpg::runtime

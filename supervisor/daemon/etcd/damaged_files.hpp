@@ -1,6 +1,8 @@
 // Recognises damage to the daemon's own files, sets them aside, and keeps the list of this node's repairs.
 #pragma once
 
+#include <fluxpg/contract.h>
+
 #include <memory>
 #include <string>
 #include <vector>
@@ -12,9 +14,10 @@
 namespace fluxpg::runtime {
 
 // Where a damaged database is kept, inside its data directory. That is a mount point, so a rename cannot leave it.
-// pg_basebackup, pg_rewind and pgBackRest copy nothing whose name begins with "pgsql_tmp".
-constexpr const char* kOldCopyDirectory = "/pgsql_tmp.set-aside";
+constexpr const char* kOldCopyDirectory = "/" FLUXPG_SET_ASIDE;
 constexpr const char* kKeptForGood = "own-commits";  // in that directory: what only an operator deletes
+// When the newest database that may be deleted was set aside, by this daemon or by Patroni.
+std::optional<WallPoint> newest_old_copy(const std::string& data_dir);
 
 // Why this node cannot be the one that it was. Empty if it can, and also if a file is unreadable, newer or of another app.
 std::string damage_of_own_files(const Settings& settings);

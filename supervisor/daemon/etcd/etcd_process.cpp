@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "supervisor/daemon/etcd/damaged_files.hpp"
+#include "supervisor/daemon/etcd/etcd_config.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 
 namespace fluxpg::runtime {

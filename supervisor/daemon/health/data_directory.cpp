@@ -1,5 +1,7 @@
 #include "supervisor/daemon/health/data_directory.hpp"
 
+#include <fluxpg/contract.h>
+
 #include <cstring>
 #include <filesystem>
 
@@ -36,7 +38,7 @@ DataDirectory inspect_data_directory(const std::string& path, std::uint32_t majo
   };
   DataDirectory found;
   // pg_basebackup and pgBackRest write the control file last. Patroni itself begins again if they were interrupted.
-  found.has_database = has("global/pg_control") && !has(".new") && !has("backup_manifest.tmp");
+  found.has_database = has("global/pg_control") && !has(FLUXPG_UNFINISHED) && !has("backup_manifest.tmp");
   if (!found.has_database) return found;
   const auto control = read_file(path + "/global/pg_control");
   const bool valid = control && has_valid_checksum(*control);

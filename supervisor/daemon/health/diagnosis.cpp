@@ -1,14 +1,13 @@
-// Finds out why etcd or PostgreSQL on this node does not work. Every node shows that in `status`, and the agent learns of damage.
-#include <sys/stat.h>
+// Finds out why etcd or PostgreSQL on this node does not work, and tells the agent of damage.
 
 #include <filesystem>
-#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "base/search.hpp"
 #include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/daemon/etcd/damaged_files.hpp"
 #include "supervisor/daemon/health/data_directory.hpp"
+#include "supervisor/daemon/health/diagnosis_bulletin.hpp"
 #include "supervisor/daemon/health/evidence.hpp"
 #include "supervisor/daemon/health/replica_check.hpp"
 #include "supervisor/daemon/os/disk.hpp"
@@ -21,12 +20,9 @@ namespace fluxpg::runtime {
 
 namespace {
 
-using supervisor::Activity;
 using supervisor::MemberRow;
 using supervisor::NodeStatus;
 
-constexpr const char* kDiagnosisTopic = "diagnosis";
-constexpr Duration kDiagnosisLives = seconds(6);
 constexpr Duration kWorksForGood = seconds(10);  // a standby can open, and then fail at the same record again
 constexpr Duration kEtcdRetries = seconds(45);
 constexpr Duration kPostgresRetries = std::chrono::hours(6);  // each attempt may replay much WAL before it fails
@@ -34,18 +30,6 @@ constexpr Duration kPostgresRetries = std::chrono::hours(6);  // each attempt ma
 bool postgres_works(const MemberRow& own) {
   if (own.postgres == supervisor::PostgresRole::kUnknown) return false;
   return own.postgres == supervisor::PostgresRole::kPrimary || (own.vitals && own.vitals->streams);
-}
-
-// When the newest database that may be deleted was set aside, by this daemon or by Patroni.
-std::optional<WallPoint> newest_old_copy(const std::string& data_dir) {
-  std::optional<WallPoint> newest;
-  std::error_code error;
-  for (std::filesystem::directory_iterator it(data_dir + kOldCopyDirectory, error), end; !error && it != end; it.increment(error)) {
-    struct stat found {};
-    if (it->path().filename() != kKeptForGood && ::lstat(it->path().c_str(), &found) == 0)
-      newest = std::max(newest, std::optional(WallPoint(seconds(found.st_mtime))));
-  }
-  return newest;
 }
 
 class Diagnosis final : public Service {
@@ -86,10 +70,7 @@ class Diagnosis final : public Service {
 
   void describe(NodeStatus& status) const override {
     if (has_database_ && seen_.system_id.empty()) status.withdraw("other-database");  // a damaged control file may have any identifier
-    for (const Posting& posting : board_.read(kDiagnosisTopic, kDiagnosisLives)) {
-      const MemberRow* row = find_where(status.members, [&posting](const MemberRow& each) { return each.node == posting.node; });
-      if (row != nullptr && row->gossip == gossip::State::kAlive) tell(*row, nlohmann::json::parse(posting.text, nullptr, false), status);
-    }
+    tell_diagnoses(board_, status);
   }
 
  private:
@@ -163,49 +144,13 @@ class Diagnosis final : public Service {
   }
 
   void publish(const NodeStatus& status, const std::optional<Finding>& etcd, const std::optional<Finding>& postgres) {
-    auto said = nlohmann::json::object();
-    const auto say = [&](const std::string& program, const Symptom& symptom) {
-      said[program] = std::string(to_text(symptom.cause)) + ": " + quote(symptom.text);
-      if (needs_new_data(symptom.cause)) said["repairs " + program] = true;
-    };
-    if (!own_damage_.empty()) say("fluxpgd", {Cause::kDamage, own_damage_});
-    if (etcd) say("etcd", etcd->symptom);
-    if (postgres) say("PostgreSQL", postgres->symptom);
-    if (said.empty() && !seen_.database_works)
-      said["start"] = has_database_ ? "it starts or catches up" : "it gets its copy of the database";
-    if (!kept_.empty()) said["kept"] = kept_;
-    for (const supervisor::Problem& problem : status.problems) {
-      if (problem.code == "remedy-failed" && problem.node == status.self_name) said["operator"] = problem.subject;
-    }
-    if (const auto* repair =
-            find_where(status.doing, [](const auto& doing) { return doing.kind == Activity::Kind::kRepair && doing.node.empty(); }))
-      said["repair"] = repair->waits_for;
-    board_.post(kDiagnosisTopic, said.empty() ? "" : said.dump());
-  }
-
-  static void tell(const MemberRow& row, const nlohmann::json& said, NodeStatus& status) {
-    const auto is_vague = [&row](const supervisor::Problem& problem) {
-      return problem.code == "not-confirming" && problem.node == row.name;
-    };
-    if (said.contains("PostgreSQL")) status.withdraw("not-confirming", row.name);
-    if (supervisor::Problem* problem = find_where(status.problems, is_vague); problem != nullptr && said.contains("start"))
-      *problem = supervisor::not_confirming(row.name, text_at(said, "start") + ", and reports no error");
-    const bool self = row.node == status.self;  // the agent tells of its own files and its own repair
-    for (const std::string program : {"fluxpgd", "etcd", "PostgreSQL"}) {
-      if (!said.contains(program) || (self && program == "fluxpgd")) continue;
-      const supervisor::Code code =
-          said.contains("repairs " + program) ? supervisor::Code("data-damaged") : supervisor::Code("program-fails");
-      status.add({code, row.name, std::string(program).append(" on ").append(row.name).append(" ").append(text_at(said, program.c_str())),
-                  supervisor::Severity::kError, program});
-    }
-    if (said.contains("operator") && !self) status.add(supervisor::remedy_failed(row.name, text_at(said, "operator")));
-    if (said.contains("kept"))
-      status.warn("own-commits-kept", row.name,
-                  row.name + " keeps its former database in " + text_at(said, "kept") +
-                      ", because that may hold commits which the cluster lacks. Take what you need, then delete it: fluxpg never does");
-    if (said.contains("repair") && !self)
-      status.doing.push_back(
-          {"replacing the unusable data of " + row.name, text_at(said, "repair"), {}, Activity::Kind::kRepair, row.name});
+    OwnDiagnosis own{{}, "", kept_};
+    if (!own_damage_.empty()) own.failing["fluxpgd"] = {Cause::kDamage, quote(own_damage_)};
+    if (etcd) own.failing["etcd"] = {etcd->symptom.cause, quote(etcd->symptom.text)};
+    if (postgres) own.failing["PostgreSQL"] = {postgres->symptom.cause, quote(postgres->symptom.text)};
+    if (own.failing.empty() && !seen_.database_works)
+      own.start = has_database_ ? "it starts or catches up" : "it gets its copy of the database";
+    post_diagnosis(board_, own, status);
   }
 
   const Context& context_;

@@ -45,7 +45,7 @@ DiskKeeper::DiskKeeper(const Surroundings& around, std::function<void()> changed
       errand_(around.context.timers),
       survey_(around.context.timers),
       giving_way_(around.context),
-      session_(around.context, own_postgres(around.context.settings)),
+      session_(around.context),
       refusal_(around.context.log, "There is room on the disks again, so writes are allowed.") {
   around.context.later({}, [this] { look(); });
 }
@@ -111,7 +111,6 @@ void DiskKeeper::looked(TimePoint began, const Outcome& outcome) {
   if (is_full && outcome.postgres.reserve + outcome.etcd.reserve < before.postgres.reserve + before.etcd.reserve)
     around_.context.log.write(Level::kWarning, "The disk has run out, so a part of its reserve is given up.");
   if (overdraft_.take(outcome.postgres, outcome.refuses)) end_writers();
-  if (!outcome.refuses) session_.close();
   const bool margin_ends = is_full && has_margin(before.postgres) != has_margin(outcome.postgres);
   if ((before.budget.lacks != 0) != is_full || before.refuses != outcome.refuses || margin_ends) changed_();
   around_.context.later(outcome.refuses ? milliseconds(100) : look_again_after(outcome.postgres), [this] { look(); });
@@ -120,7 +119,7 @@ void DiskKeeper::looked(TimePoint began, const Outcome& outcome) {
 void DiskKeeper::survey() {
   const Space space = last_.postgres;
   const TimePoint now = around_.context.now().boot;
-  if (last_.budget.lacks == 0 && space.free >= space.size / 10) return fills_.clear(), void(survey_at_ = {});
+  if (last_.budget.lacks == 0 && !is_low(space)) return fills_.clear(), void(survey_at_ = {});
   if (now < survey_at_) return;
   survey_.run([directory = around_.context.settings.postgres_data_dir, space] { return what_fills(directory, space); },
               [this, now](const std::string& fills) {

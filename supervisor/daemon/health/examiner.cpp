@@ -1,5 +1,6 @@
 #include "supervisor/daemon/health/examiner.hpp"
 
+#include <fluxpg/contract.h>
 #include <unistd.h>
 
 #include <utility>
@@ -103,7 +104,7 @@ void Examiner::knock_where_silent() {
   const Settings& settings = around_.context.settings;
   const std::uint16_t port = settings.ports.postgres;
   if (findings_.login_waits.holds()) {
-    postmaster_.run([host = own_postgres(settings).at("host"), port] { return knock(host, port); },
+    postmaster_.run([port] { return knock(FLUXPG_POSTGRES_RUN, port); },
                     [this](bool answered) { findings_.postmaster_answers |= answered && findings_.login_waits.holds(); });
   }
   const bool in_doubt = findings_.hears_no_standby() || findings_.proxy_is_silent.holds();
@@ -120,8 +121,8 @@ Examiner::Host Examiner::inspect(const std::string& data_dir) {
   const std::string auto_conf = read_file(data_dir + "/postgresql.auto.conf").value_or("");
   host.overridden = overridden_setting(auto_conf);
   host.altered = altered_settings(auto_conf);
-  host.refused_settings = refusal_in("/var/run/postgresql/refused-settings");
-  host.refused_alter_system = refusal_in("/var/run/postgresql/refused-alter-system", data_dir + "/postgresql.auto.conf");
+  host.refused_settings = refusal_in(FLUXPG_POSTGRES_RUN "/" FLUXPG_REFUSED_SETTINGS);
+  host.refused_alter_system = refusal_in(FLUXPG_POSTGRES_RUN "/" FLUXPG_REFUSED_ALTER_SYSTEM, data_dir + "/postgresql.auto.conf");
   const int postmaster = postmaster_of(data_dir).value_or(0);
   for (const ProcessState& process : all_processes()) {
     if (!process.stopped) continue;

@@ -53,18 +53,12 @@ Holder holder_from(const std::vector<std::string>& row) {
 
 }  // namespace
 
-GivingWay::GivingWay(const Context& context)
-    : context_(context),
-      holders_(context, own_postgres(context.settings)),
-      queries_(context, own_postgres(context.settings)),
-      wal_(context, own_postgres(context.settings)) {}
+GivingWay::GivingWay(const Context& context) : context_(context), holders_(context), queries_(context), wal_(context) {}
 
 void GivingWay::complete(supervisor::DiskSeen seen) {
-  if (seen.shortfall == 0 && !queries_.busy()) queries_.close();
   if (seen.wal <= seen.wal_budget) {
     users_wal_ = 0;
     holders_.close();
-    if (!wal_.busy()) wal_.close();
     return context_.feed(std::move(seen));
   }
   if (holders_.busy()) return;

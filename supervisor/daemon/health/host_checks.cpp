@@ -16,6 +16,7 @@
 #include "base/ids.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/files.hpp"
+#include "supervisor/daemon/os/tool_report.hpp"
 
 namespace fluxpg::runtime::vitals {
 
@@ -83,11 +84,12 @@ std::string overridden_setting(const std::string& auto_conf) {
 }
 
 std::string refusal_in(const std::string& file, const std::string& settings) {
-  const auto text = read_file(file);
+  const ToolReport refusal = read_tool_report(file);
   std::error_code error;
-  if (!text || (!settings.empty() && std::filesystem::last_write_time(settings, error) > std::filesystem::last_write_time(file, error)))
+  if (refusal.conditions.empty() ||
+      (!settings.empty() && std::filesystem::last_write_time(settings, error) > std::filesystem::last_write_time(file, error)))
     return "";
-  return text->substr(0, text->find('\n'));
+  return refusal.conditions.front().text;
 }
 
 bool knock(const std::string& host, std::uint16_t port) {

@@ -16,7 +16,7 @@ std::uint64_t sectors_written(const std::string& directory);
 std::map<std::string, std::uint16_t> altered_settings(const std::string& auto_conf);
 // The first of them that only Patroni may set; "": none.
 std::string overridden_setting(const std::string& auto_conf);
-// The error in a file of docker/image/patroni/fluxpg_patroni/last_settings.py; "": there is none, or `settings` is newer.
+// The error in a file of database/patroni/fluxpg_patroni/last_settings.py; "": there is none, or `settings` is newer.
 std::string refusal_in(const std::string& file, const std::string& settings = "");
 // True if a server reacts within 5 s to a request for TLS. PostgreSQL needs no lock and no free session for that.
 // `host` is an IPv4 address, or the directory of the socket.

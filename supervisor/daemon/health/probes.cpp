@@ -2,11 +2,12 @@
 
 #include <algorithm>
 
+#include "supervisor/daemon/etcd/etcd_config.hpp"
 #include "supervisor/daemon/etcd/etcd_process.hpp"
 #include "supervisor/daemon/os/disk.hpp"
-#include "supervisor/daemon/os/node_files.hpp"
-#include "supervisor/daemon/os/wal_end.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
+#include "supervisor/daemon/postgres/patroni_config.hpp"
+#include "supervisor/daemon/postgres/wal_end.hpp"
 
 namespace fluxpg::runtime {
 

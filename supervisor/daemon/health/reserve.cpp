@@ -1,6 +1,7 @@
 #include "supervisor/daemon/health/reserve.hpp"
 
 #include <fcntl.h>
+#include <fluxpg/contract.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -27,9 +28,7 @@ Space Reserve::resize(const Space& before, std::uint64_t bytes) const {
 }
 
 // pg_basebackup, pg_rewind and pgBackRest copy nothing from pg_stat_tmp.
-Reserve postgres_reserve(const Settings& settings) {
-  return {settings.postgres_data_dir, settings.postgres_data_dir + "/pg_stat_tmp/fluxpg-reserve"};
-}
+Reserve postgres_reserve(const Settings& settings) { return {settings.postgres_data_dir, settings.postgres_data_dir + "/" FLUXPG_RESERVE}; }
 
 Reserve etcd_reserve(const Settings& settings) {
   const std::string volume = settings.etcd_data_dir.substr(0, settings.etcd_data_dir.rfind('/'));

@@ -4,6 +4,8 @@
 // server's own processes, and fluxpg_patroni/testimony.py those of Patroni and its tools.
 #pragma once
 
+#include <fluxpg/contract.h>
+
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -32,7 +34,7 @@ struct Symptom {
   std::string text;  // without time and process id, so that the same error has the same text
 };
 
-constexpr const char* kTestimonyFile = "/var/run/postgresql/testimony.jsonl";
+constexpr const char* kTestimonyFile = FLUXPG_TESTIMONY;
 
 // nullopt: the line says nothing about that. Only errors that are known to come from the data count as damage.
 std::optional<Symptom> postgres_symptom(std::string_view testimony);

@@ -6,7 +6,7 @@
 #include <sstream>
 
 #include "supervisor/daemon/os/files.hpp"
-#include "supervisor/daemon/os/wal_end.hpp"
+#include "supervisor/daemon/postgres/wal_end.hpp"
 
 namespace fluxpg::runtime {
 

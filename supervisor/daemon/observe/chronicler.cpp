@@ -30,7 +30,7 @@ std::optional<Work> work_of(const supervisor::Activity& doing, const std::string
   const std::string& node = doing.node.empty() ? self : doing.node;
   if (doing.kind == Kind::kRepair) return Work{"repair", node, node + " replaces its unusable data"};
   if (doing.kind == Kind::kRestart) return Work{"restart", node, node + " restarts PostgreSQL on one node after the other"};
-  if (doing.kind == Kind::kCopy) return Work{"clone", node, doing.what.substr(0, doing.what.find(':'))};  // without its progress
+  if (doing.kind == Kind::kCopy) return Work{"clone", node, doing.brief};
   return std::nullopt;
 }
 

@@ -92,15 +92,12 @@ timeline::Event decision_event(const record::Record& decision, const supervisor:
   return event;
 }
 
-std::optional<timeline::Event> backup_event(const std::string& figures, std::int64_t now_ms, bool on_primary) {
-  std::map<std::string, std::int64_t> values;
-  std::istringstream words(figures);
-  for (std::string name; words >> name;) words >> values[name];
-  if (values["newest"] <= 0) return std::nullopt;
-  const std::string text = "a backup of " + std::to_string(values["bytes"] / 1'000'000) + " MB is complete";
-  timeline::Event event{std::min(values["newest"], now_ms / 1000) * 1000, "backup", "info", "", text,
-                        "backup " + std::to_string(values["newest"])};
-  event.details = details_text({{"bytes", values["bytes"]}});
+std::optional<timeline::Event> backup_event(supervisor::Figures figures, std::int64_t now_ms, bool on_primary) {
+  const auto newest = static_cast<std::int64_t>(figures["newest"]), bytes = static_cast<std::int64_t>(figures["bytes"]);
+  if (newest <= 0) return std::nullopt;
+  const std::string text = "a backup of " + std::to_string(bytes / 1'000'000) + " MB is complete";
+  timeline::Event event{std::min(newest, now_ms / 1000) * 1000, "backup", "info", "", text, "backup " + std::to_string(newest)};
+  event.details = details_text({{"bytes", bytes}});
   event.unique = true;
   event.hearsay = !on_primary;  // the time is of the primary's clock
   return event;

@@ -22,6 +22,6 @@ struct Succession {
 timeline::Event succession_event(const Succession& change, ClusterId cluster);
 timeline::Event decision_event(const record::Record& decision, const supervisor::NodeStatus& status);
 // From the backup program's file of figures. nullopt: there is no backup.
-std::optional<timeline::Event> backup_event(const std::string& figures, std::int64_t now_ms, bool on_primary);
+std::optional<timeline::Event> backup_event(supervisor::Figures figures, std::int64_t now_ms, bool on_primary);
 
 }  // namespace fluxpg::runtime::events

@@ -39,7 +39,7 @@ class EventsService final : public Service {
   void review(const supervisor::NodeStatus& status) override {
     const Now now = follow_clock();
     for (const supervisor::Activity& doing : status.doing) {
-      if (doing.what == "holding new transactions") primaries_.holds(now.boot, doing.waits_for.substr(doing.waits_for.rfind(' ') + 1));
+      if (doing.kind == supervisor::Activity::Kind::kHold) primaries_.holds(now.boot, doing.node);
     }
     for (const timeline::Event& event : chronicler_.look(now, status)) add(event);
     for (const timeline::Event& event : primaries_.look(now, status, [this](const NodeId& node) { return timeline_of(node); })) {
@@ -79,12 +79,8 @@ class EventsService final : public Service {
   }
 
   void look_at_backups(const supervisor::NodeStatus& status) {
-    if (status.backups == backups_) return;
-    const auto work = [file = around_.context.settings.backup_status_file + ".figures"] { return read_file(file).value_or(""); };
-    const auto done = [this, on_primary = status.leader_key == status.self_name](const std::string& figures) {
-      if (const auto event = backup_event(figures, unix_ms(last_.wall), on_primary)) add(*event);
-    };
-    if (errand_.run(work, done)) backups_ = status.backups;
+    if (std::exchange(backups_, status.backups) == status.backups) return;
+    if (const auto event = backup_event(status.backup_figures, unix_ms(last_.wall), status.leader_key == status.self_name)) add(*event);
   }
 
   bool load(const std::string& stored) {
@@ -125,7 +121,6 @@ class EventsService final : public Service {
   Now last_;
   std::string revision_;
   std::string backups_;
-  vitals::Errand errand_{around_.context.timers};
   TimePoint withdraw_at_ = kNever;
 };
 

@@ -1,8 +1,9 @@
 // Measures sessions, pool and backups, and serves all metrics to `fluxpgctl metrics` and on METRICS_PORT.
+#include <poll.h>
+
 #include <algorithm>
 
 #include "base/http/server.hpp"
-#include "supervisor/daemon/os/errand.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
@@ -42,8 +43,8 @@ class MetricsService : public Service {
  private:
   std::string text() const {
     const supervisor::NodeStatus status = around_.whole_status();
-    Readings all = {backups_enabled(!status.backups.empty())};
-    for (const Readings* part : {&of_backups_, &of_postgres_, &of_pool_}) all.insert(all.end(), part->begin(), part->end());
+    Readings all = backup_readings(status);
+    for (const Readings* part : {&of_postgres_, &of_pool_}) all.insert(all.end(), part->begin(), part->end());
     return report::metrics(status, all);
   }
 
@@ -64,8 +65,6 @@ class MetricsService : public Service {
       postgres_.run({postgres_query()}, [this](const SqlResult& rows) { of_postgres_ = rows ? postgres_readings(*rows) : Readings{}; });
     }
     if (settings_.patroni_manage && !pool_.busy() && !is_port_of_cluster(settings_, settings_.pool_port)) read_pool();
-    const auto work = [file = settings_.backup_status_file + ".figures"] { return backup_readings(read_file(file).value_or("")); };
-    if (status.backups.empty() || !errand_.run(work, [this](const Readings& readings) { of_backups_ = readings; })) of_backups_.clear();
   }
 
   void renew_access() {
@@ -117,10 +116,9 @@ class MetricsService : public Service {
   const Surroundings& around_;
   const Context& context_ = around_.context;
   const Settings& settings_ = context_.settings;
-  SqlSession postgres_{context_, own_postgres(settings_)};
+  SqlSession postgres_{context_};
   SqlSession pool_{context_, pool_console(settings_)};
-  vitals::Errand errand_{context_.timers};
-  Readings of_postgres_, of_pool_, of_backups_;
+  Readings of_postgres_, of_pool_;
   TimePoint read_at_;
   Trust trust_;
   TimePoint complain_at_;

@@ -1,5 +1,7 @@
 #include "supervisor/daemon/observe/throttle.hpp"
 
+#include <fluxpg/contract.h>
+
 #include <cctype>
 #include <utility>
 
@@ -82,7 +84,7 @@ std::vector<Entry> Throttle::summaries(TimePoint now) {
                 [now](const auto& each) { return now - each.second.seen >= (each.second.shown.empty() ? kPasses / 2 : kFirstRest); });
   for (auto& [name, budget] : budgets_) {
     if (budget.dropped == 0 || now - budget.drops_since < kFirstRest) continue;
-    budget.notice.text = std::to_string(std::exchange(budget.dropped, 0)) + " more messages are only in the files in /var/log/supervisor.";
+    budget.notice.text = std::to_string(std::exchange(budget.dropped, 0)) + " more messages are only in the files in " FLUXPG_LOGS ".";
     result.push_back(budget.notice);
   }
   return result;

@@ -1,5 +1,6 @@
 #include "supervisor/daemon/os/disk.hpp"
 
+#include <fluxpg/contract.h>
 #include <sys/statvfs.h>
 
 #include <cstdint>
@@ -7,6 +8,7 @@
 #include <filesystem>
 
 #include "base/ids.hpp"
+#include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::runtime {
@@ -20,11 +22,11 @@ Expected<bool, std::string> nothing_there(const std::string& path, const std::er
   return tl::unexpected<std::string>(path + " cannot be read: " + error.message() + ".");
 }
 
-// True until Patroni has completed a new database (docker/image/patroni). If it is interrupted, it
+// True until Patroni has completed a new database (database/patroni). If it is interrupted, it
 // deletes the data and starts from the beginning.
 bool is_new(const std::string& postgres_data_dir) {
   std::error_code error;
-  return fs::exists(postgres_data_dir + "/.new", error);
+  return fs::exists(postgres_data_dir + "/" FLUXPG_UNFINISHED, error);
 }
 
 }  // namespace
@@ -74,7 +76,7 @@ std::optional<supervisor::Volume> volume_of(const std::string& directory) {
 std::string disk_problem(const std::vector<supervisor::Volume>& volumes) {
   std::string full;
   for (const supervisor::Volume& volume : volumes) {
-    if (volume.free_bytes < volume.bytes / 10) full += (full.empty() ? "" : " and ") + volume.path;
+    if (vitals::is_low({volume.bytes, volume.free_bytes})) full += (full.empty() ? "" : " and ") + volume.path;
   }
   return full.empty() ? "" : "less than a tenth of the disk is free: " + full + ". Writes are refused before it is full";
 }

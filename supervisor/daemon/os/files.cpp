@@ -95,6 +95,14 @@ Done write_atomically(const std::string& path, std::string_view content, mode_t 
   return {};
 }
 
+Expected<bool, std::string> write_if_changed(const std::string& path, const std::string& content, const std::string& owner) {
+  if (read_file(path) == content) return false;
+  auto done = make_directories(std::filesystem::path(path).parent_path().string(), 0755);
+  if (done) done = write_atomically(path, content, 0600, owner);
+  if (!done) return unexpected(done.error());
+  return true;
+}
+
 Done write_in_place(const std::string& path, std::string_view content) {
   const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
   if (!file || !write_all(file.get(), content)) return failed("written", path);

@@ -1,8 +1,7 @@
-// Writes the files for etcd, Patroni and PostgreSQL: configuration, certificates and keys.
+// Writes the files by which nodes know each other: certificates, keys and /etc/hosts.
 #pragma once
 
 #include <array>
-#include <map>
 #include <string>
 #include <vector>
 
@@ -45,19 +44,6 @@ PostgresTls postgres_tls(const Settings& settings);
 // another CA, name or address.
 Done write_certificates(const Settings& settings, const ClusterKeys& keys, const Self& self, std::uint64_t serial);
 
-// Returns true if the file has changed. write_patroni_config does the same.
-Expected<bool, std::string> write_etcd_config(const Settings& settings, const Self& self, const supervisor::RunEtcd& run);
-// Why PostgreSQL cannot start with the data on this node: another major version wrote it. Empty if
-// it can.
-std::string other_postgres_version(const Settings& settings);
-// True if etcd's current configuration lets it listen on this address.
-bool etcd_listens_on(const Settings& settings, const std::string& interface_address);
-Expected<bool, std::string> write_patroni_config(const Settings& settings, const Self& self, const supervisor::RunPatroni& run);
 Done write_hosts(const Settings& settings, const supervisor::WriteHosts& wanted);
-
-// One sentence if these settings cannot work; otherwise empty.
-std::string setup_fault(const Settings& settings);
-// What docker/image/make-database needs to know. Empty if plain initdb can make the data.
-std::map<std::string, std::string> creation_settings(const Settings& settings);
 
 }  // namespace fluxpg::runtime

@@ -35,7 +35,7 @@ std::vector<LogicalSlot> posted_slots(const Posting& posting, bool copies) {
 
 class Capture : public Service {
  public:
-  explicit Capture(const Surroundings& around) : around_(around), session_(around.context, own_postgres(around.context.settings)) {}
+  explicit Capture(const Surroundings& around) : around_(around), session_(around.context) {}
 
   void look(const supervisor::NodeStatus& status) override {
     const std::vector<Posting> postings = around_.board.read(kSlotsTopic, kSlotsHeardWithin);

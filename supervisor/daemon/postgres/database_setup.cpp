@@ -1,5 +1,6 @@
 #include "supervisor/daemon/postgres/database_setup.hpp"
 
+#include <fluxpg/contract.h>
 #include <pwd.h>
 #include <unistd.h>
 
@@ -11,7 +12,7 @@
 #include <sstream>
 
 #include "supervisor/daemon/os/child.hpp"
-#include "supervisor/daemon/os/node_files.hpp"
+#include "supervisor/daemon/postgres/patroni_config.hpp"
 
 namespace fluxpg::runtime {
 
@@ -44,9 +45,9 @@ std::string end_of(const std::string& path) {
 std::vector<std::string> environment(const Settings& s) {
   const std::string password = user(s) == "postgres" ? s.superuser_password : s.user_password;
   std::vector<std::string> result = {
-      "POSTGRES_USER=" + user(s),   "POSTGRES_DB=" + database(s), "POSTGRES_PASSWORD=" + password,
-      "PGUSER=" + user(s),          "PGDATABASE=" + database(s),  "PGPASSWORD=" + password,
-      "PGHOST=/var/run/postgresql", "HOME=/var/lib/postgresql",   "PGPORT=" + std::to_string(s.ports.postgres)};
+      "POSTGRES_USER=" + user(s),    "POSTGRES_DB=" + database(s), "POSTGRES_PASSWORD=" + password,
+      "PGUSER=" + user(s),           "PGDATABASE=" + database(s),  "PGPASSWORD=" + password,
+      "PGHOST=" FLUXPG_POSTGRES_RUN, "HOME=" FLUXPG_POSTGRES_HOME, "PGPORT=" + std::to_string(s.ports.postgres)};
   result.push_back("PGDATA=" + s.postgres_data_dir);
   static constexpr std::array kNotPassedOn{
       "PATH=", "POSTGRES_SUPERUSER_PASSWORD=", "POSTGRES_REPLICATION_PASSWORD=", "CLUSTER_SECRET=", "IMPORT_FROM=", "POSTGRES_TLS_KEY="};

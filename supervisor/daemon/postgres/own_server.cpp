@@ -1,5 +1,7 @@
 #include "supervisor/daemon/postgres/own_server.hpp"
 
+#include <fluxpg/contract.h>
+
 #include <utility>
 
 namespace fluxpg::runtime {
@@ -61,7 +63,8 @@ void OwnServer::become(ServerState state) {
 void OwnServer::end_idle_readers() {
   if (session_.busy()) return;
   session_.run({"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pg_is_in_recovery() "
-                "AND backend_type = 'client backend' AND state = 'idle' AND client_addr IN ('127.0.0.2', '127.0.0.4')"},
+                "AND backend_type = 'client backend' AND state = 'idle' AND client_addr IN ('" FLUXPG_FROM_NODES
+                "', '" FLUXPG_FROM_STRANGERS_OF_NODES "')"},
                [](const SqlResult&) {});
 }
 

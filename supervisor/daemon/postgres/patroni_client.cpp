@@ -1,5 +1,6 @@
 #include "supervisor/daemon/postgres/patroni_client.hpp"
 
+#include <fluxpg/contract.h>
 #include <sodium.h>
 
 #include <nlohmann/json.hpp>
@@ -95,7 +96,7 @@ http::Request PatroniClient::request(const std::optional<Endpoint>& at, const st
   const PostgresTls tls = postgres_tls(context_.settings);
   http::Request request;
   request.url = "https://" + (at ? to_text(*at) : "localhost:" + std::to_string(context_.settings.ports.patroni)) + path;
-  if (!at) request.resolve_to = "127.0.0.2";
+  if (!at) request.resolve_to = FLUXPG_PATRONI_ADDRESS;
   request.tls = at ? http::Tls{tls.ca, tls.certificate, tls.key} : http::Tls{tls.ca, "", ""};
   request.deadline = deadline;
   request.max_body = kMaxPatroniAnswer;

@@ -2,6 +2,7 @@
 
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/files.hpp"
+#include "supervisor/daemon/postgres/patroni_config.hpp"
 
 namespace fluxpg::runtime {
 

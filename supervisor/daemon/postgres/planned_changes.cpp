@@ -15,20 +15,14 @@ namespace {
 
 using supervisor::Work;
 
-// Its text is ["WORK"]. 0.2.0 posts "WORK", and takes any text for a change under way.
 constexpr const char* kChangeTopic = "planned-change";
 
+std::string announcement(Work work) { return nlohmann::json::array({to_text(work)}).dump(); }
 std::vector<Posting> changing_nodes(const BulletinBoard& board) { return board.read(kChangeTopic, seconds(5)); }
 
 class PlannedChanges final : public Service {
  public:
-  explicit PlannedChanges(const Surroundings& around) : around_(around) {
-    around.board.listen(kChangeTopic, [this](const Posting& posting) { heard(posting); });
-  }
-
-  void look(const supervisor::NodeStatus&) override {
-    for (const Posting& posting : changing_nodes(around_.board)) heard(posting);
-  }
+  explicit PlannedChanges(const Surroundings& around) : around_(around) {}
 
   std::optional<StatusReply> answer(const StatusRequest& request) override {
     if (request.verb != "switchover" && request.verb != "restart") return std::nullopt;
@@ -45,10 +39,6 @@ class PlannedChanges final : public Service {
   }
 
  private:
-  void heard(const Posting& posting) const {
-    if (posting.text.starts_with('"')) around_.context.feed(supervisor::OlderWorkHeard{"a switchover or restart by a node of 0.2.0"});
-  }
-
   StatusReply progress(Work work) const {
     using State = supervisor::OrderView::State;
     const auto order = around_.status().order;
@@ -91,12 +81,11 @@ class PlannedChanges final : public Service {
 }  // namespace
 
 void announce(BulletinBoard& board, const supervisor::AnnounceWork& announced) {
-  board.post(kChangeTopic, announced.work ? nlohmann::json::array({to_text(*announced.work)}).dump() : "");
+  board.post(kChangeTopic, announced.work ? announcement(*announced.work) : "");
 }
 
 bool restart_is_announced(const BulletinBoard& board) {
-  return std::ranges::any_of(changing_nodes(board),
-                             [](const Posting& each) { return each.text == R"(["restart"])" || each.text == R"("restart")"; });
+  return std::ranges::count(changing_nodes(board), announcement(Work::kRestart), &Posting::text) != 0;
 }
 
 std::unique_ptr<Service> make_planned_changes(const Surroundings& around) { return std::make_unique<PlannedChanges>(around); }

@@ -1,4 +1,4 @@
-// The bulletin by which a node tells of its planned work. 0.2.0 has no other lock for switchovers and restarts.
+// The bulletin by which a node tells of its planned work.
 #pragma once
 
 #include "supervisor/core/interface/work.hpp"

@@ -4,7 +4,7 @@
 #include <string>
 
 #include "supervisor/daemon/os/context.hpp"
-#include "supervisor/daemon/os/postgres_settings.hpp"
+#include "supervisor/daemon/postgres/postgres_settings.hpp"
 
 namespace fluxpg::runtime {
 

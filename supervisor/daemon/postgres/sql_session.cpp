@@ -1,5 +1,6 @@
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
+#include <fluxpg/contract.h>
 #include <libpq-fe.h>
 #include <poll.h>
 
@@ -32,7 +33,7 @@ SqlRows rows_of(const PGresult* result) {
 
 SqlLogin own_postgres(const Settings& settings) {
   return {
-      {"host", "/var/run/postgresql"},
+      {"host", FLUXPG_POSTGRES_RUN},
       {"port", std::to_string(settings.ports.postgres)},
       {"user", "postgres"},
       {"dbname", "postgres"},
@@ -58,7 +59,7 @@ SqlLogin through_port(const Settings& settings, std::uint16_t port, bool as_supe
 }
 
 SqlLogin pool_console(const Settings& settings) {
-  return {{"host", "/run/fluxpg-pool/console"},
+  return {{"host", FLUXPG_POOL_CONSOLE},
           {"port", std::to_string(settings.pool_port)},
           {"user", "fluxpgd"},
           {"dbname", "pgbouncer"},
@@ -67,7 +68,7 @@ SqlLogin pool_console(const Settings& settings) {
 
 class SqlSession::Impl : public std::enable_shared_from_this<Impl> {
  public:
-  Impl(const Context& context, SqlLogin login) : context_(context), login_(std::move(login)) {}
+  Impl(const Context& context, SqlLogin login, bool borrows) : context_(context), login_(std::move(login)), borrows_(borrows) {}
 
   void run(Sql sql, std::function<void(const SqlResult&)> done) {
     queue_.push_back({std::move(sql), std::move(done)});
@@ -105,6 +106,7 @@ class SqlSession::Impl : public std::enable_shared_from_this<Impl> {
 
   void begin() {
     context_.later(queue_.front().sql.deadline, in_this_turn(&Impl::time_out));
+    if (borrows_ && connection_ == nullptr) connection_ = std::exchange(spare_, nullptr);
     // A server that has ended the session has sent its last words, and then the end of the stream.
     for (int i = 0; i < 2; ++i) {
       if (connection_ != nullptr && PQconsumeInput(connection_) == 0) disconnect();
@@ -182,12 +184,18 @@ class SqlSession::Impl : public std::enable_shared_from_this<Impl> {
     const auto done = std::move(queue_.front().done);
     queue_.pop_front();
     if (!queue_.empty()) context_.later({}, in_this_turn(&Impl::begin));
+    if (borrows_ && !busy()) {
+      if (spare_ == nullptr && PQtransactionStatus(connection_) == PQTRANS_IDLE) std::swap(spare_, connection_);
+      disconnect();
+    }
     if (lost_ && !busy() && connection_ != nullptr) await(POLLIN, &Impl::watch);
     done(result);
   }
 
+  static inline PGconn* spare_ = nullptr;
   const Context& context_;
   SqlLogin login_;
+  bool borrows_;
   PGconn* connection_ = nullptr;
   std::deque<Job> queue_;
   std::function<void()> lost_;
@@ -195,7 +203,8 @@ class SqlSession::Impl : public std::enable_shared_from_this<Impl> {
   std::uint64_t turn_ = 0;
 };
 
-SqlSession::SqlSession(const Context& context, SqlLogin login) : impl_(std::make_shared<Impl>(context, std::move(login))) {}
+SqlSession::SqlSession(const Context& context) : impl_(std::make_shared<Impl>(context, own_postgres(context.settings), true)) {}
+SqlSession::SqlSession(const Context& context, SqlLogin login) : impl_(std::make_shared<Impl>(context, std::move(login), false)) {}
 SqlSession::~SqlSession() { impl_->close(); }
 void SqlSession::run(Sql sql, std::function<void(const SqlResult&)> done) { impl_->run(std::move(sql), std::move(done)); }
 bool SqlSession::busy() const { return impl_->busy(); }

@@ -33,10 +33,13 @@ SqlLogin own_postgres(const Settings& settings);
 SqlLogin through_port(const Settings& settings, std::uint16_t port, bool as_superuser);
 SqlLogin pool_console(const Settings& settings);  // PgBouncer's
 
-// Connects when there is work, and stays connected until a timeout. Statements run in order. Callbacks run later, never inside a
-// call, and never after the destructor. A callback may destroy the session.
+// Connects when there is work. Statements run in order. Callbacks run later, never inside a call, and never after the destructor. A
+// callback may destroy the session.
 class SqlSession {
  public:
+  // Borrows the one spare connection to own_postgres() while it has work, or opens another for that time. It must leave no state there.
+  explicit SqlSession(const Context& context);
+  // Has a connection of its own, until a timeout.
   SqlSession(const Context& context, SqlLogin login);
   ~SqlSession();
   SqlSession(const SqlSession&) = delete;

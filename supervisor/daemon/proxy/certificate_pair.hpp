@@ -1,6 +1,8 @@
 // Checks a user's certificate and its key. No I/O.
 #pragma once
 
+#include <fluxpg/contract.h>
+
 #include <cstdint>
 #include <string>
 
@@ -9,7 +11,7 @@
 namespace fluxpg::runtime {
 
 // PostgreSQL's module and the pool read this: a line with the node's name, the key, and the chain.
-constexpr const char* kOwnCertificateFile = "/run/fluxpg-pool/own-certificate.pem";
+constexpr const char* kOwnCertificateFile = FLUXPG_OWN_CERTIFICATE;
 
 struct CertificatePair {
   std::string pem;  // the key, then the certificate and its chain

@@ -1,9 +1,11 @@
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 
+#include <fluxpg/contract.h>
+
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/interfaces.hpp"
-#include "supervisor/daemon/os/postgres_settings.hpp"
+#include "supervisor/daemon/postgres/postgres_settings.hpp"
 #include "supervisor/daemon/proxy/trust.hpp"
 
 namespace fluxpg::runtime {
@@ -39,7 +41,7 @@ void HaproxyProcess::look() {
     if (state == Process::State::kStopped || state == Process::State::kExited) return start();
     if (state != Process::State::kRunning)
       return finish("HAProxy does not start, so ports " + std::to_string(context_.settings.primary_port) + " and " +
-                    std::to_string(context_.settings.replica_port) + " do not work. See /var/log/supervisor/haproxy.out.log.");
+                    std::to_string(context_.settings.replica_port) + " do not work. See " FLUXPG_LOGS "/haproxy.out.log.");
     if (!changed_) return finish();
     ask_(render::kShowSlots, [this](const Expected<std::string, std::string>& answer) { compare(answer); });
   });

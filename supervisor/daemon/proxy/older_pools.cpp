@@ -6,7 +6,7 @@ namespace fluxpg::runtime {
 
 namespace {
 
-// PgBouncer tracks the first five by itself. docker/image/module/pool/older_pools.c makes PostgreSQL report the others.
+// PgBouncer tracks the first five by itself. database/extension/pool/older_pools.c makes PostgreSQL report the others.
 constexpr const char* kTrackedSettings =
     "application_name,client_encoding,datestyle,standard_conforming_strings,timezone,bytea_output,check_function_bodies,"
     "client_min_messages,default_transaction_deferrable,default_transaction_isolation,extra_float_digits,fluxpg.login,fluxpg.read_only,"

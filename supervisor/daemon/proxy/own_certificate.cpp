@@ -4,8 +4,9 @@
 #include <nlohmann/json.hpp>
 
 #include "supervisor/daemon/os/errand.hpp"
-#include "supervisor/daemon/os/postgres_settings.hpp"
 #include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/postgres/patroni_config.hpp"
+#include "supervisor/daemon/postgres/postgres_settings.hpp"
 #include "supervisor/daemon/proxy/certificate_pair.hpp"
 
 namespace fluxpg::runtime {
@@ -67,8 +68,7 @@ OwnCertificate install_certificate(const Settings& s, const std::string& name) {
   if (certificate->empty() || key->empty()) return {"it needs both POSTGRES_TLS_CERT and POSTGRES_TLS_KEY"};
   const auto pair = certificate_pair(*certificate, *key);
   if (!pair) return {pair.error()};
-  const bool by_name = read_file(s.patroni_config_file).value_or("").find("connect_address: \"" + name + ":") != std::string::npos;
-  const std::string content = name + (by_name ? "\n" : " by-address\n") + pair->pem;
+  const std::string content = name + (is_reached_by_name(s, name) ? "\n" : " by-address\n") + pair->pem;
   const Done written =
       read_file(kOwnCertificateFile) == content ? Done() : write_atomically(kOwnCertificateFile, content, 0600, s.patroni_user);
   return {written ? "" : written.error(), result.ignored, pair->expires_at};

@@ -1,11 +1,14 @@
 #include "supervisor/daemon/proxy/pool_process.hpp"
 
+#include <fluxpg/contract.h>
+
 #include <utility>
 
 #include "base/ids.hpp"
 #include "supervisor/daemon/proxy/certificate_pair.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 #include "supervisor/daemon/proxy/older_pools.hpp"
+#include "supervisor/daemon/status/gauges.hpp"
 
 namespace fluxpg::runtime {
 
@@ -13,8 +16,6 @@ namespace {
 
 constexpr Duration kReadNodesEvery = seconds(5);
 constexpr Duration kRenewEvery = seconds(2);  // at most; DROP DATABASE waits 5 s for that
-
-constexpr std::size_t kPinned = 1, kMostPinned = 2;  // columns of SHOW SESSIONS
 
 std::uint64_t count_in(const SqlRows& sessions, std::size_t column) { return number_from_decimal(sessions.at(0).at(column)).value_or(0); }
 
@@ -78,11 +79,12 @@ void PoolProcess::take_sessions(const SqlResult& sessions) {
     around_.control.start("pgbouncer", [](const Expected<bool, RpcError>&) {});
     if (now() - answered_.value_or(now()) < seconds(15)) return;
     return trouble_.set("PgBouncer does not answer, so port " + std::to_string(around_.context.settings.pool_port) +
-                        " does not work. See /var/log/supervisor/pgbouncer.out.log.");
+                        " does not work. See " FLUXPG_LOGS "/pgbouncer.out.log.");
   }
   answered_ = now();
   trouble_.set("");
-  if (const std::uint64_t pinned = count_in(*sessions, kPinned); pinned >= count_in(*sessions, kMostPinned)) pinned_at_limit_ = pinned;
+  if (const std::uint64_t pinned = count_in(*sessions, metrics::kPinned); pinned >= count_in(*sessions, metrics::kMostPinned))
+    pinned_at_limit_ = pinned;
 }
 
 // A client that gives its session back in time waits for the next primary, instead of sending a statement to a dead one.
@@ -101,7 +103,7 @@ bool PoolProcess::drain(std::uint64_t hold, std::uint64_t open) {
     console_.run({"RECONNECT"}, [this](const SqlResult& done) { hold_ = done ? hold_ : 0; });
   } else if (!has_only_pinned_ && !console_.busy()) {
     console_.run({"SHOW SESSIONS"}, [this, hold, open](const SqlResult& sessions) {
-      has_only_pinned_ = sessions && hold == hold_ && count_in(*sessions, kPinned) >= open;
+      has_only_pinned_ = sessions && hold == hold_ && count_in(*sessions, metrics::kPinned) >= open;
     });
   }
   return open == 0 || has_only_pinned_;

@@ -10,7 +10,7 @@ namespace {
 
 // Always returns a secret: without a row PgBouncer 1.24 accepts an empty password, and for NULL a fixed one. A role that cannot log in
 // gets one that no password matches, with a salt that does not give this away. The module checks the rest: see
-// docker/image/module/pool/logins.c, also for fluxpg.login. A user may own objects in this database, and control its search path.
+// database/extension/pool/logins.c, also for fluxpg.login. A user may own objects in this database, and control its search path.
 constexpr const char* kAuthQuery =
     "SELECT $1::pg_catalog.name, secret FROM (SELECT coalesce("
     "(SELECT rolpassword FROM pg_catalog.pg_authid WHERE rolname OPERATOR(pg_catalog.=) $1 AND rolcanlogin "
@@ -52,7 +52,7 @@ log_stats = 0
 std::string pool_access(const PoolInputs& in) {
   std::string text =
       "local pgbouncer fluxpgd trust\nhost all fluxpgd,fluxpg_pool 0.0.0.0/0 reject\n"
-      "host fluxpg_logins,fluxpg_older_logins all 0.0.0.0/0 reject\n";
+      "host fluxpg_logins all 0.0.0.0/0 reject\n";
   for (const Trust::Rule& rule : in.superuser)
     text += "host all postgres " + rule.network + (rule.trusted ? " scram-sha-256\n" : " reject\n");
   return text + "host all all 0.0.0.0/0 scram-sha-256\n";
@@ -62,14 +62,11 @@ std::string pool_access(const PoolInputs& in) {
 
 std::map<std::string, std::string> pool_files(const PoolInputs& in) {
   const std::string directory = kPoolDirectory;
-  const std::string logins = " = host=" + directory + " port=2 dbname=postgres pool_size=8";
   std::string ini = "; Written by fluxpgd.\n[databases]\n";
   // With a session that it must keep, PgBouncer tries again after a failure by itself, and not at the cost of a client.
-  ini += "fluxpg_logins" + logins + " user=fluxpg_pool min_pool_size=" + (in.mode.older_nodes ? "0\n" : "1\n");
-  ini += "fluxpg_older_logins" + logins + "\n";
-  ini += "* = host=" + directory + " port=1 ";
-  ini += in.mode.older_nodes ? "auth_user=postgres auth_dbname=fluxpg_older_logins\n" : "auth_user=fluxpg_pool auth_dbname=fluxpg_logins\n";
-  ini += "[pgbouncer]\nlisten_port = " + std::to_string(in.port) + "\nunix_socket_dir = " + directory + "/console\n" + kFixedPoolSettings;
+  ini += "fluxpg_logins = host=" + directory + " port=2 dbname=postgres pool_size=8 user=fluxpg_pool min_pool_size=1\n";
+  ini += "* = host=" + directory + " port=1 auth_user=fluxpg_pool auth_dbname=fluxpg_logins\n";
+  ini += "[pgbouncer]\nlisten_port = " + std::to_string(in.port) + "\nunix_socket_dir = " FLUXPG_POOL_CONSOLE "\n" + kFixedPoolSettings;
   ini += "auth_file = " + directory + "/users.txt\nauth_hba_file = " + directory + "/hba.conf\nauth_query = " + kAuthQuery + "\n";
   ini += "client_tls_cert_file = " + directory + "/server.crt\nclient_tls_key_file = " + directory + "/server.key\n";
   ini += "max_sessions = " + std::to_string(in.mode.sessions) + "\n" + (in.mode.keeps_sessions ? kKeepsSessions : "keep_sessions = 0\n");

@@ -1,6 +1,8 @@
 // Makes PgBouncer's files, and divides PostgreSQL's sessions among the pools.
 #pragma once
 
+#include <fluxpg/contract.h>
+
 #include <cstdint>
 #include <map>
 #include <string>
@@ -10,14 +12,13 @@
 
 namespace fluxpg::runtime {
 
-constexpr const char* kPoolDirectory = "/run/fluxpg-pool";
+constexpr const char* kPoolDirectory = FLUXPG_POOL_RUN;
 
 constexpr const char* kKeepsSessions = "keep_sessions = 1\n";
 
 struct PoolMode {
   std::uint64_t sessions = 1;  // see pool_budget()
   bool keeps_sessions = true;  // see older_pools.hpp
-  bool older_nodes = false;    // a primary of 0.2.0 lets only `postgres` look up passwords
   bool operator==(const PoolMode&) const = default;
 };
 

@@ -2,15 +2,11 @@
 
 #include <utility>
 
-#include "supervisor/daemon/config/render/postgresql.hpp"
-#include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/proxy/older_pools.hpp"
 
 namespace fluxpg::runtime {
 
 namespace {
-
-constexpr const char* kOlderPools = "fluxpg haproxy postgres\n";
 
 // Changes nothing that is right. Does not wait for the standbys, because each new primary looks again.
 constexpr const char* kKeepRole = R"(SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '3s';
@@ -29,24 +25,7 @@ END $$;)";
 }  // namespace
 
 PoolServer::PoolServer(const Context& context, std::function<void()> changed)
-    : context_(context),
-      changed_(std::move(changed)),
-      session_(context, own_postgres(context.settings)),
-      trouble_(context.log, "The pools can look up passwords again."),
-      admits_older_(read_file(render::kOlderPoolsFile) == kOlderPools) {}
-
-void PoolServer::admit_older_pools(bool wanted) {
-  if (wanted != admits_older_ && write_atomically(render::kOlderPoolsFile, wanted ? kOlderPools : "", 0644)) {
-    admits_older_ = wanted;
-    must_reload_ = true;
-  }
-  if (!must_reload_ || session_.busy()) return;
-  must_reload_ = false;
-  session_.run({"SELECT pg_reload_conf()"}, [this](const SqlResult& done) {
-    must_reload_ = must_reload_ || !done;
-    if (!session_.busy()) session_.close();
-  });
-}
+    : context_(context), changed_(std::move(changed)), session_(context), trouble_(context.log, "The pools can look up passwords again.") {}
 
 void PoolServer::look(const std::string& version) {
   if (version.empty()) {
@@ -55,7 +34,6 @@ void PoolServer::look(const std::string& version) {
   }
   if (version == version_ || session_.busy() || context_.now().boot - failed_at_ < seconds(1)) return;
   session_.run({kKeepRole + settings_digest_query()}, [this, version](const SqlResult& result) {
-    if (!session_.busy()) session_.close();
     if (!result) {
       failed_at_ = context_.now().boot;
       const bool lasts = result.error().kind == SqlError::Kind::kFailed && result.error().state.starts_with("42");

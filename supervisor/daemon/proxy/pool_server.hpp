@@ -2,7 +2,6 @@
 #pragma once
 
 #include <functional>
-#include <optional>
 #include <string>
 
 #include "supervisor/daemon/postgres/sql_session.hpp"
@@ -13,10 +12,6 @@ class PoolServer {
  public:
   // `changed` is called when settings() has changed.
   PoolServer(const Context& context, std::function<void()> changed);
-
-  // The pools of 0.2.0 log in as `postgres` without a password. That is allowed only while such nodes run.
-  void admit_older_pools(bool wanted);
-  bool admits_older_pools() const { return admits_older_; }
 
   // On a primary, keeps the role fluxpg_pool able to look up passwords. `version` changes with each definition and each reload of the
   // settings; it is empty on other servers.
@@ -30,9 +25,7 @@ class PoolServer {
   std::function<void()> changed_;
   SqlSession session_;
   Trouble trouble_;
-  bool admits_older_;
-  bool must_reload_ = true;  // an earlier daemon may have ended before it did
-  std::string version_;      // that was last seen to
+  std::string version_;  // that was last seen to
   TimePoint failed_at_{};
   std::string settings_;
 };

@@ -1,5 +1,7 @@
 #include "supervisor/daemon/proxy/route_rules.hpp"
 
+#include <fluxpg/contract.h>
+
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <tuple>
@@ -85,6 +87,11 @@ void RouteChooser::choose_reader(const std::vector<RouteNode>& nodes, bool has_p
   reader_ = best == nullptr ? "" : best->report.name;
 }
 
+RouteReport current_report(const std::vector<RouteNode>& nodes, const std::string& name) {
+  const auto found = std::ranges::find_if(nodes, [&name](const RouteNode& node) { return node.current && node.report.name == name; });
+  return found == nodes.end() ? RouteReport{} : found->report;
+}
+
 bool leaves_primary(const ClientRoute& before, const ClientRoute& now) {
   using Mode = ClientRoute::Mode;
   if (before.mode == Mode::kHold || now.mode == Mode::kHold || before.mode == Mode::kWait) return false;
@@ -102,7 +109,7 @@ bool all_drained(const std::vector<RouteNode>& nodes, std::uint64_t hold) {
 }
 
 std::string route_command(const ClientRoute& route, const std::string& self, const std::map<std::string, std::string>& addresses) {
-  return std::string("route ") + name_of(route.mode, {"use", "check", "wait", "hold"}) + " " +
+  return std::string("route ") + name_of(route.mode, {FLUXPG_ROUTE_USE, FLUXPG_ROUTE_CHECK, FLUXPG_ROUTE_WAIT, FLUXPG_ROUTE_HOLD}) + " " +
          routed_address(route.primary, self, addresses) + " " + routed_address(route.reader, self, addresses);
 }
 

@@ -24,7 +24,7 @@ struct RouteReport {
   std::uint64_t max_connections = 0;
   std::uint64_t hold = 0;     // the number of its request to hold new transactions; 0: none
   std::uint64_t drained = 0;  // the hold for which its pool has closed all sessions
-  std::uint64_t pool = 0;     // kPoolVersion; 1: a node of 0.3.0; 0: one of 0.2.0
+  std::uint64_t pool = 0;     // kPoolVersion; 1: a node of 0.3.0
   std::uint64_t changes = 0;  // of a primary: the definitions since its start that open sessions would not follow
   std::string settings = {};  // of a primary: PoolServer::settings()
   std::uint64_t pinned = 0;   // PoolProcess::pinned_at_limit()
@@ -73,12 +73,14 @@ class RouteChooser {
   TimePoint hold_since_{};
 };
 
+// Without a name if that node is not current.
+RouteReport current_report(const std::vector<RouteNode>& nodes, const std::string& name);
 // True if the primary of `before` has stopped, has fallen silent or has a successor. A planned stop is not meant.
 bool leaves_primary(const ClientRoute& before, const ClientRoute& now);
 bool lags_behind(const std::optional<supervisor::Vitals>& vitals, Duration max_lag);
 // True if no live node's pool has a session on the primary any more.
 bool all_drained(const std::vector<RouteNode>& nodes, std::uint64_t hold);
-// The command for docker/image/route.lua. `addresses`: see NodeStatus.
+// The command for database/proxy/route.lua. `addresses`: see NodeStatus.
 std::string route_command(const ClientRoute& route, const std::string& self, const std::map<std::string, std::string>& addresses);
 
 }  // namespace fluxpg::runtime

@@ -1,4 +1,4 @@
-// Tells HAProxy the primary and the reader, runs the pool, and holds new transactions while the primary stops on purpose.
+// Tells HAProxy and the pool where the primary and the reader are.
 #include <algorithm>
 #include <filesystem>
 #include <utility>
@@ -7,31 +7,18 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
-#include "supervisor/daemon/proxy/client_watch.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
-#include "supervisor/daemon/proxy/hold_socket.hpp"
-#include "supervisor/daemon/proxy/older_pools.hpp"
-#include "supervisor/daemon/proxy/pool_process.hpp"
-#include "supervisor/daemon/proxy/pool_server.hpp"
+#include "supervisor/daemon/proxy/planned_stop.hpp"
+#include "supervisor/daemon/proxy/pool.hpp"
 
 namespace fluxpg::runtime {
 
 namespace {
 
 constexpr Duration kReportLasts = seconds(5);
-constexpr Duration kAgentReadsKey = seconds(7);    // by then the agent knows what Patroni knew
-constexpr Duration kAllHaveReported = seconds(5);  // after the start of the daemon
-constexpr Duration kHurryFor = seconds(45);        // longer than an expiry of the leader key
+constexpr Duration kAgentReadsKey = seconds(7);  // by then the agent knows what Patroni knew
+constexpr Duration kHurryFor = seconds(45);      // longer than an expiry of the leader key
 constexpr std::uint64_t kUnknownCount = UINT64_MAX;
-constexpr Duration kDrain = seconds(5);
-// Flux kills a container 10 s after it asked it to stop, and Patroni needs half of that.
-constexpr Duration kCheckpointAtStop = milliseconds(1500);
-constexpr Duration kDrainAtStop = seconds(2);
-// The way in which the pools of 0.2.0 log in must be open on all servers before other pools use it, and until none does.
-constexpr Duration kOlderWayOpens = seconds(3);  // after the first report of such a node; the others count from the last
-constexpr Duration kOlderWayUsed = seconds(10);
-constexpr Duration kOlderWayOpen = seconds(30);
-constexpr int kSupervisordStops = 6;  // its fault code
 
 class Routing final : public Service {
  public:
@@ -40,23 +27,18 @@ class Routing final : public Service {
         context_(around.context),
         haproxy_(haproxy_socket(context_)),
         server_(around.server),
-        checkpoint_(context_, own_postgres(context_.settings)),
         chooser_(context_.settings.replica_max_lag) {
     server_.when_changed([this] { server_changed(); });
     around.board.listen(kRouteTopic, [this](const Posting& posting) { heard(route_report_from_json(posting.text)); });
     if (std::error_code error; !std::filesystem::exists(kPoolDirectory, error)) return;  // outside the image
-    pool_.emplace(around);
-    clients_.emplace(context_, *pool_);
-    pool_server_.emplace(context_, [this] { server_changed(); });
-    uses_older_way_ = pool_server_->admits_older_pools();
-    if (uses_older_way_) older_node_at_ = now();
-    patroni_waits_.emplace(context_, std::string(kPoolDirectory) + "/hold", [this] { hold(kDrain); });
+    pool_.emplace(around, [this] { server_changed(); });
+    stop_.listen();
   }
 
   void look(const supervisor::NodeStatus& status) override {
-    if (now() - held_at_ > RouteChooser::kLongestHold) hold_ = 0;
+    stop_.look();
     decide(status);
-    look_at_pool(status);
+    if (pool_) pool_->look(status, nodes_, route_.primary, haproxy_ran_);
     tell_haproxy();
     if (route_.mode != Mode::kUse) ask_for_leader();
     const auto own = std::ranges::find_if(nodes_, &RouteNode::self);
@@ -66,28 +48,15 @@ class Routing final : public Service {
   }
 
   void describe(supervisor::NodeStatus& status) const override {
-    if (pool_) status.add({"pool-fails", status.self_name, pool_->trouble()});
-    if (pool_server_) status.add({"pool-fails", "", pool_server_->trouble()});
-    for (const RouteNode& node : nodes_) {
-      if (!node.current || node.report.pinned == 0) continue;
-      status.warn("pool-pinned", node.report.name,
-                  "the pool of " + node.report.name +
-                      " refuses further advisory locks, temporary tables, held cursors and LISTEN, because " +
-                      std::to_string(node.report.pinned) + " of its clients already need a session of their own");
-    }
-    if (route_.mode == Mode::kHold) status.doing.push_back({"holding new transactions", "the planned stop of " + route_.primary});
+    if (pool_) pool_->describe(nodes_, status);
+    if (route_.mode != Mode::kHold) return;
+    status.doing.push_back(
+        {"holding new transactions", "the planned stop of " + route_.primary, {}, supervisor::Activity::Kind::kHold, route_.primary});
   }
 
-  // Patroni hands over when it stops, right after this daemon. Nothing here waits for a successor, so all nodes can stop at once.
   bool delays_stop(const std::function<void()>& done) override {
     if (server_.state() != ServerState::kPrimary || std::ranges::count_if(nodes_, &RouteNode::current) < 2) return false;
-    around_.control.programs([this, done](const Expected<Programs, RpcError>& programs) {
-      if (programs || programs.error().fault != kSupervisordStops) return done();  // only the daemon stops
-      checkpoint_.run({"CHECKPOINT", {}, kCheckpointAtStop}, [this, done](const SqlResult&) {
-        stop_ = done;
-        hold(kDrainAtStop);
-      });
-    });
+    stop_.before_daemon_stops(done);
     return true;
   }
 
@@ -96,29 +65,22 @@ class Routing final : public Service {
 
   TimePoint now() const { return context_.now().boot; }
   bool hurries() const { return route_.mode != Mode::kUse && now() - changed_at_ < kHurryFor; }
-  bool heard_older_node(Duration within) const { return older_node_at_ && now() - *older_node_at_ < within; }
 
   RouteReport own_report() const {
     return {around_.self.name,
             server_.state(),
             server_.max_connections(),
-            hold_,
+            stop_.hold(),
             drained_,
             kPoolVersion,
             server_.changes(),
-            pool_server_ ? pool_server_->settings() : "",
-            pool_ ? pool_->pinned_at_limit() : 0};
-  }
-
-  RouteReport primary_report() const {
-    const auto leads = [this](const RouteNode& node) { return node.current && node.report.name == route_.primary; };
-    const auto primary = std::ranges::find_if(nodes_, leads);
-    return primary == nodes_.end() ? RouteReport{} : primary->report;
+            pool_ ? pool_->server.settings() : "",
+            pool_ ? pool_->process.pinned_at_limit() : 0};
   }
 
   void server_changed() {
-    if (server_.state() == ServerState::kDown || server_.state() == ServerState::kStandby) hold_ = 0;
-    if (pool_server_) pool_server_->look(server_.version());
+    if (server_.state() == ServerState::kDown || server_.state() == ServerState::kStandby) stop_.end_hold();
+    if (pool_) pool_->server.look(server_.version());
     heard(own_report());
   }
 
@@ -170,32 +132,8 @@ class Routing final : public Service {
       tell_haproxy();
       server_.look(hurries());
     }
-    if (pool_) pool_->follow(route, primary_report());
-    if (draining_ && (hold_ == 0 || all_drained(nodes_, hold_))) let_primary_stop("the pools have no transaction left");
-  }
-
-  void look_at_pool(const supervisor::NodeStatus& status) {
-    const auto primary = std::ranges::find_if(nodes_, [this](const RouteNode& node) { return node.report.name == route_.primary; });
-    const std::uint64_t sessions = primary == nodes_.end() ? server_.max_connections() : primary->report.max_connections;
-    const std::size_t nodes = std::max(status.nodes.size(), status.voters);
-    if (sessions != 0) budget_ = pool_budget(sessions, nodes);
-    if (!pool_) return;
-    follow_older_nodes();
-    pool_server_->look(server_.version());
-    // A client that keeps its session would be ended by an older primary, so the pool starts once the versions are known.
-    knows_versions_ = knows_versions_ || now() - started_at_ > kAllHaveReported || (status.voters != 0 && nodes_.size() >= nodes);
-    if (haproxy_ran_ && knows_versions_)
-      pool_->look({budget_, may_keep_sessions(pool_->keeps_sessions(), nodes_, primary_report()), uses_older_way_});
-    clients_->look(status);
-  }
-
-  void follow_older_nodes() {
-    if (!heard_older_node(kOlderWayOpen)) no_older_node_at_ = now();
-    if (std::ranges::any_of(nodes_, [](const RouteNode& node) { return node.report.pool == 0; })) older_node_at_ = now();
-    pool_server_->admit_older_pools(heard_older_node(kOlderWayOpen));
-    const RouteReport primary = primary_report();
-    const bool is_open = uses_older_way_ || now() - no_older_node_at_ > kOlderWayOpens || (!primary.name.empty() && primary.pool == 0);
-    uses_older_way_ = is_open && heard_older_node(kOlderWayUsed);
+    if (pool_) pool_->process.follow(route, current_report(nodes_, route.primary));
+    stop_.take(nodes_);
   }
 
   // One command at a time, so that an older route cannot overtake a newer one. HaproxyProcess reports an HAProxy that does not run.
@@ -208,7 +146,7 @@ class Routing final : public Service {
       const std::uint64_t open = sessions ? number_from_decimal(sessions->substr(0, sessions->find('\n'))).value_or(kUnknownCount) : 0;
       context_.later({}, [this, told, holds, open] {
         telling_ = false;
-        const bool empty = holds && pool_ ? pool_->drain(told.hold, open) : open == 0;
+        const bool empty = holds && pool_ ? pool_->process.drain(told.hold, open) : open == 0;
         if (holds && empty) {
           drained_ = told.hold;
           decide(around_.status());
@@ -218,38 +156,12 @@ class Routing final : public Service {
     });
   }
 
-  void hold(Duration at_most) {
-    held_at_ = now();
-    hold_ = static_cast<std::uint64_t>(unix_ms(context_.now().wall));
-    draining_ = true;
-    context_.log.write(Level::kInfo, "The primary will stop, so all nodes hold new transactions.");
-    context_.later(at_most, [this, id = hold_] {
-      if (draining_ && hold_ == id) let_primary_stop("a long transaction is ended, or a node did not answer");
-    });
-    server_changed();
-  }
-
-  void let_primary_stop(const std::string& why) {
-    draining_ = false;
-    context_.log.write(Level::kInfo, "The primary stops after " + std::to_string(to_ms(now() - held_at_)) + " ms: " + why + ".");
-    if (patroni_waits_) patroni_waits_->let_go();
-    if (stop_) std::exchange(stop_, nullptr)();
-  }
-
   const Surroundings& around_;
   const Context& context_;
   HaproxyProcess::Ask haproxy_;
   OwnServer& server_;
-  SqlSession checkpoint_;
-  std::optional<PoolProcess> pool_;
-  std::optional<PoolServer> pool_server_;
-  std::optional<ClientWatch> clients_;
-  std::optional<TimePoint> older_node_at_;
-  TimePoint no_older_node_at_{};
-  bool uses_older_way_ = false;
-  TimePoint started_at_ = now();
-  bool knows_versions_ = false;
-  std::uint64_t budget_ = 10;  // until max_connections is known
+  std::optional<Pool> pool_;
+  PlannedStop stop_{around_, [this] { server_changed(); }};
 
   std::optional<std::string> leader_;
   std::optional<std::string> agents_leader_;
@@ -264,13 +176,6 @@ class Routing final : public Service {
   bool telling_ = false;
   bool haproxy_ran_ = false;  // PgBouncer would complain until then
   std::uint64_t drained_ = 0;
-
-  // On the primary.
-  std::optional<HoldSocket> patroni_waits_;
-  std::function<void()> stop_;
-  std::uint64_t hold_ = 0;
-  TimePoint held_at_{};
-  bool draining_ = false;
 };
 
 }  // namespace

@@ -19,7 +19,7 @@ struct Trust {
   bool exposed = false;                 // a private address from which nodes come is a router that hides strangers, too
   std::vector<std::string> nodes = {};  // addresses from which a certificate of this cluster was shown
 
-  // The first rule that matches decides. HAProxy learns the nodes by itself, so docker/image/node.cfg has these rules as conditions.
+  // The first rule that matches decides. HAProxy learns the nodes by itself, so database/proxy/node.cfg has these rules as conditions.
   std::vector<Rule> rules(bool trusts_nodes = true) const;
   bool admits(const std::string& address, bool trusts_nodes = true) const;
 };

@@ -26,13 +26,7 @@ class ListWatch {
   void describe(supervisor::NodeStatus& status) const;
 
  private:
-  struct Port {
-    int failures = 0;  // in a row
-    TimePoint try_at;
-  };
   void look();
-  void try_ports(const discovery::Addresses& databases);
-  void tell(const std::vector<std::string>& sentences, std::vector<std::string>& told) const;
 
   const Context& context_;
   OwnList& list_;
@@ -41,9 +35,7 @@ class ListWatch {
   discovery::Standing standing_;
   discovery::Addresses members_;
   std::map<std::string, TimePoint> silent_since_;
-  std::map<Endpoint, Port> ports_;
-  vitals::Errand knocking_;
-  std::vector<std::string> findings_, closed_ports_;
+  std::vector<std::string> findings_;
 };
 
 }  // namespace fluxpg::runtime

@@ -17,9 +17,9 @@ constexpr const char* kFooter =
 Exit codes: 0 asked to end, 1 the machine does not let it run, 64 usage, 78 bad configuration (one sentence says which setting, and what is allowed).
 
 Examples:
-  fluxpgd --config /etc/fluxpg/fluxpg.yml
-  fluxpgd --config /etc/fluxpg/fluxpg.yml --print-effective     every setting, its value and where it came from; secrets are hidden
-  fluxpgd --run COMMAND...                                      runs it with clean variables, and with NAME in place of NAME_FILE
+  fluxpgd --config FILE
+  fluxpgd --config FILE --print-effective    every setting, its value and where it came from; secrets are hidden
+  fluxpgd --run COMMAND...                   runs it with clean variables, and with NAME in place of NAME_FILE
 )";
 
 }  // namespace

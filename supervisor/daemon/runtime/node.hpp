@@ -78,7 +78,6 @@ class Node {
   void drive_transport();
   void handle(const supervisor::Input& input);
   void answer(gossip::Route route, const gossip::StatusLine& question);
-  std::vector<Reach::Peer> reachable_peers() const;
   supervisor::NodeStatus completed(supervisor::NodeStatus snapshot) const;
 
   void perform(const supervisor::Send& send);

@@ -1,42 +1,41 @@
-// Checks whether this node reaches the etcd ports of the others. Gossip uses another port, so it
-// cannot tell.
+// Checks whether this node reaches the ports of the others. Gossip uses another port, so it cannot tell.
 #pragma once
 
 #include <map>
 #include <string>
-#include <vector>
 
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/daemon/os/context.hpp"
-#include "supervisor/daemon/os/node_files.hpp"
+#include "supervisor/daemon/os/errand.hpp"
 
 namespace fluxpg::runtime {
 
 class Reach {
  public:
-  struct Peer {
-    std::string name;       // only for people
-    std::string host_name;  // in its certificate
-    std::string address;
-    bool serves_clients = true;
-  };
-  // `peers` returns the live nodes that run etcd. It is called for each round.
-  Reach(const Context& context, std::function<std::vector<Peer>()> peers) : context_(context), peers_(std::move(peers)) {}
+  // `status` is the agent's. Only a list of one's own brings ports of databases that a person must open.
+  Reach(const Context& context, std::function<supervisor::NodeStatus()> status, bool tries_databases)
+      : context_(context), status_(std::move(status)), tries_databases_(tries_databases) {}
   void start();
   void describe(supervisor::NodeStatus& status) const;
 
  private:
   struct Port {
+    std::string node, what;
+    std::string url;   // of etcd; empty: a connection is enough
     int failures = 0;  // in a row
-    TimePoint ask_at;
-    std::string sentence;
+    TimePoint ask_at = {};
+    const char* error = "";
   };
+  std::map<Endpoint, Port> wanted() const;
   void round();
-  void ask(const Peer& peer, const char* what, std::uint16_t port, const char* path);
+  void ask(const Endpoint& at, const std::string& url);
+  void took(const Endpoint& at, const char* error);
 
   const Context& context_;
-  std::function<std::vector<Peer>()> peers_;
-  std::map<std::string, Port> ports_;  // key: name and address of the node, and kind of port
+  std::function<supervisor::NodeStatus()> status_;
+  bool tries_databases_;
+  vitals::Errand knocking_{context_.timers};
+  std::map<Endpoint, Port> ports_;
 };
 
 }  // namespace fluxpg::runtime

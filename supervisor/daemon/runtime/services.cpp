@@ -38,6 +38,7 @@ void Services::start() {
   services_.push_back(make_routing(surroundings_));
   services_.push_back(make_planned_changes(surroundings_));
   services_.push_back(make_diagnosis(surroundings_));
+  services_.push_back(make_tools(surroundings_));
 }
 
 void Services::look() {

@@ -1,8 +1,8 @@
 #include "supervisor/daemon/status/gauges.hpp"
 
 #include <algorithm>
+#include <cmath>
 #include <cstdlib>
-#include <sstream>
 
 namespace fluxpg::runtime::metrics {
 
@@ -72,7 +72,6 @@ Readings pool_readings(const Rows& rows, const Rows& sessions) {
     idle += number_in(row[kIdle]) + number_in(row[kUsed]);
     longest = std::max(longest, number_in(row[kWaitSeconds]) + number_in(row[kWaitMicroseconds]) / 1e6);
   }
-  enum SessionColumn : std::uint8_t { kKept, kPinned, kMostPinned, kBetweenTransactions };
   if (sessions.empty() || sessions[0].size() <= kBetweenTransactions) return {};
   const auto count = [&sessions](SessionColumn column) { return number_in(sessions[0][column]); };
   const double resting = std::min(active, count(kBetweenTransactions));
@@ -88,16 +87,11 @@ Readings pool_readings(const Rows& rows, const Rows& sessions) {
           {"fluxpg_pool_wait_seconds", "For how long the oldest waiting client has waited.", longest}};
 }
 
-report::Reading backups_enabled(bool enabled) { return {"fluxpg_backup_enabled", "1 if backups are set up.", enabled ? 1.0 : 0.0}; }
-
-Readings backup_readings(const std::string& figures) {
-  std::map<std::string, double> values;
-  std::istringstream words(figures);
-  double value = 0;
-  for (std::string name; words >> name >> value;) values[name] = value;
-  Readings result;
+Readings backup_readings(const supervisor::NodeStatus& status) {
+  Readings result = {{"fluxpg_backup_enabled", "1 if backups are set up.", status.backups.empty() ? 0.0 : 1.0}};
   for (const Figure& figure : kBackupFigures) {
-    if (values.contains(figure.source)) result.push_back({figure.name, figure.help, values[figure.source]});
+    const auto found = status.backup_figures.find(figure.source);
+    if (found != status.backup_figures.end()) result.push_back({figure.name, figure.help, std::round(found->second)});
   }
   return result;
 }

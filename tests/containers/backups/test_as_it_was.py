@@ -107,7 +107,7 @@ def test_replayed_wal_keeps_to_the_limit_of_flux(make_cluster):
     folder_store(cluster)
     node = start_with_backup(cluster)
     node.exec("sed", "-i", "s/^FOR_WAL = .*/FOR_WAL = 0/; s/^ON_FLUX = .*/ON_FLUX = 400_000_000/",
-              "/usr/lib/python3/dist-packages/fluxpg_backup/scratch.py")
+              "/usr/lib/python3/dist-packages/fluxpg/backup/scratch.py")
     node.sql("CREATE TABLE wide AS SELECT repeat('x', 1900) FROM generate_series(1, 200000)")
     archive(node)
     sizes = node.exec("sh", "-c", """backup prove >&2 & while kill -0 $! 2> /dev/null; do
@@ -127,7 +127,7 @@ def test_standby_proves_the_backups(make_cluster, room):
     primary = start_with_backup(cluster)
     standby, = cluster.standbys()
     if not room:
-        standby.exec("sed", "-i", "s/^FOR_WAL = .*/FOR_WAL = 1 << 50/", "/usr/lib/python3/dist-packages/fluxpg_backup/scratch.py")
+        standby.exec("sed", "-i", "s/^FOR_WAL = .*/FOR_WAL = 1 << 50/", "/usr/lib/python3/dist-packages/fluxpg/backup/scratch.py")
     wait_for_status(standby, "restored on trial" if room else "verified without a restore")
     wait_until("the primary knows it", lambda: "fluxpg_backup_verified_timestamp_seconds" in primary.ctl("metrics").stdout, step=2)
     shutil.rmtree(store / "backup/main" / backups(primary)[-1] / "bundle")

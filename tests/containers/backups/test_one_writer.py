@@ -1,5 +1,4 @@
 """A store has one writer, a copy acts on nothing outside, and expiry keeps what a restore needs."""
-import contextlib
 import json
 import threading
 import time
@@ -26,25 +25,25 @@ def back_up(node, n):
 @pytest.mark.parametrize("store", [pytest.param("folder", marks=pytest.mark.slow), "s3"])
 def test_drill_changes_nothing_in_the_store(make_cluster, store):
     cluster = make_cluster(1, start=False, env={"BACKUP_RETENTION_FULL": 2})
-    with s3_store(cluster) if store == "s3" else contextlib.nullcontext(folder_store(cluster)):
-        real = start_with_backup(cluster)
-        back_up(real, 1)
-        drill = copy_beside(cluster)
-        wait_for_status(drill, "this is a copy")
-        before = backups(real)
-        drill.sql("INSERT INTO t VALUES (100)")
-        archive(drill)
-        refused = drill.ctl("backup", "now", "full")
-        assert refused.returncode == 1 and "changes nothing in the store" in refused.stderr
-        assert "still writes" in drill.ctl("backup", "take-over").stderr
-        assert drill.ctl("status").returncode == 0
-        assert backups(real) == before and not [name for name in files(real) if name.startswith("archive") and ".history" in name]
-        for n in (2, 3):
-            back_up(real, n)
-        listed = real.exec("fluxpgctl", "backup", "list").stdout
-        assert len(backups(real)) == 2 and "CANNOT" not in listed and "Except" not in listed
-        assert not [name for name in files(real) if "/000000010000000000000002-" in name], "old WAL expires, too"
-        assert "COPY public.t (n) FROM stdin;\n1\n2\n3\n\\." in drill.exec("fluxpgctl", "backup", "extract", "--at", "latest").stdout
+    (s3_store if store == "s3" else folder_store)(cluster)
+    real = start_with_backup(cluster)
+    back_up(real, 1)
+    drill = copy_beside(cluster)
+    wait_for_status(drill, "this is a copy")
+    before = backups(real)
+    drill.sql("INSERT INTO t VALUES (100)")
+    archive(drill)
+    refused = drill.ctl("backup", "now", "full")
+    assert refused.returncode == 1 and "changes nothing in the store" in refused.stderr
+    assert "still writes" in drill.ctl("backup", "take-over").stderr
+    assert drill.ctl("status").returncode == 0
+    assert backups(real) == before and not [name for name in files(real) if name.startswith("archive") and ".history" in name]
+    for n in (2, 3):
+        back_up(real, n)
+    listed = real.exec("fluxpgctl", "backup", "list").stdout
+    assert len(backups(real)) == 2 and "CANNOT" not in listed and "Except" not in listed
+    assert not [name for name in files(real) if "/000000010000000000000002-" in name], "old WAL expires, too"
+    assert "COPY public.t (n) FROM stdin;\n1\n2\n3\n\\." in drill.exec("fluxpgctl", "backup", "extract", "--at", "latest").stdout
 
 
 @pytest.mark.slow
@@ -129,7 +128,7 @@ def test_copy_leaves_a_subscription_alone(make_cluster, names):
 
 
 # `backup check --restore` on a primary would first archive what is pending.
-TRIAL = "from fluxpg_backup import proof, settings; proof.try_restore(settings.load()); print('pages are right')"
+TRIAL = "from fluxpg.backup import proof, settings; proof.try_restore(settings.load()); print('pages are right')"
 
 
 @pytest.mark.slow

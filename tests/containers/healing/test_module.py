@@ -24,7 +24,7 @@ def box(image):
 @contextlib.contextmanager
 def derived(image, steps):
     name = f"fluxpg-test:{secrets.token_hex(4)}"
-    run("docker", "build", "-q", "-t", name, "-f", "-", ROOT / "docker/image/module", input=f"FROM {image}\n{steps}", timeout=1200)
+    run("docker", "build", "-q", "-t", name, "-f", "-", ROOT, input=f"FROM {image}\n{steps}", timeout=1200)
     try:
         yield name
     finally:
@@ -53,7 +53,7 @@ def test_pg_ctl_gives_the_module_only_to_the_server_of_the_node(make_cluster):
 
 @pytest.mark.slow
 def test_build_refuses_the_headers_of_another_package():
-    copy = "COPY docker/image/module module/"
+    copy = "COPY database database/"
     other = "RUN sed -i '/define PG_VERSION /s/)/+b9)/' /headers/pg_config.h"
     stale = (ROOT / "docker/Dockerfile").read_text().replace(copy, f"{other}\n{copy}")
     with pytest.raises(CommandFailed, match=r"headers of PostgreSQL .*\+b9.*--no-cache"):
@@ -62,7 +62,7 @@ def test_build_refuses_the_headers_of_another_package():
 
 @pytest.mark.slow
 def test_module_refuses_another_major_version(image, tmp_path):
-    shutil.copytree(ROOT / "docker/image/module", tmp_path / "module")
+    shutil.copytree(ROOT / "database/extension", tmp_path / "module")
     module = compile_module(tmp_path, r"sed -i -E '/define PG_(MAJORVERSION|VERSION)(_NUM)? /s/17/16/' /headers/pg_config.h")
     with running(image, module, kind=Container) as box:
         box.shell("initdb -N old")
@@ -93,10 +93,10 @@ DO $$ BEGIN ALTER ROLE pool NOLOGIN; DROP TABLE t; RAISE 'undo'; EXCEPTION WHEN 
     "BEGIN", "SAVEPOINT s", "DROP TABLE t", "ROLLBACK TO s", "ROLLBACK AND CHAIN", "ROLLBACK",
     "DEALLOCATE ALL", "DISCARD ALL", "ALTER SYSTEM SET work_mem = '5MB'"))
 SANITIZED = r"""
-COPY . /module/
-RUN add-packages gcc libc6-dev libssl-dev libkrb5-dev && /module/fetch-headers $PG_MAJOR && cd /usr/lib/postgresql/$PG_MAJOR \
-  && gcc -shared -fPIC -O1 -g -fsanitize=address -D_GNU_SOURCE -fvisibility=hidden -isystem /headers /module/*.c /module/pool/*.c \
-    -o lib/fluxpg.so \
+COPY . /source/
+RUN add-packages gcc cmake make libc6-dev libssl-dev libkrb5-dev && /source/base/cmake/fetch-postgres-headers $PG_MAJOR /headers \
+  && CFLAGS=-fsanitize=address cmake -S /source/docker/image -B /files -DPG_MAJOR=$PG_MAJOR -DPOSTGRES_HEADERS=/headers \
+  && cmake --build /files --target fluxpg && cd /usr/lib/postgresql/$PG_MAJOR && cp /files/database/fluxpg.so lib \
   && options=detect_leaks=0:detect_stack_use_after_return=0:abort_on_error=1 \
   && sed -i "s|^LD_PRELOAD=|ASAN_OPTIONS=$options LD_PRELOAD=$(gcc -print-file-name=libasan.so):|" bin/postgres-with-module"""
 
@@ -160,7 +160,7 @@ void _PG_init(void) {
 
 @pytest.mark.slow
 def test_extension_neither_hides_nor_forges_testimony(image, tmp_path):
-    shutil.copytree(ROOT / "docker/image/module", tmp_path / "module")
+    shutil.copytree(ROOT / "database/extension", tmp_path / "module")
     (tmp_path / "rude.c").write_text(RUDE)
     compile_module(tmp_path, "gcc -shared -fPIC -D_GNU_SOURCE -isystem /headers rude.c -o rude.so")
     with running(image, f"--volume={tmp_path}/rude.so:/rude.so", kind=Container) as box:

@@ -103,8 +103,8 @@ def servers(image):
 def compile_module(folder, before=":"):
     """Compiles folder/module as the Dockerfile does, after the command `before`. Returns the option that puts it into a container."""
     compiler = run("docker", "build", "-q", "-f", "docker/Dockerfile", "--target=build", ".", cwd=ROOT, timeout=3600).stdout.strip()
-    command = re.search(r"gcc .* -o /fluxpg.so", (ROOT / "docker/Dockerfile").read_text())[0].replace("/fluxpg.so", "fluxpg.so")
-    run("docker", "run", "--rm", f"--volume={folder}:/mutant", "--workdir=/mutant", compiler, "sh", "-ec", f"{before}; {command}")
+    run("docker", "run", "--rm", f"--volume={folder}:/mutant", f"--volume={folder}/module:/source/database/extension", "--workdir=/mutant",
+        compiler, "sh", "-ec", f"{before}; cmake --build /files --clean-first --target fluxpg; cp /files/database/fluxpg.so .")
     return f"--volume={folder}/fluxpg.so:/usr/lib/postgresql/17/lib/fluxpg.so"
 
 
@@ -160,7 +160,7 @@ def test_bytes_beyond_the_fork_do_not_enter_the_new_timeline(servers):
     ("? end_of_valid_records(&begun)", "? begun.end", test_damaged_bytes_come_from_the_primary),
     ("begun.end = Min(begun.end, fork)", "", test_bytes_beyond_the_fork_do_not_enter_the_new_timeline)], ids=["checksums", "fork"])
 def test_wrong_bytes_arrive_without_the_guard(image, tmp_path, guard, mutant, test):
-    source = shutil.copytree(ROOT / "docker/image/module", tmp_path / "module") / "following.c"
+    source = shutil.copytree(ROOT / "database/extension", tmp_path / "module") / "following.c"
     assert guard in source.read_text()
     source.write_text(source.read_text().replace(guard, mutant))
     with with_shortcut(image, compile_module(tmp_path)) as servers:

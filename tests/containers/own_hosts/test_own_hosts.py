@@ -100,7 +100,7 @@ def test_closed_ports_are_named(site):
     site.router.sh("iptables -D FORWARD 1")
     wait_for(f"({db2.address}:2380) cannot be reached")
     site.router.sh("iptables -R FORWARD 1 -o db2 -p tcp --dport 5432 -j REJECT")
-    wait_for(f"port 5432 of db2.example.com ({db2.address}) cannot be reached")
+    wait_for(f"({db2.address}:5432) cannot be reached")
     site.router.sh("iptables -F FORWARD")
     wait_for_voters(site, 3)
 

@@ -24,8 +24,8 @@ def unusual_logins(door):
     tries += [{"answer": answer} for answer in ("plain", "query", "SCRAM-SHA-256-PLUS", "SCRAM-SHA-1", "")]
     tries += [{"user": user, "database": database, "password": password}
               for user in (door.role, "postgres", "nobody", "fluxpg_pool", "fluxpgd", "pgbouncer", "fluxpg_last_superuser_password")
-              for database in (door.database, "postgres", "pgbouncer", "fluxpg_logins", "fluxpg_older_logins") for password in ("", "md5")]
-    tries += [{"database": database} for database in ("pgbouncer", "fluxpg_logins", "fluxpg_older_logins")]
+              for database in (door.database, "postgres", "pgbouncer", "fluxpg_logins") for password in ("", "md5")]
+    tries += [{"database": database} for database in ("pgbouncer", "fluxpg_logins")]
     return {str(login).replace(door.role, "ROLE").replace(door.role.upper(), "Role"): door.admits(**login) for login in tries}
 
 

@@ -16,7 +16,7 @@ runuser -u postgres -- env PATH=/usr/lib/postgresql/$PG_MAJOR/bin:$PATH python3 
 
 @pytest.mark.slow
 def test_own_tests_of_pgbouncer_pass(image):
-    done = run("docker", "run", "--rm", "--init", "--no-healthcheck", f"--volume={ROOT}/docker/image/pgbouncer:/ours:ro", image,
+    done = run("docker", "run", "--rm", "--init", "--no-healthcheck", f"--volume={ROOT}/database/pool:/ours:ro", image,
                "sh", "-ec", PLAY, check=False, timeout=3000)
     print(done.stdout[-6000:], done.stderr[-2000:])
     assert done.returncode == 0 and int(re.search(r"(\d+) passed", done.stdout)[1]) > 150
@@ -26,6 +26,6 @@ def test_own_tests_of_pgbouncer_pass(image):
 def test_patch_that_does_not_apply_stops_the_build(image):
     script = """cp -r /ours /tmp/ours; sed -i 's/^ \\tper_loop_maint();/ \\tanother_function();/' /tmp/ours/patches/01-sessions.patch
         add-packages xz-utils > /dev/null; /tmp/ours/build"""
-    done = run("docker", "run", "--rm", "--no-healthcheck", f"--volume={ROOT}/docker/image/pgbouncer:/ours:ro", image, "sh", "-ec", script,
+    done = run("docker", "run", "--rm", "--no-healthcheck", f"--volume={ROOT}/database/pool:/ours:ro", image, "sh", "-ec", script,
                check=False, timeout=600)
     assert done.returncode == 1 and "01-sessions.patch does not apply" in done.stderr

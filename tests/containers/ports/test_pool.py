@@ -82,6 +82,7 @@ def test_neither_pool_nor_haproxy_can_be_the_superuser(make_cluster):
         wait_until(f"the pool outlives {harm}", pool_admits)
 
 
+@pytest.mark.slow
 def test_clients_wait_while_postgresql_restarts(make_cluster):
     """Clients that are between two transactions get no error, and neither do new ones."""
     def visit(node):

@@ -95,6 +95,5 @@ postgresql:
     - "fluxpg root postgres"
     - "fluxpg postgres postgres"
     - "fluxpg haproxy fluxpg_pool"
-    - "include_if_exists /run/fluxpg-pool/older-pools.conf"
 watchdog:
   mode: "off"

@@ -3,6 +3,7 @@ import json
 import pathlib
 import tempfile
 
+from fluxpg.common import report
 from stage import Stage, until
 
 NO_LIBRARY = "no_such_library"
@@ -34,7 +35,7 @@ class SettingsStage(Stage):
         self.auto.write_text(self.auto.read_text() + "".join(line + "\n" for line in lines))
 
     def notices(self):
-        return [file.read_text().partition("\n")[0] for file in sorted(self.data.glob("refused-*"))]
+        return [report.read(file).conditions[0].text for file in sorted(self.data.glob("refused-*"))]
 
     def restart_refuses(self, *names):
         restarted, answer = self.a.ha.restart({})

@@ -86,19 +86,20 @@ function failures(side) {
   return answer('good', String(status.failures_survivable), voters(side) + risk);
 }
 
-/** Reads the primary's sentence, which all releases have. Standbys repeat it, except those of older releases. @param {Side} side */
+/** Standbys repeat what the primary reports. Nodes of 0.3.0 give only a sentence. @param {Side} side */
 function backup(side) {
-  const said = side.views.map((view) => view.status.backups).find(Boolean);
-  if (!said) {
-    const certain = side.views.some((view) => view.name === side.primary || view.status.commits !== undefined);
-    return certain ? answer('plain', 'No backup', 'No node reports one. Backups are off until you name a bucket.')
-      : answer('plain', 'Unknown', 'Only the primary knows, and none answers.');
-  }
-  const [, then, age, rest] = /^(?:as of (.+? UTC): )?the newest backup is (.+?) old(?:; (.*))?/.exec(said) ?? [];
-  if (!age) return answer('warn', 'None known', sentence(said));
-  if (then) return answer('warn', `Over ${age}`, `That was its age at ${then}, when a primary last reported.`);
+  const said = side.views.map((view) => view.status).filter((status) => status.backups);
+  if (said.length === 0) return answer('plain', 'No backup', 'No node reports one. Backups are off until you name a bucket.');
+  const status = said.find((each) => each.backup_figures) ?? said[0];
+  const { newest, age, silent, at_risk: atRisk } = status.backup_figures ?? {};
   const fails = problemOf(side, 'backups-fail');
-  return answer(fails ? 'warn' : 'good', age, sentence(rest ?? ''));
+  if (age === undefined) {
+    const isKnown = newest || !status.backup_figures;
+    return answer(isKnown && !fails ? 'plain' : 'warn', isKnown ? 'Set up' : 'None known', sentence(status.backups ?? ''));
+  }
+  if (silent) return answer('warn', `Over ${span(age)}`, `That was its age ${span(silent)} ago, when a primary last reported.`);
+  const risk = atRisk === undefined ? fails ?? '' : `Losing all nodes now would lose the last ${span(atRisk)} of writes`;
+  return answer(fails ? 'warn' : 'good', span(age), sentence(risk));
 }
 
 /** @param {Cluster} cluster */

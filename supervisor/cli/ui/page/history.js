@@ -10,25 +10,6 @@ export const isTakeover = (event) => ['failover', 'switchover', 'primary'].inclu
 /** @param {Event} event */
 export const isDecision = (event) => ['failover', 'switchover', 'removal'].includes(event.kind) || Boolean(event.details.votes?.length);
 
-/** Older releases keep no journal, but their status has the last failover and removal. @param {History} history @param {Cluster} cluster */
-export function eventsOf(history, cluster) {
-  const status = cluster.sides.at(0)?.status;
-  if (history.journals.length > 0 || !status) return history.events;
-  const { replaced_primary: replaced, last_decision: last } = status;
-  const common = { level: 'warning', node: null, seen_by: [] };
-  /** @type {Event[]} */
-  const events = [];
-  if (replaced?.at) {
-    const text = `${replaced.name} was replaced as the primary`;
-    events.push({ ...common, kind: 'failover', at_ms: Date.parse(replaced.at), text, details: { promised_by: replaced.promised_by } });
-  }
-  if (last?.kind === 'remove') {
-    const text = `Removal of ${last.name}: ${last.outcome}. \`fluxpgctl explain ${last.name}\` shows the votes`;
-    events.push({ ...common, kind: 'removal', at_ms: Date.parse(last.decided_at), text, details: { reason: last.reason } });
-  }
-  return events.sort((a, b) => a.at_ms - b.at_ms);
-}
-
 /**
  * A "dead" node that reports the death of its witness was only cut off. Of two such reports, that with more witnesses counts.
  * @param {Event} death @param {Event[]} deaths

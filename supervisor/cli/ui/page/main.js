@@ -5,7 +5,7 @@ import { clusterOf, OLD_AFTER_MS } from './cluster.js';
 import { fill, html } from './dom.js';
 import { decisionList, eventList } from './events.js';
 import { graph } from './graph.js';
-import { eventsOf, fittingRange, lanesOf } from './history.js';
+import { fittingRange, lanesOf } from './history.js';
 import { nodeTable } from './nodes.js';
 import { freshness, headline, notes, outage, tiles } from './summary.js';
 import { clock, day } from './text.js';
@@ -38,7 +38,7 @@ function render() {
   const now = state.now_ms + waited;
   const cluster = clusterOf(state.reports, waited);
   const answers = answersOf(cluster);
-  const events = eventsOf(past, cluster);
+  const { events } = past;
   const range = chosen.range ?? fittingRange(RANGES, events, now);
   const app = cluster.sides.at(0)?.status.app ?? '';
   document.title = [answers.health.word, app, 'fluxpg'].filter(Boolean).join(' · ');

@@ -1,12 +1,15 @@
 // Merges what the nodes report as problems, warnings and work. It does no I/O.
 /** @import { Note, Side, Status } from './types.js' */
 
-/** @param {Status} status @returns {Omit<Note, 'by'>[]} */
+/** A key stays the same on all nodes, whose sentences count their own seconds. @param {Status} status @returns {Omit<Note, 'by'>[]} */
 function notesIn(status) {
-  const of = (/** @type {Note['kind']} */ kind) => (/** @type {string} */ text) => ({ kind, text });
-  const work = (status.doing ?? []).map(({ what, waits_for }) => (waits_for ? `${what} (waits for: ${waits_for})` : what));
-  if (status.evictions !== 'enforce') work.push(`evictions are ${status.evictions === 'paused' ? 'paused' : 'in shadow mode'}`);
-  return [...status.problems.map(of('problem')), ...(status.warnings ?? []).map(of('warning')), ...work.map(of('now'))];
+  /** @type {Omit<Note, 'by'>[]} */
+  const notes = (status.conditions ?? []).map(({ code, node, subject, severity, text }) =>
+    ({ kind: severity === 'warning' ? 'warning' : 'problem', text, key: [severity, code, node, subject].join(' ') }));
+  const now = (/** @type {string} */ key, text = key) => notes.push({ kind: 'now', text, key });
+  for (const { what, waits_for } of status.doing ?? []) now(what, waits_for ? `${what} (waits for: ${waits_for})` : what);
+  if (status.evictions !== 'enforce') now(`evictions are ${status.evictions === 'paused' ? 'paused' : 'in shadow mode'}`);
+  return notes.map((note, at) => ({ ...note, key: `${note.key} ${notes.slice(0, at).filter(({ key }) => key === note.key).length}` }));
 }
 
 /** The first problem with one of these codes. @param {Side} side @param {string[]} codes */
@@ -19,10 +22,9 @@ export function notesOf(side) {
   const notes = new Map();
   for (const view of side.views) {
     for (const note of notesIn(view.status)) {
-      const key = note.kind + note.text.replace(/\b[\d.]+ (ms|s|min|h)\b/g, ''); // each node counts its own seconds
-      const known = notes.get(key) ?? { ...note, by: [] };
+      const known = notes.get(note.key) ?? { ...note, by: [] };
       if (!known.by.includes(view)) known.by.push(view);
-      notes.set(key, known);
+      notes.set(note.key, known);
     }
   }
   return ['problem', 'warning', 'now'].flatMap((kind) => [...notes.values()].filter((note) => note.kind === kind));

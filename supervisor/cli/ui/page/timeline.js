@@ -73,7 +73,7 @@ export function timeline(lanes, events, period, width) {
   /** @type {Axis} */
   const axis = { ...period, x: (ms) => left + (width - left) * Math.min(1, Math.max(0, (ms - period.from) / (period.to - period.from))) };
   const shown = lanes.filter((lane) => visible(lane, axis).length > 0);
-  if (shown.length === 0) return [html('p', 'hint', 'No journal covers this time. Nodes of older releases keep none.')];
+  if (shown.length === 0) return [html('p', 'hint', 'No journal covers this time.')];
   const bottom = FLAG_HEIGHT + shown.length * step + 4;
   const rows = shown.map((lane, i) => svg('g', { transform: `translate(0 ${FLAG_HEIGHT + (i + 1) * step - BAR_HEIGHT})` },
     svg('text', { class: 'lane', y: narrow ? -5 : 14 }, shorten(lane.name, narrow ? 40 : 21)), bars(lane, axis)));

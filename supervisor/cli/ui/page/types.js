@@ -21,16 +21,13 @@
  * @property {number} failures_survivable
  * @property {string} evictions
  * @property {Member[]} members
- * @property {string[]} problems
- * @property {string[]} [warnings]
- * @property {{code: string, text: string}[]} [conditions] Nodes of 0.2.0 have none
+ * @property {{code: string, node: string | null, subject?: string, severity: string, text: string}[]} [conditions]
  * @property {{what: string, waits_for: string | null}[]} [doing]
  * @property {boolean} [writable]
  * @property {string} [commits]
  * @property {string | null} [backups]
+ * @property {{newest?: number, age?: number, silent?: number, at_risk?: number}} [backup_figures]
  * @property {Volume[]} [volumes] PostgreSQL's is the first
- * @property {{name: string, at: string, promised_by: string[]} | null} [replaced_primary]
- * @property {{kind: string, name: string, reason: string, outcome: string, decided_at: string} | null} [last_decision]
  * @property {{name: string, state: string, needed: number, detail: string, seconds_ago: number, votes: Vote[]} | null} [ballot]
  */
 
@@ -72,7 +69,7 @@
  * @typedef {{old: boolean, ageMs: number, sides: Side[], nodes: Node[], down: Node[], links: Link[]}} Cluster
  * @typedef {Report & {status: Status}} View
  * @typedef {{a: string, b: string, state: 'ok' | 'suspect' | 'one-way' | 'cut' | 'silent' | 'unknown', ms?: number}} Link
- * @typedef {{kind: 'problem' | 'warning' | 'now', text: string, by: View[]}} Note
+ * @typedef {{kind: 'problem' | 'warning' | 'now', text: string, key: string, by: View[]}} Note
  * @typedef {'good' | 'warn' | 'bad' | 'plain'} Tone
  * @typedef {{tone: Tone, word: string, detail: string}} Answer
  * @typedef {{name: string, stretches: {from: number, state: string}[]}} Lane A stretch lasts until the next. State '': nothing is known.

@@ -21,9 +21,6 @@ constexpr Duration kRequestTakes = seconds(1);
 constexpr Duration kPromiseAgain = milliseconds(200);
 // A live standby has this time to join the others against a sick primary. If it is left out, it may need a rewind.
 constexpr Duration kLatePromise = seconds(2);
-// The next standby hands over after this time, if the one before it died.
-constexpr Duration kNextInRank = seconds(1);
-constexpr Duration kPatroniForgets = milliseconds(300);
 constexpr Duration kFenceAgain = seconds(3);
 }  // namespace
 
@@ -66,15 +63,15 @@ void Failover::decide(const Now& now, const Observation& observed, Effects& out)
     if (may_end_fence(now, observed, node)) return end_fence(now, observed, node, out);
   }
   const std::string& self = observed.config.name;
-  if ((!watch_.is_dead(now) && sickness_.empty()) || !obstacle(now, observed).empty() || !contains(keys_.cluster().standbys, self)) return;
-  if (is<Promised, Agreed, HandingOver>(phase_) && !keys_.has_promised(self)) phase_ = end_attempt(phase_);
+  if ((!watch_.is_dead(now) && sickness_.empty()) || !obstacle(observed).empty() || !contains(keys_.cluster().standbys, self)) return;
+  if (is<Promised, Agreed>(phase_) && !keys_.has_promised(self)) phase_ = end_attempt(phase_);
   // One step passes all phases that have nothing to wait for.
   if (is<Watching>(phase_)) fence(now, observed, out);
   if (is<Fenced>(phase_)) promise(now, observed, out);
-  if (is<Promised, Agreed, HandingOver>(phase_) && keys_.enough_have_promised()) hand_over(now, observed, out);
+  if (is<Promised, Agreed>(phase_) && keys_.enough_have_promised()) hand_over(now, observed, out);
 }
 
-std::string Failover::obstacle(const Now& now, const Observation& observed) const {
+std::string Failover::obstacle(const Observation& observed) const {
   if (!observed.config.fast_failover) return "FAILOVER=expiry";
   if (!ready()) return "Patroni's keys in etcd were not read yet";
   const record::PatroniCluster& c = keys_.cluster();
@@ -83,10 +80,7 @@ std::string Failover::obstacle(const Now& now, const Observation& observed) cons
   if (c.paused) return "Patroni is paused";
   if (observed.view.paused()) return "evictions are paused";
   if (c.sync_primary != c.primary || c.standbys.empty()) return "no standby confirms commits";
-  const Duration rest = observed.config.rules.primary_rest;
-  if (keys_.has_older_patroni() && now.boot - keys_.primary_since() < rest && holds(Guard::kNewPrimaryRests))
-    return "the primary has changed in the last " + whole_seconds(rest);
-  if (keys_.has_older_patroni() && PrimaryWatch::announced_stop(observed, c.primary)) return "the primary announced a planned stop";
+  if (keys_.has_older_patroni()) return "a node runs an older release";
   const auto member = c.members.find(c.primary);
   const bool named = member != c.members.end() && member->second.host == c.primary;
   if (fenced_.count(c.primary) == 0 && !(named && keys_.all_use_names()))
@@ -95,8 +89,7 @@ std::string Failover::obstacle(const Now& now, const Observation& observed) cons
 }
 
 std::string Failover::obstacle_if_sick(const Now& now, const Observation& observed) const {
-  if (std::string general = obstacle(now, observed); !general.empty()) return general;
-  if (keys_.has_older_patroni()) return "a node runs an older release";
+  if (std::string general = obstacle(observed); !general.empty()) return general;
   if (now.boot >= brake_.holds_until() || !holds(Guard::kNoCircles)) return "";
   return "the primaries before it fell sick too, so look for a common cause. The next try is in " +
          whole_seconds(brake_.holds_until() - now.boot);
@@ -141,7 +134,7 @@ void Failover::handle(FailoverStep step, const EtcdReply& reply, Effects& out) {
     if (const auto* range = std::get_if<etcd::RangeResult>(answer)) took_keys(step, reply, *range, out);
   } else if (const auto* txn = std::get_if<etcd::TxnResult>(answer)) {
     read_at_ = reply.now.boot;
-    if (txn->succeeded) wrote(reply.now, step, out);
+    if (txn->succeeded) wrote(step, out);
   }
   if (step == Step::kPromise && !reply.result && reply.result.error().kind == etcd::ErrorKind::kTimeout) read_at_ = reply.now.boot;
   if (step == Step::kEndFence) phase_ = finish_unfence(phase_);
@@ -160,16 +153,13 @@ void Failover::took_keys(Step step, const EtcdReply& reply, const etcd::RangeRes
   if (!ready()) renew(reply.now, reply.observed, out);
 }
 
-void Failover::wrote(const Now& now, Step step, Effects& out) {
+void Failover::wrote(Step step, Effects& out) {
   switch (step) {
     case Step::kRenew:
       phase_ = finish_start(phase_);
       return;
     case Step::kPromise:
     case Step::kTimes:
-      return;
-    case Step::kWake:
-      if (is<Agreed>(phase_)) phase_ = begin_hand_over(phase_, now.boot);  // the attempt may have ended meanwhile
       return;
     case Step::kHandOver:
       return out.warn(verdict() + " for " + (keys_.without_promise().empty() ? "all" : "enough") +
@@ -239,19 +229,10 @@ void Failover::promise(const Now& now, const Observation& observed, Effects& out
 
 void Failover::hand_over(const Now& now, const Observation& observed, Effects& out) {
   if (is<Promised>(phase_)) phase_ = agree(phase_, now.boot);
-  if (const auto* agreed = std::get_if<Agreed>(&phase_)) {
-    if (keys_.has_older_patroni()) {
-      const auto& standbys = keys_.cluster().standbys;
-      const auto rank = std::ranges::find(standbys, observed.config.name) - standbys.begin();
-      if (now.boot - agreed->since >= kNextInRank * rank) ask(observed, Step::kWake, keys_.remove_member(observed.config.app), out);
-      return;
-    }
-    const auto lives = [&observed](const std::string& standby) { return PrimaryWatch::is_heard(observed, standby); };
-    // A live standby that does not call the primary dead may still hear it.
-    if ((sickness_.empty() || now.boot - agreed->since < kLatePromise) && std::ranges::any_of(keys_.without_promise(), lives)) return;
-  } else if (now.boot - std::get<HandingOver>(phase_).since < kPatroniForgets) {
-    return;
-  }
+  const auto lives = [&observed](const std::string& standby) { return PrimaryWatch::is_heard(observed, standby); };
+  // A live standby that does not call the primary dead may still hear it.
+  const bool is_patient = sickness_.empty() || now.boot - std::get<Agreed>(phase_).since < kLatePromise;
+  if (is_patient && std::ranges::any_of(keys_.without_promise(), lives)) return;
   ask(observed, Step::kHandOver, keys_.delete_leader(now, observed.config.app, sickness_, sickness_.empty() ? 0 : brake_.in_a_row() + 1),
       out);
 }

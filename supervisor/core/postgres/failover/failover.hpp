@@ -47,7 +47,7 @@ class Failover {
   // PostgreSQL on this node must not reach these nodes.
   const std::set<std::string>& fenced() const { return fenced_; }
   // Why the next failover waits for Patroni's leader key to expire; empty: it does not.
-  std::string obstacle(const Now& now, const Observation& observed) const;
+  std::string obstacle(const Observation& observed) const;
   // Says why a sick primary stays; empty: it is not sick, or it is being replaced.
   std::string problem(const Now& now, const Observation& observed) const;
 
@@ -65,7 +65,7 @@ class Failover {
   void record_times(const Observation& observed, Effects& out);
   void ask(const Observation& observed, Step step, etcd::Call call, Effects& out);
   void took_keys(Step step, const EtcdReply& reply, const etcd::RangeResult& range, Effects& out);
-  void wrote(const Now& now, Step step, Effects& out);
+  void wrote(Step step, Effects& out);
   void look(const Now& now, const Observation& observed, Effects& out);
   void decide(const Now& now, const Observation& observed, Effects& out);
   void renew(const Now& now, const Observation& observed, Effects& out);

@@ -25,9 +25,7 @@ bool FailoverKeys::take_cluster(const Now& now, const std::string& app, const et
   revision_ = range.header.revision;
   if (older_patroni_at_ && now.boot - *older_patroni_at_ >= kRaceLasts) older_patroni_at_.reset();
   if (std::ranges::any_of(cluster_.members, [](const auto& member) { return !member.second.knows_absent; })) older_patroni_at_ = now.boot;
-  if (cluster_.leader_revision == before) return false;
-  primary_since_ = now.boot;
-  return true;
+  return cluster_.leader_revision != before;
 }
 
 void FailoverKeys::take_promises(const std::string& app, const etcd::RangeResult& range) {
@@ -56,7 +54,7 @@ bool FailoverKeys::enough_have_promised() const {
   if (missing == 0 || !holds(Guard::kAllStandbysPromise)) return true;
   const std::int64_t promised = std::ssize(cluster_.standbys) - missing;
   // The majority is not needed for safety. It keeps one standby with a bad link from replacing the primary.
-  return !has_older_patroni() && ((promised > cluster_.quorum && promised > missing) || !holds(Guard::kEnoughPromise));
+  return (promised > cluster_.quorum && promised > missing) || !holds(Guard::kEnoughPromise);
 }
 
 bool FailoverKeys::has_older_patroni() const { return older_patroni_at_.has_value() && holds(Guard::kOlderPatroniIsMinded); }
@@ -86,13 +84,6 @@ std::vector<etcd::Compare> FailoverKeys::unchanged(const std::string& app) const
   return result;
 }
 
-etcd::Txn FailoverKeys::remove_member(const std::string& app) const {
-  const std::string patroni = record::patroni_prefix(app);
-  std::vector<etcd::Write> writes{etcd::Delete{patroni + "members/" + cluster_.primary}};
-  if (!cluster_.status.empty()) writes.emplace_back(etcd::Put{patroni + "status", cluster_.status + " ", {}});
-  return {unchanged(app), std::move(writes)};
-}
-
 etcd::Txn FailoverKeys::delete_leader(const Now& now, const std::string& app, const std::string& sickness,
                                       std::int64_t sick_in_a_row) const {
   const std::string patroni = record::patroni_prefix(app);
@@ -102,8 +93,7 @@ etcd::Txn FailoverKeys::delete_leader(const Now& now, const std::string& app, co
   std::vector<etcd::Write> writes{etcd::Delete{patroni + "leader"}};
   std::vector<std::string> absent = without_promise();
   absent.push_back(cluster_.primary);
-  const bool names_absent = !has_older_patroni() && holds(Guard::kAbsentAreNamed);
-  const std::string sync = names_absent ? record::with_absent(cluster_.sync, absent) : cluster_.sync;
+  const std::string sync = holds(Guard::kAbsentAreNamed) ? record::with_absent(cluster_.sync, absent) : cluster_.sync;
   if (holds(Guard::kSyncIsRewritten)) writes.emplace_back(etcd::Put{patroni + "sync", sync, {}});
   // The key of a young primary may still say "replica", which would end the fences.
   writes.emplace_back(etcd::Delete{patroni + "members/" + cluster_.primary});

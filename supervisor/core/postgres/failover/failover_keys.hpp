@@ -21,8 +21,6 @@ class FailoverKeys {
 
   // Empty before the first reading.
   const record::PatroniCluster& cluster() const { return cluster_; }
-  // When this node first saw the current revision of the leader key.
-  TimePoint primary_since() const { return primary_since_; }
   record::Promise promise_of(const std::string& standby) const { return written_by(standby).promise; }
   bool has_promised(const std::string& standby) const;
   std::vector<std::string> without_promise() const;  // of the standbys in /sync
@@ -30,14 +28,11 @@ class FailoverKeys {
   bool enough_have_promised() const;
   // True if a Patroni without the present election rules is a member, or was one lately.
   bool has_older_patroni() const;
-  // Every node writes the names of the nodes into /etc/hosts. Older versions of fluxpg don't.
+  // True once every node has written the names of the nodes into /etc/hosts.
   bool all_use_names() const;
 
   // Writes this node's own key. `same_leader`: only while the leader key is as it was read.
   etcd::Txn put_promise(const AgentConfig& config, const record::Promise& promise, bool same_leader) const;
-  // Removes the old primary from Patroni's members. This only saves time: otherwise an older Patroni
-  // asks it for 2 s before it takes the leader key.
-  etcd::Txn remove_member(const std::string& app) const;
   etcd::Txn delete_leader(const Now& now, const std::string& app, const std::string& sickness, std::int64_t sick_in_a_row) const;
   etcd::Txn put_replaced(const std::string& app, const record::ReplacedPrimary& replaced) const;
 
@@ -51,7 +46,6 @@ class FailoverKeys {
 
   record::PatroniCluster cluster_;
   std::int64_t revision_ = 0;
-  TimePoint primary_since_{};
   std::optional<TimePoint> older_patroni_at_;
   std::map<std::string, Written> promises_;  // key: name of the standby
 };

@@ -36,11 +36,6 @@ Phase agree(const Phase& from, TimePoint now) {
   return Agreed{now};
 }
 
-Phase begin_hand_over(const Phase& from, TimePoint now) {
-  CHECK(is<Agreed>(from));
-  return HandingOver{now};
-}
-
 Phase end_attempt(const Phase& from) {
   CHECK(is_attempt(from));
   return Watching{};

@@ -1,6 +1,6 @@
 // The phases of a standby in a failover, and the only functions that lead from one to another.
 //
-//   Starting -> Watching -> Fencing -> Fenced -> Promised -> Agreed -> HandingOver
+//   Starting -> Watching -> Fencing -> Fenced -> Promised -> Agreed
 //
 // Each phase can return to Watching, through Unfencing if a fence ends. Each function ends the process if `from` is a phase that it does
 // not lead from.
@@ -25,26 +25,22 @@ struct Fencing {
 struct Fenced {};
 // etcd has the promise. The node waits for those of the other standbys.
 struct Promised {};
-// Enough standbys have promised. The node deletes the leader key, or beside an older Patroni waits for its turn.
+// Enough standbys have promised. The node deletes the leader key.
 struct Agreed {
-  TimePoint since;
-};
-// Only beside an older Patroni: the primary is no longer one of Patroni's members. The node deletes the leader key next.
-struct HandingOver {
   TimePoint since;
 };
 // The node takes its promise back. The fence stands until etcd has confirmed that.
 struct Unfencing {
   std::string node;
 };
-using Phase = std::variant<Starting, Watching, Fencing, Fenced, Promised, Agreed, HandingOver, Unfencing>;
+using Phase = std::variant<Starting, Watching, Fencing, Fenced, Promised, Agreed, Unfencing>;
 
 template <class... Phases>
 bool is(const Phase& phase) {
   return (std::holds_alternative<Phases>(phase) || ...);
 }
 // True if the phase rests on a confirmed fence against the present holder of the leader key.
-inline bool is_attempt(const Phase& phase) { return is<Fenced, Promised, Agreed, HandingOver>(phase); }
+inline bool is_attempt(const Phase& phase) { return is<Fenced, Promised, Agreed>(phase); }
 
 Phase finish_start(const Phase& from);
 Phase begin_fence(const Phase& from, bool is_new);
@@ -52,7 +48,6 @@ Phase fail_fence(const Phase& from);
 Phase confirm_fence(const Phase& from);
 Phase confirm_promise(const Phase& from);
 Phase agree(const Phase& from, TimePoint now);
-Phase begin_hand_over(const Phase& from, TimePoint now);
 // The leader key has changed, the primary is no longer silent or sick, or this node's promise is gone. The fence stays.
 Phase end_attempt(const Phase& from);
 Phase begin_unfence(const Phase& from, std::string node);

@@ -84,9 +84,4 @@ bool PrimaryWatch::gossip_has_news(const Observation& observed, const std::strin
 
 bool PrimaryWatch::is_heard(const Observation& observed, const std::string& name) { return find(observed, name, true) != nullptr; }
 
-bool PrimaryWatch::announced_stop(const Observation& observed, const std::string& primary) {
-  const gossip::MemberView* silent = find(observed, primary, false);
-  return silent != nullptr && silent->info.stopping;
-}
-
 }  // namespace fluxpg::supervisor

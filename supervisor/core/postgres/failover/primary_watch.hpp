@@ -31,7 +31,6 @@ class PrimaryWatch {
   // True once after a node has fallen silent, or has begun to call itself the primary. Then Patroni's keys may have changed.
   bool gossip_has_news(const Observation& observed, const std::string& primary);
   static bool is_heard(const Observation& observed, const std::string& name);
-  static bool announced_stop(const Observation& observed, const std::string& primary);
 
  private:
   struct Suspicion {

@@ -71,7 +71,8 @@ void describe_member(const std::string& name, const Report& report, const Report
   if (report.done_mb != 0 && report.done_mb <= total)
     what += " of " + in_mb(total) + ", " + std::to_string(100 * report.done_mb / total) + " %";
   using Kind = supervisor::Activity::Kind;
-  status.doing.push_back({what, "", {}, report.work == kClones || report.work == kRestores ? Kind::kCopy : Kind::kOther, name});
+  status.doing.push_back(
+      {what, "", {}, report.work == kClones || report.work == kRestores ? Kind::kCopy : Kind::kOther, name, name + " " + report.work});
 }
 
 }  // namespace
@@ -260,10 +261,7 @@ void ClusterView::describe_silent_primary(NodeStatus& status) const {
   const bool followed = std::ranges::any_of(heard_, [](const auto& entry) { return entry.second.report.streams; });
   if (announced != nullptr && witness != nullptr) status.writable = witness->second.report.primary_commits;
   if (announced == nullptr && !followed) status.writable = false;
-  // A primary of 0.1.0 reports to no node. Patroni's keys then decide alone.
-  const bool cannot_report = announced != nullptr && announced->version.starts_with("0.1.");
-  if (!status.writable.value_or(cannot_report) && status.problems.empty())
-    status.add({"no-primary", "", "no primary reports that it can commit"});
+  if (!status.writable.value_or(false) && status.problems.empty()) status.add({"no-primary", "", "no primary reports that it can commit"});
 }
 
 }  // namespace fluxpg::runtime::vitals

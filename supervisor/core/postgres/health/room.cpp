@@ -1,5 +1,7 @@
 #include "supervisor/core/postgres/health/room.hpp"
 
+#include <fluxpg/contract.h>
+
 #include <algorithm>
 #include <bit>
 
@@ -19,7 +21,10 @@ std::uint64_t kept_unused(const Space& space) { return full_mark(space.size) + w
 
 }  // namespace
 
-std::uint64_t full_mark(std::uint64_t size) { return std::min(size / 6, std::clamp(size / 20, 96 * kMb, 1024 * kMb)); }
+std::uint64_t full_mark(std::uint64_t size) {
+  return std::min(size / FLUXPG_FULL_AT_MOST_SHARE,
+                  std::clamp(size / FLUXPG_FULL_AT_SHARE, FLUXPG_FULL_AT_LEAST_MB * kMb, FLUXPG_FULL_AT_MOST_MB * kMb));
+}
 std::uint64_t whole_reserve(std::uint64_t size) { return std::min({size / 8, size / 16 + 32 * kMb, 256 * kMb}) / kMb * kMb; }
 
 std::uint64_t wanted_reserve(const Space& space, bool postgres_is_up) {
@@ -42,6 +47,7 @@ std::uint64_t lacking(const Space& space, bool was_full) {
   return unused(space) < (was_full ? enough : kept_unused(space)) ? enough - unused(space) : 0;
 }
 
+bool is_low(const Space& space) { return space.free < space.size / 10; }
 bool is_roomy(const Space& space) { return unused(space) > kept_unused(space) + 2 * full_mark(space.size); }
 
 bool needs_room_of_old_copy(const Space& space) { return space.free < space.size / 10 + std::min(space.size / 5, 5 * 1024 * kMb); }

@@ -24,6 +24,8 @@ std::uint64_t wanted_reserve(const Space& space, bool postgres_is_up);
 std::uint64_t wanted_etcd_reserve(const Space& space, bool etcd_runs);
 // How much must be freed before writes return; 0: the disk is not full.
 std::uint64_t lacking(const Space& space, bool was_full);
+// True early enough for a person to act.
+bool is_low(const Space& space);
 bool is_roomy(const Space& space);
 // True early enough that neither a clone nor the application runs out of room because of an old copy.
 bool needs_room_of_old_copy(const Space& space);

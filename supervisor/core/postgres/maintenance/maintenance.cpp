@@ -79,7 +79,7 @@ std::string Maintenance::standing_obstacle(const Now& now, const Observation& ob
   if (observed.stopping && work != Work::kRepair) return "the end of this node's stop";
   if (observed.view.patroni_paused() && holds(Guard::kWorkObeysPause)) return "the end of Patroni's pause";
   if (observed.view.paused() && holds(Guard::kWorkObeysPause)) return "evictions to be resumed";
-  if (now.boot < older_until_ && holds(Guard::kOlderWorkIsMinded)) return "the end of " + older_work_;
+  if (const auto old = observed.too_old(); !old.empty() && holds(Guard::kOlderWorkIsMinded)) return "the update of " + old.front()->name;
   if (work == Work::kRestart && !jobs_.at(work).ordered && !jobs_.at(work).only_here && restart_attempts_ >= kMostRestartAttempts)
     return "`fluxpgctl restart`, because " + std::to_string(kMostRestartAttempts) + " attempts have not helped";
   return "";

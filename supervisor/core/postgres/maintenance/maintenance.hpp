@@ -21,7 +21,6 @@ class Maintenance {
 
   void take(const Now& now, const WorkOrdered& order);
   void take(const Now& now, const WorkWanted& wish);
-  void take(const Now& now, const OlderWorkHeard& older) { older_work_ = older.what, older_until_ = now.boot + kWishLasts; }
   void take(const Now& now, const PatroniAnswered& answer, Effects& out);
   void take(const Now& now, const Observation& observed, const PostgresReplied& reply, Effects& out);
   void take(TurnStep step, const EtcdReply& reply, Effects& out);
@@ -79,8 +78,6 @@ class Maintenance {
   bool restarted_for_module_ = false;
   std::optional<OrderView> order_;
   LeaveAnswer leave_;
-  std::string older_work_;
-  TimePoint older_until_{};
   std::optional<Work> announced_;
 
   // The present round.

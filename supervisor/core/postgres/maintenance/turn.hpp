@@ -1,6 +1,6 @@
 // The key in etcd that lets one node at a time do planned work.
 //
-// Its value is "NODE_ID WORK NAME DOWN": the holder, what it does, its name, and the node that it last took down. 0.2.0 writes only the id.
+// Its value is "NODE_ID WORK NAME DOWN": the holder, what it does, its name, and the node that it last took down.
 #pragma once
 
 #include "supervisor/core/observation/observation.hpp"

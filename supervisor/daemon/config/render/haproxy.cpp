@@ -1,5 +1,7 @@
 #include "supervisor/daemon/config/render/haproxy.hpp"
 
+#include <fluxpg/contract.h>
+
 #include <algorithm>
 #include <sstream>
 
@@ -22,23 +24,26 @@ struct Backend {
 
 constexpr const char* kOfPrimary = "  default-server weight 0\n";
 constexpr const char* kOfReaders = "  use-server %[dst_port,lua.server_name] if { fc_rcvd_proxy }\n  default-server weight 0 tcp-ut 10s\n";
-constexpr const char* kAsStranger = "\"127.0.0.1:${POSTGRES_PORT}\" source 127.0.0.4";
+constexpr const char* kAsStranger = "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_STRANGERS_OF_NODES;
+constexpr const char* kOfStranger = "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_STRANGER;
+constexpr const char* kOwnPatroni = "\"" FLUXPG_PATRONI_ADDRESS ":${PATRONI_API_PORT}\" ssl verify none";
 constexpr const char* kForPool = "await_open \"${POSTGRES_PORT}\"";
 
-// docker/image/route.lua chooses the servers. The checks of `is_replica` always run, because they also show this node's certificate.
+// database/proxy/route.lua chooses the servers. The checks of `is_replica` always run, because they also show this node's certificate.
 constexpr Backend kBackends[] = {
     {"is_primary", "  option httpchk OPTIONS /primary\n  default-server check inter 1s downinter 500ms fastinter 200ms fall 1 rise 2\n",
-     "\"127.0.0.2:${PATRONI_API_PORT}\" ssl verify none", "check-alpn http/1.1"},
-    {"is_replica", "  option httpchk OPTIONS /replica\n  default-server check inter 10s fall 1 rise 1\n",
-     "\"127.0.0.2:${PATRONI_API_PORT}\" ssl verify none", "check-alpn http/1.1"},
-    {"primary", kOfPrimary, "\"127.0.0.1:${POSTGRES_PORT}\"", "alpn fluxpg", "await primary", "abns@fluxpg-wait-primary"},
-    {"primary_for_strangers", kOfPrimary, kAsStranger, "alpn fluxpg,fluxpg-stranger", "await primary", "abns@fluxpg-wait-primary-stranger"},
-    {"pooled", kOfPrimary, "\"127.0.0.1:${POSTGRES_PORT}\" source 127.0.0.5", "alpn fluxpg,fluxpg-pooled", kForPool,
-     "/run/fluxpg-pool/wait"},
-    {"logins", kOfPrimary, "\"/var/run/postgresql/.s.PGSQL.${POSTGRES_PORT}\"", "alpn fluxpg,fluxpg-pool", kForPool,
-     "/run/fluxpg-pool/wait-logins"},
-    {"replica_for_strangers", kOfReaders, kAsStranger, "alpn fluxpg,fluxpg-stranger", "await reader", "abns@fluxpg-wait-replica-stranger"},
-    {"replica", kOfReaders, "\"127.0.0.1:${POSTGRES_PORT}\" source 127.0.0.2", "alpn fluxpg", "await reader", "abns@fluxpg-wait-replica"}};
+     kOwnPatroni, "check-alpn http/1.1"},
+    {"is_replica", "  option httpchk OPTIONS /replica\n  default-server check inter 10s fall 1 rise 1\n", kOwnPatroni,
+     "check-alpn http/1.1"},
+    {"primary", kOfPrimary, "\"127.0.0.1:${POSTGRES_PORT}\"", "alpn " FLUXPG_AS_NODE, "await primary", "abns@fluxpg-wait-primary"},
+    {"primary_for_strangers", kOfPrimary, kAsStranger, kOfStranger, "await primary", "abns@fluxpg-wait-primary-stranger"},
+    {"pooled", kOfPrimary, "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_POOLS, "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_POOL, kForPool,
+     FLUXPG_POOL_RUN "/wait"},
+    {"logins", kOfPrimary, "\"" FLUXPG_POSTGRES_RUN "/.s.PGSQL.${POSTGRES_PORT}\"", "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_POOL_LOGIN,
+     kForPool, FLUXPG_POOL_RUN "/wait-logins"},
+    {"replica_for_strangers", kOfReaders, kAsStranger, kOfStranger, "await reader", "abns@fluxpg-wait-replica-stranger"},
+    {"replica", kOfReaders, "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_NODES, "alpn " FLUXPG_AS_NODE, "await reader",
+     "abns@fluxpg-wait-replica"}};
 
 std::string server(std::size_t slot) { return "node" + std::to_string(slot + 1); }
 

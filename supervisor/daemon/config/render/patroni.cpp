@@ -33,12 +33,12 @@ void list(YAML::Emitter& out, const char* key, const std::vector<std::string>& v
 
 std::string at(const std::string& address, std::uint16_t port) { return to_text(Endpoint{address, port}); }
 
-// Patroni's REST API is behind HAProxy (docker/image/node.cfg), which has the same port on the other addresses. Patroni needs a
+// Patroni's REST API is behind HAProxy (database/proxy/node.cfg), which has the same port on the other addresses. Patroni needs a
 // certificate, because otherwise it tells its peers to use plain HTTP.
 void rest_api(YAML::Emitter& out, const PatroniInputs& in) {
   {
     const Map section(out, "restapi");
-    text(out, "listen", at("127.0.0.2", in.patroni_port));
+    text(out, "listen", at(FLUXPG_PATRONI_ADDRESS, in.patroni_port));
     text(out, "connect_address", at(in.address, in.host_patroni_port));
     text(out, "certfile", in.postgres_certificate);
     text(out, "keyfile", in.postgres_key);
@@ -85,7 +85,7 @@ void bootstrap(YAML::Emitter& out, const PatroniInputs& in) {
     text(out, "wal_level", "replica");
     text(out, "hot_standby", "on");
     text(out, "wal_log_hints", "on");
-    // A client occupies a connection even before it has proved its password. HAProxy keeps some of them free (docker/image/node.cfg).
+    // A client occupies a connection even before it has proved its password. HAProxy keeps some of them free (database/proxy/node.cfg).
     text(out, "max_connections", std::to_string(kMaxConnections));
     text(out, "max_wal_senders", std::to_string(kMaxConnections));
     for (const auto& [name, value] : in.parameters) text(out, name.c_str(), value);
@@ -116,16 +116,15 @@ void account(YAML::Emitter& out, const char* key, const char* user, const std::s
 //   `docker exec CONTAINER psql -U postgres` uses this.
 // - HAProxy is the role fluxpg_pool there, with which the pools look up passwords.
 // - All other logins need a password, also for replication.
-// - HAProxy connects from 127.0.0.3 and .4 for clients that are neither nodes nor in a trusted network. They cannot be the superuser.
-void access(YAML::Emitter& out, const PatroniInputs& in) {
+// - HAProxy connects from addresses of its own for clients that are neither nodes nor in a trusted network. They cannot be the superuser.
+void access(YAML::Emitter& out) {
+  const auto rejects = [](const std::string& address) { return "host all postgres " + address + "/32 reject"; };
   list(out, "pg_hba",
        {"local all postgres peer map=fluxpg", "local postgres fluxpg_pool peer map=fluxpg", "local all fluxpg_pool reject",
         "local all all scram-sha-256", "local replication postgres peer map=fluxpg", "local replication all scram-sha-256",
-        "host all fluxpg_pool all reject", "host all postgres 127.0.0.3/32 reject", "host all postgres 127.0.0.4/32 reject",
+        "host all fluxpg_pool all reject", rejects(FLUXPG_FROM_STRANGERS), rejects(FLUXPG_FROM_STRANGERS_OF_NODES),
         "host replication replicator all scram-sha-256", "host all all all scram-sha-256"});
-  std::vector<std::string> users = {"fluxpg root postgres", "fluxpg postgres postgres", "fluxpg haproxy fluxpg_pool"};
-  if (in.pg_major >= "16") users.push_back(std::string("include_if_exists ") + kOlderPoolsFile);
-  list(out, "pg_ident", users);
+  list(out, "pg_ident", {"fluxpg root postgres", "fluxpg postgres postgres", "fluxpg haproxy fluxpg_pool"});
 }
 
 void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
@@ -138,7 +137,7 @@ void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
     const Map programs(out, "bin_name");
     text(out, "initdb", "/usr/local/bin/make-database");
   }
-  text(out, "pgpass", "/var/lib/postgresql/.pgpass_patroni");
+  text(out, "pgpass", FLUXPG_POSTGRES_HOME "/.pgpass_patroni");
   plain(out, "use_unix_socket", true);
   plain(out, "remove_data_directory_on_rewind_failure", !in.keeps_data);  // otherwise the node would stay down
   if (in.keeps_data) plain(out, "use_pg_rewind", false), plain(out, "remove_data_directory_on_diverged_timelines", false);
@@ -156,13 +155,13 @@ void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
   }
   {
     const Map parameters(out, "parameters");
-    text(out, "unix_socket_directories", "/var/run/postgresql");
+    text(out, "unix_socket_directories", FLUXPG_POSTGRES_RUN);
     text(out, "password_encryption", "scram-sha-256");
     text(out, "ssl", "on");
     text(out, "ssl_cert_file", in.postgres_certificate);
     text(out, "ssl_key_file", in.postgres_key);
   }
-  access(out, in);
+  access(out);
 }
 
 }  // namespace

@@ -1,6 +1,8 @@
 // Writes Patroni's configuration file, for Patroni 3 and 4. It has passwords, so it needs mode 0600 and the owner postgres.
 #pragma once
 
+#include <fluxpg/contract.h>
+
 #include <cstdint>
 #include <map>
 #include <string>
@@ -33,8 +35,8 @@ struct PatroniInputs {
   bool keeps_data = false;                             // Patroni must not rewind or delete it
   std::string postgresql_conf;                         // path of the file with PostgreSQL's settings for this machine
   std::map<std::string, std::string> parameters = {};  // PostgreSQL's settings in a new cluster
-  std::string data_dir = "/var/lib/postgresql/data";
-  std::map<std::string, std::string> creation = {};  // for docker/image/make-database; empty: plain initdb is enough
+  std::string data_dir = FLUXPG_DATA_VOLUME;
+  std::map<std::string, std::string> creation = {};  // for make-database; empty: plain initdb is enough
 };
 
 std::string patroni_yml(const PatroniInputs& inputs);

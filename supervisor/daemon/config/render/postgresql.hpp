@@ -11,9 +11,6 @@ constexpr std::uint64_t kMaxConnections = 300;  // in a new cluster; POSTGRES_SE
 // Lies beside the rendered file. While room is short it limits WAL, or makes transactions read-only. Patroni includes it last.
 constexpr const char* kFullDiskFile = "full-disk.conf";
 
-// A part of pg_ident.conf. It lets the pools of 0.2.0 in while such nodes run.
-constexpr const char* kOlderPoolsFile = "/run/fluxpg-pool/older-pools.conf";
-
 struct PostgresqlInputs {
   std::uint64_t memory = 0;  // bytes that the container may use; 0: unknown
   std::uint64_t volume = 0;  // size of the data volume in bytes; 0: unknown

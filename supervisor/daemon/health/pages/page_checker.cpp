@@ -33,15 +33,6 @@ FROM pg_filenode_relation($1::oid, $2::oid) found WHERE found IS NOT NULL)";
 
 std::string progress_file(const Settings& settings) { return settings.data_dir + "/checked-pages"; }
 
-std::string intact_backup_in(const std::string& figures) {
-  std::istringstream words(figures);
-  std::int64_t value = 0;
-  for (std::string name; words >> name >> value;) {
-    if (name == "intact") return report::iso_date(value * 1000);
-  }
-  return "";
-}
-
 }  // namespace
 
 PageChecker::PageChecker(const Surroundings& around)
@@ -49,7 +40,7 @@ PageChecker::PageChecker(const Surroundings& around)
       reading_(around.context.timers),
       rereading_(around.context.timers),
       saving_(around.context.timers),
-      session_(around.context, own_postgres(around.context.settings)) {}
+      session_(around.context) {}
 
 // The file has the last failure that was searched for, and the place of the slow walk. With known damage it has no failure, so that the
 // next daemon searches again.
@@ -144,10 +135,8 @@ void PageChecker::examine_suspects() {
   if (std::exchange(examines_, true)) return;
   const bool waits = std::ranges::any_of(suspects_, [](const auto& each) { return !each.second.damaged && each.second.seen_at != 0; });
   if (!waits || !around_.server.answers()) return read_again(0);
-  session_.run({kWrittenUpTo, {}, minutes(10)}, [this](const SqlResult& rows) {
-    session_.close();
-    read_again(rows ? number_from_decimal(rows->at(0).at(0)).value_or(0) : 0);
-  });
+  session_.run({kWrittenUpTo, {}, minutes(10)},
+               [this](const SqlResult& rows) { read_again(rows ? number_from_decimal(rows->at(0).at(0)).value_or(0) : 0); });
 }
 
 // A search ends a file at its first bad page. So if that one has changed, the rest of the file is read.
@@ -158,20 +147,18 @@ void PageChecker::read_again(std::uint64_t written_up_to) {
     places.push_back(each.page.place);
     if (each.damaged && is_map(path) && !std::exchange(each.cleared, true)) maps.push_back(path);
   }
-  const auto read = [places, maps, directory = around_.context.settings.postgres_data_dir,
-                     figures = around_.context.settings.backup_status_file + ".figures"] {
+  const auto read = [places, maps, directory = around_.context.settings.postgres_data_dir] {
     for (const std::string& path : maps) clear_bad_pages(directory, path);
     std::map<std::string, PagesRead> again;
     for (const Place& place : places) {
       PagesRead& result = again[place.path] = read_pages(directory, place, kPageSize);
       if (!result.bad) result = read_pages(directory, place, 1024 * kMb);
     }
-    return std::pair(again, intact_backup_in(read_file(figures).value_or("")));
+    return again;
   };
   examines_ = rereading_.run(read, [this, written_up_to](const auto& result) {
     examines_ = false;
-    intact_backup_ = result.second;
-    for (const auto& [path, again] : result.first) {
+    for (const auto& [path, again] : result) {
       Suspect& each = suspects_.at(path);
       if (again.failed) continue;
       if (!again.bad) {
@@ -205,6 +192,8 @@ void PageChecker::judge_damage() {
     const bool may_be_mended = is_map(path) ? !each.cleared : each.awaits_rebuild || (each.table.empty() && around_.server.answers());
     needs_copy = needs_copy || (!may_be_mended && !each.page.unlogged);
   }
+  auto backups = needs_copy ? around_.status().backup_figures : supervisor::Figures{};
+  intact_backup_ = backups["intact"] > 0 ? report::iso_date(static_cast<std::int64_t>(backups["intact"]) * 1000) : "";
   damage_id_ = !needs_copy ? 0 : damage_id_ != 0 ? damage_id_ : std::uint64_t{std::random_device()()} + 1;
 }
 

@@ -23,12 +23,6 @@ constexpr std::uint32_t kPagesOfAFile = 131072;
 constexpr std::size_t kChecksumAt = 8;
 constexpr const char* kDigits = "0123456789";
 
-// The start values of PostgreSQL's 32 parallel sums.
-constexpr std::array<std::uint32_t, 32> kLanes{
-    0x5B1F36E9, 0xB8525960, 0x02AB50AA, 0x1DE66D2A, 0x79FF467A, 0x9BB9F8A3, 0x217E7CD2, 0x83E13D2C, 0xF8D4474F, 0xE39EB970, 0x42C6AE16,
-    0x993216FA, 0x7B093B5D, 0x98DAFF3C, 0xF718902A, 0x0B1C9CDB, 0xE58F764B, 0x187636BC, 0x5D7B3BB1, 0xE73DE7DE, 0x92BEC979, 0xCCA6C0B2,
-    0x304A0979, 0x85AA43D4, 0x783125BB, 0x6CA8EAA2, 0xE407EAC6, 0x4B5CFC3E, 0x9FBF8C76, 0x15CA20BE, 0xF2CA9FD3, 0x959BD756};
-
 // Such as 16384, 16384_vm or 16384.2, but not the files of temporary tables.
 bool holds_pages(std::string_view name) {
   const std::size_t number = std::min(name.find_first_not_of(kDigits), name.size());
@@ -54,10 +48,10 @@ bool add_files(const std::string& data_dir, const std::string& folder, int level
 }
 
 // PostgreSQL adds pages of zeros to a file, and fills them later.
-bool is_sound(const char* page, std::uint32_t block) {
+bool is_sound(char* page, std::uint32_t block) {
   std::uint16_t stored = 0;
   std::memcpy(&stored, page + kChecksumAt, sizeof stored);
-  return stored == 0 ? std::all_of(page, page + kPageSize, [](char c) { return c == 0; }) : stored == page_checksum(page, block);
+  return stored == 0 ? std::all_of(page, page + kPageSize, [](char c) { return c == 0; }) : stored == pg_checksum_page(page, block);
 }
 
 // Some file systems refuse to read past their cache.
@@ -74,25 +68,6 @@ ssize_t read_directly(const std::string& file, char* into, std::size_t bytes, st
 }
 
 }  // namespace
-
-std::uint16_t page_checksum(const char* page, std::uint32_t block) {
-  std::array<std::uint32_t, kLanes.size()> sums = kLanes, row{};
-  const auto mix = [&sums, &row] {
-    for (std::size_t lane = 0; lane < sums.size(); ++lane) {
-      const std::uint32_t value = sums[lane] ^ row[lane];
-      sums[lane] = (value * 16777619U) ^ (value >> 17);
-    }
-  };
-  for (std::size_t at = 0; at < kPageSize; at += sizeof row) {
-    std::memcpy(row.data(), page + at, sizeof row);
-    if (at == 0) std::memset(&row[kChecksumAt / 4], 0, 2);
-    mix();
-  }
-  row = {};
-  mix(), mix();
-  for (const std::uint32_t sum : sums) block ^= sum;
-  return static_cast<std::uint16_t>(block % 65535 + 1);
-}
 
 std::optional<std::vector<PageFile>> page_files(const std::string& data_dir) {
   std::vector<PageFile> files;
@@ -124,7 +99,7 @@ PagesRead read_pages(const std::string& data_dir, const Place& from, std::uint64
     if (got == -EIO) blame(0), out.bytes += kPageSize;
     out.failed = got < 0 && got != -EIO && got != -ENOENT;
     for (std::size_t at = 0; static_cast<ssize_t>(at + kPageSize) <= got && !out.bad; at += kPageSize, out.bytes += kPageSize) {
-      const char* page = buffer.get() + at;
+      char* page = buffer.get() + at;
       if (!is_sound(page, first + static_cast<std::uint32_t>((from.offset + out.bytes) / kPageSize)))
         blame(std::hash<std::string_view>()({page, kPageSize}));
     }

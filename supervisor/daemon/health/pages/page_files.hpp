@@ -10,8 +10,8 @@ namespace fluxpg::runtime::vitals {
 
 constexpr std::size_t kPageSize = 8192;
 
-// `block` counts from the start of the relation.
-std::uint16_t page_checksum(const char* page, std::uint32_t block);
+// From checksum.c. `block` counts from the start of the relation.
+extern "C" std::uint16_t pg_checksum_page(char* page, std::uint32_t block);
 
 struct PageFile {
   std::string path;  // in the data directory, such as base/5/16384.1

@@ -12,7 +12,7 @@ namespace fluxpg::runtime::vitals {
 inline void ask_about_file(const Context& context, std::optional<SqlSession>& session, const std::string& path, const char* query,
                            const std::function<void(const SqlResult&)>& done) {
   const Relation relation = relation_of(path);
-  session.emplace(context, own_postgres(context.settings));
+  session.emplace(context);
   session->run({"SELECT datname FROM pg_database WHERE oid = $1::oid", {relation.database}},
                [&context, &session, relation, query, done](const SqlResult& rows) {
                  SqlLogin login = own_postgres(context.settings);

@@ -1,4 +1,5 @@
 // Writes the reports as JSON. recover.cpp does it for a lost majority.
+#include <cmath>
 #include <nlohmann/json.hpp>
 
 #include "base/check.hpp"
@@ -138,11 +139,9 @@ Json ballot(const supervisor::BallotView& b) {
 }
 
 Json condition(const supervisor::Problem& p) {
-  return {{"code", p.code.text()},
-          {"node", p.node.empty() ? Json(nullptr) : Json(p.node)},
-          {"severity", to_text(p.severity)},
-          {"text", p.text},
-          {"remedy", p.code.remedy()}};
+  return {{"code", p.code.text()}, {"node", p.node.empty() ? Json(nullptr) : Json(p.node)},
+          {"subject", p.subject},  {"severity", to_text(p.severity)},
+          {"text", p.text},        {"remedy", p.code.remedy()}};
 }
 
 Json leave(const supervisor::LeaveView& l) {
@@ -165,6 +164,7 @@ std::string status_json(const NodeStatus& s) {
     }
   }
   json["backups"] = s.backups.empty() ? Json(nullptr) : Json(s.backups);
+  for (const auto& [name, value] : s.backup_figures) json["backup_figures"][name] = std::llround(value);
   json["doing"] = Json::array();
   for (const supervisor::Activity& doing : s.doing) {
     json["doing"].push_back({{"what", doing.what}, {"waits_for", doing.waits_for.empty() ? Json(nullptr) : Json(doing.waits_for)}});

@@ -22,8 +22,8 @@ fluxpg_test(routing_test unit LINK fluxpg_proxy fluxpg_certificates SOURCES prox
 fluxpg_test(runtime_test unit LINK fluxpg_checks fluxpg_proxy SOURCES config/config_test.cpp
   postgres/database_setup_test.cpp os/disk_test.cpp os/durability_test.cpp os/files_test.cpp os/inbox_test.cpp etcd/processes_test.cpp
   postgres/settings_check_test.cpp status/status_answers_test.cpp status/status_socket_test.cpp os/supervisord_test.cpp
-  postgres/patroni_client_test.cpp os/wal_end_test.cpp postgres/wal_receiver_test.cpp)
-fluxpg_test(wal_end_of_postgres_test native LINK fluxpg_checks fluxpg_status SOURCES os/wal_end_of_postgres_test.cpp)
-fluxpg_test(service_test unit LINK fluxpg_os SOURCES os/bulletin_board_test.cpp)
+  postgres/patroni_client_test.cpp postgres/wal_end_test.cpp postgres/wal_receiver_test.cpp)
+fluxpg_test(wal_end_of_postgres_test native LINK fluxpg_checks fluxpg_status SOURCES postgres/wal_end_of_postgres_test.cpp)
+fluxpg_test(service_test unit LINK fluxpg_os SOURCES os/bulletin_board_test.cpp os/tool_report_test.cpp)
 fluxpg_test(variables_test unit LINK fluxpg_postgres fluxpg_render yaml-cpp::yaml-cpp SOURCES postgres/changes_test.cpp config/typed_test.cpp)
 fluxpg_test(vitals_test unit LINK fluxpg_checks SOURCES ../core/postgres/health/cluster_view_test.cpp postgres/sample_test.cpp health/disk_test.cpp health/pages_test.cpp)

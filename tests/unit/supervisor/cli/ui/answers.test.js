@@ -35,8 +35,8 @@ const CASES = {
   'etcd without a leader': [side('abc', { health: 'majority_lost', writable: false }), 'abc / Majority lost / No / None / Look at etcd'],
   'two clusters': [[...side('ab'), ...side('c', { all: 'c', cluster_id: 'two' })], 'ab|c / Two clusters / Do not / None / Find your data'],
   'one disk': [side('abc', { commits: 'one_disk', health: 'degraded' }), 'abc / Degraded / Yes / None / Bring a standby back'],
-  'commits wait': [side('abc', { commits: 'waiting', problems: ['commits wait'] }), 'abc / Degraded / No / 1 / Check 1 problem'],
-  'problem of one standby': [[report('a'), report('b', { health: 'degraded', problems: ['x'] })],
+  'commits wait': [side('abc', { commits: 'waiting', ...having('commits-wait', 'commits wait') }), 'abc / Degraded / No / 1 / Check 1 problem'],
+  'problem of one standby': [[report('a'), report('b', { health: 'degraded', ...having('etcd-full', 'x') })],
     'abc / Degraded / Yes / 1 / Check 1 problem'],
   'first start': [side('abc', starting), 'abc / Starting / Not yet / Unknown / Wait'],
   'a starting node is no partition': [[...side('ab'), report('c', starting)], 'abc / Degraded / Yes / None / Wait a moment'],
@@ -75,20 +75,23 @@ test('one broken link is no partition', () => {
 });
 
 test('the age of the backup', () => {
-  const said = (backups, problems = []) => {
-    const { tone, word } = answersOf(clusterOf(side('abc', { backups, ...having('backups-fail', ...problems) }))).backup;
-    return `${tone} ${word}`;
+  const said = (figures, backups = 'any words', ...problems) => {
+    const status = { backups, backup_figures: figures, ...having('backups-fail', ...problems) };
+    const { tone, word, detail } = answersOf(clusterOf(side('abc', status))).backup;
+    return `${tone} / ${word} / ${detail}`;
   };
-  const fine = 'the newest backup is 5 h old; losing all nodes now would lose the last 30 s of writes';
-  assert.equal(said(fine), 'good 5 h');
-  assert.equal(said(fine, ['backups: the last one failed']), 'warn 5 h');
-  assert.equal(said(`as of 2026-01-01 10:00:00 UTC: ${fine}`), 'warn Over 5 h');
-  assert.equal(said('there is no backup yet'), 'warn None known');
-  assert.equal(said(null), 'plain No backup');
+  const fine = { newest: 1, age: 5 * 3600, at_risk: 30 };
+  assert.equal(said(fine), 'good / 5 h / Losing all nodes now would lose the last 30 s of writes.');
+  assert.equal(said({ ...fine, at_risk: undefined }, 'x', 'a gap'), 'warn / 5 h / A gap.');
+  assert.match(said({ ...fine, silent: 600 }), /^warn . Over 5 h . That was its age 10 min ago/);
+  assert.equal(said({ newest: 0 }), 'warn / None known / Any words.');
+  assert.equal(said(undefined), 'plain / Set up / Any words.', 'a node of the last release');
+  assert.match(said(undefined, null), /^plain . No backup/);
 });
 
 test('a problem appears once, although each node counts its own seconds', () => {
-  const reports = [report('a', { problems: ['n-1 is dead for 4 s', 'n-2 is dead for 4 s'] }),
-    report('b', { problems: ['n-1 is dead for 5 s'] })];
-  assert.deepEqual(notesOf(clusterOf(reports).sides[0]).map((note) => note.by.length), [2, 1]);
+  const dead = (node, seconds) => ({ code: 'voter-dead', node, severity: 'error', text: `${node} is dead for ${seconds} s` });
+  const reports = [report('a', { conditions: [dead('n-1', 4), dead('n-2', 4)] }), report('b', { conditions: [dead('n-2', 5)] })];
+  assert.deepEqual(notesOf(clusterOf(reports).sides[0]).map((note) => note.by.length), [1, 2]);
+  assert.equal(notesOf(clusterOf([report('a', having('port-closed', 'one', 'two'))]).sides[0]).length, 2);
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { clusterOf } from '../../../../../supervisor/cli/ui/page/cluster.js';
-import { eventsOf, lanesOf } from '../../../../../supervisor/cli/ui/page/history.js';
+import { lanesOf } from '../../../../../supervisor/cli/ui/page/history.js';
 import { CARD_HEIGHT, layout } from '../../../../../supervisor/cli/ui/page/layout.js';
 import { sentence, shorten } from '../../../../../supervisor/cli/ui/page/text.js';
 import { side } from './reports.js';
@@ -37,11 +37,6 @@ test('a primary steps down, and leads again', () => {
 test('a removal ends a lane, unless it was refuted', () => {
   const lane = (outcome) => lanesAfter(['dead', 'c', 'ab'], ['removal', 'c', 'ab', { outcome }])[3];
   assert.deepEqual([lane('done'), lane('refuted')], ['up,down,', 'up,down']);
-});
-
-test('without journals, the status tells the last failover', () => {
-  const cluster = clusterOf(side('abc', { replaced_primary: { name: 'c', at: '2026-01-01T10:00:00Z', promised_by: ['a', 'b'] } }));
-  assert.deepEqual(eventsOf({ events: [], journals: [] }, cluster).map((event) => event.details.promised_by), [['a', 'b']]);
 });
 
 test('no card overlaps another or leaves the picture', () => {

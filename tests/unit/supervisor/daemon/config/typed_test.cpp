@@ -7,7 +7,7 @@
 #include "supervisor/daemon/config/render/patroni.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/variables.hpp"
-#include "supervisor/daemon/os/postgres_settings.hpp"
+#include "supervisor/daemon/postgres/postgres_settings.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::runtime {

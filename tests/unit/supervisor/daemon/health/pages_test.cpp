@@ -15,7 +15,7 @@ std::string sound_pages(std::uint32_t first, std::uint32_t count) {
   std::string all;
   for (std::uint32_t block = first; block < first + count; ++block) {
     std::string page(kPageSize, 'x');
-    const std::uint16_t sum = page_checksum(page.data(), block);
+    const std::uint16_t sum = pg_checksum_page(page.data(), block);
     std::memcpy(&page[8], &sum, sizeof sum);
     all += page;
   }

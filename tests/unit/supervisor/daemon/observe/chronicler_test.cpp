@@ -103,9 +103,9 @@ TEST_F(Chronicle, ProblemsAndRepairsAreToldOnce) {
 }
 
 TEST(BackupEvent, NeedsABackup) {
-  EXPECT_FALSE(backup_event("interval 60\nnewest 0\n", 9000, true));
-  EXPECT_FALSE(backup_event("newest soon\n", 9000, true));
-  const timeline::Event event = backup_event("newest 7\nbytes 31000000\n", 9000, true).value();
+  EXPECT_FALSE(backup_event({{"interval", 60}, {"newest", 0}}, 9000, true));
+  EXPECT_FALSE(backup_event({}, 9000, true));
+  const timeline::Event event = backup_event({{"newest", 7}, {"bytes", 31000000}}, 9000, true).value();
   EXPECT_EQ(event.at_ms, 7000);
   EXPECT_EQ(event.text, "a backup of 31 MB is complete");
 }

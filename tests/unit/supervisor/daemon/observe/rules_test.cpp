@@ -43,8 +43,10 @@ TEST(Readings, PoolsAreSummedWithoutTheConsole) {
 
 TEST(Readings, WhatIsNotKnownIsLeftOut) {
   EXPECT_TRUE(postgres_readings({{"1"}}).empty());
-  const Readings backups = backup_readings("later 1\nnewest 1798192249\nbytes x");
-  ASSERT_EQ(backups.size(), 1U);
+  supervisor::NodeStatus status;
+  status.backup_figures = {{"later", 1}, {"newest", 1798192249}};
+  const Readings backups = backup_readings(status);
+  ASSERT_EQ(backups.size(), 2U) << "with fluxpg_backup_enabled";
   EXPECT_THAT(report::metrics({}, backups), HasSubstr("fluxpg_backup_newest_timestamp_seconds{by=\"\"} 1798192249\n"));
 }
 

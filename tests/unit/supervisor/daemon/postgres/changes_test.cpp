@@ -5,10 +5,10 @@
 
 #include "supervisor/core/record/patroni_config.hpp"
 #include "supervisor/daemon/config/render/postgresql.hpp"
-#include "supervisor/daemon/postgres/password_rules.hpp"
-#include "supervisor/daemon/postgres/scram.hpp"
-#include "supervisor/daemon/postgres/secret_change.hpp"
-#include "supervisor/daemon/postgres/settings_watch.hpp"
+#include "supervisor/daemon/postgres/variables/password_rules.hpp"
+#include "supervisor/daemon/postgres/variables/scram.hpp"
+#include "supervisor/daemon/postgres/variables/secret_change.hpp"
+#include "supervisor/daemon/postgres/variables/settings_watch.hpp"
 
 namespace fluxpg::runtime::variables {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include "supervisor/daemon/os/node_files.hpp"
+#include "supervisor/daemon/postgres/patroni_config.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::runtime {

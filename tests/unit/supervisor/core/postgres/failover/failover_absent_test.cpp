@@ -4,7 +4,6 @@ namespace fluxpg::supervisor::test {
 namespace {
 
 struct PresentRelease : FailoverTest {
-  PresentRelease() : FailoverTest(false) {}
   record::ReplacedPrimary replaced() { return record::replaced_from_json(etcd().keys.at(record::replaced_key("app")).value); }
   bool sync_has(const std::string& text) { return etcd().keys.at(kSync).value.find(text) != std::string::npos; }
 };
@@ -121,7 +120,6 @@ TEST_F(SickPrimary, StaysWithExpiryAPauseOrAnOlderRelease) {
   stays_because("Patroni is paused");
   etcd().put("/service/app/config", R"({"synchronous_mode":"quorum"})");
   older = true;
-  core.config.rules.primary_rest = seconds(1);
   stays_because("a node runs an older release");
   EXPECT_TRUE(ended.empty());
 }
@@ -202,7 +200,7 @@ TEST_F(FiveNodes, AllMustPromiseIfOneConfirmsACommit) {
   EXPECT_NE(leader_revision(), 0);
 }
 
-TEST_F(FiveNodes, OlderReleaseNeedsEveryPromise) {
+TEST_F(FiveNodes, OlderReleaseLeavesItToPatroni) {
   older = true;
   etcd().put("/service/app/members/n2", member("n2", "replica"));
   promises(4, leader_revision());

@@ -11,7 +11,7 @@ inline const std::string kSync = "/service/app/sync";
 
 // This node n1 and n2 are synchronous standbys of n3. All of them run, and n3 has led for a while.
 struct FailoverTest : ::testing::Test {
-  explicit FailoverTest(bool older_patroni = true) : older(older_patroni) {
+  FailoverTest() {
     etcd().put("/service/app/config", R"({"synchronous_mode":"quorum"})");
     etcd().put("/service/app/status", R"({"optime":1})");
     for (const char* standby : {"n1", "n2"}) etcd().put(std::string("/service/app/members/") + standby, member(standby, "replica"));
@@ -64,7 +64,7 @@ struct FailoverTest : ::testing::Test {
     }
   }
 
-  bool older;
+  bool older = false;
   CoreFixture core;
   Failover failover;
   bool primarys_etcd_answers = false;

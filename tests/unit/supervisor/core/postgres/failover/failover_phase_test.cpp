@@ -16,7 +16,7 @@ struct Transition {
 };
 
 TEST(FailoverPhase, OnlyListedTransitionsExist) {
-  const std::vector<Phase> all{Starting{}, Watching{}, Fencing{}, Fenced{}, Promised{}, Agreed{}, HandingOver{}, Unfencing{}};
+  const std::vector<Phase> all{Starting{}, Watching{}, Fencing{}, Fenced{}, Promised{}, Agreed{}, Unfencing{}};
   ASSERT_EQ(all.size(), std::variant_size_v<Phase>);
   const std::vector<Transition> table{
       {"finish_start", finish_start, {Starting{}}, Watching{}},
@@ -25,11 +25,10 @@ TEST(FailoverPhase, OnlyListedTransitionsExist) {
       {"confirm_fence", confirm_fence, {Fencing{}}, Fenced{}},
       {"confirm_promise", confirm_promise, {Fenced{}}, Promised{}},
       {"agree", [](const Phase& from) { return agree(from, {}); }, {Promised{}}, Agreed{}},
-      {"begin_hand_over", [](const Phase& from) { return begin_hand_over(from, {}); }, {Agreed{}}, HandingOver{}},
-      {"end_attempt", end_attempt, {Fenced{}, Promised{}, Agreed{}, HandingOver{}}, Watching{}},
+      {"end_attempt", end_attempt, {Fenced{}, Promised{}, Agreed{}}, Watching{}},
       {"begin_unfence",
        [](const Phase& from) { return begin_unfence(from, "n3"); },
-       {Watching{}, Fenced{}, Promised{}, Agreed{}, HandingOver{}},
+       {Watching{}, Fenced{}, Promised{}, Agreed{}},
        Unfencing{}},
       {"finish_unfence", finish_unfence, {Unfencing{}}, Watching{}},
   };

@@ -18,7 +18,7 @@ TEST_F(FailoverTest, MissingPrimaryIsReported) {
 }
 
 TEST_F(FailoverTest, DeadPrimaryIsReplacedOnceAllStandbysPromised) {
-  EXPECT_EQ(failover.obstacle(core.now, core.observed()), "");
+  EXPECT_EQ(failover.obstacle(core.observed()), "");
   const std::int64_t before = leader_revision();
   core.dead(3, Duration{});
   run(seconds(2));
@@ -113,25 +113,6 @@ TEST_F(FailoverTest, FenceEndsWhenPrimaryAnswersAgain) {
 }
 
 // The entry in Patroni's members is written again when the primary returns. It would delay the next election.
-TEST_F(FailoverTest, PrimaryThatReturnedIsRemovedFromPatronisMembersAgain) {
-  const std::string entry = "/service/app/members/n3";
-  core.dead(3, Duration{});
-  run(seconds(3));
-  promises(2, leader_revision());
-  while (etcd().keys.count(entry) != 0 && !HasFailure()) run(milliseconds(100));
-  ASSERT_NE(leader_revision(), 0) << "not replaced yet";
-  core.hears(core.member_info(3));
-  etcd().put(entry, member("n3", "primary"));
-  promises(2, 0);
-  run(seconds(5));
-  core.dead(3, Duration{});
-  run(seconds(3));
-  promises(2, leader_revision());
-  run(seconds(1));
-  EXPECT_EQ(leader_revision(), 0);
-  EXPECT_EQ(etcd().keys.count(entry), 0U);
-}
-
 TEST_F(FailoverTest, FenceSurvivesRestart) {
   core.dead(3, Duration{});
   run(seconds(3));
@@ -222,21 +203,10 @@ TEST_F(FailoverTest, LatePromiseDoesNotCount) {
   EXPECT_FALSE(std::get<etcd::TxnResult>(*etcd().answer(*late)).succeeded);
 }
 
-TEST_F(FailoverTest, NewPrimaryIsNotReplacedAtOnce) {
-  leads("n3", "n1,n2");
-  promises(2, leader_revision());
-  run(seconds(5));
-  core.dead(3, Duration{});
-  run(seconds(20));
-  EXPECT_NE(leader_revision(), 0);
-  run(seconds(10));
-  EXPECT_EQ(leader_revision(), 0);
-}
-
 TEST_F(FailoverTest, ReportsWhyFailoverWouldTakeLonger) {
   const auto obstacle = [this] {
     run(seconds(6));
-    return failover.obstacle(core.now, core.observed());
+    return failover.obstacle(core.observed());
   };
   etcd().put("/service/app/members/n4", member("n4", "replica"));
   EXPECT_EQ(obstacle(), "not every node reaches PostgreSQL by the names of the nodes yet");

@@ -150,13 +150,6 @@ TEST_F(ThreeNodes, PrimaryThatHasNotReportedSinceACutIsNotHealthy) {
   EXPECT_THAT(sentences(pass(60)), ElementsAre(HasSubstr("no primary reports")));
 }
 
-TEST_F(ThreeNodes, PrimaryOfOlderReleaseIsNoProblem) {
-  agent.members[0].version = "0.1.0";
-  reports.erase(1);
-  EXPECT_THAT(sentences(pass(60)), IsEmpty());
-  EXPECT_FALSE(view.needs_opinion(agent.members[0]));
-}
-
 TEST_F(ThreeNodes, ThirdNodeSpeaksAcrossACutLink) {
   reports.erase(1);
   reports[3].hears_primary = reports[3].primary_commits = true;

@@ -130,12 +130,15 @@ TEST_F(PlannedWork, BothPausesHoldIt) {
   EXPECT_EQ(moves(seconds(20)).substr(0, 9), "programs ");
 }
 
-TEST_F(PlannedWork, WaitsForWorkOfOlderNodes) {
-  each_step = [this] { work.take(core.now, OlderWorkHeard{"a restart"}); };
+TEST_F(PlannedWork, WaitsForUpdateOfTooOldNode) {
+  gossip::NodeInfo info = core.member_info(3);
+  info.version = "0.2.0+e92f632";
+  core.hears(info);
   order(Work::kRestart);
   EXPECT_EQ(moves(seconds(10)), "");
-  each_step = [] {};
-  EXPECT_EQ(moves(seconds(6)), "restart n1 ");
+  info.version = "0.3.0+358753f";
+  core.hears(info);
+  EXPECT_EQ(moves(seconds(6)).substr(0, 8), "restart ");
 }
 
 TEST_F(PlannedWork, NewLeaderStopsTheMove) {

@@ -1,0 +1,68 @@
+"""A data directory that is a mount point, and holds things that are not part of the database."""
+import os
+import shutil
+import subprocess
+from typing import Any
+
+from fluxpg.contract import SET_ASIDE, UNFINISHED
+
+KEPT = {SET_ASIDE, "lost+found"}
+
+
+def has_kept_entries(path: str) -> bool:
+    return any(os.path.lexists(os.path.join(path, name)) for name in KEPT)
+
+
+def database_entries(path: str) -> list[str]:
+    return [name for name in os.listdir(path) if name not in KEPT]
+
+
+def set_aside(path: str) -> bool:
+    """Keeps a database that once was complete. Only fluxpgd deletes it, because it knows whether another copy is sound."""
+    there = {name for name in ("base", UNFINISHED, "backup_manifest.tmp", "backup_label", "global/pg_control")
+             if os.path.exists(os.path.join(path, name))}
+    if "base" not in there or there & {UNFINISHED, "backup_manifest.tmp"} or there == {"base", "backup_label"}:
+        return False
+    aside = os.path.join(os.path.abspath(path), SET_ASIDE)
+    subprocess.run(["/usr/local/bin/set-database-aside", path, aside, aside])  # after a failure, Patroni comes here again
+    return True
+
+
+def remove_database(path: str) -> None:
+    """`.new` goes last, because it marks the rest as incomplete."""
+    for name in sorted(database_entries(path), key=lambda name: name == UNFINISHED):
+        entry = os.path.join(path, name)
+        if os.path.isdir(entry) and not os.path.islink(entry):
+            shutil.rmtree(entry)
+        else:
+            os.unlink(entry)
+
+
+def clone_target(path: str) -> str:
+    """pg_basebackup needs an empty directory."""
+    return os.path.join(path, UNFINISHED) if has_kept_entries(path) else path
+
+
+def finish_clone(target: str, path: str) -> None:
+    if target == path:
+        return
+    for name in database_entries(target):
+        os.rename(os.path.join(target, name), os.path.join(path, name))
+    shutil.rmtree(target)
+    # If `.new` came back after a power failure, Patroni would delete a copy that has confirmed commits.
+    directory = os.open(path, os.O_RDONLY)
+    try:
+        os.fsync(directory)
+    finally:
+        os.close(directory)
+
+
+def primary_lacks_wal(login: dict[str, Any], position: int) -> bool:
+    """True if the primary has deleted the WAL that follows this position."""
+    from patroni.postgresql.connection import get_connection_cursor  # that package imports this module
+
+    with get_connection_cursor(**login) as cursor:
+        cursor.execute("""SET search_path = pg_catalog;
+            SELECT min(substr(name, 9)) > substr(pg_walfile_name('0/1'::pg_lsn + %s::numeric), 9)
+            FROM pg_ls_dir('pg_wal', false, false) name WHERE name ~ '^[0-9A-F]{24}$'""", [position])
+        return cursor.fetchone()[0] is True

@@ -1,0 +1,60 @@
+"""Copies the messages of Patroni and its tools into the file by which fluxpgd judges a database.
+
+Patroni shares its log with PostgreSQL, and any client can write to that. See database/extension/testimony.c.
+"""
+import contextlib
+import json
+import logging
+import os
+import re
+import sys
+import tempfile
+from typing import Any
+
+from fluxpg.contract import TESTIMONY
+
+LARGEST = 1 << 20
+TOOL_ERROR = re.compile(r"^(pg_\w+): error: (.*)", re.MULTILINE)
+
+
+def _testify(process: str, severity: str, message: str) -> None:
+    line = json.dumps({"process": process, "severity": severity, "message": message[:1000]}) + "\n"
+    with contextlib.suppress(OSError), open(os.open(TESTIMONY, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600), "ab", buffering=0) as file:
+        if file.seek(0, os.SEEK_END) > LARGEST:
+            file.truncate(0)
+        file.write(line.encode())
+
+
+def _quote_tool(output: str) -> None:
+    for tool, message in TOOL_ERROR.findall(output):
+        _testify(tool, "error", message)
+
+
+class _Witness(logging.Handler):
+    def emit(self, record: logging.LogRecord) -> None:
+        if record.name == "patroni.api":  # it quotes requests
+            return
+        with contextlib.suppress(TypeError, ValueError):  # Patroni's own handler reports a wrong format
+            message = record.getMessage()
+            if message.startswith(" stderr="):  # of pg_rewind
+                _quote_tool(message.removeprefix(" stderr="))
+            else:
+                _testify("patroni", record.levelname, message.partition("\n")[0])
+
+
+_WITNESS = _Witness(logging.INFO)
+
+
+def begin() -> None:
+    logging.getLogger("patroni").addHandler(_WITNESS)
+
+
+def call(cancellable: Any, command: list[str], env: dict[str, str]) -> Any:
+    """Runs a tool, and returns its exit code. A pipe would stay open as long as one of its children lives."""
+    with tempfile.NamedTemporaryFile("r", errors="replace", dir="/dev/shm") as errors:
+        try:
+            return cancellable.call(["/bin/sh", "-c", 'exec "$@" 2> "$0"', errors.name, *command], env=env)
+        finally:
+            output = errors.read(1 << 16)
+            sys.stderr.write(output)
+            _quote_tool(output)

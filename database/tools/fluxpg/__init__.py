@@ -1,0 +1,1 @@
+"""The programs that run beside PostgreSQL. database/README.md says how they fit together."""

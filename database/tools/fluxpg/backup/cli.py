@@ -1,0 +1,97 @@
+"""Backups with pgBackRest. docs/backups.md tells how to use them.
+
+As `fluxpgctl backup ...`, for people:
+  backup now [full]         makes a backup, on the primary
+  backup list               the complete backups, and which moments can be restored
+  backup list --drops       when tables and databases were dropped or truncated
+  backup extract --at TIME [--database NAME] [--table NAME]... [--scratch FOLDER]
+                            writes what pg_dump would have at that time: '2026-12-24 18:00:00' in UTC, with a zone, '10m ago' or latest
+  backup check [--restore]  tests the archive; with --restore also RESTORE=latest, in a scratch directory
+  backup activate           in a restored copy: turns on subscriptions, scheduled jobs and alerts
+  backup take-over          the same, and it gets the store of a cluster that is gone
+
+For supervisord and Patroni:
+  backup run                on every node: the primary starts each backup when it is due
+  backup prove              the weekly proof
+  backup restore            makes the data of a new cluster with RESTORE
+  backup timeline           the highest timeline in the store, for the first promotion after a recovery
+
+For fluxpgd:
+  backup give-up-wal        gives up the WAL that the store does not take, because the disk needs the room
+"""
+import contextlib
+import functools
+import getopt
+import os
+import signal
+import subprocess
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+from ..common.host import become_postgres
+from ..contract import SUPERVISOR_SOCKET
+from . import commands, extract, proof, restore, service, settings, wal_queue
+from .errors import Failed
+
+Verb = Callable[[settings.Settings], None]
+VERBS: dict[str, Verb] = {
+    "run": service.run, "restore": restore.restore, "check": commands.check, "prove": proof.prove,
+    "check --restore": commands.check_restore, "now": functools.partial(commands.now, kind="diff"), "timeline": commands.show_timeline,
+    "give-up-wal": lambda _: wal_queue.make_room(settings.WAL), "activate": commands.activate, "take-over": commands.take_over,
+    **{f"now {kind}": functools.partial(commands.now, kind=kind) for kind in ("full", "diff", "incr")}}
+ON_A_NODE = Path(SUPERVISOR_SOCKET)
+
+
+def _extract(arguments: list[str], conf: str) -> Verb:
+    try:
+        options, rest = getopt.gnu_getopt(arguments, "d:t:", ["at=", "database=", "table=", "scratch="])
+    except getopt.GetoptError as error:
+        sys.exit(f"backup extract: {error}. It takes --at, --database, --table and --scratch")
+    given = {{"-d": "--database", "-t": "--table"}.get(name, name): value for name, value in options}
+    if rest or not all(value for _, value in options) or "--at" not in given:
+        sys.exit("backup extract needs --at TIME, and a value for each option. Put a value with blanks in quotes: --at '10m ago'")
+    return functools.partial(extract.extract, conf=conf, at=given["--at"], database=given.get("--database", ""),
+                             typed=[value for name, value in options if name in ("-t", "--table")],
+                             parent=Path(given.get("--scratch", settings.HOME)).absolute())
+
+
+def _reader(arguments: list[str], conf: str) -> Verb | None:
+    """These only read the store, so they also run in a container that is no node."""
+    if arguments[:1] == ["extract"]:
+        return _extract(arguments[1:], conf)
+    if arguments in (["list"], ["list", "--drops"]):
+        return functools.partial(commands.show_list, conf=conf, of_drops=len(arguments) == 2)
+    return None
+
+
+def main(arguments: list[str]) -> None:
+    verb, is_alone = " ".join(arguments), not ON_A_NODE.exists()
+    if {"-h", "--help"} & set(arguments[:2]):
+        print(__doc__)
+        return
+    reader = _reader(arguments, settings.SOURCE if is_alone else settings.CONF)
+    if reader and is_alone and not settings.OWN.exists():
+        if os.geteuid() != 0:
+            sys.exit("In a container that is no node, this command must start as root.")
+        subprocess.run(["fluxpgd", "--run", "/usr/local/bin/set-up-backups"], stdout=sys.stderr)
+    become_postgres()
+    os.chdir("/")
+    if not settings.OWN.exists():
+        sys.exit(0 if verb == "run" else "There are no backups: BACKUP_TYPE is not set.")
+    if not reader and verb not in VERBS:
+        sys.exit(__doc__)
+    own = settings.load()
+    if own.problem and verb not in ("run", "restore"):
+        sys.exit(own.problem)
+    if verb not in ("run", "restore"):  # these clean up at their next start
+        for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
+            signal.signal(number, lambda number, _: sys.exit(128 + number))
+    try:
+        (reader or VERBS[verb])(own)
+    except (Failed, OSError) as error:
+        sys.exit(str(error))
+    finally:
+        with contextlib.suppress(OSError):
+            if verb != "give-up-wal":
+                service.LOOK_NOW.touch()

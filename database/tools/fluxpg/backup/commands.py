@@ -1,0 +1,122 @@
+"""The commands for people: now, list, check, activate and take-over."""
+import time
+
+from ..common.wal import SEGMENT_SIZE, parse_lsn
+from . import claim, drops, listing, notes, origin, outside, peers, pgbackrest, postgres, proof, store, tenure, upkeep, writer
+from .claim import Role, Watch
+from .errors import OTHER_CHANGES, BadBackup, Busy, Failed, NotWriter
+from .plan import Plan
+from .settings import Settings
+from .text import gigabytes, span
+
+
+def _require_primary(own: Settings) -> None:
+    if not postgres.current_segment(own):
+        told = peers.last_told(own)
+        raise Failed("The primary makes the backups. Type this there" + (f": {told.node}" if told else ""))
+
+
+def _require_writer(own: Settings) -> None:
+    _require_primary(own)
+    end = time.monotonic() + 2 * claim.GONE
+    if writer.role() == Role.WAITS:
+        print("Waiting to learn whether the cluster that wrote to the store before still lives.", flush=True)
+    while writer.role() == Role.WAITS and time.monotonic() < end:
+        time.sleep(2)
+    writer.require()
+
+
+def now(own: Settings, kind: str) -> None:
+    _require_writer(own)
+    waits = mended = False
+    while True:
+        begun = time.time()
+        try:
+            if not mended and upkeep.mend(own).collides:
+                raise Failed(OTHER_CHANGES)
+            mended = True
+            upkeep.back_up(own, kind)
+            break
+        except NotWriter:
+            raise
+        except Busy:
+            if not waits:
+                print("Another backup is being made. This one starts when it is complete.", flush=True)
+            waits = True
+            time.sleep(1)
+    found = upkeep.mend(own)
+    if not found.backups or found.backups[-1].started < int(begun):
+        raise Failed(f"the backup was made, but cannot be restored: {found.missing}")
+    print(f"{found.backups[-1].label}: {gigabytes(found.backups[-1].size)} in {span(time.time() - begun)}")
+
+
+def show_list(own: Settings, conf: str, of_drops: bool) -> None:
+    inventory = store.read(own, conf)
+    since = inventory.backups[0].stopped if inventory.backups else time.time()
+    print("\n".join(drops.lines(drops.read(conf, since)) if of_drops else listing.lines(inventory)))
+
+
+def activate(own: Settings) -> None:
+    _require_primary(own)
+    was_off = "off" in notes.read(postgres.live(own))
+    outside.turn_on(postgres.live(own))
+    print("Subscriptions, scheduled jobs and alerts are on " + ("again, as they were before the restore." if was_off else "already."))
+
+
+def take_over(own: Settings) -> None:
+    _require_primary(own)
+    watch = Watch()
+    if not writer.is_owner(writer.read_claim()):
+        if why := tenure.obstacle(own):
+            raise Failed(f"this cluster cannot take the store over: {why}")
+        print(f"Making sure that the store's writer is gone. That takes {claim.GONE} s.", flush=True)
+    while not writer.is_owner(writer.read_claim()):
+        if (watch := writer.look(watch)).seen:
+            raise Failed("another cluster still writes to the store. Stop it first, or set another BACKUP_PATH here")
+        if watch.silence >= claim.GONE:
+            tenure.take(own, watch, lent=False)
+        time.sleep(tenure.WHILE_WAITING)
+    if (found := writer.read_claim()) and found.lent_by and found.cluster == origin.cluster():
+        writer.write_claim(found._replace(lent_by=""))
+    while writer.role() != Role.WRITES and writer.is_owner(writer.read_claim()):  # until the service has seen it, too
+        time.sleep(1)
+    writer.require()
+    print("This cluster writes to the store.")
+    activate(own)
+
+
+def show_timeline(_: Settings) -> None:
+    print(store.highest_timeline())
+
+
+def check(own: Settings) -> None:
+    _require_writer(own)
+    found = upkeep.mend(own)
+    pgbackrest.run(*upkeep.timeouts(), "check")
+    print("WAL reaches the archive.", flush=True)
+    if found.backups and found.missing:
+        raise Failed(f"a restore would be incomplete: {found.missing}")
+
+
+def check_restore(own: Settings) -> None:
+    """Does what RESTORE=latest does, in a scratch directory."""
+    if postgres.current_segment(own) and writer.role() == Role.WRITES:
+        check(own)
+    begun = time.time()
+    try:
+        replayed = postgres.sql(own, "SELECT pg_last_wal_replay_lsn() WHERE pg_is_in_recovery()")
+    except Failed:
+        replayed = ""
+    try:
+        outcome, pages = proof.try_restore(own)
+    except BadBackup as error:
+        proof.record(own, error)
+        raise
+    proof.record(own, None)
+    print(f"The newest backup was restored and started in {span(time.time() - begun)}. The checksums of its {pages} pages are right.")
+    print("; ".join(filter(None, (f"RESTORE=latest reaches {outcome.end}", outcome.way.left_out, _behind(outcome.way, replayed)))) + ".")
+
+
+def _behind(way: Plan, replayed: str) -> str:
+    count = parse_lsn(replayed) // SEGMENT_SIZE - way.segments[-1].number - 1 if replayed else 0
+    return f"the store does not have this node's last {count} complete WAL files" if count > 0 else ""

@@ -1,0 +1,30 @@
+"""Errors whose text is a sentence for the operator."""
+from ..common.errors import Failed as Failed
+
+OTHER_DATABASE = ("the store holds the backups of another database, and keeps them. Set another BACKUP_PATH, or get that database back: "
+                  "docs/backups.md")
+OTHER_CHANGES = "the store has changes that this database lacks. Set another BACKUP_PATH: a new backup is made there"
+
+
+class Busy(Failed):
+    """Another process of pgBackRest holds the lock: it makes a backup or archives WAL."""
+
+
+class NotWriter(Busy):
+    """Another cluster has the store, or may have it."""
+
+
+class BadBackup(Failed):
+    """Another backup may work."""
+
+
+class NoRoom(Failed):
+    """This node has no place for a second database."""
+
+
+class Cancelled(Failed):
+    """The work is no longer wanted."""
+
+
+class Undecodable(Failed):
+    """The store has delivered the file, but it is damaged or has another key."""

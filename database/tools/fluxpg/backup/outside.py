@@ -1,0 +1,45 @@
+"""Turns off what lets a restored database act on others: subscriptions, and the jobs of pg_cron. fluxpgd holds the alerts back."""
+from ..common.report import Condition
+from ..common.session import Session
+from . import notes
+from .postgres import Server
+
+SENTENCE = ("subscriptions, scheduled jobs and alerts are off, because this database was restored {}. "
+            "`fluxpgctl backup activate` turns them on")
+BESIDE = Condition("restored-copy", "", SENTENCE.format("from another cluster that may still use them"), "warning")
+FOR_NOW = BESIDE._replace(text=SENTENCE.format("a moment ago, and stay so if the cluster that it came from lives"))
+
+SUBSCRIPTIONS = "FROM pg_subscription WHERE subdbid = (SELECT oid FROM pg_database WHERE datname = current_database())"
+
+
+def _switch(session: Session, ids: dict[str, list[int]], on: bool) -> None:
+    session.run_results(f"SELECT format('ALTER SUBSCRIPTION %%I {'ENABLE' if on else 'DISABLE'}', subname) {SUBSCRIPTIONS} "
+                        "AND subslotname IS NOT NULL AND oid::bigint = ANY (%s::bigint[])", ids["subscriptions"])
+    if ids["jobs"] and _has_cron(session):
+        session.rows("UPDATE cron.job SET active = %s WHERE jobid = ANY (%s)", on, ids["jobs"])
+
+
+def _has_cron(session: Session) -> bool:
+    return bool(session.value("SELECT 1 FROM pg_extension WHERE extname = 'pg_cron'"))
+
+
+def turn_off(server: Server) -> None:
+    """On a server without background workers. A copy of a copy keeps what that one has noted."""
+    off = notes.read(server).get("off") or {}
+    for oid, database in server.databases().items():
+        with server.session(database) as session:
+            found = {"subscriptions": session.column(f"SELECT oid::bigint {SUBSCRIPTIONS} AND subenabled"),
+                     "jobs": session.column("SELECT jobid FROM cron.job WHERE active") if _has_cron(session) else []}
+            _switch(session, found, False)
+        if any(found.values()):
+            off[oid] = {kind: sorted({*ids, *off.get(oid, {}).get(kind, ())}) for kind, ids in found.items()}
+    notes.update(server, off=off, copy=True, seen=None, beside=None)
+
+
+def turn_on(server: Server) -> None:
+    off = notes.read(server).get("off") or {}
+    for oid, database in server.databases().items():
+        if oid in off:
+            with server.session(database) as session:
+                _switch(session, off[oid], True)
+    notes.update(server, off=None, beside=None)

@@ -1,0 +1,83 @@
+"""Asks this node's PostgreSQL, or that of a restore."""
+import contextlib
+import json
+from collections.abc import Iterator
+from typing import Any, NamedTuple
+
+import psycopg2
+
+from ..common.session import Session
+from ..common.wal import Segment
+from ..contract import POSTGRES_RUN
+from .errors import Failed
+from .settings import Settings
+
+
+class Server(NamedTuple):
+    own: Settings
+    host: str
+    port: str
+
+    def environment(self, database: str) -> dict[str, str]:
+        """Settings of the database or of the role are meant for the application."""
+        options = ("-c search_path=pg_catalog -c default_transaction_read_only=off -c synchronous_commit=local -c lock_timeout=10s "
+                   "-c role=none")
+        return {"PGHOST": self.host, "PGPORT": self.port, "PGUSER": "postgres", "PGDATABASE": database, "PGCONNECT_TIMEOUT": "20",
+                "PGOPTIONS": f"{self.own.no_timeouts} {options}"}
+
+    @contextlib.contextmanager
+    def session(self, database: str = "postgres") -> Iterator[Session]:
+        try:
+            with Session(host=self.host, port=self.port, user="postgres", dbname=database, connect_timeout=20,
+                         options=self.environment(database)["PGOPTIONS"]) as session:
+                session.rows("SET lock_timeout = '10s'")
+                yield session
+        except psycopg2.Error as error:
+            raise Failed("PostgreSQL does not answer: " + str(error).partition("\n")[0]) from None
+
+    def sql(self, statement: str, *values: Any) -> Any:
+        """The first value, or None."""
+        with self.session() as session:
+            return session.value(statement, *values)
+
+    def values(self, query: str, database: str = "postgres") -> list[Any]:
+        """The only column. Names need not be UTF-8."""
+        with self.session(database) as session:
+            found = session.value(f"SELECT textsend(json_agg(value)::text) FROM ({query}) found (value)")
+        return list(json.loads(bytes(found or b"[]").decode(errors="surrogateescape")))
+
+    def databases(self) -> dict[str, str]:
+        """Those that take sessions, by their number."""
+        return dict(self.values("SELECT ARRAY[oid::text, datname] FROM pg_database WHERE datallowconn AND datconnlimit <> -2 ORDER BY oid"))
+
+
+def live(own: Settings) -> Server:
+    return Server(own, POSTGRES_RUN, own.port)
+
+
+def sql(own: Settings, statement: str) -> Any:
+    return live(own).sql(statement)
+
+
+def current_segment(own: Settings) -> Segment | None:
+    """The segment that the primary writes to; None on any other node."""
+    try:
+        name = sql(own, "SELECT pg_walfile_name(pg_current_wal_lsn() + 1) WHERE NOT pg_is_in_recovery()")
+    except Failed:
+        return None
+    return Segment.parse(name) if name else None
+
+
+def identifier(own: Settings) -> int:
+    return int(sql(own, "SELECT system_identifier FROM pg_control_system()"))
+
+
+def archives_every(own: Settings) -> int:
+    """Seconds after which a commit is sent to the store; 0 if a setting prevents that."""
+    return int(sql(own, "SELECT setting FROM pg_settings WHERE name = 'archive_timeout' "
+                        "AND current_setting('archive_command') LIKE '%pgbackrest%'") or 0)
+
+
+def wake_archiver(own: Settings) -> None:
+    """It sleeps for a minute unless a segment ends, and an empty segment does not end."""
+    sql(own, "SELECT pg_create_restore_point('fluxpg'); SELECT pg_switch_wal()")

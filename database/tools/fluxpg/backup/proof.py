@@ -1,0 +1,139 @@
+"""Proves that the backups restore: once a week on a standby, and for `backup check --restore`."""
+import contextlib
+import json
+import os
+import re
+import subprocess
+import time
+from collections.abc import Callable, Mapping
+from concurrent.futures import Future, ThreadPoolExecutor
+from typing import NamedTuple
+
+from ..common import cluster
+from ..common.report import Condition
+from . import origin, peers, pgbackrest, scratch, store
+from .errors import OTHER_DATABASE, BadBackup, Failed, NoRoom
+from .plan import Plan, plan
+from .recovery import Outcome
+from .settings import CONF, HOME, Settings
+from .text import span, utc
+
+AGAIN = 3600  # seconds: before the first proof, after a failure, and after a node has vanished during one
+BEAT = 60
+
+
+class Proof(NamedTuple):
+    at: float = 0  # of the last attempt, renewed while it runs
+    passed_at: float = 0
+    restored: bool = False  # else the files were only verified
+    error: str = ""
+    damaged_since: float = 0  # a file of the backup is missing or wrong
+
+
+def _key(own: Settings) -> str:
+    return f"/fluxpg/{own.app}/backup-proof"
+
+
+def parse(text: str) -> Proof:
+    with contextlib.suppress(ValueError, TypeError, AttributeError):
+        return Proof(**{name: value for name, value in json.loads(text).items() if name in Proof._fields})
+    return Proof()
+
+
+def read(own: Settings) -> Proof | None:
+    """None if etcd does not answer."""
+    text = cluster.get(_key(own))
+    return None if text is None else parse(text)
+
+
+def _write(own: Settings, proof: Proof) -> None:
+    cluster.put(_key(own), json.dumps(proof._asdict()))
+
+
+def is_due(proof: Proof, figures: Mapping[str, float], every: float, now: float) -> bool:
+    """`figures` are the primary's. A new backup may have cured a failure."""
+    if not figures.get("newest") or abs(now - max(proof.at, figures.get("oldest", 0))) < min(every, AGAIN):
+        return bool(proof.error) and proof.at + BEAT < now and proof.at < figures.get("newest", 0)
+    return bool(proof.error) or abs(now - proof.passed_at) >= every
+
+
+def lines(proof: Proof, own: Settings, now: float) -> tuple[str, list[Condition]]:
+    """For `status`: a remark, and its problems."""
+    done = "restored on trial" if proof.restored else "verified without a restore"
+    remark = f"Backups were {done} {span(now - proof.passed_at)} ago" if proof.passed_at else ""
+    if proof.error:
+        text = f"backups: they have failed their proof, and nothing expires until they pass: {proof.error}"
+        return remark, [peers.failure("proof", text)]
+    is_late = proof.passed_at and now - proof.passed_at > 2 * own.verify_every + 86400
+    return remark, [peers.failure("proof-late", f"backups: no node has proved them since {utc(proof.passed_at)}")] if is_late else []
+
+
+def _verify_files(way: Plan) -> None:
+    said = pgbackrest.run("verify", f"--set={way.backup.label}", "--output=text", "--protocol-timeout=86430").decode(errors="replace")
+    if "status: error" in said or "status: invalid" in said:
+        raise BadBackup(f"the backup of {utc(way.backup.stopped)} has files that are missing or damaged")
+
+
+def try_restore(own: Settings, beat: Callable[[], None] = lambda: None) -> tuple[Outcome, str]:
+    """Does what RESTORE=latest does, in a scratch directory. Also returns the number of pages."""
+    inventory = store.read(own)
+    way = plan(inventory)
+    with contextlib.suppress(FileNotFoundError):  # a node without a database can check the store, too
+        if origin.database() != inventory.database:
+            raise Failed(OTHER_DATABASE)
+    scratch.require_room(own, HOME, way)
+    with scratch.recovery(own, CONF, HOME, beat) as recovery:
+        outcome = recovery.run(inventory, falls_back=False)
+        if outcome.missing:
+            raise Failed(f"a restore would be incomplete: {outcome.missing}. It reaches {outcome.end}. Type `fluxpgctl backup now`")
+        pages = subprocess.run([f"{own.bin}/pg_checksums", "--check", "-D", recovery.data], capture_output=True, text=True)
+    blocks = re.search(r"Blocks scanned: +(\d+)", pages.stdout)
+    if pages.returncode != 0 or not blocks:
+        raise Failed("the newest backup has damaged pages: " + pages.stderr.strip().partition("\n")[0])
+    return outcome, blocks[1]
+
+
+def record(own: Settings, error: Failed | None, restored: bool = True) -> None:
+    now, before = time.time(), read(own) or Proof()
+    damaged_since = (before.damaged_since or now) if isinstance(error, BadBackup) else 0
+    _write(own, before._replace(at=now, error=str(error), damaged_since=damaged_since) if error else Proof(now, now, restored))
+
+
+def begin(own: Settings, figures: Mapping[str, float]) -> bool:
+    """True for the one node that is to run the proof now."""
+    text = cluster.get(_key(own))
+    if text is None or not is_due(parse(text), figures, own.verify_every, time.time()):
+        return False
+    return cluster.put(_key(own), json.dumps(parse(text)._replace(at=time.time())._asdict()), replaces=text)
+
+
+def prove(own: Settings) -> None:
+    """`backup prove`. The service runs it as a process of its own."""
+    told, thread = time.monotonic(), ThreadPoolExecutor(1)
+    telling: Future[None] | None = None
+
+    def tell() -> None:
+        if before := read(own):
+            _write(own, before._replace(at=time.time()))
+
+    def beat() -> None:
+        """The restore goes on growing while etcd does not answer, so its watcher must not wait."""
+        nonlocal told, telling
+        if time.monotonic() - told > BEAT and (not telling or telling.done()):
+            told, telling = time.monotonic(), thread.submit(tell)
+
+    os.nice(19)
+    try:
+        try:
+            with thread:  # a late beat would overwrite the result
+                try_restore(own, beat)
+            record(own, None)
+        except NoRoom:
+            way = plan(store.read(own))
+            if way.missing:
+                raise Failed(f"a restore would be incomplete: {way.missing}") from None
+            _verify_files(way)
+            record(own, None, restored=False)
+    except (Failed, OSError) as error:
+        print(f"pgbackrest: error: the backups have failed their proof: {error}", flush=True)
+        record(own, error if isinstance(error, Failed) else Failed(str(error)))

@@ -1,0 +1,46 @@
+"""PostgreSQL's archive_command: only the store's writer sends its WAL. pgBackRest makes no backup unless that setting contains its name."""
+import contextlib
+import signal
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+
+from . import drops, wal_queue, writer
+from .claim import Role
+from .errors import Failed
+
+PATIENCE = 10  # seconds. PostgreSQL's end waits for each attempt
+
+
+@contextlib.contextmanager
+def _limited() -> Iterator[None]:
+    def give_up(*_: object) -> None:
+        raise Failed(f"the store has not answered within {PATIENCE} s")
+
+    signal.signal(signal.SIGALRM, give_up)
+    signal.alarm(PATIENCE)
+    try:
+        yield
+    finally:
+        signal.alarm(0)
+
+
+def push(file: Path) -> int:
+    """Returns 0 if PostgreSQL may delete the file."""
+    try:
+        with _limited():
+            role = writer.role()
+    except Failed as error:
+        print(error, file=sys.stderr)
+        role = Role.WAITS
+    if role == Role.COPY:
+        return 0
+    code = wal_queue.push(file, holds=role != Role.WRITES)
+    if code == 0 and role == Role.WRITES and drops.wait_to_be_sent():
+        with contextlib.suppress(Failed, OSError), _limited():
+            drops.send()
+    return code
+
+
+def main(arguments: list[str]) -> int | str:
+    return push(Path(arguments[0])) if len(arguments) == 1 else "usage: pgbackrest-push WAL-FILE"

@@ -1,0 +1,127 @@
+"""`backup restore`: Patroni calls it to make the data of a new cluster with RESTORE."""
+import contextlib
+import os
+import secrets
+import shutil
+import time
+
+from ..common import cluster
+from ..common.report import Condition, Report
+from ..contract import SET_ASIDE, UNFINISHED
+from . import claim, kept_settings, moments, origin, outside, peers, reach, store, writer
+from .errors import Cancelled, Failed
+from .plan import LATEST
+from .recovery import Outcome, Recovery
+from .settings import CONF, DATA, INCOMPLETE, RESTORED, SOURCE, Settings
+from .text import utc
+
+NEW = DATA / UNFINISHED  # where a restore works. Patroni removes it when the database is complete, and begins again if it finds it
+
+
+class Restoring:
+    """Tells the others that this node restores.
+
+    If this node is cut off from etcd for 20 s, another one restores, too. The first one that has finished keeps its database.
+    """
+
+    def __init__(self, own: Settings) -> None:
+        self.own = own
+        text = f"RESTORE={own.restore}: {cluster.patroni().get('name')} restores since {utc(time.time())}"
+        last = peers.last_told(own)
+        failed = [each for each in (last.report.conditions if last else []) if each.subject == _failed_subject(own)]
+        self.conditions = [peers.failure("restoring", text), *failed]
+        self.next, self.watch = 0.0, writer.kept_watch()
+
+    def beat(self) -> None:
+        if time.monotonic() >= self.next:
+            self.next = time.monotonic() + 10
+            with contextlib.suppress(Failed):  # the restore tells of a store that is away
+                self.watch = writer.look(self.watch, SOURCE)
+                writer.keep_watch(self.watch)
+            _tell(self.own, self.conditions, self.watch)
+            self.check_others()
+        if os.getppid() == 1:
+            raise Cancelled("Patroni has ended")
+
+    def check_others(self) -> bool:
+        """Fails if another node has finished first. False if etcd does not answer.
+
+        Patroni keeps the identifier of the cluster's database in etcd. While a node makes it, the value is empty.
+        """
+        database = cluster.get(f"/service/{self.own.app}/initialize")
+        if database and database.strip():
+            raise Cancelled("another node has restored the database")
+        return database is not None
+
+
+def _failed_subject(own: Settings) -> str:
+    return f"restore {own.restore}"
+
+
+def _tell(own: Settings, conditions: list[Condition], watch: claim.Watch) -> None:
+    """A drill must not page anybody, but a restore after a loss that fails should."""
+    held_back = [outside.BESIDE] if watch.seen else [outside.FOR_NOW] if watch.sign and watch.silence < claim.GONE else []
+    peers.tell_all(own, Report(conditions + held_back, "no database yet"))
+
+
+def restore(own: Settings) -> None:
+    try:
+        _restore(own)
+    except (Failed, OSError) as error:
+        if not (DATA / "PG_VERSION").exists():
+            shutil.rmtree(NEW, ignore_errors=True)
+        text = f"RESTORE={own.restore} failed on {cluster.patroni().get('name')}, and is tried again: {error}"
+        _tell(own, [peers.failure(_failed_subject(own), text)], writer.kept_watch())
+        raise Failed(f"RESTORE={own.restore} failed: {error}") from None
+
+
+def _choose(own: Settings) -> tuple[str, float, str]:
+    """The store, the moment, and a remark. A time that a cluster has gone on from is left over from that restore."""
+    if not own.target:
+        return SOURCE, LATEST, ""
+    if (found := writer.read_claim(CONF)) and own.wish in found.used:
+        return CONF, LATEST, (f"that is the latest state, because RESTORE={own.restore} was used before. To go back again, restore with "
+                              "a time that differs by a fraction of a second")
+    moment = moments.parse(own.target).timestamp()
+    reach.require_past(moment)
+    return SOURCE, moment, ""
+
+
+def _describe(outcome: Outcome, remark: str) -> str:
+    older = outcome.passed_over and f"an older backup was used, because {outcome.passed_over}"
+    damaged = "its backup has damaged pages, and no other one leads there" * outcome.way.backup.damaged_pages
+    return " ".join("; ".join(filter(None, (outcome.end, outcome.way.left_out, older, damaged, remark))).split())
+
+
+def _restore(own: Settings) -> None:
+    if own.problem:
+        raise Failed(own.problem)
+    if set(os.listdir(DATA)) - {"lost+found", SET_ASIDE}:
+        raise Failed(f"{DATA} is not empty")
+    restoring = Restoring(own)
+    restoring.beat()
+    conf, moment, remark = _choose(own)
+    inventory = store.read(own, conf)
+    reach.plan_for(own, conf, inventory, moment)
+    NEW.mkdir(0o700)
+    recovery = Recovery(own, conf, NEW, restoring.beat)
+    outcome = recovery.run(inventory, moment)
+    with recovery.opened() as server:
+        kept_settings.bring_back(server, conf, NEW)
+        outside.turn_off(server)
+        timeline = int(server.sql("SELECT timeline_id FROM pg_control_checkpoint()"))
+    wish = own.wish if moment != LATEST else ""
+    origin.write(NEW, origin.Origin(secrets.token_hex(8), timeline, outcome.reached, wish))
+    end = _describe(outcome, remark)
+    (NEW / RESTORED).write_text(f"{time.time()}\n{end}")
+    (NEW / INCOMPLETE).unlink(missing_ok=True)  # the backup may have that of an earlier restore
+    if outcome.missing:
+        (NEW / INCOMPLETE).write_text(outcome.missing)
+    print(f"RESTORE={own.restore}: restored {outcome.way.backup.label} up to {end}"
+          + (outcome.missing and f". INCOMPLETE: {outcome.missing}"))
+    while not restoring.check_others():  # this node may be cut off
+        restoring.beat()
+        time.sleep(1)
+    shutil.rmtree(NEW / NEW.name, ignore_errors=True)  # earlier versions of fluxpg copied it into backups
+    for name in sorted(os.listdir(NEW), key=lambda name: name != "PG_VERSION"):
+        (NEW / name).rename(DATA / name)

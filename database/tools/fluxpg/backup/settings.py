@@ -1,0 +1,66 @@
+"""The paths in the image, and the settings that set_up.py has written."""
+import json
+import os
+from pathlib import Path
+from typing import NamedTuple
+
+from .. import contract
+from ..data_directory import IN_USE, VOLUME
+
+HOME = Path(contract.POSTGRES_HOME)
+DATA = Path(IN_USE.read_text()) if IN_USE.exists() else VOLUME
+WAL = DATA / "pg_wal"
+OWN = Path("/etc/pgbackrest/fluxpg.json")
+CONF = "/etc/pgbackrest/pgbackrest.conf"
+SOURCE = "/etc/pgbackrest/restore.conf"  # the same for RESTORE, which may read the backups of another app
+
+RESTORED = contract.RESTORED  # in the data of a restored database, two lines: when that was, and how far it went
+INCOMPLETE = "restored-incomplete"  # beside it: what that restore lacked
+
+
+class Retention(NamedTuple):
+    """What pgBackRest's options repo1-retention-... mean. 0: no limit."""
+    full: int = 4
+    days: int = 0  # so long, even if that takes more full backups
+    diff: int = 0
+    archive: int = 0  # WAL is kept only since so many backups of `archive_type`
+    archive_type: str = "full"
+
+
+class Settings(NamedTuple):
+    app: str
+    bin: str  # of PostgreSQL
+    port: str
+    restore: str = ""
+    restore_from: str = ""
+    target: str = ""  # the moment that RESTORE names, with its time zone
+    every: int = 0  # seconds
+    full_every: int = 0
+    problem: str = ""  # why the variables are wrong
+    verify_every: int = 7 * 86400
+    retention: Retention = Retention()
+    database: str = ""  # POSTGRES_DB
+    on_flux: bool = False
+
+    @property
+    def major(self) -> int:
+        return int(Path(self.bin).parent.name)
+
+    @property
+    def no_timeouts(self) -> str:
+        """For PGOPTIONS. The session of a backup is idle for hours, and limits in POSTGRES_SETTINGS are meant for the application."""
+        return "-c statement_timeout=0 -c idle_session_timeout=0" + " -c transaction_timeout=0" * (self.major >= 17)
+
+    @property
+    def wish(self) -> str:
+        """Names a restore to a time, however that was written."""
+        return self.target and f"{self.target} {self.restore_from}".strip()
+
+
+def load() -> Settings:
+    """Also sets what pgBackRest reads from the environment."""
+    given = {name.replace("-", "_"): value for name, value in json.loads(OWN.read_text()).items()}
+    given["retention"] = Retention(**given.get("retention", {}))
+    own = Settings(**{name: value for name, value in given.items() if name in Settings._fields})
+    os.environ.update(given.get("environment", {}), PGOPTIONS=own.no_timeouts)
+    return own

@@ -1,0 +1,1 @@
+"""What the backups, the import, first aid and the patches of Patroni share."""

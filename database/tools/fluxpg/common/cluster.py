@@ -1,0 +1,53 @@
+"""Patroni's configuration on this node, and the cluster's etcd."""
+import base64
+import contextlib
+import http.client
+import json
+import ssl
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from .. import contract
+
+PATIENCE = 2  # seconds, for each member
+
+
+def patroni() -> dict[str, Any]:
+    """Empty before fluxpgd has written it."""
+    file = Path(contract.PATRONI_CONFIG)
+    return dict(yaml.safe_load(file.read_text())) if file.exists() else {}
+
+
+def _packed(text: str) -> str:
+    return base64.b64encode(text.encode()).decode()
+
+
+def _ask(verb: str, request: dict[str, Any]) -> Any:
+    """None if no member answers."""
+    access = patroni().get("etcd3", {})
+    for host in access.get("hosts", ()):
+        with contextlib.suppress(OSError, ValueError, http.client.HTTPException):
+            tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            tls.load_verify_locations(access["cacert"])
+            tls.load_cert_chain(access["cert"], access["key"])
+            with contextlib.closing(http.client.HTTPSConnection(host, timeout=PATIENCE, context=tls)) as connection:
+                connection.request("POST", f"/v3/kv/{verb}", json.dumps(request))
+                if (answer := connection.getresponse()).status == 200:
+                    return json.load(answer)
+    return None
+
+
+def get(key: str) -> str | None:
+    """Empty if there is no such key, and None if etcd does not answer."""
+    answer = _ask("range", {"key": _packed(key)})
+    return None if answer is None else base64.b64decode(answer.get("kvs", [{}])[0].get("value", "")).decode(errors="replace")
+
+
+def put(key: str, value: str, replaces: str | None = None) -> bool:
+    """With `replaces`, only if get() would still return that."""
+    unchanged = {"target": "VALUE", "value": _packed(replaces)} if replaces else {"target": "VERSION", "version": 0}
+    answer = _ask("txn", {"compare": [] if replaces is None else [{"key": _packed(key), **unchanged}],
+                          "success": [{"request_put": {"key": _packed(key), "value": _packed(value)}}]})
+    return bool(answer and answer.get("succeeded"))

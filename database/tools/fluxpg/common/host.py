@@ -1,0 +1,62 @@
+"""This container's users, processes and disks."""
+import contextlib
+import os
+import pwd
+import shutil
+import signal
+import time
+from pathlib import Path
+
+import psutil
+
+from .. import contract
+
+
+def become_postgres() -> None:
+    if os.geteuid() == 0:
+        user = pwd.getpwnam("postgres")
+        os.initgroups("postgres", user.pw_gid)
+        os.setgid(user.pw_gid)
+        os.setuid(user.pw_uid)
+
+
+def running(*names: str) -> list[psutil.Process]:
+    found = []
+    for process in psutil.process_iter():
+        with contextlib.suppress(psutil.NoSuchProcess):
+            if process.name() in names and process.status() != psutil.STATUS_ZOMBIE:
+                found.append(process)
+    return found
+
+
+def send(number: int, processes: list[psutil.Process]) -> None:
+    for process in processes:
+        with contextlib.suppress(psutil.NoSuchProcess):
+            process.send_signal(number)
+
+
+def postgres_in(data: Path) -> list[psutil.Process]:
+    """Not those of a trial restore. Only their own user may ask for their directory."""
+    found = []
+    for process in running("postgres"):
+        with contextlib.suppress(psutil.Error, OSError):
+            if data.samefile(process.cwd()):
+                found.append(process)
+    return found
+
+
+def end_postgres(data: Path, patience: float = float("inf")) -> None:
+    """A busy session outlives its postmaster, and postmaster.pid may be damaged. A process that waits for the disk ends only later."""
+    end = time.monotonic() + patience
+    while processes := postgres_in(data):
+        send(signal.SIGKILL, processes)
+        if time.monotonic() >= end:
+            return
+        time.sleep(0.1)
+
+
+def full_mark(folder: Path) -> int:
+    """With fewer free bytes on this disk, fluxpgd refuses writes."""
+    size = shutil.disk_usage(folder).total
+    return min(size // contract.FULL_AT_MOST_SHARE, max(size // contract.FULL_AT_SHARE, contract.FULL_AT_LEAST_MB << 20),
+               contract.FULL_AT_MOST_MB << 20)

@@ -1,0 +1,70 @@
+"""A session that shows values in the same way, whatever the settings of its server, database or role."""
+import contextlib
+import json
+from typing import Any
+from urllib.parse import quote
+
+import psycopg2
+import psycopg2.extensions
+
+# A host that vanishes must not keep its locks in the source.
+SETTINGS = {"search_path": "pg_catalog", "statement_timeout": "0", "idle_in_transaction_session_timeout": "0", "idle_session_timeout": "0",
+            "transaction_timeout": "0", "lock_timeout": "60s", "row_security": "off", "datestyle": "ISO, MDY", "intervalstyle": "postgres",
+            "extra_float_digits": "3", "standard_conforming_strings": "on", "default_transaction_read_only": "off",
+            "default_transaction_isolation": "read committed", "synchronous_commit": "local", "tcp_keepalives_idle": "10",
+            "tcp_keepalives_interval": "3", "tcp_keepalives_count": "3"}
+
+
+def identifier(name: str) -> str:
+    return '"' + name.replace('"', '""') + '"'
+
+
+def literal(text: str) -> str:
+    return "'" + text.replace("'", "''") + "'"
+
+
+class Session:
+    def __init__(self, url: str = "", **parameters: Any) -> None:
+        parameters["client_encoding"] = "UTF8"
+        # The name of a database need not be UTF-8, which psycopg2.connect demands.
+        query = "&".join(f"{name}={quote(str(value), errors='surrogateescape')}" for name, value in parameters.items() if not url)
+        self.connection = psycopg2.connect(url, **parameters) if url else psycopg2.extensions.connection(f"postgresql://?{query}")
+        self.connection.autocommit = True
+        self.major: int = self.connection.server_version // 10000
+        self.rows("SELECT pg_catalog.set_config(wanted.name, value, false) FROM ROWS FROM (pg_catalog.unnest(%s), pg_catalog.unnest(%s)) "
+                  "wanted (name, value) WHERE pg_catalog.current_setting(wanted.name, true) IS NOT NULL",
+                  list(SETTINGS), list(SETTINGS.values()))
+
+    def __enter__(self) -> "Session":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.connection.close()
+
+    def rows(self, statement: str, *values: Any) -> list[tuple[Any, ...]]:
+        cursor = self.connection.cursor()
+        cursor.execute(statement, values or None)
+        return list(cursor.fetchall()) if cursor.description else []
+
+    def column(self, statement: str, *values: Any) -> list[Any]:
+        return [row[0] for row in self.rows(statement, *values)]
+
+    def pairs(self, statement: str, *values: Any) -> dict[str, str]:
+        return {row[0]: row[1] for row in self.rows(statement, *values)}
+
+    def value(self, statement: str, *values: Any) -> Any:
+        return next(iter(self.column(statement, *values)), None)
+
+    def run_results(self, query: str, *values: Any) -> None:
+        for statement in self.column(query, *values):
+            self.rows(statement)
+
+    def note(self, role: str) -> dict[str, Any]:
+        """The comment of a role holds JSON. So it is replicated, and restored to the moment. All can read it."""
+        with contextlib.suppress(ValueError, TypeError):
+            return dict(json.loads(self.value("SELECT shobj_description(to_regrole(%s), 'pg_authid')", role)))
+        return {}
+
+    def set_note(self, role: str, note: dict[str, Any]) -> None:
+        create = "" if self.value("SELECT to_regrole(%s)", role) else f"CREATE ROLE {role}; "
+        self.rows(f"{create}COMMENT ON ROLE {role} IS %s", json.dumps(note))

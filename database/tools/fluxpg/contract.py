@@ -1,0 +1,75 @@
+"""The facts that parts in different languages share.
+
+The build reads this file, too. C and C++ get FLUXPG_NAME from <fluxpg/contract.h>, and in the image's other files it replaces @NAME@.
+So each line is a comment, a whole number, or a text in which earlier names may stand in braces.
+"""
+# PostgreSQL sees only from which address HAProxy connects, so these decide who may log in.
+FROM_NODES = "127.0.0.2"  # other nodes, and their trusted clients
+FROM_STRANGERS = "127.0.0.3"
+FROM_STRANGERS_OF_NODES = "127.0.0.4"
+FROM_POOLS = "127.0.0.5"
+PATRONI_ADDRESS = "127.0.0.2"  # HAProxy has the same port on the other addresses
+# What one node's HAProxy tells another about its client, as protocol names in the TLS handshake.
+AS_NODE = "fluxpg"
+AS_STRANGER = "fluxpg-stranger"
+AS_POOL = "fluxpg-pooled"
+AS_POOL_LOGIN = "fluxpg-pool"
+
+# The modes of a route, and the longest wait for running transactions before a planned stop.
+ROUTE_USE = "use"
+ROUTE_CHECK = "check"
+ROUTE_WAIT = "wait"
+ROUTE_HOLD = "hold"
+DRAIN_SECONDS = 5
+
+# A disk counts as full with less than a twentieth of it free, within these limits, and never with more than a sixth.
+FULL_AT_SHARE = 20
+FULL_AT_MOST_SHARE = 6
+FULL_AT_LEAST_MB = 96
+FULL_AT_MOST_MB = 1024
+
+POSTGRES_HOME = "/var/lib/postgresql"
+DATA_VOLUME = f"{POSTGRES_HOME}/data"
+NOTED_DROPS = f"{POSTGRES_HOME}/backup-drops/noted"  # the module notes drops if this file's folder exists
+ETCD_VOLUME = "/var/lib/etcd"
+DAEMON_DATA = f"{ETCD_VOLUME}/fluxpg"
+
+# In PostgreSQL's data directory.
+SET_ASIDE = "pgsql_tmp.set-aside"  # clones and backups leave out what begins with pgsql_tmp
+UNFINISHED = ".new"  # a folder in which a database is made. Patroni deletes the data if it finds it
+RESERVE = "pg_stat_tmp/fluxpg-reserve"
+IMPORTED = "imported"
+IMPORT_RECORD = "imported.json"
+RESTORED = "restored"
+RESTORED_SETTINGS = "restored-settings.json"
+
+DAEMON_CONFIG = "/etc/fluxpg/fluxpg.yml"
+ETCD_CONFIG = "/etc/etcd/etcd.yml"
+PATRONI_FOLDER = "/etc/patroni"
+PATRONI_CONFIG = f"{PATRONI_FOLDER}/patroni.yml"
+HAPROXY_FOLDER = "/etc/haproxy"
+HAPROXY_SERVERS = f"{HAPROXY_FOLDER}/servers.cfg"
+SUPERVISOR_CONFIG = "/etc/supervisor/supervisord.conf"
+LOGS = "/var/log/supervisor"
+
+SUPERVISOR_SOCKET = "/run/supervisor.sock"
+DAEMON_RUN = "/run/fluxpg"
+STATUS_SOCKET = f"{DAEMON_RUN}/status.sock"
+HAPROXY_SOCKET = f"{DAEMON_RUN}/haproxy.sock"
+POOL_RUN = "/run/fluxpg-pool"
+POOL_CONSOLE = f"{POOL_RUN}/console"
+HOLD_SOCKET = f"{POOL_RUN}/hold"
+OWN_CERTIFICATE = f"{POOL_RUN}/own-certificate.pem"
+POSTGRES_RUN = "/var/run/postgresql"
+TESTIMONY = f"{POSTGRES_RUN}/testimony.jsonl"
+
+# The reports of the tools: see common/report.py. Patroni's two lie beside PostgreSQL's socket.
+REPORTS = f"{POSTGRES_RUN}/reports"
+BACKUP_REPORT = f"{REPORTS}/backups.json"
+BACKUP_KEY_REPORT = f"{REPORTS}/backup-key.json"
+CREATION_REPORT = f"{REPORTS}/creation.json"
+DATA_DIRECTORY_REPORT = f"{REPORTS}/data-directory.json"
+REFUSED_SETTINGS = "refused-settings"
+REFUSED_ALTER_SYSTEM = "refused-alter-system"
+
+IMPORT_SUBSCRIPTION = "fluxpg_import"

@@ -1,0 +1,104 @@
+"""Where PostgreSQL's data is. PGDATA decides only on a node without data."""
+import contextlib
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import NamedTuple
+
+from . import contract
+from .common import report
+from .common.report import Condition, Report
+
+VOLUME = Path(contract.DATA_VOLUME)
+IN_USE = Path("/etc/fluxpg/pgdata")  # for programs that do not get the environment
+LAST_USED = Path(contract.ETCD_VOLUME, "pgdata-path")  # outlives the container, so that data on a third volume is found without PGDATA
+SIGNS = ("PG_VERSION", "global/pg_control", "pg_wal", "backup_label", contract.UNFINISHED)  # damaged or incomplete data has only some
+NOT_LIVE = re.compile(r"^\.|set-aside|\.failed$|^lost\+found$")
+
+
+class Choice(NamedTuple):
+    path: Path
+    why_not: str = ""  # why that is not the wished place
+
+
+def has_data(path: Path) -> bool:
+    return any(os.path.lexists(path / sign) for sign in SIGNS)
+
+
+def data_below(top: Path) -> Path | None:
+    for folder, folders, _ in os.walk(top):
+        if has_data(Path(folder)):
+            return Path(folder)
+        folders[:] = sorted(name for name in folders if not NOT_LIVE.search(name))
+    return None
+
+
+def objection(wished: Path, volumes: list[Path]) -> str:
+    if not re.fullmatch(r"/[\w./+-]+", str(wished), re.ASCII):
+        return "it must be an absolute path of letters, digits and . _ + -"
+    if any(os.path.isfile(path) for path in (wished, *wished.parents)):
+        return "it is not a directory"
+    if not any(wished.is_relative_to(volume) for volume in volumes):
+        return "it is on no volume for PostgreSQL, so a new container would lose the data"
+    return ""
+
+
+def choose(wish: str, volume: Path, last_used: Path | None, other_volumes: list[Path]) -> Choice:
+    """Changes nothing."""
+    wished = Path(os.path.normpath(wish.strip().strip("\"'") or volume))
+    why_not = objection(wished, [volume, *other_volumes])
+    place = volume if why_not else wished
+    known = (last_used, volume, place, place / "pgdata")
+    if found := next((path for path in known if path and has_data(path)), None) or data_below(volume):
+        return Choice(found, "" if found == wished else "this node already has data elsewhere")
+    # Patroni cannot clone into a directory with foreign files, and would delete them.
+    if place != last_used and os.path.isdir(place):
+        if any(name != "lost+found" and not name.startswith("pgsql_tmp") for name in os.listdir(place)):
+            return Choice(place / "pgdata", why_not or "it has other files")
+    return Choice(place, why_not)
+
+
+def mounted_volumes() -> list[Path]:
+    rows = (line.split() for line in Path("/proc/self/mounts").read_text(errors="replace").splitlines())
+    return [Path(row[1]) for row in rows
+            if row[2] != "tmpfs" and row[3].startswith("rw") and not re.match(f"/$|(/proc|/sys|/dev|{contract.ETCD_VOLUME})(/|$)", row[1])]
+
+
+def prepare(path: Path) -> None:
+    path.mkdir(parents=True, exist_ok=True)
+    shutil.chown(path, "postgres", "postgres")
+    path.chmod(0o700)
+    for parent in path.parents:
+        if not (mode := parent.stat().st_mode) & 0o001:
+            parent.chmod(mode | 0o011)
+    # pg_basebackup fails on a folder that postgres cannot read. fsck makes this one again when it needs it.
+    with contextlib.suppress(OSError):
+        (path / "lost+found").rmdir()
+    if (path / "lost+found").exists():
+        subprocess.run(["chown", "-hR", "postgres:", path / "lost+found"])
+
+
+def main(_: list[str]) -> None:
+    """Chooses and prepares the directory when the container starts, and prints its path."""
+    last_used = None
+    with contextlib.suppress(OSError, ValueError):
+        last_used = Path(text) if (text := LAST_USED.read_text()).startswith("/") else None
+    wish = os.environ.get("PGDATA", "")
+    choice = choose(wish, VOLUME, last_used, mounted_volumes())
+    print(choice.path)
+    warning = f"PGDATA={wish} is not used, because {choice.why_not}. PostgreSQL uses {choice.path}"
+    if choice.why_not and wish:
+        report.write(contract.DATA_DIRECTORY_REPORT, Report([Condition("variable-unused", "PGDATA", warning, "warning")]))
+    try:
+        IN_USE.write_text(str(choice.path))
+    except OSError as error:
+        print(f"warning: {error}", file=sys.stderr)
+    try:
+        prepare(choice.path)
+        if choice.path != last_used:
+            LAST_USED.write_text(str(choice.path))
+    except OSError as error:
+        print(f"warning: PostgreSQL's directory {choice.path} cannot be prepared: {error}", file=sys.stderr)

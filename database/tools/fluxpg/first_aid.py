@@ -1,0 +1,191 @@
+"""The remedies that keep all data. fluxpgd decides when each is due.
+
+  first-aid clear DATA_DIR         lets stopped programs continue, and mends the files that hold no data
+  first-aid kill-patroni DATA_DIR  supervisord starts it again
+  first-aid end DATA_DIR           ends all of PostgreSQL
+  first-aid restart DATA_DIR       ends Patroni and all of PostgreSQL, and clears
+"""
+import contextlib
+import os
+import re
+import shutil
+import signal
+import struct
+import subprocess
+import sys
+import time
+from collections.abc import Iterator
+from pathlib import Path
+
+import crc32c
+import psutil
+
+from .common.host import become_postgres, end_postgres, postgres_in, running, send
+from .contract import POSTGRES_RUN, RESERVE, SET_ASIDE, SUPERVISOR_CONFIG, UNFINISHED
+
+SOCKETS = Path(POSTGRES_RUN)
+PROGRAMS = max(Path("/usr/lib/postgresql").iterdir())
+# A clone leaves out what is in these, so it is no data.
+SCRATCH = ("pg_dynshmem", "pg_notify", "pg_replslot", "pg_serial", "pg_snapshots", "pg_stat", "pg_stat_tmp", "pg_subtrans")
+# Their parents hold data, so they are never made. PostgreSQL would start with an empty pg_logical, and repeat a subscription's changes.
+SUBFOLDERS = ("pg_logical/snapshots", "pg_logical/mappings", "pg_wal/archive_status", "pg_wal/summaries")
+# PostgreSQL or Patroni must be able to write these.
+WRITABLE = ("postgresql.conf", "pg_hba.conf", "pg_ident.conf", "postgresql.auto.conf")
+LEFTOVERS = ("current_logfiles", "current_logfiles.tmp", "postgresql.auto.conf.tmp", "pg_logical/replorigin_checkpoint.tmp",
+             "pg_replslot/*/state.tmp", "global/pg_filenode.map.tmp", "base/*/pg_filenode.map.tmp", "pg_wal/xlogtemp.*")
+DATABASES = ("base/[0-9]*", "pg_tblspc/*/PG_*/[0-9]*")
+KEPT = (SET_ASIDE, "lost+found")
+BEING_WRITTEN = 3  # seconds
+
+
+def is_whole(state: bytes) -> bool:
+    """The state of a slot has a magic number, and a CRC-32C of what follows."""
+    return state[:8] == struct.pack("=II", 0x1051CA1, crc32c.crc32c(state[8:]))
+
+
+@contextlib.contextmanager
+def if_possible() -> Iterator[None]:
+    """One file that cannot be mended must not keep the others from it."""
+    try:
+        yield
+    except FileNotFoundError:
+        pass
+    except (OSError, subprocess.SubprocessError) as error:
+        print(f"first-aid: {error}", file=sys.stderr)
+
+
+def matching(data: Path, *patterns: str) -> list[Path]:
+    return [path for pattern in patterns for path in data.glob(pattern)]
+
+
+def remove(path: Path) -> None:
+    with if_possible():
+        if path.is_dir() and not path.is_symlink():
+            shutil.rmtree(path)
+        else:
+            path.unlink()
+
+
+def allow(path: Path, mode: int) -> None:
+    if path.stat().st_mode & mode != mode:
+        path.chmod(path.stat().st_mode | mode)
+
+
+def is_complete(data: Path) -> bool:
+    """Patroni clones only into an empty directory, and a program that fills the directory expects no other writer."""
+    for process in running("pg_basebackup", "pg_rewind"):
+        with contextlib.suppress(psutil.Error):
+            if any(str(data) in argument for argument in process.cmdline()):
+                return False
+    there = {name for name in ("PG_VERSION", "global/pg_control", "backup_label", "backup_manifest.tmp") if (data / name).exists()}
+    is_copied = there >= {"backup_label", "backup_manifest.tmp"}
+    return there >= {"PG_VERSION", "global/pg_control"} and not (data / UNFINISHED).exists() and not is_copied
+
+
+def remove_lone_scratch_folders(data: Path) -> None:
+    """Version 0.3.0 made them in an empty directory, too. Patroni took that for a database, and may have added its file."""
+    entries = [entry for entry in data.iterdir() if entry.name not in KEPT]
+    folders = [entry for entry in entries if entry.name in SCRATCH and entry.is_dir()]
+    files = {*entries, *(file for folder in folders for file in folder.iterdir())} - {*folders}
+    if folders and files <= {data / RESERVE, data / "patroni.dynamic.json"}:
+        for path in (*files, *folders):
+            remove(path)
+
+
+def folders_without_data(data: Path) -> Iterator[Path]:
+    yield from (data / name for name in (*SCRATCH, *SUBFOLDERS))
+    with if_possible():
+        control = subprocess.run([PROGRAMS / "bin/pg_controldata", data], capture_output=True, env={"LC_ALL": "C"}, timeout=10)
+        if re.search(rb"track_commit_timestamp setting: +off", control.stdout):
+            yield data / "pg_commit_ts"
+
+
+def make_folder(folder: Path) -> None:
+    if os.path.lexists(folder) and not folder.is_dir():
+        folder.unlink()
+    folder.mkdir(0o700, exist_ok=True)
+    allow(folder, 0o700)
+
+
+def rubbish(data: Path) -> Iterator[Path]:
+    yield from matching(data, *LEFTOVERS)
+    for name in SCRATCH:
+        if name != "pg_replslot" and not (data / name).is_symlink():
+            yield from (path for path in matching(data, f"{name}/*") if path != data / RESERVE)
+    for slot in matching(data, "pg_replslot/*"):  # Patroni makes a standby's slot again
+        with if_possible():
+            if not (slot / "state").is_file() or not is_whole((slot / "state").read_bytes()):
+                yield slot
+    # Logical slots need the other files here. A name that PostgreSQL cannot parse fails each checkpoint.
+    yield from (file for file in matching(data, "pg_logical/mappings/map-*") if not re.match(r"(?i)map([-_][0-9a-f]+){6}", file.name))
+    yield from (path for path in matching(data, "base/pgsql_tmp", "pg_tblspc/*/PG_*/pgsql_tmp") if not path.is_dir())
+    yield from (path for path in matching(data, *WRITABLE) if not path.is_file())
+    with if_possible():  # Patroni reads it before a crash recovery
+        options = data / "postmaster.opts"
+        if not (options.is_file() and os.access(options, os.R_OK | os.W_OK) and re.fullmatch(rb"/[ -~]+\n", options.read_bytes())):
+            yield options
+
+
+def mend_version(database: Path, version: bytes) -> None:
+    """Each database has a copy of PG_VERSION, without which it accepts no session."""
+    file = database / "PG_VERSION"
+    if (database / "pg_filenode.map").is_file() and not (file.is_file() and file.read_bytes() == version):
+        remove(file)
+        file.touch(0o600)
+        file.write_bytes(version)
+
+
+def mend(data: Path) -> None:
+    for folder in folders_without_data(data):
+        with if_possible():
+            make_folder(folder)
+    found = list(rubbish(data))
+    if postgres_in(data):  # Patroni has tried again meanwhile, so some of these may be in use
+        return
+    for path in found:
+        remove(path)
+    for file in matching(data, *WRITABLE):
+        with if_possible():
+            allow(file, 0o600)
+    if (version := (data / "PG_VERSION").read_bytes()).strip() == PROGRAMS.name.encode():
+        for database in matching(data, *DATABASES):
+            with if_possible():
+                mend_version(database, version)
+
+
+def clear(data: Path) -> None:
+    # The next session writes the caches of the catalogs again. PostgreSQL deletes them in the same way while it runs.
+    for cache in matching(data, *(f"{folder}/pg_internal.init" for folder in ("global", *DATABASES))) if is_complete(data) else ():
+        remove(cache)
+    if psutil.wait_procs(postgres_in(data), timeout=2)[1]:  # Patroni's last attempt may be ending
+        return
+    for file in (data / "postmaster.pid", *SOCKETS.glob(".s.PGSQL.*")):
+        with if_possible():
+            if abs(time.time() - file.lstat().st_mtime) > BEING_WRITTEN or not running("patroni"):
+                remove(file)
+    with if_possible():
+        if is_complete(data):
+            mend(data)
+        else:
+            remove_lone_scratch_folders(data)
+
+
+def main(arguments: list[str]) -> None:
+    if len(arguments) != 2 or arguments[0] not in ("clear", "kill-patroni", "end", "restart"):
+        sys.exit(__doc__)
+    remedy, data = arguments[0], Path(arguments[1])
+    if remedy == "clear":
+        send(signal.SIGCONT, running("postgres", "patroni", "haproxy", "pgbouncer"))
+    if remedy == "kill-patroni":
+        return send(signal.SIGKILL, running("patroni"))
+    stop = subprocess.Popen(["supervisorctl", "-c", SUPERVISOR_CONFIG, "stop", "patroni"]) if remedy == "restart" else None
+    become_postgres()
+    if remedy == "end":
+        return end_postgres(data)
+    while stop:  # Patroni would wait for a frozen PostgreSQL, and may start another one meanwhile
+        stopped = stop.poll() is not None
+        end_postgres(data)
+        if stopped:
+            break
+        time.sleep(0.2)
+    clear(data)

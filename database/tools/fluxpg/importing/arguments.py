@@ -1,0 +1,66 @@
+"""Reads POSTGRES_INITDB_ARGS and IMPORT_FROM. No I/O."""
+import getopt
+import re
+import shlex
+from typing import NamedTuple
+from urllib.parse import quote, unquote
+
+from ..common.errors import Failed
+
+SHORT = {"-E": "--encoding", "-T": "--text-search-config", "-k": "--data-checksums", "-A": "--auth"}
+LOCALE = ["encoding=", "locale=", "no-locale", "lc-collate=", "lc-ctype=", "locale-provider=", "icu-locale=", "icu-rules=",
+          "builtin-locale="]
+OTHER = ["lc-messages=", "lc-monetary=", "lc-numeric=", "lc-time=", "text-search-config=", "data-checksums", "no-instructions"]
+WITHOUT_EFFECT = ["auth=", "auth-host=", "auth-local=", "no-sync"]
+
+# The user's own parameters come later, and win. Without these, a vanished source would hold the import for hours.
+CONNECTION = ["connect_timeout=10", "keepalives_idle=30", "keepalives_interval=10", "keepalives_count=9", "application_name=fluxpg-import"]
+HOST = r"(?:[\w.-]+|\[[0-9a-f:.]+\])(?::\d{1,5})?"
+URL = re.compile(rf"postgres(?:ql)?://(?:(?P<user>[^:]*)(?::(?P<password>.*))?@)?(?P<place>{HOST}(?:,{HOST})*(?:/[^?]*)?)", re.IGNORECASE)
+
+
+class InitdbOptions(NamedTuple):
+    words: list[str]
+    chosen: dict[str, str]  # by the long name, without dashes in front
+
+
+class Address(NamedTuple):
+    url: str  # without the password, so that it may appear in messages and in the list of processes
+    password: str
+    place: str  # HOST:PORT/DATABASE
+
+
+def initdb_options(text: str) -> InitdbOptions:
+    try:
+        found, rest = getopt.gnu_getopt(shlex.split(text), "E:T:kA:", LOCALE + OTHER + WITHOUT_EFFECT)
+        if rest:
+            raise ValueError(f"{rest[0]} is no option")
+    except (ValueError, getopt.GetoptError) as error:
+        reason = str(error).replace("not recognized", "is not supported")
+        raise Failed(f"{reason}; it can choose the encoding, the locales and the text search") from None
+    words, chosen = [], {}
+    for option, value in found:
+        name = SHORT.get(option, option)[2:]
+        name += "=" if name + "=" in LOCALE + OTHER + WITHOUT_EFFECT else ""
+        chosen[name.rstrip("=")] = value
+        if name not in WITHOUT_EFFECT:
+            words.append(f"--{name}{value}")
+    return InitdbOptions(words, chosen)
+
+
+def address(text: str) -> Address:
+    """The password ends at the last @. libpq ends it at the first one, and would print its rest as an unknown host."""
+    text = text.strip()
+    if text[:1] in ("'", '"') and text.endswith(text[0]):
+        text = text[1:-1]
+    front, *query = re.split(r"\?(?=(?:\w+=[^&@]*&?|(?:user|password)=[^&]*&?)$|\w+=[^&@]*&\w+=|(?:user|password)=)", text, maxsplit=1)
+    if not (found := URL.fullmatch(front)):
+        raise Failed("it must look like postgresql://USER:PASSWORD@HOST:PORT/DATABASE")
+    password, parameters = found["password"] or "", list(CONNECTION)
+    for parameter in filter(None, "".join(query).split("&")):
+        if parameter.startswith("password="):
+            password = parameter.removeprefix("password=")
+        else:
+            parameters.append(parameter.replace("@", "%40"))
+    user = quote(unquote(found["user"]), safe="") + "@" if found["user"] else ""
+    return Address(f"postgresql://{user}{found['place'].replace(' ', '%20')}?{'&'.join(parameters)}", unquote(password), found["place"])

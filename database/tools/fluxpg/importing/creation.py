@@ -1,0 +1,101 @@
+"""Makes the data of a new cluster in the folder `.new`.
+
+Patroni lets one node do this, and only while the cluster has no database. It serves the data once this program has succeeded, and
+deletes it after an interruption (database/patroni).
+"""
+import ctypes
+import re
+import shutil
+import signal
+import threading
+import time
+from pathlib import Path
+
+import psycopg2
+
+from ..common import report
+from ..common.errors import Failed
+from ..common.report import Condition, Report
+from ..contract import CREATION_REPORT
+from . import following, importing, record
+from .arguments import address, initdb_options
+from .errors import first_error
+from .node import Node, conninfo
+from .server import Server
+
+PR_SET_PDEATHSIG = 1
+SHORTEST_REST, LONGEST_REST = 15, 3600  # seconds after a failure
+
+
+class Reporter:
+    """Writes the report each second. fluxpgd ignores an old one, so nothing stays behind if this program is killed."""
+
+    def __init__(self) -> None:
+        self.said = Report()
+        threading.Thread(target=self._repeat, daemon=True).start()
+
+    def _repeat(self) -> None:
+        while True:
+            if self.said != Report():  # until then, the error of the last attempt stays
+                report.write(CREATION_REPORT, self.said)
+            time.sleep(1)
+
+
+def keep_locale_settings(data: Path) -> None:
+    """Patroni replaces initdb's postgresql.conf. Messages stay English, because programs read them."""
+    lines = re.findall(r"^(?:lc_monetary|lc_numeric|lc_time|datestyle|default_text_search_config) .*\n",
+                       (data / "postgresql.conf").read_text(), re.MULTILINE)
+    (data / "postgresql.base.conf").write_text("".join(lines))
+
+
+def import_database(server: Server, node: Node, options: dict[str, str], reporter: Reporter) -> None:
+    if node.wish["fault"]:
+        raise Failed(node.wish["fault"])
+    parameters = node.patroni["bootstrap"]["dcs"]["postgresql"]["parameters"]
+    wish = importing.Wish(address(node.wish["import_from"]), node.app, node.wish["user"] or "postgres",
+                          node.wish["database"] or node.wish["user"], node.wish.get("follow") == "on", options, list(parameters))
+
+    def stop_if_cancelled() -> None:
+        if node.copy_is_cancelled():
+            raise Failed("it was cancelled. Change IMPORT_FROM or IMPORT_FOLLOW, or begin again with empty volumes")
+
+    def tell(progress: str) -> None:
+        stop_if_cancelled()
+        reporter.said = Report(progress=f"importing {wish.address.place}: {progress}")
+
+    stop_if_cancelled()
+    settings = {name: value for name, value in parameters.items()
+                if "." in name or name in ("shared_preload_libraries", "max_locks_per_transaction", "max_connections")}
+    with server.running({"config_file": node.patroni["postgresql"]["custom_conf"], **settings}):
+        imported = importing.run(server, wish, tell)
+        if imported.slot:
+            with server.session(imported.database) as target:
+                following.subscribe(target, imported, conninfo(wish.address))
+        record.write(server.data, imported)
+    print(f"IMPORT_FROM: {imported.place} is now the database {imported.database}", *imported.notes, sep="\n", flush=True)
+
+
+def main(arguments: list[str]) -> int:
+    """Takes initdb's arguments. The last one is the directory."""
+    ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)  # a restarted Patroni begins again in the same folder
+    node, reporter, began = Node(), Reporter(), time.monotonic()
+    server = Server(node.programs, Path(arguments[-1]))
+    server.data.mkdir(0o700)  # fails if it exists, so only this program's own files are deleted below
+    variable = "POSTGRES_INITDB_ARGS" if node.wish["initdb_args"] else "IMPORT_FROM"
+    try:
+        options = initdb_options(node.wish["initdb_args"])
+        server.initdb(*arguments[:-1], *options.words, "--no-sync")
+        keep_locale_settings(server.data)
+        if node.wish["import_from"]:
+            variable = "IMPORT_FROM"
+            import_database(server, node, options.chosen, reporter)
+        server.initdb("--sync-only")
+        return 0
+    except (Failed, OSError, ValueError, psycopg2.Error) as error:
+        shutil.rmtree(server.data, ignore_errors=True)
+        text = f"there is no database yet, because {variable} failed and is tried again: {first_error(str(error), 800)}"
+        reporter.said = Report([Condition("creation-failed", "", text)])
+        print(text, flush=True)
+    # No other node tries meanwhile. A late failure must not keep the source busy all the time.
+    time.sleep(min(max(SHORTEST_REST, 2 * (time.monotonic() - began)), LONGEST_REST))
+    return 1

@@ -1,0 +1,48 @@
+"""What an import leaves in the data directory, and what happens to it later. Each node has both."""
+import json
+from pathlib import Path
+from typing import Any, NamedTuple
+
+from ..common.session import Session
+from ..contract import IMPORT_RECORD, IMPORT_SUBSCRIPTION, IMPORTED
+
+ROLE = "fluxpg_import"  # its comment holds the progress, so that this is replicated
+SUBSCRIPTION = IMPORT_SUBSCRIPTION
+
+
+class Record(NamedTuple):
+    place: str
+    database: str
+    checked: str
+    notes: list[str]
+    renamed: dict[str, str]
+    slot: str = ""  # empty: the source is not followed
+    schema: dict[str, str] = {}
+    views: dict[str, str] = {}  # see comparison.versions
+    memberships: list[list[Any]] = []
+
+
+class Progress(NamedTuple):
+    state: str = "following"  # then finished or cancelled
+    is_removed: bool = False  # from the source
+    notes: list[str] = []
+    checked: str = ""
+
+
+def write(data: Path, record: Record) -> None:
+    (data / IMPORTED).write_text(record.place + "\n")
+    (data / IMPORT_RECORD).write_text(json.dumps(record._asdict()))
+
+
+def read(data: Path) -> Record | None:
+    if not (data / IMPORT_RECORD).exists():
+        return None
+    return Record(**{name: value for name, value in json.loads((data / IMPORT_RECORD).read_text()).items() if name in Record._fields})
+
+
+def progress(session: Session) -> Progress:
+    return Progress(**session.note(ROLE))
+
+
+def set_progress(session: Session, now: Progress) -> None:
+    session.set_note(ROLE, now._asdict())

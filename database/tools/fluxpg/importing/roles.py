@@ -1,0 +1,161 @@
+"""Carries roles, their memberships and their rights on the database over.
+
+The dump is restored with the source's names. Afterwards the roles get their names here, so that every reference follows.
+"""
+import contextlib
+from typing import Any, NamedTuple
+
+import psycopg2
+
+from ..common.session import Session, identifier, literal
+from . import catalog
+from .errors import some
+
+BOOTSTRAP = "fluxpg_import_superuser"  # our `postgres`, while a role of the source needs that name
+ATTRIBUTES = {"rolsuper": "SUPERUSER", "rolinherit": "INHERIT", "rolcreaterole": "CREATEROLE", "rolcreatedb": "CREATEDB",
+              "rolcanlogin": "LOGIN", "rolreplication": "REPLICATION", "rolbypassrls": "BYPASSRLS"}
+GRANTEE = "concat(CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, CASE WHEN is_grantable THEN ' WITH GRANT OPTION' END)"
+# An ordinary role could use these to act as a superuser, or may not own them.
+TAKE_BACK = """
+SELECT format('ALTER ROUTINE %%s OWNER TO CURRENT_USER', oid::regprocedure) FROM pg_proc
+  WHERE proowner = (TABLE given) AND prolang IN (SELECT oid FROM pg_language WHERE NOT lanpltrusted) AND prokind <> 'a'
+    AND NOT EXISTS (SELECT FROM pg_depend WHERE classid = 'pg_proc'::regclass AND objid = pg_proc.oid AND deptype = 'i')
+UNION ALL SELECT format('ALTER FOREIGN DATA WRAPPER %%I OWNER TO CURRENT_USER', fdwname) FROM pg_foreign_data_wrapper
+  WHERE fdwowner = (TABLE given)
+UNION ALL SELECT format('ALTER EVENT TRIGGER %%I OWNER TO CURRENT_USER', evtname) FROM pg_event_trigger
+  WHERE evtowner = (TABLE given)"""
+OWNERS = "SELECT DISTINCT pg_get_userbyid(refobjid) FROM pg_shdepend WHERE deptype = 'o' AND dbid <> 0"
+OF_SUPERUSERS = f"""
+SELECT format('GRANT ALL ON %s TO ', what) FROM (
+  SELECT CASE relkind WHEN 'S' THEN 'SEQUENCE ' ELSE 'TABLE ' END || {catalog.NAME}, relowner FROM {catalog.RELATIONS}
+    AND relkind IN ('r', 'p', 'v', 'm', 'f', 'S')
+  UNION ALL SELECT 'SCHEMA ' || quote_ident(nspname), nspowner FROM pg_namespace n
+    WHERE {catalog.USERS} AND {catalog.not_of_extension('pg_namespace', 'n.oid')}) found (what, owner)
+WHERE owner IN (SELECT oid FROM pg_roles WHERE rolsuper)"""
+
+
+class Names(NamedTuple):
+    renamed: dict[str, str]
+    dropped: set[str]  # those of another fluxpg
+    replaced: str  # the owner whose place POSTGRES_USER takes
+
+    def here(self, role: str) -> str:
+        return self.renamed.get(role, role)
+
+
+def is_reserved(role: str) -> bool:
+    return role in ("postgres", "replicator", "rewind") or role.startswith("fluxpg_")
+
+
+def choose_names(superusers: dict[str, bool], owner: str, user: str) -> Names:
+    """Only a superuser stays `postgres`, and no role of the source becomes one of the cluster's."""
+    replaced = owner if user not in (*superusers, "postgres") and owner in superusers else ""
+    own = {role for role in superusers if is_reserved(role) and role != "postgres"}
+    dropped = own if "fluxpg_last_replication_password" in own else set()
+    renamed = {replaced: user} if replaced else {}
+    for role in sorted(filter(is_reserved, superusers.keys() - dropped - {replaced})):
+        if role != "postgres" or not superusers[role]:
+            renamed[role] = next(name for name in (f"source_{role}"[:55] + "_" * n for n in range(9)) if name not in (*superusers, user))
+    return Names(renamed, dropped, replaced)
+
+
+class Roles:
+    def __init__(self, source: Session, owner: str, user: str, notes: list[str]) -> None:
+        self.source, self.user, self.notes = source, user, notes
+        self.reads_passwords = source.value("SELECT has_table_privilege('pg_authid', 'SELECT')")
+        self.rows: dict[str, dict[str, Any]] = {row["rolname"]: row for row in source.column(
+            f"SELECT to_json(r) FROM {'pg_authid' if self.reads_passwords else 'pg_roles'} r WHERE rolname !~ '^pg_' ORDER BY rolname")}
+        self.names = choose_names({name: row["rolsuper"] for name, row in self.rows.items()}, owner, user)
+        self.bootstrap = BOOTSTRAP if "postgres" in self.names.renamed else "postgres"
+
+    def _options(self, role: str) -> str:
+        row = self.rows[role]
+        return " ".join([*("NO" * (not row[column]) + word for column, word in ATTRIBUTES.items()),
+                         f"CONNECTION LIMIT {row['rolconnlimit']}",
+                         *([f"VALID UNTIL {literal(row['rolvaliduntil'])}"] if row["rolvaliduntil"] else [])])
+
+    def create(self, target: Session) -> None:
+        if self.bootstrap != "postgres":
+            _rename_own(target, "postgres", self.bootstrap)
+        for role in self.rows.keys() - {self.bootstrap}:
+            target.rows(f"CREATE ROLE {identifier(role)} {self._options(role)}")
+        for role, member, admin, inherit, may_set in self.source.rows(catalog.MEMBERSHIPS):
+            options = f"WITH ADMIN {admin}, INHERIT {inherit}, SET {may_set}" if target.major >= 16 else "WITH ADMIN OPTION" * admin
+            if role != "pg_database_owner":
+                target.rows(f"GRANT {identifier(role)} TO {identifier(member)} {options}")
+
+    def grant(self, target: Session) -> None:
+        """What a dump of one database lacks."""
+        database = identifier(target.value("SELECT current_database()"))
+        target.rows(f"REVOKE ALL ON DATABASE {database} FROM PUBLIC")
+        for right, grantee in self.source.rows(f"SELECT privilege_type, {GRANTEE} FROM pg_database, aclexplode(coalesce(datacl, "
+                                               "acldefault('d', datdba))) WHERE datname = current_database()"):
+            target.rows(f"GRANT {right} ON DATABASE {database} TO {grantee}")
+        parameters = f"SELECT privilege_type, parname, {GRANTEE} FROM pg_parameter_acl, aclexplode(paracl)"
+        for right, name, grantee in self.source.rows(parameters) if self.source.major >= 15 else ():
+            target.rows(f"GRANT {right} ON PARAMETER {identifier(name)} TO {grantee}")
+        # An owner may restore its own dump. The extension's objects stay the superuser's.
+        for name, owner in self.source.rows("SELECT extname, extowner::regrole::text FROM pg_extension WHERE extname <> 'plpgsql'"):
+            target.rows("UPDATE pg_extension SET extowner = %s::regrole WHERE extname = %s", owner, name)
+
+    def rename(self, target: Session) -> None:
+        for role in self.names.dropped:
+            target.rows("REASSIGN OWNED BY {0} TO CURRENT_USER; DROP OWNED BY {0}; DROP ROLE {0}".format(identifier(role)))
+        for old, new in self.names.renamed.items():
+            target.rows(f"ALTER ROLE {identifier(old)} RENAME TO {identifier(new)}")
+            self.notes.append(f"{new} has taken the place of the database's owner {old}, with its objects and rights."
+                              if old == self.names.replaced else
+                              f"The role {old} is called {new} here, because the cluster needs its name.")
+        if self.bootstrap != "postgres":
+            _rename_own(target, self.bootstrap, "postgres")
+        if self.user != "postgres":
+            self._make_user(target)
+        self._give_passwords(target)
+        if supers := [role for role, row in self.rows.items() if row["rolsuper"] and not is_reserved(role) and role != self.user]:
+            self.notes.append(f"These are superusers as in the source, and TRUSTED_NETWORKS does not limit them: {some(supers)}.")
+
+    def _make_user(self, target: Session) -> None:
+        before, user = self.names.replaced or self.user, identifier(self.user)
+        if before not in self.rows:
+            target.rows(f"CREATE ROLE {user}")
+            return
+        if self.rows[before]["rolsuper"]:
+            self._demote(target)
+        if self.names.replaced and not is_reserved(before):
+            target.rows(f"CREATE ROLE {identifier(before)} {self._options(before).replace('NOINHERIT', 'INHERIT')} IN ROLE {user}")
+        target.rows(f"ALTER ROLE {user} NOLOGIN")  # set-up-database lets it in, with its password
+
+    def _demote(self, target: Session) -> None:
+        """POSTGRES_USER is no superuser, but still reaches all rows."""
+        user = identifier(self.user)
+        target.run_results("WITH given AS (SELECT %s::regrole::oid) " + TAKE_BACK, user)
+        secured = target.value("SELECT EXISTS (SELECT FROM pg_class WHERE relrowsecurity)")
+        target.rows(f"ALTER ROLE {user} NOSUPERUSER NOCREATEROLE NOREPLICATION INHERIT CREATEDB {'NO' * (not secured)}BYPASSRLS")
+        for role in target.column(f"SELECT rolname FROM pg_roles WHERE rolname IN ({OWNERS}) AND rolname <> %s AND NOT EXISTS (SELECT FROM "
+                                  "pg_roles s WHERE s.rolsuper AND pg_has_role(pg_roles.oid, s.oid, 'MEMBER'))", self.user):
+            with contextlib.suppress(psycopg2.OperationalError):  # that role is a member of this one
+                target.rows(f"GRANT {identifier(role)} TO {user}")
+        for statement in target.column(OF_SUPERUSERS):
+            target.rows(statement + user)
+        self.notes.append(f"{self.user} is no superuser here. It may use all tables, and is a member of their other owners"
+                          + ", and row-level security does not apply to it" * secured + ".")
+
+    def _give_passwords(self, target: Session) -> None:
+        unread: list[str] = []
+        old: list[str] = []
+        for role, row in self.rows.items():
+            name = role if role == self.names.replaced else self.names.here(role)
+            if name == self.user or is_reserved(name):
+                continue
+            if self.reads_passwords and (row["rolpassword"] or "").startswith("SCRAM-"):
+                target.rows(f"ALTER ROLE {identifier(name)} PASSWORD {literal(row['rolpassword'])}")
+            elif row["rolcanlogin"] and row["rolpassword"]:
+                (old if self.reads_passwords else unread).append(name)
+        for names, reason in ((unread, "the source's user may not read passwords"), (old, "its password is in the old form MD5")):
+            self.notes += [f"{name} cannot log in until you run ALTER ROLE with PASSWORD, because {reason}." for name in names]
+
+
+def _rename_own(session: Session, old: str, new: str) -> None:
+    """No session can rename its own user."""
+    session.rows("CREATE ROLE fluxpg_import_helper SUPERUSER; SET SESSION AUTHORIZATION fluxpg_import_helper; "
+                 f"ALTER ROLE {old} RENAME TO {new}; SET SESSION AUTHORIZATION {new}; DROP ROLE fluxpg_import_helper")

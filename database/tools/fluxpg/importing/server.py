@@ -1,0 +1,45 @@
+"""PostgreSQL and its programs on the new data."""
+import contextlib
+import shutil
+import subprocess
+from pathlib import Path
+from typing import Any, Iterator
+
+from ..common import child
+from ..common.errors import Failed
+from ..common.private_server import PrivateServer
+from ..common.session import Session
+from ..contract import POSTGRES_RUN
+from .errors import restore_error
+
+FOLDER = Path(POSTGRES_RUN, "import")  # for the socket and the logs
+# Durability is not needed, because Patroni deletes the data after any interruption.
+SETTINGS = {"fsync": "off", "full_page_writes": "off", "synchronous_commit": "off", "wal_level": "minimal", "max_wal_senders": "0",
+            "temp_file_limit": "-1", "log_line_prefix": "", "log_min_messages": "fatal", "default_transaction_read_only": "off",
+            "cron.launch_active_jobs": "off"}
+
+
+class Server:
+    def __init__(self, programs: Path, data: Path) -> None:
+        self.programs, self.data, self.major = programs, data, int(programs.parent.name)
+        shutil.rmtree(FOLDER, ignore_errors=True)
+        FOLDER.mkdir(0o700)
+
+    @contextlib.contextmanager
+    def child(self, program: str, *arguments: str, **options: Any) -> Iterator["subprocess.Popen[bytes]"]:
+        with child.started([str(self.programs / program), *arguments], FOLDER / program, **options) as running:
+            yield running.process
+
+    def error_of(self, program: str) -> str:
+        return restore_error((FOLDER / program).read_text(errors="replace"))
+
+    def initdb(self, *arguments: str) -> None:
+        with self.child("initdb", *arguments, str(self.data), stdout=subprocess.DEVNULL) as process:
+            if process.wait() != 0:
+                raise Failed(self.error_of("initdb"))
+
+    def running(self, settings: dict[str, str]) -> "contextlib.AbstractContextManager[None]":
+        return PrivateServer(self.programs, self.data, FOLDER).running("the new database", {**settings, **SETTINGS})
+
+    def session(self, database: str, user: str = "postgres") -> Session:
+        return Session(host=str(FOLDER), user=user, dbname=database, options="-c role=none")

@@ -1,0 +1,8 @@
+# The image's files, except for the three C++ programs. It is a project of its own, so that a change here does not compile those again.
+cmake_minimum_required(VERSION 3.22)
+project(fluxpg-image LANGUAGES C)
+include(../../base/cmake/contract.cmake)
+add_subdirectory(../../database database)
+fluxpg_fill(PROGRAMS /usr/local/bin entrypoint healthy)
+fluxpg_fill(FILES /etc/supervisor supervisord.conf)
+fluxpg_fill(FILES /etc/fluxpg fluxpg.yml)

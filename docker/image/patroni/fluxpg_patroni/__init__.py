@@ -1,1 +1,0 @@
-"""What the patches of Patroni need to know about the files in pg_wal."""

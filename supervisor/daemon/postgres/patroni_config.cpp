@@ -1,0 +1,76 @@
+#include "supervisor/daemon/postgres/patroni_config.hpp"
+
+#include <yaml-cpp/yaml.h>
+
+#include <filesystem>
+
+#include "supervisor/daemon/config/render/patroni.hpp"
+#include "supervisor/daemon/config/render/postgresql.hpp"
+#include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/os/memory.hpp"
+
+namespace fluxpg::runtime {
+
+std::string setup_fault(const Settings& s) {
+  const std::string& database = s.database.empty() ? s.user : s.database;
+  if (s.user == "replicator" || s.user == "rewind")
+    return "POSTGRES_USER=" + s.user + " is not allowed, because replication uses this role";
+  if (database == "template0" || database == "template1")
+    return "POSTGRES_DB=" + database + " is not allowed, because PostgreSQL copies new databases from it";
+  const bool own_role = !s.user.empty() && s.user != "postgres";
+  return own_role && s.user_password.empty() ? "POSTGRES_PASSWORD is missing; it is the password of " + s.user : "";
+}
+
+std::map<std::string, std::string> creation_settings(const Settings& s) {
+  if (s.initdb_args.empty() && s.import_from.empty()) return {};
+  return {{"initdb_args", s.initdb_args}, {"import_from", s.import_from}, {"follow", s.import_follow ? "on" : ""}, {"user", s.user},
+          {"database", s.database},       {"fault", setup_fault(s)}};
+}
+
+std::string other_postgres_version(const Settings& s) {
+  const std::string found = postgres_version(s.postgres_data_dir);
+  const std::string own = std::to_string(s.postgres_major);
+  if (found.empty() || found == own) return "";
+  return "PostgreSQL " + found + " wrote the data in " + s.postgres_data_dir + ", and this image has PostgreSQL " + own +
+         ". PostgreSQL is not started, and nothing is changed. Use an image with PostgreSQL " + found + ".";
+}
+
+Expected<bool, std::string> write_patroni_config(const Settings& settings, const Self& self, const supervisor::RunPatroni& run) {
+  render::PatroniInputs in;
+  in.app = settings.app;
+  in.name = self.name;
+  in.address = self.address;
+  in.postgres_host = run.by_name ? self.name : self.address;
+  in.postgres_port = settings.ports.postgres;
+  in.patroni_port = settings.ports.patroni;
+  in.host_postgres_port = settings.host_ports.postgres;
+  in.host_patroni_port = settings.host_ports.patroni;
+  in.etcd_hosts = run.etcd_hosts;
+  in.tls = patroni_tls(settings);
+  in.postgres_ca = postgres_tls(settings).ca;
+  in.postgres_certificate = postgres_tls(settings).certificate;
+  in.postgres_key = postgres_tls(settings).key;
+  in.superuser_password = settings.superuser_password;
+  in.replication_password = settings.replication_password;
+  in.pg_major = std::to_string(settings.postgres_major);
+  in.quorum_commit = settings.synchronous != "off";
+  in.strict_commit = run.strict_commit;
+  in.keeps_data = run.keeps_data;
+  in.parameters = run.parameters;
+  in.data_dir = settings.postgres_data_dir;
+  in.creation = creation_settings(settings);
+  in.postgresql_conf = (std::filesystem::path(settings.patroni_config_file).parent_path() / "postgresql.conf").string();
+  const auto volume = volume_of(settings.postgres_data_dir);
+  const std::string sized = render::postgresql_conf({memory_limit(), volume ? volume->bytes : 0, settings.postgres_data_dir});
+  auto written = write_if_changed(in.postgresql_conf, sized, settings.patroni_user);
+  if (!written) return written;
+  return write_if_changed(settings.patroni_config_file, render::patroni_yml(in), settings.patroni_user);
+}
+
+bool is_reached_by_name(const Settings& settings, const std::string& name) try {
+  return YAML::LoadFile(settings.patroni_config_file)["postgresql"]["connect_address"].as<std::string>().starts_with(name + ":");
+} catch (const std::exception&) {
+  return false;
+}
+
+}  // namespace fluxpg::runtime

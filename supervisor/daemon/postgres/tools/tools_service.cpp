@@ -1,0 +1,44 @@
+// Shows what the backups report, and what the tools have found at the container's start.
+#include <fluxpg/contract.h>
+
+#include <algorithm>
+
+#include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/os/tool_report.hpp"
+
+namespace fluxpg::runtime {
+
+namespace {
+
+class ToolsService : public Service {
+ public:
+  explicit ToolsService(const Context& context) : settings_(context.settings), backups_(read_tool_report(settings_.backup_status_file)) {
+    for (const char* file : {FLUXPG_BACKUP_KEY_REPORT, FLUXPG_DATA_DIRECTORY_REPORT}) {
+      for (const supervisor::Problem& found : read_tool_report(file).conditions) {
+        of_start_.conditions.push_back(found);
+        context.log.write(Level::kWarning, found.text);
+      }
+    }
+  }
+
+  void look(const supervisor::NodeStatus&) override { backups_ = read_tool_report(settings_.backup_status_file); }
+
+  void describe(supervisor::NodeStatus& status) const override {
+    of_start_.add_conditions(status, status.self_name);
+    backups_.add_conditions(status);
+    status.backups = backups_.summary;
+    status.backup_figures = backups_.figures;
+    const auto errors = std::ranges::count(backups_.conditions, supervisor::Severity::kError, &supervisor::Problem::severity);
+    if (!status.backups.empty()) status.backup_figures["problems"] = static_cast<double>(errors);
+  }
+
+ private:
+  const Settings& settings_;
+  ToolReport backups_, of_start_;
+};
+
+}  // namespace
+
+std::unique_ptr<Service> make_tools(const Surroundings& around) { return std::make_unique<ToolsService>(around.context); }
+
+}  // namespace fluxpg::runtime

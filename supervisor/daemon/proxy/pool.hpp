@@ -1,0 +1,29 @@
+// Runs this node's pool, and says what is wrong with it.
+#pragma once
+
+#include "supervisor/daemon/proxy/client_watch.hpp"
+#include "supervisor/daemon/proxy/pool_process.hpp"
+#include "supervisor/daemon/proxy/pool_server.hpp"
+
+namespace fluxpg::runtime {
+
+class Pool {
+ public:
+  // `changed`: see PoolServer.
+  Pool(const Surroundings& around, std::function<void()> changed)
+      : process(around), server(around.context, std::move(changed)), around_(around) {}
+  void look(const supervisor::NodeStatus& status, const std::vector<RouteNode>& nodes, const std::string& primary, bool haproxy_ran);
+  void describe(const std::vector<RouteNode>& nodes, supervisor::NodeStatus& status) const;
+
+  PoolProcess process;
+  PoolServer server;
+
+ private:
+  const Surroundings& around_;
+  ClientWatch clients_{around_.context, process};
+  TimePoint started_at_ = around_.context.now().boot;
+  bool knows_versions_ = false;
+  std::uint64_t budget_ = 10;  // until max_connections is known
+};
+
+}  // namespace fluxpg::runtime

@@ -1,0 +1,182 @@
+// Puts a node together: its certificates, its gossip, the agent, and its source of nodes.
+#include <random>
+#include <set>
+
+#include "base/version.hpp"
+#include "gossip/wire/codec.hpp"
+#include "supervisor/daemon/config/weak_secret.hpp"
+#include "supervisor/daemon/runtime/kept_name.hpp"
+#include "supervisor/daemon/runtime/node.hpp"
+
+namespace fluxpg::runtime {
+
+namespace {
+
+std::uint64_t random_seed() {
+  std::random_device device;
+  return (static_cast<std::uint64_t>(device()) << 32) | device();
+}
+
+// The transport keeps only views of the reasons, so the codec must own their texts.
+net::Codec codec() {
+  const auto reasons = std::make_shared<std::set<std::string>>();
+  return {[](const gossip::Message& message) { return wire::encode(message); },
+          [reasons](std::string_view frame) -> Expected<gossip::Message, std::string_view> {
+            auto message = wire::decode(frame);
+            if (!message) return unexpected(std::string_view(*reasons->insert(wire::to_text(message.error())).first));
+            return std::move(*message);
+          }};
+}
+
+}  // namespace
+
+net::TransportConfig gossip_config(const ClusterKeys& keys) {
+  net::TransportConfig config;
+  config.keys = keys.curve;
+  config.codec = codec();
+  return config;
+}
+
+Expected<std::unique_ptr<Node>, std::string> Node::open(const Context& context, ProcessControl& control, Parts parts) {
+  std::unique_ptr<Node> node(new Node(context, control, std::move(parts)));
+  const auto error = node->open_all();
+  if (!error.empty()) return unexpected(error);
+  return node;
+}
+
+Node::Node(const Context& context, ProcessControl& control, Parts parts)
+    : context_(context),
+      parts_(std::move(parts)),
+      self_{host_name(parts_.identity->id()), kept_name(context.settings, parts_.state, parts_.identity->id(), parts_.address),
+            parts_.address, parts_.listen},
+      etcd_(context, control, self_),
+      patroni_(context, control, self_),
+      haproxy_(context, control, self_, haproxy_socket(context)),
+      probes_(context, control, self_.listen),
+      setup_(context),
+      wal_receiver_(context),
+      settings_check_(context),
+      reach_(
+          context, [this] { return agent_->snapshot(context_.now()); }, parts_.list != nullptr && context.settings.patroni_manage),
+      services_(context, control, self_,
+                {parts_.identity->id(), [this] { return agent_->snapshot(context_.now()); },
+                 [this](const Endpoint& to, const gossip::Bulletin& bulletin) {
+                   perform(supervisor::Send{to, bulletin});
+                 },
+                 parts_.keys, [this](const std::string& password) { patroni_.replicate_with(password); },
+                 [this](supervisor::NodeStatus status) { return completed(std::move(status)); },
+                 [this]() -> const vitals::ClusterView& { return agent_->vitals(); }}),
+      hosts_trouble_(context.log, context.settings.hosts_file + " can be written again.") {}
+
+std::string Node::open_all() {
+  const Now now = context_.now();
+  const std::string weak = is_public(self_.address) ? weak_secret(context_.settings) : "";
+  if (!weak.empty()) weak_secret_ = weak_secret_sentence(weak, self_.address, true);
+  // Programs that still run need the certificates of the real id.
+  const bool keeps_certificates = !parts_.damage.empty() && read_file(postgres_tls(context_.settings).key);
+  const auto certificates = keeps_certificates ? Done() : write_certificates(context_.settings, parts_.keys, self_, random_seed());
+  if (!certificates) return certificates.error();
+
+  if (const Done kept = keep_name(context_.settings, self_.name); !kept) context_.log.write(Level::kWarning, kept.error());
+
+  net::TransportConfig config = gossip_config(parts_.keys);
+  config.listen = {self_.listen, context_.settings.ports.gossip};
+  auto transport = net::Transport::open(
+      std::move(config),
+      [this](gossip::Route route, gossip::Message message) {
+        if (const auto* question = std::get_if<gossip::StatusLine>(&message)) return answer(route, *question);
+        if (const auto* bulletin = std::get_if<gossip::Bulletin>(&message)) {
+          if (!list_watch_ || !list_watch_->take(*bulletin)) services_.take(*bulletin);
+          return;
+        }
+        context_.feed(supervisor::MessageReceived{route, std::move(message)});
+      },
+      [this](const Endpoint& endpoint, bool refused) {
+        context_.feed(supervisor::ConnectionLost{endpoint, refused});
+      });
+  if (!transport) return transport.error();
+  transport_ = std::move(*transport);
+
+  agent_.emplace(agent_config(random_seed()), *parts_.identity, parts_.state, now);
+  parts_.list == nullptr ? open_poll(random_seed()) : open_list();
+  probes_.start();
+  reach_.start();
+  if (context_.settings.patroni_manage) settings_check_.start();
+  services_.start();
+  return "";
+}
+
+supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
+  const Settings& s = context_.settings;
+  supervisor::AgentConfig config;
+  config.app = s.app;
+  config.version = version();
+  config.name = self_.name;
+  config.address = self_.address;
+  config.local_address = self_.listen;
+  config.ports = s.host_ports;
+  config.shadow = s.evictions == "shadow";
+  config.runs_patroni = s.patroni_manage;
+  config.quorum_commit = s.synchronous != "off";
+  config.strict_commit = s.synchronous == "strict";
+  config.automatic_recovery = s.recovery == "automatic";
+  config.fast_failover = s.failover == "verdict";
+  config.sick_after = s.sick_after;
+  config.etcd_quota = std::int64_t{s.etcd_quota_mb} << 20;
+  config.setup = setup_steps(s);
+  config.postgres_settings = postgres_settings(s.postgres_settings).value_or(PostgresSettings{});
+  config.damage = parts_.damage;
+  config.rules = s.rules;
+  config.gossip = s.gossip;
+  config.listing = s.listing;
+  config.seed = seed;
+  return config;
+}
+
+discovery::PollConfig Node::poll_config() const {
+  const Settings& s = context_.settings;
+  discovery::PollConfig config;
+  config.base_urls = s.flux_urls;
+  config.app = s.app;
+  config.schedule.period = s.flux_poll_period;
+  config.schedule.retry = std::min(config.schedule.retry, s.flux_poll_period);
+  config.schedule.hurry = std::min(config.schedule.hurry, s.flux_poll_period);
+  config.schedule.urgent = std::min(config.schedule.urgent, s.flux_poll_period);
+  config.schedule.hurry_for = s.listing.absence_window + seconds(15);
+  // Must be below `retry`.
+  config.deadline = std::min(s.flux_deadline, config.schedule.retry * 9 / 10);
+  return config;
+}
+
+void Node::open_poll(std::uint64_t seed) {
+  const std::uint32_t expected = context_.settings.rules.expected_nodes;
+  if (expected != 0) context_.feed(supervisor::InstancesKnown{expected});
+  source_ = &poll_.emplace(
+      poll_config(), seed,
+      [this](http::Request request, http::Callback done) {
+        const bool of_specification = request.url.find("/appspecifications/") != std::string::npos;
+        context_.http.start(std::move(request), [this, of_specification, done = std::move(done)](const http::Result& result) {
+          if (of_specification && result && result->status == 200) published_secret_ = published_secret(result->body);
+          done(result);
+        });
+      },
+      [this](const discovery::Answer& answer) { context_.feed(supervisor::ListingAnswered{answer}); },
+      [this, expected](const Expected<std::uint32_t, discovery::Bad>& instances) {
+        if (instances && expected == 0) context_.feed(supervisor::InstancesKnown{*instances});
+      });
+}
+
+void Node::open_list() {
+  OwnList& list = *parts_.list;
+  list.use({[this](const Endpoint& to, const gossip::Bulletin& call) {
+              perform(supervisor::Send{to, call});
+            },
+            [this](const Endpoint& peer) { return transport_->contact(peer); }});
+  const auto status = [this] { return agent_->snapshot(context_.now()); };
+  list_watch_.emplace(context_, list, ListWatch::Host{parts_.identity->id(), self_.address, status, parts_.restart});
+  list.lookup().report_to([this](const discovery::Answer& answer) { context_.feed(supervisor::ListingAnswered{answer}); },
+                          [this](const auto& size) { context_.feed(supervisor::InstancesKnown{*size}); });
+  source_ = &list.lookup();
+}
+
+}  // namespace fluxpg::runtime

@@ -1,0 +1,55 @@
+// Adds to the agent's status what only the daemon knows, and gives it to those who ask through gossip.
+#include "supervisor/daemon/config/weak_secret.hpp"
+#include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/runtime/node.hpp"
+#include "supervisor/daemon/status/status_answers.hpp"
+
+namespace fluxpg::runtime {
+
+// Answers fluxpgctl on another machine. Ignores a message that is not a request. Otherwise two
+// daemons could answer each other for ever.
+void Node::answer(gossip::Route route, const gossip::StatusLine& question) {
+  const auto request = request_from_line(question.text);
+  if (!request || !question_limit_.allows(context_.now().boot)) return;
+  const bool refused = transport_->only_reads(route) && !only_reads(*request);
+  const StatusReply reply =
+      refused ? StatusReply{kExitUsage, "CLUSTER_READER_KEY can only read: `" + request->verb + "` needs the cluster secret."}
+              : parts_.answer_status(*request);
+  for (auto& part : to_messages(question.question, reply)) transport_->send(route, std::move(part));
+  sent_ = true;
+}
+
+supervisor::NodeStatus Node::snapshot() const { return completed(services_.status()); }
+
+supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
+  const std::string& self = self_.name;
+  probes_.describe(snapshot);
+  snapshot.add({"hosts-file", self, hosts_trouble_.sentence()});
+  snapshot.add({"proxy-fails", self, haproxy_.trouble()});
+  snapshot.add({"weak-secret", "", weak_secret_});
+  if (!published_secret_.empty())
+    snapshot.add({"weak-secret", "", published_secret_sentence(published_secret_), supervisor::Severity::kError, "published"});
+  if (list_watch_) list_watch_->describe(snapshot);
+  reach_.describe(snapshot);
+  const std::string etcd_volume = context_.settings.etcd_data_dir.substr(0, context_.settings.etcd_data_dir.rfind('/'));
+  for (const std::string& directory : {context_.settings.postgres_data_dir, etcd_volume}) {
+    if (auto volume = volume_of(directory)) snapshot.volumes.push_back(std::move(*volume));
+  }
+  const vitals::Report* own = agent_->vitals().report_of(snapshot.self);
+  const std::string low = disk_problem(snapshot.volumes);
+  snapshot.add({"disk-low", self, low.empty() || own == nullptr || own->fills.empty() ? low : low + ". It holds " + own->fills});
+  const net::Counters& c = transport_->counters();
+  auto& counters = snapshot.counters;
+  counters["gossip_sent"] = c.sent;
+  counters["gossip_received"] = c.received;
+  counters["gossip_bytes_sent"] = c.bytes_sent;
+  counters["gossip_bytes_received"] = c.bytes_received;
+  counters["gossip_send_dropped"] = c.send_dropped;
+  counters["gossip_stale_route"] = c.stale_route;
+  counters["gossip_auth_refused"] = c.auth_refused;
+  counters["gossip_handshake_failed"] = c.handshake_failed;
+  for (const auto& [reason, count] : c.malformed) counters["gossip_malformed." + reason] = count;
+  return snapshot;
+}
+
+}  // namespace fluxpg::runtime
