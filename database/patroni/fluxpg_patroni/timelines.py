@@ -16,7 +16,7 @@ def histories(wal_dir: str) -> dict[int, Path]:
 
 def ancestors(history: Path) -> dict[int, int]:
     """Returns each earlier timeline with the position where it ended."""
-    return {fork.parent: fork.lsn for fork in forks_in(history.read_text(errors="replace"))}
+    return {fork.parent: fork.lsn for fork in forks_in(history.read_text(errors="replace"), strict=True)}
 
 
 def next_number(wal_dir: str, taken: int) -> int:

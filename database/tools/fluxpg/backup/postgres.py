@@ -32,7 +32,7 @@ class Server(NamedTuple):
                          options=self.environment(database)["PGOPTIONS"]) as session:
                 session.rows("SET lock_timeout = '10s'")
                 yield session
-        except psycopg2.Error as error:
+        except (psycopg2.Error, UnicodeError) as error:
             raise Failed("PostgreSQL does not answer: " + str(error).partition("\n")[0]) from None
 
     def sql(self, statement: str, *values: Any) -> Any:

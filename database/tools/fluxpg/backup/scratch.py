@@ -10,7 +10,7 @@ import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from ..common.host import full_mark
+from ..common.host import spare_room
 from .errors import Cancelled, Failed, NoRoom
 from .plan import Plan
 from .recovery import Recovery
@@ -26,11 +26,6 @@ COUNT_EVERY = 1  # seconds, or longer if there are many files
 
 class OutOfRoom(NoRoom, Cancelled):
     """The restore has outgrown its room, so another attempt would end in the same way."""
-
-
-def spare(folder: Path) -> int:
-    """Twice the room below which fluxpgd refuses writes stays free, because the volumes may be on the same disk."""
-    return shutil.disk_usage(folder).free - 2 * full_mark(folder)
 
 
 def _is_limited(own: Settings, parent: Path) -> bool:
@@ -89,7 +84,7 @@ class _Limit:
 
 def require_room(own: Settings, parent: Path, way: Plan) -> None:
     _remove_abandoned(parent)
-    room = max(spare(parent), 0)
+    room = max(spare_room(parent), 0)
     if _is_limited(own, parent):
         room = min(room, max(_allowance() - own_disk_use(parent), 0))
     if way.backup.size + FOR_WAL > room:
@@ -116,7 +111,7 @@ def recovery(own: Settings, conf: str, parent: Path, beat: Callable[[], None]) -
     limit = _Limit(parent) if _is_limited(own, parent) else None
 
     def watch_room() -> None:
-        if spare(parent) < 0:
+        if spare_room(parent) < 0:
             raise OutOfRoom(f"the restore was ended, because {parent} has too little room left")
         if limit:
             limit.watch()

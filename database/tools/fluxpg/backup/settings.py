@@ -62,5 +62,7 @@ def load() -> Settings:
     given = {name.replace("-", "_"): value for name, value in json.loads(OWN.read_text()).items()}
     given["retention"] = Retention(**given.get("retention", {}))
     own = Settings(**{name: value for name, value in given.items() if name in Settings._fields})
+    for name in [name for name in os.environ if name.startswith("PG") and not name.startswith("PGBACKREST_")]:
+        del os.environ[name]  # those of the container are meant for its user's clients
     os.environ.update(given.get("environment", {}), PGOPTIONS=own.no_timeouts)
     return own

@@ -55,8 +55,8 @@ def end_postgres(data: Path, patience: float = float("inf")) -> None:
         time.sleep(0.1)
 
 
-def full_mark(folder: Path) -> int:
-    """With fewer free bytes on this disk, fluxpgd refuses writes."""
-    size = shutil.disk_usage(folder).total
-    return min(size // contract.FULL_AT_MOST_SHARE, max(size // contract.FULL_AT_SHARE, contract.FULL_AT_LEAST_MB << 20),
-               contract.FULL_AT_MOST_MB << 20)
+def spare_room(folder: Path) -> int:
+    """Twice the room below which fluxpgd refuses writes stays free: it also keeps a reserve, and the volumes may share a disk."""
+    disk = shutil.disk_usage(folder)
+    usual = max(disk.total // contract.FULL_AT_SHARE, contract.FULL_AT_LEAST_MB << 20)
+    return disk.free - 2 * min(usual, disk.total // contract.FULL_AT_MOST_SHARE, contract.FULL_AT_MOST_MB << 20)

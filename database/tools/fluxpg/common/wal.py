@@ -35,8 +35,11 @@ def history_name(timeline: int) -> str:
     return f"{timeline:08X}.history"
 
 
-def forks_in(history: str) -> list[Fork]:
+def forks_in(history: str, strict: bool = False) -> list[Fork]:
+    """With `strict`, a damaged line raises ValueError. Otherwise it is left out."""
     rows = re.findall(r"^[ \t]*(\d+)[ \t]+([0-9A-Fa-f]+/[0-9A-Fa-f]+)\t?(.*)", history, re.M)
+    if strict and len(rows) != len(re.findall(r"^[ \t]*[^#\s]", history, re.M)):
+        raise ValueError("a timeline's history is damaged")
     return [Fork(int(parent), parse_lsn(lsn), reason) for parent, lsn, reason in rows]
 
 

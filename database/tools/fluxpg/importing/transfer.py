@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Callable
 
 from ..common.errors import Failed
-from ..common.host import full_mark
+from ..common.host import spare_room
 from ..common.session import Session
 from .arguments import Address
 from .errors import megabytes
@@ -72,7 +72,7 @@ class Transfer:
                 raise Failed(self.server.error_of("pg_restore" if restore.returncode and not dump.returncode else "pg_dump"))
 
     def _copied(self) -> int:
-        disk = shutil.disk_usage(self.server.data)
-        if disk.free < full_mark(self.server.data):  # etcd may be on the same disk
-            raise Failed(f"the source is too large for the disk: only {megabytes(disk.free)} were left during the import")
+        if spare_room(self.server.data) < 0:
+            free = shutil.disk_usage(self.server.data).free
+            raise Failed(f"the source is too large for the disk: only {megabytes(free)} were left during the import")
         return int(self.target.value("SELECT pg_database_size(current_database())"))

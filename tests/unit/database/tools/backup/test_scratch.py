@@ -100,7 +100,7 @@ def test_weekly_test_verifies_the_files_at_the_limit_even_while_etcd_hangs(monke
 
 def test_weekly_test_verifies_the_files_when_the_disk_runs_short(monkeypatch):
     def restore(recovery):
-        monkeypatch.setattr(scratch, "spare", lambda _: -1)
+        monkeypatch.setattr(scratch, "spare_room", lambda _: -1)
         recovery.beat()
     assert prove(monkeypatch, restore) == ["verifies", (None, False)]
 
