@@ -11,22 +11,11 @@ namespace {
 constexpr std::uint64_t kPollsPerSpecification = 10;
 
 Bad fault_of(const http::Error& error, const std::string& base_url) {
-  const auto kind = [&] {
-    switch (error.kind) {
-      case http::ErrorKind::kUnreachable:
-        return Fault::kUnreachable;
-      case http::ErrorKind::kTls:
-        return Fault::kUnreachable;
-      case http::ErrorKind::kTimeout:
-        return Fault::kTimeout;
-      case http::ErrorKind::kTooLarge:
-        return Fault::kTooLarge;
-      case http::ErrorKind::kBroken:
-        return Fault::kCutOff;
-    }
-    return Fault::kUnreachable;
-  };
-  return Bad{base_url, kind(), base_url + ": " + error.message};
+  Fault fault = Fault::kUnreachable;  // also if TLS fails
+  if (error.kind == http::ErrorKind::kTimeout) fault = Fault::kTimeout;
+  if (error.kind == http::ErrorKind::kTooLarge) fault = Fault::kTooLarge;
+  if (error.kind == http::ErrorKind::kBroken) fault = Fault::kCutOff;
+  return Bad{base_url, fault, base_url + ": " + error.message};
 }
 
 std::string backend_of(const http::Response& response, const std::string& base_url) {

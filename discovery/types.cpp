@@ -2,6 +2,7 @@
 
 #include "base/endpoint.hpp"
 #include "base/ids.hpp"
+#include "base/names.hpp"
 
 namespace fluxpg::discovery {
 
@@ -20,37 +21,8 @@ std::optional<Row> row_from_ip(std::string_view ip) {
 }
 
 std::string_view to_text(Fault fault) {
-  switch (fault) {
-    case Fault::kUnreachable:
-      return "unreachable";
-    case Fault::kCutOff:
-      return "cut_off";
-    case Fault::kTimeout:
-      return "timeout";
-    case Fault::kHttpStatus:
-      return "http_status";
-    case Fault::kRedirect:
-      return "redirect";
-    case Fault::kTooLarge:
-      return "too_large";
-    case Fault::kNotText:
-      return "not_text";
-    case Fault::kNotJson:
-      return "not_json";
-    case Fault::kStatusError:
-      return "status_error";
-    case Fault::kShape:
-      return "shape";
-    case Fault::kTooManyRows:
-      return "too_many_rows";
-    case Fault::kBadRow:
-      return "bad_row";
-    case Fault::kForeignApp:
-      return "foreign_app";
-    case Fault::kEmpty:
-      return "empty";
-  }
-  return "unknown";
+  return name_of(fault, {"unreachable", "cut_off", "timeout", "http_status", "redirect", "too_large", "not_text", "not_json",
+                         "status_error", "shape", "too_many_rows", "bad_row", "foreign_app", "empty"});
 }
 
 }  // namespace fluxpg::discovery
