@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <set>
 
+#include "base/search.hpp"
 #include "etcdctl-adapter/codec.hpp"
 
 namespace fluxpg::etcd {
@@ -147,10 +148,7 @@ std::vector<Member> members_of(const Json& json) {
 }
 
 const Member* find_member(const std::vector<Member>& members, MemberId id) {
-  for (const auto& member : members) {
-    if (member.id == id) return &member;
-  }
-  return nullptr;
+  return find_where(members, [id](const Member& member) { return member.id == id; });
 }
 
 KeyValue key_value_of(const Json& json) {

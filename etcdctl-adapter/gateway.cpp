@@ -15,16 +15,8 @@ constexpr const char* kReadBarrierKey = "fluxpg-read-barrier";
 Error error_of(const http::Error& error, const std::string& url) {
   const std::string message = url + ": " + error.message;
   if (!error.sent) return {ErrorKind::kUnreachable, message};
-  switch (error.kind) {
-    case http::ErrorKind::kTooLarge:
-      return {ErrorKind::kMalformed, message};
-    case http::ErrorKind::kUnreachable:
-    case http::ErrorKind::kTls:
-    case http::ErrorKind::kTimeout:
-    case http::ErrorKind::kBroken:
-      // The request was sent, so the change may have happened.
-      return {ErrorKind::kTimeout, message};
-  }
+  if (error.kind == http::ErrorKind::kTooLarge) return {ErrorKind::kMalformed, message};
+  // The request was sent, so the change may have happened.
   return {ErrorKind::kTimeout, message};
 }
 

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/names.hpp"
+
 namespace fluxpg::etcd {
 namespace {
 
@@ -115,39 +117,8 @@ Outcome outcome(const Result& result) {
 }
 
 std::string_view to_text(ErrorKind kind) {
-  switch (kind) {
-    case ErrorKind::kUnreachable:
-      return "unreachable";
-    case ErrorKind::kTimeout:
-      return "timeout";
-    case ErrorKind::kNoLeader:
-      return "no leader";
-    case ErrorKind::kUnhealthy:
-      return "unhealthy";
-    case ErrorKind::kNotEnoughStarted:
-      return "not enough started";
-    case ErrorKind::kNotFound:
-      return "not found";
-    case ErrorKind::kExists:
-      return "exists";
-    case ErrorKind::kTooManyLearners:
-      return "too many learners";
-    case ErrorKind::kNotInSync:
-      return "not in sync";
-    case ErrorKind::kNotLearner:
-      return "not a learner";
-    case ErrorKind::kLearner:
-      return "learner";
-    case ErrorKind::kStopped:
-      return "stopped";
-    case ErrorKind::kNoSpace:
-      return "no space";
-    case ErrorKind::kMalformed:
-      return "malformed";
-    case ErrorKind::kRefused:
-      return "refused";
-  }
-  return "unknown";
+  return name_of(kind, {"unreachable", "timeout", "no leader", "unhealthy", "not enough started", "not found", "exists",
+                        "too many learners", "not in sync", "not a learner", "learner", "stopped", "no space", "malformed", "refused"});
 }
 
 std::string as_etcdctl(const Call& call) {
