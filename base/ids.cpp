@@ -5,13 +5,6 @@
 namespace fluxpg {
 namespace {
 
-int digit(char c) {
-  if (c >= '0' && c <= '9') return c - '0';
-  if (c >= 'a' && c <= 'f') return c - 'a' + 10;
-  if (c >= 'A' && c <= 'F') return c - 'A' + 10;
-  return -1;
-}
-
 std::optional<std::uint64_t> number(std::string_view text, int base, std::size_t max_digits) {
   if (text.empty() || text.size() > max_digits) return std::nullopt;
   std::uint64_t value = 0;
@@ -35,10 +28,9 @@ std::string hex(const std::uint8_t* data, std::size_t size) {
 bool unhex(std::string_view text, std::uint8_t* out, std::size_t size) {
   if (text.size() != size * 2) return false;
   for (std::size_t i = 0; i < size; ++i) {
-    const int high = digit(text[2 * i]);
-    const int low = digit(text[2 * i + 1]);
-    if (high < 0 || low < 0) return false;
-    out[i] = static_cast<std::uint8_t>(high * 16 + low);
+    const auto byte = number(text.substr(2 * i, 2), 16, 2);
+    if (!byte) return false;
+    out[i] = static_cast<std::uint8_t>(*byte);
   }
   return true;
 }

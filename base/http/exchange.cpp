@@ -91,7 +91,6 @@ Exchange::~Exchange() {
 }
 
 void Exchange::set_options() {
-  set(easy_, CURLOPT_PRIVATE, static_cast<void*>(this));
   set(easy_, CURLOPT_ERRORBUFFER, message_.data());
   set(easy_, CURLOPT_URL, request_.url.c_str());
   set(easy_, CURLOPT_PROTOCOLS_STR, "http,https");
