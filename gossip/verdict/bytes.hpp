@@ -25,8 +25,6 @@ class Bytes {
     out_.append(text);
     return *this;
   }
-  Bytes& add(const std::string& text) { return add(std::string_view(text)); }
-  Bytes& add(const char* text) { return add(std::string_view(text)); }
   template <class Tag>
   Bytes& add(StrongNumber<Tag> number) {
     return add(number.value);

@@ -4,6 +4,7 @@
 #include <msgpack.hpp>
 #include <utility>
 
+#include "base/names.hpp"
 #include "gossip/wire/layout.hpp"
 
 namespace fluxpg::wire {
@@ -278,23 +279,7 @@ Expected<gossip::Message, DecodeError> read_frame(const msgpack::object& frame) 
 }  // namespace
 
 std::string to_text(DecodeError error) {
-  switch (error) {
-    case DecodeError::kOversized:
-      return "oversized";
-    case DecodeError::kGrammar:
-      return "grammar";
-    case DecodeError::kTrailing:
-      return "trailing";
-    case DecodeError::kVersion:
-      return "version";
-    case DecodeError::kKind:
-      return "kind";
-    case DecodeError::kLimits:
-      return "limits";
-    case DecodeError::kValue:
-      return "value";
-  }
-  return "unknown";
+  return name_of(error, {"oversized", "grammar", "trailing", "version", "kind", "limits", "value"});
 }
 
 std::string encode(const gossip::Message& message) {
