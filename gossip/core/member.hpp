@@ -74,6 +74,7 @@ struct NodeInfo {
 
 enum class State : std::uint8_t { kAlive, kSuspect, kDead, kLeft };
 const char* to_text(State state);  // "alive", "suspect", "dead", "left"
+inline bool is_gone(State state) { return state == State::kDead || state == State::kLeft; }
 
 // News about one member. `info` is set only if the receiver may not know this incarnation.
 struct Rumor {

@@ -3,19 +3,7 @@
 namespace fluxpg::gossip {
 namespace {
 
-int badness(State state) {
-  switch (state) {
-    case State::kAlive:
-      return 0;
-    case State::kSuspect:
-      return 1;
-    case State::kDead:
-      return 2;
-    case State::kLeft:
-      return 2;
-  }
-  return 0;
-}
+int badness(State state) { return is_gone(state) ? 2 : state == State::kSuspect ? 1 : 0; }
 
 }  // namespace
 

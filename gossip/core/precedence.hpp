@@ -5,8 +5,6 @@
 
 namespace fluxpg::gossip {
 
-inline bool is_gone(State state) { return state == State::kDead || state == State::kLeft; }
-
 enum class News : std::uint8_t {
   kOld,       // already known, or outdated
   kConfirms,  // the same suspicion, perhaps from another member

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "gossip/core/impl.hpp"
-#include "gossip/core/precedence.hpp"
 
 namespace fluxpg::gossip {
 

@@ -43,7 +43,7 @@ void tell_unlisted(const Now& now, const Observation& facts, const MemberRow& me
 
 void tell_voter(const Now& now, const Observation& facts, const MemberRow& member, NodeStatus& out) {
   const std::string voter = "voter " + member.name;
-  const bool gone = !member.gossip || member.gossip == gossip::State::kDead || member.gossip == gossip::State::kLeft;
+  const bool gone = !member.gossip || gossip::is_gone(*member.gossip);
   if (gone && member.node && facts.reachable_only_through_etcd(now, member.node)) {
     out.add({"voter-not-heard", member.name,
              "gossip does not reach " + voter + " (" + member.endpoint +

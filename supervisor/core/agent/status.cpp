@@ -31,7 +31,7 @@ MemberRow row(const Now& now, const Observation& facts, const NodeId& node, cons
   if (const gossip::MemberView* heard = node ? facts.heard(node) : nullptr; heard != nullptr) {
     out.gossip = heard->state;
     out.gossip_for_seconds = to_seconds(now.boot - heard->since);
-    if (heard->state == State::kDead || heard->state == State::kLeft) out.postgres = PostgresRole::kUnknown;
+    if (gossip::is_gone(heard->state)) out.postgres = PostgresRole::kUnknown;
     out.goes_on_purpose = heard->info.stopping && heard->state != State::kAlive;
     if (out.goes_on_purpose) out.note = "announced a planned stop " + whole_seconds(now.boot - heard->since) + " ago";
   }

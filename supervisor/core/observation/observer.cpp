@@ -99,9 +99,9 @@ bool Observer::note(const Now& now, gossip::Effects effects, Effects& out) {
     } else if (auto* changed = std::get_if<gossip::StateChanged>(&effect)) {
       news = true;
       out.info(observed(now).name_of(changed->id) + " is " + to_text(changed->to) + ": " + changed->why);
-      const auto gone = [](gossip::State state) { return state == gossip::State::kDead || state == gossip::State::kLeft; };
-      if (gone(changed->to)) cluster_.liveness.died(changed->id, now.boot);
-      if (!gone(changed->to) && (gone(changed->from) || changed->from == changed->to)) cluster_.liveness.returned(changed->id, now.boot);
+      if (gossip::is_gone(changed->to)) cluster_.liveness.died(changed->id, now.boot);
+      if (!gossip::is_gone(changed->to) && (gossip::is_gone(changed->from) || changed->from == changed->to))
+        cluster_.liveness.returned(changed->id, now.boot);
     } else if (auto* conflict = std::get_if<gossip::IdentityConflict>(&effect)) {
       const bool own = conflict->id == signing_.id();
       const gossip::NodeInfo* known = observed(now).info(conflict->id);

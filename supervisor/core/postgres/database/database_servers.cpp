@@ -11,12 +11,10 @@ namespace {
 constexpr Duration kSilentStays = minutes(15);  // PostgreSQL may run although the daemon is down
 constexpr Duration kFindsEachOther = minutes(1);
 
-bool is_gone(const gossip::MemberView& member) { return member.state == gossip::State::kDead || member.state == gossip::State::kLeft; }
-
 bool may_serve(const Now& now, const Observation& observed, const gossip::MemberView& member) {
   const ClusterId own = observed.state.cluster();
   if (own && member.info.cluster && member.info.cluster != own) return false;  // that cluster may have its own primary
-  if (!is_gone(member) || now.boot - member.since < kSilentStays) return true;
+  if (!gossip::is_gone(member.state) || now.boot - member.since < kSilentStays) return true;
   return std::ranges::any_of(observed.view.bindings(), [&](const auto& bound) { return bound.second.node == member.info.id; });
 }
 
@@ -42,7 +40,7 @@ std::vector<DatabaseServer> database_servers(const Now& now, const Observation& 
   for (const bool gone : {false, true}) {  // live nodes first, because the number is limited
     for (const auto& [id, member] : members) {
       const gossip::NodeInfo& info = member.info;
-      if (is_gone(member) != gone || info.address == observed.config.address || !may_serve(now, observed, member)) continue;
+      if (gossip::is_gone(member.state) != gone || info.address == observed.config.address || !may_serve(now, observed, member)) continue;
       add(servers, {{info.address, info.ports.postgres}, {info.address, info.ports.patroni}});
     }
   }
