@@ -83,6 +83,7 @@ class Node::Impl {
   bool has_just_pinged(const NodeId& id, std::size_t members) const;
   void ask_member(const NodeId& id, bool wants_statement);
   void knock(const Endpoint& endpoint, const NodeId& id);
+  void begin_probe(Probe probe, Duration timeout);
   void ask_others(const Nonce& nonce, const Probe& probe);
   void send_ping(const Nonce& nonce, const Probe& probe);
   std::size_t count_alive() const;

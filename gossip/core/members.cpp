@@ -3,6 +3,7 @@
 
 #include "base/guard.hpp"
 #include "base/names.hpp"
+#include "base/search.hpp"
 #include "gossip/core/impl.hpp"
 #include "gossip/core/precedence.hpp"
 
@@ -142,13 +143,13 @@ void Node::Impl::hear_accusation(MemberView& member, const Rumor& rumor) {
   if (is_gone(member.state) || rumor.accuser == self_.id) return;
   suspect(member, "accused by " + short_text(rumor.accuser));
   Suspicion& suspicion = suspicions_.at(rumor.id);
-  const bool new_accuser = std::find(member.accusers.begin(), member.accusers.end(), rumor.accuser) == member.accusers.end();
+  const bool new_accuser = !contains(member.accusers, rumor.accuser);
   if (new_accuser && rumor.accuser && member.accusers.size() <= config_.confirmations) {
     member.accusers.push_back(rumor.accuser);
     spread(Rumor{rumor.id, rumor.incarnation, State::kSuspect, rumor.accuser, {}}, false);
   }
   if (is_gone(rumor.state)) suspicion.called_dead = true;
-  const bool ours = std::find(member.accusers.begin(), member.accusers.end(), self_.id) != member.accusers.end();
+  const bool ours = contains(member.accusers, self_.id);
   if (suspicion.called_dead && ours && !heard_since(member, suspicion.started)) {
     mark_dead(member);
   } else {
@@ -162,7 +163,7 @@ void Node::Impl::accuse(const NodeId& id, const std::string& why) {
   if (is_gone(member.state)) return;
   suspect(member, why);
   Suspicion& suspicion = suspicions_.at(id);
-  if (std::find(member.accusers.begin(), member.accusers.end(), self_.id) != member.accusers.end()) return;
+  if (contains(member.accusers, self_.id)) return;
   member.accusers.push_back(self_.id);
   suspicion.not_before = now_.boot;
   spread(Rumor{id, member.info.incarnation, State::kSuspect, self_.id, {}}, true);
@@ -208,7 +209,7 @@ void Node::Impl::flush_urgent() {
   }
   for (const NodeId& id : shuffled(std::move(live), random_)) {
     if (receivers.size() >= config_.urgent_fanout) break;
-    if (std::find(receivers.begin(), receivers.end(), id) == receivers.end()) receivers.push_back(id);
+    if (!contains(receivers, id)) receivers.push_back(id);
   }
   const Sync news{self_.id, false, std::exchange(urgent_, {}), {}};
   for (const NodeId& id : receivers) send(members_.at(id).info.gossip_endpoint(), news);

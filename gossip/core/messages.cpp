@@ -85,12 +85,9 @@ void Node::Impl::receive(const IndirectPing& ping, Route route) {
   probe.kind = Probe::Kind::kRelay;
   probe.target = ping.target;
   probe.endpoint = member != nullptr ? member->info.gossip_endpoint() : ping.target_endpoint;
-  probe.sent = now_.boot;
-  probe.deadline = now_.boot + 2 * probe_timeout(config_, member != nullptr ? member->rtt : Duration{}, health_.level());
   probe.asked_by = ping.nonce;
   probe.back = route;
-  const Nonce nonce = random_.nonce();
-  if (probes_.add(nonce, probe)) send_ping(nonce, probe);
+  begin_probe(probe, 2 * probe_timeout(config_, member != nullptr ? member->rtt : Duration{}, health_.level()));
 }
 
 void Node::Impl::receive(const IndirectAck& ack, Route route) {

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "base/search.hpp"
+
 namespace fluxpg::gossip {
 
 Duration probe_timeout(const Config& config, Duration rtt, int ill_health) {
@@ -64,8 +66,7 @@ std::vector<NodeId> Round::next(const std::vector<NodeId>& members, std::size_t 
     if (left_.empty()) left_ = shuffled(members, random);
     const NodeId id = left_.back();
     left_.pop_back();
-    if (std::binary_search(members.begin(), members.end(), id) && std::find(result.begin(), result.end(), id) == result.end())
-      result.push_back(id);
+    if (std::binary_search(members.begin(), members.end(), id) && !contains(result, id)) result.push_back(id);
   }
   return result;
 }

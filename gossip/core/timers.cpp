@@ -2,6 +2,7 @@
 // members and listed addresses.
 #include <algorithm>
 
+#include "base/search.hpp"
 #include "gossip/core/impl.hpp"
 
 namespace fluxpg::gossip {
@@ -83,7 +84,7 @@ void Node::Impl::run_suspicions() {
     MemberView& member = members_.at(id);
     Suspicion& suspicion = suspicions_.at(id);
     const bool heard = heard_since(member, suspicion.started);
-    if (!heard && std::find(member.accusers.begin(), member.accusers.end(), self_.id) != member.accusers.end()) {
+    if (!heard && contains(member.accusers, self_.id)) {
       mark_dead(member);
       continue;
     }
@@ -152,12 +153,9 @@ void Node::Impl::ask_member(const NodeId& id, bool wants_statement) {
   probe.kind = is_gone(member.state) ? Probe::Kind::kKnock : Probe::Kind::kMember;
   probe.target = id;
   probe.endpoint = member.info.gossip_endpoint();
-  probe.sent = now_.boot;
-  // The end of the first try only brings a second one, and a late answer still counts.
-  probe.deadline = now_.boot + probe_timeout(config_, probe.kind == Probe::Kind::kMember ? member.rtt / 2 : member.rtt, health_.level());
   probe.wants_statement = wants_statement;
-  const Nonce nonce = random_.nonce();
-  if (probes_.add(nonce, probe)) send_ping(nonce, probe);
+  // The end of the first try only brings a second one, and a late answer still counts.
+  begin_probe(probe, probe_timeout(config_, probe.kind == Probe::Kind::kMember ? member.rtt / 2 : member.rtt, health_.level()));
 }
 
 void Node::Impl::knock(const Endpoint& endpoint, const NodeId& id) {
@@ -165,8 +163,12 @@ void Node::Impl::knock(const Endpoint& endpoint, const NodeId& id) {
   probe.kind = Probe::Kind::kKnock;
   probe.target = id;
   probe.endpoint = endpoint;
+  begin_probe(probe, config_.seed_period + probe_timeout(config_, Duration{}, health_.level()));
+}
+
+void Node::Impl::begin_probe(Probe probe, Duration timeout) {
   probe.sent = now_.boot;
-  probe.deadline = now_.boot + config_.seed_period + probe_timeout(config_, Duration{}, health_.level());
+  probe.deadline = now_.boot + timeout;
   const Nonce nonce = random_.nonce();
   if (probes_.add(nonce, probe)) send_ping(nonce, probe);
 }
