@@ -1,7 +1,5 @@
 // Reads the JSON values from etcd. An operator or another version may have written them, so
 // everything is checked.
-#include <algorithm>
-#include <array>
 #include <nlohmann/json.hpp>
 
 #include "supervisor/core/record/record.hpp"
@@ -96,13 +94,15 @@ class Object {
     return {*id};
   }
 
-  template <std::size_t Size>
-  std::size_t one_of(const char* field, const std::array<const char*, Size>& names) const {
+  template <class Enum>
+  Enum one_of(const char* field, Enum last) const {
     const std::string value = text(field);
-    const auto found = std::find(names.begin(), names.end(), value);
-    if (found != names.end()) return static_cast<std::size_t>(found - names.begin());
     std::string expected = "one of";
-    for (const char* name : names) expected += std::string(" \"") + name + "\"";
+    for (int i = 0; i <= static_cast<int>(last); ++i) {
+      const char* name = to_text(static_cast<Enum>(i));
+      if (value == name) return static_cast<Enum>(i);
+      expected += std::string(" \"") + name + "\"";
+    }
     refuse(field, expected);
   }
 
@@ -153,15 +153,12 @@ verdict::Ballot ballot(const Object& json) {
 }
 
 verdict::Vote vote(const Object& json) {
-  // In the order of verdict::Choice.
-  static constexpr std::array kChoices{"dead", "alive", "abstain"};
-  static constexpr std::array kListings{"unknown", "listed", "unlisted"};  // in the order of verdict::Listing
   verdict::Vote result;
   result.ballot = json.bytes<Nonce>("ballot");
   result.voter = json.number<MemberId>("voter");
   result.node = json.bytes<NodeId>("node");
-  result.choice = static_cast<verdict::Choice>(json.one_of("vote", kChoices));
-  result.listing = static_cast<verdict::Listing>(json.one_of("listing", kListings));
+  result.choice = json.one_of("vote", verdict::Choice::kAbstain);
+  result.listing = json.one_of("listing", verdict::Listing::kUnlisted);
   result.reason = json.text("reason");
   json.each("evidence", [&](const Json& value, const std::string& path) {
     const Object evidence(value, path);
@@ -179,10 +176,8 @@ verdict::Certificate certificate(const Object& json) {
 }
 
 Record record(const Object& json) {
-  static constexpr std::array kKinds{"remove", "add-learner", "promote"};           // in the order of Kind
-  static constexpr std::array kOutcomes{"", "done", "refuted", "void", "refused"};  // in the order of Outcome
   Record result;
-  result.change.kind = static_cast<Kind>(json.one_of("kind", kKinds));
+  result.change.kind = json.one_of("kind", Kind::kPromote);
   result.change.member = json.number<MemberId>("member");
   // Without a member id, no node could see when the decision is done.
   if (result.change.kind != Kind::kAddLearner && !result.change.member) json.refuse("member", "a member id");
@@ -196,7 +191,7 @@ Record record(const Object& json) {
   result.remover = json.bytes<NodeId>("remover");
   result.decided_at_ms = json.integer("decided_at_ms");
   result.command = json.text("command");
-  result.outcome = static_cast<Outcome>(json.one_of("outcome", kOutcomes));
+  result.outcome = json.one_of("outcome", Outcome::kRefused);
   result.detail = json.text("detail");
   result.closed_by = json.bytes<NodeId>("closed_by");
   result.closed_at_ms = json.integer("closed_at_ms");
