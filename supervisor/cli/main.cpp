@@ -91,57 +91,48 @@ struct Options {
 
 void define_verbs(CLI::App& app, Options& o) {
   app.add_subcommand("status", "health, live voters, what is happening now and what it waits for")
-      ->fallthrough()
       ->add_flag("--all", o.all, "ask every node, and show where their views differ");
-  app.add_subcommand("members", "one line per node")->fallthrough();
-  app.add_subcommand("matrix", "which nodes hear each other, with round-trip times")->fallthrough();
-  app.add_subcommand("decisions", "changes of membership, the newest first")->fallthrough();
+  app.add_subcommand("members", "one line per node");
+  app.add_subcommand("matrix", "which nodes hear each other, with round-trip times");
+  app.add_subcommand("decisions", "changes of membership, the newest first");
   app.add_subcommand("metrics", "counters in Prometheus' text format")
-      ->fallthrough()
       ->add_option("--listen", o.metrics_at, "[ADDRESS:]PORT: serve those of all nodes there, until Ctrl-C; default address: 127.0.0.1");
-  app.add_subcommand("ca", "the certificate with which clients verify PostgreSQL (sslmode=verify-ca)")->fallthrough();
-  app.add_subcommand("reader-key", "a key for monitoring, which can only read: set it as CLUSTER_READER_KEY instead of the secret")
-      ->fallthrough();
-  app.add_subcommand("watch", "one line for each change in the cluster, until Ctrl-C")->fallthrough();
+  app.add_subcommand("ca", "the certificate with which clients verify PostgreSQL (sslmode=verify-ca)");
+  app.add_subcommand("reader-key", "a key for monitoring, which can only read: set it as CLUSTER_READER_KEY instead of the secret");
+  app.add_subcommand("watch", "one line for each change in the cluster, until Ctrl-C");
   app.add_subcommand("ui", "serve a page that shows the cluster live, until Ctrl-C")
-      ->fallthrough()
       ->add_option("--listen", o.ui_listen, "PORT, or ADDRESS:PORT in a container; default: " + o.ui_listen);
   app.add_subcommand("leave", "retire this node for good; shows what it waits for until it has left, Ctrl-C leaves it going")
-      ->fallthrough()
       ->add_flag("--cancel", o.cancel, "take the leave back; on a node that has left: join again");
   app.add_subcommand("switchover", "make a standby the primary, while the pools hold new transactions")
-      ->fallthrough()
       ->add_option("NODE", o.argument, "its name or address; default: the standby with the least lag");
   app.add_subcommand("restart", "restart PostgreSQL on one node after the other; Ctrl-C leaves it going")
-      ->fallthrough()
       ->add_flag("--pending", o.pending, "only where a changed setting needs it");
   CLI::App* recover =
       app.add_subcommand("recover", "the majority is lost for good: what is left, and the cluster made anew from this node");
-  recover->fallthrough();
   recover->add_option("--app", o.recover_app, "do it; the name of the app, typed as `status` shows it");
   recover->add_option("--although-they-may-live", o.recover_although,
                       "the address, or else the name, of a lost voter that is not known to be dead: you answer for it");
   recover->add_flag("--rejoin", o.rejoin, "give up this node's data of a cluster that was recovered elsewhere, and join that one");
   app.add_subcommand("explain", "why a member was or was not removed, or replaced as the primary")
-      ->fallthrough()
       ->add_option("MEMBER", o.argument)
       ->required();
   app.add_subcommand("evictions", "hold all evictions, or go on")
-      ->fallthrough()
       ->add_option("WHAT", o.argument, "pause or resume")
       ->required()
       ->check(CLI::IsMember({"pause", "resume"}));
   app.add_subcommand("found", "found the cluster although a listed address is silent")
-      ->fallthrough()
       ->add_option("--without", o.argument, "the silent address; it must not hold the only copy of the data")
       ->required();
-  app.add_subcommand("backup", "now, list [--drops], extract, check [--restore], activate or take-over: docs/backups.md")->prefix_command();
-  app.add_subcommand("import", "check URL, report, finish or cancel: docs/importing.md")->prefix_command();
+  app.add_subcommand("backup", "now, list [--drops], extract, check [--restore], activate or take-over: docs/backups.md")
+      ->fallthrough(false)
+      ->prefix_command();
+  app.add_subcommand("import", "check URL, report, finish or cancel: docs/importing.md")->fallthrough(false)->prefix_command();
 }
 
 void define_init(CLI::App& app, Options& o) {
   init::Request& r = o.new_cluster;
-  CLI::App* verb = app.add_subcommand("init", "the files of a new cluster, with new secrets; never overwrites a file");
+  CLI::App* verb = app.add_subcommand("init", "the files of a new cluster, with new secrets; never overwrites a file")->fallthrough(false);
   CLI::Option* flux = verb->add_flag("--flux", r.flux, "print the component for a Flux app");
   verb->add_option("--nodes", r.nodes, "write docker-compose.yml and .env for these hosts: names or addresses")->excludes(flux);
   verb->add_option("--dir", r.folder, "where to write them; default: this folder")->excludes(flux);
@@ -156,10 +147,8 @@ void define_init(CLI::App& app, Options& o) {
 
 void define_news(CLI::App& app, Options& o) {
   app.add_subcommand("events", "what has happened: failovers, joins, removals, repairs, backups, changes of health")
-      ->fallthrough()
       ->add_option("--since", o.argument, "only that long ago, such as 30m, 12h or 7d");
   app.add_subcommand("alert", "`alert test` lets a node send one message to ALERT_WEBHOOK")
-      ->fallthrough()
       ->add_option("WHAT", o.argument, "test")
       ->required()
       ->check(CLI::IsMember({"test"}));
@@ -168,6 +157,7 @@ void define_news(CLI::App& app, Options& o) {
 void define_options(CLI::App& app, Options& o) {
   app.footer(kFooter);
   app.require_subcommand(1);
+  app.fallthrough();  // each verb inherits this, so these options may also follow it
   app.set_version_flag("--version", std::string("fluxpgctl ") + version());
   if (const char* socket = std::getenv("STATUS_SOCKET"); socket != nullptr && *socket != '\0') o.socket = socket;
   app.add_option("--socket", o.socket, "the daemon's status socket; default: $STATUS_SOCKET, else " FLUXPG_STATUS_SOCKET);
