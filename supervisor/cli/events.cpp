@@ -39,15 +39,9 @@ std::optional<Duration> age_from_text(std::string_view text) {
 
 int show_events(const Target& target, const std::string& since, bool json) {
   const auto age = since.empty() ? timeline::kAllEvents : age_from_text(since);
-  if (!age) {
-    print(stderr, "--since needs a whole number with a unit, such as 90s, 30m, 12h or 7d.");
-    return kExitUsage;
-  }
+  if (!age) return fail({kExitUsage, "--since needs a whole number with a unit, such as 90s, 30m, 12h or 7d."});
   const auto nodes = AllNodes::open(target);
-  if (!nodes) {
-    print(stderr, nodes.error().sentence);
-    return nodes.error().exit;
-  }
+  if (!nodes) return fail(nodes.error());
   timeline::Timeline merged(*age);
   std::string missing;
   bool any = false;

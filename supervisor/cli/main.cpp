@@ -179,11 +179,6 @@ void complete(StatusRequest& request, const std::string& verb, const Options& o)
   if (o.rejoin) request.args.emplace_back("--rejoin");
 }
 
-int fail(const Failure& failure) {
-  print(stderr, failure.sentence);
-  return failure.exit;
-}
-
 // Replaces this process by a program of the image. These work without fluxpgd.
 int run_in_image(std::string program, std::vector<std::string> arguments) {
   std::vector<char*> words{program.data()};

@@ -94,6 +94,11 @@ Expected<std::vector<net::CurveKeys>, Failure> find_keys(const std::string& app)
   return keys;
 }
 
+int fail(const Failure& failure) {
+  print(stderr, failure.sentence);
+  return failure.exit;
+}
+
 std::string app_from_environment() {
   for (const char* name : {"APP_NAME", "FLUX_APP_NAME"}) {
     if (std::string app = variable(name); !app.empty()) return app;

@@ -17,6 +17,8 @@ struct Failure {
   int exit = 0;
   std::string sentence;
 };
+// Prints the sentence, and returns the exit code.
+int fail(const Failure& failure);
 
 // APP_NAME, else FLUX_APP_NAME, else the default name, as in fluxpgd.
 std::string app_from_environment();

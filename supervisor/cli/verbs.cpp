@@ -31,10 +31,7 @@ void tell(const std::string& event) { print(stdout, now_utc() + "  " + event); }
 int once(const Ask& ask, const StatusRequest& request) {
   std::string why;
   const auto reply = ask(request, why);
-  if (!reply) {
-    print(stderr, why);
-    return kExitUnreachable;
-  }
+  if (!reply) return fail({kExitUnreachable, why});
   print(reply->exit >= 4 ? stderr : stdout, reply->body);
   return reply->exit;
 }
@@ -48,10 +45,7 @@ int follow(const Ask& ask, StatusRequest request) {
   while (true) {
     std::string why;
     const auto reply = ask(request, why);
-    if (!reply && (!began || ++silent >= 5)) {
-      print(stderr, why + (began ? goes_on : ""));
-      return kExitUnreachable;
-    }
+    if (!reply && (!began || ++silent >= 5)) return fail({kExitUnreachable, why + (began ? goes_on : "")});
     if (reply) {
       silent = 0;
       const bool over = reply->exit != runtime::kUnderWay;
@@ -76,8 +70,7 @@ int watch(const Ask& ask, bool json) {
     const auto view = reply ? view_from_json(reply->body) : std::nullopt;
     if (!view) {
       if (!before) {  // no request has worked so far
-        print(stderr, reply ? "fluxpgd's status is not understood: its version is another one." : why);
-        return kExitUnreachable;
+        return fail({kExitUnreachable, reply ? "fluxpgd's status is not understood: its version is another one." : why});
       }
       if (!std::exchange(silent, true)) (json ? print(stderr, why) : tell(why));
     } else {
@@ -113,10 +106,7 @@ std::optional<int> confirm(Remote& remote, const StatusRequest& change, bool yes
   std::string why;
   const auto reply = remote.ask(status_as_json(), why);
   const auto view = reply ? view_from_json(reply->body) : std::nullopt;
-  if (!view) {
-    print(stderr, reply ? "The status of " + to_text(remote.asked()) + " is not understood." : why);
-    return kExitUnreachable;
-  }
+  if (!view) return fail({kExitUnreachable, reply ? "The status of " + to_text(remote.asked()) + " is not understood." : why});
   remote.stay();
   std::string what = change.verb;
   for (const std::string& word : change.args) what += " " + word;

@@ -6,6 +6,8 @@
 #include <set>
 #include <tuple>
 
+#include "base/search.hpp"
+
 namespace fluxpg::ctl {
 
 namespace {
@@ -36,8 +38,7 @@ std::string self_of(const json& status) {
 }
 
 const Member* find(const View& view, const std::string& id) {
-  const auto found = std::find_if(view.members.begin(), view.members.end(), [&](const Member& member) { return member.id == id; });
-  return found == view.members.end() ? nullptr : &*found;
+  return find_where(view.members, [&](const Member& member) { return member.id == id; });
 }
 
 std::string because(const std::string& reason) { return reason.empty() ? "" : ": " + reason; }
