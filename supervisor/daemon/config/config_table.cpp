@@ -1,8 +1,6 @@
 // Lists all settings. Validation, messages and the reference use this table, so they cannot disagree.
 #include "supervisor/daemon/config/config_table.hpp"
 
-#include <limits>
-
 namespace fluxpg::runtime {
 
 namespace {

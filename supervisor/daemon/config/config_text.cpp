@@ -52,7 +52,7 @@ std::string reference_text() {
     const bool none = value.empty() || is_secret(row) || (row.kind == Kind::kPort && value == "0");
     std::string what = allowed(row);
     for (const std::string end : {" is needed", " are needed"}) {
-      if (what.size() > end.size() && what.compare(what.size() - end.size(), end.size(), end) == 0) what.resize(what.size() - end.size());
+      if (what.ends_with(end)) what.resize(what.size() - end.size());
     }
     std::string env = row.env;
     if (env.find('|') != std::string::npos) env.replace(env.find('|'), 1, " or ");

@@ -2,9 +2,11 @@
 #include <algorithm>
 #include <cctype>
 #include <limits>
+#include <sstream>
 
 #include "base/endpoint.hpp"
 #include "base/ids.hpp"
+#include "base/search.hpp"
 #include "discovery/node_list.hpp"
 #include "supervisor/daemon/config/config_table.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
@@ -16,14 +18,9 @@ namespace {
 constexpr std::size_t kShortestSecret = 16;
 
 std::vector<std::string> split(const std::string& text, char separator) {
-  std::vector<std::string> parts(1);
-  for (const char c : text) {
-    if (c == separator) {
-      parts.emplace_back();
-    } else {
-      parts.back() += c;
-    }
-  }
+  std::vector<std::string> parts;
+  std::istringstream stream(text + separator);
+  for (std::string part; std::getline(stream, part, separator);) parts.push_back(part);
   return parts;
 }
 
@@ -74,10 +71,8 @@ bool is_allowed_text(const Row& row, const std::string& text) {
     case Kind::kSecrets:
     case Kind::kPassword:
       return printable(text);
-    case Kind::kChoice: {
-      const auto choices = split(row.choices, '|');
-      return std::find(choices.begin(), choices.end(), text) != choices.end();
-    }
+    case Kind::kChoice:
+      return contains(split(row.choices, '|'), text);
     case Kind::kPort:
     case Kind::kNumber:
     case Kind::kDuration:
@@ -131,11 +126,7 @@ struct Setter {
 
 struct Getter {
   std::string operator()(const std::string& field) const { return field; }
-  std::string operator()(const std::vector<std::string>& field) const {
-    std::string text;
-    for (const auto& part : field) text += (text.empty() ? "" : ",") + part;
-    return text;
-  }
+  std::string operator()(const std::vector<std::string>& field) const { return spelling::joined(field, ","); }
   std::string operator()(bool field) const { return field ? "true" : "false"; }
   std::string operator()(const Duration& field) const { return to_text(field); }
   template <class Number>
@@ -184,11 +175,8 @@ std::string allowed(const Row& row) {
              ", such as 500ms, 15s, 10m or 2h, is needed";
     case Kind::kFlag:
       return "true or false is needed";
-    case Kind::kChoice: {
-      std::string text;
-      for (const auto& word : split(row.choices, '|')) text += (text.empty() ? "" : " or ") + word;
-      return text + " is needed";
-    }
+    case Kind::kChoice:
+      return spelling::joined(split(row.choices, '|'), " or ") + " is needed";
     case Kind::kAddress:
       return "an IPv4 address such as 198.18.0.11 is needed";
     case Kind::kPath:
@@ -196,7 +184,6 @@ std::string allowed(const Row& row) {
     case Kind::kUrl:
       return "http:// or https:// URLs without a query are needed";
     case Kind::kText:
-      return "printable characters are needed";
     case Kind::kPassword:
       return "printable characters are needed";
     case Kind::kSecrets:

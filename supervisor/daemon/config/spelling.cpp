@@ -102,6 +102,12 @@ std::vector<std::string> words(const std::string& text, const char* separators) 
   return result;
 }
 
+std::string joined(const std::vector<std::string>& parts, const char* separator) {
+  std::string text;
+  for (const std::string& part : parts) text += (text.empty() ? "" : separator) + part;
+  return text;
+}
+
 bool is_utf8(const std::string& text) {
   int missing = 0;  // bytes of the present character
   for (const char c : text) {

@@ -18,6 +18,7 @@ std::string without_line_end(std::string text);
 std::string without_byte_order_mark(const std::string& text);
 // The parts that are not empty.
 std::vector<std::string> words(const std::string& text, const char* separators);
+std::string joined(const std::vector<std::string>& parts, const char* separator);
 bool is_utf8(const std::string& text);
 
 std::optional<bool> flag(const std::string& text);

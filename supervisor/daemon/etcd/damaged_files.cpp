@@ -14,11 +14,6 @@ namespace fluxpg::runtime {
 
 namespace {
 
-bool is_absent(const std::string& path) {
-  std::error_code error;
-  return !std::filesystem::exists(path, error) && !error;
-}
-
 std::string repairs_file(const Settings& settings, Repaired part) {
   return settings.data_dir + (part == Repaired::kMembership ? "/membership-repairs" : "/database-repairs");
 }

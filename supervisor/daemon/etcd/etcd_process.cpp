@@ -3,7 +3,6 @@
 #include <array>
 #include <cctype>
 #include <ctime>
-#include <filesystem>
 
 #include "supervisor/daemon/etcd/damaged_files.hpp"
 #include "supervisor/daemon/etcd/etcd_config.hpp"
@@ -150,8 +149,7 @@ void EtcdProcess::begin(const supervisor::RestoreEtcd& order) {
 
 void EtcdProcess::rename(const std::string& why) {
   const std::string from = context_.settings.etcd_data_dir;
-  std::error_code error;
-  if (!std::filesystem::exists(from, error)) return finish();
+  if (!is_there(from)) return finish();
   if (set_aside(from).directories >= kMostAside) {
     return fail("etcd's data was not moved aside, because " + std::to_string(kMostAside) +
                 " old directories exist already. Delete those that you no longer need.");

@@ -15,18 +15,14 @@ constexpr Duration kSnapshotTakes = seconds(15);
 constexpr Duration kRestoreTakes = seconds(60);
 constexpr Duration kSmallTakes = seconds(30);
 
-bool exists(const std::string& path) {
-  std::error_code error;
-  return std::filesystem::exists(path, error);
-}
 }  // namespace
 
 void EtcdRestore::run(const supervisor::RestoreEtcd& order, std::function<void(OnDone)> stop, OnDone done) {
   order_ = order;
   stop_ = std::move(stop);
   done_ = std::move(done);
-  if (exists(ready()) || is_swapped()) return swap();
-  if (!exists(data())) return fail("there is no etcd data in " + data() + ".");
+  if (is_there(ready()) || is_swapped()) return swap();
+  if (!is_there(data())) return fail("there is no etcd data in " + data() + ".");
   snapshot();
 }
 
@@ -36,7 +32,7 @@ void EtcdRestore::run(const supervisor::RestoreEtcd& order, std::function<void(O
 void EtcdRestore::snapshot() {
   const Settings& s = context_.settings;
   const std::string endpoint = "--endpoints=http://" + s.etcd_local_address + ":" + std::to_string(s.ports.etcd_client);
-  if (exists(snapshot_file())) return restore(true);  // from an earlier attempt
+  if (is_there(snapshot_file())) return restore(true);  // from an earlier attempt
   run_child(context_, {{"etcdctl", endpoint, "--command-timeout=10s", "snapshot", "save", snapshot_file()}, output(), kSnapshotTakes},
             [this](const Done& saved) {
               if (saved) return restore(true);
@@ -85,9 +81,7 @@ bool EtcdRestore::is_swapped() const {
   std::error_code error;
   for (const auto& entry : std::filesystem::directory_iterator(path.parent_path(), error)) {
     const std::string name = entry.path().filename().string();
-    const bool aside = name.rfind(path.filename().string() + ".set-aside-", 0) == 0;
-    if (aside && name.size() > aside_mark().size() && name.compare(name.size() - aside_mark().size(), std::string::npos, aside_mark()) == 0)
-      return true;
+    if (name.starts_with(path.filename().string() + ".set-aside-") && name.ends_with(aside_mark())) return true;
   }
   return false;
 }
@@ -95,17 +89,17 @@ bool EtcdRestore::is_swapped() const {
 void EtcdRestore::swap() {
   stop_([this](const Done& stopped) {
     if (!stopped) return fail(stopped.error());
-    if (exists(data()) && !is_swapped()) {
+    if (is_there(data()) && !is_swapped()) {
       const std::string to = aside_name(data(), context_.now().wall, aside_mark());
       const auto renamed = rename_durably(data(), to);
       if (!renamed) return fail(renamed.error());
       context_.log.write(Level::kWarning, "etcd's data was moved aside to " + to + ", because this node recovers the cluster.");
     }
-    if (exists(ready())) {
+    if (is_there(ready())) {
       const auto renamed = rename_durably(ready(), data());
       if (!renamed) return fail(renamed.error());
     }
-    if (!exists(data())) return fail("the restored data is missing.");
+    if (!is_there(data())) return fail("the restored data is missing.");
     context_.log.write(Level::kWarning,
                        "etcd's snapshot was restored as a new cluster. The snapshot stays in " + context_.settings.data_dir + ".");
     done_({});

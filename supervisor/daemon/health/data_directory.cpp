@@ -3,7 +3,6 @@
 #include <fluxpg/contract.h>
 
 #include <cstring>
-#include <filesystem>
 
 #include "base/guard.hpp"
 #include "supervisor/daemon/os/disk.hpp"
@@ -32,10 +31,7 @@ bool has_valid_checksum(const std::string& control) {
 }  // namespace
 
 DataDirectory inspect_data_directory(const std::string& path, std::uint32_t major_version) {
-  const auto has = [&path](const char* name) {
-    std::error_code error;
-    return std::filesystem::exists(path + "/" + name, error);
-  };
+  const auto has = [&path](const char* name) { return is_there(path + "/" + name); };
   DataDirectory found;
   // pg_basebackup and pgBackRest write the control file last. Patroni itself begins again if they were interrupted.
   found.has_database = has("global/pg_control") && !has(FLUXPG_UNFINISHED) && !has("backup_manifest.tmp");

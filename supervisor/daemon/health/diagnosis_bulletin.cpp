@@ -3,7 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/search.hpp"
-#include "supervisor/daemon/postgres/patroni_client.hpp"
+#include "supervisor/daemon/os/json.hpp"
 
 namespace fluxpg::runtime {
 

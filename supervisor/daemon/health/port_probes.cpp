@@ -1,8 +1,7 @@
 #include "supervisor/daemon/health/port_probes.hpp"
 
-#include <filesystem>
-
 #include "supervisor/daemon/health/symptom.hpp"
+#include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/proxy/pool_rules.hpp"
 
 namespace fluxpg::runtime::vitals {
@@ -32,7 +31,7 @@ PortAnswer answer_from(const SqlResult& result, const Settings& settings) {
 
 PortProbes::PortProbes(const Surroundings& around) : around_(around) {
   const Settings& s = around.context.settings;
-  if (std::error_code error; !std::filesystem::exists(kPoolDirectory, error)) return;  // outside the image
+  if (!is_there(kPoolDirectory)) return;  // outside the image
   ports_.emplace_back(s.primary_port, true);
   ports_.emplace_back(s.replica_port, false);
   if (!is_port_of_cluster(s, s.pool_port)) ports_.emplace_back(s.pool_port, true);

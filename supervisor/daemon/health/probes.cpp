@@ -1,7 +1,5 @@
 #include "supervisor/daemon/health/probes.hpp"
 
-#include <algorithm>
-
 #include "supervisor/daemon/etcd/etcd_config.hpp"
 #include "supervisor/daemon/etcd/etcd_process.hpp"
 #include "supervisor/daemon/os/disk.hpp"

@@ -10,16 +10,12 @@
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/daemon/health/host_checks.hpp"
 #include "supervisor/daemon/os/disk.hpp"
+#include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/process_title.hpp"
 
 namespace fluxpg::runtime::vitals {
 
 namespace {
-
-bool is_there(const std::string& path) {
-  std::error_code error;
-  return std::filesystem::exists(path, error);
-}
 
 // pgBackRest creates some files at their full size before it fills them.
 std::uint64_t bytes_of_tables(const std::string& directory) {

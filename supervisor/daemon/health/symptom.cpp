@@ -6,6 +6,7 @@
 #include "base/guard.hpp"
 #include "base/names.hpp"
 #include "supervisor/daemon/observe/entry.hpp"
+#include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/os/log.hpp"
 
 namespace fluxpg::runtime {
@@ -13,13 +14,9 @@ namespace fluxpg::runtime {
 namespace {
 
 using logs::mentions;
-using Phrases = std::initializer_list<std::string_view>;
+using logs::opens_with;
 constexpr std::size_t kLongestQuote = 400;
 constexpr std::size_t kNotThere = std::string_view::npos;
-
-bool opens_with(std::string_view text, Phrases phrases) {
-  return std::ranges::any_of(phrases, [text](std::string_view phrase) { return text.starts_with(phrase); });
-}
 
 // C and Go differ in the case of the first letter.
 bool blames_host(std::string_view text) {
@@ -133,11 +130,8 @@ std::optional<Symptom> symptom_of(std::optional<Cause> cause, std::string_view m
 
 std::optional<Symptom> postgres_symptom(std::string_view testimony) {
   const auto fields = nlohmann::json::parse(testimony, nullptr, false);
-  const auto field = [&fields](const char* name) {
-    return fields.contains(name) && fields[name].is_string() ? fields[name].get<std::string>() : "";
-  };
-  const std::string process = field("process"), message = field("message");
-  return symptom_of(cause_of(process, field("severity"), field("state"), message),
+  const std::string process = text_at(fields, "process"), message = text_at(fields, "message");
+  return symptom_of(cause_of(process, text_at(fields, "severity"), text_at(fields, "state"), message),
                     process.starts_with("pg_") ? process + ": " + message : message);
 }
 

@@ -1,5 +1,4 @@
 // Measures whether the database works, and tells the agent and the other nodes.
-#include <filesystem>
 #include <set>
 #include <utility>
 
@@ -9,6 +8,7 @@
 #include "supervisor/daemon/health/pages/index_rebuilder.hpp"
 #include "supervisor/daemon/health/pages/page_checker.hpp"
 #include "supervisor/daemon/health/port_probes.hpp"
+#include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
 #include "supervisor/daemon/postgres/planned_changes.hpp"
@@ -70,9 +70,8 @@ class VitalsService : public Service {
     keeper_.fill(report);
     pages_.fill(report);
     ports_.fill(report);
-    std::error_code ignored;  // outside the image there is no module, so a restart would not help
-    report.lacks_module =
-        report.lacks_module && std::filesystem::exists(around_.context.settings.postgres_bin_dir + "/postgres-with-module", ignored);
+    // Outside the image there is no module, so a restart would not help.
+    report.lacks_module = report.lacks_module && is_there(around_.context.settings.postgres_bin_dir + "/postgres-with-module");
     report.rebuilds = indexes_.is_busy();
     report.wants_sound_copy = wants_sound_copy_;
     if (const Report* primary = around_.vitals().report_of(around_.vitals().primary()); primary != nullptr && !report.primary) {

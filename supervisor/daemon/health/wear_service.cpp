@@ -4,6 +4,7 @@
 
 #include "base/search.hpp"
 #include "supervisor/daemon/health/wear_queries.hpp"
+#include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/os/memory.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
@@ -112,9 +113,8 @@ class WearService : public Service {
         if (row.at(0) == kind.name && said.size() < kMostWarnings) said.push_back({row.at(0), row.at(1), timeline::plain(row.at(2), 900)});
       }
     }
-    const auto text = [&said] { return said.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace); };
-    while (text().size() > 15'000) said.erase(said.size() - 1);
-    around_.board.post(kWearTopic, said.empty() ? "" : text());
+    while (ascii_json(said).size() > 15'000) said.erase(said.size() - 1);
+    around_.board.post(kWearTopic, said.empty() ? "" : ascii_json(said));
   }
 
   void take(const Posting& posting, const supervisor::NodeStatus& status) {

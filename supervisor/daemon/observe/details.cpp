@@ -2,15 +2,13 @@
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
-#include <sstream>
 
+#include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/status/report/decision.hpp"
 
 namespace fluxpg::runtime::events {
 
 namespace {
-
-std::string details_text(const nlohmann::json& details) { return details.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace); }
 
 nlohmann::json vote_details(const verdict::Vote& vote, const report::Names& names) {
   auto evidence = nlohmann::json::array();
@@ -60,7 +58,7 @@ timeline::Event succession_event(const Succession& change, ClusterId cluster) {
     event.kind = "switchover";
     event.text = change.from + " handed over to " + change.to + add_duration(change, details);
   }
-  event.details = details_text(details);
+  event.details = ascii_json(details);
   return event;
 }
 
@@ -88,7 +86,7 @@ timeline::Event decision_event(const record::Record& decision, const supervisor:
   if (decision.closed_by == decision.remover && decision.closed_at_ms >= began_ms)  // both times are of one clock
     details["seconds"] = static_cast<double>(decision.closed_at_ms - began_ms) / 1000;
   for (const verdict::Vote& vote : decision.certificate.votes) details["votes"].push_back(vote_details(vote, names));
-  event.details = details_text(details);
+  event.details = ascii_json(details);
   return event;
 }
 
@@ -97,7 +95,7 @@ std::optional<timeline::Event> backup_event(supervisor::Figures figures, std::in
   if (newest <= 0) return std::nullopt;
   const std::string text = "a backup of " + std::to_string(bytes / 1'000'000) + " MB is complete";
   timeline::Event event{std::min(newest, now_ms / 1000) * 1000, "backup", "info", "", text, "backup " + std::to_string(newest)};
-  event.details = details_text({{"bytes", bytes}});
+  event.details = ascii_json(nlohmann::json{{"bytes", bytes}});
   event.unique = true;
   event.hearsay = !on_primary;  // the time is of the primary's clock
   return event;

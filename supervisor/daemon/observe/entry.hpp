@@ -23,6 +23,10 @@ struct Entry {
   std::string message = {};               // `text` without a severity, and of etcd's fields only with the error
 };
 
+inline bool opens_with(std::string_view text, std::initializer_list<std::string_view> any) {
+  return std::ranges::any_of(any, [text](std::string_view words) { return text.starts_with(words); });
+}
+
 inline bool mentions(std::string_view text, std::initializer_list<std::string_view> any) {
   return std::ranges::any_of(any, [text](std::string_view words) { return text.find(words) != std::string_view::npos; });
 }

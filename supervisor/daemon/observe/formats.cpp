@@ -64,9 +64,8 @@ std::optional<Entry> read_etcd(const std::string& line) {
 
 // PostgreSQL reports much of what concerns the operator at the level LOG.
 bool reports_fault(std::string_view text) {
-  const auto begins = [text](std::string_view words) { return text.starts_with(words); };
-  const auto statements = {"LOG: statement", "LOG: duration", "LOG: execute", "LOG: AUDIT", "LOG: parameter"};
-  return begins("LOG: ") && std::ranges::none_of(statements, begins) &&
+  const bool quotes_statement = opens_with(text, {"LOG: statement", "LOG: duration", "LOG: execute", "LOG: AUDIT", "LOG: parameter"});
+  return text.starts_with("LOG: ") && !quotes_statement &&
          mentions(text, {"was terminated by", "exited with exit code", " failed", "could not ", "invalid value", "contains errors",
                          "syntax error", "unrecognized ", "not properly shut down", "too frequently", "invalidating obsolete",
                          "was not reloaded", "out of ", "due to replication timeout", "incorrect ", "forked off", "abnormal"});
@@ -123,8 +122,7 @@ std::optional<Entry> read_head(const std::string& owner, const std::string& line
 }
 
 Entry read_plain(const std::string& owner, const std::string& line) {
-  if (line.starts_with("Traceback ") || line.starts_with("panic: ") || line.starts_with("fatal error: "))
-    return {owner, Level::kError, line};
+  if (opens_with(line, {"Traceback ", "panic: ", "fatal error: "})) return {owner, Level::kError, line};
   const bool talks = owner == "patroni" || owner == "postgres" || owner == "haproxy";  // also when all is well
   const bool complains = mentions(line, {"fail", "Fail", "error", "Error", "ERROR", "FATAL", "cannot", "Cannot", "could not", "denied",
                                          "not found", "reached", "given up", "leaves out", "INCOMPLETE", "waits for the store"});

@@ -1,13 +1,12 @@
 // Repeats the warnings and errors of the other programs on standard output, which is the container's log.
 #include <unistd.h>
 
-#include <array>
-#include <ctime>
 #include <filesystem>
 
 #include "supervisor/daemon/observe/log_relay.hpp"
 #include "supervisor/daemon/os/errand.hpp"
 #include "supervisor/daemon/os/service.hpp"
+#include "supervisor/daemon/status/report/text.hpp"
 
 namespace fluxpg::runtime::logs {
 
@@ -29,18 +28,11 @@ std::vector<std::string> secrets_to_strike(const Settings& s) {
   return secrets;
 }
 
-std::string log_time(WallPoint wall) {
-  const std::time_t whole = unix_ms(wall) / 1000;
-  std::tm parts{};
-  std::array<char, 32> text{};
-  std::strftime(text.data(), text.size(), "%FT%T.", ::gmtime_r(&whole, &parts));
-  return text.data() + std::to_string(1000 + unix_ms(wall) % 1000).substr(1);
-}
-
 // One write for each line: a pipe does not mix it with the daemon's own, and no lock is shared with the daemon's thread.
 bool show(const std::vector<Entry>& entries, WallPoint now) {
+  const std::string date = report::iso_date(unix_ms(now));
   for (const Entry& entry : entries) {
-    for (std::string& line : to_lines(entry, log_time(now))) {
+    for (std::string& line : to_lines(entry, date.substr(0, date.find('Z')))) {
       line += '\n';
       if (::write(STDOUT_FILENO, line.data(), line.size()) < 0) return false;
     }

@@ -1,9 +1,9 @@
 #include "supervisor/daemon/observe/webhook.hpp"
 
 #include <algorithm>
-#include <cctype>
 #include <nlohmann/json.hpp>
 
+#include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
 namespace fluxpg::runtime::alerts {
@@ -18,11 +18,6 @@ constexpr std::uint64_t kUsualPause = 10, kLongestPause = 900;  // seconds
 constexpr std::size_t kMessageBytes = 1900;
 constexpr std::size_t kLineBytes = 600;
 constexpr int kSuppressEmbeds = 1 << 2;
-
-std::string in_lower_case(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
-}
 
 Format format_by_url(const std::string& host, const std::string& path) {
   const auto under = [&host](const std::string& domain) { return host == domain || host.ends_with("." + domain); };
@@ -68,7 +63,7 @@ nlohmann::json payload(Format format, const Message& message, std::int64_t now_m
 
 Expected<Webhook, std::string> webhook_from(const std::string& url, const std::string& format) {
   if (url.empty()) return unexpected(std::string("ALERT_WEBHOOK is not set"));
-  const std::string lower = in_lower_case(url.substr(0, url.find_first_of("?#")));
+  const std::string lower = spelling::lower(url.substr(0, url.find_first_of("?#")));
   const std::string rest = lower.starts_with("https://") || lower.starts_with("http://") ? lower.substr(lower.find("//") + 2) : "";
   std::string host = rest.substr(0, rest.find('/'));
   host.erase(0, host.rfind('@') + 1);
@@ -78,7 +73,7 @@ Expected<Webhook, std::string> webhook_from(const std::string& url, const std::s
   const std::map<std::string, Format> formats{{"", format_by_url(host, rest)}, {"auto", format_by_url(host, rest)},
                                               {"json", Format::kJson},         {"slack", Format::kSlack},
                                               {"discord", Format::kDiscord},   {"ntfy", Format::kNtfy}};
-  const auto found = formats.find(in_lower_case(format));
+  const auto found = formats.find(spelling::lower(format));
   if (found == formats.end()) return unexpected(std::string("ALERT_FORMAT must be slack, discord, ntfy or json"));
   return Webhook{found->second, url.substr(0, url.find('#'))};
 }

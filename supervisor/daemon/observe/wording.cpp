@@ -1,6 +1,7 @@
 // Makes a message fit for a log that more people read than the files in the container.
 #include <cctype>
 
+#include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/observe/entry.hpp"
 
 namespace fluxpg::runtime::logs {
@@ -10,14 +11,9 @@ namespace {
 constexpr std::size_t kLongestShownLine = 1000;
 constexpr std::size_t kNowhere = std::string::npos;
 
-std::string in_small_letters(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
-}
-
 // The end of a password depends on the quoting of each language. So these two find only a beginning, and all after it is dropped.
 std::size_t start_of_password(const std::string& line) {
-  const std::string text = in_small_letters(line);
+  const std::string text = spelling::lower(line);
   std::size_t first = text.find("scram-sha-256$");
   for (const std::string_view name : {"password", "secret", "-pass", "authorization", "credential", "security-token"}) {
     for (std::size_t at = text.find(name); at < first; at = text.find(name, at + 1)) {
@@ -34,7 +30,7 @@ std::size_t start_of_sql_value(const std::string& line) {
   std::size_t at = line.find_first_of("'$");
   while (at != kNowhere && line[at] == '$' && std::isdigit(static_cast<unsigned char>(line[at + 1])) != 0)
     at = line.find_first_of("'$", at + 1);
-  const std::size_t word = in_small_letters(line).find(kWord);
+  const std::size_t word = spelling::lower(line).find(kWord);
   return word < at ? word + kWord.size() : at;
 }
 
@@ -42,7 +38,7 @@ std::size_t start_of_sql_value(const std::string& line) {
 std::size_t start_of_quoted_token(const Entry& entry) {
   constexpr std::string_view kNear = " at or near";
   const std::size_t at = entry.text.find(kNear);
-  const auto delicate = [](const std::string& line) { return mentions(in_small_letters(line), {"passw", " role ", " user "}); };
+  const auto delicate = [](const std::string& line) { return mentions(spelling::lower(line), {"passw", " role ", " user "}); };
   if (at == kNowhere || (start_of_sql_value(entry.text) == kNowhere && std::ranges::none_of(entry.further, delicate))) return kNowhere;
   return at + kNear.size();
 }

@@ -7,17 +7,13 @@
 
 #include <cstring>
 
+#include "supervisor/daemon/config/spelling.hpp"
+
 namespace fluxpg::runtime {
 
 namespace {
 
 constexpr Duration kLookEvery = milliseconds(100);
-
-std::string line(const std::vector<std::string>& command) {
-  std::string text;
-  for (const std::string& word : command) text += (text.empty() ? "" : " ") + word;
-  return text;
-}
 
 std::vector<char*> pointers(const std::vector<std::string>& words) {
   std::vector<char*> result;
@@ -69,7 +65,7 @@ void run_child(const Context& context, const Child& child, std::function<void(Do
   pid_t pid = 0;
   const int error = spawn(child, pid);
   const TimePoint give_up = context.now().boot + child.deadline;
-  context.later(kLookEvery, [&context, error, pid, what = line(child.command), give_up, done = std::move(done)] {
+  context.later(kLookEvery, [&context, error, pid, what = spelling::joined(child.command, " "), give_up, done = std::move(done)] {
     if (error != 0) return done(unexpected("`" + what + "` cannot be started: " + std::strerror(error) + "."));
     look(context, pid, what, give_up, done);
   });

@@ -24,10 +24,7 @@ Expected<bool, std::string> nothing_there(const std::string& path, const std::er
 
 // True until Patroni has completed a new database (database/patroni). If it is interrupted, it
 // deletes the data and starts from the beginning.
-bool is_new(const std::string& postgres_data_dir) {
-  std::error_code error;
-  return fs::exists(postgres_data_dir + "/" FLUXPG_UNFINISHED, error);
-}
+bool is_new(const std::string& postgres_data_dir) { return is_there(postgres_data_dir + "/" FLUXPG_UNFINISHED); }
 
 }  // namespace
 

@@ -12,6 +12,9 @@ namespace fluxpg::runtime {
 
 using Done = Expected<void, std::string>;  // the error is one sentence that names the file
 
+// Both are false if that cannot be checked.
+bool is_there(const std::string& path);
+bool is_absent(const std::string& path);
 Expected<std::string, std::string> read_file(const std::string& path, std::size_t max_bytes = 1 << 20);
 // Replaces the file as a whole. The new content is on disk when this returns. `owner` is a user
 // name, or empty; it is ignored unless fluxpgd is root.

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "base/expected.hpp"
+#include "supervisor/daemon/os/descriptor.hpp"
 
 namespace fluxpg::runtime {
 
@@ -16,13 +17,10 @@ class Lock {
   };
   // Held until the process ends.
   static Expected<Lock, Refused> take(const std::string& path);
-  Lock(Lock&& other) noexcept : fd_(other.fd_) { other.fd_ = -1; }
-  Lock& operator=(Lock&&) = delete;
-  ~Lock();
 
  private:
-  explicit Lock(int fd) : fd_(fd) {}
-  int fd_;
+  explicit Lock(Descriptor file) : file_(std::move(file)) {}
+  Descriptor file_;
 };
 
 }  // namespace fluxpg::runtime

@@ -4,6 +4,8 @@
 #include <spdlog/sinks/stdout_sinks.h>
 #include <spdlog/spdlog.h>
 
+#include <array>
+
 namespace fluxpg::runtime {
 
 namespace {
@@ -13,54 +15,36 @@ constexpr std::size_t kFiles = 3;
 constexpr std::size_t kShortestStruckOut = 6;
 
 spdlog::level::level_enum to_spdlog(Level level) {
-  switch (level) {
-    case Level::kDebug:
-      return spdlog::level::debug;
-    case Level::kInfo:
-      return spdlog::level::info;
-    case Level::kWarning:
-      return spdlog::level::warn;
-    case Level::kError:
-      return spdlog::level::err;
-  }
-  return spdlog::level::info;
+  constexpr std::array kLevels{spdlog::level::debug, spdlog::level::info, spdlog::level::warn,
+                               spdlog::level::err};  // in the order of Level
+  return kLevels.at(static_cast<std::size_t>(level));
 }
 
 }  // namespace
 
-class Log::Impl {
- public:
-  Impl(const std::string& level, const std::string& file, std::vector<std::string> secrets) : secrets_(std::move(secrets)) {
-    std::vector<spdlog::sink_ptr> sinks = {std::make_shared<spdlog::sinks::stdout_sink_st>()};
-    std::string trouble;
-    if (!file.empty()) {
-      try {
-        sinks.push_back(std::make_shared<spdlog::sinks::rotating_file_sink_st>(file, kFileBytes, kFiles));
-      } catch (const spdlog::spdlog_ex& e) {
-        trouble = e.what();
-      }
+Log::Log(const std::string& level, const std::string& file, std::vector<std::string> secrets) : secrets_(std::move(secrets)) {
+  std::vector<spdlog::sink_ptr> sinks = {std::make_shared<spdlog::sinks::stdout_sink_st>()};
+  std::string trouble;
+  if (!file.empty()) {
+    try {
+      sinks.push_back(std::make_shared<spdlog::sinks::rotating_file_sink_st>(file, kFileBytes, kFiles));
+    } catch (const spdlog::spdlog_ex& e) {
+      trouble = e.what();
     }
-    logger_ = std::make_unique<spdlog::logger>("fluxpgd", sinks.begin(), sinks.end());
-    logger_->set_pattern("%Y-%m-%dT%H:%M:%S.%e%z %l %v");
-    logger_->set_level(spdlog::level::from_str(level));
-    logger_->flush_on(spdlog::level::debug);
-    if (!trouble.empty())
-      logger_->error("The log file {} cannot be opened, so the log is only written to standard output: {}", file, trouble);
   }
+  logger_ = std::make_unique<spdlog::logger>("fluxpgd", sinks.begin(), sinks.end());
+  logger_->set_pattern("%Y-%m-%dT%H:%M:%S.%e%z %l %v");
+  logger_->set_level(spdlog::level::from_str(level));
+  logger_->flush_on(spdlog::level::debug);
+  if (!trouble.empty())
+    logger_->error("The log file {} cannot be opened, so the log is only written to standard output: {}", file, trouble);
+}
 
-  void write(Level level, const std::string& text) {
-    if (logger_->should_log(to_spdlog(level))) logger_->log(to_spdlog(level), "{}", without_secrets(text, secrets_));
-  }
-
- private:
-  std::vector<std::string> secrets_;
-  std::unique_ptr<spdlog::logger> logger_;
-};
-
-Log::Log(const std::string& level, const std::string& file, std::vector<std::string> secrets)
-    : impl_(std::make_unique<Impl>(level, file, std::move(secrets))) {}
 Log::~Log() = default;
-void Log::write(Level level, const std::string& text) { impl_->write(level, text); }
+
+void Log::write(Level level, const std::string& text) {
+  if (logger_->should_log(to_spdlog(level))) logger_->log(to_spdlog(level), "{}", without_secrets(text, secrets_));
+}
 
 std::string without_secrets(std::string text, const std::vector<std::string>& secrets) {
   for (const auto& secret : secrets) {

@@ -5,6 +5,10 @@
 #include <string>
 #include <vector>
 
+namespace spdlog {
+class logger;
+}
+
 namespace fluxpg::runtime {
 
 enum class Level { kDebug, kInfo, kWarning, kError };
@@ -21,8 +25,8 @@ class Log {
   void write(Level level, const std::string& text);
 
  private:
-  class Impl;
-  std::unique_ptr<Impl> impl_;
+  std::vector<std::string> secrets_;
+  std::unique_ptr<spdlog::logger> logger_;
 };
 
 // Replaces the secrets by ***. Very short secrets are kept, because they could be part of normal

@@ -1,10 +1,10 @@
 #include "supervisor/daemon/os/state_file.hpp"
 
-#include <filesystem>
 #include <nlohmann/json.hpp>
 
 #include "base/check.hpp"
 #include "base/input.hpp"
+#include "base/names.hpp"
 
 namespace fluxpg::runtime {
 
@@ -56,18 +56,7 @@ verdict::FoundingPlan plan_from(const json& value) {
   return plan;
 }
 
-const char* stage_text(supervisor::LeaveState::Stage stage) {
-  using Stage = supervisor::LeaveState::Stage;
-  switch (stage) {
-    case Stage::kHandsOver:
-      return "hands-over";
-    case Stage::kConsents:
-      return "consents";
-    case Stage::kLeft:
-      return "left";
-  }
-  CHECK(false);
-}
+const char* stage_text(supervisor::LeaveState::Stage stage) { return name_of(stage, {"hands-over", "consents", "left"}); }
 
 supervisor::LeaveState::Stage stage_from(const std::string& text) {
   using Stage = supervisor::LeaveState::Stage;
@@ -274,8 +263,7 @@ std::string state_damage(const std::string& text, const std::string& app) {
 }
 
 Expected<supervisor::NodeState, std::string> load_state(const std::string& path, const std::string& app) {
-  std::error_code error;
-  if (!std::filesystem::exists(path, error) && !error) {
+  if (is_absent(path)) {
     supervisor::NodeState fresh;
     fresh.app = app;
     return fresh;

@@ -26,17 +26,14 @@ void Supervisord::ask(std::string body, std::function<void(Expected<std::string,
 }
 
 void Supervisord::programs(OnPrograms done) {
-  ask(method_call("getAllProcessInfo", {}, false), [done = std::move(done)](Expected<std::string, RpcError> body) {
-    done(body ? parse_programs(*body) : Expected<Programs, RpcError>(unexpected(body.error())));
-  });
+  ask(method_call("getAllProcessInfo", {}, false),
+      [done = std::move(done)](Expected<std::string, RpcError> body) { done(body.and_then(parse_programs)); });
 }
 
 namespace {
 
 std::function<void(Expected<std::string, RpcError>)> as_flag(Supervisord::OnDone done) {
-  return [done = std::move(done)](Expected<std::string, RpcError> body) {
-    done(body ? parse_flag(*body) : Expected<bool, RpcError>(unexpected(body.error())));
-  };
+  return [done = std::move(done)](Expected<std::string, RpcError> body) { done(body.and_then(parse_flag)); };
 }
 
 }  // namespace

@@ -7,7 +7,7 @@ namespace fluxpg::runtime {
 namespace {
 
 using supervisor::Process;
-using tinyxml2::XMLElement;
+using tinyxml2::XMLConstHandle, tinyxml2::XMLElement;
 
 tl::unexpected<RpcError> not_understood(const std::string& what) {
   return tl::unexpected<RpcError>(RpcError{0, "supervisord sent an unexpected answer: " + what});
@@ -44,14 +44,12 @@ Expected<const XMLElement*, RpcError> answer_value(tinyxml2::XMLDocument& docume
   const XMLElement* response = document.FirstChildElement("methodResponse");
   if (response == nullptr) return not_understood("no methodResponse.");
   if (const XMLElement* fault = response->FirstChildElement("fault")) {
-    const XMLElement* value = fault->FirstChildElement("value");
-    const XMLElement* structure = value == nullptr ? nullptr : value->FirstChildElement("struct");
+    const XMLElement* structure = XMLConstHandle(fault).FirstChildElement("value").FirstChildElement("struct").ToElement();
     if (structure == nullptr) return not_understood("a fault without a code.");
     return unexpected(RpcError{number(member(structure, "faultCode")), scalar(member(structure, "faultString"))});
   }
-  const XMLElement* params = response->FirstChildElement("params");
-  const XMLElement* param = params == nullptr ? nullptr : params->FirstChildElement("param");
-  const XMLElement* value = param == nullptr ? nullptr : param->FirstChildElement("value");
+  const XMLElement* value =
+      XMLConstHandle(response).FirstChildElement("params").FirstChildElement("param").FirstChildElement("value").ToElement();
   if (value == nullptr) return not_understood("no value.");
   return value;
 }
@@ -95,8 +93,7 @@ Expected<Programs, RpcError> parse_programs(const std::string& body) {
   tinyxml2::XMLDocument document;
   const auto value = answer_value(document, body);
   if (!value) return unexpected(value.error());
-  const XMLElement* array = (*value)->FirstChildElement("array");
-  const XMLElement* data = array == nullptr ? nullptr : array->FirstChildElement("data");
+  const XMLElement* data = XMLConstHandle(*value).FirstChildElement("array").FirstChildElement("data").ToElement();
   if (data == nullptr) return not_understood("no list of processes.");
   Programs programs;
   for (const XMLElement* v = data->FirstChildElement("value"); v != nullptr; v = v->NextSiblingElement("value")) {

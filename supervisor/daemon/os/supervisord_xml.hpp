@@ -12,7 +12,6 @@
 namespace fluxpg::runtime {
 
 // The fault codes of supervisord that fluxpgd handles.
-constexpr int kBadName = 10;
 constexpr int kAlreadyStarted = 60;
 constexpr int kNotRunning = 70;
 

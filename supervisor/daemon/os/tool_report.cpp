@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "supervisor/daemon/os/files.hpp"
+#include "supervisor/daemon/os/json.hpp"
 
 namespace fluxpg::runtime {
 
@@ -21,10 +22,6 @@ constexpr OlderField kOlderFields[] = {{"error", "creation-failed", Severity::kE
                                        {"following", "import-follows", Severity::kWarning},
                                        {"report", "import-report", Severity::kWarning}};
 
-std::string text_field(const nlohmann::json& object, const char* name) {
-  return object.contains(name) && object[name].is_string() ? object[name].get<std::string>() : "";
-}
-
 }  // namespace
 
 void ToolReport::add_conditions(supervisor::NodeStatus& status, const std::string& node) const {
@@ -34,16 +31,15 @@ void ToolReport::add_conditions(supervisor::NodeStatus& status, const std::strin
 ToolReport tool_report_from(const std::string& text) {
   auto said = nlohmann::json::parse(text, nullptr, false);
   if (!said.is_object()) return {};
-  ToolReport report{{}, text_field(said, "summary"), text_field(said, "progress"), {}};
+  ToolReport report{{}, text_at(said, "summary"), text_at(said, "progress"), {}};
   for (const OlderField& older : kOlderFields) {
-    const std::string sentence = said.contains("conditions") ? "" : text_field(said, older.name);
+    const std::string sentence = said.contains("conditions") ? "" : text_at(said, older.name);
     if (!sentence.empty()) report.conditions.push_back({older.code, "", sentence, older.severity});
   }
   for (const auto& each : said["conditions"]) {
-    const auto code = supervisor::Code::named(text_field(each, "code")).value_or(supervisor::Code("program-fails"));
-    const Severity severity = text_field(each, "severity") == to_text(Severity::kWarning) ? Severity::kWarning : Severity::kError;
-    if (!text_field(each, "text").empty())
-      report.conditions.push_back({code, "", text_field(each, "text"), severity, text_field(each, "subject")});
+    const auto code = supervisor::Code::named(text_at(each, "code")).value_or(supervisor::Code("program-fails"));
+    const Severity severity = text_at(each, "severity") == to_text(Severity::kWarning) ? Severity::kWarning : Severity::kError;
+    if (!text_at(each, "text").empty()) report.conditions.push_back({code, "", text_at(each, "text"), severity, text_at(each, "subject")});
   }
   for (const auto& figure : said["figures"].items()) {
     if (figure.value().is_number() && said["figures"].is_object()) report.figures[figure.key()] = figure.value().get<double>();

@@ -98,16 +98,17 @@ std::vector<std::string> as_postgres(const Settings& s, std::vector<std::string>
   return command;
 }
 
-void SetupProcess::handle(const supervisor::RunSetupStep& step) {
-  const Settings& s = context_.settings;
-  const auto end = [this](const std::string& error) { context_.feed(supervisor::SetupStepEnded{error}); };
+void run_setup_step(const Context& context, const supervisor::RunSetupStep& step) {
+  const Settings& s = context.settings;
+  const auto end = [&context](const std::string& error) { context.feed(supervisor::SetupStepEnded{error}); };
   if (const std::string fault = setup_fault(s); !fault.empty()) return end(fault);
   std::vector<std::string> command = {s.setup_program};
   if (step.name != kRoleAndDatabase) command.push_back(s.setup_dir + "/" + step.name);
+  const std::string output = s.data_dir + "/setup.log";
   std::error_code ignored;
-  std::filesystem::remove(output(), ignored);
-  run_child(context_, {as_postgres(s, command), output(), kTakesAtMost, environment(s)}, [this, end](const Done& done) {
-    const std::string error = done ? "" : error_in(end_of(output()));
+  std::filesystem::remove(output, ignored);
+  run_child(context, {as_postgres(s, command), output, kTakesAtMost, environment(s)}, [end, output](const Done& done) {
+    const std::string error = done ? "" : error_in(end_of(output));
     end(done ? "" : error.empty() ? done.error() : error);
   });
 }

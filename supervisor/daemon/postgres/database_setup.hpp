@@ -19,16 +19,7 @@ std::string error_in(const std::string& output);
 // The command, run as PostgreSQL's user if fluxpgd is root and the user exists.
 std::vector<std::string> as_postgres(const Settings& settings, std::vector<std::string> command);
 
-class SetupProcess {
- public:
-  explicit SetupProcess(const Context& context) : context_(context) {}
-  // The result arrives as SetupStepEnded.
-  void handle(const supervisor::RunSetupStep& step);
-
- private:
-  std::string output() const { return context_.settings.data_dir + "/setup.log"; }
-
-  const Context& context_;
-};
+// The result arrives as SetupStepEnded.
+void run_setup_step(const Context& context, const supervisor::RunSetupStep& step);
 
 }  // namespace fluxpg::runtime

@@ -1,13 +1,14 @@
 #include "supervisor/daemon/postgres/patroni_client.hpp"
 
 #include <fluxpg/contract.h>
-#include <sodium.h>
 
 #include <nlohmann/json.hpp>
 
 #include "supervisor/daemon/config/spelling.hpp"
+#include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
 #include "supervisor/daemon/postgres/report.hpp"
+#include "supervisor/daemon/postgres/variables/scram.hpp"
 
 namespace fluxpg::runtime {
 
@@ -20,15 +21,6 @@ constexpr std::size_t kMaxPatroniAnswer = 256 * 1024;
 nlohmann::json list_at(const std::string& body, const char* key) {
   const auto object = nlohmann::json::parse(body, nullptr, false);
   return object.contains(key) && object[key].is_array() ? object[key] : nlohmann::json::array();
-}
-
-std::string basic_auth(const std::string& user, const std::string& password) {
-  const std::string plain = user + ":" + password;
-  std::string coded(sodium_base64_ENCODED_LEN(plain.size(), sodium_base64_VARIANT_ORIGINAL), '\0');
-  sodium_bin2base64(coded.data(), coded.size(), reinterpret_cast<const unsigned char*>(plain.data()), plain.size(),
-                    sodium_base64_VARIANT_ORIGINAL);
-  coded.pop_back();  // sodium adds a zero byte
-  return "Authorization: Basic " + coded;
 }
 
 }  // namespace
@@ -145,8 +137,9 @@ void PatroniClient::handle(const supervisor::RestartPostgres& order) const {
 
 // Patroni requires a password for changes.
 void PatroniClient::post(const std::string& node, http::Request request, std::string body) const {
+  const std::string credentials = scram::base64("postgres:" + context_.settings.superuser_password);
   request.method = "POST";
-  request.headers = {"Content-Type: application/json", basic_auth("postgres", context_.settings.superuser_password)};
+  request.headers = {"Content-Type: application/json", "Authorization: Basic " + credentials};
   request.body = std::move(body);
   context_.http.start(std::move(request),
                       [&context = context_, node](const http::Result& result) { context.feed(outcome_from_patroni(node, result)); });

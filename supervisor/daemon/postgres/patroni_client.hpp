@@ -46,12 +46,4 @@ std::optional<PatroniOverview> overview_from_patroni(const std::string& body);
 // Reads the answer to a switchover or a restart.
 supervisor::PatroniAnswered outcome_from_patroni(const std::string& node, const http::Result& result);
 
-// Empty if the field is missing or not a text. A template, so that this header does not include a
-// JSON library.
-template <class Json>
-std::string text_at(const Json& object, const char* key) {
-  const auto found = object.find(key);
-  return found != object.end() && found->is_string() ? found->template get<std::string>() : "";
-}
-
 }  // namespace fluxpg::runtime

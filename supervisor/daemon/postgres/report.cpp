@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "supervisor/daemon/os/json.hpp"
+
 namespace fluxpg::runtime::vitals {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Report, primary, timeline, answers, fit, fault, sick, ailing_ms, streams, alone, received,
@@ -12,29 +14,9 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Report, primary, timeline, answe
                                                 only_session_stopped, login_is_damaged, lacks_module, ports)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(SecondOpinion, name, primary, disk, disk_ms, postmaster_ms)
 
-namespace {
+std::string to_text(const Report& report) { return json_without_defaults<nlohmann::json>(report); }
 
-template <class Value>
-std::optional<Value> parsed(const std::string& text) {
-  try {
-    return nlohmann::json::parse(text).get<Value>();
-  } catch (const nlohmann::json::exception&) {
-    return std::nullopt;
-  }
-}
-
-}  // namespace
-
-std::string to_text(const Report& report) {
-  static const nlohmann::json kDefaults = Report{};
-  nlohmann::json json = report;
-  for (const auto& [name, value] : kDefaults.items()) {
-    if (json[name] == value) json.erase(name);
-  }
-  return json.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
-}
-
-std::optional<Report> report_from(const std::string& text) { return parsed<Report>(text); }
-std::optional<SecondOpinion> opinion_from(const std::string& text) { return parsed<SecondOpinion>(text); }
+std::optional<Report> report_from(const std::string& text) { return value_from_json<nlohmann::json, Report>(text); }
+std::optional<SecondOpinion> opinion_from(const std::string& text) { return value_from_json<nlohmann::json, SecondOpinion>(text); }
 
 }  // namespace fluxpg::runtime::vitals

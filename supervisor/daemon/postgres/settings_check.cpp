@@ -13,8 +13,9 @@ constexpr Duration kCheckTakes = minutes(2);
 
 }  // namespace
 
-void SettingsCheck::start() {
-  const Settings& s = context_.settings;
+void check_postgres_settings(const Context& context) {
+  const auto end = [&context](const std::string& error) { context.feed(supervisor::PostgresSettingsChecked{error}); };
+  const Settings& s = context.settings;
   const auto wanted = postgres_settings(s.postgres_settings);
   if (!wanted) return end(wanted.error());
   if (wanted->empty()) return end("");
@@ -23,13 +24,11 @@ void SettingsCheck::start() {
   const std::string output = s.data_dir + "/settings-check.log";
   std::error_code ignored;
   std::filesystem::remove(output, ignored);
-  run_child(context_, {command, output, kCheckTakes, {"LANG=C.UTF-8"}}, [this, output](const Done& done) {
+  run_child(context, {command, output, kCheckTakes, {"LANG=C.UTF-8"}}, [end, output](const Done& done) {
     if (done) return end("");
     const std::string error = error_in(read_file(output).value_or(""));
     end(error.empty() ? done.error() : error);
   });
 }
-
-void SettingsCheck::end(const std::string& error) { context_.feed(supervisor::PostgresSettingsChecked{error}); }
 
 }  // namespace fluxpg::runtime

@@ -8,16 +8,7 @@
 
 namespace fluxpg::runtime {
 
-class SettingsCheck {
- public:
-  explicit SettingsCheck(const Context& context) : context_(context) {}
-  // The result arrives as PostgresSettingsChecked.
-  void start();
-
- private:
-  void end(const std::string& error);
-
-  const Context& context_;
-};
+// The result arrives as PostgresSettingsChecked.
+void check_postgres_settings(const Context& context);
 
 }  // namespace fluxpg::runtime

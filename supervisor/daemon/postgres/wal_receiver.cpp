@@ -18,8 +18,7 @@ constexpr Duration kReceiverPoll = milliseconds(20);
 Expected<std::string, std::string> read_of_process(const std::string& proc, int process, const char* file) {
   const std::string directory = proc + "/" + std::to_string(process);
   auto content = read_file(directory + "/" + file);
-  std::error_code error;
-  if (!content && !std::filesystem::exists(directory, error) && !error && std::filesystem::exists(proc + "/self", error)) return "";
+  if (!content && is_absent(directory) && is_there(proc + "/self")) return "";
   return content;
 }
 
@@ -62,8 +61,7 @@ Done follows_by_name(const std::string& data_dir, const std::string& primary) {
   if (!conf) return unexpected(conf.error());
   if (!follows(*conf, primary)) return unexpected(data_dir + "/postgresql.conf does not name " + primary + " in primary_conninfo");
   const std::string path = data_dir + "/postgresql.auto.conf";  // of ALTER SYSTEM
-  std::error_code error;
-  if (!std::filesystem::exists(path, error) && !error) return {};
+  if (is_absent(path)) return {};
   const auto altered = read_file(path);
   if (!altered) return unexpected(altered.error());
   if (("\n" + *altered).find("\nprimary_conninfo") != std::string::npos) return unexpected(path + " overrides primary_conninfo");

@@ -1,11 +1,11 @@
 #include <sys/socket.h>
 #include <sys/un.h>
-#include <unistd.h>
 
 #include <cerrno>
 #include <cstring>
 #include <memory>
 
+#include "supervisor/daemon/os/descriptor.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 
 namespace fluxpg::runtime {
@@ -21,35 +21,30 @@ struct Question {
 
   Question(const Context& with, std::function<void(Answer)> then)
       : context(with), done(std::move(then)), deadline(with.now().boot + kAnswerDeadline) {}
-  ~Question() {
-    if (fd >= 0) ::close(fd);
-  }
-  Question(const Question&) = delete;
-  Question& operator=(const Question&) = delete;
 
   const Context& context;
   std::function<void(Answer)> done;
   TimePoint deadline;
-  int fd = -1;
+  Descriptor fd;
   std::string answer;
 };
 
 // One line always fits into the socket's buffer, so this does not block.
-std::string send_command(const std::string& path, const std::string& line, int& fd) {
+std::string send_command(const std::string& path, const std::string& line, Descriptor& fd) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
   if (path.size() >= sizeof(address.sun_path)) return path + " is too long for a socket.";
   std::memcpy(address.sun_path, path.data(), path.size());
-  fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-  const bool sent = fd >= 0 && ::connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0 &&
-                    ::send(fd, line.data(), line.size(), MSG_NOSIGNAL) == static_cast<ssize_t>(line.size());
+  fd = Descriptor(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+  const bool sent = fd && ::connect(fd.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0 &&
+                    ::send(fd.get(), line.data(), line.size(), MSG_NOSIGNAL) == static_cast<ssize_t>(line.size());
   return sent ? "" : path + " cannot be reached: " + std::strerror(errno) + ".";
 }
 
 void read_answer(const std::shared_ptr<Question>& question) {
   char buffer[16384];
   while (true) {
-    const ssize_t size = ::recv(question->fd, buffer, sizeof(buffer), 0);
+    const ssize_t size = ::recv(question->fd.get(), buffer, sizeof(buffer), 0);
     if (size == 0) return question->done(std::move(question->answer));  // HAProxy closes after each answer
     if (size < 0) break;
     question->answer.append(buffer, static_cast<std::size_t>(size));

@@ -1,9 +1,9 @@
 // Tells HAProxy and the pool where the primary and the reader are.
 #include <algorithm>
-#include <filesystem>
 #include <utility>
 
 #include "base/ids.hpp"
+#include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
@@ -30,7 +30,7 @@ class Routing final : public Service {
         chooser_(context_.settings.replica_max_lag) {
     server_.when_changed([this] { server_changed(); });
     around.board.listen(kRouteTopic, [this](const Posting& posting) { heard(route_report_from_json(posting.text)); });
-    if (std::error_code error; !std::filesystem::exists(kPoolDirectory, error)) return;  // outside the image
+    if (!is_there(kPoolDirectory)) return;  // outside the image
     pool_.emplace(around, [this] { server_changed(); });
     stop_.listen();
   }

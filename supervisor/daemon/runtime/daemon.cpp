@@ -178,9 +178,7 @@ void Daemon::wait() {
   const std::size_t awaited = fds.size();
   for (const auto& [fd, wait] : timers_.waits()) fds.push_back({fd, wait.events, 0});
   const auto status = static_cast<std::ptrdiff_t>(fds.size());
-  for (const auto& w : status_->waits()) {
-    fds.push_back({w.fd, static_cast<short>((w.readable ? POLLIN : 0) | (w.writable ? POLLOUT : 0)), 0});
-  }
+  for (const pollfd& fd : status_->waits()) fds.push_back(fd);
   const auto status_end = static_cast<std::ptrdiff_t>(fds.size());
   TimePoint next = std::min(timers_.next(), status_->next_deadline());
   if (node_) {

@@ -98,7 +98,7 @@ class Node {
   void perform(const supervisor::GiveFirstAid& aid) { aside_.give(aid), services_.tell(&Service::first_aid_was_given); }
   void perform(const supervisor::TakeName& take);
   void perform(const supervisor::AnnounceWork& work) { services_.handle(work); }
-  void perform(const supervisor::RunSetupStep& step) { setup_.handle(step); }
+  void perform(const supervisor::RunSetupStep& step) { run_setup_step(context_, step); }
   void perform(const supervisor::SetMembershipAside& aside) { etcd_.handle(aside); }
   void perform(const supervisor::SetDatabaseAside& aside) { aside_.move(aside.for_good); }
   void perform(const supervisor::DeleteOldCopy&) { aside_.delete_old_copy(); }
@@ -119,9 +119,7 @@ class Node {
   HaproxyProcess haproxy_;
   Probes probes_;
   PatroniClient patroni_api_{context_};
-  SetupProcess setup_;
   WalReceiver wal_receiver_;
-  SettingsCheck settings_check_;
   DatabaseAside aside_{context_};
   Reach reach_;
   Services services_;

@@ -53,9 +53,7 @@ Node::Node(const Context& context, ProcessControl& control, Parts parts)
       patroni_(context, control, self_),
       haproxy_(context, control, self_, haproxy_socket(context)),
       probes_(context, control, self_.listen),
-      setup_(context),
       wal_receiver_(context),
-      settings_check_(context),
       reach_(
           context, [this] { return agent_->snapshot(context_.now()); }, parts_.list != nullptr && context.settings.patroni_manage),
       services_(context, control, self_,
@@ -101,7 +99,7 @@ std::string Node::open_all() {
   parts_.list == nullptr ? open_poll(random_seed()) : open_list();
   probes_.start();
   reach_.start();
-  if (context_.settings.patroni_manage) settings_check_.start();
+  if (context_.settings.patroni_manage) check_postgres_settings(context_);
   services_.start();
   return "";
 }

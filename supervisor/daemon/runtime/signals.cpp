@@ -16,16 +16,14 @@ Signals::Signals() {
   ::sigaddset(&stop, SIGTERM);
   ::sigaddset(&stop, SIGINT);
   CHECK(::pthread_sigmask(SIG_BLOCK, &stop, nullptr) == 0);
-  fd_ = ::signalfd(-1, &stop, SFD_NONBLOCK | SFD_CLOEXEC);
-  CHECK(fd_ >= 0);
+  fd_ = Descriptor(::signalfd(-1, &stop, SFD_NONBLOCK | SFD_CLOEXEC));
+  CHECK(fd_.get() >= 0);
 }
-
-Signals::~Signals() { ::close(fd_); }
 
 int Signals::take() {
   int count = 0;
   signalfd_siginfo info{};
-  while (::read(fd_, &info, sizeof(info)) == static_cast<ssize_t>(sizeof(info))) ++count;
+  while (::read(fd_.get(), &info, sizeof(info)) == static_cast<ssize_t>(sizeof(info))) ++count;
   return count;
 }
 

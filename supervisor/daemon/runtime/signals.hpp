@@ -1,22 +1,21 @@
 // Delivers SIGTERM and SIGINT through a file descriptor. SIGHUP and SIGPIPE are ignored.
 #pragma once
 
+#include "supervisor/daemon/os/descriptor.hpp"
+
 namespace fluxpg::runtime {
 
 class Signals {
  public:
   // Create it before the first thread, because threads inherit the signal mask.
   Signals();
-  ~Signals();
-  Signals(const Signals&) = delete;
-  Signals& operator=(const Signals&) = delete;
 
-  int descriptor() const { return fd_; }
+  int descriptor() const { return fd_.get(); }
   // Number of stop signals since the last call.
   int take();
 
  private:
-  int fd_ = -1;
+  Descriptor fd_;
 };
 
 }  // namespace fluxpg::runtime

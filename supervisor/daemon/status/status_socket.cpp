@@ -17,16 +17,14 @@ namespace fluxpg::runtime {
 
 namespace {
 
-int unix_socket() { return ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0); }
+Descriptor unix_socket() { return Descriptor(::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)); }
 
 const sockaddr* as_address(const sockaddr_un& address) { return reinterpret_cast<const sockaddr*>(&address); }
 
 // True if a daemon listens on the socket. EAGAIN means that its queue of new clients is full.
 bool somebody_answers(const sockaddr_un& address) {
-  const int fd = unix_socket();
-  const bool live = ::connect(fd, as_address(address), sizeof(address)) == 0 || errno == EAGAIN;
-  ::close(fd);
-  return live;
+  const Descriptor fd = unix_socket();
+  return ::connect(fd.get(), as_address(address), sizeof(address)) == 0 || errno == EAGAIN;
 }
 
 bool would_block() { return errno == EAGAIN || errno == EWOULDBLOCK || errno == EINTR; }
@@ -50,28 +48,20 @@ Expected<std::unique_ptr<StatusSocket>, std::string> StatusSocket::open(const st
       return unexpected("The status socket " + path + " cannot be opened: a file that is not a socket is there.");
     ::unlink(path.c_str());
   }
-  const int fd = unix_socket();
-  if (fd < 0) return failed();
+  Descriptor fd = unix_socket();
+  if (!fd) return failed();
   const mode_t before = ::umask(0117);  // so that the socket has mode 0660 from the start
-  const bool bound = ::bind(fd, as_address(address), sizeof(address)) == 0;
+  const bool bound = ::bind(fd.get(), as_address(address), sizeof(address)) == 0;
   ::umask(before);
-  if (!bound || ::listen(fd, 64) != 0) {
-    const auto error = failed();
-    ::close(fd);
-    return error;
-  }
-  return std::unique_ptr<StatusSocket>(new StatusSocket(fd, path, std::move(handler)));
+  if (!bound || ::listen(fd.get(), 64) != 0) return failed();
+  return std::unique_ptr<StatusSocket>(new StatusSocket(std::move(fd), path, std::move(handler)));
 }
 
-StatusSocket::~StatusSocket() {
-  for (const auto& [fd, client] : clients_) ::close(fd);
-  ::close(fd_);
-  ::unlink(path_.c_str());
-}
+StatusSocket::~StatusSocket() { ::unlink(path_.c_str()); }
 
-std::vector<Wait> StatusSocket::waits() const {
-  std::vector<Wait> waits = {{fd_, true, false}};
-  for (const auto& [fd, client] : clients_) waits.push_back({fd, !client.answered, client.answered});
+std::vector<pollfd> StatusSocket::waits() const {
+  std::vector<pollfd> waits = {{fd_.get(), POLLIN, 0}};
+  for (const auto& [fd, client] : clients_) waits.push_back({fd, static_cast<short>(client.answered ? POLLOUT : POLLIN), 0});
   return waits;
 }
 
@@ -84,29 +74,19 @@ TimePoint StatusSocket::next_deadline() const {
 void StatusSocket::drive(TimePoint now) {
   accept_all(now);
   for (auto it = clients_.begin(); it != clients_.end();) {
-    if (now < it->second.deadline && progress(it->first, it->second)) {
-      ++it;
-    } else {
-      ::close(it->first);
-      it = clients_.erase(it);
-    }
+    const bool stays = now < it->second.deadline && progress(it->first, it->second);
+    it = stays ? std::next(it) : clients_.erase(it);
   }
 }
 
 void StatusSocket::accept_all(TimePoint now) {
   for (std::size_t i = 0; i < kMaxClients; ++i) {
-    const int fd = ::accept4(fd_, nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
+    const int fd = ::accept4(fd_.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (fd < 0) return;
-    if (clients_.size() >= kMaxClients) close_oldest();
-    clients_[fd] = Client{now + kClientDeadline, {}, {}, 0, false};
+    if (clients_.size() >= kMaxClients)
+      clients_.erase(std::ranges::min_element(clients_, {}, [](const auto& each) { return each.second.deadline; }));
+    clients_[fd] = Client{Descriptor(fd), now + kClientDeadline, {}, {}, 0, false};
   }
-}
-
-void StatusSocket::close_oldest() {
-  const auto oldest = std::min_element(clients_.begin(), clients_.end(),
-                                       [](const auto& a, const auto& b) { return a.second.deadline < b.second.deadline; });
-  ::close(oldest->first);
-  clients_.erase(oldest);
 }
 
 bool StatusSocket::progress(int fd, Client& client) {

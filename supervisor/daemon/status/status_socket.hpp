@@ -1,6 +1,8 @@
 // Answers fluxpgctl on a unix socket. Limits keep slow or faulty clients from blocking the daemon or filling its memory.
 #pragma once
 
+#include <poll.h>
+
 #include <functional>
 #include <map>
 #include <memory>
@@ -9,15 +11,10 @@
 
 #include "base/expected.hpp"
 #include "base/time.hpp"
+#include "supervisor/daemon/os/descriptor.hpp"
 #include "supervisor/daemon/status/status_protocol.hpp"
 
 namespace fluxpg::runtime {
-
-struct Wait {
-  int fd = -1;
-  bool readable = false;
-  bool writable = false;
-};
 
 class StatusSocket {
  public:
@@ -32,7 +29,7 @@ class StatusSocket {
   StatusSocket(const StatusSocket&) = delete;
   StatusSocket& operator=(const StatusSocket&) = delete;
 
-  std::vector<Wait> waits() const;
+  std::vector<pollfd> waits() const;
   TimePoint next_deadline() const;
   // Accepts clients, reads requests and writes answers, as far as that is possible without waiting.
   void drive(TimePoint now);
@@ -40,20 +37,21 @@ class StatusSocket {
 
  private:
   struct Client {
+    Descriptor socket;
     TimePoint deadline;
     std::string in;
     std::string out;
     std::size_t written = 0;
     bool answered = false;
   };
-  StatusSocket(int fd, std::string path, Handler handler) : fd_(fd), path_(std::move(path)), handler_(std::move(handler)) {}
+  StatusSocket(Descriptor fd, std::string path, Handler handler)
+      : fd_(std::move(fd)), path_(std::move(path)), handler_(std::move(handler)) {}
   void accept_all(TimePoint now);
   bool progress(int fd, Client& client);  // false: close the connection
   bool read_some(int fd, Client& client);
   bool write_some(int fd, Client& client);
-  void close_oldest();
 
-  int fd_;
+  Descriptor fd_;
   std::string path_;
   Handler handler_;
   std::map<int, Client> clients_;

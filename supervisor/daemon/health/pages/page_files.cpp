@@ -13,6 +13,7 @@
 #include <string_view>
 
 #include "supervisor/daemon/config/spelling.hpp"
+#include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::runtime::vitals {
 
@@ -85,8 +86,7 @@ PagesRead read_pages(const std::string& data_dir, const Place& from, std::uint64
   PagesRead out;
   out.failed = buffer == nullptr;
   const auto blame = [&](std::size_t content) {
-    std::error_code error;
-    const bool unlogged = std::filesystem::exists(file.substr(0, file.find_first_of("._", name)) + "_init", error);
+    const bool unlogged = is_there(file.substr(0, file.find_first_of("._", name)) + "_init");
     out.bad = {{from.path, from.offset + out.bytes}, content, unlogged && !file.ends_with("_init")};
   };
   for (std::size_t step = kReadAtOnce; out.bytes < bytes && !out.bad && !out.failed;) {

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/postgres/variables/passwords.hpp"
@@ -15,14 +16,6 @@ namespace {
 
 constexpr const char* kTopic = "variables";
 constexpr Duration kFresh = seconds(7);
-
-Claims claims_in(const std::string& text) {
-  try {
-    return nlohmann::json::parse(text).get<Claims>();
-  } catch (const nlohmann::json::exception&) {
-    return {};
-  }
-}
 
 class VariablesService : public Service {
  public:
@@ -75,7 +68,8 @@ class VariablesService : public Service {
 
   void count(const supervisor::NodeStatus& status) {
     std::map<NodeId, Claims> heard;
-    for (const Posting& posting : around_.board.read(kTopic, kFresh)) heard[posting.node] = claims_in(posting.text);
+    for (const Posting& posting : around_.board.read(kTopic, kFresh))
+      heard[posting.node] = value_from_json<nlohmann::json, Claims>(posting.text).value_or(Claims{});
     census_ = {{{}, own_}, {}};
     for (const supervisor::MemberRow& row : status.members) {
       if (row.node == status.self) {

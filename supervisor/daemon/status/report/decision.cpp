@@ -67,22 +67,20 @@ std::string outcome(const record::Record& record) { return record.open() ? "open
 std::string what_happened(const record::Record& record) {
   struct Words {
     const char* done;
-    const char* doing;
     const char* why_refuted;
   };
   const Words words = [&]() -> Words {
     switch (record.change.kind) {
       case record::Kind::kRemove:
-        return {"removed from etcd", "removed from etcd",
-                record.change.rule == record::Rule::kLeave ? "it did not leave after all" : "it proved to be alive"};
+        return {"removed from etcd", record.change.rule == record::Rule::kLeave ? "it did not leave after all" : "it proved to be alive"};
       case record::Kind::kAddLearner:
-        return {"added to etcd as a learner", "added to etcd as a learner", "it is no longer wanted"};
+        return {"added to etcd as a learner", "it is no longer wanted"};
       case record::Kind::kPromote:
-        return {"promoted to a voter", "promoted to a voter", "it did not answer"};
+        return {"promoted to a voter", "it did not answer"};
     }
     CHECK(false);
   }();
-  if (record.open()) return std::string("is being ") + words.doing;
+  if (record.open()) return std::string("is being ") + words.done;
   if (record.outcome == record::Outcome::kDone) return std::string("was ") + words.done;
   const std::string not_done = std::string("was not ") + words.done + ": ";
   if (record.outcome == record::Outcome::kRefuted) return not_done + words.why_refuted;

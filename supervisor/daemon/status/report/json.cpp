@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/check.hpp"
+#include "base/names.hpp"
 #include "supervisor/daemon/status/report/certificate.hpp"
 #include "supervisor/daemon/status/report/counters.hpp"
 #include "supervisor/daemon/status/report/decision.hpp"
@@ -24,21 +25,7 @@ Json when(std::int64_t unix_ms) { return unix_ms == 0 ? Json(nullptr) : Json(iso
 
 std::string dump(const Json& json) { return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n"; }
 
-const char* link_state(gossip::LinkState state) {
-  switch (state) {
-    case gossip::LinkState::kOk:
-      return "ok";
-    case gossip::LinkState::kSuspect:
-      return "suspect";
-    case gossip::LinkState::kCut:
-      return "cut";
-    case gossip::LinkState::kRefused:
-      return "refused";
-    case gossip::LinkState::kUnknown:
-      return "unknown";
-  }
-  CHECK(false);
-}
+const char* link_state(gossip::LinkState state) { return fluxpg::name_of(state, {"unknown", "ok", "suspect", "cut", "refused"}); }
 
 Json evidence(const verdict::Vote& vote) {
   Json result = Json::array();

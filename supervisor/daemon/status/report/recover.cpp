@@ -2,6 +2,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/check.hpp"
+#include "base/names.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
 namespace fluxpg::report {
@@ -21,20 +22,7 @@ std::string lsn(std::uint64_t value) {
   return buffer;
 }
 
-std::string data_text(gossip::DataState data) {
-  using gossip::DataState;
-  switch (data) {
-    case DataState::kUnknown:
-      return "unknown";
-    case DataState::kFresh:
-      return "none";
-    case DataState::kHasEtcd:
-      return "etcd";
-    case DataState::kOnlyPostgres:
-      return "only PostgreSQL";
-  }
-  CHECK(false);
-}
+std::string data_text(gossip::DataState data) { return fluxpg::name_of(data, {"unknown", "none", "etcd", "only PostgreSQL"}); }
 
 std::string postgres(const Survivor& s) {
   return s.postgres ? "timeline " + std::to_string(s.postgres->timeline) + ", " + lsn(s.postgres->lsn) : "no answer";

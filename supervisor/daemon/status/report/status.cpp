@@ -2,6 +2,7 @@
 #include <map>
 
 #include "base/check.hpp"
+#include "base/names.hpp"
 #include "supervisor/daemon/status/report/decision.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
@@ -34,17 +35,7 @@ std::string headline(const NodeStatus& s) {
 
 std::string second_line(const NodeStatus& s, std::size_t width) {
   std::string text = "evictions ";
-  switch (s.evictions) {
-    case supervisor::Evictions::kEnforced:
-      text += "enforced";
-      break;
-    case supervisor::Evictions::kShadow:
-      text += "in SHADOW: this node removes no other";
-      break;
-    case supervisor::Evictions::kPaused:
-      text += "PAUSED by an operator";
-      break;
-  }
+  text += fluxpg::name_of(s.evictions, {"enforced", "in SHADOW: this node removes no other", "PAUSED by an operator"});
   const Names known = names(s);
   text += ", remover " + (s.remover ? name_of(*s.remover, known) : std::string("none"));
   text += ", epoch " + std::to_string(s.epoch.value) + ", as seen by " + (s.self_name.empty() ? short_text(s.self) : s.self_name);

@@ -12,27 +12,6 @@ constexpr std::size_t kGap = 2;
 constexpr std::size_t kNoteIndent = 6;  // for a last cell that is printed below its row
 constexpr std::size_t kNarrowest = 24;  // narrower text is hard to read, so the line gets longer than the terminal instead
 
-struct Date {
-  int year;
-  unsigned month, day;
-  std::int64_t hour, minute, second, millisecond;
-};
-
-Date date(std::int64_t unix_ms) {
-  using days = std::chrono::duration<std::int64_t, std::ratio<86400>>;
-  const milliseconds time(unix_ms);
-  const auto day = std::chrono::floor<days>(time);
-  const auto rest = (time - day).count();
-  const std::chrono::year_month_day ymd{std::chrono::sys_days(std::chrono::days(static_cast<int>(day.count())))};
-  return {static_cast<int>(ymd.year()),
-          static_cast<unsigned>(ymd.month()),
-          static_cast<unsigned>(ymd.day()),
-          rest / 3'600'000,
-          rest / 60'000 % 60,
-          rest / 1000 % 60,
-          rest % 1000};
-}
-
 }  // namespace
 
 std::string printable(std::string_view text) {
@@ -77,18 +56,19 @@ std::string item(const std::string& text, const TextOptions& options) {
 }
 
 std::string utc(std::int64_t unix_ms) {
-  const Date d = date(unix_ms);
-  char buffer[64];
-  std::snprintf(buffer, sizeof buffer, "%04d-%02u-%02u %02d:%02d:%02d UTC", d.year, d.month, d.day, static_cast<int>(d.hour),
-                static_cast<int>(d.minute), static_cast<int>(d.second));
-  return buffer;
+  std::string text = iso_date(unix_ms);
+  text[text.find('T')] = ' ';
+  return text.substr(0, text.find('.')) + " UTC";
 }
 
 std::string iso_date(std::int64_t unix_ms) {
-  const Date d = date(unix_ms);
+  const auto day = std::chrono::floor<std::chrono::days>(milliseconds(unix_ms));
+  const std::chrono::year_month_day date{std::chrono::sys_days(day)};
+  const auto ms = static_cast<int>((milliseconds(unix_ms) - day).count());
   char buffer[64];
-  std::snprintf(buffer, sizeof buffer, "%04d-%02u-%02uT%02d:%02d:%02d.%03dZ", d.year, d.month, d.day, static_cast<int>(d.hour),
-                static_cast<int>(d.minute), static_cast<int>(d.second), static_cast<int>(d.millisecond));
+  std::snprintf(buffer, sizeof buffer, "%04d-%02u-%02uT%02d:%02d:%02d.%03dZ", static_cast<int>(date.year()),
+                static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), ms / 3'600'000, ms / 60'000 % 60, ms / 1000 % 60,
+                ms % 1000);
   return buffer;
 }
 
