@@ -14,11 +14,6 @@ namespace {
 
 std::int64_t readers_time_ms() { return to_ms(std::chrono::system_clock::now().time_since_epoch()); }
 
-std::string why_no_journal(const NodeAnswer& answer) {
-  if (!answer.reply) return answer.why;
-  return answer.reply->exit == kExitUsage ? "It runs an older release, which keeps none." : answer.reply->body;
-}
-
 }  // namespace
 
 std::optional<Duration> age_from_text(std::string_view text) {
@@ -47,7 +42,9 @@ int show_events(const Target& target, const std::string& since, bool json) {
   bool any = false;
   for (const NodeAnswer& answer : (*nodes)->ask(merged.request())) {
     const bool taken = answer.reply && merged.take(*answer.reply, readers_time_ms() - to_ms(boot_now() - answer.arrived));
-    if (!taken) missing += timeline::plain("The journal of " + answer.name + " is missing. " + why_no_journal(answer), 500) + "\n";
+    if (!taken)
+      missing +=
+          timeline::plain("The journal of " + answer.name + " is missing. " + (answer.reply ? answer.reply->body : answer.why), 500) + "\n";
     any = any || taken;
   }
   for (const std::string& name : (*nodes)->roster().without_address())

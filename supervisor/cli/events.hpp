@@ -17,7 +17,7 @@ std::optional<Duration> age_from_text(std::string_view text);
 // `since` is empty for all events. Returns the exit code.
 int show_events(const Target& target, const std::string& since, bool json);
 
-// The events that `watch` cannot tell from two views. It tells the others itself, which also works with an older release.
+// The events that `watch` cannot tell from two views. It tells the others itself.
 class JournalNews {
  public:
   // The texts of those that are new since the first call.

@@ -69,6 +69,7 @@ READERS = {
                                                          "importing/following"))], "PostgreSQL and its programs"),
     **dict.fromkeys([TOOLS + "backup/pgbackrest.py", TOOLS + "backup/upkeep.py"], "pgBackRest"),
     **dict.fromkeys(["supervisor/daemon/health/diagnosis.cpp", TOOLS + "backup/scratch.py"], "the C library"),
+    "supervisor/daemon/observe/assembler.cpp": "Python",
     "supervisor/daemon/observe/webhook.cpp": "curl",
     "supervisor/daemon/postgres/patroni_client.cpp": "Patroni",
 }

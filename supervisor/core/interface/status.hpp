@@ -47,7 +47,7 @@ struct MemberRow {
   discovery::Presence listed = discovery::Presence::kUnknown;
   std::string version;
   std::string note;                   // one sentence, such as "live but unlisted"; empty: nothing special
-  std::optional<Vitals> vitals = {};  // nullopt: it sends none, because it is silent or of an older release
+  std::optional<Vitals> vitals = {};  // nullopt: it is silent
   bool goes_on_purpose = false;       // it has announced a stop, or leaves
 };
 

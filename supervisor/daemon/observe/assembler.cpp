@@ -6,12 +6,8 @@ namespace {
 
 constexpr std::size_t kLongestReadLine = 8 << 10;
 
-bool begins_with_any(std::string_view text, std::initializer_list<std::string_view> any) {
-  return std::ranges::any_of(any, [text](std::string_view words) { return text.starts_with(words); });
-}
-
 bool is_addition(const Entry& head) {
-  return begins_with_any(head.text, {"DETAIL: ", "HINT: ", "CONTEXT: ", "STATEMENT: ", "QUERY: ", "LOCATION: ", "detail: ", "hint: "});
+  return opens_with(head.text, {"DETAIL: ", "HINT: ", "CONTEXT: ", "STATEMENT: ", "QUERY: ", "LOCATION: ", "detail: ", "hint: "});
 }
 
 }  // namespace
@@ -28,7 +24,7 @@ std::optional<Entry> Assembler::take(const std::string& whole_line) {
     return std::nullopt;
   }
   const bool goes_on = quotes || (!head && continues(line));
-  const bool begins_trace = begins_with_any(head ? head->text : line, {"Traceback ", "panic: ", "fatal error: "});
+  const bool begins_trace = opens_with(head ? head->text : line, {"Traceback ", "panic: ", "fatal error: "});
   in_trace_ = begins_trace || (in_trace_ && goes_on && (owner_ == "etcd" || line.starts_with(' ')));
   if (!goes_on) return std::exchange(open_, head ? std::move(*head) : read_plain(owner_, line));
   if (open_) append(line);
@@ -36,9 +32,9 @@ std::optional<Entry> Assembler::take(const std::string& whole_line) {
 }
 
 bool Assembler::continues(const std::string& line) const {
-  if (in_trace_ || begins_with_any(line, {" ", "\t"})) return true;
+  if (in_trace_ || opens_with(line, {" ", "\t"})) return true;
   const bool has_failed = open_ && open_->program == owner_ && open_->level >= Level::kWarning;
-  return has_failed && begins_with_any(line, {"Traceback ", "During handling of", "The above exception"});
+  return has_failed && opens_with(line, {"Traceback ", "During handling of", "The above exception"});
 }
 
 void Assembler::append(const std::string& line) {

@@ -13,7 +13,7 @@ struct Succession {
   enum class Kind : std::uint8_t { kUnknown, kPlanned, kFailover } kind = Kind::kUnknown;
   std::string from;  // empty: not known
   std::string to;
-  std::uint64_t timeline = 0;   // 0: the new primary runs an older release
+  std::uint64_t timeline = 0;   // 0: not known
   std::optional<Duration> gap;  // since the old primary last worked; nullopt: this node was not there
   std::optional<record::ReplacedPrimary> replaced;
 };
@@ -21,7 +21,7 @@ struct Succession {
 // The caller sets the time.
 timeline::Event succession_event(const Succession& change, ClusterId cluster);
 timeline::Event decision_event(const record::Record& decision, const supervisor::NodeStatus& status);
-// From the backup program's file of figures. nullopt: there is no backup.
+// From the backup program's figures. nullopt: there is no backup.
 std::optional<timeline::Event> backup_event(supervisor::Figures figures, std::int64_t now_ms, bool on_primary);
 
 }  // namespace fluxpg::runtime::events

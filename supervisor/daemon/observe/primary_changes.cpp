@@ -13,17 +13,12 @@ namespace {
 constexpr Duration kWitnessed = seconds(20);  // a node that saw the new primary as a standby so recently has seen the change
 constexpr Duration kPlanHolds = seconds(5);   // a primary that works for longer after a hold has only restarted
 
-// The measurements come sooner than Patroni's key, but an older release sends none.
+// The measurements come sooner than Patroni's key.
 const MemberRow* acting_primary(const NodeStatus& status) {
   const auto measured = [](const MemberRow& row) { return row.gossip == gossip::State::kAlive && row.vitals && row.vitals->primary; };
   const MemberRow* found = find_where(status.members, measured);
-  if (found != nullptr) {
-    const bool leads = found->vitals->commits || (found->vitals->answers && status.leader_key == found->name);
-    return leads ? found : nullptr;
-  }
-  return find_where(status.members, [&status](const MemberRow& row) {
-    return row.gossip == gossip::State::kAlive && !row.vitals && row.postgres == PostgresRole::kPrimary && status.leader_key == row.name;
-  });
+  if (found == nullptr) return nullptr;
+  return found->vitals->commits || (found->vitals->answers && status.leader_key == found->name) ? found : nullptr;
 }
 
 }  // namespace
@@ -45,7 +40,7 @@ Succession PrimaryChanges::succession(TimePoint now, const NodeStatus& status, c
   change.to = to;
   if (primary_.empty() || !standbys_.contains(to)) return change;
   change.gap = now - worked_at_;
-  // A node does not hear its own hold, and an older release announces none.
+  // A node does not hear its own hold, and may have missed that of a node whose measurements it lacks.
   const bool may_be_planned = std::ranges::any_of(status.members, [&](const MemberRow& row) {
     return row.name == primary_ && (row.node == status.self || (row.gossip == gossip::State::kAlive && !row.vitals));
   });

@@ -106,7 +106,9 @@ class SqlSession::Impl : public std::enable_shared_from_this<Impl> {
 
   void begin() {
     context_.later(queue_.front().sql.deadline, in_this_turn(&Impl::time_out));
-    if (borrows_ && connection_ == nullptr) connection_ = std::exchange(spare_, nullptr);
+    for (PGconn*& spare : spares_) {
+      if (borrows_ && connection_ == nullptr) std::swap(connection_, spare);
+    }
     // A server that has ended the session has sent its last words, and then the end of the stream.
     for (int i = 0; i < 2; ++i) {
       if (connection_ != nullptr && PQconsumeInput(connection_) == 0) disconnect();
@@ -185,14 +187,15 @@ class SqlSession::Impl : public std::enable_shared_from_this<Impl> {
     queue_.pop_front();
     if (!queue_.empty()) context_.later({}, in_this_turn(&Impl::begin));
     if (borrows_ && !busy()) {
-      if (spare_ == nullptr && PQtransactionStatus(connection_) == PQTRANS_IDLE) std::swap(spare_, connection_);
+      PGconn*& spare = spares_[spares_[0] == nullptr ? 0 : 1];
+      if (spare == nullptr && PQtransactionStatus(connection_) == PQTRANS_IDLE) std::swap(spare, connection_);
       disconnect();
     }
     if (lost_ && !busy() && connection_ != nullptr) await(POLLIN, &Impl::watch);
     done(result);
   }
 
-  static inline PGconn* spare_ = nullptr;
+  static inline PGconn* spares_[2] = {};  // two services often ask in the same second
   const Context& context_;
   SqlLogin login_;
   bool borrows_;

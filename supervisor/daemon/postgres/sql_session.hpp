@@ -37,7 +37,7 @@ SqlLogin pool_console(const Settings& settings);  // PgBouncer's
 // callback may destroy the session.
 class SqlSession {
  public:
-  // Borrows the one spare connection to own_postgres() while it has work, or opens another for that time. It must leave no state there.
+  // Borrows a spare connection to own_postgres() while it has work, or opens another for that time. It must leave no state there.
   explicit SqlSession(const Context& context);
   // Has a connection of its own, until a timeout.
   SqlSession(const Context& context, SqlLogin login);

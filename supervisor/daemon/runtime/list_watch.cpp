@@ -61,7 +61,8 @@ void ListWatch::look() {
 
 // A flaw of the list explains the trouble of a sick cluster, but does not harm a healthy one.
 void ListWatch::describe(supervisor::NodeStatus& status) const {
-  const auto severity = status.problems.empty() ? supervisor::Severity::kWarning : supervisor::Severity::kError;
+  const bool is_sick = std::ranges::any_of(status.problems, [](const auto& problem) { return problem.code != "backups-fail"; });
+  const auto severity = is_sick ? supervisor::Severity::kError : supervisor::Severity::kWarning;
   for (const std::string& finding : findings_) status.add({"list-flaw", "", finding, severity});
 }
 

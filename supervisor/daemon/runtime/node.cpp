@@ -13,15 +13,8 @@ namespace {
 constexpr Duration kWriteHostsAgain = seconds(2);
 
 Level level_of(supervisor::Say::Level level) {
-  switch (level) {
-    case supervisor::Say::Level::kInfo:
-      return Level::kInfo;
-    case supervisor::Say::Level::kWarning:
-      return Level::kWarning;
-    case supervisor::Say::Level::kError:
-      return Level::kError;
-  }
-  return Level::kInfo;
+  using Said = supervisor::Say::Level;
+  return level == Said::kError ? Level::kError : level == Said::kWarning ? Level::kWarning : Level::kInfo;
 }
 
 }  // namespace

@@ -29,7 +29,7 @@ class Timeline {
 
   // The arguments are the greatest age in seconds, and the revisions of the journals that are known.
   runtime::StatusRequest request() const;
-  // `now_ms` is the reader's unix time when the reply came. False if it has no journal: the node starts, or runs an older release.
+  // `now_ms` is the reader's unix time when the reply came. False if it has no journal: the node starts.
   bool take(const runtime::StatusReply& reply, std::int64_t now_ms);
 
   std::vector<Happening> happenings() const;  // oldest first

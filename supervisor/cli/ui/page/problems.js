@@ -1,11 +1,11 @@
 // Merges what the nodes report as problems, warnings and work. It does no I/O.
 /** @import { Note, Side, Status } from './types.js' */
 
-/** A key stays the same on all nodes, whose sentences count their own seconds. @param {Status} status @returns {Omit<Note, 'by'>[]} */
+/** With a node or subject, a key is the same on all nodes, although each counts its own seconds. @param {Status} status */
 function notesIn(status) {
   /** @type {Omit<Note, 'by'>[]} */
   const notes = (status.conditions ?? []).map(({ code, node, subject, severity, text }) =>
-    ({ kind: severity === 'warning' ? 'warning' : 'problem', text, key: [severity, code, node, subject].join(' ') }));
+    ({ kind: severity === 'warning' ? 'warning' : 'problem', text, key: [severity, code, node, subject, node || subject ? '' : text].join(' ') }));
   const now = (/** @type {string} */ key, text = key) => notes.push({ kind: 'now', text, key });
   for (const { what, waits_for } of status.doing ?? []) now(what, waits_for ? `${what} (waits for: ${waits_for})` : what);
   if (status.evictions !== 'enforce') now(`evictions are ${status.evictions === 'paused' ? 'paused' : 'in shadow mode'}`);

@@ -169,15 +169,7 @@ std::string leave_text(const NodeStatus& s) {
 }
 
 int exit_code(const NodeStatus& snapshot) {
-  switch (snapshot.health()) {
-    case Health::kHealthy:
-      return 0;
-    case Health::kDegraded:
-      return 1;
-    case Health::kMajorityLost:
-      return 2;
-  }
-  CHECK(false);
+  return snapshot.health() == Health::kHealthy ? 0 : snapshot.health() == Health::kDegraded ? 1 : 2;
 }
 
 }  // namespace fluxpg::report

@@ -13,19 +13,8 @@ std::string or_dash(const std::string& text) { return text.empty() ? "-" : text;
 std::string ordinal(std::size_t index) { return std::string("#").append(std::to_string(index + 1)); }
 
 std::string link(const supervisor::MatrixLink& link) {
-  switch (link.state) {
-    case gossip::LinkState::kOk:
-      return std::to_string(link.rtt_ms) + " ms";
-    case gossip::LinkState::kSuspect:
-      return "suspect";
-    case gossip::LinkState::kCut:
-      return "CUT";
-    case gossip::LinkState::kRefused:
-      return "REFUSED";
-    case gossip::LinkState::kUnknown:
-      return "?";
-  }
-  CHECK(false);
+  if (link.state == gossip::LinkState::kOk) return std::to_string(link.rtt_ms) + " ms";
+  return fluxpg::name_of(link.state, {"?", "", "suspect", "CUT", "REFUSED"});
 }
 
 }  // namespace

@@ -93,5 +93,6 @@ test('a problem appears once, although each node counts its own seconds', () => 
   const dead = (node, seconds) => ({ code: 'voter-dead', node, severity: 'error', text: `${node} is dead for ${seconds} s` });
   const reports = [report('a', { conditions: [dead('n-1', 4), dead('n-2', 4)] }), report('b', { conditions: [dead('n-2', 5)] })];
   assert.deepEqual(notesOf(clusterOf(reports).sides[0]).map((note) => note.by.length), [1, 2]);
-  assert.equal(notesOf(clusterOf([report('a', having('port-closed', 'one', 'two'))]).sides[0]).length, 2);
+  const unnamed = [report('a', having('gossip-port-closed', 'that of c')), report('b', having('gossip-port-closed', 'that of d'))];
+  assert.equal(notesOf(clusterOf(unnamed).sides[0]).length, 2);
 });
