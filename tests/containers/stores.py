@@ -9,6 +9,10 @@ POSTGRES = 999  # the user's id in the image
 STORE = 8  # the host of a store in the cluster's network
 INSTALL = "apt-get install -y --no-install-recommends"
 S3_KEY = "key-of-the-test"
+# Moto's own TLS ends connections in a way that pgBackRest takes for an error.
+MOTO = r"""cat /certificate /key > /pem
+printf 'listen s3\n mode http\n bind :443 ssl crt /pem\n server moto 127.0.0.1:5000\n' > /cfg; haproxy -D -f /cfg
+exec python3 -m moto.server -p 5000"""
 
 
 def configure(cluster, env, args=()):
@@ -36,13 +40,13 @@ def server_image(name, steps):
 
 
 def with_certificate(command):
-    return "sh", "-ec", f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=store -keyout /key -out /certificate; exec {command}"
+    return "sh", "-ec", f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=store -keyout /key -out /certificate; {command}"
 
 
 def s3_store(cluster):
     """Returns the container of an S3 server that all nodes use as their store. It is Debian's Moto, which checks no signature."""
-    image = server_image("s3", f"{INSTALL} python3-moto python3-flask python3-flask-cors openssl")
-    server = cluster.run_beside(STORE, *with_certificate("python3 -m moto.server -H 0.0.0.0 -p 443 -c /certificate -k /key"), image=image)
+    image = server_image("s3", f"{INSTALL} python3-moto python3-flask python3-flask-cors openssl haproxy")
+    server = cluster.run_beside(STORE, *with_certificate(MOTO), image=image)
     wait_until("the bucket is made", lambda: run("curl", "-fsk", "--noproxy", "*", "-XPUT", f"https://{cluster.subnet}.{STORE}/backups"))
     configure(cluster, {"BACKUP_TYPE": "s3", "BACKUP_S3_BUCKET": "backups", "BACKUP_S3_ENDPOINT": "store",
                         "BACKUP_S3_REGION": "us-east-1", "BACKUP_S3_KEY": S3_KEY, "BACKUP_S3_KEY_SECRET": S3_KEY,

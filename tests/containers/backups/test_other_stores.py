@@ -7,7 +7,7 @@ import pytest
 from stores import INSTALL, STORE, archive, configure, numbers, restored, server_image, start_with_backup, with_certificate
 from waiting import run, wait_until
 
-AZURITE = "azurite@3.35.0"
+PACKAGES = ("azurite@3.35.0", "@azure/storage-blob@12.26.0")
 AZURE_KEY = base64.b64encode(b"key of the test").decode()
 MAKE_CONTAINER = f"""
 const {{ BlobServiceClient, StorageSharedKeyCredential }} = require('/azurite/node_modules/@azure/storage-blob');
@@ -19,7 +19,7 @@ def sftp_store(cluster):
     server = cluster.run_beside(STORE, "/usr/sbin/sshd", "-De", image=image)
     key = run("docker", "exec", "-u", "saver", server, "sh", "-ec",
               "cd; mkdir .ssh; ssh-keygen -q -t ed25519 -N '' -C '' -f key; cp key.pub .ssh/authorized_keys; cat key").stdout
-    fingerprint = run("docker", "exec", server, "sh", "-c", "cut -d' ' -f2 /etc/ssh/ssh_host_ed25519_key.pub | base64 -d | sha256sum")
+    fingerprint = run("docker", "exec", server, "sh", "-c", "cut -d' ' -f2 /etc/ssh/ssh_host_ecdsa_key.pub | base64 -d | sha256sum")
     configure(cluster, {"BACKUP_TYPE": "sftp", "BACKUP_SFTP_HOST": f"{cluster.subnet}.{STORE}", "BACKUP_SFTP_HOST_USER": "saver",
                         "BACKUP_SFTP_PRIVATE_KEY_FILE": key.strip().replace("\n", "\\n"), "BACKUP_SFTP_HOST_KEY_HASH_TYPE": "sha256",
                         "BACKUP_SFTP_HOST_KEY_CHECK_TYPE": "fingerprint", "BACKUP_SFTP_HOST_FINGERPRINT": fingerprint.stdout.split()[0],
@@ -29,7 +29,7 @@ def sftp_store(cluster):
 def azure_store(cluster):
     folder = cluster.folder / "azurite"
     assert shutil.which("npm"), "`tests/run containers` installs npm"
-    run("npm", "install", "--prefix", folder, "--ignore-scripts", "--no-audit", "--no-fund", AZURITE, timeout=900)
+    run("npm", "install", "--prefix", folder, "--ignore-scripts", "--no-audit", "--no-fund", *PACKAGES, timeout=900)
     command = "node /azurite/node_modules/.bin/azurite-blob --disableTelemetry --inMemoryPersistence --skipApiVersionCheck " \
               "--disableProductStyleUrl --blobHost 0.0.0.0 --blobPort 443 --cert /certificate --key /key"
     server = cluster.run_beside(STORE, *with_certificate(command), image=server_image("azure", f"{INSTALL} nodejs openssl"),

@@ -17,7 +17,7 @@ def failure(text: str) -> Failed:
         return Undecodable("the store was encrypted with another key. Set BACKUP_CIPHER_PASS to the key of that time")
     if REFUSAL in text:
         return Failed(OTHER_CHANGES)
-    if "do not match" in text:
+    if re.search(r"(system-id \d+|exist but|info file|history lists) do not match", text):
         return Failed(OTHER_DATABASE)
     return (Busy if "another pgBackRest process" in text else Failed)(sentence(text))
 

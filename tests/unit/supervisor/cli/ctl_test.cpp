@@ -45,10 +45,7 @@ class Ctl : public testing::Test {
     socket_ = std::move(*opened);
     server_ = std::thread([this] {
       while (!stop_) {
-        std::vector<pollfd> waits;
-        for (const auto& w : socket_->waits()) {
-          waits.push_back({w.fd, static_cast<short>((w.readable ? POLLIN : 0) | (w.writable ? POLLOUT : 0)), 0});
-        }
+        std::vector<pollfd> waits = socket_->waits();
         ::poll(waits.data(), waits.size(), 5);
         socket_->drive(TimePoint{});
       }

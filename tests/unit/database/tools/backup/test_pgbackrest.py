@@ -1,0 +1,14 @@
+"""pgBackRest's errors get the right sentence."""
+import pytest
+
+from fluxpg.backup import pgbackrest
+from fluxpg.backup.errors import OTHER_DATABASE
+
+
+@pytest.mark.parametrize("said, is_other_database", [
+    ("PostgreSQL version 17, system-id 71 do not match stanza version 17, system-id 72", True),
+    ("backup and archive info files exist but do not match the database", True),
+    ("host [ab] and configured fingerprint (repo-sftp-host-fingerprint) [cd] do not match", False),
+    ("cert '/a' and key '/b' do not match", False)])
+def test_only_another_database_is_called_one(said, is_other_database):
+    assert str(pgbackrest.failure(f"ERROR: [028]: {said}")) == (OTHER_DATABASE if is_other_database else said)
