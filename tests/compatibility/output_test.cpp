@@ -35,6 +35,8 @@ supervisor::NodeStatus full_status() {
   s.volumes = {{"/var/lib/etcd", 1, 2}};
   s.counters = counters_of_last_release();
   s.writable = true;
+  s.backups = "a sentence";
+  s.backup_figures = {{"problems", 0}, {"newest", 1}, {"bytes", 1}, {"verified", 1}, {"interval", 1}, {"wal_waiting", 0}};
   s.warn("disk-low", "node-1", "a sentence");
   s.replaced.parts = {{"notice", 1}};
   s.members.front().vitals = {.lag_bytes = 0, .lag_seconds = 0};

@@ -50,7 +50,7 @@ class Project:
         self.root, self.build = root, root / "build"
         for folder in ("build", "tests/update"):
             (root / folder).mkdir(parents=True)
-        for name in ("tests/run", "tests/memory.py", "tests/summary.py", "CMakePresets.json", ".gitignore"):
+        for name in ("tests/run", "tests/memory.py", "tests/summary.py", "tests/capabilities.py", "CMakePresets.json", ".gitignore"):
             shutil.copy(TESTS.parent / name, root / name)
         script = (root / "tests/run").read_text()
         tiers = script.split("everything) add ")[1].split(";")[0]

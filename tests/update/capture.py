@@ -13,6 +13,7 @@ import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "containers"))
 from cluster import ROOT, Cluster, http  # noqa: E402
 from releases import released_image  # noqa: E402
+from stores import folder_store  # noqa: E402
 from waiting import wait_until  # noqa: E402
 
 # Shortens an eviction, with settings that every release knows.
@@ -36,6 +37,7 @@ def samples(cluster):
     wait_until("two standbys stream", lambda: dead.sql("SELECT count(*) = 2 FROM pg_stat_replication WHERE state = 'streaming'"))
     for node in cluster.nodes:
         wait_until("a failover is prepared", lambda: (seen := node.status())["health"] == "healthy" and not seen.get("slow_failover"))
+    wait_until("there is a backup", lambda: all("fluxpg_backup_newest_bytes" in node.ctl("metrics").stdout for node in cluster.nodes))
     yield "etcd/healthy.json", etcd()
     yield "state/member.json", state()
     yield "settings/effective.yml", node.exec("fluxpgd", "--config", "/etc/fluxpg/fluxpg.yml", "--print-effective").stdout
@@ -73,6 +75,7 @@ def main():
     with contextlib.closing(Cluster(released_image(commit), settings=QUICK)) as cluster:
         cluster.open()
         cluster.list([cluster.add() for _ in range(3)])
+        folder_store(cluster)
         cluster.start()
         for name, text in samples(cluster):
             path = ROOT / "tests/compatibility/samples" / commit / name
