@@ -116,7 +116,7 @@ class Primary:
                                           min(wal_queue.marked(WAL, "ready").values(), default=now), wal_queue.last_error(),
                                           _touched(wal_queue.GIVEN_UP) != self.given_up, self.unreadable, self.failed))
         remark, problems = proof.lines(self.proof, self.own, now)
-        figures = {**said.figures, "interval": min(self.own.every, self.own.full_every)}
+        figures: dict[str, float] = {**said.figures, "interval": min(self.own.every, self.own.full_every)}
         if self.proof.passed_at:
             figures["verified"] = self.proof.passed_at
         summary = ". ".join(filter(None, (said.summary, "A backup is being made" if self.backup else "", remark)))

@@ -31,7 +31,7 @@ def started(command: list[str], file: Path | None = None, **options: Any) -> Ite
     ends = [signal.SIGQUIT] * (Path(command[0]).name == "postgres") + [signal.SIGKILL]
     with open(file, "wb") if file else tempfile.NamedTemporaryFile() as log, subprocess.Popen(
             ["/usr/bin/setpriv", "--pdeathsig", ends[0].name, *command], stderr=log, start_new_session=True,
-            **{"stdin": subprocess.DEVNULL, "stdout": log, **options}) as process:
+            stdin=options.pop("stdin", subprocess.DEVNULL), stdout=options.pop("stdout", log), **options) as process:
         try:
             yield Child(process, Path(log.name))
         finally:

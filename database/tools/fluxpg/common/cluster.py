@@ -47,7 +47,7 @@ def get(key: str) -> str | None:
 
 def put(key: str, value: str, replaces: str | None = None) -> bool:
     """With `replaces`, only if get() would still return that."""
-    unchanged = {"target": "VALUE", "value": _packed(replaces)} if replaces else {"target": "VERSION", "version": 0}
+    unchanged = {"target": "VALUE", "value": _packed(replaces)} if replaces else {"target": "VERSION", "version": "0"}
     answer = _ask("txn", {"compare": [] if replaces is None else [{"key": _packed(key), **unchanged}],
                           "success": [{"request_put": {"key": _packed(key), "value": _packed(value)}}]})
     return bool(answer and answer.get("succeeded"))

@@ -31,14 +31,14 @@ class PrivateServer(NamedTuple):
     data: Path
     folder: Path  # for its socket, and closed to other users
 
-    def command(self, settings: Mapping[str, object]) -> list[str]:
+    def command(self, settings: Mapping[str, str]) -> list[str]:
         (self.folder / "hba").write_text("local all all trust\n")
         newer = {"event_triggers": "off"} if int(self.programs.parent.name) >= 17 else {}
-        options = {**settings, **SETTINGS, **newer, "unix_socket_directories": self.folder, "hba_file": self.folder / "hba"}
+        options = {**settings, **SETTINGS, **newer, "unix_socket_directories": str(self.folder), "hba_file": f"{self.folder}/hba"}
         return [f"{self.programs}/postgres", "-D", str(self.data), *(f"--{name}={value}" for name, value in options.items())]
 
     @contextlib.contextmanager
-    def running(self, name: str, settings: Mapping[str, object], beat: Callable[[], None] = lambda: None) -> Iterator[None]:
+    def running(self, name: str, settings: Mapping[str, str], beat: Callable[[], None] = lambda: None) -> Iterator[None]:
         """Shuts down cleanly if the block succeeds."""
         with child.started(self.command(settings)) as server:
             while not is_ready(self.data, self.folder):

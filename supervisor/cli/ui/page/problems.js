@@ -5,7 +5,7 @@
 function notesIn(status) {
   /** @type {Omit<Note, 'by'>[]} */
   const notes = (status.conditions ?? []).map(({ code, node, subject, severity, text }) =>
-    ({ kind: severity === 'warning' ? 'warning' : 'problem', text, key: [severity, code, node, subject, node || subject ? '' : text].join(' ') }));
+    ({ kind: severity === 'warning' ? 'warning' : 'problem', text, key: [severity, code, node, subject || (node ? '' : text)].join() }));
   const now = (/** @type {string} */ key, text = key) => notes.push({ kind: 'now', text, key });
   for (const { what, waits_for } of status.doing ?? []) now(what, waits_for ? `${what} (waits for: ${waits_for})` : what);
   if (status.evictions !== 'enforce') now(`evictions are ${status.evictions === 'paused' ? 'paused' : 'in shadow mode'}`);
