@@ -19,6 +19,7 @@ def restore_own_dump(node, dbname, user, password):
               "pg_dump -Fc > /tmp/dump; pg_restore --clean --if-exists -1 -d port=5432 /tmp/dump")
 
 
+@pytest.mark.slow
 def test_import_begins_again_when_its_node_is_killed(make_cluster):
     cluster = make_cluster(start=False, env=APP)
     with source_beside(cluster, 10) as source:

@@ -103,7 +103,8 @@ class MarkupDaemon(socketserver.StreamRequestHandler):
         row = {"node_id": "1", "name": MARKUP, "address": "", "gossip": "alive", "postgres": "primary", "note": MARKUP, "version": MARKUP,
                "etcd": {"role": "voter"}}
         status = {"app": MARKUP, "self": "1", "cluster_id": "1", "health": "degraded", "evictions": "enforce", "voters": 1,
-                  "voters_live": 1, "failures_survivable": 0, "problems": [MARKUP, "x" * 400], "backups": MARKUP, "members": [row]}
+                  "voters_live": 1, "failures_survivable": 0, "problems": [MARKUP], "backups": MARKUP, "members": [row],
+                  "conditions": [{"code": MARKUP, "severity": "error", "text": text} for text in (MARKUP, "x" * 400)]}
         now = int(time.time() * 1000)
         event = {"at_ms": now - 9000, "kind": "failover", "level": MARKUP, "node": MARKUP, "text": MARKUP, "key": "1",
                  "details": {"promised_by": [MARKUP], "votes": [{"name": MARKUP, "vote": MARKUP}]}}

@@ -33,7 +33,8 @@ def test_each_test_is_named_by_one_patch():
     assert sorted(test for _, test in TESTS) == sorted(file.name for file in (ROOT / "tests/patroni").glob("test_*.py"))
 
 
-@pytest.mark.parametrize("patch, test", TESTS)
+# CI tries the last working settings on a whole cluster.
+@pytest.mark.parametrize("patch, test", [pytest.param(*each, marks=[pytest.mark.slow] * ("last_settings" in each[1])) for each in TESTS])
 def test_patch_prevents_its_fault(image, patch, test):
     done = in_image(image, f"{SOURCE}/tests/run {test}")
     assert done.returncode == 0, done.stderr[-3000:]

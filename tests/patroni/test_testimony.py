@@ -9,7 +9,7 @@ from stage import Stage
 class Testimony(Stage):
     def test_failed_clone_is_told(self):
         file = pathlib.Path(self.enterContext(tempfile.NamedTemporaryFile()).name)
-        testimony.FILE = str(file)
+        testimony.TESTIMONY = str(file)
         self.a.crash()
         self.a.postgresql.bootstrap.basebackup(f"postgresql://nobody@{self.p.address}/postgres", {}, {})
         said = {(line["process"], line["severity"]): line["message"] for line in map(json.loads, file.read_text().splitlines())}

@@ -39,6 +39,7 @@ def test_power_cut_on_all_hosts_needs_no_operator(cluster):
     assert writer.missing(new) == [] and not any(map(was_set_aside, cluster.nodes))
 
 
+@pytest.mark.slow
 def test_setting_that_does_not_start_stops_at_one_standby(cluster):
     primary, (a, b), writer = cluster.primary(), sorted(cluster.standbys(), key=str), cluster.writer()
     started = [node.sql(STARTED) for node in (primary, b)]

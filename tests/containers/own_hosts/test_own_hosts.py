@@ -116,6 +116,7 @@ def test_a_name_gets_a_new_address(site):
     assert "no decision" in db1.ctl("decisions")
 
 
+@pytest.mark.slow
 def test_one_name_and_wrong_lists(make_cluster):
     def start(*aliases, **env):
         node = cluster.add(env=env, args=[f"--dns={cluster.subnet}.9", *(f"--network-alias={alias}" for alias in aliases)])

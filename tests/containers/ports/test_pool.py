@@ -123,6 +123,7 @@ def test_clients_wait_while_postgresql_restarts(make_cluster):
         assert [error for client in busy for error in client.errors if "login" in error] == []
 
 
+@pytest.mark.slow
 def test_migrations_cost_no_error(make_cluster):
     cluster = make_cluster(1, env=APP_VARIABLES)
     make_table(cluster)
