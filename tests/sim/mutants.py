@@ -83,7 +83,7 @@ UNIT_TESTS = {
     "obeys-any-recovery": (CORE, "RejoinTest.InvalidNoticeIsIgnored"),
     "fails-over-unasked": (CORE, "FailoverTest.PrimaryStaysWhileItsEtcdOrPatroniAnswers"),
     "promises-unfenced": (CORE, "FailoverTest.PromiseWaitsForEndOfWalReceiver"),
-    "fails-over-without-promises": (CORE, "FailoverTest.DeadPrimaryIsReplacedOnceAllStandbysPromised"),
+    "fails-over-without-promises": (CORE, "FiveNodes.AllMustPromiseIfOneConfirmsACommit"),
     "hands-over-blindly": (CORE, "FailoverTest.WithdrawnPromiseStopsFailover"),
     "leaves-sync-as-it-is": (CORE, "FailoverTest.DeadPrimaryIsReplacedOnceAllStandbysPromised"),
     "ends-fence-early": (CORE, "FailoverTest.FenceEndsWhenOldPrimaryIsStandby"),
