@@ -44,10 +44,15 @@ std::string end_of(const std::string& path) {
 // not passed on.
 std::vector<std::string> environment(const Settings& s) {
   const std::string password = user(s) == "postgres" ? s.superuser_password : s.user_password;
-  std::vector<std::string> result = {
-      "POSTGRES_USER=" + user(s),    "POSTGRES_DB=" + database(s), "POSTGRES_PASSWORD=" + password,
-      "PGUSER=" + user(s),           "PGDATABASE=" + database(s),  "PGPASSWORD=" + password,
-      "PGHOST=" FLUXPG_POSTGRES_RUN, "HOME=" FLUXPG_POSTGRES_HOME, "PGPORT=" + std::to_string(s.ports.postgres)};
+  std::vector<std::string> result = {"POSTGRES_USER=" + user(s),
+                                     "POSTGRES_DB=" + database(s),
+                                     "POSTGRES_PASSWORD=" + password,
+                                     "PGUSER=" + user(s),
+                                     "PGDATABASE=" + database(s),
+                                     "PGPASSWORD=" + password,
+                                     std::string("PGHOST=") + FLUXPG_POSTGRES_RUN,
+                                     std::string("HOME=") + FLUXPG_POSTGRES_HOME,
+                                     "PGPORT=" + std::to_string(s.ports.postgres)};
   result.push_back("PGDATA=" + s.postgres_data_dir);
   static constexpr std::array kNotPassedOn{
       "PATH=", "POSTGRES_SUPERUSER_PASSWORD=", "POSTGRES_REPLICATION_PASSWORD=", "CLUSTER_SECRET=", "IMPORT_FROM=", "POSTGRES_TLS_KEY="};
