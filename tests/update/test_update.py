@@ -74,7 +74,8 @@ def update_all_at_once(cluster, image):
 @pytest.mark.parametrize("release", [LAST_RELEASE, *(pytest.param(each, marks=pytest.mark.slow) for each in ("ec1d2b7", "e92f632"))])
 def test_update_keeps_rows_and_backups(make_cluster, image, release):
     """Only the last release is replaced node by node."""
-    cluster = make_cluster(image=released_image(release), start=False)
+    saved = {"postgres": {"backup_status_file": "/var/lib/postgresql/backup-status"}}  # as in a file made with --print-effective
+    cluster = make_cluster(image=released_image(release), start=False, settings=saved)
     folder_store(cluster)
     cluster.start()
     primary = cluster.wait_healthy()

@@ -73,7 +73,7 @@ void add_programs(Rows& t) {
   t.push_back(text("postgres.import_follow", "IMPORT_FOLLOW", Kind::kFlag, AT(import_follow), "follow it until `fluxpgctl import finish`"));
   t.push_back(text("postgres.setup_dir", "", Kind::kPath, AT(setup_dir), "its *.sh, *.sql and *.sql.gz run once, at the first start"));
   t.push_back(text("postgres.setup_program", "", Kind::kPath, AT(setup_program), "runs one step of the first start"));
-  t.push_back(text("postgres.backup_status_file", "", Kind::kPath, AT(backup_status_file), "what `status` says about backups"));
+  t.push_back(text("postgres.backup_status_file", "", Kind::kPath, AT(backup_status_file), "has no effect"));
   t.push_back(text("postgres.settings", "POSTGRES_SETTINGS", Kind::kText, AT(postgres_settings),
                    "NAME=VALUE, separated by commas, or the path of a file with one on each line; the same on every node"));
   t.push_back(text("postgres.check_program", "", Kind::kPath, AT(postgres_check_program), "tells whether PostgreSQL starts with them"));

@@ -12,7 +12,7 @@ namespace {
 
 class ToolsService : public Service {
  public:
-  explicit ToolsService(const Context& context) : settings_(context.settings), backups_(read_tool_report(settings_.backup_status_file)) {
+  explicit ToolsService(const Context& context) : backups_(read_tool_report(FLUXPG_BACKUP_REPORT)) {
     for (const char* file : {FLUXPG_BACKUP_KEY_REPORT, FLUXPG_DATA_DIRECTORY_REPORT}) {
       for (const supervisor::Problem& found : read_tool_report(file).conditions) {
         of_start_.conditions.push_back(found);
@@ -21,7 +21,7 @@ class ToolsService : public Service {
     }
   }
 
-  void look(const supervisor::NodeStatus&) override { backups_ = read_tool_report(settings_.backup_status_file); }
+  void look(const supervisor::NodeStatus&) override { backups_ = read_tool_report(FLUXPG_BACKUP_REPORT); }
 
   void describe(supervisor::NodeStatus& status) const override {
     of_start_.add_conditions(status, status.self_name);
@@ -33,7 +33,6 @@ class ToolsService : public Service {
   }
 
  private:
-  const Settings& settings_;
   ToolReport backups_, of_start_;
 };
 
