@@ -134,3 +134,14 @@ def test_standby_proves_the_backups(make_cluster, room):
     wait_for_status(primary, "failed their proof")
     assert "failed their proof" in standby.log("backup") and "failed their proof" not in primary.log("backup")
     wait_until("a new backup passes", lambda: len(backups(primary)) == 2 and primary.ctl("status").returncode == 0, step=3)
+
+
+@pytest.mark.slow
+def test_name_of_a_database_need_not_be_utf8(make_cluster):
+    cluster = make_cluster(1, start=False)
+    folder_store(cluster)
+    node = start_with_backup(cluster)
+    node.sql("CREATE DATABASE latin ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0")
+    node.sql('CREATE DATABASE "süd"', dbname="latin")
+    archive(node)
+    assert restored(cluster).sql(r"SELECT count(*) FROM pg_database WHERE textsend(datname) = '\x73fc64'") == 1

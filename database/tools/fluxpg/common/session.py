@@ -1,11 +1,10 @@
 """A session that shows values in the same way, whatever the settings of its server, database or role."""
 import contextlib
 import json
+import os
 from typing import Any
-from urllib.parse import quote
 
 import psycopg2
-import psycopg2.extensions
 
 # A host that vanishes must not keep its locks in the source.
 SETTINGS = {"search_path": "pg_catalog", "statement_timeout": "0", "idle_in_transaction_session_timeout": "0", "idle_session_timeout": "0",
@@ -25,10 +24,9 @@ def literal(text: str) -> str:
 
 class Session:
     def __init__(self, url: str = "", **parameters: Any) -> None:
-        parameters["client_encoding"] = "UTF8"
-        # The name of a database need not be UTF-8, which psycopg2.connect demands.
-        query = "&".join(f"{name}={quote(str(value), errors='surrogateescape')}" for name, value in parameters.items() if not url)
-        self.connection = psycopg2.connect(url, **parameters) if url else psycopg2.extensions.connection(f"postgresql://?{query}")
+        if not parameters.get("dbname", "").isprintable():  # psycopg2 takes only UTF-8, but libpq reads any name from here
+            os.environ["PGDATABASE"] = parameters.pop("dbname")
+        self.connection = psycopg2.connect(url, client_encoding="UTF8", **parameters)
         self.connection.autocommit = True
         self.major: int = self.connection.server_version // 10000
         self.rows("SELECT pg_catalog.set_config(wanted.name, value, false) FROM ROWS FROM (pg_catalog.unnest(%s), pg_catalog.unnest(%s)) "
