@@ -34,6 +34,11 @@ def test_dropped_table_and_database_come_back(make_cluster):
              "CREATE TABLE other AS SELECT 1 n", dbname="appdb")
     of_table = node.exec("pg_dump", "-Upostgres", "-t", quoted, "appdb").stdout
     node.sql("BEGIN; SAVEPOINT s; TRUNCATE other; ROLLBACK TO s; CREATE TABLE brief (); DROP TABLE brief; COMMIT", dbname="appdb")
+    node.sql("CREATE MATERIALIZED VIEW seen AS SELECT n FROM t; CREATE UNIQUE INDEX ON seen (n); CREATE INDEX by_n ON t (n)")
+    for rewrite in ("VACUUM FULL t", "CLUSTER t USING by_n", "ALTER TABLE t ALTER n SET NOT NULL, ADD r float DEFAULT random()",
+                    "REFRESH MATERIALIZED VIEW seen", "REFRESH MATERIALIZED VIEW CONCURRENTLY seen", "DROP MATERIALIZED VIEW seen",
+                    "ALTER TABLE t ALTER n TYPE int", "ALTER TABLE t SET UNLOGGED", "ALTER TABLE t SET LOGGED", "VACUUM FULL pg_class"):
+        node.sql(rewrite)  # none of these is a drop
     node.sql(f"DROP TABLE {quoted}", dbname="appdb")
     node.sql("TRUNCATE t")
     of_database = node.exec("pg_dump", "-Upostgres", "appdb").stdout

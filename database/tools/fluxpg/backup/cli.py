@@ -4,8 +4,9 @@ As `fluxpgctl backup ...`, for people:
   backup now [full]         makes a backup, on the primary
   backup list               the complete backups, and which moments can be restored
   backup list --drops       when tables and databases were dropped or truncated
-  backup extract --at TIME [--database NAME] [--table NAME]... [--scratch FOLDER]
+  backup extract --at TIME [--database NAME] [--table NAME]... [--scratch FOLDER] [--into NAME]
                             writes what pg_dump would have at that time: '2026-12-24 18:00:00' in UTC, with a zone, '10m ago' or latest
+                            --into makes a new database instead, on the primary, and prints the command that copies missing rows back
   backup check [--restore]  tests the archive; with --restore also RESTORE=latest, in a scratch directory
   backup activate           in a restored copy: turns on subscriptions, scheduled jobs and alerts
   backup take-over          the same, and it gets the store of a cluster that is gone
@@ -33,6 +34,7 @@ from ..common.host import become_postgres
 from ..contract import SUPERVISOR_SOCKET
 from . import commands, extract, proof, restore, service, settings, wal_queue
 from .errors import Failed
+from .into import loading
 
 Verb = Callable[[settings.Settings], None]
 VERBS: dict[str, Verb] = {
@@ -45,15 +47,22 @@ ON_A_NODE = Path(SUPERVISOR_SOCKET)
 
 def _extract(arguments: list[str], conf: str) -> Verb:
     try:
-        options, rest = getopt.gnu_getopt(arguments, "d:t:", ["at=", "database=", "table=", "scratch="])
+        options, rest = getopt.gnu_getopt(arguments, "d:t:", ["at=", "database=", "table=", "scratch=", "into="])
     except getopt.GetoptError as error:
-        sys.exit(f"backup extract: {error}. It takes --at, --database, --table and --scratch")
+        sys.exit(f"backup extract: {error}. It takes --at, --database, --table, --scratch and --into")
     given = {{"-d": "--database", "-t": "--table"}.get(name, name): value for name, value in options}
+    if "--into" in given:
+        try:
+            loading.require_name(given["--into"])
+        except Failed as error:
+            sys.exit(str(error))
+        if not ON_A_NODE.exists():
+            sys.exit("--into makes a database in a running cluster, so type this in the container of the primary")
     if rest or not all(value for _, value in options) or "--at" not in given:
         sys.exit("backup extract needs --at TIME, and a value for each option. Put a value with blanks in quotes: --at '10m ago'")
     return functools.partial(extract.extract, conf=conf, at=given["--at"], database=given.get("--database", ""),
                              typed=[value for name, value in options if name in ("-t", "--table")],
-                             parent=Path(given.get("--scratch", settings.HOME)).absolute())
+                             parent=Path(given.get("--scratch", settings.HOME)).absolute(), into=given.get("--into", ""))
 
 
 def _reader(arguments: list[str], conf: str) -> Verb | None:

@@ -1,4 +1,4 @@
-"""`backup extract`: writes a database or some tables as pg_dump would have at an earlier moment."""
+"""`backup extract`: gets a database or some tables as they were at an earlier moment, as a dump or as a new database."""
 import contextlib
 import difflib
 import os
@@ -9,13 +9,14 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ..common import child
-from . import moments, reach, scratch, store, writer
+from . import moments, postgres, reach, scratch, store, writer
 from .errors import Failed, NoRoom
+from .into import copy_back, loading
 from .plan import LATEST
 from .postgres import Server
 from .recovery import Recovery
 from .settings import Settings
-from .text import printable, span, utc
+from .text import printable, some, span, utc
 
 TABLES = """SELECT json_build_array(nspname, relname, pg_table_is_visible(c.oid), relkind = 'p', relpersistence = 'u')
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
@@ -50,10 +51,6 @@ def named(typed: str, tables: list[Table]) -> list[Table]:
     return []
 
 
-def _some(names: list[str]) -> str:
-    return ", ".join(map(printable, names[:8])) + (f" and {len(names) - 8} more" if names[8:] else "") or "none"
-
-
 def _tables(server: Server, database: str) -> list[Table]:
     return [Table(*row) for row in server.values(TABLES, database)]
 
@@ -62,7 +59,7 @@ def _choose_database(server: Server, wished: str, typed: list[str]) -> str:
     names = [name for name in server.databases().values() if name != "template1"]
     if wished:
         if wished not in server.databases().values():
-            raise Failed(f"there was no database {printable(wished)} at that time. There were: {_some(names)}")
+            raise Failed(f"there was no database {printable(wished)} at that time. There were: {some(names)}")
         return wished
     if typed:
         found = [name for name in names if named(typed[0], _tables(server, name))]
@@ -72,7 +69,7 @@ def _choose_database(server: Server, wished: str, typed: list[str]) -> str:
     if server.own.database in found:
         return server.own.database
     if found[1:]:
-        raise Failed(f"choose one of these with --database: {_some(found)}")
+        raise Failed(f"choose one of these with --database: {some(found)}")
     return found[0]
 
 
@@ -80,10 +77,10 @@ def _choose_table(typed: str, tables: list[Table], database: str) -> Table:
     found = named(typed, tables)
     if not found:
         similar = difflib.get_close_matches(typed, [str(table) for table in tables], len(tables) or 1, 0)
-        raise Failed(f"there was no table {printable(typed)} in {printable(database)} at that time. There were: {_some(similar)}. "
+        raise Failed(f"there was no table {printable(typed)} in {printable(database)} at that time. There were: {some(similar)}. "
                      "`fluxpgctl backup list --drops` shows when tables were dropped")
     if found[1:]:
-        raise Failed(f"choose one of these with --table: {_some(list(map(str, found)))}")
+        raise Failed(f"choose one of these with --table: {some(list(map(str, found)))}")
     if found[0].unlogged:
         raise Failed(f"{found[0]} is unlogged, so no backup has its rows")
     return found[0]
@@ -135,12 +132,27 @@ def _recovery(own: Settings, conf: str, parent: Path, progress: Progress) -> Ite
         raise _with_advice(error) from None
 
 
-def extract(own: Settings, conf: str, at: str, database: str, typed: list[str], parent: Path) -> None:
+def _tell_way_back(own: Settings, into: str, database: str, chosen: list[Table], progress: Progress) -> None:
+    if not chosen:
+        progress.say(f"To use {into} in place of {printable(database)}, swap their names: docs/backups.md. With --table, this prints a "
+                     "command that copies missing rows back.")
+        return
+    command, gone = copy_back.command(postgres.live(own), into, database, [table.quoted() for table in chosen])
+    if gone:
+        progress.say(f"These tables are no longer in {printable(database)}, so copy them from {into} with pg_dump --table: {some(gone)}.")
+    if command:
+        progress.say(f"This command copies the rows that {printable(database)} lacks, and changes no other row:")
+        print(command, flush=True)
+
+
+def extract(own: Settings, conf: str, at: str, database: str, typed: list[str], parent: Path, into: str = "") -> None:
     moment = LATEST if at.strip().lower() == "latest" else moments.parse_typed(at, time.time())
     reach.require_past(moment)
     if not parent.is_dir():
         raise Failed(f"--scratch {parent} is no folder")
-    if os.isatty(1):
+    if into:
+        loading.require_possible(own, into)
+    elif os.isatty(1):
         raise Failed("the dump would fill the terminal. Add `> FILE` or `| psql ...`, and leave out -t after docker")
     is_recent, progress, inventory = time.time() < moment + reach.ON_ITS_WAY < LATEST, Progress(), store.read(own, conf)
     try:
@@ -160,12 +172,19 @@ def extract(own: Settings, conf: str, at: str, database: str, typed: list[str], 
             database = _choose_database(server, database, typed)
             tables = _tables(server, database)
             chosen = [_choose_table(name, tables, database) for name in typed]
-            progress.doing = lambda: "writing the dump"
-            progress.say(f"Writing {_some(list(map(str, chosen))) + ' of ' if chosen else ''}the database {printable(database)}")
-            _dump(server, database, [f"--table{'-and-children' * (table.partitioned and own.major >= 16)}={table.quoted()}"
-                                     for table in chosen], progress)
+            progress.doing = lambda: f"loading {into}" if into else "writing the dump"
+            progress.say(f"Writing {some(list(map(str, chosen))) + ' of ' if chosen else ''}the database {printable(database)}"
+                         + (into and f" into {into}"))
+            if into:
+                for remark in loading.Loading(server, into, recovery.beat).run(database, [table.quoted() for table in chosen]):
+                    progress.say(remark)
+            else:
+                _dump(server, database, [f"--table{'-and-children' * (table.partitioned and own.major >= 16)}={table.quoted()}"
+                                         for table in chosen], progress)
     if outcome.passed_over:
         progress.say(f"An older backup was used, because {outcome.passed_over}.")
     if empty := [str(table) for table in tables if table.unlogged and not typed]:
-        progress.say(f"Unlogged tables are empty, because no backup has their rows: {_some(empty)}.")
+        progress.say(f"Unlogged tables are empty, because no backup has their rows: {some(empty)}.")
     progress.say(f"Done in {span(time.monotonic() - progress.begun)}. The last transaction is from {outcome.end}.")
+    if into:
+        _tell_way_back(own, into, database, chosen, progress)

@@ -3,6 +3,7 @@ from ..common.report import Condition
 from ..common.session import Session
 from . import notes
 from .postgres import Server
+from .text import some
 
 SENTENCE = ("subscriptions, scheduled jobs and alerts are off, because this database was restored {}. "
             "`fluxpgctl backup activate` turns them on")
@@ -10,6 +11,14 @@ BESIDE = Condition("restored-copy", "", SENTENCE.format("from another cluster th
 FOR_NOW = BESIDE._replace(text=SENTENCE.format("a moment ago, and stay so if the cluster that it came from lives"))
 
 SUBSCRIPTIONS = "FROM pg_subscription WHERE subdbid = (SELECT oid FROM pg_database WHERE datname = current_database())"
+
+
+def gap(server: Server, end: str) -> str:
+    """A publisher goes on where its slot stands, whatever position the subscriber asks for. Empty without subscriptions."""
+    names = server.values("SELECT format('%I in %I', subname, datname) FROM pg_subscription JOIN pg_database d ON d.oid = subdbid "
+                          "WHERE subslotname IS NOT NULL ORDER BY 1")
+    return (f"the tables of these subscriptions lack all changes that the old cluster received after {end}, because a publisher does "
+            f"not send them again: {some(names)}. Compare the tables with the publisher's, or copy them again") if names else ""
 
 
 def _switch(session: Session, ids: dict[str, list[int]], on: bool) -> None:

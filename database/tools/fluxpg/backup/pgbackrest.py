@@ -3,18 +3,26 @@ import json
 import os
 import re
 import subprocess
+from pathlib import Path
 from typing import Any
 
 from .errors import OTHER_CHANGES, OTHER_DATABASE, Busy, Failed, Undecodable
-from .settings import CONF
+from .settings import CONF, KEY_FROM
 
 COMMAND = ["pgbackrest", "--stanza=main", "--log-level-console=off", "--log-level-stderr=error"]
 REFUSAL = "different checksum"
 
 
-def failure(text: str) -> Failed:
+def _wrong_key(conf: str) -> str:
+    variable = "".join(re.findall(f"^{KEY_FROM}(.*)", Path(conf).read_text(), re.M)) or "BACKUP_CIPHER_PASS"
+    cure = {"BACKUP_CIPHER_PASS": "Set it to the key of that time", "BACKUP_CIPHER_TYPE": "Remove it, and set the key of that time"}.get(
+        variable, "Set it to its value of that time, or set BACKUP_CIPHER_PASS to the key of that time")
+    return f"the store was encrypted with another key than the one from {variable}. {cure}"
+
+
+def failure(text: str, conf: str = CONF) -> Failed:
     if "CryptoError" in text or "[095]" in text or "outside of section" in text:
-        return Undecodable("the store was encrypted with another key. Set BACKUP_CIPHER_PASS to the key of that time")
+        return Undecodable(_wrong_key(conf))
     if REFUSAL in text:
         return Failed(OTHER_CHANGES)
     if re.search(r"(system-id \d+|exist but|info file|history lists) do not match", text):
@@ -33,7 +41,7 @@ def run(*arguments: str, conf: str = CONF, nice: bool = False, content: bytes = 
                           env={**os.environ, **(env or {})})
     is_missing = "--ignore-missing" in arguments and done.returncode == 1 and not done.stderr
     if done.returncode != 0 and not is_missing:
-        raise failure(done.stderr.decode(errors="replace"))
+        raise failure(done.stderr.decode(errors="replace"), conf)
     return done.stdout
 
 
@@ -42,7 +50,7 @@ def info(conf: str = CONF) -> Any:
     # Errors quote what they cannot decrypt.
     said = json.loads(run("info", "--output=json", conf=conf).decode(errors="replace"), strict=False)[0]
     if said["status"]["code"] == 99:
-        raise failure(said["repo"][0]["status"]["message"])
+        raise failure(said["repo"][0]["status"]["message"], conf)
     return None if said["status"]["code"] in (1, 3) else said
 
 

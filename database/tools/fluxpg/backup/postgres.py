@@ -21,7 +21,7 @@ class Server(NamedTuple):
     def environment(self, database: str) -> dict[str, str]:
         """Settings of the database or of the role are meant for the application."""
         options = ("-c search_path=pg_catalog -c default_transaction_read_only=off -c synchronous_commit=local -c lock_timeout=10s "
-                   "-c role=none")
+                   "-c role=none" + " -c event_triggers=off" * (self.own.major >= 17))
         return {"PGHOST": self.host, "PGPORT": self.port, "PGUSER": "postgres", "PGDATABASE": database, "PGCONNECT_TIMEOUT": "20",
                 "PGOPTIONS": f"{self.own.no_timeouts} {options}"}
 

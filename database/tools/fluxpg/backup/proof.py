@@ -69,8 +69,11 @@ def lines(proof: Proof, own: Settings, now: float) -> tuple[str, list[Condition]
 
 
 def _verify_files(way: Plan) -> None:
-    said = pgbackrest.run("verify", f"--set={way.backup.label}", "--output=text", "--protocol-timeout=86430").decode(errors="replace")
-    if "status: error" in said or "status: invalid" in said:
+    """pgBackRest exits with 0 whatever it finds, and takes a backup without a manifest for one that is being made."""
+    label = way.backup.label
+    said = pgbackrest.run("verify", f"--set={label}", "--output=text", "--verbose", "--protocol-timeout=86430").decode(errors="replace")
+    all_valid = re.search(rf"backup: {label}, status: valid, total files checked: ([1-9]\d*), total valid files: \1$", said, re.M)
+    if not all_valid or "status: error" in said or "status: invalid" in said:
         raise BadBackup(f"the backup of {utc(way.backup.stopped)} has files that are missing or damaged")
 
 

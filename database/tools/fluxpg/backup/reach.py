@@ -6,8 +6,8 @@ from .claim import Claim
 from .errors import Failed
 from .inventory import Inventory
 from .plan import LATEST, Plan, plan
-from .settings import Settings
-from .text import utc
+from .settings import SOURCE, Settings
+from .text import some, utc
 
 CLOCKS_DIFFER = 5  # seconds
 ON_ITS_WAY = 45  # seconds; a commit may need so long to reach the store
@@ -18,9 +18,17 @@ def require_past(moment: float) -> None:
         raise Failed(f"{utc(moment)} is in the future: it is {utc(time.time())}. Choose an earlier time, or latest")
 
 
+def _why_empty(own: Settings, conf: str) -> str:
+    variable = "RESTORE_FROM" if own.restore_from and conf == SOURCE else "BACKUP_PATH, or else APP_NAME"
+    if others := store.paths_beside(conf):
+        return f"the store has no backup in {store.path(conf)}, but it has some in {some(others)}. Correct the path, which is {variable}"
+    return (f"the store has no backup in {store.path(conf)}, and none was found beside it. Check the bucket and the path, which is "
+            f"{variable}" + ". To begin with an empty database, remove RESTORE" * bool(own.restore))
+
+
 def plan_for(own: Settings, conf: str, inventory: Inventory, moment: float) -> Plan:
     if not inventory.backups:
-        raise Failed(f"the store has no backup in {store.path(conf)}. That is BACKUP_PATH, or else APP_NAME")
+        raise Failed(_why_empty(own, conf))
     if moment <= inventory.backups[0].stopped:
         raise Failed(f"the store has no backup from before that time. The earliest moment is {utc(inventory.backups[0].stopped + 1)}")
     way = plan(inventory, moment)

@@ -12,7 +12,7 @@ from . import claim, kept_settings, moments, origin, outside, peers, reach, stor
 from .errors import Cancelled, Failed
 from .plan import LATEST
 from .recovery import Outcome, Recovery
-from .settings import CONF, DATA, INCOMPLETE, RESTORED, SOURCE, Settings
+from .settings import CONF, DATA, INCOMPLETE, RESTORED, SOURCE, SUBSCRIPTION_GAP, Settings
 from .text import utc
 
 NEW = DATA / UNFINISHED  # where a restore works. Patroni removes it when the database is complete, and begins again if it finds it
@@ -61,7 +61,8 @@ def _failed_subject(own: Settings) -> str:
 def _tell(own: Settings, conditions: list[Condition], watch: claim.Watch) -> None:
     """A drill must not page anybody, but a restore after a loss that fails should."""
     held_back = [outside.BESIDE] if watch.seen else [outside.FOR_NOW] if watch.sign and watch.silence < claim.GONE else []
-    peers.tell_all(own, Report(conditions + held_back, "no database yet"))
+    causes = [each.text for each in conditions if each.subject == _failed_subject(own)]  # `status` shows the summary above all problems
+    peers.tell_all(own, Report(conditions + held_back, ". ".join(["no database yet", *causes])))
 
 
 def restore(own: Settings) -> None:
@@ -109,16 +110,18 @@ def _restore(own: Settings) -> None:
     with recovery.opened() as server:
         kept_settings.bring_back(server, conf, NEW)
         outside.turn_off(server)
+        gap = outside.gap(server, outcome.end)
         timeline = int(server.sql("SELECT timeline_id FROM pg_control_checkpoint()"))
     wish = own.wish if moment != LATEST else ""
     origin.write(NEW, origin.Origin(secrets.token_hex(8), timeline, outcome.reached, wish))
     end = _describe(outcome, remark)
     (NEW / RESTORED).write_text(f"{time.time()}\n{end}")
-    (NEW / INCOMPLETE).unlink(missing_ok=True)  # the backup may have that of an earlier restore
-    if outcome.missing:
-        (NEW / INCOMPLETE).write_text(outcome.missing)
+    for file, text in ((INCOMPLETE, outcome.missing), (SUBSCRIPTION_GAP, gap)):
+        (NEW / file).unlink(missing_ok=True)  # the backup may have that of an earlier restore
+        if text:
+            (NEW / file).write_text(text)
     print(f"RESTORE={own.restore}: restored {outcome.way.backup.label} up to {end}"
-          + (outcome.missing and f". INCOMPLETE: {outcome.missing}"))
+          + (outcome.missing and f". INCOMPLETE: {outcome.missing}") + (gap and f". WARNING: {gap}"))
     while not restoring.check_others():  # this node may be cut off
         restoring.beat()
         time.sleep(1)

@@ -13,7 +13,7 @@ from . import drops, kept_settings, origin, peers, postgres, proof, status, upke
 from .claim import Role
 from .coverage import Coverage
 from .errors import OTHER_CHANGES, Busy, Failed
-from .settings import DATA, HOME, INCOMPLETE, WAL, Settings
+from .settings import DATA, HOME, INCOMPLETE, SUBSCRIPTION_GAP, WAL, Settings
 from .tenure import Tenure
 from .text import utc
 
@@ -141,6 +141,9 @@ def of_restore(own: Settings, said: Report, tenure: Tenure) -> Report:
         with contextlib.suppress(FileNotFoundError):
             problems.append(peers.failure("incomplete", f"backups: the restore is incomplete: {(DATA / INCOMPLETE).read_text()}. "
                                                         f"Later writes are missing. To accept that, delete {DATA / INCOMPLETE}"))
+        with contextlib.suppress(FileNotFoundError):
+            text = f"{(DATA / SUBSCRIPTION_GAP).read_text()}. To end this warning, delete {DATA / SUBSCRIPTION_GAP}"
+            problems.append(peers.failure("subscriptions", text)._replace(severity="warning"))
     if own.restore_from:
         first += f". Remove RESTORE_FROM: a later restore would read the backups of {own.restore_from}"
     return said._replace(summary=first, conditions=problems)

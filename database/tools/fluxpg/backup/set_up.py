@@ -20,7 +20,7 @@ from .. import contract
 from ..common import report
 from . import drops, moments, scratch, writer
 from .errors import Failed
-from .settings import CONF, HOME, OWN, SOURCE
+from .settings import CONF, HOME, KEY_FROM, OWN, SOURCE
 
 DATA = os.environ.get("PGDATA") or contract.DATA_VOLUME
 PATRONI = f"{contract.PATRONI_FOLDER}/backups.yml"  # beside patroni.yml: Patroni reads both
@@ -69,9 +69,11 @@ def write(path, content):
 
 def pgbackrest_conf(options, path):
     repository = {"path": path, "cipher-type": "aes-256-cbc", "bundle": "y", "block": "y", **options}
+    key_from = "BACKUP_CIPHER_TYPE" if repository["cipher-type"] == "none" else "BACKUP_CIPHER_PASS"
     if repository["cipher-type"] != "none" and "cipher-pass" not in repository:
+        key_from = "CLUSTER_SECRET" if os.environ.get("CLUSTER_SECRET") else "POSTGRES_REPLICATION_PASSWORD"
         repository["cipher-pass"] = lasting_key(repository, cipher_pass(path)) if path == f"/{app()}" else cipher_pass(path)
-    lines = ["[global]", *(f"repo1-{name}={value}" for name, value in repository.items())]
+    lines = [KEY_FROM + key_from, "[global]", *(f"repo1-{name}={value}" for name, value in repository.items())]
     lines += ["compress-type=zst", "start-fast=y", "log-level-console=warn", "log-timestamp=n",
               "io-timeout=10",  # it is tried three times
               # PostgreSQL's end, and a former primary that returns, wait so long for each segment while the store is away.

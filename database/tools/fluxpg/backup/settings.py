@@ -13,9 +13,11 @@ WAL = DATA / "pg_wal"
 OWN = Path("/etc/pgbackrest/fluxpg.json")
 CONF = "/etc/pgbackrest/pgbackrest.conf"
 SOURCE = "/etc/pgbackrest/restore.conf"  # the same for RESTORE, which may read the backups of another app
+KEY_FROM = "# The key comes from "  # a comment in both, which ends with the name of a variable
 
 RESTORED = contract.RESTORED  # in the data of a restored database, two lines: when that was, and how far it went
 INCOMPLETE = "restored-incomplete"  # beside it: what that restore lacked
+SUBSCRIPTION_GAP = "restored-subscriptions"  # and what its subscriptions lack
 
 
 class Retention(NamedTuple):

@@ -1,18 +1,20 @@
 """Takes the inventory of a store, and deletes its WAL."""
+import contextlib
 import functools
 import re
 from concurrent.futures import ThreadPoolExecutor
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 from typing import Any
 
 from ..common.wal import SEGMENT_NAME, Fork, Segment, parse_history, parse_lsn
 from . import pgbackrest, records
-from .errors import Undecodable
+from .errors import Failed, Undecodable
 from .inventory import Backup, Inventory, Life
 from .plan import Plan
 from .settings import CONF, Settings
 
 AT_ONCE = 4  # requests
+NEIGHBOURS = 40  # folders in which backups are looked for if the path has none
 TIMELINES = 3  # the highest ones, on which a cluster may still write
 SEARCH = 64  # segments at each end of a timeline in which a record with a time is looked for
 
@@ -56,6 +58,21 @@ def highest_timeline() -> int:
 
 def path(conf: str) -> str:
     return "".join(re.findall("^repo1-path=(.*)", Path(conf).read_text(), re.M))
+
+
+def paths_beside(conf: str) -> list[str]:
+    """Other paths with backups in the same parent folder. The store may refuse to list it."""
+    own = PurePosixPath(path(conf))
+
+    def names(folder: PurePosixPath, *inside: str) -> list[str]:
+        with contextlib.suppress(Failed):
+            return pgbackrest.run("repo-ls", f"--repo1-path={folder}", *inside, conf=conf).decode(errors="replace").splitlines()
+        return []
+
+    others = [own.parent / name for name in names(own.parent)[:NEIGHBOURS] if name != own.name]
+    with ThreadPoolExecutor(AT_ONCE) as pool:
+        return [str(other) for other, found in zip(others, pool.map(lambda other: names(other, "backup/main"), others))
+                if "backup.history" in found]
 
 
 def _last_files(conf: str, timelines: int) -> dict[Segment, str]:

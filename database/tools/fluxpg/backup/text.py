@@ -18,5 +18,9 @@ def printable(name: str) -> str:
     return "".join(letter if letter.isprintable() else "?" for letter in name)
 
 
+def some(names: list[str]) -> str:
+    return ", ".join(map(printable, names[:8])) + (f" and {len(names) - 8} more" if names[8:] else "") or "none"
+
+
 def gigabytes(size: int) -> str:
     return f"{size / 1e9:.1f} GB"

@@ -1,6 +1,8 @@
 """What a primary does to the store: it sends again what is missing, makes backups, and deletes old ones."""
 import re
+import tempfile
 import time
+from pathlib import Path
 
 from ..common.wal import SEGMENT_NAME, SEGMENT_SIZE, Segment, history_name, parse_history
 from . import drops, origin, pgbackrest, postgres, proof, store, wal_queue, writer
@@ -67,6 +69,24 @@ def _segments(mark: str) -> frozenset[Segment]:
     return frozenset(Segment.parse(name) for name in wal_queue.marked(WAL, mark) if re.fullmatch(SEGMENT_NAME, name))
 
 
+def _create_stanza(own: Settings) -> None:
+    """pgBackRest writes archive.info and then backup.info, and refuses to go on if it was interrupted.
+
+    WAL may have arrived since, so the second file is added. That would make existing backups unreadable, so there must be none.
+    """
+    found = {folder: set(pgbackrest.run("repo-ls", f"{folder}/main").decode(errors="replace").split()) for folder in ("archive", "backup")}
+    if found["backup"] <= {"backup.info.pgbackrest.tmp"}:
+        if found["archive"] == {"archive.info.pgbackrest.tmp"}:
+            pgbackrest.run("repo-rm", "archive/main/archive.info.pgbackrest.tmp")
+        if "archive.info" in found["archive"]:
+            if f"db-system-id={postgres.identifier(own)}\n".encode() not in pgbackrest.run("repo-get", "archive/main/archive.info"):
+                raise Failed(OTHER_DATABASE)
+            with tempfile.TemporaryDirectory() as folder:
+                pgbackrest.run("stanza-create", "--repo1-type=posix", f"--repo1-path={folder}")
+                pgbackrest.run("repo-put", "--raw", "backup/main/backup.info", content=Path(folder, "backup/main/backup.info").read_bytes())
+    pgbackrest.run("stanza-create")
+
+
 def _compare(own: Settings, recent: bool) -> Coverage:
     # In this order, a segment that is archived meanwhile is seen at least once.
     before, waiting = postgres.current_segment(own), _segments("ready")
@@ -75,7 +95,7 @@ def _compare(own: Settings, recent: bool) -> Coverage:
     if not before or not after or before.timeline != after.timeline:
         raise Failed("this node is no longer the primary")
     if not inventory.database:
-        pgbackrest.run("stanza-create")
+        _create_stanza(own)
     elif inventory.database != postgres.identifier(own):
         raise Failed(OTHER_DATABASE)
     history = WAL / history_name(before.timeline)

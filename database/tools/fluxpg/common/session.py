@@ -2,9 +2,11 @@
 import contextlib
 import json
 import os
+from collections.abc import Iterator, Mapping
 from typing import Any
 
 import psycopg2
+import psycopg2.extensions
 
 # A host that vanishes must not keep its locks in the source.
 SETTINGS = {"search_path": "pg_catalog", "statement_timeout": "0", "idle_in_transaction_session_timeout": "0", "idle_session_timeout": "0",
@@ -29,9 +31,13 @@ class Session:
         self.connection = psycopg2.connect(url, client_encoding="UTF8", **parameters)
         self.connection.autocommit = True
         self.major: int = self.connection.server_version // 10000
+        self.configure(SETTINGS)
+
+    def configure(self, settings: Mapping[str, str]) -> None:
+        """Leaves out those that this version of PostgreSQL lacks."""
         self.rows("SELECT pg_catalog.set_config(wanted.name, value, false) FROM ROWS FROM (pg_catalog.unnest(%s), pg_catalog.unnest(%s)) "
                   "wanted (name, value) WHERE pg_catalog.current_setting(wanted.name, true) IS NOT NULL",
-                  list(SETTINGS), list(SETTINGS.values()))
+                  list(settings), list(settings.values()))
 
     def __enter__(self) -> "Session":
         return self
@@ -52,6 +58,34 @@ class Session:
 
     def value(self, statement: str, *values: Any) -> Any:
         return next(iter(self.column(statement, *values)), None)
+
+    def in_transaction(self) -> bool:
+        return bool(self.connection.get_transaction_status() != psycopg2.extensions.TRANSACTION_STATUS_IDLE)
+
+    @contextlib.contextmanager
+    def transaction(self) -> Iterator[None]:
+        """Within another one, it is a savepoint."""
+        begin, end, undo = (("SAVEPOINT part", "RELEASE part", "ROLLBACK TO part; RELEASE part") if self.in_transaction()
+                            else ("BEGIN", "COMMIT", "ROLLBACK"))
+        self.rows(begin)
+        try:
+            yield
+        except BaseException:
+            if not self.connection.closed:
+                self.rows(undo)
+            raise
+        self.rows(end)
+
+    def attempt(self, statement: str) -> psycopg2.Error | None:
+        """Returns the error with which the server refuses it."""
+        try:
+            with self.transaction():
+                self.rows(statement)
+        except psycopg2.Error as error:
+            if self.connection.closed:
+                raise
+            return error
+        return None
 
     def run_results(self, query: str, *values: Any) -> None:
         for statement in self.column(query, *values):

@@ -11,13 +11,21 @@ NOON = 1798113600  # 2026-12-24 12:00:00 UTC
 @pytest.mark.parametrize("text", [
     "2026-12-24 12:00:00", "2026-12-24T12:00Z", " 2026-12-24 12:00:00 utc ", "2026-12-24 13:00+01", "2026-12-24 13:00:00 +01:00",
     "2026-12-24 13:00 CET", "2026-12-24 13:00:00 +0100 CET", "2026-12-24 07:00 america/new_york", "1h ago", "60 minutes ago",
-    "0.5H 30min ago", "59m60s ago"])
+    "0.5H 30min ago", "59m60s ago", "2026-12-24   12:00:00  UTC", "2026-12-24\t13:00  +01", " 1  h \t ago\n",
+    "Thu Dec 24 12:00:00 UTC 2026", "Thu Dec 24 13:00:00 CET 2026", "Thu Dec 24 15:00:00 +03 2026", "Thu Dec 24 12:00:00 PM UTC 2026",
+    "Thu 24 Dec 2026 07:00:00 AM EST", "Thu 24 Dec 12:00:00 GMT 2026", "Thu, 24 Dec 2026 17:30:00 +0530",
+    "Fri Dec 25 12:00:00 AM +12 2026"])
 def test_time(text):
     assert moments.parse_typed(text, NOON + 3600) == NOON
 
 
+def test_date_pads_the_day_with_a_blank():
+    assert moments.parse_typed("Fri Dec  4 12:00:00 UTC 2026", NOON) == NOON - 20 * 86400
+
+
 @pytest.mark.parametrize("text", ["", "ago", "10m", "5 ms ago", "2 months ago", "12:00", "2026-13-01", "2026-12-24 12:00 IST",
-                                  "2026-10-25 02:30 Europe/Berlin", "2026-12-24 12:00+03 CET", "2026-12-24 12:00+03 UTC", "9" * 50])
+                                  "2026-10-25 02:30 Europe/Berlin", "2026-12-24 12:00+03 CET", "2026-12-24 12:00+03 UTC", "9" * 50,
+                                  "Thu Dez 24 12:00:00 UTC 2026", "Thu Dec 32 12:00:00 UTC 2026", "Thu Dec 24 12:00:00 IST 2026"])
 def test_no_time(text):
     with pytest.raises(Failed):
         moments.parse_typed(text, NOON)

@@ -1,0 +1,1 @@
+"""`backup extract --into`: makes a new database in the running cluster from a restored one."""
