@@ -38,12 +38,12 @@ static void note(const char* what, const char* database, const char* name) {
   MemoryContextSwitchTo(before);
 }
 
-// A table that this transaction has made is in no backup.
+// A table that this transaction has made is in no backup. A rewrite drops a helper table, which has the old files and so counts as old.
 static void note_table(const char* what, Oid id) {
   const Relation table = RelationIdGetRelation(id);
   if (table == NULL) return;
   const Form_pg_class row = table->rd_rel;
-  const bool has_rows = row->relkind == RELKIND_RELATION || row->relkind == RELKIND_PARTITIONED_TABLE;
+  const bool has_rows = (row->relkind == RELKIND_RELATION && !OidIsValid(row->relrewrite)) || row->relkind == RELKIND_PARTITIONED_TABLE;
   if (has_rows && row->relpersistence == RELPERSISTENCE_PERMANENT && table->rd_createSubid == InvalidSubTransactionId)
     note(what, get_database_name(MyDatabaseId), quote_qualified_identifier(get_namespace_name(row->relnamespace), NameStr(row->relname)));
   RelationClose(table);

@@ -39,6 +39,7 @@ static void send_held_back(WalReceiverConn* connection, const char* message, int
   static uint64 theirs;  // as in the message
   static XLogRecPtr ours;
   char changed[64];
+  wal_receiver_timeout = 0;  // a source is silent while it works through a large transaction, so only TCP tells whether it is gone
   if (message[0] != 'r' || size < FLUSHED_AT + (int)sizeof(theirs) || size > (int)sizeof(changed))
     return send_unchanged(connection, message, size);
   memcpy(changed, message, size);

@@ -1,7 +1,8 @@
 #!/usr/bin/python3
 """Measures the pause of an import with IMPORT_FOLLOW=on, from the source's last write to the first one here, beside a plain import.
 
-The source is this machine's PostgreSQL, or another fluxpg, under pgbench. Our primary is killed during the copy, and while it follows.
+The source is this machine's PostgreSQL, or another fluxpg. pgbench writes to full pages until `finish --end-clients` ends it.
+Our primary is killed during the copy, and while it follows.
 usage: following.py [SCALE [fluxpg]]      needs root; FLUXPG_IMAGE names the image
 """
 import contextlib
@@ -54,13 +55,15 @@ def main(scale="66", kind="postgres"):
                 first.start()
                 primary = cluster.wait_healthy()
                 wait_for_status(primary, "less than 1 MB behind")
-                began = time.monotonic()
-            print(primary.exec("fluxpgctl", "import", "finish").stdout)
-            primary.sql("INSERT INTO cache VALUES (0); CREATE TABLE first ()", **AS_APP)
-            pause = time.monotonic() - began
+                began = time.time()
+                print(primary.exec("fluxpgctl", "import", "finish", "--end-clients", timeout=HOURS).stdout)
+                primary.sql("INSERT INTO cache VALUES (0); CREATE TABLE first ()", **AS_APP)
+                first_write = time.time()
+            pause = first_write - source.sql("SELECT extract(epoch FROM max(mtime)::timestamptz)::float FROM pgbench_history")
             primary.sql("DELETE FROM cache WHERE n = 0; DROP TABLE first", **AS_APP)
             assert contents(primary.connect(**AS_APP)) == contents(source.connect()) and source.ours() == []
-    print(f"{megabytes} MB, equal contents. The pause: {pause:.1f} s with following, {plain:.0f} s without.")
+    print(f"{megabytes} MB, equal contents. The pause: {pause:.1f} s with following, {plain:.0f} s without. "
+          f"`finish` took {first_write - began:.0f} s.")
 
 
 if __name__ == "__main__":

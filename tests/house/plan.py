@@ -66,7 +66,7 @@ READERS = {
                      "database/extension/pool/statements.c", "database/extension/testimony.c", TOOLS + "common/private_server.py",
                      *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "scratch_server", "wal_end")),
                      *(TOOLS + name + ".py" for name in ("backup/proof", "backup/records", "backup/recovery", "importing/errors",
-                                                         "importing/following"))], "PostgreSQL and its programs"),
+                                                         "importing/following", "importing/schema"))], "PostgreSQL and its programs"),
     **dict.fromkeys([TOOLS + "backup/pgbackrest.py", TOOLS + "backup/upkeep.py"], "pgBackRest"),
     **dict.fromkeys(["supervisor/daemon/health/diagnosis.cpp", TOOLS + "backup/scratch.py"], "the C library"),
     "supervisor/daemon/observe/assembler.cpp": "Python",

@@ -23,7 +23,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"voter-lost", "Start that node."},
     {"recovery-needs-operator", "Start the lost voters, or run `fluxpgctl recover`."},
     {"starting", "Wait. If it lasts, remove the cause that it names."},
-    {"creation-failed", "Correct the cause. The nodes try again."},
+    {"creation-failed", "Correct the cause. The nodes try again, unless the message names a command."},
     {"no-sound-copy", "Get the damaged tables back from the copy or the backup that it names, or drop them."},
     {"writes-refused", "Drop or truncate a table, or enlarge the disks."},
     {"primary-sick", "Remove the cause. Meanwhile a standby takes over, if one can."},

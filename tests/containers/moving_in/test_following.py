@@ -92,9 +92,8 @@ def test_source_that_is_away_or_changes_its_schema(make_cluster):
         node.exec("psql", "-Upostgres", "appdb", "-c", change)
         assert "table public.keyless, table public.late" in node.ctl("import", "finish").stderr
         node.exec("psql", "-Upostgres", "appdb", "-c", "DELETE FROM pgbench_tellers WHERE tid = 1")
-        assert "pgbench_tellers has 9 instead of 10" in node.ctl("import", "finish", "--accept-schema").stderr
-        node.exec("psql", "-Upostgres", "appdb", "-c", "INSERT INTO pgbench_tellers VALUES (1, 1, 0)")
-        node.exec("fluxpgctl", "import", "finish", "--accept-schema")
+        said = node.exec("fluxpgctl", "import", "finish", "--accept-schema").stdout
+        assert "because their rows differed: public.late, public.pgbench_tellers." in said
         assert contents(node.connect(**AS_APP)) == contents(source.connect()) and source.ours() == []
 
 

@@ -1,7 +1,9 @@
 """Programs that we did not write, unchanged: two copies of each, with port 6432 as their only address, before and after a failover."""
 import contextlib
+import functools
 import itertools
 import json
+import re
 import subprocess
 import urllib.parse
 
@@ -9,6 +11,8 @@ import pytest
 
 from applications import APP, APP_VARIABLES, make_table
 from cluster import ROOT, http
+from sources import source_beside
+from stores import wait_for_status
 from waiting import run, wait_until
 
 QUEUE = ROOT / "build/job-queue"
@@ -80,11 +84,14 @@ def test_job_queue_wakes_up(cluster, tmp_path):
         job_runs(fail_over(cluster))
 
 
+def ask_redmine(cluster, copy, path, body=None):
+    return json.loads(http(f"http://{cluster.subnet}.{copy}{path}", "POST" if body else "GET", body,
+                           {"Authorization": "Basic YWRtaW46YWRtaW4="}))  # admin:admin
+
+
 @pytest.mark.slow
 def test_redmine_installs_migrates_and_saves(cluster, image):
-    def ask(copy, path, body=None):
-        return json.loads(http(f"http://{cluster.subnet}.{copy}{path}", "POST" if body else "GET", body,
-                               {"Authorization": "Basic YWRtaW46YWRtaW4="}))  # admin:admin
+    ask = functools.partial(ask_redmine, cluster)
 
     def saves(subject):
         for copy, other in ((5, 6), (6, 5)):
@@ -103,6 +110,49 @@ def test_redmine_installs_migrates_and_saves(cluster, image):
         run(*in_redmine, "bin/rake", "db:rollback", "db:migrate", timeout=300)  # while both copies use their pools
         fail_over(cluster)
         saves("after")
+
+
+@pytest.mark.slow
+def test_running_redmine_moves_in_as_an_ordinary_role(make_cluster, image):
+    def start(copy, url):
+        container = cluster.run_beside(copy, "sh", "-ec", REDMINE_STARTS, image=redmine, args=[f"--env=DATABASE_URL={url}"])
+        wait_until("Redmine answers", lambda: http(f"http://{cluster.subnet}.{copy}/login"), step=3, timeout=600)
+        return container
+
+    def save(copy):
+        return ask(copy, "/issues.json", {"issue": {"project_id": "shop", "subject": "Größe", "description": "a\\\n*b*"}})["issue"]["id"]
+
+    def pages(copy):
+        """Without the host, the token of each request, and times such as `1 minute ago`."""
+        paths = ("/projects", "/projects/shop", "/issues", "/issues/1", "/issues/20", "/issues.json", "/search?q=e", "/activity")
+        texts = (run("curl", "-fsS", "--noproxy", "*", "-HHost:shop", f"http://{cluster.subnet}.{copy}{path}").stdout for path in paths)
+        return [re.sub(r'[\w-]{86}|-[0-9a-f]{8}"|>[^<>]*minutes?<', "", text) for text in texts]
+
+    cluster = make_cluster(1, start=False, env={**APP_VARIABLES, "IMPORT_FOLLOW": "on"})
+    (node,), ask = cluster.nodes, functools.partial(ask_redmine, cluster)
+    with image_with(image, "redmine", REDMINE) as redmine, source_beside(cluster, 0, "-c wal_level=logical") as source:
+        source.sql("CREATE ROLE redmine LOGIN REPLICATION PASSWORD 'redmine'", database="postgres")
+        source.sql("CREATE DATABASE redmine OWNER redmine", database="postgres")
+        url = node.env["IMPORT_FROM"] = f"postgresql://redmine:redmine@{source.host}:{source.port}/redmine"
+        run("docker", "exec", "--env=RAILS_ENV=production", "--workdir=/usr/share/redmine", start(5, url), "bin/rails", "runner",
+            REDMINE_DATA, timeout=300)
+        ask(5, "/projects.json", {"project": {"name": "Shop", "identifier": "shop"}})
+        save(5)
+        said = run("docker", "run", "--rm", f"--network={cluster.name}", image, "fluxpgctl", "import", "check", url).stdout
+        print(said)
+        for table in source.connect("redmine").rows("SELECT oid::regclass FROM pg_class WHERE relnamespace = 2200 AND relkind = 'r' "
+                                                    "AND oid NOT IN (SELECT indrelid FROM pg_index WHERE indisprimary)"):
+            assert "REPLICA IDENTITY FULL" in said
+            source.sql("ALTER TABLE %s REPLICA IDENTITY FULL" % table, database="redmine")
+        node.start()
+        wait_until("it follows", lambda: save(5) >= 20 and "MB behind" in node.ctl("status").stdout, step=0.5)
+        wait_for_status(node, "MB behind")
+        last, before = save(5), pages(5)
+        assert "other clients are connected: redmine" in node.ctl("import", "finish").stderr
+        print(node.exec("fluxpgctl", "import", "finish", "--end-clients").stdout)
+        start(6, url_of(node))
+        assert pages(6) == before and "Größe" in before[2]
+        assert save(6) == last + 1
 
 
 @pytest.mark.slow

@@ -60,7 +60,7 @@ def address(text: str) -> Address:
     for parameter in filter(None, "".join(query).split("&")):
         if parameter.startswith("password="):
             password = parameter.removeprefix("password=")
-        else:
+        elif not parameter.startswith("application_name="):  # ours tells our sessions from the application's
             parameters.append(parameter.replace("@", "%40"))
     user = quote(unquote(found["user"]), safe="") + "@" if found["user"] else ""
     return Address(f"postgresql://{user}{found['place'].replace(' ', '%20')}?{'&'.join(parameters)}", unquote(password), found["place"])

@@ -7,6 +7,11 @@ def not_of_extension(catalog: str, oid: str) -> str:
     return f"NOT EXISTS (SELECT FROM pg_depend WHERE classid = '{catalog}'::regclass AND objid = {oid} AND deptype = 'e')"
 
 
+def row_versions(table: str) -> str:
+    """Its answer changes with each write."""
+    return f"SELECT ARRAY[pg_catalog.count(*), pg_catalog.sum(xmin::text::bigint)] FROM {table}"
+
+
 RELATIONS = f"pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE {USERS} AND {not_of_extension('pg_class', 'c.oid')}"
 ROUTINES = (f"pg_proc p JOIN pg_namespace n ON n.oid = pronamespace WHERE {USERS} AND NOT EXISTS "
             "(SELECT FROM pg_depend WHERE classid = 'pg_proc'::regclass AND objid = p.oid AND deptype IN ('e', 'i'))")
@@ -14,7 +19,16 @@ NAME = "format('%I.%I', nspname, relname)"
 TABLES = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'r' ORDER BY relpages, 1"
 LOGGED_TABLES = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'r' AND relpersistence = 'p' ORDER BY 1"
 SEQUENCES = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'S' ORDER BY 1"
+VIEWS = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'm'"
 FILLED_VIEWS = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'm' AND relispopulated ORDER BY c.oid"
+# Their rows are found by all their values.
+KEYLESS = f"""SELECT {NAME}, c.oid FROM {RELATIONS} AND relkind = 'r' AND relpersistence = 'p' AND relreplident = 'f'
+  AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate) ORDER BY 1"""
+# Gives a query whose answer changes with each change of the schema.
+SCHEMA_VERSION = f"""
+SELECT 'SELECT ARRAY[' || string_agg(format('({row_versions('%I')})', relname), ', ' ORDER BY relname) || ']::text' FROM pg_class
+WHERE relnamespace = 11 AND relkind = 'r' AND has_table_privilege(oid, 'SELECT') AND relname !~ '^pg_(statistic$|largeobject|subscription)'
+  AND relname <> 'pg_statistic_ext_data' AND (NOT relisshared OR relname = 'pg_auth_members')"""
 
 # One line for each owner, grant and policy. MAINTAIN is new in PostgreSQL 17.
 RIGHTS = f"""
@@ -39,4 +53,5 @@ SELECT r.rolname, m.rolname, bool_or(admin_option), bool_or(coalesce((to_json(a)
        bool_or(coalesce((to_json(a) ->> 'set_option')::bool, true))
 FROM pg_auth_members a JOIN pg_roles r ON r.oid = roleid JOIN pg_roles m ON m.oid = member
 WHERE m.rolname !~ '^pg_' GROUP BY 1, 2 ORDER BY 1, 2"""
+NOW = "SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS') || ' UTC'"
 SORTING = "SELECT string_agg(word, '' ORDER BY word) FROM unnest(ARRAY['a', 'B', 'b', 'A', '_c', 'a b', 'ab', '1']) word"

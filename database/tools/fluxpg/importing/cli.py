@@ -1,9 +1,15 @@
 """Brings a database in. docs/importing.md is the manual.
 
 As `fluxpgctl import ...`, for people:
-  import check [--follow] [URL]    what would prevent an import of URL or IMPORT_FROM; changes nothing, and needs no cluster
+  import check [--follow] [URL]    rehearses an import of URL or IMPORT_FROM; changes nothing there, and needs no cluster
   import report                    what the import has checked, changed and left out
-  import finish [--accept-schema]  with IMPORT_FOLLOW=on, after the application's last write: opens this database
+  import finish                    with IMPORT_FOLLOW=on: proves that this database equals the source, and opens it
+    --wait                         compare while the application still runs, then wait for Enter
+    --end-clients                  compare while it still runs, then make the source read-only and end its clients
+    --ignore-clients               go on although other clients are connected to the source
+    --accept-schema                repeat here what has changed in the source's schema
+  import retry [--accept-schema]   goes on after an error that has stopped the import
+  import open                      opens this database although the source is lost
   import cancel [URL]              ends the import, and removes its slot and publication from the source. With URL: without a cluster
 
 For fluxpgd:
@@ -11,42 +17,23 @@ For fluxpgd:
 """
 import json
 import os
+import signal
 import sys
-from pathlib import Path
 
 import psycopg2
 
 from ..common.errors import Failed
 from ..common.host import become_postgres
 from ..common.session import Session
-from . import catalog, finish, following, publisher, record, source
-from .arguments import address, initdb_options
-from .errors import first_error, megabytes, some
+from . import check, finish, following, opening, publisher, record, setback
+from .arguments import address
+from .errors import first_error, some
 from .node import Node, open_source
 from .record import SUBSCRIPTION, Progress, Record
 
-OPTIONS = {"check": "--follow", "finish": "--accept-schema", "cancel": "", "report": "", "look": ""}
-ON = ("on", "true", "yes", "y", "1")
-
-
-def check(url: str, follows: bool) -> int:
-    origin = address(url or os.environ.get("IMPORT_FROM") or Path(os.environ.get("IMPORT_FROM_FILE", "/dev/null")).read_text())
-    with open_source(origin) as session:
-        session.rows("BEGIN READ ONLY")
-        found, major = source.examine(session), int(os.environ["PG_MAJOR"])
-        print(f"{origin.place}: PostgreSQL {found.major}, {megabytes(found.size)} in {len(session.column(catalog.TABLES))} tables. "
-              f"Each node needs {megabytes(found.size * 4 // 3)} free.")
-        print(f"Encoding {found.encoding}, locale {found.row['datcollate']}, extensions: {some(found.extensions)}.")
-        of_import = source.obstacles(session, found, major, initdb_options(os.environ.get("POSTGRES_INITDB_ARGS", "")).chosen)
-        of_following = publisher.obstacles(session, publisher.PREFIX)
-        for what, obstacles in (("An import", of_import), ("IMPORT_FOLLOW=on", of_following)):
-            print(f"{what} is prevented:" if obstacles else f"Nothing {'else ' * bool(of_import)}prevents {what.replace('An', 'an')}.",
-                  *(f"\n  - {sentence}" for sentence in obstacles), sep="")
-        if not session.value("SELECT has_table_privilege('pg_authid', 'SELECT')"):
-            print("This user may not read passwords, so other roles than POSTGRES_USER will need new ones.")
-        if not of_following and session.value("SELECT current_setting('max_slot_wal_keep_size') = '-1'"):
-            print("While it is followed, the source keeps its WAL for this cluster without a limit. Consider max_slot_wal_keep_size.")
-    return int(bool(of_import or (follows and of_following)))
+OPTIONS = {"check": "--follow", "finish": "--accept-schema --wait --end-clients --ignore-clients", "retry": "--accept-schema", "open": "",
+           "cancel": "", "report": "", "look": ""}
+ENDS = {"finish": "finished", "cancel": "cancelled", "open": "opened"}
 
 
 def report(node: Node, imported: Record) -> None:
@@ -66,25 +53,43 @@ def _take_turn(target: Session) -> Progress:
     return record.progress(target)
 
 
-def end(node: Node, imported: Record, verb: str, accepts_schema: bool) -> None:
+def _retry(node: Node, target: Session, imported: Record, accepts_schema: bool) -> None:
+    try:
+        finish.catch_up(node, target, imported, accepts_schema)
+    except (Failed, psycopg2.Error) as error:
+        if not accepts_schema:
+            following.stop(target, first_error(str(error)))
+        raise
+    following.resume(target)
+    print("The source is followed again.")
+
+
+def _cancel(node: Node, target: Session) -> None:
+    following.require_own(node)
+    with target.transaction():
+        target.rows("SET LOCAL synchronous_commit = on")
+        following.unsubscribe(target)
+        record.set_progress(target, Progress("cancelled"))
+
+
+def act(node: Node, imported: Record, verb: str, options: set[str]) -> None:
     if not imported.slot:
         raise Failed("This import is complete: without IMPORT_FOLLOW=on, it has made nothing in the source")
     with node.session(imported.database) as target:
         now = _take_turn(target)
+        if verb == "open" and target.value(f"SELECT true FROM pg_subscription WHERE {following.OWN}"):
+            return opening.open_without_source(node, target, imported, now)
+        if now.state == "following" and verb == "retry":
+            return _retry(node, target, imported, bool(options))
         if now.state == "following" and verb == "finish":
-            finish.finish(node, target, imported, accepts_schema)
-        elif now.state not in ("following", {"finish": "finished", "cancel": "cancelled"}[verb]):
+            finish.finish(node, target, imported, options)
+        elif now.state not in ("following", ENDS.get(verb)):
             raise Failed(f"The import was {now.state} already")
         else:
-            following.require_own(node)
             if now.state == "following":
-                target.rows("BEGIN; SET LOCAL synchronous_commit = on")
-                finish.unsubscribe(target)
-                record.set_progress(target, Progress("cancelled"))
-                target.rows("COMMIT")
+                _cancel(node, target)
             print(f"The import is {record.progress(target).state}.", flush=True)
-            if not now.is_removed:
-                following.remove_from_source(node, target, imported)
+            following.clean_up(node, target, imported)
     print("The source has nothing of ours any more.")
 
 
@@ -111,7 +116,7 @@ def cancel_copy(node: Node) -> None:
 
 def _run(verb: str, options: set[str], url: str) -> int:
     if verb == "check":
-        return check(url, bool(options) or os.environ.get("IMPORT_FOLLOW", "").strip().lower() in ON)
+        return check.check(url, bool(options))
     if url:
         remove_leftovers(url)
         return 0
@@ -119,6 +124,9 @@ def _run(verb: str, options: set[str], url: str) -> int:
     imported = record.read(node.data)
     if not imported and verb == "cancel":
         cancel_copy(node)
+    elif verb == "retry" and node.wish.get("import_from") and not (node.data / "PG_VERSION").exists():
+        setback.lift(node)
+        print("The import is tried again. `fluxpgctl status` shows its progress.")
     elif not imported:
         raise Failed("This node has no imported database yet" if node.wish.get("import_from") and not (node.data / "PG_VERSION").exists()
                      else "This database was not imported, or by a release without a report")
@@ -127,7 +135,7 @@ def _run(verb: str, options: set[str], url: str) -> int:
     elif verb == "report":
         report(node, imported)
     else:
-        end(node, imported, verb, bool(options))
+        act(node, imported, verb, options)
     return 0
 
 
@@ -137,13 +145,15 @@ def main(arguments: list[str]) -> int:
     if {"-h", "--help"} & {verb, *options}:
         print(__doc__)
         return 0
-    if verb not in OPTIONS or options - {OPTIONS[verb]} or len(urls) > (verb in ("check", "cancel")):
+    if verb not in OPTIONS or options - set(OPTIONS[verb].split()) or len(urls) > (verb in ("check", "cancel")):
         print(__doc__, file=sys.stderr)
         return 64
-    if verb != "check":
-        become_postgres()
+    for number in (signal.SIGTERM, signal.SIGHUP):  # so that a read-only source takes writes again
+        signal.signal(number, signal.default_int_handler)
     try:
-        return _run(verb, options, "".join(urls))
+        url = "".join(urls) or (check.source_of_environment() if verb == "check" else "")
+        become_postgres()
+        return _run(verb, options, url)
     except (Failed, OSError, psycopg2.Error) as error:
         print(f"import {verb}: {first_error(str(error), 1000)}.", file=sys.stderr)
     except KeyboardInterrupt:

@@ -1,51 +1,13 @@
-"""Compares the new database with its source."""
-from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
-
+"""Compares the new database with its source, right after the copy."""
+from ..common import checks
 from ..common.errors import Failed
-from ..common.session import Session, literal
-from . import catalog
+from ..common.session import Session
+from . import catalog, rows, sequences, tables
 from .errors import some
+from .tables import Pair
 
-AT_ONCE = 200  # in one query
-
-
-def _of_each(session: Session, names: list[str], query: Callable[[str], str]) -> dict[str, str]:
-    """Planning reads the functions of a table's indexes, which may need a search path. So `query` must name its functions in full."""
-    session.rows("SELECT set_config('search_path', concat('pg_catalog', string_agg(',' || quote_ident(nspname), '')), false) "
-                 f"FROM pg_namespace WHERE {catalog.USERS}")
-    found: dict[str, str] = {}
-    for start in range(0, len(names), AT_ONCE):
-        found |= session.pairs(" UNION ALL ".join(f"SELECT {literal(name)}, ({query(name)})::text" for name in names[start:][:AT_ONCE]))
-    session.rows("SET search_path = pg_catalog")
-    return found
-
-
-def counts(session: Session, tables: list[str]) -> dict[str, str]:
-    return _of_each(session, tables, lambda name: f"SELECT pg_catalog.count(*) FROM ONLY {name}")
-
-
-def sequences(session: Session, names: list[str]) -> dict[str, str]:
-    return _of_each(session, names, lambda name: f"SELECT ARRAY[last_value::text, is_called::text] FROM {name}")
-
-
-def versions(session: Session, views: list[str]) -> dict[str, str]:
-    """Changes with each REFRESH."""
-    return _of_each(session, views, lambda name: f"SELECT ARRAY[pg_catalog.count(*), pg_catalog.sum(xmin::text::bigint)] FROM {name}")
-
-
-def differing(ours: dict[str, str], theirs: dict[str, str]) -> list[str]:
-    return [name for name in theirs if ours.get(name) != theirs[name]]
-
-
-def require_equal_counts(source: Session, target: Session, tables: list[str]) -> int:
-    """Returns the number of rows."""
-    with ThreadPoolExecutor(1) as thread:
-        counted = thread.submit(counts, source, tables)
-        ours, theirs = counts(target, tables), counted.result()
-    if wrong := differing(ours, theirs):
-        raise Failed("the numbers of rows differ: " + some([f"{name} has {ours[name]} instead of {theirs[name]}" for name in wrong]))
-    return sum(map(int, ours.values()))
+# Their rows are gone for an older snapshot.
+REWRITTEN = f"SELECT c.oid FROM {catalog.RELATIONS} AND relkind = 'r' AND pg_relation_filenode(c.oid) IS DISTINCT FROM relfilenode"
 
 
 def require_equal_rights(source: Session, target: Session, notes: list[str]) -> int:
@@ -59,3 +21,34 @@ def require_equal_rights(source: Session, target: Session, notes: list[str]) -> 
         raise Failed("the memberships of roles would differ from the source's")
     notes += [f"Only in the source, {fact}." for fact in sorted(lacking)]
     return len(ours)
+
+
+def _prove_rows(pair: Pair, follows: bool, notes: list[str]) -> str:
+    proof = rows.Proof()
+    differing = proof.compare(pair, found := tables.described(pair.origin))
+    rewritten = set(pair.origin.column(REWRITTEN))
+    unknown = [table for table in found if table.oid in rewritten and not proof.rows[table.name]]
+    if unknown and not follows:
+        raise Failed(f"the source's tables have changed while they were copied: {some([table.name for table in unknown])}. Stop its "
+                     "application")
+    for table in (differing := [table for table in differing if table not in unknown]):
+        with pair.target.transaction(), checks.suspended(pair.target):
+            rows.copy_all(pair, table)
+    proof.compare(pair, differing)
+    proof.keep_only([table for table in found if table not in unknown])
+    notes += proof.notes() + [f"Not compared at the copy, because the source has truncated or rewritten them meanwhile: "
+                              f"{some([table.name for table in unknown])}."] * bool(unknown)
+    return proof.sentence()
+
+
+def compare(origin: Session, target: Session, follows: bool, notes: list[str]) -> str:
+    """Returns the sentence for the report."""
+    pair, names = Pair(origin, target), origin.column(catalog.SEQUENCES)
+    proved, rights = _prove_rows(pair, follows, notes), require_equal_rights(origin, target, notes)
+    if origin.value(catalog.SORTING) != target.value(catalog.SORTING):
+        notes.append("Text sorts in another order than in the source.")
+    theirs, ours = pair.both(sequences.questions([] if follows else names))
+    if moved := [name for name in theirs if theirs[name] != ours[name]]:
+        notes.append(f"The source was written to during the copy, and those writes are missing here. Sequences have moved: {some(moved)}.")
+    return (f"Equal to the source at the copy: {proved}, " + f"{len(names) - len(moved)} sequences, " * (not follows)
+            + f"and {rights} owners, grants and policies.")

@@ -17,8 +17,8 @@ from ..common import report
 from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..contract import CREATION_REPORT
-from . import following, importing, record
-from .arguments import address, initdb_options
+from . import following, importing, record, setback
+from .arguments import InitdbOptions, address, initdb_options
 from .errors import first_error
 from .node import Node, conninfo
 from .server import Server
@@ -48,12 +48,11 @@ def keep_locale_settings(data: Path) -> None:
     (data / "postgresql.base.conf").write_text("".join(lines))
 
 
-def import_database(server: Server, node: Node, options: dict[str, str], reporter: Reporter) -> None:
+def import_database(server: Server, node: Node, options: InitdbOptions, reporter: Reporter) -> None:
     if node.wish["fault"]:
         raise Failed(node.wish["fault"])
-    parameters = node.patroni["bootstrap"]["dcs"]["postgresql"]["parameters"]
-    wish = importing.Wish(address(node.wish["import_from"]), node.app, node.wish["user"] or "postgres",
-                          node.wish["database"] or node.wish["user"], node.wish.get("follow") == "on", options, list(parameters))
+    wish = importing.Wish(address(node.wish["import_from"]), node.app, node.user, node.wish["database"] or node.wish["user"],
+                          node.wish.get("follow") == "on", options.chosen, options.words, node.parameters())
 
     def stop_if_cancelled() -> None:
         if node.copy_is_cancelled():
@@ -64,9 +63,7 @@ def import_database(server: Server, node: Node, options: dict[str, str], reporte
         reporter.said = Report(progress=f"importing {wish.address.place}: {progress}")
 
     stop_if_cancelled()
-    settings = {name: value for name, value in parameters.items()
-                if "." in name or name in ("shared_preload_libraries", "max_locks_per_transaction", "max_connections")}
-    with server.running({"config_file": node.patroni["postgresql"]["custom_conf"], **settings}):
+    with server.running({"config_file": node.patroni["postgresql"]["custom_conf"], **wish.server_settings()}):
         imported = importing.run(server, wish, tell)
         if imported.slot:
             with server.session(imported.database) as target:
@@ -75,10 +72,25 @@ def import_database(server: Server, node: Node, options: dict[str, str], reporte
     print(f"IMPORT_FROM: {imported.place} is now the database {imported.database}", *imported.notes, sep="\n", flush=True)
 
 
+def await_person(node: Node, reporter: Reporter) -> bool:
+    """Returns whether it has waited. No other node tries meanwhile."""
+    waited = False
+    while node.wish["import_from"] and (error := setback.standing(node)):
+        text = f"there is no database, because IMPORT_FROM failed: {error}. Remove the cause, then type `fluxpgctl import retry`"
+        reporter.said = Report([Condition("creation-failed", "", text)])
+        if not waited:
+            print(text, flush=True)
+        waited = True
+        time.sleep(1)
+    return waited
+
+
 def main(arguments: list[str]) -> int:
     """Takes initdb's arguments. The last one is the directory."""
     ctypes.CDLL(None).prctl(PR_SET_PDEATHSIG, signal.SIGKILL)  # a restarted Patroni begins again in the same folder
-    node, reporter, began = Node(), Reporter(), time.monotonic()
+    node, reporter = Node(), Reporter()
+    await_person(node, reporter)
+    began = time.monotonic()
     server = Server(node.programs, Path(arguments[-1]))
     server.data.mkdir(0o700)  # fails if it exists, so only this program's own files are deleted below
     variable = "POSTGRES_INITDB_ARGS" if node.wish["initdb_args"] else "IMPORT_FROM"
@@ -88,11 +100,15 @@ def main(arguments: list[str]) -> int:
         keep_locale_settings(server.data)
         if node.wish["import_from"]:
             variable = "IMPORT_FROM"
-            import_database(server, node, options.chosen, reporter)
+            import_database(server, node, options, reporter)
         server.initdb("--sync-only")
         return 0
     except (Failed, OSError, ValueError, psycopg2.Error) as error:
         shutil.rmtree(server.data, ignore_errors=True)
+        if isinstance(error, setback.Setback) and not node.copy_is_cancelled():
+            setback.count(node, str(error))
+            if await_person(node, reporter):
+                return 1
         text = f"there is no database yet, because {variable} failed and is tried again: {first_error(str(error), 800)}"
         reporter.said = Report([Condition("creation-failed", "", text)])
         print(text, flush=True)

@@ -26,3 +26,10 @@ def some(names: list[str]) -> str:
 
 def megabytes(size: int) -> str:
     return f"{size // 1_000_000:,} MB"
+
+
+def may_pass(error: str) -> bool:
+    """Whether another attempt can succeed although nobody has changed anything."""
+    words = re.sub(r'"[^"]*"|\w+\.\w+|\w*_\w*', "", error)  # without the names of the user's objects
+    return bool(re.search(r"connection|SSL |timeout|timed out|deadlock|conflict with recovery|canceling statement|the database system is"
+                          r"|have changed while|without a message", words))

@@ -1,6 +1,10 @@
 """Keeps the subscription running, and tells how far behind it is. fluxpgd calls this on the primary."""
 import contextlib
+import json
 import re
+import subprocess
+import sys
+import time
 from pathlib import Path
 
 import psycopg2
@@ -8,18 +12,22 @@ import psycopg2
 from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..common.session import Session
-from ..contract import LOGS, RESTORED
-from . import catalog, publisher, record
-from .errors import first_error, megabytes
+from ..contract import LOGS, POSTGRES_RUN, RESTORED
+from . import catalog, lookups, publisher, record, sequences
+from .errors import first_error, may_pass, megabytes
 from .node import Node, conninfo, open_source
 from .record import SUBSCRIPTION, Progress, Record
+from .tables import Pair
 
 LOG = Path(LOGS, "patroni.out.log")
 OWN = f"subname = '{SUBSCRIPTION}'"
 RECEIVED = f"SELECT received_lsn::text FROM pg_stat_subscription WHERE {OWN} AND relid IS NULL AND pid IS NOT NULL"
-AGAIN = "Type `fluxpgctl import cancel`, and begin again with empty volumes"
-CANCELLED = ("the import was cancelled, so this database lacks the source's later writes, and takes none. Begin again with empty volumes, "
-             f"or keep it with DROP SUBSCRIPTION {SUBSCRIPTION}")
+APPLIED = f"SELECT pg_replication_origin_progress('pg_' || oid, false)::text FROM pg_subscription WHERE {OWN}"
+STUMBLED = Path(POSTGRES_RUN, "import-stumbled")  # the position at which the subscription was last enabled
+STOPPED = Path(POSTGRES_RUN, "import-stopped")  # why catching up has failed, and this database's schema at that time
+AGAIN = "Type `fluxpgctl import cancel`, and begin again with empty volumes. If the source is lost, type `fluxpgctl import open`"
+KEEP = "Begin again with empty volumes, or keep it with `fluxpgctl import open`"
+CANCELLED = f"the import was cancelled, so this database lacks the source's later writes, and takes none. {KEEP}"
 FOLLOWS = Condition("import-follows", "", "applications cannot write here yet. Stop their writes to the source, then type "
                     "`fluxpgctl import finish` on the primary", "warning")
 CHANGED = Condition("import-report", "", "the import has changed something. Read `fluxpgctl import report`, then remove IMPORT_FROM",
@@ -33,8 +41,12 @@ def subscribe(target: Session, imported: Record, origin: str) -> None:
     """
     options = "connect = false, slot_name = %s" + ", run_as_owner = true" * (target.major >= 16)
     target.rows(f"CREATE SUBSCRIPTION {SUBSCRIPTION} CONNECTION %s PUBLICATION {imported.slot} WITH ({options})", origin, imported.slot)
-    target.rows(f"INSERT INTO pg_subscription_rel SELECT s.oid, name::regclass, 'r' "
-                f"FROM pg_subscription s, ({catalog.LOGGED_TABLES}) t (name)")
+    add_tables(target, target.column(catalog.LOGGED_TABLES))
+
+
+def add_tables(target: Session, names: list[str]) -> None:
+    target.rows("INSERT INTO pg_subscription_rel SELECT s.oid, to_regclass(name), 'r' FROM pg_subscription s, unnest(%s::text[]) name "
+                f"WHERE {OWN} AND to_regclass(name) NOT IN (SELECT srrelid FROM pg_subscription_rel)", names)
 
 
 def last_error() -> str:
@@ -56,14 +68,88 @@ def require_slot(origin: Session, imported: Record) -> None:
 def require_own(node: Node) -> None:
     if (node.data / RESTORED).exists():
         raise Failed("this database was restored from a backup of an import, so it lacks changes that the source no longer has. "
-                     f"Begin again with empty volumes, or keep it with ALTER SUBSCRIPTION {SUBSCRIPTION} SET (slot_name = NONE) and "
-                     "DROP SUBSCRIPTION")
+                     + KEEP)
 
 
-def remove_from_source(node: Node, target: Session, imported: Record, origin: Session | None = None) -> None:
-    with contextlib.ExitStack() as stack:
-        publisher.remove(origin or stack.enter_context(open_source(node.source(target))), imported.slot)
-    record.set_progress(target, record.progress(target)._replace(is_removed=True))
+def await_stop(origin: Session | None, target: Session, imported: Record) -> None:
+    """Of the disabled subscription's processes."""
+    target.rows(f"SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_subscription WHERE {OWN} AND pid IS NOT NULL")
+    for attempt in range(1000):
+        sender = origin and origin.value("SELECT active_pid FROM pg_replication_slots WHERE slot_name = %s", imported.slot)
+        if not sender and not target.value(f"SELECT pid FROM pg_stat_subscription WHERE {OWN}"):
+            return
+        if origin and sender and attempt % 100 == 99:
+            origin.attempt(f"SELECT pg_terminate_backend({sender})")
+        time.sleep(0.01)
+    raise Failed(f"another process still reads the slot {imported.slot} in the source: end it")
+
+
+def unsubscribe(target: Session) -> None:
+    target.rows(f"ALTER SUBSCRIPTION {SUBSCRIPTION} DISABLE; ALTER SUBSCRIPTION {SUBSCRIPTION} SET (slot_name = NONE)")
+
+
+def end(target: Session, outcome: Progress) -> None:
+    """From this commit on, the database takes writes."""
+    with target.transaction():
+        unsubscribe(target)
+        target.rows(f"DROP SUBSCRIPTION {SUBSCRIPTION}; DROP ROLE IF EXISTS {record.SCHEMA_ROLE}, {record.ARRIVED_ROLE}; "
+                    "SET LOCAL synchronous_commit = on")
+        record.set_progress(target, outcome._replace(notes=record.progress(target).notes + outcome.notes))
+
+
+def clean_up(node: Node, target: Session, imported: Record, origin: Session | None = None) -> None:
+    lookups.drop(target)
+    if not record.progress(target).is_removed and not (node.data / RESTORED).exists():  # that slot is another cluster's
+        with contextlib.ExitStack() as stack:
+            publisher.remove(origin or stack.enter_context(open_source(node.source(target))), imported.slot)
+        record.set_progress(target, record.progress(target)._replace(is_removed=True))
+
+
+def stop(target: Session, error: str) -> None:
+    """After catching up has failed. It is not tried again until the schema here changes, or a person says so."""
+    if not may_pass(error):
+        STOPPED.write_text(json.dumps([last_error() or error, target.value(target.value(catalog.SCHEMA_VERSION))]))
+
+
+def stop_text(target: Session) -> str:
+    with contextlib.suppress(OSError, ValueError):
+        text, version = json.loads(STOPPED.read_text())
+        if version == target.value(target.value(catalog.SCHEMA_VERSION)):
+            return str(text)
+    return ""
+
+
+def resume(target: Session) -> None:
+    STOPPED.unlink(missing_ok=True)
+    if target.major >= 15:  # otherwise it would have the source decode the same change again and again
+        target.rows(f"ALTER SUBSCRIPTION {SUBSCRIPTION} SET (disable_on_error = true)")
+    target.rows(f"ALTER SUBSCRIPTION {SUBSCRIPTION} ENABLE")
+
+
+def _get_going(target: Session) -> None:
+    """An error disables the subscription. After the second one at the same position, the rows are copied by their keys."""
+    if text := stop_text(target):
+        raise Failed(f"its changes cannot be applied: {text}. If its schema has changed, type `fluxpgctl import retry --accept-schema` "
+                     "on the primary. Otherwise remove the cause, and leave out that option")
+    position = str(target.value(APPLIED))
+    if STUMBLED.exists() and STUMBLED.read_text() == position and last_error():
+        STUMBLED.unlink()
+        subprocess.Popen([sys.argv[0], "retry"], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
+                         start_new_session=True)
+    else:
+        STUMBLED.write_text(position)
+        resume(target)
+
+
+def _note_arrival(origin: Session, target: Session, received: str) -> None:
+    """For the day on which the source is lost: up to when its commits are here, and the sequences that no column tells."""
+    note = target.note(record.ARRIVED_ROLE)
+    if "position" not in note or target.value("SELECT %s::pg_lsn >= %s", received, note["position"]):
+        moment = origin.value(catalog.NOW)
+        target.set_note(record.ARRIVED_ROLE, {"until": note.get("moment"), "moment": moment,
+                                              "position": origin.value("SELECT pg_current_wal_flush_lsn()::text")})
+    if names := sorted(set(target.column(sequences.WITHOUT_COLUMN)) & set(origin.column(sequences.WITHOUT_COLUMN))):
+        sequences.copy(Pair(origin, target), names)
 
 
 def _follow(node: Node, target: Session, imported: Record) -> str:
@@ -71,39 +157,47 @@ def _follow(node: Node, target: Session, imported: Record) -> str:
     address = node.source(target)
     with open_source(address) as origin:
         require_slot(origin, imported)
+        for table in publisher.release_keyless(origin, imported.slot):
+            target.rows("DELETE FROM pg_subscription_rel WHERE srrelid = to_regclass(%s)", table)
         if target.value(f"SELECT subconninfo FROM pg_subscription WHERE {OWN}") != conninfo(address):
             target.rows(f"ALTER SUBSCRIPTION {SUBSCRIPTION} CONNECTION %s", conninfo(address))
         if not target.value(f"SELECT subenabled FROM pg_subscription WHERE {OWN}"):
-            target.rows(f"ALTER SUBSCRIPTION {SUBSCRIPTION} ENABLE")
+            _get_going(target)
+            return "connecting"
         if not (received := target.value(RECEIVED)):
             if error := last_error():
-                raise Failed(f"its changes cannot be applied: {error}. If its schema has changed, make the same change here")
+                raise Failed(f"its changes do not arrive: {error}")
             return "connecting"
+        _note_arrival(origin, target, received)
         behind = int(origin.value("SELECT greatest(pg_current_wal_lsn() - %s, 0)", received))
     return f"{megabytes(behind)} behind" if behind >= 1_000_000 else "less than 1 MB behind"
 
 
-def _close(node: Node, target: Session, imported: Record, now: Progress) -> None:
-    if imported.slot and not now.is_removed and not (node.data / RESTORED).exists():
-        try:
-            remove_from_source(node, target, imported)
-        except (Failed, psycopg2.Error) as error:
-            raise Failed(f"its slot and publication {imported.slot} are not removed yet, and keep its WAL: "
-                         f"{first_error(str(error))}") from None
+def _close(node: Node, target: Session, imported: Record, now: Progress) -> bool:
+    """False while a lost source may still come back with our slot."""
+    try:
+        if imported.slot:
+            clean_up(node, target, imported)
+    except (Failed, psycopg2.Error) as error:
+        if now.state == "opened":
+            return not node.wish.get("import_from")
+        raise Failed(f"its slot and publication {imported.slot} are not removed yet, and keep its WAL: {first_error(str(error))}") from None
+    return True
 
 
 def look(node: Node, imported: Record) -> Report:
     """What `status` shows. With the figure `over`, there is nothing more to do."""
     with node.session(imported.database) as target:
         if not target.value("SELECT NOT pg_is_in_recovery() AND pg_try_advisory_lock_shared(hashtext(%s))", SUBSCRIPTION):
-            return Report(progress=f"finishing the import of {imported.place}")
+            return Report(progress=f"comparing with {imported.place}, and copying what differs")
         now, subscribed = record.progress(target), target.value(f"SELECT true FROM pg_subscription WHERE {OWN}")
         try:
             if subscribed and now.state == "following":
                 return Report([FOLLOWS], progress=f"following {imported.place}: {_follow(node, target, imported)}")
-            _close(node, target, imported, now)
+            is_over = _close(node, target, imported, now)
         except (Failed, psycopg2.Error) as error:
-            return Report([Condition("import-fails", "source", f"the import's source {imported.place}: {first_error(str(error))}")])
+            text = first_error(str(error), 600).removeprefix(imported.place + " cannot be read: ")
+            return Report([Condition("import-fails", "source", f"the import's source {imported.place}: {text}")])
     if subscribed:
         return Report([Condition("import-fails", "cancelled", CANCELLED)])
-    return Report([CHANGED] if imported.notes + now.notes and node.wish.get("import_from") else [], figures={"over": 1})
+    return Report([CHANGED] if imported.notes + now.notes and node.wish.get("import_from") else [], figures={"over": 1} if is_over else {})

@@ -1,22 +1,29 @@
 """One attempt to import the source into the private server."""
 import contextlib
 import shutil
+import tempfile
 from collections.abc import Callable
+from pathlib import Path
 from typing import NamedTuple
 
 import psycopg2
 
 from ..common.errors import Failed
 from ..common.session import Session, identifier, literal
-from . import catalog, comparison, pinning, publisher, record, source
+from . import catalog, comparison, lookups, pinning, publisher, record, samples, schema, source, views
 from .arguments import Address
 from .carried_settings import Settings
 from .errors import first_error, megabytes, some
 from .node import open_source
 from .roles import Roles
 from .server import Server
+from .setback import Setback
+from .tables import Pair
 from .transfer import Transfer
 
+Tell = Callable[[str], None]
+SIZE_OF_ROWS = "SELECT pg_database_size(current_database()) - 65536 * count(*) FROM pg_class"  # roughly
+REHEARSE_FROM = 100_000_000  # a smaller import fails as soon as its rehearsal would
 LEFT_OUT = {
     "Subscriptions are left out": "SELECT subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid "
                                   "WHERE datname = current_database()",
@@ -38,37 +45,69 @@ class Wish(NamedTuple):
     database: str  # empty: as in the source
     follows: bool
     initdb: dict[str, str]  # the options of POSTGRES_INITDB_ARGS
-    settings: list[str]  # the names in POSTGRES_SETTINGS
+    initdb_words: list[str]
+    settings: dict[str, str]  # of POSTGRES_SETTINGS
+
+    def server_settings(self) -> dict[str, str]:
+        return {name: value for name, value in self.settings.items()
+                if "." in name or name in ("shared_preload_libraries", "max_locks_per_transaction", "max_connections")}
 
 
-def run(server: Server, wish: Wish, tell: Callable[[str], None]) -> record.Record:
+def _obstacles(server: Server, origin: Session, found: source.Source, wish: Wish) -> list[str]:
+    """Those that the catalogs show, which costs the source little."""
+    said = source.obstacles(origin, found, server.major, wish.initdb)
+    said += publisher.obstacles(origin, publisher.prefix(origin, wish.app)) if wish.follows else []
+    needed, free = found.size * 4 // 3, shutil.disk_usage(server.data).free
+    if needed > free:
+        said.append(f"the source is too large for the disk: with room for WAL it needs {megabytes(needed)}, and {megabytes(free)} are free")
+    return said
+
+
+def rehearse(programs: Path, place: Path, origin: Session, found: source.Source, wish: Wish, tell: Tell) -> list[str]:
+    """Imports the whole schema and a few rows into a scratch server within `place`. Returns the notes."""
+    with tempfile.TemporaryDirectory(dir=place) as data, tempfile.TemporaryDirectory() as folder:
+        server = Server(programs, Path(data), Path(folder))
+        server.initdb("--username=postgres", "--no-sync", "--locale=C.UTF-8", "--encoding=UTF8", *wish.initdb_words)
+        with server.running(wish.server_settings()), origin.transaction():
+            origin.rows("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY")
+            return _copy(server, origin, found, wish, tell, is_rehearsal=True).notes
+
+
+def run(server: Server, wish: Wish, tell: Tell) -> record.Record:
     """After a failure, the source has nothing of ours."""
     with open_source(wish.address) as origin:
         found = source.examine(origin)
-        obstacles = source.obstacles(origin, found, server.major, wish.initdb)
-        obstacles += publisher.obstacles(origin, publisher.prefix(origin, wish.app)) if wish.follows else []
-        needed, free = found.size * 4 // 3, shutil.disk_usage(server.data).free
-        if needed > free:
-            obstacles.append(f"the source is too large for the disk: with room for WAL it needs {megabytes(needed)}, "
-                             f"and {megabytes(free)} are free")
-        if obstacles:
-            raise Failed(obstacles[0])
-        if not wish.follows:
+        if wish.follows and not origin.value("SELECT pg_is_in_recovery()"):
+            publisher.require_alone(origin, own := publisher.prefix(origin, wish.app))
+            publisher.remove(origin, own)  # what a killed attempt has left
+        if said := _obstacles(server, origin, found, wish):
+            raise Failed(said[0])
+        if wish.follows:
+            publisher.require_replication(wish.address)
+        try:
+            if origin.value(SIZE_OF_ROWS) > REHEARSE_FROM:
+                rehearse(server.programs, server.data, origin, found, wish, lambda _: tell("the schema is tried in a scratch server"))
+            if wish.follows:
+                return _copy_with_slot(server, origin, found, wish, tell)
             origin.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
             return _copy(server, origin, found, wish, tell)
-        tell("the slot waits for the transactions that run in the source")
-        own = publisher.prefix(origin, wish.app)
-        publisher.require_alone(origin, own)
-        try:
-            slot = publisher.begin(origin, wish.address, own)
-            schema = publisher.schema(server.programs, wish.address, origin.value("SELECT pg_export_snapshot()"))
-            return _copy(server, origin, found, wish, tell)._replace(
-                slot=slot, schema=schema, views=comparison.versions(origin, origin.column(catalog.FILLED_VIEWS)),
-                memberships=list(map(list, origin.rows(catalog.MEMBERSHIPS))))
-        except BaseException:
-            with contextlib.suppress(Failed, psycopg2.Error), open_source(wish.address) as again:
-                publisher.remove(again, own)
-            raise
+        except (Failed, psycopg2.Error) as error:
+            raise Setback(first_error(str(error), 700)) from None
+
+
+def _copy_with_slot(server: Server, origin: Session, found: source.Source, wish: Wish, tell: Tell) -> record.Record:
+    tell("the slot waits for the transactions that run in the source")
+    own = publisher.prefix(origin, wish.app)
+    try:
+        moment = origin.value(catalog.NOW)
+        slot = publisher.begin(origin, wish.address, own)
+        return _copy(server, origin, found, wish, tell)._replace(
+            slot=slot, schema=schema.digests(schema.read(server.programs, server.folder / "schema")), is_exact=True, moment=moment,
+            memberships=list(map(list, origin.rows(catalog.MEMBERSHIPS))))
+    except BaseException:
+        with contextlib.suppress(Failed, psycopg2.Error), open_source(wish.address) as again:
+            publisher.remove(again, own)
+        raise
 
 
 def _create_database(server: Server, roles: Roles, found: source.Source, wish: Wish) -> str:
@@ -85,40 +124,52 @@ def _create_database(server: Server, roles: Roles, found: source.Source, wish: W
     return database
 
 
-def _copy(server: Server, origin: Session, found: source.Source, wish: Wish, tell: Callable[[str], None]) -> record.Record:
+def _copy(server: Server, origin: Session, found: source.Source, wish: Wish, tell: Tell, is_rehearsal: bool = False) -> record.Record:
     notes = [f"{sentence}: {some(names)}." for sentence, query in LEFT_OUT.items() if (names := origin.column(query))]
+    if wish.follows and (names := origin.column("SELECT unnest(extconfig)::regclass::text FROM pg_extension ORDER BY 1")):
+        notes.append(f"These belong to extensions, so they are not followed, and stay as they were at the copy: {some(names)}.")
     roles, settings = Roles(origin, found.owner, wish.user, notes), Settings(origin, notes)
-    database = _create_database(server, roles, found, wish)
+    database, checked = _create_database(server, roles, found, wish), ""
     pins = pinning.needed(origin, settings.search_path())
     notes += [f"The function {name} now has SET search_path = {path}, because a table or index calls it." for name, path in pins.values()]
     with server.session(database, roles.bootstrap) as target:
-        Transfer(server, target, wish.address, origin.value("SELECT pg_export_snapshot()"),
-                 lambda size: tell(f"{megabytes(size)} of about {megabytes(found.size)}")).copy(pins)
-        target.run_results("SELECT format('DROP PUBLICATION %%I', pubname) FROM pg_publication WHERE starts_with(pubname, %s)",
-                           publisher.PREFIX)
+        transfer = Transfer(server, origin, target, wish.address, lambda size: tell(f"{megabytes(size)} of about {megabytes(found.size)}"))
+        with roles.lent_power(target):
+            transfer.before_rows(pins)
+            if not is_rehearsal:
+                transfer.rows()
+                lookups.create(target, origin.column(catalog.KEYLESS) if wish.follows else [])
+            transfer.after_rows()
+        publisher.remove(target, publisher.PREFIX)
         if not origin.value("SELECT to_regnamespace('public')"):
             target.rows("DROP SCHEMA IF EXISTS public")
         roles.grant(target)
-        tell("all is copied, and is compared with the source")
-        checked = _compare(origin, target, wish.follows, notes)
+        if is_rehearsal:
+            samples.load(Pair(origin, target), notes)
+            comparison.require_equal_rights(origin, target, notes)
+        else:
+            tell("all is copied, and is compared with the source")
+            checked = comparison.compare(origin, target, wish.follows, notes)
         roles.rename(target)
-        settings.apply(target, roles.names, wish.settings, list(wish.initdb))
+        settings.apply(target, roles.names, list(wish.settings), list(wish.initdb))
         if database == "postgres":  # Patroni depends on it
             owner = identifier(roles.names.here(found.owner))
             target.rows(f"ALTER DATABASE postgres OWNER TO postgres; GRANT ALL ON DATABASE postgres TO {owner}")
             target.run_results("SELECT 'GRANT ALL ON SCHEMA public TO ' || %s WHERE to_regnamespace('public') IS NOT NULL", owner)
-        tell("all is copied, statistics are collected")
-        target.rows("ANALYZE")
+    tell("all is copied, statistics are collected")
+    with server.session(database) as target:
+        notes += _compute(target, set(origin.column(catalog.FILLED_VIEWS)), is_rehearsal)
     return record.Record(wish.address.place, database, checked, notes, roles.names.renamed)
 
 
-def _compare(origin: Session, target: Session, follows: bool, notes: list[str]) -> str:
-    tables, names = origin.column(catalog.TABLES), origin.column(catalog.SEQUENCES)
-    rows, rights = comparison.require_equal_counts(origin, target, tables), comparison.require_equal_rights(origin, target, notes)
-    if origin.value(catalog.SORTING) != target.value(catalog.SORTING):
-        notes.append("Text sorts in another order than in the source.")
-    moved = [] if follows else comparison.differing(comparison.sequences(target, names), comparison.sequences(origin, names))
-    if moved:
-        notes.append(f"The source was written to during the copy, and those writes are missing here. Sequences have moved: {some(moved)}.")
-    return (f"Equal to the source at the copy: the numbers of rows in {len(tables)} tables ({rows:,} in all), "
-            + f"{len(names) - len(moved)} sequences, " * (not follows) + f"and {rights} owners, grants and policies.")
+def _compute(target: Session, filled: set[str], is_rehearsal: bool) -> list[str]:
+    """Statistics and materialized views. Returns the notes."""
+    if is_rehearsal:
+        target.rows("SET statement_timeout = '5s'")
+    else:
+        target.rows("ANALYZE")
+    errors = views.refresh(target, filled)
+    for name in () if is_rehearsal else filled:
+        target.rows(f"ANALYZE {name}")
+    # A few rows can give errors that all rows do not.
+    return views.notes({name: error for name, error in errors.items() if not is_rehearsal or str(error.pgcode)[:2] in ("42", "0A", "08")})

@@ -9,20 +9,32 @@ from .. import contract
 from ..common import cluster
 from ..common.errors import Failed
 from ..common.session import Session
-from . import record
+from . import pool, record
 from .arguments import Address, address
 from .errors import first_error
+
+# With these, both sides print a value alike. Compiling would take longer than most of our queries.
+SAME_TEXT = {"timezone": "UTC", "bytea_output": "hex", "lc_monetary": "C", "quote_all_identifiers": "off", "array_nulls": "on",
+             "xmloption": "content", "jit": "off"}
+NO_TRIGGERS = {"session_replication_role": "replica", "event_triggers": "off"}  # they could log our statements, with the password
+
+
+def prepared(session: Session) -> Session:
+    session.configure(SAME_TEXT | (NO_TRIGGERS if session.value("SHOW is_superuser") == "on" else {}))
+    return session
 
 
 def open_source(address: Address) -> Session:
     try:
-        return Session(address.url, password=address.password)
+        pool.require_own_sessions(address)
+        return prepared(Session(address.url, password=address.password))
     except psycopg2.Error as error:
         raise Failed(f"{address.place} cannot be read: {first_error(str(error))}") from None
 
 
 def conninfo(origin: Address) -> str:
-    return str(psycopg2.extensions.make_dsn(origin.url, password=origin.password))
+    """For the subscription, which otherwise waits for a silent source without a limit (database/extension/importing.c)."""
+    return str(psycopg2.extensions.make_dsn(origin.url, password=origin.password, tcp_user_timeout=30000))
 
 
 class Node:
@@ -32,11 +44,20 @@ class Node:
             raise Failed("Type this in a node that has joined its cluster")
         self.app, self.wish = self.patroni["scope"], self.patroni.get("fluxpg", {})
         self.data, self.programs = (Path(self.patroni["postgresql"][name]) for name in ("data_dir", "bin_dir"))
+        self.user: str = self.wish.get("user") or "postgres"
+        self.port: str = self.patroni["postgresql"]["listen"].rpartition(":")[2]
 
     def session(self, database: str) -> Session:
         """Only the superuser at the socket may write while the source is followed."""
-        port = self.patroni["postgresql"]["listen"].rpartition(":")[2]
-        return Session(host=contract.POSTGRES_RUN, port=port, user="postgres", dbname=database, connect_timeout=10, options="-c role=none")
+        return prepared(Session(host=contract.POSTGRES_RUN, port=self.port, user="postgres", dbname=database, connect_timeout=10,
+                                options="-c role=none"))
+
+    def parameters(self) -> dict[str, str]:
+        return dict(self.patroni["bootstrap"]["dcs"]["postgresql"]["parameters"])
+
+    def environment(self, database: str) -> dict[str, str]:
+        return {"PGHOST": contract.POSTGRES_RUN, "PGPORT": self.port, "PGUSER": "postgres", "PGDATABASE": database,
+                "PGOPTIONS": "-c role=none"}
 
     def source(self, target: Session) -> Address:
         """The subscription remembers it if IMPORT_FROM was removed."""
@@ -47,6 +68,7 @@ class Node:
         if not stored:
             raise Failed("IMPORT_FROM is no longer set")
         password = stored.pop("password", "")
+        stored.pop("tcp_user_timeout", "")
         return Address(psycopg2.extensions.make_dsn(**stored), password, stored.get("host", ""))
 
     def _cancellation(self) -> tuple[str, str]:

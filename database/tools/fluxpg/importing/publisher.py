@@ -1,10 +1,8 @@
 """What following makes in the source: one publication and one slot, of the same name."""
+import contextlib
 import hashlib
-import re
 import secrets
-import subprocess
 import time
-from pathlib import Path
 
 import psycopg2
 import psycopg2.extras
@@ -16,13 +14,19 @@ from .arguments import Address
 from .errors import first_error, some
 
 PREFIX = "fluxpg_import_"
-IN_USE = "55006"
+IN_USE, NO_OPERATOR = "55006", "42883"
 PUBLISHED = f"SELECT {catalog.NAME} FROM {catalog.RELATIONS} AND relkind = 'r' AND relpersistence = 'p'"
 WITHOUT_IDENTITY = PUBLISHED + """ AND relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisvalid
   AND indimmediate AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END) ORDER BY 1"""
-WITHOUT_EQUALITY = PUBLISHED + """ AND relreplident = 'f' AND EXISTS (SELECT FROM pg_attribute WHERE attrelid = c.oid AND NOT attisdropped
-  AND atttypid = ANY('{json,json[],xml,point,polygon,box,circle,line,lseg,path,jsonpath}'::regtype[])) ORDER BY 1"""
-FIRES_TWICE = PUBLISHED + " AND EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND tgenabled IN ('A', 'R')) ORDER BY 1"
+FIRE_TWICE = (f"SELECT {catalog.NAME} FROM {catalog.RELATIONS} AND relkind = 'r' "
+              "AND c.oid IN (SELECT tgrelid FROM pg_trigger WHERE tgenabled IN ('A', 'R')) ORDER BY 1")
+FIRES_TWICE = "triggers of {} would fire here again: change their ENABLE ALWAYS or ENABLE REPLICA to ENABLE"
+# One column of each type in tables without a key.
+COMPARED = f"""
+SELECT format('SELECT FROM ONLY %s GROUP BY %I LIMIT 0', (array_agg(name))[1], (array_agg(attname))[1]), array_agg(name)
+FROM ({catalog.KEYLESS}) keyless (name, id) JOIN pg_attribute ON attrelid = id AND attnum > 0 AND NOT attisdropped
+WHERE attgenerated = '' GROUP BY atttypid"""
+TABLES_AT_ONCE = 40  # each takes a lock
 SERVER = """
 SELECT NOT pg_is_in_recovery(), current_setting('wal_level') = 'logical',
   (SELECT bool_or(rolsuper OR rolreplication OR rolname = 'rds_replication') FROM pg_roles
@@ -44,14 +48,33 @@ def obstacles(source: Session, own: str) -> list[str]:
     for query, sentence in (
             (WITHOUT_IDENTITY, "following would make updates of {} fail in the source: add a primary key, or run ALTER TABLE ... "
                                "REPLICA IDENTITY FULL"),
-            (WITHOUT_EQUALITY, "updates of {} cannot be followed, because a column has no equality: add a primary key, and run "
-                               "ALTER TABLE ... REPLICA IDENTITY DEFAULT"),
-            (FIRES_TWICE, "triggers of {} would fire here again: change their ENABLE ALWAYS or ENABLE REPLICA to ENABLE"),
+            (FIRE_TWICE, FIRES_TWICE),
             (PUBLISHED + " AND NOT pg_has_role(relowner, 'USAGE') ORDER BY 1",
              "the source's user may not publish {}: make it a member of their owners")):
         if tables := source.column(query):
             found.append(sentence.format(some(tables)))
+    if tables := _without_equality(source):
+        found.append(f"updates of {some(tables)} cannot be followed, because a column has no equality: add a primary key")
     return found
+
+
+def _without_equality(source: Session) -> list[str]:
+    """PostgreSQL needs the same of a type to group by it as to find a row by it."""
+    return sorted({table for query, tables in source.rows(COMPARED)
+                   if (error := source.attempt(f"PREPARE compared AS {query}; DEALLOCATE compared")) and error.pgcode == NO_OPERATOR
+                   for table in tables})
+
+
+def published(source: Session, name: str) -> list[str]:
+    return source.column("SELECT prrelid::regclass::text FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid "
+                         "WHERE pubname = %s", name)
+
+
+def release_keyless(source: Session, name: str) -> list[str]:
+    """A table that has lost its key could not be updated while we publish it. Returns those tables."""
+    keyless = set(source.column(WITHOUT_IDENTITY))
+    return [table for table in keyless and keyless & set(published(source, name))
+            if not source.attempt(f"SET LOCAL lock_timeout = '1s'; ALTER PUBLICATION {name} DROP TABLE ONLY {table}")]
 
 
 def require_alone(source: Session, own: str) -> None:
@@ -60,20 +83,32 @@ def require_alone(source: Session, own: str) -> None:
         raise Failed("another cluster with this APP_NAME follows the source")
 
 
+def _replication(address: Address) -> "contextlib.closing[psycopg2.extras.LogicalReplicationConnection]":
+    return contextlib.closing(psycopg2.connect(address.url, password=address.password,
+                                               connection_factory=psycopg2.extras.LogicalReplicationConnection))
+
+
+def require_replication(address: Address) -> None:
+    try:
+        with _replication(address) as connection:
+            connection.cursor().execute("IDENTIFY_SYSTEM")
+    except psycopg2.Error as error:
+        raise Failed(f"the source refuses a connection for replication ({first_error(str(error))}): allow it, and use the direct "
+                     "address of PostgreSQL") from None
+
+
 def begin(source: Session, address: Address, own: str) -> str:
     """Returns the name. `source` is then in a transaction that sees exactly what the slot will not send."""
-    remove(source, own)
     name, tables = own + secrets.token_hex(4), source.column(catalog.LOGGED_TABLES)
     # Not FOR ALL TABLES: updates of a later table without a key would fail.
-    source.rows(f"SET LOCAL lock_timeout = '10s'; CREATE PUBLICATION {name}" + " FOR TABLE " * bool(tables)
-                + ", ".join(f"ONLY {table}" for table in tables))
-    slot = psycopg2.connect(address.url, password=address.password, connection_factory=psycopg2.extras.LogicalReplicationConnection)
-    try:
+    source.rows(f"CREATE PUBLICATION {name}")
+    for start in range(0, len(tables), TABLES_AT_ONCE):
+        source.rows(f"SET LOCAL lock_timeout = '10s'; ALTER PUBLICATION {name} ADD TABLE "
+                    + ", ".join(f"ONLY {table}" for table in tables[start:start + TABLES_AT_ONCE]))
+    with _replication(address) as slot:
         cursor = slot.cursor()
         cursor.execute(f"CREATE_REPLICATION_SLOT {name} LOGICAL pgoutput" + " (FAILOVER)" * (source.major >= 17))
         source.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT %s", cursor.fetchall()[0][2])
-    finally:
-        slot.close()
     if source.column(catalog.LOGGED_TABLES) != tables:
         raise Failed("the source's tables have changed while the slot was made")
     return name
@@ -96,22 +131,9 @@ def remove(source: Session, start: str, ends_senders: bool = True) -> list[str]:
                 if attempt % 20 == 19:
                     source.rows(f"SELECT pg_terminate_backend(active_pid) {slots}", name)
                 time.sleep(0.05)
+        tables = published(source, name)
+        for first in range(0, len(tables), TABLES_AT_ONCE):  # DROP PUBLICATION would lock all of its entries at once
+            source.attempt(f"SET LOCAL lock_timeout = '1s'; ALTER PUBLICATION {identifier(name)} DROP TABLE "
+                           + ", ".join(f"ONLY {table}" for table in tables[first:first + TABLES_AT_ONCE]))
         source.rows(f"DROP PUBLICATION IF EXISTS {identifier(name)}")
     return names
-
-
-def schema(programs: Path, address: Address, snapshot: str = "") -> dict[str, str]:
-    """A digest of each definition."""
-    done = subprocess.run([programs / "pg_dump", "--schema-only", "--no-password", "--no-publications", "--no-subscriptions",
-                           "--lock-wait-timeout=20000", *([f"--snapshot={snapshot}"] if snapshot else []), f"--dbname={address.url}"],
-                          env={"PGPASSWORD": address.password}, capture_output=True, text=True, errors="replace")
-    if done.returncode != 0:
-        raise Failed(f"the source's schema cannot be read: {first_error(done.stderr)}")
-    parts = re.split(r"^-- Name: (.*?); Type: (.*?); Schema: (.*?); Owner: .*\n", done.stdout, flags=re.M)
-    found: dict[str, str] = {}
-    for name, kind, place, text in zip(*(parts[start::4] for start in range(1, 5))):
-        if "LARGE OBJECT" not in name and not kind.startswith("BLOB"):
-            key = f"{kind.lower()} {place + '.' if place != '-' else ''}{name}"
-            statements = re.sub(r"(?m)^(--.*|\\unrestrict .*|SET default_table.*)?\n", "", text)
-            found[key] = hashlib.sha256((found.get(key, "") + statements).encode()).hexdigest()[:16]
-    return found

@@ -3,9 +3,8 @@
 The dump is restored with the source's names. Afterwards the roles get their names here, so that every reference follows.
 """
 import contextlib
+from collections.abc import Collection, Iterable, Iterator
 from typing import Any, NamedTuple
-
-import psycopg2
 
 from ..common.session import Session, identifier, literal
 from . import catalog
@@ -24,6 +23,8 @@ UNION ALL SELECT format('ALTER FOREIGN DATA WRAPPER %%I OWNER TO CURRENT_USER', 
   WHERE fdwowner = (TABLE given)
 UNION ALL SELECT format('ALTER EVENT TRIGGER %%I OWNER TO CURRENT_USER', evtname) FROM pg_event_trigger
   WHERE evtowner = (TABLE given)"""
+OWN_AS_SUPERUSERS = """SELECT pg_get_userbyid(evtowner) FROM pg_event_trigger UNION SELECT pg_get_userbyid(fdwowner)
+FROM pg_foreign_data_wrapper UNION SELECT pg_get_userbyid(pubowner) FROM pg_publication WHERE pubname !~ '^fluxpg_import_'"""
 OWNERS = "SELECT DISTINCT pg_get_userbyid(refobjid) FROM pg_shdepend WHERE deptype = 'o' AND dbid <> 0"
 OF_SUPERUSERS = f"""
 SELECT format('GRANT ALL ON %s TO ', what) FROM (
@@ -60,12 +61,15 @@ def choose_names(superusers: dict[str, bool], owner: str, user: str) -> Names:
 
 
 class Roles:
-    def __init__(self, source: Session, owner: str, user: str, notes: list[str]) -> None:
+    def __init__(self, source: Session, owner: str, user: str, notes: list[str], renamed: dict[str, str] | None = None) -> None:
+        """With `renamed`, the import has chosen the names already."""
         self.source, self.user, self.notes = source, user, notes
         self.reads_passwords = source.value("SELECT has_table_privilege('pg_authid', 'SELECT')")
         self.rows: dict[str, dict[str, Any]] = {row["rolname"]: row for row in source.column(
             f"SELECT to_json(r) FROM {'pg_authid' if self.reads_passwords else 'pg_roles'} r WHERE rolname !~ '^pg_' ORDER BY rolname")}
         self.names = choose_names({name: row["rolsuper"] for name, row in self.rows.items()}, owner, user)
+        if renamed is not None:
+            self.names = Names(renamed, self.names.dropped, next((old for old, new in renamed.items() if new == user), ""))
         self.bootstrap = BOOTSTRAP if "postgres" in self.names.renamed else "postgres"
 
     def _options(self, role: str) -> str:
@@ -76,13 +80,47 @@ class Roles:
 
     def create(self, target: Session) -> None:
         if self.bootstrap != "postgres":
-            _rename_own(target, "postgres", self.bootstrap)
+            _rename(target, "postgres", self.bootstrap)
         for role in self.rows.keys() - {self.bootstrap}:
             target.rows(f"CREATE ROLE {identifier(role)} {self._options(role)}")
-        for role, member, admin, inherit, may_set in self.source.rows(catalog.MEMBERSHIPS):
-            options = f"WITH ADMIN {admin}, INHERIT {inherit}, SET {may_set}" if target.major >= 16 else "WITH ADMIN OPTION" * admin
-            if role != "pg_database_owner":
-                target.rows(f"GRANT {identifier(role)} TO {identifier(member)} {options}")
+        _add_members(target, self.source.rows(catalog.MEMBERSHIPS))
+
+    @contextlib.contextmanager
+    def lent_power(self, target: Session) -> Iterator[None]:
+        """Only a superuser can be given some objects, but it keeps them when it is no longer one."""
+        roles = [identifier(role) for role in self.source.column(OWN_AS_SUPERUSERS) if not self.rows.get(role, {"rolsuper": 1})["rolsuper"]]
+        for role in roles:
+            target.rows(f"ALTER ROLE {role} SUPERUSER")
+        yield
+        for role in roles:
+            target.rows(f"ALTER ROLE {role} NOSUPERUSER")
+
+    @contextlib.contextmanager
+    def as_in_source(self, target: Session, memberships: list[list[Any]]) -> Iterator[None]:
+        """Within a transaction after the copy, all roles exist and have the source's names. It had `memberships` before."""
+        steps = []
+        for number, (old, new) in enumerate(self.names.renamed.items()):
+            steps += [(old, f"fluxpg_import_aside_{number}")] * bool(target.value("SELECT to_regrole(%s)", identifier(old))) + [(new, old)]
+        for old, new in steps:
+            _rename(target, old, new)
+        added = {role for role in self.rows if not is_reserved(role)} - set(target.column("SELECT rolname FROM pg_roles"))
+        for role in added:
+            target.rows(f"CREATE ROLE {identifier(role)} {self._options(role)}")
+        now = self.source.rows(catalog.MEMBERSHIPS)
+        before: set[tuple[Any, ...]] = {tuple(each) for each in memberships}
+        for role, member, *_ in before - set(now):
+            target.attempt(f"REVOKE {identifier(role)} FROM {identifier(member)} CASCADE")
+        _add_members(target, set(now) - before)
+        was = self.names.replaced or self.user
+        demoted = self.user != "postgres" and self.rows.get(was, {}).get("rolsuper")
+        target.rows(f"ALTER ROLE {identifier(was)} SUPERUSER" if demoted else "SELECT")
+        with self.lent_power(target):
+            yield
+        for new, old in reversed(steps):
+            _rename(target, old, new)
+        if demoted:
+            self._demote(target)
+        self._give_passwords(target, added)
 
     def grant(self, target: Session) -> None:
         """What a dump of one database lacks."""
@@ -102,15 +140,15 @@ class Roles:
         for role in self.names.dropped:
             target.rows("REASSIGN OWNED BY {0} TO CURRENT_USER; DROP OWNED BY {0}; DROP ROLE {0}".format(identifier(role)))
         for old, new in self.names.renamed.items():
-            target.rows(f"ALTER ROLE {identifier(old)} RENAME TO {identifier(new)}")
+            _rename(target, old, new)
             self.notes.append(f"{new} has taken the place of the database's owner {old}, with its objects and rights."
                               if old == self.names.replaced else
                               f"The role {old} is called {new} here, because the cluster needs its name.")
         if self.bootstrap != "postgres":
-            _rename_own(target, self.bootstrap, "postgres")
+            _rename(target, self.bootstrap, "postgres")
         if self.user != "postgres":
             self._make_user(target)
-        self._give_passwords(target)
+        self._give_passwords(target, self.rows)
         if supers := [role for role, row in self.rows.items() if row["rolsuper"] and not is_reserved(role) and role != self.user]:
             self.notes.append(f"These are superusers as in the source, and TRUSTED_NETWORKS does not limit them: {some(supers)}.")
 
@@ -120,32 +158,31 @@ class Roles:
             target.rows(f"CREATE ROLE {user}")
             return
         if self.rows[before]["rolsuper"]:
-            self._demote(target)
+            self.notes.append(self._demote(target))
         if self.names.replaced and not is_reserved(before):
             target.rows(f"CREATE ROLE {identifier(before)} {self._options(before).replace('NOINHERIT', 'INHERIT')} IN ROLE {user}")
         target.rows(f"ALTER ROLE {user} NOLOGIN")  # set-up-database lets it in, with its password
 
-    def _demote(self, target: Session) -> None:
-        """POSTGRES_USER is no superuser, but still reaches all rows."""
+    def _demote(self, target: Session) -> str:
+        """POSTGRES_USER is no superuser, but still reaches all rows. Returns the note."""
         user = identifier(self.user)
         target.run_results("WITH given AS (SELECT %s::regrole::oid) " + TAKE_BACK, user)
-        secured = target.value("SELECT EXISTS (SELECT FROM pg_class WHERE relrowsecurity)")
+        secured: bool = target.value("SELECT EXISTS (SELECT FROM pg_class WHERE relrowsecurity)")
         target.rows(f"ALTER ROLE {user} NOSUPERUSER NOCREATEROLE NOREPLICATION INHERIT CREATEDB {'NO' * (not secured)}BYPASSRLS")
         for role in target.column(f"SELECT rolname FROM pg_roles WHERE rolname IN ({OWNERS}) AND rolname <> %s AND NOT EXISTS (SELECT FROM "
                                   "pg_roles s WHERE s.rolsuper AND pg_has_role(pg_roles.oid, s.oid, 'MEMBER'))", self.user):
-            with contextlib.suppress(psycopg2.OperationalError):  # that role is a member of this one
-                target.rows(f"GRANT {identifier(role)} TO {user}")
+            target.attempt(f"GRANT {identifier(role)} TO {user}")  # that role may be a member of this one
         for statement in target.column(OF_SUPERUSERS):
             target.rows(statement + user)
-        self.notes.append(f"{self.user} is no superuser here. It may use all tables, and is a member of their other owners"
-                          + ", and row-level security does not apply to it" * secured + ".")
+        return (f"{self.user} is no superuser here. It may use all tables, and is a member of their other owners"
+                + ", and row-level security does not apply to it" * secured + ".")
 
-    def _give_passwords(self, target: Session) -> None:
+    def _give_passwords(self, target: Session, roles: Collection[str]) -> None:
         unread: list[str] = []
         old: list[str] = []
         for role, row in self.rows.items():
             name = role if role == self.names.replaced else self.names.here(role)
-            if name == self.user or is_reserved(name):
+            if name == self.user or is_reserved(name) or role not in roles:
                 continue
             if self.reads_passwords and (row["rolpassword"] or "").startswith("SCRAM-"):
                 target.rows(f"ALTER ROLE {identifier(name)} PASSWORD {literal(row['rolpassword'])}")
@@ -155,7 +192,13 @@ class Roles:
             self.notes += [f"{name} cannot log in until you run ALTER ROLE with PASSWORD, because {reason}." for name in names]
 
 
-def _rename_own(session: Session, old: str, new: str) -> None:
-    """No session can rename its own user."""
-    session.rows("CREATE ROLE fluxpg_import_helper SUPERUSER; SET SESSION AUTHORIZATION fluxpg_import_helper; "
-                 f"ALTER ROLE {old} RENAME TO {new}; SET SESSION AUTHORIZATION {new}; DROP ROLE fluxpg_import_helper")
+def _add_members(target: Session, memberships: Iterable[tuple[Any, ...]]) -> None:
+    for role, member, admin, inherit, may_set in memberships:
+        options = f"WITH ADMIN {admin}, INHERIT {inherit}, SET {may_set}" if target.major >= 16 else "WITH ADMIN OPTION" * admin
+        if role != "pg_database_owner":
+            target.rows(f"GRANT {identifier(role)} TO {identifier(member)} {options}")
+
+
+def _rename(session: Session, old: str, new: str) -> None:
+    """ALTER ROLE refuses the session's own user, and our module refuses `postgres`."""
+    session.rows("UPDATE pg_authid SET rolname = %s WHERE rolname = %s", new, old)

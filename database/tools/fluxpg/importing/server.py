@@ -7,12 +7,13 @@ from typing import Any, Iterator
 
 from ..common import child
 from ..common.errors import Failed
-from ..common.private_server import PrivateServer
+from ..common.private_server import PORT, PrivateServer
 from ..common.session import Session
 from ..contract import POSTGRES_RUN
 from .errors import restore_error
+from .node import prepared
 
-FOLDER = Path(POSTGRES_RUN, "import")  # for the socket and the logs
+FOLDER = Path(POSTGRES_RUN, "import")
 # Durability is not needed, because Patroni deletes the data after any interruption.
 SETTINGS = {"fsync": "off", "full_page_writes": "off", "synchronous_commit": "off", "wal_level": "minimal", "max_wal_senders": "0",
             "temp_file_limit": "-1", "log_line_prefix": "", "log_min_messages": "fatal", "default_transaction_read_only": "off",
@@ -20,18 +21,19 @@ SETTINGS = {"fsync": "off", "full_page_writes": "off", "synchronous_commit": "of
 
 
 class Server:
-    def __init__(self, programs: Path, data: Path) -> None:
-        self.programs, self.data, self.major = programs, data, int(programs.parent.name)
-        shutil.rmtree(FOLDER, ignore_errors=True)
-        FOLDER.mkdir(0o700)
+    def __init__(self, programs: Path, data: Path, folder: Path = FOLDER) -> None:
+        """`folder` is for the socket and the logs."""
+        self.programs, self.data, self.folder, self.major = programs, data, folder, int(programs.parent.name)
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir(0o700)
 
     @contextlib.contextmanager
     def child(self, program: str, *arguments: str, **options: Any) -> Iterator["subprocess.Popen[bytes]"]:
-        with child.started([str(self.programs / program), *arguments], FOLDER / program, **options) as running:
+        with child.started([str(self.programs / program), *arguments], self.folder / program, **options) as running:
             yield running.process
 
     def error_of(self, program: str) -> str:
-        return restore_error((FOLDER / program).read_text(errors="replace"))
+        return restore_error((self.folder / program).read_text(errors="replace"))
 
     def initdb(self, *arguments: str) -> None:
         with self.child("initdb", *arguments, str(self.data), stdout=subprocess.DEVNULL) as process:
@@ -39,7 +41,7 @@ class Server:
                 raise Failed(self.error_of("initdb"))
 
     def running(self, settings: dict[str, str]) -> "contextlib.AbstractContextManager[None]":
-        return PrivateServer(self.programs, self.data, FOLDER).running("the new database", {**settings, **SETTINGS})
+        return PrivateServer(self.programs, self.data, self.folder).running("the new database", {**settings, **SETTINGS})
 
     def session(self, database: str, user: str = "postgres") -> Session:
-        return Session(host=str(FOLDER), user=user, dbname=database, options="-c role=none")
+        return prepared(Session(host=str(self.folder), port=PORT, user=user, dbname=database, options="-c role=none"))

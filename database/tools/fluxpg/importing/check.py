@@ -1,0 +1,63 @@
+"""`fluxpgctl import check`: rehearses an import, with the variables that a node would have."""
+import os
+import re
+from pathlib import Path
+
+import psycopg2
+
+from ..common.errors import Failed
+from ..common.session import Session
+from . import catalog, importing, publisher, source
+from .arguments import Address, address, initdb_options
+from .errors import first_error, megabytes, some
+from .node import open_source
+
+ON = ("on", "true", "yes", "y", "1")
+
+
+def source_of_environment() -> str:
+    return os.environ.get("IMPORT_FROM") or Path(os.environ.get("IMPORT_FROM_FILE", "/dev/null")).read_text()
+
+
+def _wish(origin: Address) -> importing.Wish:
+    user, options = os.environ.get("POSTGRES_USER", ""), initdb_options(os.environ.get("POSTGRES_INITDB_ARGS", ""))
+    parts = (part.partition("=") for part in re.split(r",\s*(?=[\w.]+\s*=)", os.environ.get("POSTGRES_SETTINGS", "")))
+    return importing.Wish(origin, "", user or "postgres", os.environ.get("POSTGRES_DB") or user, False, options.chosen, options.words,
+                          {name.strip().lower(): value.strip().strip("'\"") for name, _, value in parts if value})
+
+
+def _of_following(session: Session, origin: Address) -> list[str]:
+    try:
+        if not (found := publisher.obstacles(session, publisher.PREFIX)):
+            publisher.require_replication(origin)
+    except Failed as error:
+        return [str(error)]
+    return found
+
+
+def check(url: str, follows: bool) -> int:
+    wish, major = _wish(address(url)), int(os.environ["PG_MAJOR"])
+    with open_source(wish.address) as session:
+        found, notes = source.examine(session), []
+        print(f"{wish.address.place}: PostgreSQL {found.major}, {megabytes(found.size)} in {len(session.column(catalog.TABLES))} tables. "
+              f"Each node needs {megabytes(found.size * 4 // 3)} free.")
+        print(f"Encoding {found.encoding}, locale {found.row['datcollate']}, extensions: {some(found.extensions)}.", flush=True)
+        of_following = _of_following(session, wish.address)
+        reads_passwords, keeps_all = session.rows("SELECT has_table_privilege('pg_authid', 'SELECT'), "
+                                                  "current_setting('max_slot_wal_keep_size') = '-1'")[0]
+        if not (of_import := source.obstacles(session, found, major, wish.initdb)):
+            try:
+                notes = importing.rehearse(Path(f"/usr/lib/postgresql/{major}/bin"), Path("/var/tmp"), session, found, wish, lambda _: None)
+                print("The schema, the roles and some rows were imported into a scratch server.")
+            except (Failed, psycopg2.Error) as error:
+                of_import.append(first_error(str(error), 700))
+    for what, obstacles in (("An import", of_import), ("IMPORT_FOLLOW=on", of_following)):
+        print(f"{what} is prevented:" if obstacles else f"Nothing {'else ' * bool(of_import)}prevents {what.replace('An', 'an')}.",
+              *(f"\n  - {sentence}" for sentence in obstacles), sep="")
+    if notes:
+        print("Its report would say:", *(f"\n  - {note}" for note in notes), sep="")
+    if not reads_passwords:
+        print("This user may not read passwords, so other roles than POSTGRES_USER will need new ones.")
+    if not of_following and keeps_all:
+        print("While it is followed, the source keeps its WAL for this cluster without a limit. Consider max_slot_wal_keep_size.")
+    return int(bool(of_import or ((follows or os.environ.get("IMPORT_FOLLOW", "").strip().lower() in ON) and of_following)))
