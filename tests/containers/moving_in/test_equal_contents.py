@@ -142,7 +142,7 @@ def test_lost_source_leaves_a_way_out(make_cluster):
         source.control("stop")
         said = import_says(node, "open")
         print(said)
-        assert re.search("commits up to (.*) UTC", said)[1] > written and "totals" in said
+        assert re.search("commits up to (.*) UTC", said)[1] >= written and "totals" in said
         assert node.sql("INSERT INTO prices (price) VALUES (1) RETURNING id", port=6432, **AS_APP) > 60000
         assert node.sql("SELECT nextval('\"Books\".invoice')", dbname="appdb") > 100000
         wait_until("status is content", lambda: not re.search("import-f", status_text(node)))

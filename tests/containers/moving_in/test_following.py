@@ -93,7 +93,7 @@ def test_source_that_is_away_or_changes_its_schema(make_cluster):
         assert "table public.keyless, table public.late" in node.ctl("import", "finish").stderr
         node.exec("psql", "-Upostgres", "appdb", "-c", "DELETE FROM pgbench_tellers WHERE tid = 1")
         said = node.exec("fluxpgctl", "import", "finish", "--accept-schema").stdout
-        assert "because their rows differed: public.late, public.pgbench_tellers." in said
+        assert "because their rows differed: public.late, public.pgbench_tellers." in said, said
         assert contents(node.connect(**AS_APP)) == contents(source.connect()) and source.ours() == []
 
 

@@ -79,7 +79,7 @@ def test_source_needs_no_more_locks_than_for_a_dump(make_cluster):
     def watch():
         with source.connect() as session:
             while not stopped.wait(0.2):
-                held.append(session.sql("SELECT count(*) FROM pg_locks"))
+                held.append(session.sql("SELECT count(*) FROM pg_locks WHERE relation >= 16384"))  # the catalogs' do not grow
 
     cluster = make_cluster(1, start=False, env=FOLLOW)
     node, = cluster.nodes
@@ -98,7 +98,7 @@ def test_source_needs_no_more_locks_than_for_a_dump(make_cluster):
         finally:
             stopped.set()
             watcher.join()
-        assert 3000 < max(held) < 3300 and node.sql("SELECT a FROM t2999", dbname="appdb") == 0 and source.ours() == []
+        assert 3003 <= max(held) <= 3003 + 40 and node.sql("SELECT a FROM t2999", dbname="appdb") == 0 and source.ours() == []
 
 
 def sessions_of(source):

@@ -14,6 +14,7 @@ SETTINGS = {"search_path": "pg_catalog", "statement_timeout": "0", "idle_in_tran
             "extra_float_digits": "3", "standard_conforming_strings": "on", "default_transaction_read_only": "off",
             "default_transaction_isolation": "read committed", "synchronous_commit": "local", "tcp_keepalives_idle": "10",
             "tcp_keepalives_interval": "3", "tcp_keepalives_count": "3"}
+CONFORMING = "-c standard_conforming_strings=on"
 
 
 def identifier(name: str) -> str:
@@ -29,6 +30,11 @@ class Session:
         if not parameters.get("dbname", "").isprintable():  # psycopg2 takes only UTF-8, but libpq reads any name from here
             os.environ["PGDATABASE"] = parameters.pop("dbname")
         self.connection = psycopg2.connect(url, client_encoding="UTF8", **parameters)
+        self.needs_option = self.connection.get_parameter_status("standard_conforming_strings") == "off"
+        if self.needs_option:  # psycopg2 would go on quoting in the old way
+            options = f"{self.connection.get_dsn_parameters().get('options', '')} {CONFORMING}"
+            self.connection.close()
+            self.connection = psycopg2.connect(url, client_encoding="UTF8", **{**parameters, "options": options})
         self.connection.autocommit = True
         self.major: int = self.connection.server_version // 10000
         self.configure(SETTINGS)

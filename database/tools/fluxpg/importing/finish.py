@@ -47,17 +47,25 @@ def _require_quiet(work: Rounds) -> int:
     return len(names)
 
 
+def _changes(work: Rounds) -> list[str]:
+    refreshed = sorted(work.refreshed - work.view_errors.keys())
+    return work.notes + [sentence for sentence, applies in (
+        (f"Copied at the finish, because their rows differed: {some(sorted(work.proof.copied))}.", work.proof.copied),
+        (f"{work.changed_objects} large objects had changed, and were copied at the finish.", work.changed_objects),
+        (f"Computed anew at the finish, because they differed from the source's: {some(refreshed)}.", refreshed)) if applies]
+
+
+def _keep(target: Session, notes: list[str]) -> None:
+    now = record.progress(target)
+    record.set_progress(target, now._replace(notes=now.notes + [note for note in notes if note not in now.notes]))
+
+
 def _outcome(work: Rounds, sequence_count: int, position: str) -> Progress:
     checked = (f"Equal to the source at the finish: {work.proof.sentence()} at one position of its WAL, {work.objects:,} large objects "
                f"by their checksums, and {sequence_count:,} sequences by their values. {work.by_key:,} rows that changed meanwhile were "
                "copied by their keys. A dump of the source's schema, with owners and rights, equals what was restored here. The source "
                f"had no later write up to {position}.")
-    refreshed = sorted(work.refreshed - work.view_errors.keys())
-    notes = [sentence for sentence, applies in (
-        (f"Copied at the finish, because their rows differed: {some(sorted(work.proof.copied))}.", work.proof.copied),
-        (f"{work.changed_objects} large objects had changed, and were copied at the finish.", work.changed_objects),
-        (f"Computed anew at the finish, because they differed from the source's: {some(refreshed)}.", refreshed)) if applies]
-    return Progress("finished", False, work.notes + notes + work.proof.notes() + views.notes(work.view_errors)
+    return Progress("finished", False, _changes(work) + work.proof.notes() + views.notes(work.view_errors)
                     + clients.notes(work.origin), checked)
 
 
@@ -89,15 +97,19 @@ def finish(node: Node, target: Session, imported: Record, options: Collection[st
         elif not {"--ignore-clients", "--wait"} & set(options):
             clients.require_none(origin)
         with rounds.started(node, origin, target, imported, "--accept-schema" in options) as work:
-            outcome = _equalize(work, options)
+            try:
+                outcome = _equalize(work, options)
+            except Failed:
+                _keep(target, _changes(work))
+                raise
         try:
             following.end(target, outcome)
         except BaseException:
             if "--end-clients" in options:  # the commit may have succeeded
                 print(clients.STAYS, flush=True)
             raise
-        print(outcome.checked, *outcome.notes, f"The database {imported.database} takes writes now. Connect the application.",
-              sep="\n", flush=True)
+        print(outcome.checked, *record.progress(target).notes,
+              f"The database {imported.database} takes writes now. Connect the application.", sep="\n", flush=True)
         following.clean_up(node, target, imported, origin)
 
 
@@ -110,5 +122,4 @@ def catch_up(node: Node, target: Session, imported: Record, accepts_schema: bool
             while work.older_writers(OPEN_TRANSACTION):
                 print("Waiting for a transaction in the source.", flush=True)
             (work.run if accepts_schema else work.catch_up)()
-        now = record.progress(target)
-        record.set_progress(target, now._replace(notes=now.notes + work.notes))
+        _keep(target, work.notes)

@@ -60,6 +60,10 @@ def last_error() -> str:
     return ""
 
 
+def _lasting_error() -> str:
+    return "" if may_pass(error := last_error()) else error
+
+
 def require_slot(origin: Session, imported: Record) -> None:
     if origin.value("SELECT wal_status FROM pg_replication_slots WHERE slot_name = %s", imported.slot) in (None, "lost"):
         raise Failed(f"the source has lost the slot {imported.slot}, and with it changes. {AGAIN}")
@@ -108,7 +112,7 @@ def clean_up(node: Node, target: Session, imported: Record, origin: Session | No
 def stop(target: Session, error: str) -> None:
     """After catching up has failed. It is not tried again until the schema here changes, or a person says so."""
     if not may_pass(error):
-        STOPPED.write_text(json.dumps([last_error() or error, target.value(target.value(catalog.SCHEMA_VERSION))]))
+        STOPPED.write_text(json.dumps([_lasting_error() or error, target.value(target.value(catalog.SCHEMA_VERSION))]))
 
 
 def stop_text(target: Session) -> str:
@@ -132,7 +136,7 @@ def _get_going(target: Session) -> None:
         raise Failed(f"its changes cannot be applied: {text}. If its schema has changed, type `fluxpgctl import retry --accept-schema` "
                      "on the primary. Otherwise remove the cause, and leave out that option")
     position = str(target.value(APPLIED))
-    if STUMBLED.exists() and STUMBLED.read_text() == position and last_error():
+    if STUMBLED.exists() and STUMBLED.read_text() == position and _lasting_error():
         STUMBLED.unlink()
         subprocess.Popen([sys.argv[0], "retry"], stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL,
                          start_new_session=True)

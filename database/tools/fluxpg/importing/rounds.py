@@ -145,14 +145,25 @@ class Rounds:
             return sorted(names) + self.schema.changes(self.pair) + [f"by {who}" for who in writers]
 
 
+def _take_position(target: Session, imported: Record) -> None:
+    """A worker of the subscription that is just starting cannot be seen yet, and may take it first."""
+    for _ in range(100):
+        following.await_stop(None, target, imported)
+        error = target.attempt(f"SELECT pg_replication_origin_session_setup('pg_' || oid) FROM pg_subscription WHERE {following.OWN}")
+        if error is None:
+            return
+        time.sleep(0.05)
+    raise error
+
+
 @contextlib.contextmanager
 def started(node: Node, origin: Session, target: Session, imported: Record, accepts_schema: bool) -> Iterator[Rounds]:
     """Afterwards the subscription is disabled, until following.look() or the caller enables it."""
     address = node.source(target)
     target.rows(f"ALTER SUBSCRIPTION {SUBSCRIPTION} DISABLE")
-    following.await_stop(origin, target, imported)
-    target.rows(f"SELECT pg_replication_origin_session_setup('pg_' || oid) FROM pg_subscription WHERE {following.OWN}")
+    _take_position(target, imported)
     try:
+        following.await_stop(origin, target, imported)
         pair = Pair(origin, target)
         with open_source(address) as marker, contextlib.closing(
                 Stream(address, pair, marker, imported.slot, target.value(following.APPLIED) or "0/0")) as stream:

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from ..common import child
 from ..common.errors import Failed
-from ..common.session import Session
+from ..common.session import CONFORMING, Session
 from .errors import first_error
 from .publisher import PREFIX
 
@@ -76,8 +76,8 @@ def encoding(session: Session) -> str:
 
 def dump(programs: Path, archive: Path, session: Session, options: list[str], environment: Mapping[str, str]) -> None:
     """Of the database of `session`. PGOPTIONS is only set if it is needed, because a pool may refuse it."""
-    if session.value("SELECT reset_val = 'off' FROM pg_settings WHERE name = 'standard_conforming_strings'"):
-        environment = {**environment, "PGOPTIONS": environment.get("PGOPTIONS", "") + " -c standard_conforming_strings=on"}
+    if session.needs_option:
+        environment = {**environment, "PGOPTIONS": f"{environment.get('PGOPTIONS', '')} {CONFORMING}"}
     _run(programs, "pg_dump", *DUMP, *DEFINITIONS, f"--encoding={encoding(session)}", f"--file={archive}", *options,
          environment=environment)
 
