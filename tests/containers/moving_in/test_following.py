@@ -90,10 +90,11 @@ def test_source_that_is_away_or_changes_its_schema(make_cluster):
         source.sql(change + "; INSERT INTO keyless VALUES (1, 2); INSERT INTO late VALUES (1); UPDATE late SET n = 3")
         wait_for_status(node, "is missing replicated column")
         node.exec("psql", "-Upostgres", "appdb", "-c", change)
+        wait_until("it follows again", lambda: node.sql("SELECT more FROM keyless", dbname="appdb"))
         assert "table public.keyless, table public.late" in node.ctl("import", "finish").stderr
         node.exec("psql", "-Upostgres", "appdb", "-c", "DELETE FROM pgbench_tellers WHERE tid = 1")
         said = node.exec("fluxpgctl", "import", "finish", "--accept-schema").stdout
-        assert "because their rows differed: public.late, public.pgbench_tellers." in said, said
+        assert "because their rows differed: public.keyless, public.late, public.pgbench_tellers." in said, said
         assert contents(node.connect(**AS_APP)) == contents(source.connect()) and source.ours() == []
 
 
