@@ -34,7 +34,8 @@ class Session:
         if self.needs_option:  # psycopg2 would go on quoting in the old way
             options = f"{self.connection.get_dsn_parameters().get('options', '')} {CONFORMING}"
             self.connection.close()
-            self.connection = psycopg2.connect(url, client_encoding="UTF8", **{**parameters, "options": options})
+            parameters["options"] = options
+            self.connection = psycopg2.connect(url, client_encoding="UTF8", **parameters)
         self.connection.autocommit = True
         self.major: int = self.connection.server_version // 10000
         self.configure(SETTINGS)

@@ -13,7 +13,7 @@ from ..common import checks
 from ..common.errors import Failed
 from ..common.session import Session
 from . import catalog, following, large_objects, publisher, rows, tables, views
-from .errors import some
+from .errors import first_error, some
 from .node import Node, open_source
 from .record import SUBSCRIPTION, Record
 from .schema_watch import SchemaWatch
@@ -153,7 +153,7 @@ def _take_position(target: Session, imported: Record) -> None:
         if error is None:
             return
         time.sleep(0.05)
-    raise error
+    raise Failed(f"the subscription does not stop: {first_error(str(error))}")
 
 
 @contextlib.contextmanager
