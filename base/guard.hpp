@@ -229,6 +229,16 @@ enum class Guard : std::uint8_t {
   kMovingArchiveKeepsWal,
   kDiscardMustFree,
   kCheckpointsAreRationed,
+  // Local reads
+  kReadNeedsLease,
+  kLeaseCountsFromAsking,
+  kReadAwaitsGrant,
+  kReadAwaitsAnswers,
+  kPrimaryAwaitsReads,
+  kClocksMustAgree,
+  kNothingOvertakes,
+  kRefusalIsFinal,
+  kPrimaryKeepsClient,
   kCount,
 };
 

@@ -26,6 +26,8 @@ struct Settings {
   std::uint16_t primary_port = 5433;        // HAProxy's port for applications; leads to the primary
   std::uint16_t replica_port = 5434;
   std::uint16_t pool_port = 6432;
+  bool local_reads = false;
+  std::string primary_on;  // empty: as suits the cluster's age
   Duration replica_max_lag = seconds(10);
   std::string superuser_password;
   std::string replication_password;

@@ -98,6 +98,7 @@ void add_programs(Rows& t) {
   t.push_back(time("haproxy.replica_max_lag", "REPLICA_MAX_LAG", AT(replica_max_lag), kS, 24 * kHour,
                    "REPLICA_PORT skips a replica that is further behind"));
   t.push_back(port("pool.port", "POOL_PORT", AT(pool_port), "for applications: PgBouncer; off if another setting has this port"));
+  t.push_back(text("pool.local_reads", "LOCAL_READS", Kind::kFlag, AT(local_reads), "the pool answers reads from this node's standby"));
   t.push_back(text("etcd.data_dir", "", Kind::kPath, AT(etcd_data_dir), "etcd's data; set aside by renaming, never deleted"));
   t.push_back(text("etcd.config_file", "", Kind::kPath, AT(etcd_config_file), "written by fluxpgd"));
   t.push_back(text("etcd.tls_dir", "", Kind::kPath, AT(etcd_tls_dir), "certificates and keys, written by fluxpgd"));
