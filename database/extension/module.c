@@ -5,6 +5,7 @@
 #include <sys/mman.h>
 
 #include "access/transam.h"
+#include "access/xlog.h"
 #include "executor/executor.h"
 #include "libpq/auth.h"
 #include "miscadmin.h"
@@ -26,11 +27,13 @@ static void follow_transaction(XactEvent event, void* unused) {
   changes_follow_transaction(event);
   drops_follow_transaction(event);
   importing_follow_transaction();
+  reads_follow_transaction(event);
   commits_follow_transaction(event);
 }
 
 static void start_server(void) {
   const size_t slots = sizeof(Slot) * MaxBackends;
+  reads_start_server();
   if (shared != NULL) {  // after a crash
     memset((void*)shared->slots, 0, slots);
     return;
@@ -50,7 +53,8 @@ static void start_server(void) {
 static void begin_session(Port* port, int status) {
   if (status != STATUS_OK) return;
   const struct sockaddr_in* peer = (const struct sockaddr_in*)&port->raddr.addr;
-  const bool pooled = peer->sin_family == AF_INET && peer->sin_addr.s_addr == inet_addr(POOL_ADDRESS) && !am_walsender;
+  const bool from_pool = peer->sin_family == AF_INET && peer->sin_addr.s_addr == inet_addr(POOL_ADDRESS) && !am_walsender;
+  const bool pooled = reads_begin_session(port) || from_pool;
   commits_begin_session();
   changes_begin_session();
   const bool kept = pooled && kept_begin_session(port);
@@ -59,6 +63,7 @@ static void begin_session(Port* port, int status) {
 }
 
 static void start_query(QueryDesc* query, int flags) {
+  reads_before_query(query->plannedstmt);
   check_pool_client();
   importing_before_statement();
   standard_ExecutorStart(query, flags);
@@ -66,6 +71,7 @@ static void start_query(QueryDesc* query, int flags) {
 
 // A client can also call a function without any statement.
 static void access_object(ObjectAccessType access, Oid catalog, Oid object, int part, void* details) {
+  if (access == OAT_FUNCTION_EXECUTE) reads_before_function(object);
   if (access == OAT_FUNCTION_EXECUTE) check_pool_client();
   if (access == OAT_FUNCTION_EXECUTE) importing_before_statement();
   if (access == OAT_FUNCTION_EXECUTE) kept_before_function(object);
@@ -114,6 +120,7 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
   const volatile bool commits = ends_prepared_transaction(statement);
   const bool defines = context != PROCESS_UTILITY_SUBCOMMAND && GetCommandLogLevel(statement) == LOGSTMT_DDL;
   const int temporary = MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE;
+  reads_before_query(plan);
   // A pool of 0.3.0 tells with SET which client comes next.
   if (!IsA(statement, VariableSetStmt) || ((VariableSetStmt*)statement)->kind != VAR_SET_VALUE) check_pool_client();
   if (!IsA(statement, TransactionStmt) && !IsA(statement, VariableSetStmt)) importing_before_statement();
@@ -125,9 +132,11 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
   const Effects effects = effects_of(statement, defines);
   PG_TRY();
   {
+    if (commits) reads_before_commit();
     if (commits) hold_signals();
     if (defines) MyXactFlags &= ~XACT_FLAGS_ACCESSEDTEMPNAMESPACE;
     standard_ProcessUtility(plan, text, read_only_tree, context, values, environment, receiver, completion);
+    if (commits) reads_after_commit(XactLastRecEnd);
     changes_after_statement(effects.change, (MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE) != 0);
   }
   PG_FINALLY();

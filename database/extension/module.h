@@ -8,6 +8,7 @@
 #include "fluxpg/contract.h"
 #include "libpq/libpq-be.h"
 #include "nodes/parsenodes.h"
+#include "nodes/plannodes.h"
 #include "port/atomics.h"
 
 // What others need to know of a pool's session.
@@ -89,6 +90,15 @@ void settings_begin_pooled_session(void);
 void settings_follow_transaction(XactEvent event);
 bool settings_sets_read_only(const Node* statement);
 void settings_apply_read_only(void);
+
+// reads/
+void reads_start_server(void);
+bool reads_begin_session(Port* port);  // true for a session of local reads
+void reads_follow_transaction(XactEvent event);
+void reads_before_commit(void);
+void reads_after_commit(XLogRecPtr end);
+void reads_before_query(const PlannedStmt* plan);
+void reads_before_function(Oid function);
 
 // testimony.c
 void testimony_load(void);

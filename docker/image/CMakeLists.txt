@@ -1,6 +1,6 @@
-# The image's files, except for the three C++ programs. It is a project of its own, so that a change here does not compile those again.
+# The image's files, except for fluxpgd, fluxpgctl and the mock. It is a project of its own, so that a change here does not compile those again.
 cmake_minimum_required(VERSION 3.22)
-project(fluxpg-image LANGUAGES C)
+project(fluxpg-image LANGUAGES C CXX)
 include(../../base/cmake/contract.cmake)
 add_subdirectory(../../database database)
 fluxpg_fill(PROGRAMS /usr/local/bin entrypoint healthy)

@@ -24,7 +24,6 @@
 #include "utils/wait_event.h"
 
 #define LOGIN "fluxpg.login"
-#define DIGEST_SIZE 33
 #define LOOK_EVERY_MS 10
 #define TURN_WITHIN_MS 10000
 
@@ -82,6 +81,15 @@ void logins_take_digest(const char* digest) {
   strlcpy(login = of_client, digest, sizeof(of_client));
 }
 
+const char* logins_digest(void) { return login; }
+
+bool logins_digest_of_role(const char* role, char digest[DIGEST_SIZE]) {
+  const HeapTuple row = SearchSysCache1(AUTHNAME, CStringGetDatum(role));
+  const bool has_secret = HeapTupleIsValid(row) && digest_of(row, digest);
+  if (HeapTupleIsValid(row)) ReleaseSysCache(row);
+  return has_secret;
+}
+
 void logins_begin_session(const char* role, bool pooled) {
   is_pooled = pooled;
   if (pooled) count_as_connection(false);
@@ -89,13 +97,9 @@ void logins_begin_session(const char* role, bool pooled) {
   DefineCustomStringVariable(LOGIN, "Tells with which password a client of the pool has logged in.", NULL, &login, "", PGC_USERSET,
                              GUC_NO_SHOW_ALL | GUC_NO_RESET_ALL | GUC_NOT_IN_SAMPLE | (pooled ? GUC_REPORT : 0), is_short,
                              pooled ? NULL : tell_pool, NULL);
-  if (!pooled) return;
   char digest[DIGEST_SIZE];
-  const HeapTuple row = SearchSysCache1(AUTHNAME, CStringGetDatum(role));
-  if (!HeapTupleIsValid(row)) return;
   // Not as the default, so that no RESET leads a client to the present digest.
-  if (digest_of(row, digest)) SetConfigOption(LOGIN, digest, PGC_USERSET, PGC_S_SESSION);
-  ReleaseSysCache(row);
+  if (pooled && logins_digest_of_role(role, digest)) SetConfigOption(LOGIN, digest, PGC_USERSET, PGC_S_SESSION);
 }
 
 // The role that the statement locks or gives a new password, or NULL. The copy lasts, because ALTER ROLE does not end its transaction.

@@ -3,8 +3,12 @@
 
 #include "../module.h"
 #include "access/htup.h"
+#include "fmgr.h"
 #include "lib/stringinfo.h"
 #include "utils/guc_tables.h"
+
+#define REPORT_MESSAGE 'k'
+#define DIGEST_SIZE 33  // of a role's secret
 
 // The keys of a client's state.
 #define KEY_SETTINGS "settings"
@@ -14,6 +18,8 @@
 // session.c
 extern bool is_kept;                                              // this is a session that a client of the pool keeps
 void report_entry(const char* key, const StringInfoData* value);  // NULL: the client no longer has it
+void report(char kind, const char* key, const StringInfoData* value);
+const char* take_startup_option(Port* port, const char* name);
 void report_status_now(void);
 void end_quietly(void);
 void need_transaction(void);
@@ -35,6 +41,8 @@ void apply_login(StringInfo startup);
 
 // logins.c
 void logins_take_digest(const char* digest);
+const char* logins_digest(void);
+bool logins_digest_of_role(const char* role, char digest[DIGEST_SIZE]);
 
 // pins.c
 void pins_take_limit(uint32 pool, int32 limit);
@@ -47,6 +55,7 @@ void pins_after_statement(void);
 void pins_review(bool waits_for_state);
 
 // sequences.c
+void answer_instead_of(Oid function, PGFunction ours);
 void sequences_begin_session(void);
 void sequences_forget(void);
 bool sequences_report(void);
@@ -70,3 +79,12 @@ void statements_restore(const char* name, StringInfo state);
 // vacating.c
 void mark_session_free(bool is_free);
 bool must_vacate(void);
+
+// ../reads
+extern bool is_local;  // this is a standby's session for the local reads of such a client
+void primary_report(bool has_new_settings);
+void primary_report_notification(void);
+void reads_await_visible(XLogRecPtr shown);
+bool standby_await_replay(StringInfo request);
+void standby_begin_read(uint64 digest);
+void standby_report(void);

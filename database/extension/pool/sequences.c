@@ -188,12 +188,12 @@ static Datum answer_lastval(PG_FUNCTION_ARGS) {
 }
 
 // Built-in functions have no hook. This changes only this process's copy of their table.
-static void answer_instead_of(Oid function, PGFunction ours) {
+void answer_instead_of(Oid function, PGFunction ours) {
   PGFunction* entry = (PGFunction*)&fmgr_builtins[fmgr_builtin_oid_index[function]].func;
   if (*entry == ours) return;
   const uintptr_t page = sysconf(_SC_PAGESIZE);
   if (mprotect((void*)((uintptr_t)entry & ~(page - 1)), page, PROT_READ | PROT_WRITE) != 0)
-    elog(ERROR, "the values of sequences cannot be restored: %m");
+    elog(ERROR, "a built-in function cannot be replaced: %m");
   *(volatile PGFunction*)entry = ours;
 }
 

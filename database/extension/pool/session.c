@@ -6,6 +6,7 @@
 #include "catalog/pg_language.h"
 #include "catalog/pg_proc.h"
 #include "commands/event_trigger.h"
+#include "common/string.h"
 #include "libpq/libpq.h"
 #include "libpq/pqformat.h"
 #include "miscadmin.h"
@@ -18,22 +19,22 @@
 #include "utils/memutils.h"
 #include "utils/syscache.h"
 
-#define WISH "fluxpg.keep"                 // in the startup packet of a pool that lets its clients keep their sessions
-#define HANDOVER "-- fluxpg: next client"  // the query that announces a handover
-#define HANDOVER_MESSAGE 'h'               // follows it. PgBouncer takes no such message from a client
-#define REPORT_MESSAGE 'k'
+#define WISH "fluxpg.keep"    // in the startup packet of a pool that lets its clients keep their sessions
+#define HANDOVER_MESSAGE 'h'  // follows the query that announces it. PgBouncer takes no such message from a client
 
-typedef enum { LOG_IN = 'l', MOVE = 'm', SET_FREE = 'f', ADOPT = 'a' } Handover;
+// The last two come from the router of local reads.
+typedef enum { LOG_IN = 'l', MOVE = 'm', SET_FREE = 'f', ADOPT = 'a', READ = 'r', AWAIT = 'w' } Handover;
 
 bool is_kept;
 static const PQcommMethods* of_socket;
 static MemoryContext scratch;
+static bool is_routed, has_new_settings;  // since the router was last told
 static bool has_started, has_client, has_had_client, is_spent;
 static bool had_event_triggers, discards_sequences;
 static bool holds_result;  // of an earlier statement of this query
 static int muted;          // for so many answers, because no client waits for them
 
-static void report(char kind, const char* key, const StringInfoData* value) {
+void report(char kind, const char* key, const StringInfoData* value) {
   StringInfoData message;
   initStringInfo(&message);
   appendStringInfoChar(&message, kind);
@@ -96,12 +97,18 @@ static void report_state(void) {
     event_triggers = had_event_triggers;
     mark_session_free(true);
   }
+  if (is_local && muted == 0) standby_report();
+  if (is_local) return;
+  has_new_settings = has_new_settings || settings_may_differ;
   if (has_client) {
     settings_report();
     statements_report();
     pins_review(!sequences_report());
   }
   report_status();
+  if (!is_routed || !has_client || muted > 0) return;
+  primary_report(has_new_settings);
+  has_new_settings = false;
 }
 
 static bool has_login_triggers(void) {
@@ -144,14 +151,35 @@ static void take_entry(const char* key, StringInfo value, Handover kind) {
 
 static void name_move(void* unused) { errcontext("while the pool moved this client to another session"); }
 
+static void take_entries(StringInfo message, Handover kind) {
+  while (message->cursor < message->len) {
+    const char* key = pq_getmsgrawstring(message);
+    const int size = (int)pq_getmsgint(message, 4);
+    StringInfoData value = {.data = size < 0 ? NULL : (char*)pq_getmsgbytes(message, size), .len = size};
+    take_entry(key, size < 0 ? NULL : &value, kind);
+  }
+  end_transaction();
+}
+
+// The entries may need catalogs that the standby has yet to replay.
+static void take_read(StringInfo message) {
+  if (!standby_await_replay(message)) return;
+  const uint64 digest = pq_getmsgint64(message);
+  take_entries(message, MOVE);
+  standby_begin_read(digest);
+}
+
 static void take_handover(void) {
   StringInfoData message;
   initStringInfo(&message);
   pq_startmsgread();
-  if (pq_getbyte() != HANDOVER_MESSAGE || pq_getmessage(&message, PQ_LARGE_MESSAGE_LIMIT) != 0 || is_pinned())
+  const bool is_whole = pq_getbyte() == HANDOVER_MESSAGE && pq_getmessage(&message, PQ_LARGE_MESSAGE_LIMIT) == 0;
+  const Handover kind = is_whole ? pq_getmsgbyte(&message) : 0;
+  if (!is_whole || is_local != (kind == READ) || (is_pinned() && kind != AWAIT))
     ereport(FATAL, errcode(ERRCODE_PROTOCOL_VIOLATION), errmsg("only the pool can hand a session over"));
-  const Handover kind = pq_getmsgbyte(&message);
   muted = (int)pq_getmsgint(&message, 4);
+  if (kind == READ) return take_read(&message);
+  if (kind == AWAIT) return reads_await_visible(pq_getmsgint64(&message));
   const uint32 pool = pq_getmsgint(&message, 4);
   pins_take_limit(pool, (int32)pq_getmsgint(&message, 4));
   has_client = kind != SET_FREE;
@@ -165,13 +193,7 @@ static void take_handover(void) {
     sequences_restore(NULL);
     settings_clear();
   }
-  while (message.cursor < message.len) {
-    const char* key = pq_getmsgrawstring(&message);
-    const int size = (int)pq_getmsgint(&message, 4);
-    StringInfoData value = {.data = size < 0 ? NULL : (char*)pq_getmsgbytes(&message, size), .len = size};
-    take_entry(key, size < 0 ? NULL : &value, kind);
-  }
-  end_transaction();
+  take_entries(&message, kind);
   error_context_stack = context.previous;
   has_had_client = has_had_client || has_client;
   has_client ? settings_tell_client() : pgstat_force_next_flush();
@@ -182,11 +204,15 @@ static bool is_fatal(const char* error, size_t size) { return memmem(error, size
 static int put_message(char type, const char* data, size_t size) {
   switch (type) {
     case PqMsg_EmptyQueryResponse:
-      if (debug_query_string == NULL || strcmp(debug_query_string, HANDOVER) != 0 || IsTransactionOrTransactionBlock()) break;
+      if (debug_query_string == NULL || strcmp(debug_query_string, FLUXPG_HANDOVER_QUERY) != 0 || IsTransactionOrTransactionBlock()) break;
       between_transactions(take_handover);
       return 0;
     case PqMsg_ParseComplete:
       statements_follow_parse();
+      if ((is_routed || is_local) && pg_str_endswith(debug_query_string, FLUXPG_PARSED_AGAIN)) return 0;
+      break;
+    case PqMsg_NotificationResponse:
+      if (is_routed) primary_report_notification();
       break;
     case PqMsg_CommandComplete:
       holds_result = true;
@@ -218,12 +244,22 @@ static int put_message(char type, const char* data, size_t size) {
   return muted > 0 ? 0 : of_socket->putmessage(type, data, size);
 }
 
+// NULL if there is none. PostgreSQL would take it for a setting.
+const char* take_startup_option(Port* port, const char* name) {
+  for (int i = 0; i < list_length(port->guc_options); i += 2) {
+    if (strcmp(list_nth(port->guc_options, i), name) != 0) continue;
+    const char* value = list_nth(port->guc_options, i + 1);
+    port->guc_options = list_delete_nth_cell(list_delete_nth_cell(port->guc_options, i), i);
+    return value;
+  }
+  return NULL;
+}
+
 bool kept_begin_session(Port* port) {
   static PQcommMethods ours;
-  for (int i = 0; i < list_length(port->guc_options) && !is_kept; i += 2) {
-    is_kept = strcmp(list_nth(port->guc_options, i), WISH) == 0;
-    if (is_kept) port->guc_options = list_delete_nth_cell(list_delete_nth_cell(port->guc_options, i), i);
-  }
+  const char* wish = take_startup_option(port, WISH);
+  is_kept = wish != NULL || is_local;
+  is_routed = wish != NULL && strcmp(wish, "routed") == 0;
   if (!is_kept) return false;
   scratch = AllocSetContextCreate(TopMemoryContext, "fluxpg session", ALLOCSET_DEFAULT_SIZES);
   of_socket = PqCommMethods;

@@ -22,6 +22,14 @@ ROUTE_WAIT = "wait"
 ROUTE_HOLD = "hold"
 DRAIN_SECONDS = 5
 
+# Local reads: see docs/protocols/local-reads.md. Queries without a statement ask the module for something.
+HANDOVER_QUERY = "-- fluxpg: next client"  # the module reads the next message itself
+LEASE_QUERY = "-- fluxpg: lease "  # the standby's name follows
+PARSED_AGAIN = "-- fluxpg: again"  # the last line of a statement whose Parse gets no answer
+LEASE_MS = 900
+# No role can have this name. It is as long as the longest one, because the module writes the ticket's role over it.
+TICKET_ROLE = "pg_fluxpg_local_read_with_a_ticket_____________________________"
+
 # A disk counts as full with less than a twentieth of it free, within these limits, and never with more than a sixth.
 FULL_AT_SHARE = 20
 FULL_AT_MOST_SHARE = 6
@@ -59,6 +67,9 @@ HAPROXY_SOCKET = f"{DAEMON_RUN}/haproxy.sock"
 POOL_RUN = "/run/fluxpg-pool"
 POOL_CONSOLE = f"{POOL_RUN}/console"
 HOLD_SOCKET = f"{POOL_RUN}/hold"
+ROUTER_RUN = f"{POOL_RUN}/router"
+ROUTER_CONSOLE = f"{ROUTER_RUN}/console"
+LOCAL_READS_MARK = f"{POOL_RUN}/local-reads"  # tells the module that LOCAL_READS is on
 OWN_CERTIFICATE = f"{POOL_RUN}/own-certificate.pem"
 POSTGRES_RUN = "/var/run/postgresql"
 TESTIMONY = f"{POSTGRES_RUN}/testimony.jsonl"

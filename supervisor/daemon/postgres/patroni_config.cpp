@@ -55,6 +55,7 @@ Expected<bool, std::string> write_patroni_config(const Settings& settings, const
   in.pg_major = std::to_string(settings.postgres_major);
   in.quorum_commit = settings.synchronous != "off";
   in.strict_commit = run.strict_commit;
+  in.local_reads = settings.local_reads;
   in.keeps_data = run.keeps_data;
   in.parameters = run.parameters;
   in.data_dir = settings.postgres_data_dir;

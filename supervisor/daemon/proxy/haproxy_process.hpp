@@ -49,5 +49,8 @@ class HaproxyProcess {
 // Uses HAProxy's unix socket. It checks for the answer every few milliseconds, so the daemon never
 // blocks.
 HaproxyProcess::Ask haproxy_socket(const Context& context);
+// The same for another program that answers one line, and closes.
+void ask_socket(const Context& context, const std::string& path, const std::string& command,
+                std::function<void(Expected<std::string, std::string>)> done);
 
 }  // namespace fluxpg::runtime

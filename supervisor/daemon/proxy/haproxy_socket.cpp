@@ -57,12 +57,17 @@ void read_answer(const std::shared_ptr<Question>& question) {
 
 }  // namespace
 
+void ask_socket(const Context& context, const std::string& path, const std::string& command,
+                std::function<void(Expected<std::string, std::string>)> done) {
+  const auto question = std::make_shared<Question>(context, std::move(done));
+  const std::string error = send_command(path, command + "\n", question->fd);
+  if (!error.empty()) return question->done(unexpected(error));
+  context.later(kAnswerPeriod, [question] { read_answer(question); });
+}
+
 HaproxyProcess::Ask haproxy_socket(const Context& context) {
   return [&context](const std::string& command, std::function<void(Expected<std::string, std::string>)> done) {
-    const auto question = std::make_shared<Question>(context, std::move(done));
-    const std::string error = send_command(context.settings.haproxy_socket, command + "\n", question->fd);
-    if (!error.empty()) return question->done(unexpected(error));
-    context.later(kAnswerPeriod, [question] { read_answer(question); });
+    ask_socket(context, context.settings.haproxy_socket, command, std::move(done));
   };
 }
 

@@ -13,13 +13,15 @@ void Pool::look(const supervisor::NodeStatus& status, const std::vector<RouteNod
   server.look(around_.server.version());
   // A client that keeps its session would be ended by an older primary, so the pool starts once the versions are known.
   knows_versions_ |= around_.context.now().boot - started_at_ > kAllHaveReported || (status.voters != 0 && nodes.size() >= count);
-  if (haproxy_ran && knows_versions_)
-    process.look({budget_, may_keep_sessions(process.keeps_sessions(), nodes, current_report(nodes, primary))});
+  router.look();
+  if (haproxy_ran && knows_versions_ && router.is_decided())
+    process.look({budget_, may_keep_sessions(process.keeps_sessions(), nodes, current_report(nodes, primary)), router.is_used()});
   clients_.look(status);
 }
 
 void Pool::describe(const std::vector<RouteNode>& nodes, supervisor::NodeStatus& status) const {
   status.add({"pool-fails", status.self_name, process.trouble()});
+  status.add({"pool-fails", "router", router.trouble()});
   status.add({"pool-fails", "", server.trouble()});
   for (const RouteNode& node : nodes) {
     if (!node.current || node.report.pinned == 0) continue;

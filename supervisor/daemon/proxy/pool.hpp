@@ -4,6 +4,7 @@
 #include "supervisor/daemon/proxy/client_watch.hpp"
 #include "supervisor/daemon/proxy/pool_process.hpp"
 #include "supervisor/daemon/proxy/pool_server.hpp"
+#include "supervisor/daemon/proxy/router_process.hpp"
 
 namespace fluxpg::runtime {
 
@@ -11,12 +12,13 @@ class Pool {
  public:
   // `changed`: see PoolServer.
   Pool(const Surroundings& around, std::function<void()> changed)
-      : process(around), server(around.context, std::move(changed)), around_(around) {}
+      : process(around), server(around.context, std::move(changed)), router(around), around_(around) {}
   void look(const supervisor::NodeStatus& status, const std::vector<RouteNode>& nodes, const std::string& primary, bool haproxy_ran);
   void describe(const std::vector<RouteNode>& nodes, supervisor::NodeStatus& status) const;
 
   PoolProcess process;
   PoolServer server;
+  RouterProcess router;
 
  private:
   const Surroundings& around_;

@@ -133,6 +133,7 @@ class Routing final : public Service {
       server_.look(hurries());
     }
     if (pool_) pool_->process.follow(route, current_report(nodes_, route.primary));
+    if (pool_) pool_->router.follow(route);
     stop_.take(nodes_);
   }
 

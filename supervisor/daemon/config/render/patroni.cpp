@@ -115,15 +115,18 @@ void account(YAML::Emitter& out, const char* key, const char* user, const std::s
 // - Over the socket, root and postgres of this container are the superuser without a password, because the kernel proves who they are.
 //   `docker exec CONTAINER psql -U postgres` uses this.
 // - HAProxy is the role fluxpg_pool there, with which the pools look up passwords.
+// - The router of local reads shows a ticket, which the module checks.
 // - All other logins need a password, also for replication.
 // - HAProxy connects from addresses of its own for clients that are neither nodes nor in a trusted network. They cannot be the superuser.
-void access(YAML::Emitter& out) {
+void access(YAML::Emitter& out, const PatroniInputs& in) {
   const auto rejects = [](const std::string& address) { return "host all postgres " + address + "/32 reject"; };
-  list(out, "pg_hba",
-       {"local all postgres peer map=fluxpg", "local postgres fluxpg_pool peer map=fluxpg", "local all fluxpg_pool reject",
-        "local all all scram-sha-256", "local replication postgres peer map=fluxpg", "local replication all scram-sha-256",
-        "host all fluxpg_pool all reject", rejects(FLUXPG_FROM_STRANGERS), rejects(FLUXPG_FROM_STRANGERS_OF_NODES),
-        "host replication replicator all scram-sha-256", "host all all all scram-sha-256"});
+  std::vector<std::string> rules(
+      {"local all postgres peer map=fluxpg", "local postgres fluxpg_pool peer map=fluxpg", "local all fluxpg_pool reject",
+       "local all all scram-sha-256", "local replication postgres peer map=fluxpg", "local replication all scram-sha-256",
+       "host all fluxpg_pool all reject", rejects(FLUXPG_FROM_STRANGERS), rejects(FLUXPG_FROM_STRANGERS_OF_NODES),
+       "host replication replicator all scram-sha-256", "host all all all scram-sha-256"});
+  if (in.local_reads) rules.insert(rules.begin(), "local all " FLUXPG_TICKET_ROLE " trust");
+  list(out, "pg_hba", rules);
   list(out, "pg_ident", {"fluxpg root postgres", "fluxpg postgres postgres", "fluxpg haproxy fluxpg_pool"});
 }
 
@@ -161,7 +164,7 @@ void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
     text(out, "ssl_cert_file", in.postgres_certificate);
     text(out, "ssl_key_file", in.postgres_key);
   }
-  access(out);
+  access(out, in);
 }
 
 }  // namespace

@@ -32,6 +32,7 @@ struct PatroniInputs {
   std::string pg_major = "17";
   bool quorum_commit = true;
   bool strict_commit = false;
+  bool local_reads = false;
   bool keeps_data = false;                             // Patroni must not rewind or delete it
   std::string postgresql_conf;                         // path of the file with PostgreSQL's settings for this machine
   std::map<std::string, std::string> parameters = {};  // PostgreSQL's settings in a new cluster

@@ -1,0 +1,32 @@
+// Guesses from a statement's text whether it is worth a try on the standby. A wrong guess costs only time.
+#pragma once
+
+#include <array>
+
+#include "base/time.hpp"
+#include "database/router/core/wire.hpp"
+
+namespace fluxpg::router {
+
+bool looks_like_read(Bytes text);
+// Equal for statements that differ only in their numbers and strings.
+std::uint64_t shape_of(Bytes text, std::uint64_t seed);
+
+// The shapes that the standby has lately refused.
+class Refusals {
+ public:
+  void add(TimePoint now, std::uint64_t shape) { slots_[shape % slots_.size()] = {shape, now + minutes(1)}; }
+  bool has(TimePoint now, std::uint64_t shape) const {
+    const Slot& slot = slots_[shape % slots_.size()];
+    return slot.shape == shape && now < slot.until;
+  }
+
+ private:
+  struct Slot {
+    std::uint64_t shape = 0;
+    TimePoint until{};
+  };
+  std::array<Slot, 4093> slots_;
+};
+
+}  // namespace fluxpg::router

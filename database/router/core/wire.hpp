@@ -1,0 +1,78 @@
+// Reads and writes the messages of PostgreSQL's protocol.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace fluxpg::router {
+
+using Bytes = std::string_view;
+
+constexpr std::size_t kHeader = 5;
+constexpr std::size_t kLargestHeld = 1 << 20;  // of a message or a unit. Larger ones pass in pieces
+
+struct Message {
+  char type = 0;
+  std::size_t size = 0;  // with the header
+  Bytes bytes;           // what has arrived of it
+
+  bool is_whole() const { return bytes.size() == size; }
+  // True once there is no point in waiting for more.
+  bool can_be_read() const { return is_whole() || bytes.size() >= kLargestHeld; }
+  Bytes body() const { return bytes.substr(kHeader); }
+};
+// nullopt until its header has arrived.
+std::optional<Message> first_message(Bytes input);
+
+// Past the end it gives zeros and empty texts.
+class Reader {
+ public:
+  explicit Reader(Bytes input) : rest_(input) {}
+  Bytes bytes(std::size_t size);
+  std::uint64_t number(std::size_t size);
+  char letter() { return static_cast<char>(number(1)); }
+  Bytes text();
+  Bytes rest() const { return rest_; }
+
+ private:
+  Bytes rest_;
+};
+
+// Appends one message, whose length is right after each step. A startup packet has the type 0.
+class Writer {
+ public:
+  Writer(std::string& to, char type);
+  Writer& bytes(Bytes more);
+  Writer& number(std::uint64_t value, std::size_t size);
+  Writer& letter(char value) { return bytes({&value, 1}); }
+  Writer& text(Bytes value) { return bytes(value).letter(0); }
+
+ private:
+  std::string& to_;
+  std::size_t length_at_;
+};
+
+constexpr std::uint64_t kProtocol = 3 << 16;
+// Begins a handover of the router's own, which gets no answer. It drops the session's unnamed statement.
+Writer begin_handover(std::string& to, char kind);
+// Appends this Parse message in a form that gets no answer.
+void parse_again(std::string& to, Bytes parse);
+
+// A connection that the core opens and closes.
+struct Link {
+  std::uint64_t number = 0;  // another one for each connection; 0: it is closed
+  std::string out;
+
+  void open() { number = ++opened_, out.clear(); }
+  void close() { number = 0, out.clear(); }
+
+ private:
+  std::uint64_t opened_ = 0;
+};
+
+// Erases the first bytes, and gives the memory of a large message back.
+void drop_front(std::string& buffer, std::size_t size);
+
+}  // namespace fluxpg::router

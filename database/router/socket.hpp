@@ -1,0 +1,42 @@
+// A Unix socket that never blocks, for a loop around epoll.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "database/router/core/wire.hpp"
+
+namespace fluxpg::router {
+
+class Socket {
+ public:
+  // Events come with `tag`, and only when something changes.
+  Socket(int epoll, std::uint64_t tag) : epoll_(epoll), tag_(tag) {}
+  Socket(const Socket&) = delete;
+  Socket& operator=(const Socket&) = delete;
+  ~Socket() { close(); }
+
+  void adopt(int descriptor);
+  bool listen(const std::string& path);
+  int accept();  // -1: nobody waits
+  // Connects or closes as the link says. False if that has failed.
+  bool follow(const Link& link, const std::string& path);
+  void close();
+
+  void take_events(std::uint32_t events);
+  bool has_hung_up() const { return has_hung_up_; }
+  // Empty: nothing has arrived. nullopt: it has ended. The bytes last until the next call on any socket.
+  std::optional<Bytes> receive();
+  // Removes what it has sent, and everything if the other side has gone. False if that was nothing.
+  bool send(std::string& bytes);
+
+ private:
+  int epoll_;
+  std::uint64_t tag_;
+  int descriptor_ = -1;
+  std::uint64_t link_ = 0;
+  bool is_readable_ = false, is_writable_ = false, has_hung_up_ = false, awaits_room_ = false;
+};
+
+}  // namespace fluxpg::router

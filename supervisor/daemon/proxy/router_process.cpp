@@ -1,0 +1,78 @@
+#include "supervisor/daemon/proxy/router_process.hpp"
+
+#include <nlohmann/json.hpp>
+#include <sstream>
+#include <utility>
+
+#include "supervisor/daemon/os/files.hpp"
+#include "supervisor/daemon/os/json.hpp"
+#include "supervisor/daemon/proxy/haproxy_process.hpp"
+
+namespace fluxpg::runtime {
+
+namespace {
+
+constexpr const char* kRouterProgram = "router";
+constexpr int kMostMisses = 4;
+
+}  // namespace
+
+// The mark is there before PostgreSQL starts.
+RouterProcess::RouterProcess(const Surroundings& around)
+    : around_(around), is_on_(around.context.settings.local_reads), trouble_(around.context.log, "The router of local reads works again.") {
+  if (!is_on_) return;
+  if (const Done written = write_atomically(FLUXPG_LOCAL_READS_MARK, "", 0644, ""); !written)
+    around.context.log.write(Level::kWarning, "This node can give no leases for local reads: " + written.error());
+}
+
+void RouterProcess::look() {
+  if (is_on_) ask();
+}
+
+void RouterProcess::follow(const ClientRoute& route) {
+  const bool is_standby = route.mode == ClientRoute::Mode::kUse && route.primary != around_.self.name;
+  const std::string primary = is_standby ? route.primary : "";
+  if (std::exchange(primary_, primary) != primary) look();
+}
+
+// One question at a time, so that an older route cannot overtake a newer one.
+void RouterProcess::ask() {
+  if (std::exchange(is_asking_, true)) return;
+  const std::string line =
+      std::to_string(around_.context.settings.ports.postgres) + (primary_.empty() ? "" : " " + around_.self.name + " " + primary_);
+  ask_socket(around_.context, FLUXPG_ROUTER_CONSOLE, line, [this, told = primary_](const Expected<std::string, std::string>& answer) {
+    is_asking_ = false;
+    answer && !answer->empty() ? take(*answer) : miss();
+    if (told != primary_) ask();
+  });
+}
+
+// A router that hangs is killed, because its sessions would hang with it. supervisord starts it again.
+void RouterProcess::miss() {
+  const auto ignore = [](const Expected<bool, RpcError>&) {};
+  around_.control.start(kRouterProgram, ignore);
+  if (++misses_ % kMostMisses != 0) return;
+  around_.control.signal(kRouterProgram, "KILL", ignore);
+  if (misses_ > kMostMisses)
+    trouble_.set("The router of local reads does not answer, so all reads go to the primary. See " FLUXPG_LOGS "/router.out.log.");
+}
+
+void RouterProcess::take(const std::string& answer) {
+  answered_ = true;
+  misses_ = 0;
+  trouble_.set("");
+  Counts counts{now()};
+  std::string why;
+  std::istringstream words(answer);
+  std::getline(words >> counts.local >> counts.primary >> std::ws, why);
+  if (!last_minute_.empty() && (counts.local < last_minute_.back().local || counts.primary < last_minute_.back().primary))
+    last_minute_.clear();
+  last_minute_.push_back(counts);
+  while (now() - last_minute_.front().at > minutes(1)) last_minute_.pop_front();
+  const std::uint64_t local = counts.local - last_minute_.front().local, all = local + counts.primary - last_minute_.front().primary;
+  nlohmann::json report = {{"local", counts.local}, {"primary", counts.primary}, {"share", nullptr}, {"why", why}};
+  if (all > 0) report["share"] = static_cast<double>(1000 * local / all) / 1000;
+  around_.board.post("reads", ascii_json(report));
+}
+
+}  // namespace fluxpg::runtime
