@@ -7,6 +7,7 @@ if(PG_MAJOR)  # for the image
   install(TARGETS fluxpg-router DESTINATION /usr/local/bin ${image})
 else()
   fluxpg_module(fluxpg_router_core ${core})
+  target_link_libraries(fluxpg_router_core PUBLIC fluxpg_base)
   fluxpg_program(fluxpg-router main.cpp socket.cpp)
   target_link_libraries(fluxpg-router PRIVATE fluxpg_router_core)
 endif()

@@ -221,6 +221,16 @@ constexpr Mutant kMutants[] = {
     {"counts-old-restarts", Guard::kAttemptsAreReset, "takes a new pending restart for one that has failed, and restarts all nodes"},
     {"restarts-for-module-again", Guard::kModuleRestartsOnce, "restarts a server again and again, although it never gets the module"},
     {"hears-any-process", Guard::kClientsAreNoWitnesses, "takes the message of a process that may run a client's code for evidence"},
+    // Local reads
+    {"reads-without-lease", Guard::kReadNeedsLease, "reads from its standby although its lease has ended"},
+    {"lease-from-answer", Guard::kLeaseCountsFromAsking, "counts a lease from its arrival, when the primary has long begun"},
+    {"ignores-lease-position", Guard::kReadAwaitsGrant, "reads before the standby has the commits from before its lease"},
+    {"forgets-shown-commits", Guard::kReadAwaitsAnswers, "reads before the standby has what the primary has shown"},
+    {"primary-is-not-told", Guard::kPrimaryAwaitsReads, "lets the primary hide a commit that a local read has shown"},
+    {"reads-with-wrong-clock", Guard::kClocksMustAgree, "lets now() come from a clock that differs from the primary's"},
+    {"read-overtakes", Guard::kNothingOvertakes, "reads from the standby inside a transaction, or before an earlier answer"},
+    {"ignores-refusal", Guard::kRefusalIsFinal, "takes the answer of a function that has swallowed a refusal"},
+    {"reads-for-any-client", Guard::kPrimaryKeepsClient, "reads from the standby for a client whose state is not there"},
     // Losing a copy
     {"unread-is-sound", Guard::kSoundMeansRead, "takes a copy for sound although its node has not read its pages"},
     {"sets-aside-unproved", Guard::kAsideNeedsSoundCopy, "sets its database aside although the primary's may be damaged"},

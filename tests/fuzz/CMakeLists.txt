@@ -1,4 +1,4 @@
-set(fuzzers api codec settings state status)
+set(fuzzers api codec router settings state status)
 
 if(NOT FLUXPG_FUZZ)
   # libFuzzer needs clang, and all code with instrumentation. So the project is configured once more, in build/fuzz.
@@ -31,8 +31,8 @@ endif()
 set(daemon ${PROJECT_SOURCE_DIR}/supervisor/daemon)
 fluxpg_module(fuzzed_code ${daemon}/os/files.cpp ${daemon}/os/state_file.cpp ${daemon}/postgres/postgres_settings.cpp
   ${daemon}/status/leave_answers.cpp ${daemon}/status/status_answers.cpp ../unit/supervisor/core/record/samples.cpp ../unit/supervisor/daemon/status/snapshots.cpp)
-target_link_libraries(fuzzed_code PUBLIC fluxpg_config fluxpg_discovery fluxpg_gossip_wire fluxpg_report fluxpg_status_protocol
-  PRIVATE nlohmann_json::nlohmann_json)
+target_link_libraries(fuzzed_code PUBLIC fluxpg_config fluxpg_discovery fluxpg_gossip_wire fluxpg_report fluxpg_router_core
+  fluxpg_status_protocol PRIVATE nlohmann_json::nlohmann_json)
 
 add_custom_target(fuzzers)
 foreach(name ${fuzzers})

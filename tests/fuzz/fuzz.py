@@ -24,6 +24,14 @@ def codec() -> list[bytes]:
     return [bytes.fromhex(path.read_text()) for path in sorted(SAMPLES.glob("*/gossip/*.hex"))]
 
 
+def router() -> list[bytes]:
+    answer = b"SDrow\nSkr\0y12345678\nSZI\nw\n"
+    prepared = b"Pkpstatement a\x0012345SELECT 1\0\nCB\0a\0\nCE\0\nCS\n"
+    move = b"CQ-- fluxpg: next client\0\nChm\0\0\0\x0112345678settings\0\0\0\0\x01x\nCQBEGIN\0\nPkr\0y12345678\nPZI\n"
+    return [b"CQSELECT 1\0\n" + answer, prepared + answer, move, b"CP\0SELECT 1\0\nCS\n" + answer + b"CB\0\0\nCS\nx\ntttttttt\ng\n",
+            b"CQSELECT 1\0\nSDrow\n*123456789\n", b"\0\0\0\x10\x04\xd2\x16\x2e12345678"]
+
+
 def settings() -> list[bytes]:
     variables = (b"APP_NAME=orders\nPOSTGRES_SUPERUSER_PASSWORD=a\nPOSTGRES_REPLICATION_PASSWORD=b\nABSENCE_WINDOW=90s\nGOSSIP_PORT=7000\n"
                  b"FLUX_API_URL=http://198.18.0.2/\nTRUSTED_NETWORKS=198.18.0.0/15\nCLUSTER_SECRET=0123456789abcdef,old\nSYNCHRONOUS=off")
@@ -44,7 +52,7 @@ def status() -> list[bytes]:
     return [json.dumps(line).encode() for line in (*requests, {"exit": 0, "body": "HEALTHY\n"})]
 
 
-SEEDS = {seeds.__name__: seeds for seeds in (api, codec, settings, state, status)}
+SEEDS = {seeds.__name__: seeds for seeds in (api, codec, router, settings, state, status)}
 
 
 def main() -> int:

@@ -8,7 +8,7 @@ AGENT = ["supervisor/core/" + name for name in ("interface", "observation", "etc
                                                 "etcd/member", "postgres/health", "postgres/failover", "postgres/database", "postgres/repair",
                                                 "postgres/maintenance", "agent")]
 CORES = ["gossip/core", "gossip/verdict", *AGENT]  # may not even include a third-party header
-PURE = CORES + ["supervisor/core/record", "supervisor/daemon/config/render", "supervisor/daemon/status/report"] + DISCOVERY_PURE
+PURE = CORES + ["database/router/core", "supervisor/core/record", "supervisor/daemon/config/render", "supervisor/daemon/status/report"] + DISCOVERY_PURE
 
 # Module -> modules or headers that it may include, besides itself and base. Only tests include tests and
 # simulation.
@@ -30,6 +30,8 @@ ARROWS = {
     "gossip/core": ["gossip/verdict"],
     "gossip/wire": GOSSIP,
     "gossip/net": [*GOSSIP, "gossip/wire"],
+    "database/router/core": [],
+    "database/router": ["database/router/core"],
     "discovery": ["base/http"],
     "etcdctl-adapter": ["base/http"],
     "supervisor/core/record": ["gossip/verdict"],

@@ -6,11 +6,12 @@ import shutil
 import pytest
 
 from cluster import ROOT
+from local_reads import LOCAL_READS, local_reads_of
 from ports.doors import PLAIN, SUPERUSER
 from waiting import run, wait_until
 from wire import Wire
 
-PORTS = [5433, 6432]
+WAYS = {"5433": (5433, {}), "6432": (6432, {}), "local_reads": (6432, LOCAL_READS)}
 # As on the plain server. The feedback of a slow standby would keep VACUUM from marking pages as visible, which changes some plans.
 SETTINGS = "max_prepared_transactions=5,fsync=off,hot_standby_feedback=off"
 # The driver and the schedule of each suite. Debian's packages have the drivers.
@@ -50,11 +51,11 @@ def play(cluster, suites, suite, host, port, logs):
     return {name: (results / f"{name}.out").read_text(errors="replace") if name in failed else None for name in verdicts}
 
 
-@pytest.mark.parametrize("port", PORTS)
+@pytest.mark.parametrize("port, variables", WAYS.values(), ids=WAYS)
 @pytest.mark.parametrize("suite", SUITES)
-def test_suite_has_the_same_results(make_cluster, suites, logs, suite, port):
+def test_suite_has_the_same_results(make_cluster, suites, logs, suite, port, variables):
     volume = f"--volume={suites}:/suites"
-    cluster = make_cluster(start=False, args=[volume], env={"POSTGRES_SETTINGS": SETTINGS})
+    cluster = make_cluster(start=False, args=[volume], env={"POSTGRES_SETTINGS": SETTINGS, **variables})
     server = cluster.run_beside(4, "sh", "-ec", PLAIN, args=["--user=postgres", volume])
     plain = play(cluster, suites, suite, f"{cluster.subnet}.4", 5432, logs)
     run("docker", "rm", "-fv", server)
@@ -63,6 +64,9 @@ def test_suite_has_the_same_results(make_cluster, suites, logs, suite, port):
     cluster.start()
     primary = cluster.wait_healthy()
     ours = play(cluster, suites, suite, cluster.standbys()[0].address, port, logs)
+    if variables:
+        print("local reads:", local := local_reads_of(cluster.standbys()[0]))
+        assert local > (1000 if suite == "regress" else 0)
     different = [name for name in plain if ours[name] != plain[name]]
     for name in different:
         if ours[name] and plain[name]:

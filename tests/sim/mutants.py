@@ -23,7 +23,17 @@ PATIENCE = 600  # seconds, in case the program hangs
 # Mutants that no simulated cluster detects reliably, for example because another rule also prevents the harm. Each
 # one must fail this unit test, which is compiled with rules that can be disabled (tests/CMakeLists.txt).
 CORE, GOSSIP, VERDICT, DISCOVERY = "supervisor_test", "gossip_core_test", "verdict_test", "discovery_test"
+ROUTER = "router_test"
 UNIT_TESTS = {
+    "reads-without-lease": (ROUTER, "Leases.NoReadIsLocalAfterTheEnd"),
+    "lease-from-answer": (ROUTER, "Leases.CountFromTheQuestion"),
+    "ignores-lease-position": (ROUTER, "Leases.StandbyMustReachTheirPosition"),
+    "forgets-shown-commits": (ROUTER, "Leases.StandbyMustReachWhatThePrimaryHasShown"),
+    "primary-is-not-told": (ROUTER, "Sessions.PrimaryLearnsWhatAnyLocalReadHasShown"),
+    "reads-with-wrong-clock": (ROUTER, "Leases.AreNotUsedWithAWrongClock"),
+    "read-overtakes": (ROUTER, "Sessions.NothingOvertakesATransactionOrAnAnswer"),
+    "ignores-refusal": (ROUTER, "Sessions.RefusalCountsWithoutAnErrorAndIsRemembered"),
+    "reads-for-any-client": (ROUTER, "Sessions.ReadAfterAMoveOrOfAPinnedClientStaysAtThePrimary"),
     "restarts-electing-etcd": (CORE, "LeaderlessEtcd.StaysWithoutACut"),
     "founds-beside-etcd-data": (CORE, "MissingThirdNode.BlocksIfItIsUnlistedAndHasEtcdData"),
     "gives-up-as-founders-return": (CORE, "StartedPlan.ReturningFounderRestartsPatience"),

@@ -6,6 +6,7 @@ import random
 import pytest
 
 from doors import SUPERUSER, start_plain
+from local_reads import OFF_AND_ON, local_reads_of
 from random_sessions import SET_UP, Player, query
 from wire import Refused, Wire
 
@@ -42,8 +43,9 @@ def switch_over(cluster, places, players):
 
 
 @pytest.mark.parametrize("seeds", [os.environ.get("FLUXPG_SEEDS", "1-2")])
-def test_every_answer_is_that_of_postgresql(make_cluster, seeds):
-    cluster = make_cluster(env={"POSTGRES_SETTINGS": SETTINGS})
+@pytest.mark.parametrize("variables", OFF_AND_ON)
+def test_every_answer_is_that_of_postgresql(make_cluster, seeds, variables):
+    cluster = make_cluster(env={"POSTGRES_SETTINGS": SETTINGS, **variables})
     places = [(start_plain(cluster), 5432), (cluster.nodes[0].address, 6432)]
     cluster.wait_healthy()
     on_both(places, SET_UP)
@@ -62,3 +64,6 @@ def test_every_answer_is_that_of_postgresql(make_cluster, seeds):
                 if step == 900:
                     switch_over(cluster, places, players)
             assert cluster.primary().sql("SELECT count(*) FROM pg_stat_activity WHERE usename = 'player'") < CLIENTS
+    if variables:
+        print("local reads:", local := local_reads_of(cluster.nodes[0]))
+        assert local > 20

@@ -11,13 +11,14 @@ import own_state
 from cluster import ROOT, Cluster
 from differences import DIFFERENCES, EVERY_PORT
 from doors import Door, start_plain
+from local_reads import OFF_AND_ON
 
 pytestmark = pytest.mark.xdist_group("same_answers")
 
 
-@pytest.fixture(scope="module")
-def shared(image):
-    with contextlib.closing(Cluster(image, env={"POSTGRES_SETTINGS": "max_prepared_transactions=5,fsync=off"})) as made:
+@pytest.fixture(scope="module", params=OFF_AND_ON)
+def shared(image, request):
+    with contextlib.closing(Cluster(image, env={"POSTGRES_SETTINGS": "max_prepared_transactions=5,fsync=off", **request.param})) as made:
         made.open()
         made.list([made.add() for _ in range(3)])
         made.start()
