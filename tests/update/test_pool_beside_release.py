@@ -1,7 +1,10 @@
 """The ports of old and new nodes work while the primary moves between them."""
+import time
+
 import pytest
 
 from applications import APP, APP_VARIABLES, Steady, make_table, pgbench, steady, visiting
+from local_reads import LOCAL_READS
 from releases import LAST_RELEASE, released_image
 from waiting import PATIENCE, wait_until
 from wire import Wire
@@ -48,3 +51,28 @@ def test_switchovers_cost_no_error_while_nodes_are_replaced(make_cluster, image)
         switch_over(1)
         for client, tenant in ((early, "early"), (late, "late")):
             assert client.execute("state") == [['"Ab", public', "7s"]] and client.sql("SHOW app.tenant") == tenant
+
+
+@pytest.mark.slow
+def test_reads_are_local_only_when_no_older_node_is_left(make_cluster, image):
+    def servers_of(node):
+        """An older server has no such setting."""
+        wait_until("the new pool answers", lambda: node.sql("SELECT true", port=6432, **APP))
+        with Wire(node.address, 6432, APP["password"], user="app", database="appdb", timeout=PATIENCE) as client:
+            return {time.sleep(0.1) or client.sql("SELECT current_setting('fluxpg.server', true)") for _ in range(40)}
+
+    def update(node):
+        node.stop()
+        node.replace(image=image, env={**node.env, **LOCAL_READS})
+        cluster.wait_healthy()
+
+    cluster = make_cluster(image=released_image(LAST_RELEASE), env=APP_VARIABLES)
+    last, (first, second) = cluster.wait_healthy(), cluster.standbys()
+    update(first)
+    assert servers_of(first) == {None}
+    update(second)
+    second.exec("fluxpgctl", "switchover", second.name)
+    cluster.wait_healthy()
+    assert servers_of(first) == {"primary"}
+    update(last)
+    wait_until("reads are local", lambda: "standby" in servers_of(first))
