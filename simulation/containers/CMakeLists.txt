@@ -4,3 +4,7 @@ fluxpg_module(fluxpg_containers command.cpp containers.cpp daemon_probe.cpp etcd
 fluxpg_embed(fluxpg_containers kFluxComponent ${PROJECT_SOURCE_DIR}/docker/flux-app.json)
 target_link_libraries(fluxpg_containers PUBLIC fluxpg_scenario fluxpg_http PRIVATE
   nlohmann_json::nlohmann_json PostgreSQL::PostgreSQL PkgConfig::nfqueue Threads::Threads)
+
+# Not linked with the library, so that a benchmark needs only these files compiled.
+fluxpg_program(fluxpg-delay delay_main.cpp packet_delay.cpp processes.cpp)
+target_link_libraries(fluxpg-delay PRIVATE fluxpg_base PkgConfig::nfqueue Threads::Threads)

@@ -15,7 +15,8 @@ import sys
 import time
 
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in ("containers", "update")]
-from applications import ALIAS, APP, APP_ENVIRONMENT, APP_VARIABLES, Steady, make_table, pgbench, start_gateway, steady  # noqa: E402
+from applications import (ALIAS, APP, APP_ENVIRONMENT, APP_VARIABLES, LOCAL_READS, Steady, make_table, pgbench,  # noqa: E402
+                          start_gateway, steady)
 from cluster import Cluster  # noqa: E402
 from measure import write_result  # noqa: E402
 from releases import LAST_RELEASE, released_image  # noqa: E402
@@ -29,6 +30,7 @@ RESULTS = {"idle_processor_of_3": ("% of a core", {"p50": 5}), "idle_processor_o
            "unserved_of_1000_clients": ("clients", {"p99": 0}),
            "switchover_errors": ("errors", {"p99": 0}), "switchover_pause": ("s", {"p50": 2}),
            "kill_errors_on_5433": ("errors", {"p99": 1}), "kill_errors_on_pool": ("errors", {"p99": 1})}
+GOALS_WITH_LOCAL_READS = {"selects_through_a_pool": {"least_p50": 0.55}}
 PLAIN = """PATH=/usr/lib/postgresql/$PG_MAJOR/bin:$PATH
 initdb -N -A trust -U app data; echo 'hostssl all all all trust' >> data/pg_hba.conf
 echo 'CREATE DATABASE appdb' | postgres --single -D data postgres
@@ -143,8 +145,8 @@ def five(cluster, options):
 PARTS = {part.__name__: part for part in (idle, selects, pool, crowd, kills, switchovers, five)}
 
 
-def start_cluster(image, at_end):
-    cluster = at_end.enter_context(contextlib.closing(Cluster(image, env=APP_VARIABLES, args=[ALIAS, "--memory=2000m"])))
+def start_cluster(image, variables, at_end):
+    cluster = at_end.enter_context(contextlib.closing(Cluster(image, env=variables, args=[ALIAS, "--memory=2000m"])))
     cluster.open()
     cluster.list([cluster.add() for _ in range(3)])
     cluster.start()
@@ -156,8 +158,9 @@ def start_cluster(image, at_end):
 def measure(images, options):
     """The images take turns with each sample, because the speed of a virtual machine drifts."""
     samples = [collections.defaultdict(list) for _ in images]
+    variables = {**APP_VARIABLES, **(LOCAL_READS if options.local_reads else {})}
     with contextlib.ExitStack() as at_end:
-        clusters = [start_cluster(image, at_end) for image in images]
+        clusters = [start_cluster(image, variables, at_end) for image in images]
         for part in options.parts:
             for turn in zip(*(PARTS[part](cluster, options) for cluster in clusters)):
                 for image, of_image, (name, value) in zip(images, samples, turn):
@@ -170,6 +173,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=list(PARTS))
     parser.add_argument("--pool-loads", nargs="+", choices=POOL_LOADS, default=list(POOL_LOADS))
+    parser.add_argument("--local-reads", action="store_true", help="set LOCAL_READS=on; the results' names end in _with_local_reads")
     for name, default in (("switchovers", 20), ("kills", 5), ("idle-seconds", 60), ("select-seconds", 10), ("select-rounds", 5)):
         parser.add_argument("--" + name, type=int, default=default)
     options = parser.parse_args()
@@ -177,7 +181,10 @@ def main():
     ours, release = measure([os.environ.get("FLUXPG_IMAGE", "fluxpg:latest"), released_image(LAST_RELEASE)], options)
     for name, values in ours.items():
         unit, goal = RESULTS[name]
-        write_result(name, unit, values, f"release {LAST_RELEASE}", release[name], goal)
+        title = name
+        if options.local_reads:
+            title, goal = f"{name}_with_local_reads", GOALS_WITH_LOCAL_READS.get(name, goal)
+        write_result(title, unit, values, f"release {LAST_RELEASE}", release[name], goal)
 
 
 if __name__ == "__main__":

@@ -34,8 +34,12 @@ def commit():
     return asked.stdout.strip() or "unknown"
 
 
+def reaches(measured, goal):
+    return all(measured["p50"] >= limit if key == "least_p50" else measured[key] <= limit for key, limit in goal.items())
+
+
 def write_result(name, unit, ours, peer_name=None, peer=None, goal=None, **more):
-    """`goal` is {"p50": limit, "p99": limit}; both are optional. The ratio compares the p50 of fluxpg and of the peer."""
+    """`goal` is has any of the upper limits "p50" and "p99", and the lower limit "least_p50". The ratio compares our p50 with the peer's."""
     if not ours:
         print(f"{name}: nothing was measured")
         return
@@ -43,7 +47,7 @@ def write_result(name, unit, ours, peer_name=None, peer=None, goal=None, **more)
     result["ratio"] = round(result["ours"]["p50"] / result["peer"]["p50"], 4) if peer and result["peer"]["p50"] else None
     if goal:
         result["goal"] = goal
-        result["goal_reached"] = all(result["ours"][key] <= limit for key, limit in goal.items())
+        result["goal_reached"] = reaches(result["ours"], goal)
     result.update(more)
     result.update(command=" ".join(["tests/bench/" + os.path.basename(sys.argv[0])] + sys.argv[1:]), machine=machine(), commit=commit(),
                   date=datetime.date.today().isoformat(), samples=[round(v, 4) for v in ours],

@@ -1,4 +1,4 @@
-"""Applications that count their errors and pauses, for tests and benchmarks."""
+"""Applications for tests and benchmarks: clients that count their errors and pauses, and Debian's Redmine and MediaWiki."""
 import concurrent.futures
 import contextlib
 import os
@@ -6,15 +6,30 @@ import re
 import subprocess
 import threading
 import time
+import urllib.parse
 
 import psycopg2
 
-from waiting import wait_until
+from waiting import run, wait_until
 
 APP_VARIABLES = {"POSTGRES_USER": "app", "POSTGRES_PASSWORD": "it's \"the\" app", "POSTGRES_DB": "appdb"}
 APP = {"user": "app", "password": APP_VARIABLES["POSTGRES_PASSWORD"], "dbname": "appdb", "sslmode": "require"}
 APP_ENVIRONMENT = {**os.environ, "PGUSER": "app", "PGPASSWORD": APP["password"], "PGDATABASE": "appdb", "PGSSLMODE": "require"}
+LOCAL_READS = {"LOCAL_READS": "on", "PRIMARY_ON": "off"}  # the primary must not move to the clients of a measurement
 ALIAS = "--network-alias=nodes"
+REDMINE = """RUN echo 'redmine redmine/instances/default/dbconfig-install boolean false' | debconf-set-selections \\
+  && add-packages dbconfig-no-thanks redmine redmine-pgsql puma"""
+REDMINE_STARTS = """cd /usr/share/redmine; export RAILS_ENV=production REDMINE_LANG=en
+printf 'production:\\n  adapter: postgresql\\n' > /etc/redmine/default/database.yml
+until bin/rake db:migrate; do sleep 2; done   # Rails refuses while the other copy holds its advisory lock
+exec bin/rails server -u puma -b 0.0.0.0 -p 80"""
+REDMINE_DATA = "Redmine::DefaultData::Loader.load('en'); Setting.rest_api_enabled = '1'; User.update_all(must_change_passwd: false)"
+MEDIAWIKI = "RUN add-packages mediawiki php-pgsql php-cli"
+MEDIAWIKI_INSTALLS = """php /usr/share/mediawiki/maintenance/run.php install --dbtype postgres --dbserver "$PGHOST" --dbport 6432 \
+  --dbname appdb --dbuser app --dbpass "$PGPASSWORD" --server http://wiki --scriptpath '' --pass a-long-test-password --confpath /shared \
+  Wiki Admin"""
+MEDIAWIKI_CONFIGURES = """sed "s/^.wgDBserver = .*/\\$wgDBserver = '$PGHOST';/" /shared/LocalSettings.php \
+  > /etc/mediawiki/LocalSettings.php"""
 
 
 def start_gateway(cluster):
@@ -128,3 +143,23 @@ def visiting(node):
         finally:
             ended.set()
     visitor.result()
+
+
+def build_image(tag, base, line):
+    run("docker", "build", "-q", "-t", tag, "-", input=f"FROM {base}\n{line}\n", timeout=1800)
+    return tag
+
+
+def url_of(node):
+    return f"postgresql://app:{urllib.parse.quote(APP['password'])}@{node.address}:6432/appdb?sslmode=require"
+
+
+def mediawiki_options(node, shared):
+    return [f"--volume={shared}:/shared", f"--env=PGHOST={node.address}", f"--env=PGPASSWORD={APP['password']}"]
+
+
+def install_mediawiki(image, node, shared):
+    """Makes the tables, and leaves LocalSettings.php in the folder `shared`."""
+    cluster = node.cluster
+    run("docker", "run", "--rm", *cluster.placement(f"{cluster.name}-install", f"{cluster.subnet}.7"), *mediawiki_options(node, shared),
+        image, "sh", "-ec", MEDIAWIKI_INSTALLS, timeout=600)

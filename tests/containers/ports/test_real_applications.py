@@ -9,26 +9,15 @@ import urllib.parse
 
 import pytest
 
-from applications import APP, APP_VARIABLES, make_table
+from applications import (APP, APP_VARIABLES, MEDIAWIKI, MEDIAWIKI_CONFIGURES, REDMINE, REDMINE_DATA, REDMINE_STARTS, build_image,
+                          install_mediawiki, make_table, mediawiki_options, url_of)
 from cluster import ROOT, http
 from sources import source_beside
 from stores import wait_for_status
 from waiting import run, wait_until
 
 QUEUE = ROOT / "build/job-queue"
-REDMINE = """RUN echo 'redmine redmine/instances/default/dbconfig-install boolean false' | debconf-set-selections \\
-  && add-packages dbconfig-no-thanks redmine redmine-pgsql puma"""
-REDMINE_STARTS = """cd /usr/share/redmine; export RAILS_ENV=production REDMINE_LANG=en
-printf 'production:\\n  adapter: postgresql\\n' > /etc/redmine/default/database.yml
-until bin/rake db:migrate; do sleep 2; done   # Rails refuses while the other copy holds its advisory lock
-exec bin/rails server -u puma -b 0.0.0.0 -p 80"""
-REDMINE_DATA = "Redmine::DefaultData::Loader.load('en'); Setting.rest_api_enabled = '1'; User.update_all(must_change_passwd: false)"
-MEDIAWIKI = "RUN add-packages mediawiki php-pgsql php-cli"
-MEDIAWIKI_INSTALLS = """php /usr/share/mediawiki/maintenance/run.php install --dbtype postgres --dbserver "$PGHOST" --dbport 6432 \
-  --dbname appdb --dbuser app --dbpass "$PGPASSWORD" --server http://wiki --scriptpath '' --pass a-long-test-password --confpath /shared \
-  Wiki Admin"""
-MEDIAWIKI_STARTS = """sed "s/^.wgDBserver = .*/\\$wgDBserver = '$PGHOST';/" /shared/LocalSettings.php > /etc/mediawiki/LocalSettings.php
-exec php -S 0.0.0.0:80 -t /var/lib/mediawiki"""
+MEDIAWIKI_STARTS = f"{MEDIAWIKI_CONFIGURES}\nexec php -S 0.0.0.0:80 -t /var/lib/mediawiki"
 
 
 @pytest.fixture
@@ -40,16 +29,11 @@ def cluster(make_cluster):
 
 @contextlib.contextmanager
 def image_with(image, name, line):
-    tag = f"fluxpg-test:{name}"
-    run("docker", "build", "-q", "-t", tag, "-", input=f"FROM {image}\n{line}\n", timeout=1800)
+    tag = build_image(f"fluxpg-test:{name}", image, line)
     try:
         yield tag
     finally:
         run("docker", "rmi", "--no-prune", "--force", tag, check=False)
-
-
-def url_of(node):
-    return f"postgresql://app:{urllib.parse.quote(APP['password'])}@{node.address}:6432/appdb?sslmode=require"
 
 
 def fail_over(cluster):
@@ -166,15 +150,11 @@ def test_mediawiki_saves_a_page(cluster, image, tmp_path):
             assert api(copy, action="edit", title=f"Page {copy}", text=text, token="+\\")["edit"]["result"] == "Success"
             assert api(other, action="parse", page=f"Page {copy}", prop="wikitext")["parse"]["wikitext"] == text
 
-    def options(node):
-        return [f"--volume={tmp_path}:/shared", f"--env=PGHOST={node.address}", f"--env=PGPASSWORD={APP['password']}"]
-
     with image_with(image, "mediawiki", MEDIAWIKI) as mediawiki:
         nodes = cluster.standbys()
-        run("docker", "run", "--rm", *cluster.placement(f"{cluster.name}-install", f"{cluster.subnet}.7"), *options(nodes[0]), mediawiki,
-            "sh", "-ec", MEDIAWIKI_INSTALLS, timeout=600)
+        install_mediawiki(mediawiki, nodes[0], tmp_path)
         for number, node in enumerate(nodes):
-            cluster.run_beside(5 + number, "sh", "-ec", MEDIAWIKI_STARTS, image=mediawiki, args=options(node))
+            cluster.run_beside(5 + number, "sh", "-ec", MEDIAWIKI_STARTS, image=mediawiki, args=mediawiki_options(node, tmp_path))
             wait_until("MediaWiki answers", lambda: api(5 + number, action="query", meta="siteinfo")["query"])
         saves("before")
         fail_over(cluster)
