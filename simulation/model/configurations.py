@@ -133,4 +133,44 @@ TIMELINES = Model(
     meanings={"acked": "an acknowledged commit is lost"},
 )
 
-MODELS = {"eviction": EVICTION, "failover": FAILOVER, "timelines": TIMELINES}
+LEASES = Model(
+    quick={
+        "safe-renewals": "",
+        "safe-restarts": "-DASYNC -DSTANDBY_RESTARTS -DPRIMARY_RESTARTS -DASKS=1",
+        "safe-failover": "-DASYNC -DFAILOVER -DASKS=1",
+    },
+    big={
+        "safe-two-commits": "-DASYNC -DASKS=1 -DCOMMITS=2",
+        "safe-renewals-restarts": "-DASYNC -DSTANDBY_RESTARTS -DPRIMARY_RESTARTS",
+        "safe-renewals-failover": "-DASYNC -DFAILOVER",
+        "safe-all-faults": "-DASYNC -DSTANDBY_RESTARTS -DPRIMARY_RESTARTS -DFAILOVER -DASKS=1 -DCOMMITS=2",
+        "safe-no-own-flush": "-DASYNC -DNO_OWN_FLUSH",
+        "safe-longer-lease": "-DASYNC -DLEASE=3",
+    },
+    mutants={
+        "commit-does-not-wait": "-DASKS=1 -DNO_WAIT",
+        "timed-from-the-answer": "-DASKS=1 -DTIMED_FROM_ANSWER",
+        "position-before-listing": "-DASKS=1 -DPOSITION_FIRST",
+        "number-after-position": "-DASKS=1 -DSTANDBY_RESTARTS -DNUMBER_LAST",
+        "late-ask-shortens-lease": "-DSHORTENS",
+        "renewals-lengthen-the-wait": "-DFOLLOWS_RENEWALS -DNO_OWN_FLUSH",
+        "read-ignores-flushed": "-DASKS=1 -DIGNORES_FLUSHED",
+        "read-ignores-position": "-DASKS=1 -DIGNORES_POSITION",
+        "read-ignores-shown": "-DASKS=1 -DASYNC -DIGNORES_SHOWN",
+        "read-ignores-number": "-DASKS=1 -DSTANDBY_RESTARTS -DIGNORES_NUMBER",
+        "no-wait-after-start": "-DASKS=1 -DPRIMARY_RESTARTS -DNO_PAUSE_AT_START",
+        "no-wait-after-promotion": "-DASKS=1 -DFAILOVER -DNO_PAUSE_AT_PROMOTION",
+        "new-primary-waits-too-late": "-DASKS=1 -DFAILOVER -DPAUSE_WHEN_VISIBLE",
+        "lease-without-quorum": "-DASKS=1 -DFAILOVER -DNO_QUORUM",
+        "primary-gives-up": "-DASKS=1 -DGIVES_UP",
+        "shown-position-lags": "-DASKS=1 -DSHOWN_LAGS",
+    },
+    meanings={
+        "acked": "L1: a local read misses an acknowledged commit",
+        "promoted": "L3: the primary hides what a local read has shown",
+        "seen": "L2: a local read misses what its client has seen",
+        "waited": "L4: a commit waits longer than one lease",
+    },
+)
+
+MODELS = {"eviction": EVICTION, "failover": FAILOVER, "timelines": TIMELINES, "leases": LEASES}

@@ -1,0 +1,283 @@
+/* Local reads: does a standby with a lease ever answer with an old value?
+ *
+ * This is "Never stale" of docs/protocols/local-reads.md, with one primary, one holder, and one
+ * client of the holder's node. A position counts records, and a set of commits has one bit for each.
+ * Timers count down to 0. Any step may come late or never, which delays or loses a message.
+ *
+ * The quorum consists of other standbys. After a failover the old primary runs on, and the holder
+ * still follows it.
+ *
+ * -DSTANDBY_RESTARTS, -DPRIMARY_RESTARTS and -DFAILOVER allow that fault once. -DASYNC allows
+ * asynchronous commits. All other names in #ifdef are mutants.
+ */
+#ifndef LEASE
+#define LEASE 2                         /* ticks */
+#endif
+#ifndef ASKS
+#define ASKS 2
+#endif
+#ifndef COMMITS
+#define COMMITS 1
+#endif
+
+#define MAX(a,b)  ((a) > (b) -> (a) : (b))
+#define DOWN(t)   t = ((t) > 0 -> (t) - 1 : 0)
+#define BIT(c)    (1 << (c))
+#define NEW_BIT   BIT(COMMITS)          /* the new primary's commit */
+
+mtype = { Sent, Written, Confirmed, Listed, Placed, Answered, Visible, Waiting, Over };
+
+typedef Ask {
+  mtype stage;
+  byte usable, listed;                  /* timers: since the router asked, and since the primary noted the time */
+  byte record, position, number
+}
+typedef Commit {
+  mtype stage;
+  byte record;
+  byte left, waited                     /* the expiry that it has read, and the ticks that it has waited */
+}
+Ask ask[ASKS];
+Commit commit[COMMITS];
+
+byte wal, quorum;                       /* primary: the end of its WAL, and what a quorum has confirmed */
+byte holder, pause;                     /* primary's timers: the holder's lease, and the wait after a start */
+byte visible, acked;                    /* sets of commits */
+bool restarted;
+
+bool promoted;                          /* the new primary */
+byte fork, new_pause, new_visible;
+
+byte disk, flushed, replayed;           /* standby: `flushed` is what it knows of its disk */
+byte receiver = 1;
+
+byte lease, lease_position, lease_number;   /* router */
+byte primary_showed, standby_showed;
+byte seen;                              /* the client's set of commits */
+
+hidden byte i, set;
+
+/* A quorum that has elected a new primary flushes nothing more. */
+#define CAN_CONFIRM(record) (!promoted || (record) <= fork)
+
+inline commits_up_to(position) {
+  set = 0;
+  for (i : 0 .. COMMITS - 1) {
+    if :: (commit[i].record > 0 && commit[i].record <= position) -> set = set | BIT(i) :: else fi
+  }
+}
+
+/* ---- A lease ---- */
+
+#ifdef NO_QUORUM
+#define QUORUM_HAS(record) true
+#else
+#define QUORUM_HAS(record) CAN_CONFIRM(record)
+#endif
+#ifdef NO_OWN_FLUSH
+#define STANDBY_HAS(record) true
+#else
+#define STANDBY_HAS(record) (disk >= (record))
+#endif
+
+#define A ask[_pid]
+active [ASKS] proctype Lease() {
+end:
+  do
+  :: d_step { (A.stage == 0 && (_pid == 0 || ask[MAX(_pid, 1) - 1].stage != 0)) -> A.stage = Sent; A.usable = LEASE }
+  :: d_step { (A.stage == Sent) -> A.stage = Written; A.listed = LEASE; wal++; A.record = wal }
+  :: d_step { (A.stage == Written && STANDBY_HAS(A.record) && QUORUM_HAS(A.record)) ->
+       A.stage = Confirmed; A.number = receiver;
+#ifndef NO_QUORUM
+       quorum = MAX(quorum, A.record);
+#endif
+#ifdef POSITION_FIRST
+       A.position = wal
+#endif
+     }
+  :: d_step { (A.stage == Confirmed) -> A.stage = Listed;
+#ifdef SHORTENS
+       holder = A.listed
+#else
+       holder = MAX(holder, A.listed)
+#endif
+     }
+  :: d_step { (A.stage == Listed) ->
+#ifndef POSITION_FIRST
+       A.position = wal;
+#endif
+#ifdef NUMBER_LAST
+       A.stage = Placed }
+  :: d_step { (A.stage == Placed) -> A.number = receiver;
+#endif
+       A.stage = Answered }
+  :: d_step { (A.stage == Answered) ->
+#ifdef TIMED_FROM_ANSWER
+       A.usable = LEASE;
+#endif
+       lease = A.usable; lease_position = A.position; lease_number = A.number;
+       A.stage = Over; A.usable = 0; A.position = 0; A.number = 0;
+#ifndef FAILOVER
+       A.listed = 0; A.record = 0       /* only a new primary needs them */
+#endif
+     }
+  od
+}
+
+/* ---- A commit ---- */
+
+#ifdef FOLLOWS_RENEWALS
+#define EXPIRED(c) (holder == 0)
+#else
+#define EXPIRED(c) (commit[c].left == 0)
+#endif
+
+#define ME (_pid - ASKS)
+#define C  commit[ME]
+active [COMMITS] proctype Committer() {
+end:
+  do
+  :: d_step { (C.stage == 0 && pause == 0 && (ME == 0 || commit[MAX(ME, 1) - 1].stage != 0)) ->
+       C.stage = Written; wal++; C.record = wal }
+#ifdef ASYNC
+  :: d_step { (C.stage == Written) -> C.stage = Over; visible = visible | BIT(ME) }
+#endif
+  :: d_step { (C.stage == Written && CAN_CONFIRM(C.record)) ->
+       C.stage = Visible; quorum = MAX(quorum, C.record); visible = visible | BIT(ME) }
+  :: d_step { (C.stage == Visible) -> C.stage = Waiting;
+#ifndef NO_WAIT
+       C.left = holder
+#endif
+     }
+  :: d_step { (C.stage == Waiting && (disk >= C.record || EXPIRED(ME))) ->
+       C.stage = Over; C.left = 0; C.waited = 0; acked = acked | BIT(ME) }
+  od
+}
+
+/* ---- Time, the standby and the faults ---- */
+
+inline tick() {
+  DOWN(holder); DOWN(pause); DOWN(new_pause); DOWN(lease);
+  for (i : 0 .. ASKS - 1) { DOWN(ask[i].usable); DOWN(ask[i].listed) }
+  for (i : 0 .. COMMITS - 1) {
+    if
+    :: (commit[i].stage == Waiting) -> DOWN(commit[i].left); commit[i].waited++; assert(commit[i].waited <= LEASE)
+    :: else
+    fi
+  }
+  if :: (lease == 0) -> lease_position = 0; lease_number = 0 :: else fi
+}
+
+/* A commit whose wait has ended goes on before the next tick. There are at most two commits. */
+#define DUE(c) (commit[c].stage == Waiting && EXPIRED(c))
+
+/* Recovery makes every commit in the WAL visible. Their clients get no answer. */
+inline restart_primary() {
+  restarted = true; holder = 0;
+#ifndef NO_PAUSE_AT_START
+  pause = LEASE;
+#endif
+  commits_up_to(wal); visible = set;
+  for (i : 0 .. COMMITS - 1) {
+    if :: (commit[i].stage != 0) -> commit[i].stage = Over; commit[i].left = 0; commit[i].waited = 0 :: else fi
+  }
+  for (i : 0 .. ASKS - 1) {
+    if :: (ask[i].record > 0 && ask[i].stage != Answered) -> ask[i].stage = Over :: else fi
+  }
+}
+
+/* The new primary has replayed each empty record at the earliest time, which gives the shortest wait. */
+inline promote() {
+  promoted = true; fork = quorum;
+  commits_up_to(fork); new_visible = set;
+#ifndef NO_PAUSE_AT_PROMOTION
+  for (i : 0 .. ASKS - 1) {
+    if :: (ask[i].record <= fork) -> new_pause = MAX(new_pause, ask[i].listed) :: else fi
+  }
+#endif
+  skip
+}
+
+#ifdef PAUSE_WHEN_VISIBLE
+#define MAY_COMMIT true
+#else
+#define MAY_COMMIT (new_pause == 0)
+#endif
+
+active proctype World() {
+end:
+  do
+  :: d_step { (!DUE(0) && !DUE(COMMITS - 1)) -> tick() }
+  :: d_step { (flushed < wal) -> flushed++; disk = MAX(disk, flushed) }
+  :: d_step { (replayed < disk) -> replayed++ }
+#ifdef STANDBY_RESTARTS
+  :: d_step { (receiver == 1) -> receiver = 2; flushed = 0; replayed = 0 }
+#endif
+#ifdef PRIMARY_RESTARTS
+  :: d_step { (!restarted) -> restart_primary(); skip }
+#endif
+#ifdef FAILOVER
+  :: d_step { (!promoted && quorum < wal) -> quorum++ }
+  :: d_step { (!promoted) -> promote() }
+  :: d_step { (promoted && MAY_COMMIT) -> new_visible = new_visible | NEW_BIT }
+  :: d_step { ((new_visible & NEW_BIT) && new_pause == 0) -> acked = acked | NEW_BIT }
+#endif
+  od
+}
+
+/* ---- The client ---- */
+
+#ifdef IGNORES_NUMBER
+#define SAME_RECEIVER true
+#else
+#define SAME_RECEIVER (receiver == lease_number)
+#endif
+#ifdef IGNORES_FLUSHED
+#define HAS_FLUSHED true
+#else
+#define HAS_FLUSHED (replayed >= flushed)
+#endif
+#ifdef IGNORES_SHOWN
+#define HAS_SHOWN true
+#else
+#define HAS_SHOWN (replayed >= primary_showed)
+#endif
+#ifdef IGNORES_POSITION
+#define HAS_POSITION true
+#else
+#define HAS_POSITION (replayed >= lease_position)
+#endif
+#ifdef GIVES_UP
+#define HIDES(c) false
+#else
+#define HIDES(c) (commit[c].stage == Written && commit[c].record <= standby_showed)
+#endif
+
+/* A read is one step. One that takes its snapshot later only sees more. */
+active proctype Client() {
+end:
+  do
+  :: d_step { (lease > 0 && SAME_RECEIVER && HAS_FLUSHED && HAS_POSITION && HAS_SHOWN) ->
+       commits_up_to(replayed);
+       assert((acked & ~set) == 0);
+       assert((seen & ~set) == 0);
+       seen = set;
+#ifdef SHOWN_LAGS                       /* the standby has applied a record, and not yet noted that */
+       standby_showed = MAX(standby_showed, replayed - 1)
+#else
+       standby_showed = MAX(standby_showed, replayed)
+#endif
+     }
+  :: d_step { (!HIDES(0) && !HIDES(COMMITS - 1)) ->
+       assert(promoted || (seen & ~visible) == 0);
+       seen = seen | visible;
+       for (i : 0 .. COMMITS - 1) {
+         if :: (visible & BIT(i)) -> primary_showed = MAX(primary_showed, commit[i].record) :: else fi
+       }
+       skip
+     }
+  :: d_step { promoted ->
+       seen = seen | new_visible;
+       primary_showed = MAX(primary_showed, (new_visible & NEW_BIT -> fork + 1 : fork)) }
+  od
+}
