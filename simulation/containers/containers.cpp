@@ -94,6 +94,7 @@ Words Containers::make_volumes(std::size_t node) const {
   for (const std::string& path : options_.hosts.flux ? flux_app().volumes : Words{kPostgresVolume, kEtcdVolume})
     mount(options_.hosts.disk > 0 ? make_folder : make_volume, volume(node, path), path);
   if (options_.hosts.backups) mount(make_folder, Sandbox::folder() + "/backups", "/" + std::string(kApp));
+  for (const std::string& file : options_.files) append(mounts, {"-v", file});
   return mounts;
 }
 

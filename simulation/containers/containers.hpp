@@ -26,6 +26,7 @@ struct NodeOptions {
   std::set<std::size_t> shadow;
   scenario::Hosts hosts;
   std::string logs;  // folder for the logs of all containers; empty: none
+  Words files;       // mounted into every node, as Docker's -v takes them
 };
 
 // Different nodes may be started, stopped and removed by different threads.

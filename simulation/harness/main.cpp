@@ -28,6 +28,7 @@ struct Wanted {
   std::size_t times = 1;
   std::size_t random_minutes = 0;
   std::uint64_t seed = 0;
+  std::string only;
 };
 
 // Reads all files before the first run, so that a mistake in the last file is found at once.
@@ -121,6 +122,9 @@ int run_program(int argc, char** argv) {
     command->add_option("--set", wanted.options.environment, "environment of every node, such as SYNCHRONOUS=off; may be repeated")
         ->type_name("NAME=VALUE")
         ->allow_extra_args(false);  // otherwise it would take the scenario files, too
+    command->add_flag_callback(
+        "--local-reads", [&wanted] { wanted.options.environment.emplace_back(kLocalReads); },
+        "starts the nodes with LOCAL_READS=on; clients then read each new row through the other nodes' pools");
   };
   CLI::App* const run = app.add_subcommand("run", "runs scenario files one after the other, on the same cluster if possible");
   run->add_option("FILE", wanted.files, "scenarios with 'runs: real': files, or names from `fluxpg-sim list-scenarios`")
@@ -155,6 +159,7 @@ int run_program(int argc, char** argv) {
   CLI::App* const selftest =
       app.add_subcommand("selftest", "breaks the daemon and the harness on purpose, and checks that each mistake is reported");
   add_options(selftest);
+  selftest->add_option("--only", wanted.only, "only the mistakes whose description contains this word")->type_name("WORD");
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
@@ -165,7 +170,7 @@ int run_program(int argc, char** argv) {
   wanted.options.tell = [&progress](const std::string& line) { progress << line << std::endl; };
   if (app.got_subcommand("storm")) return run_storm(storm, wanted.options);
   if (list->parsed()) return list_faults();
-  return selftest->parsed() ? run_selftest(wanted.options) : run_files(wanted);
+  return selftest->parsed() ? run_selftest(wanted.options, wanted.only) : run_files(wanted);
 }
 
 }  // namespace

@@ -52,6 +52,12 @@ std::string median_and_worst(const std::vector<Time>& sorted) {
 Json json_of(const Time& time) { return time ? Json(tenths(*time)) : Json(nullptr); }
 Json json_of(const std::vector<Time>& sorted) { return {{"median", json_of(median(sorted))}, {"worst", json_of(sorted.back())}}; }
 
+Json json_of(const std::optional<CrossReads>& reads) {
+  if (!reads) return nullptr;
+  return {{"answered", reads->answered.reads}, {"local", reads->answered.local},      {"old", reads->old},
+          {"excused", reads->excused},         {"between_faults", reads->calm.reads}, {"local_between_faults", reads->calm.local}};
+}
+
 // In percent, rounded down: 100 means that there was a row in every second.
 double share_of_seconds(const std::vector<Result>& results) {
   std::size_t all = 0, with_rows = 0;
@@ -88,6 +94,7 @@ std::string to_json(const Result& result) {
               {"application_outage_s", tenths(result.application_outage)},
               {"voters_back_s", json_of(result.voters_back)},
               {"stale_reads_s", tenths(result.stale_reads)},
+              {"cross_reads", json_of(result.cross_reads)},
               {"clusters", result.clusters},
               {"voters", result.voters},
               {"failovers", std::move(failovers)},
@@ -129,12 +136,28 @@ std::string to_text(const FailoverParts& parts) {
   return out.str();
 }
 
+std::string to_text(const CrossReads& reads) {
+  std::ostringstream out;
+  out << reads.answered.reads << " reads of another node's rows, " << reads.answered.local << " of them local; " << reads.old
+      << " old, and " << reads.excused << " more from a cut-off primary; between the faults, "
+      << 100 * reads.calm.local / std::max<std::size_t>(reads.calm.reads, 1) << " % of " << reads.calm.reads
+      << " reads beside a standby were local";
+  return out.str();
+}
+
+std::optional<std::string> too_few_local(const CrossReads& reads) {
+  if (reads.calm.reads == 0) return "nothing was read beside a standby between the faults";
+  if (2 * reads.calm.local < reads.calm.reads) return "between the faults, less than half of the reads beside a standby were local";
+  return std::nullopt;
+}
+
 std::string to_text(const Result& result) {
   std::ostringstream out;
   out << (result.passed() ? "passed: " : "FAILED: ") << result.scenario << ": " << result.acknowledged << " rows acknowledged, "
       << (result.lost ? std::to_string(*result.lost) + " of them lost" : "not compared") << "; no write for "
       << in_seconds(result.write_outage) << " at most, through port 5433 for " << in_seconds(result.application_outage);
   if (result.stale_reads > Duration{}) out << "; a former primary answered reads for " << in_seconds(result.stale_reads);
+  if (result.cross_reads) out << "\n  " << to_text(*result.cross_reads);
   for (const FailoverParts& parts : result.failovers) out << "\n  failover: " << to_text(parts);
   for (const std::string& violation : result.violations) out << "\n  " << violation;
   return out.str();

@@ -8,6 +8,21 @@
 
 namespace fluxpg::harness {
 
+struct ReadShare {
+  std::size_t reads = 0;
+  std::size_t local = 0;  // of them, answered by the node's own standby
+  void operator+=(const ReadShare& more) { reads += more.reads, local += more.local; }
+};
+
+// Reads of rows that were just acknowledged at another node.
+struct CrossReads {
+  ReadShare answered;
+  ReadShare calm;           // at the nodes of standbys between the faults, also those that failed
+  std::size_t old = 0;      // violations
+  std::size_t excused = 0;  // old values from a primary that was replaced
+  void operator+=(const CrossReads& more) { answered += more.answered, calm += more.calm, old += more.old, excused += more.excused; }
+};
+
 struct Result {
   std::string file;
   std::string scenario;
@@ -26,12 +41,16 @@ struct Result {
   std::size_t voters = 0;    // in etcd's member list at the end
   std::vector<FaultRecord> faults;
   std::vector<FailoverParts> failovers;
+  std::optional<CrossReads> cross_reads;  // with LOCAL_READS=on
   bool passed() const { return violations.empty(); }
 };
 
 std::string in_seconds(Duration time);      // such as "20.9 s"
 std::string to_json(const Result& result);  // one line
 std::string to_text(const FailoverParts& parts);
+std::string to_text(const CrossReads& reads);
+// A violation, unless at least half of the reads between the faults were local.
+std::optional<std::string> too_few_local(const CrossReads& reads);
 std::string to_text(const Result& result);
 // One row per scenario, in Markdown, and a sentence about all of them.
 std::string to_table(const std::vector<Result>& results);

@@ -1,5 +1,7 @@
 #include "simulation/harness/sabotage.hpp"
 
+#include <filesystem>
+
 #include "simulation/containers/failure.hpp"
 
 namespace fluxpg::harness {
@@ -40,8 +42,15 @@ socketserver.UnixStreamServer(str(path), Status).serve_forever()
 
 }  // namespace
 
+Words sabotaged_files(Sabotage how) {
+  if (how != Sabotage::kNoLeases) return {};
+  const std::string router = std::filesystem::read_symlink("/proc/self/exe").replace_filename("fluxpg-router-without-leases");
+  if (!std::filesystem::is_regular_file(router)) throw Failure{kExitUnavailable, router + " is missing; build the target of this name"};
+  return {router + ":/usr/local/bin/fluxpg-router:ro"};
+}
+
 void sabotage(Sabotage how, const Containers& containers, const Containers::Nodes& nodes) {
-  if (how == Sabotage::kNone || how == Sabotage::kCutsDoNothing) return;
+  if (how == Sabotage::kNone || how == Sabotage::kCutsDoNothing || how == Sabotage::kNoLeases) return;
   const char* const program = how == Sabotage::kDaemonSleeps ? kSleep : how == Sabotage::kDaemonSaysHealthy ? kSayHealthy : kEvictAtOnce;
   const char* const replace =
       "rm /usr/local/bin/fluxpgd && printf %s \"$0\" > /usr/local/bin/fluxpgd && chmod 755 /usr/local/bin/fluxpgd && "

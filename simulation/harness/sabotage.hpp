@@ -6,6 +6,9 @@
 
 namespace fluxpg::harness {
 
+// Files to mount into every node, as SOURCE:TARGET:ro. Throws a Failure if one is missing.
+Words sabotaged_files(Sabotage how);
+
 void sabotage(Sabotage how, const Containers& containers, const Containers::Nodes& nodes);
 
 }  // namespace fluxpg::harness

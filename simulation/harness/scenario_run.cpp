@@ -11,6 +11,7 @@
 #include "simulation/containers/failure.hpp"
 #include "simulation/containers/interrupt.hpp"
 #include "simulation/harness/container_world.hpp"
+#include "simulation/harness/cross_readers.hpp"
 #include "simulation/harness/final_check.hpp"
 #include "simulation/harness/health_oracle.hpp"
 #include "simulation/harness/readers.hpp"
@@ -34,7 +35,7 @@ constexpr std::uint64_t kMegabytesPerScale = 15;  // of pgbench's tables
 std::size_t index_of(const std::string& node) { return number_from_decimal(node.substr(node.find('-') + 1)).value_or(0); }
 
 NodeOptions node_options(const Scenario& scenario, const RunOptions& options) {
-  NodeOptions out{options.image, scenario.quick, scenario.variables, {}, scenario.hosts, ""};
+  NodeOptions out{options.image, scenario.quick, scenario.variables, {}, scenario.hosts, "", sabotaged_files(options.sabotage)};
   append(out.environment, options.environment);
   if (!options.report.empty()) out.logs = options.report + "/" + scenario.name + "-logs";
   for (const std::string& name : scenario.shadow) {
@@ -43,6 +44,13 @@ NodeOptions node_options(const Scenario& scenario, const RunOptions& options) {
     }
   }
   return out;
+}
+
+bool reads_locally(const Scenario& scenario, const RunOptions& options) {
+  bool on = false;
+  for (const std::string& each : node_options(scenario, options).environment)
+    on = each.starts_with("LOCAL_READS=") ? each == kLocalReads : on;
+  return on;
 }
 
 Machines machines_of(const Scenario& scenario, const Sandbox& sandbox) {
@@ -84,9 +92,11 @@ class Stage {
         flux_(sandbox_, options.image, scenario.instances, scenario.backends) {
     observer_.emplace(machines_, scenario::event_messages());
     writers_.emplace(machines_, Ports::kPostgres);
-    applications_.emplace(machines_, Ports::kPrimary);
+    if (reads_locally(scenario, options)) cross_.emplace(machines_, *writers_);
+    const auto announce = [this](const Acknowledged& row) { cross_ ? cross_->announce(row) : void(); };
+    applications_.emplace(machines_, Ports::kPrimary, /*impatient=*/false, announce);
     impatient_.emplace(machines_, Ports::kPrimary, /*impatient=*/true);
-    if (options.storm) pooled_.emplace(machines_, Ports::kPool);
+    if (options.storm || cross_) pooled_.emplace(machines_, Ports::kPool, /*impatient=*/false, announce);
     oracle_.emplace(machines_, *observer_, *writers_);
     readers_.emplace(machines_, *writers_);
     if (scenario.founded) found();
@@ -94,7 +104,7 @@ class Stage {
 
   bool fits(const Scenario& scenario) const {
     const auto cluster = [](const Scenario& s) { return std::tie(s.nodes, s.spares, s.instances, s.backends, s.quick, s.shadow, s.hosts); };
-    return cluster(scenario) == cluster(first_);
+    return cluster(scenario) == cluster(first_) && reads_locally(scenario, options_) == cross_.has_value();
   }
 
   // `round` is 0 if no other round follows. Otherwise the clients continue, and the cluster is
@@ -131,6 +141,7 @@ class Stage {
       writers_->stop();
     }
     for (const std::string& violation : readers_->violations()) result.violations.push_back(violation);
+    if (cross_) judge_cross_reads(result);
     result.stale_reads = readers_->stale() - stale_before;
     auto acknowledged = writers_->acknowledged();
     for (const Acknowledged& row : applications_->acknowledged()) acknowledged.push_back(row);
@@ -158,6 +169,12 @@ class Stage {
   }
 
  private:
+  // The calm between two rounds of a storm is short, so the storm judges their sum.
+  void judge_cross_reads(Result& result) {
+    cross_->hand_over(result);
+    if (const auto few = too_few_local(*result.cross_reads); few && !options_.storm) result.violations.push_back(*few);
+  }
+
   void write_report(const std::string& name, const timeline::Timeline& timeline) const {
     const std::filesystem::path page = std::filesystem::path(options_.report) / (name + ".html");
     std::error_code ignored;
@@ -282,8 +299,11 @@ class Stage {
     const auto take_failures = [&] {
       for (; told < runner.failures().size(); ++told) violated(runner.failures()[told].at, runner.failures()[told].what);
     };
+    bool faults_ended = false;  // also those without an end of their own
+    const auto has_ended = [&](const FaultRecord& fault) { return faults_ended || fault.ended; };
     const auto look = [&] {
       world.advance();
+      if (cross_) cross_->note_calm(std::ranges::all_of(world.faults(), has_ended) && missing().empty());
       recorder.look(world.now());
       const bool was_incomplete = std::exchange(incomplete, !all_voters_work(world));
       if (incomplete) return;
@@ -309,6 +329,7 @@ class Stage {
     take_failures();
     if (again) {
       world.end_faults();
+      faults_ended = true;
       const std::string lacks = over ? wait_until_healthy(scenario.settled, look) : wait_until_healthy(scenario.settled, advance);
       if (!lacks.empty()) violated(world.now(), "the cluster is not healthy 5 minutes after the faults; it still lacks " + lacks);
     }
@@ -329,6 +350,7 @@ class Stage {
   std::optional<Observer> observer_;
   std::optional<Writers> writers_;
   std::optional<Readers> readers_;
+  std::optional<CrossReaders> cross_;
   std::optional<Writers> applications_;
   std::optional<Writers> impatient_;
   std::optional<Writers> pooled_;

@@ -12,7 +12,10 @@
 namespace fluxpg::harness {
 
 // A mistake that is made on purpose, to check that the harness notices it.
-enum class Sabotage : std::uint8_t { kNone, kDaemonSleeps, kDaemonEvictsAtOnce, kCutsDoNothing, kDaemonSaysHealthy };
+enum class Sabotage : std::uint8_t { kNone, kDaemonSleeps, kDaemonEvictsAtOnce, kCutsDoNothing, kDaemonSaysHealthy, kNoLeases };
+
+// Among the variables of the nodes, it also starts the clients that read what other nodes have written.
+constexpr const char* kLocalReads = "LOCAL_READS=on";
 
 struct RunOptions {
   std::string image = "fluxpg:latest";

@@ -1,5 +1,6 @@
 #include "simulation/harness/selftest.hpp"
 
+#include <algorithm>
 #include <iostream>
 
 #include "base/check.hpp"
@@ -62,11 +63,23 @@ never:
   - that: {removals: "> 0"}
 )";
 
+// With equal delays, both standbys would have a commit before it is acknowledged.
+constexpr const char* kLateStandby = R"(
+runs: real
+variables: LOCAL_READS=on
+lasts: 25s
+faults:
+  - {at: 3s, fault: bad-links, on: other, for: 20s}
+never:
+  - that: {removals: "> 0"}
+)";
+
 constexpr BrokenSetUp kSetUps[] = {
     {"fluxpgd always says HEALTHY", Sabotage::kDaemonSaysHealthy, kFrozenDisk, "said HEALTHY"},
     {"fluxpgd is replaced by `sleep`", Sabotage::kDaemonSleeps, kDeadVoter, "evicted dead"},
     {"fluxpgd evicts after one answer of the API", Sabotage::kDaemonEvictsAtOnce, kRowMissing, "removals"},
     {"cuts do nothing", Sabotage::kCutsDoNothing, kCutOff, "has no effect"},
+    {"the router ignores the leases", Sabotage::kNoLeases, kLateStandby, "the standby lacked a row"},
 };
 
 bool noticed(const BrokenSetUp& set_up, RunOptions options) {
@@ -74,6 +87,7 @@ bool noticed(const BrokenSetUp& set_up, RunOptions options) {
   CHECK(scenario);
   options.sabotage = set_up.sabotage;
   const Result result = run_scenario(*scenario, options);
+  if (result.cross_reads) std::cout << to_text(*result.cross_reads) << std::endl;
   for (const std::string& violation : result.violations) {
     if (violation.find(set_up.complaint) != std::string::npos) return true;
   }
@@ -82,11 +96,14 @@ bool noticed(const BrokenSetUp& set_up, RunOptions options) {
 
 }  // namespace
 
-int run_selftest(const RunOptions& options) {
+int run_selftest(const RunOptions& options, const std::string& only) {
+  const auto chosen = [&only](const BrokenSetUp& set_up) { return std::string(set_up.what).find(only) != std::string::npos; };
+  if (std::ranges::none_of(kSetUps, chosen)) throw Failure{kExitUsage, "no set-up's description contains '" + only + "'"};
   check_machine(options.image, 3);
   remove_leftovers();
   bool all = true;
   for (const BrokenSetUp& set_up : kSetUps) {
+    if (!chosen(set_up)) continue;
     std::cout << "== " << set_up.what << std::endl;
     const bool seen = noticed(set_up, options);
     std::cout << (seen ? "noticed: " : "NOT NOTICED: ") << set_up.what << std::endl;

@@ -14,7 +14,8 @@ constexpr Duration kDriversTimeout = milliseconds(500);
 constexpr Duration kStillPrimary = seconds(2);
 }  // namespace
 
-Writers::Writers(const Machines& machines, int port, bool impatient) : machines_(machines), port_(port) {
+Writers::Writers(const Machines& machines, int port, bool impatient, Listener listener)
+    : machines_(machines), port_(port), listener_(std::move(listener)) {
   for (std::size_t node = 0; node < machines.size(); ++node)
     threads_.emplace_back([this, node, impatient] { impatient ? write_impatiently(node) : write(node); });
 }
@@ -23,6 +24,14 @@ void Writers::stop() {
   ended_ = true;
   for (std::thread& thread : threads_) thread.join();
   threads_.clear();
+}
+
+void Writers::acknowledge(std::size_t node, RowId row) {
+  std::unique_lock lock(mutex_);
+  const Acknowledged acknowledged{std::chrono::steady_clock::now(), node, row};
+  acknowledged_.push_back(acknowledged);
+  lock.unlock();
+  if (listener_) listener_(acknowledged);
 }
 
 void Writers::write(std::size_t node) {
@@ -38,10 +47,7 @@ void Writers::write(std::size_t node) {
     }
     const std::string values = std::to_string(writer) + ", " + std::to_string(number);
     const Answer answer = session->ask("INSERT INTO " + std::string(kTable) + " VALUES (" + values + ")", patience);
-    if (answer.ok) {
-      const std::lock_guard lock(mutex_);
-      acknowledged_.push_back({std::chrono::steady_clock::now(), node, {writer, number}});
-    }
+    if (answer.ok) acknowledge(node, {writer, number});
     if (answer.lost) {
       session.reset();
       const std::lock_guard lock(mutex_);
@@ -63,8 +69,7 @@ void Writers::write_impatiently(std::size_t node) {
     const std::string values = std::to_string(writer) + ", " + std::to_string(number);
     const std::string insert = "INSERT INTO " + std::string(kTable) + " VALUES (" + values + ") ON CONFLICT DO NOTHING";
     if (session->ask_with_timeout(insert, kDriversTimeout, kDriversTimeout).ok) {
-      const std::lock_guard lock(mutex_);
-      acknowledged_.push_back({std::chrono::steady_clock::now(), node, {writer, number++}});
+      acknowledge(node, {writer, number++});
     } else {
       session.reset();
     }

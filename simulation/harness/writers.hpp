@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <mutex>
 #include <optional>
 #include <set>
@@ -29,10 +30,12 @@ struct Acknowledged {
 
 class Writers {
  public:
+  using Listener = std::function<void(const Acknowledged&)>;  // called at once, in the writer's thread
+
   // On Ports::kPostgres each client asks only its node's own database. On the others the clients
   // act like applications: the node's proxy leads them to the primary. Impatient ones cancel a statement
   // after a timeout, and repeat it in a new session, as the manual advises.
-  Writers(const Machines& machines, int port, bool impatient = false);
+  Writers(const Machines& machines, int port, bool impatient = false, Listener listener = {});
   ~Writers() { stop(); }
   Writers(const Writers&) = delete;
   Writers& operator=(const Writers&) = delete;
@@ -52,11 +55,13 @@ class Writers {
   static constexpr const char* kNoTable = "42P01";  // PostgreSQL's error code for a missing table
 
  private:
+  void acknowledge(std::size_t node, RowId row);
   void write(std::size_t node);
   void write_impatiently(std::size_t node);
 
   const Machines& machines_;
   const int port_;
+  const Listener listener_;
   std::atomic<bool> ended_{false};
   mutable std::mutex mutex_;
   std::vector<Acknowledged> acknowledged_;  // sorted by time

@@ -2,6 +2,9 @@ include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
 if(NOT TARGET fluxpg-harness)
   return()
 endif()
+if(TARGET fluxpg-router-without-leases)  # the self-test mounts it into the nodes
+  add_dependencies(fluxpg-harness fluxpg-router-without-leases)
+endif()
 
 # Every scenario that says `real`, on real containers. tests/run plays three side by side, because
 # they mostly wait. A new cluster takes a minute, so those of one group play on the same cluster. All
@@ -17,7 +20,7 @@ set(SickDisks disk-hangs disk-fills disk-read-only standby-disk-hangs)
 set(FrozenPostgres postmaster-frozen wal-senders-frozen control-file-emptied clients-cut-off)
 set(FluxRestarts renewal global-restart redeploy update late-host)
 set(FluxRouters own-patronictl router-rewrites)
-set(short Killed host-replaced)
+set(short Killed host-replaced late-standby)
 set(random primary-killed standby-killed primary-isolated standby-isolated one-way-link)
 
 fluxpg_script_test(Harness.Image harness 1800 ${CMAKE_CURRENT_SOURCE_DIR}/image)
@@ -61,6 +64,14 @@ list(TRANSFORM random APPEND .yaml)
 harness_test(Random --random 4 --seed 1 ${random})
 add_test(NAME Harness.Storm COMMAND fluxpg-harness storm --seed 1 --rounds 6 --report ${PROJECT_BINARY_DIR}/logs/Harness.Storm)
 set_tests_properties(Harness.Storm PROPERTIES LABELS harness TIMEOUT 1200 FIXTURES_REQUIRED harness_image)
+# The scenarios in reads/ have local reads by themselves. These get them from the option.
+set(with_local_reads primary-isolated standby-isolated one-way-link primary-killed postgres-killed bad-links)
+list(TRANSFORM with_local_reads PREPEND ${PROJECT_SOURCE_DIR}/simulation/scenario/files/failover/)
+list(TRANSFORM with_local_reads APPEND .yaml)
+harness_test(LocalReads --local-reads ${with_local_reads})
+add_test(NAME Harness.StormWithLocalReads
+  COMMAND fluxpg-harness storm --local-reads --seed 2 --rounds 6 --report ${PROJECT_BINARY_DIR}/logs/Harness.StormWithLocalReads)
+set_tests_properties(Harness.StormWithLocalReads PROPERTIES LABELS harness TIMEOUT 1200 FIXTURES_REQUIRED harness_image)
 add_test(NAME Harness.Selftest COMMAND fluxpg-harness selftest)
 set_tests_properties(Harness.Selftest PROPERTIES LABELS harness TIMEOUT 1200 COST 1000 FIXTURES_REQUIRED harness_image)
 
@@ -77,6 +88,7 @@ refused(RandomReplacement 64 "may replace nodes" run --random 1 ${files}/failove
 refused(SetTakesOneValue 64 "nowhere.yaml:1: the file cannot be read" run --set SYNCHRONOUS=off nowhere.yaml ${files}/failover/primary-killed.yaml)
 refused(NegativePatience 64 "--patience" run --patience -1 nowhere.yaml)
 refused(MissingFile 64 "cannot be read" run nowhere.yaml)
+refused(UnknownSetUp 64 "description contains" selftest --only nothing-like-this)
 refused(MissingImage 69 "the image nowhere is missing" run --image nowhere ${files}/failover/primary-killed.yaml)
 
 # Shows that the search for acknowledged rows can fail.

@@ -1,0 +1,56 @@
+// Clients that read a row through the pool as soon as it was acknowledged at another node.
+#pragma once
+
+#include <condition_variable>
+#include <mutex>
+#include <optional>
+#include <thread>
+#include <vector>
+
+#include "simulation/harness/result.hpp"
+#include "simulation/harness/writers.hpp"
+
+namespace fluxpg::harness {
+
+class CrossReaders {
+ public:
+  // `direct` are the writers on each node's own PostgreSQL, which know the primary.
+  CrossReaders(const Machines& machines, const Writers& direct);
+  ~CrossReaders();
+  CrossReaders(const CrossReaders&) = delete;
+  CrossReaders& operator=(const CrossReaders&) = delete;
+
+  // Makes each other node read this row at once, unless it is busy or has just read one.
+  void announce(const Acknowledged& row);
+  // Reads are between the faults if the calls before and after them both say `calm`.
+  void note_calm(bool calm);
+  // Moves the counts and violations since the last call into the result.
+  void hand_over(Result& result);
+
+ private:
+  struct OldRead {
+    std::size_t node = 0;
+    Acknowledged row;
+    SteadyTime asked;
+    bool local = false;
+  };
+
+  void read(std::size_t node);
+  std::optional<Acknowledged> next_row(std::size_t node);
+  bool primary_has_changed() const;
+
+  const Machines& machines_;
+  const Writers& direct_;
+  SteadyTime handed_over_ = std::chrono::steady_clock::now();
+  std::mutex mutex_;  // guards everything below
+  std::condition_variable announced_;
+  bool ended_ = false;
+  bool calm_ = false;
+  std::vector<std::optional<Acknowledged>> unread_;  // for each node
+  CrossReads counts_;
+  ReadShare recent_;  // since the last note_calm
+  std::vector<OldRead> old_;
+  std::vector<std::thread> threads_;
+};
+
+}  // namespace fluxpg::harness
