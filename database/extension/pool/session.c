@@ -213,6 +213,7 @@ static int put_message(char type, const char* data, size_t size) {
       break;
     case PqMsg_NotificationResponse:
       if (is_routed) primary_report_notification();
+      if (has_client) return of_socket->putmessage(type, data, size);  // also during a handover of the router
       break;
     case PqMsg_CommandComplete:
       holds_result = true;

@@ -76,7 +76,7 @@ static bool is_confirmed(const Lease* lease, int64 deadline) {
   bool all_have;
   ConditionVariablePrepareToSleep(&leases->progress);
   for (int64 now; !(all_have = has_flushed(lease, record) && end_of_quorum() >= record) && (now = boot_time()) < deadline;)
-    ConditionVariableTimedSleep(&leases->progress, (deadline - now) / MILLISECOND + 1, WAIT_EVENT_SYNC_REP);
+    ConditionVariableTimedSleep(&leases->progress, (deadline - now) / MILLISECOND + 1, PG_WAIT_EXTENSION);
   ConditionVariableCancelSleep();
   return all_have;
 }

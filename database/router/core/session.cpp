@@ -114,7 +114,9 @@ bool Session::holds_back(const Now& now, Bytes input) {
 void Session::send_to_primary(const Message& message) {
   const Use use = use_by(message);
   const bool is_behind = !told_ || (*told_ != node_.lease.shown_here() && holds(Guard::kPrimaryAwaitsReads));
-  if (is_routed_ && is_behind && is_idle() && (!has_large_unnamed_ || use.replaces_unnamed())) {
+  // What the session would then report belongs to the client that leaves it.
+  const bool changes_client = message.type == 'Q' && message.body().starts_with(FLUXPG_HANDOVER_QUERY);
+  if (is_routed_ && is_behind && !changes_client && is_idle() && (!has_large_unnamed_ || use.replaces_unnamed())) {
     told_ = node_.lease.shown_here();
     begin_handover(primary.out, 'w').number(*told_, 8);
     has_unnamed_ = state_.unnamed.empty();

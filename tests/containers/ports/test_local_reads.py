@@ -127,6 +127,19 @@ def test_read_sees_each_earlier_commit(door, commit):
         assert reader.sql("SELECT n FROM t") == str(number)
 
 
+def test_listener_gets_every_notification_beside_local_reads(door):
+    reader, listener, writer = reads_locally(door.connect()), door.connect(), door.connect(direct=True)
+    listener.sql("LISTEN c")
+    kinds = []
+    for last in [False] * 200 + [True]:
+        writer.begin("SELECT" if last else "UPDATE t SET n = n + 1; NOTIFY c")
+        reader.sql("SELECT n FROM t")
+        listener.begin("SELECT pg_sleep(0.5)" if last else "SELECT")
+        kinds += iter(lambda: listener.receive()[0], b"Z")
+        writer.result()
+    assert kinds.count(b"A") == 200
+
+
 def test_late_standby_costs_no_answer(door):
     session = reads_locally(door.connect())
     door.node.sql("SELECT pg_wal_replay_pause()")

@@ -86,6 +86,12 @@ TEST_F(Sessions, PrimaryLearnsWhatAnyLocalReadHasShown) {
   EXPECT_EQ(session.primary.out, expected + query("BEGIN"));
 }
 
+TEST_F(Sessions, NothingGoesBeforeThePoolsHandover) {
+  node.lease.standby_showed({kReceiver}, 500);
+  session.from_pool(now, query(FLUXPG_HANDOVER_QUERY));
+  EXPECT_EQ(session.primary.out, query(FLUXPG_HANDOVER_QUERY));
+}
+
 TEST_F(Sessions, PreparedStatementGoesToTheStandbyOnce) {
   EXPECT_FALSE(goes_here(parse("a", "SELECT 1") + sync_));
   session.from_primary(now, entry("statement a", "12345SELECT 1") + report('y') + ready());
