@@ -43,6 +43,7 @@ static void start_server(void) {
   testimony_start_server();
   commits_start_server();
   following_start_server();
+  traffic_start_server();
   RegisterXactCallback(follow_transaction, NULL);
   RegisterSubXactCallback(drops_follow_subtransaction, NULL);
 }
@@ -53,6 +54,7 @@ static void begin_session(Port* port, int status) {
   const bool pooled = peer->sin_family == AF_INET && peer->sin_addr.s_addr == inet_addr(POOL_ADDRESS) && !am_walsender;
   commits_begin_session();
   changes_begin_session();
+  traffic_begin_session(port);  // first, so that it does not count the answers that pool/session.c holds back
   const bool kept = pooled && kept_begin_session(port);
   logins_begin_session(port->user_name, pooled);
   if (pooled && !kept) settings_begin_pooled_session();

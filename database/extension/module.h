@@ -94,6 +94,10 @@ void settings_apply_read_only(void);
 void testimony_load(void);
 void testimony_start_server(void);
 
+// traffic.c
+void traffic_start_server(void);
+void traffic_begin_session(const Port* port);
+
 // version.c
 extern int server_minor_version;
 void check_server_version(void);

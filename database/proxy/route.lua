@@ -27,6 +27,7 @@ local chosen = {} -- the name of a server, by role
 local chosen_at = 0
 local deposed = {} -- former primaries that may still have sessions: since when
 local readers = {} -- all servers that have had this role
+local origins = {} -- the addresses from which nodes have come, by the number under which the module counts their clients
 
 local function now()
   local time = core.now()
@@ -209,6 +210,24 @@ core.register_cli({ "route" }, "route MODE PRIMARY READER : say where clients go
   local open = 0
   for name in pairs(deposed) do open = open + sessions(name, "pooled", "logins") end
   applet:send(open .. "\n")
+end)
+
+-- Once all numbers are taken, that of a former node is used again.
+core.register_converters("origin", function(address)
+  for number, known in ipairs(origins) do
+    if known == address then return number end
+  end
+  for number = 1, @ORIGIN_UNKNOWN@ - 1 do
+    if not origins[number] or #origins == @ORIGIN_UNKNOWN@ - 1 and not name_at(origins[number]) then
+      origins[number] = address
+      return number
+    end
+  end
+  return @ORIGIN_UNKNOWN@
+end)
+
+core.register_cli({ "origins" }, "origins : show the number of each address from which a node has come", function(applet)
+  for number, address in ipairs(origins) do applet:send(("%d %s\n"):format(number, address)) end
 end)
 
 core.register_cli({ "abandon" }, "abandon ADDRESS:PORT,... : reset the connections of vanished peers", function(_, _, peers)

@@ -5,6 +5,7 @@
 
 #include "simulation/faults/faults.hpp"
 #include "simulation/faults/forger.hpp"
+#include "simulation/sim/replication.hpp"
 
 namespace fluxpg::simulation {
 
@@ -199,6 +200,10 @@ const std::map<std::string, OnHost> kOnHosts = {
      [](Sim& s, std::size_t h, const ResolvedFault&) {
        if (const auto identity = s.etcd().identity(h)) ask_leader(s, etcd::RemoveMember{identity->second});
      }},
+    {"clients-work",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       if (s.replication() != nullptr) s.replication()->run_clients(h, lasts(d));
+     }},
     {"record-forged", [](Sim& s, std::size_t h, const ResolvedFault&) { forge_removal(s, h); }},
 };
 
@@ -212,6 +217,18 @@ const std::map<std::string, OnAll> kOnAll = {
        }
      }},
     {"links-heal", [](Sim& s, const ResolvedFault&) { s.network().heal_all(); }},
+    {"hosts-far-apart",
+     [](Sim& s, const ResolvedFault&) {
+       s.network().set_all({milliseconds(25), milliseconds(10)});
+     }},
+    {"hosts-on-one-bridge",
+     [](Sim& s, const ResolvedFault&) {
+       s.network().set_all({Duration{}, milliseconds(1)});
+     }},
+    {"long-transaction",
+     [](Sim& s, const ResolvedFault& d) {
+       if (s.replication() != nullptr) s.replication()->hold_transaction(lasts(d));
+     }},
     {"patroni-paused", pause_patroni},
     {"remover-key-overwritten", overwrite_remover_key},
     {"learner-added-by-hand", [](Sim& s, const ResolvedFault&) { ask_leader(s, etcd::AddLearner{"https://n-nobody:2380"}); }},

@@ -14,6 +14,7 @@
 #include "simulation/sim/patroni_keys.hpp"
 #include "supervisor/core/postgres/health/diagnosis.hpp"
 #include "supervisor/core/postgres/health/room.hpp"
+#include "supervisor/core/postgres/health/traffic_meter.hpp"
 
 namespace fluxpg::simulation {
 
@@ -69,6 +70,10 @@ class Replication {
   void run_large_query(std::size_t host) { nodes_[host].room.query_runs = true; }
   void end_query(std::size_t host) { nodes_[host].room.query_runs = false; }
   void free_wal(std::size_t host, const supervisor::FreeWal& step);
+
+  // clients.cpp
+  void run_clients(std::size_t host, Duration lasts);
+  void hold_transaction(Duration lasts) { long_transaction_until_ = sim_.now() + lasts; }
 
   // planned_work.cpp: what the agents ask for. `asker` is the agent's host.
   using Answer = std::function<void(const supervisor::PatroniAnswered&)>;
@@ -142,6 +147,12 @@ class Replication {
     std::uint64_t wants_sound_copy = 0;
     std::uint64_t asked_at = 0;  // the number of ailments when it asked for that
     Room room;
+    // Clients.
+    TimePoint clients_work_until{};
+    runtime::vitals::TrafficMeter::Counts counts;
+    std::uint64_t counted_run = 0;
+    runtime::vitals::TrafficMeter meter{supervisor::PlacementSettings{}.traffic_window()};
+    bool awaits_calm = false;
     // Only for the invariants.
     TimePoint taken_down_at{};  // by planned work; TimePoint{}: it is back
     std::uint64_t taken_down_run = 0;
@@ -229,6 +240,9 @@ class Replication {
   void tell_others(std::size_t host, const supervisor::Input& input, Service service);
   void ask_for_work(std::size_t host);
 
+  // clients.cpp
+  void measure_clients(std::size_t host);
+
   // ailments.cpp
   void tell_of_data(std::size_t host);
   void check_repair(std::size_t host);
@@ -296,6 +310,8 @@ class Replication {
   std::uint64_t ticks_ = 0;
   bool created_ = false;
   bool setting_is_bad_ = false;
+  bool has_clients_ = false;
+  TimePoint long_transaction_until_{};
   std::uint64_t ailments_ = 0;
   TimePoint faults_ended_at_{};
   std::uint32_t reigns_ = 0;

@@ -43,6 +43,7 @@ void Replication::tell_others(std::size_t host, const supervisor::Input& input, 
       continue;
     sim_.at(seen_.network().delay(host, i, sim_.random()), [this, i, copy = input]() mutable {
       if (auto* heard = std::get_if<supervisor::VitalsHeard>(&copy)) heard->at = sim_.now() + seen_.host(i).boot_offset;
+      if (auto* heard = std::get_if<supervisor::PlacementHeard>(&copy)) heard->at = sim_.now() + seen_.host(i).boot_offset;
       sim_.input(i, copy);
     });
   }
@@ -77,6 +78,7 @@ void Replication::look_around(std::size_t host) {
   if (is_news || ticks_ % 8 < 4) tell_others(host, heard, Service::kGossip);
   sim_.input(host, heard);
   ask_for_work(host);
+  measure_clients(host);
 }
 
 void Replication::ask_for_work(std::size_t host) {

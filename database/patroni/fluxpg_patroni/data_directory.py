@@ -1,10 +1,11 @@
 """A data directory that is a mount point, and holds things that are not part of the database."""
+import contextlib
 import os
 import shutil
 import subprocess
 from typing import Any
 
-from fluxpg.contract import SET_ASIDE, UNFINISHED
+from fluxpg.contract import PRIMARY_MOVES, SET_ASIDE, UNFINISHED
 
 KEPT = {SET_ASIDE, "lost+found"}
 
@@ -36,6 +37,12 @@ def remove_database(path: str) -> None:
             shutil.rmtree(entry)
         else:
             os.unlink(entry)
+
+
+def let_primary_move(path: str) -> None:
+    """Marks a new database. Clones and backups have the file, too. Without it, a move is only suggested, so a failure stops nothing."""
+    with contextlib.suppress(OSError), open(os.path.join(path, PRIMARY_MOVES), "w") as file:
+        os.fsync(file.fileno())
 
 
 def clone_target(path: str) -> str:

@@ -15,6 +15,12 @@ AS_STRANGER = "fluxpg-stranger"
 AS_POOL = "fluxpg-pooled"
 AS_POOL_LOGIN = "fluxpg-pool"
 
+# HAProxy tells the module whose client a connection carries, by a number in the upper six bits of its TOS byte. This node's own clients
+# have 0, and the numbers below ORIGIN_UNKNOWN stand for the addresses of other nodes.
+ORIGIN_UNKNOWN = 62
+ORIGIN_NOT_COUNTED = 63
+DAEMON_SESSION = "fluxpgd"  # the application_name of the daemon's sessions, which are not counted either
+
 # The modes of a route, and the longest wait for running transactions before a planned stop.
 ROUTE_USE = "use"
 ROUTE_CHECK = "check"
@@ -42,6 +48,7 @@ IMPORTED = "imported"
 IMPORT_RECORD = "imported.json"
 RESTORED = "restored"
 RESTORED_SETTINGS = "restored-settings.json"
+PRIMARY_MOVES = "primary-moves"  # made with the database. Without PRIMARY_ON, the primary moves only if this file exists
 
 DAEMON_CONFIG = "/etc/fluxpg/fluxpg.yml"
 ETCD_CONFIG = "/etc/etcd/etcd.yml"

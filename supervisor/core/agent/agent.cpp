@@ -62,6 +62,7 @@ class Agent::Impl {
   bool take(const Now&, const DatabaseSetAside&);
   bool take(const Now& now, const DiskSeen& input) { return room_.take(now, observer_.observed(now).self(), input, out_), false; }
   bool take(const Now& now, const WalFreed& input) { return room_.take(now, input), false; }
+  bool take(const Now&, const OneOf<PlacementHeard, SessionsSeen> auto& input) { return work_.placement().take(input), false; }
   bool take(const Now&, const PostgresSettingsChecked& input) { return observer_.take(input, out_), true; }
 
   // Hands an answer of etcd to the part that asked. True if a step is due.
@@ -77,6 +78,7 @@ class Agent::Impl {
     return true;
   }
   bool deliver(TurnStep tag, const EtcdReply& reply) { return work_.take(tag, reply, out_), true; }
+  bool deliver(RestStep tag, const EtcdReply& reply) { return work_.placement().rest().take(tag, reply), false; }
   bool deliver(MaintenanceStep tag, const EtcdReply& reply) {
     return maintenance_.handle(reply.now, reply.observed, tag, reply.result, out_), true;
   }
@@ -230,6 +232,7 @@ void Agent::Impl::step(const Now& now) {
   const Observation observed = observer_.observed(now);
   if (observed.host_known && !only_watches()) leave_.tick(now, observed, work_.answer_to_leave(), out_);
   work_.look_after_node(now, observed, database_.patroni_is_silent(observed), out_);
+  work_.placement().tick(now, observed, database_.cluster(), out_);
   work_.tick(now, observed, leave_.asks_maintenance(), out_);
   sound_.tick(now, work_.repair().needs_sound_copy() || room_.needs_sound_copy(), out_);
   if (only_watches()) return announce(now, observed), observer_.ask_others(now, out_);

@@ -9,6 +9,7 @@
 #include "discovery/listing.hpp"
 #include "gossip/core/config.hpp"
 #include "gossip/core/member.hpp"
+#include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/settings.hpp"
 
 namespace fluxpg::supervisor {
@@ -41,6 +42,7 @@ struct AgentConfig {
   // What is wrong with this node's key or state; empty: nothing. Otherwise its id is temporary, and it only waits for its repair.
   std::string damage;
   MembershipSettings rules;
+  PlacementSettings placement;
   gossip::Config gossip;
   discovery::ListingConfig listing;
   std::uint64_t seed = 1;

@@ -13,6 +13,7 @@
 #include "supervisor/core/interface/damage.hpp"
 #include "supervisor/core/interface/disk.hpp"
 #include "supervisor/core/interface/majority_loss.hpp"
+#include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/vitals.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/interface/work.hpp"
@@ -119,6 +120,6 @@ struct OpinionHeard {
 using Input = std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown, EtcdReplied, HostStatus, PostgresSeen,
                            PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, PatroniAnswered, WalReceiverEnded, SetupStepEnded,
                            ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked, VitalsHeard, OpinionHeard, WorkOrdered,
-                           WorkWanted, DiskSeen, WalFreed>;
+                           WorkWanted, DiskSeen, WalFreed, PlacementHeard, SessionsSeen>;
 
 }  // namespace fluxpg::supervisor

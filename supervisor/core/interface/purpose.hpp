@@ -48,6 +48,7 @@ enum class MaintenanceStep : std::uint8_t { kStatus, kCompact, kDefragment, kAla
 
 // ---- Maintenance ----
 enum class TurnStep : std::uint8_t { kReadTurn, kKeepAlive, kReadPatroni, kGrant, kWrite, kRevoke };
+enum class RestStep : std::uint8_t { kRead, kBegin, kEnd };
 
 // ---- Database ----
 enum class DefaultsStep : std::uint8_t { kRead, kWrite };
@@ -56,8 +57,8 @@ enum class FailoverStep : std::uint8_t { kCluster, kPromises, kRenew, kPromise, 
 struct PrimaryStatus {};
 
 // A type that no part takes does not compile.
-using Purpose =
-    std::variant<ViewStep, SilentVoterStatus, ViewChange, LeaseStep, ChangeStep, VoteRequest, RelayRequest, LearnerStatus, SurvivorStatus,
-                 RestoreCommit, LookupRead, MaintenanceStep, TurnStep, DefaultsStep, SetupProgressStep, FailoverStep, PrimaryStatus>;
+using Purpose = std::variant<ViewStep, SilentVoterStatus, ViewChange, LeaseStep, ChangeStep, VoteRequest, RelayRequest, LearnerStatus,
+                             SurvivorStatus, RestoreCommit, LookupRead, MaintenanceStep, TurnStep, RestStep, DefaultsStep,
+                             SetupProgressStep, FailoverStep, PrimaryStatus>;
 
 }  // namespace fluxpg::supervisor

@@ -11,6 +11,7 @@
 #include "base/names.hpp"
 #include "gossip/core/member.hpp"
 #include "supervisor/core/interface/majority_loss.hpp"
+#include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/problem.hpp"
 #include "supervisor/core/interface/vitals.hpp"
 #include "supervisor/core/interface/work.hpp"
@@ -46,9 +47,11 @@ struct MemberRow {
   PostgresRole postgres = PostgresRole::kUnknown;
   discovery::Presence listed = discovery::Presence::kUnknown;
   std::string version;
-  std::string note;                   // one sentence, such as "live but unlisted"; empty: nothing special
-  std::optional<Vitals> vitals = {};  // nullopt: it is silent
-  bool goes_on_purpose = false;       // it has announced a stop, or leaves
+  std::string note;                                 // one sentence, such as "live but unlisted"; empty: nothing special
+  std::optional<Vitals> vitals = {};                // nullopt: it is silent
+  bool goes_on_purpose = false;                     // it has announced a stop, or leaves
+  std::optional<std::uint32_t> round_trip_ms = {};  // to the primary
+  std::optional<LocalReads> reads = {};             // nullopt: LOCAL_READS is off there
 };
 
 struct MatrixLink {
@@ -76,9 +79,16 @@ struct Activity {
   std::string waits_for;  // empty: nothing
   NodeId newcomer = {};   // the joining node, if there is one
   // For the parts of the daemon that react to an activity.
-  enum class Kind : std::uint8_t { kOther, kFounding, kRepair, kCopy, kRestart, kHold } kind = Kind::kOther;
+  enum class Kind : std::uint8_t { kOther, kFounding, kRepair, kCopy, kRestart, kHold, kMove } kind = Kind::kOther;
   std::string node = {};   // that is repaired, gets its copy, or will stop; empty: this one
-  std::string brief = {};  // of a copy: `what` without its progress
+  std::string brief = {};  // of a copy: `what` without its progress; of a move: its reason
+};
+
+// How the cluster could be faster. Unlike a problem or a warning, it changes no health and causes no alert.
+struct Suggestion {
+  std::string code;
+  std::string node;  // the name of the one that it is about; empty: the cluster
+  std::string text;
 };
 
 // `fluxpgctl leave` on this node.
@@ -102,6 +112,8 @@ struct NodeStatus {
   std::string version;
   std::vector<Problem> problems;  // the worst first; changed by the functions below
   std::vector<Problem> warnings;
+  std::vector<Suggestion> suggestions;
+  bool awaits_calm = false;  // this primary is about to move, and needs SessionsSeen
   Commits commits = Commits::kUnknown;
   std::optional<bool> writable;  // a new session can commit on the primary; nullopt: not measured
   std::size_t voters = 0;
@@ -144,6 +156,15 @@ struct NodeStatus {
   // For a problem that another one explains better. Without a node, that of every node.
   void withdraw(Code code, const std::string& node = "") {
     std::erase_if(problems, [&](const Problem& problem) { return problem.code == code && (node.empty() || problem.node == node); });
+  }
+  // By name, of this node's links that work.
+  std::map<std::string, std::uint32_t> own_round_trips() const {
+    std::map<std::string, std::uint32_t> found;
+    for (const MatrixLink& link : links) {
+      const auto row = std::ranges::find(members, link.to, &MemberRow::node);
+      if (link.from == self && link.state == gossip::LinkState::kOk && row != members.end()) found[row->name] = link.rtt_ms;
+    }
+    return found;
   }
   bool has(Code code) const { return std::ranges::count(problems, code, &Problem::code) != 0; }
   Health health() const {

@@ -35,6 +35,7 @@ std::string patroni_written_key(const std::string& app) { return prefix(app) + "
 std::string paused_key(const std::string& app) { return prefix(app) + "paused"; }
 // 0.2.0 has this name for the turn of its repairs.
 std::string turn_key(const std::string& app) { return prefix(app) + "clone"; }
+std::string moved_key(const std::string& app) { return prefix(app) + "moved"; }
 std::string setup_key(const std::string& app) { return prefix(app) + "setup"; }
 std::string superseded_prefix(const std::string& app) { return prefix(app) + "superseded/"; }
 std::string superseded_key(const std::string& app, ClusterId cluster) { return superseded_prefix(app) + to_text(cluster); }

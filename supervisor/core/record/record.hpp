@@ -164,6 +164,7 @@ std::string founded_key(const std::string& app);
 std::string setup_key(const std::string& app);
 // Exists while a replica is cloned again; the value is the node's id.
 std::string turn_key(const std::string& app);
+std::string moved_key(const std::string& app);  // exists for hours after a planned switchover
 std::string superseded_prefix(const std::string& app);
 std::string superseded_key(const std::string& app, ClusterId cluster);
 std::string paused_key(const std::string& app);  // exists while an operator has paused evictions

@@ -116,7 +116,8 @@ std::string Reader::read_entry(const YAML::Node& key, const YAML::Node& value, c
     if (loaded_.sources.count(name) != 0)
       return name + " (" + at_line(key) + ") is not allowed: it is already set at " + loaded_.sources[name] + ".";
     if (value.IsNull()) return "";
-    if (value.IsSequence() && (row->kind == Kind::kNetworks || row->kind == Kind::kUrl || row->kind == Kind::kNodes)) {
+    if (value.IsSequence() &&
+        (row->kind == Kind::kNetworks || row->kind == Kind::kUrl || row->kind == Kind::kNodes || row->kind == Kind::kPlaces)) {
       std::string items;
       for (const auto& item : value) items += item.as<std::string>() + ",";
       return take_value(*row, "[" + items + "]", at_line(key));

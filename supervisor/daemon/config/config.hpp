@@ -14,6 +14,7 @@
 #include "discovery/listing.hpp"
 #include "gossip/core/config.hpp"
 #include "gossip/core/member.hpp"
+#include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/settings.hpp"
 
 namespace fluxpg::runtime {
@@ -28,6 +29,8 @@ struct Settings {
   std::uint16_t pool_port = 6432;
   bool local_reads = false;
   std::string primary_on;  // empty: as suits the cluster's age
+  Duration move_after = supervisor::PlacementSettings{}.move_after;
+  Duration move_rest = supervisor::PlacementSettings{}.move_rest;
   Duration replica_max_lag = seconds(10);
   std::string superuser_password;
   std::string replication_password;

@@ -127,6 +127,13 @@ void add_programs(Rows& t) {
   t.push_back(time("listing.memory", "", AT(listing.memory), 10 * kMin, 72 * kHour, "addresses not seen for longer are forgotten"));
 }
 
+void add_placement(Rows& t) {
+  t.push_back(text("primary.on", "PRIMARY_ON", Kind::kPlaces, AT(primary_on),
+                   "where the primary moves by itself; default: clients, but off in a cluster that 0.3.0 or older has created"));
+  t.push_back(time("primary.move_after", "", AT(move_after), 10 * kS, 24 * kHour, "another node must be the better place for so long"));
+  t.push_back(time("primary.move_rest", "", AT(move_rest), 10 * kS, 720 * kHour, "no move follows a planned switchover for so long"));
+}
+
 void add_monitoring(Rows& t) {
   t.push_back(number("metrics.port", "METRICS_PORT", AT(metrics_port), 0, 65535, "serves /metrics to trusted networks; 0: off"));
   t.push_back(text("alert.webhook", "ALERT_WEBHOOK", Kind::kPassword, AT(alert_webhook), "URL that gets the alerts"));
@@ -197,6 +204,7 @@ const std::vector<Row>& table() {
     Rows t;
     add_cluster(t);
     add_programs(t);
+    add_placement(t);
     add_monitoring(t);
     add_rules(t);
     add_gossip(t);

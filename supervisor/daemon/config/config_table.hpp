@@ -24,7 +24,8 @@ enum class Kind : std::uint8_t {
   kPassword,
   kSecrets,
   kNetworks,
-  kNodes
+  kNodes,
+  kPlaces
 };
 
 // A function that returns the setting's field.

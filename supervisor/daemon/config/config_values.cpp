@@ -51,6 +51,11 @@ bool is_network(const std::string& text) {
   return is_ipv4(text.substr(0, slash)) && bits && *bits <= 32;
 }
 
+bool is_places(const std::string& text) {
+  const auto is_node = [](const std::string& entry) { return is_ipv4(entry) || (is_name(entry) && entry.starts_with("node-")); };
+  return text == supervisor::kOnClients || text == supervisor::kOnAnyNode || std::ranges::all_of(split(text, ','), is_node);
+}
+
 bool is_allowed_text(const Row& row, const std::string& text) {
   switch (row.kind) {
     case Kind::kName:
@@ -65,6 +70,8 @@ bool is_allowed_text(const Row& row, const std::string& text) {
       return is_network(text);
     case Kind::kNodes:
       return discovery::parse_nodes(text).has_value();
+    case Kind::kPlaces:
+      return is_places(text);
     case Kind::kText:
       if (std::string_view(row.name) == "postgres.settings") return std::ranges::all_of(spelling::words(text, "\t\r\n"), printable);
       return printable(text);
@@ -192,6 +199,8 @@ std::string allowed(const Row& row) {
       return "networks such as 198.18.0.0/15 are needed, with commas between them";
     case Kind::kNodes:
       return "IPv4 addresses or host names are needed";
+    case Kind::kPlaces:
+      return "clients, off, or nodes such as node-198-18-0-11 or 198.18.0.11 with commas between them are needed";
   }
   return "";
 }

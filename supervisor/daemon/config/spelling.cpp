@@ -172,6 +172,9 @@ std::string clean(const Row& row, const std::string& text) {
       return list(row, value);
     case Kind::kNodes:
       return discovery::parse_nodes(text).map(discovery::nodes_text).value_or(unquoted(text));
+    case Kind::kPlaces:
+      if (const auto on = flag(value)) return *on ? supervisor::kOnClients : supervisor::kOnAnyNode;
+      return joined(words(lower(value), "[], \t"), ",");
     case Kind::kPath:  // a valid path stays even with a blank at its end, because data may lie there
       return text.starts_with('/') && as_one_line(text) == text ? text : unquoted(text);
     case Kind::kText:

@@ -31,6 +31,7 @@ std::optional<Work> work_of(const supervisor::Activity& doing, const std::string
   if (doing.kind == Kind::kRepair) return Work{"repair", node, node + " replaces its unusable data"};
   if (doing.kind == Kind::kRestart) return Work{"restart", node, node + " restarts PostgreSQL on one node after the other"};
   if (doing.kind == Kind::kCopy) return Work{"clone", node, doing.brief};
+  if (doing.kind == Kind::kMove) return Work{"placement", node, doing.brief};
   return std::nullopt;
 }
 

@@ -37,7 +37,7 @@ SqlLogin own_postgres(const Settings& settings) {
       {"port", std::to_string(settings.ports.postgres)},
       {"user", "postgres"},
       {"dbname", "postgres"},
-      {"application_name", "fluxpgd"},
+      {"application_name", FLUXPG_DAEMON_SESSION},
       {"client_encoding", "UTF8"},
       {"options",
        "-c role=none -c search_path=pg_catalog -c statement_timeout=0 -c lock_timeout=0 -c idle_session_timeout=0 -c log_statement=none "
@@ -51,7 +51,7 @@ SqlLogin through_port(const Settings& settings, std::uint16_t port, bool as_supe
           {"user", as_superuser ? "postgres" : "rewind"},
           {"password", as_superuser ? settings.superuser_password : settings.replication_password},
           {"dbname", "postgres"},
-          {"application_name", "fluxpgd"},
+          {"application_name", FLUXPG_DAEMON_SESSION},
           {"sslmode", "disable"},  // the HAProxies encrypt the way between two nodes
           {"gssencmode", "disable"},
           {"options",  // only settings that each pool admits

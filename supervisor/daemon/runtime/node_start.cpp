@@ -125,6 +125,7 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   config.postgres_settings = postgres_settings(s.postgres_settings).value_or(PostgresSettings{});
   config.damage = parts_.damage;
   config.rules = s.rules;
+  config.placement = {s.primary_on, s.move_after, s.move_rest};
   config.gossip = s.gossip;
   config.listing = s.listing;
   config.seed = seed;

@@ -37,6 +37,8 @@ void Services::start() {
   services_.push_back(make_logs(surroundings_));
   services_.push_back(make_routing(surroundings_));
   services_.push_back(make_planned_changes(surroundings_));
+  services_.push_back(make_read_shares(surroundings_));
+  services_.push_back(make_placement(surroundings_));
   services_.push_back(make_diagnosis(surroundings_));
   services_.push_back(make_tools(surroundings_));
 }

@@ -30,6 +30,13 @@ export function lookOf(node) {
   return node.state === 'suspect' || faultOf(node) ? 'ailing' : node.role;
 }
 
+/** Empty if LOCAL_READS is off there. @param {Node} node */
+export function readsOf({ row }) {
+  const reads = row?.local_reads;
+  if (!reads) return '';
+  return reads.share === null ? 'no reads' : `${Math.round(100 * reads.share)} % read locally`;
+}
+
 /** @param {string} title @param {string} value @param {Element | string} below */
 const cell = (title, value, below) => html('td', { 'data-title': title }, value, html('small', '', below));
 
@@ -41,7 +48,8 @@ function rowsOf(node) {
   const work = vitals ? faultOf(node) || (node.role === 'primary' ? 'commits' : 'streams') : 'not measured';
   const offices = [up && row?.etcd.leader && 'leader', node.remover && 'remover'].filter(Boolean).join(', ');
   const used = disk?.bytes ? 1 - disk.free_bytes / disk.bytes : undefined;
-  const remark = [sentence(row?.note ?? ''), up && !node.reached && 'It does not answer this page. Other nodes report on it.'];
+  const remark = [sentence(row?.note ?? ''), up && sentence(row?.local_reads?.why ?? ''),
+    up && !node.reached && 'It does not answer this page. Other nodes report on it.'];
   return html('tbody', lookOf(node),
     html('tr', '',
       html('th', { scope: 'row' }, html('i', 'dot'), prose(node.name), html('small', '', row?.version ? `fluxpg ${row.version}` : '')),
@@ -49,12 +57,14 @@ function rowsOf(node) {
       cell('etcd', { voter: 'Voter', learner: 'Learner', none: 'No vote' }[row?.etcd.role ?? 'none'], offices),
       cell('Lag', typeof vitals?.lag_seconds === 'number' ? exactSpan(vitals.lag_seconds) : '–',
         typeof vitals?.lag_bytes === 'number' ? amount(vitals.lag_bytes) : ''),
+      cell('To primary', up && node.role !== 'primary' && row?.primary_rtt_ms !== undefined ? `${row.primary_rtt_ms} ms` : '–',
+        up ? readsOf(node) : ''),
       cell('Disk free', free === undefined ? '–' : amount(free), used === undefined ? '' : `${Math.round(100 * used)} % used`)),
-    remark.some(Boolean) && html('tr', 'remark', html('td', { colspan: 5 }, prose(remark.filter(Boolean).join(' ')))));
+    remark.some(Boolean) && html('tr', 'remark', html('td', { colspan: 6 }, prose(remark.filter(Boolean).join(' ')))));
 }
 
 /** @param {Cluster} cluster */
 export function nodeTable(cluster) {
-  const titles = ['Node', 'PostgreSQL', 'etcd', 'Lag', 'Disk free'].map((title) => html('th', { scope: 'col' }, title));
+  const titles = ['Node', 'PostgreSQL', 'etcd', 'Lag', 'To primary', 'Disk free'].map((title) => html('th', { scope: 'col' }, title));
   return [html('table', '', html('thead', '', html('tr', '', titles)), cluster.nodes.map(rowsOf))];
 }

@@ -1,4 +1,4 @@
-// Merges what the nodes report as problems, warnings and work. It does no I/O.
+// Merges what the nodes report as problems, warnings, work and suggestions. It does no I/O.
 /** @import { Note, Side, Status } from './types.js' */
 
 /** With a node or subject, a key is the same on all nodes, although each counts its own seconds. @param {Status} status */
@@ -9,6 +9,7 @@ function notesIn(status) {
   const now = (/** @type {string} */ key, text = key) => notes.push({ kind: 'now', text, key });
   for (const { what, waits_for } of status.doing ?? []) now(what, waits_for ? `${what} (waits for: ${waits_for})` : what);
   if (status.evictions !== 'enforce') now(`evictions are ${status.evictions === 'paused' ? 'paused' : 'in shadow mode'}`);
+  for (const { code, node, text } of status.suggestions ?? []) notes.push({ kind: 'tip', text, key: [code, node].join() });
   return notes.map((note, at) => ({ ...note, key: `${note.key} ${notes.slice(0, at).filter(({ key }) => key === note.key).length}` }));
 }
 
@@ -27,5 +28,5 @@ export function notesOf(side) {
       notes.set(note.key, known);
     }
   }
-  return ['problem', 'warning', 'now'].flatMap((kind) => [...notes.values()].filter((note) => note.kind === kind));
+  return ['problem', 'warning', 'now', 'tip'].flatMap((kind) => [...notes.values()].filter((note) => note.kind === kind));
 }

@@ -8,7 +8,7 @@ const MINUTE = 60_000;
 const DAY = 1440 * MINUTE;
 export const RANGES = [2 * MINUTE, 15 * MINUTE, 120 * MINUTE, DAY, 7 * DAY, 90 * DAY];
 const TICKS = [0.25, 0.5, 1, 2, 5, 15, 30, 60, 180, 360, 720, 1440, 2880, 10080, 20160, 43200].map((minutes) => minutes * MINUTE);
-const MARKED = ['join', 'repair', 'clone', 'backup', 'restart'];
+const MARKED = ['join', 'repair', 'clone', 'backup', 'restart', 'placement'];
 const BAR_HEIGHT = 20;
 const FLAG_HEIGHT = 22;
 const LETTER_WIDTH = 6.8;

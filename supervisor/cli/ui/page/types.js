@@ -23,6 +23,7 @@
  * @property {Member[]} members
  * @property {{code: string, node: string | null, subject?: string, severity: string, text: string}[]} [conditions]
  * @property {{what: string, waits_for: string | null}[]} [doing]
+ * @property {{code: string, node: string | null, text: string}[]} [suggestions]
  * @property {boolean} [writable]
  * @property {string} [commits]
  * @property {string | null} [backups]
@@ -41,6 +42,8 @@
  * @property {string} postgres
  * @property {string} version
  * @property {string} note
+ * @property {number} [primary_rtt_ms]
+ * @property {{local: number, primary: number, share: number | null, why: string}} [local_reads]
  * @property {Vitals} [vitals]
  */
 
@@ -69,7 +72,7 @@
  * @typedef {{old: boolean, ageMs: number, sides: Side[], nodes: Node[], down: Node[], links: Link[]}} Cluster
  * @typedef {Report & {status: Status}} View
  * @typedef {{a: string, b: string, state: 'ok' | 'suspect' | 'one-way' | 'cut' | 'silent' | 'unknown', ms?: number}} Link
- * @typedef {{kind: 'problem' | 'warning' | 'now', text: string, key: string, by: View[]}} Note
+ * @typedef {{kind: 'problem' | 'warning' | 'now' | 'tip', text: string, key: string, by: View[]}} Note
  * @typedef {'good' | 'warn' | 'bad' | 'plain'} Tone
  * @typedef {{tone: Tone, word: string, detail: string}} Answer
  * @typedef {{name: string, stretches: {from: number, state: string}[]}} Lane A stretch lasts until the next. State '': nothing is known.

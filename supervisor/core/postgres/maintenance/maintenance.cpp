@@ -16,9 +16,9 @@ constexpr Duration kFlightRests = minutes(1);
 constexpr int kMostRestartAttempts = 3;
 
 const char* activity_of(Work work) {
-  return name_of(work,
-                 {"replacing this node's unusable data", "a switchover away from the full disk", "a switchover away from the damaged pages",
-                  "a planned switchover", "handing over before the leave", "a planned restart", "a restart for the new cluster secret"});
+  return name_of(work, {"replacing this node's unusable data", "a switchover away from the full disk",
+                        "a switchover away from the damaged pages", "a planned switchover", "handing over before the leave",
+                        "a planned restart", "a restart for the new cluster secret", "moving the primary"});
 }
 
 }  // namespace
@@ -59,6 +59,12 @@ void Maintenance::want_restart(const Now& now, const runtime::vitals::Report* ow
   if (job != jobs_.end() && !job->second.ordered && !job->second.begun()) job->second.only_here = for_module;
 }
 
+void Maintenance::want_move(const Now& now) {
+  want(now, Work::kPlacement, !placement_.target().empty());
+  const auto job = jobs_.find(Work::kPlacement);
+  if (job != jobs_.end() && !job->second.begun()) job->second.successor = placement_.target();
+}
+
 void Maintenance::end(const Now& now, Work work, const Move& result, Effects& out) {
   const Job job = std::move(jobs_.extract(work).mapped());
   const bool done = result.kind == Move::Kind::kDone;
@@ -82,7 +88,7 @@ std::string Maintenance::standing_obstacle(const Now& now, const Observation& ob
   if (const auto old = observed.too_old(); !old.empty() && holds(Guard::kOlderWorkIsMinded)) return "the update of " + old.front()->name;
   if (work == Work::kRestart && !jobs_.at(work).ordered && !jobs_.at(work).only_here && restart_attempts_ >= kMostRestartAttempts)
     return "`fluxpgctl restart`, because " + std::to_string(kMostRestartAttempts) + " attempts have not helped";
-  return "";
+  return work == Work::kPlacement ? placement_.obstacle(now) : "";
 }
 
 bool Maintenance::hurries() const {
@@ -96,6 +102,7 @@ void Maintenance::tick(const Now& now, const Observation& observed, bool leaves,
   want(now, Work::kDamagedPages, own != nullptr && own->primary && own->damage_id != 0);
   want(now, Work::kLeave, leaves);
   want_restart(now, own);
+  want_move(now);
   for (const auto& [work, wish] : wishes_) {
     if (work != Work::kRestart) want(now, work, now.boot < wish.until);
     if (jobs_.contains(work)) jobs_.at(work).despite_unwell = wish.despite_unwell;
@@ -135,9 +142,17 @@ void Maintenance::describe(NodeStatus& out) const {
   if (repairs || jobs_.contains(Work::kRepair)) tell_repair(repairs ? "" : jobs_.at(Work::kRepair).waits_for);
   for (const auto& [work, job] : jobs_) {
     const Kind kind = work == Work::kRestart && job.begun() ? Kind::kRestart : Kind::kOther;
-    if (work != Work::kRepair) out.doing.push_back({activity_of(work), job.waits_for, {}, kind});
+    if (work != Work::kRepair && work != Work::kPlacement) out.doing.push_back({activity_of(work), job.waits_for, {}, kind});
     if (job.ordered) out.order->text = "Waiting for " + job.waits_for + ".";
   }
+  // A move shows until the old primary is back, so that the journal, which looks once a second, cannot miss it.
+  const auto move = jobs_.find(Work::kPlacement);
+  if (has_turn_ && turn_.is_for(Work::kPlacement) && !down_.empty() && !move_reason_.empty()) {
+    out.doing.push_back({move_reason_, "", {}, Kind::kMove, "", move_reason_});
+  } else if (move != jobs_.end()) {
+    out.doing.push_back({activity_of(Work::kPlacement) + (" to " + move->second.successor), move->second.waits_for});
+  }
+  placement_.describe(out);
 }
 
 }  // namespace fluxpg::supervisor

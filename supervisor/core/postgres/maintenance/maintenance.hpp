@@ -1,4 +1,4 @@
-// Decides which node may go down. Switchovers, restarts, changes of the secret, full disks, damage, leaves and repairs all ask here.
+// Decides which node may go down. Switchovers, moves, restarts, new secrets, full disks, damage, leaves and repairs all ask here.
 //
 // While there is work, a round reads the turn, Patroni's keys and the primary's standbys, and makes at most one move. The turn is taken a
 // round before the first move, and kept until the node that went down is back.
@@ -9,6 +9,7 @@
 
 #include "supervisor/core/postgres/health/judge.hpp"
 #include "supervisor/core/postgres/maintenance/moves.hpp"
+#include "supervisor/core/postgres/maintenance/placement.hpp"
 #include "supervisor/core/postgres/maintenance/turn.hpp"
 #include "supervisor/core/postgres/repair/repair.hpp"
 
@@ -17,7 +18,8 @@ namespace fluxpg::supervisor {
 class Maintenance {
  public:
   // Both must outlive this object.
-  Maintenance(const Judge& judge, const SoundCopy& sound) : judge_(&judge), sound_(&sound), repair_(judge.view(), sound) {}
+  Maintenance(const Judge& judge, const SoundCopy& sound)
+      : judge_(&judge), sound_(&sound), repair_(judge.view(), sound), placement_(judge.view()) {}
 
   void take(const Now& now, const WorkOrdered& order);
   void take(const Now& now, const WorkWanted& wish);
@@ -39,6 +41,7 @@ class Maintenance {
   // A grant or a refusal is given once.
   LeaveAnswer answer_to_leave();
   Repair& repair() { return repair_; }
+  Placement& placement() { return placement_; }
   void describe(NodeStatus& out) const;
 
  private:
@@ -55,6 +58,7 @@ class Maintenance {
   // maintenance.cpp: the jobs.
   void want(const Now& now, Work work, bool wanted);
   void want_restart(const Now& now, const runtime::vitals::Report* own);
+  void want_move(const Now& now);
   void end(const Now& now, Work work, const Move& result, Effects& out);
   std::string standing_obstacle(const Now& now, const Observation& observed, Work work) const;
   bool hurries() const;
@@ -63,14 +67,19 @@ class Maintenance {
   void ask(const Observation& observed, TurnStep step, etcd::Call call, Effects& out);
   void took_turn(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out);
   void took_patroni(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out);
+  Situation situation(const Observation& observed) const {
+    return {observed, patroni_, primary_, judge_->view(), placement_.preferences()};
+  }
   void await_return(const Now& now, const Situation& situation);
   Move move_of(const Now& now, const Observation& observed, Job& job);
   void decide(const Now& now, const Observation& observed, Effects& out);
+  void write_move(const Observation& observed, Effects& out);
   void make_move(const Now& now, const Observation& observed, Effects& out);
 
   const Judge* judge_;
   const SoundCopy* sound_;
   Repair repair_;
+  Placement placement_;
   std::map<Work, Job> jobs_;
   std::map<Work, Wish> wishes_;
   std::map<Work, TimePoint> rests_until_;
@@ -79,6 +88,7 @@ class Maintenance {
   std::optional<OrderView> order_;
   LeaveAnswer leave_;
   std::optional<Work> announced_;
+  std::string move_reason_;  // of the last move to a better place
 
   // The present round.
   bool in_round_ = false;

@@ -52,6 +52,13 @@ std::string late_node(const Situation& s) {
   return "";
 }
 
+std::string absent_voter(const Situation& s) {
+  for (const MemberId voter : s.observed.view.electorate().voters) {
+    if (!s.observed.alive(s.observed.node_of(voter))) return s.observed.name_of(voter) + " to come back";
+  }
+  return "";
+}
+
 Move hand_over(const Job& job, const Situation& s) {
   const std::string& primary = s.patroni.primary;
   if (primary == job.first_primary) return {MoveKind::kWait, primary + " to hand over"};
@@ -104,15 +111,20 @@ Move change_secret(const Job& job, const Situation& s) {
   const std::string& self = s.observed.config.name;
   const std::string next = s.patroni.primary == self ? successor(s, "", job.work) : "";
   if (!job.despite_unwell) {
-    for (const MemberId voter : s.observed.view.electorate().voters) {  // etcd restarts, too
-      if (!s.observed.alive(s.observed.node_of(voter))) return {MoveKind::kWait, s.observed.name_of(voter) + " to come back"};
-    }
-    // A primary hands over only if it may stop afterwards. It then has the successor's place.
-    for (std::string missing : {late_node(s), missing_standby(s, next.empty() ? self : next)}) {
+    // etcd restarts, too. A primary hands over only if it may stop afterwards. It then has the successor's place.
+    for (std::string missing : {absent_voter(s), late_node(s), missing_standby(s, next.empty() ? self : next)}) {
       if (!missing.empty()) return {MoveKind::kWait, std::move(missing)};
     }
   }
   return !next.empty() ? hand_over(job, s) : Move{MoveKind::kRestartPrograms, "", self};
+}
+
+// Nothing forces this move, so it takes the primary down only in a whole cluster.
+Move move_to_better_place(const Job& job, const Situation& s) {
+  for (std::string missing : {absent_voter(s), late_node(s)}) {
+    if (!missing.empty() && holds(Guard::kMoveNeedsAll)) return {MoveKind::kWait, std::move(missing)};
+  }
+  return hand_over(job, s);
 }
 
 Move let_go(const Situation& s) {
@@ -123,6 +135,15 @@ Move let_go(const Situation& s) {
 }
 
 }  // namespace
+
+std::size_t preference_of(const Preferences& preferences, const std::string& name) {
+  const auto found = preferences.find(name);
+  return found == preferences.end() ? std::numeric_limits<std::size_t>::max() : found->second;
+}
+
+bool is_late(const Vitals& standby) {
+  return standby.lag_seconds.value_or(0) > kSuccessorLagSeconds && standby.lag_bytes.value_or(kUnknownLag) > kReplayedAtOnce;
+}
 
 bool Situation::is_ready(const std::string& name) const {
   if (!primary_runs() || name == patroni.primary) return primary_runs();
@@ -141,20 +162,20 @@ const gossip::NodeInfo* node_called(const Observation& observed, const std::stri
 
 std::string successor(const Situation& s, const std::string& wanted, Work work) {
   std::string best;
-  std::tuple<bool, bool, std::uint64_t> least;
+  std::tuple<bool, bool, bool, std::size_t, std::uint64_t> least;
   for (const auto& [name, confirms] : s.primary.standbys) {
     if (!is_dependable(s, name) || !member_called(s, name).may_lead || (!wanted.empty() && name != wanted)) continue;
     const gossip::NodeInfo& node = *node_called(s.observed, name);
     const Vitals vitals = s.vitals.vitals_of(node.id).value_or(Vitals{});
     const runtime::vitals::Report* report = s.vitals.report_of(node.id);
     const std::uint64_t lag = vitals.lag_bytes.value_or(kUnknownLag);
-    const bool late = vitals.lag_seconds.value_or(0) > kSuccessorLagSeconds && lag > kReplayedAtOnce;
     const bool has_room = report != nullptr && report->roomy && report->fit && lag < kHasUsedItsRoom;
-    if ((late || node.leaving || (work == Work::kFullDisk && !has_room)) && holds(Guard::kSuccessorIsFit)) continue;
+    if ((is_late(vitals) || node.leaving || (work == Work::kFullDisk && !has_room)) && holds(Guard::kSuccessorIsFit)) continue;
     const bool damaged = report != nullptr && report->damage_id != 0;
     const bool unproved = work == Work::kDamagedPages && (vitals.disk_full || !s.vitals.is_verified(node.id, s.observed.self()));
     if (unproved && holds(Guard::kSuccessorIsSound)) continue;
-    const std::tuple rank(damaged && holds(Guard::kSuccessorIsSound), vitals.disk_full, lag);
+    const std::tuple rank(damaged && holds(Guard::kSuccessorIsSound), vitals.disk_full, lag > kReplayedAtOnce,
+                          preference_of(s.preferences, name), lag);
     if (best.empty() || rank < least) best = name, least = rank;
   }
   return best;
@@ -170,10 +191,12 @@ std::string missing_for_repair(const Situation& s, bool for_pages) {
 Move next_move(Job& job, const Situation& s) {
   const bool leads = s.patroni.primary == s.observed.config.name;
   if (job.work == Work::kLeave && !job.begun() && !leads) return let_go(s);
-  if (flees(job.work) && !job.begun() && !leads) return {MoveKind::kWait, "Patroni's leader key"};
+  const bool moves_itself = flees(job.work) || job.work == Work::kPlacement;
+  if (moves_itself && !job.begun() && !leads) return {MoveKind::kWait, "Patroni's leader key"};
   if (!s.primary_runs() && !(job.despite_unwell && !job.begun()))
     return {MoveKind::kWait, s.patroni.primary.empty() ? "a primary" : s.patroni.primary + " to run as the primary"};
   if (job.work == Work::kRestart) return restart_next(job, s);
+  if (job.work == Work::kPlacement && !job.begun()) return move_to_better_place(job, s);
   return job.work == Work::kSecret && !job.begun() ? change_secret(job, s) : hand_over(job, s);
 }
 

@@ -8,12 +8,19 @@
 
 namespace fluxpg::supervisor {
 
+// Where the primary should be, by name: the lower, the better. A node without an entry comes last.
+using Preferences = std::map<std::string, std::size_t>;
+std::size_t preference_of(const Preferences& preferences, const std::string& name);
+// True if clients would wait long for this standby to replay the rest.
+bool is_late(const Vitals& standby);
+
 // What was just read.
 struct Situation {
   const Observation& observed;
   const record::PatroniCluster& patroni;
   const PostgresReplied& primary;  // Patroni's keys are seconds old, so the primary itself says who streams
   const runtime::vitals::ClusterView& vitals;
+  const Preferences& preferences;
 
   bool primary_runs() const { return primary.place && primary.place->role == PostgresRole::kPrimary; }
   // True for the running primary, and for a standby that streams and, if it should, confirms commits.
@@ -22,7 +29,7 @@ struct Situation {
 
 // After a lost disk two nodes have one name, so a live one comes first. nullptr: gossip knows none.
 const gossip::NodeInfo* node_called(const Observation& observed, const std::string& name);
-// The ready standby that has the least to replay, or `wanted` if that one is fit. Empty: there is none.
+// The ready standby that is preferred or has the least to replay, or `wanted` if that one is fit. Empty: there is none.
 std::string successor(const Situation& situation, const std::string& wanted, Work work);
 // What this standby waits for before a repair takes it down although it works; empty: nothing. `for_pages`: it replaces its database.
 std::string missing_for_repair(const Situation& situation, bool for_pages);

@@ -35,6 +35,7 @@ void Maintenance::take(TurnStep step, const EtcdReply& reply, Effects& out) {
     ask(observed, TurnStep::kReadPatroni, etcd::Range{record::patroni_prefix(observed.config.app), true}, out);
   } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*reply.result); txn != nullptr && txn->succeeded) {
     choice_.moves ? make_move(reply.now, observed, out) : void(next_round_ = reply.now.boot);
+    if (choice_.moves && choice_.work == Work::kPlacement && !told_) placement_.rest().cancel(txn->header.revision);
   }
 }
 
@@ -90,13 +91,12 @@ void Maintenance::await_return(const Now& now, const Situation& situation) {
 Move Maintenance::move_of(const Now& now, const Observation& observed, Job& job) {
   if (told_ == job.work || (job.begun() && round_began_ < moves_from_)) return {Move::Kind::kWait, job.waits_for};
   Move move{Move::Kind::kRepair, "", observed.config.name};
-  const Situation situation{observed, patroni_, primary_, judge_->view()};
-  if (job.work != Work::kRepair) move = next_move(job, situation);
+  if (job.work != Work::kRepair) move = next_move(job, situation(observed));
   if (move.kind < Move::Kind::kSwitchOver && job.begun()) return move;
   std::string obstacle = standing_obstacle(now, observed, job.work);
   if (obstacle.empty() && job.work == Work::kRepair) obstacle = repair_.missing_source(observed, patroni_);
   if (obstacle.empty() && job.work == Work::kRepair && repair_.takes_down_a_standby())
-    obstacle = missing_for_repair(situation, repair_.is_for_pages());
+    obstacle = missing_for_repair(situation(observed), repair_.is_for_pages());
   if (obstacle.empty() && patroni_.paused && holds(Guard::kWorkObeysPause)) obstacle = "the end of Patroni's pause";
   if (obstacle.empty() && move.kind >= Move::Kind::kSwitchOver) {
     if (has_turn_ ? !turn_.is_for(job.work) : holds(Guard::kOneTurn)) obstacle = turn_.obstacle();
@@ -107,7 +107,7 @@ Move Maintenance::move_of(const Now& now, const Observation& observed, Job& job)
 }
 
 void Maintenance::decide(const Now& now, const Observation& observed, Effects& out) {
-  await_return(now, {observed, patroni_, primary_, judge_->view()});
+  await_return(now, situation(observed));
   std::optional<Choice> chosen;
   bool keeps_turn = told_ || !down_.empty();
   for (auto next = jobs_.begin(); next != jobs_.end();) {
@@ -130,11 +130,17 @@ void Maintenance::decide(const Now& now, const Observation& observed, Effects& o
     // The daemon cannot renew the turn while it restarts with all programs.
     ask(observed, TurnStep::kGrant, etcd::GrantLease{choice_.work == Work::kSecret ? kStepTakes : kTurnLives}, out);
   } else if (chosen && round_began_ >= moves_from_) {
-    ask(observed, TurnStep::kWrite, turn_.write(observed, patroni_, turn_.lease(), choice_.work, choice_.move.node), out);
+    write_move(observed, out);
   } else if (!chosen && has_turn_ && !keeps_turn) {
     has_turn_ = false;
     ask(observed, TurnStep::kRevoke, etcd::RevokeLease{turn_.lease()}, out);
   }
+}
+
+void Maintenance::write_move(const Observation& observed, Effects& out) {
+  etcd::Txn txn = turn_.write(observed, patroni_, turn_.lease(), choice_.work, choice_.move.node);
+  if (choice_.move.kind == Move::Kind::kSwitchOver) MoveRest::add_to(txn, observed, choice_.work);
+  ask(observed, TurnStep::kWrite, std::move(txn), out);
 }
 
 void Maintenance::make_move(const Now& now, const Observation& observed, Effects& out) {
@@ -148,6 +154,8 @@ void Maintenance::make_move(const Now& now, const Observation& observed, Effects
   if (move.kind == Move::Kind::kSwitchOver) {
     job.waits_for = move.text + " to take over from " + move.node;
     out.push(SwitchOver{move.node, move.text});
+    placement_.rest().forget();
+    if (job.work == Work::kPlacement) out.info(move_reason_ = placement_.reason());
   } else if (move.kind == Move::Kind::kRestart) {
     const gossip::NodeInfo* node = node_called(observed, move.node);
     if (node == nullptr) return end(now, job.work, {Move::Kind::kFail, "this node has not heard of " + move.node}, out);

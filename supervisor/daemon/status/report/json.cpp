@@ -82,6 +82,10 @@ Json measured(const supervisor::Vitals& v) {
           {"ports", v.ports}};
 }
 
+Json local_reads(const supervisor::LocalReads& r) {
+  return {{"local", r.local}, {"primary", r.primary}, {"share", r.share ? Json(*r.share) : Json(nullptr)}, {"why", r.why}};
+}
+
 Json replaced_json(const record::ReplacedPrimary& replaced) {
   if (replaced.name.empty()) return nullptr;
   Json parts = Json::array();
@@ -100,6 +104,8 @@ Json overview(const NodeStatus& s) {
   for (const supervisor::MemberRow& row : s.members) {
     members.push_back(member(row));
     if (row.vitals) members.back()["vitals"] = measured(*row.vitals);
+    if (row.round_trip_ms) members.back()["primary_rtt_ms"] = *row.round_trip_ms;
+    if (row.reads) members.back()["local_reads"] = local_reads(*row.reads);
   }
   return {{"app", s.app},
           {"health", to_text(s.health())},
@@ -150,6 +156,9 @@ std::string status_json(const NodeStatus& s) {
       json["conditions"].push_back(condition(problem));
     }
   }
+  for (const supervisor::Suggestion& each : s.suggestions)
+    json["suggestions"].push_back(
+        {{"code", each.code}, {"node", each.node.empty() ? Json(nullptr) : Json(each.node)}, {"text", each.text}});
   json["backups"] = s.backups.empty() ? Json(nullptr) : Json(s.backups);
   for (const auto& [name, value] : s.backup_figures) json["backup_figures"][name] = std::llround(value);
   json["doing"] = Json::array();

@@ -172,6 +172,28 @@ void member_vitals(Families& out, const NodeStatus& s) {
   each("fluxpg_member_disk_full", "1 if its disk has too little room for writes.", &Vitals::disk_full);
 }
 
+void waits_of_clients(Families& out, const NodeStatus& s) {
+  const auto of = [](const supervisor::MemberRow& row) { return Labels{{"member", row.name}, {"node", short_text(row.node)}}; };
+  for (const supervisor::MemberRow& row : s.members) {
+    if (row.round_trip_ms)
+      out.gauge("fluxpg_member_primary_rtt_seconds", "Its round trip to the primary.", *row.round_trip_ms / 1000.0, of(row));
+  }
+  for (const supervisor::MemberRow& row : s.members) {
+    if (row.reads && row.reads->share)
+      out.gauge("fluxpg_member_local_read_ratio", "Share of the last minute's reads that its standby answered.", *row.reads->share,
+                of(row));
+  }
+  for (const supervisor::MemberRow& row : s.members) {
+    if (!row.reads) continue;
+    for (const auto& [server, count] : {std::pair("local", row.reads->local), std::pair("primary", row.reads->primary)}) {
+      Labels labels = of(row);
+      labels.push_back({"server", server});
+      out.add(MetricType::Counter, "fluxpg_member_reads_total", "Reads at its pool with LOCAL_READS, by the server that answered.",
+              static_cast<double>(count), labels);
+    }
+  }
+}
+
 void links(Families& out, const NodeStatus& s) {
   const Names known = names(s);
   for (const supervisor::MatrixLink& link : s.links) {
@@ -228,6 +250,7 @@ std::string metrics(const NodeStatus& s, const std::vector<Reading>& readings) {
     out.gauge("fluxpg_disk_free_bytes", "What is free of it.", static_cast<double>(volume.free_bytes), {{"path", volume.path}});
   members(out, s);
   member_vitals(out, s);
+  waits_of_clients(out, s);
   links(out, s);
   counters(out, s);
   for (const Reading& reading : readings) {

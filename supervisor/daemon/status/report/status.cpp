@@ -1,4 +1,5 @@
 // Writes the text of `fluxpgctl status`. The most urgent facts come first: the health, the problems, and what the cluster does about them.
+#include <cmath>
 #include <map>
 
 #include "base/check.hpp"
@@ -95,15 +96,22 @@ const char* service(const supervisor::Vitals& vitals) {
   return vitals.streams ? "streams" : "does not stream";
 }
 
+std::string local_reads(const supervisor::MemberRow& row) {
+  if (!row.reads) return "off";
+  const std::string share = row.reads->share ? std::to_string(std::lround(100 * *row.reads->share)) + " %" : "no reads";
+  return row.reads->why.empty() ? share : share + ": " + row.reads->why;
+}
+
 std::string database(const NodeStatus& s, const TextOptions& options) {
-  Table table({"NAME", "STATE", "LAG", "FREE"});
+  Table table({"NAME", "STATE", "LAG", "FREE", "TO PRIMARY", "LOCAL READS"});
   bool measured = false;
   for (const supervisor::MemberRow& row : s.members) {
     if (!row.vitals) continue;
     measured = true;
     const supervisor::Vitals& v = *row.vitals;
     const std::string lag = v.lag_bytes && v.lag_seconds ? span(*v.lag_seconds) + ", " + amount(*v.lag_bytes) : v.primary ? "-" : "?";
-    table.add({row.name, service(v), lag, amount(v.free_bytes) + (v.disk_full ? ", FULL" : "")});
+    const std::string round_trip = v.primary ? "-" : row.round_trip_ms ? std::to_string(*row.round_trip_ms) + " ms" : "?";
+    table.add({row.name, service(v), lag, amount(v.free_bytes) + (v.disk_full ? ", FULL" : ""), round_trip, local_reads(row)});
   }
   return measured ? heading("\nDatabase", options) + table.text(options) : "";
 }
@@ -151,6 +159,8 @@ std::string status_text(const NodeStatus& s, const TextOptions& options) {
   }
   if (!s.warnings.empty()) text += heading("\nWarnings", options);
   for (const supervisor::Problem& warning : s.warnings) text += item(with_code(warning), options);
+  if (!s.suggestions.empty()) text += heading("\nSuggestions", options);
+  for (const supervisor::Suggestion& suggestion : s.suggestions) text += item(suggestion.text, options);
   text += now(s, options);
   text += heading("\nMembers", options) + members_text(s, options) + versions(s, options) + database(s, options);
   if (!s.volumes.empty()) text += volumes(s, options);

@@ -18,7 +18,7 @@ fluxpg_test(report_test unit LINK fluxpg_report nlohmann_json::nlohmann_json
                     status/select_test.cpp status/status_test.cpp status/text_test.cpp status/versions_test.cpp)
 target_compile_definitions(report_test PRIVATE GOLDEN_DIR="${PROJECT_SOURCE_DIR}/tests/golden")
 fluxpg_test(routing_test unit LINK fluxpg_proxy fluxpg_certificates SOURCES proxy/certificate_pair_test.cpp proxy/rules_test.cpp
-  proxy/vanished_clients_test.cpp)
+  proxy/placement_formats_test.cpp proxy/vanished_clients_test.cpp)
 fluxpg_test(runtime_test unit LINK fluxpg_checks fluxpg_proxy SOURCES config/config_test.cpp
   postgres/database_setup_test.cpp os/disk_test.cpp os/durability_test.cpp os/files_test.cpp os/inbox_test.cpp etcd/processes_test.cpp
   postgres/settings_check_test.cpp status/status_answers_test.cpp status/status_socket_test.cpp os/supervisord_test.cpp

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { answersOf } from '../../../../../supervisor/cli/ui/page/answers.js';
 import { clusterOf } from '../../../../../supervisor/cli/ui/page/cluster.js';
+import { readsOf } from '../../../../../supervisor/cli/ui/page/nodes.js';
 import { notesOf } from '../../../../../supervisor/cli/ui/page/problems.js';
 import { having, report, side } from './reports.js';
 
@@ -96,4 +97,15 @@ test('a problem appears once, although each node counts its own seconds', () => 
   assert.deepEqual(notesOf(clusterOf(reports).sides[0]).map((note) => note.by.length), [1, 2]);
   const unnamed = [report('a', having('gossip-port-closed', 'that of c')), report('b', having('gossip-port-closed', 'that of d'))];
   assert.equal(notesOf(clusterOf(unnamed).sides[0]).length, 2);
+});
+
+test('a suggestion is shown once, and asks for nothing', () => {
+  const cluster = clusterOf(side('abc', { suggestions: [{ code: 'local-reads', node: 'b', text: 'read there' }] }));
+  assert.deepEqual(notesOf(cluster.sides[0]).map((note) => `${note.kind}: ${note.text}`), ['tip: read there']);
+  assert.deepEqual(answersOf(cluster), answersOf(clusterOf(side('abc'))));
+});
+
+test('the share of local reads', () => {
+  const shown = [undefined, { share: null }, { share: 0.974 }].map((reads) => readsOf({ row: { local_reads: reads } }));
+  assert.deepEqual(shown, ['', 'no reads', '97 % read locally']);
 });

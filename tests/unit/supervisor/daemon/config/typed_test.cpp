@@ -33,10 +33,21 @@ std::string awkward(unsigned seed) {
   return text;
 }
 
+TEST(Typed, PrimaryOnNeedsAModeOrNodes) {
+  for (const std::string value : {"client", "198.18.0", "clients,node-198-18-0-11", "db.example.org"}) {
+    EXPECT_EQ(fault_of({{"PRIMARY_ON", value}}), "PRIMARY_ON = \"" + value +
+                                                     "\" (environment) is not allowed: clients, off, or nodes such as "
+                                                     "node-198-18-0-11 or 198.18.0.11 with commas between them are needed.");
+  }
+}
+
 TEST(Typed, UsualSpellingsGiveTheCleanValue) {
   const char* const cases[][3] = {{"SYNCHRONOUS", "OFF", "off"},
                                   {"SYNCHRONOUS", "false", "off"},
                                   {"SYNCHRONOUS", "Yes", "quorum"},
+                                  {"PRIMARY_ON", "On", "clients"},
+                                  {"PRIMARY_ON", "no", "off"},
+                                  {"PRIMARY_ON", "'Node-198-18-0-11, 198.18.0.12,'", "node-198-18-0-11,198.18.0.12"},
                                   {"FAILOVER", "Verdict", "verdict"},
                                   {"LOG_LEVEL", "'WARN'  # less", "warning"},
                                   {"ABSENCE_WINDOW", "2 min", "2m"},

@@ -102,6 +102,11 @@ TEST_F(Chronicle, ProblemsAndRepairsAreToldOnce) {
                                      "problem: it snows"));
 }
 
+TEST_F(Chronicle, MoveIsToldWithItsReason) {
+  status_.doing = {{"moving", "", {}, supervisor::Activity::Kind::kMove, "", "the primary moves, which saves 60 ms"}};
+  EXPECT_THAT(pass(10), ElementsAre("placement: the primary moves, which saves 60 ms"));
+}
+
 TEST(BackupEvent, NeedsABackup) {
   EXPECT_FALSE(backup_event({{"interval", 60}, {"newest", 0}}, 9000, true));
   EXPECT_FALSE(backup_event({}, 9000, true));

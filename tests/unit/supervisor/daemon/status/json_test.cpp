@@ -23,6 +23,16 @@ TEST(ReportJson, EqualsGoldenFile) {
   expect_golden("report/explain-removal.json", explain_json(signed_removal(), Checksums()));
 }
 
+TEST(ReportJson, StatusTellsWhereTheTimeGoes) {
+  const json j = json::parse(status_json(far_apart()));
+  EXPECT_EQ(j["members"][1]["primary_rtt_ms"], 60);
+  EXPECT_EQ(j["members"][1]["local_reads"], json::parse(R"({"local":9700,"primary":300,"share":0.97,"why":""})"));
+  EXPECT_TRUE(j["members"][0]["local_reads"]["share"].is_null());
+  EXPECT_FALSE(j["members"][2].contains("local_reads"));
+  EXPECT_EQ(j["suggestions"][0]["code"], "local-reads");
+  EXPECT_TRUE(j["conditions"].empty());
+}
+
 // Other programs rely on these fields.
 TEST(ReportJson, StatusHasAllFields) {
   for (const std::string& text : {status_json(healthy()), members_json(healthy())}) {

@@ -18,6 +18,14 @@ TEST(Metrics, EqualGoldenFile) {
   expect_golden("report/metrics.prom", metrics(s));
 }
 
+TEST(Metrics, TellWhereTheTimeGoes) {
+  const std::string text = metrics(far_apart());
+  const std::string second = R"(\{member="node-198-18-0-12",[^}]*)";
+  EXPECT_THAT(text, testing::ContainsRegex("fluxpg_member_primary_rtt_seconds" + second + "\\} 0.0(6|599)"));
+  EXPECT_THAT(text, testing::ContainsRegex("fluxpg_member_local_read_ratio" + second + "\\} 0.9(7|699)"));
+  EXPECT_THAT(text, testing::ContainsRegex("fluxpg_member_reads_total" + second + "server=\"primary\"[^}]*\\} 300\n"));
+}
+
 TEST(Metrics, LabelsAreEscaped) {
   NodeStatus s = healthy();
   s.app = "a\"b\nc\\";

@@ -77,6 +77,20 @@ NodeStatus healthy() {
   return s;
 }
 
+NodeStatus far_apart() {
+  NodeStatus s = healthy();
+  for (supervisor::MemberRow& member : s.members) {
+    const bool leads = member.node == s.self;
+    member.vitals = {.answers = true, .commits = leads, .streams = !leads, .lag_bytes = 0, .lag_seconds = 0, .primary = leads};
+    member.vitals->free_bytes = 12'000'000'000;
+    member.round_trip_ms = leads ? 0 : 60;
+  }
+  s.members[0].reads = {0, 0, std::nullopt, "it is the primary"};
+  s.members[1].reads = {9700, 300, 0.97};
+  s.suggestions = {{"local-reads", "node-198-18-0-13", "the clients of node-198-18-0-13 mostly read"}};
+  return s;
+}
+
 NodeStatus degraded() {
   NodeStatus s = healthy();
   s.voters_live = 2;

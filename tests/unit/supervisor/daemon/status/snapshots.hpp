@@ -22,6 +22,7 @@ inline const Checksums kVerifier;
 record::Record signed_removal();          // samples::removal with valid signatures
 void sign_again(record::Record& record);  // call this after a change
 NodeStatus healthy();                     // three voters
+NodeStatus far_apart();                   // they are 60 ms apart, and the second reads locally
 NodeStatus degraded();                    // the third is dead, a ballot is running
 NodeStatus majority_lost();               // two of three are dead
 NodeStatus empty();                       // just started, knows nothing

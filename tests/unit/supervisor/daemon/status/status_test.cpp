@@ -15,6 +15,7 @@ using testing::StartsWith;
 
 TEST(StatusText, EqualsGoldenFile) {
   expect_golden("report/status-healthy.txt", status_text(healthy()));
+  expect_golden("report/status-far-apart.txt", status_text(far_apart()));
   expect_golden("report/status-degraded.txt", status_text(degraded()));
   expect_golden("report/status-majority-lost.txt", status_text(majority_lost()));
   expect_golden("report/status-empty.txt", status_text(empty()));
@@ -66,6 +67,7 @@ TEST(Tables, EqualGoldenFiles) {
 
 TEST(ExitCode, DependsOnHealth) {
   EXPECT_EQ(exit_code(healthy()), 0);
+  EXPECT_EQ(exit_code(far_apart()), 0) << "a suggestion is no problem";
   EXPECT_EQ(exit_code(degraded()), 1);
   EXPECT_EQ(exit_code(majority_lost()), 2);
 }

@@ -79,6 +79,10 @@ class MaintenanceFixture : public ::testing::Test {
   bool answer() {
     const std::vector<Asked> calls = core.asked();
     for (const Asked& one : calls) {
+      if (const auto* step = std::get_if<RestStep>(&one.purpose)) {
+        work.placement().rest().take(*step, {core.now, core.observed(), core.etcd.answer(one.call)});
+        continue;
+      }
       if (std::holds_alternative<etcd::RevokeLease>(one.call)) core.etcd.keys.erase(record::turn_key("app"));
       if (std::holds_alternative<etcd::Txn>(one.call) && turn_is_taken()) before_write();
       work.take(std::get<TurnStep>(one.purpose), {core.now, core.observed(), core.etcd.answer(one.call)}, core.out);

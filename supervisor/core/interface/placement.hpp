@@ -1,0 +1,68 @@
+// What the nodes measure to find the best place for the primary.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+
+#include "base/ids.hpp"
+#include "base/time.hpp"
+
+namespace fluxpg::supervisor {
+
+constexpr const char* kOnClients = "clients";
+constexpr const char* kOnAnyNode = "off";
+
+struct PlacementSettings {
+  // kOnClients, kOnAnyNode, or names and addresses with commas between them. Empty: see Traffic::moves_by_default.
+  std::string primary_on;
+  Duration move_after = minutes(10);
+  Duration move_rest = std::chrono::hours(6);
+
+  // Much shorter than `move_after`, so that one burst does not look like lasting traffic.
+  Duration traffic_window() const { return move_after / 5; }
+};
+
+// What the clients of one node do on the primary in a second.
+struct Load {
+  double trips = 0;
+  double commits = 0;  // that wait for standbys
+};
+
+struct Traffic {
+  std::map<std::string, Load> loads;  // by the node's name; an empty name stands for clients of unknown origin
+  std::uint32_t confirmations = 0;    // for so many standbys a commit waits
+  bool moves_by_default = false;      // the database was created by a release that moves the primary
+};
+
+// Gossip passes on another node's round trips only when a link changes its state, so each node reports its own.
+struct PlacementReport {
+  std::map<std::string, std::uint32_t> round_trips_ms;  // by name, of the links that work
+  std::optional<Traffic> traffic = {};                  // of the primary
+  std::string primary_on = {};
+  bool reads_locally = false;  // clients use LOCAL_READS there
+};
+
+// A node's report, also this node's own, and when it last arrived.
+struct PlacementHeard {
+  NodeId node;
+  TimePoint at;
+  PlacementReport report;
+};
+
+// What a move of the primary, which is this node, would harm. Measured while NodeStatus::awaits_calm is set.
+struct SessionsSeen {
+  TimePoint asked_at;
+  std::string obstacle;  // what the move must wait for; empty: nothing
+};
+
+// What a node with LOCAL_READS=on says about the reads at its pool.
+struct LocalReads {
+  std::uint64_t local = 0;  // this and the next: since its router started
+  std::uint64_t primary = 0;
+  std::optional<double> share = {};  // of the last minute's reads that were local; nullopt: there were none
+  std::string why = {};              // no read is local now
+};
+
+}  // namespace fluxpg::supervisor

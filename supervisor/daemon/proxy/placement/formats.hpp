@@ -1,0 +1,19 @@
+// Reads and writes the texts from which the nodes learn where the clients are. A malformed text counts as missing.
+#pragma once
+
+#include "supervisor/core/postgres/health/traffic_meter.hpp"
+
+namespace fluxpg::runtime::placement {
+
+constexpr const char* kPlacementTopic = "placement";
+constexpr const char* kReadSharesTopic = "reads";
+
+std::string to_bulletin(const supervisor::PlacementReport& report);
+std::optional<supervisor::PlacementReport> report_from_bulletin(const std::string& text);
+std::optional<supervisor::LocalReads> reads_from_bulletin(const std::string& text);
+
+// `counters` is the setting fluxpg.traffic, and `origins` the answer of route.lua's command of that name. `addresses` are by name.
+vitals::TrafficMeter::Counts counts_from(const std::string& counters, const std::string& origins, const std::string& self,
+                                         const std::map<std::string, std::string>& addresses);
+
+}  // namespace fluxpg::runtime::placement

@@ -1,0 +1,102 @@
+"""The primary counts what the clients of each node do, and moves to them."""
+import collections
+import contextlib
+import threading
+import time
+
+import pytest
+
+from cluster import PGDATA
+from distance import apart
+from waiting import NOT_YET, wait_until
+
+TRIPS_OF_LOGIN = 6
+ASK_HAPROXY = ("import socket; s = socket.socket(socket.AF_UNIX); s.connect('/run/fluxpg/haproxy.sock'); s.send(b'origins\\n');"
+               "print(s.makefile().read())")
+
+
+def counters(primary):
+    """Returns the round trips and the commits, by the address of the clients' node."""
+    numbers = primary.exec("psql", "-Upostgres", "-Atc", "SHOW fluxpg.traffic").stdout.split()
+    words = primary.exec("python3", "-c", ASK_HAPROXY).stdout.split()
+    addresses = {"0": primary.address, **dict(zip(words[::2], words[1::2]))}
+    found = collections.Counter()
+    for origin, trips, commits in zip(numbers[::3], numbers[1::3], numbers[2::3]):
+        found.update({(addresses[origin], "trips"): int(trips), (addresses[origin], "commits"): int(commits)})
+    return found
+
+
+@contextlib.contextmanager
+def reading(node):
+    """A client reads through port 5433 of this node, and connects again after an error."""
+    stopped = threading.Event()
+
+    def read():
+        while not stopped.wait(0.5):
+            with contextlib.suppress(*NOT_YET), node.connect(port=5433, timeout=5) as session:
+                while not stopped.wait(0.01):
+                    session.sql("SELECT 1", timeout=10)
+
+    threading.Thread(target=read, daemon=True).start()
+    try:
+        yield
+    finally:
+        stopped.set()
+
+
+@pytest.mark.slow
+def test_primary_counts_the_clients_of_each_node(cluster):
+    primary = cluster.primary()
+    primary.sql("CREATE TABLE t (n int)")
+
+    def counted(node, port):
+        before = counters(primary)
+        with node.connect(port=port) as session:
+            for statement in ["SELECT 1"] * 20 + ["INSERT INTO t VALUES (1)"] * 3 + ["SET synchronous_commit = off", "DELETE FROM t"]:
+                session.sql(statement)
+        return counters(primary) - before
+
+    for node in cluster.nodes:
+        assert counted(node, 5433) == {(node.address, "trips"): TRIPS_OF_LOGIN + 25, (node.address, "commits"): 3}
+        pooled = counted(node, 6432)
+        assert pooled.pop((node.address, "commits")) == 3
+        assert 25 <= pooled.pop((node.address, "trips")) <= 25 + 3 * TRIPS_OF_LOGIN  # the pool may open sessions
+        assert not pooled
+    assert not counted(primary, 5432)
+    idle = counters(primary)
+    time.sleep(12)  # each node checks its ports meanwhile
+    assert counters(primary) == idle
+
+
+@pytest.mark.slow
+def test_primary_moves_to_the_only_active_copy(make_cluster):
+    cluster = make_cluster(settings={"primary": {"move_after": "30s"}})
+    old = cluster.wait_healthy()
+    busy = cluster.standbys()[0]
+    busy.exec("test", "-e", f"{PGDATA}/primary-moves")
+    old.sql("CREATE DATABASE other")
+    old.sql("CREATE UNLOGGED TABLE cache AS SELECT 1", dbname="other")
+
+    def move_waits_for(text):
+        wait_until(f"the move waits for {text}", lambda: any(text in (each["waits_for"] or "") for each in old.status()["doing"]))
+
+    with apart(cluster.nodes, 0.06), old.connect() as session, reading(busy):
+        writer = cluster.writer([busy], pause=1)
+        move_waits_for("the database other to have no unlogged table")
+        status = busy.status()
+        assert {row["name"] for row in status["members"] if row["primary_rtt_ms"] >= 60} == {node.name for node in cluster.standbys()}
+        assert [(each["code"], each["node"]) for each in status["suggestions"]] == [("local-reads", busy.name)]
+        print(old.ctl("status").stdout)
+        session.sql("SELECT pg_advisory_lock(1)")
+        move_waits_for("an advisory lock")
+        old.sql("DROP TABLE cache", dbname="other")
+        session.sql("BEGIN")
+        move_waits_for("a long transaction")
+        session.sql("SELECT pg_advisory_unlock(1); COMMIT")
+        wait_until("the primary is beside its clients", busy.is_primary)
+        writer.wait_for_more()
+        assert writer.missing(busy) == []
+        events = [event["text"] for event in old.ctl_json("events")["events"] if event["kind"] == "placement"]
+        print(events)
+        assert len(events) == 1 and f"from {old.name} to {busy.name}" in events[0] and " ms " in events[0]
+        cluster.wait_healthy()
