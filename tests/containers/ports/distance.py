@@ -45,7 +45,7 @@ def apart(nodes, round_trip):
             holder = at_end.enter_context(subprocess.Popen([*inside, sys.executable, __file__, str(round_trip / 2)]))
             at_end.callback(holder.kill)
             others = ",".join(other.address for other in nodes if other is not node)
-            subprocess.check_call([*inside, "iptables", "-A", "INPUT", "-s", others, "-j", "NFQUEUE", f"--queue-num={QUEUE}", "--queue-bypass"])
+            subprocess.check_call([*inside, *f"iptables -A INPUT -s {others} -j NFQUEUE --queue-num {QUEUE} --queue-bypass".split()])
         yield
 
 

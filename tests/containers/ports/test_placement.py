@@ -73,7 +73,9 @@ def test_primary_moves_to_the_only_active_copy(make_cluster):
     cluster = make_cluster(settings={"primary": {"move_after": "30s"}})
     old = cluster.wait_healthy()
     busy = cluster.standbys()[0]
-    busy.exec("test", "-e", f"{PGDATA}/primary-moves")
+    mark = f"{PGDATA}/primary-moves"
+    busy.exec("test", "-e", mark)
+    old.exec("rm", mark)  # as in a database of 0.3.0
     old.sql("CREATE DATABASE other")
     old.sql("CREATE UNLOGGED TABLE cache AS SELECT 1", dbname="other")
 
@@ -82,11 +84,13 @@ def test_primary_moves_to_the_only_active_copy(make_cluster):
 
     with apart(cluster.nodes, 0.06), old.connect() as session, reading(busy):
         writer = cluster.writer([busy], pause=1)
-        move_waits_for("the database other to have no unlogged table")
+        wait_until("the move is suggested", lambda: "move-primary" in [each["code"] for each in busy.status().get("suggestions", [])])
         status = busy.status()
         assert {row["name"] for row in status["members"] if row["primary_rtt_ms"] >= 60} == {node.name for node in cluster.standbys()}
-        assert [(each["code"], each["node"]) for each in status["suggestions"]] == [("local-reads", busy.name)]
-        print(old.ctl("status").stdout)
+        assert {each["code"]: each["node"] for each in status["suggestions"]} == {"move-primary": busy.name, "local-reads": busy.name}
+        print(busy.ctl("status").stdout)
+        old.exec("touch", mark, user="postgres")
+        move_waits_for("the database other to have no unlogged table")
         session.sql("SELECT pg_advisory_lock(1)")
         move_waits_for("an advisory lock")
         old.sql("DROP TABLE cache", dbname="other")
