@@ -5,7 +5,7 @@
 
 namespace fluxpg::runtime::placement {
 
-constexpr const char* kCounters = "SELECT pg_postmaster_start_time(), current_setting('fluxpg.traffic')";
+constexpr const char* kCounters = "SELECT pg_postmaster_start_time(), current_setting('fluxpg.traffic', true)";
 
 // Returns what a move must wait for, or NULL. Each unlogged table has a file that ends with _init. So this finds those of all databases
 // without a session in each, and also one whose transaction has not committed yet.
