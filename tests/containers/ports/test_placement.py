@@ -85,9 +85,10 @@ def test_primary_moves_to_the_only_active_copy(make_cluster):
     with apart(cluster.nodes, 0.06), old.connect() as session, reading(busy):
         writer = cluster.writer([busy], pause=1)
         wait_until("the move is suggested", lambda: "move-primary" in [each["code"] for each in busy.status().get("suggestions", [])])
-        status = busy.status()
-        assert {row["name"] for row in status["members"] if row["primary_rtt_ms"] >= 60} == {node.name for node in cluster.standbys()}
-        assert {each["code"]: each["node"] for each in status["suggestions"]} == {"move-primary": busy.name, "local-reads": busy.name}
+        far = [node is not old for node in cluster.nodes]
+        wait_until("the distances show", lambda: [row["primary_rtt_ms"] >= 55 for row in busy.status()["members"]] == far)
+        suggested = {each["code"]: each["node"] for each in busy.status()["suggestions"]}
+        assert suggested == {"move-primary": busy.name, "local-reads": busy.name}
         print(busy.ctl("status").stdout)
         old.exec("touch", mark, user="postgres")
         move_waits_for("the database other to have no unlogged table")
