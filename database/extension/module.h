@@ -104,6 +104,10 @@ void reads_before_function(Oid function);
 void testimony_load(void);
 void testimony_start_server(void);
 
+// traffic.c
+void traffic_start_server(void);
+void traffic_begin_session(const Port* port);
+
 // version.c
 extern int server_minor_version;
 void check_server_version(void);

@@ -6,8 +6,8 @@ import shutil
 import pytest
 
 from cluster import ROOT
-from local_reads import LOCAL_READS, local_reads_of
 from ports.doors import PLAIN, SUPERUSER
+from ports.local_reads import LOCAL_READS, local_reads_of
 from waiting import run, wait_until
 from wire import Wire
 

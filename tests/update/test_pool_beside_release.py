@@ -4,7 +4,7 @@ import time
 import pytest
 
 from applications import APP, APP_VARIABLES, Steady, make_table, pgbench, steady, visiting
-from local_reads import LOCAL_READS
+from ports.local_reads import LOCAL_READS
 from releases import LAST_RELEASE, released_image
 from waiting import PATIENCE, wait_until
 from wire import Wire
