@@ -66,7 +66,7 @@ never:
 // With equal delays, both standbys would have a commit before it is acknowledged.
 constexpr const char* kLateStandby = R"(
 runs: real
-variables: LOCAL_READS=on
+variables: [LOCAL_READS=on]
 lasts: 25s
 faults:
   - {at: 3s, fault: bad-links, on: other, for: 20s}

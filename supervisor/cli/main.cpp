@@ -127,9 +127,7 @@ void define_verbs(CLI::App& app, Options& o) {
   app.add_subcommand("backup", "now, list [--drops], extract, check [--restore], activate or take-over: docs/backups.md")
       ->fallthrough(false)
       ->prefix_command();
-  app.add_subcommand("import", "check URL, report, finish, retry, open or cancel: docs/importing.md")
-      ->fallthrough(false)
-      ->prefix_command();
+  app.add_subcommand("import", "check URL, report, finish, retry, open or cancel: docs/importing.md")->fallthrough(false)->prefix_command();
 }
 
 void define_init(CLI::App& app, Options& o) {

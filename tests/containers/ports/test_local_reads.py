@@ -19,13 +19,15 @@ CREATE FOREIGN TABLE far (line text) SERVER files OPTIONS (filename '/etc/hostna
 SET ROLE {role}; CREATE SEQUENCE s; CREATE UNLOGGED TABLE cache AS SELECT 7 n;
 CREATE FUNCTION reads() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT min(n) FROM t); END';
 CREATE FUNCTION writes() RETURNS int STABLE LANGUAGE sql AS 'SELECT nextval(''s'')::int';
-CREATE FUNCTION swallows() RETURNS int LANGUAGE plpgsql AS 'BEGIN INSERT INTO t VALUES (2); RETURN 1; EXCEPTION WHEN OTHERS THEN RETURN 0; END';
+CREATE FUNCTION swallows() RETURNS int LANGUAGE plpgsql
+  AS 'BEGIN INSERT INTO t VALUES (2); RETURN 1; EXCEPTION WHEN OTHERS THEN RETURN 0; END';
 CREATE TABLE secrets AS SELECT 'a' tenant UNION SELECT 'b'; ALTER TABLE secrets ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
 CREATE POLICY own ON secrets USING (tenant = current_setting('app.tenant'))"""
 HERE = ["reads()", "now()::date", "to_char(current_date, 'YYYY')", "(SELECT json_agg(t) FROM t)", "'t'::regclass", "current_user"]
 THERE = ["pg_backend_pid()", "pg_is_in_recovery()", "current_setting('in_hot_standby')", "writes()", "swallows()", "(TABLE cache)",
          "(SELECT last_value FROM s)", "(SELECT count(*) FROM far)", "(SELECT min(n) FROM (SELECT n FROM t FOR SHARE) t)", "txid_current()",
-         "(SELECT count(*) FROM pg_stat_activity)", "(SELECT max(age(xmin)) FROM t)", "set_config('app.x', '1', false)", "repeat('x', 5000000)"]
+         "(SELECT count(*) FROM pg_stat_activity)", "(SELECT max(age(xmin)) FROM t)", "set_config('app.x', '1', false)",
+         "repeat('x', 5000000)"]
 ENDLESS = "SELECT count(*) FROM (SELECT generate_series(1, 1000000000000)) s"
 names = itertools.count()
 
