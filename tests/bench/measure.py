@@ -39,7 +39,7 @@ def reaches(measured, goal):
 
 
 def write_result(name, unit, ours, peer_name=None, peer=None, goal=None, **more):
-    """`goal` is has any of the upper limits "p50" and "p99", and the lower limit "least_p50". The ratio compares our p50 with the peer's."""
+    """`goal` has any of the upper limits "p50" and "p99", and the lower limit "least_p50". The ratio compares our p50 with the peer's."""
     if not ours:
         print(f"{name}: nothing was measured")
         return

@@ -17,8 +17,8 @@ import time
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in ("containers", "update")]
 from applications import APP, APP_VARIABLES, LOCAL_READS, build_image, make_table, pgbench  # noqa: E402
 from cluster import Cluster  # noqa: E402
-from distances import DELAY, apart  # noqa: E402
 from measure import percentile, write_result  # noqa: E402
+from ports.distances import DELAY, apart  # noqa: E402
 from releases import LAST_RELEASE, released_image  # noqa: E402
 from sites import SITES  # noqa: E402
 from waiting import run  # noqa: E402

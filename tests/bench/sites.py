@@ -13,7 +13,7 @@ import urllib.request
 
 from applications import (APP, MEDIAWIKI, MEDIAWIKI_CONFIGURES, REDMINE, REDMINE_DATA, REDMINE_STARTS, install_mediawiki,
                           mediawiki_options, url_of)
-from distances import pid_of
+from ports.distances import pid_of
 from waiting import run, wait_until
 
 

@@ -5,9 +5,10 @@ import shutil
 
 import pytest
 
+from applications import LOCAL_READS
 from cluster import ROOT
 from ports.doors import PLAIN, SUPERUSER
-from ports.local_reads import LOCAL_READS, local_reads_of
+from ports.local_reads import local_reads_of
 from waiting import run, wait_until
 from wire import Wire
 

@@ -3,8 +3,7 @@ import time
 
 import pytest
 
-from applications import APP, APP_VARIABLES, Steady, make_table, pgbench, steady, visiting
-from ports.local_reads import LOCAL_READS
+from applications import APP, APP_VARIABLES, LOCAL_READS, Steady, make_table, pgbench, steady, visiting
 from releases import LAST_RELEASE, released_image
 from waiting import PATIENCE, wait_until
 from wire import Wire

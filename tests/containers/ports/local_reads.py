@@ -1,9 +1,9 @@
 """Nodes with LOCAL_READS=on, and where a read was answered."""
 import pytest
 
+from applications import LOCAL_READS
 from waiting import wait_until
 
-LOCAL_READS = {"LOCAL_READS": "on", "PRIMARY_ON": "off"}
 OFF_AND_ON = [pytest.param({}, id="primary_reads"), pytest.param(LOCAL_READS, id="local_reads", marks=pytest.mark.slow)]
 SERVER = "current_setting('fluxpg.server')"
 ASK_ROUTER = """import socket, fluxpg.contract

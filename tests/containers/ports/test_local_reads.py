@@ -6,9 +6,10 @@ import time
 
 import pytest
 
+from applications import LOCAL_READS
 from cluster import Cluster
 from doors import PASSWORD, Door, outcome, soon
-from local_reads import LOCAL_READS, SERVER, reads_locally
+from local_reads import SERVER, reads_locally
 from waiting import run, wait_until
 from wire import string
 

@@ -7,7 +7,7 @@ import time
 import pytest
 
 from cluster import PGDATA
-from distance import apart
+from distances import apart
 from waiting import NOT_YET, wait_until
 
 TRIPS_OF_LOGIN = 6
@@ -82,7 +82,7 @@ def test_primary_moves_to_the_only_active_copy(make_cluster):
     def move_waits_for(text):
         wait_until(f"the move waits for {text}", lambda: any(text in (each["waits_for"] or "") for each in old.status()["doing"]))
 
-    with apart(cluster.nodes, 0.06), old.connect() as session, reading(busy):
+    with apart(cluster.nodes, 60), old.connect() as session, reading(busy):
         writer = cluster.writer([busy], pause=1)
         wait_until("the move is suggested", lambda: "move-primary" in [each["code"] for each in busy.status().get("suggestions", [])])
         far = [node is not old for node in cluster.nodes]
