@@ -59,9 +59,7 @@ void Lease::tick(const Now& now) {
   if (now.boot < next_question_) return;
   if (link.number == 0) {
     link.open();
-    Writer login(link.out, 0);
-    login.number(kProtocol, 4).text("user").text("fluxpg_pool").text("database").text("postgres");
-    login.text("application_name").text(FLUXPG_DAEMON_SESSION).text("");
+    Writer(link.out, 0).number(kProtocol, 4).text("user").text("fluxpg_pool").text("database").text("postgres").text("");
     opened_at_ = now.boot, is_logged_in_ = false;
     questions_.clear(), input_.clear();
   } else if (is_logged_in_ && questions_.size() < kMostQuestions && (holds(Guard::kReadNeedsLease) || until_ == TimePoint{})) {

@@ -1,12 +1,11 @@
 #include "supervisor/daemon/proxy/router_process.hpp"
 
-#include <nlohmann/json.hpp>
 #include <sstream>
 #include <utility>
 
 #include "supervisor/daemon/os/files.hpp"
-#include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
+#include "supervisor/daemon/proxy/placement/formats.hpp"
 
 namespace fluxpg::runtime {
 
@@ -70,9 +69,9 @@ void RouterProcess::take(const std::string& answer) {
   last_minute_.push_back(counts);
   while (now() - last_minute_.front().at > minutes(1)) last_minute_.pop_front();
   const std::uint64_t local = counts.local - last_minute_.front().local, all = local + counts.primary - last_minute_.front().primary;
-  nlohmann::json report = {{"local", counts.local}, {"primary", counts.primary}, {"share", nullptr}, {"why", why}};
-  if (all > 0) report["share"] = static_cast<double>(1000 * local / all) / 1000;
-  around_.board.post("reads", ascii_json(report));
+  supervisor::LocalReads reads{counts.local, counts.primary, std::nullopt, why};
+  if (all > 0) reads.share = static_cast<double>(local) / static_cast<double>(all);
+  around_.board.post(placement::kReadSharesTopic, placement::to_bulletin(reads));
 }
 
 }  // namespace fluxpg::runtime

@@ -154,6 +154,17 @@ def test_late_standby_costs_no_answer(door):
     reads_locally(session)
 
 
+def test_other_nodes_show_the_share_of_local_reads(shared, door):
+    def share():
+        session.sql("SELECT n FROM t")
+        row, = (row for row in shared.primary().status()["members"] if row["name"] == door.node.name)
+        return row["local_reads"]["share"]
+
+    session = reads_locally(door.connect())
+    wait_until("the primary shows a share", share)
+    print(door.node.ctl("status").stdout)
+
+
 def test_ticket_is_for_one_role_and_password(door):
     role = door.node.exec("python3", "-c", "import fluxpg.contract as c; print(c.TICKET_ROLE)").stdout.strip()
     refused = door.node.exec("psql", "-U", role, "postgres", "-c", "SELECT", user="pgbouncer", check=False)

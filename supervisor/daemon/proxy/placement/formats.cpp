@@ -53,6 +53,11 @@ std::optional<supervisor::PlacementReport> report_from_bulletin(const std::strin
   return std::nullopt;
 }
 
+std::string to_bulletin(const supervisor::LocalReads& reads) {
+  const json share = reads.share ? json(in_hundredths(*reads.share)) : json(nullptr);
+  return ascii_json(json{{"local", reads.local}, {"primary", reads.primary}, {"share", share}, {"why", reads.why}});
+}
+
 std::optional<supervisor::LocalReads> reads_from_bulletin(const std::string& text) try {
   const json said = json::parse(text);
   supervisor::LocalReads reads{said.at("local"), said.at("primary"), std::nullopt, timeline::plain(text_at(said, "why"), kLongestWhy)};

@@ -10,6 +10,7 @@ constexpr const char* kReadSharesTopic = "reads";
 
 std::string to_bulletin(const supervisor::PlacementReport& report);
 std::optional<supervisor::PlacementReport> report_from_bulletin(const std::string& text);
+std::string to_bulletin(const supervisor::LocalReads& reads);
 std::optional<supervisor::LocalReads> reads_from_bulletin(const std::string& text);
 
 // `counters` is the setting fluxpg.traffic, and `origins` the answer of route.lua's command of that name. `addresses` are by name.
