@@ -20,6 +20,12 @@ Shared* shared;
 
 volatile Slot* own_slot(void) { return &shared->slots[MyProc - ProcGlobal->allProcs]; }
 
+void* map_shared(size_t size) {
+  void* memory = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+  if (memory == MAP_FAILED) ereport(FATAL, errmsg("fluxpg's module gets no shared memory: %m"));
+  return memory;
+}
+
 static void follow_transaction(XactEvent event, void* unused) {
   sequences_follow_transaction(event);
   logins_follow_transaction(event);
@@ -38,8 +44,7 @@ static void start_server(void) {
     memset((void*)shared->slots, 0, slots);
     return;
   }
-  shared = mmap(NULL, sizeof(Shared) + slots, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  if (shared == MAP_FAILED) ereport(FATAL, errmsg("fluxpg's module gets no shared memory: %m"));
+  shared = map_shared(sizeof(Shared) + slots);
   pg_atomic_init_u64(&shared->changes, 0);
   // `pg_ctl restart` runs the program that the postmaster is about to note in postmaster.opts. All else uses only this path's folder.
   strlcat(my_exec_path, "-with-module", MAXPGPATH);

@@ -28,6 +28,7 @@ typedef struct {
 } Shared;
 extern Shared* shared;
 volatile Slot* own_slot(void);
+void* map_shared(size_t size);  // zeros, for all processes that the postmaster starts later
 
 // commits.c
 void commits_start_server(void);

@@ -3,7 +3,6 @@
 #include "module.h"
 
 #include <netinet/in.h>
-#include <sys/mman.h>
 #include <sys/socket.h>
 
 #include "access/xlog.h"
@@ -30,8 +29,7 @@ static const PQcommMethods* of_socket;
 static char* unused_value;
 
 void traffic_start_server(void) {
-  counters = mmap(NULL, sizeof(Counters) * FLUXPG_ORIGIN_NOT_COUNTED, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  if (counters == MAP_FAILED) ereport(FATAL, errmsg("fluxpg's module gets no shared memory: %m"));
+  counters = map_shared(sizeof(Counters) * FLUXPG_ORIGIN_NOT_COUNTED);
   for (int origin = 0; origin < FLUXPG_ORIGIN_NOT_COUNTED; origin++) {
     pg_atomic_init_u64(&counters[origin].trips, 0);
     pg_atomic_init_u64(&counters[origin].commits, 0);

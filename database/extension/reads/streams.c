@@ -1,7 +1,6 @@
 // Knows of each stream of WAL whose it is, and how far its standby has flushed it. A lease holds for one stream.
 #include "reads.h"
 
-#include <sys/mman.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -87,8 +86,7 @@ static void redo_and_note(XLogReaderState* record) {
 }
 
 static void start_once(void) {
-  leases = mmap(NULL, sizeof(Leases) + sizeof(Process) * MaxBackends, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-  if (leases == MAP_FAILED) ereport(FATAL, errmsg("fluxpg's module gets no shared memory: %m"));
+  leases = map_shared(sizeof(Leases) + sizeof(Process) * MaxBackends);
   gives_leases = access(FLUXPG_LOCAL_READS_MARK, F_OK) == 0;
   pg_atomic_init_u64(&leases->old_leases_end, gives_leases ? boot_time() + LEASE : 0);
   redo_unchanged = RmgrTable[RM_XLOG_ID].rm_redo;
