@@ -67,9 +67,10 @@ never:
 constexpr const char* kLateStandby = R"(
 runs: real
 variables: [LOCAL_READS=on]
+let: {late: other}
 lasts: 25s
 faults:
-  - {at: 3s, fault: bad-links, on: other, for: 20s}
+  - {at: 3s, fault: bad-links, on: late, for: 20s}
 never:
   - that: {removals: "> 0"}
 )";
