@@ -111,6 +111,7 @@ typedef struct {
   Change change;
   bool alters_system;
   bool sets_read_only;
+  bool vacuums;
   RoleSpec* locked_role;
 } Effects;
 
@@ -118,6 +119,7 @@ static Effects effects_of(const Node* statement, bool defines) {
   return (Effects){.change = defines ? change_by(statement) : CHANGES_NOTHING,
                    .alters_system = habits_alters_system(statement),
                    .sets_read_only = settings_sets_read_only(statement),
+                   .vacuums = IsA(statement, VacuumStmt),
                    .locked_role = logins_copy_locked_role(statement)};
 }
 
@@ -155,6 +157,7 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
   kept_after_statement(defines);
   if (effects.alters_system) habits_warn_of_alter_system();
   if (effects.sets_read_only) settings_apply_read_only();
+  if (effects.vacuums) reads_after_vacuum();
   if (effects.locked_role != NULL) logins_lock_role(effects.locked_role);
 }
 

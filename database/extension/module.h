@@ -98,6 +98,7 @@ bool reads_begin_session(Port* port);  // true for a session of local reads
 void reads_follow_transaction(XactEvent event);
 void reads_before_commit(void);
 void reads_after_commit(XLogRecPtr end);
+void reads_after_vacuum(void);
 void reads_before_query(const PlannedStmt* plan);
 void reads_before_function(Oid function);
 

@@ -87,6 +87,11 @@ void reads_after_commit(XLogRecPtr end) {
   if (end != InvalidXLogRecPtr && SyncRepRequested() && end <= GetFlushRecPtr(NULL)) await_holders(end);
 }
 
+// It changes a table's size in pg_class without a commit, and so without a flush.
+void reads_after_vacuum(void) {
+  if (gives_leases) raise_to(&leases->unflushed_end, GetXLogInsertEndRecPtr());
+}
+
 void reads_follow_transaction(XactEvent event) {
   if (event != XACT_EVENT_PRE_COMMIT) return reads_after_commit(event == XACT_EVENT_COMMIT ? XactLastCommitEnd : InvalidXLogRecPtr);
   if (TransactionIdIsValid(GetTopTransactionIdIfAny())) reads_before_commit();
