@@ -8,6 +8,7 @@ if(PG_MAJOR)  # for the image
 else()
   fluxpg_module(fluxpg_router_core ${core})
   target_link_libraries(fluxpg_router_core PUBLIC fluxpg_base)
+  set_target_properties(fluxpg_router_core PROPERTIES ARCHIVE_OUTPUT_DIRECTORY core)  # where tests/house looks for it
   fluxpg_program(fluxpg-router main.cpp socket.cpp)
   target_link_libraries(fluxpg-router PRIVATE fluxpg_router_core)
 endif()
