@@ -11,7 +11,7 @@ TEST(PlacementFormats, ReportSurvivesItsBulletin) {
   EXPECT_EQ(text, R"({"primary_on":"clients","reads_locally":true,"round_trips_ms":{"b":60},"traffic":{"confirmations":2,)"
                   R"("loads":{"":{"commits":0.0,"trips":1.0},"b":{"commits":5.0,"trips":50.0}},"moves_by_default":true}})");
   EXPECT_EQ(to_bulletin(report_from_bulletin(text).value()), text);
-  EXPECT_FALSE(report_from_bulletin(to_bulletin({})).value().traffic);
+  EXPECT_FALSE(report_from_bulletin(to_bulletin(supervisor::PlacementReport{})).value().traffic);
 }
 
 TEST(PlacementFormats, MalformedBulletinsAreMissing) {
