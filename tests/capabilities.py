@@ -5,7 +5,7 @@ TESTS = {
     "containers-short": {
         "docker/up": "test_quick_start_and_standard_commands_work",
         "a switchover without an error": "test_switchover_costs_no_error",
-        "sessions through the pool": "test_every_answer_is_that_of_postgresql[1-2]",
+        "sessions through the pool": "test_every_answer_is_that_of_postgresql[primary_reads-1-2]",
         "sessions that outlast a failover": "test_state_outlasts_its_server_unless_it_is_pinned",
         "a real application": "test_job_queue_wakes_up",
         "health at the ports": "test_port_that_does_not_serve_is_a_problem",
