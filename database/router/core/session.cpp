@@ -100,7 +100,7 @@ bool Session::holds_back(const Now& now, Bytes input) {
   Unit unit = first_unit(input, state_, shape_of(database_, 1));
   if (unit.kind == Unit::Kind::kRead) node_.lease.want(now);
   const auto permit = node_.lease.permit(now.boot);
-  if (unit.kind == Unit::Kind::kOther || !permit || !may_read_ || has_large_unnamed_ || to_pool.size() >= kBacklog) return false;
+  if (unit.kind == Unit::Kind::kOther || !permit || !may_read_ || has_unknown_unnamed_ || to_pool.size() >= kBacklog) return false;
   if (unit.kind == Unit::Kind::kIncomplete) return now.boot < (held_until_ = std::min(held_until_, now.boot + kSyncComesWithin));
   if (state_.find("login") == nullptr || state_.find("settings") == nullptr || node_.refusals.has(now.boot, unit.shape)) return false;
   if (!standby_.is_ready(now.boot, database_, ticket_)) return false;
@@ -116,7 +116,7 @@ void Session::send_to_primary(const Message& message) {
   const bool is_behind = !told_ || (*told_ != node_.lease.shown_here() && holds(Guard::kPrimaryAwaitsReads));
   // What the session would then report belongs to the client that leaves it.
   const bool changes_client = message.type == 'Q' && message.body().starts_with(FLUXPG_HANDOVER_QUERY);
-  if (is_routed_ && is_behind && !changes_client && is_idle() && (!has_large_unnamed_ || use.replaces_unnamed())) {
+  if (is_routed_ && is_behind && !changes_client && is_idle() && (!has_unknown_unnamed_ || use.replaces_unnamed())) {
     told_ = node_.lease.shown_here();
     begin_handover(primary.out, 'w').number(*told_, 8);
     has_unnamed_ = state_.unnamed.empty();
@@ -124,7 +124,8 @@ void Session::send_to_primary(const Message& message) {
   if (use.needs_unnamed() && !std::exchange(has_unnamed_, true) && !state_.unnamed.empty()) parse_again(primary.out, state_.unnamed);
   if (use.replaces_unnamed()) {
     has_unnamed_ = true;
-    has_large_unnamed_ = message.type == 'P' && !message.is_whole();
+    has_unknown_unnamed_ = message.type == 'P' && !message.is_whole();
+    may_skip_unnamed_ = is_in_unit_;
     drop_front(state_.unnamed, state_.unnamed.size());
     if (message.type == 'P' && message.is_whole()) state_.unnamed = message.bytes;
   }
@@ -148,7 +149,10 @@ std::size_t Session::take_from_primary(Bytes input) {
   if (!message || (!message->can_be_read() && Bytes("kKZ").find(message->type) != Bytes::npos)) return 0;
   if (message->type == 'k' && take_report(*message)) return message->size;
   if (message->type == 'K') cancel_key_ = message->body().substr(0, 8);
+  if (message->type == 'E') has_failed_ = true;
+  if (message->type == 'Z' && std::exchange(has_failed_, false) && may_skip_unnamed_) has_unknown_unnamed_ = true;
   if (message->type == 'Z') --owed_, status_ = Reader(message->body()).letter();
+  if (is_idle()) may_skip_unnamed_ = false;
   rest_from_primary_ = message->size;
   return pass(input, rest_from_primary_, to_pool);
 }

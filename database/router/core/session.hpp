@@ -67,9 +67,11 @@ class Session {
   // The primary's session.
   std::int64_t owed_ = 1;    // ReadyForQuery messages. It may be too high, which only keeps reads there
   bool is_in_unit_ = false;  // it has got messages that wait for a Sync
+  bool has_failed_ = false;  // it has sent an error, and skips all up to the Sync
   char status_ = 0;
-  bool has_unnamed_ = true;         // the client's, or none like the client
-  bool has_large_unnamed_ = false;  // that is not kept here
+  bool has_unnamed_ = true;           // the client's, or none like the client
+  bool has_unknown_unnamed_ = false;  // one that is too large to be kept here, or that an error may have left
+  bool may_skip_unnamed_ = false;     // an error earlier in its unit would keep the latest change of it from running
   bool is_routed_ = false, may_read_ = false;
   std::uint64_t digest_ = 0;
   std::optional<std::uint64_t> told_ = 0;  // Lease::shown_here(); nullopt: a read has run here since

@@ -55,8 +55,9 @@ std::string random_unit(std::mt19937& chance) {
                      run("") + sync,
                      run("") + message('H') + sync,
                      message('C', std::string("S") + '\0') + parse("", text) + run("") + sync,
-                     message('C', std::string("S") + '\0') + sync}
-      .at(chance() % 7);
+                     message('C', std::string("S") + '\0') + sync,
+                     run("") + parse("", text) + run("") + sync}
+      .at(chance() % 8);
 }
 
 std::string some_of(std::string& bytes, std::mt19937& chance) {
