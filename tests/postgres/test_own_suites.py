@@ -17,6 +17,9 @@ WAYS = {"5433": (5433, {}), "6432": (6432, {}), "local_reads": (6432, LOCAL_READ
 SETTINGS = "max_prepared_transactions=5,fsync=off,hot_standby_feedback=off"
 # The driver and the schedule of each suite. Debian's packages have the drivers.
 SUITES = {"regress": ("pg_regress", "parallel_schedule"), "isolation": ("pg_isolation_regress", "isolation_schedule")}
+# Local reads run in a session of another server. stats expects them in the primary's statistics. rowtypes_alter expects the error of a
+# function whose plan its session has cached before a type changed, and gets the answer of a new session.
+DIFFER_WITH_LOCAL_READS = {"regress": ["rowtypes_alter", "stats"], "isolation": ["stats"]}
 PLAY = """
 home=/usr/lib/postgresql/$PG_MAJOR
 exec $home/lib/pgxs/src/test/{suite}/{driver} --bindir=$home/bin --dlpath=/suites/lib --inputdir=/suites/{suite} \
@@ -72,5 +75,6 @@ def test_suite_has_the_same_results(make_cluster, suites, logs, suite, port, var
     for name in different:
         if ours[name] and plain[name]:
             print(*difflib.unified_diff(plain[name].splitlines(), ours[name].splitlines(), f"plain {name}", name, lineterm=""), sep="\n")
-    assert different == [], f"see the *.diffs in {logs}"
+    listed = DIFFER_WITH_LOCAL_READS[suite] if variables else []
+    assert [name for name in different if name not in listed] == [], f"see the *.diffs in {logs}"
     assert cluster.wait_streaming() is primary

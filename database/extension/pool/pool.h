@@ -84,6 +84,7 @@ bool must_vacate(void);
 extern bool is_local;  // this is a standby's session for the local reads of such a client
 void primary_report(bool has_new_settings);
 void primary_report_notification(void);
+void primary_report_locks(void);
 void reads_await_visible(XLogRecPtr shown);
 bool standby_await_replay(StringInfo request);
 void standby_begin_read(uint64 digest);

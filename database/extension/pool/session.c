@@ -236,6 +236,7 @@ static int put_message(char type, const char* data, size_t size) {
     case PqMsg_ReadyForQuery:
       holds_result = false;
       if (data[0] == 'I') between_transactions(report_state);
+      if (data[0] == 'T' && is_routed) primary_report_locks();
       if (muted == 0) break;
       --muted;
       return 0;

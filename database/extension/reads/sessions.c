@@ -37,3 +37,9 @@ void primary_report(bool has_new_settings) {
 void primary_report_notification(void) {
   if (gives_leases) report_read('n', shown_position(), 0);
 }
+
+// Nothing flushes the WAL record of an exclusive lock before the commit. This node's reads wait for it, and so for the lock.
+void primary_report_locks(void) {
+  const int flags = MyXactFlags & (XACT_FLAGS_ACQUIREDACCESSEXCLUSIVELOCK | XACT_FLAGS_ACCESSEDTEMPNAMESPACE);
+  if (gives_leases && flags == XACT_FLAGS_ACQUIREDACCESSEXCLUSIVELOCK) report_read('n', GetXLogInsertEndRecPtr(), 0);
+}

@@ -5,6 +5,7 @@
 #include "miscadmin.h"
 #include "replication/syncrep.h"
 #include "replication/walsender.h"
+#include "storage/latch.h"
 #include "utils/wait_event.h"
 
 #define FIRST_BAR (5000 * MILLISECOND)
@@ -52,8 +53,8 @@ static void await_holders(XLogRecPtr commit) {
   for (int i = 0; i < MOST_HOLDERS; ++i) given[i] = leases->holders[i].lease;
   SpinLockRelease(&leases->lock);
   HOLD_INTERRUPTS();
-  ConditionVariablePrepareToSleep(&leases->progress);
   for (int64 now = began;; now = boot_time()) {
+    ConditionVariablePrepareToSleep(&leases->progress);
     int64 wakes = PG_INT64_MAX;
     for (int i = 0; i < MOST_HOLDERS; ++i) {
       if (now >= given[i].until || has_flushed(&given[i], commit)) continue;
@@ -61,7 +62,10 @@ static void await_holders(XLogRecPtr commit) {
       wakes = Min(wakes, now < began + LATE ? Min(given[i].until, began + LATE) : given[i].until);
     }
     if (wakes == PG_INT64_MAX) break;
-    ConditionVariableTimedSleep(&leases->progress, (wakes - now) / MILLISECOND + 1, WAIT_EVENT_SYNC_REP);
+    // ConditionVariableTimedSleep() would exit with the postmaster, which is a PANIC in the middle of a commit.
+    const int events = WL_LATCH_SET | WL_TIMEOUT | WL_POSTMASTER_DEATH;
+    if (WaitLatch(MyLatch, events, (wakes - now) / MILLISECOND + 1, WAIT_EVENT_SYNC_REP) & WL_POSTMASTER_DEATH) pg_usleep(wakes - now);
+    ResetLatch(MyLatch);
   }
   ConditionVariableCancelSleep();
   RESUME_INTERRUPTS();

@@ -130,6 +130,16 @@ def test_read_sees_each_earlier_commit(door, commit):
         assert reader.sql("SELECT n FROM t") == str(number)
 
 
+def test_read_waits_for_an_exclusive_lock_of_its_pool(door):
+    reader, writer = reads_locally(door.connect()), door.connect()
+    reader.sql("SET lock_timeout = '100ms'")
+    for _ in range(5):
+        reads_locally(reader)
+        writer.sql("BEGIN; LOCK t")
+        assert outcome(reader.sql, "SELECT n FROM t") == "55P03"
+        writer.sql("COMMIT")
+
+
 def test_listener_gets_every_notification_beside_local_reads(door):
     reader, listener, writer = reads_locally(door.connect()), door.connect(), door.connect(direct=True)
     listener.sql("LISTEN c")
