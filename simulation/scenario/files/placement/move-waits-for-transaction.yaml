@@ -1,8 +1,8 @@
-# The primary should move to its clients, but a transaction is open. It moves when that has ended.
+# The primary should move to its clients, but a transaction is open. It moves once the traffic has been counted without that.
 runs: [sim]
 replication: true
 seeds: 3
-lasts: 15m
+lasts: 17m
 let: {old: primary, busy: other}
 faults:
   - {at: 0s, fault: hosts-far-apart}
@@ -10,7 +10,7 @@ faults:
   - {at: 9m, fault: long-transaction, for: 4m}
 expect:
   - {from: 12m, within: 10s, that: {says: {on: old, text: "waits for: a moment without a long transaction"}}}
-  - {from: 13m, within: 30s, that: {primary: busy}}
+  - {from: 15m, within: 30s, that: {primary: busy}}
 never:
   - {until: 13m, that: {primary: busy}}
 kills: [moves-despite-sessions]

@@ -1,5 +1,6 @@
 #include "supervisor/core/postgres/maintenance/placement.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <sstream>
 
@@ -12,6 +13,7 @@ namespace {
 constexpr Duration kPlacementLooksEvery = seconds(1);
 constexpr Duration kPlacementReportLasts = seconds(10);
 constexpr Duration kSessionsAreFresh = seconds(3);
+constexpr Duration kObstacleOfAJob = seconds(30);
 constexpr double kCostStepMs = 5;  // between successors whose costs differ less, the lag decides
 
 std::string in_ms(double ms) { return std::to_string(std::llround(ms)) + " ms"; }
@@ -23,11 +25,19 @@ bool runs_undisturbed(const Observation& observed, const NodeId& node) {
 
 }  // namespace
 
+void Placement::take(const SessionsSeen& seen) {
+  if (seen.obstacle.empty() && obstructed_.length(seen.asked_at) >= kObstacleOfAJob)
+    job_ended_at_ = seen.asked_at, counts_ended_job_ = true;
+  obstructed_.set(!seen.obstacle.empty(), seen.asked_at);
+  sessions_ = seen;
+}
+
 void Placement::tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) {
   if (now.boot < next_look_ || (heard_.empty() && nodes_.empty())) return;
   next_look_ = now.boot + kPlacementLooksEvery;
   std::erase_if(heard_,
                 [&now](const auto& each) { return now.boot - each.second.at > kPlacementReportLasts && holds(Guard::kCountsAreFresh); });
+  if (now.boot - job_ended_at_ > observed.config.placement.traffic_window()) counts_ended_job_ = false;
   follow_primary(observed);
   survey(now, observed, patroni);
   rank(observed);
@@ -110,18 +120,27 @@ bool Placement::is_better(const std::string& name) const {
   return is_worth_a_move(costs_.at(primary_), costs_.at(name));
 }
 
-// Each node has its own time, so two that are about equally good do not keep each other from lasting.
+// True if the primary, once it is on this node, would soon want to move on.
+bool Placement::is_outdone(const std::string& name) const {
+  return std::ranges::any_of(better_since_, [&](const auto& other) {
+    return by_name_ ? preferences_.at(other.first) < preferences_.at(name) : is_worth_a_move(costs_.at(name), costs_.at(other.first));
+  });
+}
+
+// Each node has its own time, so two that are about equally good do not keep each other from lasting. A second choice needs twice as long.
 void Placement::choose(const Now& now, const Observation& observed, const record::PatroniCluster& patroni) {
   const auto order = [this](const std::string& name) { return by_name_ ? static_cast<double>(preferences_.at(name)) : costs_.at(name); };
   std::map<std::string, Spell> since;
-  better_.clear();
   for (const std::string& name : nodes_) {
-    if (!is_better(name) || (!is_fit(observed, patroni, name) && holds(Guard::kCandidateStaysFit))) continue;
-    Spell& spell = since[name] = better_since_[name];
-    const bool lasts = spell.holds_for(true, now.boot, observed.config.placement.move_after) || !holds(Guard::kGainLasts);
-    if (lasts && (better_.empty() || order(name) < order(better_))) better_ = name;
+    if (is_better(name) && (is_fit(observed, patroni, name) || !holds(Guard::kCandidateStaysFit))) since[name] = better_since_[name];
   }
   better_since_ = std::move(since);
+  better_.clear();
+  for (auto& [name, spell] : better_since_) {
+    const Duration needed = observed.config.placement.move_after * (is_outdone(name) ? 2 : 1);
+    const bool lasts = spell.holds_for(true, now.boot, needed) || !holds(Guard::kGainLasts);
+    if (lasts && (better_.empty() || order(name) < order(better_))) better_ = name;
+  }
 }
 
 std::string Placement::obstacle(const Now& now) const {
@@ -129,6 +148,8 @@ std::string Placement::obstacle(const Now& now) const {
   if (!rest_.is_over()) return "the end of the hours of rest after the last switchover";
   const bool is_fresh = sessions_ && (now.boot - sessions_->asked_at <= kSessionsAreFresh || !holds(Guard::kSessionsAreFresh));
   if (sessions_ && !sessions_->obstacle.empty() && holds(Guard::kMoveSparesSessions)) return sessions_->obstacle;
+  // The job that held the move up may also have made the traffic that asks for it.
+  if (counts_ended_job_ && holds(Guard::kGainLasts)) return "a new count of the traffic, because a long job has just ended";
   return is_fresh ? "" : "a look at the primary's sessions and tables";
 }
 

@@ -16,7 +16,7 @@ class Placement {
   explicit Placement(const runtime::vitals::ClusterView& vitals) : vitals_(&vitals) {}
 
   void take(const PlacementHeard& heard) { heard_[heard.node] = heard; }
-  void take(const SessionsSeen& seen) { sessions_ = seen; }
+  void take(const SessionsSeen& seen);
   void tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out);
 
   // The node to which this one should hand the primary over; empty: none.
@@ -35,6 +35,7 @@ class Placement {
   void rank(const Observation& observed);
   bool is_fit(const Observation& observed, const record::PatroniCluster& patroni, const std::string& name) const;
   bool is_better(const std::string& name) const;
+  bool is_outdone(const std::string& name) const;
   void choose(const Now& now, const Observation& observed, const record::PatroniCluster& patroni);
   std::string saving() const;
   void suggest(NodeStatus& out) const;
@@ -42,6 +43,9 @@ class Placement {
   const runtime::vitals::ClusterView* vitals_;
   std::map<NodeId, PlacementHeard> heard_;
   std::optional<SessionsSeen> sessions_;
+  Spell obstructed_;
+  TimePoint job_ended_at_{};  // an obstacle that had lasted
+  bool counts_ended_job_ = false;
   Distances distances_;
   MoveRest rest_;
   TimePoint next_look_{};

@@ -218,7 +218,32 @@ TEST_F(PrimarysPlace, ObstacleAtTheLastMomentCostsNoRest) {
   EXPECT_FALSE(turn_is_taken());
   before_write = [] {};
   obstacle = "";
+  EXPECT_EQ(moves(seconds(125)), "n1 to n2");
+}
+
+TEST_F(PrimarysPlace, MoveFollowsAShortObstacleAtOnce) {
+  run(seconds(595));
+  obstacle = "a lock";
+  EXPECT_EQ(moves(seconds(20)), "");
+  obstacle = "";
   EXPECT_EQ(moves(seconds(5)), "n1 to n2");
+}
+
+TEST_F(PrimarysPlace, PrimaryDoesNotFollowAJobThatHasEnded) {
+  obstacle = "a lock";
+  EXPECT_EQ(moves(minutes(20)), "");
+  obstacle = "";
+  EXPECT_EQ(moves(seconds(110)), "") << "the average still has the job's traffic";
+  traffic.loads = {{"n1", {5, 0}}};
+  EXPECT_EQ(moves(minutes(5)), "");
+}
+
+TEST_F(PrimarysPlace, FirstChoiceMayBeFitALittleLater) {
+  core.config.placement.primary_on = "n2,n3";
+  change_vitals = [](std::uint8_t node, auto& said) { said.roomy = node != 2; };
+  run(minutes(1));
+  change_vitals = [](std::uint8_t, auto&) {};
+  EXPECT_EQ(moves(minutes(11)), "n1 to n2");
 }
 
 TEST_F(PrimarysPlace, RestOutlastsTheDaemon) {
