@@ -11,15 +11,22 @@ Bytes after(Bytes text, Bytes end) {
   return at == Bytes::npos ? Bytes() : text.substr(at + end.size());
 }
 
-}  // namespace
-
-bool looks_like_read(Bytes text) {
+Bytes without_comments_and(Bytes characters, Bytes text) {
   for (Bytes before; !text.empty() && text.size() != before.size();) {
     before = text;
-    text.remove_prefix(std::min(text.find_first_not_of(" \t\r\n\f("), text.size()));
+    text.remove_prefix(std::min(text.find_first_not_of(characters), text.size()));
     if (text.starts_with("--")) text = after(text, "\n");
     if (text.starts_with("/*")) text = after(text, "*/");
   }
+  return text;
+}
+
+}  // namespace
+
+bool is_ping(Bytes text) { return !text.starts_with(FLUXPG_HANDOVER_QUERY) && without_comments_and(" \t\r\n\f;", text).empty(); }
+
+bool looks_like_read(Bytes text) {
+  text = without_comments_and(" \t\r\n\f(", text);
   const auto is_same = [](char given, char lower) { return (given | 0x20) == lower; };
   return std::ranges::any_of(std::array<Bytes, 4>{"select", "with", "values", "table"},
                              [&](Bytes word) { return std::ranges::equal(text.substr(0, word.size()), word, is_same); });

@@ -9,6 +9,8 @@
 namespace fluxpg::router {
 
 bool looks_like_read(Bytes text);
+// An empty statement, with which a driver checks its connection. Rails sends dozens for a page.
+bool is_ping(Bytes text);
 // Equal for statements that differ only in their numbers and strings.
 std::uint64_t shape_of(Bytes text, std::uint64_t seed);
 

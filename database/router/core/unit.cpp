@@ -30,7 +30,7 @@ bool may_be_in_read(const Message& message, bool is_first) {
 
 Unit first_unit(Bytes input, const ClientState& state, std::uint64_t seed) {
   Unit unit{.shape = seed};
-  bool has_statement = false;
+  bool has_read = false, has_ping = false;
   while (true) {
     const auto message = first_message(input.substr(unit.size));
     if (unit.size + (message ? message->size : kHeader) > kLargestHeld) return {};
@@ -38,13 +38,15 @@ Unit first_unit(Bytes input, const ClientState& state, std::uint64_t seed) {
     if (!may_be_in_read(*message, unit.size == 0)) return {};
     unit.size += message->size;
     if (const auto text = add_message(unit, *message, state)) {
-      if (!looks_like_read(*text)) return {};
+      const bool pings = Bytes("QP").find(message->type) != Bytes::npos && is_ping(*text);  // an unknown statement has no text either
+      if (!pings && !looks_like_read(*text)) return {};
       unit.shape = shape_of(*text, unit.shape);
-      has_statement = true;
+      (pings ? has_ping : has_read) = true;
     }
     if (message->type == 'Q' || message->type == 'S') break;
   }
-  if (has_statement) unit.kind = Unit::Kind::kRead;
+  if (has_read || has_ping) unit.kind = has_read ? Unit::Kind::kRead : Unit::Kind::kPing;
+  if (!has_read) unit.reads = 0;
   return unit;
 }
 

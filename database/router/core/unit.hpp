@@ -8,8 +8,8 @@
 namespace fluxpg::router {
 
 struct Unit {
-  enum class Kind : std::uint8_t { kOther, kIncomplete, kRead } kind = Kind::kOther;
-  // Of a read:
+  enum class Kind : std::uint8_t { kOther, kIncomplete, kRead, kPing } kind = Kind::kOther;
+  // Of a read or a ping:
   std::size_t size = 0;
   std::uint64_t shape = 0;
   std::uint64_t reads = 0;                  // the statements that it runs

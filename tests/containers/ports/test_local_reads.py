@@ -175,6 +175,12 @@ def test_other_nodes_show_the_share_of_local_reads(shared, door):
     print(door.node.ctl("status").stdout)
 
 
+def test_node_without_clients_counts_no_reads(shared, door):
+    """Its checks of its own ports would otherwise keep a lease, for which each commit waits."""
+    row, = (row for row in door.node.status()["members"] if row["name"] == shared.standbys()[1].name)
+    assert row["local_reads"]["primary"] == 0
+
+
 def test_ticket_is_for_one_role_and_password(door):
     role = door.node.exec("python3", "-c", "import fluxpg.contract as c; print(c.TICKET_ROLE)").stdout.strip()
     refused = door.node.exec("psql", "-U", role, "postgres", "-c", "SELECT", user="pgbouncer", check=False)

@@ -27,6 +27,18 @@ TEST_F(Sessions, AnswerIsHeldUntilItIsComplete) {
   EXPECT_EQ(node.local_reads, 1U);
 }
 
+TEST_F(Sessions, PingIsLocalButNoReader) {
+  for (const std::string& ping : {query(";"), query(""), query("-- ping"), parse("", "") + run("") + message('S')}) {
+    ASSERT_TRUE(goes_here(ping)) << ping;
+    session.from_standby(now, message('I') + report('y') + ready());
+  }
+  EXPECT_EQ(node.local_reads, 0U);
+  for (const char* text : {"; DELETE FROM t", FLUXPG_HANDOVER_QUERY}) EXPECT_FALSE(is_ping(text)) << text;
+  pass(minutes(2));
+  EXPECT_FALSE(goes_here(query(";")));
+  EXPECT_EQ(node.lease.link.number, 0U);
+}
+
 TEST_F(Sessions, RefusalCountsWithoutAnErrorAndIsRemembered) {
   ASSERT_TRUE(goes_here(read_));
   session.from_standby(now, row_ + report('n') + ready());
