@@ -1,0 +1,13 @@
+# Primary killed, with LOCAL_READS=on and readers at each node
+runs: [real]
+variables: [LOCAL_READS=on]
+settled: 2s
+lasts: 150s
+let: {old: primary}
+faults:
+  - {name: hit, at: 0s, fault: container-killed, on: old}
+expect:
+  - {after: hit, within: 100s, that: [{works: primary}, {not: {primary: old}}]}
+never:
+  - that: {removals: "> 0"}
+  - that: {clusters: "> 1"}
