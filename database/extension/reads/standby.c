@@ -6,7 +6,6 @@
 #include "catalog/pg_class.h"
 #include "jit/jit.h"
 #include "libpq/pqformat.h"
-#include "optimizer/cost.h"
 #include "replication/walreceiver.h"
 #include "tcop/tcopprot.h"
 
@@ -64,11 +63,10 @@ bool standby_await_replay(StringInfo request) {
   return true;
 }
 
-// Workers and compiled code would not pass the hooks of this session. The router ends a slow read by closing the connection.
+// Compiled code would not pass the hooks of this session. The router ends a slow read by closing the connection.
 void standby_begin_read(uint64 digest) {
   verdict = digest == digest_of_settings(settings_may_differ) ? ANSWERED : REFUSED;
   settings_may_differ = false;
-  max_parallel_workers_per_gather = 0;
   jit_enabled = false;
   client_connection_check_interval = LOOKS_FOR_ROUTER_MS;
 }
@@ -79,6 +77,7 @@ void standby_report(void) {
   verdict = NOT_NOW;
 }
 
+// Parallel workers would not pass those hooks either, and a plan without them could return the rows in another order than the primary.
 void reads_before_query(const PlannedStmt* plan) {
   if (!is_local) return;
   if (verdict != ANSWERED || plan->commandType != CMD_SELECT || plan->parallelModeNeeded) refuse("this statement");
