@@ -26,8 +26,7 @@ bool runs_undisturbed(const Observation& observed, const NodeId& node) {
 }  // namespace
 
 void Placement::take(const SessionsSeen& seen) {
-  if (seen.obstacle.empty() && obstructed_.length(seen.asked_at) >= kObstacleOfAJob)
-    job_ended_at_ = seen.asked_at, counts_ended_job_ = true;
+  if (seen.obstacle.empty() && obstructed_.length(seen.asked_at) >= kObstacleOfAJob) job_ended_at_ = seen.asked_at;
   obstructed_.set(!seen.obstacle.empty(), seen.asked_at);
   sessions_ = seen;
 }
@@ -37,7 +36,7 @@ void Placement::tick(const Now& now, const Observation& observed, const record::
   next_look_ = now.boot + kPlacementLooksEvery;
   std::erase_if(heard_,
                 [&now](const auto& each) { return now.boot - each.second.at > kPlacementReportLasts && holds(Guard::kCountsAreFresh); });
-  if (now.boot - job_ended_at_ > observed.config.placement.traffic_window()) counts_ended_job_ = false;
+  if (job_ended_at_ && now.boot - *job_ended_at_ > observed.config.placement.traffic_window()) job_ended_at_.reset();
   follow_primary(observed);
   survey(now, observed, patroni);
   rank(observed);
@@ -149,7 +148,7 @@ std::string Placement::obstacle(const Now& now) const {
   const bool is_fresh = sessions_ && (now.boot - sessions_->asked_at <= kSessionsAreFresh || !holds(Guard::kSessionsAreFresh));
   if (sessions_ && !sessions_->obstacle.empty() && holds(Guard::kMoveSparesSessions)) return sessions_->obstacle;
   // The job that held the move up may also have made the traffic that asks for it.
-  if (counts_ended_job_ && holds(Guard::kGainLasts)) return "a new count of the traffic, because a long job has just ended";
+  if (job_ended_at_ && holds(Guard::kGainLasts)) return "a new count of the traffic, because a long job has just ended";
   return is_fresh ? "" : "a look at the primary's sessions and tables";
 }
 

@@ -44,8 +44,7 @@ class Placement {
   std::map<NodeId, PlacementHeard> heard_;
   std::optional<SessionsSeen> sessions_;
   Spell obstructed_;
-  TimePoint job_ended_at_{};  // an obstacle that had lasted
-  bool counts_ended_job_ = false;
+  std::optional<TimePoint> job_ended_at_;  // of an obstacle that had lasted, while the rates still include that time
   Distances distances_;
   MoveRest rest_;
   TimePoint next_look_{};
