@@ -12,5 +12,5 @@ expect:
   - {from: 12m, within: 10s, that: {says: {on: old, text: "waits for: a moment without a long transaction"}}}
   - {from: 15m, within: 30s, that: {primary: busy}}
 never:
-  - {until: 13m, that: {primary: busy}}
+  - {until: 15m, that: {primary: busy}}
 kills: [moves-despite-sessions]
