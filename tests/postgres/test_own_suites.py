@@ -17,9 +17,9 @@ WAYS = {"5433": (5433, {}), "6432": (6432, {}), "local_reads": (6432, LOCAL_READ
 SETTINGS = "max_prepared_transactions=5,fsync=off,hot_standby_feedback=off"
 # The driver and the schedule of each suite. Debian's packages have the drivers.
 SUITES = {"regress": ("pg_regress", "parallel_schedule"), "isolation": ("pg_isolation_regress", "isolation_schedule")}
-# Local reads run in a session of another server. stats expects them in the primary's statistics. rowtypes_alter expects the error of a
-# function whose plan its session has cached before a type changed, and gets the answer of a new session.
-DIFFER_WITH_LOCAL_READS = {"regress": ["rowtypes_alter", "stats"], "isolation": ["stats"]}
+# Local reads run in a session of another server, so the test `stats` misses them in the primary's statistics.
+# rowtypes_alter expects this error from a plan that its session has cached before a type changed. It gets the answer of a new session.
+OUTDATED_PLAN = r"ERROR:  row type of datum tuple was altered after the datum's creation\nHINT: .*\nCONTEXT: .*\n"
 PLAY = """
 home=/usr/lib/postgresql/$PG_MAJOR
 exec $home/lib/pgxs/src/test/{suite}/{driver} --bindir=$home/bin --dlpath=/suites/lib --inputdir=/suites/{suite} \
@@ -55,6 +55,13 @@ def play(cluster, suites, suite, host, port, logs):
     return {name: (results / f"{name}.out").read_text(errors="replace") if name in failed else None for name in verdicts}
 
 
+def differs_by_local_reads(suites, name, output):
+    if name != "rowtypes_alter":
+        return name == "stats"
+    parts = re.split(OUTDATED_PLAN, (suites / "regress/expected/rowtypes_alter.out").read_text())
+    return re.fullmatch(rf"(?:{OUTDATED_PLAN}|.*\n-+\n.*\n\(1 row\)\n\n)".join(map(re.escape, parts)), output or "") is not None
+
+
 @pytest.mark.parametrize("port, variables", WAYS.values(), ids=WAYS)
 @pytest.mark.parametrize("suite", SUITES)
 def test_suite_has_the_same_results(make_cluster, suites, logs, suite, port, variables):
@@ -75,6 +82,7 @@ def test_suite_has_the_same_results(make_cluster, suites, logs, suite, port, var
     for name in different:
         if ours[name] and plain[name]:
             print(*difflib.unified_diff(plain[name].splitlines(), ours[name].splitlines(), f"plain {name}", name, lineterm=""), sep="\n")
-    listed = DIFFER_WITH_LOCAL_READS[suite] if variables else []
-    assert [name for name in different if name not in listed] == [], f"see the *.diffs in {logs}"
+    excused = [name for name in different if variables and differs_by_local_reads(suites, name, ours[name])]
+    print("differ because of local reads:", excused)
+    assert different == excused, f"see the *.diffs in {logs}"
     assert cluster.wait_streaming() is primary
