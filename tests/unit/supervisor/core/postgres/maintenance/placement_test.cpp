@@ -213,10 +213,19 @@ TEST_F(PrimarysPlace, ObstaclesMustBeFresh) {
 
 TEST_F(PrimarysPlace, ObstacleAtTheLastMomentCostsNoRest) {
   before_write = [this] { work.placement().take(SessionsSeen{core.now.boot, *(obstacle = "a lock")}); };
-  EXPECT_EQ(moves(minutes(10) + seconds(20)), "");
+  EXPECT_EQ(moves(minutes(11)), "");
   EXPECT_EQ(waits_for(), "a lock");
   EXPECT_FALSE(turn_is_taken());
   before_write = [] {};
+  obstacle = "";
+  EXPECT_EQ(moves(minutes(2)), "") << "the obstacle has lasted, so the traffic is counted anew";
+  EXPECT_EQ(moves(seconds(5)), "n1 to n2");
+}
+
+TEST_F(PrimarysPlace, MoveFollowsAShortObstacleAtOnce) {
+  run(seconds(595));
+  obstacle = "a lock";
+  EXPECT_EQ(moves(seconds(20)), "");
   obstacle = "";
   EXPECT_EQ(moves(seconds(5)), "n1 to n2");
 }
