@@ -94,11 +94,14 @@ def test_prepared_statements_pipelines_and_copy(door):
         for statement in ("SELECT max(n) FROM t", f"INSERT INTO t VALUES ({number})"):
             session.begin(statement)
     assert [(session.result(), session.result())[0] for _ in range(2, 30)] == [[[str(number)]] for number in range(1, 29)]
+    session.sql("ALTER TABLE t SET (parallel_workers = 0)")  # a parallel plan goes to the primary
     session.begin("COPY t FROM STDIN")
     session.send(b"d", b"99\n" * 500000)
     session.send(b"c")
     session.result()
     assert server_of(session, "(SELECT count(*) FROM t WHERE n = 99)") == ["standby", "500000"]
+    session.sql("ALTER TABLE t RESET (parallel_workers)")
+    assert server_of(session, "(SELECT count(*) FROM t WHERE n = 99)") == ["primary", "500000"]
     session.send(b"P", string("") + string("SELECT length($1)") + bytes(2))
     session.send(b"B", bytes(4) + struct.pack("!HI", 1, 3_000_000) + b"x" * 3_000_000 + bytes(2))
     session.send(b"E", bytes(5))
