@@ -4,6 +4,7 @@
 // another key.
 #pragma once
 
+#include <algorithm>
 #include <deque>
 #include <string>
 #include <utility>
@@ -20,6 +21,8 @@ class Peer {
   Peer(Context& context, const TransportConfig& config, Counters& counters, Endpoint endpoint);
 
   void send(std::string frame);
+  // The peer has sent a ping, so it listens again. A long pause would now make the next probe fail.
+  void shorten_pause() { retry_at_ = std::min(retry_at_, since_ + config_.reconnect); }
 
   struct News {
     std::vector<std::vector<std::string>> messages;

@@ -218,6 +218,9 @@ class Transport::Impl {
     if (message && incoming != nullptr && incoming->only_reads && !std::holds_alternative<gossip::StatusLine>(*message)) {
       ++counters_.malformed["reader"];
     } else if (message) {
+      if (const auto* ping = std::get_if<gossip::Ping>(&*message)) {
+        if (const auto peer = peers_.find(ping->reply_to); peer != peers_.end()) peer->second.shorten_pause();
+      }
       received_.emplace_back(routes_.number(way), std::move(*message));
     } else {
       ++counters_.malformed[std::string(message.error())];

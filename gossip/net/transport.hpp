@@ -49,7 +49,7 @@ struct TransportConfig {
   Duration waiting_age = seconds(1);
   // Pause after the first failed attempt to connect. Each further failure doubles it. Range 10 ms … 10 s.
   Duration reconnect = milliseconds(100);
-  // Longest pause between two attempts. At most 60 s.
+  // Longest pause between two attempts. A ping from the peer ends the pause. At most 60 s.
   Duration reconnect_max = seconds(2);
   // How long an attempt waits for the TCP connection. ZeroMQ does not say why an attempt failed, so a failure within half of this time
   // counts as refused. Range 200 ms … 60 s.

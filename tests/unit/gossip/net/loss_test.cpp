@@ -84,6 +84,34 @@ TEST(Loss, ReturnedPeerIsReached) {
   EXPECT_TRUE(drive_until({&a, &b}, [&] { return b.heard("two"); }));
 }
 
+TEST(Loss, PingOfReturnedPeerEndsThePause) {
+  const Vacancy vacancy;
+  TransportConfig patient = test_config();
+  patient.reconnect_max = minutes(1);
+  patient.codec.decode = [sender = vacancy.endpoint()](std::string_view) -> Expected<gossip::Message, std::string_view> {
+    gossip::Ping ping;
+    ping.reply_to = sender;
+    return ping;
+  };
+  Station a(patient);
+  a.send(vacancy.endpoint(), "lost");
+  // The clock of `a` is moved by hand, and stands still afterwards, so no pause can end by itself.
+  TimePoint now = boot_now();
+  for (std::size_t failures = 1; failures <= 8; ++failures) {
+    now += seconds(5);
+    ASSERT_TRUE(drive_until(
+        {}, [&] { return a.transport->drive(now), a.lost.size() == failures; }, 1));
+  }
+  now += seconds(1);  // of a pause of 2.56 s
+  TransportConfig config = test_config();
+  config.listen = vacancy.endpoint();
+  Station b(config);
+  a.send(config.listen, "probe");
+  b.send(a.endpoint(), "back");
+  EXPECT_TRUE(drive_until(
+      {&b}, [&] { return a.transport->drive(now), b.heard("probe"); }, 1, seconds(10)));
+}
+
 TEST(Loss, SilentListenerBlocksNoOtherPeer) {
   TransportConfig config = test_config();
   config.handshake_timeout = milliseconds(100);
