@@ -95,6 +95,8 @@ enum class Guard : std::uint8_t {
   kForeignCluster,
   kRemovedIsListed,
   kIdentityWait,
+  kMovedVolumeWaits,
+  kWaitsBesideRunningNodes,
   kSeatWithoutDisk,
   // Leaving
   kHandsOverFirst,

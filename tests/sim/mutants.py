@@ -62,6 +62,8 @@ UNIT_TESTS = {
     "obeys-another-cluster": (CORE, "EtcdView.AnswersOfOtherClusterAreIgnored"),
     "sets-aside-unasked": (CORE, "EtcdMemberTest.DataIsKeptWhileMemberIsListed"),
     "starts-at-once-on-old-data": (CORE, "EtcdMemberTest.ExistingDataWaitsForCheckOfDuplicateId"),
+    "moved-volume-starts-early": (CORE, "RestartOfAllNodes.MovedVolumeWaitsInFull"),
+    "starts-early-beside-running-nodes": (CORE, "RestartOfAllNodes.NodeBesideRunningOnesWaitsInFull"),
     "leaves-too-few": (CORE, "LeaveChangeTest.TooFewRemainingEtcdsVoidLeave"),
     "last-look-asks-no-etcd": (CORE, "ChangeExecutorTest.AnswerOfVictimsEtcdStopsRemovalDespiteDeadDaemon"),
     "counts-from-its-own-isolation": (CORE, "PlannerInput.SilenceCountsOnlyWhileMajorityIsHeard"),

@@ -6,6 +6,7 @@
 #include "supervisor/core/etcd/bootstrap/bootstrap.hpp"
 #include "supervisor/core/etcd/recovery/foreign_cluster.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
+#include "supervisor/core/interface/majority_loss.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -13,7 +14,28 @@ namespace {
 constexpr Duration kFirstBackoff = seconds(1);
 constexpr Duration kLongestBackoff = seconds(30);
 constexpr Duration kMoveAgain = seconds(15);
-constexpr int kEvicted = 0;  // etcd exits with 0 only after it learned that it was removed
+constexpr int kEvicted = 0;                             // etcd exits with 0 only after it learned that it was removed
+constexpr Duration kWaitOfRestart = milliseconds(500);  // the nodes at all known addresses answer a first ping in this time
+
+// True if this volume is at the address of its last run, and a majority of the voters is starting, too. A copy of this volume has another
+// address, so it waits in full and hears this node. A copy that took this node's place earlier would have running nodes beside it.
+bool all_nodes_restart(const Observation& observed) {
+  const std::vector<KnownVoter>& voters = observed.state.voters();
+  const auto is_here = [&](const KnownVoter& voter) { return voter.node == observed.self() && voter.address == observed.config.address; };
+  if (std::ranges::none_of(voters, is_here) && holds(Guard::kMovedVolumeWaits)) return false;
+  const auto runs_postgres = [](const auto& entry) {
+    return postgres_role_from_text(entry.second.info.postgres_role) != PostgresRole::kUnknown;
+  };
+  if (std::ranges::any_of(observed.gossip.members(), runs_postgres) && holds(Guard::kWaitsBesideRunningNodes)) return false;
+  const auto heard = std::ranges::count_if(voters, [&](const KnownVoter& voter) { return observed.alive(voter.node); });
+  return heard > 1 && 2 * heard > std::ssize(voters);
+}
+
+// For how long after its start a node listens for another node with its id.
+Duration identity_wait(const Observation& observed) {
+  const Duration in_full = observed.config.rules.identity_wait;
+  return all_nodes_restart(observed) ? std::min(in_full, kWaitOfRestart) : in_full;
+}
 }  // namespace
 
 void EtcdMember::start(const Now& now, RunEtcd plan, Effects& out) {
@@ -128,9 +150,8 @@ void EtcdMember::resume(const Now& now, const Observation& observed, Effects& ou
   }
   problem_ = blocked_by_larger_cluster(now, observed);
   if (!problem_.empty()) return;
-  if (holds(Guard::kIdentityWait) && now.boot - observed.started < observed.config.rules.identity_wait) {
-    doing_.push_back({"starting etcd on existing data", "whether another node answers with our id"});
-    next_try_ = observed.started + observed.config.rules.identity_wait;
+  if (holds(Guard::kIdentityWait) && now.boot - observed.started < identity_wait(observed)) {
+    doing_.push_back({"starting etcd on existing data", "whether another node runs on a copy of this volume"});
     return;
   }
   start(now, observed.own_etcd(), out);
