@@ -99,8 +99,19 @@ class Init(unittest.TestCase):
         self.assert_refused(["--flux", *most, "MORE=1"], "20 variables")
         for option, value, cause in (("--set", "LONG=" + "x" * 396, "400"), ("--set", "HOST_GOSSIP_PORT=16299", "16299"),
                                      ("--set", "HOST_GOSSIP_PORT=35432", "already"), ("--cpu", "0.25", "--cpu"), ("--ram", "2048", "--ram"),
-                                     ("--hdd", "0", "--hdd"), ("--image", "example.com:5000/pg", "tag"), ("--app", "fluxshop", "begins")):
+                                     ("--hdd", "0", "--hdd"), ("--image", "example.com:5000/pg", "tag"), ("--app", "fluxshop", "begins"),
+                                     ("--image", "ghcr.io/Acme/fluxpg:1", "lower case"), ("--image", "Acme/fluxpg:1", "lower case"),
+                                     ("--image", "acme/fluxpg@sha256:" + "0" * 64, "digest"),
+                                     ("--image", "example.com/a/b/c/d/e:1", "4 parts"), ("--set", "BACKUP_URL=s3://bucket", "ENDPOINT")):
             self.assert_refused(["--flux", option, value], cause)
+        for image in ("Example.com:5000/a/b/c/d:V1", "acme/fluxpg:RC1"):
+            self.assertEqual(json.loads(self.init("--flux", "--image", image).stdout)["repotag"], image)
+
+    def test_bucket_alerts_settings_and_local_reads_fit_into_flux(self):
+        done = self.init("--flux", "--set", "BACKUP_URL=s3://KEY:se/cr+et@s3.eu-central-1.amazonaws.com/backups", "RESTORE=latest",
+                         "BACKUP_CIPHER_PASS=" + "x" * 48, "ALERT_WEBHOOK=https://alerts.example.com/hook", "LOCAL_READS=on",
+                         "POSTGRES_SETTINGS=work_mem=16MB,jit=off")
+        self.assertEqual(len(json.loads(done.stdout)["environmentParameters"]), 17)
 
 
 if __name__ == "__main__":

@@ -7,6 +7,7 @@
 #include <cctype>
 
 #include "base/check.hpp"
+#include "supervisor/daemon/config/backup_url.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
 
@@ -57,6 +58,10 @@ Expected<Deployment, std::string> make_deployment(runtime::Variables defaults, c
     if (value.empty()) variables.erase(name);
   }
   if (const auto warnings = runtime::variable_warnings(variables); !warnings.empty()) return unexpected(warnings.front());
+  if (const auto url = variables.find("BACKUP_URL"); url != variables.end()) {
+    const auto parts = runtime::variables_of_backup_url(runtime::spelling::unquoted(url->second), variables);
+    if (!parts) return unexpected(parts.error());
+  }
   auto loaded = runtime::load_settings("", runtime::environment_of(variables));
   if (!loaded) return unexpected(loaded.error());
   if (const std::string weak = runtime::weak_secret(loaded->settings); !weak.empty())

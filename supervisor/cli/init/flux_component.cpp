@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "supervisor/cli/init/deployment.hpp"
+#include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::embedded {
 extern const std::string_view kFluxComponent;
@@ -16,6 +17,7 @@ namespace {
 constexpr std::size_t kMostVariables = 20;
 constexpr std::size_t kLongestVariable = 400;  // with its name
 constexpr std::size_t kLongestImage = 200;
+constexpr int kDeepestImage = 4;
 
 bool is_banned(int port) {
   constexpr int kSingle[] = {22, 23, 25, 53, 123, 161, 512, 513, 3388, 3389, 4444, 5800, 5900, 5901, 8384, 27017};
@@ -29,12 +31,26 @@ bool is_allowed(std::optional<double> amount, double step, double most) {
   return !amount || (*amount >= step && *amount <= most && std::abs(std::remainder(*amount, step)) < 1e-12);
 }
 
+// Flux takes the longest beginning of the name that fits its pattern, so it would pull another image than the one that is meant.
+std::string misread_image(const std::string& image) {
+  if (image.find('@') != std::string::npos) return "Flux cannot pull --image by a digest: name it with a tag.";
+  const std::size_t slash = image.find('/');
+  const bool has_registry = slash != std::string::npos && image.find_first_of(".:") < slash;
+  const std::string name = image.substr(has_registry ? slash + 1 : 0);
+  const std::string path = name.substr(0, name.find(':'));
+  if (path != runtime::spelling::lower(path)) return "Flux misreads capital letters in the path of --image: use lower case.";
+  if (std::ranges::count(path, '/') >= kDeepestImage)
+    return "Flux allows " + std::to_string(kDeepestImage) + " parts in the path of --image.";
+  return "";
+}
+
 // Empty if Flux accepts the component.
 std::string broken_limit(const Request& request, const Deployment& deployment) {
   if (request.app.starts_with("flux") || request.app.starts_with("zel")) return "Flux allows no app name that begins with flux or zel.";
   if (request.image.size() > kLongestImage) return "Flux allows " + std::to_string(kLongestImage) + " characters for --image.";
   if (!request.image.empty() && request.image.find(':', request.image.rfind('/') + 1) >= request.image.size() - 1)
     return "Flux needs a tag in --image, as in registry.example.com/fluxpg:1.";
+  if (const std::string misread = misread_image(request.image); !misread.empty()) return misread;
   if (!is_allowed(request.cpu, 0.1, 15)) return "Flux allows --cpu from 0.1 to 15 cores, in steps of 0.1.";
   if (!is_allowed(request.ram, 100, 59000)) return "Flux allows --ram from 100 to 59000 MB, in steps of 100.";
   if (!is_allowed(request.hdd, 1, 820)) return "Flux allows --hdd from 1 to 820 GB, in steps of 1.";

@@ -22,6 +22,8 @@ int for_flux(const Request& request) {
   if (std::puts(component->text.c_str()) < 0 || std::fflush(stdout) != 0) return refuse(EX_CANTCREAT, "The output cannot be written.");
   if (request.image.empty()) std::fputs("Put your image into repotag, or name it with --image.\n", stderr);
   std::fputs("Keep a copy of these secrets. Turn on the app's option Enterprise, or the Flux API shows them to everybody.\n", stderr);
+  std::fputs("A private image needs USER:TOKEN in repoauth, which only Enterprise apps may have.\n", stderr);
+  std::fputs("All components of an app together may have 15 cores, 59000 MB of memory and 820 GB of disk.\n", stderr);
   std::fprintf(stderr, "%s\n", component->advice.c_str());
   return 0;
 }

@@ -9,6 +9,7 @@
 #include <fstream>
 
 #include "base/input.hpp"
+#include "supervisor/daemon/config/backup_url.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::runtime {
@@ -18,7 +19,7 @@ namespace {
 constexpr std::size_t kLargestValue = 1 << 16;
 constexpr const char* kBackupSecrets =
     "BACKUP_CIPHER_PASS|BACKUP_S3_KEY|BACKUP_S3_KEY_SECRET|BACKUP_S3_TOKEN|BACKUP_S3_KMS_KEY_ID|BACKUP_S3_SSE_CUSTOMER_KEY|"
-    "BACKUP_AZURE_ACCOUNT|BACKUP_AZURE_KEY|BACKUP_GCS_KEY|BACKUP_SFTP_PRIVATE_KEY_PASSPHRASE";
+    "BACKUP_URL|BACKUP_AZURE_ACCOUNT|BACKUP_AZURE_KEY|BACKUP_GCS_KEY|BACKUP_SFTP_PRIVATE_KEY_PASSPHRASE";
 constexpr const char* kBackupFlags = "BACKUP_STORAGE_VERIFY_TLS|BACKUP_BUNDLE|BACKUP_BLOCK|BACKUP_HARDLINK|BACKUP_S3_REQUESTER_PAYS";
 // Of fluxpgctl and the image's scripts.
 constexpr const char* kWithoutRow =
@@ -58,6 +59,19 @@ Expected<std::string, std::string> value_in_file(const std::string& variable, co
   if (content.empty()) return unexpected(subject + "is empty.");
   if (!spelling::is_utf8(content)) return unexpected(subject + "is not text in UTF-8.");
   return content;
+}
+
+// A bad URL stays, so that set-up-backups sees that backups are wanted, and reports the problem.
+void replace_backup_url(Variables& variables) {
+  const auto url = variables.find("BACKUP_URL");
+  if (url == variables.end()) return;
+  const auto parts = variables_of_backup_url(url->second, variables);
+  if (!parts) {
+    variables["FLUXPG_BACKUP_PROBLEM"] = parts.error();
+    return;
+  }
+  variables.erase(url);
+  for (const auto& [name, value] : *parts) variables[name] = clean_value(name, value);
 }
 
 }  // namespace
@@ -118,6 +132,7 @@ Variables clean_variables(const Variables& typed) {
     if (value->empty()) result.erase(name);
     if (may_come_from_file(name)) result.erase(name + "_FILE");
   }
+  replace_backup_url(result);
   return result;
 }
 

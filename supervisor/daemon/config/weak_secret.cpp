@@ -45,8 +45,8 @@ std::string weak_secret_sentence(const std::string& setting, const std::string& 
 }
 
 std::string published_secret(const std::string& specification) {
-  for (const char* name :
-       {"CLUSTER_SECRET", "POSTGRES_REPLICATION_PASSWORD", "POSTGRES_SUPERUSER_PASSWORD", "POSTGRES_PASSWORD", "BACKUP_S3_KEY_SECRET"}) {
+  for (const char* name : {"CLUSTER_SECRET", "POSTGRES_REPLICATION_PASSWORD", "POSTGRES_SUPERUSER_PASSWORD", "POSTGRES_PASSWORD",
+                           "BACKUP_S3_KEY_SECRET", "BACKUP_URL"}) {
     if (specification.find(name + std::string("=")) != std::string::npos) return name;
   }
   return "";

@@ -25,5 +25,6 @@ fluxpg_test(runtime_test unit LINK fluxpg_checks fluxpg_proxy SOURCES config/con
   postgres/patroni_client_test.cpp postgres/wal_end_test.cpp postgres/wal_receiver_test.cpp)
 fluxpg_test(wal_end_of_postgres_test native LINK fluxpg_checks fluxpg_status SOURCES postgres/wal_end_of_postgres_test.cpp)
 fluxpg_test(service_test unit LINK fluxpg_os SOURCES os/bulletin_board_test.cpp os/tool_report_test.cpp)
-fluxpg_test(variables_test unit LINK fluxpg_postgres fluxpg_render yaml-cpp::yaml-cpp SOURCES postgres/changes_test.cpp config/typed_test.cpp)
+fluxpg_test(variables_test unit LINK fluxpg_postgres fluxpg_render yaml-cpp::yaml-cpp SOURCES postgres/changes_test.cpp config/typed_test.cpp
+  config/backup_url_test.cpp)
 fluxpg_test(vitals_test unit LINK fluxpg_checks SOURCES ../core/postgres/health/cluster_view_test.cpp postgres/sample_test.cpp health/disk_test.cpp health/pages_test.cpp)

@@ -1,0 +1,97 @@
+#include "supervisor/daemon/config/backup_url.hpp"
+
+#include <algorithm>
+#include <charconv>
+#include <optional>
+#include <utility>
+
+#include "supervisor/daemon/config/spelling.hpp"
+
+namespace fluxpg::runtime {
+
+namespace {
+
+constexpr std::string_view kScheme = "s3://";
+constexpr const char* kForm = "s3://KEY:SECRET@ENDPOINT/BUCKET";
+
+// The text before the first `sign`, and the text after it.
+std::pair<std::string, std::string> split(const std::string& text, char sign) {
+  const std::size_t at = text.find(sign);
+  return {text.substr(0, at), at == std::string::npos ? "" : text.substr(at + 1)};
+}
+
+std::optional<std::string> percent_decoded(const std::string& text) {
+  std::string result;
+  for (std::size_t i = 0; i < text.size(); ++i) {
+    auto byte = static_cast<unsigned char>(text[i]);
+    if (byte == '%') {
+      const std::string digits = text.substr(i + 1, 2);
+      if (digits.size() != 2 || std::from_chars(digits.data(), digits.data() + 2, byte, 16).ptr != digits.data() + 2) return std::nullopt;
+      i += 2;
+    }
+    if (byte < ' ') return std::nullopt;
+    result += static_cast<char>(byte);
+  }
+  return spelling::is_utf8(result) ? std::optional(result) : std::nullopt;
+}
+
+// Amazon, Backblaze and Wasabi name their endpoints s3.REGION.DOMAIN. Most other providers accept Amazon's first region.
+std::string region_of(const std::string& endpoint) {
+  const std::vector<std::string> labels = spelling::words(spelling::lower(endpoint), ".");
+  const bool is_named = labels.size() >= 4 && labels[0] == "s3" && labels[1].find('-') != std::string::npos;
+  return is_named ? labels[1] : "us-east-1";
+}
+
+// Empty if `option` cannot be the name of one.
+std::string variable_of(const std::string& option) {
+  std::string name;
+  for (const char c : spelling::lower(option)) {
+    const bool is_letter = c >= 'a' && c <= 'z';
+    if (!is_letter && (c < '0' || c > '9') && c != '-' && c != '_') return "";
+    name += is_letter ? static_cast<char>(c - 'a' + 'A') : c == '-' ? '_' : c;
+  }
+  if (name.empty() || name == "URL") return "";
+  return (name == "REGION" || name == "URI_STYLE" ? "BACKUP_S3_" : "BACKUP_") + name;
+}
+
+// The values are still percent-encoded.
+Expected<Variables, std::string> parts_of(const std::string& url) {
+  if (!spelling::lower(url).starts_with(kScheme)) return unexpected(std::string("BACKUP_URL must have the form ") + kForm + ".");
+  const std::string rest = url.substr(kScheme.size());
+  const std::size_t at = rest.rfind('@');  // a secret may contain / and @
+  const auto [key, secret] = split(at == std::string::npos ? "" : rest.substr(0, at), ':');
+  const auto [place, query] = split(at == std::string::npos ? rest : rest.substr(at + 1), '?');
+  const auto [endpoint, inside] = split(place, '/');
+  auto [bucket, path] = split(inside, '/');
+  if (endpoint.empty() || bucket.empty() || (at != std::string::npos && (key.empty() || secret.empty())))
+    return unexpected(std::string("BACKUP_URL lacks a part of ") + kForm + ".");
+  Variables parts{{"BACKUP_TYPE", "s3"}, {"BACKUP_S3_ENDPOINT", endpoint}, {"BACKUP_S3_BUCKET", bucket}};
+  if (!key.empty()) parts.insert({{"BACKUP_S3_KEY", key}, {"BACKUP_S3_KEY_SECRET", secret}});
+  path = spelling::joined(spelling::words(path, "/"), "/");
+  if (!path.empty()) parts["BACKUP_PATH"] = "/" + path;
+  for (const std::string& assignment : spelling::words(query, "&")) {
+    const auto [option, value] = split(assignment, '=');
+    const std::string name = variable_of(option);
+    if (name.empty() || value.empty() || !parts.emplace(name, value).second)
+      return unexpected(std::string("BACKUP_URL needs options such as ?region=auto&uri-style=path, and each only once."));
+  }
+  return parts;
+}
+
+}  // namespace
+
+Expected<Variables, std::string> variables_of_backup_url(const std::string& url, const Variables& beside) {
+  auto parts = parts_of(url);
+  if (!parts) return parts;
+  for (auto& [name, value] : *parts) {
+    const auto decoded = percent_decoded(value);
+    if (!decoded) return unexpected(std::string("BACKUP_URL has a control character or a wrong %. Write a % as %25."));
+    value = *decoded;
+    const auto other = beside.find(name);
+    if (other != beside.end() && other->second != value) return unexpected("BACKUP_URL and " + name + " differ: remove one of them.");
+  }
+  if (!beside.contains("BACKUP_S3_REGION")) parts->emplace("BACKUP_S3_REGION", region_of(parts->at("BACKUP_S3_ENDPOINT")));
+  return parts;
+}
+
+}  // namespace fluxpg::runtime
