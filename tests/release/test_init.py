@@ -101,7 +101,7 @@ class Init(unittest.TestCase):
                                      ("--set", "HOST_GOSSIP_PORT=35432", "already"), ("--cpu", "0.25", "--cpu"), ("--ram", "2048", "--ram"),
                                      ("--hdd", "0", "--hdd"), ("--image", "example.com:5000/pg", "tag"), ("--app", "fluxshop", "begins"),
                                      ("--image", "ghcr.io/Acme/fluxpg:1", "lower case"), ("--image", "Acme/fluxpg:1", "lower case"),
-                                     ("--image", "acme/fluxpg@sha256:" + "0" * 64, "digest"),
+                                     ("--image", "acme/fluxpg@sha256:" + "0" * 64, "digest"), ("--image", "my-host:5000/pg:1", "dot"),
                                      ("--image", "example.com/a/b/c/d/e:1", "4 parts"), ("--set", "BACKUP_URL=s3://bucket", "ENDPOINT")):
             self.assert_refused(["--flux", option, value], cause)
         for image in ("Example.com:5000/a/b/c/d:V1", "acme/fluxpg:RC1"):

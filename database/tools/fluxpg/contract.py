@@ -28,7 +28,7 @@ ROUTE_WAIT = "wait"
 ROUTE_HOLD = "hold"
 DRAIN_SECONDS = 5
 
-# Local reads: see docs/protocols/local-reads.md. Queries without a statement ask the module for something.
+# Local reads: see docs/internals/protocols/local-reads.md. Queries without a statement ask the module for something.
 HANDOVER_QUERY = "-- fluxpg: next client"  # the module reads the next message itself
 LEASE_QUERY = "-- fluxpg: lease "  # the standby's name follows
 PARSED_AGAIN = "-- fluxpg: again"  # the last line of a statement whose Parse gets no answer
@@ -83,6 +83,7 @@ TESTIMONY = f"{POSTGRES_RUN}/testimony.jsonl"
 
 # The reports of the tools: see common/report.py. Patroni's two lie beside PostgreSQL's socket.
 REPORTS = f"{POSTGRES_RUN}/reports"
+BACKUP_SETTINGS = "/etc/pgbackrest/fluxpg.json"  # only exists if backups or a restore are asked for
 BACKUP_REPORT = f"{REPORTS}/backups.json"
 BACKUP_KEY_REPORT = f"{REPORTS}/backup-key.json"
 CREATION_REPORT = f"{REPORTS}/creation.json"

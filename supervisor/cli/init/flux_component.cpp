@@ -36,6 +36,7 @@ std::string misread_image(const std::string& image) {
   if (image.find('@') != std::string::npos) return "Flux cannot pull --image by a digest: name it with a tag.";
   const std::size_t slash = image.find('/');
   const bool has_registry = slash != std::string::npos && image.find_first_of(".:") < slash;
+  if (has_registry && image.find('.') > slash && image.find('-') < slash) return "Flux needs a dot in the registry's name in --image.";
   const std::string name = image.substr(has_registry ? slash + 1 : 0);
   const std::string path = name.substr(0, name.find(':'));
   if (path != runtime::spelling::lower(path)) return "Flux misreads capital letters in the path of --image: use lower case.";

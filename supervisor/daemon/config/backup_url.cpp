@@ -15,7 +15,7 @@ constexpr std::string_view kScheme = "s3://";
 constexpr const char* kForm = "s3://KEY:SECRET@ENDPOINT/BUCKET";
 
 // The text before the first `sign`, and the text after it.
-std::pair<std::string, std::string> split(const std::string& text, char sign) {
+std::pair<std::string, std::string> cut_at(const std::string& text, char sign) {
   const std::size_t at = text.find(sign);
   return {text.substr(0, at), at == std::string::npos ? "" : text.substr(at + 1)};
 }
@@ -35,11 +35,22 @@ std::optional<std::string> percent_decoded(const std::string& text) {
   return spelling::is_utf8(result) ? std::optional(result) : std::nullopt;
 }
 
-// Amazon, Backblaze and Wasabi name their endpoints s3.REGION.DOMAIN. Most other providers accept Amazon's first region.
+// Amazon, Backblaze, OVH and Wasabi name their endpoints s3.REGION.DOMAIN. Most other providers accept Amazon's first region.
 std::string region_of(const std::string& endpoint) {
   const std::vector<std::string> labels = spelling::words(spelling::lower(endpoint), ".");
-  const bool is_named = labels.size() >= 4 && labels[0] == "s3" && labels[1].find('-') != std::string::npos;
-  return is_named ? labels[1] : "us-east-1";
+  return labels.size() >= 4 && labels[0] == "s3" ? labels[1] : "us-east-1";
+}
+
+// Other programs write s3://BUCKET/PATH, and a URL without its @ has the secret in this place. Neither may pass for an endpoint.
+bool is_endpoint(const std::string& text) {
+  const auto [host, port] = cut_at(text, ':');
+  if (port.size() > 5 || port.find_first_not_of("0123456789") != std::string::npos) return false;
+  return !host.empty() && (!port.empty() || host.find('.') != std::string::npos);
+}
+
+// The value as clean_variables() leaves it.
+std::string in_clean_form(const std::string& name, const std::string& value) {
+  return read_variable(name, environment_of({{name, value}})).value_or(value);
 }
 
 // Empty if `option` cannot be the name of one.
@@ -59,18 +70,18 @@ Expected<Variables, std::string> parts_of(const std::string& url) {
   if (!spelling::lower(url).starts_with(kScheme)) return unexpected(std::string("BACKUP_URL must have the form ") + kForm + ".");
   const std::string rest = url.substr(kScheme.size());
   const std::size_t at = rest.rfind('@');  // a secret may contain / and @
-  const auto [key, secret] = split(at == std::string::npos ? "" : rest.substr(0, at), ':');
-  const auto [place, query] = split(at == std::string::npos ? rest : rest.substr(at + 1), '?');
-  const auto [endpoint, inside] = split(place, '/');
-  auto [bucket, path] = split(inside, '/');
-  if (endpoint.empty() || bucket.empty() || (at != std::string::npos && (key.empty() || secret.empty())))
-    return unexpected(std::string("BACKUP_URL lacks a part of ") + kForm + ".");
+  const auto [key, secret] = cut_at(at == std::string::npos ? "" : rest.substr(0, at), ':');
+  const auto [place, query] = cut_at(at == std::string::npos ? rest : rest.substr(at + 1), '?');
+  const auto [endpoint, inside] = cut_at(place, '/');
+  auto [bucket, path] = cut_at(inside, '/');
+  if (!is_endpoint(endpoint) || bucket.empty() || (at != std::string::npos && (key.empty() || secret.empty())))
+    return unexpected(std::string("BACKUP_URL lacks a part of ") + kForm + ". ENDPOINT is a host such as s3.example.com.");
   Variables parts{{"BACKUP_TYPE", "s3"}, {"BACKUP_S3_ENDPOINT", endpoint}, {"BACKUP_S3_BUCKET", bucket}};
   if (!key.empty()) parts.insert({{"BACKUP_S3_KEY", key}, {"BACKUP_S3_KEY_SECRET", secret}});
   path = spelling::joined(spelling::words(path, "/"), "/");
   if (!path.empty()) parts["BACKUP_PATH"] = "/" + path;
   for (const std::string& assignment : spelling::words(query, "&")) {
-    const auto [option, value] = split(assignment, '=');
+    const auto [option, value] = cut_at(assignment, '=');
     const std::string name = variable_of(option);
     if (name.empty() || value.empty() || !parts.emplace(name, value).second)
       return unexpected(std::string("BACKUP_URL needs options such as ?region=auto&uri-style=path, and each only once."));
@@ -83,12 +94,14 @@ Expected<Variables, std::string> parts_of(const std::string& url) {
 Expected<Variables, std::string> variables_of_backup_url(const std::string& url, const Variables& beside) {
   auto parts = parts_of(url);
   if (!parts) return parts;
+  if (beside.contains("BACKUP_PATH")) parts->erase("BACKUP_PATH");  // several messages advise to set it
   for (auto& [name, value] : *parts) {
     const auto decoded = percent_decoded(value);
     if (!decoded) return unexpected(std::string("BACKUP_URL has a control character or a wrong %. Write a % as %25."));
-    value = *decoded;
+    value = in_clean_form(name, *decoded);
     const auto other = beside.find(name);
-    if (other != beside.end() && other->second != value) return unexpected("BACKUP_URL and " + name + " differ: remove one of them.");
+    if (other != beside.end() && in_clean_form(name, other->second) != value)
+      return unexpected("BACKUP_URL and " + name + " differ: remove one of them.");
   }
   if (!beside.contains("BACKUP_S3_REGION")) parts->emplace("BACKUP_S3_REGION", region_of(parts->at("BACKUP_S3_ENDPOINT")));
   return parts;

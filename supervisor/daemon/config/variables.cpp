@@ -71,7 +71,7 @@ void replace_backup_url(Variables& variables) {
     return;
   }
   variables.erase(url);
-  for (const auto& [name, value] : *parts) variables[name] = clean_value(name, value);
+  for (const auto& [name, value] : *parts) variables[name] = value;
 }
 
 }  // namespace

@@ -24,6 +24,9 @@ constexpr Habit kHabits[] = {
     {"supervisord", kAlways, "without any HTTP authentication"},
     {"supervisord", kAlways, "indicating exit request"},
     {"supervisord", kAlways, "(terminated by SIGTERM)"},
+    // At a stop, etcd only gets the time to hand over.
+    {"supervisord", kAlways, "killing 'etcd'"},
+    {"supervisord", kAlways, "stopped: etcd (terminated by SIGKILL)"},
     // HAProxy learns the role of a server from the check that fails, and fluxpgd turns servers on and off.
     {"haproxy", kAlways, "Server is_"},
     {"haproxy", kAlways, "backend 'is_"},

@@ -10,7 +10,7 @@ from ..data_directory import IN_USE, VOLUME
 HOME = Path(contract.POSTGRES_HOME)
 DATA = Path(IN_USE.read_text()) if IN_USE.exists() else VOLUME
 WAL = DATA / "pg_wal"
-OWN = Path("/etc/pgbackrest/fluxpg.json")
+OWN = Path(contract.BACKUP_SETTINGS)
 CONF = "/etc/pgbackrest/pgbackrest.conf"
 SOURCE = "/etc/pgbackrest/restore.conf"  # the same for RESTORE, which may read the backups of another app
 KEY_FROM = "# The key comes from "  # a comment in both, which ends with the name of a variable

@@ -17,24 +17,27 @@ constexpr Duration kMoveAgain = seconds(15);
 constexpr int kEvicted = 0;                             // etcd exits with 0 only after it learned that it was removed
 constexpr Duration kWaitOfRestart = milliseconds(500);  // the nodes at all known addresses answer a first ping in this time
 
-// True if this volume is at the address of its last run, and a majority of the voters is starting, too. A copy of this volume has another
-// address, so it waits in full and hears this node. A copy that took this node's place earlier would have running nodes beside it.
-bool all_nodes_restart(const Observation& observed) {
-  const std::vector<KnownVoter>& voters = observed.state.voters();
+// True if this volume has never run at another address. A node is named after its first one, as in node-198-18-0-11.
+bool is_at_first_address(const Observation& observed) {
+  std::string name_here = "node-" + observed.config.address + "-";
+  std::ranges::replace(name_here, '.', '-');
+  const std::string& name = observed.config.name;
+  if (std::ranges::count(name, '-') >= 4 && !(name + "-").starts_with(name_here)) return false;
   const auto is_here = [&](const KnownVoter& voter) { return voter.node == observed.self() && voter.address == observed.config.address; };
-  if (std::ranges::none_of(voters, is_here) && holds(Guard::kMovedVolumeWaits)) return false;
+  return std::ranges::any_of(observed.state.voters(), is_here);
+}
+
+// True if a majority of the voters is starting, too, and this node knows whom to ping. A copy of this volume has another address, so it
+// waits in full and hears this node. A copy that took this node's place earlier would have running nodes beside it.
+bool all_nodes_restart(const Now& now, const Observation& observed) {
+  if (!is_at_first_address(observed) && holds(Guard::kMovedVolumeWaits)) return false;
   const auto runs_postgres = [](const auto& entry) {
     return postgres_role_from_text(entry.second.info.postgres_role) != PostgresRole::kUnknown;
   };
   if (std::ranges::any_of(observed.gossip.members(), runs_postgres) && holds(Guard::kWaitsBesideRunningNodes)) return false;
+  const std::vector<KnownVoter>& voters = observed.state.voters();
   const auto heard = std::ranges::count_if(voters, [&](const KnownVoter& voter) { return observed.alive(voter.node); });
-  return heard > 1 && 2 * heard > std::ssize(voters);
-}
-
-// For how long after its start a node listens for another node with its id.
-Duration identity_wait(const Observation& observed) {
-  const Duration in_full = observed.config.rules.identity_wait;
-  return all_nodes_restart(observed) ? std::min(in_full, kWaitOfRestart) : in_full;
+  return heard > 1 && 2 * heard > std::ssize(voters) && !observed.listing.listed(now).empty();
 }
 }  // namespace
 
@@ -98,7 +101,7 @@ void EtcdMember::tick(const Now& now, const Observation& observed, bool conflict
   }
   if (observed.state.is<life::Bootstrapping>()) {
     if (!may_be_evicted(observed) || !Bootstrap::was_evicted(now, observed)) return found(now, observed, out);
-    out.warn("this founder was removed before it saw the founding committed: its data is set aside, and it joins anew");
+    out.warn("this node was removed before it saw the bootstrap committed: its data is set aside, and it joins as a new member");
     out.become(abandon_bootstrap(observed.state));  // Bootstrap then archives its data, also after a crash here
     return;
   }
@@ -134,6 +137,13 @@ bool EtcdMember::may_be_evicted(const Observation& observed) const {
   return etcd.state == Process::State::kExited && (etcd.exit_code == kEvicted || backoff_ >= kLongestBackoff);
 }
 
+// True while this node still listens for another node with its id.
+bool EtcdMember::listens_for_copy(const Now& now, const Observation& observed) {
+  if (now.boot - observed.started >= observed.config.rules.identity_wait) return false;
+  restart_seen_ = all_nodes_restart(now, observed) ? std::min(restart_seen_, now.boot) : kNever;
+  return restart_seen_ == kNever || now.boot - restart_seen_ < kWaitOfRestart;
+}
+
 void EtcdMember::resume(const Now& now, const Observation& observed, Effects& out) {
   const EtcdView& view = observed.view;
   if (may_be_evicted(observed) && observed.state.member()) {
@@ -142,7 +152,7 @@ void EtcdMember::resume(const Now& now, const Observation& observed, Effects& ou
         (view.list_is_current(now) && view.list().header.cluster == observed.state.cluster() && !view.find(observed.state.member()));
     if (gone) {
       out.warn("etcd member " + to_text(observed.state.member()) +
-               " was removed from the cluster: its data is set aside, and this node joins anew");
+               " was removed from the cluster: its data is set aside, and this node joins as a new member");
       out.push(ArchiveEtcdData{ArchiveEtcdData::Why::kRemovedFromCluster});
       next_try_ = now.boot + kSetAsideTakes;
       return;
@@ -150,7 +160,7 @@ void EtcdMember::resume(const Now& now, const Observation& observed, Effects& ou
   }
   problem_ = blocked_by_larger_cluster(now, observed);
   if (!problem_.empty()) return;
-  if (holds(Guard::kIdentityWait) && now.boot - observed.started < identity_wait(observed)) {
+  if (holds(Guard::kIdentityWait) && listens_for_copy(now, observed)) {
     doing_.push_back({"starting etcd on existing data", "whether another node runs on a copy of this volume"});
     return;
   }
@@ -170,8 +180,8 @@ void EtcdMember::join(const Now& now, const Observation& observed, Effects& out)
   if (seat == nullptr) return;
   // A member with a name has started once, on a disk that is lost.
   if (holds(Guard::kSeatWithoutDisk) && (!seat->learner || !seat->name.empty())) {
-    problem_ =
-        "etcd still counts this node as member " + to_text(seat->id) + ", but its data is gone: it waits to be evicted and joins anew";
+    problem_ = "etcd still counts this node as member " + to_text(seat->id) +
+               ", but its data is gone: it waits to be evicted and joins as a new member";
     return;
   }
   RunEtcd plan = own;

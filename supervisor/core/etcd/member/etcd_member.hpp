@@ -25,6 +25,7 @@ class EtcdMember {
   void start(const Now& now, RunEtcd plan, Effects& out);
   void found(const Now& now, const Observation& observed, Effects& out);
   bool may_be_evicted(const Observation& observed) const;
+  bool listens_for_copy(const Now& now, const Observation& observed);
   void resume(const Now& now, const Observation& observed, Effects& out);
   void join(const Now& now, const Observation& observed, Effects& out);
   void note_cluster(const Now& now, const Observation& observed, Effects& out) const;
@@ -32,7 +33,8 @@ class EtcdMember {
   std::vector<Activity> doing_;
   std::string problem_;
   TimePoint next_try_ = kNever;
-  TimePoint next_move_{};  // when a running etcd may be stopped again because it listens on an old address
+  TimePoint next_move_{};            // when a running etcd may be stopped again because it listens on an old address
+  TimePoint restart_seen_ = kNever;  // since when all nodes seem to restart
   Duration backoff_{};
   HealedCut cut_;
 };

@@ -2,7 +2,8 @@ fluxpg_test(supervisor_test unit LINK fluxpg_agent SOURCES agent/agent_test.cpp 
   etcd/ballot/ballot_collector_test.cpp etcd/ballot/ballot_responder_test.cpp etcd/bootstrap/bootstrap_listing_test.cpp
   etcd/bootstrap/bootstrap_over_data_test.cpp etcd/bootstrap/bootstrap_start_test.cpp etcd/bootstrap/bootstrap_test.cpp
   etcd/membership/change_executor_calls_test.cpp etcd/membership/change_executor_leave_test.cpp etcd/membership/change_executor_test.cpp postgres/database/commits_test.cpp
-  postgres/database/database_servers_test.cpp etcd/member/etcd_maintenance_test.cpp etcd/member/etcd_member_test.cpp etcd/ballot/etcd_relay_test.cpp
+  postgres/database/database_servers_test.cpp etcd/member/etcd_maintenance_test.cpp etcd/member/etcd_member_test.cpp
+  etcd/member/restart_test.cpp etcd/ballot/etcd_relay_test.cpp
   observation/etcd_view_test.cpp etcd/membership/evictions_test.cpp postgres/failover/failover_phase_test.cpp postgres/failover/failover_test.cpp postgres/failover/failover_absent_test.cpp
   fixture.cpp observation/last_known_voters_test.cpp observation/learner_progress_test.cpp etcd/member/leave_test.cpp
   postgres/database/database_setup_test.cpp interface/life_cycle_test.cpp postgres/database/patroni_defaults_test.cpp etcd/membership/planner_test.cpp etcd/recovery/recovery_test.cpp etcd/recovery/rejoin_test.cpp

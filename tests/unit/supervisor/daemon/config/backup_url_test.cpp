@@ -41,13 +41,17 @@ TEST(BackupUrl, OtherVariablesMayAddToIt) {
   EXPECT_EQ(clean["BACKUP_S3_REGION"], "far");
   EXPECT_EQ(clean["BACKUP_S3_BUCKET"], "b");
   EXPECT_EQ(of_url("s3://k:s@s3.example.com/b")["BACKUP_S3_REGION"], "us-east-1");
-  EXPECT_THAT(of_url("s3://k:s@host/b", {{"BACKUP_S3_BUCKET", "c"}})["FLUXPG_BACKUP_PROBLEM"], HasSubstr("BACKUP_S3_BUCKET differ"));
+  EXPECT_EQ(of_url("s3://k:s@example.com/b/old", {{"BACKUP_PATH", "/new"}})["BACKUP_PATH"], "/new");
+  EXPECT_FALSE(of_url("s3://k:s@example.com/b?every=12h", {{"BACKUP_EVERY", "12 hours"}}).contains("FLUXPG_BACKUP_PROBLEM"));
+  EXPECT_THAT(of_url("s3://k:s@example.com/b", {{"BACKUP_S3_BUCKET", "c"}})["FLUXPG_BACKUP_PROBLEM"], HasSubstr("BACKUP_S3_BUCKET differ"));
 }
 
 TEST(BackupUrl, FaultIsOneSentenceWithoutTheSecret) {
-  for (const char* url : {"https://k:hidden@host/b", "s3://hidden", "s3://k:hidden@host", "s3://hidden@host/b", "s3://k:hidden@/b",
-                          "s3://k:hidden%zz@host/b", "s3://k:hidden%0A@host/b", "s3://k:hidden%4@host/b", "s3://k:hidden%ff@host/b",
-                          "s3://k:hidden@host/b?region", "s3://k:hidden@host/b?type=gcs", "s3://k:hidden@host/b?url=x"}) {
+  for (const char* url :
+       {"https://k:hidden@example.com/b", "s3://hidden", "s3://hidden/folder", "s3://k:hidden/b", "s3://k:hidden@bucket/folder",
+        "s3://k:hidden@example.com", "s3://hidden@example.com/b", "s3://k:hidden@/b", "s3://k:hidden%zz@example.com/b",
+        "s3://k:hidden%0A@example.com/b", "s3://k:hidden%4@example.com/b", "s3://k:hidden%ff@example.com/b",
+        "s3://k:hidden@example.com/b?region", "s3://k:hidden@example.com/b?type=gcs", "s3://k:hidden@example.com/b?url=x"}) {
     Variables clean = of_url(url);
     EXPECT_THAT(clean["FLUXPG_BACKUP_PROBLEM"], HasSubstr("BACKUP_URL")) << url;
     EXPECT_THAT(clean["FLUXPG_BACKUP_PROBLEM"], Not(HasSubstr("hidden"))) << url;

@@ -1,48 +1,10 @@
 #include "supervisor/core/etcd/member/etcd_member.hpp"
 
 #include "supervisor/core/postgres/database/patroni.hpp"
-#include "tests/unit/supervisor/core/fixture.hpp"
+#include "tests/unit/supervisor/core/etcd/member/stopped_member.hpp"
 
 namespace fluxpg::supervisor::test {
 namespace {
-
-// Node 1, whose etcd is stopped.
-struct EtcdMemberTest : ::testing::Test {
-  EtcdMemberTest() {
-    seen.etcd.state = Process::State::kStopped;
-    core.pass(seconds(5));  // its own etcd has not answered for a while
-  }
-  void tick(bool conflict = false) {
-    if (fresh_view) refresh();
-    member.tick(core.now, core.observed(), conflict, core.out);
-  }
-  // Reads the member list from another member, because the own etcd does not answer.
-  void refresh() {
-    core.view.refresh_soon();
-    core.view.tick(core.now, {Observation::etcd_of(info_of(2))}, core.persistent.cluster(), core.out);
-    for (int i = 0; i < 12; ++i) {
-      for (const Asked& one : core.asked()) {
-        const bool own = std::holds_alternative<etcd::GetStatus>(one.call);
-        core.view.handle(core.now, std::get<ViewStep>(one.purpose),
-                         own ? failure(etcd::ErrorKind::kUnreachable) : core.etcd.answer(one.call), core.out);
-      }
-    }
-  }
-  std::vector<RunEtcd> started() { return core.done<RunEtcd>(); }
-  void be_member() {
-    core.persistent.life = member_of();
-    seen.etcd_data = true;
-  }
-  void be_evicted() {
-    be_member();
-    core.etcd.members.erase(core.etcd.members.begin());
-    seen.etcd = {Process::State::kExited, 0};
-  }
-  CoreFixture core;
-  HostStatus& seen = core.host;
-  EtcdMember member;
-  bool fresh_view = true;
-};
 
 TEST_F(EtcdMemberTest, RunningEtcdIsNotStarted) {
   be_member();
@@ -74,50 +36,6 @@ TEST_F(EtcdMemberTest, ExistingDataWaitsForCheckOfDuplicateId) {
   core.pass(milliseconds(1));
   tick();
   EXPECT_EQ(started().size(), 1U);
-}
-
-// Node 1 has just started at its old address, and the other voters announce no running PostgreSQL.
-struct RestartOfAllNodes : EtcdMemberTest {
-  RestartOfAllNodes() {
-    be_member();
-    for (std::uint8_t node = 1; node <= 3; ++node) {
-      KnownVoter& voter = core.memory().voters.emplace_back();
-      voter.node = node_id(node);
-      voter.address = address_of(node);
-      if (node > 1) announces(node, "unknown");
-    }
-    core.started = core.now.boot;
-  }
-  void announces(std::uint8_t node, const char* role) {
-    gossip::NodeInfo info = core.member_info(node);
-    info.postgres_role = role;
-    core.hears(info);
-  }
-  Duration time_to_start() {
-    for (tick(); started().empty() && core.now.boot - core.started < seconds(10); tick()) core.pass(milliseconds(100));
-    return core.now.boot - core.started;
-  }
-};
-
-TEST_F(RestartOfAllNodes, MajorityWaitsOnlyForTheFirstAnswers) {
-  core.never_heard(3);
-  EXPECT_EQ(time_to_start(), milliseconds(500));
-}
-
-TEST_F(RestartOfAllNodes, MovedVolumeWaitsInFull) {
-  core.memory().voters[0].address = address_of(9);
-  EXPECT_EQ(time_to_start(), core.config.rules.identity_wait);
-}
-
-TEST_F(RestartOfAllNodes, NodeBesideRunningOnesWaitsInFull) {
-  announces(3, "replica");
-  EXPECT_EQ(time_to_start(), core.config.rules.identity_wait);
-}
-
-TEST_F(RestartOfAllNodes, NodeThatHearsNoOtherWaitsInFull) {
-  core.never_heard(2);
-  core.never_heard(3);
-  EXPECT_EQ(time_to_start(), core.config.rules.identity_wait);
 }
 
 TEST_F(EtcdMemberTest, DuplicateIdKeepsEtcdStopped) {
