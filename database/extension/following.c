@@ -16,7 +16,7 @@
 #include "replication/walreceiver.h"
 #include "utils/timestamp.h"
 
-// The WAL receiver's protocol is private, so any minor version may change it. docs/contributing.md says how to test a new one.
+// The WAL receiver's protocol is private, so any minor version may change it. docs/internals/releasing.md says how to test a new one.
 #define TESTED_VERSION "17.12"
 
 static WalReceiverFunctionsType unchanged;

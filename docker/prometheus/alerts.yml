@@ -112,4 +112,4 @@ groups:
         expr: max by (job) (fluxpg_backup_problems) > 0
         for: 15m
         labels: {severity: warning}
-        annotations: {summary: "Backups or WAL do not reach the store. `fluxpgctl status` says why."}
+        annotations: {summary: "Backups or WAL do not reach the repository. `fluxpgctl status` says why."}

@@ -44,7 +44,7 @@ std::vector<FaultKind> faults_of_hosts() {
          s.at(d - milliseconds(500), [&s, h, copy] {
            s.stop_container(h);
            // Only a copy of the same etcd member. After any other copy, an operator must act (see
-           // docs/guarantees.md).
+           // docs/reference/guarantees.md).
            const auto seat = s.etcd().identity(h);
            const bool same = seat && copy->etcd && *seat == std::pair{copy->etcd->cluster, copy->etcd->member};
            if (same && copy->persistent.restore_order() == nullptr) s.restore_disk(h, *copy);

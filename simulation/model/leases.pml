@@ -1,6 +1,6 @@
 /* Local reads: does a standby with a lease ever answer with an old value?
  *
- * This is "Never stale" of docs/protocols/local-reads.md, with one primary, one holder, and one
+ * This is "Never stale" of docs/internals/protocols/local-reads.md, with one primary, one holder, and one
  * client of the holder's node. A position counts records, and a set of commits has one bit for each.
  * Timers count down to 0. Any step may come late or never, which delays or loses a message.
  *

@@ -13,8 +13,9 @@ const std::map<std::string, std::vector<std::string>>& event_messages() {
       {"voided", {"closed as void"}},
       {"remover_elected", {"this node is the remover now"}},
       {"remover_resigned", {"lost the remover key", "gave up the remover key"}},
-      {"founding_proposed", {"proposing to found"}},
-      {"founding_promised", {"promised founding"}},
+      // The harness also runs earlier releases, which write the first of each pair.
+      {"founding_proposed", {"proposing to found", "proposing to bootstrap"}},
+      {"founding_promised", {"promised founding", "promised bootstrap"}},
   };
   return kMessages;
 }

@@ -1,4 +1,4 @@
-// Every case in which the checker accepts what an invariant forbids. docs/guarantees.md has the same list.
+// Every case in which the checker accepts what an invariant forbids. docs/internals/simulator.md has the same list.
 #pragma once
 
 #include <string_view>

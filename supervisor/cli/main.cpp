@@ -109,7 +109,7 @@ void define_verbs(CLI::App& app, Options& o) {
   app.add_subcommand("restart", "restart PostgreSQL on one node after the other; Ctrl-C leaves it going")
       ->add_flag("--pending", o.pending, "only where a changed setting needs it");
   CLI::App* recover =
-      app.add_subcommand("recover", "the majority is lost for good: what is left, and the cluster made anew from this node");
+      app.add_subcommand("recover", "the majority is lost for good: show what is left, or rebuild the cluster from this node");
   recover->add_option("--app", o.recover_app, "do it; the name of the app, typed as `status` shows it");
   recover->add_option("--although-they-may-live", o.recover_although,
                       "the address, or else the name, of a lost voter that is not known to be dead: you answer for it");
@@ -124,10 +124,12 @@ void define_verbs(CLI::App& app, Options& o) {
   app.add_subcommand("found", "found the cluster although a listed address is silent")
       ->add_option("--without", o.argument, "the silent address; it must not hold the only copy of the data")
       ->required();
-  app.add_subcommand("backup", "now, list [--drops], extract, check [--restore], activate or take-over: docs/backups.md")
+  app.add_subcommand("backup", "now, list [--drops], extract, check [--restore], activate or take-over: docs/reference/backups.md")
       ->fallthrough(false)
       ->prefix_command();
-  app.add_subcommand("import", "check URL, report, finish, retry, open or cancel: docs/importing.md")->fallthrough(false)->prefix_command();
+  app.add_subcommand("import", "check URL, report, finish, retry, open or cancel: docs/tasks/move-in.md")
+      ->fallthrough(false)
+      ->prefix_command();
 }
 
 void define_init(CLI::App& app, Options& o) {
@@ -185,7 +187,7 @@ int run_in_image(std::string program, std::vector<std::string> arguments) {
   for (std::string& argument : arguments) words.push_back(argument.data());
   words.push_back(nullptr);
   ::execv(program.c_str(), words.data());
-  return fail({kExitUsage, program + " cannot be run: " + std::strerror(errno) + ". Type this command in a container of the cluster."});
+  return fail({kExitUsage, program + " cannot be run: " + std::strerror(errno) + ". Run this command in a container of the cluster."});
 }
 
 bool is_planned_change(const StatusRequest& request) { return request.verb == "switchover" || request.verb == "restart"; }

@@ -28,7 +28,7 @@ def waiting_node_replaces_dead_voter_of_five():
         check(len(seated) == 5 and len(guests) == 2, f"{len(seated)} etcds run")
         for guest in guests:
             wait_until(f"{guest.name} names the reason",
-                       lambda g=guest: "one of the 5 seats to become free" in g.ctl("status").stdout, 20)
+                       lambda g=guest: "one of the 5 voter slots to become free" in g.ctl("status").stdout, 20)
             wait_until(f"{guest.name} sees the cluster",
                        lambda g=guest: (s := g.json("status"))["voters_live"] == 5 and s["health"] == "healthy", 20)
         victim, witness = seated[4], seated[0]
@@ -42,7 +42,7 @@ def waiting_node_replaces_dead_voter_of_five():
         # The dead node returns with its old data. It must wait for a free slot, too.
         victim.start()
         c.list_only(c.nodes)
-        wait_until("it waits for a free slot", lambda: "one of the 5 seats to become free" in victim.ctl("status").stdout, 60)
+        wait_until("it waits for a free slot", lambda: "one of the 5 voter slots to become free" in victim.ctl("status").stdout, 60)
         wait_until("it reports a healthy cluster", lambda: victim.json("status")["health"] == "healthy", 30)
         check(len(voters(witness)) == 5, f"voters: {voters(witness)}")
 

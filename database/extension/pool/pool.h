@@ -1,4 +1,4 @@
-// What the parts of a pool's session call of each other. docs/protocols/pool.md describes the messages.
+// What the parts of a pool's session call of each other. docs/internals/protocols/pool.md describes the messages.
 #pragma once
 
 #include "../module.h"

@@ -1,4 +1,4 @@
-// What the parts of local reads call of each other. docs/protocols/local-reads.md describes the protocol and the messages.
+// What the parts of local reads call of each other. docs/internals/protocols/local-reads.md describes the protocol and the messages.
 #pragma once
 
 #include "../pool/pool.h"

@@ -1,4 +1,4 @@
-// What PgBouncer's own files call of ours. docs/protocols/pool.md describes the design and the messages.
+// What PgBouncer's own files call of ours. docs/internals/protocols/pool.md describes the design and the messages.
 #pragma once
 
 #define PqMsg_Report 'k'  // from fluxpg's module

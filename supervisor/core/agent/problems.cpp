@@ -37,7 +37,7 @@ void tell_unlisted(const Now& now, const Observation& facts, const MemberRow& me
   } else if (facts.listing.unresolved().empty() && !facts.listing.listed(now).empty() && !alive_and_leaving(member.node, facts)) {
     out.warn("unlisted", member.name,
              "NODES on " + out.self_name + " lacks " + facts.address_of(member.node) +
-                 ", which runs and stays in the cluster: add it, or type `fluxpgctl leave` there");
+                 ", which runs and stays in the cluster: add it, or run `fluxpgctl leave` there");
   }
 }
 

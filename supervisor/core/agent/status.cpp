@@ -115,7 +115,8 @@ void tell_seat(const Now& now, const Observation& facts, const Reconciler& membe
   if (wait != seen.waiting.end()) {
     own.waits_for = wait->waits_for;
   } else if (input.voters.size() >= wanted && (seat != nullptr || !wants_standby_learner(wanted, input.instances))) {
-    own.waits_for = "one of the " + std::to_string(wanted) + " seats to become free; meanwhile this node's database uses the voters' etcd";
+    own.waits_for =
+        "one of the " + std::to_string(wanted) + " voter slots to become free; meanwhile this node's database uses the voters' etcd";
   } else if (seat == nullptr && !input.learners.empty()) {
     own.waits_for = "the one learner slot, which " + input.learners.front().name + " has";
   } else if (last != history.end() && last->outcome == record::Outcome::kRefused) {

@@ -100,7 +100,7 @@ std::string recover_obstacle(const std::optional<MajorityLoss>& loss, const std:
 
 std::string recover_refusal(const std::optional<MajorityLoss>& loss, const std::string& app, const RecoverOrder& order) {
   if (holds(Guard::kRecoverAppNamed) && order.app != app) {
-    return "Refused: the name of the app is not \"" + order.app + "\": type `--app` and the name as `fluxpgctl status` shows it.";
+    return "Refused: the name of the app is not \"" + order.app + "\": run `--app` and the name as `fluxpgctl status` shows it.";
   }
   return recover_obstacle(loss, order.although);
 }

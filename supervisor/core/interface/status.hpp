@@ -142,7 +142,7 @@ struct NodeStatus {
   std::string slow_failover;                      // why a failover would wait for Patroni's leader key to expire; empty: it would not
   record::ReplacedPrimary replaced;               // the last primary that was replaced within seconds; without a name: none yet
   std::string backups;                            // the newest backup; empty: backups are off
-  Figures backup_figures;                         // as docs/backups.md lists them
+  Figures backup_figures;                         // as docs/reference/backups.md lists them
   std::vector<record::Record> history;            // newest first
   std::map<std::string, std::uint64_t> counters;  // "discovery_bad_answers.html", "verdict.vetoes", …
 

@@ -70,7 +70,8 @@ void add_programs(Rows& t) {
                    "of postgres.user; without that role the default of postgres.superuser_password"));
   t.push_back(text("postgres.initdb_args", "POSTGRES_INITDB_ARGS", Kind::kText, AT(initdb_args), "encoding and locales of a new cluster"));
   t.push_back(text("postgres.import_from", "IMPORT_FROM", Kind::kPassword, AT(import_from), "URL of a database that a new cluster copies"));
-  t.push_back(text("postgres.import_follow", "IMPORT_FOLLOW", Kind::kFlag, AT(import_follow), "follow it until `fluxpgctl import finish`"));
+  t.push_back(
+      text("postgres.import_follow", "IMPORT_FOLLOW", Kind::kFlag, AT(import_follow), "replicate from it until `fluxpgctl import finish`"));
   t.push_back(text("postgres.setup_dir", "", Kind::kPath, AT(setup_dir), "its *.sh, *.sql and *.sql.gz run once, at the first start"));
   t.push_back(text("postgres.setup_program", "", Kind::kPath, AT(setup_program), "runs one step of the first start"));
   t.push_back(text("postgres.backup_status_file", "", Kind::kPath, AT(backup_status_file), "has no effect"));
@@ -86,7 +87,7 @@ void add_programs(Rows& t) {
   t.push_back(choice("postgres.recovery", "RECOVERY", AT(recovery), "automatic|manual",
                      "automatic: a node with every commit replaces a wiped majority. manual: only `fluxpgctl recover` does"));
   t.push_back(choice("postgres.failover", "FAILOVER", AT(failover), "verdict|expiry",
-                     "verdict: a dead primary is replaced once all synchronous standbys agree. expiry: when Patroni's leader key expires"));
+                     "verdict: a dead primary is replaced once enough standbys agree. expiry: when Patroni's leader key expires"));
   t.push_back(text("postgres.data_dir", "PGDATA", Kind::kPath, AT(postgres_data_dir), "PostgreSQL's data"));
   t.push_back(text("postgres.bin_dir", "", Kind::kPath, AT(postgres_bin_dir), "default: /usr/lib/postgresql/MAJOR/bin"));
   t.push_back(number("postgres.major", "PG_MAJOR", AT(postgres_major), 9, 99, "PostgreSQL's major version"));

@@ -46,7 +46,7 @@ DiskKeeper::DiskKeeper(const Surroundings& around, std::function<void()> changed
       survey_(around.context.timers),
       giving_way_(around.context),
       session_(around.context),
-      refusal_(around.context.log, "There is room on the disks again, so writes are allowed.") {
+      refusal_(around.context.log, "There is space on the disks again, so writes are allowed.") {
   around.context.later({}, [this] { look(); });
 }
 
@@ -100,7 +100,8 @@ void DiskKeeper::look() {
 
 void DiskKeeper::looked(TimePoint began, const Outcome& outcome) {
   const Outcome before = std::exchange(last_, outcome);
-  refusal_.set(outcome.refuses ? "A disk is full, so PostgreSQL refuses writes. `fluxpgctl status` says how to make room." : outcome.error);
+  refusal_.set(outcome.refuses ? "A disk is full, so PostgreSQL refuses writes. `fluxpgctl status` says how to free space."
+                               : outcome.error);
   const bool is_full = outcome.budget.lacks != 0;
   if (situation_.postgres_is_up)
     giving_way_.complete(
@@ -109,7 +110,7 @@ void DiskKeeper::looked(TimePoint began, const Outcome& outcome) {
   if (within_budget_.holds_for(!outcome.budget.wal_gives_way, around_.context.now().boot, minutes(10))) last_.budget.wal_limit = 0;
   survey();
   if (is_full && outcome.postgres.reserve + outcome.etcd.reserve < before.postgres.reserve + before.etcd.reserve)
-    around_.context.log.write(Level::kWarning, "The disk has run out, so a part of its reserve is given up.");
+    around_.context.log.write(Level::kWarning, "The disk has run out, so a part of its reserve is released.");
   if (overdraft_.take(outcome.postgres, outcome.refuses)) end_writers();
   const bool margin_ends = is_full && has_margin(before.postgres) != has_margin(outcome.postgres);
   if ((before.budget.lacks != 0) != is_full || before.refuses != outcome.refuses || margin_ends) changed_();

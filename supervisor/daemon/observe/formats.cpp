@@ -125,7 +125,7 @@ Entry read_plain(const std::string& owner, const std::string& line) {
   if (opens_with(line, {"Traceback ", "panic: ", "fatal error: "})) return {owner, Level::kError, line};
   const bool talks = owner == "patroni" || owner == "postgres" || owner == "haproxy";  // also when all is well
   const bool complains = mentions(line, {"fail", "Fail", "error", "Error", "ERROR", "FATAL", "cannot", "Cannot", "could not", "denied",
-                                         "not found", "reached", "given up", "leaves out", "INCOMPLETE", "waits for the store"});
+                                         "not found", "reached", "discarded", "leaves out", "INCOMPLETE", "waits for the repository"});
   return {owner, !talks || complains ? Level::kWarning : Level::kInfo, line};
 }
 

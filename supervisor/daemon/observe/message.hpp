@@ -8,7 +8,7 @@ namespace fluxpg::runtime::alerts {
 
 struct Message {
   std::string id;     // the same in each attempt, on each node
-  std::string kind;   // docs/alerts.md lists them
+  std::string kind;   // docs/reference/monitoring.md lists them
   std::string level;  // as that of an event
   std::string app;
   std::string sender;

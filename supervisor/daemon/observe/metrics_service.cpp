@@ -101,7 +101,8 @@ class MetricsService : public Service {
     if (trust_.admits(address, /*trusts_nodes=*/false)) return true;
     if (context_.now().boot < complain_at_) return false;
     complain_at_ = context_.now().boot + minutes(10);
-    const char* reason = Trust{trust_.networks}.admits(address) ? "strangers can come from that address" : "it is not in TRUSTED_NETWORKS";
+    const char* reason =
+        Trust{trust_.networks}.admits(address) ? "untrusted clients can come from that address" : "it is not in TRUSTED_NETWORKS";
     context_.log.write(Level::kWarning, address + " gets no metrics, because " + reason + ".");
     return false;
   }

@@ -35,7 +35,7 @@ void DatabaseAside::delete_old_copy() {
   run(deletes_,
       {"find", aside, "-mindepth", "1", "-maxdepth", "1", "!", "-name", kKeptForGood, "-exec", "rm", "-rf", "--one-file-system", "--", "{}",
        "+"},
-      "The old copies in " + aside + " were deleted, because they were a day old or their room was needed.",
+      "The old copies in " + aside + " were deleted, because they were a day old or their space was needed.",
       [aside] { ::rmdir(aside.c_str()); });
 }
 

@@ -12,7 +12,7 @@ std::vector<supervisor::Problem> judge_slots(const std::vector<LogicalSlot>& slo
     }
     if (slot.lost) {
       found.push_back({"slot-unprotected", "",
-                       "the slot " + slot.name + " was given up, because its consumer fell too far behind. Drop it, and begin again",
+                       "the slot " + slot.name + " was invalidated, because its consumer fell too far behind. Drop it, and begin again",
                        Severity::kWarning});
     } else if (!slot.failover) {
       found.push_back({"slot-unprotected", "",

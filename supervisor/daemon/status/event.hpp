@@ -8,7 +8,7 @@
 
 namespace fluxpg::timeline {
 
-// Kinds and levels are texts, so that those of a newer release pass through. docs/alerts.md lists them.
+// Kinds and levels are texts, so that those of a newer release pass through. docs/reference/monitoring.md lists them.
 struct Event {
   std::int64_t at_ms = 0;  // unix time
   std::string kind;

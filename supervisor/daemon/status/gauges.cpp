@@ -36,9 +36,9 @@ constexpr Figure kBackupFigures[] = {
     {"fluxpg_backup_problems", "Problems of the backups that status names.", "problems"},
     {"fluxpg_backup_newest_timestamp_seconds", "When the newest backup ended. 0: there is none.", "newest"},
     {"fluxpg_backup_newest_bytes", "Size of the database in the newest backup.", "bytes"},
-    {"fluxpg_backup_verified_timestamp_seconds", "When the backups last passed their proof.", "verified"},
+    {"fluxpg_backup_verified_timestamp_seconds", "When the backups last passed their restore test.", "verified"},
     {"fluxpg_backup_interval_seconds", "How often a backup is due.", "interval"},
-    {"fluxpg_backup_wal_waiting_seconds", "For how long complete WAL has waited for the store.", "wal_waiting"},
+    {"fluxpg_backup_wal_waiting_seconds", "For how long complete WAL has waited for the repository.", "wal_waiting"},
 };
 
 double number_in(const std::string& text) { return std::strtod(text.c_str(), nullptr); }

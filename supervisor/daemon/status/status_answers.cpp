@@ -50,7 +50,7 @@ StatusReply found(const StatusRequest& request, const std::function<void(Operato
   if (request.args.size() != 1 || !is_ipv4(request.args.front())) return usage("found needs `--without` and an IPv4 address.");
   tell({OperatorCommand::What::kFoundWithout, request.args.front()});
   return {0,
-          "The silence of " + request.args.front() + " no longer prevents a founding; `fluxpgctl status` shows what else is waited for."};
+          "The silence of " + request.args.front() + " no longer prevents a bootstrap; `fluxpgctl status` shows what else is waited for."};
 }
 
 // Without `--app`, shows what is left. With it, passes the command to the agent, which checks everything again before it acts.

@@ -1,1 +1,1 @@
-"""Backups with pgBackRest. Begin with plan.py: it decides what can be restored. docs/backups.md is the manual."""
+"""Backups with pgBackRest. Begin with plan.py: it decides what can be restored. docs/reference/backups.md is the manual."""

@@ -1,4 +1,4 @@
-"""Backups with pgBackRest. docs/backups.md tells how to use them.
+"""Backups with pgBackRest. docs/reference/backups.md tells how to use them.
 
 As `fluxpgctl backup ...`, for people:
   backup now [full]         makes a backup, on the primary
@@ -8,17 +8,17 @@ As `fluxpgctl backup ...`, for people:
                             writes what pg_dump would have at that time: '2026-12-24 18:00:00' in UTC, with a zone, '10m ago' or latest
                             --into makes a new database instead, on the primary, and prints the command that copies missing rows back
   backup check [--restore]  tests the archive; with --restore also RESTORE=latest, in a scratch directory
-  backup activate           in a restored copy: turns on subscriptions, scheduled jobs and alerts
-  backup take-over          the same, and it gets the store of a cluster that is gone
+  backup activate           in a restored cluster: turns on subscriptions, scheduled jobs and alerts
+  backup take-over          the same, and it gets the repository of a cluster that is gone
 
 For supervisord and Patroni:
   backup run                on every node: the primary starts each backup when it is due
-  backup prove              the weekly proof
+  backup prove              the weekly restore test
   backup restore            makes the data of a new cluster with RESTORE
-  backup timeline           the highest timeline in the store, for the first promotion after a recovery
+  backup timeline           the highest timeline in the repository, for the first promotion after a recovery
 
 For fluxpgd:
-  backup give-up-wal        gives up the WAL that the store does not take, because the disk needs the room
+  backup give-up-wal        discards the WAL that the repository does not take, because the disk needs the space
 """
 import contextlib
 import functools
@@ -57,7 +57,7 @@ def _extract(arguments: list[str], conf: str) -> Verb:
         except Failed as error:
             sys.exit(str(error))
         if not ON_A_NODE.exists():
-            sys.exit("--into makes a database in a running cluster, so type this in the container of the primary")
+            sys.exit("--into makes a database in a running cluster, so run this in the container of the primary")
     if rest or not all(value for _, value in options) or "--at" not in given:
         sys.exit("backup extract needs --at TIME, and a value for each option. Put a value with blanks in quotes: --at '10m ago'")
     return functools.partial(extract.extract, conf=conf, at=given["--at"], database=given.get("--database", ""),
@@ -87,7 +87,7 @@ def main(arguments: list[str]) -> None:
     become_postgres()
     os.chdir("/")
     if not settings.OWN.exists():
-        sys.exit(0 if verb == "run" else "There are no backups: BACKUP_TYPE is not set.")
+        sys.exit(0 if verb == "run" else "There are no backups: neither BACKUP_URL nor BACKUP_TYPE is set.")
     if not reader and verb not in VERBS:
         sys.exit(__doc__)
     own = settings.load()

@@ -13,14 +13,14 @@ from .text import gigabytes, span
 def _require_primary(own: Settings) -> None:
     if not postgres.current_segment(own):
         told = peers.last_told(own)
-        raise Failed("The primary makes the backups. Type this there" + (f": {told.node}" if told else ""))
+        raise Failed("The primary makes the backups. Run this there" + (f": {told.node}" if told else ""))
 
 
 def _require_writer(own: Settings) -> None:
     _require_primary(own)
     end = time.monotonic() + 2 * claim.GONE
     if writer.role() == Role.WAITS:
-        print("Waiting to learn whether the cluster that wrote to the store before still lives.", flush=True)
+        print("Waiting to learn whether the cluster that wrote to the repository before still lives.", flush=True)
     while writer.role() == Role.WAITS and time.monotonic() < end:
         time.sleep(2)
     writer.require()
@@ -68,11 +68,11 @@ def take_over(own: Settings) -> None:
     watch = Watch()
     if not writer.is_owner(writer.read_claim()):
         if why := tenure.obstacle(own):
-            raise Failed(f"this cluster cannot take the store over: {why}")
-        print(f"Making sure that the store's writer is gone. That takes {claim.GONE} s.", flush=True)
+            raise Failed(f"this cluster cannot take the repository over: {why}")
+        print(f"Making sure that the repository's writer is gone. That takes {claim.GONE} s.", flush=True)
     while not writer.is_owner(writer.read_claim()):
         if (watch := writer.look(watch)).seen:
-            raise Failed("another cluster still writes to the store. Stop it first, or set another BACKUP_PATH here")
+            raise Failed("another cluster still writes to the repository. Stop it first, or set another BACKUP_PATH here")
         if watch.silence >= claim.GONE:
             tenure.take(own, watch, lent=False)
         time.sleep(tenure.WHILE_WAITING)
@@ -81,7 +81,7 @@ def take_over(own: Settings) -> None:
     while writer.role() != Role.WRITES and writer.is_owner(writer.read_claim()):  # until the service has seen it, too
         time.sleep(1)
     writer.require()
-    print("This cluster writes to the store.")
+    print("This cluster writes to the repository.")
     activate(own)
 
 
@@ -119,4 +119,4 @@ def check_restore(own: Settings) -> None:
 
 def _behind(way: Plan, replayed: str) -> str:
     count = parse_lsn(replayed) // SEGMENT_SIZE - way.segments[-1].number - 1 if replayed else 0
-    return f"the store does not have this node's last {count} complete WAL files" if count > 0 else ""
+    return f"the repository does not have this node's last {count} complete WAL files" if count > 0 else ""

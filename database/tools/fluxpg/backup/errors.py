@@ -1,9 +1,9 @@
 """Errors whose text is a sentence for the operator."""
 from ..common.errors import Failed as Failed
 
-OTHER_DATABASE = ("the store holds the backups of another database, and keeps them. Set another BACKUP_PATH, or get that database back: "
-                  "docs/backups.md")
-OTHER_CHANGES = "the store has changes that this database lacks. Set another BACKUP_PATH: a new backup is made there"
+OTHER_DATABASE = ("the repository holds the backups of another database, and keeps them. Set another BACKUP_PATH, or get that database "
+                  "back: docs/tasks/restore-everything.md")
+OTHER_CHANGES = "the repository has changes that this database lacks. Set another BACKUP_PATH: a new backup is made there"
 
 
 class Busy(Failed):

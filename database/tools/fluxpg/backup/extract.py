@@ -102,14 +102,14 @@ class Progress:
 
 def _await_wal(own: Settings, conf: str, moment: float, progress: Progress) -> None:
     """A later commit in the store proves that it has all earlier ones."""
-    progress.doing = lambda: "waiting for the last commits to reach the store"
+    progress.doing = lambda: "waiting for the last commits to reach the repository"
     while time.time() < moment + reach.ON_ITS_WAY:
         if store.last_commit(own, conf) > moment:
             return
         progress.beat()
         time.sleep(1)
     if reach.may_lack(writer.read_claim(conf), moment) and (end := store.last_commit(own, conf)) <= moment:
-        raise Failed(f"the store has no commit after {utc(end)}, and may lack some. Choose an earlier time, or latest")
+        raise Failed(f"the repository has no commit after {utc(end)}, and may lack some. Choose an earlier time, or latest")
 
 
 def _dump(server: Server, database: str, options: list[str], progress: Progress) -> None:
@@ -134,8 +134,8 @@ def _recovery(own: Settings, conf: str, parent: Path, progress: Progress) -> Ite
 
 def _tell_way_back(own: Settings, into: str, database: str, chosen: list[Table], progress: Progress) -> None:
     if not chosen:
-        progress.say(f"To use {into} in place of {printable(database)}, swap their names: docs/backups.md. With --table, this prints a "
-                     "command that copies missing rows back.")
+        progress.say(f"To use {into} in place of {printable(database)}, swap their names: docs/tasks/get-rows-back.md. "
+                     "With --table, this prints a command that copies missing rows back.")
         return
     command, gone = copy_back.command(postgres.live(own), into, database, [table.quoted() for table in chosen])
     if gone:
@@ -167,7 +167,7 @@ def extract(own: Settings, conf: str, at: str, database: str, typed: list[str], 
         progress.doing = lambda: recovery.doing()
         outcome = recovery.run(inventory, moment)
         if outcome.missing:
-            raise Failed(f"later writes are missing: {outcome.missing}. The store reaches {outcome.end}. Choose that time")
+            raise Failed(f"later writes are missing: {outcome.missing}. The repository reaches {outcome.end}. Choose that time")
         with recovery.opened() as server:
             database = _choose_database(server, database, typed)
             tables = _tables(server, database)

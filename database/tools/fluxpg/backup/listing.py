@@ -9,7 +9,7 @@ def lines(store: Inventory) -> list[str]:
     if not store.backups:
         return ["There is no backup."]
     usable = [backup for backup in store.backups if any(starts(store, backup, lineage) for lineage in store.lineages.values())]
-    said = [f"{utc(backup.stopped)}  {backup.kind}  {gigabytes(backup.size)}, {gigabytes(backup.stored)} in the store"
+    said = [f"{utc(backup.stopped)}  {backup.kind}  {gigabytes(backup.size)}, {gigabytes(backup.stored)} in the repository"
             + "  WITH DAMAGED PAGES" * backup.damaged_pages + "  CANNOT BE RESTORED: its WAL is missing" * (backup not in usable)
             for backup in store.backups]
     if not usable:

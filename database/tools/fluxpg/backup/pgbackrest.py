@@ -17,7 +17,7 @@ def _wrong_key(conf: str) -> str:
     variable = "".join(re.findall(f"^{KEY_FROM}(.*)", Path(conf).read_text(), re.M)) or "BACKUP_CIPHER_PASS"
     cure = {"BACKUP_CIPHER_PASS": "Set it to the key of that time", "BACKUP_CIPHER_TYPE": "Remove it, and set the key of that time"}.get(
         variable, "Set it to its value of that time, or set BACKUP_CIPHER_PASS to the key of that time")
-    return f"the store was encrypted with another key than the one from {variable}. {cure}"
+    return f"the repository was encrypted with another key than the one from {variable}. {cure}"
 
 
 def failure(text: str, conf: str = CONF) -> Failed:

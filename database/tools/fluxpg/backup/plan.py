@@ -28,7 +28,7 @@ def plan(store: Inventory, moment: float = LATEST, failed: frozenset[str] = froz
     """
     earlier = [backup for backup in store.backups if backup.stopped < moment]
     if not earlier:
-        raise Failed("the store has no backup" + (" from before that time" if store.backups else ""))
+        raise Failed("the repository has no backup" + (" from before that time" if store.backups else ""))
     timelines = _in_use(store, earlier, moment)
     for timeline in timelines if moment == LATEST else timelines[:1]:  # another one would pass the moment with other rows
         undated = _undated(store, timeline, moment)
@@ -41,11 +41,11 @@ def plan(store: Inventory, moment: float = LATEST, failed: frozenset[str] = froz
             if timeline != timelines[0]:
                 missing = missing or _unreachable(store, timelines[0])
             if undated:
-                missing = missing or f"the store lacks the beginning of timeline {undated}"
+                missing = missing or f"the repository lacks the beginning of timeline {undated}"
             return Plan(backup, lineage.timeline, segments, missing, _left_out(store, lineage, earlier[-1], moment))
     if not all(backup.is_on(store.lineages[timelines[0]]) for backup in earlier):
         raise Failed(_unreachable(store, timelines[0]))
-    raise Failed(f"no backup can be restored: the store lacks WAL that was written during the backup of {utc(earlier[-1].stopped)}")
+    raise Failed(f"no backup can be restored: the repository lacks WAL that was written during the backup of {utc(earlier[-1].stopped)}")
 
 
 def starts(store: Inventory, backup: Backup, lineage: Lineage) -> bool:
@@ -98,13 +98,13 @@ def _replay(store: Inventory, backup: Backup, lineage: Lineage, moment: float) -
     if not bad:
         return segments, ""
     if bad[0] in store.refused:
-        return segments, f"the store has another database's version of WAL file {bad[0]}"
-    return segments, f"the store lacks WAL file {bad[0]}" + (f" and {len(bad) - 1} more" if bad[1:] else "")
+        return segments, f"the repository has another database's version of WAL file {bad[0]}"
+    return segments, f"the repository lacks WAL file {bad[0]}" + (f" and {len(bad) - 1} more" if bad[1:] else "")
 
 
 def _unreachable(store: Inventory, timeline: int) -> str:
     root = min(store.lineages[timeline].parts)
-    return f"no backup leads to the writes of timeline {timeline}" + (f": the store lacks {history_name(root)}" if root > 1 else "")
+    return f"no backup leads to the writes of timeline {timeline}" + (f": the repository lacks {history_name(root)}" if root > 1 else "")
 
 
 def _undated(store: Inventory, timeline: int, moment: float) -> int | None:

@@ -59,13 +59,13 @@ def is_due(proof: Proof, figures: Mapping[str, float], every: float, now: float)
 
 def lines(proof: Proof, own: Settings, now: float) -> tuple[str, list[Condition]]:
     """For `status`: a remark, and its problems."""
-    done = "restored on trial" if proof.restored else "verified without a restore"
+    done = "restored in a test" if proof.restored else "verified without a restore"
     remark = f"Backups were {done} {span(now - proof.passed_at)} ago" if proof.passed_at else ""
     if proof.error:
-        text = f"backups: they have failed their proof, and nothing expires until they pass: {proof.error}"
+        text = f"backups: they have failed their restore test, and nothing expires until they pass: {proof.error}"
         return remark, [peers.failure("proof", text)]
     is_late = proof.passed_at and now - proof.passed_at > 2 * own.verify_every + 86400
-    return remark, [peers.failure("proof-late", f"backups: no node has proved them since {utc(proof.passed_at)}")] if is_late else []
+    return remark, [peers.failure("proof-late", f"backups: no node has tested a restore since {utc(proof.passed_at)}")] if is_late else []
 
 
 def _verify_files(way: Plan) -> None:
@@ -88,7 +88,7 @@ def try_restore(own: Settings, beat: Callable[[], None] = lambda: None) -> tuple
     with scratch.recovery(own, CONF, HOME, beat) as recovery:
         outcome = recovery.run(inventory, falls_back=False)
         if outcome.missing:
-            raise Failed(f"a restore would be incomplete: {outcome.missing}. It reaches {outcome.end}. Type `fluxpgctl backup now`")
+            raise Failed(f"a restore would be incomplete: {outcome.missing}. It reaches {outcome.end}. Run `fluxpgctl backup now`")
         pages = subprocess.run([f"{own.bin}/pg_checksums", "--check", "-D", recovery.data], capture_output=True, text=True)
     blocks = re.search(r"Blocks scanned: +(\d+)", pages.stdout)
     if pages.returncode != 0 or not blocks:
@@ -138,5 +138,5 @@ def prove(own: Settings) -> None:
             _verify_files(way)
             record(own, None, restored=False)
     except (Failed, OSError) as error:
-        print(f"pgbackrest: error: the backups have failed their proof: {error}", flush=True)
+        print(f"pgbackrest: error: the backups have failed their restore test: {error}", flush=True)
         record(own, error if isinstance(error, Failed) else Failed(str(error)))

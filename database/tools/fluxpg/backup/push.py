@@ -15,7 +15,7 @@ PATIENCE = 10  # seconds. PostgreSQL's end waits for each attempt
 @contextlib.contextmanager
 def _limited() -> Iterator[None]:
     def give_up(*_: object) -> None:
-        raise Failed(f"the store has not answered within {PATIENCE} s")
+        raise Failed(f"the repository has not answered within {PATIENCE} s")
 
     signal.signal(signal.SIGALRM, give_up)
     signal.alarm(PATIENCE)

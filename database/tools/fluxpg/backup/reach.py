@@ -21,8 +21,9 @@ def require_past(moment: float) -> None:
 def _why_empty(own: Settings, conf: str) -> str:
     variable = "RESTORE_FROM" if own.restore_from and conf == SOURCE else "BACKUP_PATH, or else APP_NAME"
     if others := store.paths_beside(conf):
-        return f"the store has no backup in {store.path(conf)}, but it has some in {some(others)}. Correct the path, which is {variable}"
-    return (f"the store has no backup in {store.path(conf)}, and none was found beside it. Check the bucket and the path, which is "
+        return (f"the repository has no backup in {store.path(conf)}, but it has some in {some(others)}. "
+                f"Correct the path, which is {variable}")
+    return (f"the repository has no backup in {store.path(conf)}, and none was found beside it. Check the bucket and the path, which is "
             f"{variable}" + ". To begin with an empty database, remove RESTORE" * bool(own.restore))
 
 
@@ -30,7 +31,7 @@ def plan_for(own: Settings, conf: str, inventory: Inventory, moment: float) -> P
     if not inventory.backups:
         raise Failed(_why_empty(own, conf))
     if moment <= inventory.backups[0].stopped:
-        raise Failed(f"the store has no backup from before that time. The earliest moment is {utc(inventory.backups[0].stopped + 1)}")
+        raise Failed(f"the repository has no backup from before that time. The earliest moment is {utc(inventory.backups[0].stopped + 1)}")
     way = plan(inventory, moment)
     if way.missing and moment != LATEST and (end := store.last_commit_of(own, conf, way)) <= moment:
         later = [backup.stopped + 1 for backup in inventory.backups if backup.stopped >= moment]

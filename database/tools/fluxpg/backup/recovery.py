@@ -130,9 +130,9 @@ class Recovery:
         conf.write_bytes(re.sub(rb"(?m)^include ", b"include_if_exists ", conf.read_bytes()))
 
     def _wait(self, error: Failed) -> None:
-        self.doing = lambda: f"waiting for the store: {error}"
+        self.doing = lambda: f"waiting for the repository: {error}"
         if not self.tablespaces:
-            print(f"The restore waits for the store, and keeps what it has: {error}", flush=True)
+            print(f"The restore waits for the repository, and keeps what it has: {error}", flush=True)
         self.beat()
 
     def _write_histories(self, store: Inventory, target: int) -> list[Path]:
@@ -159,7 +159,7 @@ class Recovery:
             return Outcome(way, end, reached, "")
         if stuck and feed.error(stuck):
             raise Failed(f"the archive could not be read to its end: {feed.error(stuck)}. "
-                         f"If WAL file {stuck} is damaged, move it out of the store")
+                         f"If WAL file {stuck} is damaged, move it out of the repository")
         if code != 0 and "recovery ended before configured recovery target was reached" not in log:
             raise _blame(way, "does not start", fatal(log))
         damage = f"WAL file {stuck} is damaged, or belongs to another database" if stuck else ""

@@ -112,7 +112,7 @@ def recovery(own: Settings, conf: str, parent: Path, beat: Callable[[], None]) -
 
     def watch_room() -> None:
         if spare_room(parent) < 0:
-            raise OutOfRoom(f"the restore was ended, because {parent} has too little room left")
+            raise OutOfRoom(f"the restore was ended, because {parent} has too little space left")
         if limit:
             limit.watch()
         beat()

@@ -125,7 +125,7 @@ def read_options(options):
             raise Failed(f"RESTORE={wish} is not allowed: latest is, or a time such as 2026-12-24 18:00:00") from None
     own["retention"] = retention(options, own["full-every"])
     if "type" not in options:
-        raise Failed("BACKUP_TYPE is missing: s3, azure, gcs or sftp")
+        raise Failed("BACKUP_TYPE is missing: s3, azure, gcs, sftp or posix. Or name a bucket in BACKUP_URL")
     for name in options:
         if subprocess.run(["pgbackrest", "help", "backup", f"repo1-{name}"], capture_output=True).returncode != 0:
             raise Failed(f"{variable(name)} is not known: pgBackRest has no option repo1-{name}")
@@ -139,7 +139,8 @@ def read_options(options):
     write(CONF, pgbackrest_conf(options, f"/{app()}"))
     source = os.environ.get("RESTORE_FROM")
     if source and source != app() and options.get("path", f"/{app()}").strip("/") == source.strip("/"):
-        raise Failed(f"BACKUP_PATH names the backups of RESTORE_FROM={source}, and this app must not write there. Remove BACKUP_PATH")
+        raise Failed(f"BACKUP_PATH names the backups of RESTORE_FROM={source}, and this app must not write there. "
+                     "Remove BACKUP_PATH, or the path in BACKUP_URL")
     write(SOURCE, pgbackrest_conf({**options, "path": f"/{source}"} if source else options, f"/{source or app()}"))
     return own
 

@@ -20,7 +20,7 @@ def get(name: str, conf: str = CONF) -> Any:
     try:
         return json.loads(content) if content else None
     except ValueError:
-        raise Undecodable(f"the file fluxpg/{name} in the store is damaged") from None
+        raise Undecodable(f"the file fluxpg/{name} in the repository is damaged") from None
 
 
 def put(name: str, value: Any) -> None:

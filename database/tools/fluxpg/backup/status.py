@@ -23,7 +23,7 @@ class Facts(NamedTuple):
 
 def report(facts: Facts) -> Report:
     found = facts.found
-    missing = (found.missing if found else "") or ("WAL was given up" if facts.given_up else "")
+    missing = (found.missing if found else "") or ("WAL was discarded" if facts.given_up else "")
     said = []
     if facts.unreadable:
         said.append(failure("store", f"backups: {facts.unreadable}"))
@@ -35,14 +35,14 @@ def report(facts: Facts) -> Report:
         said.append(failure("gap", "backups: some writes since the newest backup cannot be restored until the next one is complete. "
                                    f"It starts by itself. The reason: {missing}"))
     if not facts.archives_every:
-        said.append(failure("archive-settings", "backups: commits are not sent to the store in time. Undo your change of archive_mode, "
+        said.append(failure("archive-settings", "backups: commits do not reach the repository in time. Undo your change of archive_mode, "
                                                 "archive_command or archive_timeout"))
     if found and found.backups and found.backups[-1].damaged_pages:
-        said.append(failure("pages", "backups: the newest backup has damaged pages. When the nodes have mended them, run "
+        said.append(failure("pages", "backups: the newest backup has damaged pages. When the nodes have repaired them, run "
                                      "`fluxpgctl backup now full`. `fluxpgctl backup list` shows which backups are intact"))
     if facts.now - facts.waits_since > TOO_LATE:
         said.append(failure("wal-waits", f"WAL waits for the archive since {utc(facts.waits_since)}{facts.archive_error and ': '}"
-                                         f"{facts.archive_error}. Writes go on. When a write needs its room, it is given up, and what was "
+                                         f"{facts.archive_error}. Writes go on. If the disk fills, that WAL is discarded, and what was "
                                          "written until the next backup cannot be restored to a moment"))
     figures = _figures(facts)
     if "age" in figures and facts.archives_every and not (facts.unreadable or missing):
@@ -70,7 +70,7 @@ def _summary(facts: Facts, at_risk: float | None) -> str:
         return "there is no backup yet; losing all nodes now would lose everything"
     age = f"the newest backup is {span(facts.now - facts.found.backups[-1].stopped)} old"
     if facts.unreadable:
-        return f"{age}; what the store can restore now is not known"
+        return f"{age}; what the repository can restore now is not known"
     if at_risk is None:
         return f"{age}; losing all nodes now would lose all writes since then"
     return f"{age}; losing all nodes now would lose the last {span(at_risk)} of writes"

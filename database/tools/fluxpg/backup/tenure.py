@@ -31,7 +31,7 @@ def obstacle(own: Settings) -> str:
 def take(own: Settings, watch: Watch, lent: bool) -> bool:
     """The claim counts if a later look still finds it, because another cluster may write one at the same time."""
     if why := obstacle(own):
-        raise Failed(f"this cluster cannot take the store over: {why}")
+        raise Failed(f"this cluster cannot take the repository over: {why}")
     current = postgres.current_segment(own)
     if not current or writer.look(watch).sign != watch.sign:
         return False

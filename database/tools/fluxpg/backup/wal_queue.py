@@ -32,7 +32,7 @@ def make_room(wal: Path) -> None:
     """Gives up all segments that wait. History files are small, and every later restore needs them."""
     waiting = [name for name in marked(wal, "ready") if re.fullmatch(SEGMENT_NAME + r"(\.partial)?", name)]
     if waiting:
-        _note(f"{len(waiting)} WAL files are given up, because the disk needs the room")
+        _note(f"{len(waiting)} WAL files are discarded, because the disk needs the space")
     for name in waiting:
         with contextlib.suppress(FileNotFoundError):
             _mark(wal, name, "ready").rename(_mark(wal, name, "done"))
@@ -58,7 +58,7 @@ def _give_up_refused(name: str) -> int:
     except Failed as error:
         print(error, file=sys.stderr)
         return 1
-    _note(f"WAL file {name} is given up, because the store has another one of this name")
+    _note(f"WAL file {name} is discarded, because the repository has another one of this name")
     return 0
 
 

@@ -13,10 +13,10 @@ WATCH = HOME / "backup-watch"  # a restore begins it, and the service goes on
 
 TAKE_OVER = "`fluxpgctl backup take-over`"
 SENTENCES = {
-    Role.WAITS: "backups begin in about a minute, unless the cluster that wrote to the store before still lives",
-    Role.COPY: f"this is a copy, which changes nothing in the store of the cluster that it was restored from. When that one is gone, "
+    Role.WAITS: "backups begin in about a minute, unless the cluster that wrote to the repository before still lives",
+    Role.COPY: "this is a restored cluster, which changes nothing in the repository of the original cluster. When the original is gone, "
                f"{TAKE_OVER} begins backups here",
-    Role.DISPLACED: f"another cluster writes to the store, so this one makes no backups. Stop that one and type {TAKE_OVER}, or set "
+    Role.DISPLACED: f"another cluster writes to the repository, so this one makes no backups. Stop that one and run {TAKE_OVER}, or set "
                     "another BACKUP_PATH",
 }
 

@@ -59,5 +59,5 @@ def check(url: str, follows: bool) -> int:
     if not reads_passwords:
         print("This user may not read passwords, so other roles than POSTGRES_USER will need new ones.")
     if not of_following and keeps_all:
-        print("While it is followed, the source keeps its WAL for this cluster without a limit. Consider max_slot_wal_keep_size.")
+        print("During replication, the source keeps its WAL for this cluster without a limit. Consider max_slot_wal_keep_size.")
     return int(bool(of_import or ((follows or os.environ.get("IMPORT_FOLLOW", "").strip().lower() in ON) and of_following)))

@@ -1,4 +1,4 @@
-"""Brings a database in. docs/importing.md is the manual.
+"""Brings a database in. docs/tasks/move-in.md is the manual.
 
 As `fluxpgctl import ...`, for people:
   import check [--follow] [URL]    rehearses an import of URL or IMPORT_FROM; changes nothing there, and needs no cluster
@@ -48,7 +48,7 @@ def report(node: Node, imported: Record) -> None:
 
 def _take_turn(target: Session) -> Progress:
     if target.value("SELECT pg_is_in_recovery()"):
-        raise Failed("Type this on the primary. `fluxpgctl status` names it")
+        raise Failed("Run this on the primary. `fluxpgctl status` names it")
     target.rows("SELECT pg_advisory_lock(hashtext(%s))", SUBSCRIPTION)
     return record.progress(target)
 
@@ -61,7 +61,7 @@ def _retry(node: Node, target: Session, imported: Record, accepts_schema: bool) 
             following.stop(target, first_error(str(error)))
         raise
     following.resume(target)
-    print("The source is followed again.")
+    print("Replication from the source has resumed.")
 
 
 def _cancel(node: Node, target: Session) -> None:
@@ -99,7 +99,7 @@ def remove_leftovers(url: str) -> None:
         app = os.environ.get("APP_NAME")
         if origin.value("SELECT true FROM pg_stat_activity WHERE application_name = 'fluxpg-import' AND state <> 'idle' "
                         "AND datname = current_database() AND pid <> pg_backend_pid()"):
-            raise Failed("A cluster still imports this database. Type `fluxpgctl import cancel` in one of its nodes")
+            raise Failed("A cluster still imports this database. Run `fluxpgctl import cancel` in one of its nodes")
         names = publisher.remove(origin, publisher.prefix(origin, app) if app else publisher.PREFIX, ends_senders=False)
     print(f"Removed from the source: {some(names)}." if names else "The source has no unused slot or publication of ours.")
 

@@ -11,7 +11,7 @@ from .errors import some
 
 LEAVING = 2  # seconds in which the sessions of a stopped application end
 READ_ONLY = "default_transaction_read_only"
-STAYS = "The source stays read-only. Type this command again, or undo that as shown above, and restart the application."
+STAYS = "The source stays read-only. Run this command again, or undo that as shown above, and restart the application."
 # An ordinary role sees neither the kind nor the address of another role's session.
 OTHERS = """
 FROM pg_stat_activity WHERE datname = current_database() AND usesysid IS NOT NULL AND pid <> pg_backend_pid()

@@ -76,7 +76,7 @@ def await_person(node: Node, reporter: Reporter) -> bool:
     """Returns whether it has waited. No other node tries meanwhile."""
     waited = False
     while node.wish["import_from"] and (error := setback.standing(node)):
-        text = f"there is no database, because IMPORT_FROM failed: {error}. Remove the cause, then type `fluxpgctl import retry`"
+        text = f"there is no database, because IMPORT_FROM failed: {error}. Remove the cause, then run `fluxpgctl import retry`"
         reporter.said = Report([Condition("creation-failed", "", text)])
         if not waited:
             print(text, flush=True)

@@ -43,7 +43,7 @@ def _require_quiet(work: Rounds) -> int:
     written = work.written() or [name for name, state in work.pair.answers(work.origin, sequences.questions(names)).items()
                                  if state != copied[name]]
     if written:
-        raise Failed(f"the source is still written to ({some(written)}). Stop the application, then type this again")
+        raise Failed(f"the source is still written to ({some(written)}). Stop the application, then run this again")
     return len(names)
 
 
@@ -52,7 +52,7 @@ def _changes(work: Rounds) -> list[str]:
     return work.notes + [sentence for sentence, applies in (
         (f"Copied at the finish, because their rows differed: {some(sorted(work.proof.copied))}.", work.proof.copied),
         (f"{work.changed_objects} large objects had changed, and were copied at the finish.", work.changed_objects),
-        (f"Computed anew at the finish, because they differed from the source's: {some(refreshed)}.", refreshed)) if applies]
+        (f"Computed again at the finish, because they differed from the source's: {some(refreshed)}.", refreshed)) if applies]
 
 
 def _keep(target: Session, notes: list[str]) -> None:
@@ -72,14 +72,14 @@ def _outcome(work: Rounds, sequence_count: int, position: str) -> Progress:
 def _equalize(work: Rounds, options: Collection[str]) -> Progress:
     ends, waits = "--end-clients" in options, "--wait" in options
     if (writers := work.older_writers(OPEN_TRANSACTION)) and (waits or not ends):
-        raise Failed(f"the source is still written to by {some(writers)}, whose transaction does not end. End it, then type this again")
+        raise Failed(f"the source is still written to by {some(writers)}, whose transaction does not end. End it, then run this again")
     if not writers and (ends or waits):
         _run_until_short(work)
     if waits:
         _run_until_enter(work)
     with clients.ended(work.origin) if ends else contextlib.nullcontext():
         if writers := work.older_writers(0):
-            raise Failed(f"the source is still written to by {some(writers)}. End it, then type this again")
+            raise Failed(f"the source is still written to by {some(writers)}. End it, then run this again")
         work.run()
         if not ends and "--ignore-clients" not in options:
             clients.require_none(work.origin)

@@ -25,10 +25,10 @@ RECEIVED = f"SELECT received_lsn::text FROM pg_stat_subscription WHERE {OWN} AND
 APPLIED = f"SELECT pg_replication_origin_progress('pg_' || oid, false)::text FROM pg_subscription WHERE {OWN}"
 STUMBLED = Path(POSTGRES_RUN, "import-stumbled")  # the position at which the subscription was last enabled
 STOPPED = Path(POSTGRES_RUN, "import-stopped")  # why catching up has failed, and this database's schema at that time
-AGAIN = "Type `fluxpgctl import cancel`, and begin again with empty volumes. If the source is lost, type `fluxpgctl import open`"
+AGAIN = "Run `fluxpgctl import cancel`, and begin again with empty volumes. If the source is lost, run `fluxpgctl import open`"
 KEEP = "Begin again with empty volumes, or keep it with `fluxpgctl import open`"
 CANCELLED = f"the import was cancelled, so this database lacks the source's later writes, and takes none. {KEEP}"
-FOLLOWS = Condition("import-follows", "", "applications cannot write here yet. Stop their writes to the source, then type "
+FOLLOWS = Condition("import-follows", "", "applications cannot write here yet. Stop their writes to the source, then run "
                     "`fluxpgctl import finish` on the primary", "warning")
 CHANGED = Condition("import-report", "", "the import has changed something. Read `fluxpgctl import report`, then remove IMPORT_FROM",
                     "warning")
@@ -133,7 +133,7 @@ def resume(target: Session) -> None:
 def _get_going(target: Session) -> None:
     """An error disables the subscription. After the second one at the same position, the rows are copied by their keys."""
     if text := stop_text(target):
-        raise Failed(f"its changes cannot be applied: {text}. If its schema has changed, type `fluxpgctl import retry --accept-schema` "
+        raise Failed(f"its changes cannot be applied: {text}. If its schema has changed, run `fluxpgctl import retry --accept-schema` "
                      "on the primary. Otherwise remove the cause, and leave out that option")
     position = str(target.value(APPLIED))
     if STUMBLED.exists() and STUMBLED.read_text() == position and _lasting_error():
@@ -197,7 +197,7 @@ def look(node: Node, imported: Record) -> Report:
         now, subscribed = record.progress(target), target.value(f"SELECT true FROM pg_subscription WHERE {OWN}")
         try:
             if subscribed and now.state == "following":
-                return Report([FOLLOWS], progress=f"following {imported.place}: {_follow(node, target, imported)}")
+                return Report([FOLLOWS], progress=f"replicating from {imported.place}: {_follow(node, target, imported)}")
             is_over = _close(node, target, imported, now)
         except (Failed, psycopg2.Error) as error:
             text = first_error(str(error), 600).removeprefix(imported.place + " cannot be read: ")

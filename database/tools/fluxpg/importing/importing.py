@@ -34,7 +34,7 @@ LEFT_OUT = {
     "Security labels are left out": "SELECT DISTINCT provider FROM pg_seclabel",
     "Replication slots are left out": "SELECT slot_name FROM pg_replication_slots WHERE database = current_database() "
                                       f"AND NOT starts_with(slot_name, '{publisher.PREFIX}')",
-    "Materialized views were computed anew": catalog.FILLED_VIEWS,
+    "Materialized views were computed again": catalog.FILLED_VIEWS,
 }
 
 
@@ -59,7 +59,7 @@ def _obstacles(server: Server, origin: Session, found: source.Source, wish: Wish
     said += publisher.obstacles(origin, publisher.prefix(origin, wish.app)) if wish.follows else []
     needed, free = found.size * 4 // 3, shutil.disk_usage(server.data).free
     if needed > free:
-        said.append(f"the source is too large for the disk: with room for WAL it needs {megabytes(needed)}, and {megabytes(free)} are free")
+        said.append(f"the source is too large for the disk: including WAL it needs {megabytes(needed)}, and {megabytes(free)} are free")
     return said
 
 
@@ -127,7 +127,7 @@ def _create_database(server: Server, roles: Roles, found: source.Source, wish: W
 def _copy(server: Server, origin: Session, found: source.Source, wish: Wish, tell: Tell, is_rehearsal: bool = False) -> record.Record:
     notes = [f"{sentence}: {some(names)}." for sentence, query in LEFT_OUT.items() if (names := origin.column(query))]
     if wish.follows and (names := origin.column("SELECT unnest(extconfig)::regclass::text FROM pg_extension ORDER BY 1")):
-        notes.append(f"These belong to extensions, so they are not followed, and stay as they were at the copy: {some(names)}.")
+        notes.append(f"These belong to extensions, so they are not replicated, and stay as they were at the copy: {some(names)}.")
     roles, settings = Roles(origin, found.owner, wish.user, notes), Settings(origin, notes)
     database, checked = _create_database(server, roles, found, wish), ""
     pins = pinning.needed(origin, settings.search_path())

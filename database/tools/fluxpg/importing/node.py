@@ -41,7 +41,7 @@ class Node:
     def __init__(self) -> None:
         self.patroni = cluster.patroni()
         if not self.patroni:
-            raise Failed("Type this in a node that has joined its cluster")
+            raise Failed("Run this in a node that has joined its cluster")
         self.app, self.wish = self.patroni["scope"], self.patroni.get("fluxpg", {})
         self.data, self.programs = (Path(self.patroni["postgresql"][name]) for name in ("data_dir", "bin_dir"))
         self.user: str = self.wish.get("user") or "postgres"

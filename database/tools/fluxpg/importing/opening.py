@@ -24,7 +24,7 @@ def _can_finish(node: Node, target: Session, imported: Record) -> bool:
 
 def open_without_source(node: Node, target: Session, imported: Record, now: Progress) -> None:
     if now.state == "following" and _can_finish(node, target, imported):
-        raise Failed("the source answers, so `fluxpgctl import finish` loses nothing. To do without it, first type "
+        raise Failed("the source answers, so `fluxpgctl import finish` loses nothing. To do without it, first run "
                      "`fluxpgctl import cancel`")
     target.rows(f"ALTER SUBSCRIPTION {record.SUBSCRIPTION} DISABLE")
     following.await_stop(None, target, imported)

@@ -44,9 +44,9 @@ def prefix(source: Session, app: str) -> str:
 
 
 def obstacles(source: Session, own: str) -> list[str]:
-    found = [f"the source cannot be followed: {cure}" for holds, cure in zip(source.rows(SERVER, own)[0], CURES) if not holds]
+    found = [f"the source cannot be replicated: {cure}" for holds, cure in zip(source.rows(SERVER, own)[0], CURES) if not holds]
     for query, sentence in (
-            (WITHOUT_IDENTITY, "following would make updates of {} fail in the source: add a primary key, or run ALTER TABLE ... "
+            (WITHOUT_IDENTITY, "replication would make updates of {} fail in the source: add a primary key, or run ALTER TABLE ... "
                                "REPLICA IDENTITY FULL"),
             (FIRE_TWICE, FIRES_TWICE),
             (PUBLISHED + " AND NOT pg_has_role(relowner, 'USAGE') ORDER BY 1",
@@ -54,7 +54,7 @@ def obstacles(source: Session, own: str) -> list[str]:
         if tables := source.column(query):
             found.append(sentence.format(some(tables)))
     if tables := _without_equality(source):
-        found.append(f"updates of {some(tables)} cannot be followed, because a column has no equality: add a primary key")
+        found.append(f"updates of {some(tables)} cannot be replicated, because a column has no equality: add a primary key")
     return found
 
 
@@ -80,7 +80,7 @@ def release_keyless(source: Session, name: str) -> list[str]:
 def require_alone(source: Session, own: str) -> None:
     if not source.value("SELECT pg_try_advisory_lock(hashtextextended(%s, 0))", own) or source.value(
             "SELECT active FROM pg_replication_slots WHERE starts_with(slot_name, %s) AND active", own):
-        raise Failed("another cluster with this APP_NAME follows the source")
+        raise Failed("another cluster with this APP_NAME replicates from the source")
 
 
 def _replication(address: Address) -> "contextlib.closing[psycopg2.extras.LogicalReplicationConnection]":

@@ -44,4 +44,4 @@ def load(pair: Pair, notes: list[str]) -> None:
             raise Failed(f"the rows of {table.name} cannot be loaded here ({first_error(str(error))}): correct that in the source")
         if not (refusal.pgcode or "").startswith(("23", "P0")):  # a check may miss the rows of another table
             notes.append(f"A check of {table.name} fails outside the application ({first_error(str(refusal))}). Its rows arrive, but "
-                         "following them is slow.")
+                         "replicating them is slow.")

@@ -81,4 +81,4 @@ class SchemaWatch:
             at_copy = self._at_copy()
             target.set_note(record.SCHEMA_ROLE, {key: self.now.get(key, "") for key in self.now.keys() | at_copy.keys()
                                                  if self.now.get(key) != at_copy.get(key)})
-        notes.append(f"Made anew or dropped, because the source's schema had changed: {some(changed)}.")
+        notes.append(f"Recreated or dropped, because the source's schema had changed: {some(changed)}.")

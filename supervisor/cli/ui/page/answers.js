@@ -108,7 +108,7 @@ function action(cluster) {
   const found = problems(main);
   if (hasTwoClusters(cluster)) return answer('bad', 'Find your data', 'Find out which cluster has it before you stop any node.');
   if (cluster.sides.length > 1) {
-    return answer(main.majority ? 'warn' : 'bad', 'Mend the network', `Reconnect ${named(cutOff(cluster))}. Do not run \`recover\`.`);
+    return answer(main.majority ? 'warn' : 'bad', 'Repair the network', `Reconnect ${named(cutOff(cluster))}. Do not run \`recover\`.`);
   }
   if (main.status.voters === 0) return answer('warn', 'Wait', 'The nodes say below what they wait for.');
   if (!main.majority && votersIn(main.nodes) >= needed(main)) {

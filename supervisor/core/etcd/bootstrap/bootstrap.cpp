@@ -20,7 +20,7 @@ using verdict::FoundingStart;
 
 namespace {
 
-constexpr const char* kWhat = "founding a cluster";
+constexpr const char* kWhat = "bootstrapping a cluster";
 constexpr Duration kResendPlan = seconds(1);
 constexpr Duration kRecently = minutes(10);
 constexpr Duration kStopAgain = seconds(30);
@@ -123,7 +123,7 @@ std::vector<Activity> Bootstrap::absences(const Now& now, const Observation& obs
     if (!added && member.state == State::kAlive) slot->second = &member;
     if (member.info.cluster && !is_replaced(now, observed, id, member) && !is_gone(now, observed, member, without) &&
         holds(Guard::kClusterIsJoined)) {
-      const std::string way_out = ". If it is gone for good, type `fluxpgctl found --without " + member.info.address + "` on each node";
+      const std::string way_out = ". If it is gone for good, run `fluxpgctl found --without " + member.info.address + "` on each node";
       result.push_back({what, member.info.name + " knows a cluster: it is joined instead" + (observed.alive(id) ? "" : way_out)});
     } else if (member.state == State::kAlive && !has_no_etcd(member.info) && without.count(member.info.address) == 0 &&
                holds(Guard::kLivingDataBlocks)) {  // also if it is unlisted: an operator may be recovering it
@@ -163,7 +163,7 @@ void Bootstrap::tick(const Now& now, const Observation& observed, Effects& out) 
   if (state.is<life::Abandoning>()) return set_aside(now, observed, out);
   if (state.is<life::Bootstrapping>()) {
     doing_.push_back(
-        {"founding round " + std::to_string(state.plan()->round), "its etcd to commit the founding", {}, Activity::Kind::kFounding});
+        {"bootstrap round " + std::to_string(state.plan()->round), "its etcd to commit the bootstrap", {}, Activity::Kind::kFounding});
     if (proposing_ && now.boot >= resend_at_) send_plan(observed, out);
     if (proposing_) resend_at_ = std::max(resend_at_, now.boot + kResendPlan);
     if (!may_abandon(now, observed)) return;
@@ -189,14 +189,14 @@ void Bootstrap::tick(const Now& now, const Observation& observed, Effects& out) 
       send_plan(observed, out);
       resend_at_ = now.boot + kResendPlan;
     }
-    doing_.push_back({"founding round " + std::to_string(state.plan()->round),
+    doing_.push_back({"bootstrap round " + std::to_string(state.plan()->round),
                       std::to_string(promises_.size()) + " promises; all nodes that could found one must give theirs, more than half of " +
                           std::to_string(state.plan()->counted),
                       {},
                       Activity::Kind::kFounding});
     for (const auto& [node, why] : refusals_) doing_.push_back({"promise of " + observed.name_of(node), why});
   } else if (patient) {
-    doing_.push_back({"founding round " + std::to_string(state.plan()->round), "its proposer to start it", {}, Activity::Kind::kFounding});
+    doing_.push_back({"bootstrap round " + std::to_string(state.plan()->round), "its proposer to start it", {}, Activity::Kind::kFounding});
   } else if (furthest && furthest->node != observed.self()) {
     doing_.push_back({kWhat, "a proposal of " + observed.name_of(furthest->node) + ", whose copy of the database goes furthest"});
   } else if (furthest || now.boot >= ready_since_ + observed.config.rules.founding_step * rank) {
@@ -241,8 +241,8 @@ void Bootstrap::propose(const Now& now, const Observation& observed, Effects& ou
   refusals_.clear();
   promised_at_ = now.boot;
   out.become(promise_bootstrap(observed.state, plan));
-  out.info("proposing to found a cluster: round " + std::to_string(plan.round) + ", " + std::to_string(plan.founders.size()) + " founders" +
-               (plan.database ? ", keeping database " + plan.database->system_id : ""),
+  out.info("proposing to bootstrap a cluster: round " + std::to_string(plan.round) + ", " + std::to_string(plan.founders.size()) +
+               " founders" + (plan.database ? ", keeping database " + plan.database->system_id : ""),
            Say::Event::kFoundingProposed);
   resend_at_ = now.boot + kResendPlan;
   send_plan(observed, out);
@@ -303,14 +303,14 @@ void Bootstrap::take(const Now& now, const Observation& observed, const Founding
   if (why.empty() && !known && observed.state.started_plan() != nullptr && holds(Guard::kStopBeforeHigherRound)) {
     why = "the etcd of its earlier plan has not been given up yet";
     if (observed.state.is<life::Bootstrapping>() && may_abandon(now, observed)) {
-      give_up(now, observed, "a higher founding round replaces its plan, which was not committed", out);
+      give_up(now, observed, "a higher bootstrap round replaces its plan, which was not committed", out);
     }
   }
   if (why.empty() && !known) {
     proposing_ = false;
     promised_at_ = now.boot;
     out.become(promise_bootstrap(observed.state, plan));
-    out.info("promised founding round " + std::to_string(plan.round) + " of " + observed.name_of(plan.proposer),
+    out.info("promised bootstrap round " + std::to_string(plan.round) + " of " + observed.name_of(plan.proposer),
              Say::Event::kFoundingPromised);
   }
   out.push(Send{route, FoundingPromise{plan.round, plan.token, observed.self(), why.empty(), why}});

@@ -51,7 +51,7 @@ void Bootstrap::take(const Now& now, const Observation& observed, const Founding
   const auto mine = [&observed](const Founder& founder) { return founder.node == observed.self(); };
   if (std::ranges::none_of(start.plan.founders, mine)) return;
   if (!agrees(observed.gossip.self(), promised->plan) && holds(Guard::kUnchangedSincePromise)) {
-    return out.warn("founding round " + std::to_string(start.plan.round) +
+    return out.warn("bootstrap round " + std::to_string(start.plan.round) +
                     " is not started here: the PostgreSQL data on this node's disk is not as it was promised");
   }
   promised_at_ = now.boot;
@@ -123,11 +123,11 @@ void Bootstrap::give_up(const Now& now, const Observation& observed, const std::
 }
 
 void Bootstrap::set_aside(const Now& now, const Observation& observed, Effects& out) {
-  doing_.push_back({"giving up founding round " + std::to_string(observed.state.plan()->round), "its etcd to stop"});
+  doing_.push_back({"abandoning bootstrap round " + std::to_string(observed.state.plan()->round), "its etcd to stop"});
   // The other founders may have committed the plan after all. Then this node keeps its part of the cluster.
   if (observed.host.etcd_data && is_committed(observed) && !was_evicted(now, observed)) {
     out.become(resume_bootstrap(observed.state));
-    return out.info("founding round " + std::to_string(observed.state.plan()->round) +
+    return out.info("bootstrap round " + std::to_string(observed.state.plan()->round) +
                     " was committed after all: this node keeps its part of it");
   }
   const bool down = observed.host.etcd.is_down();
@@ -135,7 +135,7 @@ void Bootstrap::set_aside(const Now& now, const Observation& observed, Effects& 
   if (now.boot < set_aside_at_ || (down && observed.host.etcd_data && others_unheard)) return;
   set_aside_at_ = now.boot + kSetAsideTakes;
   if (!down) {
-    out.push(StopEtcd{"its founding plan was given up"});
+    out.push(StopEtcd{"its bootstrap plan was abandoned"});
   } else if (observed.host.etcd_data) {
     out.push(ArchiveEtcdData{ArchiveEtcdData::Why::kFoundingPlanGivenUp});
   } else {

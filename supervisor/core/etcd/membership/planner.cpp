@@ -163,8 +163,8 @@ std::optional<Change> plan_learner(const PlanInput& input, const MembershipSetti
       return removal(learner, Rule::kGhostLearner,
                      "this learner has made no progress for " + whole_seconds(learner.stuck_for) + ", and there is one slot for learners");
     } else if (table_full) {
-      out.waiting.push_back(
-          {"learner " + learner.name, input.instances == 0 ? unknown_size(input) : "all " + std::to_string(wanted) + " seats are taken"});
+      out.waiting.push_back({"learner " + learner.name,
+                             input.instances == 0 ? unknown_size(input) : "all " + std::to_string(wanted) + " voter slots are taken"});
     } else if (!learner.in_sync && holds(Guard::kLearnerInSync)) {
       out.waiting.push_back({"promotion of " + learner.name, learner.stuck_for < seconds(5)
                                                                  ? "it has not caught up, or has not answered within 2 s"
@@ -201,7 +201,7 @@ std::optional<Change> plan_join(const PlanInput& input, std::size_t wanted, Plan
       if (table_full) join.rule = Rule::kSpare;
       join.reason = "it is listed, alive and fresh, and " +
                     (table_full ? "a single voter would hold the only copy of etcd's data"
-                                : std::to_string(input.voters.size()) + " of " + std::to_string(wanted) + " seats are taken");
+                                : std::to_string(input.voters.size()) + " of " + std::to_string(wanted) + " voter slots are taken");
       return join;
     }
   }

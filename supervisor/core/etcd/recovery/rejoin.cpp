@@ -42,7 +42,7 @@ bool Rejoin::learn(const Observation& observed, Effects& out) const {
   std::vector<KnownVoter> voters;
   for (const auto& voter : word.voters) voters.push_back({voter.member, voter.node, voter.name, observed.address_of(voter.node), 0});
   out.become(remember_members(join_cluster(observed.state, word.cluster, own_seat(observed, word)->member), std::move(voters), {}));
-  out.warn("the founding plan of this node made cluster " + to_text(word.cluster) +
+  out.warn("the bootstrap plan of this node made cluster " + to_text(word.cluster) +
            ", of which it was a voter: it ended too soon to note it");
   return true;
 }
@@ -94,7 +94,7 @@ void Rejoin::report_foreign_clusters(const Now& now, const Observation& observed
   keeps_down_ = observed.host.etcd.is_down() && holds(Guard::kReturnedStaysDown);
   needs_operator_ = true;
   problem_ += ". It says that it was recovered from " + observed.name_of(inquiry_.unproven()->superseded.node) +
-              ", which was no voter of this node's cluster as far as it knows. If the recovered cluster is the one to keep, type "
+              ", which was no voter of this node's cluster as far as it knows. If the recovered cluster is the one to keep, run "
               "`fluxpgctl recover --rejoin` here";
 }
 
@@ -110,7 +110,7 @@ void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effec
     problem_ = said + "; but its majority " + (lives ? "lives" : "lived on, and is lost now") +
                ", and nothing is changed: the app has two clusters";
     needs_operator_ = !lives;
-    if (!lives) problem_ += ". If the recovered cluster is to stay, type `fluxpgctl recover --rejoin` here";
+    if (!lives) problem_ += ". If the recovered cluster is to stay, run `fluxpgctl recover --rejoin` here";
     // If this process was stopped together with its etcd, that etcd's last answer is old. So the leader must be seen for a while.
     if (!lives || (now.boot - lives_since_ < kLivesFor && holds(Guard::kMajorityLivesOn)) || rejected) return;
     out.warn(problem_);
@@ -124,7 +124,7 @@ void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effec
     needs_operator_ = true;
     problem_ = said + "; " + enumerated(there) +
                " with data of the old one would be its majority, so that data is left alone and etcd stays as "
-               "it is. If the recovered cluster is to stay, type `fluxpgctl recover --rejoin` on each of them";
+               "it is. If the recovered cluster is to stay, run `fluxpgctl recover --rejoin` on each of them";
     return;
   }
   if (few_since_ == kNever && !alone) few_since_ = now.boot;

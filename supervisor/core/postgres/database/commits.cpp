@@ -50,8 +50,8 @@ std::string commits_problem(Commits state, const record::PatroniCluster& cluster
            " has no standby, and they are lost if its disk is. Bring a standby back";
   if (state != Commits::kWaiting) return "";
   return "commits wait for a standby: too few are known to stream from the primary " + cluster.primary +
-         (cluster.strict_commit ? ". In strict mode it never goes on alone, so bring a standby back"
-                                : ". After 30 s without any standby it goes on alone");
+         (cluster.strict_commit ? ". In strict mode it never falls back to asynchronous commits, so bring a standby back"
+                                : ". After 30 s without any standby it falls back to asynchronous commits");
 }
 
 std::string missing_primary(const record::PatroniCluster& cluster, const Observation& observed) {

@@ -236,7 +236,7 @@ void ClusterView::describe_writes(NodeStatus& status) const {
   if (leader->refuses && leader->fit) {
     status.add({"writes-refused", name,
                 "the primary " + name +
-                    " refuses writes, because a disk is full. Reads work. Make room with BEGIN READ WRITE; DROP TABLE ...; COMMIT "
+                    " refuses writes, because a disk is full. Reads work. Free space with BEGIN READ WRITE; DROP TABLE ...; COMMIT "
                     "or with TRUNCATE in its place. Writes then return by themselves"});
   } else if (!leader->sick.empty()) {
     status.add({"primary-sick", name, "the primary " + name + " is sick: " + leader->sick});

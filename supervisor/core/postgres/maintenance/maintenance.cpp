@@ -126,7 +126,7 @@ void Maintenance::tick(const Now& now, const Observation& observed, bool leaves,
 }
 
 LeaveAnswer Maintenance::answer_to_leave() {
-  leave_.waits_for = jobs_.contains(Work::kLeave) ? jobs_.at(Work::kLeave).waits_for : "its turn";
+  leave_.waits_for = jobs_.contains(Work::kLeave) ? jobs_.at(Work::kLeave).waits_for : "the maintenance lock";
   return std::exchange(leave_, {});
 }
 

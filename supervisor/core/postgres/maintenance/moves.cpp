@@ -66,8 +66,8 @@ Move hand_over(const Job& job, const Situation& s) {
   if (job.begun()) return {MoveKind::kFail, primary + " became the primary instead of " + job.successor};
   if (job.ordered && s.patroni.members.size() == 1) return {MoveKind::kFail, "there is no standby"};
   if (std::string next = successor(s, job.successor, job.work); !next.empty()) return {MoveKind::kSwitchOver, std::move(next), primary};
-  const char* lacks = job.work == Work::kFullDisk       ? " with room"
-                      : job.work == Work::kDamagedPages ? " whose pages are all read and sound"
+  const char* lacks = job.work == Work::kFullDisk       ? " with free space"
+                      : job.work == Work::kDamagedPages ? " whose pages are all verified"
                                                         : " to catch up with the primary";
   return {MoveKind::kWaitForSuccessor, (job.successor.empty() ? "a standby" : job.successor) + lacks};
 }
@@ -184,7 +184,7 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
 std::string missing_for_repair(const Situation& s, bool for_pages) {
   const gossip::NodeInfo* primary = node_called(s.observed, s.patroni.primary);
   const bool verified = primary != nullptr && s.vitals.is_verified(primary->id, s.observed.self());
-  if (for_pages && !verified && holds(Guard::kSourceIsVerified)) return "a primary whose pages are all read and sound";
+  if (for_pages && !verified && holds(Guard::kSourceIsVerified)) return "a primary whose pages are all verified";
   return missing_standby(s, s.observed.config.name);
 }
 

@@ -43,7 +43,7 @@ struct Job {
   bool only_pending = true;
   bool despite_unwell = false;
   TimePoint deadline = kNever;
-  std::string waits_for = "its turn";
+  std::string waits_for = "the maintenance lock";
   std::string first_primary = {};  // at the first move; empty: there was none yet
   struct Restart {
     std::string node;

@@ -121,7 +121,7 @@ void Maintenance::decide(const Now& now, const Observation& observed, Effects& o
       job.waits_for = move.text;
       keeps_turn = keeps_turn || (job.begun() && now.boot < gives_up_at_);
     } else if (!chosen) {
-      job.waits_for = "its turn";
+      job.waits_for = "the maintenance lock";
       chosen = {job.work, move, has_turn_};
     }
   }

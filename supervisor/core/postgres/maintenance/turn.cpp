@@ -16,7 +16,7 @@ void Turn::take(const etcd::RangeResult& range) {
 
 std::string Turn::obstacle() const {
   if (revision_ == 0) return "";
-  return "its turn, which " + (name_.empty() ? "another node has for a repair" : name_ + " has for: " + work_);
+  return "the maintenance lock, which " + (name_.empty() ? "another node has for a repair" : name_ + " has for: " + work_);
 }
 
 etcd::Txn Turn::write(const Observation& observed, const record::PatroniCluster& patroni, etcd::LeaseId lease, Work work,

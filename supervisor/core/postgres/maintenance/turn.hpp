@@ -15,7 +15,7 @@ class Turn {
   bool is_for(Work work) const { return work_ == to_text(work); }
   const std::string& down() const { return down_; }  // empty: no node yet
   etcd::LeaseId lease() const { return lease_; }
-  // Such as "its turn, which node-198-18-0-11 has for: restart"; empty: the turn is free.
+  // Such as "the maintenance lock, which node-198-18-0-11 has for: restart"; empty: the turn is free.
   std::string obstacle() const;
 
   // Takes or continues the turn, unless it, the primary, its standbys or a pause has changed since they were read.

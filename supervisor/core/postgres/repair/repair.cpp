@@ -134,7 +134,7 @@ std::string Repair::missing_source(Job job, const Observation& observed, const r
   const bool loses_copy =
       (job == Job::kDatabase && holds(Guard::kAsideNeedsSoundCopy)) || (job == Job::kOldCopy && holds(Guard::kDeleteNeedsSoundCopy));
   if (loses_copy && source && !sound_->is_on(*source))
-    return "a primary whose pages are all read and sound: until then, the data here may be the only sound copy";
+    return "a primary whose pages are all verified: until then, the data here may be the only intact copy";
   return "";
 }
 

@@ -101,12 +101,12 @@ std::optional<FreeWal> RoomKeeper::discard(const NodeId& self, const DiskSeen& s
   needs_sound_copy_ = !last_resort;
   if (!last_resort && !sound_->is_beside(self) && holds(Guard::kDiscardNeedsSoundCopy)) return std::nullopt;
   const std::string why =
-      last_resort ? "writes would otherwise be refused." : "the disk needs the room, and another node has a sound copy.";
+      last_resort ? "writes would otherwise be refused." : "the disk needs the space, and another node has an intact copy.";
   if (holder.kind == Holder::Kind::kArchive) {
     out.warn("The WAL that waits for the backup repository is discarded, because " + why);
     return FreeWal{FreeWal::Discard::kUnarchived};
   }
-  out.warn("The WAL that the slot " + holder.slot + " held was given up, because " + why);
+  out.warn("The WAL that the slot " + holder.slot + " held was discarded, because " + why);
   return FreeWal{FreeWal::Discard::kSlot, holder.slot, holder.kind == Holder::Kind::kStandby};
 }
 

@@ -144,7 +144,7 @@ void Passwords::describe(supervisor::NodeStatus& status) const {
     }
   }
   if (!roles_error_.empty())
-    status.add({"roles-not-kept", "", "the roles of replication were changed, and cannot be mended: " + roles_error_});
+    status.add({"roles-not-kept", "", "the roles of replication were changed, and cannot be restored: " + roles_error_});
   const auto missing = [&](const std::string& variable, const std::string& value, const std::string& key) {
     if (set_up_ && !value.empty() && !verifiers_.empty() && !verifiers_.contains(key))
       status.warn("variable-unused", "", variable + "=" + value + " does not exist: only the first start of a cluster creates it.");

@@ -169,7 +169,7 @@ void member_vitals(Families& out, const NodeStatus& s) {
   each("fluxpg_member_streams", "1 if it receives the primary's WAL.", &Vitals::streams);
   each("fluxpg_member_lag_bytes", "WAL of the primary that it has not replayed.", &Vitals::lag_bytes);
   each("fluxpg_member_lag_seconds", "Age of the oldest WAL that it has not replayed.", &Vitals::lag_seconds);
-  each("fluxpg_member_disk_full", "1 if its disk has too little room for writes.", &Vitals::disk_full);
+  each("fluxpg_member_disk_full", "1 if its disk has too little space for writes.", &Vitals::disk_full);
 }
 
 void waits_of_clients(Families& out, const NodeStatus& s) {

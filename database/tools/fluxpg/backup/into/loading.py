@@ -40,7 +40,7 @@ def require_possible(own: Settings, name: str) -> None:
     """Also drops what a killed run has left, because that may have the room."""
     if not postgres.current_segment(own):
         leader = cluster.get(f"/service/{own.app}/leader")
-        raise Failed("--into makes a database, so type this on the primary" + (f": {leader}" if leader else ", when there is one"))
+        raise Failed("--into makes a database, so run this on the primary" + (f": {leader}" if leader else ", when there is one"))
     with postgres.live(own).session() as session:
         for left in session.column("SELECT datname FROM pg_database WHERE datname ~ %s", f"^{TEMPORARY}$"):
             if _lock(session, left):
@@ -61,7 +61,7 @@ def _require_free(session: Session, name: str) -> None:
 
 def _require_room(name: str, size: int) -> None:
     if size > (room := spare_room(DATA)):
-        raise Failed(f"{name} needs {gigabytes(size)} or more, and {DATA} can spare {gigabytes(max(room, 0))}: free some room, or name "
+        raise Failed(f"{name} needs {gigabytes(size)} or more, and {DATA} can spare {gigabytes(max(room, 0))}: free some space, or name "
                      "fewer tables with --table")
 
 
@@ -153,5 +153,5 @@ class Loading:
 
     def _watch(self) -> None:
         if spare_room(DATA) < 0:
-            raise Failed(f"{self.name} was not made, because {DATA} has too little room left: free some, or name fewer tables with --table")
+            raise Failed(f"{self.name} was not made, because {DATA} has too little space left: free some, or give fewer tables to --table")
         self.beat()

@@ -18,7 +18,7 @@ def check(module):
     assert module.may_take(watched(module, silent), True), "after a loss, backups go on"
     assert not module.may_take(watched(module, silent[:-2]), False), "the writer may be in a failover"
     assert not module.may_take(watched(module, [(now, str(now // 20)) for now in range(0, 9000, 10)]), False), "it lives"
-    assert not module.may_take(watched(module, [(0, "a"), (300, "a"), (310, "a")]), False), "the store was away for both"
+    assert not module.may_take(watched(module, [(0, "a"), (300, "a"), (310, "a")]), False), "the repository was away for both"
     assert not module.may_take(watched(module, once_alive[:30]), False), "it has lived a moment ago"
     assert not module.may_take(watched(module, once_alive), True), "a forgotten drill lacks its commits"
     assert not module.may_take(watched(module, [*once_alive, (700, "c")]), False), "it is back"

@@ -34,7 +34,7 @@ CASES = {
     "the only backup lacks WAL": (store("1:2", "1:3-4"), local("1:5"), [], "full", False),
     "a refused segment": (store("1:2", "1:2-4", refused="1:3"), local("1:5", kept="1:3"), [], "diff", False),
     "a higher timeline leads away": (store("1:2", "1:2-4 2:4-5", "1>2@4.5"), local("1:5"), [], "diff", False),
-    "the store is ahead": (store("1:2", "1:2-9"), local("1:5"), [], None, False),
+    "the repository is ahead": (store("1:2", "1:2-9"), local("1:5"), [], None, False),
     "restored to a time": (store("1:2 1:7", "1:2-8", "1>2@4.5"), local("2:4", "1>2@4.5"), [], None, True),
 }
 

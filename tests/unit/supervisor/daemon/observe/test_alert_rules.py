@@ -39,7 +39,7 @@ CASES = {
     "no vacuum": ([{"transaction_id_age": 1100000000}] * 3, "TransactionIdsRunOut"),
     "no backup": ([{NEWEST: 0}] * 3, "BackupOld"),
     "a standby has an old report": ([{NEWEST: 0}, {}, {}], ""),
-    "the store is away": ([{"backup_problems": 1}] * 3, "BackupsFail"),
+    "the repository is away": ([{"backup_problems": 1}] * 3, "BackupsFail"),
 }
 
 

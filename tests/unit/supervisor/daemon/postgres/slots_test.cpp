@@ -24,7 +24,7 @@ TEST(LogicalSlots, UnusedPlainAndLostSlotsKeepClusterHealthy) {
   ASSERT_EQ(found.size(), 3U);
   EXPECT_TRUE(found[0].text.starts_with("a failover to a would lose the slot unused."));
   EXPECT_TRUE(found[1].text.ends_with("without the option failover"));
-  EXPECT_TRUE(found[2].text.starts_with("the slot old was given up"));
+  EXPECT_TRUE(found[2].text.starts_with("the slot old was invalidated"));
 }
 
 }  // namespace
