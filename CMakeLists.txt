@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
-project(fluxpg VERSION 0.3.0 LANGUAGES C CXX)
+project(fluxpg VERSION 0.4.0 LANGUAGES C CXX)
 
 option(FLUXPG_TESTS "Build the tests" ON)
 option(FLUXPG_LARGE_UNITS "Add the target image-programs" OFF)

@@ -1,6 +1,6 @@
 # A local cluster of three nodes and a mock of the Flux API. On Flux itself this file is not used: there each node is a container of its own.
 #   docker-compose up -d --build                                     after `cp .env.example .env`; or docker/up, which does everything
-#   docker-compose --profile scale up -d postgres-cluster-4          a fourth node; list it in the mock as docs/getting-started.md shows
+#   docker-compose --profile scale up -d postgres-cluster-4          a fourth node: see docs/start/getting-started.md
 
 # The ports are open to this machine alone. For other machines, delete "127.0.0.1:".
 
@@ -15,7 +15,7 @@ x-node: &node
   labels: *labels
   env_file: .env
   restart: unless-stopped
-  stop_grace_period: 100s  # fluxpgd 10 + Patroni 70 + etcd 2 (docker/image/supervisord.conf)
+  stop_grace_period: 100s  # fluxpgd 10 + Patroni 70 + etcd and the proxies (docker/image/supervisord.conf)
   depends_on: [mock-flux-api]
   logging: &logging
     driver: json-file

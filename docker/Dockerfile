@@ -94,4 +94,4 @@ COPY --from=build /pgbouncer/debian/copyright /usr/share/doc/pgbouncer/
 RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version && pgbouncer --version \
     && LD_BIND_NOW=1 /usr/lib/postgresql/${PG_MAJOR}/bin/postgres-with-module --version
 ARG FLUXPG_COMMIT=
-LABEL org.opencontainers.image.title=fluxpg org.opencontainers.image.version=0.3.0 org.opencontainers.image.revision="${FLUXPG_COMMIT}"
+LABEL org.opencontainers.image.title=fluxpg org.opencontainers.image.version=0.4.0 org.opencontainers.image.revision="${FLUXPG_COMMIT}"

@@ -9,7 +9,8 @@ install(TARGETS fluxpg-sim-mutants DESTINATION bin COMPONENT tools OPTIONAL)  # 
 install(TARGETS fluxpgd mock-flux-api DESTINATION bin COMPONENT node)
 install(DIRECTORY simulation/scenario/files/ DESTINATION share/fluxpg/scenarios COMPONENT tools)
 install(DIRECTORY docs DESTINATION share/doc/fluxpg COMPONENT tools)
-install(DIRECTORY docker/prometheus DESTINATION share/doc/fluxpg/docker COMPONENT tools)  # where the manual links it
+install(DIRECTORY docker/prometheus docker/example DESTINATION share/doc/fluxpg/docker COMPONENT tools)  # where the manual links them
+install(DIRECTORY docker/example DESTINATION share/fluxpg COMPONENT tools)  # small systems leave out share/doc
 install(FILES README.md DESTINATION share/doc/fluxpg COMPONENT tools)
 install(FILES LICENSE DESTINATION share/doc/fluxpg RENAME copyright COMPONENT tools)
 

@@ -1,4 +1,4 @@
-# Benchmarks are scripts that write result files. docs/measurements.md has the method and the results.
+# Benchmarks are scripts that write result files. docs/reference/measurements.md has the method and the results.
 include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
 
 function(bench name timeout script)

@@ -40,6 +40,7 @@ class Node:
         self.container = f"{cluster.name}-{host}"
         self.folder = cluster.folder / str(host)  # holds the volumes; the mount point of an own disk
         self.folder.mkdir()
+        self.volumes = dict(VOLUMES)
         self.exists = self.running = False
         self._generation = 0
 
@@ -48,7 +49,7 @@ class Node:
 
     def start(self):
         if not self.exists:
-            volumes = [f"--volume={self.folder / name}:{path}" for name, path in VOLUMES.items()]
+            volumes = [f"--volume={self.folder / name}:{path}" for name, path in self.volumes.items()]
             variables = [f"--env={name}={value}" for name, value in {"ADVERTISE_ADDRESS": self.address, **self.env}.items()
                          if value is not None]
             run("docker", "create", *self.cluster.placement(self.container, self.address), *volumes, *variables, *self.args, self.image)

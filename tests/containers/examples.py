@@ -1,4 +1,4 @@
-"""Runs the examples of docs/connecting.md with the real drivers. Each then inserts orders, and prints their ids."""
+"""Runs the examples of docs/reference/drivers.md with the real drivers. Each then inserts orders, and prints their ids."""
 import contextlib
 import os
 import re
@@ -60,7 +60,7 @@ class Example { %s
 
 def programs():
     """Returns {file name: (command, source)}."""
-    page = (ROOT / "docs/connecting.md").read_text()
+    page = (ROOT / "docs/reference/drivers.md").read_text()
     psycopg, settings, django, alchemy, node, java = re.findall(r"```(?:python|js|java)\n(.*?)```", page, re.DOTALL)
     python, insert = ["/usr/bin/python3"], "'INSERT INTO orders VALUES ({}) ON CONFLICT DO NOTHING'"
     return {"with_psycopg.py": (python, psycopg + LOOP.format(f"lambda c: c.execute({insert.format('%s')}, [n])")),

@@ -91,5 +91,5 @@ def test_abandoned_slot_is_given_up(make_cluster):
         node.sql("SELECT pg_logical_emit_message(false, 'a', 'b'), pg_switch_wal()")
     node.sql("CHECKPOINT")
     assert node.sql("SELECT wal_status FROM pg_replication_slots WHERE slot_name = 'cdc'") == "lost"
-    wait_until("status names the slot", lambda: "the slot cdc was given up" in json.dumps(node.status()))
+    wait_until("status names the slot", lambda: "the slot cdc was invalidated" in json.dumps(node.status()))
     node.sql("CREATE TABLE still_writes ()")

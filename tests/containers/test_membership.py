@@ -37,7 +37,7 @@ def test_waiting_node_replaces_dead_voter_of_five(make_cluster):
     waiting = [node for node in cluster.nodes if node.name not in before]
     for node in waiting:
         assert pid(node, "etcd") == 0
-        wait_until(f"{node} names the reason", lambda: "one of the 5 seats to become free" in node.ctl("status").stdout)
+        wait_until(f"{node} names the reason", lambda: "one of the 5 voter slots to become free" in node.ctl("status").stdout)
     dead.kill()
     cluster.list(cluster.running(), instances=7)
     after = wait_until("five live voters and no learner", five_voters, step=3)

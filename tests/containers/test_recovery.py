@@ -39,7 +39,7 @@ def commit_alone_and_die(primary, standby):
 
 def read_kept_database(node, query):
     """As the manual says."""
-    start = re.search(r"^postgres -D COPY.*", (ROOT / "docs/troubleshooting.md").read_text(), re.M)[0].replace("COPY", "/tmp/copy")
+    start = re.search(r"^postgres -D COPY.*", (ROOT / "docs/tasks/recover.md").read_text(), re.M)[0].replace("COPY", "/tmp/copy")
     script = f"""cp -a {PGDATA}/pgsql_tmp.set-aside/own-commits/* /tmp/copy; rm -f /tmp/copy/standby.signal; chmod 700 /tmp/copy
                  PATH=$PATH:$(echo /usr/lib/postgresql/*/bin); {start} > /tmp/copy.log 2>&1 &
                  for _ in $(seq 100); do psql -p 5555 -Atc '{query}' && break; sleep 1; done; kill $!; cat /tmp/copy.log >&2"""

@@ -82,7 +82,7 @@ def test_standbys_replace_damaged_files(cluster, pair):
     wait_for_repair(cluster, writer, b, a)
     assert [(node.folder / "etcd/fluxpg/identity.key").read_text() == keys[node] for node in (a, b)] == [False, True]
     assert [path.parent.name for path in set_aside(a)] == ["etcd"] and not set_aside(primary)
-    assert list(b.folder.glob(ASIDE + "/*/base")) or "their room was needed" in b.log()
+    assert list(b.folder.glob(ASIDE + "/*/base")) or "their space was needed" in b.log()
 
 
 @pytest.mark.slow
@@ -107,7 +107,7 @@ def test_former_primary_is_repaired_on_a_disk_without_room_for_two_copies(make_c
         os.posix_fallocate(ballast.fileno(), 0, shutil.disk_usage(old.folder).free - (20 << 20))
     old.start()
     wait_for_repair(cluster, writer, old)
-    assert "their room was needed" in old.log() and not (old.folder / ASIDE).exists()
+    assert "their space was needed" in old.log() and not (old.folder / ASIDE).exists()
 
 
 @pytest.mark.slow

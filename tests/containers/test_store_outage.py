@@ -25,4 +25,4 @@ def test_restore_outlasts_outages_of_the_store(make_cluster):
         assert (new / sign).exists()
         store.chmod(0o755)
     assert numbers(cluster.primary()) == list(range(12))
-    assert "waits for the store" in node.log("patroni") and "RESTORE=latest failed" not in node.log("patroni")
+    assert "waits for the repository" in node.log("patroni") and "RESTORE=latest failed" not in node.log("patroni")

@@ -45,7 +45,7 @@ class Commit(unittest.TestCase):
     def test_label_and_changelog_have_the_version(self):
         number = re.search(r"project\(fluxpg VERSION (\S+)", (ROOT / "CMakeLists.txt").read_text())[1]
         self.assertIn(f"image.version={number} ", (ROOT / "docker/Dockerfile").read_text())
-        self.assertIn(f"\n## {number}\n", (ROOT / "docs/changelog.md").read_text())
+        self.assertIn(f"\n## {number}\n", (ROOT / "docs/reference/changelog.md").read_text())
 
 
 if __name__ == "__main__":

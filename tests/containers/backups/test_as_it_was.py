@@ -128,11 +128,11 @@ def test_standby_proves_the_backups(make_cluster, room):
     standby, = cluster.standbys()
     if not room:
         standby.exec("sed", "-i", "s/^FOR_WAL = .*/FOR_WAL = 1 << 50/", "/usr/lib/python3/dist-packages/fluxpg/backup/scratch.py")
-    wait_for_status(standby, "restored on trial" if room else "verified without a restore")
+    wait_for_status(standby, "restored in a test" if room else "verified without a restore")
     wait_until("the primary knows it", lambda: "fluxpg_backup_verified_timestamp_seconds" in primary.ctl("metrics").stdout, step=2)
     shutil.rmtree(store / "backup/main" / backups(primary)[-1] / "bundle")
-    wait_for_status(primary, "failed their proof")
-    assert "failed their proof" in standby.log("backup") and "failed their proof" not in primary.log("backup")
+    wait_for_status(primary, "failed their restore test")
+    assert "failed their restore test" in standby.log("backup") and "failed their restore test" not in primary.log("backup")
     wait_until("a new backup passes", lambda: len(backups(primary)) == 2 and primary.ctl("status").returncode == 0, step=3)
 
 

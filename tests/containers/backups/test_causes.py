@@ -49,7 +49,7 @@ def test_backup_without_a_manifest_fails_its_verification(make_cluster):
         assert node.exec("backup", "prove").stdout == ""
     for manifest in (store / "backup/main" / backups(node)[-1]).glob("backup.manifest*"):
         manifest.unlink()
-    assert "failed their proof" in node.exec("backup", "prove").stdout
+    assert "failed their restore test" in node.exec("backup", "prove").stdout
 
 
 @pytest.mark.slow

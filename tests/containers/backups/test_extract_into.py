@@ -1,10 +1,10 @@
-"""`backup extract --into`, and the manual's ways back."""
+"""`backup extract --into`."""
 import re
 import subprocess
 
 import pytest
 
-from cluster import PGDATA, ROOT
+from cluster import PGDATA
 from stores import archive, folder_store, in_lone_container, moment, start_with_backup
 from waiting import wait_until
 
@@ -68,11 +68,6 @@ def dump(node, database, *options):
     return sorted(re.sub(r"(?m)^\\(un)?restrict .*", "", text).splitlines())
 
 
-def blocks(heading, at):
-    section = (ROOT / "docs/backups.md").read_text().partition(f"## {heading}\n")[2].partition("\n## ")[0]
-    return [block.replace("10m ago", at) for block in re.findall(r"```bash\n(.*?)```", section, re.S)]
-
-
 @pytest.mark.slow
 def test_new_database_is_as_it_was_and_rows_come_back(make_cluster):
     _, node = started(make_cluster)
@@ -124,35 +119,6 @@ def test_new_database_is_as_it_was_and_rows_come_back(make_cluster):
 
 
 @pytest.mark.slow
-def test_manual_gets_rows_and_the_whole_database_back(make_cluster):
-    cluster, node = started(make_cluster, 2)
-    standby, = cluster.standbys()
-    node.sql("CREATE TYPE state AS ENUM ('new'); CREATE TABLE orders (id serial PRIMARY KEY, state state DEFAULT 'new');"
-             "INSERT INTO orders SELECT FROM generate_series(1, 1500)", **APP)
-    at = moment(node)
-    node.sql("DELETE FROM orders WHERE id > 300; INSERT INTO orders DEFAULT VALUES", **APP)
-    archive(node)
-    refused = extract(standby, at, "x")
-    assert refused.returncode == 1 and refused.stderr.endswith(f"type this on the primary: {node.name}\n")
-
-    said = [node.exec("bash", "-ec", block).stdout for block in blocks("You have just deleted rows", at)]
-    assert "INSERT 0 1200" in said[1] and databases(node) == set()
-    assert node.sql("SELECT count(*) FROM orders", **APP) == 1501
-    assert node.exec("sh", "/tmp/copy-back.sh", check=False).returncode != 0, "it has nothing to read from"
-
-    node.sql("ALTER TABLE orders DROP state", **APP, port=6432)
-    with node.connect(**APP):
-        for block in blocks("Take the whole database back", at):
-            node.exec("bash", "-ec", block)
-    for port in (5432, 5433, 6432):
-        assert node.sql("SELECT count(state) FROM orders", **APP, port=port) == 1500
-    assert node.sql("INSERT INTO orders DEFAULT VALUES RETURNING id", **APP) > 1500
-    assert node.sql("SELECT count(*) FROM orders", dbname="appdb_replaced") == 1501
-    wait_until("the standby has it", lambda: standby.sql("SELECT count(state) FROM orders", **APP) == 1501)
-    cluster.wait_healthy()
-
-
-@pytest.mark.slow
 def test_refusal_failure_and_interruption_leave_nothing(make_cluster):
     cluster, node = started(make_cluster, disk="1500M")
     # The load calls this function to build the index. Files make it wait or fail.
@@ -195,7 +161,7 @@ def test_refusal_failure_and_interruption_leave_nothing(make_cluster):
         node.exec("rm", "/tmp/hold")
 
     interrupted(lambda: node.exec("sh", "-c", "kill -INT $(cat /tmp/pid)"))
-    assert "too little room" in interrupted(fill) and databases(node) == set()
+    assert "too little space" in interrupted(fill) and databases(node) == set()
     node.exec("rm", "/var/lib/etcd/filler")
     assert "x exists" in interrupted(take_the_name) and databases(node) == {"x"}
     assert node.sql("SELECT to_regclass('held')", dbname="x") is None

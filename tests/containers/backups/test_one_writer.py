@@ -29,12 +29,12 @@ def test_drill_changes_nothing_in_the_store(make_cluster, store):
     real = start_with_backup(cluster)
     back_up(real, 1)
     drill = copy_beside(cluster)
-    wait_for_status(drill, "this is a copy")
+    wait_for_status(drill, "this is a restored cluster")
     before = backups(real)
     drill.sql("INSERT INTO t VALUES (100)")
     archive(drill)
     refused = drill.ctl("backup", "now", "full")
-    assert refused.returncode == 1 and "changes nothing in the store" in refused.stderr
+    assert refused.returncode == 1 and "changes nothing in the repository" in refused.stderr
     assert "still writes" in drill.ctl("backup", "take-over").stderr
     assert drill.ctl("status").returncode == 0
     assert backups(real) == before and not [name for name in files(real) if name.startswith("archive") and ".history" in name]
@@ -89,7 +89,7 @@ def test_cluster_that_returns_writes_only_when_its_successor_is_gone(make_cluste
     back_up(new, 1)
     wait_until("it is no copy", lambda: "restored-copy" not in new.ctl("--json", "status").stdout)
     old.start()
-    wait_for_status(old, "another cluster writes to the store")
+    wait_for_status(old, "another cluster writes to the repository")
     assert old.ctl("status").returncode == 1 and old.ctl("backup", "now").returncode == 1
     new.kill()
     assert "This cluster writes" in old.exec("fluxpgctl", "backup", "take-over", timeout=200).stdout

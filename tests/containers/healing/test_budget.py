@@ -30,7 +30,7 @@ def test_wal_for_a_stopped_standby_and_temporary_files_give_way(make_cluster):
         leave_free(node, 330)
     b.stop()
     write_wal(primary, 40)
-    assert f"slot {b.name.replace('-', '_')} held was given up" in primary.log()
+    assert f"slot {b.name.replace('-', '_')} held was discarded" in primary.log()
     with pytest.raises(psycopg2.errors.QueryCanceled):
         primary.sql("SELECT count(*) FROM (SELECT repeat('x', 1000) || generate_series(1, 3000000) ORDER BY 1) sorted")
     assert not has_refused(primary) and not has_refused(a) and writer.errors == []

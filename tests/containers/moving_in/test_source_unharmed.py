@@ -118,11 +118,11 @@ def test_check_rehearses_and_a_lasting_error_waits_for_a_person(make_cluster):
         code, said = check(cluster, source.url())
         print(said)
         assert code == 1 and "public.t cannot be loaded here" in said and "division by zero" in said
-        assert "updates of public.documents cannot be followed" in said
+        assert "updates of public.documents cannot be replicated" in said
         for node in cluster.nodes:
             node.env["IMPORT_FROM"] = source.url()
         cluster.start()
-        print(wait_for_status(cluster.nodes[0], "then type `fluxpgctl import retry`"))
+        print(wait_for_status(cluster.nodes[0], "then run `fluxpgctl import retry`"))
         time.sleep(2)
         sessions = sessions_of(source)
         for node in cluster.nodes:
@@ -145,7 +145,7 @@ def test_change_that_cannot_be_applied_is_not_decoded_again_and_again(make_clust
         senders = node.log("patroni").count("has started")
         time.sleep(20)
         assert node.log("patroni").count("has started") == senders > 0
-        assert "followed again" in import_says(node, "retry", "--accept-schema")
+        assert "has resumed" in import_says(node, "retry", "--accept-schema")
         source.sql("INSERT INTO t VALUES (2, 3)")
         wait_until("it follows", lambda: node.sql("SELECT sum(more) = 5 FROM t", dbname="appdb"))
         import_says(node, "finish")

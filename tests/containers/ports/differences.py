@@ -1,4 +1,4 @@
-"""Where a port differs from PostgreSQL. The names are the first column of the table in docs/connecting.md."""
+"""Where a port differs from PostgreSQL. The names are the first column of the table in docs/reference/ports.md."""
 import collections
 import socket
 

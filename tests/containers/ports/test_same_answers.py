@@ -64,7 +64,7 @@ def test_known_difference(play, name):
 
 
 def test_manual_states_each_difference():
-    section = (ROOT / "docs/connecting.md").read_text().split("## Differences from PostgreSQL")[1].split("\n## ")[0]
+    section = (ROOT / "docs/reference/ports.md").read_text().split("## Differences from PostgreSQL")[1].split("\n## ")[0]
     rows = [line.split(" | ") for line in section.splitlines() if line.startswith("| ")][1:]
     assert len(rows) <= 5
     assert {row[0][2:]: row[1] for row in rows} == {name: "6432" if each.ports == (6432,) else "all" for name, each in DIFFERENCES.items()}

@@ -1,0 +1,16 @@
+"""The comparison of the manual's output notices what has changed."""
+import pytest
+
+from cluster import ROOT
+from reader import missing_lines
+
+
+@pytest.mark.parametrize("printed, is_same", [("shop: HEALTHY, 5 of 5\n  voters live", True), ("shop: DEGRADED, 2 of 3 voters live", False),
+                                              ("", False)])
+def test_manual_may_only_differ_in_numbers_and_blanks(printed, is_same):
+    assert (missing_lines("shop: HEALTHY, 3 of 3 ... live\n...", printed) == []) == is_same
+
+
+@pytest.mark.parametrize("page", ["alerts", "backups", "connecting", "getting-started", "importing"])
+def test_manual_keeps_the_addresses_that_releases_print(page):
+    assert "](" in (ROOT / "docs" / f"{page}.md").read_text()
