@@ -4,8 +4,8 @@ import shutil
 import pytest
 
 from cluster import PGDATA
-from stores import (archive, backups, folder_store, lose_all_nodes, numbers, restored, s3_store, start_with_backup, status_text,
-                    wait_for_status)
+from stores import (archive, backups, folder_store, lose_all_nodes, moment, numbers, restored, s3_store, start_with_backup,
+                    status_text, wait_for_status)
 from waiting import wait_until
 
 SECRET = "0123456789abcdef" * 3
@@ -91,3 +91,31 @@ def test_interrupted_stanza_is_completed(make_cluster, kind):
         (store / "archive/main/archive.info").rename(store / "archive/main/archive.info.pgbackrest.tmp")
         node.exec("supervisorctl", "start", "backup")
         wait_until("there is a backup again", lambda: backups(node), step=2)
+
+
+def test_backup_of_a_former_standby_restores_a_moment(make_cluster):
+    cluster = make_cluster(1, start=False)
+    folder_store(cluster)
+    node = start_with_backup(cluster)
+    node.stop()
+    node.start()  # Patroni starts it as a standby, and promotes it
+    cluster.primary()
+    assert "recovery_target = ''" in node.exec("cat", f"{PGDATA}/postgresql.conf").stdout
+    wait_until("it makes a backup", lambda: node.exec("fluxpgctl", "backup", "now", "full"), step=3)
+    node.sql("INSERT INTO t VALUES (4711); SELECT pg_sleep(1)")
+    at = moment(node)
+    node.sql("INSERT INTO t VALUES (4712)")
+    archive(node)
+    dump = node.exec("fluxpgctl", "backup", "extract", "--at", at, "--table", "t").stdout
+    assert "\n4711\n" in dump and "\n4712\n" not in dump
+    assert numbers(restored(cluster, at)) == [4711]
+
+
+@pytest.mark.slow
+def test_untrusted_certificate_is_not_taken_for_a_wrong_key(make_cluster):
+    cluster = make_cluster(1, start=False)
+    s3_store(cluster)
+    node, = cluster.nodes
+    del node.env["BACKUP_STORAGE_VERIFY_TLS"]
+    node.start()
+    assert "another key" not in wait_for_status(node, "set BACKUP_STORAGE_CA_FILE")

@@ -128,6 +128,9 @@ class Recovery:
         # The file that it includes belongs to a node, and a lone container has none.
         conf = self.data / "postgresql.conf"
         conf.write_bytes(re.sub(rb"(?m)^include ", b"include_if_exists ", conf.read_bytes()))
+        # Patroni leaves empty targets on a server that was a standby. PostgreSQL refuses any other target beside them.
+        for file in filter(Path.exists, (conf, self.data / "postgresql.auto.conf")):
+            file.write_bytes(re.sub(rb"(?mi)^\s*recovery_target(_lsn|_name|_time|_xid|_inclusive)?\b.*\n?", b"", file.read_bytes()))
 
     def _wait(self, error: Failed) -> None:
         self.doing = lambda: f"waiting for the repository: {error}"

@@ -12,3 +12,9 @@ from fluxpg.backup.errors import OTHER_DATABASE
     ("cert '/a' and key '/b' do not match", False)])
 def test_only_another_database_is_called_one(said, is_other_database):
     assert str(pgbackrest.failure(f"ERROR: [028]: {said}")) == (OTHER_DATABASE if is_other_database else said)
+
+
+@pytest.mark.parametrize("said", ["unable to verify certificate presented by 'store:443': [18] self-signed certificate",
+                                  "unable to find hostname 'store' in certificate common name or subject alternative names"])
+def test_certificate_is_no_wrong_key(said):
+    assert str(pgbackrest.failure(f"[CryptoError] unable to load info file:\nCryptoError: {said}\nHINT: none")).startswith(said + ". If")
