@@ -110,6 +110,9 @@ def test_manual_connects_another_machine_and_restores_everything(site):
         machine.type("docker-compose kill; docker-compose down --volumes")
     follow(site, "On your own servers", "tasks/restore-everything")
     assert [machine.rows("TABLE kept") for machine in nodes] == [[(7,)]] * 3
+    *_, new_files = blocks("tasks/restore-everything", "On your own servers", {"OLD-URL": "s3://k:s@s3.example.com/b"})
+    application.type(new_files.commands)
+    assert [application.variable(name) for name in ("APP_NAME", "RESTORE", "BACKUP_CIPHER_PASS")] == ["shop", "latest", "OLD-PASSPHRASE"]
     site.reader.finish()
 
 

@@ -162,7 +162,7 @@ def extract(own: Settings, conf: str, at: str, database: str, typed: list[str], 
     if moment != LATEST:
         _await_wal(own, conf, moment, progress)
     inventory = store.read(own, conf) if is_recent else inventory
-    progress.say(f"Restoring {at if moment == LATEST else utc(moment)} in {parent}")
+    progress.say(f"Restoring {at if moment == LATEST else utc(moment)} into a scratch folder in {parent}")
     with _recovery(own, conf, parent, progress) as recovery:
         progress.doing = lambda: recovery.doing()
         outcome = recovery.run(inventory, moment)

@@ -26,7 +26,7 @@ class Restoring:
 
     def __init__(self, own: Settings) -> None:
         self.own = own
-        text = f"RESTORE={own.restore}: {cluster.patroni().get('name')} restores since {utc(time.time())}"
+        text = f"RESTORE={own.restore}: {cluster.patroni().get('name')} has been restoring since {utc(time.time())}"
         last = peers.last_told(own)
         failed = [each for each in (last.report.conditions if last else []) if each.subject == _failed_subject(own)]
         self.conditions = [peers.failure("restoring", text), *failed]

@@ -133,9 +133,9 @@ class Primary:
 def of_restore(own: Settings, said: Report, tenure: Tenure) -> Report:
     """Adds where this database came from."""
     first, problems = said.summary, [*said.conditions, *filter(None, [tenure.outside()])]
-    if own.restore:
-        first += ". RESTORE has no effect, because there is a database"
     at, end = origin.restored()
+    if own.restore and time.time() - at >= TELL_OF_RESTORE:
+        first += ". RESTORE has no effect, because there is a database"
     if time.time() - at < TELL_OF_RESTORE:
         first += f". This database was restored up to {end}"
         with contextlib.suppress(FileNotFoundError):
