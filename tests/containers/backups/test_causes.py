@@ -94,14 +94,13 @@ def test_interrupted_stanza_is_completed(make_cluster, kind):
 
 
 def test_backup_of_a_former_standby_restores_a_moment(make_cluster):
-    cluster = make_cluster(1, start=False)
+    """Backups begin only after the restart, because a restore would fall back to an earlier one."""
+    cluster = make_cluster(1)
+    cluster.primary().stop()
+    cluster.nodes[0].remove()
     folder_store(cluster)
-    node = start_with_backup(cluster)
-    node.stop()
-    node.start()  # Patroni starts it as a standby, and promotes it
-    cluster.primary()
+    node = start_with_backup(cluster)  # Patroni starts it as a standby, and promotes it
     assert "recovery_target = ''" in node.exec("cat", f"{PGDATA}/postgresql.conf").stdout
-    wait_until("it makes a backup", lambda: node.exec("fluxpgctl", "backup", "now", "full"), step=3)
     node.sql("INSERT INTO t VALUES (4711); SELECT pg_sleep(1)")
     at = moment(node)
     node.sql("INSERT INTO t VALUES (4712)")
