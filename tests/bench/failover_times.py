@@ -23,7 +23,7 @@ from releases import LAST_RELEASE, released_image  # noqa: E402
 
 HARNESS = pathlib.Path(os.environ.get("FLUXPG_BUILD", HERE.parents[1] / "build")) / "bin/fluxpg-harness"
 # Seconds. In this order the rows need the fewest clusters, and the first round meets a new one.
-GOALS = {"new-primary": 5, "long-reader": 5, "postgres-killed": 4, "all-restart": 10, "killed": 2, "serializable": 5,
+GOALS = {"new-primary": 5, "long-reader": 5, "postgres-killed": 4, "all-restart": 6, "killed": 2, "serializable": 5,
          "local-reads": 3, "two-of-five": 5, "bad-links": 8, "flux": 5}
 WITH_EXPIRY = ("killed", "flux")
 INTERRUPTED = 130

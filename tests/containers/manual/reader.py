@@ -69,7 +69,7 @@ class Reader:
         return self.check(block, run("bash", "-ec", f"{before}\n{block.commands}", cwd=folder, **options))
 
     def finish(self):
-        assert self.differences == [], "the manual shows these lines, but the commands do not print them"
+        assert self.differences == [], f"the manual shows lines that the commands do not print: {self.differences}"
 
 
 def with_docker_in(cluster):
