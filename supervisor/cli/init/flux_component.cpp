@@ -51,7 +51,7 @@ std::string broken_limit(const Request& request, const Deployment& deployment) {
   if (request.image.size() > kLongestImage) return "Flux allows " + std::to_string(kLongestImage) + " characters for --image.";
   if (!request.image.empty() && request.image.find(':', request.image.rfind('/') + 1) >= request.image.size() - 1)
     return "Flux needs a tag in --image, as in registry.example.com/fluxpg:1.";
-  if (const std::string misread = misread_image(request.image); !misread.empty()) return misread;
+  if (std::string misread = misread_image(request.image); !misread.empty()) return misread;
   if (!is_allowed(request.cpu, 0.1, 15)) return "Flux allows --cpu from 0.1 to 15 cores, in steps of 0.1.";
   if (!is_allowed(request.ram, 100, 59000)) return "Flux allows --ram from 100 to 59000 MB, in steps of 100.";
   if (!is_allowed(request.hdd, 1, 820)) return "Flux allows --hdd from 1 to 820 GB, in steps of 1.";
