@@ -62,7 +62,8 @@ void Chronicler::note_members(const NodeStatus& status) {
     if (after.replica && before.live && !before.replica) note("replica", "info", name, name + " is now a replica");
     if (after.live) continue;
     const MemberRow* row = find_where(status.members, [&name](const MemberRow& one) { return one.name == name && !one.note.empty(); });
-    note("dead", "warning", name, name + " is dead: " + (row == nullptr ? "it does not answer" : row->note));
+    const char* verb = row != nullptr && row->goes_on_purpose ? " has stopped: " : " is dead: ";
+    note("dead", "warning", name, name + verb + (row == nullptr ? "it does not answer" : row->note));
   }
 }
 

@@ -47,6 +47,13 @@ class Chronicle : public testing::Test {
 
 TEST_F(Chronicle, IdleClusterHasNoEvents) { EXPECT_THAT(pass(200), ElementsAre()); }
 
+TEST_F(Chronicle, PlannedStopIsNotCalledADeath) {
+  lose(1);
+  status_.members[1].goes_on_purpose = true;
+  status_.members[1].note = "announced a planned stop 0 s ago";
+  EXPECT_THAT(pass(2), ElementsAre("dead: node-1 has stopped: announced a planned stop 0 s ago"));
+}
+
 TEST_F(Chronicle, FailoverWaitsForItsParts) {
   lose(0);
   EXPECT_THAT(pass(2), ElementsAre("dead: node-0 is dead: it does not answer"));

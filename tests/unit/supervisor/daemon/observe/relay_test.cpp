@@ -70,6 +70,13 @@ TEST_F(Relay, SaysNothingOfAHealthyNode) {
   EXPECT_EQ(wait(200), "");
 }
 
+TEST_F(Relay, HidesTheKillOfAStoppingEtcdButNoOther) {
+  EXPECT_EQ(shown(py + "WARN killing 'etcd' (31) with SIGKILL", "supervisord"), "");
+  EXPECT_EQ(shown(py + "WARN stopped: etcd (terminated by SIGKILL)", "supervisord"), "");
+  EXPECT_THAT(shown(py + "WARN exited: etcd (terminated by SIGKILL; not expected)", "supervisord"), HasSubstr("SIGKILL"));
+  EXPECT_THAT(shown(py + "WARN killing 'patroni' (32) with SIGKILL", "supervisord"), HasSubstr("SIGKILL"));
+}
+
 TEST_F(Relay, ShowsAPassingMessageThatGoesOn) {
   std::string text;
   for (int i = 0; i < 20; ++i) text += shown(pg + "FATAL:  the database system is starting up");
