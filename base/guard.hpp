@@ -97,6 +97,7 @@ enum class Guard : std::uint8_t {
   kIdentityWait,
   kMovedVolumeWaits,
   kWaitsBesideRunningNodes,
+  kWaitsWithoutList,
   kSeatWithoutDisk,
   // Leaving
   kHandsOverFirst,

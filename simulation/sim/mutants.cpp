@@ -95,6 +95,7 @@ constexpr Mutant kMutants[] = {
     {"starts-at-once-on-old-data", Guard::kIdentityWait, "starts etcd without checking that no other node uses its id"},
     {"moved-volume-starts-early", Guard::kMovedVolumeWaits, "shortens the wait for a duplicate id although its address has changed"},
     {"starts-early-beside-running-nodes", Guard::kWaitsBesideRunningNodes, "shortens that wait although the cluster ran without it"},
+    {"starts-early-without-a-list", Guard::kWaitsWithoutList, "shortens that wait before it knows where a copy could run"},
     {"takes-its-seat-with-an-empty-disk", Guard::kSeatWithoutDisk, "starts etcd with an empty disk as a member that has voted"},
     // Leave
     {"hands-nothing-over", Guard::kHandsOverFirst, "agrees to its removal while it is etcd's leader or PostgreSQL's primary"},

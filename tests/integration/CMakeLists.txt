@@ -50,6 +50,7 @@ foreach(scenario
 endforeach()
 foreach(scenario
     copied_volume_is_reported_and_has_no_vote
+    copy_starts_no_etcd_when_all_nodes_restart
     unreadable_data_directory_keeps_membership
     invalid_state_file_is_refused_and_kept
     many_archived_directories_are_reported

@@ -53,6 +53,25 @@ def copied_volume_is_reported_and_has_no_vote():
         c.wait_healthy(3, 150, nodes=three)
 
 
+def copy_starts_no_etcd_when_all_nodes_restart():
+    with Life(4, fixed_addresses=True) as c:
+        c.instances = 3
+        three, clone = c.nodes[:3], c.nodes[3]
+        c.list_only(three)
+        c.start(three)
+        c.wait_healthy(3, nodes=three)
+        for node in three:
+            node.kill()
+        run("cp", "-a", three[2].home, clone.home)
+        run("rm", "-rf", f"{clone.home}/log", f"{clone.home}/run")
+        c.list_only(c.nodes)
+        c.start([clone, *three])
+        wait_until("the copy reports it", lambda: says(clone, "answers with this node's id"), 30)
+        wait_until("the others serve", lambda: three[0].etcdctl("get", "x").returncode == 0, 60)
+        time.sleep(5)  # longer than any node listens for a copy
+        check(not etcd_ran(clone), "the copy's etcd has run")
+
+
 def data_of_old_cluster_is_reported_and_not_started():
     """A node returns with a complete volume of an earlier cluster, next to the current one."""
     with Life(4, fixed_addresses=True) as c:
@@ -256,7 +275,8 @@ def hosts_file_is_written_once_that_works():
         wait_until("status no longer reports it", lambda: not says(node, hosts), 10)
 
 
-SCENARIOS = [copied_volume_is_reported_and_has_no_vote, data_of_old_cluster_is_reported_and_not_started,
+SCENARIOS = [copied_volume_is_reported_and_has_no_vote, copy_starts_no_etcd_when_all_nodes_restart,
+             data_of_old_cluster_is_reported_and_not_started,
              unreadable_data_directory_keeps_membership, daemon_waits_for_full_or_read_only_disk,
              invalid_state_file_is_refused_and_kept, many_archived_directories_are_reported,
              wrong_own_address_evicts_no_voter, closed_ports_are_reported, password_in_app_specification_is_reported,

@@ -64,6 +64,7 @@ UNIT_TESTS = {
     "starts-at-once-on-old-data": (CORE, "EtcdMemberTest.ExistingDataWaitsForCheckOfDuplicateId"),
     "moved-volume-starts-early": (CORE, "RestartOfAllNodes.MovedVolumeWaitsInFull"),
     "starts-early-beside-running-nodes": (CORE, "RestartOfAllNodes.NodeBesideRunningOnesWaitsInFull"),
+    "starts-early-without-a-list": (CORE, "RestartOfAllNodes.NodeWithoutAListWaitsInFull"),
     "leaves-too-few": (CORE, "LeaveChangeTest.TooFewRemainingEtcdsVoidLeave"),
     "last-look-asks-no-etcd": (CORE, "ChangeExecutorTest.AnswerOfVictimsEtcdStopsRemovalDespiteDeadDaemon"),
     "counts-from-its-own-isolation": (CORE, "PlannerInput.SilenceCountsOnlyWhileMajorityIsHeard"),

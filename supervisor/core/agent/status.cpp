@@ -6,9 +6,9 @@
 #include "supervisor/core/agent/problems.hpp"
 #include "supervisor/core/etcd/member/etcd_maintenance.hpp"
 #include "supervisor/core/etcd/membership/planner_input.hpp"
+#include "supervisor/core/interface/node_name.hpp"
 #include "supervisor/core/interface/quorum.hpp"
 #include "supervisor/core/postgres/database/commits.hpp"
-#include "supervisor/core/postgres/database/own_name.hpp"
 
 namespace fluxpg::supervisor {
 

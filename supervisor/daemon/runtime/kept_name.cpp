@@ -1,7 +1,7 @@
 #include "supervisor/daemon/runtime/kept_name.hpp"
 
 #include "base/search.hpp"
-#include "supervisor/core/postgres/database/own_name.hpp"
+#include "supervisor/core/interface/node_name.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 
 namespace fluxpg::runtime {

@@ -7,6 +7,7 @@
 #include "supervisor/core/etcd/recovery/foreign_cluster.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
 #include "supervisor/core/interface/majority_loss.hpp"
+#include "supervisor/core/interface/node_name.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -17,12 +18,9 @@ constexpr Duration kMoveAgain = seconds(15);
 constexpr int kEvicted = 0;                             // etcd exits with 0 only after it learned that it was removed
 constexpr Duration kWaitOfRestart = milliseconds(500);  // the nodes at all known addresses answer a first ping in this time
 
-// True if this volume has never run at another address. A node is named after its first one, as in node-198-18-0-11.
+// True if this volume has never run at another address.
 bool is_at_first_address(const Observation& observed) {
-  std::string name_here = "node-" + observed.config.address + "-";
-  std::ranges::replace(name_here, '.', '-');
-  const std::string& name = observed.config.name;
-  if (std::ranges::count(name, '-') >= 4 && !(name + "-").starts_with(name_here)) return false;
+  if (has_moved(observed.config.name, observed.config.address)) return false;
   const auto is_here = [&](const KnownVoter& voter) { return voter.node == observed.self() && voter.address == observed.config.address; };
   return std::ranges::any_of(observed.state.voters(), is_here);
 }
@@ -35,9 +33,10 @@ bool all_nodes_restart(const Now& now, const Observation& observed) {
     return postgres_role_from_text(entry.second.info.postgres_role) != PostgresRole::kUnknown;
   };
   if (std::ranges::any_of(observed.gossip.members(), runs_postgres) && holds(Guard::kWaitsBesideRunningNodes)) return false;
+  if (observed.listing.listed(now).empty() && holds(Guard::kWaitsWithoutList)) return false;
   const std::vector<KnownVoter>& voters = observed.state.voters();
   const auto heard = std::ranges::count_if(voters, [&](const KnownVoter& voter) { return observed.alive(voter.node); });
-  return heard > 1 && 2 * heard > std::ssize(voters) && !observed.listing.listed(now).empty();
+  return heard > 1 && 2 * heard > std::ssize(voters);
 }
 }  // namespace
 

@@ -4,17 +4,9 @@
 #include <tuple>
 
 #include "base/guard.hpp"
+#include "supervisor/core/interface/node_name.hpp"
 
 namespace fluxpg::supervisor {
-
-std::string name_for(std::string address) {
-  std::ranges::replace(address, '.', '-');
-  return "node-" + address;
-}
-
-bool has_moved(const std::string& name, const std::string& address) {
-  return name.starts_with(name_for("")) && !(name + "-").starts_with(name_for(address) + "-");
-}
 
 std::string name_is_used_at(const Observation& observed, const record::PatroniCluster& patroni) {
   const auto member = patroni.members.find(observed.config.name);

@@ -1,14 +1,10 @@
-// A node is named after its first address, and keeps that name. Elections count votes by name, so no two nodes may use one.
+// Elections count votes by name, so no two nodes may use one.
 #pragma once
 
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {
 
-// Such as "node-198-18-0-11".
-std::string name_for(std::string address);
-// True if this name was given for another address.
-bool has_moved(const std::string& name, const std::string& address);
 // The other address at which a Patroni has this node's name; empty: none. After a move it is this node's own, until that key expires.
 std::string name_is_used_at(const Observation& observed, const record::PatroniCluster& patroni);
 // The name that this node must take, because its present one belongs to another node; empty: it keeps that.

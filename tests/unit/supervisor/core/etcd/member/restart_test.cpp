@@ -57,6 +57,11 @@ TEST_F(RestartOfAllNodes, NodeBesideRunningOnesWaitsInFull) {
   EXPECT_EQ(time_to_start(), core.config.rules.identity_wait);
 }
 
+TEST_F(RestartOfAllNodes, NodeWithoutAListWaitsInFull) {
+  core.listing = discovery::Listing({});
+  EXPECT_EQ(time_to_start(), core.config.rules.identity_wait);
+}
+
 TEST_F(RestartOfAllNodes, NodeThatHearsNoOtherWaitsInFull) {
   core.never_heard(2);
   core.never_heard(3);

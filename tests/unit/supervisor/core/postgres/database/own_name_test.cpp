@@ -1,5 +1,6 @@
 #include "supervisor/core/postgres/database/own_name.hpp"
 
+#include "supervisor/core/interface/node_name.hpp"
 #include "tests/unit/supervisor/core/fixture.hpp"
 
 namespace fluxpg::supervisor {
@@ -50,6 +51,7 @@ TEST_F(OwnName, NodeThatWaitsForItsCloneYields) {
 TEST(NodeName, TellsOfAMove) {
   EXPECT_FALSE(has_moved("node-198-18-0-1", "198.18.0.1"));
   EXPECT_FALSE(has_moved("node-198-18-0-1-3fa9c2d1", "198.18.0.1"));
+  EXPECT_FALSE(has_moved("node-1", "198.18.0.1"));
   EXPECT_TRUE(has_moved("node-198-18-0-11", "198.18.0.1"));
 }
 
