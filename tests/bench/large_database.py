@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """Times backup, clone, rewind and restore on containers, beside a plain copy of the same files. Needs root.
 
-It needs free space of three times the size. FLUXPG_IMAGE names the image. The store is a local folder.
+It needs free space of five times the size. FLUXPG_IMAGE names the image. The store is a local folder.
 """
 import argparse
 import contextlib
@@ -19,7 +19,7 @@ from stores import archive, folder_store, lose_all_nodes, start_with_backup  # n
 from waiting import run, wait_until  # noqa: E402
 
 HOUR = 3600
-ROWS_PER_MB = 128
+PAGES_PER_MB, ROWS_PER_PAGE = 128, 14
 CONTENT = "SELECT count(*), sum(n), sum(hashtext(body)) FROM large"
 STREAMS = "SELECT count(*) FROM pg_stat_replication WHERE state = 'streaming' AND replay_lsn >= %s"
 
@@ -33,9 +33,10 @@ def timed(times, name):
 
 
 def fill(node, megabytes):
-    """One short row per page needs almost no WAL. Clone, rewind and restore still write every page, but a backup packs them well."""
-    node.sql("CREATE TABLE large (n int, body text) WITH (fillfactor = 10, autovacuum_enabled = off)")
-    node.sql("INSERT INTO large SELECT n, repeat(md5(n::text), 14) FROM generate_series(1, %s) n", [megabytes * ROWS_PER_MB], HOUR)
+    """The pages are full of random hexadecimal digits, which a backup packs to about half of their size."""
+    node.sql("CREATE TABLE large (n int, body text) WITH (autovacuum_enabled = off)")
+    body = " || ".join(f"encode(sha512(int8send(4::bigint * n + {part})), 'hex')" for part in range(4))
+    node.sql(f"INSERT INTO large SELECT n, {body} FROM generate_series(1, %s) n", [megabytes * PAGES_PER_MB * ROWS_PER_PAGE], HOUR)
     node.sql("VACUUM (FREEZE) large", timeout=HOUR)
     node.sql("CHECKPOINT", timeout=HOUR)
     archive(node)
@@ -53,7 +54,7 @@ def diverge(standby, megabytes):
     standby.exec("supervisorctl", "signal", "STOP", "patroni")
     standby.exec("ln", "-sf", "/bin/false", "/usr/local/bin/pgbackrest-push")
     standby.sql("SELECT pg_promote()")
-    standby.sql("DELETE FROM large WHERE ctid < %s::tid", [f"({megabytes * ROWS_PER_MB // 10},0)"], HOUR)
+    standby.sql("DELETE FROM large WHERE ctid < %s::tid", [f"({megabytes * PAGES_PER_MB // 10},0)"], HOUR)
 
 
 def measure(cluster, megabytes):
