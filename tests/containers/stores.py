@@ -40,7 +40,7 @@ def server_image(name, steps):
 
 
 def with_certificate(command):
-    return "sh", "-ec", f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=store -keyout /key -out /certificate; {command}"
+    return "sh", "-ec", f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=$(hostname -i) -keyout /key -out /certificate; {command}"
 
 
 def s3_store(cluster):

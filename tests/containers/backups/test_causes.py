@@ -6,7 +6,7 @@ import pytest
 from cluster import PGDATA
 from stores import (archive, backups, folder_store, lose_all_nodes, moment, numbers, restored, s3_store, start_with_backup,
                     status_text, wait_for_status)
-from waiting import wait_until
+from waiting import run, wait_until
 
 SECRET = "0123456789abcdef" * 3
 
@@ -113,8 +113,10 @@ def test_backup_of_a_former_standby_restores_a_moment(make_cluster):
 @pytest.mark.slow
 def test_untrusted_certificate_is_not_taken_for_a_wrong_key(make_cluster):
     cluster = make_cluster(1, start=False)
-    s3_store(cluster)
+    server = s3_store(cluster)
     node, = cluster.nodes
     del node.env["BACKUP_STORAGE_VERIFY_TLS"]
     node.start()
     assert "another key" not in wait_for_status(node, "set BACKUP_STORAGE_CA_FILE")
+    node.replace(env={"BACKUP_STORAGE_CA_FILE": run("docker", "exec", server, "cat", "/certificate").stdout})
+    wait_until("the first backup is complete", lambda: backups(node), step=2)

@@ -7,7 +7,7 @@ from .claim import Role, Watch
 from .errors import OTHER_CHANGES, BadBackup, Busy, Failed, NotWriter
 from .plan import Plan
 from .settings import Settings
-from .text import gigabytes, span
+from .text import amount, span
 
 
 def _require_primary(own: Settings) -> None:
@@ -47,7 +47,7 @@ def now(own: Settings, kind: str) -> None:
     found = upkeep.mend(own)
     if not found.backups or found.backups[-1].started < int(begun):
         raise Failed(f"the backup was made, but cannot be restored: {found.missing}")
-    print(f"{found.backups[-1].label}: {gigabytes(found.backups[-1].size)} in {span(time.time() - begun)}")
+    print(f"{found.backups[-1].label}: {amount(found.backups[-1].size)} in {span(time.time() - begun)}")
 
 
 def show_list(own: Settings, conf: str, of_drops: bool) -> None:

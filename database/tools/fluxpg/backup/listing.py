@@ -2,19 +2,19 @@
 from .errors import Failed
 from .inventory import Inventory
 from .plan import LATEST, plan, starts
-from .text import gigabytes, utc
+from .text import amount, utc
 
 
 def lines(store: Inventory) -> list[str]:
     if not store.backups:
         return ["There is no backup."]
     usable = [backup for backup in store.backups if any(starts(store, backup, lineage) for lineage in store.lineages.values())]
-    said = [f"{utc(backup.stopped)}  {backup.kind}  {gigabytes(backup.size)}, {gigabytes(backup.stored)} in the repository"
+    said = [f"{utc(backup.stopped)}  {backup.kind}  {amount(backup.size)}, {amount(backup.stored)} in the repository"
             + "  WITH DAMAGED PAGES" * backup.damaged_pages + "  CANNOT BE RESTORED: its WAL is missing" * (backup not in usable)
             for backup in store.backups]
     if not usable:
         return [*said, "No moment can be restored."]
-    said.append(f"Any moment since {utc(usable[0].stopped)} can be restored.")
+    said.append(f"Any moment since {utc(usable[0].stopped + 1)} can be restored.")
     for backup, until in zip(usable, [*(later.stopped for later in usable[1:]), LATEST]):
         # The plan changes only where a backup ends or a timeline begins.
         changes = [*(life.first for life in store.lives.values() if backup.stopped < life.first < until), until]

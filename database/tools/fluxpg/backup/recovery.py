@@ -20,7 +20,7 @@ from .moments import exact, parse_logged
 from .plan import LATEST, Plan, plan
 from .postgres import Server
 from .settings import Settings
-from .text import gigabytes, utc
+from .text import amount, utc
 
 # These override what the backup brings. The WAL of the end of recovery waits for Patroni's PostgreSQL, which has an archive_command.
 # Without background workers, no subscription and no scheduled job runs.
@@ -82,7 +82,7 @@ class Recovery:
     def _restore(self, store: Inventory, way: Plan, target: dict[str, str]) -> Outcome:
         with tempfile.TemporaryDirectory() as scratch, contextlib.closing(Feed(Path(scratch), self.conf, self.data, way.segments)) as feed:
             self.doing = lambda: (f"copying the backup of {utc(way.backup.stopped)}: "
-                                  f"{gigabytes(size_of(self.data))} of {gigabytes(way.backup.size)}")
+                                  f"{amount(size_of(self.data))} of {amount(way.backup.size)}")
             patience.persist(self.conf, lambda: self._copy(way, scratch), self._wait)
             self.before_replay()
             placeholders = self._write_histories(store, way.timeline)

@@ -15,7 +15,7 @@ from .errors import Cancelled, Failed, NoRoom
 from .plan import Plan
 from .recovery import Recovery
 from .settings import DATA, HOME, Settings
-from .text import gigabytes
+from .text import amount
 
 PREFIX = "restore-"  # set_up.py removes these when the container starts
 FOR_WAL = 400 << 20
@@ -77,7 +77,7 @@ class _Limit:
             return
         left = _allowance() - own_disk_use(self.parent)
         if left < 0:
-            raise OutOfRoom(f"the restore was ended, because on Flux a container must stay below {gigabytes(ON_FLUX)} outside its volumes")
+            raise OutOfRoom(f"the restore was ended, because on Flux a container must stay below {amount(ON_FLUX)} outside its volumes")
         self.may_grow = max(left, ON_FLUX // 50)
         self.count_at = now + max(COUNT_EVERY, 20 * (time.monotonic() - now))
 
@@ -88,7 +88,7 @@ def require_room(own: Settings, parent: Path, way: Plan) -> None:
     if _is_limited(own, parent):
         room = min(room, max(_allowance() - own_disk_use(parent), 0))
     if way.backup.size + FOR_WAL > room:
-        raise NoRoom(f"the restore needs {gigabytes(way.backup.size + FOR_WAL)}, and {parent} can spare {gigabytes(room)}")
+        raise NoRoom(f"the restore needs {amount(way.backup.size + FOR_WAL)}, and {parent} can spare {amount(room)}")
 
 
 def _remove_abandoned(parent: Path) -> None:

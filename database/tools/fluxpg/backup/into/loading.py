@@ -16,7 +16,7 @@ from .. import postgres
 from ..errors import Failed
 from ..postgres import Server
 from ..settings import DATA, Settings
-from ..text import gigabytes, printable, some
+from ..text import amount, printable, some
 from . import pruning
 
 PREFIX = "fluxpg_extract_"
@@ -61,7 +61,7 @@ def _require_free(session: Session, name: str) -> None:
 
 def _require_room(name: str, size: int) -> None:
     if size > (room := spare_room(DATA)):
-        raise Failed(f"{name} needs {gigabytes(size)} or more, and {DATA} can spare {gigabytes(max(room, 0))}: free some space, or name "
+        raise Failed(f"{name} needs {amount(size)} or more, and {DATA} can spare {amount(max(room, 0))}: free some space, or name "
                      "fewer tables with --table")
 
 

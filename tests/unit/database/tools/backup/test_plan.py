@@ -69,10 +69,10 @@ def test_without_a_backup_that_starts_there_is_no_plan(inventory, moment, says):
 
 def test_the_list_names_each_gap_and_each_useless_backup():
     assert listing.lines(store("1:1 1:3 1:6", "1:3-4 1:6-7")) == [
-        "1970-01-01 00:01:50 UTC  full  0.0 GB, 0.0 GB in the repository  CANNOT BE RESTORED: its WAL is missing",
-        "1970-01-01 00:05:10 UTC  full  0.0 GB, 0.0 GB in the repository",
-        "1970-01-01 00:10:10 UTC  full  0.0 GB, 0.0 GB in the repository",
-        "Any moment since 1970-01-01 00:05:10 UTC can be restored.",
+        "1970-01-01 00:01:50 UTC  full  0.0 MB, 0.0 MB in the repository  CANNOT BE RESTORED: its WAL is missing",
+        "1970-01-01 00:05:10 UTC  full  0.0 MB, 0.0 MB in the repository",
+        "1970-01-01 00:10:10 UTC  full  0.0 MB, 0.0 MB in the repository",
+        "Any moment since 1970-01-01 00:05:11 UTC can be restored.",
         "Except: changes are missing between 1970-01-01 00:05:10 UTC and 1970-01-01 00:10:10 UTC. "
         "The reason: the repository lacks WAL file 000000010000000000000005.",
         "RESTORE=latest begins with the backup of 1970-01-01 00:10:10 UTC."]

@@ -1,4 +1,4 @@
-"""The limits of a restore that is thrown away, with megabytes for gigabytes. A shell plays PostgreSQL."""
+"""The limits of a restore that is thrown away, with megabytes for amount. A shell plays PostgreSQL."""
 import shutil
 import tempfile
 import threading
