@@ -111,8 +111,10 @@ def test_former_primary_is_repaired_on_a_disk_without_room_for_two_copies(make_c
 
 
 @pytest.mark.slow
-def test_former_primary_is_cloned_when_its_wal_is_gone(cluster):
-    old, writer = cluster.primary(), cluster.writer()
+@pytest.mark.parametrize("role, problem", [("primary", "has WAL that does not fit the primary's"),  # it is not rewound
+                                           ("standby", "needs WAL that the primary has deleted")], ids=["primary", "standby"])
+def test_returning_node_is_cloned_when_its_wal_is_gone(cluster, role, problem):
+    old, writer = cluster.primary() if role == "primary" else cluster.standbys()[0], cluster.writer()
     old.exec("patronictl", "edit-config", "--force", "-s", "member_slots_ttl=0", "-p", "wal_keep_size=16MB")
     old.kill()
     primary = cluster.primary()
@@ -122,7 +124,7 @@ def test_former_primary_is_cloned_when_its_wal_is_gone(cluster):
     with primary.connect() as session:
         session.sql("ALTER ROLE postgres PASSWORD 'no node knows this one'")
         old.start()
-        wait_for_problem(primary, f"PostgreSQL on {old} needs WAL that the primary has deleted")
+        wait_for_problem(primary, f"PostgreSQL on {old} {problem}")
         wait_until("it streams", lambda: session.sql("SELECT count(*) = 2 FROM pg_stat_replication WHERE state = 'streaming'"), 300)
         session.sql("ALTER ROLE postgres PASSWORD %s", [primary.env["POSTGRES_SUPERUSER_PASSWORD"]])
     wait_for_repair(cluster, writer, old)
