@@ -63,7 +63,7 @@ def test_build_refuses_the_headers_of_another_package():
 @pytest.mark.slow
 def test_module_refuses_another_major_version(image, tmp_path):
     shutil.copytree(ROOT / "database/extension", tmp_path / "module")
-    module = compile_module(tmp_path, r"sed -i -E '/define PG_(MAJORVERSION|VERSION)(_NUM)? /s/17/16/' /headers/pg_config.h")
+    module = compile_module(tmp_path, r"sed -i -E '/define PG_MAJORVERSION(_NUM)? /s/17/16/' /headers/pg_config.h")
     with running(image, module, kind=Container) as box:
         box.shell("initdb -N old")
         assert "built for PostgreSQL 16" in box.shell("timeout 60 postgres-with-module -D old 2>&1 || test $? = 1")
@@ -94,7 +94,7 @@ DO $$ BEGIN ALTER ROLE pool NOLOGIN; DROP TABLE t; RAISE 'undo'; EXCEPTION WHEN 
     "DEALLOCATE ALL", "DISCARD ALL", "ALTER SYSTEM SET work_mem = '5MB'"))
 SANITIZED = r"""
 COPY . /source/
-RUN add-packages gcc cmake make libc6-dev libssl-dev libkrb5-dev && /source/base/cmake/fetch-postgres-headers $PG_MAJOR /headers \
+RUN add-packages g++ cmake make libc6-dev libssl-dev libkrb5-dev && /source/base/cmake/fetch-postgres-headers $PG_MAJOR /headers \
   && CFLAGS=-fsanitize=address cmake -S /source/docker/image -B /files -DPG_MAJOR=$PG_MAJOR -DPOSTGRES_HEADERS=/headers \
   && cmake --build /files --target fluxpg && cd /usr/lib/postgresql/$PG_MAJOR && cp /files/database/fluxpg.so lib \
   && options=detect_leaks=0:detect_stack_use_after_return=0:abort_on_error=1 \
