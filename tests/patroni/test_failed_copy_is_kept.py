@@ -1,4 +1,5 @@
 import pathlib
+from unittest.mock import patch
 
 from stage import Stage, until
 
@@ -11,3 +12,10 @@ class FailedCopyIsKept(Stage):
         self.a.postgresql.remove_data_directory()
         self.assertTrue(list(data.glob("pgsql_tmp.set-aside/*/base")))
         until(lambda: self.a.rows() == 0, self.p, self.a)
+
+        self.a.crash()
+        (data / "base/mark").touch()
+        with patch("fluxpg_patroni.data_directory.set_aside", return_value=True):  # its script fails
+            self.assertFalse(self.a.postgresql.bootstrap.clone(self.keys().leader))
+        self.a.postgresql.remove_data_directory()
+        self.assertTrue(list(data.glob("pgsql_tmp.set-aside/*/base/mark")))

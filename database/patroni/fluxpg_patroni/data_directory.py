@@ -46,8 +46,8 @@ def let_primary_move(path: str) -> None:
 
 
 def clone_target(path: str) -> str:
-    """pg_basebackup needs an empty directory."""
-    return os.path.join(path, UNFINISHED) if has_kept_entries(path) else path
+    """pg_basebackup needs an empty directory. It must refuse one that still has a database, because `.new` would mark that for deletion."""
+    return os.path.join(path, UNFINISHED) if has_kept_entries(path) and not database_entries(path) else path
 
 
 def finish_clone(target: str, path: str) -> None:
