@@ -8,7 +8,7 @@ from waiting import run
 
 PLAY = """
 add-packages gcc libc6-dev make pkg-config xz-utils libevent-dev libssl-dev openssl postgresql-client-$PG_MAJOR python3-pytest \
-  python3-pytest-asyncio python3-pytest-timeout python3-psycopg python3-filelock > /dev/null
+  python3-pytest-asyncio python3-pytest-timeout python3-pytest-xdist python3-psycopg python3-filelock > /dev/null
 /ours/build > /dev/null
 cp /usr/sbin/pgbouncer /pgbouncer; chown -R postgres: /pgbouncer; cd /pgbouncer
 runuser -u postgres -- env PATH=/usr/lib/postgresql/$PG_MAJOR/bin:$PATH python3 -m pytest -q --tb=short --show-capture=no test"""
