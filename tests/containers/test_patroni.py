@@ -55,7 +55,7 @@ def test_patronis_own_tests_fail_only_as_listed(image, tmp_path):
     run("docker", "run", "--rm", "--no-healthcheck", f"--volume={tmp_path}:/suite", image, "sh", "-ec", FETCH)
     done = in_image(image, PLAY, options=[f"--volume={tmp_path}:/suite:ro"])
     print(done.stdout, done.stderr)
-    listed = re.findall(r"^tests/\S+", (ROOT / "tests/patroni/changed_on_purpose.txt").read_text(), re.M)
+    listed = re.findall(r"^tests/\S+", (ROOT / "tests/patroni/support/changed_on_purpose.txt").read_text(), re.M)
     assert set(re.findall(r"^(?:FAILED|ERROR) (\S+)", done.stdout, re.M)) == set(listed)
     assert int(re.search(r"(\d+) passed", done.stdout)[1]) > 600
 

@@ -19,3 +19,5 @@ class FailedCopyIsKept(Stage):
             self.assertFalse(self.a.postgresql.bootstrap.clone(self.keys().leader))
         self.a.postgresql.remove_data_directory()
         self.assertTrue(list(data.glob("pgsql_tmp.set-aside/*/base/mark")))
+        until(lambda: self.a.rows() == 0, self.p, self.a)
+        self.assertEqual(len(list(data.glob("pgsql_tmp.set-aside/*/base"))), 2)  # neither a removal nor a clone touches these
