@@ -50,6 +50,7 @@ static void start_server(void) {
   strlcat(my_exec_path, "-with-module", MAXPGPATH);
   testimony_start_server();
   commits_start_server();
+  creation_start_server();
   following_start_server();
   traffic_start_server();
   RegisterXactCallback(follow_transaction, NULL);
@@ -57,6 +58,7 @@ static void start_server(void) {
 }
 
 static void begin_session(Port* port, int status) {
+  creation_begin_session(port);
   if (status != STATUS_OK) return;
   const struct sockaddr_in* peer = (const struct sockaddr_in*)&port->raddr.addr;
   const bool from_pool = peer->sin_family == AF_INET && peer->sin_addr.s_addr == inet_addr(POOL_ADDRESS) && !am_walsender;

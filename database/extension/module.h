@@ -46,6 +46,10 @@ void changes_before_statement(const Node* statement);
 Change change_by(const Node* statement);
 void changes_after_statement(Change change, bool touched_temporary);
 
+// creation.c
+void creation_start_server(void);
+void creation_begin_session(const Port* port);
+
 // drops.c
 void drops_access_object(ObjectAccessType access, Oid catalog, Oid object, int part);
 void drops_follow_transaction(XactEvent event);

@@ -14,6 +14,12 @@ def test_first_start_creates_the_database_and_its_owner(make_cluster):
     assert node.sql("SELECT pg_get_userbyid(datdba) FROM pg_database WHERE datname = 'appdb'") == "app"
 
 
+def test_no_client_reaches_a_database_that_a_restart_would_delete(make_cluster):
+    node, = make_cluster(1).nodes
+    unfinished = wait_until("a client is let in", lambda: node.rows("SELECT name = '.new' FROM pg_ls_dir('.') name"), step=0.01)
+    assert not any(flag for flag, in unfinished)
+
+
 @pytest.mark.slow
 def test_small_container_is_enough(make_cluster):
     node = make_cluster(1, args=["--memory=1g", "--shm-size=64m"]).primary()

@@ -55,8 +55,12 @@ def finish_clone(target: str, path: str) -> None:
         return
     for name in database_entries(target):
         os.rename(os.path.join(target, name), os.path.join(path, name))
-    shutil.rmtree(target)
-    # If `.new` came back after a power failure, Patroni would delete a copy that has confirmed commits.
+    mark_finished(path)
+
+
+def mark_finished(path: str) -> None:
+    """If `.new` came back after a power failure, Patroni would delete a database that has confirmed commits."""
+    shutil.rmtree(os.path.join(path, UNFINISHED))
     directory = os.open(path, os.O_RDONLY)
     try:
         os.fsync(directory)
