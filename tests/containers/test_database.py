@@ -66,6 +66,21 @@ def test_interrupted_clone_begins_again(cluster, label):
 
 
 @pytest.mark.slow
+def test_interrupted_clone_into_an_empty_volume_begins_again(cluster):
+    standby = cluster.standbys()[0]
+    data = standby.folder / "postgres"
+    cluster.primary().sql("CREATE TABLE large AS SELECT md5(i::text) FROM generate_series(1, 2000000) i", timeout=300)
+    standby.wipe("postgres")
+    standby.start()
+    wait_until("the first file of the clone arrives", (data / "backup_label").exists, step=0.02)
+    standby.kill()
+    assert not (data / "global/pg_control").exists(), "the node was killed too late"
+    standby.start()
+    cluster.wait_streaming()
+    wait_until("the clone has all rows", lambda: standby.sql("SELECT count(*) FROM large") == 2000000)
+
+
+@pytest.mark.slow
 def test_interrupted_creation_begins_again(make_cluster):
     cluster = make_cluster()
     first, *_ = wait_until("a node makes the database",
