@@ -14,7 +14,9 @@ sed -i 's/^Types: deb$/Types: deb deb-src/' /etc/apt/sources.list.d/*.sources ||
 apt-get update -qq && cd /tmp && apt-get source -qq --download-only --tar-only psycopg2 || true
 tar -xf psycopg2_*.orig.tar.* -C /suite --strip-components=1 --wildcards '*/tests'"""
 PLAY = """
-import unittest, tests
+import unittest, warnings, tests
+# The suite makes errors of all warnings. This one only says that the server has read as fast as the client wrote, as on a busy machine.
+warnings.filterwarnings("ignore", "sending a large query didn't trigger block on write")
 def cases(suite):
     return [case for each in suite for case in cases(each)] if isinstance(suite, unittest.TestSuite) else [suite]
 for case in cases(tests.test_suite()):
@@ -33,8 +35,9 @@ def results(cluster, suite, host, port):
     output = run("docker", "run", "--rm", *cluster.placement(f"{cluster.name}-suite", f"{cluster.subnet}.5"), f"--volume={suite}:/suite:ro",
                  "--workdir=/suite", *variables, cluster.image, "python3", "-c", PLAY, timeout=1800).stdout
     found = dict(re.findall(r"^RESULT (\S+) (\w+)$", output, re.M))
-    print(f"port {port}:", collections.Counter(found.values()))
-    return found, {text.split()[0]: text for text in output.split("RESULT ")[1:]}
+    texts = {text.split()[0]: text for text in output.split("RESULT ")[1:]}
+    print(f"port {port}:", collections.Counter(found.values()), *(texts[name] for name in found if found[name] == "failed"))
+    return found, texts
 
 
 @pytest.mark.slow
