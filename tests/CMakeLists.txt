@@ -12,7 +12,7 @@ add_dependencies(tests-seeds fluxpg-sim)
 add_dependencies(tests-proof fluxpg-sim fluxpg-sim-mutants)
 add_dependencies(tests-native fluxpgd fluxpgctl mock-flux-api)
 if(TARGET fluxpg-harness)
-  add_dependencies(tests-harness fluxpg-harness fluxpg-delay)
+  add_dependencies(tests-harness fluxpg-harness fluxpg-delay fluxpg-router-without-leases)  # the self-test mounts the last into nodes
   add_dependencies(tests-harness-short fluxpg-harness)
 endif()
 add_dependencies(tests-bench fluxpgd fluxpgctl mock-flux-api)

@@ -2,9 +2,6 @@ include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
 if(NOT TARGET fluxpg-harness)
   return()
 endif()
-if(TARGET fluxpg-router-without-leases)  # the self-test mounts it into the nodes
-  add_dependencies(fluxpg-harness fluxpg-router-without-leases)
-endif()
 
 # Every scenario that says `real`, on real containers. tests/run plays three side by side, because
 # they mostly wait. A new cluster takes a minute, so those of one group play on the same cluster. All
