@@ -117,7 +117,10 @@ std::vector<Observation> all() {
        says},
       of_everybody("health", Takes::kText, "each running daemon reports healthy, degraded or majority_lost",
                    [](const Status& status, const Condition& condition) {
-                     return Seen{status.health == condition.text, status.health};
+                     Seen seen{status.health == condition.text, status.health};
+                     if (seen.holds) return seen;
+                     for (const std::string& sentence : status.sentences) seen.what += " (" + sentence + ")";
+                     return seen;
                    }),
       of_everybody("evictions", Takes::kText, "each running daemon reports enforce, shadow or paused",
                    [](const Status& status, const Condition& condition) {
