@@ -3,10 +3,11 @@ if(NOT TARGET fluxpg-harness)
   return()
 endif()
 
-# Every scenario that says `real`, on real containers. tests/run plays three side by side, because
-# they mostly wait. A new cluster takes a minute, so those of one group play on the same cluster. All
-# others have a cluster of their own. `harness-short` labels what CI plays, too. Those tests get
-# patience, so that they judge what happens and not how fast the machine is.
+# Every scenario that says `real`, on real containers. tests/run plays two side by side, because
+# the clients of a third leave two cores no time for logins. A new cluster takes a minute, so those of
+# one group play on the same cluster. All others have a cluster of their own. `harness-short` labels
+# what CI plays, too. Those tests get patience, so that they judge what happens and not how fast the
+# machine is.
 set(groups Killed Links Slow Restarts WrongLists SickDisks FrozenPostgres FluxRestarts FluxRouters)
 set(Killed primary-isolated postgres-alone-passes all-killed)
 set(Links primary-vanished primary-led-etcd standby-killed standby-isolated remover-isolated one-way-link etcd-cut replication-cut)
@@ -55,6 +56,8 @@ list(REMOVE_DUPLICATES tests)
 foreach(test ${tests})
   harness_test(${test} ${files_of_${test}})
 endforeach()
+# Five nodes with their clients need both cores.
+set_tests_properties(Harness.holder-cut-off-with-primary PROPERTIES RUN_SERIAL TRUE)
 # Four minutes of faults in the order of this seed, each after the cluster is healthy again.
 list(TRANSFORM random PREPEND ${PROJECT_SOURCE_DIR}/simulation/scenario/files/failover/)
 list(TRANSFORM random APPEND .yaml)
