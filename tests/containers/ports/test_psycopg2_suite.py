@@ -16,7 +16,8 @@ tar -xf psycopg2_*.orig.tar.* -C /suite --strip-components=1 --wildcards '*/test
 PLAY = """
 import unittest, warnings, tests
 # The suite makes errors of all warnings. This one only says that the server has read as fast as the client wrote, as on a busy machine.
-warnings.filterwarnings("ignore", "sending a large query didn't trigger block on write")
+warnings.filterwarnings("always", "sending a large query didn't trigger block on write")
+warnings.showwarning = lambda message, *_: print("EXCUSED", message)
 def cases(suite):
     return [case for each in suite for case in cases(each)] if isinstance(suite, unittest.TestSuite) else [suite]
 for case in cases(tests.test_suite()):
@@ -36,7 +37,8 @@ def results(cluster, suite, host, port):
                  "--workdir=/suite", *variables, cluster.image, "python3", "-c", PLAY, timeout=1800).stdout
     found = dict(re.findall(r"^RESULT (\S+) (\w+)$", output, re.M))
     texts = {text.split()[0]: text for text in output.split("RESULT ")[1:]}
-    print(f"port {port}:", collections.Counter(found.values()), *(texts[name] for name in found if found[name] == "failed"))
+    print(f"port {port}:", collections.Counter(found.values()), f"excused warnings: {output.count('EXCUSED')}",
+          *(texts[name] for name in found if found[name] == "failed"))
     return found, texts
 
 
