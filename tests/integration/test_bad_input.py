@@ -65,10 +65,15 @@ def copy_starts_no_etcd_when_all_nodes_restart():
         run("cp", "-a", three[2].home, clone.home)
         run("rm", "-rf", f"{clone.home}/log", f"{clone.home}/run")
         c.list_only(c.nodes)
-        c.start([clone, *three])
+        # The copy is first, so only its wait holds its etcd back. The wait is long enough for a busy machine to start the others.
+        clone.settings = {"rules.identity_wait": "15s"}
+        clone.start()
+        wait_until("the copy listens", lambda: "on a copy of this volume" in json.dumps(clone.json("status")), 30)
+        end_of_wait = time.monotonic() + 15
+        c.start(three)
         wait_until("the copy reports it", lambda: says(clone, "answers with this node's id"), 30)
         wait_until("the others serve", lambda: three[0].etcdctl("get", "x").returncode == 0, 60)
-        time.sleep(5)  # longer than any node listens for a copy
+        time.sleep(max(0, end_of_wait - time.monotonic()) + 2)
         check(not etcd_ran(clone), "the copy's etcd has run")
 
 
