@@ -8,6 +8,7 @@ import time
 sys.path.insert(0, os.path.dirname(__file__))
 from life import Life, numbers, set_aside, wipe  # noqa: E402
 from native import SUBNET, run, wait_until  # noqa: E402
+from test_leave import leader  # noqa: E402
 from test_native import check, main, member_id, removals  # noqa: E402
 
 LONG = os.environ.get("FLUXPG_LONG") == "1"
@@ -114,7 +115,9 @@ def damaged_etcd_log_gives_new_member_id():
     with Life(3, settings={"rules.silent_etcd_consent": "60s"}) as c:
         c.start()
         c.wait_healthy(3)
-        victim, witness = c.nodes[2], c.nodes[0]
+        # etcd repairs a log that is cut short. It only exits if the leader remembers the lost entries, so the leader must stay.
+        witness, _ = wait_until("etcd has a leader", lambda: leader(c, c.nodes), 20)
+        victim = next(node for node in c.nodes if node is not witness)
         old = member_id(witness, victim)
         victim.kill()
         for path in sorted(glob.glob(f"{victim.home}/etcd/data/member/wal/*.wal")):
