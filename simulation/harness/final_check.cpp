@@ -133,8 +133,9 @@ std::vector<std::string> check_ports(const Machines& machines, const Observer& o
     for (const int port : {Ports::kPrimary, Ports::kReplica, Ports::kPool}) {
       const auto serves = [&] {
         auto session = Session::open(machines[node].address(), kOneAnswer, port);
+        const char* read = "BEGIN ISOLATION LEVEL READ COMMITTED; SELECT 1; COMMIT";  // a standby refuses the level serializable
         return session &&
-               session->ask(port == Ports::kReplica ? "SELECT 1" : "CREATE TABLE harness_port (); DROP TABLE harness_port", kOneAnswer).ok;
+               session->ask(port == Ports::kReplica ? read : "CREATE TABLE harness_port (); DROP TABLE harness_port", kOneAnswer).ok;
       };
       const auto end = std::chrono::steady_clock::now() + kUntilPortServes;
       while (says_healthy() && !serves()) {
