@@ -4,13 +4,21 @@
 ARG BASE=debian:trixie-slim
 ARG PG_MAJOR=17
 
-FROM ${BASE} AS build
+FROM ${BASE} AS tools
 COPY docker/image/add-packages docker/build-packages /usr/local/sbin/
 # Most files of these packages are Boost's headers, which msgpack can do without.
 ENV CXXFLAGS=-DMSGPACK_NO_BOOST
 RUN printf 'path-exclude=%s\n' '/usr/include/boost/*/*' '/usr/share/cmake-*/Help/*' '/usr/share/locale/*' '*/lto1' '*lto-dump*' '*san.*' \
       > /etc/dpkg/dpkg.cfg.d/unused && xargs -a /usr/local/sbin/build-packages add-packages libkrb5-dev liblua5.4-dev \
       libevent-dev make patch xz-utils
+
+FROM tools AS pool
+# Another PgBouncer than the usual one: see database/pool/README.md.
+ARG PGBOUNCER_SOURCE=
+COPY database/pool /usr/local/src/pgbouncer/
+RUN /usr/local/src/pgbouncer/build "$PGBOUNCER_SOURCE"
+
+FROM tools AS build
 COPY base/cmake/fetch-postgres-headers /usr/local/sbin/
 ARG PG_MAJOR
 RUN fetch-postgres-headers ${PG_MAJOR} /headers
@@ -26,10 +34,6 @@ COPY supervisor supervisor/
 COPY simulation simulation/
 COPY database/tools/fluxpg/contract.py database/tools/fluxpg/
 RUN base/cmake/compile-image
-# Another PgBouncer than the usual one: see database/pool/README.md.
-ARG PGBOUNCER_SOURCE=
-COPY database/pool /usr/local/src/pgbouncer/
-RUN /usr/local/src/pgbouncer/build "$PGBOUNCER_SOURCE"
 COPY database database/
 COPY docker/image docker/image/
 RUN cmake -S docker/image -B /files -G Ninja -DPG_MAJOR=${PG_MAJOR} -DPOSTGRES_HEADERS=/headers && cmake --build /files \
@@ -88,8 +92,8 @@ RUN /check-headers /usr/lib/postgresql/${PG_MAJOR}/bin/postgres /headers-version
 FROM files
 COPY --from=checks /headers-version /usr/local/src/module/
 COPY --from=build /programs/ /usr/local/bin/
-COPY --from=build /pgbouncer/pgbouncer /usr/sbin/
-COPY --from=build /pgbouncer/debian/copyright /usr/share/doc/pgbouncer/
+COPY --from=pool /pgbouncer/pgbouncer /usr/sbin/
+COPY --from=pool /pgbouncer/debian/copyright /usr/share/doc/pgbouncer/
 # Fails if the packages above lack a library of the programs, or PostgreSQL a function that the module calls.
 RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version && pgbouncer --version \
     && LD_BIND_NOW=1 /usr/lib/postgresql/${PG_MAJOR}/bin/postgres-with-module --version
