@@ -110,7 +110,8 @@ def crowd(cluster, _):
     node = cluster.standbys()[0]
     with contextlib.ExitStack() as at_end, concurrent.futures.ThreadPoolExecutor(1000) as threads:
         sessions = list(filter(None, map(connect, range(1000))))
-        yield "unserved_of_1000_clients", 1000 - list(threads.map(writes, sessions)).count(True)
+        served = list(threads.map(writes, sessions)).count(True)
+    yield "unserved_of_1000_clients", 1000 - served  # the sessions have ended, as select() cannot wait for those of two clusters
 
 
 def switchovers(cluster, options):
