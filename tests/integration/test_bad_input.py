@@ -65,16 +65,19 @@ def copy_starts_no_etcd_when_all_nodes_restart():
         run("cp", "-a", three[2].home, clone.home)
         run("rm", "-rf", f"{clone.home}/log", f"{clone.home}/run")
         c.list_only(c.nodes)
-        # The copy is first, so only its wait holds its etcd back. The wait is long enough for a busy machine to start the others.
-        clone.settings = {"rules.identity_wait": "15s"}
-        clone.start()
-        wait_until("the copy listens", lambda: "on a copy of this volume" in json.dumps(clone.json("status")), 30)
-        end_of_wait = time.monotonic() + 15
-        c.start(three)
+        c.start([clone, *three])
         wait_until("the copy reports it", lambda: says(clone, "answers with this node's id"), 30)
         wait_until("the others serve", lambda: three[0].etcdctl("get", "x").returncode == 0, 60)
-        time.sleep(max(0, end_of_wait - time.monotonic()) + 2)
+        time.sleep(5)  # longer than any node listens for a copy
         check(not etcd_ran(clone), "the copy's etcd has run")
+        # Above, the copy may hear the original at once. Alone, only its wait holds its etcd back.
+        for node in c.nodes:
+            node.kill()
+        clone.settings = {"rules.identity_wait": "60s"}
+        clone.start()
+        wait_until("the copy listens", lambda: "on a copy of this volume" in json.dumps(clone.json("status")), 30)
+        time.sleep(2)
+        check(not etcd_ran(clone), "the copy's etcd has run during its wait")
 
 
 def data_of_old_cluster_is_reported_and_not_started():
