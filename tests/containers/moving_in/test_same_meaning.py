@@ -3,7 +3,7 @@ import psycopg2
 import pytest
 
 from sources import APP, AS_APP, source_beside
-from stores import status_text, wait_for_status
+from stores import wait_for_status
 from waiting import run, wait_until
 
 ROLES = ["app", "reader", "owner", "Odd \"one", "quiet"]
@@ -78,7 +78,7 @@ def test_each_role_gets_the_same_answers(make_cluster):
     report = node.exec("fluxpgctl", "import", "report").stdout
     print(report)
     assert all(words in report for words in ("aged cannot log in", "source_rewind", "public.plain(text)", "timezone is now"))
-    assert "HEALTHY" in status_text(node)
+    assert "[import-report]" in wait_for_status(node, "HEALTHY")  # the node's first checks end after the first login
 
 
 @pytest.mark.slow
