@@ -11,6 +11,10 @@ ENV CXXFLAGS=-DMSGPACK_NO_BOOST
 RUN printf 'path-exclude=%s\n' '/usr/include/boost/*/*' '/usr/share/cmake-*/Help/*' '/usr/share/locale/*' '*/lto1' '*lto-dump*' '*san.*' \
       > /etc/dpkg/dpkg.cfg.d/unused && xargs -a /usr/local/sbin/build-packages add-packages libkrb5-dev liblua5.4-dev \
       libevent-dev make patch xz-utils
+COPY base/cmake/fetch-postgres-headers /usr/local/sbin/
+ARG PG_MAJOR
+RUN fetch-postgres-headers ${PG_MAJOR} /headers
+WORKDIR /source
 
 FROM tools AS pool
 # Another PgBouncer than the usual one: see database/pool/README.md.
@@ -18,11 +22,16 @@ ARG PGBOUNCER_SOURCE=
 COPY database/pool /usr/local/src/pgbouncer/
 RUN /usr/local/src/pgbouncer/build "$PGBOUNCER_SOURCE"
 
-FROM tools AS build
-COPY base/cmake/fetch-postgres-headers /usr/local/sbin/
+FROM tools AS module
 ARG PG_MAJOR
-RUN fetch-postgres-headers ${PG_MAJOR} /headers
-WORKDIR /source
+COPY base base/
+COPY database database/
+COPY docker/image docker/image/
+RUN cmake -S docker/image -B /files -G Ninja -DPG_MAJOR=${PG_MAJOR} -DPOSTGRES_HEADERS=/headers && cmake --build /files \
+    && DESTDIR=/image cmake --install /files --component image \
+    && sed -n 's/^#define PG_VERSION "\(.*\)"$/\1/p' /headers/pg_config.h > database/extension/headers-version
+
+FROM tools AS build
 COPY CMakeLists.txt ./
 COPY docker/commit docker/flux-app.json docker/
 COPY docker/host docker/host/
@@ -34,11 +43,6 @@ COPY supervisor supervisor/
 COPY simulation simulation/
 COPY database/tools/fluxpg/contract.py database/tools/fluxpg/
 RUN base/cmake/compile-image
-COPY database database/
-COPY docker/image docker/image/
-RUN cmake -S docker/image -B /files -G Ninja -DPG_MAJOR=${PG_MAJOR} -DPOSTGRES_HEADERS=/headers && cmake --build /files \
-    && DESTDIR=/image cmake --install /files --component image \
-    && sed -n 's/^#define PG_VERSION "\(.*\)"$/\1/p' /headers/pg_config.h > database/extension/headers-version
 # The commit comes last, so that a new one only links again. The brackets let .git be missing.
 COPY CMakeLists.txt .gi[t] .git/
 ARG FLUXPG_COMMIT=
@@ -77,7 +81,7 @@ HEALTHCHECK --interval=10s --timeout=5s --start-period=2m CMD ["/usr/local/bin/h
 CMD ["/usr/local/bin/entrypoint"]
 
 FROM runtime AS files
-COPY --from=build /image/ /
+COPY --from=module /image/ /
 COPY database/patroni/install database/patroni/openssl.cnf /usr/local/src/patroni/
 COPY database/patroni/patches /usr/local/src/patroni/patches/
 RUN /usr/local/src/patroni/install
@@ -86,14 +90,16 @@ RUN /usr/local/src/patroni/install
 FROM files AS checks
 COPY tests/patroni /tests/
 RUN /usr/local/src/patroni/install /tests
-COPY --from=build /source/database/extension/check-headers /source/database/extension/headers-version /
+COPY --from=module /source/database/extension/check-headers /source/database/extension/headers-version /
 RUN /check-headers /usr/lib/postgresql/${PG_MAJOR}/bin/postgres /headers-version
 
-FROM files
+FROM files AS database
 COPY --from=checks /headers-version /usr/local/src/module/
-COPY --from=build /programs/ /usr/local/bin/
 COPY --from=pool /pgbouncer/pgbouncer /usr/sbin/
 COPY --from=pool /pgbouncer/debian/copyright /usr/share/doc/pgbouncer/
+
+FROM database
+COPY --from=build /programs/ /usr/local/bin/
 # Fails if the packages above lack a library of the programs, or PostgreSQL a function that the module calls.
 RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version && pgbouncer --version \
     && LD_BIND_NOW=1 /usr/lib/postgresql/${PG_MAJOR}/bin/postgres-with-module --version

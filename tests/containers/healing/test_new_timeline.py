@@ -102,7 +102,7 @@ def servers(image):
 
 def compile_module(folder, before=":"):
     """Compiles folder/module as the Dockerfile does, after the command `before`. Returns the option that puts it into a container."""
-    compiler = run("docker", "build", "-q", "-f", "docker/Dockerfile", "--target=build", ".", cwd=ROOT, timeout=3600).stdout.strip()
+    compiler = run("docker", "build", "-q", "-f", "docker/Dockerfile", "--target=module", ".", cwd=ROOT, timeout=3600).stdout.strip()
     run("docker", "run", "--rm", f"--volume={folder}:/mutant", f"--volume={folder}/module:/source/database/extension", "--workdir=/mutant",
         compiler, "sh", "-ec", f"{before}; cmake --build /files --clean-first --target fluxpg; cp /files/database/fluxpg.so .")
     return f"--volume={folder}/fluxpg.so:/usr/lib/postgresql/17/lib/fluxpg.so"
