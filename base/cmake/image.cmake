@@ -69,16 +69,16 @@ set(only_ctl ${sources_of_fluxpgctl})
 list(REMOVE_ITEM only_ctl ${sources_of_fluxpgd})
 list(REMOVE_ITEM sources_of_fluxpgctl ${only_ctl})
 list(REMOVE_ITEM sources_of_fluxpgd ${sources_of_fluxpgctl})
-fluxpg_unit(shared -O1 fluxpgctl .)
+fluxpg_unit(shared -Og fluxpgctl .)
 set(sources_of_fluxpgctl ${only_ctl})
 
-# Code that runs once, or waits for a person, is not worth optimising. -Og compiles fastest.
+# -Og compiles a third faster than -O1. With it in all units but one, an idle daemon takes no more processor time.
 fluxpg_unit(ctl -Og fluxpgctl .)
 fluxpg_unit(mock -Og mock-flux-api .)
 fluxpg_unit(start -Og fluxpgd "/(main|log)\\.cpp$")
-fluxpg_unit(core -O1 fluxpgd "/supervisor/core/")
+fluxpg_unit(core -Og fluxpgd "/supervisor/core/")
 fluxpg_unit(daemon -O1 fluxpgd .)
 
-fluxpg_image_program(fluxpgd core daemon shared start)
+fluxpg_image_program(fluxpgd daemon core shared start)
 fluxpg_image_program(fluxpgctl shared ctl)
 fluxpg_image_program(mock-flux-api mock)
