@@ -42,6 +42,15 @@ void tell(Simulation& sim) {
   }
 }
 
+// The clients work beside one node after the other, and sometimes keep a transaction open.
+void move_clients(Simulation& sim, std::size_t nodes, TimePoint until) {
+  if (sim.now() >= until) return;
+  const Duration stay = seconds(1) + sim.random().below(minutes(3));
+  sim.replication()->run_clients(sim.random().below(nodes), stay);
+  if (sim.random().below(4) == 0) sim.replication()->hold_transaction(stay / 2);
+  sim.at(stay, [&sim, nodes, until] { move_clients(sim, nodes, until); });
+}
+
 void inject_faults(Simulation& sim, const Chaos& chaos) {
   const TimePoint end = sim.now() + chaos.faults;
   for (std::uint64_t fault = 1; sim.now() < end; ++fault) {
@@ -112,6 +121,10 @@ void found_by_hand(Simulation& sim, std::size_t nodes) {
 void run_chaos(Simulation& sim, const Chaos& chaos) {
   for (std::size_t i = 0; i < chaos.nodes; ++i) {
     sim.at(sim.random().below(seconds(5)), [&sim, i] { sim.start(i); });
+  }
+  if (chaos.clients) {
+    sim.network().set_all(kFarApart);
+    move_clients(sim, chaos.nodes, sim.now() + chaos.faults + chaos.last_ones);
   }
   // In one run of four, faults also hit the bootstrap.
   if (sim.random().below(4) != 0) sim.run_for(seconds(60));

@@ -217,10 +217,7 @@ const std::map<std::string, OnAll> kOnAll = {
        }
      }},
     {"links-heal", [](Sim& s, const ResolvedFault&) { s.network().heal_all(); }},
-    {"hosts-far-apart",
-     [](Sim& s, const ResolvedFault&) {
-       s.network().set_all({milliseconds(25), milliseconds(10)});
-     }},
+    {"hosts-far-apart", [](Sim& s, const ResolvedFault&) { s.network().set_all(kFarApart); }},
     {"hosts-on-one-bridge",
      [](Sim& s, const ResolvedFault&) {
        s.network().set_all({Duration{}, milliseconds(1)});

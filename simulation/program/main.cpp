@@ -130,6 +130,7 @@ int main(int argc, char** argv) {
     command->add_option("--list", wanted.list, "Random runs: the Flux API, or NODES with a name for each node or one for all")
         ->check(CLI::IsMember({"flux", "names", "one-name"}));
     command->add_flag("--replication,!--no-replication", wanted.replication, "Simulate commits and elections in random runs (default)");
+    command->add_flag("--clients", wanted.clients, "Random runs with replication: distant hosts, and a primary that follows its clients");
   }
   for (CLI::App* command : {run_command, compare_command, replay_command}) {
     command->add_option("--nodes", wanted.nodes, "Number of nodes; 0: the seed chooses 3 to 5")->check(CLI::Range(0, 100));

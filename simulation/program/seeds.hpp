@@ -27,6 +27,7 @@ struct Wanted {
   double hours_of_faults = 0;
   std::vector<std::string> faults;  // only these kinds; empty: all
   bool replication = true;          // see Options::replication
+  bool clients = false;             // see Chaos::clients
   std::string list = "flux";        // see Options::list
   std::string policy;               // empty: fluxpg's own, or all for 'compare'
   unsigned jobs = 0;                // 0: one per core

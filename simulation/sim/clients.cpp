@@ -34,8 +34,9 @@ void Replication::measure_clients(std::size_t host) {
   const supervisor::NodeStatus status = sim_.snapshot(host);
   node.awaits_calm = status.awaits_calm;
   supervisor::PlacementHeard heard{machine.signing->id(), now, {status.own_round_trips()}};
-  if (leads) node.meter.take(now, std::to_string(node.run), node.counts);
-  if (auto loads = leads ? node.meter.loads(now) : std::nullopt)
+  if (!node.meter) node.meter.emplace(seen_.options().placement.traffic_window());
+  if (leads) node.meter->take(now, std::to_string(node.run), node.counts);
+  if (auto loads = leads ? node.meter->loads(now) : std::nullopt)
     heard.report.traffic = {std::move(*loads), static_cast<std::uint32_t>(node.needed), true};
   tell_others(host, heard, Service::kGossip);
   sim_.input(host, heard);

@@ -21,6 +21,7 @@ supervisor::AgentConfig Simulation::config(std::size_t index) const {
   config.shadow = host.shadow;
   config.runs_patroni = options_.runs_patroni;
   config.rules = options_.rules;
+  config.placement = options_.placement;
   config.listing = options_.listing;
   config.listing.from_nodes = has_own_list();
   return config;

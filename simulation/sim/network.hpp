@@ -18,6 +18,8 @@ struct LinkQuality {
   std::uint32_t duplicate_per_mille = 0;
 };
 
+constexpr LinkQuality kFarApart{milliseconds(25), milliseconds(10)};
+
 enum class Service : std::uint8_t { kGossip, kEtcd, kPatroni, kPostgres };
 
 class Network {

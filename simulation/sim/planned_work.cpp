@@ -66,8 +66,10 @@ std::map<std::string, bool> Replication::standbys_of(std::size_t host) const {
 void Replication::order_switchover(std::size_t asker, std::size_t primary, std::size_t successor, const Answer& answer) {
   check_work(primary, true);
   sim_.at(soon(), [=, this] {
-    if (nodes_[asker].patroni && store_.read().leader == primary && switch_over(successor))
+    if (nodes_[asker].patroni && store_.read().leader == primary && switch_over(successor)) {
+      if (nodes_[primary].awaits_calm) sim_.count("happened: a switchover while the primary wanted to move");
       return await_switchover(successor, sim_.now() + seconds(10), answer);
+    }
     nodes_[primary].taken_down_at = {};
     answer({Outcome::kFailed, "Patroni refuses"});
   });

@@ -151,7 +151,7 @@ class Replication {
     TimePoint clients_work_until{};
     runtime::vitals::TrafficMeter::Counts counts;
     std::uint64_t counted_run = 0;
-    runtime::vitals::TrafficMeter meter{supervisor::PlacementSettings{}.traffic_window()};
+    std::optional<runtime::vitals::TrafficMeter> meter;
     bool awaits_calm = false;
     // Only for the invariants.
     TimePoint taken_down_at{};  // by planned work; TimePoint{}: it is back

@@ -40,6 +40,7 @@ struct Options {
   // invariant is checked.
   std::string policy = "ours";
   supervisor::MembershipSettings rules = {};
+  supervisor::PlacementSettings placement = {};
   discovery::ListingConfig listing = {};
   // Called with one line per event; empty: no trace.
   std::function<void(const std::string&)> trace = {};

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Shows which lines of the pure modules the simulator's default run executes, and a tenth as many seeds with NODES.
+"""Shows which lines of the pure modules the simulator's default run executes, and a tenth as many seeds with NODES and with clients.
 
 usage: coverage.py [--at-least PERCENT] [--missed] [-- OPTIONS OF fluxpg-sim run]
 
@@ -22,6 +22,7 @@ BUILD = pathlib.Path(os.environ.get("FLUXPG_BUILD", ROOT / "build")) / "coverage
 MODULES = ("gossip/core", "gossip/verdict", "discovery", "supervisor/core/record",
            *(f"supervisor/core/{name}" for name in ("interface", "observation", "etcd", "postgres", "agent")))
 WITH_OWN_LIST = ["--list", "names", "--seeds", "1-40"]
+WITH_CLIENTS = ["--clients", "--seeds", "1-40"]
 
 
 def must(command, **more):
@@ -72,7 +73,7 @@ def main():
         print("skipped: gcov is not installed")
         sys.exit(77)
     program = build()
-    for options in [wanted.options] if wanted.options else [[], WITH_OWN_LIST]:
+    for options in [wanted.options] if wanted.options else [[], WITH_OWN_LIST, WITH_CLIENTS]:
         print(must([program, "run", *options]).splitlines()[-1])
     found = counts()
     modules = {module: [0, 0] for module in MODULES}

@@ -16,6 +16,9 @@ for kind in ("names", "one-name"):
     own = json.loads(subprocess.run([sim, "run", "--list", kind, "--seeds", "1-40", "--json"], capture_output=True, text=True).stdout)
     assert own["seeds_with_violations"] == 0, [run for run in own["runs"] if run["violations"]]
     assert all(own["faults"][name] for name in of_names), own["faults"]
+moving = json.loads(subprocess.run([sim, "run", "--clients", "--seeds", "1-40", "--json"], capture_output=True, text=True).stdout)
+assert moving["seeds_with_violations"] == 0, [run for run in moving["runs"] if run["violations"]]
+assert moving["counts"].get("happened: a switchover while the primary wanted to move", 0) >= 10, moving["counts"]
 faults = [name for name, count in result["faults"].items() if count == 0 and name not in undrawn + of_names]
 assert done.returncode == 0 and result["seeds_with_violations"] == 0, [run for run in result["runs"] if run["violations"]]
 assert len(result["faults"]) >= 40 and not faults, f"never injected: {faults}"
