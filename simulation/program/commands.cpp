@@ -267,6 +267,8 @@ std::string complaint(const Wanted& wanted) {
   if (!wanted.mutant.empty()) {
     if (std::string what = unknown("mutant", wanted.mutant, all_mutants()); !what.empty()) return what;
   }
+  if (wanted.clients && (!wanted.replication || !wanted.scenario_file.empty() || !wanted.policy.empty()))
+    return "--clients is for random runs with replication, so it does not go with --no-replication, --scenario or --policy";
   if (wanted.policy.empty()) return "";
   if (!wanted.report_file.empty()) return "--report shows fluxpg's own decisions, and not those of a --policy";
   return unknown("policy", wanted.policy, policy::kPolicies);

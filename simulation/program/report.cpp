@@ -59,6 +59,7 @@ std::string story(const timeline::Timeline& report) {
 std::string command(const Wanted& wanted) {
   std::string out = "fluxpg-sim replay --seed " + std::to_string(wanted.seed);
   if (wanted.list != "flux") out += " --list " + wanted.list;
+  if (!wanted.replication) out += " --no-replication";
   if (wanted.clients) out += " --clients";
   if (!wanted.scenario_file.empty()) out += " --scenario " + wanted.scenario_file;
   if (!wanted.mutant.empty()) out += " --mutant " + wanted.mutant;

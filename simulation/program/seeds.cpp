@@ -65,7 +65,7 @@ Run run_seed(std::uint64_t seed, const Wanted& wanted, Tell trace, timeline::Tim
   Options options = options_of(seed, chaos.nodes, std::move(trace));
   options.replication = wanted.replication;
   options.list = wanted.list;
-  chaos.clients = wanted.clients && wanted.replication;
+  chaos.clients = wanted.clients;
   if (chaos.clients) options.placement = {"", seconds(20), minutes(1)};  // with the real times, the faults would end before a move
   options.strict = seed % kStrictOneOf == 0;
   options.without_rule = find_patroni_mutant(wanted.mutant);

@@ -29,6 +29,8 @@ one, many = (json.loads(subprocess.run([sim, *few, "--jobs", jobs], capture_outp
 assert one["runs"] == many["runs"], "the number of jobs changes the result"
 
 for options, word in ((["run", "--faults", "earthquake"], "deaf"), (["run", "--policy", "hope"], "seed-updater"),
-                      (["list-invariants", "nothing"], "one-cluster"), (["run", "--seeds", "9-1"], "1-100")):
+                      (["list-invariants", "nothing"], "one-cluster"), (["run", "--seeds", "9-1"], "1-100"),
+                      *((["run", "--clients", "--seeds", "1", *other], other[0])
+                        for other in (["--no-replication"], ["--scenario", "evict/dead-unlisted"], ["--policy", "seed-updater"]))):
     bad = subprocess.run([sim, *options], capture_output=True, text=True)
     assert bad.returncode == 64 and word in bad.stderr, (options, bad)

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Checks the page of `fluxpg-sim replay --report`, and that recording does not change the run."""
 import pathlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -23,3 +24,7 @@ with tempfile.TemporaryDirectory() as folder:
         assert part in text, f"the page lacks {part!r}"
     refused = replay("--report", pathlib.Path(folder, "nowhere/run.html"))
     assert refused.returncode == 74 and "cannot be written" in refused.stderr, refused
+
+    for option in ("--no-replication", "--clients"):
+        subprocess.run([sys.argv[1], "replay", "--seed", "1", "--minutes", "1", option, "--report", page], check=True, timeout=50)
+        assert option in re.search(r"fluxpg-sim replay [^<]*", page.read_text())[0].split(), f"the page's command lacks {option}"
