@@ -20,9 +20,10 @@ def database_entries(path: str) -> list[str]:
 
 def set_aside(path: str) -> bool:
     """Keeps a database that once was complete. Only fluxpgd deletes it, because it knows whether another copy is sound."""
-    there = {name for name in ("base", UNFINISHED, "backup_manifest.tmp", "backup_label", "global/pg_control")
+    there = {name for name in ("base", "global", UNFINISHED, "backup_manifest.tmp", "backup_label", "global/pg_control")
              if os.path.exists(os.path.join(path, name))}
-    if "base" not in there or there & {UNFINISHED, "backup_manifest.tmp"} or there == {"base", "backup_label"}:
+    is_unfinished = there & {UNFINISHED, "backup_manifest.tmp"} or ("backup_label" in there and "global/pg_control" not in there)
+    if is_unfinished or not there & {"base", "global"}:  # `global` moves last, so it marks the rest of an interrupted move
         return False
     aside = os.path.join(os.path.abspath(path), SET_ASIDE)
     subprocess.run(["/usr/local/bin/set-database-aside", path, aside, aside])  # after a failure, Patroni comes here again
