@@ -21,7 +21,10 @@ def _wrong_key(conf: str) -> str:
 
 
 def failure(text: str, conf: str = CONF) -> Failed:
-    if refusal := re.search(r"unable to (verify certificate|find hostname|set .* CA certificate).*", text):  # also a CryptoError
+    # Refused certificates are a CryptoError, too.
+    if refusal := re.search(r"unable to find hostname.*", text):
+        return Failed(f"{refusal[0].rstrip()}. If the endpoint is right, BACKUP_S3_URI_STYLE=path keeps an S3 bucket out of that name")
+    if refusal := re.search(r"unable to (verify certificate|set .* CA certificate).*", text):
         return Failed(f"{refusal[0].rstrip()}. If the repository has a private certificate authority, set BACKUP_STORAGE_CA_FILE")
     if "CryptoError" in text or "[095]" in text or "outside of section" in text:
         return Undecodable(_wrong_key(conf))

@@ -14,7 +14,9 @@ def test_only_another_database_is_called_one(said, is_other_database):
     assert str(pgbackrest.failure(f"ERROR: [028]: {said}")) == (OTHER_DATABASE if is_other_database else said)
 
 
-@pytest.mark.parametrize("said", ["unable to verify certificate presented by 'store:443': [18] self-signed certificate",
-                                  "unable to find hostname 'store' in certificate common name or subject alternative names"])
-def test_certificate_is_no_wrong_key(said):
-    assert str(pgbackrest.failure(f"[CryptoError] unable to load info file:\nCryptoError: {said}\nHINT: none")).startswith(said + ". If")
+@pytest.mark.parametrize("said, cure", [
+    ("unable to verify certificate presented by 'store:443': [18] self-signed certificate", "BACKUP_STORAGE_CA_FILE"),
+    ("unable to find hostname 'my.bucket.store' in certificate common name or subject alternative names", "BACKUP_S3_URI_STYLE=path")])
+def test_certificate_is_no_wrong_key(said, cure):
+    told = str(pgbackrest.failure(f"[CryptoError] unable to load info file:\nCryptoError: {said}\nHINT: none"))
+    assert told.startswith(said + ". If") and cure in told
