@@ -37,7 +37,8 @@ std::optional<std::string> percent_decoded(const std::string& text) {
 
 // Amazon, Backblaze, OVH and Wasabi name their endpoints s3.REGION.DOMAIN. Most other providers accept Amazon's first region.
 std::string region_of(const std::string& endpoint) {
-  const std::vector<std::string> labels = spelling::words(spelling::lower(endpoint), ".");
+  std::vector<std::string> labels = spelling::words(spelling::lower(endpoint), ".");
+  std::erase(labels, "dualstack");  // Amazon's endpoints with IPv6
   return labels.size() >= 4 && labels[0] == "s3" ? labels[1] : "us-east-1";
 }
 

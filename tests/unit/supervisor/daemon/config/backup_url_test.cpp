@@ -41,6 +41,7 @@ TEST(BackupUrl, OtherVariablesMayAddToIt) {
   EXPECT_EQ(clean["BACKUP_S3_REGION"], "far");
   EXPECT_EQ(clean["BACKUP_S3_BUCKET"], "b");
   EXPECT_EQ(of_url("s3://k:s@s3.example.com/b")["BACKUP_S3_REGION"], "us-east-1");
+  EXPECT_EQ(of_url("s3://k:s@s3.dualstack.eu-west-1.amazonaws.com/b")["BACKUP_S3_REGION"], "eu-west-1");
   EXPECT_EQ(of_url("s3://k:s@example.com/b/old", {{"BACKUP_PATH", "/new"}})["BACKUP_PATH"], "/new");
   EXPECT_FALSE(of_url("s3://k:s@example.com/b?every=12h", {{"BACKUP_EVERY", "12 hours"}}).contains("FLUXPG_BACKUP_PROBLEM"));
   EXPECT_THAT(of_url("s3://k:s@example.com/b", {{"BACKUP_S3_BUCKET", "c"}})["FLUXPG_BACKUP_PROBLEM"], HasSubstr("BACKUP_S3_BUCKET differ"));
