@@ -17,6 +17,15 @@ class Page:
         self.driver = driver
         self.look("light")
 
+    def is_whole(self):
+        """The page has its script and all its styles, so it will not load itself again."""
+        return self.driver.execute_script("""const hasRules = ({sheet}) => { try { return sheet.cssRules.length; } catch { return false; } };
+            return !!document.querySelector('#freshness time') && [...document.querySelectorAll('[rel=stylesheet]')].every(hasRules)""")
+
+    def open(self, url):
+        self.driver.get(url)
+        wait_until("the page is whole", self.is_whole, timeout=120, step=0.2)
+
     def texts(self, selector):
         return self.driver.execute_script("return [...document.querySelectorAll(arguments[0])].map(e => e.textContent)", selector)
 
@@ -61,6 +70,14 @@ class Page:
             assert "are not understood" not in self.text("main")
         self.look("light")
 
+    @contextlib.contextmanager
+    def without(self, file):
+        """Requests for this file fail."""
+        self.driver.execute_cdp_cmd("Network.enable", {})
+        self.driver.execute_cdp_cmd("Network.setBlockedURLs", {"urls": ["*/" + file]})
+        yield
+        self.driver.execute_cdp_cmd("Network.setBlockedURLs", {"urls": []})
+
     def errors(self):
         """Leaves out the requests that Chromium aborts whenever a container's interface comes or goes. The page repeats them."""
         return [entry["message"] for entry in self.driver.get_log("browser")
@@ -87,7 +104,8 @@ def chromium():
     from selenium.webdriver.chrome.service import Service
     options = webdriver.ChromeOptions()
     options.ignore_local_proxy_environment_variables()
-    for flag in ("headless=new", "no-sandbox", "disable-gpu", "disable-dev-shm-usage", "hide-scrollbars", "no-proxy-server",
+    # Without enable-auto-reload, a driven Chromium does not ask again for a page whose request it aborted, as a user's Chromium does.
+    for flag in ("headless=new", "no-sandbox", "disable-gpu", "disable-dev-shm-usage", "hide-scrollbars", "no-proxy-server", "enable-auto-reload",
                  "disable-background-networking", "host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"):
         options.add_argument("--" + flag)
     with webdriver.Chrome(service=Service("/usr/bin/chromedriver"), options=options) as driver:

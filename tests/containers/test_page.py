@@ -49,7 +49,7 @@ def test_page_follows_failover_partition_and_removal(make_cluster, page):
     first = cluster.wait_healthy()
     others = cluster.standbys()
     key = first.ctl("reader-key").stdout.strip()
-    page.driver.get(serve(cluster, f"--env=CLUSTER_READER_KEY={key}", "--app", "shop", "--connect", first.address))
+    page.open(serve(cluster, f"--env=CLUSTER_READER_KEY={key}", "--app", "shop", "--connect", first.address))
     page.wait_for("#freshness", "Live from 3 of 3")
     page.wait_for("#answers strong", "Yes 1 No backup Nothing")
     wait_until("all links have a round trip", lambda: page.text("#graph .label").count("ms") == 3)
@@ -113,13 +113,27 @@ class MarkupDaemon(socketserver.StreamRequestHandler):
         self.wfile.write(json.dumps({"exit": 0, "body": body}).encode() + b"\n")
 
 
-def test_page_keeps_text_as_text_and_refuses_strangers(make_cluster, page, request):
+@pytest.fixture
+def served(make_cluster, request):
+    """A cluster without nodes, and the address of a page that shows MarkupDaemon."""
     cluster = make_cluster(0)
     daemon = socketserver.UnixStreamServer(str(cluster.folder / "status.sock"), MarkupDaemon)
     threading.Thread(target=daemon.serve_forever, daemon=True).start()
     request.addfinalizer(daemon.shutdown)
-    url = serve(cluster, f"--volume={cluster.folder}:/run/fluxpg")
-    page.driver.get(url)
+    return cluster, serve(cluster, f"--volume={cluster.folder}:/run/fluxpg")
+
+
+def test_page_loads_again_after_a_lost_file(served, page):
+    for file in ("main.js", "layout.js", "page.css"):
+        with page.without(file):
+            page.driver.get(served[1])
+            assert not page.is_whole(), file
+        wait_until(f"the page is whole after it lost {file}", page.is_whole, timeout=60, step=0.2)
+
+
+def test_page_keeps_text_as_text_and_refuses_strangers(served, page):
+    cluster, url = served
+    page.open(url)
     for part in ("app", "backup", "notes", "graph", "nodes", "timeline", "decisions", "events"):
         page.wait_for("#" + part, MARKUP.split("`")[0])
     assert page.texts("#injected, main img") == []

@@ -8,10 +8,10 @@ namespace fluxpg::ctl::ui {
 
 namespace {
 
-// The browser then loads nothing from elsewhere, runs no inline script, and refuses to read a string as markup.
+// The browser then loads nothing from elsewhere, runs no inline script but that of index.html, and refuses to read a string as markup.
 constexpr const char* kContentPolicy =
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; "
-    "frame-ancestors 'none'; require-trusted-types-for 'script'";
+    "default-src 'none'; script-src 'self' 'sha256-SeYyNs4mUkrMNjeRo00rP284zUct4HN3cndOXE9hGcA='; style-src 'self'; img-src 'self'; "
+    "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; require-trusted-types-for 'script'";
 
 const char* media_type(const std::string& path) {
   if (path.ends_with(".html")) return "text/html; charset=utf-8";
