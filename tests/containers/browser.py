@@ -22,9 +22,17 @@ class Page:
         return self.driver.execute_script("""const hasRules = ({sheet}) => { try { return sheet.cssRules.length; } catch { return false; } };
             return !!document.querySelector('#freshness time') && [...document.querySelectorAll('[rel=stylesheet]')].every(hasRules)""")
 
+    def wait_whole(self):
+        from selenium.common.exceptions import TimeoutException
+
+        def has_settled():
+            with contextlib.suppress(TimeoutException):  # ChromeDriver's answer when a reload interrupts the script
+                return self.is_whole()
+        wait_until("the page is whole", has_settled, timeout=120, step=0.2)
+
     def open(self, url):
         self.driver.get(url)
-        wait_until("the page is whole", self.is_whole, timeout=120, step=0.2)
+        self.wait_whole()
 
     def texts(self, selector):
         return self.driver.execute_script("return [...document.querySelectorAll(arguments[0])].map(e => e.textContent)", selector)
@@ -104,8 +112,9 @@ def chromium():
     from selenium.webdriver.chrome.service import Service
     options = webdriver.ChromeOptions()
     options.ignore_local_proxy_environment_variables()
-    # Without enable-auto-reload, a driven Chromium does not ask again for a page whose request it aborted, as a user's Chromium does.
-    for flag in ("headless=new", "no-sandbox", "disable-gpu", "disable-dev-shm-usage", "hide-scrollbars", "no-proxy-server", "enable-auto-reload",
+    # With this switch, Chromium would not ask again for a page whose request it aborted.
+    options.add_experimental_option("excludeSwitches", ["enable-automation"])
+    for flag in ("headless=new", "no-sandbox", "disable-gpu", "disable-dev-shm-usage", "hide-scrollbars", "no-proxy-server",
                  "disable-background-networking", "host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1"):
         options.add_argument("--" + flag)
     with webdriver.Chrome(service=Service("/usr/bin/chromedriver"), options=options) as driver:

@@ -128,7 +128,7 @@ def test_page_loads_again_after_a_lost_file(served, page):
         with page.without(file):
             page.driver.get(served[1])
             assert not page.is_whole(), file
-        wait_until(f"the page is whole after it lost {file}", page.is_whole, timeout=60, step=0.2)
+        page.wait_whole()
 
 
 def test_page_keeps_text_as_text_and_refuses_strangers(served, page):
