@@ -17,18 +17,16 @@ class Page:
         self.driver = driver
         self.look("light")
 
-    def is_whole(self):
-        """The page has its script and all its styles, so it will not load itself again."""
-        return self.driver.execute_script("""const hasRules = ({sheet}) => { try { return sheet.cssRules.length; } catch { return false; } };
-            return !!document.querySelector('#freshness time') && [...document.querySelectorAll('[rel=stylesheet]')].every(hasRules)""")
-
     def wait_whole(self):
+        """Until the page has its script and all its styles, so that it will not load itself again."""
         from selenium.common.exceptions import TimeoutException
 
-        def has_settled():
+        def is_whole():
             with contextlib.suppress(TimeoutException):  # ChromeDriver's answer when a reload interrupts the script
-                return self.is_whole()
-        wait_until("the page is whole", has_settled, timeout=120, step=0.2)
+                return self.driver.execute_script("""const styles = [...document.querySelectorAll('[rel=stylesheet]')];
+                    try { return !!document.querySelector('#freshness time') && styles.every(link => link.sheet.cssRules.length); }
+                    catch { return false; }""")
+        wait_until("the page is whole", is_whole, timeout=120, step=0.2)
 
     def open(self, url):
         self.driver.get(url)

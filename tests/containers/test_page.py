@@ -126,9 +126,9 @@ def served(make_cluster, request):
 def test_page_loads_again_after_a_lost_file(served, page):
     for file in ("main.js", "layout.js", "page.css"):
         with page.without(file):
-            page.driver.get(served[1])
-            assert not page.is_whole(), file
+            page.driver.get(f"{served[1]}/?{file}")  # the same address again would count as a reload
         page.wait_whole()
+        assert page.driver.execute_script("return performance.getEntriesByType('navigation')[0].type") == "reload", file
 
 
 def test_page_keeps_text_as_text_and_refuses_strangers(served, page):
