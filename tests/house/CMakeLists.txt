@@ -17,3 +17,4 @@ fluxpg_script_test(Repository.LintersFindNothing tidy 1800 ${CMAKE_CURRENT_SOURC
 fluxpg_script_test(Repository.EveryLinterCanFail tidy 300 ${CMAKE_CURRENT_SOURCE_DIR}/lint_selftest.py)
 fluxpg_script_test(Repository.SummaryHidesNoFailure unit 120 /usr/bin/python3 -m pytest -q ${CMAKE_CURRENT_SOURCE_DIR}/test_summary.py)
 fluxpg_script_test(Repository.OnlyPassedTestsAreRemembered unit 600 /usr/bin/python3 -m pytest -q ${CMAKE_CURRENT_SOURCE_DIR}/test_memory.py)
+fluxpg_script_test(Repository.TiersLeaveEachOtherTheProcessor unit 120 /usr/bin/python3 -m pytest -q ${CMAKE_CURRENT_SOURCE_DIR}/test_order.py)
