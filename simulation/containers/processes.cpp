@@ -99,6 +99,12 @@ std::vector<Process> processes_of(pid_t init, const std::string& program) {
   return found;
 }
 
+std::string load_of_machine() {
+  std::string load = "unknown";
+  std::ifstream("/proc/loadavg") >> load;
+  return "This machine's load is " + load + ", on " + std::to_string(std::thread::hardware_concurrency()) + " cores.";
+}
+
 bool enter_network(pid_t init) {
   const int network = init <= 0 ? -1 : ::open(("/proc/" + std::to_string(init) + "/ns/net").c_str(), O_RDONLY | O_CLOEXEC);
   if (network < 0) return false;

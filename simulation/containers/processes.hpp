@@ -22,6 +22,9 @@ struct Process {
 std::vector<Process> processes_of(pid_t init);
 std::vector<Process> processes_of(pid_t init, const std::string& program);
 
+// A sentence for failures, because on an overloaded machine a working cluster looks broken.
+std::string load_of_machine();
+
 // Moves the calling thread into the container's network. Needs root. False if the container has
 // ended.
 bool enter_network(pid_t init);

@@ -10,6 +10,7 @@
 #include "base/ids.hpp"
 #include "simulation/containers/failure.hpp"
 #include "simulation/containers/interrupt.hpp"
+#include "simulation/containers/processes.hpp"
 #include "simulation/harness/container_world.hpp"
 #include "simulation/harness/cross_readers.hpp"
 #include "simulation/harness/final_check.hpp"
@@ -205,6 +206,7 @@ class Stage {
     if (voters != wanted) return std::to_string(wanted) + " working etcd voters; there are " + std::to_string(voters);
     for (std::size_t node = 0; node < first_.nodes; ++node) {
       const NodeView view = observer_->view(node);
+      if (view.postgres_runs && !view.postgres) return "a prompt answer from Patroni on " + machines_[node].name;
       if (!view.postgres || !view.postgres->running) return "PostgreSQL on " + machines_[node].name;
     }
     const std::size_t standbys = first_.nodes - 1;
@@ -246,9 +248,9 @@ class Stage {
 
   void require_health(Duration settled) {
     const std::string lacks = wait_until_healthy(settled, [] {});
-    if (!lacks.empty())
-      throw Failure{kExitUnavailable,
-                    "the cluster is not healthy after 5 minutes; it still lacks " + lacks + ". The logs are in " + containers_.keep_logs()};
+    if (lacks.empty()) return;
+    const std::string why = "the cluster is not healthy after 5 minutes; it still lacks " + lacks + ". " + load_of_machine();
+    throw Failure{kExitUnavailable, why + " The logs are in " + containers_.keep_logs()};
   }
 
   // Ends when the standbys have replayed it, because a backlog would be another scenario.
