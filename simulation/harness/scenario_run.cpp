@@ -206,7 +206,7 @@ class Stage {
     if (voters != wanted) return std::to_string(wanted) + " working etcd voters; there are " + std::to_string(voters);
     for (std::size_t node = 0; node < first_.nodes; ++node) {
       const NodeView view = observer_->view(node);
-      if (view.postgres_runs && !view.postgres) return "a prompt answer from Patroni on " + machines_[node].name;
+      if (view.patroni && view.postgres_runs && !view.postgres) return "a prompt answer from Patroni on " + machines_[node].name;
       if (!view.postgres || !view.postgres->running) return "PostgreSQL on " + machines_[node].name;
     }
     const std::size_t standbys = first_.nodes - 1;
@@ -333,7 +333,8 @@ class Stage {
       world.end_faults();
       faults_ended = true;
       const std::string lacks = over ? wait_until_healthy(scenario.settled, look) : wait_until_healthy(scenario.settled, advance);
-      if (!lacks.empty()) violated(world.now(), "the cluster is not healthy 5 minutes after the faults; it still lacks " + lacks);
+      if (!lacks.empty())
+        violated(world.now(), "the cluster is not healthy 5 minutes after the faults; it still lacks " + lacks + ". " + load_of_machine());
     }
     if (incomplete) result.voters_back.reset();
   }
