@@ -169,6 +169,7 @@ enum class Guard : std::uint8_t {
   // Database
   kPatroniEditKept,
   kSetupRunsOnce,
+  kSetupAsksInTurn,
   // Failover
   kPrimaryIsAsked,
   kPatienceGrows,

@@ -180,6 +180,7 @@ UNIT_TESTS = {
     "long-recovery-is-damage": ("diagnosis_test", "Evidence.RunningRecoveryIsNoDamage"),
     "one-error-is-damage": ("diagnosis_test", "Evidence.DamageMustReturnAndLast"),
     "repeats-setup-files": (CORE, "DatabaseSetupTest.FileStartedByOtherPrimaryIsNotRunAgain"),
+    "setup-trusts-old-reads": (CORE, "DatabaseSetupTest.SlowEtcdRepeatsNoStep"),
     "unreadable-is-fresh": (CORE, "Announcement.UnreadableDataIsNotFresh"),
 }
 

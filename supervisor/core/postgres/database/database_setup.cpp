@@ -69,6 +69,8 @@ void DatabaseSetup::tick(const Now& now, const Observation& observed, Effects& o
   primary_ = observed.postgres.role == PostgresRole::kPrimary;
   const bool concerned = primary_ || !work_.step.empty() || !observed.config.setup.empty();
   if (settled_ || !concerned || !observed.config.runs_patroni || !observed.view.patroni_initialized() || now.boot < next_) return;
+  // A read from before the last write would begin the same step again.
+  if (std::exchange(asking_, true) && holds(Guard::kSetupAsksInTurn)) return;
   const SetupStep* failed = find(observed.config.setup, progress_.failed);
   const bool retries = failed != nullptr && failed->repeatable && progress_.running.empty();
   next_ = now.boot + (!primary_ ? kEveryElsewhere : retries ? kRetryStep : kEvery);
@@ -76,6 +78,7 @@ void DatabaseSetup::tick(const Now& now, const Observation& observed, Effects& o
 }
 
 void DatabaseSetup::handle(const Observation& observed, SetupProgressStep step, const etcd::Result& result, Effects& out) {
+  asking_ = false;
   if (!result) return;  // tick() reads it again
   if (step == Step::kRead) {
     if (const auto* range = std::get_if<etcd::RangeResult>(&*result)) read(observed, *range, out);
@@ -103,6 +106,7 @@ void DatabaseSetup::read(const Observation& observed, const etcd::RangeResult& r
     started_ = false;
   }
   writing_ = *next;
+  asking_ = true;
   const std::string key = record::setup_key(observed.config.app);
   out.ask(Step::kWrite, observed.view.voter(),
           etcd::Txn{{{etcd::Compare::What::kModRevision, key, range.kvs.front().mod_revision}},

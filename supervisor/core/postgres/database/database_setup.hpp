@@ -37,6 +37,7 @@ class DatabaseSetup {
   void run(Effects& out);
 
   bool settled_ = false;  // finished, or not needed
+  bool asking_ = false;   // a request to etcd is open
   bool primary_ = false;
   TimePoint next_{};
   record::SetupProgress progress_;  // as last read or written

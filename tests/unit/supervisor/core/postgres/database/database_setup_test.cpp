@@ -1,5 +1,7 @@
 #include "supervisor/core/postgres/database/database_setup.hpp"
 
+#include <functional>
+
 #include "tests/unit/supervisor/core/fixture.hpp"
 
 namespace fluxpg::supervisor {
@@ -106,6 +108,47 @@ TEST_F(DatabaseSetupTest, LostAnswersRepeatNoStep) {
     lost_answers = lost;
     DatabaseSetup setup;
     EXPECT_EQ(run(setup), (Steps{"database", "1.sql", "2.sh"})) << lost;
+  }
+}
+
+// Requests take effect and are answered in any order. One that has timed out may still take effect.
+TEST_F(DatabaseSetupTest, SlowEtcdRepeatsNoStep) {
+  core.postgres.role = PostgresRole::kPrimary;
+  for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+    core.etcd.put(kKey, record::to_json(SetupProgress{}));
+    Random random(seed);
+    DatabaseSetup setup;
+    std::vector<std::function<void()>> under_way;
+    Steps ran;
+    const auto reply = [&](SetupProgressStep step, const etcd::Result& result) {
+      under_way.emplace_back([&, step, result] { setup.handle(core.observed(), step, result, core.out); });
+    };
+    for (int turn = 0; turn < 2000 && !(progress().finished && under_way.empty()); ++turn) {
+      if (under_way.empty() || random.below(4) == 0) {
+        core.pass(seconds(1));
+        setup.tick(core.now, core.observed(), core.out);
+      } else {
+        std::swap(under_way[random.below(under_way.size())], under_way.back());
+        const auto happen = std::move(under_way.back());
+        under_way.pop_back();
+        happen();
+      }
+      for (const Asked& asked : core.asked()) {
+        const auto step = std::get<SetupProgressStep>(asked.purpose);
+        const bool times_out = random.below(4) == 0;
+        if (times_out) reply(step, failure(etcd::ErrorKind::kTimeout));
+        under_way.emplace_back([&, step, times_out, call = asked.call] {
+          const etcd::Result result = core.etcd.answer(call);
+          if (!times_out) reply(step, result);
+        });
+      }
+      for (const RunSetupStep& step : core.done<RunSetupStep>()) {
+        ran.push_back(step.name);
+        under_way.emplace_back([&] { setup.handle(SetupStepEnded{""}); });
+      }
+    }
+    ASSERT_EQ(ran, (Steps{"database", "1.sql", "2.sh"})) << "seed " << seed;
+    ASSERT_TRUE(progress().finished) << "seed " << seed;
   }
 }
 
