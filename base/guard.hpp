@@ -170,6 +170,7 @@ enum class Guard : std::uint8_t {
   kPatroniEditKept,
   kSetupRunsOnce,
   kSetupAsksInTurn,
+  kSetupKeepsFailure,
   // Failover
   kPrimaryIsAsked,
   kPatienceGrows,

@@ -174,6 +174,7 @@ constexpr Mutant kMutants[] = {
     {"overwrites-patroni-edit", Guard::kPatroniEditKept, "overwrites a change of Patroni's configuration that it has not read"},
     {"repeats-setup-files", Guard::kSetupRunsOnce, "runs a setup file again that another primary had started"},
     {"setup-trusts-old-reads", Guard::kSetupAsksInTurn, "runs a setup file again if a slow etcd answers out of order"},
+    {"setup-forgets-failed-file", Guard::kSetupKeepsFailure, "runs a failed setup file again after another step has failed, too"},
     // Failover
     {"fails-over-unasked", Guard::kPrimaryIsAsked, "replaces a primary although its etcd or Patroni answers"},
     {"never-more-patient", Guard::kPatienceGrows, "gives a primary only one second, although other suspicions have just proved false"},

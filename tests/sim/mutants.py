@@ -181,6 +181,7 @@ UNIT_TESTS = {
     "one-error-is-damage": ("diagnosis_test", "Evidence.DamageMustReturnAndLast"),
     "repeats-setup-files": (CORE, "DatabaseSetupTest.FileStartedByOtherPrimaryIsNotRunAgain"),
     "setup-trusts-old-reads": (CORE, "DatabaseSetupTest.SlowEtcdRepeatsNoStep"),
+    "setup-forgets-failed-file": (CORE, "DatabaseSetupTest.SecondFailureDoesNotReleaseFailedFile"),
     "unreadable-is-fresh": (CORE, "Announcement.UnreadableDataIsNotFresh"),
 }
 

@@ -95,6 +95,7 @@ struct WalReceiverEnded {
 };
 // The answer to RunSetupStep. An empty `error` means success.
 struct SetupStepEnded {
+  std::string step;
   std::string error;
 };
 // What the primary says about the WAL of this node's PostgreSQL, which does not stream. A new answer replaces the last one.

@@ -105,7 +105,7 @@ std::vector<std::string> as_postgres(const Settings& s, std::vector<std::string>
 
 void run_setup_step(const Context& context, const supervisor::RunSetupStep& step) {
   const Settings& s = context.settings;
-  const auto end = [&context](const std::string& error) { context.feed(supervisor::SetupStepEnded{error}); };
+  const auto end = [&context, name = step.name](const std::string& error) { context.feed(supervisor::SetupStepEnded{name, error}); };
   if (const std::string fault = setup_fault(s); !fault.empty()) return end(fault);
   std::vector<std::string> command = {s.setup_program};
   if (step.name != kRoleAndDatabase) command.push_back(s.setup_dir + "/" + step.name);

@@ -13,21 +13,30 @@ namespace {
 
 constexpr Duration kEvery = seconds(1);
 constexpr Duration kEveryElsewhere = seconds(10);  // on the other nodes, which only show the progress
-constexpr Duration kRetryStep = seconds(30);
+constexpr Duration kLongestPause = seconds(30);    // after a failed step; it doubles from kEvery
 constexpr Duration kAnswerWithin = seconds(3);
 
 const SetupStep* find(const std::vector<SetupStep>& steps, const std::string& name) {
   return find_where(steps, [&](const SetupStep& step) { return step.name == name; });
 }
 
+// True while the file that failed is unchanged. Then no file runs.
+bool is_stopped(const SetupProgress& progress, const std::vector<SetupStep>& steps) {
+  const SetupStep* failed = find(steps, progress.failed);
+  return failed != nullptr && !failed->repeatable && failed->content == progress.content;
+}
+
 // The repeatable steps run again afterwards, because the failed file may have changed the roles.
 SetupProgress fail(SetupProgress progress, const std::vector<SetupStep>& steps, std::string error) {
-  const SetupStep* step = find(steps, progress.running);
-  progress.failed = std::exchange(progress.running, "");
+  const std::string name = std::exchange(progress.running, "");
+  // There is room for one failure, and a file whose failure is forgotten would run again.
+  if (is_stopped(progress, steps) && holds(Guard::kSetupKeepsFailure)) return progress;
+  const SetupStep* step = find(steps, name);
+  progress.failed = name;
   progress.content = step == nullptr ? "" : step->content;
   progress.error = std::move(error);
-  std::erase_if(progress.done, [&](const std::string& name) {
-    const SetupStep* done = find(steps, name);
+  std::erase_if(progress.done, [&](const std::string& each) {
+    const SetupStep* done = find(steps, each);
     return done != nullptr && done->repeatable;
   });
   return progress;
@@ -59,7 +68,7 @@ std::optional<SetupProgress> next_progress(SetupProgress progress, const std::ve
     progress.finished = true;
     return progress;
   }
-  if (progress.failed == next->name && progress.content == next->content && !next->repeatable) return std::nullopt;
+  if (!next->repeatable && is_stopped(progress, steps)) return std::nullopt;
   progress.running = next->name;
   progress.node = self;
   return progress;
@@ -71,9 +80,8 @@ void DatabaseSetup::tick(const Now& now, const Observation& observed, Effects& o
   if (settled_ || !concerned || !observed.config.runs_patroni || !observed.view.patroni_initialized() || now.boot < next_) return;
   // A read from before the last write would begin the same step again.
   if (std::exchange(asking_, true) && holds(Guard::kSetupAsksInTurn)) return;
-  const SetupStep* failed = find(observed.config.setup, progress_.failed);
-  const bool retries = failed != nullptr && failed->repeatable && progress_.running.empty();
-  next_ = now.boot + (!primary_ ? kEveryElsewhere : retries ? kRetryStep : kEvery);
+  pauses_ = now.boot < pause_ends_;
+  next_ = now.boot + (primary_ ? kEvery : kEveryElsewhere);
   out.ask(Step::kRead, observed.view.voter(), etcd::Range{record::setup_key(observed.config.app), false, false, 1, false}, kAnswerWithin);
 }
 
@@ -102,6 +110,7 @@ void DatabaseSetup::read(const Observation& observed, const etcd::RangeResult& r
   const auto next = next_progress(progress_, observed.config.setup, observed.self(), work_);
   if (!next) return;
   if (!next->running.empty()) {
+    if (pauses_) return;
     work_ = {next->running, std::nullopt};
     started_ = false;
   }
@@ -120,8 +129,11 @@ void DatabaseSetup::run(Effects& out) {
   out.push(RunSetupStep{progress_.running});
 }
 
-void DatabaseSetup::handle(const SetupStepEnded& ended) {
+void DatabaseSetup::handle(const Now& now, const SetupStepEnded& ended) {
+  if (ended.step != work_.step) return;  // it has counted as interrupted, and another step has begun
   work_.error = ended.error;
+  pause_ = ended.error.empty() ? Duration::zero() : std::clamp<Duration>(pause_ * 2, kEvery, kLongestPause);
+  pause_ends_ = now.boot + pause_;
   next_ = TimePoint{};
 }
 
@@ -129,7 +141,7 @@ std::string DatabaseSetup::problem(const Observation& observed) const {
   if (progress_.error.empty()) return "";
   const SetupStep* step = find(observed.config.setup, progress_.failed);
   const std::string what = "the first set-up of the database stopped at " + progress_.failed + ": " + progress_.error;
-  if (step != nullptr && step->repeatable) return what + ". It is tried again every 30 s";
+  if (step != nullptr && step->repeatable) return what + ". It is tried again within 30 s";
   return what +
          ". What comes after it was not run. The file is run again once it has changed; or do the rest by hand, and then: etcdctl del " +
          record::setup_key(observed.config.app);

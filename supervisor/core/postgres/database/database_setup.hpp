@@ -25,7 +25,7 @@ class DatabaseSetup {
  public:
   void tick(const Now& now, const Observation& observed, Effects& out);
   void handle(const Observation& observed, SetupProgressStep step, const etcd::Result& result, Effects& out);
-  void handle(const SetupStepEnded& ended);
+  void handle(const Now& now, const SetupStepEnded& ended);
 
   // Why the setup has stopped. Empty: it has not.
   std::string problem(const Observation& observed) const;
@@ -40,6 +40,9 @@ class DatabaseSetup {
   bool asking_ = false;   // a request to etcd is open
   bool primary_ = false;
   TimePoint next_{};
+  Duration pause_{};  // between a failed step and the next one
+  TimePoint pause_ends_{};
+  bool pauses_ = false;             // at the last read
   record::SetupProgress progress_;  // as last read or written
   record::SetupProgress writing_;
   SetupWork work_;

@@ -38,7 +38,7 @@ class DatabaseSetupTest : public ::testing::Test {
       for (const RunSetupStep& step : core.done<RunSetupStep>()) {
         ran.push_back(step.name);
         if (dies_in == step.name) return ran;
-        setup.handle(SetupStepEnded{errors[step.name]});
+        setup.handle(core.now, SetupStepEnded{step.name, errors[step.name]});
       }
     }
     return ran;
@@ -86,7 +86,7 @@ TEST_F(DatabaseSetupTest, FailedDatabaseStepIsRepeated) {
   errors["database"] = "ERROR: role name is reserved";
   dies_in = "database";
   EXPECT_EQ(run(here), Steps{"database"});
-  here.handle(SetupStepEnded{errors["database"]});
+  here.handle(core.now, SetupStepEnded{"database", errors["database"]});
   EXPECT_EQ(run(here), Steps{"database"});
   EXPECT_NE(here.problem(core.observed()).find("tried again"), std::string::npos);
   dies_in = "";
@@ -100,6 +100,55 @@ TEST_F(DatabaseSetupTest, FileStartedByOtherPrimaryIsNotRunAgain) {
   dies_in = "";
   EXPECT_EQ(run(next), Steps{"database"});
   EXPECT_NE(next.problem(core.observed()).find("interrupted"), std::string::npos);
+}
+
+TEST_F(DatabaseSetupTest, SecondFailureDoesNotReleaseFailedFile) {
+  dies_in = "1.sql";
+  run(here);
+  here.handle(core.now, SetupStepEnded{"1.sql", "server closed the connection"});
+  dies_in = "database";
+  ASSERT_EQ(run(here), Steps{"database"});
+  here.handle(core.now, SetupStepEnded{"database", "the database system is starting up"});
+  dies_in = "";
+  EXPECT_EQ(run(here), Steps{"database"});
+  EXPECT_NE(here.problem(core.observed()).find("stopped at 1.sql: server closed"), std::string::npos);
+}
+
+TEST_F(DatabaseSetupTest, NewEarlierFileWaitsForFailedFile) {
+  errors["1.sql"] = "ERROR: no such table";
+  run(here);
+  errors.clear();
+  core.config.setup.insert(core.config.setup.begin() + 1, {"0.sql", "c"});
+  EXPECT_EQ(run(next), Steps{});
+  core.config.setup[2].content = "corrected";
+  EXPECT_EQ(run(next), (Steps{"0.sql", "1.sql", "2.sh"}));
+}
+
+TEST_F(DatabaseSetupTest, EndOfInterruptedFileIsNotTakenForAnotherStep) {
+  dies_in = "1.sql";
+  run(here);
+  dies_in = "database";
+  ASSERT_EQ(run(next), Steps{"database"});
+  next.handle(core.now, SetupStepEnded{"1.sql", ""});
+  run(next);
+  EXPECT_EQ(progress().running, "database");
+}
+
+TEST_F(DatabaseSetupTest, PausesBetweenFailuresGrow) {
+  core.postgres.role = PostgresRole::kPrimary;
+  std::vector<int> began;
+  for (int second = 0; second < 130; ++second, core.pass(seconds(1))) {
+    for (int step = 0; step < 10; ++step) {  // the agent steps after each input
+      here.tick(core.now, core.observed(), core.out);
+      for (const Asked& asked : core.asked())
+        here.handle(core.observed(), std::get<SetupProgressStep>(asked.purpose), core.etcd.answer(asked.call), core.out);
+      for (const RunSetupStep& each : core.done<RunSetupStep>()) {
+        began.push_back(second);
+        here.handle(core.now, SetupStepEnded{each.name, "ERROR: role name is reserved"});
+      }
+    }
+  }
+  EXPECT_EQ(began, (std::vector{0, 1, 3, 7, 15, 31, 61, 91, 121}));
 }
 
 TEST_F(DatabaseSetupTest, LostAnswersRepeatNoStep) {
@@ -144,7 +193,7 @@ TEST_F(DatabaseSetupTest, SlowEtcdRepeatsNoStep) {
       }
       for (const RunSetupStep& step : core.done<RunSetupStep>()) {
         ran.push_back(step.name);
-        under_way.emplace_back([&] { setup.handle(SetupStepEnded{""}); });
+        under_way.emplace_back([&, step] { setup.handle(core.now, SetupStepEnded{step.name, ""}); });
       }
     }
     ASSERT_EQ(ran, (Steps{"database", "1.sql", "2.sh"})) << "seed " << seed;
