@@ -5,7 +5,6 @@
 
 #include <algorithm>
 #include <cctype>
-#include <filesystem>
 #include <fstream>
 #include <functional>
 #include <map>
@@ -60,7 +59,7 @@ std::vector<NodeState> one_of_each() {
 
 // The lines "A --> B: transition" of the diagram.
 std::set<std::string> arrows() {
-  std::ifstream page(std::filesystem::path(__FILE__).parent_path() / "../../../../../supervisor/core/interface/README.md");
+  std::ifstream page(SOURCE_DIR "/supervisor/core/interface/README.md");
   std::set<std::string> result;
   for (std::string line; std::getline(page, line);) {
     if (line.find(" --> ") != std::string::npos) result.insert(line.substr(line.find_first_not_of(' ')));
