@@ -47,7 +47,9 @@ def test_consumer_misses_no_acknowledged_row(make_cluster):
     primary = wait_for_copies(cluster)
 
     # A row that no standby has must not reach the consumer.
-    senders = primary.rows("SELECT active_pid FROM pg_replication_slots WHERE slot_type = 'physical' AND active")
+    # A temporary slot from this node's time as a standby may still be there, and its session ends by itself.
+    senders = primary.rows("SELECT active_pid FROM pg_replication_slots WHERE slot_type = 'physical' AND active AND NOT temporary")
+    assert len(senders) == 2
     primary.exec("kill", "-STOP", *(pid for pid, in senders))
     primary.sql(f"SET synchronous_commit = local; INSERT INTO {writer.table} VALUES (-1)")
     wait_until("the consumer is held back",
