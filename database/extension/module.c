@@ -129,7 +129,7 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
                         QueryEnvironment* environment, DestReceiver* receiver, QueryCompletion* completion) {
   Node* statement = plan->utilityStmt;
   const volatile bool commits = ends_prepared_transaction(statement);
-  const bool defines = context != PROCESS_UTILITY_SUBCOMMAND && GetCommandLogLevel(statement) == LOGSTMT_DDL;
+  const bool defines = context != PROCESS_UTILITY_SUBCOMMAND && is_definition(statement);
   const int temporary = MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE;
   reads_before_query(plan);
   // A pool of 0.3.0 tells with SET which client comes next.

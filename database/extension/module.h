@@ -50,6 +50,9 @@ void changes_after_statement(Change change, bool touched_temporary);
 void creation_start_server(void);
 void creation_begin_session(const Port* port);
 
+// definitions.c
+bool is_definition(Node* statement);
+
 // drops.c
 void drops_access_object(ObjectAccessType access, Oid catalog, Oid object, int part);
 void drops_follow_transaction(XactEvent event);

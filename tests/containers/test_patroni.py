@@ -30,7 +30,8 @@ def in_image(image, script, without=(), options=()):
 
 
 def test_each_test_is_named_by_one_patch():
-    assert sorted(test for _, test in TESTS) == sorted(file.name for file in (ROOT / "tests/patroni").glob("test_*.py"))
+    folder = ROOT / "tests/patroni"
+    assert sorted(test for _, test in TESTS) == sorted(str(file.relative_to(folder)) for file in folder.rglob("test_*.py"))
 
 
 # CI tries the last working settings on a whole cluster.

@@ -66,7 +66,7 @@ TOOLS = "database/tools/fluxpg/"
 READERS = {
     **dict.fromkeys(["supervisor/daemon/health/symptom.cpp", "supervisor/daemon/observe/formats.cpp", "supervisor/daemon/observe/wording.cpp",
                      "database/extension/pool/statements.c", "database/extension/testimony.c", TOOLS + "common/private_server.py",
-                     *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "scratch_server", "wal_end")),
+                     *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "planned_stop", "scratch_server", "wal_end")),
                      *(TOOLS + name + ".py" for name in ("backup/proof", "backup/records", "backup/recovery", "importing/errors",
                                                          "importing/following", "importing/schema"))], "PostgreSQL and its programs"),
     **dict.fromkeys([TOOLS + "backup/pgbackrest.py", TOOLS + "backup/upkeep.py"], "pgBackRest"),

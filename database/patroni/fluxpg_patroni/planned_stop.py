@@ -1,14 +1,23 @@
 """What Patroni waits for when it stops a primary on purpose."""
 import contextlib
+import logging
 import os
+import re
 import socket
 import threading
 import time
 from typing import Callable
 
+import psutil
 from fluxpg.contract import DRAIN_SECONDS, HOLD_SOCKET
 
 HOLD_SECONDS = DRAIN_SECONDS + 1
+SESSIONS_END_SECONDS = 5
+# The titles of the processes that may still have work when all sessions have ended. The cluster's name stands before them.
+OUTLASTS_SESSIONS = re.compile(r"postgres: (\S+: )?(archiver|background writer|checkpointer|logger|startup|walreceiver|walsender|"
+                               r"walsummarizer|walwriter)( |$)")
+
+logger = logging.getLogger(__name__)
 
 
 def hold_clients() -> None:
@@ -17,6 +26,23 @@ def hold_clients() -> None:
         daemon.settimeout(HOLD_SECONDS)
         daemon.connect(HOLD_SOCKET)
         daemon.recv(1)
+
+
+def limit_sessions(postmaster: psutil.Process) -> None:
+    """Call this when the postmaster has been told to stop. It waits for its sessions without a limit, and takes no writes meanwhile."""
+    with contextlib.suppress(psutil.Error):
+        timer = threading.Timer(SESSIONS_END_SECONDS, _kill_sessions, [postmaster.children()])
+        timer.daemon = True
+        timer.start()
+
+
+def _kill_sessions(processes: list[psutil.Process]) -> None:
+    for process in processes:
+        with contextlib.suppress(psutil.Error):
+            # is_running() also notices that another process has got the same id.
+            if process.is_running() and not OUTLASTS_SESSIONS.match(" ".join(process.cmdline())):
+                process.kill()
+                logger.warning("Killed the session %d, which kept PostgreSQL from stopping for %d s", process.pid, SESSIONS_END_SECONDS)
 
 
 def postmaster_ends(data_dir: str) -> bool:

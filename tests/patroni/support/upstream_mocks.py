@@ -6,14 +6,15 @@ It replaces these functions of ours, so that suite does not exercise them:
 - All of last_settings: the mocks start no PostgreSQL, and some have no data directory.
 - The writing of testimony: some tests replace `open`.
 
-Also, passwords are not hashed, a postmaster has no consumers to end, and the check right after Ha.acquire_lock always finds the key.
+Also, passwords are not hashed, a postmaster has no consumers or sessions to end, and the check right after Ha.acquire_lock always finds
+the key.
 """
 import os
 from unittest.mock import Mock
 
 import psycopg2.extensions
 import pytest
-from fluxpg_patroni import election, last_settings, testimony, wal_end
+from fluxpg_patroni import election, last_settings, planned_stop, testimony, wal_end
 from patroni.postgresql import Postgresql  # first, or Patroni's imports form a circle
 from patroni.ha import Ha
 
@@ -51,6 +52,7 @@ def complete_mocks(monkeypatch):
     monkeypatch.setattr(Postgresql, "position_on_disk", lambda self, _, timeline: wal_end.Position(timeline or 0, self.last_operation()))
     monkeypatch.setattr(last_settings, "parameters", lambda config: config["parameters"].copy())
     monkeypatch.setattr(last_settings, "refusal", lambda *_, **__: "")
+    monkeypatch.setattr(planned_stop, "limit_sessions", Mock())
     monkeypatch.setattr(testimony, "_testify", Mock())
     monkeypatch.setattr(Postgresql, "start", Postgresql.start.__wrapped__)
     monkeypatch.setattr(election, "unless_decided", lambda _, ask, voters: ask(voters))

@@ -1,0 +1,43 @@
+// Tells whether a statement defines something, also if it does so through EXECUTE or EXPLAIN ANALYZE.
+//
+// PostgreSQL's GetCommandLogLevel() knows that. But it follows EXECUTE without any check for interrupts or for the depth of the stack,
+// and the protocol can prepare statements that execute each other in a circle. So the chain is walked here first.
+#include "module.h"
+
+#include "commands/prepare.h"
+#include "tcop/utility.h"
+
+// With the default max_stack_depth, PostgreSQL itself runs out of stack long before the end of such a chain.
+#define LONGEST_CHAIN 10000
+
+// Returns the statement that this one hands its work to, or NULL.
+static Node* inner_statement(const Node* statement) {
+  switch (nodeTag(statement)) {
+    case T_ExecuteStmt: {
+      const PreparedStatement* prepared = FetchPreparedStatement(((const ExecuteStmt*)statement)->name, false);
+      if (prepared == NULL || prepared->plansource->raw_parse_tree == NULL) return NULL;
+      return prepared->plansource->raw_parse_tree->stmt;
+    }
+    case T_ExplainStmt:
+      return ((const ExplainStmt*)statement)->query;
+    case T_Query:
+      return ((const Query*)statement)->utilityStmt;
+    default:
+      return NULL;
+  }
+}
+
+static void refuse_endless_chain(const Node* statement) {
+  for (int length = 0; statement != NULL; length++) {
+    if (length == LONGEST_CHAIN) {
+      ereport(ERROR, errcode(ERRCODE_STATEMENT_TOO_COMPLEX), errmsg("stack depth limit exceeded"),
+              errhint("Prepared statements execute each other without an end."));
+    }
+    statement = inner_statement(statement);
+  }
+}
+
+bool is_definition(Node* statement) {
+  refuse_endless_chain(statement);
+  return GetCommandLogLevel(statement) == LOGSTMT_DDL;
+}
