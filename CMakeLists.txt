@@ -2,22 +2,22 @@ cmake_minimum_required(VERSION 3.22)
 project(fluxpg VERSION 0.4.0 LANGUAGES C CXX)
 
 option(FLUXPG_TESTS "Build the tests" ON)
-option(FLUXPG_LARGE_UNITS "Add the target image-programs" OFF)
+option(FLUXPG_IMAGE "Compile for the image: adds the target image-programs, and no guard can be disabled" OFF)
 set(FLUXPG_SANITIZE "" CACHE STRING "Sanitizers for -fsanitize=, or empty")
 
 set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR}/bin)
-# A release compiles a dozen sources at once, because most of the time goes into the headers: it takes a third of the processor time. Two
-# sources of a library therefore cannot have file-local helpers of the same name. Other builds compile each source by itself: an edit
-# costs one file, and a missing include is noticed.
+# A release compiles many sources at once, because most of the time goes into the headers. Two sources of a library, or of the libraries
+# that base/cmake/join.cmake joins, therefore cannot have file-local helpers of the same name. Other builds compile each source by itself:
+# an edit costs one file, and a missing include is noticed.
 if(CMAKE_BUILD_TYPE STREQUAL "Release")
   set(CMAKE_UNITY_BUILD ON CACHE BOOL "Compile several sources at once")
-  set(CMAKE_UNITY_BUILD_BATCH_SIZE 12 CACHE STRING "How many sources at once")
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 30 CACHE STRING "How many sources at once")
 endif()
-# -O1 compiles in little more than half the time of -O3, and the daemon spends most of its time in the kernel and in libraries.
-string(REPLACE "-O3" "-O1" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")
+# The daemon spends most of its time in the kernel and in libraries. base/cmake/join.cmake and image.cmake name what gets -O1.
+string(REPLACE "-O3" "-Og" CMAKE_CXX_FLAGS_RELEASE "${CMAKE_CXX_FLAGS_RELEASE}")
 if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(--param=ggc-min-heapsize=1048576)  # GCC collects no garbage below 1 GB, which saves a tenth of its time
 endif()
@@ -28,6 +28,9 @@ if(CCACHE AND NOT CMAKE_CXX_COMPILER_LAUNCHER)
     list(PREPEND CMAKE_CXX_COMPILER_LAUNCHER env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR})
     add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
   endif()
+endif()
+if(NOT FLUXPG_IMAGE)
+  add_compile_definitions(FLUXPG_MUTANTS)  # see base/guard.hpp
 endif()
 if(FLUXPG_SANITIZE)
   add_compile_options(-fsanitize=${FLUXPG_SANITIZE} -fno-omit-frame-pointer -fno-sanitize-recover=all)
@@ -96,39 +99,12 @@ function(fluxpg_target name)
   endif()
 endfunction()
 
-# The same sources once more, with guards that can be left out (base/guard.hpp). Of the libraries it links, twins are taken where there are any.
-# With RELINK, a target whose own sources have no guard shares its objects with its twin.
-function(fluxpg_twin name)
-  get_target_property(sources ${name} SOURCES)
-  get_target_property(directory ${name} SOURCE_DIR)
-  get_target_property(libraries ${name} LINK_LIBRARIES)
-  list(TRANSFORM sources PREPEND ${directory}/)
-  if("RELINK" IN_LIST ARGN)
-    set(sources $<TARGET_OBJECTS:${name}>)
-  endif()
-  get_target_property(kind ${name} TYPE)
-  if(kind STREQUAL "EXECUTABLE")
-    fluxpg_program(${name}-mutants ${sources})
-    set(twin ${name}-mutants)
-  else()
-    fluxpg_module(${name}_mutable ${sources})
-    set(twin ${name}_mutable)
-  endif()
-  target_compile_definitions(${twin} PRIVATE FLUXPG_MUTANTS)
-  foreach(library ${libraries})
-    if(TARGET ${library}_mutable)
-      set(library ${library}_mutable)
-    endif()
-    target_link_libraries(${twin} PUBLIC ${library})
-  endforeach()
-endfunction()
-
 if(FLUXPG_TESTS)
   enable_testing()
   find_package(GTest CONFIG REQUIRED)
   include(GoogleTest)
   # All that the tests of one label run. tests/run builds only the targets of its tiers.
-  foreach(label unit tidy sim proof seeds native harness harness-short bench fuzz)
+  foreach(label unit tidy scenarios sim proof seeds native harness bench fuzz)
     add_custom_target(tests-${label})
   endforeach()
   # A test program: LABEL is one of unit, native, bench, fuzz (tests/run picks by label).
@@ -137,8 +113,9 @@ if(FLUXPG_TESTS)
     add_executable(${name} ${arg_SOURCES})
     fluxpg_target(${name})
     add_dependencies(tests-${label} ${name})
-    # Compiling a test takes longer than running it, unless it simulates whole clusters. -Og compiles faster than -O0.
-    target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:$<IF:$<STREQUAL:${label},sim>,-O1,-Og>>)
+    if(label STREQUAL "sim")  # other tests take longer to compile than to run
+      target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
+    endif()
     target_link_libraries(${name} PRIVATE ${arg_LINK} GTest::gtest_main GTest::gmock)
     if(NOT arg_TIMEOUT)
       set(arg_TIMEOUT 120)  # against a test that hangs; a busy machine is no reason
@@ -164,12 +141,17 @@ add_subdirectory(gossip)
 add_subdirectory(discovery)
 add_subdirectory(etcdctl-adapter)
 add_subdirectory(supervisor)
+if(FLUXPG_IMAGE)
+  add_subdirectory(simulation/flux-api)  # the image has only the mock, so a change to the simulator does not build it again
+  include(base/cmake/image.cmake)
+  return()
+endif()
 add_subdirectory(simulation)
 if(FLUXPG_TESTS)
   add_subdirectory(database)  # the image gets it through docker/image/CMakeLists.txt
   add_subdirectory(tests)
 endif()
-if(FLUXPG_LARGE_UNITS)
-  include(base/cmake/image.cmake)
+if(CMAKE_UNITY_BUILD AND NOT FLUXPG_FUZZ)
+  include(base/cmake/join.cmake)
 endif()
 include(base/cmake/install.cmake)

@@ -1,7 +1,7 @@
 // Names each safety rule, so that the simulator can show what happens without it.
 //
-// fluxpg-sim-mutants is compiled with FLUXPG_MUTANTS and can disable one rule. In the daemon,
-// holds() is always true, so no real cluster can run without a rule.
+// With FLUXPG_MUTANTS, the simulator and the tests can disable one rule. The image is compiled
+// without it. There holds() is always true, so no real cluster can run without a rule.
 #pragma once
 
 #include <cstdint>

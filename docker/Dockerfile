@@ -40,7 +40,7 @@ COPY gossip gossip/
 COPY discovery discovery/
 COPY etcdctl-adapter etcdctl-adapter/
 COPY supervisor supervisor/
-COPY simulation simulation/
+COPY simulation/flux-api simulation/flux-api/
 COPY database/tools/fluxpg/contract.py database/tools/fluxpg/
 RUN base/cmake/compile-image
 # The commit comes last, so that a new one only links again. The brackets let .git be missing.

@@ -7,29 +7,22 @@ foreach(room ${rooms})
 endforeach()
 
 # Programs that the scripts of a label run.
-add_dependencies(tests-sim fluxpg-sim)
-add_dependencies(tests-seeds fluxpg-sim)
-add_dependencies(tests-proof fluxpg-sim fluxpg-sim-mutants)
+foreach(label scenarios sim seeds proof)
+  add_dependencies(tests-${label} fluxpg-sim)
+endforeach()
 add_dependencies(tests-native fluxpgd fluxpgctl mock-flux-api)
 if(TARGET fluxpg-harness)
   add_dependencies(tests-harness fluxpg-harness fluxpg-delay fluxpg-router-without-leases)  # the self-test mounts the last into nodes
-  add_dependencies(tests-harness-short fluxpg-harness)
 endif()
 add_dependencies(tests-bench fluxpgd fluxpgctl mock-flux-api)
 
-# The same unit tests with safety rules that can be disabled. sim/mutants.py checks that some test needs each rule.
+fluxpg_program(fluxpg-router-without-leases support/without_leases.cpp ../database/router/main.cpp ../database/router/socket.cpp)
+target_link_libraries(fluxpg-router-without-leases PRIVATE fluxpg_router_core)
+
+# These programs disable the safety rule that FLUXPG_MUTANT names. sim/mutants.py checks that some test needs each rule.
 add_library(fluxpg_disabled_guard OBJECT support/disabled_guard.cpp ${PROJECT_SOURCE_DIR}/simulation/sim/mutants.cpp)
 fluxpg_target(fluxpg_disabled_guard)
-target_compile_definitions(fluxpg_disabled_guard PRIVATE FLUXPG_MUTANTS)
-fluxpg_twin(fluxpg_discovery_poll)
-fluxpg_twin(fluxpg_symptoms)
-fluxpg_twin(fluxpg_router_core)
-fluxpg_program(fluxpg-router-without-leases support/without_leases.cpp ../database/router/main.cpp ../database/router/socket.cpp)
-target_compile_definitions(fluxpg-router-without-leases PRIVATE FLUXPG_MUTANTS)
-target_link_libraries(fluxpg-router-without-leases PRIVATE fluxpg_router_core_mutable)
-foreach(test router_test diagnosis_test supervisor_test gossip_core_test verdict_test discovery_test)
-  target_compile_definitions(${test} PRIVATE FLUXPG_MUTANTS)  # for guards in headers; only the twin can disable one
-  fluxpg_twin(${test} RELINK)
-  target_link_libraries(${test}-mutants PRIVATE fluxpg_disabled_guard)
-  add_dependencies(tests-proof ${test}-mutants)
+foreach(test router_test health_test supervisor_test gossip_core_test verdict_test discovery_test)
+  target_link_libraries(${test} PRIVATE fluxpg_disabled_guard)
+  add_dependencies(tests-proof ${test})
 endforeach()

@@ -3,9 +3,11 @@ set(tools fluxpgctl fluxpg-sim)
 if(TARGET fluxpg-harness)
   list(APPEND tools fluxpg-harness)
 endif()
-set_target_properties(${tools} fluxpg-sim-mutants PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/fluxpg")
+set_target_properties(${tools} PROPERTIES INSTALL_RPATH "$ORIGIN/../lib/fluxpg")
 install(TARGETS ${tools} RUNTIME_DEPENDENCY_SET libraries DESTINATION bin COMPONENT tools)
-install(TARGETS fluxpg-sim-mutants DESTINATION bin COMPONENT tools OPTIONAL)  # only --mutant needs it
+file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+file(CREATE_LINK fluxpg-sim ${PROJECT_BINARY_DIR}/bin/fluxpg-sim-mutants SYMBOLIC)  # scripts may use this released name
+install(FILES ${PROJECT_BINARY_DIR}/bin/fluxpg-sim-mutants DESTINATION bin COMPONENT tools)
 install(TARGETS fluxpgd mock-flux-api DESTINATION bin COMPONENT node)
 install(DIRECTORY simulation/scenario/files/ DESTINATION share/fluxpg/scenarios COMPONENT tools)
 install(DIRECTORY docs DESTINATION share/doc/fluxpg COMPONENT tools)

@@ -9,7 +9,7 @@ namespace fluxpg::harness {
 
 namespace {
 
-constexpr Duration kBetweenReads = milliseconds(50);
+constexpr Duration kBetweenCrossReads = milliseconds(50);
 constexpr Duration kLoginPatience = seconds(2);
 // Longer than a pause, so that the first answer of a node that wakes up is judged.
 constexpr Duration kAnswerPatience = seconds(35);
@@ -46,7 +46,7 @@ void CrossReaders::announce(const Acknowledged& row) {
 }
 
 std::optional<Acknowledged> CrossReaders::next_row(std::size_t node) {
-  std::this_thread::sleep_for(kBetweenReads);
+  std::this_thread::sleep_for(kBetweenCrossReads);
   std::unique_lock lock(mutex_);
   unread_[node].reset();  // a fresh row is the harder test
   announced_.wait(lock, [&] { return ended_ || unread_[node]; });

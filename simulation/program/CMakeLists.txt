@@ -4,12 +4,3 @@ if(NOT FLUXPG_SANITIZE)
 endif()
 fluxpg_program(fluxpg-sim ${sources})
 target_link_libraries(fluxpg-sim PRIVATE fluxpg_faults fluxpg_chart nlohmann_json::nlohmann_json CLI11::CLI11 Threads::Threads)
-
-# The whole simulator once more, with guards that a run can disable.
-foreach(module verdict gossip_core discovery record interface observation ballot membership bootstrap recovery member health failover database repair maintenance agent)
-  fluxpg_twin(fluxpg_${module})
-endforeach()
-foreach(module policy simulation faults)
-  fluxpg_twin(fluxpg_${module} RELINK)
-endforeach()
-fluxpg_twin(fluxpg-sim)

@@ -1,10 +1,5 @@
 // Fluxpg-sim: simulates thousands of clusters with faults, one per seed.
-#include <unistd.h>
-
 #include <CLI/CLI.hpp>
-#include <cerrno>
-#include <cstring>
-#include <filesystem>
 #include <iostream>
 
 #include "base/version.hpp"
@@ -62,17 +57,6 @@ never happen. See list-scenarios, list-faults and list-expectations. An example:
   never:
     - that: {removals: "> 1"}
 --mutant NAME disables one safety rule, to show what it prevents (see list-mutants).)";
-
-#ifndef FLUXPG_MUTANTS
-// A disabled guard needs the second program. This one uses the daemon's own object files, in which
-// no guard can be disabled.
-int run_twin(char** argv) {
-  const std::string twin = std::filesystem::read_symlink("/proc/self/exe").string() + "-mutants";
-  ::execv(twin.c_str(), argv);
-  std::cerr << "fluxpg-sim: --mutant needs " << twin << ", which cannot be started: " << std::strerror(errno) << "\n";
-  return 70;
-}
-#endif
 
 void add_replay_options(CLI::App& command, Wanted& wanted) {
   command.add_option("--policy", wanted.policy, "Replay a run of 'compare' with this policy");
@@ -164,13 +148,7 @@ int main(int argc, char** argv) {
     std::cerr << "fluxpg-sim: " << what << "\n";
     return 64;
   }
-  if (find_mutant(wanted.mutant)) {
-#ifdef FLUXPG_MUTANTS
-    fluxpg::disabled_guard = *find_mutant(wanted.mutant);
-#else
-    return run_twin(argv);
-#endif
-  }
+  if (const auto guard = find_mutant(wanted.mutant)) fluxpg::disabled_guard = *guard;
   if (!read_scenario(wanted)) return 64;
   if (replay_command->parsed()) return replay(wanted);
   return compares ? compare(wanted) : run(wanted);

@@ -1,4 +1,4 @@
-// Names each safety rule by what happens without it. fluxpg-sim-mutants can disable one.
+// Names each safety rule by what happens without it. `fluxpg-sim --mutant` can disable one.
 #pragma once
 
 #include <optional>

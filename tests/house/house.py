@@ -195,6 +195,13 @@ def sentences(root, _build):
     yield from sharing.searched_sentences(product(root))
 
 
+def banned_symbols(place, library):
+    undefined = subprocess.run(["nm", "-uC", library], capture_output=True, text=True, check=True).stdout
+    for symbol in sorted(set(re.findall(r"^\s+[Uw] (.*)$", undefined, re.M))):
+        if not symbol.startswith("fluxpg::") and re.search(plan.SYMBOL_BANS, symbol):
+            yield place, 1, f"{library.name} calls {symbol}"
+
+
 def symbols(root, build):
     sources = [name for name, _ in files(root, ".cpp")]
     # All of discovery is one library. Its other parts use no clock and no socket either.
@@ -205,10 +212,9 @@ def symbols(root, build):
         if not libraries:
             yield module, 1, f"no static library in {build}/{module}: build it first"
         for library in libraries:
-            undefined = subprocess.run(["nm", "-uC", library], capture_output=True, text=True, check=True).stdout
-            for symbol in sorted(set(re.findall(r"^\s+[Uw] (.*)$", undefined, re.M))):
-                if not symbol.startswith("fluxpg::") and re.search(plan.SYMBOL_BANS, symbol):
-                    yield module, 1, f"{library.name} calls {symbol}"
+            yield from banned_symbols(module, library)
+    for library in build.glob("libfluxpg_cores.a") if build else []:  # in a release, it has the code of most of those libraries
+        yield from banned_symbols("base/cmake/join.cmake", library)
 
 
 CHECKS = {check.__name__: check for check in (arrows, lengths, purity, pages, messages, folders, contract, sentences, symbols)}

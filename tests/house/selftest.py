@@ -213,6 +213,11 @@ class Checks(unittest.TestCase):
             found = self.faults("symbols", {}, self.compile("gossip/core", source))
             self.assertTrue(found and all(symbol in fault for fault in found), (symbol, found))
 
+    def test_the_joined_cores_are_searched(self):
+        build = self.compile("other", "#include <sys/socket.h>\nint f() { return socket(1, 1, 1); }\n")
+        (build / "other/liba.a").rename(build / "libfluxpg_cores.a")
+        self.assertIn("calls socket", self.faults("symbols", {}, build)[0])
+
     def test_a_pure_module_that_was_not_built_is_not_passed_over(self):
         self.assertIn("build it first", self.faults("symbols", {"gossip/core/a.cpp": ""}, self.root / "build")[0])
 

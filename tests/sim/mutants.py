@@ -21,7 +21,7 @@ SEEDS = "1-1000"  # some mutants do harm in one of a hundred seeds
 PATIENCE = 600  # seconds, in case the program hangs
 
 # Mutants that no simulated cluster detects reliably, for example because another rule also prevents the harm. Each
-# one must fail this unit test, which is compiled with rules that can be disabled (tests/CMakeLists.txt).
+# one must fail this unit test, whose program must be able to disable a rule (tests/CMakeLists.txt).
 CORE, GOSSIP, VERDICT, DISCOVERY = "supervisor_test", "gossip_core_test", "verdict_test", "discovery_test"
 ROUTER = "router_test"
 UNIT_TESTS = {
@@ -166,7 +166,7 @@ UNIT_TESTS = {
     "kills-the-last-standby": (CORE, "FirstAidTest.LastStandbyThatConfirmsIsNotKilled"),
     "counts-old-restarts": (CORE, "PlannedWork.LaterPendingRestartTouchesOnlyItsNodes"),
     "restarts-for-module-again": (CORE, "PlannedWork.ServerWithoutModuleRestartsAloneAndOnce"),
-    "hears-any-process": ("diagnosis_test", "Symptom.OnlyTheServersOwnProcessesAreHeard"),
+    "hears-any-process": ("health_test", "Symptom.OnlyTheServersOwnProcessesAreHeard"),
     "discards-for-a-query": (CORE, "RoomKeeperTest.QueryEndsAndWalStays"),
     "discards-on-one-look": (CORE, "RoomKeeperTest.ArchiveLosesWalOnlyForAWrite"),
     "discards-moving-archive": (CORE, "RoomKeeperTest.SlowArchiveKeepsItsWal"),
@@ -174,11 +174,11 @@ UNIT_TESTS = {
     "discards-in-vain": (CORE, "RoomKeeperTest.NothingGoesThatFreesNothing"),
     "checkpoints-on-demand": (CORE, "RoomKeeperTest.CheckpointsAreRationedUnlessCommitsNeedTheStandby"),
     "forgetful-node-takes-part": (CORE, "ForgetfulNode.StartsNoEtcd"),
-    "full-disk-is-damage": ("diagnosis_test", "Symptom.TroubleOfTheMachineIsNoDamage"),
-    "wrong-setting-is-damage": ("diagnosis_test", "Symptom.WrongSettingIsNoDamage"),
-    "newer-format-is-damage": ("diagnosis_test", "DataDirectory.OtherVersionIsNoDamage"),
-    "long-recovery-is-damage": ("diagnosis_test", "Evidence.RunningRecoveryIsNoDamage"),
-    "one-error-is-damage": ("diagnosis_test", "Evidence.DamageMustReturnAndLast"),
+    "full-disk-is-damage": ("health_test", "Symptom.TroubleOfTheMachineIsNoDamage"),
+    "wrong-setting-is-damage": ("health_test", "Symptom.WrongSettingIsNoDamage"),
+    "newer-format-is-damage": ("health_test", "DataDirectory.OtherVersionIsNoDamage"),
+    "long-recovery-is-damage": ("health_test", "Evidence.RunningRecoveryIsNoDamage"),
+    "one-error-is-damage": ("health_test", "Evidence.DamageMustReturnAndLast"),
     "repeats-setup-files": (CORE, "DatabaseSetupTest.FileStartedByOtherPrimaryIsNotRunAgain"),
     "setup-trusts-old-reads": (CORE, "DatabaseSetupTest.SlowEtcdRepeatsNoStep"),
     "setup-forgets-failed-file": (CORE, "DatabaseSetupTest.SecondFailureDoesNotReleaseFailedFile"),
@@ -235,7 +235,7 @@ def die_in(name, scenario):
 def run_test(name, program, test):
     """Returns whether the test passed, and its output."""
     environment = {**os.environ, "FLUXPG_MUTANT": name} if name else {k: v for k, v in os.environ.items() if k != "FLUXPG_MUTANT"}
-    done = subprocess.run([BIN / f"{program}-mutants", f"--gtest_filter={test}", "--gtest_color=no"], capture_output=True, text=True,
+    done = subprocess.run([BIN / program, f"--gtest_filter={test}", "--gtest_color=no"], capture_output=True, text=True,
                           timeout=PATIENCE, env=environment)
     if f"[ RUN      ] {test}" not in done.stdout:
         sys.exit(f"{program}: there is no test {test}, or it did not start: {(done.stdout + done.stderr)[-500:]}")

@@ -1,5 +1,4 @@
-// Disables the safety rule that FLUXPG_MUTANT names. Part of every test program whose name ends in
-// "-mutants".
+// Disables the safety rule that FLUXPG_MUTANT names, in the test programs that link this file.
 #include <cstdio>
 #include <cstdlib>
 

@@ -31,9 +31,9 @@ class PlannedChanges final : public Service {
     StatusReply reply = argument == "--progress" ? progress(work) : begin(work, argument);
     if (request.json) {
       const char* state = reply.exit == 0 ? "done" : reply.exit == kUnderWay ? "under way" : "failed";
-      nlohmann::json json{{"state", state}, {"detail", reply.body}};
-      if (!warnings_.empty()) json["warnings"] = warnings_;
-      reply.body = json.dump(1, ' ', false, nlohmann::json::error_handler_t::replace);
+      nlohmann::json answer{{"state", state}, {"detail", reply.body}};
+      if (!warnings_.empty()) answer["warnings"] = warnings_;
+      reply.body = answer.dump(1, ' ', false, nlohmann::json::error_handler_t::replace);
     }
     return reply;
   }

@@ -164,11 +164,11 @@ void Leave::tick(const Now& now, const Observation& observed, const LeaveAnswer&
 
 std::optional<LeaveView> Leave::view(const NodeState& state) const {
   if (!state.leave && refused_.empty()) return std::nullopt;
-  using State = LeaveView::State;
-  if (!state.leave) return LeaveView{State::kRefused, refused_, 0};
+  using Stage = LeaveView::State;
+  if (!state.leave) return LeaveView{Stage::kRefused, refused_, 0};
   const std::int64_t since = state.leave->since_ms;
-  if (state.left()) return LeaveView{State::kLeft, "", since};
-  return LeaveView{state.consents() ? State::kConsented : State::kHandingOver, waits_for_, since};
+  if (state.left()) return LeaveView{Stage::kLeft, "", since};
+  return LeaveView{state.consents() ? Stage::kConsented : Stage::kHandingOver, waits_for_, since};
 }
 
 }  // namespace fluxpg::supervisor

@@ -8,7 +8,7 @@
 
 namespace fluxpg::supervisor {
 
-using What = etcd::Compare::What;
+constexpr auto kModRevision = etcd::Compare::What::kModRevision;
 
 namespace {
 constexpr Duration kRaceLasts = seconds(30);  // a Patroni that stalls in a race loses its member key before that
@@ -65,8 +65,8 @@ bool FailoverKeys::all_use_names() const {
 
 etcd::Txn FailoverKeys::put_promise(const AgentConfig& config, const record::Promise& promise, bool same_leader) const {
   const std::string key = record::promise_key(config.app, config.name);
-  std::vector<etcd::Compare> compares{{What::kModRevision, key, written_by(config.name).revision}};
-  if (same_leader) compares.push_back({What::kModRevision, record::patroni_prefix(config.app) + "leader", cluster_.leader_revision});
+  std::vector<etcd::Compare> compares{{kModRevision, key, written_by(config.name).revision}};
+  if (same_leader) compares.push_back({kModRevision, record::patroni_prefix(config.app) + "leader", cluster_.leader_revision});
   return {std::move(compares), {etcd::Put{key, record::to_json(promise), {}}}};
 }
 
@@ -74,12 +74,12 @@ etcd::Txn FailoverKeys::put_promise(const AgentConfig& config, const record::Pro
 std::vector<etcd::Compare> FailoverKeys::unchanged(const std::string& app) const {
   CHECK(!cluster_.standbys.empty() && enough_have_promised());
   const std::string patroni = record::patroni_prefix(app);
-  std::vector<etcd::Compare> result{{What::kModRevision, patroni + "leader", cluster_.leader_revision}};
+  std::vector<etcd::Compare> result{{kModRevision, patroni + "leader", cluster_.leader_revision}};
   if (!holds(Guard::kHandOverCompares)) return result;
-  result.push_back({What::kModRevision, patroni + "sync", cluster_.sync_revision});
-  result.push_back({What::kModRevision, patroni + "config", cluster_.config_revision});
+  result.push_back({kModRevision, patroni + "sync", cluster_.sync_revision});
+  result.push_back({kModRevision, patroni + "config", cluster_.config_revision});
   for (const std::string& standby : cluster_.standbys) {
-    if (has_promised(standby)) result.push_back({What::kModRevision, record::promise_key(app, standby), written_by(standby).revision});
+    if (has_promised(standby)) result.push_back({kModRevision, record::promise_key(app, standby), written_by(standby).revision});
   }
   return result;
 }
@@ -105,7 +105,7 @@ etcd::Txn FailoverKeys::delete_leader(const Now& now, const std::string& app, co
 }
 
 etcd::Txn FailoverKeys::put_replaced(const std::string& app, const record::ReplacedPrimary& replaced) const {
-  return {{{What::kModRevision, record::patroni_prefix(app) + "leader", cluster_.leader_revision}},
+  return {{{kModRevision, record::patroni_prefix(app) + "leader", cluster_.leader_revision}},
           {etcd::Put{record::replaced_key(app), record::to_json(replaced), {}}}};
 }
 

@@ -131,24 +131,23 @@ LeaveAnswer Maintenance::answer_to_leave() {
 }
 
 void Maintenance::describe(NodeStatus& out) const {
-  using Kind = Activity::Kind;
   out.order = order_;
   if (!repair_.needs_operator().empty()) out.add(remedy_failed(out.self_name, repair_.needs_operator()));
   const bool repairs = has_turn_ && turn_.is_for(Work::kRepair) && !down_.empty();
   const auto tell_repair = [&](const std::string& waits_for) {
     out.doing.push_back(repair_.only_restarts() ? Activity{"restarting this node's frozen PostgreSQL", waits_for}
-                                                : Activity{activity_of(Work::kRepair), waits_for, {}, Kind::kRepair});
+                                                : Activity{activity_of(Work::kRepair), waits_for, {}, Activity::Kind::kRepair});
   };
   if (repairs || jobs_.contains(Work::kRepair)) tell_repair(repairs ? "" : jobs_.at(Work::kRepair).waits_for);
   for (const auto& [work, job] : jobs_) {
-    const Kind kind = work == Work::kRestart && job.begun() ? Kind::kRestart : Kind::kOther;
+    const auto kind = work == Work::kRestart && job.begun() ? Activity::Kind::kRestart : Activity::Kind::kOther;
     if (work != Work::kRepair && work != Work::kPlacement) out.doing.push_back({activity_of(work), job.waits_for, {}, kind});
     if (job.ordered) out.order->text = "Waiting for " + job.waits_for + ".";
   }
   // A move shows until the old primary is back, so that the journal, which looks once a second, cannot miss it.
   const auto move = jobs_.find(Work::kPlacement);
   if (has_turn_ && turn_.is_for(Work::kPlacement) && !down_.empty() && !move_reason_.empty()) {
-    out.doing.push_back({move_reason_, "", {}, Kind::kMove, "", move_reason_});
+    out.doing.push_back({move_reason_, "", {}, Activity::Kind::kMove, "", move_reason_});
   } else if (move != jobs_.end()) {
     out.doing.push_back({activity_of(Work::kPlacement) + (" to " + move->second.successor), move->second.waits_for});
   }

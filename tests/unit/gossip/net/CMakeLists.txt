@@ -1,9 +1,4 @@
-fluxpg_test(net_keys_test unit LINK fluxpg_keys SOURCES keys_test.cpp)
-fluxpg_test(net_routes_test unit LINK fluxpg_gossip_net SOURCES routes_test.cpp)
-fluxpg_test(net_transport_test unit LINK fluxpg_gossip_net SOURCES transport_test.cpp)
-fluxpg_test(net_loss_test unit LINK fluxpg_gossip_net SOURCES loss_test.cpp)
-fluxpg_test(net_sockets_test unit LINK fluxpg_gossip_net cppzmq SOURCES sockets_test.cpp)
-fluxpg_test(net_security_test unit LINK fluxpg_gossip_net cppzmq SOURCES security_test.cpp)
-fluxpg_test(net_versions_test unit
-  LINK fluxpg_gossip_net fluxpg_gossip_wire fluxpg_msgpack
-  SOURCES versions_test.cpp ../wire/newer_version.cpp)
+fluxpg_test(gossip_net_test unit
+  LINK fluxpg_gossip_net fluxpg_gossip_wire fluxpg_msgpack cppzmq
+  SOURCES keys_test.cpp routes_test.cpp transport_test.cpp loss_test.cpp sockets_test.cpp security_test.cpp versions_test.cpp
+          ../wire/newer_version.cpp)

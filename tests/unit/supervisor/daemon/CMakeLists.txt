@@ -1,30 +1,30 @@
-fluxpg_test(capture_test unit LINK fluxpg_postgres SOURCES postgres/slots_test.cpp)
-fluxpg_test(diagnosis_test unit LINK fluxpg_symptoms SOURCES health/diagnosis_test.cpp)
-fluxpg_test(events_test unit LINK fluxpg_observe fluxpg_ctl SOURCES observe/alerter_test.cpp observe/chronicler_test.cpp observe/journal_test.cpp observe/webhook_test.cpp)
-fluxpg_test(logs_test unit LINK fluxpg_observe SOURCES observe/relay_test.cpp)
+# Few programs, because each costs the headers of GoogleTest and of the daemon once more.
 include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
-fluxpg_test(metrics_test unit LINK fluxpg_observe fluxpg_ctl fluxpg_http_server SOURCES observe/rules_test.cpp observe/server_test.cpp)
-fluxpg_script_test(Metrics.AlertRules unit 300 /usr/bin/python3 -m pytest tests/unit/supervisor/daemon/observe)
-fluxpg_test(render_test unit LINK fluxpg_render yaml-cpp::yaml-cpp SOURCES config/etcd_test.cpp
-  config/haproxy_test.cpp config/hosts_test.cpp config/patroni_test.cpp config/postgresql_test.cpp)
-target_compile_definitions(render_test PRIVATE GOLDEN_DIR="${PROJECT_SOURCE_DIR}/tests/golden")
 
-fluxpg_test(certificates_test unit LINK fluxpg_certificates OpenSSL::Crypto SOURCES config/certificates_test.cpp)
+fluxpg_test(health_test unit LINK fluxpg_checks fluxpg_proxy fluxpg_certificates
+  SOURCES health/diagnosis_test.cpp health/disk_test.cpp health/pages_test.cpp ../core/postgres/health/cluster_view_test.cpp
+          postgres/sample_test.cpp postgres/slots_test.cpp proxy/certificate_pair_test.cpp proxy/rules_test.cpp
+          proxy/placement_formats_test.cpp proxy/vanished_clients_test.cpp)
+fluxpg_test(observe_test unit LINK fluxpg_observe fluxpg_ctl fluxpg_http_server
+  SOURCES observe/alerter_test.cpp observe/chronicler_test.cpp observe/journal_test.cpp observe/webhook_test.cpp observe/relay_test.cpp
+          observe/rules_test.cpp observe/server_test.cpp)
+fluxpg_script_test(Metrics.AlertRules unit 300 /usr/bin/python3 -m pytest tests/unit/supervisor/daemon/observe)
+fluxpg_test(render_test unit LINK fluxpg_render fluxpg_certificates yaml-cpp::yaml-cpp OpenSSL::Crypto
+  SOURCES config/etcd_test.cpp config/haproxy_test.cpp config/hosts_test.cpp config/patroni_test.cpp config/postgresql_test.cpp
+          config/certificates_test.cpp)
+target_compile_definitions(render_test PRIVATE GOLDEN_DIR="${PROJECT_SOURCE_DIR}/tests/golden")
+fluxpg_test(report_test unit LINK fluxpg_report nlohmann_json::nlohmann_json
+  SOURCES ../core/record/samples.cpp status/snapshots.cpp status/certificate_test.cpp status/explain_test.cpp status/json_test.cpp
+          status/problem_test.cpp status/metrics_test.cpp status/select_test.cpp status/status_test.cpp status/text_test.cpp
+          status/versions_test.cpp)
+target_compile_definitions(report_test PRIVATE GOLDEN_DIR="${PROJECT_SOURCE_DIR}/tests/golden")
+fluxpg_test(runtime_test unit LINK fluxpg_checks fluxpg_proxy fluxpg_render yaml-cpp::yaml-cpp
+  SOURCES config/config_test.cpp postgres/database_setup_test.cpp os/disk_test.cpp os/durability_test.cpp os/files_test.cpp
+          os/inbox_test.cpp etcd/processes_test.cpp postgres/settings_check_test.cpp status/status_answers_test.cpp
+          status/status_socket_test.cpp os/supervisord_test.cpp postgres/patroni_client_test.cpp postgres/wal_end_test.cpp
+          postgres/wal_receiver_test.cpp os/bulletin_board_test.cpp os/tool_report_test.cpp postgres/changes_test.cpp
+          config/typed_test.cpp config/backup_url_test.cpp)
 
 # Three real etcd members with the rendered files.
 fluxpg_test(etcd_accepts_test native TIMEOUT 120 LINK fluxpg_render fluxpg_certificates SOURCES config/etcd_accepts_test.cpp)
-fluxpg_test(report_test unit LINK fluxpg_report nlohmann_json::nlohmann_json
-            SOURCES ../core/record/samples.cpp status/snapshots.cpp status/certificate_test.cpp status/explain_test.cpp status/json_test.cpp status/problem_test.cpp status/metrics_test.cpp
-                    status/select_test.cpp status/status_test.cpp status/text_test.cpp status/versions_test.cpp)
-target_compile_definitions(report_test PRIVATE GOLDEN_DIR="${PROJECT_SOURCE_DIR}/tests/golden")
-fluxpg_test(routing_test unit LINK fluxpg_proxy fluxpg_certificates SOURCES proxy/certificate_pair_test.cpp proxy/rules_test.cpp
-  proxy/placement_formats_test.cpp proxy/vanished_clients_test.cpp)
-fluxpg_test(runtime_test unit LINK fluxpg_checks fluxpg_proxy SOURCES config/config_test.cpp
-  postgres/database_setup_test.cpp os/disk_test.cpp os/durability_test.cpp os/files_test.cpp os/inbox_test.cpp etcd/processes_test.cpp
-  postgres/settings_check_test.cpp status/status_answers_test.cpp status/status_socket_test.cpp os/supervisord_test.cpp
-  postgres/patroni_client_test.cpp postgres/wal_end_test.cpp postgres/wal_receiver_test.cpp)
 fluxpg_test(wal_end_of_postgres_test native LINK fluxpg_checks fluxpg_status SOURCES postgres/wal_end_of_postgres_test.cpp)
-fluxpg_test(service_test unit LINK fluxpg_os SOURCES os/bulletin_board_test.cpp os/tool_report_test.cpp)
-fluxpg_test(variables_test unit LINK fluxpg_postgres fluxpg_render yaml-cpp::yaml-cpp SOURCES postgres/changes_test.cpp config/typed_test.cpp
-  config/backup_url_test.cpp)
-fluxpg_test(vitals_test unit LINK fluxpg_checks SOURCES ../core/postgres/health/cluster_view_test.cpp postgres/sample_test.cpp health/disk_test.cpp health/pages_test.cpp)
