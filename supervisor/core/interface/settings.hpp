@@ -36,6 +36,8 @@ struct MembershipSettings {
   // Like dead_for_unlisted, with more than kManyVoters. 5 s … 1 h
   Duration dead_for_unlisted_of_many = seconds(30);
   std::uint32_t history = 200;  // closed decisions kept in etcd. 10 … 1000
+  // For tests: the waits before first aid and before a repair are so many times shorter. 1 … 10
+  std::uint32_t repair_speedup = 1;
 };
 
 }  // namespace fluxpg::supervisor

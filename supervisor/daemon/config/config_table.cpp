@@ -175,6 +175,7 @@ void add_rules(Rows& t) {
   t.push_back(time("rules.identity_wait", "", AT(rules.identity_wait), 0, kMin, "before etcd starts: does another answer with our id?"));
   t.push_back(time("rules.primary_rest", "", AT(primary_rest), kS, 10 * kMin, "has no effect"));
   t.push_back(number("rules.history", "", AT(rules.history), 10, 1000, "closed decisions kept in etcd"));
+  t.push_back(number("rules.repair_speedup", "", AT(rules.repair_speedup), 1, 10, "for tests: divides the waits before a repair"));
 }
 
 void add_gossip(Rows& t) {

@@ -161,9 +161,9 @@ class Diagnosis final : public Service {
   ReplicaCheck replica_{context_};
   LogTail etcd_log_;
   LogTail testimony_;
-  Evidence etcd_{kEtcdRetries};
-  Evidence postgres_{kPostgresRetries};
-  Evidence files_{kPostgresRetries};
+  Evidence etcd_{kEtcdRetries, settings_.rules.repair_speedup};
+  Evidence postgres_{kPostgresRetries, settings_.rules.repair_speedup};
+  Evidence files_{kPostgresRetries, settings_.rules.repair_speedup};
   supervisor::DataSeen seen_;
   std::string kept_;  // the folder of databases with commits of their own; empty: there are none
   TimePoint look_for_kept_at_{};

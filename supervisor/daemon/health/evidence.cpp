@@ -39,8 +39,8 @@ std::optional<Finding> Evidence::finding(TimePoint now) const {
   for (const auto& [text, error] : errors_) {
     const bool vague = error.cause <= Cause::kUnknown;  // each failover brings some of these
     if (now - error.last > kErrorIsRecent || (vague && error.times == 1)) continue;
-    const bool lasts =
-        error.times >= kDamageReturns && error.last - error.first >= (error.cause == Cause::kDiverged ? kRewindBegins : kDamageLasts);
+    const Duration must_last = (error.cause == Cause::kDiverged ? kRewindBegins : kDamageLasts) / speedup_;
+    const bool lasts = error.times >= kDamageReturns && error.last - error.first >= must_last;
     const bool unusable = needs_new_data(error.cause) && !error.overtaken && (lasts || !holds(Guard::kDamageReturns));
     // Of the errors of one attempt, the first is the reason for the others.
     const auto rank = std::tuple(error.cause, unusable, error.last, lines_ - error.order);

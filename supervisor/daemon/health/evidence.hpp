@@ -16,8 +16,8 @@ struct Finding {
 
 class Evidence {
  public:
-  // `memory`: an error that returns later than this counts as new.
-  explicit Evidence(Duration memory) : memory_(memory) {}
+  // `memory`: an error that returns later than this counts as new. `speedup` divides the time for which damage must last.
+  explicit Evidence(Duration memory, std::uint32_t speedup = 1) : memory_(memory), speedup_(speedup) {}
 
   void note(TimePoint now, const Symptom& symptom);
   void clear() { errors_.clear(); }
@@ -36,6 +36,7 @@ class Evidence {
     bool overtaken = false;   // the program has made progress since
   };
   Duration memory_;
+  std::uint32_t speedup_;
   std::map<std::string, Error> errors_;
   std::uint64_t lines_ = 0;
 };

@@ -26,7 +26,7 @@ void ReplicaCheck::look(const supervisor::MemberRow& own, const Symptom* complai
   const std::uint64_t lsn = waits ? own.vitals->received_lsn : 0;
   stands_still_ = stands_still_ && lsn == lsn_;
   if (now >= next_look_) {
-    next_look_ = now + kReplicaEvery;
+    next_look_ = now + kReplicaEvery / context_.settings.rules.repair_speedup;
     stands_still_ = std::exchange(lsn_, lsn) == lsn && lsn != 0;
     if (stands_still_ && complaint == nullptr) return ask_primary({{.end = lsn}, "", true}, /*as_superuser=*/true);
   }

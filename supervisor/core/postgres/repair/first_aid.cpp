@@ -19,7 +19,7 @@ constexpr std::size_t kMostAilments = 8;  // an error may have other words each 
 
 FirstAid::Ailment FirstAid::find(const Now& now, const Observation& observed, const Signs& signs) {
   const runtime::vitals::Report* own = signs.report;
-  const Duration patience = holds(Guard::kAidIsPatient) ? kAidPatience : Duration{};
+  const Duration patience = holds(Guard::kAidIsPatient) ? kAidPatience / observed.config.rules.repair_speedup : Duration{};
   const bool etcd_works = observed.view.keys_are_current(now) && observed.view.list_is_current(now);
   // It may also end at each start.
   const bool runs = observed.host.patroni.state != Process::State::kStopped && observed.host.patroni.state != Process::State::kUnknown;

@@ -148,6 +148,14 @@ TEST(Evidence, DamageMustReturnAndLast) {
   EXPECT_FALSE(unusable(failed_at({0, 5, 10}), 100));
 }
 
+TEST(Evidence, SpeedupShortensTheTimeButNotTheCount) {
+  Evidence evidence(minutes(10), 5);
+  for (const int at : {0, 2, 3}) {
+    evidence.note(second(at), {Cause::kDamage, "bad page"});
+    EXPECT_EQ(unusable(evidence, at), at == 3);
+  }
+}
+
 TEST(Evidence, RunningRecoveryIsNoDamage) {
   Evidence evidence = failed_at({0, 5, 10});
   evidence.note(second(11), testified("LOG:  redo in progress, elapsed time: 10.00 s").value_or(Symptom{}));
