@@ -6,6 +6,7 @@ tidy.py runs clang-tidy on the product. Both need the files that `cmake --preset
 import argparse
 import collections
 import concurrent.futures
+import functools
 import json
 import os
 import pathlib
@@ -15,6 +16,7 @@ import subprocess
 import sys
 
 import house
+import tidy_cache
 
 PYTHON = "/usr/bin/python3"  # Debian's packages install their modules for this one
 
@@ -67,8 +69,8 @@ def clang_tidy(files, build):
     for names in groups.values():
         unit = build / "lint" / (names[0].replace("/", "-") + ".cxx")
         unit.write_text("".join(f'#include "{name}"\n' for name in names))
-        yield ["clang-tidy", "--quiet", "--config-file=.clang-tidy", f"--header-filter=({'|'.join(names)})$", unit, "--", "-std=c++20",
-               "-I.", f"-I{build}/include", *defines.values()]
+        yield functools.partial(tidy_cache.run, pathlib.Path.cwd(), unit, [f"--header-filter=({'|'.join(names)})$"],
+                                ["-std=c++20", "-I.", f"-I{build}/include", *defines.values()])
 
 
 TOOLS = {"flake8": ("python", flake8), "mypy": ("python", mypy), "shellcheck": ("shell", shellcheck),
@@ -76,7 +78,8 @@ TOOLS = {"flake8": ("python", flake8), "mypy": ("python", mypy), "shellcheck": (
 
 
 def passes(command):
-    done = subprocess.run(command, capture_output=True, text=True)
+    """`command` is a list of words, or a function that runs one."""
+    done = command() if callable(command) else subprocess.run(command, capture_output=True, text=True)
     if done.returncode != 0:
         print(done.stdout + done.stderr, flush=True)
     return done.returncode == 0

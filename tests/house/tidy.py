@@ -11,21 +11,22 @@ import pathlib
 import re
 import shlex
 import shutil
-import subprocess
 import sys
 import tempfile
 
+import tidy_cache
+
 BUILD = pathlib.Path(os.environ.get("FLUXPG_BUILD", "build")).resolve()
-CONFIG = pathlib.Path(__file__).resolve().parents[2] / ".clang-tidy"
+ROOT = pathlib.Path(__file__).resolve().parents[2]
 BATCH = 6  # unity files; a larger batch would keep one core busy alone, and cost more if two names clash
 
 
 def sources(pattern):
-    """The compiled files of the product, without tests and mutants."""
+    """The compiled files of the product, without tests."""
     commands = json.loads((BUILD / "compile_commands.json").read_text())
-    files = {command["file"] for command in commands}
+    files = {command["file"] for command in commands if not command["file"].endswith("/empty.c")}
     relative = {file: os.path.relpath(file, BUILD) for file in files}
-    return sorted(file for file in files if not re.match(r"(\.\./)?tests/|.*(_mutable|-mutants)\.dir/", relative[file]) and re.search(pattern, relative[file]))
+    return sorted(file for file in files if not re.match(r"(\.\./)?tests/", relative[file]) and re.search(pattern, relative[file]))
 
 
 def scopes(file):
@@ -56,8 +57,7 @@ def flags(files):
 def check(files):
     with tempfile.NamedTemporaryFile("w", suffix=".cpp") as unit:
         print(*(f'#include "{file}"' for file in files), sep="\n", file=unit, flush=True)
-        done = subprocess.run(["clang-tidy", "--quiet", f"--config-file={CONFIG}", unit.name, "--", *flags(files)],
-                              capture_output=True, text=True)
+        done = tidy_cache.run(ROOT, unit.name, [], flags(files))
     clash = re.search(r".*\[clang-diagnostic-error\]", done.stdout)
     if clash and len(files) > 1:
         print(f"checking {len(files)} files one by one, because of: {clash[0]}", flush=True)
