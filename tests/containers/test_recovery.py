@@ -1,10 +1,8 @@
 """The database outlives etcd's majority and etcd's data."""
-import re
 import time
 
-import pytest
-
-from cluster import PGDATA, QUICK, ROOT
+from cluster import QUICK
+from manual.reader import Reader, blocks
 from waiting import run, wait_until
 from witnesses import members, names, pid, says, voters, wait_for_all_rows, wait_for_write
 
@@ -39,13 +37,14 @@ def commit_alone_and_die(primary, standby):
 
 def read_kept_database(node, query):
     """As the manual says."""
-    start = re.search(r"^postgres -D COPY.*", (ROOT / "docs/tasks/recover.md").read_text(), re.M)[0].replace("COPY", "/tmp/copy")
-    script = f"""cp -a {PGDATA}/pgsql_tmp.set-aside/own-commits/* /tmp/copy; rm -f /tmp/copy/standby.signal; chmod 700 /tmp/copy
-                 PATH=$PATH:$(echo /usr/lib/postgresql/*/bin); {start} > /tmp/copy.log 2>&1 &
-                 for _ in $(seq 100); do psql -p 5555 -Atc '{query}' && break; sleep 1; done; kill $!; cat /tmp/copy.log >&2"""
-    done = node.exec("sh", "-c", script, user="postgres", check=False)
-    print(done.stderr)
-    return done.stdout.strip()
+    folder, = node.folder.glob("postgres/pgsql_tmp.set-aside/own-commits/*")
+    assert folder.name in node.ctl("status").stdout
+    start, end = blocks("tasks/recover", "A database with commits of its own", {"TIME": folder.name})
+    reader = Reader()
+    reader.in_node(node, start)
+    answer = node.exec("psql", "-U", "postgres", "-p", "5555", "-Atc", query).stdout.strip()
+    reader.in_node(node, end)
+    return answer
 
 
 def test_lost_majority_is_recovered_and_rejoins(cluster):
@@ -86,7 +85,6 @@ def test_lost_majority_is_recovered_and_rejoins(cluster):
     assert read_kept_database(lost[1], "SELECT word FROM only_here") == "kept"
 
 
-@pytest.mark.slow
 def test_newest_copy_leads_after_all_lose_etcd(cluster):
     primary, standbys = cluster.primary(), cluster.standbys()
     system_id = primary.sql(SYSTEM_ID)
@@ -112,9 +110,8 @@ def test_newest_copy_leads_after_all_lose_etcd(cluster):
     wait_until("three voters", lambda: voters(primary) == names(cluster.nodes))
 
 
-@pytest.mark.slow
 def test_node_of_a_lost_etcd_cluster_waits_for_an_operator(make_cluster):
-    cluster = make_cluster(settings=QUICK)
+    cluster = make_cluster(prepared=True, settings=QUICK)
     cluster.wait_healthy()
     writer = cluster.writer()
     absent = cluster.standbys()[0]
