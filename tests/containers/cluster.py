@@ -17,10 +17,16 @@ PGDATA = "/var/lib/postgresql/data"
 VOLUMES = {"postgres": PGDATA, "etcd": "/var/lib/etcd"}
 VARIABLES = {"APP_NAME": "shop", "POSTGRES_SUPERUSER_PASSWORD": "superuser-of-the-test",
              "POSTGRES_REPLICATION_PASSWORD": "replicator-of-the-test"}
+# Docker refuses a subnet that one of its networks has. It does not know those of the test hosts, so these have a range of their own.
+PREPARED_SUBNETS = [f"198.19.{third}" for third in range(16)]
+OTHER_SUBNETS = [f"198.19.{third}" for third in range(16, 224)]
+SUBNETS_OF_TEST_HOSTS = [f"198.19.{third}" for third in range(224, 256)]
 # Settings of fluxpgd with which an eviction takes 20 s instead of 80 s.
 QUICK = {"flux": {"poll_period": "2s"}, "listing": {"absence_window": "10s"},
          "rules": {"dead_for_unlisted": "5s", "dead_for_listed": "15s", "replacement_wait": "15s",
                    "identity_wait": "1s"}}
+# With these, a node waits a third of the time before first aid or a repair. One test of each such wait keeps the real one.
+QUICK_REPAIRS = {"rules": {"repair_speedup": 3}}
 
 
 def http(url, method="GET", body=None, headers=None):
@@ -43,6 +49,7 @@ class Node:
         self.volumes = dict(VOLUMES)
         self.exists = self.running = False
         self._generation = 0
+        self._state = None  # what Docker has last said about the container
 
     def __repr__(self):
         return self.name
@@ -89,10 +96,24 @@ class Node:
     def exec(self, *command, user="root", **options):
         return run("docker", "exec", "-i", "-u", user, self.container, *command, **options)
 
+    def _inside(self):
+        """Returns the words that run a command in the container's namespaces and with its variables. None: it has stopped or restarted."""
+        with contextlib.suppress(OSError):
+            if self._state and self._state["Id"] in pathlib.Path(f"/proc/{self._state['State']['Pid']}/cgroup").read_text():
+                return ["nsenter", "--target", self._state["State"]["Pid"], "--all", "env", "-i", *self._state["Config"]["Env"]]
+        self._state = next(iter(json.loads(run("docker", "inspect", self.container, check=False).stdout)), None)
+        return None
+
+    def _poll(self, *command, **options):
+        """Like exec(), for a command that tests repeat while they wait. `docker exec` takes three times the work of `status` itself."""
+        inside = self._inside()
+        return run(*inside, *command, **options) if inside else self.exec(*command, **options)
+
     def ctl(self, *arguments, **options):
         """Runs fluxpgctl, and leaves the exit code to the caller."""
+        call = self._poll if arguments in (("status",), ("--json", "status")) else self.exec
         for _ in range(10):  # a busy daemon may need longer than fluxpgctl waits
-            answer = self.exec("fluxpgctl", *arguments, check=False, **options)
+            answer = call("fluxpgctl", *arguments, check=False, **options)
             if "within two seconds" not in answer.stderr:
                 break
         return answer
@@ -160,10 +181,10 @@ class Cluster:
             (self.folder / "fluxpg.yml").write_text(json.dumps({"log": {"file": "/var/log/supervisor/updater.out.log"}, **settings}))
             self.args.append(f"--volume={self.folder}/fluxpg.yml:/etc/fluxpg/fluxpg.yml:ro")
 
-    def open(self):
-        """Makes the network, which has no way out of this machine, and starts the mock."""
-        for third in random.sample(range(256), 32):  # Docker refuses a subnet that is in use
-            self.subnet = f"198.19.{third}"
+    def open(self, subnets=None):
+        """Makes the network in the first free subnet, and starts the mock. The network has no way out of this machine."""
+        for subnet in subnets or random.sample(OTHER_SUBNETS, 32):
+            self.subnet = subnet
             made = run("docker", "network", "create", "--internal", f"--label={LABEL}={self.name}", f"--subnet={self.subnet}.0/24",
                        self.name, check=False)
             if made.returncode == 0:
@@ -243,7 +264,7 @@ class Cluster:
         """Like wait_streaming(), and each running node calls the cluster healthy."""
         self.wait_streaming(among)
         for node in among or self.running():
-            wait_until(f"{node} says healthy", lambda: node.exec("fluxpgctl", "status"), step=2)
+            wait_until(f"{node} says healthy", lambda: node._poll("fluxpgctl", "status"))
         return self.primary(among)
 
     def switch_over(self, candidate=None):

@@ -90,7 +90,6 @@ def test_sick_primary_on_own_hosts_is_replaced_and_reported(alerting):
     assert writer.missing(cluster.primary(others)) == []
 
 
-@pytest.mark.slow
 def test_failover_loss_and_return_are_one_message_each(alerting):
     cluster, receiver = alerting("40s")
     old = cluster.primary()
@@ -128,7 +127,6 @@ def test_failover_loss_and_return_are_one_message_each(alerting):
     assert [receiver.kinds().count(kind) for kind in ("failover", "majority_lost", "majority_back")] == [len(events(new, "failover")), 1, 1]
 
 
-@pytest.mark.slow
 def test_partition_with_a_bad_webhook_is_told_once_per_side(alerting):
     cluster, receiver = alerting("25s")
     assert cluster.nodes[0].ctl("switchover").returncode == 0
@@ -155,7 +153,6 @@ def test_partition_with_a_bad_webhook_is_told_once_per_side(alerting):
         assert TOKEN not in node.log() + node.exec("grep", "-rs", TOKEN, "/var/log", check=False).stdout
 
 
-@pytest.mark.slow
 def test_backup_and_removal_are_noted_although_a_journal_hangs(make_cluster):
     cluster = make_cluster(start=False, settings=QUICK)
     folder_store(cluster)

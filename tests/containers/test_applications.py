@@ -8,34 +8,27 @@ import pytest
 
 import examples
 from applications import ALIAS, APP, APP_VARIABLES, Steady, make_table, pgbench, start_gateway, steady
-from cluster import Cluster
 from waiting import run, wait_until
 
-pytestmark = pytest.mark.xdist_group("applications")
+pytestmark = pytest.mark.together("applications")
 STARTED = "SELECT pg_postmaster_start_time()"  # tells the servers apart
 
 
-@pytest.fixture(scope="module")
-def shared(image):
-    with contextlib.closing(Cluster(image, env={**APP_VARIABLES, "POSTGRES_SETTINGS": "max_connections=130"}, args=[ALIAS])) as made:
-        made.open()
-        made.list([made.add() for _ in range(3)])
-        made.start()
-        made.front = start_gateway(made)
-        yield made
+def add_gateway(cluster):
+    cluster.front = start_gateway(cluster)
 
 
 @pytest.fixture
-def cluster(shared, request, logs):
-    def keep_logs_of_failure():
-        if not getattr(request.node, "passed", False):
-            shared.keep_logs(logs)
-            output = run("docker", "logs", f"{shared.name}-3")
-            (logs / "gateway.log").write_text(output.stdout + output.stderr)
-    request.addfinalizer(keep_logs_of_failure)
+def cluster(share_cluster, request, logs):
+    shared = share_cluster(set_up=add_gateway, env={**APP_VARIABLES, "POSTGRES_SETTINGS": "max_connections=130"}, args=[ALIAS])
     shared.start()
     make_table(shared)
-    return shared
+    wait_until("the gateway leads to the primary", lambda: shared.nodes[0].sql("SELECT true", host=shared.front, port=5433, **APP))
+    yield shared
+    if not getattr(request.node, "passed", False):
+        output = run("docker", "logs", f"{shared.name}-3")
+        logs.mkdir(parents=True, exist_ok=True)
+        (logs / "gateway.log").write_text(output.stdout + output.stderr)
 
 
 def reads_from(node, server):
@@ -63,7 +56,6 @@ def undisturbed(cluster, nodes, plain_errors=1):
     assert all(len(client.errors) <= plain_errors for client in plain), plain
 
 
-@pytest.mark.slow
 def test_application_may_use_all_sessions_but_the_reserve(cluster):
     node = cluster.standbys()[0]
     for host in (cluster.front, node.address):
@@ -78,7 +70,6 @@ def test_application_may_use_all_sessions_but_the_reserve(cluster):
             assert all(session.sql("SELECT true") for session in sessions)
 
 
-@pytest.mark.slow
 def test_read_port_skips_old_data_and_cancels(cluster):
     def sleeper(**where):
         connection = at_end.enter_context(contextlib.closing(psycopg2.connect(**where, **APP)))
@@ -105,7 +96,6 @@ def test_read_port_skips_old_data_and_cancels(cluster):
     reads_from(one, one)
 
 
-@pytest.mark.slow
 def test_long_read_outlives_vacuum(cluster):
     primary, standby = cluster.primary(), cluster.standbys()[0]
     primary.sql("CREATE TABLE stock AS SELECT 1 AS n FROM generate_series(1, 10000)")
@@ -133,7 +123,6 @@ def test_switchover_costs_no_error(cluster):
         cluster.switch_over(one)
 
 
-@pytest.mark.slow
 def test_long_transaction_does_not_block_a_switchover(cluster):
     old, node = cluster.primary(), cluster.standbys()[0]
     with undisturbed(cluster, [node]), node.connect(port=6432, **APP) as endless:
@@ -144,7 +133,6 @@ def test_long_transaction_does_not_block_a_switchover(cluster):
 
 
 @pytest.mark.parametrize("how", ["switchover", "kill"])
-@pytest.mark.slow
 def test_blocked_replay_does_not_block_a_promotion(cluster, how):
     old, standbys = cluster.primary(), cluster.standbys()
     with contextlib.ExitStack() as readers:
@@ -156,7 +144,6 @@ def test_blocked_replay_does_not_block_a_promotion(cluster, how):
     assert len(client.errors) <= (how == "kill")
 
 
-@pytest.mark.slow
 def test_restart_costs_no_error(cluster):
     before = [node.sql(STARTED) for node in cluster.nodes]
     with undisturbed(cluster, cluster.nodes):
@@ -165,7 +152,6 @@ def test_restart_costs_no_error(cluster):
     assert all(node.sql(STARTED) > started for node, started in zip(cluster.nodes, before))
 
 
-@pytest.mark.slow
 def test_stop_of_the_primary_costs_no_error(cluster):
     old, standbys = cluster.primary(), cluster.standbys()
     wait_until("the gateway uses a standby", lambda: old.sql("SELECT pg_is_in_recovery()", host=cluster.front, port=5434))
@@ -174,7 +160,6 @@ def test_stop_of_the_primary_costs_no_error(cluster):
     assert client.errors == []
 
 
-@pytest.mark.slow
 def test_killed_primary_costs_one_error(cluster):
     old, node = cluster.primary(), cluster.standbys()[0]
     with steady(*(Steady(node, port, host) for port in (5433, 6432) for host in (node.address, cluster.front))) as clients:
@@ -182,7 +167,6 @@ def test_killed_primary_costs_one_error(cluster):
     assert all(len(client.errors) <= 1 for client in clients), clients
 
 
-@pytest.mark.slow
 def test_hold_ends_without_its_daemon(cluster):
     """The primary asks for a hold and does not stop. Its own pool has no daemon to release it."""
     primary = cluster.primary()
@@ -194,7 +178,6 @@ def test_hold_ends_without_its_daemon(cluster):
     assert [client.errors for client in clients] == [[]] * 3
 
 
-@pytest.mark.slow
 def test_examples_of_the_manual_outlive_a_switchover(cluster, tmp_path):
     """Through the pool they may not try a second time."""
     def all_write():
@@ -213,7 +196,6 @@ def test_examples_of_the_manual_outlive_a_switchover(cluster, tmp_path):
     assert written <= {number for number, in node.rows("SELECT id FROM orders", port=5433, **APP)}
 
 
-@pytest.mark.slow
 def test_leave_of_the_primary_costs_no_error(cluster):
     old = cluster.primary()
     with undisturbed(cluster, cluster.nodes):

@@ -4,8 +4,6 @@ import json
 import subprocess
 import time
 
-import pytest
-
 from stores import (archive, backups, close_segment, folder_store, lose_all_nodes, moment, numbers, restored, s3_store, start_with_backup,
                     status_text, stored_file, wait_for_status)
 from symptoms import leave_free
@@ -31,7 +29,6 @@ def overflow(node):
     wait_until("writes are allowed", lambda: node.sql("SHOW transaction_read_only") == "off")
 
 
-@pytest.mark.slow
 def test_a_backup_after_an_overflow_is_restored(make_cluster):
     cluster = make_cluster(start=False, disk="1500M")
     store = folder_store(cluster)
@@ -53,7 +50,6 @@ def test_a_backup_after_an_overflow_is_restored(make_cluster):
     assert histories, "the history file was given up"
 
 
-@pytest.mark.slow
 def test_the_store_heals_after_an_overflow(make_cluster):
     cluster = make_cluster(1, start=False, disk="1500M")
     store = folder_store(cluster)
@@ -69,7 +65,6 @@ def test_the_store_heals_after_an_overflow(make_cluster):
     assert numbers(restored(cluster)) == [1]
 
 
-@pytest.mark.slow
 def test_a_refused_segment_does_not_fill_the_disk(make_cluster):
     cluster = make_cluster(1, start=False, disk="1500M")
     store = folder_store(cluster)
@@ -101,7 +96,6 @@ def held_backup(node, store):
         node.exec("sh", "-c", f"kill -CONT {pid}", check=False)
 
 
-@pytest.mark.slow
 def test_the_primary_dies_during_a_backup(make_cluster):
     cluster = make_cluster(start=False)
     store = folder_store(cluster)
@@ -123,7 +117,6 @@ def test_the_primary_dies_during_a_backup(make_cluster):
     assert writer.missing(restored(cluster)) == []
 
 
-@pytest.mark.slow
 def test_backups_wait_for_each_other(make_cluster):
     cluster = make_cluster(1, start=False)
     store = folder_store(cluster)
@@ -135,7 +128,6 @@ def test_backups_wait_for_each_other(make_cluster):
     assert len(backups(node)) == 3 and "backups:" not in status_text(node)
 
 
-@pytest.mark.slow
 def test_a_failover_leaves_no_gap_in_the_archive(make_cluster):
     """The store does not answer while the primary dies, so only the standbys still have the last WAL."""
     cluster = make_cluster(start=False)
@@ -156,7 +148,6 @@ def test_a_failover_leaves_no_gap_in_the_archive(make_cluster):
     assert numbers(restored(cluster, before)) == [0, 1, 2]
 
 
-@pytest.mark.slow
 def test_all_nodes_are_lost_under_writes(make_cluster):
     cluster = make_cluster(start=False)
     s3_store(cluster)
@@ -174,7 +165,6 @@ def test_all_nodes_are_lost_under_writes(make_cluster):
         wait_until(f"{node} has the same rows", lambda: numbers(node) == [1] and writer.missing(node) == missing)
 
 
-@pytest.mark.slow
 def test_the_store_of_another_database_is_refused(make_cluster):
     """All nodes are lost, and the operator forgets RESTORE."""
     cluster = make_cluster(1, start=False)

@@ -1,4 +1,4 @@
-"""A busy primary stays the primary. FLUXPG_BUSY_SECONDS is the time for all loads together."""
+"""A busy primary stays the primary. FLUXPG_BUSY_SECONDS is the time for all loads together, which the tier `long` raises."""
 import contextlib
 import os
 import time
@@ -8,7 +8,7 @@ import pytest
 
 from symptoms import narrow_link, timeline, wait_for_problem
 
-SECONDS = float(os.environ.get("FLUXPG_BUSY_SECONDS", 600))
+SECONDS = float(os.environ.get("FLUXPG_BUSY_SECONDS", 150))
 SESSIONS = 40
 
 
@@ -57,7 +57,6 @@ def slow_links(primary, _, end):
             copy(primary, 3)
 
 
-@pytest.mark.slow
 def test_load_causes_no_failover(make_cluster):
     cluster = make_cluster(env={"POSTGRES_SETTINGS": f"max_connections={SESSIONS}"}, disk="8G")
     primary, observer = cluster.wait_healthy(), cluster.standbys()[0]

@@ -2,8 +2,6 @@
 import json
 import re
 
-import pytest
-
 from waiting import run, wait_until
 
 
@@ -69,7 +67,6 @@ def test_consumer_misses_no_acknowledged_row(make_cluster):
     wait_for_all_rows()
 
 
-@pytest.mark.slow
 def test_consumer_that_confirms_nothing_blocks_no_switchover(make_cluster):
     cluster = make_cluster(env=LOGICAL)
     primary = cluster.wait_healthy()
@@ -84,7 +81,6 @@ def test_consumer_that_confirms_nothing_blocks_no_switchover(make_cluster):
     wait_for_copies(cluster)
 
 
-@pytest.mark.slow
 def test_abandoned_slot_is_given_up(make_cluster):
     node = make_cluster(1, env=LOGICAL, disk="1500M").primary()
     node.sql(MAKE_SLOT)

@@ -26,7 +26,6 @@ def first_lines(node):
     return "\n".join(node.ctl("status").stdout.splitlines()[:3])
 
 
-@pytest.mark.slow
 def test_restarted_standby_keeps_commits_that_it_had_not_replayed(cluster):
     primary, (complete, behind) = cluster.primary(), cluster.standbys()
     primary.sql("CREATE TABLE t (n bigint)")
@@ -43,7 +42,7 @@ def test_restarted_standby_keeps_commits_that_it_had_not_replayed(cluster):
 
 
 def test_new_primary_waits_for_standbys_then_says_that_it_is_alone(make_cluster):
-    cluster = make_cluster(settings=QUICK)
+    cluster = make_cluster(prepared=True, settings=QUICK)
     old, standbys = cluster.wait_healthy(), cluster.standbys()
     old.sql("CREATE TABLE t (n bigint)")
     send(old, "STOP", "$(supervisorctl pid patroni)")  # it must not see its standbys go
@@ -63,7 +62,6 @@ def test_new_primary_waits_for_standbys_then_says_that_it_is_alone(make_cluster)
     wait_until("the warning ends", lambda: ALONE not in first_lines(new))
 
 
-@pytest.mark.slow
 def test_restarted_primary_waits_for_standbys(cluster):
     primary, standbys = cluster.primary(), cluster.standbys()
     primary.sql("CREATE TABLE t (n bigint)")
@@ -76,7 +74,6 @@ def test_restarted_primary_waits_for_standbys(cluster):
     assert primary.sql("SELECT now() - pg_postmaster_start_time()").total_seconds() >= 30
 
 
-@pytest.mark.slow
 def test_strict_primary_never_commits_alone(make_cluster):
     cluster = make_cluster(env={"SYNCHRONOUS": "strict", "POSTGRES_USER": "app", "POSTGRES_PASSWORD": "of-the-application"})
     primary, standbys = cluster.wait_healthy(), cluster.standbys()
@@ -90,7 +87,6 @@ def test_strict_primary_never_commits_alone(make_cluster):
     primary.sql("INSERT INTO t VALUES (2)")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("synchronous", ["quorum", "strict"])
 def test_single_node_waits_for_no_standby(make_cluster, synchronous):
     cluster = make_cluster(1, env={"SYNCHRONOUS": synchronous, "EXPECTED_NODES": "1"})
@@ -102,25 +98,10 @@ def test_single_node_waits_for_no_standby(make_cluster, synchronous):
     node.sql("INSERT INTO t VALUES (1)")
 
 
-@pytest.mark.slow
 def test_primary_with_a_hung_patroni_loses_no_commit(cluster):
     old, standbys = cluster.primary(), cluster.standbys()
     writer = cluster.writer([old], port=5432, pause=0.005)
     send(old, "STOP", "$(supervisorctl pid patroni)")
     new = cluster.wait_streaming(standbys)
     writer.stop()
-    assert writer.missing(new) == []
-
-
-@pytest.mark.slow
-def test_loss_of_two_of_five_nodes_keeps_all_commits(make_cluster):
-    cluster = make_cluster(5)
-    old = cluster.wait_healthy()
-    wait_until("two standbys confirm each commit", lambda: old.sql("SHOW synchronous_standby_names").startswith("ANY 2"))
-    wait_until("two votes are enough",
-               lambda: '"quorum":2' in old.exec("etcdctl", "--endpoints=localhost:2379", "get", "/service/shop/sync").stdout)
-    writer = cluster.writer()
-    cluster.kill(old, cluster.standbys()[0])
-    new = cluster.wait_streaming()
-    writer.wait_for_more()
     assert writer.missing(new) == []

@@ -13,7 +13,7 @@ from witnesses import names, pid, rule_out_expiry, wait_for_all_rows, wait_for_w
 @pytest.fixture
 def cluster(make_cluster):
     """Three healthy nodes and the gateway."""
-    made = make_cluster(args=["--network-alias=nodes"])
+    made = make_cluster(prepared=True, args=["--network-alias=nodes"])
     made.run_beside(3, "haproxy", "-db", "-f", "/etc/haproxy/haproxy.cfg", "-f", "/etc/haproxy/gateway.cfg",
                     args=["--env=POSTGRES_PORT=5432", "--env=PATRONI_API_PORT=8008"])
     made.wait_healthy()
@@ -65,7 +65,6 @@ def test_killed_primary_is_replaced_on_promises(cluster):
     wait_for_all_rows(writer, cluster.nodes)
 
 
-@pytest.mark.slow
 def test_failover_forgets_no_client(cluster):
     """A client may connect while the primary dies, without a timeout of its own. It must get an answer or an error."""
     def client(address):
@@ -89,7 +88,6 @@ def test_haproxy_of_the_image_forgets_no_client(image):
         "tests/integration/test_haproxy.py", "client_learns_that_its_server_is_gone")
 
 
-@pytest.mark.slow
 def test_writes_follow_a_switchover_and_a_docker_stop(cluster):
     new = cluster.switch_over()
     every_address_takes_writes(cluster)
@@ -100,7 +98,6 @@ def test_writes_follow_a_switchover_and_a_docker_stop(cluster):
     cluster.wait_healthy()
 
 
-@pytest.mark.slow
 def test_failover_works_without_daemon(cluster):
     for node in cluster.nodes:
         node.exec("supervisorctl", "stop", "updater")

@@ -20,7 +20,6 @@ def test_no_client_reaches_a_database_that_a_restart_would_delete(make_cluster):
     assert not any(flag for flag, in unfinished)
 
 
-@pytest.mark.slow
 def test_small_container_is_enough(make_cluster):
     node = make_cluster(1, args=["--memory=1g", "--shm-size=64m"]).primary()
     assert node.sql("SHOW shared_buffers") == "256MB"
@@ -31,7 +30,6 @@ def test_small_container_is_enough(make_cluster):
     assert "95/95" in bench.stdout
 
 
-@pytest.mark.slow
 def test_postgres_killed_during_a_commit_starts_again(cluster):
     """The session that waits for a standby lives on for a moment, and must not block the next start."""
     primary = cluster.primary()
@@ -48,7 +46,6 @@ def test_postgres_killed_during_a_commit_starts_again(cluster):
     cluster.wait_streaming()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("label", [".new/backup_label", "backup_label"], ids=["during", "just-after"])
 def test_interrupted_clone_begins_again(cluster, label):
     """The old database is set aside, so the clone is made in a folder of its own, and then moves up."""
@@ -65,7 +62,6 @@ def test_interrupted_clone_begins_again(cluster, label):
     wait_until("the clone has all rows", lambda: standby.sql("SELECT count(*) FROM large") == 2000000)
 
 
-@pytest.mark.slow
 def test_interrupted_clone_into_an_empty_volume_begins_again(cluster):
     standby = cluster.standbys()[0]
     data = standby.folder / "postgres"
@@ -80,7 +76,6 @@ def test_interrupted_clone_into_an_empty_volume_begins_again(cluster):
     wait_until("the clone has all rows", lambda: standby.sql("SELECT count(*) FROM large") == 2000000)
 
 
-@pytest.mark.slow
 def test_interrupted_creation_begins_again(make_cluster):
     cluster = make_cluster()
     first, *_ = wait_until("a node makes the database",

@@ -6,8 +6,6 @@ import socketserver
 import threading
 import time
 
-import pytest
-
 from cluster import http
 
 
@@ -38,7 +36,6 @@ def relay(here, there, port, wait, delay):
             server.shutdown()
 
 
-@pytest.mark.slow
 def test_app_of_one_instance_answers_from_afar(make_cluster):
     cluster = make_cluster(1, start=False, env={"EXPECTED_NODES": None})
     cluster.list(cluster.nodes, instances=1)

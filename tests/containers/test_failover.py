@@ -1,12 +1,9 @@
 """A sick or dead primary is replaced without a lost row, and returns as a standby."""
 import contextlib
 
-import pytest
-
 from cluster import PGDATA, QUICK
 from waiting import run, wait_until
 
-pytestmark = pytest.mark.slow
 POSTMASTER = f"$(head -n 1 {PGDATA}/postmaster.pid)"
 NO_SHORTER_REST = {**QUICK, "rules": {"identity_wait": "1s"}}
 
@@ -79,7 +76,9 @@ def test_young_primary_dies_beside_long_readers_and_serializable_defaults(make_c
 def test_primary_and_a_standby_of_five_die_together(make_cluster):
     cluster = make_cluster(5, settings=NO_SHORTER_REST)
     old, (standby, *others) = cluster.wait_healthy(), cluster.standbys()
-    wait_until("two standbys confirm each commit", lambda: '"quorum":2' in old.exec("etcdctl", "get", "/service/shop/sync").stdout)
+    wait_until("two standbys confirm each commit", lambda: old.sql("SHOW synchronous_standby_names").startswith("ANY 2"))
+    wait_until("two votes are enough", lambda: '"quorum":2' in old.exec("etcdctl", "get", "/service/shop/sync").stdout)
     with writes_return(cluster, others):
         cluster.kill(old, standby)
         assert replacement(old, others)["promised_by"] == [node.name for node in others]
+        cluster.wait_streaming()

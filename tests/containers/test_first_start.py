@@ -1,15 +1,12 @@
 """The files of /docker-entrypoint-initdb.d run once per cluster, in the order of their names."""
 import gzip
 
-import pytest
-
 from symptoms import wait_for_condition
 from waiting import wait_until
 
 APPLICATION = {"POSTGRES_DB": "shop", "POSTGRES_USER": "app", "POSTGRES_PASSWORD": "application-of-the-test"}
 
 
-@pytest.mark.slow
 def test_failed_file_runs_again_only_when_it_has_changed(make_cluster, tmp_path):
     def ran():
         return [name for name, in cluster.primary().rows("SELECT name FROM ran ORDER BY number", dbname="shop")]

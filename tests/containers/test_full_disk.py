@@ -48,7 +48,6 @@ def test_application_fills_all_disks_and_makes_room(make_cluster):
     assert not any("No space left" in node.log("patroni") for node in cluster.nodes)
 
 
-@pytest.mark.slow
 def test_full_primary_hands_over(make_cluster):
     cluster, old = start(make_cluster, 3)
     others, writer = cluster.standbys(), cluster.writer()
@@ -60,7 +59,6 @@ def test_full_primary_hands_over(make_cluster):
     assert writer.missing(cluster.wait_healthy()) == []
 
 
-@pytest.mark.slow
 def test_endless_statement_is_ended_before_the_disk_is(make_cluster):
     _, node = start(make_cluster, 1)
     leave_free(node, 200)

@@ -19,7 +19,6 @@ def restore_own_dump(node, dbname, user, password):
               "pg_dump -Fc > /tmp/dump; pg_restore --clean --if-exists -1 -d port=5432 /tmp/dump")
 
 
-@pytest.mark.slow
 def test_import_begins_again_when_its_node_is_killed(make_cluster):
     cluster = make_cluster(start=False, env=APP)
     with source_beside(cluster, 10) as source:
@@ -54,7 +53,6 @@ def test_import_begins_again_when_its_node_is_killed(make_cluster):
     restore_own_dump(primary, **AS_APP)
 
 
-@pytest.mark.slow
 def test_bad_source_is_named_and_a_corrected_one_is_imported_once(make_cluster):
     cluster = make_cluster(1, start=False, env=APP, disk="1500M")
     node = cluster.nodes[0]
@@ -82,7 +80,6 @@ def test_bad_source_is_named_and_a_corrected_one_is_imported_once(make_cluster):
         assert cluster.primary().sql("SELECT count(*) FROM orders", **AS_APP) == 0
 
 
-@pytest.mark.slow
 def test_habits_of_the_official_image(make_cluster):
     login = {"dbname": "host=a 'b\" é", "user": "-O'Neil \"$x\" \\", "password": "md5" + "0123456789abcdef" * 2}
     cluster = make_cluster(start=False, env={"POSTGRES_DB": login["dbname"], "POSTGRES_USER": login["user"],

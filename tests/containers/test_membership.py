@@ -1,11 +1,7 @@
 """PostgreSQL follows when etcd's members change."""
-import pytest
-
 from cluster import QUICK
 from waiting import wait_until
 from witnesses import members, names, pid, removals, voters, wait_for_all_rows
-
-pytestmark = pytest.mark.slow
 
 
 def test_dead_node_is_replaced_with_default_settings(cluster):
@@ -27,7 +23,7 @@ def test_waiting_node_replaces_dead_voter_of_five(make_cluster):
     def five_voters():
         found = voters(witness)
         return len(found) == len(members(witness)) == 5 and found <= names(cluster.running()) and found
-    cluster = make_cluster(settings=QUICK)
+    cluster = make_cluster(prepared=True, settings=QUICK)
     dead, witness = cluster.wait_healthy(), cluster.standbys()[0]
     writer = cluster.writer()
     cluster.start(*(cluster.add() for _ in range(4)))

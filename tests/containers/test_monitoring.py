@@ -13,7 +13,6 @@ from cluster import ROOT, http
 from stores import close_segment, folder_store, start_with_backup
 from waiting import run, wait_until
 
-pytestmark = pytest.mark.slow
 JOBS = ("fluxpg-nodes", "fluxpg-gossip")
 HOLD_PORT = """
 import os, socket, time

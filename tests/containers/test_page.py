@@ -43,7 +43,6 @@ def calls_dead(node):
     return lambda status: any(row["name"] == node.name and row["gossip"] == "dead" for row in status["members"])
 
 
-@pytest.mark.slow
 def test_page_follows_failover_partition_and_removal(make_cluster, page):
     cluster = make_cluster(settings={**QUICK, "rules": {**QUICK["rules"], "dead_for_listed": "600s"}})
     first = cluster.wait_healthy()

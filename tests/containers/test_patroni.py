@@ -34,14 +34,12 @@ def test_each_test_is_named_by_one_patch():
     assert sorted(test for _, test in TESTS) == sorted(str(file.relative_to(folder)) for file in folder.rglob("test_*.py"))
 
 
-# CI tries the last working settings on a whole cluster.
-@pytest.mark.parametrize("patch, test", [pytest.param(*each, marks=[pytest.mark.slow] * ("last_settings" in each[1])) for each in TESTS])
+@pytest.mark.parametrize("patch, test", TESTS)
 def test_patch_prevents_its_fault(image, patch, test):
     done = in_image(image, f"{SOURCE}/tests/run {test}")
     assert done.returncode == 0, done.stderr[-3000:]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("patch, test", TESTS)
 def test_fault_shows_without_its_patch(image, patch, test):
     """A later patch stays out only if it does not apply without this one."""
@@ -51,7 +49,6 @@ def test_fault_shows_without_its_patch(image, patch, test):
     assert "FAILED (failures=1)" in done.stderr and "not within" not in done.stderr, done.stderr[-3000:]
 
 
-@pytest.mark.slow
 def test_patronis_own_tests_fail_only_as_listed(image, tmp_path):
     run("docker", "run", "--rm", "--no-healthcheck", f"--volume={tmp_path}:/suite", image, "sh", "-ec", FETCH)
     done = in_image(image, PLAY, options=[f"--volume={tmp_path}:/suite:ro"])

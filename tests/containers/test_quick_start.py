@@ -17,9 +17,11 @@ class Checkout:
     """A copy of the repository, so that the test touches neither .env nor the volumes of the original."""
 
     def __init__(self, folder):
-        def left_out(directory, _):
-            return [".git", ".env", "build", "node_modules"] if ROOT.samefile(directory) else [".pytest_cache", "__pycache__"]
-        self.folder = shutil.copytree(ROOT, folder, ignore=left_out)
+        left_out = shutil.ignore_patterns(".pytest_cache", "__pycache__", "*.md")
+
+        def ignore(directory, names):
+            return left_out(directory, names) | ({".git", ".env", "build", "node_modules"} if ROOT.samefile(directory) else set())
+        self.folder = shutil.copytree(ROOT, folder, ignore=ignore)
 
     def run(self, *command, **options):
         return run("env", f"COMPOSE_PROJECT_NAME=fluxpg-test-{os.getpid()}", *command, cwd=self.folder, **options).stdout.strip()
@@ -28,7 +30,8 @@ class Checkout:
         return self.run(*(["docker-compose"] if shutil.which("docker-compose") else ["docker", "compose"]), *arguments, **options)
 
     def start(self):
-        if image := os.environ.get("FLUXPG_IMAGE"):  # docker/up would build another one
+        image = os.environ.get("FLUXPG_IMAGE")
+        if image and not os.environ.get("FLUXPG_IMAGE_IS_OF_CHECKOUT"):  # docker/up would build another one
             file = self.folder / "docker-compose.yml"
             file.write_text(file.read_text().replace("fluxpg:latest", image))
             self.run("cp", ".env.example", ".env")

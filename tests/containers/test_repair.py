@@ -6,6 +6,7 @@ import time
 
 import pytest
 
+from cluster import QUICK_REPAIRS
 from waiting import wait_until
 
 ASIDE = "postgres/pgsql_tmp.set-aside"
@@ -65,12 +66,13 @@ PAIRS = {
     "key-pg_version": (("etcd/fluxpg/identity.key", empty), ("postgres/PG_VERSION", noise(0, 3))),
     "etcd_folder-origins": (("etcd/data/member", shutil.rmtree), ("postgres/pg_logical/replorigin_checkpoint", noise(0, 8))),
 }
-IN_CI = "etcd_wal-pg_control"
+WITH_REAL_WAITS = "etcd_wal-pg_control"
 
 
-@pytest.mark.parametrize("pair", [pair if pair == IN_CI else pytest.param(pair, marks=pytest.mark.slow) for pair in PAIRS])
-def test_standbys_replace_damaged_files(cluster, pair):
-    primary, (a, b), writer = cluster.primary(), cluster.standbys(), cluster.writer()
+@pytest.mark.parametrize("pair", PAIRS)
+def test_standbys_replace_damaged_files(make_cluster, pair):
+    cluster = make_cluster(prepared=True, settings=None if pair == WITH_REAL_WAITS else QUICK_REPAIRS)
+    primary, (a, b), writer = cluster.wait_healthy(), cluster.standbys(), cluster.writer()
     keys = {node: (node.folder / "etcd/fluxpg/identity.key").read_text() for node in (a, b)}
     b.kill()
     damage(b, *PAIRS[pair][1])
@@ -85,8 +87,8 @@ def test_standbys_replace_damaged_files(cluster, pair):
     assert list(b.folder.glob(ASIDE + "/*/base")) or "their space was needed" in b.log()
 
 
-@pytest.mark.slow
-def test_primary_replaces_its_etcd_and_stays_primary(cluster):
+def test_primary_replaces_its_etcd_and_stays_primary(quickly_repaired):
+    cluster = quickly_repaired
     primary, writer = cluster.primary(), cluster.writer()
     started = primary.sql("SELECT pg_postmaster_start_time()")
     etcd = primary.exec("supervisorctl", "pid", "etcd").stdout.strip()
@@ -96,9 +98,8 @@ def test_primary_replaces_its_etcd_and_stays_primary(cluster):
     assert primary.is_primary() and primary.sql("SELECT pg_postmaster_start_time()") == started
 
 
-@pytest.mark.slow
 def test_former_primary_is_repaired_on_a_disk_without_room_for_two_copies(make_cluster):
-    cluster = make_cluster(disk="1500M")
+    cluster = make_cluster(disk="1500M", settings=QUICK_REPAIRS)
     old, writer = cluster.wait_healthy(), cluster.writer()
     old.stop()
     damage(old, "postgres/global/pg_control", noise(0, 64))
@@ -110,7 +111,6 @@ def test_former_primary_is_repaired_on_a_disk_without_room_for_two_copies(make_c
     assert "their space was needed" in old.log() and not (old.folder / ASIDE).exists()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role, problem", [("primary", "has WAL that does not fit the primary's"),  # it is not rewound
                                            ("standby", "needs WAL that the primary has deleted")], ids=["primary", "standby"])
 def test_returning_node_is_cloned_when_its_wal_is_gone(cluster, role, problem):
@@ -130,8 +130,8 @@ def test_returning_node_is_cloned_when_its_wal_is_gone(cluster, role, problem):
     wait_for_repair(cluster, writer, old)
 
 
-@pytest.mark.slow
-def test_trouble_of_the_machine_is_named_and_not_repaired(cluster):
+def test_trouble_of_the_machine_is_named_and_not_repaired(quickly_repaired):
+    cluster = quickly_repaired
     primary, (node, _) = cluster.primary(), cluster.standbys()
     node.kill()
     (node.folder / "postgres/pg_logical/replorigin_checkpoint").chmod(0)
@@ -144,9 +144,8 @@ def test_trouble_of_the_machine_is_named_and_not_repaired(cluster):
     cluster.wait_healthy()
 
 
-@pytest.mark.slow
 def test_last_copy_is_left_alone(make_cluster):
-    cluster = make_cluster(1)
+    cluster = make_cluster(1, settings=QUICK_REPAIRS)
     node = cluster.wait_healthy()
     node.sql("CREATE TABLE kept AS SELECT 1")
     node.stop()

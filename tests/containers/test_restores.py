@@ -20,7 +20,6 @@ def commit(node, n):
     return archive(node)
 
 
-@pytest.mark.slow
 def test_a_dropped_table_is_restored_beside_the_cluster(single):
     s3_store(single)
     node = start_with_backup(single)
@@ -34,7 +33,6 @@ def test_a_dropped_table_is_restored_beside_the_cluster(single):
     assert len(numbers(single.primary([beside]))) == 1000
 
 
-@pytest.mark.slow
 def test_a_restore_to_a_time_can_be_followed_by_others(single):
     """After the first restore, the newest backup has writes that the database no longer has."""
     folder_store(single)
@@ -53,7 +51,6 @@ def test_a_restore_to_a_time_can_be_followed_by_others(single):
     assert numbers(restored(single, wanted)) == [1]
 
 
-@pytest.mark.slow
 def test_a_copied_store_restores_a_moment(single):
     store = folder_store(single)
     node = start_with_backup(single)
@@ -68,7 +65,6 @@ def test_a_copied_store_restores_a_moment(single):
     assert numbers(restored(single, wanted)) == [1, 3]
 
 
-@pytest.mark.slow
 def test_lost_history_files_are_replaced(single):
     store = folder_store(single)
     node = start_with_backup(single)
@@ -81,7 +77,6 @@ def test_lost_history_files_are_replaced(single):
     assert "pages are right" in node.exec("fluxpgctl", "backup", "check", "--restore").stdout
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("damage", ["lost", "replaced", "truncated"])
 def test_a_restore_names_the_segment_that_stops_it(single, damage):
     store = folder_store(single)
@@ -107,7 +102,6 @@ def test_a_restore_names_the_segment_that_stops_it(single, damage):
     single.wait_healthy()
 
 
-@pytest.mark.slow
 def test_a_timeline_of_unknown_origin_gets_standbys(single):
     """Nothing in the store tells where the backup's timeline began, so the new cluster's history is incomplete."""
     store = folder_store(single)

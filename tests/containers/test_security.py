@@ -49,8 +49,9 @@ def test_weak_secrets_are_refused_on_public_addresses(image, tmp_path):
     assert check(PUBLIC, WEAK, f"--volume={tmp_path}:/var/lib/postgresql/data").returncode == 0, "a node with data must start"
 
 
-def test_etcd_needs_a_client_certificate(make_cluster, tmp_path):
-    node = make_cluster(1).primary()
+@pytest.mark.together("one node")
+def test_etcd_needs_a_client_certificate(shared_node, tmp_path):
+    node = shared_node
     request = b"GET /version HTTP/1.0\r\n\r\n"
 
     def connect():
@@ -72,8 +73,9 @@ def test_etcd_needs_a_client_certificate(make_cluster, tmp_path):
         assert b"etcdserver" in connection.makefile("rb").read()
 
 
-def test_strangers_learn_only_whether_a_node_works(make_cluster):
-    cluster = make_cluster(1)
+@pytest.mark.together("one node")
+def test_strangers_learn_only_whether_a_node_works(shared_node):
+    cluster = shared_node.cluster
     wait_until("Patroni answers its own node", lambda: cluster.nodes[0].patroni("/")["role"] == "primary")
     answers = json.loads(result_of(stranger(cluster, "read_patroni", cluster.nodes)))
     assert [status for path, status, _ in answers if path == "/"] == [200, 200]
@@ -98,7 +100,6 @@ def forms(secret):
     return [secret.encode(), *(base64.b64encode(b"x" * before + secret.encode())[4:-4] for before in range(3))]
 
 
-@pytest.mark.slow
 def test_nothing_secret_crosses_the_network(make_cluster):
     """Covers the first start, an application without TLS beside each node, a failover and a switchover."""
     cluster = make_cluster(start=False)
@@ -130,7 +131,6 @@ def log_in(node, port):
         return node.sql("SELECT true", port=port, timeout=5)
 
 
-@pytest.mark.slow
 def test_silent_connections_lock_no_client_out(make_cluster):
     cluster = make_cluster(start=False)
     for node in cluster.nodes:
@@ -154,8 +154,9 @@ def megabytes(node):
     return {(name, pid): int(size) / 1024 for name, pid, size in re.findall(r"Name:\s*(.+)\nPid:\s*(\d+)\nRssAnon:\s*(\d+)", processes)}
 
 
-@pytest.mark.slow
-def test_large_bodies_fill_no_memory(cluster):
+@pytest.mark.together("three nodes")
+def test_large_bodies_fill_no_memory(shared_cluster):
+    cluster = shared_cluster
     node = cluster.standbys()[0]
     before, samples = megabytes(node), []
     assert {"haproxy", "etcd", "patroni", "fluxpgd"} <= {name for name, _ in before}

@@ -1,10 +1,6 @@
 """Planned stops, killed processes, and a primary that leaves."""
-import pytest
-
 from waiting import run, wait_until
 from witnesses import members, names, pid, removals, rule_out_expiry, voters, wait_for_all_rows
-
-pytestmark = pytest.mark.slow
 
 
 def test_nodes_can_be_stopped_one_by_one(cluster):

@@ -50,7 +50,6 @@ def test_backups_get_clean_variables_and_keep_their_key(image):
     assert "BACKUP_S3_KEY_SECRET_FILE names /secret, which cannot be read" in faulty
 
 
-@pytest.mark.slow
 def test_any_key_reaches_pgbackrest(image):
     keys = ["".join(random.Random(seed).choices(ODD, k=12)).strip() for seed in range(10)]
     read = in_bare_image(image, """for key; do
@@ -61,7 +60,6 @@ def test_any_key_reaches_pgbackrest(image):
     assert read == "text\n" * len(keys)
 
 
-@pytest.mark.slow
 def test_awkward_values_work_everywhere(make_cluster):
     secrets = {name: f"{ODD}{number}\\" for number, name in enumerate([*PASSWORDS, "BACKUP_CIPHER_PASS"])}
     app = {"user": f"Role{ODD}", "dbname": f"Db{ODD}", "password": secrets["POSTGRES_PASSWORD"]}
@@ -98,7 +96,6 @@ def test_awkward_values_work_everywhere(make_cluster):
     assert [name for name, secret in secrets.items() if secret in logs] == []
 
 
-@pytest.mark.slow
 def test_changed_passwords_take_effect_and_replication_goes_on(make_cluster):
     """Without CLUSTER_SECRET, so that the cluster secret changes, too."""
     cluster = make_cluster(env={"POSTGRES_USER": "app", "POSTGRES_PASSWORD": "old"})
@@ -125,7 +122,6 @@ def test_changed_passwords_take_effect_and_replication_goes_on(make_cluster):
     assert writer.missing(cluster.wait_streaming()) == []
 
 
-@pytest.mark.slow
 def test_changed_settings_take_effect_and_altered_password_stays(make_cluster):
     cluster = make_cluster(env={"POSTGRES_USER": "app", "POSTGRES_PASSWORD": "old", "CLUSTER_SECRET": "b7720e9d14c83fa6519c"})
     primary = cluster.wait_healthy()
@@ -175,7 +171,6 @@ def watching_postgres(nodes):
     watcher.result()
 
 
-@pytest.mark.slow
 def test_new_setting_and_secret_restart_one_node_at_a_time(make_cluster):
     """Without CLUSTER_SECRET, the new password and the new setting each need rolling restarts."""
     cluster = make_cluster(env=APP_VARIABLES)

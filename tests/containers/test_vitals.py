@@ -4,8 +4,6 @@ import pytest
 from symptoms import narrow_link, passes_health_check, timeline, wait_for_problem, wal_rests
 from waiting import run, wait_until
 
-pytestmark = pytest.mark.slow
-
 
 def alter_system(node, change):
     node.sql(f"ALTER SYSTEM {change}")

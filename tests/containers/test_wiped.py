@@ -1,8 +1,6 @@
 """Most nodes lose their disks. The cluster and its backups go on."""
 import time
 
-import pytest
-
 from cluster import QUICK
 from stores import archive, folder_store, moment, numbers, restored, start_with_backup, wait_for_status
 from waiting import wait_until
@@ -48,7 +46,6 @@ def voter_and_learner(cluster):
     return next(node for node in cluster.nodes if node is not learner), learner
 
 
-@pytest.mark.slow
 def test_learner_replaces_wiped_voter_of_two_instances(make_cluster):
     cluster = small_app(make_cluster, 2)
     cluster.start()
@@ -61,7 +58,6 @@ def test_learner_replaces_wiped_voter_of_two_instances(make_cluster):
     wait_for_all_rows(writer, cluster.nodes)
 
 
-@pytest.mark.slow
 def test_backups_go_on_beside_a_lost_timeline(make_cluster):
     """The survivor misses a promotion, whose timeline is in the store."""
     cluster = small_app(make_cluster, 2, RECOVERY="manual")

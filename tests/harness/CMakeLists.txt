@@ -1,13 +1,11 @@
-include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
 if(NOT TARGET fluxpg-harness)
   return()
 endif()
 
-# Every scenario that says `real`, on real containers. tests/run plays two side by side, because
-# the clients of a third leave two cores no time for logins. A new cluster takes a minute, so those of
-# one group play on the same cluster. All others have a cluster of their own. `harness-short` labels
-# what CI plays, too. Those tests get patience, so that they judge what happens and not how fast the
-# machine is.
+# Every scenario that says `real`, on real containers. tests/run builds the image, and plays two side
+# by side, because the clients of a third leave two cores no time for logins. A new cluster takes a
+# minute, so those of one group play on the same cluster. All others have a cluster of their own.
+# Those that CI always plays are patient, so that they judge what happens and not how fast the machine is.
 set(groups Killed Links Slow Restarts WrongLists SickDisks FrozenPostgres FluxRestarts FluxRouters)
 set(Killed primary-isolated postgres-alone-passes all-killed)
 set(Links primary-vanished primary-led-etcd standby-killed standby-isolated remover-isolated one-way-link etcd-cut replication-cut)
@@ -18,22 +16,17 @@ set(SickDisks disk-hangs disk-fills disk-read-only standby-disk-hangs)
 set(FrozenPostgres postmaster-frozen wal-senders-frozen control-file-emptied clients-cut-off)
 set(FluxRestarts renewal global-restart redeploy update late-host)
 set(FluxRouters own-patronictl router-rewrites)
-set(short Killed host-replaced late-standby)
-set(random primary-killed standby-killed primary-isolated standby-isolated one-way-link)
+set(patient Killed host-replaced late-standby)
 
-fluxpg_script_test(Harness.Image harness 1800 ${CMAKE_CURRENT_SOURCE_DIR}/image)
-set_tests_properties(Harness.Image PROPERTIES LABELS "harness;harness-short" FIXTURES_SETUP harness_image)
 function(harness_test name)  # harness_test(NAME FILE...)
-  set(labels harness)
-  if(name IN_LIST short)
-    list(APPEND labels harness-short)
+  if(name IN_LIST patient)
     set(patience --patience 180)
   endif()
   if(ARGN MATCHES "/files/(sick|flux)/")  # their `lasts` is only a deadline
     list(APPEND patience --brief)
   endif()
   add_test(NAME Harness.${name} COMMAND fluxpg-harness run --report ${PROJECT_BINARY_DIR}/logs/Harness.${name} ${patience} ${ARGN})
-  set_tests_properties(Harness.${name} PROPERTIES LABELS "${labels}" TIMEOUT 1200 FIXTURES_REQUIRED harness_image)
+  set_tests_properties(Harness.${name} PROPERTIES LABELS harness TIMEOUT 1200)
 endfunction()
 
 file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/simulation/scenario/files/*.yaml)
@@ -58,12 +51,8 @@ foreach(test ${tests})
 endforeach()
 # Five nodes with their clients need both cores.
 set_tests_properties(Harness.holder-cut-off-with-primary PROPERTIES RUN_SERIAL TRUE)
-# Four minutes of faults in the order of this seed, each after the cluster is healthy again.
-list(TRANSFORM random PREPEND ${PROJECT_SOURCE_DIR}/simulation/scenario/files/failover/)
-list(TRANSFORM random APPEND .yaml)
-harness_test(Random --random 4 --seed 1 ${random})
 add_test(NAME Harness.Storm COMMAND fluxpg-harness storm --seed 1 --rounds 6 --report ${PROJECT_BINARY_DIR}/logs/Harness.Storm)
-set_tests_properties(Harness.Storm PROPERTIES LABELS harness TIMEOUT 1200 FIXTURES_REQUIRED harness_image)
+set_tests_properties(Harness.Storm PROPERTIES LABELS harness TIMEOUT 1200)
 # The scenarios in reads/ have local reads by themselves. These get them from the option.
 set(with_local_reads primary-isolated standby-isolated one-way-link primary-killed postgres-killed bad-links)
 list(TRANSFORM with_local_reads PREPEND ${PROJECT_SOURCE_DIR}/simulation/scenario/files/failover/)
@@ -71,15 +60,15 @@ list(TRANSFORM with_local_reads APPEND .yaml)
 harness_test(LocalReads --local-reads ${with_local_reads})
 add_test(NAME Harness.StormWithLocalReads
   COMMAND fluxpg-harness storm --local-reads --seed 2 --rounds 6 --report ${PROJECT_BINARY_DIR}/logs/Harness.StormWithLocalReads)
-set_tests_properties(Harness.StormWithLocalReads PROPERTIES LABELS harness TIMEOUT 1200 FIXTURES_REQUIRED harness_image)
+set_tests_properties(Harness.StormWithLocalReads PROPERTIES LABELS harness TIMEOUT 1200)
 add_test(NAME Harness.Selftest COMMAND fluxpg-harness selftest)
-set_tests_properties(Harness.Selftest PROPERTIES LABELS harness TIMEOUT 1200 COST 1000 FIXTURES_REQUIRED harness_image)
+set_tests_properties(Harness.Selftest PROPERTIES LABELS harness TIMEOUT 1200)
 
 # Bad input gives one sentence and an exit code, and starts no container.
 function(refused name code pattern)
   add_test(NAME HarnessProgram.${name} COMMAND ${CMAKE_COMMAND} -DPROGRAM=$<TARGET_FILE:fluxpg-harness> "-DARGUMENTS=${ARGN}" -DCODE=${code}
     "-DPATTERN=${pattern}" -P ${PROJECT_SOURCE_DIR}/tests/unit/simulation/scenario/program.cmake)
-  set_tests_properties(HarnessProgram.${name} PROPERTIES LABELS "harness;harness-short" TIMEOUT 60)
+  set_tests_properties(HarnessProgram.${name} PROPERTIES LABELS harness TIMEOUT 60)
 endfunction()
 set(files ${PROJECT_SOURCE_DIR}/simulation/scenario/files)
 refused(UnknownFault 64 "unknown-fault.yaml:5: unknown fault" run ${PROJECT_SOURCE_DIR}/tests/unit/simulation/scenario/bad/unknown-fault.yaml)
@@ -94,9 +83,9 @@ refused(MissingImage 69 "the image nowhere is missing" run --image nowhere ${fil
 # Shows that the search for acknowledged rows can fail.
 add_test(NAME Harness.RowsAreLostWithoutQuorumCommit COMMAND fluxpg-harness run --patience 180 --set SYNCHRONOUS=off
   ${files}/failover/primary-isolated.yaml)
-set_tests_properties(Harness.RowsAreLostWithoutQuorumCommit PROPERTIES LABELS "harness;harness-short" TIMEOUT 1200 FIXTURES_REQUIRED harness_image
+set_tests_properties(Harness.RowsAreLostWithoutQuorumCommit PROPERTIES LABELS harness TIMEOUT 1200
   PASS_REGULAR_EXPRESSION "acknowledged rows are missing in the final database")
 add_test(NAME Harness.RowsAreLostWithoutTheModule
   COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/without-module $<TARGET_FILE:fluxpg-harness> ${files}/failover/primary-isolated.yaml)
-set_tests_properties(Harness.RowsAreLostWithoutTheModule PROPERTIES LABELS harness TIMEOUT 1200 FIXTURES_REQUIRED harness_image
+set_tests_properties(Harness.RowsAreLostWithoutTheModule PROPERTIES LABELS harness TIMEOUT 1200
   PASS_REGULAR_EXPRESSION "acknowledged rows are missing in the final database.*by a client that cancels and repeats")

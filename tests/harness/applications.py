@@ -15,7 +15,7 @@ HARNESS = pathlib.Path(os.environ.get("FLUXPG_BUILD", ROOT / "build")) / "bin/fl
 FAILOVER = ROOT / "simulation/scenario/files/failover"
 FAULTS = ["primary-killed", "primary-vanished", "primary-isolated", "primary-led-etcd", "postgres-killed", "standby-killed", "standby-isolated",
           "one-way-link", "etcd-cut"]
-IMAGE = "fluxpg:latest"
+IMAGE = os.environ.get("FLUXPG_IMAGE") or "fluxpg:latest"
 APPLICATIONS = 10
 SECONDS_PER_FAULT = 6
 

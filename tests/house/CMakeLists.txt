@@ -15,6 +15,3 @@ fluxpg_script_test(Repository.CodeIsFormatted unit 120 ${CMAKE_CURRENT_SOURCE_DI
 fluxpg_script_test(Repository.ClangTidyFindsNothing tidy 1800 ${CMAKE_CURRENT_SOURCE_DIR}/tidy.py)
 fluxpg_script_test(Repository.LintersFindNothing tidy 1800 ${CMAKE_CURRENT_SOURCE_DIR}/lint.py)
 fluxpg_script_test(Repository.EveryLinterCanFail tidy 300 ${CMAKE_CURRENT_SOURCE_DIR}/lint_selftest.py)
-fluxpg_script_test(Repository.SummaryHidesNoFailure unit 120 /usr/bin/python3 -m pytest -q ${CMAKE_CURRENT_SOURCE_DIR}/test_summary.py)
-fluxpg_script_test(Repository.OnlyPassedTestsAreRemembered unit 600 /usr/bin/python3 -m pytest -q ${CMAKE_CURRENT_SOURCE_DIR}/test_memory.py)
-fluxpg_script_test(Repository.TiersLeaveEachOtherTheProcessor unit 120 /usr/bin/python3 -m pytest -q ${CMAKE_CURRENT_SOURCE_DIR}/test_order.py)

@@ -1,23 +1,12 @@
 include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
 # Real etcd and fluxpgd, with each node in its own network namespace. Skipped without root.
-# CI runs these. The others get the label `slow`.
-set(short
-  dead_unlisted_voter_is_evicted_once wrong_api_answers_evict_no_live_voter three_empty_nodes_create_one_cluster
-  answer_of_victims_etcd_stops_eviction hung_etcd_does_not_count_as_live_voter forged_decision_is_not_carried_out
-  new_address_keeps_member_id lost_disk_gives_new_member_id unreachable_api_blocks_bootstrap
-  invalid_state_file_is_refused_and_kept password_in_app_specification_is_reported hosts_file_is_written_once_that_works
-  leader_and_remover_leave_and_one_returns killed_daemon_keeps_etcd_running remote_answers_and_errors
-  two_nodes_are_voter_and_standby_learner last_voter_is_recovered_and_others_rejoin newest_database_copy_leads_after_etcd_loss)
 
-# Each has its own subnet, and none measures times, so two can run at once.
+# Each has its own subnet, and none measures times, so several can run at once.
 set(fluxpg_net 100)
 macro(beside_others group timeout script)
   math(EXPR fluxpg_net "${fluxpg_net} + 1")
   fluxpg_script_test(${group}.${scenario} native ${timeout} ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${scenario})
   set_tests_properties(${group}.${scenario} PROPERTIES RUN_SERIAL FALSE ENVIRONMENT "FLUXPG_BUILD=${PROJECT_BINARY_DIR};FLUXPG_NET=${fluxpg_net}")
-  if(NOT scenario IN_LIST short)
-    set_property(TEST ${group}.${scenario} APPEND PROPERTY LABELS slow)
-  endif()
 endmacro()
 
 foreach(scenario

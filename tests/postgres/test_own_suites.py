@@ -62,14 +62,22 @@ def differs_by_local_reads(suites, name, output):
     return re.fullmatch(rf"(?:{OUTDATED_PLAN}|.*\n-+\n.*\n\(1 row\)\n\n)".join(map(re.escape, parts)), output or "") is not None
 
 
+@pytest.fixture(scope="session")
+def plain_results():
+    """Those of the plain server, by suite. They are the same for each of our ports."""
+    return {}
+
+
 @pytest.mark.parametrize("port, variables", WAYS.values(), ids=WAYS)
-@pytest.mark.parametrize("suite", SUITES)
-def test_suite_has_the_same_results(make_cluster, suites, logs, suite, port, variables):
+@pytest.mark.parametrize("suite", [pytest.param(suite, marks=pytest.mark.together(suite)) for suite in SUITES])
+def test_suite_has_the_same_results(make_cluster, suites, plain_results, logs, suite, port, variables):
     volume = f"--volume={suites}:/suites"
     cluster = make_cluster(start=False, args=[volume], env={"POSTGRES_SETTINGS": SETTINGS, **variables})
-    server = cluster.run_beside(4, "sh", "-ec", PLAIN, args=["--user=postgres", volume])
-    plain = play(cluster, suites, suite, f"{cluster.subnet}.4", 5432, logs)
-    run("docker", "rm", "-fv", server)
+    if suite not in plain_results:
+        server = cluster.run_beside(4, "sh", "-ec", PLAIN, args=["--user=postgres", volume])
+        plain_results[suite] = play(cluster, suites, suite, f"{cluster.subnet}.4", 5432, logs)
+        run("docker", "rm", "-fv", server)
+    plain = plain_results[suite]
     assert list(plain.values()).count(None) > 0.95 * len(plain), "the comparison means little if the plain server fails"
 
     cluster.start()

@@ -14,3 +14,5 @@ fluxpg_script_test(Sim.SameHashWithOtherCompilers fuzz 2400 ${CMAKE_CURRENT_SOUR
 fluxpg_script_test(Sim.DefaultRunReachesMostLines fuzz 2400 ${CMAKE_CURRENT_SOURCE_DIR}/coverage.py)
 # Takes minutes on two idle cores. tests/run runs it as part of the tier sim.
 fluxpg_script_test(Sim.FirstSeedsHaveNoViolation seeds 5000 ${CMAKE_CURRENT_SOURCE_DIR}/many_seeds.py)
+# For the quick tests.
+fluxpg_script_test(Sim.FiftySeedsHaveNoViolation seeds 5000 ${CMAKE_CURRENT_SOURCE_DIR}/many_seeds.py 1-50)

@@ -1,11 +1,26 @@
-"""The images of releases, built from this repository's history."""
+"""The images of releases, built from this repository's history. As a program, it builds the last release, or with --all each one."""
 import fcntl
+import shutil
+import sys
 import tempfile
+
+import pytest
 
 from cluster import ROOT
 from waiting import run
 
-LAST_RELEASE = "358753f9"
+LAST_RELEASE = "d7314ccc"
+RELEASE_0_3 = "358753f9"
+RELEASES = (LAST_RELEASE, RELEASE_0_3, "e92f632", "ec1d2b7", "3bfee28")
+
+
+def is_built(commit):
+    return shutil.which("docker") and run("docker", "image", "inspect", f"fluxpg:{commit}", check=False).returncode == 0
+
+
+def needs(*commits):
+    """The marker for a test of these releases. If it has to compile one, no other cluster may run beside it."""
+    return pytest.mark.usefixtures() if all(map(is_built, commits)) else pytest.mark.alone
 
 
 def released_image(commit):
@@ -13,7 +28,7 @@ def released_image(commit):
     image = f"fluxpg:{commit}"
     with open(__file__) as lock, tempfile.TemporaryDirectory() as source:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if run("docker", "image", "inspect", image, check=False).returncode != 0:
+        if not is_built(commit):
             packed = run("git", "-C", ROOT, "archive", "-o", f"{source}/source.tar", commit, check=False)
             assert packed.returncode == 0, f"git cannot read {commit}; a shallow clone needs `git fetch --unshallow`: {packed.stderr}"
             run("tar", "-xf", "source.tar", cwd=source)
@@ -24,4 +39,5 @@ def released_image(commit):
 
 
 if __name__ == "__main__":
-    print(released_image(LAST_RELEASE))
+    for release in RELEASES if "--all" in sys.argv else [LAST_RELEASE]:
+        print(released_image(release), flush=True)

@@ -1,14 +1,12 @@
-"""An import that the last release has begun is finished by this version."""
-import pytest
-
-from releases import LAST_RELEASE, released_image
+"""An import that 0.3.0 has begun is finished by this version."""
+from releases import RELEASE_0_3, needs, released_image
 from sources import APP, AS_APP, contents, source_beside
 from stores import wait_for_status
 
 
-@pytest.mark.slow
+@needs(RELEASE_0_3)
 def test_following_goes_on_after_an_update(make_cluster, image):
-    cluster = make_cluster(1, start=False, image=released_image(LAST_RELEASE), env={**APP, "IMPORT_FOLLOW": "on"})
+    cluster = make_cluster(1, start=False, image=released_image(RELEASE_0_3), env={**APP, "IMPORT_FOLLOW": "on"})
     node, = cluster.nodes
     with source_beside(cluster, 1, "-c wal_level=logical") as source:
         source.sql("BEGIN READ WRITE; ALTER DATABASE shop RESET default_transaction_read_only; COMMIT")

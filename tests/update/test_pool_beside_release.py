@@ -1,10 +1,8 @@
-"""The ports of old and new nodes work while the primary moves between them."""
+"""The ports of new nodes and of those of 0.3.0 work while the primary moves between them."""
 import time
 
-import pytest
-
 from applications import APP, APP_VARIABLES, LOCAL_READS, Steady, make_table, pgbench, steady, visiting
-from releases import LAST_RELEASE, released_image
+from releases import RELEASE_0_3, needs, released_image
 from waiting import PATIENCE, wait_until
 from wire import Wire
 from witnesses import wait_for_write
@@ -17,7 +15,7 @@ def client_with_state(node):
     return client
 
 
-@pytest.mark.slow
+@needs(RELEASE_0_3)
 def test_switchovers_cost_no_error_while_nodes_are_replaced(make_cluster, image):
     """Twenty switchovers: with one new node, with two, and with three. The first new pool's clients then have their own sessions."""
     def switch_over(times):
@@ -26,7 +24,7 @@ def test_switchovers_cost_no_error_while_nodes_are_replaced(make_cluster, image)
             successor.exec("fluxpgctl", "switchover", successor.name)
             assert cluster.wait_streaming() is successor
 
-    cluster = make_cluster(image=released_image(LAST_RELEASE), env=APP_VARIABLES)
+    cluster = make_cluster(image=released_image(RELEASE_0_3), env=APP_VARIABLES)
     make_table(cluster)
     early = None
     for replaced, times in zip(cluster.nodes, (6, 6, 8)):
@@ -52,7 +50,7 @@ def test_switchovers_cost_no_error_while_nodes_are_replaced(make_cluster, image)
             assert client.execute("state") == [['"Ab", public', "7s"]] and client.sql("SHOW app.tenant") == tenant
 
 
-@pytest.mark.slow
+@needs(RELEASE_0_3)
 def test_reads_are_local_only_when_no_older_node_is_left(make_cluster, image):
     def servers_of(node):
         """An older server has no such setting."""
@@ -65,7 +63,7 @@ def test_reads_are_local_only_when_no_older_node_is_left(make_cluster, image):
         node.replace(image=image, env={**node.env, **LOCAL_READS})
         cluster.wait_healthy()
 
-    cluster = make_cluster(image=released_image(LAST_RELEASE), env=APP_VARIABLES)
+    cluster = make_cluster(image=released_image(RELEASE_0_3), env=APP_VARIABLES)
     last, (first, second) = cluster.wait_healthy(), cluster.standbys()
     update(first)
     assert servers_of(first) == {None}

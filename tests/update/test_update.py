@@ -6,7 +6,7 @@ import textwrap
 import pytest
 
 from cluster import ROOT
-from releases import LAST_RELEASE, released_image
+from releases import LAST_RELEASE, RELEASE_0_3, needs, released_image
 from stores import archive, backups, folder_store, lose_all_nodes
 from symptoms import wait_for_condition
 from waiting import wait_until
@@ -71,9 +71,10 @@ def update_all_at_once(cluster, image):
     return cluster.wait_healthy()
 
 
-@pytest.mark.parametrize("release", [LAST_RELEASE, *(pytest.param(each, marks=pytest.mark.slow) for each in ("ec1d2b7", "e92f632"))])
+@pytest.mark.parametrize("release", [LAST_RELEASE,
+                                     *(pytest.param(each, marks=needs(each)) for each in (RELEASE_0_3, "e92f632", "ec1d2b7"))])
 def test_update_keeps_rows_and_backups(make_cluster, image, release):
-    """Only the last release is replaced node by node."""
+    """The releases since 0.3.0 are replaced node by node."""
     saved = {"postgres": {"backup_status_file": "/var/lib/postgresql/backup-status"}}  # as in a file made with --print-effective
     cluster = make_cluster(image=released_image(release), start=False, settings=saved)
     folder_store(cluster)
@@ -89,7 +90,7 @@ def test_update_keeps_rows_and_backups(make_cluster, image, release):
     moment = primary.sql("SELECT to_char(now() AT TIME ZONE 'UTC' + '1 s', 'YYYY-MM-DD HH24:MI:SS')")
     writer.wait_for_more(20)
 
-    if release == LAST_RELEASE:
+    if release in (LAST_RELEASE, RELEASE_0_3):
         for node in [*cluster.standbys(), primary]:
             update(node, image)
             assert_whole(cluster, writer)
@@ -115,7 +116,6 @@ def test_update_keeps_rows_and_backups(make_cluster, image, release):
     assert rows_before.isdisjoint(missing) and writer.acknowledged[-1] in missing
 
 
-@pytest.mark.slow
 def test_mixed_versions_fail_over_and_go_back(make_cluster, image):
     old = released_image(LAST_RELEASE)
     cluster = make_cluster(image=old)
@@ -141,7 +141,7 @@ def test_mixed_versions_fail_over_and_go_back(make_cluster, image):
         assert_whole(cluster, writer)
 
 
-@pytest.mark.slow
+@needs("e92f632", RELEASE_0_3)
 def test_node_beside_an_earlier_release_names_the_way_and_waits(make_cluster, image):
     cluster = make_cluster(image=released_image("e92f632"))
     primary, writer = cluster.wait_healthy(), cluster.writer()
@@ -149,7 +149,7 @@ def test_node_beside_an_earlier_release_names_the_way_and_waits(make_cluster, im
     update(early, image)
     wait_for_condition(early, "node-too-old", primary.name, "by way of 0.3.0")
     assert early.ctl("switchover", early.name).returncode != 0 and cluster.primary() is primary
-    update(early, released_image(LAST_RELEASE))
+    update(early, released_image(RELEASE_0_3))
     assert_whole(cluster, writer)
 
 
@@ -158,7 +158,7 @@ def documented_commands(heading):
     return [textwrap.dedent(block) for block in re.findall(r"```bash\n(.*?)```", section, re.S)]
 
 
-@pytest.mark.slow
+@needs("3bfee28")
 def test_update_from_3bfee28(make_cluster, image):
     prepare, count_standbys = documented_commands("From the first 0.1.0")
     cluster = make_cluster(image=released_image("3bfee28"))

@@ -11,7 +11,6 @@ from waiting import wait_until
 APP = {"POSTGRES_USER": "app", "POSTGRES_PASSWORD": "first-password-of-app", "POSTGRES_DB": "appdb"}
 
 
-@pytest.mark.slow
 def test_dropped_database_returns_with_passwords_and_settings(make_cluster):
     cluster = make_cluster(1, start=False, env={**APP, "POSTGRES_SETTINGS": "work_mem=8MB, temp_buffers=9MB"})
     folder_store(cluster)
@@ -43,7 +42,6 @@ def test_dropped_database_returns_with_passwords_and_settings(make_cluster):
     assert "loop_wait: 4" in node.exec("patronictl", "show-config").stdout
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("damage", ["page", "lost files", "wrong bytes"])
 def test_restore_passes_over_a_damaged_backup(make_cluster, damage):
     cluster = make_cluster(1, start=False)
@@ -70,7 +68,6 @@ def test_restore_passes_over_a_damaged_backup(make_cluster, damage):
     assert ("an older backup was used" in wait_for_status(node, "was restored up to")) == (damage != "page")
 
 
-@pytest.mark.slow
 def test_role_of_the_host_reaches_pgbackrest(make_cluster):
     """The token's file is missing, so no request is made."""
     cluster = make_cluster(1, env={
@@ -85,7 +82,6 @@ CREATE FUNCTION pg_catalog.clock_timestamp() RETURNS timestamptz RETURN right_cl
 RIGHT_CLOCK = "DROP FUNCTION clock_timestamp; ALTER FUNCTION right_clock RENAME TO clock_timestamp"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["full", "diff"])
 def test_backups_go_on_after_one_from_the_future(make_cluster, kind):
     cluster = make_cluster(1, start=False, env={"BACKUP_EVERY": "1min", "BACKUP_FULL_EVERY": "1min"})
@@ -101,7 +97,6 @@ def test_backups_go_on_after_one_from_the_future(make_cluster, kind):
     assert "backups:" not in status_text(node)
 
 
-@pytest.mark.slow
 def test_replayed_wal_keeps_to_the_limit_of_flux(make_cluster):
     cluster = make_cluster(1, start=False)
     folder_store(cluster)
@@ -119,7 +114,6 @@ def test_replayed_wal_keeps_to_the_limit_of_flux(make_cluster):
     wait_for_status(node, "verified without a restore")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("room", [True, False])
 def test_standby_proves_the_backups(make_cluster, room):
     cluster = make_cluster(2, start=False, env={"BACKUP_VERIFY_EVERY": "1min"})
@@ -136,7 +130,6 @@ def test_standby_proves_the_backups(make_cluster, room):
     wait_until("a new backup passes", lambda: len(backups(primary)) == 2 and primary.ctl("status").returncode == 0, step=3)
 
 
-@pytest.mark.slow
 def test_name_of_a_database_need_not_be_utf8(make_cluster):
     cluster = make_cluster(1, start=False)
     folder_store(cluster)

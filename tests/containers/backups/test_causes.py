@@ -18,7 +18,6 @@ def above_all_problems(node, words):
     return said[:said.index(" Problems - ")]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("store", [folder_store, s3_store])
 def test_restore_that_cannot_work_says_the_cause_first(make_cluster, store):
     cluster = make_cluster(1, start=False, env={"CLUSTER_SECRET": SECRET})
@@ -37,7 +36,6 @@ def test_restore_that_cannot_work_says_the_cause_first(make_cluster, store):
     assert numbers(cluster.primary()) == [1]
 
 
-@pytest.mark.slow
 def test_backup_without_a_manifest_fails_its_verification(make_cluster):
     cluster = make_cluster(1, start=False)
     store = folder_store(cluster)
@@ -52,7 +50,6 @@ def test_backup_without_a_manifest_fails_its_verification(make_cluster):
     assert "failed their restore test" in node.exec("backup", "prove").stdout
 
 
-@pytest.mark.slow
 def test_restored_subscription_gets_a_warning(make_cluster):
     cluster = make_cluster(1, start=False)
     folder_store(cluster)
@@ -66,7 +63,6 @@ def test_restored_subscription_gets_a_warning(make_cluster):
     wait_until("the warning ends", lambda: "feed in postgres" not in status_text(node), step=2)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("kind", ["folder", "s3"])
 def test_interrupted_stanza_is_completed(make_cluster, kind):
     cluster = make_cluster(1, start=False)
@@ -110,7 +106,6 @@ def test_backup_of_a_former_standby_restores_a_moment(make_cluster):
     assert numbers(restored(cluster, at)) == [4711]
 
 
-@pytest.mark.slow
 def test_untrusted_certificate_is_not_taken_for_a_wrong_key(make_cluster):
     cluster = make_cluster(1, start=False)
     server = s3_store(cluster)

@@ -2,8 +2,6 @@
 import re
 import subprocess
 
-import pytest
-
 from stores import archive, folder_store, in_lone_container, moment, start_with_backup, stored_file
 from waiting import wait_until
 
@@ -57,7 +55,6 @@ def test_dropped_table_and_database_come_back(make_cluster):
     print(done.stderr)
 
 
-@pytest.mark.slow
 def test_bad_input_gets_one_sentence(make_cluster):
     cluster = make_cluster(1, start=False, env=ENV)
     store = folder_store(cluster)
@@ -87,7 +84,6 @@ def test_bad_input_gets_one_sentence(make_cluster):
         assert (len(done.stderr.splitlines()) == 1) == ((words, arguments, options) in at_once), done.stderr
 
 
-@pytest.mark.slow
 def test_interruption_leaves_nothing_and_tablespaces_stay_untouched(make_cluster):
     cluster = make_cluster(1, start=False, env=ENV)
     folder_store(cluster)

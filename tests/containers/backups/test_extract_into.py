@@ -2,8 +2,6 @@
 import re
 import subprocess
 
-import pytest
-
 from cluster import PGDATA
 from stores import archive, folder_store, in_lone_container, moment, start_with_backup
 from waiting import wait_until
@@ -68,7 +66,6 @@ def dump(node, database, *options):
     return sorted(re.sub(r"(?m)^\\(un)?restrict .*", "", text).splitlines())
 
 
-@pytest.mark.slow
 def test_new_database_is_as_it_was_and_rows_come_back(make_cluster):
     _, node = started(make_cluster)
     node.sql("CREATE ROLE reader; CREATE ROLE leaver")
@@ -118,7 +115,6 @@ def test_new_database_is_as_it_was_and_rows_come_back(make_cluster):
     assert "unrelated" not in node.ctl("backup", "list", "--drops").stdout
 
 
-@pytest.mark.slow
 def test_refusal_failure_and_interruption_leave_nothing(make_cluster):
     cluster, node = started(make_cluster, disk="1500M")
     # The load calls this function to build the index. Files make it wait or fail.

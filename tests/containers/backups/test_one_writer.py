@@ -22,7 +22,7 @@ def back_up(node, n):
     node.exec("fluxpgctl", "backup", "now", "full")
 
 
-@pytest.mark.parametrize("store", [pytest.param("folder", marks=pytest.mark.slow), "s3"])
+@pytest.mark.parametrize("store", ["folder", "s3"])
 def test_drill_changes_nothing_in_the_store(make_cluster, store):
     cluster = make_cluster(1, start=False, env={"BACKUP_RETENTION_FULL": 2})
     (s3_store if store == "s3" else folder_store)(cluster)
@@ -46,7 +46,6 @@ def test_drill_changes_nothing_in_the_store(make_cluster, store):
     assert "COPY public.t (n) FROM stdin;\n1\n2\n3\n\\." in drill.exec("fluxpgctl", "backup", "extract", "--at", "latest").stdout
 
 
-@pytest.mark.slow
 def test_second_try_finds_its_backup(make_cluster):
     cluster = make_cluster(1, start=False, env={"BACKUP_RETENTION_FULL": 2})
     folder_store(cluster)
@@ -63,7 +62,6 @@ def test_second_try_finds_its_backup(make_cluster):
     assert numbers(restored(cluster, right)) == [1]
 
 
-@pytest.mark.slow
 def test_used_time_does_not_bring_an_old_state_back(make_cluster):
     cluster = make_cluster(1, start=False)
     folder_store(cluster)
@@ -78,7 +76,6 @@ def test_used_time_does_not_bring_an_old_state_back(make_cluster):
     wait_for_status(node, "was used before")
 
 
-@pytest.mark.slow
 def test_cluster_that_returns_writes_only_when_its_successor_is_gone(make_cluster):
     cluster = make_cluster(1, start=False)
     folder_store(cluster)
@@ -98,7 +95,6 @@ def test_cluster_that_returns_writes_only_when_its_successor_is_gone(make_cluste
     assert numbers(restored(cluster)) == [2]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("names", [{}, {"APP_NAME": "shop-before", "RESTORE_FROM": "shop"}], ids=["same app", "second app"])
 def test_copy_leaves_a_subscription_alone(make_cluster, names):
     cluster = make_cluster(1, start=False, env={"POSTGRES_SETTINGS": "wal_level=logical"})
@@ -131,7 +127,6 @@ def test_copy_leaves_a_subscription_alone(make_cluster, names):
 TRIAL = "from fluxpg.backup import proof, settings; proof.try_restore(settings.load()); print('pages are right')"
 
 
-@pytest.mark.slow
 def test_subscription_goes_on_after_a_loss(make_cluster):
     cluster = make_cluster(1, start=False)
     folder_store(cluster)
@@ -147,7 +142,6 @@ def test_subscription_goes_on_after_a_loss(make_cluster):
     wait_for_status(node, "would lose the last")
 
 
-@pytest.mark.slow
 def test_copy_pages_nobody(make_cluster):
     cluster = make_cluster(1, start=False)
     folder_store(cluster)

@@ -41,7 +41,6 @@ def azure_store(cluster):
                         "BACKUP_STORAGE_HOST": f"{cluster.subnet}.{STORE}", "BACKUP_STORAGE_VERIFY_TLS": "n"})
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("store", [sftp_store, azure_store])
 def test_backup_is_restored(make_cluster, store):
     cluster = make_cluster(1, start=False)

@@ -4,6 +4,7 @@ import time
 import psycopg2.errors
 import pytest
 
+from cluster import QUICK_REPAIRS
 from stores import folder_store
 from symptoms import conditions, leave_free, wait_for_condition
 from waiting import wait_until
@@ -41,9 +42,8 @@ def test_wal_for_a_stopped_standby_and_temporary_files_give_way(make_cluster):
     assert primary.is_primary() and not has_refused(primary) and writer.errors == []
 
 
-@pytest.mark.slow
 def test_standby_whose_wal_was_given_up_gets_a_new_copy(make_cluster):
-    cluster = make_cluster(disk="2G")
+    cluster = make_cluster(disk="2G", settings=QUICK_REPAIRS)
     primary, (_, b), writer = cluster.wait_healthy(), cluster.standbys(), cluster.writer()
     leave_free(primary, 400)
     b.stop()
@@ -54,7 +54,6 @@ def test_standby_whose_wal_was_given_up_gets_a_new_copy(make_cluster):
     wait_until("it has all rows", lambda: writer.missing(b) == [])
 
 
-@pytest.mark.slow
 def test_archive_gives_way_and_the_slot_of_an_application_is_named(make_cluster):
     cluster = make_cluster(1, disk="2G", start=False, env={"POSTGRES_SETTINGS": "wal_level=logical"})
     store = folder_store(cluster)
@@ -74,7 +73,6 @@ def test_archive_gives_way_and_the_slot_of_an_application_is_named(make_cluster)
     wait_until("writes return", lambda: node.sql("INSERT INTO t VALUES (1) RETURNING n"))
 
 
-@pytest.mark.slow
 def test_query_ends_and_the_waiting_wal_stays(make_cluster):
     cluster = make_cluster(1, disk="2G", start=False)
     store = folder_store(cluster)
@@ -91,7 +89,6 @@ def test_query_ends_and_the_waiting_wal_stays(make_cluster):
     assert "discarded" not in node.log() and not has_refused(node)
 
 
-@pytest.mark.slow
 def test_nearly_full_standby_orders_few_checkpoints(make_cluster):
     cluster = make_cluster(disk="2G")
     primary, (a, _) = cluster.wait_healthy(), cluster.standbys()

@@ -6,7 +6,6 @@ import struct
 import time
 
 import psycopg2
-import pytest
 
 from cluster import PGDATA, ROOT
 from symptoms import conditions, firewall, passes_health_check, wait_for_condition, was_set_aside
@@ -69,7 +68,6 @@ def send_as_role(node, phrases):
     return ended
 
 
-@pytest.mark.slow
 def test_no_client_makes_evidence(make_cluster):
     cluster = make_cluster(env=APP)
     primary, (waits, recovers), phrases = cluster.wait_healthy(), cluster.standbys(), known_phrases()
@@ -101,8 +99,8 @@ def test_no_client_makes_evidence(make_cluster):
         assert not was_set_aside(node) and "this node clears" not in node.log() and "this node restarts" not in node.log()
 
 
-@pytest.mark.slow
-def test_small_faults_get_small_remedies(cluster):
+def test_small_faults_get_small_remedies(quickly_repaired):
+    cluster = quickly_repaired
     primary, (a, b) = cluster.primary(), cluster.standbys()
     started = {node: node.sql(STARTED) for node in cluster.nodes}
 

@@ -46,7 +46,6 @@ def test_habits_are_mended_refused_or_named(cluster):
     assert cluster.primary().sql("SELECT has_function_privilege('rewind', 'pg_read_binary_file(text)', 'EXECUTE')")
 
 
-@pytest.mark.slow
 def test_postgresql_refuses_a_tablespace_in_its_own_words(image):
     """No node can be asked here, so each statement that PostgreSQL would accept gets fluxpg's refusal."""
     with running(image, kind=Container) as box:

@@ -39,7 +39,6 @@ def test_pg_ctl_restart_keeps_the_module(box):
     box.sql("old", "CREATE EXTENSION vector")  # PostgreSQL finds its files by the name of its program
 
 
-@pytest.mark.slow
 def test_pg_ctl_gives_the_module_only_to_the_server_of_the_node(make_cluster):
     node = make_cluster(1).wait_healthy()
     node.exec("patronictl", "pause", "--wait")
@@ -51,7 +50,7 @@ def test_pg_ctl_gives_the_module_only_to_the_server_of_the_node(make_cluster):
     assert node.exec("psql", "-Upostgres", "-p5999", "-Atc", HAS_MODULE).stdout == "f\n"
 
 
-@pytest.mark.slow
+@pytest.mark.alone
 def test_build_refuses_the_headers_of_another_package():
     copy = "COPY database database/"
     other = "RUN sed -i '/define PG_VERSION /s/)/+b9)/' /headers/pg_config.h"
@@ -60,7 +59,6 @@ def test_build_refuses_the_headers_of_another_package():
         run("docker", "build", "--force-rm", "-f", "-", ".", input=stale, cwd=ROOT, timeout=3600)
 
 
-@pytest.mark.slow
 def test_module_refuses_another_major_version(image, tmp_path):
     shutil.copytree(ROOT / "database/extension", tmp_path / "module")
     module = compile_module(tmp_path, r"sed -i -E '/define PG_MAJORVERSION(_NUM)? /s/17/16/' /headers/pg_config.h")
@@ -101,7 +99,6 @@ RUN add-packages g++ cmake make libc6-dev libssl-dev libkrb5-dev && /source/base
   && sed -i "s|^LD_PRELOAD=|ASAN_OPTIONS=$options LD_PRELOAD=$(gcc -print-file-name=libasan.so):|" bin/postgres-with-module"""
 
 
-@pytest.mark.slow
 def test_no_statement_is_read_after_its_transaction_has_ended(image):
     with derived(image, SANITIZED) as sanitized, running(sanitized, kind=Container) as box:
         box.shell("initdb -N old")
@@ -118,7 +115,6 @@ def has_testimony(box, process, severity, text):
     return any((line["process"], line["severity"]) == (process, severity) and text in line["message"] for line in read_testimony(box))
 
 
-@pytest.mark.slow
 def test_log_level_hides_nothing_from_the_testimony(box):
     box.shell("echo 'log_min_messages = panic' >> old/postgresql.conf")
     box.start("old")
@@ -133,7 +129,6 @@ def test_log_level_hides_nothing_from_the_testimony(box):
     assert "PANIC" in box.shell("cat old.log")
 
 
-@pytest.mark.slow
 def test_statements_leave_no_testimony(box):
     forged = r"DO \$\$ BEGIN RAISE LOG 'forged'; RAISE 'forged'; END \$\$"
     box.start("old")
@@ -158,7 +153,6 @@ void _PG_init(void) {
 }"""
 
 
-@pytest.mark.slow
 def test_extension_neither_hides_nor_forges_testimony(image, tmp_path):
     shutil.copytree(ROOT / "database/extension", tmp_path / "module")
     (tmp_path / "rude.c").write_text(RUDE)
@@ -200,7 +194,6 @@ def use_extensions(cluster, day):
     wait_until("pgaudit has logged it", lambda: primary.exec("grep", "-rq", f"AUDIT: .*audited_{day}", "/var/log"))
 
 
-@pytest.mark.slow
 def test_extensions_work_together_after_a_failover(with_extensions, make_cluster):
     settings = f"shared_preload_libraries='{','.join(EXTENSIONS)}',pgaudit.log=ddl,cron.use_background_workers=on,max_worker_processes=16"
     cluster = make_cluster(image=with_extensions, env={"POSTGRES_SETTINGS": settings})

@@ -1,6 +1,4 @@
 """A node keeps its name when its address changes."""
-import pytest
-
 from cluster import PGDATA
 from waiting import wait_until
 
@@ -39,7 +37,6 @@ def test_cluster_starts_at_new_addresses(make_cluster):
     assert {member["name"] for member in primary.status()["members"]} == {node.name for node in cluster.nodes}
 
 
-@pytest.mark.slow
 def test_node_that_lags_does_not_win_at_the_primarys_address(make_cluster):
     cluster, primary = own_list(make_cluster)
     (lags, other), writer = cluster.standbys(), cluster.writer()
@@ -53,7 +50,6 @@ def test_node_that_lags_does_not_win_at_the_primarys_address(make_cluster):
     assert_every_port_serves(cluster, new)
 
 
-@pytest.mark.slow
 def test_new_node_at_a_former_address_takes_another_name(cluster):
     moved, new = cluster.standbys()[0], cluster.add()
     new.address, moved.address = moved.address, f"{cluster.subnet}.101"
@@ -69,10 +65,9 @@ def test_new_node_at_a_former_address_takes_another_name(cluster):
         assert_every_port_serves(cluster, cluster.switch_over(candidate))
 
 
-@pytest.mark.slow
 def test_node_with_data_gets_its_name_back_from_an_empty_one(make_cluster):
     # The empty node restarts to change its name, and must not count as dead meanwhile: a dead node may have finished its clone.
-    cluster = make_cluster(settings={"gossip": {"suspicion_min": "20s", "suspicion_max": "20s"}})
+    cluster = make_cluster(prepared=True, settings={"gossip": {"suspicion_min": "20s", "suspicion_max": "20s"}})
     primary, (moved, _), new = cluster.wait_healthy(), cluster.standbys(), cluster.add()
     moved.stop()
     primary.exec("install", "-m0", "/dev/null", f"{PGDATA}/unreadable")  # no clone gets to its end

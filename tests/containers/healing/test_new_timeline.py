@@ -155,7 +155,6 @@ def test_bytes_beyond_the_fork_do_not_enter_the_new_timeline(servers):
     servers.wait_for_same_bytes(segment, just_after_the_fork)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("guard, mutant, test", [
     ("? end_of_valid_records(&begun)", "? begun.end", test_damaged_bytes_come_from_the_primary),
     ("begun.end = Min(begun.end, fork)", "", test_bytes_beyond_the_fork_do_not_enter_the_new_timeline)], ids=["checksums", "fork"])

@@ -4,6 +4,7 @@ import time
 import psycopg2.errors
 import pytest
 
+from cluster import QUICK_REPAIRS
 from stores import folder_store
 from symptoms import lose_wal_of, wait_for_condition, was_set_aside
 from waiting import wait_until
@@ -31,7 +32,7 @@ def damage(node, relation, block=3, fork=""):
 
 
 def test_damaged_primary_hands_over_to_the_sound_standby(make_cluster):
-    cluster = make_cluster()
+    cluster = make_cluster(prepared=True)
     old = fill(cluster)
     (unsound, sound), writer = sorted(cluster.standbys(), key=str), cluster.writer()
     damage(unsound, "t", block=200)  # Nothing has read that yet. An index would be rebuilt, and the copy kept.
@@ -46,7 +47,6 @@ def test_damaged_primary_hands_over_to_the_sound_standby(make_cluster):
     assert [node.sql("SELECT count(repeat) FROM t") for node in cluster.nodes] == [20000] * 3
 
 
-@pytest.mark.slow
 def test_slow_reading_finds_damage_and_nothing_else(make_cluster):
     cluster = make_cluster(env={"CHECK_PAGES_EVERY": "10s"})
     primary = fill(cluster)
@@ -58,7 +58,6 @@ def test_slow_reading_finds_damage_and_nothing_else(make_cluster):
     assert cluster.wait_healthy() is primary
 
 
-@pytest.mark.slow
 def test_without_a_sound_copy_nothing_is_deleted(make_cluster):
     cluster = make_cluster(start=False)
     folder_store(cluster)
@@ -80,9 +79,8 @@ def test_without_a_sound_copy_nothing_is_deleted(make_cluster):
     cluster.wait_healthy()
 
 
-@pytest.mark.slow
 def test_only_sound_copy_stays_although_its_wal_is_lost(make_cluster):
-    cluster = make_cluster()
+    cluster = make_cluster(prepared=True, settings=QUICK_REPAIRS)
     primary, (a, b) = fill(cluster), cluster.standbys()
     a.stop()
     lose_wal_of(a, primary)
@@ -99,7 +97,6 @@ def test_only_sound_copy_stays_although_its_wal_is_lost(make_cluster):
     assert [node.sql("SELECT count(repeat) FROM t") for node in cluster.nodes] == [20000] * 3
 
 
-@pytest.mark.slow
 def test_maps_and_indexes_are_mended_in_place(make_cluster):
     cluster = make_cluster(env={"CHECK_PAGES_EVERY": "10s"})
     primary, (a, b) = fill(cluster), cluster.standbys()

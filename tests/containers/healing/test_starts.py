@@ -2,9 +2,7 @@
 import shutil
 import time
 
-import pytest
-
-from cluster import PGDATA
+from cluster import PGDATA, QUICK_REPAIRS
 from symptoms import conditions, wait_for_condition, was_set_aside
 from waiting import run, wait_until
 
@@ -39,7 +37,6 @@ def test_power_cut_on_all_hosts_needs_no_operator(cluster):
     assert writer.missing(new) == [] and not any(map(was_set_aside, cluster.nodes))
 
 
-@pytest.mark.slow
 def test_setting_that_does_not_start_stops_at_one_standby(cluster):
     primary, (a, b), writer = cluster.primary(), sorted(cluster.standbys(), key=str), cluster.writer()
     started = [node.sql(STARTED) for node in (primary, b)]
@@ -96,7 +93,6 @@ def test_only_a_refused_setting_is_undone(cluster):
     change("temp_buffers=9MB", "SHOW temp_buffers", "9MB")
 
 
-@pytest.mark.slow
 def test_first_aid_lets_a_node_without_a_database_clone(cluster):
     empty, spoilt = cluster.standbys()
     for node in (empty, spoilt):
@@ -113,7 +109,6 @@ def test_first_aid_lets_a_node_without_a_database_clone(cluster):
         cluster.wait_healthy()
 
 
-@pytest.mark.slow
 def test_removed_setting_that_a_slot_needs_stays(make_cluster):
     cluster = make_cluster(env={"POSTGRES_SETTINGS": "wal_level=logical"})
     primary, writer = cluster.wait_healthy(), cluster.writer()
@@ -136,9 +131,8 @@ def test_removed_setting_that_a_slot_needs_stays(make_cluster):
     assert cluster.primary().sql("SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'feed'") == 1
 
 
-@pytest.mark.slow
 def test_file_that_ends_patroni_is_cleared(make_cluster):
-    cluster = make_cluster(1)
+    cluster = make_cluster(1, settings=QUICK_REPAIRS)
     node = cluster.wait_healthy()
     node.kill()
     (node.folder / "postgres/postmaster.pid").write_bytes(bytes(range(128, 256)))
@@ -146,7 +140,6 @@ def test_file_that_ends_patroni_is_cleared(make_cluster):
     cluster.wait_healthy()
 
 
-@pytest.mark.slow
 def test_stopped_processes_of_standbys_continue(cluster):
     primary, (a, b), writer = cluster.primary(), cluster.standbys(), cluster.writer()
     started = [node.sql(STARTED) for node in (a, b)]
@@ -159,7 +152,6 @@ def test_stopped_processes_of_standbys_continue(cluster):
     assert [node.sql(STARTED) for node in (a, b)] == started
 
 
-@pytest.mark.slow
 def test_each_remedy_ends_its_programs_and_keeps_the_data(cluster):
     (a, b), writer = cluster.standbys(), cluster.writer()
     before = {node: (node.sql(STARTED), node.exec("supervisorctl", "pid", "patroni").stdout) for node in (a, b)}

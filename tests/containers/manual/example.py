@@ -17,7 +17,8 @@ def run_example(source, image, folder):
              'command -v docker-compose > /dev/null || docker-compose() { docker compose "$@"; }')
     try:
         said = [reader.here(folder, start, shell, timeout=900), reader.here(folder / "visits", kill, shell)]
+        reader.here(folder / "visits", remove, shell)
     finally:
-        run("bash", "-c", f"{shell}\n{remove.commands.strip()} --timeout 1 --rmi local", cwd=folder / "visits", check=False)
+        run("bash", "-c", f"{shell}\ndocker-compose down --volumes --timeout 1 --rmi local", cwd=folder / "visits", check=False)
     assert "visitor 1." in said[0] and "visitor 2." in said[1]
     reader.finish()

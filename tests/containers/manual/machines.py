@@ -13,6 +13,7 @@ import tempfile
 import threading
 
 from clients import Session
+from cluster import SUBNETS_OF_TEST_HOSTS
 from waiting import run, wait_until
 
 ENGINE = """
@@ -125,8 +126,8 @@ class Site(contextlib.ExitStack):
         self.callback(shutil.rmtree, self.folder)
         self.callback(run, "find", "/sys/fs/cgroup", "-depth", "-type", "d", "-path", f"*/{self.folder.name}*", "-delete", check=False)
         routes = run("ip", "route").stdout
-        third = random.choice([n for n in range(256) if f"198.19.{n}." not in routes])
-        self.subnet, link = f"198.19.{third}", f"fluxpg-site{third}"
+        self.subnet = random.choice([subnet for subnet in SUBNETS_OF_TEST_HOSTS if f"{subnet}." not in routes])
+        link = "fluxpg-site" + self.subnet.rpartition(".")[2]
         self.router = Namespaces(self.folder / "router.log", "sleep 7200")
         self.callback(self.router.power_off)
         run("ip", "link", "add", link, "type", "veth", "peer", "name", "tests", "netns", self.router.pid)

@@ -2,8 +2,6 @@
 import json
 from urllib.parse import quote
 
-import pytest
-
 from cluster import ROOT
 from reader import Reader, blocks, with_docker_in
 from sources import PASSWORD, source_beside
@@ -22,7 +20,6 @@ def use(cluster, component):
     configure(cluster, variables_of(component), [f"--memory={component['ram']}m"])
 
 
-@pytest.mark.slow
 def test_manual_deploys_on_flux(make_cluster, tmp_path):
     cluster, reader = make_cluster(start=False), Reader()
     s3_store(cluster)
@@ -42,7 +39,6 @@ def test_manual_deploys_on_flux(make_cluster, tmp_path):
     reader.finish()
 
 
-@pytest.mark.slow
 def test_manual_runs_the_examples_specification(make_cluster, tmp_path):
     cluster, reader = make_cluster(start=False), Reader()
     run("cp", ROOT / "docker/example/flux-spec.json", tmp_path)
@@ -62,7 +58,6 @@ def test_manual_runs_the_examples_specification(make_cluster, tmp_path):
     assert pages == [f"You are visitor {number}.\n" for number in (1, 2, 3)]
 
 
-@pytest.mark.slow
 def test_manual_moves_from_the_image_of_flux(make_cluster, tmp_path):
     """The source is Debian's PostgreSQL, with the application's tables in the database postgres."""
     cluster, reader, page = make_cluster(start=False), Reader(), "tasks/move-from-flux-image"
@@ -86,7 +81,6 @@ def test_manual_moves_from_the_image_of_flux(make_cluster, tmp_path):
     reader.finish()
 
 
-@pytest.mark.slow
 def test_smallest_set_up_survives_each_change_of_the_app(make_cluster):
     """Three hosts with 1 GB, the user postgres at port 5433, and no volume for etcd."""
     def settled():

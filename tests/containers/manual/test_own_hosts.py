@@ -50,7 +50,6 @@ def wait_for_voters(site, count):
         wait_until(f"{machine.name} is healthy with {count} voters", lambda: settled(machine), step=2)
 
 
-@pytest.mark.slow
 def test_the_manual_word_for_word(site):
     db1, db2, db3 = site.add(1), site.add(2, behind_nat=True), site.add(3)
     site.records["db1.example.com", db1.address] = "127.0.1.1"
@@ -88,7 +87,6 @@ def test_the_manual_word_for_word(site):
     site.reader.finish()
 
 
-@pytest.mark.slow
 def test_manual_connects_another_machine_and_restores_everything(site):
     nodes, application = [site.add(number) for number in (1, 2, 3)], site.add(9)
     db1 = nodes[0]
@@ -116,7 +114,6 @@ def test_manual_connects_another_machine_and_restores_everything(site):
     site.reader.finish()
 
 
-@pytest.mark.slow
 def test_closed_ports_are_named(site):
     def wait_for(*parts):
         wait_until(f"db1 says {parts}", lambda: all(part in db1.ctl("--json status") for part in parts), step=3)
@@ -136,7 +133,6 @@ def test_closed_ports_are_named(site):
     wait_for_voters(site, 3)
 
 
-@pytest.mark.slow
 def test_a_name_gets_a_new_address(site):
     db1, _, db3 = site.add(1), site.add(2), site.add(3, behind_nat=True)
     follow(site, "Set up")
@@ -147,7 +143,6 @@ def test_a_name_gets_a_new_address(site):
     assert "no decision" in db1.ctl("decisions")
 
 
-@pytest.mark.slow
 def test_one_name_and_wrong_lists(make_cluster):
     def start(*aliases, **env):
         node = cluster.add(env=env, args=[f"--dns={cluster.subnet}.9", *(f"--network-alias={alias}" for alias in aliases)])

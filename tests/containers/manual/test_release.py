@@ -19,8 +19,8 @@ def release():
     return [folder / name for name in re.findall(r"(.*): OK", checked)]
 
 
-@pytest.mark.slow
-@pytest.mark.xdist_group("release")
+@pytest.mark.together("release")
+@pytest.mark.alone
 def test_package_shows_a_cluster_from_the_archive(release, make_cluster):
     package, archive = release
     image = re.search(r"Loaded image: (\S+)", run("docker", "load", "-i", archive, timeout=600).stdout)[1]
@@ -45,8 +45,8 @@ def test_package_shows_a_cluster_from_the_archive(release, make_cluster):
     assert "+".join(filter(None, labels)) + ")" in status and "Versions differ" not in status
 
 
-@pytest.mark.slow
-@pytest.mark.xdist_group("release")
+@pytest.mark.together("release")
+@pytest.mark.alone
 def test_package_and_archive_run_the_example(release, tmp_path):
     package, archive = release
     image = re.search(r"Loaded image: (\S+)", run("docker", "load", "-i", archive, timeout=600).stdout)[1]

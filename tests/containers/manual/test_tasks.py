@@ -1,18 +1,16 @@
 """The commands of the manual's tasks that run in a node, or beside one."""
 import re
 
-import pytest
-
 from reader import Reader, blocks, variables, with_docker_in
 from sources import APP, AS_APP, PASSWORD, contents, source_beside
-from stores import archive, configure, folder_store, moment, s3_store, start_with_backup, wait_for_status
+from stores import INSTALL, archive, configure, folder_store, moment, s3_store, server_image, start_with_backup, wait_for_status
 from waiting import run, wait_until
 
 SHOP = {**APP, "BACKUP_CIPHER_PASS": "passphrase-of-the-test"}
 ORDERS = """CREATE TYPE state AS ENUM ('new'); CREATE TABLE orders (id serial PRIMARY KEY, state state DEFAULT 'new');
 INSERT INTO orders SELECT FROM generate_series(1, 1500)"""
 # Fails if two copies run at the same time.
-MIGRATION = "python() { mkdir /shared/busy && sleep 2 && rmdir /shared/busy; }"
+MIGRATION = "import os, time; os.mkdir('busy'); time.sleep(2); os.rmdir('busy')"
 
 
 def test_manual_connects_and_answers_a_page(make_cluster, tmp_path):
@@ -22,10 +20,10 @@ def test_manual_connects_and_answers_a_page(make_cluster, tmp_path):
     wait_until("the application has a table", lambda: primary.sql("CREATE TABLE old_events (); SELECT true", **AS_APP))
     login, = blocks("tasks/connect", own={"PASSWORD": APP["POSTGRES_PASSWORD"]})
     migrate, = blocks("tasks/connect", "Migrations and scheduled jobs")
-    (tmp_path / "python").write_text(f"#!/bin/sh\n{MIGRATION}\npython\n")
-    (tmp_path / "python").chmod(0o755)
-    copies = [cluster.run_beside(host, "bash", "-ec", login.commands + migrate.commands,
-                                 args=[f"--add-host=pg:{node.address}", f"--volume={tmp_path}:/shared", "--env=PATH=/shared:/usr/bin"])
+    (tmp_path / "manage.py").write_text(MIGRATION)
+    application = server_image("python", f"{INSTALL} python-is-python3 postgresql-client")
+    copies = [cluster.run_beside(host, "bash", "-ec", login.commands + migrate.commands, image=application,
+                                 args=[f"--add-host=pg:{node.address}", f"--volume={tmp_path}:/app", "--workdir=/app"])
               for host, node in enumerate(cluster.nodes, 3)]
     for copy in copies:
         code = run("docker", "wait", copy).stdout.strip()
@@ -47,7 +45,6 @@ def test_manual_connects_and_answers_a_page(make_cluster, tmp_path):
     reader.finish()
 
 
-@pytest.mark.slow
 def test_manual_sets_up_backups_and_gets_rows_back(make_cluster, tmp_path):
     cluster, reader = make_cluster(2, start=False, env=SHOP), Reader()
     s3_store(cluster)
@@ -96,7 +93,6 @@ def test_manual_sets_up_backups_and_gets_rows_back(make_cluster, tmp_path):
     reader.finish()
 
 
-@pytest.mark.slow
 def test_manual_moves_a_database_in(make_cluster, tmp_path):
     cluster, reader = make_cluster(start=False, env=APP), Reader()
     with source_beside(cluster, 1, "-c wal_level=logical") as source:
@@ -115,7 +111,6 @@ def test_manual_moves_a_database_in(make_cluster, tmp_path):
     reader.finish()
 
 
-@pytest.mark.slow
 def test_manual_configures_and_maintains(make_cluster):
     cluster, reader = make_cluster(start=False, env=SHOP), Reader()
     folder_store(cluster)

@@ -50,7 +50,6 @@ def test_rewrites_new_tables_and_clients(make_cluster):
     assert not node.sql("SELECT count(*) FROM log WHERE said ~* 'subscription|s0urce'", dbname="appdb")
 
 
-@pytest.mark.slow
 def test_last_look_finds_each_kind_of_write(make_cluster):
     def keep_writing(statement):
         with source.connect() as session:
@@ -95,7 +94,6 @@ CREATE EVENT TRIGGER nothing ON sql_drop EXECUTE FUNCTION nothing(); ALTER EVENT
 ALTER ROLE sales NOSUPERUSER; SELECT lo_create(777)"""
 
 
-@pytest.mark.slow
 def test_following_goes_on_where_a_subscription_would_stop(make_cluster):
     def arrives(query):
         wait_until("the change arrives", lambda: node.sql(query, dbname="appdb"), timeout=60)
@@ -131,7 +129,6 @@ def test_following_goes_on_where_a_subscription_would_stop(make_cluster):
         node.sql("INSERT INTO addresses VALUES (3, 9)", **AS_APP)
 
 
-@pytest.mark.slow
 def test_lost_source_leaves_a_way_out(make_cluster):
     with followed(make_cluster, PRICES) as (node, source):
         assert "the source answers" in refusal(node, "open")
@@ -150,7 +147,6 @@ def test_lost_source_leaves_a_way_out(make_cluster):
         wait_until("the slot is removed", lambda: source.ours() == [])
 
 
-@pytest.mark.slow
 def test_old_fashioned_source_of_an_ordinary_role(make_cluster):
     def in_source(statement):
         with source.connect("old", "owner", "owner") as session:

@@ -72,7 +72,6 @@ def test_following_survives_a_failover_and_finishes(make_cluster):
     wait_until("status no longer says that it follows", lambda: "import-follows" not in status_text(new))
 
 
-@pytest.mark.slow
 def test_source_that_is_away_or_changes_its_schema(make_cluster):
     cluster = make_cluster(1, start=False, env=FOLLOW)
     node, = cluster.nodes
@@ -98,7 +97,6 @@ def test_source_that_is_away_or_changes_its_schema(make_cluster):
         assert contents(node.connect(**AS_APP)) == contents(source.connect()) and source.ours() == []
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("when", ["copying", "following", "gone"])
 def test_cancel_leaves_nothing_in_the_source(make_cluster, when):
     cluster = make_cluster(1, start=False, env=FOLLOW)
@@ -118,7 +116,6 @@ def test_cancel_leaves_nothing_in_the_source(make_cluster, when):
         assert source.ours() == []
 
 
-@pytest.mark.slow
 def test_another_fluxpg_is_followed_through_its_switchover(make_cluster):
     old = make_cluster(2, env={**APP, "POSTGRES_SETTINGS": "wal_level=logical", "TRUSTED_NETWORKS": "198.18.0.0/15"})
     first = old.wait_healthy()

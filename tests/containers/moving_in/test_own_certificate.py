@@ -51,7 +51,6 @@ def test_renewed_certificate_reaches_all_ports(make_cluster):
     assert cluster.switch_over() is cluster.wait_healthy()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("way", ["settings", "one line"])
 def test_other_ways_to_name_it(make_cluster, way):
     cluster = make_cluster(2, start=False)

@@ -71,7 +71,6 @@ def application(source, chance):
             writer.join()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("seed", SEEDS)
 def test_dumps_are_equal_after_random_changes(make_cluster, seed):
     chance = random.Random(seed)

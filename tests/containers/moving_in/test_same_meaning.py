@@ -81,7 +81,6 @@ def test_each_role_gets_the_same_answers(make_cluster):
     assert "[import-report]" in wait_for_status(node, "HEALTHY")  # the node's first checks end after the first login
 
 
-@pytest.mark.slow
 def test_source_without_a_superuser_gives_none(make_cluster):
     """As at a managed service: `postgres` is an ordinary role, and the database sorts by a language."""
     cluster = make_cluster(1, start=False, env={**APP, "POSTGRES_INITDB_ARGS": "-E UTF8"})

@@ -2,8 +2,6 @@
 import threading
 import time
 
-import pytest
-
 from followed import FOLLOW, OWNED, assert_equal_dumps, followed, import_says
 from sources import APP, AS_APP, PASSWORD, Source, source_beside
 from stores import wait_for_status
@@ -37,7 +35,6 @@ def pool_before(cluster, source, host, size, mode):
     return pool
 
 
-@pytest.mark.slow
 def test_transaction_pool_is_refused_before_anything_is_set(make_cluster):
     def application():
         while not stopped.is_set():
@@ -74,7 +71,6 @@ def make_tables(source, count, indexes):
                            + f"CREATE INDEX ON t{n} (a);" * (indexes - 1) for n in range(start, start + 100)))
 
 
-@pytest.mark.slow
 def test_source_needs_no_more_locks_than_for_a_dump(make_cluster):
     def watch():
         with source.connect() as session:
@@ -105,7 +101,6 @@ def sessions_of(source):
     return source.sql("SELECT sessions FROM pg_stat_database WHERE datname = 'shop'", database="postgres")
 
 
-@pytest.mark.slow
 def test_check_rehearses_and_a_lasting_error_waits_for_a_person(make_cluster):
     cluster = make_cluster(2, start=False, env=APP)
     with source_beside(cluster, 0, "-c wal_level=logical") as source:
@@ -136,7 +131,6 @@ def test_check_rehearses_and_a_lasting_error_waits_for_a_person(make_cluster):
         assert cluster.wait_healthy().sql("SELECT n FROM t", dbname="appdb") == 1
 
 
-@pytest.mark.slow
 def test_change_that_cannot_be_applied_is_not_decoded_again_and_again(make_cluster):
     with followed(make_cluster, "CREATE TABLE t (id int PRIMARY KEY)") as (node, source):
         source.sql("ALTER TABLE t ADD more int; INSERT INTO t VALUES (1, 2)")

@@ -4,7 +4,7 @@ import pytest
 from applications import LOCAL_READS
 from waiting import wait_until
 
-OFF_AND_ON = [pytest.param({}, id="primary_reads"), pytest.param(LOCAL_READS, id="local_reads", marks=pytest.mark.slow)]
+OFF_AND_ON = [pytest.param({}, id="primary_reads"), pytest.param(LOCAL_READS, id="local_reads")]
 SERVER = "current_setting('fluxpg.server')"
 ASK_ROUTER = """import socket, fluxpg.contract
 with socket.socket(socket.AF_UNIX) as console:

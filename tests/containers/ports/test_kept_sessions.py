@@ -123,8 +123,8 @@ def test_state_outlasts_its_server_unless_it_is_pinned(make_cluster):
                     waiting.result()
 
 
-@pytest.mark.slow
-def test_five_thousand_clients_keep_their_state(make_cluster):
+@pytest.mark.together("three nodes")
+def test_five_thousand_clients_keep_their_state(shared_cluster):
     def check(pair):
         number, session = pair
         session.sql(f"SET app.number = {number}")
@@ -132,8 +132,7 @@ def test_five_thousand_clients_keep_their_state(make_cluster):
         return session.sql("SELECT current_setting('app.number') || ' ' || lastval()") == f"{number} {drawn}"
 
     resource.setrlimit(resource.RLIMIT_NOFILE, (8192, 8192))
-    cluster = make_cluster(env=APP_VARIABLES)
-    make_table(cluster)
+    cluster = shared_cluster
     node = cluster.standbys()[0]
     cluster.primary().sql("CREATE SEQUENCE s", **APP)
     with contextlib.ExitStack() as at_end, concurrent.futures.ThreadPoolExecutor(200) as threads:

@@ -1,5 +1,4 @@
 """With LOCAL_READS=on, the standby answers what it can answer as the primary would, and nothing else."""
-import contextlib
 import itertools
 import struct
 import time
@@ -7,13 +6,12 @@ import time
 import pytest
 
 from applications import LOCAL_READS
-from cluster import Cluster
 from doors import PASSWORD, Door, outcome, soon
 from local_reads import SERVER, reads_locally
 from waiting import run, wait_until
 from wire import string
 
-pytestmark = pytest.mark.xdist_group("local_reads")
+pytestmark = pytest.mark.together("local_reads")
 SCHEMA = """
 CREATE EXTENSION file_fdw; CREATE SERVER files FOREIGN DATA WRAPPER file_fdw;
 CREATE FOREIGN TABLE far (line text) SERVER files OPTIONS (filename '/etc/hostname'); GRANT SELECT ON far TO {role};
@@ -33,26 +31,19 @@ ENDLESS = "SELECT count(*) FROM (SELECT generate_series(1, 1000000000000)) s"
 names = itertools.count()
 
 
-@pytest.fixture(scope="module")
-def shared(image):
-    with contextlib.closing(Cluster(image, env={**LOCAL_READS, "POSTGRES_SETTINGS": "max_prepared_transactions=5"})) as made:
-        made.open()
-        made.list([made.add() for _ in range(3)])
-        made.start()
-        made.wait_healthy()
-        yield made
+@pytest.fixture
+def shared(share_cluster):
+    return share_cluster(env={**LOCAL_READS, "POSTGRES_SETTINGS": "max_prepared_transactions=5"})
 
 
 @pytest.fixture
-def door(shared, request, logs):
+def door(shared):
     """The pool of a standby. `door.node` is that node."""
     node = shared.standbys()[0]
     with Door(node.address, 6432, shared.primary().address) as made:
         made.node = node
         made.prepare()
         yield made
-    if not getattr(request.node, "passed", False):
-        shared.keep_logs(logs)
 
 
 def server_of(session, expression):
@@ -201,7 +192,6 @@ print(server.recv(999))""", role)
     assert not door.admits(password=PASSWORD) and reads_locally(door.connect(password="new"))
 
 
-@pytest.mark.slow
 def test_dead_holder_holds_up_one_commit_and_gets_its_lease_back(shared, door):
     def waited():
         began = time.monotonic()
@@ -219,7 +209,6 @@ def test_dead_holder_holds_up_one_commit_and_gets_its_lease_back(shared, door):
     reads_locally(session)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("signal", ["KILL", "STOP"])
 def test_idle_client_outlasts_its_router(door, signal):
     def router():
@@ -232,7 +221,6 @@ def test_idle_client_outlasts_its_router(door, signal):
     assert server_of(session, "current_setting('app.tenant')") == ["standby", "a"]
 
 
-@pytest.mark.slow
 def test_clients_outlast_a_switchover_to_their_node_and_back(shared, door):
     old, session = shared.primary(), reads_locally(door.connect())
     for number, successor in enumerate((door.node, old)):

@@ -7,12 +7,11 @@ import time
 
 import pytest
 
-from cluster import Cluster
 from doors import outcome
 from waiting import wait_until
 from wire import Wire, string
 
-pytestmark = pytest.mark.xdist_group("one_session")
+pytestmark = pytest.mark.together("one_session")
 SESSIONS = 8
 SET_UP = """CREATE ROLE one LOGIN PASSWORD 'p'; CREATE ROLE other LOGIN PASSWORD 'p'; CREATE ROLE third LOGIN PASSWORD 'p';
 CREATE TABLE numbers (n int); CREATE TABLE notes (note text); CREATE SEQUENCE s; GRANT ALL ON numbers, notes, s TO PUBLIC"""
@@ -22,17 +21,16 @@ def message(kind, body=b""):
     return kind + struct.pack("!I", len(body) + 4) + body
 
 
-@pytest.fixture(scope="module")
-def node(image):
-    with contextlib.closing(Cluster(image, env={"POSTGRES_SETTINGS": "max_connections=26"})) as cluster:
-        cluster.open()
-        cluster.list([cluster.add()])
-        cluster.start()
-        made = cluster.wait_healthy()
-        made.sql(SET_UP)
-        wait_until("the pool has all its sessions",
-                   lambda: f"max_sessions = {SESSIONS}\n" in made.exec("cat", "/run/fluxpg-pool/pgbouncer.ini").stdout)
-        yield made
+def set_up(cluster):
+    node, = cluster.nodes
+    node.sql(SET_UP)
+    wait_until("the pool has all its sessions",
+               lambda: f"max_sessions = {SESSIONS}\n" in node.exec("cat", "/run/fluxpg-pool/pgbouncer.ini").stdout)
+
+
+@pytest.fixture
+def node(share_cluster):
+    return share_cluster(1, set_up, env={"POSTGRES_SETTINGS": "max_connections=26"}).nodes[0]
 
 
 @pytest.fixture

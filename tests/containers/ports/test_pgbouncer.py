@@ -1,8 +1,6 @@
 """PgBouncer's own tests, from Debian's source package, against our build of it. They run with our two settings off."""
 import re
 
-import pytest
-
 from cluster import ROOT
 from waiting import run
 
@@ -14,7 +12,6 @@ cp /usr/sbin/pgbouncer /pgbouncer; chown -R postgres: /pgbouncer; cd /pgbouncer
 runuser -u postgres -- env PATH=/usr/lib/postgresql/$PG_MAJOR/bin:$PATH python3 -m pytest -q --tb=short --show-capture=no test"""
 
 
-@pytest.mark.slow
 def test_own_tests_of_pgbouncer_pass(image):
     done = run("docker", "run", "--rm", "--init", "--no-healthcheck", f"--volume={ROOT}/database/pool:/ours:ro", image,
                "sh", "-ec", PLAY, check=False, timeout=3000)
@@ -22,7 +19,6 @@ def test_own_tests_of_pgbouncer_pass(image):
     assert done.returncode == 0 and int(re.search(r"(\d+) passed", done.stdout)[1]) > 150
 
 
-@pytest.mark.slow
 def test_patch_that_does_not_apply_stops_the_build(image):
     script = """cp -r /ours /tmp/ours; sed -i 's/^ \\tper_loop_maint();/ \\tanother_function();/' /tmp/ours/patches/01-sessions.patch
         add-packages xz-utils > /dev/null; /tmp/ours/build"""

@@ -44,7 +44,6 @@ def reading(node):
         stopped.set()
 
 
-@pytest.mark.slow
 def test_primary_counts_the_clients_of_each_node(cluster):
     primary = cluster.primary()
     primary.sql("CREATE TABLE t (n int)")
@@ -68,7 +67,7 @@ def test_primary_counts_the_clients_of_each_node(cluster):
     assert counters(primary) == idle
 
 
-@pytest.mark.slow
+@pytest.mark.alone
 def test_primary_moves_to_the_only_active_copy(make_cluster):
     cluster = make_cluster(settings={"primary": {"move_after": "30s"}})
     old = cluster.wait_healthy()

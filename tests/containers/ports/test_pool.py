@@ -82,7 +82,6 @@ def test_neither_pool_nor_haproxy_can_be_the_superuser(make_cluster):
         wait_until(f"the pool outlives {harm}", pool_admits)
 
 
-@pytest.mark.slow
 def test_clients_wait_while_postgresql_restarts(make_cluster):
     """Clients that are between two transactions get no error, and neither do new ones."""
     def visit(node):
@@ -123,11 +122,9 @@ def test_clients_wait_while_postgresql_restarts(make_cluster):
         assert [error for client in busy for error in client.errors if "login" in error] == []
 
 
-@pytest.mark.slow
-def test_migrations_cost_no_error(make_cluster):
-    cluster = make_cluster(1, env=APP_VARIABLES)
-    make_table(cluster)
-    node = cluster.nodes[0]
+@pytest.mark.together("one node")
+def test_migrations_cost_no_error(shared_node):
+    node = shared_node
     wait_until("the pool answers", lambda: node.sql("SELECT true", port=6432, **APP))
     with pgbench([node], 6432, 20, "-R200") as errors, visiting(node) as visitors:
         for number in range(30):
@@ -136,11 +133,9 @@ def test_migrations_cost_no_error(make_cluster):
     assert errors + visitors == []
 
 
-@pytest.mark.slow
-def test_client_stays_after_a_slow_login(make_cluster):
-    cluster = make_cluster(1, env=APP_VARIABLES)
-    make_table(cluster)
-    node = cluster.nodes[0]
+@pytest.mark.together("one node")
+def test_client_stays_after_a_slow_login(shared_node):
+    node = shared_node
     wait_until("the pool answers", lambda: node.sql("SELECT true", port=6432, **APP))
     node.sql('CREATE DATABASE "seldom ""used"";"')
     with node.connect() as holder, concurrent.futures.ThreadPoolExecutor() as threads:
@@ -154,7 +149,6 @@ def test_client_stays_after_a_slow_login(make_cluster):
             assert client.sql("SELECT true")
 
 
-@pytest.mark.slow
 def test_many_roles_share_few_sessions(make_cluster):
     cluster = make_cluster(1, env={**APP_VARIABLES, "POSTGRES_SETTINGS": "max_connections=25"})
     make_table(cluster)
@@ -170,7 +164,6 @@ def test_many_roles_share_few_sessions(make_cluster):
     assert client.errors == []
 
 
-@pytest.mark.slow
 def test_cluster_that_uses_the_port_still_starts(make_cluster):
     node = make_cluster(1, env={**APP_VARIABLES, "PRIMARY_PORT": 6432}).wait_healthy()
     assert wait_until("the port leads to the primary", lambda: node.sql("SELECT inet_client_addr()", port=6432, **APP)) == "127.0.0.1"

@@ -2,8 +2,6 @@
 import collections
 import re
 
-import pytest
-
 from doors import SUPERUSER, start_plain
 from waiting import run, wait_until
 from wire import Wire
@@ -42,7 +40,6 @@ def results(cluster, suite, host, port):
     return found, texts
 
 
-@pytest.mark.slow
 def test_psycopg2_has_the_same_results(make_cluster, image, tmp_path):
     run("docker", "run", "--rm", f"--volume={tmp_path}:/suite", image, "sh", "-c", FETCH)
     cluster = make_cluster(env={"POSTGRES_SETTINGS": "max_prepared_transactions=5"})

@@ -27,13 +27,11 @@ def cluster(make_cluster):
     return made
 
 
-@contextlib.contextmanager
-def image_with(image, name, line):
-    tag = build_image(f"fluxpg-test:{name}", image, line)
-    try:
-        yield tag
-    finally:
-        run("docker", "rmi", "--no-prune", "--force", tag, check=False)
+def image_with(name, line):
+    """It has only the packages of our image, so Docker's cache keeps it when our code changes."""
+    packages = run("docker", "build", "-q", "-f", "docker/Dockerfile", "--target=runtime", ".", cwd=ROOT, timeout=1800).stdout.strip()
+    run("docker", "tag", packages, "fluxpg-test:runtime")
+    return build_image(f"fluxpg-test:{name}", "fluxpg-test:runtime", line)
 
 
 def fail_over(cluster):
@@ -73,8 +71,7 @@ def ask_redmine(cluster, copy, path, body=None):
                            {"Authorization": "Basic YWRtaW46YWRtaW4="}))  # admin:admin
 
 
-@pytest.mark.slow
-def test_redmine_installs_migrates_and_saves(cluster, image):
+def test_redmine_installs_migrates_and_saves(cluster):
     ask = functools.partial(ask_redmine, cluster)
 
     def saves(subject):
@@ -82,21 +79,20 @@ def test_redmine_installs_migrates_and_saves(cluster, image):
             made = ask(copy, "/issues.json", {"issue": {"project_id": "shop", "subject": subject}})["issue"]["id"]
             assert ask(other, f"/issues/{made}.json")["issue"]["subject"] == subject
 
-    with image_with(image, "redmine", REDMINE) as redmine:
-        copies = [cluster.run_beside(5 + number, "sh", "-ec", REDMINE_STARTS, image=redmine, args=[f"--env=DATABASE_URL={url_of(node)}"])
-                  for number, node in enumerate(cluster.standbys())]
-        for copy in (5, 6):
-            wait_until("Redmine answers", lambda: http(f"http://{cluster.subnet}.{copy}/login"), step=3, timeout=600)
-        in_redmine = ("docker", "exec", "--env=RAILS_ENV=production", "--workdir=/usr/share/redmine", copies[0])
-        run(*in_redmine, "bin/rails", "runner", REDMINE_DATA, timeout=300)
-        ask(5, "/projects.json", {"project": {"name": "Shop", "identifier": "shop"}})
-        saves("before")
-        run(*in_redmine, "bin/rake", "db:rollback", "db:migrate", timeout=300)  # while both copies use their pools
-        fail_over(cluster)
-        saves("after")
+    redmine = image_with("redmine", REDMINE)
+    copies = [cluster.run_beside(5 + number, "sh", "-ec", REDMINE_STARTS, image=redmine, args=[f"--env=DATABASE_URL={url_of(node)}"])
+              for number, node in enumerate(cluster.standbys())]
+    for copy in (5, 6):
+        wait_until("Redmine answers", lambda: http(f"http://{cluster.subnet}.{copy}/login"), step=3, timeout=600)
+    in_redmine = ("docker", "exec", "--env=RAILS_ENV=production", "--workdir=/usr/share/redmine", copies[0])
+    run(*in_redmine, "bin/rails", "runner", REDMINE_DATA, timeout=300)
+    ask(5, "/projects.json", {"project": {"name": "Shop", "identifier": "shop"}})
+    saves("before")
+    run(*in_redmine, "bin/rake", "db:rollback", "db:migrate", timeout=300)  # while both copies use their pools
+    fail_over(cluster)
+    saves("after")
 
 
-@pytest.mark.slow
 def test_running_redmine_moves_in_as_an_ordinary_role(make_cluster, image):
     def start(copy, url):
         container = cluster.run_beside(copy, "sh", "-ec", REDMINE_STARTS, image=redmine, args=[f"--env=DATABASE_URL={url}"])
@@ -114,7 +110,8 @@ def test_running_redmine_moves_in_as_an_ordinary_role(make_cluster, image):
 
     cluster = make_cluster(1, start=False, env={**APP_VARIABLES, "IMPORT_FOLLOW": "on"})
     (node,), ask = cluster.nodes, functools.partial(ask_redmine, cluster)
-    with image_with(image, "redmine", REDMINE) as redmine, source_beside(cluster, 0, "-c wal_level=logical") as source:
+    redmine = image_with("redmine", REDMINE)
+    with source_beside(cluster, 0, "-c wal_level=logical") as source:
         source.sql("CREATE ROLE redmine LOGIN REPLICATION PASSWORD 'redmine'", database="postgres")
         source.sql("CREATE DATABASE redmine OWNER redmine", database="postgres")
         url = node.env["IMPORT_FROM"] = f"postgresql://redmine:redmine@{source.host}:{source.port}/redmine"
@@ -139,8 +136,7 @@ def test_running_redmine_moves_in_as_an_ordinary_role(make_cluster, image):
         assert save(6) == last + 1
 
 
-@pytest.mark.slow
-def test_mediawiki_saves_a_page(cluster, image, tmp_path):
+def test_mediawiki_saves_a_page(cluster, tmp_path):
     def api(copy, **values):
         data = urllib.parse.urlencode({"format": "json", "formatversion": 2, **values})
         return json.loads(run("curl", "-fsS", "--noproxy", "*", "-d", data, f"http://{cluster.subnet}.{copy}/api.php").stdout)
@@ -150,12 +146,12 @@ def test_mediawiki_saves_a_page(cluster, image, tmp_path):
             assert api(copy, action="edit", title=f"Page {copy}", text=text, token="+\\")["edit"]["result"] == "Success"
             assert api(other, action="parse", page=f"Page {copy}", prop="wikitext")["parse"]["wikitext"] == text
 
-    with image_with(image, "mediawiki", MEDIAWIKI) as mediawiki:
-        nodes = cluster.standbys()
-        install_mediawiki(mediawiki, nodes[0], tmp_path)
-        for number, node in enumerate(nodes):
-            cluster.run_beside(5 + number, "sh", "-ec", MEDIAWIKI_STARTS, image=mediawiki, args=mediawiki_options(node, tmp_path))
-            wait_until("MediaWiki answers", lambda: api(5 + number, action="query", meta="siteinfo")["query"])
-        saves("before")
-        fail_over(cluster)
-        saves("after")
+    mediawiki = image_with("mediawiki", MEDIAWIKI)
+    nodes = cluster.standbys()
+    install_mediawiki(mediawiki, nodes[0], tmp_path)
+    for number, node in enumerate(nodes):
+        cluster.run_beside(5 + number, "sh", "-ec", MEDIAWIKI_STARTS, image=mediawiki, args=mediawiki_options(node, tmp_path))
+        wait_until("MediaWiki answers", lambda: api(5 + number, action="query", meta="siteinfo")["query"])
+    saves("before")
+    fail_over(cluster)
+    saves("after")

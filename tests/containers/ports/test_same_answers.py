@@ -8,27 +8,26 @@ import pytest
 import habits
 import logins
 import own_state
-from cluster import ROOT, Cluster
+from cluster import ROOT
 from differences import DIFFERENCES, EVERY_PORT
 from doors import Door, start_plain
 from local_reads import OFF_AND_ON
 
-pytestmark = pytest.mark.xdist_group("same_answers")
+pytestmark = pytest.mark.together("same_answers")
 
 
 @pytest.fixture(scope="module", params=OFF_AND_ON)
-def shared(image, request):
-    with contextlib.closing(Cluster(image, env={"POSTGRES_SETTINGS": "max_prepared_transactions=5,fsync=off", **request.param})) as made:
-        made.open()
-        made.list([made.add() for _ in range(3)])
-        made.start()
-        made.plain = start_plain(made)
-        made.wait_healthy()
-        yield made
+def variables(request):
+    """pytest sorts the tests by this, so that each cluster starts once."""
+    return {"POSTGRES_SETTINGS": "max_prepared_transactions=5,fsync=off", **request.param}
+
+
+def add_plain_server(cluster):
+    cluster.plain = start_plain(cluster)
 
 
 @pytest.fixture
-def play(shared, request, logs):
+def play(share_cluster, variables):
     """Returns the answer of the plain PostgreSQL, and those of the ports. All play at the same time, so that their waits overlap."""
     def play(case, ports):
         primary, standby = shared.primary().address, shared.standbys()[0].address
@@ -39,9 +38,8 @@ def play(shared, request, logs):
         print(plain)
         return plain, dict(zip(ports, ours))
 
-    yield play
-    if not getattr(request.node, "passed", False):
-        shared.keep_logs(logs)
+    shared = share_cluster(set_up=add_plain_server, env=variables)
+    return play
 
 
 @pytest.mark.parametrize("case", logins.READING + habits.READING + logins.ON_THE_PRIMARY + habits.ON_THE_PRIMARY)

@@ -85,7 +85,7 @@ def test_no_signal_ends_the_wait(cluster):
             ended[0].sql("SELECT")
 
 
-@pytest.mark.parametrize("end", ["KILL", pytest.param("INT", marks=pytest.mark.slow), pytest.param("session", marks=pytest.mark.slow)])
+@pytest.mark.parametrize("end", ["KILL", "INT", "session"])
 def test_restarted_primary_shows_only_confirmed_commits(cluster, end):
     """The postmaster is killed, is asked to stop, or restarts after a session has crashed. None of them may hang on the commit."""
     primary, standbys = cluster.primary(), cluster.standbys()

@@ -3,8 +3,6 @@ import contextlib
 import subprocess
 import time
 
-import pytest
-
 from applications import APP, APP_VARIABLES, make_table
 from waiting import run, wait_until
 from wire import Wire
@@ -20,7 +18,6 @@ def vanish(container):
         run("nsenter", "-t", process, "-n", "iptables", "-A", chain, "-j", "DROP")
 
 
-@pytest.mark.slow
 def test_vanished_host_holds_no_lock(make_cluster):
     """A node vanishes, and so does an application that is connected to the primary's own ports."""
     cluster = make_cluster(env=APP_VARIABLES)

@@ -1,13 +1,10 @@
 """A restore keeps what it has while the store is away."""
 import time
 
-import pytest
-
 from stores import archive, folder_store, lose_all_nodes, numbers, start_with_backup
 from waiting import wait_until
 
 
-@pytest.mark.slow
 def test_restore_outlasts_outages_of_the_store(make_cluster):
     cluster = make_cluster(1, start=False)
     store = folder_store(cluster)

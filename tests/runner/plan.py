@@ -1,0 +1,131 @@
+"""Puts tests into the order in which they run, and joins those that share a process into one job."""
+import dataclasses
+import enum
+import pathlib
+import re
+
+import yaml
+
+from runner import changes
+from runner.catalogue import TIERS, Lane, Test
+from runner.memory import Earlier, Memory
+from runner.subjects import Keys, Subjects
+
+# For a test that has never run on this machine, in seconds.
+GUESSES = {Lane.COMPUTES: 1, Lane.CLUSTERS: 60, Lane.HARNESS: 180, Lane.ALONE: 300}
+SCENARIOS_IN_SAMPLE = 8  # one of so many
+QUICK_SEEDS = "sim/Sim.FiftySeedsHaveNoViolation"
+
+
+class Reason(enum.IntEnum):
+    """Why a test runs. CI goes through the reasons in this order until its time is up."""
+
+    ASKED = 0
+    FAILED = 1
+    CHANGED = 2
+    UNPROVEN = 3
+    TURN = 4
+
+    def __str__(self) -> str:
+        return ("always", "failed last time", "its subject has changed", "has not passed on this code", "has not run for longest")[self]
+
+
+Rank = tuple[Reason, int, float]  # with the age of the change, and the time of the last run
+
+
+@dataclasses.dataclass
+class Job:
+    tests: list[Test]
+    reason: Reason
+    shortest: float  # the expected seconds of its shortest test
+    must_run: bool = False  # also when the run's time is up
+
+    @property
+    def lane(self) -> Lane:
+        return self.tests[0].lane
+
+    @property
+    def group(self) -> str:
+        return self.tests[0].group
+
+
+def claims() -> dict[str, list[str]]:
+    """The ids of the tests that show each claim of the README."""
+    listed = yaml.safe_load(pathlib.Path("tests/claims.yml").read_text())
+    return {claim: ids if isinstance(ids, list) else [ids] for claim, ids in listed.items()}
+
+
+def of_claims(tests: list[Test]) -> list[Test]:
+    wanted = {each for ids in claims().values() for each in ids}
+    return [test for test in tests if test.id in wanted]
+
+
+def quick(tests: list[Test]) -> list[Test]:
+    sample = set([test for test in tests if test.id.startswith("sim/Scenario.")][::SCENARIOS_IN_SAMPLE])
+    return [test for test in tests if test.tier == "fast" or test.id == QUICK_SEEDS or test in sample]
+
+
+def named(tests: list[Test], text: str) -> list[Test]:
+    """The text may also be a regular expression."""
+    try:
+        expression = re.compile(text)
+    except re.error:
+        expression = re.compile(re.escape(text))
+    return [test for test in tests if text in test.id or expression.search(test.name)]
+
+
+class Planner:
+    def __init__(self, subjects: Subjects, keys: Keys, memory: Memory) -> None:
+        self._subjects = subjects
+        self._memory = memory
+        self._keys = keys
+        self._last = memory.last()
+        self._unfinished = memory.unfinished()
+
+    def has_passed(self, test: Test) -> bool:
+        """On the present code of its subject."""
+        return self._memory.outcome(test.id, self._keys.of(test)) == "passed"
+
+    def _earlier(self, test: Test) -> Earlier:
+        earlier = self._last.get(test.id, Earlier("", GUESSES[test.lane], 0))
+        return dataclasses.replace(earlier, seconds=max(earlier.seconds, self._unfinished.get(test.id, 0)))
+
+    def _jobs(self, ranked: dict[Test, Rank]) -> list[Job]:
+        """Keeps the order. The tests of a group share a job if they have the same rank."""
+        jobs: dict[object, Job] = {}
+        for test, rank in ranked.items():
+            seconds = self._earlier(test).seconds
+            job = jobs.setdefault((test.tier, test.lane, test.group, rank) if test.group else test, Job([], rank[0], seconds))
+            job.tests.append(test)
+            job.shortest = min(job.shortest, seconds)
+        return list(jobs.values())
+
+    def _seconds(self, job: Job) -> float:
+        return sum(self._earlier(test).seconds for test in job.tests)
+
+    def in_full(self, tests: list[Test], must_run: bool = True) -> list[Job]:
+        """For tests that all run. Each lane ends with short jobs, so that the machine is soon free for the next one."""
+        def place(job: Job) -> tuple[int, Lane, float]:
+            tier = TIERS.index(job.tests[0].tier)
+            has_own_place = job.lane == Lane.COMPUTES or tier >= TIERS.index("fuzz")
+            return tier if has_own_place else TIERS.index("native"), job.lane, -self._seconds(job)
+        jobs = self._jobs(dict.fromkeys(tests, (Reason.ASKED, 0, 0)))
+        return sorted((dataclasses.replace(job, must_run=must_run) for job in jobs), key=place)
+
+    def by_urgency(self, tests: list[Test]) -> list[Job]:
+        """For tests of which only the first will run. Among equally urgent ones, the cheap come first."""
+        ages = changes.ages(self._memory.green_commits())
+
+        def rank(test: Test) -> Rank:
+            earlier = self._earlier(test)
+            if self.has_passed(test):
+                return Reason.TURN, 0, earlier.run
+            if earlier.outcome == "failed":
+                return Reason.FAILED, 0, 0
+            own_ages = [ages[file] for file in self._subjects.inputs(test).own & ages.keys()]
+            if own_ages:
+                return Reason.CHANGED, min(own_ages), earlier.run
+            return Reason.UNPROVEN, 0, earlier.run
+
+        ranks = {test: rank(test) for test in tests}
+        return sorted(self._jobs(ranks), key=lambda job: (ranks[job.tests[0]], job.lane, self._seconds(job) / len(job.tests)))

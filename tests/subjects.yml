@@ -1,0 +1,497 @@
+# Which tests a change concerns. tests/README.md explains how CI and `--resume` use this.
+#
+#   code   The files of the subject. A file that is no subject's code counts for all tests.
+#   uses   Further files on which its tests depend. Unlike with `code`, they still count for all tests unless they have a subject.
+#   tests  Its tests, by the ids that `tests/run everything --plan` prints. A test may have several subjects. A test without one, such
+#          as those of `fast` and `lint`, depends on all files.
+#
+# A test also depends on the files in its command, and on the Python files that these import. An entry matches all that lies below it.
+# `*` stands for any text, and `!` takes back what an earlier entry has matched.
+
+# The product
+
+backups:
+  code:
+    - database/tools/fluxpg/backup
+    - database/extension/drops.c
+    - database/patroni/fluxpg_patroni/restored.py
+    - supervisor/daemon/config/backup_url.*
+  uses:
+    - database/patroni/patches/13-restore.patch
+    - database/tools/fluxpg/importing/creation.py
+    - database/tools/fluxpg/importing/pinning.py
+    - supervisor/daemon/postgres/tools
+  tests:
+    - containers/backups
+    - containers/test_backups.py
+    - containers/test_restores.py
+    - containers/test_variables.py::test_backups_*
+    - containers/test_variables.py::test_any_key_*
+    - containers/test_wiped.py::test_backups_*
+    - containers/manual/test_tasks.py::test_manual_sets_up_backups_*
+    - update/test_update.py::test_update_keeps_*
+
+import:
+  code:
+    - database/tools/fluxpg/importing
+    - database/extension/importing.c
+    - supervisor/daemon/postgres/tools
+  tests:
+    - containers/moving_in
+    - "!containers/moving_in/test_own_certificate.py"
+    - containers/test_import.py
+    - containers/manual/test_tasks.py::test_manual_moves_*
+    - containers/manual/test_on_flux.py::test_manual_moves_*
+    - containers/ports/test_real_applications.py::test_running_redmine_*
+    - update/test_import_of_release.py
+
+first-start:
+  code:
+    - database/extension/creation.c
+    - database/tools/bin/set-up-database
+    - database/tools/fluxpg/data_directory.py
+    - supervisor/core/postgres/database/database_setup.*
+    - supervisor/daemon/postgres/database_setup.*
+  uses:
+    - database/patroni/fluxpg_patroni/data_directory.py
+    - database/patroni/patches/03-data-directory.patch
+    - database/tools/fluxpg/importing/creation.py
+    - supervisor/core/etcd/bootstrap
+    - supervisor/daemon/postgres/tools/creation.cpp
+  tests:
+    - containers/test_database.py
+    - containers/test_first_start.py
+    - containers/test_import.py::test_habits_*
+
+repair:
+  code:
+    - database/extension/testimony.c
+    - database/tools/bin/set-database-aside
+    - database/tools/fluxpg/first_aid.py
+    - supervisor/core/postgres/repair
+    - "!supervisor/core/postgres/repair/room_keeper.*"
+    - supervisor/daemon/etcd/damaged_files.*
+    - supervisor/daemon/health/data_directory.*
+    - supervisor/daemon/health/diagnosis*
+    - supervisor/daemon/health/evidence.*
+    - supervisor/daemon/health/replica_check.*
+    - supervisor/daemon/health/symptom.*
+    - supervisor/daemon/health/wal_fit.*
+    - supervisor/daemon/postgres/database_aside.*
+  uses:
+    - database/patroni/fluxpg_patroni/testimony.py
+    - supervisor/core/postgres/maintenance
+  tests:
+    - containers/test_repair.py
+    - containers/healing/test_evidence.py
+    - containers/healing/test_first_aid.py
+    - containers/healing/test_module.py::*testimony*
+    - containers/healing/test_pages.py::*sound*
+    - containers/healing/test_starts.py
+    - "!containers/healing/test_starts.py::*setting*"
+    - harness/Harness.daemon-files-emptied
+    - harness/Harness.etcd-log-damaged
+
+damaged-pages:
+  code: [supervisor/daemon/health/pages]
+  uses: [supervisor/core/postgres/repair, supervisor/core/postgres/maintenance]
+  tests: [containers/healing/test_pages.py]
+
+full-disks:
+  code:
+    - supervisor/core/postgres/health/room.*
+    - supervisor/core/postgres/repair/room_keeper.*
+    - supervisor/daemon/health/disk_*
+    - supervisor/daemon/health/giving_way.*
+    - supervisor/daemon/health/reserve.*
+  uses: [database/tools/fluxpg/backup/wal_queue.py]
+  tests:
+    - containers/test_full_disk.py
+    - containers/healing/test_budget.py
+    - containers/test_backups.py::*overflow
+    - containers/test_capture.py::test_abandoned_*
+    - harness/Harness.SickDisks
+
+health:
+  code:
+    - supervisor/core/postgres/health
+    - "!supervisor/core/postgres/health/room.*"
+    - supervisor/daemon/health/examiner.*
+    - supervisor/daemon/health/host_checks.*
+    - supervisor/daemon/health/port_probes.*
+    - supervisor/daemon/health/probes.*
+    - supervisor/daemon/health/progress.*
+    - supervisor/daemon/health/vitals_service.cpp
+    - supervisor/daemon/health/wear_*
+    - supervisor/daemon/postgres/sample.*
+  uses: [database/patroni/fluxpg_patroni/vitals.py, database/patroni/patches/10-sick-primary.patch]
+  tests:
+    - containers/test_busy.py
+    - containers/test_vitals.py
+    - containers/test_failover.py::test_frozen_*
+    - containers/test_alerts.py::test_sick_*
+    - containers/healing/test_evidence.py
+    - containers/healing/test_habits.py
+    - harness/Harness.SickDisks
+    - harness/Harness.FrozenPostgres
+    - harness/Harness.fifth-of-a-core
+    - long/*::test_ten_minutes_*
+
+pool:
+  code:
+    - database/pool
+    - database/extension/pool
+    - database/proxy/pool.cfg
+    - supervisor/daemon/proxy/pool*
+    - supervisor/daemon/proxy/older_pools.*
+    - "!*.md"
+  uses: [database/extension/module.*, database/extension/changes.c, database/extension/definitions.c]
+  tests:
+    - containers/ports
+    - "!containers/ports/test_placement.py"
+    - "!containers/ports/test_unconfirmed_commits.py"
+    - "!containers/ports/test_real_applications.py::test_running_redmine_*"
+    - containers/test_applications.py
+    - update/test_pool_beside_release.py
+    - postgres/*-6432]
+
+local-reads:
+  code:
+    - database/router
+    - database/extension/reads
+    - supervisor/daemon/proxy/router_process.*
+    - tests/support/without_leases.cpp
+  uses: [database/pool, database/extension/pool, database/extension/module.*, database/extension/commits.c, "!*.md"]
+  tests:
+    - containers/ports/test_local_reads.py
+    - containers/ports/*[local_reads*
+    - update/test_pool_beside_release.py::test_reads_*
+    - postgres/*local_reads]
+    - harness/Harness.*LocalReads
+    - harness/Harness.Selftest
+    - harness/Harness.holder-cut-off-with-primary
+    - harness/Harness.late-standby
+    - harness/Harness.paused-nodes
+
+module:
+  code:
+    - database/extension
+    - "!database/extension/pool"
+    - "!database/extension/reads"
+    - "!database/extension/creation.c"
+    - "!database/extension/drops.c"
+    - "!database/extension/importing.c"
+    - "!database/extension/own_certificate.c"
+    - "!database/extension/testimony.c"
+    - "!database/extension/traffic.c"
+    - tests/postgres/fetch-suites
+  tests:
+    - containers/healing/test_habits.py
+    - containers/healing/test_module.py
+    - containers/healing/test_new_timeline.py
+    - containers/ports/test_same_answers.py
+    - containers/ports/test_unconfirmed_commits.py
+    - postgres
+    - harness/Harness.RowsAreLostWithoutTheModule
+
+ports:
+  code:
+    - database/proxy
+    - supervisor/daemon/config/render/haproxy.*
+    - supervisor/daemon/proxy/client_watch.*
+    - supervisor/daemon/proxy/haproxy_*
+    - supervisor/daemon/proxy/rout*
+    - "!supervisor/daemon/proxy/router_process.*"
+    - supervisor/daemon/proxy/tcp_connections.*
+    - supervisor/daemon/proxy/trust.*
+    - supervisor/daemon/proxy/vanished_clients.*
+  tests:
+    - native/Haproxy.*
+    - containers/test_applications.py
+    - containers/test_connecting.py
+    - containers/test_security.py
+    - containers/healing/test_evidence.py::test_port_*
+    - containers/ports/test_pool.py
+    - containers/ports/test_same_answers.py
+    - containers/ports/test_vanished_clients.py
+    - postgres/*-5433]
+
+planned-work:
+  code:
+    - database/extension/traffic.c
+    - supervisor/core/postgres/maintenance
+    - supervisor/daemon/postgres/planned_changes.*
+    - supervisor/daemon/proxy/hold_socket.*
+    - supervisor/daemon/proxy/placement
+    - supervisor/daemon/proxy/planned_stop.*
+  uses:
+    - database/patroni/fluxpg_patroni/planned_stop.py
+    - database/patroni/patches/11-planned-stop.patch
+    - supervisor/core/postgres/health/traffic_meter.*
+  tests:
+    - containers/test_applications.py
+    - containers/test_stops.py
+    - containers/ports/test_placement.py
+    - containers/test_full_disk.py::test_full_primary_*
+    - containers/test_variables.py::test_new_setting_*
+    - containers/healing/test_starts.py::test_setting_*
+    - harness/Harness.Storm
+
+patroni:
+  code: [database/patroni, tests/patroni, "!*.md"]
+  tests: [containers/test_patroni.py]
+
+failover:
+  code:
+    - supervisor/core/postgres/failover
+    - supervisor/daemon/postgres/capture.cpp
+    - supervisor/daemon/postgres/slots.*
+    - supervisor/daemon/postgres/wal_*
+  uses: [database/patroni, "!*.md", database/extension/commits.c, database/extension/following.c]
+  tests:
+    - containers/test_capture.py
+    - containers/test_commits.py
+    - containers/test_connecting.py
+    - containers/test_failover.py
+    - containers/test_stops.py
+    - containers/healing/test_moves.py
+    - native/Postgres.*
+    - harness/Harness.*
+    - "!harness/Harness.Flux*"
+    - "!harness/Harness.WrongLists"
+    - update/test_update.py::test_mixed_*
+    - long/*::test_applications_*
+
+membership:
+  code:
+    - discovery
+    - etcdctl-adapter
+    - gossip
+    - supervisor/core/etcd
+    - supervisor/daemon/config/render/etcd.*
+    - supervisor/daemon/config/render/hosts.*
+    - supervisor/daemon/etcd
+    - "!*.md"
+  tests:
+    - native
+    - "!native/Haproxy.*"
+    - "!native/Postgres.*"
+    - containers/test_distant_app.py
+    - containers/test_membership.py
+    - containers/test_recovery.py
+    - containers/test_stops.py
+    - containers/test_wiped.py
+    - containers/healing/test_moves.py
+    - containers/manual/test_own_hosts.py
+    - containers/manual/test_on_flux.py::test_smallest_*
+    - harness/Harness.*
+    - update/test_update.py
+    - long
+
+settings:
+  code:
+    - database/tools/bin/check-settings
+    - supervisor/daemon/postgres/postgres_settings.*
+    - supervisor/daemon/postgres/settings_check.*
+    - supervisor/daemon/postgres/variables
+  uses:
+    - database/patroni/fluxpg_patroni/last_settings.py
+    - database/patroni/fluxpg_patroni/scratch_server.py
+    - database/patroni/fluxpg_patroni/setting_files.py
+  tests:
+    - containers/test_variables.py
+    - containers/healing/test_starts.py::*setting*
+    - containers/manual/test_tasks.py::test_manual_configures_*
+
+security:
+  code:
+    - database/extension/own_certificate.c
+    - supervisor/daemon/config/render/certificates.*
+    - supervisor/daemon/config/weak_secret.*
+    - supervisor/daemon/proxy/certificate_pair.*
+    - supervisor/daemon/proxy/own_certificate.cpp
+  uses: [tests/containers/stranger.py]
+  tests:
+    - containers/test_security.py
+    - containers/moving_in/test_own_certificate.py
+    - native/EtcdCluster.*
+
+monitoring:
+  code: [supervisor/daemon/observe, supervisor/cli/events.*, supervisor/cli/exporter.*, docker/prometheus]
+  tests: [containers/test_alerts.py, containers/test_monitoring.py, containers/backups/test_one_writer.py::test_copy_pages_nobody]
+
+page:
+  code: [supervisor/cli/ui]
+  tests: [containers/test_page.py]
+
+deployment:
+  code:
+    - .env.example
+    - docker-compose.yml
+    - docker/down
+    - docker/example
+    - docker/flux-app.json
+    - docker/host
+    - docker/release
+    - docker/up
+    - base/cmake/install.cmake
+    - supervisor/cli/init
+  tests:
+    - containers/test_quick_start.py
+    - containers/manual/test_on_flux.py
+    - containers/manual/test_own_hosts.py
+    - containers/manual/test_release.py
+    - harness/Harness.Flux*
+
+# The tools that prove it
+
+simulator:
+  code:
+    - simulation/etcd-model
+    - simulation/faults
+    - simulation/policy
+    - simulation/program
+    - simulation/sim
+    - tests/sim
+  uses:
+    - discovery
+    - etcdctl-adapter
+    - gossip
+    - simulation/report
+    - simulation/scenario
+    - "!simulation/scenario/files"
+    - supervisor/core
+    - supervisor/daemon/status/report
+    - tests/unit/gossip
+    - tests/unit/simulation
+    - "!*.md"
+  tests: [sim, "!sim/Model.*", fuzz/Sim.*]
+
+# The tests that read all scenarios. Any other test depends only on the scenarios in its command.
+scenarios:
+  code: [simulation/scenario/files]
+  tests: [sim/Sim.EveryMutantIsDetected, sim/Sim.SameHash*, sim/Sim.Transcripts*, fuzz/Sim.*, harness/Harness.Storm*, long]
+
+mutants:
+  uses: [database/router, supervisor/daemon/health, tests/support, tests/unit, "!*.md"]
+  tests: [sim/Sim.EveryMutantIsDetected]
+
+models:
+  code: [simulation/model, tests/model, "!*.md"]
+  tests: [sim/Model.*]
+
+harness:
+  code:
+    - simulation/containers
+    - simulation/harness
+    - simulation/report
+    - simulation/scenario
+    - "!simulation/scenario/files"
+    - tests/harness
+  tests: [harness, containers/ports/test_placement.py, long/*::test_applications_*]
+
+native:
+  code: [tests/integration/CMakeLists.txt]
+  uses:
+    - simulation/etcd-model
+    - tests/support
+    - tests/unit/etcdctl-adapter
+    - tests/unit/simulation/etcd-model
+    - tests/unit/simulation/flux-api
+    - tests/unit/supervisor/daemon/CMakeLists.txt
+    - tests/unit/supervisor/daemon/config/etcd_accepts_test.cpp
+    - tests/unit/supervisor/daemon/postgres/wal_end_of_postgres_test.cpp
+  tests: [native, "!native/Native.*", "!native/Remote.*", "!native/Target.*", "!native/Recover.*", "!native/EtcdLost.*", "!native/Haproxy.*"]
+
+long-runs:
+  uses: [tests/integration, tests/containers/*.py]
+  tests: [long]
+
+# Only the tests without a subject depend on these files, and those that name, import or use one.
+checks:
+  code:
+    - "*.md"
+    - .ci
+    - .clang-*
+    - .flake8
+    - .github
+    - .gitignore
+    - LICENSE
+    - docs
+    - eslint.config.js
+    - mypy.ini
+    - package*.json
+    - tsconfig.json
+    - "*/.clang-format"
+    - tests/*.py
+    - tests/bench
+    - tests/claims.yml
+    - tests/compatibility
+    - tests/fuzz
+    - tests/golden
+    - tests/house
+    - tests/release
+    - tests/run
+    - tests/runner
+    - tests/subjects.yml
+    - tests/support
+    - tests/unit
+
+fuzzers:
+  uses: [database/router, discovery, gossip, supervisor, tests/compatibility, tests/fuzz, tests/unit/supervisor, "!*.md"]
+  tests: [fuzz/Fuzz.*]
+
+# The pages that tests type or read. A test of pytest fails if it reads a page that is not listed for it.
+
+transcripts:
+  code: [docs/internals/protocols/membership.md]
+  tests: [sim/Sim.TranscriptsAreCurrent]
+excuses:
+  code: [docs/internals/simulator.md]
+  tests: [sim/Sim.ExcusesAreCountedAndDocumented]
+moved-pages:
+  code: [docs/alerts.md, docs/backups.md, docs/connecting.md, docs/getting-started.md, docs/importing.md]
+  tests: [containers/manual/test_reader.py]
+reference/drivers:
+  code: [docs/reference/drivers.md]
+  tests: [containers/test_applications.py::test_examples_*]
+reference/ports:
+  code: [docs/reference/ports.md]
+  tests: [containers/ports/test_same_answers.py::test_manual_*]
+start/example:
+  code: [docs/start/example.md]
+  tests: [containers/manual/*::*_the_example*]
+tasks/configure:
+  code: [docs/tasks/configure.md, docs/tasks/maintain.md]
+  tests: [containers/manual/test_tasks.py::test_manual_configures_*]
+tasks/connect:
+  code: [docs/tasks/connect.md, docs/tasks/when-paged.md]
+  tests: [containers/manual/test_tasks.py::test_manual_connects_*]
+tasks/deploy-on-flux:
+  code: [docs/tasks/deploy-on-flux.md]
+  tests: [containers/manual/test_on_flux.py::test_manual_deploys_*]
+tasks/deploy-on-servers:
+  code: [docs/tasks/deploy-on-servers.md]
+  tests: [containers/manual/test_own_hosts.py, "!*::test_one_name_*"]
+tasks/get-rows-back:
+  code: [docs/tasks/get-rows-back.md, docs/tasks/set-up-backups.md]
+  tests: [containers/manual/test_tasks.py::test_manual_sets_up_backups_*]
+tasks/move-from-flux-image:
+  code: [docs/tasks/move-from-flux-image.md]
+  tests: [containers/manual/test_on_flux.py::test_manual_moves_*]
+tasks/move-in:
+  code: [docs/tasks/move-in.md]
+  tests: [containers/manual/test_tasks.py::test_manual_moves_*]
+tasks/recover:
+  code: [docs/tasks/recover.md]
+  tests: [containers/test_recovery.py::test_lost_majority_*]
+tasks/restore-everything:
+  code: [docs/tasks/restore-everything.md]
+  tests: [containers/manual/test_own_hosts.py::test_manual_connects_*]
+tasks/update:
+  code: [docs/tasks/update.md]
+  tests:
+    - containers/manual/test_own_hosts.py::test_the_manual_*
+    - containers/manual/test_own_hosts.py::test_manual_connects_*
+    - containers/test_import.py::test_habits_*
+    - update/test_update.py::test_update_from_*
