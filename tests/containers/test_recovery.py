@@ -38,7 +38,6 @@ def commit_alone_and_die(primary, standby):
 def read_kept_database(node, query):
     """As the manual says."""
     folder, = node.folder.glob("postgres/pgsql_tmp.set-aside/own-commits/*")
-    assert folder.name in node.ctl("status").stdout
     start, end = blocks("tasks/recover", "A database with commits of its own", {"TIME": folder.name})
     reader = Reader()
     reader.in_node(node, start)

@@ -20,6 +20,7 @@ from runner.subjects import Keys, Subjects
 
 LOGS = pathlib.Path("build/logs")
 KEPT_FAILURES = 5  # runs
+FIRST_HINT_LINES = 8
 STEP_OF_LANE = {Lane.CLUSTERS: "clusters side by side", Lane.HARNESS: "harness", Lane.ALONE: "tests that run alone"}
 
 
@@ -74,6 +75,8 @@ class Run:
         self._report.results[test] = result
         if test.lane != Lane.COMPUTES or result.outcome == "failed" or result.seconds >= 10:
             print(f"{time.strftime('%T')} {result.outcome:7} {result.seconds:4.0f} s  {test.id}", flush=True)
+        if result.outcome == "failed":  # the summary may be hours away
+            print(*(f"    {line[:200]}" for line in result.output.strip().splitlines()[-FIRST_HINT_LINES:]), sep="\n", flush=True)
         self._remember(result)
 
     def _is_edited(self, test: Test) -> bool:
