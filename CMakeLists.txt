@@ -116,7 +116,7 @@ if(FLUXPG_TESTS)
     if(label STREQUAL "sim")  # other tests take longer to compile than to run
       target_compile_options(${name} PRIVATE $<$<CONFIG:Release>:-O1>)
     endif()
-    target_link_libraries(${name} PRIVATE ${arg_LINK} GTest::gtest_main GTest::gmock)
+    target_link_libraries(${name} PRIVATE ${arg_LINK} fluxpg_test_paths GTest::gtest_main GTest::gmock)
     if(NOT arg_TIMEOUT)
       set(arg_TIMEOUT 120)  # against a test that hangs; a busy machine is no reason
     endif()

@@ -9,6 +9,7 @@
 #include "supervisor/daemon/status/report/counters.hpp"
 #include "supervisor/daemon/status/timeline.hpp"
 #include "tests/compatibility/samples.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/unit/supervisor/daemon/status/snapshots.hpp"
 
 namespace fluxpg::compatibility {
@@ -105,7 +106,7 @@ TEST(Compatibility, MetricsKeepNameTypeAndLabels) {
 // compares running daemons.
 TEST(Compatibility, DaemonStillNamesEachCounterAndEvent) {
   std::string code;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(SOURCE_DIR "/supervisor")) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(in_repository("supervisor"))) {
     const std::filesystem::path& path = entry.path();
     if (path.string().ends_with("pp") && path.parent_path().filename() != "report") code += runtime::read_file(path).value();
   }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "supervisor/daemon/os/files.hpp"
+#include "tests/support/paths.hpp"
 
 namespace fluxpg::compatibility {
 
@@ -23,7 +24,7 @@ struct Sample {
 // The samples of this kind from all commits. The test fails if there is none.
 inline std::vector<Sample> samples_of(const std::string& kind) {
   std::vector<Sample> found;
-  for (const auto& entry : std::filesystem::recursive_directory_iterator(SOURCE_DIR "/tests/compatibility/samples")) {
+  for (const auto& entry : std::filesystem::recursive_directory_iterator(in_repository("tests/compatibility/samples"))) {
     const std::filesystem::path& path = entry.path();
     if (path.parent_path().filename() != kind) continue;
     found.push_back({path.parent_path().parent_path().filename(), path.stem(), path, runtime::read_file(path).value()});

@@ -8,10 +8,12 @@
 #include <sstream>
 #include <string>
 
+#include "tests/support/paths.hpp"
+
 namespace fluxpg {
 
 inline void expect_golden(const std::string& name, const std::string& text) {
-  const std::string path = std::string(GOLDEN_DIR "/") + name;
+  const std::string path = in_repository("tests/golden/" + name);
   if (std::getenv("UPDATE_GOLDEN") != nullptr) {
     std::ofstream(path) << text;
     FAIL() << path << " was rewritten";

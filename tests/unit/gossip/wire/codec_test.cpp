@@ -9,6 +9,7 @@
 #include <set>
 
 #include "gossip/wire/limits.hpp"
+#include "tests/support/paths.hpp"
 #include "tests/unit/gossip/wire/samples.hpp"
 
 namespace fluxpg::wire::test {
@@ -16,7 +17,7 @@ namespace {
 
 using namespace gossip;
 
-std::string golden_path(const std::string& name) { return std::string(FLUXPG_GOLDEN) + "/" + name + ".hex"; }
+std::string golden_path(const std::string& name) { return in_repository("tests/golden/wire/" + name + ".hex"); }
 
 std::string as_hex(const std::string& frame) { return hex(reinterpret_cast<const std::uint8_t*>(frame.data()), frame.size()); }
 

@@ -10,6 +10,8 @@
 #include <fstream>
 #include <string>
 
+#include "tests/support/paths.hpp"
+
 namespace {
 
 using testing::HasSubstr;
@@ -21,7 +23,7 @@ struct Outcome {
 
 Outcome shell(const std::string& command) {
   Outcome outcome{-1, ""};
-  FILE* pipe = popen(("exec 2>&1; mock=" MOCK_FLUX_API "; " + command).c_str(), "r");
+  FILE* pipe = popen(("exec 2>&1; mock=" + fluxpg::built_program("mock-flux-api") + "; " + command).c_str(), "r");
   if (pipe == nullptr) return outcome;
   std::array<char, 4096> buffer;
   while (const std::size_t size = std::fread(buffer.data(), 1, buffer.size(), pipe)) outcome.output.append(buffer.data(), size);

@@ -1,5 +1,4 @@
 fluxpg_test(scenario_test unit LINK fluxpg_scenario SOURCES parse_test.cpp play_test.cpp hosts_test.cpp storm_test.cpp)
-target_compile_definitions(scenario_test PRIVATE SOURCE_DIR="${PROJECT_SOURCE_DIR}")
 
 # Each scenario file is a test. It runs in the simulator with its own number of seeds.
 file(GLOB_RECURSE scenarios CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/simulation/scenario/files/*.yaml)

@@ -6,6 +6,7 @@
 #include <sstream>
 
 #include "simulation/scenario/parse.hpp"
+#include "tests/support/paths.hpp"
 
 namespace fluxpg::scenario {
 namespace {
@@ -49,7 +50,7 @@ TEST(ScenarioHosts, MistakesGetOneSentence) {
 
 // The simulator's tests read all other files.
 TEST(ScenarioHosts, FilesForContainersAloneAreValid) {
-  for (const char* folder : {SOURCE_DIR "/simulation/scenario/files", SOURCE_DIR "/tests/bench/failovers"}) {
+  for (const std::string& folder : {in_repository("simulation/scenario/files"), in_repository("tests/bench/failovers")}) {
     int files = 0;
     for (const auto& file : std::filesystem::recursive_directory_iterator(folder)) {
       if (file.path().extension() != ".yaml") continue;

@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "supervisor/cli/app_lookup.hpp"
+#include "tests/support/paths.hpp"
 
 namespace fluxpg::ctl {
 namespace {
@@ -16,7 +17,7 @@ using testing::IsEmpty;
 
 std::string read(const std::string& path) {
   std::ostringstream content;
-  content << std::ifstream(std::string(FLUXPG_SOURCE) + "/" + path).rdbuf();
+  content << std::ifstream(in_repository(path)).rdbuf();
   return content.str();
 }
 

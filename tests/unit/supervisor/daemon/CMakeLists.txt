@@ -12,12 +12,11 @@ fluxpg_script_test(Metrics.AlertRules unit 300 /usr/bin/python3 -m pytest tests/
 fluxpg_test(render_test unit LINK fluxpg_render fluxpg_certificates yaml-cpp::yaml-cpp OpenSSL::Crypto
   SOURCES config/etcd_test.cpp config/haproxy_test.cpp config/hosts_test.cpp config/patroni_test.cpp config/postgresql_test.cpp
           config/certificates_test.cpp)
-target_compile_definitions(render_test PRIVATE GOLDEN_DIR="${PROJECT_SOURCE_DIR}/tests/golden")
 fluxpg_test(report_test unit LINK fluxpg_report nlohmann_json::nlohmann_json
   SOURCES ../core/record/samples.cpp status/snapshots.cpp status/certificate_test.cpp status/explain_test.cpp status/json_test.cpp
           status/problem_test.cpp status/metrics_test.cpp status/select_test.cpp status/status_test.cpp status/text_test.cpp
-          status/versions_test.cpp)
-target_compile_definitions(report_test PRIVATE GOLDEN_DIR="${PROJECT_SOURCE_DIR}/tests/golden")
+          status/versions_test.cpp ../core/record/json_test.cpp ../core/record/malformed_test.cpp
+          ../core/record/patroni_cluster_test.cpp ../core/record/patroni_config_test.cpp)
 fluxpg_test(runtime_test unit LINK fluxpg_checks fluxpg_proxy fluxpg_render yaml-cpp::yaml-cpp
   SOURCES config/config_test.cpp postgres/database_setup_test.cpp os/disk_test.cpp os/durability_test.cpp os/files_test.cpp
           os/inbox_test.cpp etcd/processes_test.cpp postgres/settings_check_test.cpp status/status_answers_test.cpp

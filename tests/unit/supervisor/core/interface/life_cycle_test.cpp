@@ -11,6 +11,8 @@
 #include <set>
 #include <string>
 
+#include "tests/support/paths.hpp"
+
 namespace fluxpg::supervisor {
 namespace {
 
@@ -59,7 +61,7 @@ std::vector<NodeState> one_of_each() {
 
 // The lines "A --> B: transition" of the diagram.
 std::set<std::string> arrows() {
-  std::ifstream page(SOURCE_DIR "/supervisor/core/interface/README.md");
+  std::ifstream page(in_repository("supervisor/core/interface/README.md"));
   std::set<std::string> result;
   for (std::string line; std::getline(page, line);) {
     if (line.find(" --> ") != std::string::npos) result.insert(line.substr(line.find_first_not_of(' ')));

@@ -4,6 +4,7 @@
 #include <set>
 
 #include "supervisor/core/interface/status.hpp"
+#include "tests/support/paths.hpp"
 
 namespace fluxpg::supervisor {
 namespace {
@@ -22,7 +23,7 @@ TEST(Problems, HealthFollowsFromTheWorst) {
 TEST(Problems, ManualExplainsEachCodeAndNoOther) {
   std::multiset<std::string> codes, explained;
   for (const ProblemKind& kind : kProblemKinds) codes.insert(kind.code);
-  std::ifstream page(GOLDEN_DIR "/../../docs/reference/status.md");
+  std::ifstream page(in_repository("docs/reference/status.md"));
   bool in_table = false;
   for (std::string line; std::getline(page, line);) {
     in_table = line.starts_with("| Code |") || (in_table && line.starts_with('|'));
