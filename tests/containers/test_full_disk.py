@@ -1,4 +1,6 @@
 """A full disk refuses writes, and nothing else."""
+import concurrent.futures
+
 import psycopg2
 import psycopg2.errors
 import pytest
@@ -11,7 +13,12 @@ APP = {"user": "app", "dbname": "app", "password": APPLICATION["POSTGRES_PASSWOR
 
 
 def insert(megabytes):
-    return f"INSERT INTO bulk SELECT repeat('x', 1000) FROM generate_series(1, {megabytes}000)"
+    """With the series directly in FROM it would need a temporary file, and be cancelled because of that."""
+    return f"INSERT INTO bulk SELECT repeat('x', 1000) FROM (SELECT generate_series(1, {megabytes}000)) AS series"
+
+
+def transactions_with_id(node):
+    return node.sql("SELECT count(backend_xid) FROM pg_stat_activity WHERE usename = 'app'")
 
 
 def start(make_cluster, nodes):
@@ -62,12 +69,29 @@ def test_full_primary_hands_over(make_cluster):
 def test_endless_statement_is_ended_before_the_disk_is(make_cluster):
     _, node = start(make_cluster, 1)
     leave_free(node, 200)
-    with pytest.raises(psycopg2.OperationalError):
+    with pytest.raises(psycopg2.OperationalError, match="terminating connection"):
         node.sql(insert(2000), **APP)
     assert "No space left" not in node.log("patroni")
+    # The client gets the error first, and VACUUM keeps the rows of a transaction that has not ended yet.
+    wait_until("it has rolled back", lambda: transactions_with_id(node) == 0)
     with node.connect(**APP) as session:
         session.sql("VACUUM bulk")
         wait_for_writes(session)
+
+
+def test_vacuum_is_not_ended_with_the_writers(make_cluster):
+    """The writer's lock keeps VACUUM from shortening the table. It tries that for 5 s."""
+    _, node = start(make_cluster, 1)
+    node.sql(insert(5) + "; DELETE FROM bulk", **APP)
+    leave_free(node, 90)
+    wait_for_problem(node, "refuses writes")
+    with node.connect(**APP) as writer, concurrent.futures.ThreadPoolExecutor() as threads:
+        writer.sql("BEGIN READ WRITE; INSERT INTO kept VALUES (8); TABLE bulk")
+        vacuum = threads.submit(node.sql, "VACUUM bulk", **APP)
+        wait_until("it wants to shorten the table", lambda: transactions_with_id(node) == 2 or vacuum.done(), step=0.1)
+        leave_free(node, 40)
+        vacuum.result()
+        wait_until("the writer is ended", lambda: transactions_with_id(node) == 0)
 
 
 def test_node_starts_on_a_disk_without_a_free_block(make_cluster):

@@ -15,11 +15,13 @@ namespace fluxpg::runtime::vitals {
 
 namespace {
 
-// A session that waits for the standbys writes nothing more.
+// A session that waits for the standbys writes nothing more. DROP and TRUNCATE make room. So does a plain VACUUM, which takes a
+// transaction id just when it is about to shorten its table.
 constexpr const char* kEndWriters = R"(
 SELECT pg_terminate_backend(pid) FROM pg_stat_get_activity(NULL)
 WHERE backend_type = 'client backend' AND wait_event IS DISTINCT FROM 'SyncRep' AND pid <> pg_backend_pid()
   AND query !~* '^\s*((begin|start|set)\M[^;]*;\s*)*((drop|truncate|commit)\M[^;]*(;\s*|$))+$'
+  AND (query !~* '^\s*vacuum\M[^;]*;?\s*$' OR query ~* '\mfull\M')
   AND (backend_xid IS NOT NULL OR pid::text IN (SELECT substring(name FROM '\d+') FROM pg_ls_tmpdir())))";
 
 // Not ALTER SYSTEM, which needs room and a session, and which clones and backups would inherit. A reload reaches open sessions, too.
