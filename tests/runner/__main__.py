@@ -131,7 +131,8 @@ def run_tests(wanted: argparse.Namespace, report: Report) -> int | None:
         if test not in report.results or report.results[test].outcome == "stopped":
             (report.remembered if planner.has_passed(test) else report.unproven).append(test)
     check_completeness(wanted, tests, report)
-    if wanted.mode == "ci" and is_whole and not (wanted.name or wanted.subject or report.failures()):
+    is_like_ci = wanted.mode == "ci" and wanted.minutes is None and not (wanted.name or wanted.subject)
+    if is_like_ci and is_whole and not report.failures():
         memory.add_green_commit(changes.head())
     return None if is_whole else INTERRUPTED
 
