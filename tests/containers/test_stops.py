@@ -30,6 +30,17 @@ def test_all_nodes_can_be_stopped_at_once(cluster):
     assert members(cluster.nodes[0]) == before
 
 
+def test_switchover_does_not_wait_for_a_session_that_ignores_signals(cluster):
+    old = cluster.primary()
+    writer = cluster.writer()
+    with old.connect() as session:
+        old.exec("sh", "-c", f"kill -STOP {session.sql('SELECT pg_backend_pid()')}")
+        assert cluster.switch_over() is not old
+        writer.wait_for_more()
+        cluster.wait_healthy()
+    wait_for_all_rows(writer, cluster.nodes)
+
+
 def test_programs_restart_and_the_daemon_spares_the_others(cluster):
     def kill(program):
         old = pid(node, program)

@@ -120,11 +120,12 @@ def failed_commit_leaves_a_session_mortal(door):
 
 def statements_that_execute_each_other_fail(door):
     session = door.connect()
-    for name, following in (("own", "own"), ("one", "other"), ("other", "one"), ("first", "last")):
-        session.prepare(name, f"EXECUTE {following}")
-    session.prepare("last", "INSERT INTO t VALUES (2)")
-    seen = [outcome(session.execute, name) for name in ("own", "one", "first")]
-    return seen, outcome(session.sql, "EXECUTE other"), session.sql("SELECT count(*) FROM t")
+    for name, text in {"own": "EXECUTE own", "one": "EXECUTE other", "other": "EXECUTE one", "explained": "EXPLAIN ANALYZE EXECUTE own",
+                       "first": "EXECUTE last", "last": "SELECT count(*) FROM t"}.items():
+        session.prepare(name, text)
+    seen = [outcome(session.execute, name) for name in ("own", "one", "explained", "first")]
+    seen += [outcome(session.sql, text) for text in ("EXECUTE other", "BEGIN", "EXECUTE own", "ROLLBACK", "EXECUTE first")]
+    return seen
 
 
 def two_phase_commit(door):
@@ -134,6 +135,5 @@ def two_phase_commit(door):
 
 READING = [settings_stay_with_their_client, settings_of_one_transaction_end_with_it, settings_can_be_given_at_login,
            any_search_path_stays_with_its_client, defaults_reach_new_clients, prepared_statements_follow_migrations,
-           database_may_set_the_role, statements_can_be_cancelled]
-ON_THE_PRIMARY = [databases_come_and_go, procedure_that_commits_can_time_out, failed_commit_leaves_a_session_mortal, two_phase_commit,
-                  statements_that_execute_each_other_fail]
+           database_may_set_the_role, statements_can_be_cancelled, statements_that_execute_each_other_fail]
+ON_THE_PRIMARY = [databases_come_and_go, procedure_that_commits_can_time_out, failed_commit_leaves_a_session_mortal, two_phase_commit]
