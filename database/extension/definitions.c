@@ -1,14 +1,15 @@
 // Tells whether a statement defines something, also if it does so through EXECUTE or EXPLAIN ANALYZE.
 //
 // PostgreSQL's GetCommandLogLevel() knows that. But it follows EXECUTE without any check for interrupts or for the depth of the stack,
-// and the protocol can prepare statements that execute each other in a circle. So the chain is walked here first.
+// and the protocol can prepare statements that execute each other in a circle. PostgreSQL's EXPLAIN has no such check either, and would
+// crash the server. So the chain is walked here first.
 #include "module.h"
 
 #include "commands/prepare.h"
 #include "tcop/utility.h"
 
-// With the default max_stack_depth, PostgreSQL itself runs out of stack long before the end of such a chain.
-#define LONGEST_CHAIN 10000
+// Far more than any application needs, and few enough for the stack of EXPLAIN.
+#define LONGEST_CHAIN 1000
 
 // Returns the statement that this one hands its work to, or NULL.
 static Node* inner_statement(const Node* statement) {
@@ -20,6 +21,8 @@ static Node* inner_statement(const Node* statement) {
     }
     case T_ExplainStmt:
       return ((const ExplainStmt*)statement)->query;
+    case T_CreateTableAsStmt:
+      return ((const CreateTableAsStmt*)statement)->query;
     case T_Query:
       return ((const Query*)statement)->utilityStmt;
     default:

@@ -6,9 +6,11 @@ import shutil
 
 import pytest
 
+from applications import APP
 from cluster import PGDATA, ROOT
 from test_new_timeline import Container, compile_module, running
 from waiting import CommandFailed, run, wait_until
+from wire import Refused, Wire
 
 HAS_MODULE = "SELECT current_setting('fluxpg.changes', true) IS NOT NULL"
 TESTIMONY = "/var/run/postgresql/testimony.jsonl"
@@ -105,6 +107,17 @@ def test_no_statement_is_read_after_its_transaction_has_ended(image):
         box.start("old")
         played = run("docker", "exec", "-i", box.container, "psql", "-Upostgres", "-p5501", "-vON_ERROR_STOP=1", input=ENDINGS, check=False)
         assert played.returncode == 0, played.stderr + box.shell("grep -A30 AddressSanitizer: old.log || true")
+
+
+@pytest.mark.together("one node")
+def test_explain_of_a_statement_that_executes_itself_fails(shared_node):
+    """A plain PostgreSQL cannot be the measure here, because it crashes."""
+    with Wire(shared_node.address, 5433, APP["password"], user="app", database="appdb") as session:
+        session.prepare("own", "EXECUTE own")
+        session.prepare("table", 'CREATE TEMP TABLE x AS EXECUTE "table"')
+        for statement in ("CREATE TEMP TABLE x AS EXECUTE own", "ANALYZE CREATE TEMP TABLE x AS EXECUTE own", 'EXECUTE "table"'):
+            with pytest.raises(Refused, match="stack depth limit exceeded"):
+                session.sql(f"EXPLAIN {statement}")
 
 
 def read_testimony(box):
