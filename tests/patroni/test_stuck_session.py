@@ -16,7 +16,8 @@ def begin_stop(node):
 
 class StuckSession(Stage):
     def test_stop_kills_a_stuck_session_but_waits_for_a_slow_checkpoint(self):
-        session = psycopg2.connect(f"postgresql://postgres@{self.p.address}/postgres")
+        self.p.sql("CREATE ROLE logger LOGIN")  # its session's title begins like that of PostgreSQL's logger
+        session = psycopg2.connect(f"postgresql://logger@{self.p.address}/postgres")
         checkpointer = self.a.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'")
         for process in (session.get_backend_pid(), checkpointer):
             os.kill(process, signal.SIGSTOP)

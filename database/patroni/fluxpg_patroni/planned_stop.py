@@ -14,8 +14,11 @@ from fluxpg.contract import DRAIN_SECONDS, HOLD_SOCKET
 HOLD_SECONDS = DRAIN_SECONDS + 1
 SESSIONS_END_SECONDS = 5
 # The titles of the processes that may still have work when all sessions have ended. The cluster's name stands before them.
-OUTLASTS_SESSIONS = re.compile(r"postgres: (\S+: )?(archiver|background writer|checkpointer|logger|startup|walreceiver|walsender|"
-                               r"walsummarizer|walwriter)( |$)")
+OUTLASTS_SESSIONS = re.compile(r"postgres: (\S+: )?(archiver|background writer|checkpointer|logger|startup|walreceiver|walsummarizer|"
+                               r"walwriter)( |$)")
+WAL_SENDER = re.compile(r"postgres: (\S+: )?walsender ")
+# A session's title begins with its role, which may be called "logger". Its client's address tells it from the real one.
+CLIENT_ADDRESS = re.compile(r"\S\(\d+\)|\[local\]")
 
 logger = logging.getLogger(__name__)
 
@@ -36,11 +39,17 @@ def limit_sessions(postmaster: psutil.Process) -> None:
         timer.start()
 
 
+def _is_session(title: str) -> bool:
+    if WAL_SENDER.match(title):
+        return False
+    return bool(CLIENT_ADDRESS.search(title) or not OUTLASTS_SESSIONS.match(title))
+
+
 def _kill_sessions(processes: list[psutil.Process]) -> None:
     for process in processes:
         with contextlib.suppress(psutil.Error):
             # is_running() also notices that another process has got the same id.
-            if process.is_running() and not OUTLASTS_SESSIONS.match(" ".join(process.cmdline())):
+            if process.is_running() and _is_session(" ".join(process.cmdline())):
                 process.kill()
                 logger.warning("Killed the session %d, which kept PostgreSQL from stopping for %d s", process.pid, SESSIONS_END_SECONDS)
 
