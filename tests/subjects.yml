@@ -2,6 +2,7 @@
 #
 #   code   The files of the subject. A file that is no subject's code counts for all tests.
 #   uses   Further files on which its tests depend. Unlike with `code`, they still count for all tests unless they have a subject.
+#          After a change, CI first runs the tests that have the file as `code`.
 #   tests  Its tests, by the ids that `tests/run everything --plan` prints. A test may have several subjects. A test without one, such
 #          as those of `fast` and `lint`, depends on all files.
 #
@@ -18,6 +19,7 @@ backups:
     - supervisor/daemon/config/backup_url.*
   uses:
     - database/patroni/patches/13-restore.patch
+    - database/tools/fluxpg/common
     - database/tools/fluxpg/importing/creation.py
     - database/tools/fluxpg/importing/pinning.py
     - supervisor/daemon/postgres/tools
@@ -36,6 +38,7 @@ import:
     - database/tools/fluxpg/importing
     - database/extension/importing.c
     - supervisor/daemon/postgres/tools
+  uses: [database/tools/fluxpg/common]
   tests:
     - containers/moving_in
     - "!containers/moving_in/test_own_certificate.py"
@@ -55,6 +58,7 @@ first-start:
   uses:
     - database/patroni/fluxpg_patroni/data_directory.py
     - database/patroni/patches/03-data-directory.patch
+    - database/tools/fluxpg/common
     - database/tools/fluxpg/importing/creation.py
     - supervisor/core/etcd/bootstrap
     - supervisor/daemon/postgres/tools/creation.cpp
@@ -80,6 +84,10 @@ repair:
     - supervisor/daemon/postgres/database_aside.*
   uses:
     - database/patroni/fluxpg_patroni/testimony.py
+    - database/patroni/patches/12-wrong-evidence.patch
+    - database/patroni/patches/14-testimony.patch
+    - database/patroni/patches/15-useless-rewind.patch
+    - database/tools/fluxpg/common
     - supervisor/core/postgres/maintenance
   tests:
     - containers/test_repair.py
@@ -205,6 +213,7 @@ ports:
     - supervisor/daemon/proxy/tcp_connections.*
     - supervisor/daemon/proxy/trust.*
     - supervisor/daemon/proxy/vanished_clients.*
+  uses: [tests/golden/render/haproxy.cfg]
   tests:
     - native/Haproxy.*
     - containers/test_applications.py
@@ -298,6 +307,8 @@ settings:
     - database/patroni/fluxpg_patroni/last_settings.py
     - database/patroni/fluxpg_patroni/scratch_server.py
     - database/patroni/fluxpg_patroni/setting_files.py
+    - database/patroni/patches/12-wrong-evidence.patch
+    - database/patroni/patches/16-change-during-start.patch
   tests:
     - containers/test_variables.py
     - containers/healing/test_starts.py::*setting*
@@ -362,6 +373,7 @@ simulator:
     - "!simulation/scenario/files"
     - supervisor/core
     - supervisor/daemon/status/report
+    - tests/support/printed.hpp
     - tests/unit/gossip
     - tests/unit/simulation
     - "!*.md"

@@ -28,7 +28,7 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--resume", action="store_true")
     parser.add_argument("--plan", action="store_true")
     parser.add_argument("--minutes", type=int)
-    parser.add_argument("--image", help="the one that tests/run has built")
+    parser.add_argument("--image-id", type=pathlib.Path, help="a file that names the image that tests/run has built")
     parser.add_argument("--began", type=float, help="when tests/run began, in seconds since 1970")
     return parser.parse_args()
 
@@ -126,7 +126,8 @@ def run_tests(wanted: argparse.Namespace, report: Report) -> int | None:
     if wanted.plan:
         print(*(f"{test.id}  ({job.reason})" for job in jobs for test in job.tests), sep="\n")
         sys.exit(0)
-    is_whole = Run(subjects, keys, memory, report, wanted.began).carry_out(jobs, wanted.image, deadline(wanted))
+    image = wanted.image_id.read_text().strip() if wanted.image_id else None
+    is_whole = Run(subjects, keys, memory, report, wanted.began).carry_out(jobs, image, deadline(wanted))
     for test in tests:
         if test not in report.results or report.results[test].outcome == "stopped":
             (report.remembered if planner.has_passed(test) else report.unproven).append(test)

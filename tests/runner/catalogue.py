@@ -5,6 +5,7 @@ import enum
 import json
 import os
 import pathlib
+import re
 import subprocess
 import sys
 
@@ -15,6 +16,8 @@ TIER_OF_LABEL = {"tidy": "lint", "unit": "fast", "sim": "sim", "proof": "sim", "
                  "fuzz": "fuzz", "bench": "bench"}
 # Begins the lines that pytest_plugin.py prints for the runner.
 MARK = "fluxpg-runner: "
+# What we add to a name that an earlier test of ctest has, too.
+REPEATED = re.compile(r" \(\d+\)$")
 
 
 class Lane(enum.IntEnum):

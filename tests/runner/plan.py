@@ -3,6 +3,7 @@ import dataclasses
 import enum
 import pathlib
 import re
+import typing
 
 import yaml
 
@@ -30,7 +31,11 @@ class Reason(enum.IntEnum):
         return ("always", "failed last time", "its subject has changed", "has not passed on this code", "has not run for longest")[self]
 
 
-Rank = tuple[Reason, int, float]  # with the age of the change, and the time of the last run
+class Rank(typing.NamedTuple):
+    reason: Reason
+    age: int = 0  # of the change
+    is_indirect: bool = False  # its subject only uses the changed file
+    last_run: float = 0
 
 
 @dataclasses.dataclass
@@ -91,11 +96,12 @@ class Planner:
         return dataclasses.replace(earlier, seconds=max(earlier.seconds, self._unfinished.get(test.id, 0)))
 
     def _jobs(self, ranked: dict[Test, Rank]) -> list[Job]:
-        """Keeps the order. The tests of a group share a job if they have the same rank."""
+        """Keeps the order. The tests of a group share a job if they have the same rank. No deadline may hide a known failure."""
         jobs: dict[object, Job] = {}
         for test, rank in ranked.items():
             seconds = self._earlier(test).seconds
-            job = jobs.setdefault((test.tier, test.lane, test.group, rank) if test.group else test, Job([], rank[0], seconds))
+            new = Job([], rank.reason, seconds, must_run=rank.reason == Reason.FAILED)
+            job = jobs.setdefault((test.tier, test.lane, test.group, rank) if test.group else test, new)
             job.tests.append(test)
             job.shortest = min(job.shortest, seconds)
         return list(jobs.values())
@@ -109,7 +115,7 @@ class Planner:
             tier = TIERS.index(job.tests[0].tier)
             has_own_place = job.lane == Lane.COMPUTES or tier >= TIERS.index("fuzz")
             return tier if has_own_place else TIERS.index("native"), job.lane, -self._seconds(job)
-        jobs = self._jobs(dict.fromkeys(tests, (Reason.ASKED, 0, 0)))
+        jobs = self._jobs(dict.fromkeys(tests, Rank(Reason.ASKED)))
         return sorted((dataclasses.replace(job, must_run=must_run) for job in jobs), key=place)
 
     def by_urgency(self, tests: list[Test]) -> list[Job]:
@@ -119,13 +125,12 @@ class Planner:
         def rank(test: Test) -> Rank:
             earlier = self._earlier(test)
             if self.has_passed(test):
-                return Reason.TURN, 0, earlier.run
+                return Rank(Reason.TURN, last_run=earlier.run)
             if earlier.outcome == "failed":
-                return Reason.FAILED, 0, 0
-            own_ages = [ages[file] for file in self._subjects.inputs(test).own & ages.keys()]
-            if own_ages:
-                return Reason.CHANGED, min(own_ages), earlier.run
-            return Reason.UNPROVEN, 0, earlier.run
+                return Rank(Reason.FAILED)
+            inputs = self._subjects.inputs(test)
+            of_changes = [Rank(Reason.CHANGED, ages[file], file not in inputs.code, earlier.run) for file in inputs.own & ages.keys()]
+            return min(of_changes, default=Rank(Reason.UNPROVEN, last_run=earlier.run))
 
         ranks = {test: rank(test) for test in tests}
         return sorted(self._jobs(ranks), key=lambda job: (ranks[job.tests[0]], job.lane, self._seconds(job) / len(job.tests)))

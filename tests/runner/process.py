@@ -26,6 +26,12 @@ class Result:
     seconds: float
     output: str = ""
     pages: list[str] = dataclasses.field(default_factory=list)  # that it has read, as far as that is known
+    ended: float = dataclasses.field(default_factory=time.monotonic)  # a failure of ctest is told later, when its output is complete
+
+
+def _names(line: str, test: Test | None) -> bool:
+    """A failed test may print the lines of a ctest of its own. And a build during the run may give a number to another test."""
+    return test is not None and f": {catalogue.REPEATED.sub('', test.name)} " in line
 
 
 def read_ctest(lines: Iterable[str], tests: list[Test]) -> Iterator[Result]:
@@ -34,7 +40,7 @@ def read_ctest(lines: Iterable[str], tests: list[Test]) -> Iterator[Result]:
     failure = None
     for line in lines:
         ended = CTEST_ENDS.fullmatch(line)
-        if ended and int(ended[1]) not in waiting:  # a failed test may have run a ctest of its own
+        if ended and not _names(line, waiting.get(int(ended[1]))):
             ended = None
         if failure and (ended or CTEST_BEGINS.match(line) or "% tests passed, " in line):
             yield failure
@@ -97,10 +103,10 @@ class Process:
         last_end = self.began
         has_failed = False
         for result in (read_pytest if waiting[0].number is None else read_ctest)(lines(), self.job.tests):
-            if self._stopped_at is not None:  # our signal may be why it has ended in this way
+            if self._stopped_at is not None and result.ended > self._stopped_at:  # our signal may be why it has ended in this way
                 continue
             waiting.remove(result.test)
-            last_end = time.monotonic()
+            last_end = max(last_end, result.ended)
             has_failed |= result.outcome == "failed"
             tell(result)
         code = self._process.wait()

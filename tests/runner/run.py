@@ -26,7 +26,7 @@ STEP_OF_LANE = {Lane.CLUSTERS: "clusters side by side", Lane.HARNESS: "harness",
 
 @contextlib.contextmanager
 def _own_name(image: str | None) -> Iterator[dict[str, str]]:
-    """Yields the variables that name the image. docker/up or another checkout may give its usual name to another one meanwhile."""
+    """Yields the variables that name the image with this id. A Dockerfile of a test needs a name, and no other build may take it."""
     if image is None:
         yield {}
         return

@@ -1,4 +1,5 @@
 """Which files each test depends on, according to tests/subjects.yml, and a key that changes whenever one of them does."""
+import contextlib
 import dataclasses
 import fnmatch
 import functools
@@ -49,7 +50,8 @@ class Subject:
 
 @dataclasses.dataclass(frozen=True)
 class Inputs:
-    own: frozenset[str]  # of its subjects, and the test's own files
+    code: frozenset[str]  # of its subjects, and the files that its command names
+    own: frozenset[str]  # these, and what they use or import
     common: frozenset[str]  # of no subject
 
 
@@ -58,9 +60,9 @@ class Subjects:
         listed = yaml.safe_load(pathlib.Path("tests/subjects.yml").read_text())
         self.by_name = {name: Subject(**fields) for name, fields in listed.items()}
         self.files = frozenset(tracked_files())
-        code = {name: self._files(subject.code) for name, subject in self.by_name.items()}
-        self._files_of = {name: code[name] | self._files(subject.uses) for name, subject in self.by_name.items()}
-        self.common = self.files.difference(*code.values())
+        self._code_of = {name: self._files(subject.code) for name, subject in self.by_name.items()}
+        self._used_by = {name: self._files(subject.uses) for name, subject in self.by_name.items()}
+        self.common = self.files.difference(*self._code_of.values())
         self._inputs: dict[Test, Inputs] = {}
         self._imports: dict[str, set[str]] = {}
 
@@ -105,11 +107,19 @@ class Subjects:
         """A test without a subject depends on all files."""
         if test not in self._inputs:
             subjects = self.of(test)
-            own = self.files
+            code = own = self.files
             if subjects:
-                own = frozenset(self._with_imports(test.files).union(*(self._files_of[name] for name in subjects)))
-            self._inputs[test] = Inputs(own, self.common)
+                code = self.files.intersection(test.files).union(*(self._code_of[name] for name in subjects))
+                own = code.union(self._with_imports(test.files), *(self._used_by[name] for name in subjects))
+            self._inputs[test] = Inputs(code, own, self.common)
         return self._inputs[test]
+
+
+def _image_id(name: str) -> str:
+    """Empty if there is no such image."""
+    with contextlib.suppress(FileNotFoundError):
+        return subprocess.run(["docker", "image", "inspect", "--format={{.Id}}", name], capture_output=True, text=True).stdout
+    return ""
 
 
 class Keys:
@@ -118,6 +128,8 @@ class Keys:
     def __init__(self, subjects: Subjects) -> None:
         self._subjects = subjects
         self._variables = repr(sorted(item for item in os.environ.items() if item[0].startswith("FLUXPG_")))
+        if image := os.environ.get("FLUXPG_IMAGE"):  # a new build may have taken this name
+            self._variables += _image_id(image)
         self._of_file = functools.cache(self._hash_file)
         self._of_files = functools.cache(self._hash_files)
 

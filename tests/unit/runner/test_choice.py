@@ -12,7 +12,7 @@ from runner.subjects import Keys, Subjects, matches
 
 SUBJECTS = """
 backups: {code: [backup], tests: [containers/test_backups.py]}
-pool: {code: [pool], uses: [core/routes.c], tests: [containers/test_pool.py]}
+pool: {code: [pool], uses: [core/routes.c, backup/a.py], tests: [containers/test_pool.py]}
 page: {code: [docs/restore.md], tests: ["*::test_restore"]}
 checks: {code: [docs, tests]}
 """
@@ -52,7 +52,7 @@ def order():
 
 
 @pytest.mark.parametrize("file, forgotten", [
-    ("docs/other.md", ""), ("docs/restore.md", "restore"), ("backup/a.py", "backup restore"), ("backup/new.py", "backup restore"),
+    ("docs/other.md", ""), ("docs/restore.md", "restore"), ("backup/a.py", "backup restore pool"), ("backup/new.py", "backup restore"),
     ("tests/containers/waiting.py", "backup restore"), ("tests/containers/test_pool.py", "pool"),
     ("tests/containers/conftest.py", "backup restore pool"), ("base/a.h", "backup restore pool"), ("new/a.c", "backup restore pool"),
     ("core/routes.c", "backup restore pool")])
@@ -68,8 +68,8 @@ def test_deletion_mode_and_variables_count_but_ignored_files_do_not(repository, 
     record(*TESTS)
     repository.write({"build/a": ""})
     assert due() == set()
-    os.chmod("backup/a.py", 0o755)
-    assert due() == {"unit", "backup", "restore"}
+    os.chmod("docs/restore.md", 0o755)
+    assert due() == {"unit", "restore"}
     record(*TESTS)
     os.remove("pool/a.c")
     assert due() == {"unit", "pool"}
@@ -116,6 +116,26 @@ def test_failure_comes_before_a_change_and_that_before_a_common_file(repository)
     record("restore", outcome="failed")
     record("pool")
     assert order() == [("restore", Reason.FAILED), ("backup", Reason.UNPROVEN), ("pool", Reason.TURN)]
+
+
+def test_known_failure_runs_whatever_it_takes():
+    record("pool", outcome="failed", seconds=9999)
+    assert [job.must_run for job in planner().by_urgency([TESTS["backup"], TESTS["pool"]])] == [True, False]
+
+
+def test_own_code_counts_before_a_used_file(repository):
+    record("pool", "backup", "restore")
+    repository.write({"backup/a.py": "1"})
+    assert order() == [(name, Reason.CHANGED) for name in ("backup", "restore", "pool")]
+
+
+def test_new_image_with_the_same_name_is_unproven(monkeypatch):
+    monkeypatch.setenv("FLUXPG_IMAGE", "mine")
+    monkeypatch.setattr("runner.subjects._image_id", lambda _: "old")
+    record(*TESTS)
+    assert due() == set()
+    monkeypatch.setattr("runner.subjects._image_id", lambda _: "new")
+    assert due() == set(TESTS)
 
 
 def test_each_test_gets_its_turn():
