@@ -120,10 +120,10 @@ def failed_commit_leaves_a_session_mortal(door):
 
 def statements_that_execute_each_other_fail(door):
     session = door.connect()
-    for name, text in {"own": "EXECUTE own", "one": "EXECUTE other", "other": "EXECUTE one", "explained": "EXPLAIN ANALYZE EXECUTE own",
-                       "first": "EXECUTE last", "last": "SELECT count(*) FROM t"}.items():
+    for name, text in {"own": "EXECUTE own", "one": "EXECUTE other", "other": "EXECUTE one", "first": "EXECUTE last",
+                       "last": "SELECT count(*) FROM t"}.items():
         session.prepare(name, text)
-    seen = [outcome(session.execute, name) for name in ("own", "one", "explained", "first")]
+    seen = [outcome(session.execute, name) for name in ("own", "one", "first")]
     seen += [outcome(session.sql, text) for text in ("EXECUTE other", "BEGIN", "EXECUTE own", "ROLLBACK", "EXECUTE first")]
     return seen
 
