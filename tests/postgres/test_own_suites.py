@@ -62,6 +62,17 @@ def differs_by_local_reads(suites, name, output):
     return re.fullmatch(rf"(?:{OUTDATED_PLAN}|.*\n-+\n.*\n\(1 row\)\n\n)".join(map(re.escape, parts)), output or "") is not None
 
 
+def differs_by_late_notices(suites, name, output):
+    """The isolation tester asks over another connection whether a session waits. Behind a proxy on a busy machine, that answer can
+    overtake the session's last notices. They must still all arrive, and in their own order."""
+    def notices_last(text):
+        def session(line):
+            notice = re.match(r"(\w+): NOTICE: ", line)
+            return notice[1] if notice else ""
+        return sorted(text.splitlines(), key=session)
+    return output is not None and notices_last(output) == notices_last((suites / f"isolation-5432/results/{name}.out").read_text())
+
+
 @pytest.fixture(scope="session")
 def plain_results():
     """Those of the plain server, by suite. They are the same for each of our ports."""
@@ -92,5 +103,7 @@ def test_suite_has_the_same_results(make_cluster, suites, plain_results, logs, s
             print(*difflib.unified_diff(plain[name].splitlines(), ours[name].splitlines(), f"plain {name}", name, lineterm=""), sep="\n")
     excused = [name for name in different if variables and differs_by_local_reads(suites, name, ours[name])]
     print("differ because of local reads:", excused)
-    assert different == excused, f"see the *.diffs in {logs}"
+    late = [name for name in different if suite == "isolation" and differs_by_late_notices(suites, name, ours[name])]
+    print("differ only by late notices:", late)
+    assert set(different) == {*excused, *late}, f"see the *.diffs in {logs}"
     assert cluster.wait_streaming() is primary
