@@ -2,6 +2,7 @@
 import argparse
 import math
 import pathlib
+import signal
 import sys
 import time
 
@@ -140,6 +141,8 @@ def run_tests(wanted: argparse.Namespace, report: Report) -> int | None:
 
 def main() -> int:
     wanted = parse_arguments()
+    if wanted.mode in ("times", "due") or wanted.plan:
+        signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # a list ends quietly when `head` has seen enough
     if wanted.mode == "times":
         times.print_times()
         return 0

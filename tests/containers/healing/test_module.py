@@ -115,7 +115,8 @@ def test_explain_of_a_statement_that_executes_itself_fails(shared_node):
     with Wire(shared_node.address, 5433, APP["password"], user="app", database="appdb") as session:
         session.prepare("own", "EXECUTE own")
         session.prepare("table", 'CREATE TEMP TABLE x AS EXECUTE "table"')
-        for statement in ("EXECUTE own", "CREATE TEMP TABLE x AS EXECUTE own", "ANALYZE CREATE TEMP TABLE x AS EXECUTE own", 'EXECUTE "table"'):
+        for statement in ("EXECUTE own", "CREATE TEMP TABLE x AS EXECUTE own", "ANALYZE CREATE TEMP TABLE x AS EXECUTE own",
+                          'EXECUTE "table"'):
             with pytest.raises(Refused, match="stack depth limit exceeded"):
                 session.sql(f"EXPLAIN {statement}")
 
