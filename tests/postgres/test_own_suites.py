@@ -62,15 +62,25 @@ def differs_by_local_reads(suites, name, output):
     return re.fullmatch(rf"(?:{OUTDATED_PLAN}|.*\n-+\n.*\n\(1 row\)\n\n)".join(map(re.escape, parts)), output or "") is not None
 
 
+def split_notices(output):
+    """Returns the other lines, and the notices of one session after the other, each with the number of other lines before it."""
+    lines, notices = [], []
+    for line in output.splitlines():
+        if re.match(r"\w+: NOTICE: ", line):
+            notices.append((line, len(lines)))
+        else:
+            lines.append(line)
+    return lines, sorted(notices, key=lambda notice: notice[0].partition(":")[0])
+
+
 def differs_by_late_notices(suites, name, output):
     """The isolation tester asks over another connection whether a session waits. Behind a proxy on a busy machine, that answer can
     overtake the session's last notices. They must still all arrive, and in their own order."""
-    def notices_last(text):
-        def session(line):
-            notice = re.match(r"(\w+): NOTICE: ", line)
-            return notice[1] if notice else ""
-        return sorted(text.splitlines(), key=session)
-    return output is not None and notices_last(output) == notices_last((suites / f"isolation-5432/results/{name}.out").read_text())
+    lines, notices = split_notices(output or "")
+    plain_lines, plain_notices = split_notices((suites / f"isolation-5432/results/{name}.out").read_text())
+    if lines != plain_lines or len(notices) != len(plain_notices):
+        return False
+    return all(text == plain_text and place >= plain_place for (text, place), (plain_text, plain_place) in zip(notices, plain_notices))
 
 
 @pytest.fixture(scope="session")
