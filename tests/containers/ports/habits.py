@@ -128,6 +128,13 @@ def statements_that_execute_each_other_fail(door):
     return seen
 
 
+def statement_can_execute_one_that_writes(door):
+    session = door.connect()
+    session.prepare("first", "EXECUTE last")
+    session.prepare("last", "INSERT INTO t VALUES (2)")
+    return outcome(session.execute, "first"), session.sql("SELECT count(*) FROM t")
+
+
 def two_phase_commit(door):
     door.sql("BEGIN; INSERT INTO t VALUES (2); PREPARE TRANSACTION '{role}'")
     return door.sql("SELECT count(*) FROM t"), door.sql("COMMIT PREPARED '{role}'"), door.sql("SELECT count(*) FROM t")
@@ -136,4 +143,5 @@ def two_phase_commit(door):
 READING = [settings_stay_with_their_client, settings_of_one_transaction_end_with_it, settings_can_be_given_at_login,
            any_search_path_stays_with_its_client, defaults_reach_new_clients, prepared_statements_follow_migrations,
            database_may_set_the_role, statements_can_be_cancelled, statements_that_execute_each_other_fail]
-ON_THE_PRIMARY = [databases_come_and_go, procedure_that_commits_can_time_out, failed_commit_leaves_a_session_mortal, two_phase_commit]
+ON_THE_PRIMARY = [databases_come_and_go, procedure_that_commits_can_time_out, failed_commit_leaves_a_session_mortal, two_phase_commit,
+                  statement_can_execute_one_that_writes]
