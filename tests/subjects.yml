@@ -154,7 +154,6 @@ pool:
     - database/extension/pool
     - database/proxy/pool.cfg
     - supervisor/daemon/proxy/pool*
-    - supervisor/daemon/proxy/older_pools.*
     - "!*.md"
   uses: [database/extension/module.*, database/extension/changes.c, database/extension/definitions.c]
   tests:

@@ -1,6 +1,4 @@
 // Counts the definitions, so that fluxpgd knows when to look at the database again. It reads the number as the setting fluxpg.changes.
-//
-// Pools of 0.3.0 then need new sessions: theirs keep the result types of prepared statements, and the settings of their role.
 #include "module.h"
 
 #include "catalog/pg_class.h"
@@ -24,13 +22,6 @@ void changes_follow_transaction(XactEvent event) {
   if (event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE) return;
   if (changed && event != XACT_EVENT_ABORT) pg_atomic_add_fetch_u64(&shared->changes, 1);
   changed = false;
-}
-
-// These wait up to 5 s for the sessions of a database to end, which is enough for the pools to close their idle ones.
-void changes_before_statement(const Node* statement) {
-  const bool renames = IsA(statement, RenameStmt) && ((const RenameStmt*)statement)->renameType == OBJECT_DATABASE;
-  if (renames || IsA(statement, DropdbStmt) || IsA(statement, CreatedbStmt) || IsA(statement, AlterDatabaseStmt))
-    pg_atomic_add_fetch_u64(&shared->changes, 1);
 }
 
 // Any definition counts, except those that applications make all day, and that change no existing statement.

@@ -29,7 +29,6 @@ void* map_shared(size_t size) {
 static void follow_transaction(XactEvent event, void* unused) {
   sequences_follow_transaction(event);
   logins_follow_transaction(event);
-  settings_follow_transaction(event);
   changes_follow_transaction(event);
   drops_follow_transaction(event);
   importing_follow_transaction();
@@ -67,8 +66,10 @@ static void begin_session(Port* port, int status) {
   changes_begin_session();
   traffic_begin_session(port);  // first, so that it does not count the answers that pool/session.c holds back
   const bool kept = pooled && kept_begin_session(port);
+  if (pooled && !kept)
+    ereport(FATAL, errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+            errmsg("this pool works as those of fluxpg 0.3.0 do, which the primary no longer serves; update by way of 0.4.0"));
   logins_begin_session(port->user_name, pooled);
-  if (pooled && !kept) settings_begin_pooled_session();
 }
 
 static void start_query(QueryDesc* query, int flags) {
@@ -112,7 +113,6 @@ static bool ends_prepared_transaction(const Node* statement) {
 typedef struct {
   Change change;
   bool alters_system;
-  bool sets_read_only;
   bool vacuums;
   RoleSpec* locked_role;
 } Effects;
@@ -120,7 +120,6 @@ typedef struct {
 static Effects effects_of(const Node* statement, bool defines) {
   return (Effects){.change = defines ? change_by(statement) : CHANGES_NOTHING,
                    .alters_system = habits_alters_system(statement),
-                   .sets_read_only = settings_sets_read_only(statement),
                    .vacuums = IsA(statement, VacuumStmt),
                    .locked_role = logins_copy_locked_role(statement)};
 }
@@ -132,12 +131,10 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
   const bool defines = context != PROCESS_UTILITY_SUBCOMMAND && is_definition(statement);
   const int temporary = MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE;
   reads_before_query(plan);
-  // A pool of 0.3.0 tells with SET which client comes next.
-  if (!IsA(statement, VariableSetStmt) || ((VariableSetStmt*)statement)->kind != VAR_SET_VALUE) check_pool_client();
+  check_pool_client();
   if (!IsA(statement, TransactionStmt) && !IsA(statement, VariableSetStmt)) importing_before_statement();
   if (commits || defines) await_inherited_commits();
   if (defines) habits_before_statement(statement);
-  if (defines) changes_before_statement(statement);
   if (defines) vacate_before_statement(statement);
   kept_before_statement(statement, defines);
   const Effects effects = effects_of(statement, defines);
@@ -158,7 +155,6 @@ static void run_utility(PlannedStmt* plan, const char* text, bool read_only_tree
   PG_END_TRY();
   kept_after_statement(defines);
   if (effects.alters_system) habits_warn_of_alter_system();
-  if (effects.sets_read_only) settings_apply_read_only();
   if (effects.vacuums) reads_after_vacuum();
   if (effects.locked_role != NULL) logins_lock_role(effects.locked_role);
 }

@@ -42,7 +42,6 @@ void await_inherited_commits(void);
 typedef enum { CHANGES_NOTHING, CHANGES_UNLESS_TEMPORARY, CHANGES_ALWAYS } Change;
 void changes_begin_session(void);
 void changes_follow_transaction(XactEvent event);
-void changes_before_statement(const Node* statement);
 Change change_by(const Node* statement);
 void changes_after_statement(Change change, bool touched_temporary);
 
@@ -92,12 +91,6 @@ void sequences_follow_transaction(XactEvent event);
 
 // pool/vacating.c
 void vacate_before_statement(const Node* statement);
-
-// pool/older_pools.c
-void settings_begin_pooled_session(void);
-void settings_follow_transaction(XactEvent event);
-bool settings_sets_read_only(const Node* statement);
-void settings_apply_read_only(void);
 
 // reads/
 void reads_start_server(void);

@@ -1,6 +1,7 @@
 """Updates clusters of the releases to this checkout's image, as docs/tasks/update.md describes it."""
 import concurrent.futures
 import re
+import socket
 import textwrap
 
 import pytest
@@ -10,6 +11,7 @@ from releases import LAST_RELEASE, RELEASE_0_3, needs, released_image
 from stores import archive, backups, folder_store, lose_all_nodes
 from symptoms import wait_for_condition
 from waiting import wait_until
+from wire import Refused, Wire
 
 FILL = "CREATE TABLE filled AS SELECT n, md5(random()::text) AS text FROM generate_series(1, 50000) n"
 CHECKSUM = "SELECT md5(string_agg(text, '' ORDER BY n)) FROM filled"
@@ -74,7 +76,7 @@ def update_all_at_once(cluster, image):
 @pytest.mark.parametrize("release", [LAST_RELEASE,
                                      *(pytest.param(each, marks=needs(each)) for each in (RELEASE_0_3, "e92f632", "ec1d2b7"))])
 def test_update_keeps_rows_and_backups(make_cluster, image, release):
-    """The releases since 0.3.0 are replaced node by node."""
+    """Only the last release is replaced node by node."""
     saved = {"postgres": {"backup_status_file": "/var/lib/postgresql/backup-status"}}  # as in a file made with --print-effective
     cluster = make_cluster(image=released_image(release), start=False, settings=saved)
     folder_store(cluster)
@@ -90,7 +92,7 @@ def test_update_keeps_rows_and_backups(make_cluster, image, release):
     moment = primary.sql("SELECT to_char(now() AT TIME ZONE 'UTC' + '1 s', 'YYYY-MM-DD HH24:MI:SS')")
     writer.wait_for_more(20)
 
-    if release in (LAST_RELEASE, RELEASE_0_3):
+    if release == LAST_RELEASE:
         for node in [*cluster.standbys(), primary]:
             update(node, image)
             assert_whole(cluster, writer)
@@ -141,15 +143,25 @@ def test_mixed_versions_fail_over_and_go_back(make_cluster, image):
         assert_whole(cluster, writer)
 
 
-@needs("e92f632", RELEASE_0_3)
+@needs(RELEASE_0_3)
 def test_node_beside_an_earlier_release_names_the_way_and_waits(make_cluster, image):
-    cluster = make_cluster(image=released_image("e92f632"))
+    """Neither pool serves a client at the primary of the other release, because clients would get each other's state."""
+    def assert_refused(node):
+        with pytest.raises(Refused, match="by way of 0.4.0"):
+            wait_until("its pool listens", lambda: socket.create_connection((node.address, 6432), 5).close() is None)
+            Wire(node.address, 6432, node.env["POSTGRES_SUPERUSER_PASSWORD"], user="postgres", database="template1").sql("SELECT")
+
+    cluster = make_cluster(image=released_image(RELEASE_0_3))
     primary, writer = cluster.wait_healthy(), cluster.writer()
-    early = cluster.standbys()[0]
+    early, other = cluster.standbys()
     update(early, image)
-    wait_for_condition(early, "node-too-old", primary.name, "by way of 0.3.0")
+    wait_for_condition(early, "node-too-old", primary.name, "by way of 0.4.0")
     assert early.ctl("switchover", early.name).returncode != 0 and cluster.primary() is primary
-    update(early, released_image(RELEASE_0_3))
+    assert_refused(early)
+    assert cluster.switch_over(early) is early
+    cluster.wait_streaming()
+    assert_refused(other)
+    update(early, released_image(LAST_RELEASE))
     assert_whole(cluster, writer)
 
 

@@ -132,9 +132,9 @@ static void give_entry(PktBuf* to, PgSocket* server, const struct StateEntry* en
   set_entry(server, entry->key, entry->value);
 }
 
-void session_write_login(PktBuf* to, PgSocket* client, char kind, int muted) {
+void session_write_login(PktBuf* to, PgSocket* client) {
   const struct StateEntry* login = find_entry(client, "login");
-  begin_handover(to, client->link, kind, muted);
+  begin_handover(to, client->link, 'l', 0);
   clear_state(client->link);
   if (login != NULL) give_entry(to, client->link, login);
   put_entry(to, "startup", client->session.startup.data, mbuf_written(&client->session.startup));

@@ -24,7 +24,7 @@ bool session_log_in(PgSocket* client) {
   if (client->query_start == 0) client->query_start = client->xact_start = get_cached_time();
   if (!find_server(client)) return false;
   PktBuf* message = pktbuf_temp();
-  session_write_login(message, client, 'l', 0);
+  session_write_login(message, client);
   client->session.is_arriving = false;
   client->link->ready = false;
   if (!sbuf_pause(&client->sbuf) || !add_outstanding_request(client, PqMsg_Query, RA_FORWARD)) {
@@ -53,7 +53,8 @@ bool session_greet(PgSocket* client) {
 bool session_take_client(PgSocket* server, PgSocket* client) {
   client->session.is_arriving = server->session.keeps;
   if (server->session.keeps || !client->session.keeps) return true;
-  disconnect_client_sqlstate(client, true, "57P03", "the primary runs an older version of fluxpg, or lacks its module; connect again");
+  disconnect_client_sqlstate(client, true, "57P03",
+                             "the primary lacks fluxpg's module, or runs a release before 0.4.0; update by way of 0.4.0");
   return false;
 }
 
@@ -125,7 +126,7 @@ bool session_before_packet(PgSocket* client, PktHdr* pkt) {
     if (!sbuf_flush(&client->sbuf)) return false;
     PktBuf* first = pktbuf_temp();
     if (own->is_arriving) {
-      own->keeps ? session_write_move(first, client) : session_write_adoption(first, client);
+      session_write_move(first, client);
       own->is_arriving = own->has_unnamed = false;
       if (of_server->has_unnamed) {
         pktbuf_write_generic(first, PqMsg_Close, "cs", 'S', "");

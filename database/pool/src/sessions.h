@@ -26,7 +26,7 @@ extern int cf_max_sessions;
 void state_put(PgSocket* socket, const char* key, const void* value, size_t size);
 void session_free(PgSocket* socket);
 bool session_take_report(PgSocket* server, PktHdr* pkt);
-void session_write_login(PktBuf* to, PgSocket* client, char kind, int muted);
+void session_write_login(PktBuf* to, PgSocket* client);
 void session_write_move(PktBuf* to, PgSocket* client);
 bool session_set_free(PgSocket* server);
 int most_pinned(void);
@@ -59,6 +59,3 @@ bool admin_show_sessions(PgSocket* admin, const char* arg);
 PgCredentials* unproved_credentials(const PgCredentials* found);
 bool prove_credentials(PgSocket* client);
 void refuse_password(PgSocket* client);
-
-// older_primaries.c
-void session_write_adoption(PktBuf* to, PgSocket* client);

@@ -148,7 +148,7 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
   }
   for (const gossip::NodeInfo* old : facts.too_old()) {
     out.add({"node-too-old", old->name,
-             old->name + " runs fluxpg " + old->version + ", which this release cannot work with. Update by way of 0.3.0. Until then, " +
+             old->name + " runs fluxpg " + old->version + ", which this release cannot work with. Update by way of 0.4.0. Until then, " +
                  "planned work waits, and port 6432 may not work"});
   }
   const std::size_t wanted = wanted_voters(facts.config.rules.target_voters, facts.instances);

@@ -29,7 +29,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"primary-sick", "Remove the cause. Meanwhile a standby takes over, if one can."},
     {"cannot-commit", "Remove the cause on the primary, or wait for a new one."},
     {"alter-system", "Run ALTER SYSTEM RESET on that node."},
-    {"node-too-old", "Update all nodes to 0.3.0 first, and then to this release."},
+    {"node-too-old", "Update all nodes one release at a time to 0.4.0, and then to this release."},
     {"no-cluster", "Wait, or start the nodes that the bootstrap waits for."},
     {"one-disk", "Bring a standby back."},
     {"commits-wait", "Bring a standby back."},

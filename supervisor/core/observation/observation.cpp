@@ -126,7 +126,9 @@ const gossip::NodeInfo* Observation::node_at_same_address(const Now& now, const 
 std::vector<const gossip::NodeInfo*> Observation::too_old() const {
   std::vector<const gossip::NodeInfo*> found;
   for (const auto& [id, member] : gossip.members()) {
-    if (alive(id) && (member.info.version.starts_with("0.1.") || member.info.version.starts_with("0.2."))) found.push_back(&member.info);
+    const std::string& version = member.info.version;
+    const bool is_too_old = version.starts_with("0.1.") || version.starts_with("0.2.") || version.starts_with("0.3.");
+    if (alive(id) && is_too_old) found.push_back(&member.info);
   }
   return found;
 }

@@ -100,7 +100,7 @@ struct Observation {
   bool etcd_fails(const Now& now, const NodeId& node) const { return alive(node) && liveness.etcd_fails(node, now.boot); }
   // True if gossip reports the node dead, and its etcd has answered since. Then only its daemon is gone or unreachable.
   bool reachable_only_through_etcd(const Now& now, const NodeId& node) const;
-  // The live nodes of a release before the last one. They do planned work without the turn.
+  // The live nodes of a release before the last one. Their pools do not work with this one, and the oldest take no turns.
   std::vector<const gossip::NodeInfo*> too_old() const;
   std::vector<const gossip::NodeInfo*> with_etcd() const;                  // live members of any cluster, without suspects
   std::vector<const gossip::NodeInfo*> members_of_other_clusters() const;  // of these, those of another cluster than this node's

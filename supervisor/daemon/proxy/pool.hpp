@@ -10,9 +10,7 @@ namespace fluxpg::runtime {
 
 class Pool {
  public:
-  // `changed`: see PoolServer.
-  Pool(const Surroundings& around, std::function<void()> changed)
-      : process(around), server(around.context, std::move(changed)), router(around), around_(around) {}
+  explicit Pool(const Surroundings& around) : process(around), server(around.context), router(around), around_(around) {}
   void look(const supervisor::NodeStatus& status, const std::vector<RouteNode>& nodes, const std::string& primary, bool haproxy_ran);
   void describe(const std::vector<RouteNode>& nodes, supervisor::NodeStatus& status) const;
 
@@ -23,8 +21,6 @@ class Pool {
  private:
   const Surroundings& around_;
   ClientWatch clients_{around_.context, process};
-  TimePoint started_at_ = around_.context.now().boot;
-  bool knows_versions_ = false;
   std::uint64_t budget_ = 10;  // until max_connections is known
 };
 

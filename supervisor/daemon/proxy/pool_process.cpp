@@ -7,7 +7,6 @@
 #include "base/ids.hpp"
 #include "supervisor/daemon/proxy/certificate_pair.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
-#include "supervisor/daemon/proxy/older_pools.hpp"
 #include "supervisor/daemon/status/gauges.hpp"
 
 namespace fluxpg::runtime {
@@ -15,7 +14,6 @@ namespace fluxpg::runtime {
 namespace {
 
 constexpr Duration kReadNodesEvery = seconds(5);
-constexpr Duration kRenewEvery = seconds(2);  // at most; DROP DATABASE waits 5 s for that
 
 std::uint64_t count_in(const SqlRows& sessions, std::size_t column) { return number_from_decimal(sessions.at(0).at(column)).value_or(0); }
 
@@ -28,8 +26,6 @@ PoolProcess::PoolProcess(const Surroundings& around)
       console_(around.context, pool_console(around.context.settings)),
       trouble_(around.context.log, "The pool works again."),
       absent_(is_port_of_cluster(around.context.settings, around.context.settings.pool_port)) {
-  // PgBouncer outlasts a daemon.
-  mode_.keeps_sessions = read_file(std::string(kPoolDirectory) + "/pgbouncer.ini").value_or("").find(kKeepsSessions) != std::string::npos;
   if (!absent_) return;
   const Settings& s = around.context.settings;
   const std::string taken =
@@ -88,12 +84,9 @@ void PoolProcess::take_sessions(const SqlResult& sessions) {
 }
 
 // A client that gives its session back in time waits for the next primary, instead of sending a statement to a dead one.
-void PoolProcess::follow(const ClientRoute& route, const RouteReport& primary) {
+void PoolProcess::follow(const ClientRoute& route) {
   if (files_.empty()) return;
-  const bool is_outdated = !mode_.keeps_sessions && route.mode == ClientRoute::Mode::kUse && !primary.settings.empty() &&
-                           now() - renewed_ >= kRenewEvery && outdates_sessions(std::exchange(database_, primary), primary);
-  if (is_outdated) renewed_ = now();
-  if (leaves_primary(std::exchange(route_, route), route) || is_outdated) console_.run({"RECONNECT"}, ignore_answer);
+  if (leaves_primary(std::exchange(route_, route), route)) console_.run({"RECONNECT"}, ignore_answer);
 }
 
 bool PoolProcess::drain(std::uint64_t hold, std::uint64_t open) {

@@ -12,15 +12,13 @@ class PoolProcess {
  public:
   explicit PoolProcess(const Surroundings& around);
   void look(const PoolMode& mode);
-  // `primary` is its report, if there is one.
-  void follow(const ClientRoute& route, const RouteReport& primary);
+  void follow(const ClientRoute& route);
   // Closes each session when its transaction ends, once for each hold. HAProxy must already let the new ones wait. PgBouncer's own PAUSE
   // would outlast a dead daemon. `open` sessions were left a moment ago. True once only pinned ones are: the server's stop ends them all
   // at once, so that no lock passes to a client that waits for it.
   bool drain(std::uint64_t hold, std::uint64_t open);
   // Ends the clients that come from these ADDRESS:PORT.
   void end_clients(const std::set<std::string>& peers);
-  bool keeps_sessions() const { return mode_.keeps_sessions; }
   // The number of pinned clients, if no further one is admitted; otherwise 0.
   std::uint64_t pinned_at_limit() const { return pinned_at_limit_; }
   const std::string& trouble() const { return trouble_.sentence(); }
@@ -44,10 +42,6 @@ class PoolProcess {
   ClientRoute route_;
   std::uint64_t hold_ = 0;
   bool has_only_pinned_ = false;  // in that hold
-
-  // For sessions that are shared.
-  RouteReport database_;  // as the primary last described it
-  TimePoint renewed_{};
 };
 
 }  // namespace fluxpg::runtime

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "supervisor/daemon/proxy/older_pools.hpp"
-
 namespace fluxpg::runtime {
 
 namespace {
@@ -22,8 +20,7 @@ constexpr const char* kAuthQuery =
     "pg_catalog.repeat('A', 43))) AS secret OFFSET 0) AS found "
     "WHERE pg_catalog.set_config('fluxpg.login', pg_catalog.md5(secret), true) IS NOT NULL";
 
-// max_sessions limits all pools together. A login at the primary has no timeout, because HAProxy lets it wait for one. Only sessions that
-// clients do not keep are shared after each transaction, with their prepared statements.
+// max_sessions limits all pools together. A login at the primary has no timeout, because HAProxy lets it wait for one.
 constexpr const char* kFixedPoolSettings = R"(listen_addr = 0.0.0.0
 listen_backlog = 4096
 unix_socket_mode = 0700
@@ -34,7 +31,7 @@ server_tls_sslmode = disable
 pool_mode = transaction
 max_client_conn = 5000
 default_pool_size = 2000
-max_prepared_statements = 200
+keep_sessions = 1
 server_login_retry = 0.1
 server_connect_timeout = 0
 client_login_timeout = 40
@@ -69,8 +66,7 @@ std::map<std::string, std::string> pool_files(const PoolInputs& in) {
   ini += "[pgbouncer]\nlisten_port = " + std::to_string(in.port) + "\nunix_socket_dir = " FLUXPG_POOL_CONSOLE "\n" + kFixedPoolSettings;
   ini += "auth_file = " + directory + "/users.txt\nauth_hba_file = " + directory + "/hba.conf\nauth_query = " + kAuthQuery + "\n";
   ini += "client_tls_cert_file = " + directory + "/server.crt\nclient_tls_key_file = " + directory + "/server.key\n";
-  ini += "max_sessions = " + std::to_string(in.mode.sessions) + "\n" + (in.mode.keeps_sessions ? kKeepsSessions : "keep_sessions = 0\n");
-  ini += "track_extra_parameters = " + tracked_settings() + "\n";
+  ini += "max_sessions = " + std::to_string(in.mode.sessions) + "\n";
   return {{"hba.conf", pool_access(in)}, {"users.txt", "\"fluxpgd\" \"\"\n"}, {"pgbouncer.ini", ini}};
 }
 

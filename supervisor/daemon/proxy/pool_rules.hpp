@@ -14,11 +14,8 @@ namespace fluxpg::runtime {
 
 constexpr const char* kPoolDirectory = FLUXPG_POOL_RUN;
 
-constexpr const char* kKeepsSessions = "keep_sessions = 1\n";
-
 struct PoolMode {
   std::uint64_t sessions = 1;  // see pool_budget()
-  bool keeps_sessions = true;  // see older_pools.hpp
   bool is_routed = false;      // see RouterProcess
   bool operator==(const PoolMode&) const = default;
 };

@@ -1,9 +1,5 @@
 #include "supervisor/daemon/proxy/pool_server.hpp"
 
-#include <utility>
-
-#include "supervisor/daemon/proxy/older_pools.hpp"
-
 namespace fluxpg::runtime {
 
 namespace {
@@ -24,16 +20,16 @@ END $$;)";
 
 }  // namespace
 
-PoolServer::PoolServer(const Context& context, std::function<void()> changed)
-    : context_(context), changed_(std::move(changed)), session_(context), trouble_(context.log, "The pools can look up passwords again.") {}
+PoolServer::PoolServer(const Context& context)
+    : context_(context), session_(context), trouble_(context.log, "The pools can look up passwords again.") {}
 
 void PoolServer::look(const std::string& version) {
   if (version.empty()) {
-    version_ = settings_ = "";
+    version_ = "";
     return trouble_.set("");
   }
   if (version == version_ || session_.busy() || context_.now().boot - failed_at_ < seconds(1)) return;
-  session_.run({kKeepRole + settings_digest_query()}, [this, version](const SqlResult& result) {
+  session_.run({kKeepRole}, [this, version](const SqlResult& result) {
     if (!result) {
       failed_at_ = context_.now().boot;
       const bool lasts = result.error().kind == SqlError::Kind::kFailed && result.error().state.starts_with("42");
@@ -42,7 +38,6 @@ void PoolServer::look(const std::string& version) {
     }
     trouble_.set("");
     version_ = version;
-    if (std::exchange(settings_, result->at(0).at(0)) != result->at(0).at(0)) changed_();
   });
 }
 

@@ -27,9 +27,10 @@ std::string routed_address(const std::string& name, const std::string& self, con
 }  // namespace
 
 std::string to_json(const RouteReport& r) {
-  const nlohmann::json value{{"name", r.name},       {"state", state_name(r.state)}, {"max_connections", r.max_connections},
-                             {"hold", r.hold},       {"drained", r.drained},         {"pool", r.pool},
-                             {"changes", r.changes}, {"settings", r.settings},       {"pinned", r.pinned}};
+  constexpr int kPoolVersion = 2;  // without it, the clients of a pool of 0.4.0 would not keep their sessions
+  const nlohmann::json value{{"name", r.name},    {"state", state_name(r.state)}, {"max_connections", r.max_connections},
+                             {"hold", r.hold},    {"drained", r.drained},         {"pool", kPoolVersion},
+                             {"pinned", r.pinned}};
   return value.dump();
 }
 
@@ -37,8 +38,8 @@ RouteReport route_report_from_json(const std::string& text) {
   try {
     const auto value = nlohmann::json::parse(text);
     const auto count = [&value](const char* key) { return value.value(key, std::uint64_t{0}); };
-    RouteReport report{value.value("name", ""), ServerState::kUnknown, count("max_connections"),    count("hold"),  count("drained"),
-                       count("pool"),           count("changes"),      value.value("settings", ""), count("pinned")};
+    RouteReport report{value.value("name", ""), ServerState::kUnknown, count("max_connections"),
+                       count("hold"),           count("drained"),      count("pinned")};
     for (const ServerState state : {ServerState::kDown, ServerState::kStandby, ServerState::kPrimary}) {
       if (value.value("state", "") == state_name(state)) report.state = state;
     }
@@ -85,11 +86,6 @@ void RouteChooser::choose_reader(const std::vector<RouteNode>& nodes, bool has_p
     if ((node.vitals->streams || !has_primary) && (best == nullptr || rank(node) < rank(*best))) best = &node;
   }
   reader_ = best == nullptr ? "" : best->report.name;
-}
-
-RouteReport current_report(const std::vector<RouteNode>& nodes, const std::string& name) {
-  const auto found = std::ranges::find_if(nodes, [&name](const RouteNode& node) { return node.current && node.report.name == name; });
-  return found == nodes.end() ? RouteReport{} : found->report;
 }
 
 bool leaves_primary(const ClientRoute& before, const ClientRoute& now) {

@@ -15,7 +15,6 @@
 namespace fluxpg::runtime {
 
 constexpr const char* kRouteTopic = "route";
-constexpr std::uint64_t kPoolVersion = 2;
 
 // A node's bulletin.
 struct RouteReport {
@@ -24,9 +23,6 @@ struct RouteReport {
   std::uint64_t max_connections = 0;
   std::uint64_t hold = 0;     // the number of its request to hold new transactions; 0: none
   std::uint64_t drained = 0;  // the hold for which its pool has closed all sessions
-  std::uint64_t pool = 0;     // kPoolVersion; 1: a node of 0.3.0
-  std::uint64_t changes = 0;  // of a primary: the definitions since its start that open sessions would not follow
-  std::string settings = {};  // of a primary: PoolServer::settings()
   std::uint64_t pinned = 0;   // PoolProcess::pinned_at_limit()
   bool operator==(const RouteReport&) const = default;
 };
@@ -73,8 +69,6 @@ class RouteChooser {
   TimePoint hold_since_{};
 };
 
-// Without a name if that node is not current.
-RouteReport current_report(const std::vector<RouteNode>& nodes, const std::string& name);
 // True if the primary of `before` has stopped, has fallen silent or has a successor. A planned stop is not meant.
 bool leaves_primary(const ClientRoute& before, const ClientRoute& now);
 bool lags_behind(const std::optional<supervisor::Vitals>& vitals, Duration max_lag);

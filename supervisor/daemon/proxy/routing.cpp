@@ -31,7 +31,7 @@ class Routing final : public Service {
     server_.when_changed([this] { server_changed(); });
     around.board.listen(kRouteTopic, [this](const Posting& posting) { heard(route_report_from_json(posting.text)); });
     if (!is_there(kPoolDirectory)) return;  // outside the image
-    pool_.emplace(around, [this] { server_changed(); });
+    pool_.emplace(around);
     stop_.listen();
   }
 
@@ -67,15 +67,8 @@ class Routing final : public Service {
   bool hurries() const { return route_.mode != Mode::kUse && now() - changed_at_ < kHurryFor; }
 
   RouteReport own_report() const {
-    return {around_.self.name,
-            server_.state(),
-            server_.max_connections(),
-            stop_.hold(),
-            drained_,
-            kPoolVersion,
-            server_.changes(),
-            pool_ ? pool_->server.settings() : "",
-            pool_ ? pool_->process.pinned_at_limit() : 0};
+    return {around_.self.name, server_.state(), server_.max_connections(),
+            stop_.hold(),      drained_,        pool_ ? pool_->process.pinned_at_limit() : 0};
   }
 
   void server_changed() {
@@ -132,7 +125,7 @@ class Routing final : public Service {
       tell_haproxy();
       server_.look(hurries());
     }
-    if (pool_) pool_->process.follow(route, current_report(nodes_, route.primary));
+    if (pool_) pool_->process.follow(route);
     if (pool_) pool_->router.follow(route);
     stop_.take(nodes_);
   }

@@ -1,6 +1,5 @@
 #include <gtest/gtest.h>
 
-#include "supervisor/daemon/proxy/older_pools.hpp"
 #include "supervisor/daemon/proxy/pool_rules.hpp"
 #include "supervisor/daemon/proxy/route_rules.hpp"
 
@@ -127,13 +126,8 @@ TEST(Pools, OfAllNodesFitIntoMaxConnections) {
   }
 }
 
-TEST(Pools, KeepSessionsOnceNoOlderNodeRuns) {
-  const RouteReport older{kP, ServerState::kPrimary, 300, 0, 0, 1}, ours{kA, ServerState::kPrimary, 300, 0, 0, kPoolVersion};
-  EXPECT_FALSE(may_keep_sessions(false, {{ours}, {older}}, ours));
-  EXPECT_TRUE(may_keep_sessions(false, {{ours}}, {}));
-  EXPECT_TRUE(may_keep_sessions(true, {{ours}, {older}}, ours));
-  EXPECT_TRUE(may_keep_sessions(true, {{ours}, {older}}, {}));
-  EXPECT_FALSE(may_keep_sessions(true, {{ours}, {older}}, older));
+TEST(RouteReports, TellTheLastReleaseThatClientsKeepTheirSessions) {
+  EXPECT_NE(to_json(RouteReport{}).find(R"("pool":2)"), std::string::npos);
 }
 
 TEST(Pools, LeaveOnlyAPrimaryThatIsInDoubt) {
@@ -172,19 +166,6 @@ TEST(Pools, OnFluxOnlyTheAppIsTrusted) {
   EXPECT_TRUE(trust.admits("172.23.0.5"));
   EXPECT_FALSE(trust.admits("172.23.0.1"));
   EXPECT_FALSE(trust.admits("192.168.1.1"));
-}
-
-TEST(Pools, NeedNewSessionsAfterDefinitionsButNotAfterAFailover) {
-  const auto report = [](const char* name, std::uint64_t changes, const char* settings) {
-    return RouteReport{name, ServerState::kPrimary, 300, 0, 0, kPoolVersion, changes, settings};
-  };
-  EXPECT_FALSE(outdates_sessions(report(kP, 3, "s"), report(kP, 3, "s")));
-  EXPECT_FALSE(outdates_sessions(report(kP, 3, "s"), report(kA, 0, "s")));
-  EXPECT_TRUE(outdates_sessions(report(kP, 3, "s"), report(kP, 4, "s")));
-  EXPECT_TRUE(outdates_sessions(report(kP, 3, "s"), report(kA, 3, "s")));
-  EXPECT_TRUE(outdates_sessions(report(kP, 3, "s"), report(kA, 0, "t")));
-  EXPECT_EQ(route_report_from_json(to_json(report(kP, 3, "s"))), report(kP, 3, "s"));
-  EXPECT_EQ(route_report_from_json(R"({"drained":0,"hold":0,"max_connections":300,"name":"a","state":"primary"})").pool, 0U);
 }
 
 }  // namespace

@@ -132,11 +132,11 @@ TEST_F(PlannedWork, BothPausesHoldIt) {
 
 TEST_F(PlannedWork, WaitsForUpdateOfTooOldNode) {
   gossip::NodeInfo info = core.member_info(3);
-  info.version = "0.2.0+e92f632";
+  info.version = "0.3.0+358753f";
   core.hears(info);
   order(Work::kRestart);
   EXPECT_EQ(moves(seconds(10)), "");
-  info.version = "0.3.0+358753f";
+  info.version = "0.4.0+d7314cc";
   core.hears(info);
   EXPECT_EQ(moves(seconds(6)).substr(0, 8), "restart ");
 }
