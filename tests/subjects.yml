@@ -69,7 +69,7 @@ first-start:
 
 repair:
   code:
-    - database/extension/testimony.c
+    - database/extension/process_log.c
     - database/patroni/fluxpg_patroni/testimony.py
     - database/patroni/patches/14-testimony.patch
     - database/patroni/patches/15-useless-rewind.patch
@@ -150,12 +150,14 @@ health:
 
 pool:
   code:
+    - database/messages.h
     - database/pool
     - database/extension/pool
+    - database/extension/session.c
     - database/proxy/pool.cfg
     - supervisor/daemon/proxy/pool*
     - "!*.md"
-  uses: [database/extension/module.*, database/extension/changes.c, database/extension/definitions.c]
+  uses: [database/extension/module.c, database/extension/common]
   tests:
     - containers/ports
     - "!containers/ports/test_placement.py"
@@ -172,7 +174,15 @@ local-reads:
     - database/extension/reads
     - supervisor/daemon/proxy/router_process.*
     - tests/support/without_leases.cpp
-  uses: [database/pool, database/extension/pool, database/extension/module.*, database/extension/commits.c, "!*.md"]
+  uses:
+    - database/messages.h
+    - database/pool
+    - database/extension/commits.*
+    - database/extension/common
+    - database/extension/module.c
+    - database/extension/pool
+    - database/extension/session.c
+    - "!*.md"
   tests:
     - containers/ports/test_local_reads.py
     - containers/ports/*[local_reads*
@@ -193,7 +203,8 @@ module:
     - "!database/extension/drops.c"
     - "!database/extension/importing.c"
     - "!database/extension/own_certificate.c"
-    - "!database/extension/testimony.c"
+    - "!database/extension/process_log.c"
+    - "!database/extension/session.c"
     - "!database/extension/traffic.c"
     - tests/postgres/fetch-suites
   tests:
@@ -409,7 +420,7 @@ scenarios:
   tests: [sim/Sim.EveryMutantIsDetected, sim/Sim.SameHash*, sim/Sim.Transcripts*, fuzz/Sim.*, harness/Harness.Storm*, long]
 
 mutants:
-  uses: [database/router, supervisor/daemon/health, tests/support, tests/unit, "!*.md"]
+  uses: [database/messages.h, database/router, supervisor/daemon/health, tests/support, tests/unit, "!*.md"]
   tests: [sim/Sim.EveryMutantIsDetected]
 
 models:
@@ -479,6 +490,7 @@ checks:
 
 fuzzers:
   uses:
+    - database/messages.h
     - database/router
     - discovery
     - etcdctl-adapter

@@ -1,16 +1,21 @@
-// Notes when a table or a database is dropped or truncated, for `fluxpgctl backup list --drops`. fluxpg/backup/drops.py reads the file.
+// Notes when a table or a database is dropped or truncated, for `fluxpgctl backup list --drops`.
 //
-// Its folder exists only on a node with backups. A note that cannot be written is lost, and the statement goes on.
-#include "module.h"
+// A transaction collects its notes, and appends them to a file when it commits. Each line has the
+// microseconds since 1970, the command, the database and the table, each with a zero byte after it.
+// fluxpg/backup/drops.py reads the file.
+//
+// The file's folder exists only on a node with backups. A note that cannot be written is lost, and
+// the statement goes on.
+#include <postgres.h>
 
 #include <fcntl.h>
+#include <fluxpg/contract.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "catalog/pg_class.h"
 #include "catalog/pg_database.h"
 #include "commands/dbcommands.h"
-#include "lib/stringinfo.h"
 #include "miscadmin.h"
 #include "utils/builtins.h"
 #include "utils/lsyscache.h"
@@ -18,57 +23,99 @@
 #include "utils/rel.h"
 #include "utils/timestamp.h"
 
-#define NOTED FLUXPG_NOTED_DROPS
+#include "database/extension/common/connection.h"
+#include "database/extension/common/hooks.h"
+#include "database/extension/parts.h"
+
 #define LARGEST_FILE (8 << 20)
 
 typedef struct {
   SubTransactionId by;
   StringInfoData line;
 } Drop;
-static List* drops;  // of this transaction
 
-static void note(const char* what, const char* database, const char* name) {
+// Of this transaction, in the order in which they happened.
+static List* drops;
+
+static void note(const char* command, const char* database, const char* table) {
+  const int64 epochs_apart = (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * USECS_PER_DAY;
   const MemoryContext before = MemoryContextSwitchTo(TopTransactionContext);
-  const int64 now = GetCurrentTimestamp() + (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * USECS_PER_DAY;
   Drop* drop = palloc(sizeof(Drop));
   drop->by = GetCurrentSubTransactionId();
   initStringInfo(&drop->line);
-  appendStringInfo(&drop->line, INT64_FORMAT "%c%s%c%s%c%s%c\n", now, 0, what, 0, database, 0, name, 0);
+  put_text(&drop->line, psprintf(INT64_FORMAT, GetCurrentTimestamp() + epochs_apart));
+  put_text(&drop->line, command);
+  put_text(&drop->line, database);
+  put_text(&drop->line, table);
+  appendStringInfoChar(&drop->line, '\n');
   drops = lappend(drops, drop);
   MemoryContextSwitchTo(before);
 }
 
-// A table that this transaction has made is in no backup. A rewrite drops a helper table, which has the old files and so counts as old.
-static void note_table(const char* what, Oid id) {
-  const Relation table = RelationIdGetRelation(id);
-  if (table == NULL) return;
-  const Form_pg_class row = table->rd_rel;
-  const bool has_rows = (row->relkind == RELKIND_RELATION && !OidIsValid(row->relrewrite)) || row->relkind == RELKIND_PARTITIONED_TABLE;
-  if (has_rows && row->relpersistence == RELPERSISTENCE_PERMANENT && table->rd_createSubid == InvalidSubTransactionId)
-    note(what, get_database_name(MyDatabaseId), quote_qualified_identifier(get_namespace_name(row->relnamespace), NameStr(row->relname)));
+static bool may_be_in_backup(Relation table) {
+  const FormData_pg_class* row = table->rd_rel;
+  // A rewrite drops a helper table, which has the old files and so counts as old.
+  const bool is_plain = row->relkind == RELKIND_RELATION && !OidIsValid(row->relrewrite);
+  const bool has_rows = is_plain || row->relkind == RELKIND_PARTITIONED_TABLE;
+  const bool is_new = table->rd_createSubid != InvalidSubTransactionId;
+  return has_rows && !is_new && row->relpersistence == RELPERSISTENCE_PERMANENT;
+}
+
+static void note_table(const char* command, Oid id) {
+  Relation table = RelationIdGetRelation(id);
+  if (table == NULL)
+    return;
+  if (may_be_in_backup(table)) {
+    const char* schema = get_namespace_name(RelationGetNamespace(table));
+    const char* name = quote_qualified_identifier(schema, RelationGetRelationName(table));
+    note(command, get_database_name(MyDatabaseId), name);
+  }
   RelationClose(table);
 }
 
-void drops_access_object(ObjectAccessType access, Oid catalog, Oid object, int part) {
-  if (access == OAT_DROP && catalog == DatabaseRelationId) note("DROP DATABASE", get_database_name(object), "");
-  if (access == OAT_DROP && catalog == RelationRelationId && part == 0) note_table("DROP TABLE", object);
-  if (access == OAT_TRUNCATE) note_table("TRUNCATE", object);
+static void access_object(ObjectAccessType access, Oid catalog, Oid object, int column) {
+  if (access == OAT_TRUNCATE)
+    note_table("TRUNCATE", object);
+  else if (access == OAT_DROP && catalog == RelationRelationId && column == 0)
+    note_table("DROP TABLE", object);
+  else if (access == OAT_DROP && catalog == DatabaseRelationId)
+    note("DROP DATABASE", get_database_name(object), "");
 }
 
-void drops_follow_subtransaction(SubXactEvent event, SubTransactionId id, SubTransactionId parent, void* unused) {
-  while (event == SUBXACT_EVENT_ABORT_SUB && drops != NIL && ((Drop*)llast(drops))->by >= id) drops = list_delete_last(drops);
+// A subtransaction has a higher id than all that began before it.
+static void follow_subtransaction(SubXactEvent event, SubTransactionId id, SubTransactionId parent,
+                                  void* unused) {
+  if (event != SUBXACT_EVENT_ABORT_SUB)
+    return;
+  while (drops != NIL && ((Drop*)llast(drops))->by >= id)
+    drops = list_delete_last(drops);
 }
 
-void drops_follow_transaction(XactEvent event) {
-  if (drops == NIL || event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE) return;
-  const int file = event == XACT_EVENT_ABORT ? -1 : open(NOTED, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
+// Raises no error, because the transaction has committed.
+static void write_notes(void) {
+  const int file = open(FLUXPG_NOTED_DROPS, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
+  if (file < 0)
+    return;
   struct stat state;
-  if (file >= 0 && fstat(file, &state) == 0 && state.st_size < LARGEST_FILE) {
-    for (int i = 0; i < list_length(drops); i++) {
-      const StringInfo line = &((Drop*)list_nth(drops, i))->line;
-      if (write(file, line->data, line->len) != line->len) break;
+  if (fstat(file, &state) == 0 && state.st_size < LARGEST_FILE) {
+    foreach_ptr (Drop, drop, drops) {
+      if (write(file, drop->line.data, drop->line.len) != drop->line.len)
+        break;
     }
   }
-  if (file >= 0) close(file);
+  close(file);
+}
+
+static void follow_transaction(XactEvent event, void* unused) {
+  if (drops == NIL || is_before_commit(event))
+    return;
+  if (event != XACT_EVENT_ABORT)
+    write_notes();
   drops = NIL;
+}
+
+void drops_start_server(void) {
+  RegisterXactCallback(follow_transaction, NULL);
+  RegisterSubXactCallback(follow_subtransaction, NULL);
+  add_hooks((Hooks){.access_object = access_object});
 }

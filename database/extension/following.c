@@ -1,6 +1,7 @@
-// Shortens a standby's way to a new primary. PostgreSQL would ask for the begun WAL segment from its start, once for each timeline, and
-// repeat questions whose answers it has. Here the WAL receiver gets those bytes and answers without the network.
-#include "module.h"
+// Shortens a standby's way to a new primary. PostgreSQL would ask for the begun WAL segment from
+// its start, once for each timeline, and repeat questions whose answers it has. Here the WAL
+// receiver gets those bytes and answers without the network.
+#include <postgres.h>
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -16,7 +17,11 @@
 #include "replication/walreceiver.h"
 #include "utils/timestamp.h"
 
-// The WAL receiver's protocol is private, so any minor version may change it. docs/internals/releasing.md says how to test a new one.
+#include "database/extension/common/version.h"
+#include "database/extension/parts.h"
+
+// The WAL receiver's protocol is private, so any minor version may change it.
+// docs/internals/releasing.md says how to test a new one.
 #define TESTED_VERSION "17.12"
 
 static WalReceiverFunctionsType unchanged;
@@ -24,7 +29,8 @@ static WalReceiverFunctionsType unchanged;
 // A WAL receiver has one connection in its life.
 static char server_id[32];
 static TimeLineID server_timeline;  // 0: ask the server
-static StringInfoData own_bytes;    // the stream's first message. Its cursor is 1 once the receiver has it
+static StringInfoData
+    own_bytes;  // the stream's first message. Its cursor is 1 once the receiver has it
 
 // The begun segment, as this standby has it.
 typedef struct {
@@ -33,22 +39,27 @@ typedef struct {
   char* bytes;
 } Begun;
 
-static int read_page(XLogReaderState* reader, XLogRecPtr page, int needed, XLogRecPtr record, char* into) {
+static int read_page(XLogReaderState* reader, XLogRecPtr page, int needed, XLogRecPtr record,
+                     char* into) {
   const Begun* begun = reader->private_data;
-  if (page < begun->start || page + needed > TYPEALIGN64(XLOG_BLCKSZ, begun->end)) return -1;
+  if (page < begun->start || page + needed > TYPEALIGN64(XLOG_BLCKSZ, begun->end))
+    return -1;
   memcpy(into, begun->bytes + (page - begun->start), XLOG_BLCKSZ);
   return XLOG_BLCKSZ;
 }
 
-// The replay may have read another file, or this one may be damaged since. So only records with the right checksum count.
+// The replay may have read another file, or this one may be damaged since. So only records with the
+// right checksum count.
 static XLogRecPtr end_of_valid_records(Begun* begun) {
   XLogRecPtr valid = begun->start;
   XLogReaderRoutine routine = {.page_read = read_page};
   XLogReaderState* reader = XLogReaderAllocate(wal_segment_size, NULL, &routine, begun);
-  if (reader == NULL) return valid;
+  if (reader == NULL)
+    return valid;
   char* error;
   if (XLogFindNextRecord(reader, begun->start) != InvalidXLogRecPtr) {
-    while (XLogReadRecord(reader, &error) != NULL && reader->EndRecPtr <= begun->end) valid = reader->EndRecPtr;
+    while (XLogReadRecord(reader, &error) != NULL && reader->EndRecPtr <= begun->end)
+      valid = reader->EndRecPtr;
   }
   XLogReaderFree(reader);
   return valid;
@@ -56,26 +67,34 @@ static XLogRecPtr end_of_valid_records(Begun* begun) {
 
 // Where the timeline `older` ends in the history of `newer`, or 0 if it is no ancestor.
 static XLogRecPtr fork_point(TimeLineID older, TimeLineID newer) {
-  if (older >= newer || !existsTimeLineHistory(newer)) return InvalidXLogRecPtr;
+  if (older >= newer || !existsTimeLineHistory(newer))
+    return InvalidXLogRecPtr;
   List* history = readTimeLineHistory(newer);
-  const XLogRecPtr point = tliInHistory(older, history) ? tliSwitchPoint(older, history, NULL) : InvalidXLogRecPtr;
+  const XLogRecPtr point =
+      tliInHistory(older, history) ? tliSwitchPoint(older, history, NULL) : InvalidXLogRecPtr;
   list_free_deep(history);
   return point;
 }
 
-// What the standby has replayed of the segment at `start`, as far as the timeline `wanted` and the server share it.
+// What the standby has replayed of the segment at `start`, as far as the timeline `wanted` and the
+// server share it.
 static Begun read_begun(XLogRecPtr start, TimeLineID wanted, TimeLineID* own) {
   Begun begun = {start, GetXLogReplayRecPtr(own), NULL};
   const XLogRecPtr fork = fork_point(*own, *own == wanted ? server_timeline : wanted);
-  if (*own != wanted || fork != InvalidXLogRecPtr) begun.end = Min(begun.end, fork);
-  if (begun.end <= start || begun.end >= start + wal_segment_size) return (Begun){start, start, NULL};
+  if (*own != wanted || fork != InvalidXLogRecPtr)
+    begun.end = Min(begun.end, fork);
+  if (begun.end <= start || begun.end >= start + wal_segment_size)
+    return (Begun){start, start, NULL};
   char path[MAXPGPATH];
   XLogFilePath(path, *own, start / wal_segment_size, wal_segment_size);
   const size_t size = TYPEALIGN64(XLOG_BLCKSZ, begun.end) - start;
   begun.bytes = palloc(size);
   const int file = open(path, O_RDONLY | O_CLOEXEC);
-  begun.end = file >= 0 && read(file, begun.bytes, size) == (ssize_t)size ? end_of_valid_records(&begun) : start;
-  if (file >= 0) close(file);
+  begun.end = file >= 0 && read(file, begun.bytes, size) == (ssize_t)size
+                  ? end_of_valid_records(&begun)
+                  : start;
+  if (file >= 0)
+    close(file);
   return begun;
 }
 
@@ -88,7 +107,8 @@ static void offer(const Begun* begun, XLogRecPtr from) {
   pq_sendbytes(&own_bytes, begun->bytes + (from - begun->start), (int)(begun->end - from));
 }
 
-// As the WAL receiver does at the end of a timeline. Otherwise a later promotion would archive the half segment as a whole one.
+// As the WAL receiver does at the end of a timeline. Otherwise a later promotion would archive the
+// half segment as a whole one.
 static void keep_from_archive(TimeLineID timeline, XLogRecPtr start) {
   char name[MAXFNAMELEN];
   XLogFileName(name, timeline, start / wal_segment_size, wal_segment_size);
@@ -96,7 +116,8 @@ static void keep_from_archive(TimeLineID timeline, XLogRecPtr start) {
 }
 
 static bool start_streaming(WalReceiverConn* connection, const WalRcvStreamOptions* options) {
-  if (!AmWalReceiverProcess()) return (unchanged.walrcv_startstreaming)(connection, options);
+  if (!AmWalReceiverProcess())
+    return (unchanged.walrcv_startstreaming)(connection, options);
   const TimeLineID wanted = options->proto.physical.startpointTLI;
   TimeLineID own;
   const Begun begun = read_begun(options->startpoint, wanted, &own);
@@ -105,11 +126,16 @@ static bool start_streaming(WalReceiverConn* connection, const WalRcvStreamOptio
   rest.startpoint = begun.end;
   const bool has_all = has_some && own == wanted && begun.end == fork_point(own, server_timeline);
   const bool streams = !has_all && (unchanged.walrcv_startstreaming)(connection, &rest);
-  if (!streams && !has_all) server_timeline = 0;
-  // The receiver must open the file in any case. If that is the one which was read, the last byte does it.
-  if (streams && has_some) offer(&begun, own == wanted ? begun.end - 1 : begun.start);
-  if (!streams && has_some && own == wanted) keep_from_archive(own, begun.start);
-  if (begun.bytes != NULL) pfree(begun.bytes);
+  if (!streams && !has_all)
+    server_timeline = 0;
+  // The receiver must open the file in any case. If that is the one which was read, the last byte
+  // does it.
+  if (streams && has_some)
+    offer(&begun, own == wanted ? begun.end - 1 : begun.start);
+  if (!streams && has_some && own == wanted)
+    keep_from_archive(own, begun.start);
+  if (begun.bytes != NULL)
+    pfree(begun.bytes);
   return streams;
 }
 
@@ -118,7 +144,8 @@ static int receive(WalReceiverConn* connection, char** message, pgsocket* socket
     *message = own_bytes.data;
     return own_bytes.len;
   }
-  if (own_bytes.data != NULL) pfree(own_bytes.data);
+  if (own_bytes.data != NULL)
+    pfree(own_bytes.data);
   own_bytes.data = NULL;
   return (unchanged.walrcv_receive)(connection, message, socket);
 }
@@ -131,28 +158,36 @@ static void end_streaming(WalReceiverConn* connection, TimeLineID* next) {
 // An answer serves once more, for the step to the next timeline.
 static char* identify(WalReceiverConn* connection, TimeLineID* timeline) {
   static bool asks;
-  if (!AmWalReceiverProcess()) return (unchanged.walrcv_identify_system)(connection, timeline);
+  if (!AmWalReceiverProcess())
+    return (unchanged.walrcv_identify_system)(connection, timeline);
   asks = !asks || server_timeline < WalRcv->receiveStartTLI;
-  if (asks) strlcpy(server_id, (unchanged.walrcv_identify_system)(connection, &server_timeline), sizeof(server_id));
+  if (asks)
+    strlcpy(server_id, (unchanged.walrcv_identify_system)(connection, &server_timeline),
+            sizeof(server_id));
   *timeline = server_timeline;
   return server_id;
 }
 
 static bool is_tested(void) {
   const char* tested = getenv("FLUXPG_TESTED_VERSION");
-  if (tested == NULL) tested = TESTED_VERSION;
+  if (tested == NULL)
+    tested = TESTED_VERSION;
   char running[24];
   snprintf(running, sizeof(running), "%d.%d", PG_MAJORVERSION_NUM, server_minor_version);
-  if (strcmp(running, tested) == 0) return true;
-  ereport(LOG, errmsg("fluxpg's shortcut to a new primary is off, because it was tested with PostgreSQL %s and this is %s: "
+  if (strcmp(running, tested) == 0)
+    return true;
+  ereport(LOG, errmsg("fluxpg's shortcut to a new primary is off, because it was tested with "
+                      "PostgreSQL %s and this is %s: "
                       "failovers work, but take longer",
                       tested, running));
   return false;
 }
 
-// A WAL receiver loads this library just before it connects, and nothing can step in between. So the postmaster loads it for all.
+// A WAL receiver loads this library just before it connects, and nothing can step in between. So
+// the postmaster loads it for all.
 void following_start_server(void) {
-  if (!is_tested()) return;
+  if (!is_tested())
+    return;
   load_file("$libdir/libpqwalreceiver", false);
   unchanged = *WalReceiverFunctions;
   WalReceiverFunctions->walrcv_identify_system = identify;

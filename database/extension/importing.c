@@ -1,64 +1,130 @@
-// While a database follows the source of its import, clients only read it, and the source keeps all that a failover here could lose.
-#include "module.h"
+// Protects a database while it follows the source of its import through a subscription.
+//
+// Clients only read it, because the source's next change could collide with their own.
+//
+// The source must also keep all that a failover here could lose. It forgets what the subscription
+// reports as flushed, so that report waits until the standbys have the changes. Waiting for the
+// standbys at each commit would do the same, but make following slower than the source.
+#include <postgres.h>
+
+#include <fluxpg/contract.h>
 
 #include "access/xlog.h"
-#include "libpq/libpq-be.h"
 #include "miscadmin.h"
 #include "replication/slot.h"
 #include "replication/walreceiver.h"
 #include "replication/worker_internal.h"
 #include "utils/syscache.h"
 
-#define SUBSCRIPTION FLUXPG_IMPORT_SUBSCRIPTION
-#define FLUSHED_AT 9  // in a status update, after its letter and the written position
+#include "database/extension/common/hooks.h"
+#include "database/extension/parts.h"
 
-// The superuser at the socket is fluxpg itself, or an operator who repeats a change of the source's schema.
-void importing_before_statement(void) {
-  if (MyProcPort == NULL || XactReadOnly || !IsTransactionState()) return;
-  if (!SearchSysCacheExists2(SUBSCRIPTIONNAME, ObjectIdGetDatum(MyDatabaseId), CStringGetDatum(SUBSCRIPTION))) return;
-  XactReadOnly = MyProcPort->raddr.addr.ss_family != AF_UNIX || !superuser_arg(GetSessionUserId());
+// A status update of the replication protocol: its letter, the written position, the flushed one,
+// and more.
+#define STATUS_UPDATE 'r'
+#define FLUSHED_AT 9
+#define LARGEST_UPDATE 64
+
+// ---- Clients ----
+
+static void make_read_only(void) {
+  if (MyProcPort == NULL || XactReadOnly || !IsTransactionState())
+    return;
+  if (!SearchSysCacheExists2(SUBSCRIPTIONNAME, ObjectIdGetDatum(MyDatabaseId),
+                             CStringGetDatum(FLUXPG_IMPORT_SUBSCRIPTION)))
+    return;
+  // The superuser at the socket is fluxpg itself, or an operator who repeats a change of the
+  // source's schema.
+  const bool is_at_socket = MyProcPort->raddr.addr.ss_family == AF_UNIX;
+  XactReadOnly = !(is_at_socket && superuser_arg(GetSessionUserId()));
 }
 
+static void before_query(const PlannedStmt* plan) {
+  make_read_only();
+}
+
+static void before_function(Oid function) {
+  make_read_only();
+}
+
+static void around_utility(Utility* utility) {
+  if (!IsA(utility->statement, TransactionStmt) && !IsA(utility->statement, VariableSetStmt))
+    make_read_only();
+  run_utility(utility);
+}
+
+// ---- The source ----
+
+static walrcv_send_fn send_unchanged;
+
 static bool standbys_have(XLogRecPtr position) {
-  bool all = true;
+  bool all_have = true;
   LWLockAcquire(ReplicationSlotControlLock, LW_SHARED);
   for (int i = 0; i < max_replication_slots; i++) {
     const volatile ReplicationSlot* slot = &ReplicationSlotCtl->replication_slots[i];
     const XLogRecPtr reached = slot->data.restart_lsn;
-    if (slot->in_use && SlotIsPhysical(slot) && reached != InvalidXLogRecPtr && reached < position) all = false;
+    const bool is_standby = slot->in_use && SlotIsPhysical(slot) && reached != InvalidXLogRecPtr;
+    if (is_standby && reached < position)
+      all_have = false;
   }
   LWLockRelease(ReplicationSlotControlLock);
-  return all;
+  return all_have;
 }
 
-static walrcv_send_fn send_unchanged;
+// Returns what may be reported instead of `flushed`, or 0 for nothing. Both are positions of the
+// source, in the byte order of the message.
+static uint64 safe_position(uint64 flushed) {
+  // A position of the source that waits for the standbys, and the end of our WAL at that time.
+  static uint64 waiting;
+  static XLogRecPtr waits_for;
 
-// The source forgets what is reported as flushed. So that report waits until the standbys have it, and is empty meanwhile.
-// Waiting for them at each commit would make following slower than the source.
-static void send_held_back(WalReceiverConn* connection, const char* message, int size) {
-  static uint64 theirs;  // as in the message
-  static XLogRecPtr ours;
-  char changed[64];
-  wal_receiver_timeout = 0;  // a source is silent while it works through a large transaction, so only TCP tells whether it is gone
-  if (message[0] != 'r' || size < FLUSHED_AT + (int)sizeof(theirs) || size > (int)sizeof(changed))
-    return send_unchanged(connection, message, size);
-  memcpy(changed, message, size);
-  const uint64 safe = standbys_have(ours) ? theirs : 0;
-  if (safe != 0 || theirs == 0) {
-    memcpy(&theirs, message + FLUSHED_AT, sizeof(theirs));
-    ours = GetFlushRecPtr(NULL);
+  const uint64 safe = standbys_have(waits_for) ? waiting : 0;
+  if (safe != 0 || waiting == 0) {
+    waiting = flushed;
+    waits_for = GetFlushRecPtr(NULL);
   }
-  // A source that shuts down waits until all that it has sent is reported as flushed, or as written if nothing is.
-  const uint64 reported = safe != theirs && standbys_have(ours) ? theirs : safe;
-  memcpy(changed + FLUSHED_AT, &reported, sizeof(reported));
+  // A source that shuts down waits until all that it has sent is reported. So the latest position
+  // must not wait for another update.
+  if (safe != waiting && standbys_have(waits_for))
+    return waiting;
+  return safe;
+}
+
+static void send_held_back(WalReceiverConn* connection, const char* message, int size) {
+  // A source is silent while it works through a large transaction, so only TCP tells whether it is
+  // gone.
+  wal_receiver_timeout = 0;
+
+  uint64 flushed;
+  const bool has_position = size >= FLUSHED_AT + (int)sizeof(flushed) && size <= LARGEST_UPDATE;
+  if (message[0] != STATUS_UPDATE || !has_position) {
+    send_unchanged(connection, message, size);
+    return;
+  }
+  char changed[LARGEST_UPDATE];
+  memcpy(changed, message, size);
+  memcpy(&flushed, message + FLUSHED_AT, sizeof(flushed));
+  flushed = safe_position(flushed);
+  memcpy(changed + FLUSHED_AT, &flushed, sizeof(flushed));
   send_unchanged(connection, changed, size);
 }
 
-// The process that applies the changes has read its subscription in a transaction before it connects. Its parallel workers never
-// connect, so they may lack the functions.
-void importing_follow_transaction(void) {
-  if (send_unchanged != NULL || MySubscription == NULL || WalReceiverFunctions == NULL) return;
-  if (strcmp(MySubscription->name, SUBSCRIPTION) != 0) return;
+// The process that applies the changes reads its subscription in a transaction before it connects.
+// Its parallel workers never connect, so they may lack the functions.
+static void follow_transaction(XactEvent event, void* unused) {
+  if (send_unchanged != NULL || MySubscription == NULL || WalReceiverFunctions == NULL)
+    return;
+  if (strcmp(MySubscription->name, FLUXPG_IMPORT_SUBSCRIPTION) != 0)
+    return;
   send_unchanged = WalReceiverFunctions->walrcv_send;
   WalReceiverFunctions->walrcv_send = send_held_back;
+}
+
+void importing_start_server(void) {
+  RegisterXactCallback(follow_transaction, NULL);
+  add_hooks((Hooks){
+      .before_query = before_query,
+      .before_function = before_function,
+      .around_utility = around_utility,
+  });
 }

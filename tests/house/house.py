@@ -5,6 +5,7 @@ usage: house.py [--root DIR] [--build DIR] CHECK...
 """
 import argparse
 import collections
+import graphlib
 import pathlib
 import re
 import subprocess
@@ -68,8 +69,21 @@ def arrows(root, _build):
                 yield name, line, why
 
 
+def circles(root, _build):
+    """Of the C files, each of which is one part with its header."""
+    uses = collections.defaultdict(set)
+    for name, text in files(root, ".c", ".h"):
+        beside = {str(pathlib.Path(name).with_name(included)) for _, included, _ in cpp.includes(text) if "/" not in included}
+        from_root = {included for _, included, _ in cpp.includes(text)}
+        uses[name[:-2]] |= {other[:-2] for other in beside | from_root if (root / other).is_file()} - {name[:-2]}
+    try:
+        graphlib.TopologicalSorter(uses).prepare()
+    except graphlib.CycleError as error:
+        yield error.args[1][0] + ".c", 1, "these parts use each other in a circle: " + ", ".join(error.args[1][1:])
+
+
 def lengths(root, _build):
-    for name, text in files(root, ".hpp", ".cpp", ".py", ".cmake"):
+    for name, text in files(root, ".hpp", ".cpp", ".c", ".h", ".py", ".cmake"):
         count = text.count("\n")
         if count > plan.MAX_FILE_LINES:
             yield name, count, f"has {count} lines, {plan.MAX_FILE_LINES} are allowed"
@@ -217,7 +231,7 @@ def symbols(root, build):
         yield from banned_symbols("base/cmake/join.cmake", library)
 
 
-CHECKS = {check.__name__: check for check in (arrows, lengths, purity, pages, messages, folders, contract, sentences, symbols)}
+CHECKS = {check.__name__: check for check in (arrows, circles, lengths, purity, pages, messages, folders, contract, sentences, symbols)}
 
 
 def main():

@@ -30,7 +30,7 @@ ARROWS = {
     "gossip/core": ["gossip/verdict"],
     "gossip/wire": GOSSIP,
     "gossip/net": [*GOSSIP, "gossip/wire"],
-    "database/router/core": [],
+    "database/router/core": ["database/messages.h"],
     "database/router": ["database/router/core"],
     "discovery": ["base/http"],
     "etcdctl-adapter": ["base/http"],
@@ -65,7 +65,7 @@ PRODUCT = ["base", "gossip", "discovery", "etcdctl-adapter", "supervisor", "data
 TOOLS = "database/tools/fluxpg/"
 READERS = {
     **dict.fromkeys(["supervisor/daemon/health/symptom.cpp", "supervisor/daemon/observe/formats.cpp", "supervisor/daemon/observe/wording.cpp",
-                     "database/extension/pool/statements.c", "database/extension/testimony.c", TOOLS + "common/private_server.py",
+                     "database/extension/pool/statements.c", "database/extension/process_log.c", TOOLS + "common/private_server.py",
                      *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "planned_stop", "scratch_server", "wal_end")),
                      *(TOOLS + name + ".py" for name in ("backup/proof", "backup/records", "backup/recovery", "importing/errors",
                                                          "importing/following", "importing/schema"))], "PostgreSQL and its programs"),

@@ -66,6 +66,12 @@ class Checks(unittest.TestCase):
     def test_code_outside_the_plan_is_refused(self):
         self.refused("arrows", {"base/time.hpp": HEADER, "attic/a.cpp": '#include "base/time.hpp"\n'}, "belongs to no module")
 
+    # circles
+
+    def test_parts_in_c_may_not_use_each_other(self):
+        self.accepted("circles", {"m/a.h": "", "m/b.h": "", "m/a.c": '#include "m/a.h"\n#include "m/b.h"\n', "m/b.c": '#include "b.h"\n'})
+        self.refused("circles", {"m/b.c": '#include "a.h"\n'}, "in a circle")
+
     # lengths
 
     def test_a_file_of_401_lines_is_too_long(self):

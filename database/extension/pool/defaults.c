@@ -1,75 +1,123 @@
-// Takes a session's settings back to the server's own, and applies those of a login. RESET ALL would keep the last login's.
-#include "pool.h"
+// Makes a session's settings those of a new one.
+//
+// RESET ALL is not enough. It returns to the values of the session's login, and the next client has
+// another. So the module notes the server's own values when the session starts, and puts them back
+// as the values of RESET, too.
+//
+// A name that a client has made up, such as app.tenant, answers with an empty text after its first
+// use, and with NULL or an error before. PostgreSQL cannot remove such a placeholder. So one that
+// the next client does not have is hidden: it gets a name that no look-up finds.
+#include <postgres.h>
 
 #include "access/table.h"
+#include "access/xact.h"
 #include "catalog/pg_db_role_setting.h"
+#include "libpq/libpq-be.h"
 #include "libpq/pqformat.h"
 #include "mb/pg_wchar.h"
 #include "miscadmin.h"
-#include "storage/buf_internals.h"
 #include "tcop/tcopprot.h"
 #include "utils/memutils.h"
 #include "utils/plancache.h"
 #include "utils/snapmgr.h"
 #include "utils/timestamp.h"
 
-#define HIDDEN '\1'      // the first letter of a name that nothing finds
+#include "database/extension/pool/defaults.h"
+
+#define HIDDEN '\1'      // the first letter of a hidden name
 #define MOST_HIDDEN 200  // each one costs memory for as long as the session lasts
 
 typedef struct {
-  const char *name, *text;
+  const char* name;
+  const char* text;  // NULL: the value that is built in
   GucSource source;
 } Default;
 
 static MemoryContext memory;
-static List* defaults;  // those that are not built in
+static List* defaults;  // only those that are not built in
 static TimestampTz defaults_read_at;
-static int hidden;
+static int hidden_count;
 
-bool is_of_client(GucSource source) { return source >= PGC_S_GLOBAL && source != PGC_S_OVERRIDE; }
+static bool starts_with(const char* text, const char* prefix) {
+  return strncmp(text, prefix, strlen(prefix)) == 0;
+}
 
-// The settings of a transaction, and those of the module, stay.
+static bool is_placeholder(const Setting* setting) {
+  return (setting->flags & GUC_CUSTOM_PLACEHOLDER) != 0;
+}
+
+bool is_of_client(GucSource source) {
+  return source >= PGC_S_GLOBAL && source != PGC_S_OVERRIDE;
+}
+
 bool can_move(const Setting* setting) {
-  const bool is_ours = (setting->flags & GUC_CUSTOM_PLACEHOLDER) == 0 && strncmp(setting->name, "fluxpg.", strlen("fluxpg.")) == 0;
-  return (setting->flags & GUC_NO_RESET) == 0 && setting->name[0] != HIDDEN && !is_ours;
+  const bool is_of_transaction = (setting->flags & GUC_NO_RESET) != 0;
+  const bool is_of_module = !is_placeholder(setting) && starts_with(setting->name, "fluxpg.");
+  return !is_of_transaction && !is_of_module && setting->name[0] != HIDDEN;
 }
 
-// Such a name answers with an empty text after its first use, and with NULL or an error before.
 bool is_name_of_client(const Setting* setting) {
-  return (setting->flags & GUC_CUSTOM_PLACEHOLDER) != 0 && setting->reset_source == PGC_S_DEFAULT;
+  return is_placeholder(setting) && setting->reset_source == PGC_S_DEFAULT;
 }
 
-bool has_hidden_too_many(void) { return hidden > MOST_HIDDEN; }
-
-#define VALUE(kind) (of_reset ? ((struct kind*)setting)->reset_val : *((struct kind*)setting)->variable)
+bool has_hidden_too_many(void) {
+  return hidden_count > MOST_HIDDEN;
+}
 
 // SHOW would round numbers.
-const char* text_of(Setting* setting, bool of_reset) {
+static const char* text_of(Setting* setting, bool of_reset) {
   switch (setting->vartype) {
-    case PGC_BOOL:
-      return VALUE(config_bool) ? "on" : "off";
-    case PGC_INT:
-      return psprintf("%d", VALUE(config_int));
-    case PGC_REAL:
-      return psprintf("%.17g", VALUE(config_real));
-    case PGC_ENUM:
-      return config_enum_lookup_by_value((struct config_enum*)setting, VALUE(config_enum));
-    default:
-      return pstrdup(VALUE(config_string) == NULL ? "" : VALUE(config_string));
+    case PGC_BOOL: {
+      const struct config_bool* typed = (struct config_bool*)setting;
+      return (of_reset ? typed->reset_val : *typed->variable) ? "on" : "off";
+    }
+    case PGC_INT: {
+      const struct config_int* typed = (struct config_int*)setting;
+      return psprintf("%d", of_reset ? typed->reset_val : *typed->variable);
+    }
+    case PGC_REAL: {
+      const struct config_real* typed = (struct config_real*)setting;
+      return psprintf("%.17g", of_reset ? typed->reset_val : *typed->variable);
+    }
+    case PGC_ENUM: {
+      struct config_enum* typed = (struct config_enum*)setting;
+      return config_enum_lookup_by_value(typed, of_reset ? typed->reset_val : *typed->variable);
+    }
+    case PGC_STRING: {
+      const struct config_string* typed = (struct config_string*)setting;
+      const char* text = of_reset ? typed->reset_val : *typed->variable;
+      return pstrdup(text == NULL ? "" : text);
+    }
   }
+  pg_unreachable();
 }
 
+const char* value_of_setting(Setting* setting) {
+  return text_of(setting, false);
+}
+
+const char* reset_value_of_setting(Setting* setting) {
+  return text_of(setting, true);
+}
+
+// ---- Back to the defaults ----
+
 void note_defaults(void) {
-  if (memory == NULL) memory = AllocSetContextCreate(TopMemoryContext, "fluxpg defaults", ALLOCSET_SMALL_SIZES);
+  if (memory == NULL)
+    memory = AllocSetContextCreate(TopMemoryContext, "fluxpg defaults", ALLOCSET_SMALL_SIZES);
   MemoryContextReset(memory);
   const MemoryContext before = MemoryContextSwitchTo(memory);
   defaults = NIL;
   int count;
   Setting** all = get_guc_variables(&count);
-  for (int i = 0; i < count; ++i) {
-    if (all[i]->context < PGC_SU_BACKEND || all[i]->reset_source == PGC_S_DEFAULT || all[i]->reset_source >= PGC_S_GLOBAL) continue;
+  for (int i = 0; i < count; i++) {
+    const GucSource source = all[i]->reset_source;
+    const bool client_may_set = all[i]->context >= PGC_SU_BACKEND;
+    const bool is_of_server = source > PGC_S_DEFAULT && source < PGC_S_GLOBAL;
+    if (!client_may_set || !is_of_server)
+      continue;
     Default* known = palloc(sizeof(Default));
-    *known = (Default){pstrdup(all[i]->name), text_of(all[i], true), all[i]->reset_source};
+    *known = (Default){pstrdup(all[i]->name), reset_value_of_setting(all[i]), source};
     defaults = lappend(defaults, known);
   }
   defaults_read_at = PgReloadTime;
@@ -78,58 +126,87 @@ void note_defaults(void) {
 
 static Default default_of(const char* name) {
   Default found = {name, NULL, PGC_S_DEFAULT};
-  ListCell* each;
-  foreach (each, defaults) {
-    if (strcmp(((const Default*)lfirst(each))->name, name) == 0) found = *(const Default*)lfirst(each);
+  foreach_ptr (Default, known, defaults) {
+    if (strcmp(known->name, name) == 0)
+      found = *known;
   }
   // The session had no database yet when the defaults were noted.
-  const bool is_of_database = strcmp(name, "client_encoding") == 0 && found.source <= PGC_S_DYNAMIC_DEFAULT;
-  return is_of_database ? (Default){name, GetDatabaseEncodingName(), PGC_S_DYNAMIC_DEFAULT} : found;
+  if (strcmp(name, "client_encoding") == 0 && found.source <= PGC_S_DYNAMIC_DEFAULT)
+    return (Default){name, GetDatabaseEncodingName(), PGC_S_DYNAMIC_DEFAULT};
+  return found;
 }
 
 static void undo(Setting* setting) {
   if (is_of_client(setting->reset_source)) {
     const Default own = default_of(setting->name);
+    // PostgreSQL takes no value for RESET from a weaker source than the present one.
     setting->reset_source = PGC_S_DEFAULT;
-    set_config_option(own.name, own.text, PGC_SU_BACKEND, own.source, GUC_ACTION_SET, true, ERROR, false);
+    set_config_option(own.name, own.text, PGC_SU_BACKEND, own.source, GUC_ACTION_SET, true, ERROR,
+                      false);
   }
+  // No value means RESET.
   if (is_of_client(setting->source))
-    set_config_option(setting->name, NULL, PGC_SU_BACKEND, PGC_S_SESSION, GUC_ACTION_SET, true, ERROR, false);
+    set_config_option(setting->name, NULL, PGC_SU_BACKEND, PGC_S_SESSION, GUC_ACTION_SET, true,
+                      ERROR, false);
+  // The next client has not been told any value.
   guc_free(setting->last_reported);
   setting->last_reported = NULL;
 }
 
 static bool is_among(const List* names, const char* name) {
-  ListCell* each;
-  foreach (each, names) {
-    if (strcmp(lfirst(each), name) == 0) return true;
+  foreach_ptr (char, each, names) {
+    if (strcmp(each, name) == 0)
+      return true;
   }
   return false;
 }
 
-// PostgreSQL cannot remove a placeholder, so one that the next client does not have gets another name.
+static void hide(Setting* setting) {
+  // Only a placeholder has a name that was allocated for it.
+  Assert(is_placeholder(setting));
+  ((char*)setting->name)[0] = HIDDEN;
+  hidden_count++;
+}
+
 void return_to_defaults(const List* next_names) {
+  Assert(!IsTransactionBlock());
   int count;
   Setting** all = get_guc_variables(&count);
-  for (int i = 0; i < count; ++i) {
-    if (can_move(all[i])) undo(all[i]);
+  for (int i = 0; i < count; i++) {
+    if (can_move(all[i]))
+      undo(all[i]);
   }
-  if (defaults_read_at != PgReloadTime) {  // a reload has passed over the settings of a login
+  // A reload has passed over the settings that a login had set.
+  if (defaults_read_at != PgReloadTime) {
     ProcessConfigFile(PGC_SIGHUP);
     note_defaults();
   }
-  for (int i = 0; i < count; ++i) {
-    if (!can_move(all[i]) || !is_name_of_client(all[i]) || is_among(next_names, all[i]->name)) continue;
-    ((char*)all[i]->name)[0] = HIDDEN;
-    ++hidden;
+  for (int i = 0; i < count; i++) {
+    if (can_move(all[i]) && is_name_of_client(all[i]) && !is_among(next_names, all[i]->name))
+      hide(all[i]);
   }
-  ResetPlanCache();  // an analysed statement has read its constants in the last client's time zone
-  settings_may_differ = true;
+  // An analysed statement has read its constants in the last client's time zone.
+  ResetPlanCache();
 }
 
+// ---- A login ----
+
 static bool is_setting(const char* name) {
-  return strcmp(name, "user") != 0 && strcmp(name, "database") != 0 && strcmp(name, "options") != 0 && strcmp(name, "replication") != 0 &&
-         strncmp(name, "_pq_.", strlen("_pq_.")) != 0;
+  const char* others[] = {"user", "database", "options", "replication"};
+  for (size_t i = 0; i < lengthof(others); i++) {
+    if (strcmp(name, others[i]) == 0)
+      return false;
+  }
+  return !starts_with(name, "_pq_.");
+}
+
+// Reads the next name and value of a startup packet. Returns false at its end.
+static bool next_parameter(StringInfo startup, const char** name, const char** value) {
+  if (startup->cursor >= startup->len || startup->data[startup->cursor] == '\0')
+    return false;
+  *name = pq_getmsgrawstring(startup);
+  *value = pq_getmsgrawstring(startup);
+  return true;
 }
 
 static void apply_options(const char* options, GucContext context) {
@@ -141,27 +218,36 @@ static void apply_options(const char* options, GucContext context) {
 }
 
 static void apply_defaults_of_role(void) {
-  const Relation table = table_open(DbRoleSettingRelationId, AccessShareLock);
-  const Snapshot snapshot = RegisterSnapshot(GetCatalogSnapshot(DbRoleSettingRelationId));
-  ApplySetting(snapshot, MyDatabaseId, GetAuthenticatedUserId(), table, PGC_S_DATABASE_USER);
-  ApplySetting(snapshot, InvalidOid, GetAuthenticatedUserId(), table, PGC_S_USER);
+  const Oid role = GetAuthenticatedUserId();
+  Relation table = table_open(DbRoleSettingRelationId, AccessShareLock);
+  Snapshot snapshot = RegisterSnapshot(GetCatalogSnapshot(DbRoleSettingRelationId));
+  ApplySetting(snapshot, MyDatabaseId, role, table, PGC_S_DATABASE_USER);
+  ApplySetting(snapshot, InvalidOid, role, table, PGC_S_USER);
   ApplySetting(snapshot, MyDatabaseId, InvalidOid, table, PGC_S_DATABASE);
   ApplySetting(snapshot, InvalidOid, InvalidOid, table, PGC_S_GLOBAL);
   UnregisterSnapshot(snapshot);
   table_close(table, AccessShareLock);
 }
 
-// `startup` has the names and values of the client's startup packet. As in PostgreSQL, they win over its options.
+// The steps and their order are those of InitPostgres().
 void apply_login(StringInfo startup) {
-  SetConfigOption("session_authorization", MyProcPort->user_name, PGC_BACKEND, PGC_S_OVERRIDE);  // is it still a superuser?
+  Assert(IsTransactionState());
+  // This looks up again whether the role is a superuser.
+  SetConfigOption("session_authorization", MyProcPort->user_name, PGC_BACKEND, PGC_S_OVERRIDE);
   const GucContext context = superuser() ? PGC_SU_BACKEND : PGC_BACKEND;
-  for (int pass = 0; pass < 2; ++pass) {
-    for (startup->cursor = 0; startup->cursor < startup->len && startup->data[startup->cursor] != '\0';) {
-      const char* name = pq_getmsgrawstring(startup);
-      const char* value = pq_getmsgrawstring(startup);
-      if (pass == 0 && strcmp(name, "options") == 0) apply_options(value, context);
-      if (pass == 1 && is_setting(name)) SetConfigOption(name, value, context, PGC_S_CLIENT);
-    }
+
+  // The other parameters win over the options.
+  const char* name;
+  const char* value;
+  startup->cursor = 0;
+  while (next_parameter(startup, &name, &value)) {
+    if (strcmp(name, "options") == 0)
+      apply_options(value, context);
+  }
+  startup->cursor = 0;
+  while (next_parameter(startup, &name, &value)) {
+    if (is_setting(name))
+      SetConfigOption(name, value, context, PGC_S_CLIENT);
   }
   apply_defaults_of_role();
   process_session_preload_libraries();

@@ -1,8 +1,13 @@
-// Moves what currval() and lastval() answer. PostgreSQL cannot be given these values, so after a move the module answers for it.
-#include "pool.h"
-
-#include <sys/mman.h>
-#include <unistd.h>
+// Moves what currval() and lastval() answer.
+//
+// PostgreSQL keeps these values to itself. So at the end of each transaction, the module finds the
+// sequences among the relations that it has locked, and asks currval() for each.
+//
+// PostgreSQL cannot be given the values either. After a move, the module replaces both functions.
+// They ask PostgreSQL first, and answer with the carried value if it has none in this session.
+//
+// The entry has the sequence of lastval() (4), and then each sequence (4) with its value (8).
+#include <postgres.h>
 
 #include "catalog/pg_authid.h"
 #include "catalog/pg_class.h"
@@ -11,51 +16,72 @@
 #include "miscadmin.h"
 #include "storage/ipc.h"
 #include "storage/lmgr.h"
-#include "storage/proc.h"
 #include "utils/fmgroids.h"
 #include "utils/fmgrprotos.h"
-#include "utils/fmgrtab.h"
 #include "utils/lsyscache.h"
 #include "utils/memutils.h"
+#include "utils/resowner.h"
 
-#if PG_VERSION_NUM >= 180000
-#define FP_LOCK_SLOTS_PER_BACKEND FastPathLockSlotsPerBackend()
-#endif
+#include "database/extension/common/builtins.h"
+#include "database/extension/common/hooks.h"
+#include "database/extension/pool/locks.h"
+#include "database/extension/pool/own_work.h"
+#include "database/extension/pool/reports.h"
+#include "database/extension/pool/sequences.h"
 
 typedef struct {
   Oid sequence;
   int64 value;
 } Value;
 
-static List* values;   // as of the end of the last transaction
-static Oid last;       // the sequence of lastval()
-static List* touched;  // the relations that may be sequences with a new value
+// As of the end of the last transaction.
+static List* values;
+static Oid last_sequence;
 static bool is_reported = true;
 
+// The relations that may be sequences with a new value.
+static List* touched;
+
+static bool is_sequence(Oid relation) {
+  return get_rel_relkind(relation) == RELKIND_SEQUENCE;
+}
+
 static Value* value_of(Oid sequence) {
-  ListCell* each;
-  foreach (each, values) {
-    if (((Value*)lfirst(each))->sequence == sequence) return lfirst(each);
+  foreach_ptr (Value, known, values) {
+    if (known->sequence == sequence)
+      return known;
   }
   return NULL;
 }
 
-// True if the value is new.
+// Returns true if the value is new.
 static bool note_value(Oid sequence, int64 value) {
   Value* known = value_of(sequence);
-  if (known != NULL && known->value == value) return false;
-  const MemoryContext before = MemoryContextSwitchTo(TopMemoryContext);
-  if (known == NULL) values = lappend(values, known = palloc(sizeof(Value)));
-  MemoryContextSwitchTo(before);
+  if (known != NULL && known->value == value)
+    return false;
+  if (known == NULL) {
+    const MemoryContext before = MemoryContextSwitchTo(TopMemoryContext);
+    known = palloc(sizeof(Value));
+    values = lappend(values, known);
+    MemoryContextSwitchTo(before);
+  }
   *known = (Value){sequence, value};
   return true;
 }
 
-// False if PostgreSQL says that the value is not yet defined in this session.
+static void forget_values(void) {
+  if (values != NIL)
+    is_reported = false;
+  list_free_deep(values);
+  values = NIL;
+  last_sequence = InvalidOid;
+}
+
+// Calls currval() or lastval(). False if PostgreSQL says that this session has no such value yet.
 static bool ask_postgres(PGFunction function, Oid sequence, int64* value) {
   const MemoryContext memory = CurrentMemoryContext;
-  const ResourceOwner owner = CurrentResourceOwner;
-  const uint32 cancels_held = QueryCancelHoldoffCount;
+  ResourceOwner owner = CurrentResourceOwner;
+  const uint32 cancels_held = QueryCancelHoldoffCount;  // an error resets it
   ErrorData* volatile error = NULL;
   BeginInternalSubTransaction(NULL);
   PG_TRY();
@@ -74,62 +100,55 @@ static bool ask_postgres(PGFunction function, Oid sequence, int64* value) {
   MemoryContextSwitchTo(memory);
   CurrentResourceOwner = owner;
   QueryCancelHoldoffCount = cancels_held;
-  if (error != NULL && error->sqlerrcode != ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE) ReThrowError(error);
+  if (error != NULL && error->sqlerrcode != ERRCODE_OBJECT_NOT_IN_PREREQUISITE_STATE)
+    ReThrowError(error);
   return error == NULL;
 }
 
-// Not even a hook sees the nextval() of an identity column, but each one takes this lock.
-static void note_locks(void) {
-  const MemoryContext before = MemoryContextSwitchTo(TopMemoryContext);
-  for (int i = 0; i < FP_LOCK_SLOTS_PER_BACKEND; ++i) {
-    const Oid relation = MyProc->fpRelId[i];
-    if (relation >= FirstNormalObjectId && CheckRelationOidLockedByMe(relation, RowExclusiveLock, false))
-      touched = lappend_oid(touched, relation);
-  }
-  for (int i = 0; i < NUM_LOCK_PARTITIONS; ++i) {
-    if (dlist_is_empty(&MyProc->myProcLocks[i])) continue;
-    LWLockAcquire(LockHashPartitionLockByIndex(i), LW_SHARED);
-    dlist_iter each;
-    dlist_foreach(each, &MyProc->myProcLocks[i]) {
-      const PROCLOCK* held = dlist_container(PROCLOCK, procLink, each.cur);
-      const LOCKTAG* lock = &held->tag.myLock->tag;
-      if (lock->locktag_type == LOCKTAG_RELATION && (held->holdMask & LOCKBIT_ON(RowExclusiveLock)) != 0)
-        touched = lappend_oid(touched, lock->locktag_field2);
-    }
-    LWLockRelease(LockHashPartitionLockByIndex(i));
-  }
-  MemoryContextSwitchTo(before);
-  list_sort(touched, list_oid_cmp);
-  list_deduplicate_oid(touched);
-}
+// ---- Reading the values ----
 
-static bool is_sequence(Oid relation) { return get_rel_relkind(relation) == RELKIND_SEQUENCE; }
-
+// lastval() does not say from which sequence its value is. Among those with that value, one that
+// has just changed is preferred.
 static void take_values(void) {
-  int64 of_last, value;
-  const bool has_last = ask_postgres(lastval, InvalidOid, &of_last);
-  ListCell* each;
-  foreach (each, touched) {
-    const Oid sequence = lfirst_oid(each);
-    if (!is_sequence(sequence) || !ask_postgres(currval_oid, sequence, &value)) continue;
+  int64 last_value;
+  const bool has_last = ask_postgres(lastval, InvalidOid, &last_value);
+  foreach_oid (sequence, touched) {
+    int64 value;
+    if (!is_sequence(sequence) || !ask_postgres(currval_oid, sequence, &value))
+      continue;
     const bool is_new = note_value(sequence, value);
-    is_reported = is_reported && !is_new;
-    if (has_last && value == of_last && (is_new || value_of(last) == NULL || value_of(last)->value != of_last))
-      last = sequence, is_reported = false;
+    if (is_new)
+      is_reported = false;
+    if (!has_last || value != last_value)
+      continue;
+    const Value* of_last = value_of(last_sequence);
+    if (is_new || of_last == NULL || of_last->value != last_value) {
+      last_sequence = sequence;
+      is_reported = false;
+    }
   }
 }
 
-// Never waits for a lock, but tries again after the next transaction. A client may draw from a sequence that it may not read.
-static void read_touched(void) {
-  ListCell* each;
-  foreach (each, touched) {
-    if (!is_sequence(lfirst_oid(each))) {
-      touched = foreach_delete_current(touched, each);
-    } else if (!ConditionalLockRelationOid(lfirst_oid(each), RowExclusiveLock)) {
-      return;
-    }
+// Leaves only sequences in `touched`. False if another session has locked one of them.
+static bool lock_touched(void) {
+  foreach_oid (relation, touched) {
+    if (!is_sequence(relation))
+      touched = foreach_delete_current(touched, relation);
+    else if (!ConditionalLockRelationOid(relation, RowExclusiveLock))
+      return false;
   }
-  if (touched == NIL || (last != InvalidOid && !ConditionalLockRelationOid(last, RowExclusiveLock))) return;
+  return true;
+}
+
+// Never waits for a lock, but tries again after the next transaction.
+static void read_touched(void) {
+  Assert(IsTransactionState());
+  if (!lock_touched() || touched == NIL)
+    return;
+  if (OidIsValid(last_sequence) && !ConditionalLockRelationOid(last_sequence, RowExclusiveLock))
+    return;
+
+  // A client may draw from a sequence that it may not read.
   Oid user;
   int restrictions;
   GetUserIdAndSecContext(&user, &restrictions);
@@ -140,85 +159,101 @@ static void read_touched(void) {
   touched = NIL;
 }
 
-void sequences_follow_transaction(XactEvent event) {
-  const bool commits = event == XACT_EVENT_PRE_COMMIT || event == XACT_EVENT_PRE_PREPARE;
-  if (!is_kept || proc_exit_inprogress || (!commits && event != XACT_EVENT_ABORT)) return;
-  note_locks();
-  if (commits) read_touched();
+// A transaction that fails has drawn its values all the same. They are read in the next one.
+static void follow_transaction(XactEvent event, void* unused) {
+  if (proc_exit_inprogress || (!is_before_commit(event) && event != XACT_EVENT_ABORT))
+    return;
+  const MemoryContext before = MemoryContextSwitchTo(TopMemoryContext);
+  touched = append_locked_relations(touched, RowExclusiveLock);
+  MemoryContextSwitchTo(before);
+  list_sort(touched, list_oid_cmp);
+  list_deduplicate_oid(touched);
+  if (is_before_commit(event))
+    read_touched();
 }
 
-void sequences_forget(void) {
-  is_reported = is_reported && values == NIL;
-  list_free_deep(values);
-  values = NIL;
-  last = InvalidOid;
+static bool discards_sequences(const Node* statement) {
+  if (!IsA(statement, DiscardStmt))
+    return false;
+  const DiscardMode target = ((const DiscardStmt*)statement)->target;
+  return target == DISCARD_SEQUENCES || target == DISCARD_ALL;
 }
 
-// False if a value could not be read yet.
+static void around_utility(Utility* utility) {
+  const bool discards = discards_sequences(utility->statement);
+  run_utility(utility);
+  if (discards)
+    forget_values();
+}
+
 bool sequences_report(void) {
   if (touched != NIL) {
     need_transaction();
     read_touched();
   }
-  if (is_reported) return touched == NIL;
-  is_reported = true;
-  StringInfo state = makeStringInfo();
-  pq_sendint32(state, last);
-  ListCell* each;
-  foreach (each, values) {
-    pq_sendint32(state, ((const Value*)lfirst(each))->sequence);
-    pq_sendint64(state, ((const Value*)lfirst(each))->value);
+  if (!is_reported) {
+    is_reported = true;
+    StringInfo state = makeStringInfo();
+    pq_sendint32(state, last_sequence);
+    foreach_ptr (Value, known, values) {
+      pq_sendint32(state, known->sequence);
+      pq_sendint64(state, known->value);
+    }
+    report_entry(KEY_SEQUENCES, values == NIL ? NULL : state);
   }
-  report_entry(KEY_SEQUENCES, values == NIL ? NULL : state);
   return touched == NIL;
 }
 
-// PostgreSQL checks the client's rights before it finds that it has no value.
+// ---- Answering after a move ----
+
+// PostgreSQL checks the client's privileges before it finds that it has no value.
 static Datum answer_currval(PG_FUNCTION_ARGS) {
   const Value* carried = value_of(PG_GETARG_OID(0));
-  if (carried == NULL) return currval_oid(fcinfo);
+  if (carried == NULL)
+    return currval_oid(fcinfo);
   int64 value;
-  PG_RETURN_INT64(ask_postgres(currval_oid, carried->sequence, &value) ? value : carried->value);
+  if (ask_postgres(currval_oid, carried->sequence, &value))
+    PG_RETURN_INT64(value);
+  PG_RETURN_INT64(carried->value);
 }
 
 static Datum answer_lastval(PG_FUNCTION_ARGS) {
-  if (!is_sequence(last)) return lastval(fcinfo);
+  if (!is_sequence(last_sequence))
+    return lastval(fcinfo);
   int64 value;
-  return ask_postgres(lastval, InvalidOid, &value) ? Int64GetDatum(value) : DirectFunctionCall1(answer_currval, ObjectIdGetDatum(last));
-}
-
-// Built-in functions have no hook. This changes only this process's copy of their table.
-void answer_instead_of(Oid function, PGFunction ours) {
-  PGFunction* entry = (PGFunction*)&fmgr_builtins[fmgr_builtin_oid_index[function]].func;
-  if (*entry == ours) return;
-  const uintptr_t page = sysconf(_SC_PAGESIZE);
-  if (mprotect((void*)((uintptr_t)entry & ~(page - 1)), page, PROT_READ | PROT_WRITE) != 0)
-    elog(ERROR, "a built-in function cannot be replaced: %m");
-  *(volatile PGFunction*)entry = ours;
-}
-
-static needs_fmgr_hook_type next_hook;
-
-// Code from the JIT compiler would call them by name, and not through that table.
-static bool needs_table(Oid function) {
-  return function == F_CURRVAL || function == F_LASTVAL || (next_hook != NULL && next_hook(function));
-}
-
-void sequences_begin_session(void) {
-  next_hook = needs_fmgr_hook;
-  needs_fmgr_hook = needs_table;
+  if (ask_postgres(lastval, InvalidOid, &value))
+    PG_RETURN_INT64(value);
+  return DirectFunctionCall1(answer_currval, ObjectIdGetDatum(last_sequence));
 }
 
 void sequences_restore(StringInfo state) {
   ResetSequenceCaches();
-  sequences_forget();
+  forget_values();
   is_reported = true;
-  if (state == NULL) return;
-  answer_instead_of(F_CURRVAL, answer_currval);
-  answer_instead_of(F_LASTVAL, answer_lastval);
-  last = pq_getmsgint(state, 4);
+  if (state == NULL)
+    return;
+  replace_builtin(F_CURRVAL, answer_currval);
+  replace_builtin(F_LASTVAL, answer_lastval);
+  last_sequence = pq_getmsgint(state, 4);
   while (state->cursor < state->len) {
     const Oid sequence = pq_getmsgint(state, 4);
     note_value(sequence, pq_getmsgint64(state));
   }
+}
+
+static needs_fmgr_hook_type next_hook;
+
+// Code from the JIT compiler would call both functions by name, and so miss their replacement. It
+// does not do that with a function that needs a hook.
+static bool needs_hook(Oid function) {
+  if (function == F_CURRVAL || function == F_LASTVAL)
+    return true;
+  return next_hook != NULL && next_hook(function);
+}
+
+void sequences_begin_session(void) {
+  next_hook = needs_fmgr_hook;
+  needs_fmgr_hook = needs_hook;
+  RegisterXactCallback(follow_transaction, NULL);
+  add_hooks((Hooks){.around_utility = around_utility});
 }

@@ -1,13 +1,40 @@
-// Moves a client's settings: those that it has set, those of its login and role, and the values that it has been told.
-#include "pool.h"
+// Moves a client's settings.
+//
+// A setting has up to two values of the client: that of its login or role, to which RESET returns,
+// and that of SET. Each keeps its origin, so that the next session checks it as the first one did.
+// The entry also has the value that the client has been told, because the next server may have
+// another default.
+//
+// The entry is a list of settings, and a seal. Each setting has:
+//
+//   its name, and whether it is a placeholder (1)
+//   the value of the login, and that of the session: see put_layer()
+//   the value that the client has been told: see put_optional()
+//
+// Comparing all settings takes longer than a short query. So that is only done after a statement or
+// a function that can change one.
+#include <postgres.h>
 
 #include <openssl/hmac.h>
 
+#include "access/htup_details.h"
+#include "access/transam.h"
 #include "access/xlog.h"
 #include "catalog/pg_control.h"
+#include "catalog/pg_language.h"
+#include "catalog/pg_proc.h"
 #include "libpq/pqformat.h"
 #include "miscadmin.h"
+#include "utils/fmgroids.h"
 #include "utils/memutils.h"
+#include "utils/syscache.h"
+
+#include "database/extension/common/connection.h"
+#include "database/extension/common/hooks.h"
+#include "database/extension/pool/defaults.h"
+#include "database/extension/pool/own_work.h"
+#include "database/extension/pool/reports.h"
+#include "database/extension/pool/settings.h"
 
 #define SEAL_SIZE 32
 
@@ -19,130 +46,254 @@ typedef struct {
   Oid role;
 } Layer;
 
+// One setting of the entry.
 typedef struct {
-  const char* name;
+  char* name;
   bool is_placeholder;  // a name that no loaded library knows
-  Layer of_login, of_session;
+  Layer of_login;
+  Layer of_session;
   const char* told;
 } Carried;
 
-bool settings_may_differ;
-static StringInfoData reported;
+// The order in which settings are restored.
+typedef enum {
+  // Outside a transaction, PostgreSQL does not ask whether a tablespace or the like still exists.
+  TURN_WITHOUT_CATALOGS,
+  TURN_WITH_CATALOGS,
+  // session_authorization resets the role.
+  TURN_OF_ROLE,
+} Turn;
 
-// With a seal, the pool cannot make up a value that the role may not set. The key is in pg_control, which all copies share.
+static uint64 version;
+static uint64 compared_version;
+static StringInfoData reported;  // what the pool has, without the seal
+
+// ---- When a setting may change ----
+
+uint64 settings_version(void) {
+  return version;
+}
+
+void settings_follow_message(char type) {
+  if (type == PqMsg_ParameterStatus)
+    version++;
+}
+
+// The statements of functions in SQL and PL/pgSQL pass the hooks themselves.
+static bool may_change_settings(Oid function) {
+  if (function < FirstNormalObjectId)
+    return function == F_SET_CONFIG;
+  HeapTuple row = SearchSysCache1(PROCOID, ObjectIdGetDatum(function));
+  if (!HeapTupleIsValid(row))
+    return false;
+  const bool is_in_c = ((Form_pg_proc)GETSTRUCT(row))->prolang == ClanguageId;
+  // The clause SET leaves a placeholder behind.
+  const bool has_set_clause = !heap_attisnull(row, Anum_pg_proc_proconfig, NULL);
+  ReleaseSysCache(row);
+  return is_in_c || has_set_clause;
+}
+
+static void before_function(Oid function) {
+  if (may_change_settings(function))
+    version++;
+}
+
+static void around_utility(Utility* utility) {
+  if (!IsA(utility->statement, TransactionStmt) && !IsA(utility->statement, DeallocateStmt))
+    version++;
+  run_utility(utility);
+}
+
+void settings_begin_session(void) {
+  const MemoryContext before = MemoryContextSwitchTo(TopMemoryContext);
+  initStringInfo(&reported);
+  MemoryContextSwitchTo(before);
+  note_defaults();
+  add_hooks((Hooks){.before_function = before_function, .around_utility = around_utility});
+}
+
+// ---- The entry ----
+
+// With a seal, the pool cannot make up a value that the role may not set. The key is in pg_control,
+// which all copies of the database share.
 static void seal(const char* state, int size, uint8 result[SEAL_SIZE]) {
   struct {
     char secret[MOCK_AUTH_NONCE_LEN];
-    Oid role, database;
+    Oid role;
+    Oid database;
   } key = {.role = GetAuthenticatedUserId(), .database = MyDatabaseId};
+  StaticAssertStmt(sizeof(key) == MOCK_AUTH_NONCE_LEN + 2 * sizeof(Oid), "the key has padding");
   memcpy(key.secret, GetMockAuthenticationNonce(), sizeof(key.secret));
-  if (HMAC(EVP_sha256(), &key, sizeof(key), (const uint8*)state, size, result, NULL) == NULL) elog(ERROR, "the settings cannot be sealed");
+  if (HMAC(EVP_sha256(), &key, sizeof(key), (const uint8*)state, size, result, NULL) == NULL)
+    elog(ERROR, "the settings cannot be sealed");
+}
+
+// Removes the seal from the end of the entry.
+static void check_seal(StringInfo state) {
+  state->len -= SEAL_SIZE;
+  if (state->len > 0) {
+    uint8 expected[SEAL_SIZE];
+    seal(state->data, state->len, expected);
+    if (timingsafe_bcmp(expected, state->data + state->len, SEAL_SIZE) == 0)
+      return;
+  }
+  ereport(ERROR, errcode(ERRCODE_PROTOCOL_VIOLATION),
+          errmsg("the settings of this client are not from this role and database"));
 }
 
 static void put_optional(StringInfo state, const char* text) {
   pq_sendbyte(state, text != NULL);
-  if (text != NULL) put_text(state, text);
+  if (text != NULL)
+    put_text(state, text);
 }
 
-static const char* take_optional(StringInfo state) { return pq_getmsgbyte(state) ? pq_getmsgrawstring(state) : NULL; }
+static const char* take_optional(StringInfo state) {
+  const bool has_text = pq_getmsgbyte(state);
+  return has_text ? pq_getmsgrawstring(state) : NULL;
+}
 
 static void put_layer(StringInfo state, Layer layer) {
   put_optional(state, layer.text);
-  if (layer.text == NULL) return;
+  if (layer.text == NULL)
+    return;
   pq_sendbyte(state, layer.source);
   pq_sendbyte(state, layer.context);
   pq_sendint32(state, layer.role);
 }
 
 static Layer take_layer(StringInfo state) {
-  Layer layer = {take_optional(state)};
-  if (layer.text == NULL) return layer;
+  Layer layer = {.text = take_optional(state)};
+  if (layer.text == NULL)
+    return layer;
   layer.source = pq_getmsgbyte(state);
   layer.context = pq_getmsgbyte(state);
   layer.role = pq_getmsgint(state, 4);
   return layer;
 }
 
-static void put_setting(StringInfo state, Setting* setting) {
-  const bool of_login = is_of_client(setting->reset_source), of_session = setting->source == PGC_S_SESSION;
-  if (!can_move(setting) || !(of_login || of_session || setting->last_reported != NULL || is_name_of_client(setting))) return;
-  put_text(state, setting->name);
-  pq_sendbyte(state, (setting->flags & GUC_CUSTOM_PLACEHOLDER) != 0);
-  put_layer(state, (Layer){of_login ? text_of(setting, true) : NULL, setting->reset_source, setting->reset_scontext, setting->reset_srole});
-  put_layer(state, (Layer){of_session ? text_of(setting, false) : NULL, setting->source, setting->scontext, setting->srole});
-  put_optional(state, setting->last_reported);
+static void put_carried(StringInfo state, const Carried* carried) {
+  put_text(state, carried->name);
+  pq_sendbyte(state, carried->is_placeholder);
+  put_layer(state, carried->of_login);
+  put_layer(state, carried->of_session);
+  put_optional(state, carried->told);
+}
+
+static Carried* take_carried(StringInfo state) {
+  Carried* carried = palloc(sizeof(Carried));
+  carried->name = (char*)pq_getmsgrawstring(state);
+  carried->is_placeholder = pq_getmsgbyte(state);
+  carried->of_login = take_layer(state);
+  carried->of_session = take_layer(state);
+  carried->told = take_optional(state);
+  return carried;
 }
 
 static void note_reported(const char* state, int size) {
-  const MemoryContext before = MemoryContextSwitchTo(TopMemoryContext);
-  reported.data == NULL ? initStringInfo(&reported) : resetStringInfo(&reported);
-  MemoryContextSwitchTo(before);
+  resetStringInfo(&reported);
   appendBinaryStringInfo(&reported, state, size);
 }
 
+// ---- Reporting ----
+
+static void put_setting(StringInfo state, Setting* setting) {
+  const bool is_of_login = is_of_client(setting->reset_source);
+  const bool is_of_session = setting->source == PGC_S_SESSION;
+  const bool was_told = setting->last_reported != NULL;
+  const bool concerns_client =
+      is_of_login || is_of_session || was_told || is_name_of_client(setting);
+  if (!concerns_client || !can_move(setting))
+    return;
+
+  Carried carried = {
+      .name = (char*)setting->name,
+      .is_placeholder = (setting->flags & GUC_CUSTOM_PLACEHOLDER) != 0,
+      .told = setting->last_reported,
+  };
+  if (is_of_login)
+    carried.of_login = (Layer){reset_value_of_setting(setting), setting->reset_source,
+                               setting->reset_scontext, setting->reset_srole};
+  if (is_of_session)
+    carried.of_session =
+        (Layer){value_of_setting(setting), setting->source, setting->scontext, setting->srole};
+  put_carried(state, &carried);
+}
+
 void settings_report(void) {
-  if (!settings_may_differ) return;
-  settings_may_differ = false;
+  if (compared_version == version)
+    return;
+  compared_version = version;
+
+  // PostgreSQL sorts the settings by name, so equal settings give equal entries.
   StringInfo state = makeStringInfo();
   int count;
   Setting** all = get_guc_variables(&count);
-  for (int i = 0; i < count; ++i) put_setting(state, all[i]);
-  if (state->len == reported.len && memcmp(state->data, reported.data, state->len) == 0) return;
+  for (int i = 0; i < count; i++)
+    put_setting(state, all[i]);
+  if (state->len == reported.len && memcmp(state->data, reported.data, state->len) == 0)
+    return;
   note_reported(state->data, state->len);
+
   uint8 sealed[SEAL_SIZE];
   seal(state->data, state->len, sealed);
   appendBinaryStringInfo(state, sealed, SEAL_SIZE);
   report_entry(KEY_SETTINGS, state);
 }
 
-// A library that is loaded here may refuse what was a placeholder there. PostgreSQL then drops such a value, too.
-static void apply(const Carried* carried) {
-  const int level = carried->is_placeholder ? LOG_SERVER_ONLY : ERROR;
-  if (carried->is_placeholder) find_option(carried->name, true, true, level);
-  const Layer layers[] = {carried->of_login, carried->of_session};
-  for (size_t i = 0; i < lengthof(layers); ++i) {
-    if (layers[i].text == NULL) continue;
-    set_config_option_ext(carried->name, layers[i].text, layers[i].context, layers[i].source, layers[i].role, GUC_ACTION_SET, true, level,
-                          false);
-  }
+// ---- Restoring ----
+
+static Turn turn_of(const Carried* carried) {
+  if (strcmp(carried->name, "role") == 0)
+    return TURN_OF_ROLE;
+  if (strcmp(carried->name, "session_authorization") == 0 ||
+      strcmp(carried->name, "client_encoding") == 0)
+    return TURN_WITH_CATALOGS;
+  const Setting* setting = find_option(carried->name, false, true, ERROR);
+  const bool needs_privilege = setting != NULL && setting->context != PGC_USERSET;
+  return needs_privilege ? TURN_WITH_CATALOGS : TURN_WITHOUT_CATALOGS;
 }
 
-// Most settings are applied outside a transaction, where PostgreSQL does not ask whether a tablespace or the like still exists. The
-// others need the catalogs. `role` comes last, because session_authorization resets it.
-static int turn_of(const Carried* carried) {
-  if (strcmp(carried->name, "role") == 0) return 2;
-  const Setting* setting = find_option(carried->name, false, true, ERROR);
-  return strcmp(carried->name, "session_authorization") == 0 || strcmp(carried->name, "client_encoding") == 0 ||
-         (setting != NULL && setting->context != PGC_USERSET);
+static void apply_layer(const char* name, Layer layer, int error_level) {
+  if (layer.text != NULL)
+    set_config_option_ext(name, layer.text, layer.context, layer.source, layer.role, GUC_ACTION_SET,
+                          true, error_level, false);
+}
+
+static void apply(const Carried* carried, Turn turn) {
+  const bool has_value = carried->of_login.text != NULL || carried->of_session.text != NULL;
+  if (has_value && turn != TURN_WITHOUT_CATALOGS)
+    need_transaction();
+
+  // A library that is loaded here may refuse what was a placeholder there. PostgreSQL then drops
+  // such a value, too.
+  const int error_level = carried->is_placeholder ? LOG_SERVER_ONLY : ERROR;
+  if (carried->is_placeholder)
+    find_option(carried->name, true, true, error_level);
+  apply_layer(carried->name, carried->of_login, error_level);
+  apply_layer(carried->name, carried->of_session, error_level);
+
+  Setting* setting = find_option(carried->name, false, true, ERROR);
+  if (setting != NULL && carried->told != NULL)
+    setting->last_reported = guc_strdup(ERROR, carried->told);
 }
 
 void settings_restore(StringInfo state) {
-  uint8 sealed[SEAL_SIZE];
-  state->len -= SEAL_SIZE;
-  if (state->len > 0) seal(state->data, state->len, sealed);
-  if (state->len <= 0 || timingsafe_bcmp(sealed, state->data + state->len, SEAL_SIZE) != 0)
-    ereport(ERROR, errcode(ERRCODE_PROTOCOL_VIOLATION), errmsg("the settings of this client are not from this role and database"));
-  List *settings = NIL, *names = NIL;
+  check_seal(state);
+  List* settings = NIL;
+  List* names = NIL;
   while (state->cursor < state->len) {
-    Carried* carried = palloc(sizeof(Carried));
-    carried->name = pq_getmsgrawstring(state);
-    carried->is_placeholder = pq_getmsgbyte(state);
-    carried->of_login = take_layer(state);
-    carried->of_session = take_layer(state);
-    carried->told = take_optional(state);
+    Carried* carried = take_carried(state);
     settings = lappend(settings, carried);
-    names = lappend(names, (char*)carried->name);
+    names = lappend(names, carried->name);
   }
+
+  end_transaction();
   return_to_defaults(names);
-  for (int turn = 0; turn < 3; ++turn) {
-    ListCell* each;
-    foreach (each, settings) {
-      const Carried* carried = lfirst(each);
-      if (turn_of(carried) != turn) continue;
-      if (turn > 0 && (carried->of_login.text != NULL || carried->of_session.text != NULL)) need_transaction();
-      apply(carried);
-      Setting* setting = find_option(carried->name, false, true, ERROR);
-      if (setting != NULL && carried->told != NULL) setting->last_reported = guc_strdup(ERROR, carried->told);
+  version++;
+  for (Turn turn = TURN_WITHOUT_CATALOGS; turn <= TURN_OF_ROLE; turn++) {
+    foreach_ptr (Carried, carried, settings) {
+      if (turn_of(carried) == turn)
+        apply(carried, turn);
     }
   }
   if (session_preload_libraries_string[0] != '\0' || local_preload_libraries_string[0] != '\0') {
@@ -154,24 +305,31 @@ void settings_restore(StringInfo state) {
 
 void settings_clear(void) {
   return_to_defaults(NIL);
+  version++;
   note_reported("", 0);
+}
+
+static void tell_client(Setting* setting) {
+  const char* value = ShowGUCOption(setting, false);
+  if (setting->last_reported != NULL && strcmp(setting->last_reported, value) == 0)
+    return;
+  StringInfoData message;
+  pq_beginmessage(&message, PqMsg_ParameterStatus);
+  pq_sendstring(&message, setting->name);
+  pq_sendstring(&message, value);
+  pq_endmessage(&message);
+  guc_free(setting->last_reported);
+  setting->last_reported = guc_strdup(ERROR, value);
 }
 
 // PostgreSQL itself only tells of what has changed in this session.
 void settings_tell_client(void) {
-  if (!settings_may_differ) return;
+  if (compared_version == version)
+    return;
   int count;
   Setting** all = get_guc_variables(&count);
-  for (int i = 0; i < count; ++i) {
-    if ((all[i]->flags & GUC_REPORT) == 0) continue;
-    const char* value = ShowGUCOption(all[i], false);
-    if (all[i]->last_reported != NULL && strcmp(all[i]->last_reported, value) == 0) continue;
-    StringInfoData message;
-    pq_beginmessage(&message, PqMsg_ParameterStatus);
-    pq_sendstring(&message, all[i]->name);
-    pq_sendstring(&message, value);
-    pq_endmessage(&message);
-    guc_free(all[i]->last_reported);
-    all[i]->last_reported = guc_strdup(ERROR, value);
+  for (int i = 0; i < count; i++) {
+    if ((all[i]->flags & GUC_REPORT) != 0)
+      tell_client(all[i]);
   }
 }

@@ -1,36 +1,71 @@
-// Moves a client's prepared statements. They keep their names, and PostgreSQL analyses each one again when it is next used.
-#include "pool.h"
+// Keeps the pool's copy of a client's prepared statements equal to the session's.
+//
+// They keep their names, so SQL and the protocol both find them after a move. The module remembers
+// which ones the pool has. After a transaction that may have prepared or dropped one, it compares
+// those with PostgreSQL's.
+//
+// The unnamed statement is not among them. PostgreSQL does not show it, so the pool keeps it
+// itself.
+#include <postgres.h>
 
-#include "catalog/pg_type.h"
-#include "commands/prepare.h"
-#include "libpq/pqformat.h"
-#include "nodes/makefuncs.h"
 #include "parser/analyze.h"
 #include "parser/parser.h"
-#include "tcop/tcopprot.h"
-#include "tcop/utility.h"
-#include "utils/builtins.h"
 #include "utils/fmgroids.h"
 #include "utils/hsearch.h"
-#include "utils/syscache.h"
 
-// A statement that the pool knows.
+#include "database/extension/common/builtins.h"
+#include "database/extension/common/hooks.h"
+#include "database/extension/pool/own_work.h"
+#include "database/extension/pool/pins.h"
+#include "database/extension/pool/reports.h"
+#include "database/extension/pool/statement_entry.h"
+#include "database/extension/pool/statements.h"
+
+// A statement that the pool has.
 typedef struct {
   char name[NAMEDATALEN];
-  TimestampTz prepared_at;
+  TimestampTz prepared_at;  // tells it from a later one with the same name
 } Known;
 
-bool statements_may_differ;
 static HTAB* known;
-static bool parses_unnamed;
-static bool has_parsed[2];  // since the last report, without and with standard_conforming_strings
+static bool may_differ;
+
+// How texts were read since the last report. A statement does not remember that itself.
+static bool has_parsed_conforming;
+static bool has_parsed_escapes;
+
+// ---- When a statement may change ----
+
+static bool is_parsing_unnamed;
 static post_parse_analyze_hook_type next_hook;
 
-// Most drivers send each query as the unnamed statement, which the pool keeps itself. Only this saves a look at all the others.
+// Most drivers send each query as the unnamed statement. Only this saves a look at all the others.
 static void follow_analysis(ParseState* state, Query* query, JumbleState* jumble) {
-  parses_unnamed = strcmp(CurrentMemoryContext->name, "unnamed prepared statement") == 0;
-  has_parsed[standard_conforming_strings] = true;
-  if (next_hook != NULL) next_hook(state, query, jumble);
+  is_parsing_unnamed = strcmp(CurrentMemoryContext->name, "unnamed prepared statement") == 0;
+  if (standard_conforming_strings)
+    has_parsed_conforming = true;
+  else
+    has_parsed_escapes = true;
+  if (next_hook != NULL)
+    next_hook(state, query, jumble);
+}
+
+void statements_follow_message(char type) {
+  if (type == PqMsg_CloseComplete || (type == PqMsg_ParseComplete && !is_parsing_unnamed))
+    may_differ = true;
+  if (type == PqMsg_ParseComplete)
+    is_parsing_unnamed = false;
+}
+
+static bool discards_all(const Node* statement) {
+  return IsA(statement, DiscardStmt) && ((const DiscardStmt*)statement)->target == DISCARD_ALL;
+}
+
+static void around_utility(Utility* utility) {
+  const Node* statement = utility->statement;
+  if (IsA(statement, PrepareStmt) || IsA(statement, DeallocateStmt) || discards_all(statement))
+    may_differ = true;
+  run_utility(utility);
 }
 
 void statements_begin_session(void) {
@@ -38,121 +73,79 @@ void statements_begin_session(void) {
   known = hash_create("fluxpg statements", 32, &sizes, HASH_ELEM | HASH_STRINGS);
   next_hook = post_parse_analyze_hook;
   post_parse_analyze_hook = follow_analysis;
+  add_hooks((Hooks){.around_utility = around_utility});
 }
 
-void statements_follow_parse(void) {
-  statements_may_differ = statements_may_differ || !parses_unnamed;
-  parses_unnamed = false;
+// ---- Reporting ----
+
+static const char* key_of(const char* name) {
+  return psprintf(KEY_STATEMENT "%s", name);
 }
 
 static void remember(const PreparedStatement* statement) {
-  ((Known*)hash_search(known, statement->stmt_name, HASH_ENTER, NULL))->prepared_at = statement->prepare_time;
+  Known* entry = hash_search(known, statement->stmt_name, HASH_ENTER, NULL);
+  entry->prepared_at = statement->prepare_time;
 }
 
 static void report_statement(const PreparedStatement* statement) {
-  const CachedPlanSource* source = statement->plansource;
-  StringInfo state = makeStringInfo();
-  if (has_parsed[false] && has_parsed[true] && strchr(source->query_string, '\\') != NULL) pin_for_good();  // it has two meanings
-  pq_sendbyte(state, !has_parsed[false]);
-  pq_sendint32(state, statement->from_sql ? source->raw_parse_tree->stmt_location : -1);
-  put_text(state, source->query_string);
-  pq_sendint32(state, source->num_params);
-  for (int i = 0; i < source->num_params; ++i) pq_sendint32(state, source->param_types[i]);
-  pq_sendint32(state, source->resultDesc == NULL ? -1 : source->resultDesc->natts);
-  for (int i = 0; source->resultDesc != NULL && i < source->resultDesc->natts; ++i) {
-    const Form_pg_attribute column = TupleDescAttr(source->resultDesc, i);
-    put_text(state, NameStr(column->attname));
-    pq_sendint32(state, column->atttypid);
-    pq_sendint32(state, column->atttypmod);
-    pq_sendint32(state, column->attcollation);
-  }
-  report_entry(psprintf(KEY_STATEMENT "%s", statement->stmt_name), state);
+  const bool has_backslash = strchr(statement->plansource->query_string, '\\') != NULL;
+  const bool has_two_meanings = has_backslash && has_parsed_conforming && has_parsed_escapes;
+  if (has_two_meanings)
+    pin_for_good();
+  report_entry(key_of(statement->stmt_name), entry_of_statement(statement, !has_parsed_escapes));
   remember(statement);
 }
 
-static void report_differences(void) {
+static void report_dropped(void) {
   HASH_SEQ_STATUS all;
   hash_seq_init(&all, known);
-  for (const Known* old; (old = hash_seq_search(&all)) != NULL;) {
+  const Known* old;
+  while ((old = hash_seq_search(&all)) != NULL) {
     const PreparedStatement* statement = FetchPreparedStatement(old->name, false);
-    if (statement != NULL && statement->prepare_time == old->prepared_at) continue;
-    report_entry(psprintf(KEY_STATEMENT "%s", old->name), NULL);
+    if (statement != NULL && statement->prepare_time == old->prepared_at)
+      continue;
+    report_entry(key_of(old->name), NULL);
     hash_search(known, old->name, HASH_REMOVE, NULL);
   }
-  ListCell* name;
-  foreach (name, texts_from(F_PG_PREPARED_STATEMENT)) {
-    if (hash_search(known, lfirst(name), HASH_FIND, NULL) == NULL) report_statement(FetchPreparedStatement(lfirst(name), true));
+}
+
+static void report_new(void) {
+  need_transaction();
+  const List* names = texts_from_builtin(F_PG_PREPARED_STATEMENT);
+  foreach_ptr (char, name, names) {
+    if (hash_search(known, name, HASH_FIND, NULL) == NULL)
+      report_statement(FetchPreparedStatement(name, true));
   }
 }
 
 void statements_report(void) {
-  if (statements_may_differ) report_differences();
-  statements_may_differ = parses_unnamed = has_parsed[false] = has_parsed[true] = false;
+  if (may_differ) {
+    report_dropped();
+    report_new();
+  }
+  may_differ = false;
+  is_parsing_unnamed = false;
+  has_parsed_conforming = false;
+  has_parsed_escapes = false;
 }
+
+// ---- Restoring ----
 
 void statements_clear(void) {
   DropAllPreparedStatements();
   HASH_SEQ_STATUS all;
   hash_seq_init(&all, known);
-  for (const Known* old; (old = hash_seq_search(&all)) != NULL;) hash_search(known, old->name, HASH_REMOVE, NULL);
+  const Known* old;
+  while ((old = hash_seq_search(&all)) != NULL)
+    hash_search(known, old->name, HASH_REMOVE, NULL);
 }
 
-// `place` is that of a PREPARE in the text, or -1 for a statement of the protocol. NULL: the statement is empty.
-static RawStmt* parse(const char* text, bool conforming_strings, int place) {
-  const bool conforming = standard_conforming_strings;
-  standard_conforming_strings = conforming_strings;
-  List* statements = raw_parser(text, RAW_PARSE_DEFAULT);
-  standard_conforming_strings = conforming;
-  if (place < 0) return statements == NIL ? NULL : linitial(statements);
-  ListCell* each;
-  foreach (each, statements) {
-    RawStmt* raw = lfirst(each);
-    if (raw->stmt_location != place || !IsA(raw->stmt, PrepareStmt)) continue;
-    raw->stmt = ((PrepareStmt*)raw->stmt)->query;
-    return raw;
-  }
-  elog(ERROR, "a prepared statement is not in its text");
-}
-
-// The client relies on the columns that it was told. If they have changed since, PostgreSQL refuses the statement, as it would anyway.
-static TupleDesc take_columns(StringInfo state) {
-  const int count = (int)pq_getmsgint(state, 4);
-  if (count < 0 || count > MaxTupleAttributeNumber) return NULL;
-  const TupleDesc columns = CreateTemplateTupleDesc(count);
-  for (int i = 0; i < count; ++i) {
-    const char* name = pq_getmsgrawstring(state);
-    const Oid type = pq_getmsgint(state, 4);
-    const bool exists = SearchSysCacheExists1(TYPEOID, ObjectIdGetDatum(type));
-    TupleDescInitEntry(columns, (AttrNumber)(i + 1), name, exists ? type : UNKNOWNOID, (int32)pq_getmsgint(state, 4), 0);
-    TupleDescInitEntryCollation(columns, (AttrNumber)(i + 1), pq_getmsgint(state, 4));
-  }
-  return columns;
-}
-
-// Opens no table, so it neither waits for a lock nor fails because a table is gone.
-void statements_restore(const char* name, StringInfo state) {
+void statements_restore(const char* name, StringInfo entry) {
   DropPreparedStatement(name, false);
   hash_search(known, name, HASH_REMOVE, NULL);
-  if (state == NULL) return;
+  if (entry == NULL)
+    return;
   need_transaction();
-  const bool conforming_strings = pq_getmsgbyte(state);
-  const int place = (int)pq_getmsgint(state, 4);
-  const char* text = pq_getmsgrawstring(state);
-  const int count = (int)pq_getmsgint(state, 4);
-  Oid* types = palloc(mul_size(sizeof(Oid), count));
-  for (int i = 0; i < count; ++i) types[i] = pq_getmsgint(state, 4);
-  RawStmt* raw = parse(text, conforming_strings, place);
-  const bool is_analysed_later = raw != NULL && stmt_requires_parse_analysis(raw);
-  List* queries = raw == NULL || is_analysed_later ? NIL : pg_analyze_and_rewrite_fixedparams(raw, text, types, count, NULL);
-
-  CachedPlanSource* source = CreateCachedPlan(raw, text, raw == NULL ? CMDTAG_UNKNOWN : CreateCommandTag(raw->stmt));
-  CompleteCachedPlan(source, NIL, NULL, types, count, NULL, NULL, CURSOR_OPT_PARALLEL_OK, true);
-  const MemoryContext before = MemoryContextSwitchTo(source->query_context);
-  source->query_list = copyObjectImpl(queries);
-  MemoryContextSwitchTo(source->context);
-  source->resultDesc = take_columns(state);
-  MemoryContextSwitchTo(before);
-  source->is_valid = !is_analysed_later;
-  StorePreparedStatement(name, source, place >= 0);
+  prepare_from_entry(name, entry);
   remember(FetchPreparedStatement(name, true));
 }

@@ -1,65 +1,90 @@
-// Gives a standby a lease, when its node's router asks.
-#include "reads.h"
+// Answers the router's LEASE_QUERY. waits.c explains why a lease keeps local reads fresh.
+//
+// 1. The primary notes the time. The lease lasts from then on, however long the next steps take.
+// 2. It writes an empty record, and waits until this standby and a quorum have flushed it. So the
+//    next primary will know of the lease, and a primary that is cut off gives none.
+// 3. It lists the standby as a holder. Each commit from now on waits for that standby.
+// 4. It reads its position, which so covers each commit that has not seen the holder.
+#include <postgres.h>
 
 #include "access/xlog.h"
 #include "access/xloginsert.h"
 #include "catalog/pg_control.h"
-#include "libpq/libpq.h"
 #include "libpq/pqformat.h"
 #include "miscadmin.h"
 #include "replication/syncrep.h"
 #include "replication/walsender.h"
 #include "replication/walsender_private.h"
-#include "storage/proc.h"
+#include "storage/lwlock.h"
 #include "tcop/tcopprot.h"
 #include "utils/timestamp.h"
 #include "utils/wait_event.h"
 
-// The router has a sentence for each.
-typedef enum { GRANTED = 'y', OFF = 'o', ALONE = 'a', OLDER_STANDBY = 'v', NO_STREAM = 's', SLOW = 'l', BARRED = 'b' } Verdict;
+#include "database/extension/common/connection.h"
+#include "database/extension/common/shared_memory.h"
+#include "database/extension/pool/reports.h"
+#include "database/extension/reads/grants.h"
+#include "database/extension/reads/leases.h"
 
-static const PQcommMethods* of_socket;
+static const PQcommMethods* socket_below;
 
 static bool is_sender_with_number(int pid) {
-  for (int i = 0; i < MaxBackends; ++i) {
-    if (ProcGlobal->allProcs[i].pid == pid && pg_atomic_read_u64(&leases->processes[i].receiver) != 0) return true;
+  for (int i = 0; i < MaxBackends; i++) {
+    if (pid_of_process(i) == pid && pg_atomic_read_u64(&leases->processes[i].receiver) != 0)
+      return true;
   }
   return false;
 }
 
+// A standby that sends no number does not know of leases, and would not wait for their end.
 static bool has_older_standby(void) {
-  for (int i = 0; i < max_wal_senders; ++i) {
+  for (int i = 0; i < max_wal_senders; i++) {
     const volatile WalSnd* sender = &WalSndCtl->walsnds[i];
     const int pid = sender->pid;
-    if (pid != 0 && sender->sync_standby_priority > 0 && !is_sender_with_number(pid)) return true;
+    const bool is_synchronous = pid != 0 && sender->sync_standby_priority > 0;
+    if (is_synchronous && !is_sender_with_number(pid))
+      return true;
   }
   return false;
 }
 
-// 0 if commits wait for no standby. Then another node could become the primary without them.
-static XLogRecPtr end_of_quorum(void) {
+// If commits wait for no standby, another node could become the primary without the empty record.
+static bool has_quorum(void) {
   LWLockAcquire(SyncRepLock, LW_SHARED);
-  const XLogRecPtr end = (WalSndCtl->sync_standbys_status & SYNC_STANDBY_DEFINED) == 0 ? 0 : Max(WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH], 1);
+  const bool is_defined = (WalSndCtl->sync_standbys_status & SYNC_STANDBY_DEFINED) != 0;
   LWLockRelease(SyncRepLock);
-  return end;
+  return is_defined;
 }
 
-// A sender may outlast its connection, beside the next one.
+static bool quorum_has_flushed(XLogRecPtr position) {
+  LWLockAcquire(SyncRepLock, LW_SHARED);
+  const bool is_defined = (WalSndCtl->sync_standbys_status & SYNC_STANDBY_DEFINED) != 0;
+  const bool has_flushed = WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH] >= position;
+  LWLockRelease(SyncRepLock);
+  return is_defined && has_flushed;
+}
+
+// A sender may outlast its connection, beside the next one. So the one that has come furthest is
+// taken. False if there is none.
 static bool find_stream(const char* name, Lease* lease) {
   XLogRecPtr furthest = InvalidXLogRecPtr;
-  for (int i = 0; i < MaxBackends; ++i) {
-    Process* each = &leases->processes[i];
-    const uint64 receiver = pg_atomic_read_u64(&each->receiver);
+  for (int i = 0; i < MaxBackends; i++) {
+    Process* sender = &leases->processes[i];
+    const uint64 receiver = pg_atomic_read_u64(&sender->receiver);
     pg_read_barrier();
-    if (receiver == 0 || strncmp(each->name, name, NAMEDATALEN) != 0 || pg_atomic_read_u64(&each->flushed) <= furthest) continue;
-    furthest = pg_atomic_read_u64(&each->flushed);
-    lease->receiver = receiver;
-    lease->sender = i;
+    if (receiver == 0 || strncmp(sender->name, name, NAMEDATALEN) != 0)
+      continue;
+    const XLogRecPtr flushed = pg_atomic_read_u64(&sender->flushed);
+    if (flushed > furthest) {
+      furthest = flushed;
+      lease->receiver = receiver;
+      lease->sender = i;
+    }
   }
   return furthest != InvalidXLogRecPtr;
 }
 
-// It makes no checkpoint or archived segment due.
+// The record makes no checkpoint and no archived segment due.
 static XLogRecPtr write_empty_record(void) {
   char nothing = 0;
   XLogBeginInsert();
@@ -67,83 +92,115 @@ static XLogRecPtr write_empty_record(void) {
   XLogSetRecordFlags(XLOG_MARK_UNIMPORTANT);
   const XLogRecPtr end = XLogInsert(RM_XLOG_ID, XLOG_NOOP);
   XLogFlush(end);
+  // The record belongs to no transaction, so the next one has nothing to commit.
   XactLastRecEnd = InvalidXLogRecPtr;
   return end;
 }
 
-static bool is_confirmed(const Lease* lease, int64 deadline) {
+static bool await_confirmation(const Lease* lease, int64 deadline) {
   const XLogRecPtr record = write_empty_record();
-  bool all_have;
+  bool is_confirmed;
   ConditionVariablePrepareToSleep(&leases->progress);
-  for (int64 now; !(all_have = has_flushed(lease, record) && end_of_quorum() >= record) && (now = boot_time()) < deadline;)
-    ConditionVariableTimedSleep(&leases->progress, (deadline - now) / MILLISECOND + 1, PG_WAIT_EXTENSION);
-  ConditionVariableCancelSleep();
-  return all_have;
-}
-
-// That of this name, or else one whose lease is over. NULL: it must wait. The caller has the lock.
-static Holder* place_for(const char* name, uint64 receiver, int64 now) {
-  Holder* unused = NULL;
-  for (Holder* each = leases->holders; each < leases->holders + MOST_HOLDERS; ++each) {
-    if (strncmp(each->name, name, NAMEDATALEN) == 0)
-      return now < each->barred_until || (now < each->lease.until && each->lease.receiver != receiver) ? NULL : each;
-    if (each->lease.until <= now && (unused == NULL || each->lease.until < unused->lease.until)) unused = each;
+  for (;;) {
+    is_confirmed = holder_has_flushed(lease, record) && quorum_has_flushed(record);
+    const int64 left = deadline - boot_time();
+    if (is_confirmed || left <= 0)
+      break;
+    ConditionVariableTimedSleep(&leases->progress, left / MILLISECOND + 1, PG_WAIT_EXTENSION);
   }
-  if (unused == NULL) return NULL;
-  *unused = (Holder){0};
-  strlcpy(unused->name, name, NAMEDATALEN);
-  return unused;
+  ConditionVariableCancelSleep();
+  return is_confirmed;
 }
 
-static bool list_holder(const char* name, Lease lease) {
+// The caller of these two has the lock of the holders.
+static Holder* find_holder(const char* name) {
+  for (int i = 0; i < MOST_HOLDERS; i++) {
+    if (strncmp(leases->holders[i].name, name, NAMEDATALEN) == 0)
+      return &leases->holders[i];
+  }
+  return NULL;
+}
+
+// Takes the place whose lease has been over for longest. NULL if all are in use.
+static Holder* add_holder(const char* name, int64 now) {
+  Holder* oldest = &leases->holders[0];
+  for (int i = 1; i < MOST_HOLDERS; i++) {
+    if (leases->holders[i].lease.until < oldest->lease.until)
+      oldest = &leases->holders[i];
+  }
+  if (oldest->lease.until > now)
+    return NULL;
+  *oldest = (Holder){0};
+  strlcpy(oldest->name, name, NAMEDATALEN);
+  return oldest;
+}
+
+static bool may_hold(const Holder* holder, const Lease* lease, int64 now) {
+  // Commits must go on waiting for the stream of a lease that is not over.
+  const bool has_other_stream =
+      now < holder->lease.until && holder->lease.receiver != lease->receiver;
+  return now >= holder->barred_until && !has_other_stream;
+}
+
+static bool list_holder(const char* name, const Lease* lease) {
   const int64 now = boot_time();
   SpinLockAcquire(&leases->lock);
-  Holder* holder = place_for(name, lease.receiver, now);
-  if (holder != NULL && lease.until > holder->lease.until) holder->lease = lease;
-  if (holder != NULL) raise_to(&leases->last_lease_ends, lease.until);
+  Holder* holder = find_holder(name);
+  if (holder == NULL)
+    holder = add_holder(name, now);
+  const bool is_listed = holder != NULL && may_hold(holder, lease, now);
+  if (is_listed) {
+    if (lease->until > holder->lease.until)
+      holder->lease = *lease;
+    raise_to(&leases->last_lease_ends, lease->until);
+  }
   SpinLockRelease(&leases->lock);
+  // Between the steps 3 and 4. Its counterpart is in await_holders().
   pg_memory_barrier();
-  return holder != NULL;
+  return is_listed;
 }
 
-static Verdict grant(const char* name, Lease* lease) {
+static LeaseVerdict grant(const char* name, Lease* lease) {
   const int64 asked = boot_time();
-  if (!gives_leases) return OFF;
-  if (RecoveryInProgress() || !find_stream(name, lease)) return NO_STREAM;
-  if (end_of_quorum() == 0) return ALONE;
-  if (has_older_standby()) return OLDER_STANDBY;
-  if (!is_confirmed(lease, asked + LATE)) return SLOW;
-  lease->until = asked + LEASE;
-  return list_holder(name, *lease) ? GRANTED : BARRED;
+  if (!gives_leases)
+    return LEASE_OFF;
+  if (RecoveryInProgress() || !find_stream(name, lease))
+    return LEASE_NO_STREAM;
+  if (!has_quorum())
+    return LEASE_ALONE;
+  if (has_older_standby())
+    return LEASE_OLDER_STANDBY;
+  if (!await_confirmation(lease, asked + LATE_AFTER))
+    return LEASE_SLOW;
+  lease->until = asked + LEASE_LASTS;
+  return list_holder(name, lease) ? LEASE_GRANTED : LEASE_BARRED;
 }
 
-// The position is read after the listing, so it covers each commit that has not seen this lease.
 static void answer(const char* name) {
+  const int64 epochs_apart = (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * USECS_PER_DAY;
   Lease lease = {0};
-  const Verdict verdict = grant(name, &lease);
-  StringInfoData message;
-  initStringInfo(&message);
-  appendStringInfoChar(&message, 'l');
-  put_text(&message, "");
-  pq_sendbyte(&message, verdict);
-  pq_sendint64(&message, lease.receiver);
-  pq_sendint64(&message, verdict == GRANTED ? shown_position() : InvalidXLogRecPtr);
-  pq_sendint64(&message, GetCurrentTimestamp() + (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * USECS_PER_DAY);
-  of_socket->putmessage(REPORT_MESSAGE, message.data, message.len);
-  pfree(message.data);
+  const LeaseVerdict verdict = grant(name, &lease);
+  StringInfoData value;
+  initStringInfo(&value);
+  pq_sendbyte(&value, verdict);
+  pq_sendint64(&value, lease.receiver);
+  pq_sendint64(&value, verdict == LEASE_GRANTED ? shown_position() : InvalidXLogRecPtr);
+  pq_sendint64(&value, GetCurrentTimestamp() + epochs_apart);
+  report(REPORT_LEASE, "", &value);
+  pfree(value.data);
 }
 
+// The query has only a comment, so PostgreSQL answers that it is empty.
 static int put_message(char type, const char* data, size_t size) {
-  const size_t length = strlen(FLUXPG_LEASE_QUERY);
-  if (type == PqMsg_EmptyQueryResponse && debug_query_string != NULL && strncmp(debug_query_string, FLUXPG_LEASE_QUERY, length) == 0)
-    answer(debug_query_string + length);
-  return of_socket->putmessage(type, data, size);
+  const bool is_empty_query = type == PqMsg_EmptyQueryResponse && debug_query_string != NULL;
+  if (is_empty_query && strncmp(debug_query_string, LEASE_QUERY, strlen(LEASE_QUERY)) == 0)
+    answer(debug_query_string + strlen(LEASE_QUERY));
+  return socket_below->putmessage(type, data, size);
 }
 
-void grants_begin_session(void) {
-  static PQcommMethods ours;
-  of_socket = PqCommMethods;
-  ours = *of_socket;
-  ours.putmessage = put_message;
-  PqCommMethods = &ours;
+void grants_begin_session(const Port* port) {
+  if (strcmp(port->user_name, "fluxpg_pool") != 0)
+    return;
+  wrap_socket(&socket_below)->putmessage = put_message;
+  reports_begin_session(socket_below);
 }

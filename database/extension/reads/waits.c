@@ -1,5 +1,24 @@
-// Lets the primary's commits wait for the leases, and its statements for the commits that a standby has shown first.
-#include "reads.h"
+// The primary's waits, which keep local reads from being stale.
+//
+// The claim: a local read sees each synchronous commit that was acknowledged before it began.
+//
+// A read runs on a standby only while that holds a lease. Take any such commit. Either it has seen
+// the lease in the list of holders, or it has not.
+//
+// 1. If it has, it was acknowledged only once the standby had flushed it, or once the lease was
+//    over: await_holders(). The read first waits for the replay of all that is flushed.
+// 2. If it has not, it was visible before the holder was listed. The lease's position was read
+//    after that, so it covers the commit. The read first waits for the replay of that position.
+// 3. A new primary has no list of its predecessor's holders. So it commits nothing until their
+//    leases are over: await_old_leases().
+//
+// A standby may also be ahead: it can show a commit that the primary does not show yet, because the
+// commit still waits for a quorum. A client must not see such a row vanish again.
+//
+// 4. So the next statement at the primary waits for these commits: await_visible().
+//
+// simulation/model checks this argument in every order of events.
+#include <postgres.h>
 
 #include "access/xlog.h"
 #include "miscadmin.h"
@@ -8,106 +27,166 @@
 #include "storage/latch.h"
 #include "utils/wait_event.h"
 
+#include "database/extension/commits.h"
+#include "database/extension/common/hooks.h"
+#include "database/extension/reads/leases.h"
+#include "database/extension/reads/waits.h"
+
+// A holder that delays a commit gets no new lease for a time, which doubles if it happens again.
 #define FIRST_BAR (5000 * MILLISECOND)
 #define LONGEST_BAR (300000 * MILLISECOND)
 #define FORGIVEN_AFTER (600000 * MILLISECOND)
+
+// Reads must go on while commits are stuck.
 #define VISIBLE_WITHIN (1000 * MILLISECOND)
+#define LOOK_EVERY_US 200
 
-static bool is_committing, is_unflushed;
+#define NOBODY_IS_MISSING PG_INT64_MAX
 
-void raise_to(pg_atomic_uint64* value, uint64 least) {
-  for (uint64 seen = pg_atomic_read_u64(value); seen < least && !pg_atomic_compare_exchange_u64(value, &seen, least);) continue;
-}
+typedef enum {
+  COMMIT_NONE,
+  COMMIT_FLUSHED,    // it is flushed before it becomes visible
+  COMMIT_UNFLUSHED,  // it has synchronous_commit=off, and counts in unflushed_commits
+} Commit;
 
-// The number is read last, because the sender's place may go to another one.
-bool has_flushed(const Lease* lease, XLogRecPtr position) {
-  Process* sender = &leases->processes[lease->sender];
-  const XLogRecPtr flushed = pg_atomic_read_u64(&sender->flushed);
-  pg_read_barrier();
-  return flushed >= position && pg_atomic_read_u64(&sender->receiver) == lease->receiver;
-}
+static Commit running_commit;
 
-// At or after the end of each commit that is visible.
-XLogRecPtr shown_position(void) {
-  const bool is_unknown = pg_atomic_read_u32(&leases->unflushed_commits) > 0;
-  pg_read_barrier();
-  return is_unknown ? GetXLogInsertEndRecPtr() : Max(GetFlushRecPtr(NULL), pg_atomic_read_u64(&leases->unflushed_end));
-}
+// ---- 1. A commit waits for the holders ----
 
 static void bar(Holder* holder) {
   const int64 now = boot_time();
   SpinLockAcquire(&leases->lock);
-  const bool is_new = now >= holder->barred_until, is_forgiven = holder->barred_for == 0 || now - holder->barred_until > FORGIVEN_AFTER;
-  if (is_new) holder->barred_for = is_forgiven ? FIRST_BAR : Min(2 * holder->barred_for, LONGEST_BAR);
-  if (is_new) holder->barred_until = now + holder->barred_for;
+  // Several commits may find the same delay.
+  if (now >= holder->barred_until) {
+    const bool is_forgiven = holder->barred_for == 0 || now - holder->barred_until > FORGIVEN_AFTER;
+    holder->barred_for = is_forgiven ? FIRST_BAR : Min(2 * holder->barred_for, LONGEST_BAR);
+    holder->barred_until = now + holder->barred_for;
+  }
   SpinLockRelease(&leases->lock);
 }
 
-// Raises no error: the transaction has committed.
+// Bars the holders that are late. Returns when to look again, or NOBODY_IS_MISSING.
+static int64 look_at_holders(const Lease given[MOST_HOLDERS], XLogRecPtr commit, int64 late_at) {
+  const int64 now = boot_time();
+  int64 next_look = NOBODY_IS_MISSING;
+  for (int i = 0; i < MOST_HOLDERS; i++) {
+    if (now >= given[i].until || holder_has_flushed(&given[i], commit))
+      continue;
+    next_look = Min(next_look, given[i].until);
+    if (now >= late_at)
+      bar(&leases->holders[i]);
+    else
+      next_look = Min(next_look, late_at);
+  }
+  return next_look;
+}
+
+// ConditionVariableTimedSleep() would exit with the postmaster, which is a PANIC in the middle of a
+// commit.
+static void sleep_until_progress(int64 until) {
+  const int64 left = until - boot_time();
+  if (left <= 0)
+    return;
+  const int events = WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_POSTMASTER_DEATH,
+                               left / MILLISECOND + 1, WAIT_EVENT_SYNC_REP);
+  if ((events & WL_POSTMASTER_DEATH) != 0)
+    pg_usleep(left);
+  ResetLatch(MyLatch);
+}
+
+// Raises no error, because the transaction has committed.
 static void await_holders(XLogRecPtr commit) {
+  // The commit is visible before the list is read. Its counterpart is in list_holder().
+  Assert(pg_atomic_read_u64(&own_process()->committing) == InvalidXLogRecPtr);
   const int64 began = boot_time();
   pg_memory_barrier();
-  if (began >= (int64)pg_atomic_read_u64(&leases->last_lease_ends)) return;
+  if (began >= (int64)pg_atomic_read_u64(&leases->last_lease_ends))
+    return;
+
+  // A later renewal does not lengthen the wait, because its position covers the commit.
   Lease given[MOST_HOLDERS];
   SpinLockAcquire(&leases->lock);
-  for (int i = 0; i < MOST_HOLDERS; ++i) given[i] = leases->holders[i].lease;
+  for (int i = 0; i < MOST_HOLDERS; i++)
+    given[i] = leases->holders[i].lease;
   SpinLockRelease(&leases->lock);
+
   HOLD_INTERRUPTS();
-  for (int64 now = began;; now = boot_time()) {
+  for (;;) {
     ConditionVariablePrepareToSleep(&leases->progress);
-    int64 wakes = PG_INT64_MAX;
-    for (int i = 0; i < MOST_HOLDERS; ++i) {
-      if (now >= given[i].until || has_flushed(&given[i], commit)) continue;
-      if (now >= began + LATE) bar(&leases->holders[i]);
-      wakes = Min(wakes, now < began + LATE ? Min(given[i].until, began + LATE) : given[i].until);
-    }
-    if (wakes == PG_INT64_MAX) break;
-    // ConditionVariableTimedSleep() would exit with the postmaster, which is a PANIC in the middle of a commit.
-    const int events = WL_LATCH_SET | WL_TIMEOUT | WL_POSTMASTER_DEATH;
-    if (WaitLatch(MyLatch, events, (wakes - now) / MILLISECOND + 1, WAIT_EVENT_SYNC_REP) & WL_POSTMASTER_DEATH) pg_usleep(wakes - now);
-    ResetLatch(MyLatch);
+    const int64 next_look = look_at_holders(given, commit, began + LATE_AFTER);
+    if (next_look == NOBODY_IS_MISSING)
+      break;
+    sleep_until_progress(next_look);
   }
   ConditionVariableCancelSleep();
   RESUME_INTERRUPTS();
 }
 
-void reads_before_commit(void) {
-  if (is_committing || RecoveryInProgress()) return;
-  for (int64 left; (left = (int64)pg_atomic_read_u64(&leases->old_leases_end) - boot_time()) > 0;) pg_usleep(left);
-  if (!gives_leases) return;
-  is_committing = true;
-  is_unflushed = synchronous_commit == SYNCHRONOUS_COMMIT_OFF;
-  if (is_unflushed) pg_atomic_add_fetch_u32(&leases->unflushed_commits, 1);
+// ---- 3. A new primary waits for the old leases ----
+
+static void await_old_leases(void) {
+  for (;;) {
+    const int64 left = (int64)pg_atomic_read_u64(&leases->old_leases_end) - boot_time();
+    if (left <= 0)
+      return;
+    pg_usleep(left);
+  }
+}
+
+// ---- 4. A statement waits for the commits that a standby has shown ----
+
+void await_visible(XLogRecPtr shown) {
+  const int64 deadline = boot_time() + VISIBLE_WITHIN;
+  for (int i = 0; i < MaxBackends; i++) {
+    pg_atomic_uint64* committing = &leases->processes[i].committing;
+    const XLogRecPtr began = pg_atomic_read_u64(committing);
+    // A commit that began later has its record behind that position.
+    if (began == InvalidXLogRecPtr || began >= shown)
+      continue;
+    while (pg_atomic_read_u64(committing) == began && boot_time() < deadline)
+      pg_usleep(LOOK_EVERY_US);
+  }
+  pg_memory_barrier();
+}
+
+// ---- The steps of a commit ----
+
+static void begin_commit(void) {
+  Assert(running_commit == COMMIT_NONE);
+  await_old_leases();
+  if (!gives_leases)
+    return;
+  running_commit = synchronous_commit == SYNCHRONOUS_COMMIT_OFF ? COMMIT_UNFLUSHED : COMMIT_FLUSHED;
+  if (running_commit == COMMIT_UNFLUSHED)
+    pg_atomic_add_fetch_u32(&leases->unflushed_commits, 1);
   pg_atomic_write_u64(&own_process()->committing, GetFlushRecPtr(NULL));
 }
 
-// `end` is 0 if it has failed. A commit that changed only temporary tables is not flushed, and concerns no standby.
-void reads_after_commit(XLogRecPtr end) {
-  if (!is_committing) return;
-  is_committing = false;
-  pg_atomic_write_u64(&own_process()->committing, 0);
-  if (is_unflushed) raise_to(&leases->unflushed_end, end);
-  if (is_unflushed) pg_atomic_sub_fetch_u32(&leases->unflushed_commits, 1);
-  if (end != InvalidXLogRecPtr && SyncRepRequested() && end <= GetFlushRecPtr(NULL)) await_holders(end);
-}
-
-// It changes a table's size in pg_class without a commit, and so without a flush.
-void reads_after_vacuum(void) {
-  if (gives_leases) raise_to(&leases->unflushed_end, GetXLogInsertEndRecPtr());
-}
-
-void reads_follow_transaction(XactEvent event) {
-  if (event != XACT_EVENT_PRE_COMMIT) return reads_after_commit(event == XACT_EVENT_COMMIT ? XactLastCommitEnd : InvalidXLogRecPtr);
-  if (TransactionIdIsValid(GetTopTransactionIdIfAny())) reads_before_commit();
-}
-
-// A commit that began later has its record behind that position.
-void reads_await_visible(XLogRecPtr shown) {
-  const int64 deadline = boot_time() + VISIBLE_WITHIN;
-  for (int i = 0; i < MaxBackends; ++i) {
-    pg_atomic_uint64* committing = &leases->processes[i].committing;
-    const XLogRecPtr began = pg_atomic_read_u64(committing);
-    while (began != 0 && began < shown && pg_atomic_read_u64(committing) == began && boot_time() < deadline) pg_usleep(200);
+static void end_commit(XLogRecPtr end) {
+  if (running_commit == COMMIT_NONE)
+    return;
+  pg_atomic_write_u64(&own_process()->committing, InvalidXLogRecPtr);
+  if (running_commit == COMMIT_UNFLUSHED) {
+    raise_to(&leases->unflushed_end, end);
+    pg_atomic_sub_fetch_u32(&leases->unflushed_commits, 1);
   }
-  pg_memory_barrier();
+  running_commit = COMMIT_NONE;
+
+  // A commit that has changed only temporary tables is not flushed, and concerns no standby.
+  const bool is_flushed = end != InvalidXLogRecPtr && end <= GetFlushRecPtr(NULL);
+  if (is_flushed && SyncRepRequested())
+    await_holders(end);
+}
+
+// VACUUM changes a table's size in pg_class without a commit, and so without a flush.
+static void around_utility(Utility* utility) {
+  const bool vacuums = IsA(utility->statement, VacuumStmt);
+  run_utility(utility);
+  if (vacuums && gives_leases)
+    raise_to(&leases->unflushed_end, GetXLogInsertEndRecPtr());
+}
+
+void waits_start_server(void) {
+  add_commit_hooks((CommitHooks){.before = begin_commit, .after = end_commit});
+  add_hooks((Hooks){.around_utility = around_utility});
 }

@@ -3,7 +3,7 @@
 The last working settings are kept in the data directory, so each clone knows them, too. Every start tries the wanted ones first.
 fluxpgd shows the two reports beside PostgreSQL's socket that tell of a refusal.
 
-Clients can write into PostgreSQL's log, so it is never read. The evidence is a scratch server, or the file of extension/testimony.c.
+Clients can write into PostgreSQL's log, so it is never read. The evidence is a scratch server, or the file of extension/process_log.c.
 """
 import contextlib
 import functools

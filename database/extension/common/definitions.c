@@ -1,12 +1,16 @@
-// Tells whether a statement defines something, also if it does so through EXECUTE or EXPLAIN ANALYZE.
+// Tells whether a statement defines something, also if it does so through EXECUTE or EXPLAIN
+// ANALYZE.
 //
-// PostgreSQL's GetCommandLogLevel() knows that. But it follows EXECUTE without any check for interrupts or for the depth of the stack,
-// and the protocol can prepare statements that execute each other in a circle. PostgreSQL's EXPLAIN has no such check either, and would
-// crash the server. So the chain is walked here first.
-#include "module.h"
+// PostgreSQL's GetCommandLogLevel() knows that. But it follows EXECUTE without any check for
+// interrupts or for the depth of the stack, and the protocol can prepare statements that execute
+// each other in a circle. PostgreSQL's EXPLAIN has no such check either, and would crash the
+// server. So the chain is walked here first.
+#include <postgres.h>
 
 #include "commands/prepare.h"
 #include "tcop/utility.h"
+
+#include "database/extension/common/definitions.h"
 
 // Far more than any application needs, and few enough for the stack of EXPLAIN.
 #define LONGEST_CHAIN 1000
@@ -15,8 +19,10 @@
 static Node* inner_statement(const Node* statement) {
   switch (nodeTag(statement)) {
     case T_ExecuteStmt: {
-      const PreparedStatement* prepared = FetchPreparedStatement(((const ExecuteStmt*)statement)->name, false);
-      if (prepared == NULL || prepared->plansource->raw_parse_tree == NULL) return NULL;
+      const PreparedStatement* prepared =
+          FetchPreparedStatement(((const ExecuteStmt*)statement)->name, false);
+      if (prepared == NULL || prepared->plansource->raw_parse_tree == NULL)
+        return NULL;
       return prepared->plansource->raw_parse_tree->stmt;
     }
     case T_ExplainStmt:

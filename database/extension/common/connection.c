@@ -1,0 +1,32 @@
+// Lets the parts of the module see what a session sends, and what its client has asked for.
+#include <postgres.h>
+
+#include "utils/memutils.h"
+
+#include "database/extension/common/connection.h"
+
+PQcommMethods* wrap_socket(const PQcommMethods** below) {
+  PQcommMethods* copy = MemoryContextAlloc(TopMemoryContext, sizeof(PQcommMethods));
+  *copy = *PqCommMethods;
+  *below = PqCommMethods;
+  PqCommMethods = copy;
+  return copy;
+}
+
+const char* take_startup_parameter(Port* port, const char* name) {
+  // The list has a name, its value, the next name, and so on.
+  Assert(list_length(port->guc_options) % 2 == 0);
+  for (int i = 0; i < list_length(port->guc_options); i += 2) {
+    if (strcmp(list_nth(port->guc_options, i), name) != 0)
+      continue;
+    const char* value = list_nth(port->guc_options, i + 1);
+    port->guc_options = list_delete_nth_cell(port->guc_options, i + 1);
+    port->guc_options = list_delete_nth_cell(port->guc_options, i);
+    return value;
+  }
+  return NULL;
+}
+
+void put_text(StringInfo to, const char* text) {
+  appendBinaryStringInfo(to, text, (int)strlen(text) + 1);
+}

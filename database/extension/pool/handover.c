@@ -1,0 +1,152 @@
+// Takes the handovers of the pool, which database/messages.h describes.
+//
+// A handover goes ahead of the client's statement, and the pool does not wait for an answer. So if
+// anything cannot be restored, the session must end before that statement runs. own_work.c sees to
+// that.
+#include <postgres.h>
+
+#include "access/htup_details.h"
+#include "catalog/pg_database.h"
+#include "commands/event_trigger.h"
+#include "libpq/pqformat.h"
+#include "miscadmin.h"
+#include "pgstat.h"
+#include "utils/acl.h"
+#include "utils/syscache.h"
+
+#include "database/extension/pool/defaults.h"
+#include "database/extension/pool/free_sessions.h"
+#include "database/extension/pool/handover.h"
+#include "database/extension/pool/logins.h"
+#include "database/extension/pool/own_work.h"
+#include "database/extension/pool/pins.h"
+#include "database/extension/pool/reports.h"
+#include "database/extension/pool/sequences.h"
+#include "database/extension/pool/settings.h"
+#include "database/extension/pool/statements.h"
+
+static bool is_serving;
+static bool has_served_before;
+
+bool has_client(void) {
+  return is_serving;
+}
+
+// ---- A login ----
+
+static bool has_login_triggers(void) {
+  HeapTuple row = SearchSysCache1(DATABASEOID, ObjectIdGetDatum(MyDatabaseId));
+  if (!HeapTupleIsValid(row))
+    return false;
+  const bool has_triggers = ((Form_pg_database)GETSTRUCT(row))->dathasloginevt;
+  ReleaseSysCache(row);
+  return has_triggers;
+}
+
+// What PostgreSQL does at a login, after the password.
+static void log_in(StringInfo startup) {
+  need_transaction();
+  // Another role may have that name by now. The client then needs a new session.
+  if (get_role_oid(MyProcPort->user_name, true) != GetAuthenticatedUserId())
+    end_session_quietly();
+  check_client();
+  apply_login(startup);
+}
+
+static void announce_login(void) {
+  need_transaction();
+  // PostgreSQL has counted the session's own start.
+  if (has_served_before)
+    pgstat_report_connect(MyDatabaseId);
+  MyDatabaseHasLoginEventTriggers = has_login_triggers();
+  end_transaction();
+  EventTriggerOnLogin();
+}
+
+// ---- Entries ----
+
+// With NULL as its value, the client does not have the entry.
+static void take_entry(const char* key, StringInfo value) {
+  if (strcmp(key, KEY_LOGIN) == 0)
+    set_client_digest(value == NULL ? "" : pnstrdup(value->data, value->len));
+  else if (strcmp(key, KEY_STARTUP) == 0 && value != NULL)
+    log_in(value);
+  else if (strcmp(key, KEY_SETTINGS) == 0 && value != NULL)
+    settings_restore(value);
+  else if (strcmp(key, KEY_SEQUENCES) == 0)
+    sequences_restore(value);
+  else if (strncmp(key, KEY_STATEMENT, strlen(KEY_STATEMENT)) == 0)
+    statements_restore(key + strlen(KEY_STATEMENT), value);
+  else
+    ereport(FATAL, errcode(ERRCODE_PROTOCOL_VIOLATION),
+            errmsg("this server cannot restore the \"%s\" of a client of the pool", key));
+}
+
+void take_entries(StringInfo message) {
+  while (message->cursor < message->len) {
+    const char* key = pq_getmsgrawstring(message);
+    const uint32 size = pq_getmsgint(message, 4);
+    if (size == ENTRY_REMOVED) {
+      take_entry(key, NULL);
+      continue;
+    }
+    StringInfoData value = {.data = (char*)pq_getmsgbytes(message, (int)size), .len = (int)size};
+    take_entry(key, &value);
+  }
+  end_transaction();
+}
+
+// ---- Handovers ----
+
+static void clear_state(void) {
+  statements_clear();
+  sequences_restore(NULL);
+  settings_clear();
+}
+
+static void name_move(void* unused) {
+  errcontext("while the pool moved this client to another session");
+}
+
+static void take_move(StringInfo message) {
+  ErrorContextCallback context = {.previous = error_context_stack, .callback = name_move};
+  error_context_stack = &context;
+  take_entries(message);
+  error_context_stack = context.previous;
+}
+
+static void set_free(void) {
+  if (is_database_needed())
+    end_session_quietly();
+  clear_state();
+  // On a plain server, a client's statistics are complete once it has left.
+  pgstat_force_next_flush();
+}
+
+void take_pool_handover(HandoverKind kind, StringInfo message) {
+  const uint32 pool = pq_getmsgint(message, 4);
+  const int32 most_pinned = (int32)pq_getmsgint(message, 4);
+  pins_take_limit(pool, most_pinned);
+  is_serving = kind != HANDOVER_FREE;
+  mark_session_free(!is_serving);
+
+  switch (kind) {
+    case HANDOVER_FREE:
+      set_free();
+      return;
+    case HANDOVER_MOVE:
+      take_move(message);
+      break;
+    case HANDOVER_LOGIN:
+    case HANDOVER_ADOPT:
+      clear_state();
+      take_entries(message);
+      if (kind == HANDOVER_LOGIN)
+        announce_login();
+      break;
+    default:
+      elog(ERROR, "the pool has sent a handover of the unknown kind %d", kind);
+  }
+  has_served_before = true;
+  settings_tell_client();
+}

@@ -1,0 +1,15 @@
+// Gives the session to the client that a handover names.
+#pragma once
+
+#include "lib/stringinfo.h"
+
+#include "database/messages.h"
+
+// False from the start of the session until its first handover, and after its client has left.
+bool has_client(void);
+
+// For a handover from the pool. `message` is read up to the pool's id.
+void take_pool_handover(HandoverKind kind, StringInfo message);
+
+// Restores the entries in the rest of the message, as a move does.
+void take_entries(StringInfo message);

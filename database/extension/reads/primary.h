@@ -1,0 +1,18 @@
+// Tells the router what a session of the primary has shown.
+#pragma once
+
+#include "access/xlogdefs.h"
+
+#include "database/messages.h"
+
+// After each transaction.
+void primary_report(void);
+
+// Before a notification.
+void primary_report_notification(void);
+
+// After each statement in a transaction.
+void primary_report_locks(void);
+
+// Sends REPORT_READ. The standby uses it, too.
+void report_read(ReadVerdict verdict, XLogRecPtr shown, uint64 digest);

@@ -1,0 +1,58 @@
+// Makes a digest of the settings that can change a query's result.
+//
+// The standby's session gets the client's own settings, as in a move. But the defaults of the two
+// servers may differ, for example after ALTER SYSTEM. So the primary reports this digest, and the
+// standby refuses a read unless its own is equal.
+#include <postgres.h>
+
+#include "common/hashfn.h"
+#include "miscadmin.h"
+#include "utils/timestamp.h"
+
+#include "database/extension/pool/settings.h"
+#include "database/extension/reads/settings_digest.h"
+
+// The other groups only tune the server, and differ with the size of its host.
+bool is_compared(const Setting* setting) {
+  switch (setting->group) {
+    case CLIENT_CONN_STATEMENT:
+    case CLIENT_CONN_LOCALE:
+    case CLIENT_CONN_OTHER:
+    case COMPAT_OPTIONS_PREVIOUS:
+    case COMPAT_OPTIONS_OTHER:
+      return can_move(setting);
+    default:
+      return false;
+  }
+}
+
+static uint64 add(uint64 digest, const void* bytes, size_t size) {
+  return hash_bytes_extended(bytes, (int)size, digest);
+}
+
+static uint64 make_digest(void) {
+  // A standby that was late at the login may have had another database or role under the same name.
+  const Oid who[] = {MyDatabaseId, GetAuthenticatedUserId(), GetOuterUserId()};
+  uint64 digest = add(0, who, sizeof(who));
+  int count;
+  Setting** all = get_guc_variables(&count);
+  for (int i = 0; i < count; i++) {
+    if (!is_compared(all[i]))
+      continue;
+    const char* text = value_of_setting(all[i]);
+    digest = add(digest, text, strlen(text) + 1);
+  }
+  return digest;
+}
+
+uint64 digest_of_settings(void) {
+  static uint64 digest;
+  static uint64 of_version;
+  static TimestampTz of_reload;
+  if (of_version != settings_version() || of_reload != PgReloadTime) {
+    of_version = settings_version();
+    of_reload = PgReloadTime;
+    digest = make_digest();
+  }
+  return digest;
+}

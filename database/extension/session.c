@@ -1,0 +1,262 @@
+// Sits on the connection of a pool's session: reads handovers, and adds reports to the answers.
+//
+// PostgreSQL has no hook between two transactions. But it sends each message through one function,
+// which a module may wrap. This file acts on two of them:
+//
+// - EmptyQueryResponse, if the query announces a handover. The module then reads that message.
+// - ReadyForQuery outside a transaction. The module first reports what the client has changed.
+//
+// No client waits for the answers to the pool's own requests, so they are left out.
+#include <postgres.h>
+
+#include <arpa/inet.h>
+#include <fluxpg/contract.h>
+
+#include "access/xact.h"
+#include "commands/event_trigger.h"
+#include "common/string.h"
+#include "libpq/pqformat.h"
+#include "replication/walsender.h"
+#include "storage/pmsignal.h"
+#include "tcop/tcopprot.h"
+#include "utils/memutils.h"
+
+#include "database/extension/commits.h"
+#include "database/extension/common/connection.h"
+#include "database/extension/parts.h"
+#include "database/extension/pool/defaults.h"
+#include "database/extension/pool/free_sessions.h"
+#include "database/extension/pool/handover.h"
+#include "database/extension/pool/logins.h"
+#include "database/extension/pool/own_work.h"
+#include "database/extension/pool/pins.h"
+#include "database/extension/pool/reports.h"
+#include "database/extension/pool/reuse.h"
+#include "database/extension/pool/sequences.h"
+#include "database/extension/pool/settings.h"
+#include "database/extension/pool/slots.h"
+#include "database/extension/pool/statements.h"
+#include "database/extension/reads/grants.h"
+#include "database/extension/reads/primary.h"
+#include "database/extension/reads/standby.h"
+#include "database/extension/reads/tickets.h"
+#include "database/extension/reads/waits.h"
+
+// The transaction status of ReadyForQuery.
+#define IDLE 'I'
+#define IN_TRANSACTION 'T'
+
+typedef enum {
+  SESSION_DIRECT,  // of a client without a pool
+  SESSION_POOLED,  // of a pool, at the primary
+  SESSION_ROUTED,  // the same, by way of the router of local reads
+  SESSION_LOCAL,   // of the router, at its standby
+} SessionKind;
+
+static SessionKind kind;
+static const PQcommMethods* socket_below;
+
+// False until the session has first been ready.
+static bool has_started;
+static bool had_event_triggers;
+
+// The number of requests that get no answer.
+static int muted;
+
+// ---- Handovers ----
+
+static bool is_allowed(HandoverKind handover) {
+  if (kind == SESSION_LOCAL || handover == HANDOVER_READ)
+    return kind == SESSION_LOCAL && handover == HANDOVER_READ;
+  return handover == HANDOVER_AWAIT || !is_pinned();
+}
+
+// A client can send the announcing query. But PgBouncer passes on no handover of a client, so the
+// next message is then of another type.
+static void take_handover(void) {
+  StringInfoData message;
+  initStringInfo(&message);
+  pq_startmsgread();
+  const bool is_handover =
+      pq_getbyte() == MESSAGE_HANDOVER && pq_getmessage(&message, PQ_LARGE_MESSAGE_LIMIT) == 0;
+  const HandoverKind handover = is_handover ? pq_getmsgbyte(&message) : 0;
+  if (!is_handover || !is_allowed(handover))
+    ereport(FATAL, errcode(ERRCODE_PROTOCOL_VIOLATION),
+            errmsg("only the pool can hand a session over"));
+
+  muted = (int)pq_getmsgint(&message, 4);
+  switch (handover) {
+    case HANDOVER_READ:
+      standby_take_read(&message);
+      break;
+    case HANDOVER_AWAIT:
+      await_visible(pq_getmsgint64(&message));
+      break;
+    default:
+      take_pool_handover(handover, &message);
+  }
+}
+
+static bool announces_handover(void) {
+  return debug_query_string != NULL && strcmp(debug_query_string, HANDOVER_QUERY) == 0 &&
+         !IsTransactionOrTransactionBlock();
+}
+
+// ---- Reports ----
+
+static const char* present_status(void) {
+  if (is_pinned())
+    return STATUS_PINNED;
+  if (has_hidden_too_many())
+    return STATUS_WORN;
+  return is_spent() ? STATUS_SPENT : STATUS_CLEAN;
+}
+
+static void report_state(void) {
+  if (!has_started) {
+    has_started = true;
+    event_triggers = had_event_triggers;
+    mark_session_free(true);
+  }
+  if (kind == SESSION_LOCAL) {
+    if (muted == 0)
+      standby_report();
+    return;
+  }
+  if (has_client()) {
+    settings_report();
+    statements_report();
+    const bool has_all_values = sequences_report();
+    pins_review(!has_all_values);
+  }
+  report_status(present_status());
+  if (kind == SESSION_ROUTED && has_client() && muted == 0)
+    primary_report();
+}
+
+// ---- PostgreSQL's messages ----
+
+// Returns true if the client gets this ReadyForQuery.
+static bool before_ready(char status) {
+  if (status == IDLE)
+    between_transactions(report_state);
+  if (status == IN_TRANSACTION && kind == SESSION_ROUTED)
+    primary_report_locks();
+  if (muted == 0)
+    return true;
+  muted--;
+  return false;
+}
+
+static bool is_fatal(const char* error, size_t size) {
+  const char severity[] = "\0VFATAL";
+  return memmem(error, size, severity, sizeof(severity)) != NULL;
+}
+
+// The client outlasts a server that stops. For any other reason, it ends with its session.
+static void before_fatal_error(void) {
+  if (has_started && (!has_client() || server_is_stopping()))
+    report_end();
+  muted = 0;
+}
+
+static bool is_parsed_again(void) {
+  return kind != SESSION_POOLED && pg_str_endswith(debug_query_string, PARSED_AGAIN);
+}
+
+// Does what must come before the message. Returns true if it is to be sent.
+static bool before_message(char type, const char* data, size_t size) {
+  switch (type) {
+    case PqMsg_EmptyQueryResponse:
+      if (!announces_handover())
+        break;
+      between_transactions(take_handover);
+      return false;
+    case PqMsg_ReadyForQuery:
+      Assert(size == 1);
+      return before_ready(data[0]);
+    case PqMsg_ParseComplete:
+      if (is_parsed_again())
+        return false;
+      break;
+    case PqMsg_NotificationResponse:
+      if (kind == SESSION_ROUTED)
+        primary_report_notification();
+      return has_client() || muted == 0;
+    case PqMsg_ParameterStatus:
+      // The client needs it also if a handover has caused it.
+      return has_client() || muted == 0;
+    case PqMsg_NoticeResponse:
+      // After a crash, the last words of a session are only a warning, from a signal handler.
+      if (GetQuitSignalReason() != PMQUIT_NOT_SENT)
+        report_end();
+      break;
+    case PqMsg_ErrorResponse:
+      if (is_fatal(data, size))
+        before_fatal_error();
+      break;
+    default:
+      break;
+  }
+  return muted == 0;
+}
+
+static int put_message(char type, const char* data, size_t size) {
+  reports_follow_message(type);
+  settings_follow_message(type);
+  statements_follow_message(type);
+  if (!before_message(type, data, size))
+    return 0;
+  return socket_below->putmessage(type, data, size);
+}
+
+// ---- The start ----
+
+// HAProxy connects from this address for the pools, and for nobody else.
+static bool is_from_pool(const Port* port) {
+  const struct sockaddr_in* peer = (const struct sockaddr_in*)&port->raddr.addr;
+  return peer->sin_family == AF_INET && peer->sin_addr.s_addr == inet_addr(FLUXPG_FROM_POOLS);
+}
+
+static SessionKind kind_of_session(Port* port) {
+  if (admit_with_ticket(port))
+    return SESSION_LOCAL;
+  if (!is_from_pool(port) || am_walsender)
+    return SESSION_DIRECT;
+  const char* wish = take_startup_parameter(port, STARTUP_KEEP);
+  if (wish == NULL)
+    ereport(FATAL, errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
+            errmsg("this pool works as those of fluxpg 0.3.0 do, which the primary no longer "
+                   "serves; update by way of 0.4.0"));
+  return strcmp(wish, KEEP_ROUTED) == 0 ? SESSION_ROUTED : SESSION_POOLED;
+}
+
+// The hooks of a later part run first.
+static void begin_pooled_session(void) {
+  wrap_socket(&socket_below)->putmessage = put_message;
+  reports_begin_session(socket_below);
+  // Login triggers are for the session's clients, and not for its own start.
+  had_event_triggers = event_triggers;
+  event_triggers = false;
+
+  slots_begin_session();
+  sequences_begin_session();
+  pins_begin_session();
+  reuse_begin_session();
+  statements_begin_session();
+  settings_begin_session();
+  logins_begin_pooled_session();
+  if (kind == SESSION_LOCAL)
+    standby_begin_session();
+}
+
+void session_begin(Port* port) {
+  define_server_setting();
+  kind = kind_of_session(port);
+  if (kind != SESSION_DIRECT) {
+    begin_pooled_session();
+    return;
+  }
+  logins_begin_other_session();
+  grants_begin_session(port);
+}

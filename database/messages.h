@@ -1,0 +1,126 @@
+// The private messages between the pool, the router of local reads and the module.
+//
+// They travel on a connection of PostgreSQL's protocol, between its own messages, and have the same
+// frame: a type byte, a length of four bytes, and a body. No client sees them, and the pool takes
+// none of them from a client.
+//
+//   pool or router --- handover ---> module     "serve this client from now on"
+//   pool or router <--- report ----- module     "this is what the client has now"
+//
+// Below, numbers are in network byte order, and a text ends with a zero byte. The nodes of a
+// cluster may run two releases, so a field may be added at the end of a message, but none may
+// change. docs/internals/protocols/pool.md and local-reads.md explain the design.
+//
+// This file is C and C++, and includes nothing.
+#pragma once
+
+// ---- Startup parameters ----
+
+// The pool asks for reports with this parameter. The router changes its value.
+#define STARTUP_KEEP "fluxpg.keep"
+#define KEEP_POOLED "1"
+#define KEEP_ROUTED "routed"
+
+// The router logs in at its standby with the text of a REPORT_TICKET.
+#define STARTUP_TICKET "fluxpg.ticket"
+
+// The session that looks up a role's secret tells its digest as the value of this parameter.
+#define PARAMETER_LOGIN "fluxpg.login"
+
+// ---- A client's state ----
+//
+// The state is a set of entries, each with a key and a value. Only the module understands the
+// values of the entries that it reports.
+
+// The digest of the secret that the client has proved.
+#define KEY_LOGIN "login"
+// The parameters of the client's startup packet. Only a login has this entry.
+#define KEY_STARTUP "startup"
+#define KEY_SETTINGS "settings"
+#define KEY_SEQUENCES "sequences"
+// The name of a prepared statement follows. Its text begins at STATEMENT_TEXT_AT in the value.
+#define KEY_STATEMENT "statement "
+#define STATEMENT_TEXT_AT 5
+
+// In a handover, an entry is its key, the size of its value in four bytes, and the value. This size
+// removes the entry instead.
+#define ENTRY_REMOVED 0xffffffffU
+
+// ---- Handovers ----
+//
+// PostgreSQL would refuse a message of an unknown type. So a query without statements announces
+// each handover, and the module reads the next message itself. Like each query, that one drops the
+// session's unnamed statement.
+#define HANDOVER_QUERY "-- fluxpg: next client"
+#define MESSAGE_HANDOVER 'h'
+
+// The body begins with one of these letters. Four bytes follow with the number of requests whose
+// answers the module must leave out, of which the announcing query is the first.
+typedef enum {
+  // From the pool. It adds its random id (4), its limit of pinned clients (4), and entries.
+  HANDOVER_LOGIN = 'l',  // a new client, which gets the answer
+  HANDOVER_MOVE = 'm',   // a client from another session; only the entries that differ
+  HANDOVER_FREE = 'f',   // the client has left
+  HANDOVER_ADOPT = 'a',  // only from 0.4.0: a login that fires no triggers
+
+  // From the router to the standby, before each local read: the number of the lease's WAL receiver
+  // (8), the position to replay (8), the microseconds to wait for it (4), the digest of the
+  // settings (8), and the entries that differ.
+  HANDOVER_READ = 'r',
+  // From the router to the primary: the position that local reads have shown (8).
+  HANDOVER_AWAIT = 'w',
+} HandoverKind;
+
+// A Parse whose last line is this one gives a server the unnamed statement that the other server
+// has parsed. It gets no answer. Only the router sends it.
+#define PARSED_AGAIN "-- fluxpg: again"
+
+// The router asks the primary for a lease with this query. The name of its standby follows.
+#define LEASE_QUERY "-- fluxpg: lease "
+
+// ---- Reports ----
+
+#define MESSAGE_REPORT 'k'
+
+// The body is one of these letters, a text, and a value. The text is empty unless it is named.
+typedef enum {
+  // For the pool.
+  REPORT_PUT = 'p',     // the key of an entry, and its value
+  REPORT_DROP = 'd',    // the key of an entry that the client no longer has
+  REPORT_STATUS = 's',  // one of the texts STATUS_* below
+  REPORT_END = 'x',     // the session ends, through no fault of its client
+
+  // For the router.
+  REPORT_TICKET = 't',  // the ticket
+  // A ReadVerdict (1), a position that covers what the session has shown (8), and the digest of its
+  // settings (8).
+  REPORT_READ = 'r',
+  // A LeaseVerdict (1), the number of the standby's WAL receiver (8), the primary's position (8),
+  // and its time of day in microseconds since 1970 (8).
+  REPORT_LEASE = 'l',
+} ReportKind;
+
+// What the pool may do with a session.
+#define STATUS_CLEAN "clean"    // give it to any client
+#define STATUS_SPENT "spent"    // close it instead, when its client leaves or moves
+#define STATUS_WORN "worn"      // close it as soon as possible
+#define STATUS_PINNED "pinned"  // leave it with its client, whose state cannot move
+
+typedef enum {
+  // The primary: the next read may run on the standby. The standby: it has answered.
+  READ_ALLOWED = 'y',
+  // The primary: the next read must run here. The standby: it would refuse this read again.
+  READ_REFUSED = 'n',
+  // The standby has not replayed enough, and has taken no entries.
+  READ_LATE = 'l',
+} ReadVerdict;
+
+typedef enum {
+  LEASE_GRANTED = 'y',
+  LEASE_OFF = 'o',            // the primary has no LOCAL_READS
+  LEASE_ALONE = 'a',          // its commits wait for no standby
+  LEASE_OLDER_STANDBY = 'v',  // a standby would not wait out the lease if it were promoted
+  LEASE_NO_STREAM = 's',      // this standby does not stream from it
+  LEASE_SLOW = 'l',           // the standbys have not confirmed the lease in time
+  LEASE_BARRED = 'b',         // this standby has lately delayed a commit
+} LeaseVerdict;
