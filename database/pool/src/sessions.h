@@ -1,61 +1,117 @@
-// What PgBouncer's own files call of ours. docs/internals/protocols/pool.md describes the design and the messages.
+// What PgBouncer's own files call of ours. docs/internals/protocols/pool.md describes the design.
+//
+// In PgBouncer's words, a "server" is one connection to PostgreSQL, which we call a session.
+// PgBouncer takes a server back after each transaction. With keep_sessions, a client keeps it until
+// another client needs it, and its state then moves to its next one.
 #pragma once
 
-#define PqMsg_Report 'k'  // from fluxpg's module
+// The build puts a copy of database/messages.h beside this file.
+#include "messages.h"
 
 struct StateEntry;
 
-// Part of each PgSocket.
+// How far a client's login has come.
+enum LoginStep {
+  LOGIN_UNANSWERED,  // it has not been told that its password was right
+  LOGIN_GREETED,     // it has, and its session is answering the login
+  LOGIN_COMPLETE,
+};
+
+// What a session has reported of itself.
+enum SessionStatus {
+  SESSION_CLEAN,   // it may serve any client
+  SESSION_SPENT,   // it serves no other client
+  SESSION_PINNED,  // the same, and its client's state cannot move
+};
+
+// Part of each PgSocket. It begins as zeros.
 struct Session {
-  bool keeps;                  // client: it keeps its session. Server: it has fluxpg's module, and reports its client's state
-  struct StateEntry* entries;  // client: its state. Server: the state that it has now
-  struct MBuf startup;         // client: the parameters of its login
-  struct MBuf unnamed;         // client: the Parse message of its unnamed statement
-  bool has_unnamed;            // server: it may have an unnamed statement. Client: its session has the client's own
-  bool is_arriving;            // client: its session does not have its state yet
-  bool is_greeted;             // client: it has been told that its password was right
-  bool is_welcomed;            // client: its session has answered the login
-  bool is_pinned;              // server: its client has state that cannot move
-  bool is_spent;               // server: it serves no other client
+  // A client: it keeps its session. A server: it has the module, and reports its client's state.
+  bool keeps;
+  // A client: its state. A server: the state that it has now.
+  struct StateEntry* entries;
+  // A client: its session has its unnamed statement. A server: it may have one of any client.
+  bool has_unnamed;
+
+  // Only of a client.
+  enum LoginStep login;
+  struct MBuf startup;  // the parameters of its login
+  struct MBuf unnamed;  // the Parse message of its unnamed statement
+  bool is_arriving;     // its session does not have its state yet
+
+  // Only of a server.
+  enum SessionStatus status;
 };
 
 extern int cf_keep_sessions;
 extern int cf_max_sessions;
 
-// handover.c
+// True if a session may have to be closed. sharing.c then looks at all of them.
+extern bool sessions_are_outdated;
+
+// ---- state.c ----
+
 void state_put(PgSocket* socket, const char* key, const void* value, size_t size);
 void session_free(PgSocket* socket);
-bool session_take_report(PgSocket* server, PktHdr* pkt);
-void session_write_login(PktBuf* to, PgSocket* client);
-void session_write_move(PktBuf* to, PgSocket* client);
-bool session_set_free(PgSocket* server);
-int most_pinned(void);
 
-// keeping.c
+// ---- reports.c ----
+
+// Returns false if the packet is incomplete, or if the server was closed.
+bool session_take_report(PgSocket* server, PktHdr* pkt);
+
+// ---- greeting.c ----
+
+// Returns false if the client was ended, as do the next two.
 bool session_take_startup(PgSocket* client, PktHdr* pkt);
-bool session_log_in(PgSocket* client);
-bool session_take_client(PgSocket* server, PgSocket* client);
-bool session_ignores(PgSocket* client, PktHdr* pkt);
-PreparedStatementAction session_inspect(PktHdr* pkt);
-bool session_before_packet(PgSocket* client, PktHdr* pkt);
-void session_cancel_wait(PgSocket* client);
+// Before each answer of a session.
 bool session_greet(PgSocket* client);
+// Is called until it returns true. Meanwhile the client's last packet stays unread.
+bool session_log_in(PgSocket* client);
+
+// ---- requests.c ----
+
+// Says how much of a client's packet must have arrived.
+PreparedStatementAction session_inspect(PktHdr* pkt);
+// Sends what must go before the packet. Returns false if that must wait, or has ended the client.
+bool session_before_packet(PgSocket* client, PktHdr* pkt);
+
+// ---- copy.c ----
+
+// Returns true if the packet is skipped.
+bool session_ignores(PgSocket* client, PktHdr* pkt);
+// Instead of clear_outstanding_requests_until(), at the end of a COPY.
 bool session_end_copy(PgSocket* server, const char types[]);
 void session_forget_copy(PgSocket* server);
-bool session_is_sending(PgSocket* client);
-void session_after_answer(PgSocket* server);
-bool session_is_quiet(PgSocket* server);
-bool session_unlinked(PgSocket* server, PgSocket* client);
 
-// sharing.c
-extern bool sessions_are_outdated;
+// ---- keeping.c ----
+
+// The client is about to get this session. Returns false if it was ended instead.
+bool session_take_client(PgSocket* server, PgSocket* client);
+// True if a part of the client's packets has not reached its session.
+bool session_is_sending(PgSocket* client);
+// True between two transactions, once the client has got all its answers.
+bool session_is_quiet(PgSocket* server);
+void session_after_answer(PgSocket* server);
+// A session has ended. Returns false if PgBouncer shall end its client, as it always does.
+bool session_unlinked(PgSocket* server, PgSocket* client);
+// A request to cancel has come for a client without a session.
+void session_cancel_wait(PgSocket* client);
+
+// ---- sharing.c ----
+
 bool sessions_are_all_open(void);
+// For a pool that is opening a session already.
 bool sessions_may_open_another(PgPool* pool);
+// True if the pool's clients shall go on waiting after this error of a new session.
 bool login_may_work_soon(PgPool* pool, const char* sqlstate);
+// Once in each turn of PgBouncer's loop.
 void sessions_per_loop(void);
 bool admin_show_sessions(PgSocket* admin, const char* arg);
 
-// logins.c
+// ---- passwords.c ----
+
+// Returns a copy that belongs to one client, and ends with it.
 PgCredentials* unproved_credentials(const PgCredentials* found);
+// The client's password was right. Returns false if it was ended all the same.
 bool prove_credentials(PgSocket* client);
 void refuse_password(PgSocket* client);
