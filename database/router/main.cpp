@@ -1,7 +1,12 @@
 // fluxpg-router: moves the bytes between the sockets and the core.
 //
-// fluxpgd sends a line to the console each second: PostgreSQL's port, and this node's name and the primary's while it may hold a lease.
-// The answer is the number of local reads, that of the other ones, and why there is no lease.
+// It has one thread. Each connection of the pool is a Session of the core with three sockets: to
+// the pool, to the primary, and to this node's standby. One more connection asks for the lease.
+//
+// fluxpgd sends a line to the console each second: PostgreSQL's port, and this node's name and the
+// primary's while it may hold a lease. The answer is the number of local reads, that of the other
+// ones, and why there is no lease.
+#include <fluxpg/contract.h>
 #include <sys/epoll.h>
 
 #include <algorithm>
@@ -19,77 +24,134 @@ namespace fluxpg::router {
 
 namespace {
 
-constexpr Duration kBusyTick = milliseconds(25), kIdleTick = milliseconds(500);
-constexpr int kMostTurns = 8;                                                             // of one session, before the others get theirs
-enum Own : std::uint8_t { kPoolListener, kConsoleListener, kConsole, kLease, kSockets };  // the tags with the id 0
+constexpr const char* kListenPath = FLUXPG_ROUTER_RUN "/.s.PGSQL.1";
+// HAProxy's two ways to the primary: for sessions, and for the role fluxpg_pool.
+constexpr const char* kPrimaryPath = FLUXPG_POOL_RUN "/.s.PGSQL.1";
+constexpr const char* kLeasePath = FLUXPG_POOL_RUN "/.s.PGSQL.2";
+
+constexpr Duration kBusyTick = milliseconds(25);
+constexpr Duration kIdleTick = milliseconds(500);
+// Of one session, before the others get theirs.
+constexpr int kMostTurns = 8;
+
+// The tag of a socket's events is the id of its connection, times kSockets, plus one of these. The
+// router's own sockets have the id 0.
+enum OwnSocket : std::uint8_t {
+  kPoolListener,
+  kConsoleListener,
+  kConsole,
+  kLease,
+  kSockets
+};
+enum SessionSocket : std::uint8_t {
+  kPool,
+  kPrimary,
+  kStandby
+};
+
+Duration read_clock(clockid_t clock) {
+  timespec time{};
+  ::clock_gettime(clock, &time);
+  return seconds(time.tv_sec) + Duration(time.tv_nsec);
+}
 
 Now read_clocks() {
-  const auto read = [](clockid_t clock) {
-    timespec time{};
-    ::clock_gettime(clock, &time);
-    return seconds(time.tv_sec) + Duration(time.tv_nsec);
-  };
-  return {TimePoint(read(CLOCK_BOOTTIME)), {}, WallPoint(read(CLOCK_REALTIME))};
+  return {TimePoint(read_clock(CLOCK_BOOTTIME)), {}, WallPoint(read_clock(CLOCK_REALTIME))};
 }
 
 struct Connection {
   Connection(Node& node, int epoll, std::uint64_t id)
-      : session(node), sockets{{{epoll, id * kSockets}, {epoll, id * kSockets + 1}, {epoll, id * kSockets + 2}}} {}
+      : session(node),
+        sockets{{{epoll, id * kSockets + kPool},
+                 {epoll, id * kSockets + kPrimary},
+                 {epoll, id * kSockets + kStandby}}} {}
   Session session;
-  std::array<Socket, 3> sockets;  // to the pool, the primary and the standby
+  std::array<Socket, 3> sockets;
 };
 
 class Router {
  public:
   bool listen() {
-    return own_[kPoolListener].listen(FLUXPG_ROUTER_RUN "/.s.PGSQL.1") && own_[kConsoleListener].listen(FLUXPG_ROUTER_CONSOLE);
+    return own_[kPoolListener].listen(kListenPath) &&
+           own_[kConsoleListener].listen(FLUXPG_ROUTER_CONSOLE);
   }
 
   void run_once() {
     std::array<epoll_event, 128> events;
-    const Duration wait = !busy_.empty() ? Duration{} : std::max(next_tick_ - read_clocks().boot, Duration{}) + milliseconds(1);
-    const int count = ::epoll_wait(epoll_, events.data(), static_cast<int>(events.size()), static_cast<int>(to_ms(wait)));
-    std::for_each_n(events.begin(), std::max(count, 0), [this](const epoll_event& event) { take(event); });
-    if (const Now now = read_clocks(); now.boot >= next_tick_) tick(now);
-    for (const std::uint64_t id : std::exchange(busy_, {})) serve(id);
+    const int count =
+        ::epoll_wait(epoll_, events.data(), static_cast<int>(events.size()), wait_ms());
+    std::for_each_n(events.begin(), std::max(count, 0),
+                    [this](const epoll_event& event) { take(event); });
+    if (const Now now = read_clocks(); now.boot >= next_tick_)
+      tick(now);
+    for (const std::uint64_t id : std::exchange(busy_, {}))
+      serve(id);
     serve_lease();
   }
 
  private:
-  enum class Turn : std::uint8_t { kRests, kGoesOn, kEnds };
+  enum class Turn : std::uint8_t {
+    kRests,
+    kGoesOn,
+    kEnds
+  };
+
+  int wait_ms() const {
+    if (!busy_.empty())
+      return 0;
+    const Duration left = std::max(next_tick_ - read_clocks().boot, Duration{});
+    return static_cast<int>(to_ms(left)) + 1;
+  }
 
   void take(const epoll_event& event) {
-    const std::uint64_t id = event.data.u64 / kSockets, which = event.data.u64 % kSockets;
+    const std::uint64_t id = event.data.u64 / kSockets;
+    const std::uint64_t which = event.data.u64 % kSockets;
     if (const auto found = connections_.find(id); found != connections_.end()) {
       found->second.sockets.at(which).take_events(event.events);
       busy_.insert(id);
     } else if (id == 0) {
       own_.at(which).take_events(event.events);
-      if (which == kPoolListener) accept_sessions();
-      if (which == kConsoleListener || which == kConsole) serve_console();
+      if (which == kPoolListener)
+        accept_sessions();
+      if (which == kConsoleListener || which == kConsole)
+        serve_console();
     }
   }
 
   void accept_sessions() {
-    for (int descriptor = 0; (descriptor = own_[kPoolListener].accept()) >= 0;) {
+    while (const auto descriptor = own_[kPoolListener].accept()) {
       ++last_id_;
-      connections_.try_emplace(last_id_, node_, epoll_, last_id_).first->second.sockets[0].adopt(descriptor);
+      Connection& connection =
+          connections_.try_emplace(last_id_, node_, epoll_, last_id_).first->second;
+      connection.sockets[kPool].adopt(*descriptor);
     }
+  }
+
+  void take_console_line(Bytes line) {
+    std::istringstream words{std::string(line)};
+    std::string port;
+    std::string name;
+    std::string primary;
+    if (!(words >> port))
+      return;
+    words >> name >> primary;
+    standby_path_ = FLUXPG_POSTGRES_RUN "/.s.PGSQL." + port;
+    node_.lease.follow(name, primary);
   }
 
   // Only the newest question counts.
   void serve_console() {
     Socket& console = own_[kConsole];
-    for (int descriptor = 0; (descriptor = own_[kConsoleListener].accept()) >= 0;) console.close(), console.adopt(descriptor);
-    const auto line = console.receive();
-    if (line && line->empty()) return;
-    std::string port, name, primary;
-    if (std::istringstream words(std::string(line.value_or(""))); words >> port) {
-      words >> name >> primary;
-      standby_path_ = FLUXPG_POSTGRES_RUN "/.s.PGSQL." + port;
-      node_.lease.follow(name, primary);
+    while (const auto descriptor = own_[kConsoleListener].accept()) {
+      console.close();
+      console.adopt(*descriptor);
     }
-    std::string answer = std::to_string(node_.local_reads) + " " + std::to_string(node_.primary_reads) + " " +
+    const auto line = console.receive();
+    if (line && line->empty())
+      return;
+    take_console_line(line.value_or(""));
+    std::string answer = std::to_string(node_.local_reads) + " " +
+                         std::to_string(node_.primary_reads) + " " +
                          std::string(node_.lease.why_not(read_clocks().boot)) + "\n";
     console.send(answer);
     console.close();
@@ -99,7 +161,8 @@ class Router {
     node_.lease.tick(now);
     next_tick_ = now.boot + kIdleTick;
     for (auto& [id, connection] : connections_) {
-      if (connection.session.standby().number == 0 && !node_.lease.is_wanted(now.boot)) continue;
+      if (!connection.session.standby().is_open() && !node_.lease.is_wanted(now.boot))
+        continue;
       connection.session.tick(now);
       busy_.insert(id);
       next_tick_ = now.boot + kBusyTick;
@@ -109,59 +172,115 @@ class Router {
   void serve_lease() {
     Lease& lease = node_.lease;
     Socket& socket = own_[kLease];
-    for (bool goes_on = true; goes_on;) {
-      const auto bytes = socket.follow(lease.link, FLUXPG_POOL_RUN "/.s.PGSQL.2") ? socket.receive() : std::nullopt;
-      goes_on = !bytes || !bytes->empty();
-      if (goes_on) bytes ? lease.from_primary(read_clocks(), *bytes) : lease.link_ended(read_clocks());
+    while (true) {
+      const auto bytes = socket.follow(lease.link, kLeasePath) ? socket.receive() : std::nullopt;
+      if (!bytes)
+        lease.link_ended(read_clocks());
+      else if (!bytes->empty())
+        lease.from_primary(read_clocks(), *bytes);
+      else
+        break;
     }
     socket.send(lease.link.out);
-    if (lease.link.number != 0) next_tick_ = std::min(next_tick_, read_clocks().boot + kBusyTick);
+    if (lease.link.is_open())
+      next_tick_ = std::min(next_tick_, read_clocks().boot + kBusyTick);
   }
 
-  // The clock is read after the bytes: a lease must hold when a read has arrived.
-  Turn turn(Connection& connection) {
-    Session& session = connection.session;
-    auto& [pool, primary, standby] = connection.sockets;
-    bool has_moved = false;
-    const auto asked = session.wants_pool() ? pool.receive() : pool.has_hung_up() ? std::nullopt : std::optional(Bytes());
-    if (!asked) return Turn::kEnds;
-    if (!asked->empty()) session.from_pool(read_clocks(), *asked), has_moved = true;
+  // The clock is read after the bytes, because a lease must hold when a read has arrived.
+  Turn receive_from_pool(Session& session, Socket& socket) {
+    if (!session.wants_pool())
+      return socket.has_hung_up() ? Turn::kEnds : Turn::kRests;
+    const auto bytes = socket.receive();
+    if (!bytes)
+      return Turn::kEnds;
+    if (bytes->empty())
+      return Turn::kRests;
+    session.from_pool(read_clocks(), *bytes);
     if (const Bytes key = session.asks_to_cancel(); !key.empty()) {
-      if (cancel(key)) return Turn::kEnds;
+      if (cancel_local_read(key))
+        return Turn::kEnds;
       session.pass_cancel();
     }
-    if (const auto bytes = !standby.follow(session.standby(), standby_path_) ? std::nullopt : standby.receive(); bytes != Bytes())
-      bytes ? session.from_standby(read_clocks(), *bytes) : session.standby_ended(read_clocks()), has_moved = true;
-    const bool is_open = primary.follow(session.primary, FLUXPG_POOL_RUN "/.s.PGSQL.1");
-    if (const auto bytes = !is_open ? std::nullopt : session.wants_primary() ? primary.receive() : Bytes(); bytes != Bytes())
-      bytes ? session.from_primary(read_clocks(), *bytes) : session.primary_ended(), has_moved = true;
-    if (!standby.follow(session.standby(), standby_path_)) session.standby_ended(read_clocks());
-    has_moved = standby.send(session.standby().out) || has_moved;
-    has_moved = primary.send(session.primary.out) || has_moved;
-    has_moved = pool.send(session.to_pool) || has_moved;
-    return session.is_over() ? Turn::kEnds : has_moved ? Turn::kGoesOn : Turn::kRests;
+    return Turn::kGoesOn;
   }
 
-  bool cancel(Bytes key) {
-    return std::ranges::any_of(connections_, [this, key](auto& each) {
-      return each.second.session.cancel(read_clocks(), key) && (busy_.insert(each.first), true);
-    });
+  // These three return true if something has happened.
+  bool receive_from_standby(Session& session, Socket& socket) {
+    const auto bytes =
+        socket.follow(session.standby(), standby_path_) ? socket.receive() : std::nullopt;
+    if (!bytes)
+      session.standby_ended(read_clocks());
+    else if (!bytes->empty())
+      session.from_standby(read_clocks(), *bytes);
+    return bytes != Bytes();
+  }
+
+  static bool receive_from_primary(Session& session, Socket& socket) {
+    const bool is_open = socket.follow(session.primary, kPrimaryPath);
+    if (is_open && !session.wants_primary())
+      return false;
+    const auto bytes = is_open ? socket.receive() : std::nullopt;
+    if (!bytes)
+      session.primary_ended();
+    else if (!bytes->empty())
+      session.from_primary(read_clocks(), *bytes);
+    return bytes != Bytes();
+  }
+
+  bool send_all(Connection& connection) {
+    Session& session = connection.session;
+    // What has arrived since may have begun a login there.
+    if (!connection.sockets[kStandby].follow(session.standby(), standby_path_))
+      session.standby_ended(read_clocks());
+    const bool to_standby = connection.sockets[kStandby].send(session.standby().out);
+    const bool to_primary = connection.sockets[kPrimary].send(session.primary.out);
+    const bool to_pool = connection.sockets[kPool].send(session.to_pool);
+    return to_standby || to_primary || to_pool;
+  }
+
+  Turn turn(Connection& connection) {
+    Session& session = connection.session;
+    const Turn of_pool = receive_from_pool(session, connection.sockets[kPool]);
+    if (of_pool == Turn::kEnds)
+      return Turn::kEnds;
+    const bool from_standby = receive_from_standby(session, connection.sockets[kStandby]);
+    const bool from_primary = receive_from_primary(session, connection.sockets[kPrimary]);
+    const bool has_sent = send_all(connection);
+    if (session.is_over())
+      return Turn::kEnds;
+    return from_standby || from_primary || has_sent ? Turn::kGoesOn : of_pool;
+  }
+
+  bool cancel_local_read(Bytes key) {
+    for (auto& [id, connection] : connections_) {
+      if (connection.session.cancel(read_clocks(), key)) {
+        busy_.insert(id);
+        return true;
+      }
+    }
+    return false;
   }
 
   void serve(std::uint64_t id) {
     const auto found = connections_.find(id);
-    Turn last = found == connections_.end() ? Turn::kRests : Turn::kGoesOn;
-    for (int turns = 0; turns < kMostTurns && last == Turn::kGoesOn; ++turns) last = turn(found->second);
-    if (last == Turn::kGoesOn) busy_.insert(id);
-    if (last == Turn::kEnds) connections_.erase(found);
+    if (found == connections_.end())
+      return;
+    Turn last = Turn::kGoesOn;
+    for (int turns = 0; turns < kMostTurns && last == Turn::kGoesOn; ++turns)
+      last = turn(found->second);
+    if (last == Turn::kGoesOn)
+      busy_.insert(id);
+    if (last == Turn::kEnds)
+      connections_.erase(found);
   }
 
   int epoll_ = ::epoll_create1(EPOLL_CLOEXEC);
-  std::array<Socket, kSockets> own_{{{epoll_, kPoolListener}, {epoll_, kConsoleListener}, {epoll_, kConsole}, {epoll_, kLease}}};
+  std::array<Socket, kSockets> own_{
+      {{epoll_, kPoolListener}, {epoll_, kConsoleListener}, {epoll_, kConsole}, {epoll_, kLease}}};
   Node node_;
   std::string standby_path_;
   std::map<std::uint64_t, Connection> connections_;
-  std::set<std::uint64_t> busy_;
+  std::set<std::uint64_t> busy_;  // the connections that may have more to do
   std::uint64_t last_id_ = 0;
   TimePoint next_tick_{};
 };
@@ -172,6 +291,10 @@ class Router {
 
 int main() {
   static fluxpg::router::Router router;
-  if (!router.listen()) return std::perror("fluxpg-router cannot listen in " FLUXPG_ROUTER_RUN), 1;
-  while (true) router.run_once();
+  if (!router.listen()) {
+    std::perror("fluxpg-router cannot listen in " FLUXPG_ROUTER_RUN);
+    return 1;
+  }
+  while (true)
+    router.run_once();
 }

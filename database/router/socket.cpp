@@ -1,3 +1,5 @@
+// epoll tells only of changes. So a socket remembers whether it can be read and written, until a
+// call shows that it no longer can.
 #include "database/router/socket.hpp"
 
 #include <sys/epoll.h>
@@ -5,6 +7,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <cassert>
 #include <cerrno>
 #include <utility>
 
@@ -32,6 +35,7 @@ void watch(int epoll, int operation, int descriptor, std::uint64_t tag, bool for
 }  // namespace
 
 void Socket::adopt(int descriptor) {
+  assert(descriptor_ < 0 && descriptor >= 0);
   descriptor_ = descriptor;
   is_writable_ = true;
   watch(epoll_, EPOLL_CTL_ADD, descriptor_, tag_, false);
@@ -41,52 +45,85 @@ bool Socket::listen(const std::string& path) {
   const sockaddr_un address = address_of(path);
   const int made = ::socket(AF_UNIX, SOCK_STREAM | kFlags, 0);
   ::unlink(path.c_str());
-  const bool listens = ::bind(made, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0 && ::listen(made, SOMAXCONN) == 0;
-  if (listens) adopt(made);
-  return listens;
+  if (::bind(made, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0)
+    return false;
+  if (::listen(made, SOMAXCONN) != 0)
+    return false;
+  adopt(made);
+  return true;
 }
 
-int Socket::accept() { return ::accept4(descriptor_, nullptr, nullptr, kFlags); }
+std::optional<int> Socket::accept() {
+  const int accepted = ::accept4(descriptor_, nullptr, nullptr, kFlags);
+  return accepted >= 0 ? std::optional(accepted) : std::nullopt;
+}
 
 bool Socket::follow(const Link& link, const std::string& path) {
-  if (std::exchange(link_, link.number) == link.number) return true;
+  if (std::exchange(link_, link.number) == link.number)
+    return true;
   close();
-  if (link.number == 0) return true;
+  if (!link.is_open())
+    return true;
   const sockaddr_un address = address_of(path);
-  descriptor_ = ::socket(AF_UNIX, SOCK_STREAM | kFlags, 0);
-  const bool is_open = ::connect(descriptor_, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) == 0;
-  is_open ? adopt(descriptor_) : close();
-  return is_open;
+  const int made = ::socket(AF_UNIX, SOCK_STREAM | kFlags, 0);
+  if (made < 0)
+    return false;
+  // A Unix socket connects at once, or not at all.
+  if (::connect(made, reinterpret_cast<const sockaddr*>(&address), sizeof(address)) != 0) {
+    ::close(made);
+    return false;
+  }
+  adopt(made);
+  return true;
 }
 
 void Socket::close() {
-  if (descriptor_ >= 0) ::close(std::exchange(descriptor_, -1));
-  is_readable_ = is_writable_ = has_hung_up_ = awaits_room_ = false;
+  if (descriptor_ >= 0)
+    ::close(std::exchange(descriptor_, -1));
+  is_readable_ = false;
+  is_writable_ = false;
+  has_hung_up_ = false;
+  awaits_room_ = false;
 }
 
 void Socket::take_events(std::uint32_t events) {
-  if (descriptor_ < 0) return;
-  has_hung_up_ = has_hung_up_ || (events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0;
-  is_readable_ = is_readable_ || has_hung_up_ || (events & EPOLLIN) != 0;
-  is_writable_ = is_writable_ || has_hung_up_ || (events & EPOLLOUT) != 0;
+  if (descriptor_ < 0)
+    return;
+  if ((events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0)
+    has_hung_up_ = true;
+  if (has_hung_up_ || (events & EPOLLIN) != 0)
+    is_readable_ = true;
+  if (has_hung_up_ || (events & EPOLLOUT) != 0)
+    is_writable_ = true;
 }
 
 std::optional<Bytes> Socket::receive() {
   static char buffer[Session::kChunk];
-  if (!is_readable_) return Bytes();
+  if (!is_readable_)
+    return Bytes();
   const ssize_t size = ::recv(descriptor_, buffer, sizeof(buffer), 0);
-  if (size == 0 || (size < 0 && errno != EAGAIN)) return std::nullopt;
+  if (size == 0 || (size < 0 && errno != EAGAIN))
+    return std::nullopt;
+  // After a short read, only the end of the connection can be left without a new event.
   is_readable_ = size == sizeof(buffer) || (has_hung_up_ && size > 0);
   return Bytes(buffer, size < 0 ? 0 : static_cast<std::size_t>(size));
 }
 
 bool Socket::send(std::string& bytes) {
-  if (bytes.empty() || !is_writable_) return false;
+  if (bytes.empty() || !is_writable_)
+    return false;
   const ssize_t size = ::send(descriptor_, bytes.data(), bytes.size(), MSG_NOSIGNAL);
-  const std::size_t gone = size >= 0 ? static_cast<std::size_t>(size) : errno == EAGAIN ? 0 : bytes.size();
+  std::size_t gone = 0;
+  if (size >= 0)
+    gone = static_cast<std::size_t>(size);
+  else if (errno != EAGAIN)
+    gone = bytes.size();
   drop_front(bytes, gone);
   is_writable_ = bytes.empty();
-  if (!is_writable_ || awaits_room_) watch(epoll_, EPOLL_CTL_MOD, descriptor_, tag_, awaits_room_ = !is_writable_);
+  if (!is_writable_ || awaits_room_) {
+    awaits_room_ = !is_writable_;
+    watch(epoll_, EPOLL_CTL_MOD, descriptor_, tag_, awaits_room_);
+  }
   return gone > 0;
 }
 

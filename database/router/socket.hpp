@@ -19,14 +19,16 @@ class Socket {
 
   void adopt(int descriptor);
   bool listen(const std::string& path);
-  int accept();  // -1: nobody waits
+  // nullopt: nobody waits.
+  std::optional<int> accept();
   // Connects or closes as the link says. False if that has failed.
   bool follow(const Link& link, const std::string& path);
   void close();
 
   void take_events(std::uint32_t events);
   bool has_hung_up() const { return has_hung_up_; }
-  // Empty: nothing has arrived. nullopt: it has ended. The bytes last until the next call on any socket.
+  // Empty: nothing has arrived. nullopt: it has ended. The bytes last until the next call on any
+  // socket.
   std::optional<Bytes> receive();
   // Removes what it has sent, and everything if the other side has gone. False if that was nothing.
   bool send(std::string& bytes);
@@ -35,8 +37,11 @@ class Socket {
   int epoll_;
   std::uint64_t tag_;
   int descriptor_ = -1;
-  std::uint64_t link_ = 0;
-  bool is_readable_ = false, is_writable_ = false, has_hung_up_ = false, awaits_room_ = false;
+  std::uint64_t link_ = 0;  // the number of the link that it follows
+  bool is_readable_ = false;
+  bool is_writable_ = false;
+  bool has_hung_up_ = false;
+  bool awaits_room_ = false;  // epoll tells when it can be written
 };
 
 }  // namespace fluxpg::router

@@ -1,32 +1,57 @@
+// Overhears the handovers and the reports that pass between the pool and the primary.
+//
+// The router needs no complete copy. It may leave out any entry, because a read that needs an entry
+// which is not known here runs on the primary. It must only never keep an outdated one.
 #include "database/router/core/client_state.hpp"
+
+#include <cassert>
 
 namespace fluxpg::router {
 
-void ClientState::put(Bytes key, std::optional<Bytes> value) {
+namespace {
+
+// With what the map needs for it.
+std::size_t size_of(Bytes key, Bytes value) {
   constexpr std::size_t kOverhead = 128;
+  return kOverhead + key.size() + value.size();
+}
+
+// How many bytes all entries may have with this one. Statements leave room for the settings.
+std::size_t room_for(Bytes key) {
+  constexpr std::size_t kAll = ClientState::kMostBytes;
+  if (key.starts_with(KEY_STATEMENT))
+    return kAll - kAll / 8;
+  return key == KEY_LOGIN || key == KEY_SETTINGS ? kAll : 0;
+}
+
+}  // namespace
+
+void ClientState::put(Bytes key, std::optional<Bytes> value) {
   if (const auto old = entries_.find(key); old != entries_.end()) {
-    bytes_ -= kOverhead + key.size() + old->second.value.size();
+    assert(bytes_ >= size_of(key, old->second.value));
+    bytes_ -= size_of(key, old->second.value);
     entries_.erase(old);
   }
-  const bool is_statement = key.starts_with("statement ");
-  if (!value || !(is_statement || key == "login" || key == "settings")) return;
-  const std::size_t size = kOverhead + key.size() + value->size();
-  if (bytes_ + size > (is_statement ? kMostBytes - kMostBytes / 8 : kMostBytes)) return;
-  bytes_ += size;
+  if (!value || bytes_ + size_of(key, *value) > room_for(key))
+    return;
+  bytes_ += size_of(key, *value);
   entries_.emplace(key, Entry{std::string(*value), ++versions_});
 }
 
 std::int64_t ClientState::take_handover(const Message& message) {
-  constexpr std::uint64_t kRemoves = 0xffffffff;
+  assert(message.type == MESSAGE_HANDOVER);
   Reader parts(message.body());
-  const bool only_differences = parts.letter() == 'm' && message.is_whole();
+  const char kind = parts.letter();
   const auto muted = static_cast<std::int64_t>(parts.number(4));
   parts.bytes(8);  // the pool's id and limit
-  if (!only_differences) entries_.clear(), bytes_ = 0;
+  if (kind != HANDOVER_MOVE || !message.is_whole()) {
+    entries_.clear();
+    bytes_ = 0;
+  }
   while (message.is_whole() && !parts.rest().empty()) {
     const Bytes key = parts.text();
     const std::uint64_t size = parts.number(4);
-    put(key, size == kRemoves ? std::nullopt : std::optional(parts.bytes(size)));
+    put(key, size == ENTRY_REMOVED ? std::nullopt : std::optional(parts.bytes(size)));
   }
   return muted;
 }
@@ -36,28 +61,36 @@ const ClientState::Entry* ClientState::find(Bytes key) const {
   return found == entries_.end() ? nullptr : &found->second;
 }
 
-// See report_statement() in the module.
 Bytes ClientState::text_of(Bytes statement) const {
-  const Entry* entry = statement.empty() ? nullptr : find(key_of(statement));
-  Reader parts(statement.empty() ? Bytes(unnamed) : entry != nullptr ? Bytes(entry->value) : Bytes());
-  parts.bytes(statement.empty() ? kHeader + 1 : 5);
-  return parts.text();
+  if (statement.empty()) {
+    Reader parse(unnamed);
+    parse.bytes(kHeader);
+    parse.text();  // its empty name
+    return parse.text();
+  }
+  const Entry* entry = find(key_of(statement));
+  if (entry == nullptr)
+    return {};
+  Reader value(entry->value);
+  value.bytes(STATEMENT_TEXT_AT);
+  return value.text();
 }
 
 Use use_by(const Message& message) {
   Reader parts(message.body());
   switch (message.type) {
-    case 'Q':
+    case kQuery:
       return {Use::Kind::kDrops};
-    case 'P':
+    case kParse:
       return {Use::Kind::kMakes, parts.text()};
-    case 'B':
+    case kBind:
       parts.text();  // the portal
       return {Use::Kind::kNeeds, parts.text()};
-    case 'C':
-    case 'D':
-      if (parts.letter() != 'S') return {};
-      return {message.type == 'C' ? Use::Kind::kDrops : Use::Kind::kNeeds, parts.text()};
+    case kClose:
+    case kDescribe:
+      if (parts.letter() != kOfStatement)
+        return {};
+      return {message.type == kClose ? Use::Kind::kDrops : Use::Kind::kNeeds, parts.text()};
     default:
       return {};
   }

@@ -1,4 +1,4 @@
-// What a local read needs of a client's state, as overheard between the pool and the primary. What is not known here is read there.
+// What a local read needs of a client's state.
 #pragma once
 
 #include <map>
@@ -12,10 +12,10 @@ class ClientState {
   static constexpr std::size_t kMostBytes = 2 << 20;
   struct Entry {
     std::string value;
-    std::uint64_t version = 0;
+    std::uint64_t version = 0;  // another one for each value; never 0
   };
 
-  static std::string key_of(Bytes statement) { return "statement " + std::string(statement); }
+  static std::string key_of(Bytes statement) { return KEY_STATEMENT + std::string(statement); }
 
   // nullopt removes the entry.
   void put(Bytes key, std::optional<Bytes> value);
@@ -37,10 +37,18 @@ class ClientState {
 
 // What a message of the client does with a prepared statement.
 struct Use {
-  enum class Kind : std::uint8_t { kNone, kMakes, kDrops, kNeeds } kind = Kind::kNone;
+  enum class Kind : std::uint8_t {
+    kNone,
+    kMakes,
+    kDrops,
+    kNeeds
+  };
+  Kind kind = Kind::kNone;
   Bytes statement = {};  // empty: the unnamed one
 
-  bool replaces_unnamed() const { return statement.empty() && (kind == Kind::kMakes || kind == Kind::kDrops); }
+  bool replaces_unnamed() const {
+    return statement.empty() && (kind == Kind::kMakes || kind == Kind::kDrops);
+  }
   bool needs_unnamed() const { return statement.empty() && kind == Kind::kNeeds; }
 };
 Use use_by(const Message& message);

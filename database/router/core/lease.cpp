@@ -1,6 +1,12 @@
+// Asks the primary for a lease five times a second, as long as this node has readers.
+//
+// The primary counts a lease from when the question arrived, and the router from when it asked. So
+// the router's ends first, and no clocks are compared. database/extension/reads/waits.c explains
+// why a read under a lease is never stale.
 #include "database/router/core/lease.hpp"
 
 #include <algorithm>
+#include <cassert>
 #include <utility>
 
 #include "base/guard.hpp"
@@ -15,35 +21,43 @@ constexpr Duration kAnswerWithin = seconds(3);
 constexpr Duration kAfterRefusal = seconds(1);
 constexpr Duration kAfterWrongClock = seconds(30);  // commits wait for each lease, used or not
 constexpr Duration kClocksAgreeWithin = milliseconds(20);
-constexpr Duration kLeastPatience = milliseconds(10), kMostPatience = milliseconds(50);
+constexpr Duration kLeastPatience = milliseconds(10);
+constexpr Duration kMostPatience = milliseconds(50);
 constexpr std::size_t kMostQuestions = 2;
 constexpr std::size_t kLargestAnswer = 16 << 10;
 
-// See Verdict in database/extension/reads/grants.c.
 Bytes sentence_for(char verdict) {
   switch (verdict) {
-    case 'o':
+    case LEASE_OFF:
       return "LOCAL_READS is off on the primary";
-    case 'a':
+    case LEASE_ALONE:
       return "commits wait for no standby";
-    case 'v':
+    case LEASE_OLDER_STANDBY:
       return "a standby runs an older version of fluxpg";
-    case 's':
+    case LEASE_NO_STREAM:
       return "its standby does not stream from the primary";
-    case 'b':
+    case LEASE_BARRED:
       return "its standby has lately held up commits";
     default:
       return "the standbys take too long to confirm commits";
   }
 }
 
+// A wrong number must not overflow.
+WallPoint time_of_day(std::uint64_t microseconds) {
+  return WallPoint(std::chrono::microseconds(microseconds % (std::uint64_t{1} << 53)));
+}
+
 }  // namespace
 
 void Lease::follow(const std::string& name, const std::string& primary) {
-  if (name == name_ && primary == primary_) return;
-  name_ = name, primary_ = primary;
+  if (name == name_ && primary == primary_)
+    return;
+  name_ = name;
+  primary_ = primary;
   link.close();
-  until_ = next_question_ = {};
+  until_ = {};
+  next_question_ = {};
   why_not_ = {};
 }
 
@@ -52,21 +66,48 @@ void Lease::want(const Now& now) {
   tick(now);
 }
 
+TimePoint Lease::waits_since(TimePoint now) const {
+  if (!is_logged_in_)
+    return opened_at_;
+  return questions_.empty() ? now : questions_.front().asked.boot;
+}
+
+void Lease::log_in(const Now& now) {
+  link.open();
+  Writer login(link.out, kStartupPacket);
+  login.number(kProtocol, 4)
+      .text("user")
+      .text("fluxpg_pool")
+      .text("database")
+      .text("postgres")
+      .text("");
+  opened_at_ = now.boot;
+  is_logged_in_ = false;
+  questions_.clear();
+  input_.clear();
+}
+
+void Lease::ask(const Now& now) {
+  assert(is_logged_in_ && !name_.empty());
+  Writer(link.out, kQuery).text(LEASE_QUERY + name_);
+  questions_.push_back({now});
+  next_question_ = now.boot + kAskEvery;
+}
+
 void Lease::tick(const Now& now) {
-  if (!is_wanted(now.boot)) return link.close();
-  const TimePoint waits_since = !is_logged_in_ ? opened_at_ : questions_.empty() ? now.boot : questions_.front().asked.boot;
-  if (link.number != 0 && now.boot - waits_since > kAnswerWithin) link_ended(now);
-  if (now.boot < next_question_) return;
-  if (link.number == 0) {
-    link.open();
-    Writer(link.out, 0).number(kProtocol, 4).text("user").text("fluxpg_pool").text("database").text("postgres").text("");
-    opened_at_ = now.boot, is_logged_in_ = false;
-    questions_.clear(), input_.clear();
-  } else if (is_logged_in_ && questions_.size() < kMostQuestions && (holds(Guard::kReadNeedsLease) || until_ == TimePoint{})) {
-    Writer(link.out, 'Q').text(FLUXPG_LEASE_QUERY + name_);
-    questions_.push_back({now});
-    next_question_ = now.boot + kAskEvery;
+  if (!is_wanted(now.boot)) {
+    link.close();
+    return;
   }
+  if (link.is_open() && now.boot - waits_since(now.boot) > kAnswerWithin)
+    link_ended(now);
+  if (now.boot < next_question_)
+    return;
+  const bool renews = holds(Guard::kReadNeedsLease) || until_ == TimePoint{};
+  if (!link.is_open())
+    log_in(now);
+  else if (is_logged_in_ && questions_.size() < kMostQuestions && renews)
+    ask(now);
 }
 
 void Lease::refuse(const Now& now, Bytes why, Duration pause) {
@@ -79,36 +120,67 @@ void Lease::link_ended(const Now& now) {
   refuse(now, "the primary does not answer", kAskEvery);
 }
 
+void Lease::take_message(const Now& now, const Message& message) {
+  if (message.type == kReadyForQuery && !is_logged_in_) {
+    is_logged_in_ = true;
+    return;
+  }
+  if (questions_.empty())
+    return;
+  if (message.type == MESSAGE_REPORT) {
+    Reader report(message.body());
+    if (report.letter() == REPORT_LEASE)
+      take_answer(now, report);
+  } else if (message.type == kReadyForQuery) {
+    if (!questions_.front().has_answer)
+      refuse(now, "the primary runs an older version of fluxpg", kAfterRefusal);
+    questions_.pop_front();
+  }
+}
+
 void Lease::from_primary(const Now& now, Bytes bytes) {
   input_ += bytes;
   std::size_t done = 0;
-  for (std::optional<Message> message; (message = first_message(Bytes(input_).substr(done))) && message->is_whole();
-       done += message->size) {
-    if (message->type == 'k' && message->body().starts_with('l') && !questions_.empty()) take_answer(now, Reader(message->body()));
-    if (message->type != 'Z' || !std::exchange(is_logged_in_, true) || questions_.empty()) continue;
-    if (!questions_.front().has_answer) refuse(now, "the primary runs an older version of fluxpg", kAfterRefusal);
-    questions_.pop_front();
+  while (const auto message = first_whole_message(Bytes(input_).substr(done))) {
+    take_message(now, *message);
+    done += message->size;
   }
   drop_front(input_, done);
-  if (input_.size() > kLargestAnswer) input_.clear(), link_ended(now);
+  if (input_.size() > kLargestAnswer) {
+    input_.clear();
+    link_ended(now);
+  }
   tick(now);
 }
 
 void Lease::take_answer(const Now& now, Reader answer) {
+  assert(!questions_.empty());
   Question& question = questions_.front();
   question.has_answer = true;
   answer.text();
   const char verdict = answer.letter();
-  const std::uint64_t receiver = answer.number(8), position = answer.number(8);
-  const WallPoint answered(std::chrono::microseconds(answer.number(8) % (std::uint64_t{1} << 53)));
-  if (verdict != 'y') return refuse(now, sentence_for(verdict), verdict == 'l' ? Duration{} : kAfterRefusal);
-  const bool clocks_agree = answered >= question.asked.wall - kClocksAgreeWithin && answered <= now.wall + kClocksAgreeWithin;
-  if (!clocks_agree && holds(Guard::kClocksMustAgree))
-    return refuse(now, "its clock differs from the primary's by more than 20 ms", kAfterWrongClock);
+  const std::uint64_t receiver = answer.number(8);
+  const std::uint64_t position = answer.number(8);
+  const WallPoint answered = time_of_day(answer.number(8));
+  if (verdict != LEASE_GRANTED) {
+    refuse(now, sentence_for(verdict), verdict == LEASE_SLOW ? Duration{} : kAfterRefusal);
+    return;
+  }
+
+  // Only now() needs the time of day.
+  const bool is_behind = answered < question.asked.wall - kClocksAgreeWithin;
+  const bool is_ahead = answered > now.wall + kClocksAgreeWithin;
+  if ((is_behind || is_ahead) && holds(Guard::kClocksMustAgree)) {
+    refuse(now, "its clock differs from the primary's by more than 20 ms", kAfterWrongClock);
+    return;
+  }
+
+  held_.receiver = receiver;
   // What was shown before the question is covered by the answer, or was lost with its primary.
-  const Duration took = now.boot - question.asked.boot;
-  held_ = {receiver, std::max(holds(Guard::kReadAwaitsGrant) ? position : 0, question.shown_since),
-           std::clamp(took / 4, kLeastPatience, kMostPatience)};
+  held_.position = std::max(holds(Guard::kReadAwaitsGrant) ? position : 0, question.shown_since);
+  // A longer wait would save little against the way to the primary.
+  const Duration round_trip = now.boot - question.asked.boot;
+  held_.patience = std::clamp(round_trip / 4, kLeastPatience, kMostPatience);
   until_ = (holds(Guard::kLeaseCountsFromAsking) ? question.asked.boot : now.boot) + kLasts;
   why_not_ = {};
 }
@@ -119,14 +191,17 @@ std::optional<Permit> Lease::permit(TimePoint now) const {
 }
 
 void Lease::primary_showed(std::uint64_t position) {
-  if (!holds(Guard::kReadAwaitsAnswers)) return;
+  if (!holds(Guard::kReadAwaitsAnswers))
+    return;
   held_.position = std::max(held_.position, position);
-  for (Question& question : questions_) question.shown_since = std::max(question.shown_since, position);
+  for (Question& question : questions_)
+    question.shown_since = std::max(question.shown_since, position);
 }
 
 // Positions of another stream may be from a timeline that has ended.
 void Lease::standby_showed(const Permit& permit, std::uint64_t position) {
-  shown_here_ = std::exchange(shown_by_, permit.receiver) == permit.receiver ? std::max(shown_here_, position) : position;
+  const bool is_same_stream = std::exchange(shown_by_, permit.receiver) == permit.receiver;
+  shown_here_ = is_same_stream ? std::max(shown_here_, position) : position;
 }
 
 }  // namespace fluxpg::router

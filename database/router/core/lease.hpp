@@ -1,4 +1,4 @@
-// Keeps this node's lease while it has readers, and knows how far each server must have come before it may answer.
+// This node's lease, and how far each server must have come before it may answer.
 #pragma once
 
 #include <fluxpg/contract.h>
@@ -13,15 +13,17 @@ namespace fluxpg::router {
 // What the standby checks before one read.
 struct Permit {
   std::uint64_t receiver = 0;  // the number of its WAL receiver
-  std::uint64_t position = 0;
-  Duration patience{};
+  std::uint64_t position = 0;  // that it must have replayed
+  Duration patience{};         // how long it may wait for that
 };
 
 class Lease {
  public:
+  // A little shorter than for the primary, because the two clocks may run at different speeds.
   static constexpr Duration kLasts = milliseconds(FLUXPG_LEASE_MS - 50);
 
-  // `name` is this node's; empty: it must not ask, because it is no standby, or there is no primary.
+  // `name` is this node's; empty: it must not ask, because it is no standby, or there is no
+  // primary.
   void follow(const std::string& name, const std::string& primary);
   void want(const Now& now);
   void tick(const Now& now);
@@ -34,7 +36,9 @@ class Lease {
   bool is_wanted(TimePoint now) const { return !name_.empty() && now < wanted_until_; }
   bool has_lapsed(TimePoint now) const { return now > until_ + milliseconds(500); }
   // A sentence about why the last question got no lease; empty: there is nothing to say.
-  Bytes why_not(TimePoint now) const { return is_wanted(now) && now >= until_ ? why_not_ : Bytes(); }
+  Bytes why_not(TimePoint now) const {
+    return is_wanted(now) && now >= until_ ? why_not_ : Bytes();
+  }
 
   void primary_showed(std::uint64_t position);
   void standby_showed(const Permit& permit, std::uint64_t position);
@@ -45,21 +49,34 @@ class Lease {
  private:
   struct Question {
     Now asked;
-    std::uint64_t shown_since = 0;
+    std::uint64_t shown_since = 0;  // the latest position that the primary has shown since
     bool has_answer = false;
   };
+  TimePoint waits_since(TimePoint now) const;
+  void log_in(const Now& now);
+  void ask(const Now& now);
+  void take_message(const Now& now, const Message& message);
   void take_answer(const Now& now, Reader answer);
   void refuse(const Now& now, Bytes why, Duration pause);
 
-  std::string name_, primary_, input_;
-  TimePoint wanted_until_{}, opened_at_{}, next_question_{};
-  bool is_logged_in_ = false;
-  std::deque<Question> questions_;
+  std::string name_;
+  std::string primary_;
+  TimePoint wanted_until_{};
   Bytes why_not_;
 
+  // The connection on which it asks.
+  std::string input_;
+  TimePoint opened_at_{};
+  bool is_logged_in_ = false;
+  TimePoint next_question_{};
+  std::deque<Question> questions_;  // that are under way
+
   Permit held_;
-  TimePoint until_{}, rests_until_{};
-  std::uint64_t shown_here_ = 0, shown_by_ = 0;
+  TimePoint until_{};
+  TimePoint rests_until_{};  // after the standby was late
+
+  std::uint64_t shown_here_ = 0;
+  std::uint64_t shown_by_ = 0;  // the WAL receiver from whose stream that position is
 };
 
 }  // namespace fluxpg::router

@@ -1,4 +1,4 @@
-// One session on this node's standby. It runs one unit at a time, and holds the answer back until that is complete.
+// One session on this node's standby, which runs one unit at a time.
 #pragma once
 
 #include "database/router/core/lease.hpp"
@@ -12,15 +12,21 @@ class Standby {
   static constexpr Duration kAnswersWithin = seconds(1);
 
   struct Outcome {
-    // kRefused: it would be so again. kLate: the standby has not replayed enough.
-    enum class Kind : std::uint8_t { kAnswered, kRefused, kLate, kFailed } kind = Kind::kFailed;
-    std::uint64_t shown = 0;
+    enum class Kind : std::uint8_t {
+      kAnswered,
+      kRefused,  // it would be so again
+      kLate,     // the standby has not replayed enough
+      kFailed,   // only this time
+    };
+    Kind kind = Kind::kFailed;
+    std::uint64_t shown = 0;  // a position that covers the answer
   };
 
   Link link;
   // Begins a login if none is under way, and none has just failed.
   bool is_ready(TimePoint now, const std::string& database, const std::string& ticket);
-  void read(TimePoint now, const Unit& unit, Bytes messages, const ClientState& state, const Permit& permit, std::uint64_t digest);
+  void read(TimePoint now, const Unit& unit, Bytes messages, const ClientState& state,
+            const Permit& permit, std::uint64_t digest);
   bool is_reading() const { return phase_ == Phase::kReading; }
   void close();
 
@@ -33,17 +39,31 @@ class Standby {
   std::size_t bytes() const { return link.out.size() + input_.size() + answer_.size(); }
 
  private:
-  enum class Phase : std::uint8_t { kClosed, kLoggingIn, kIdle, kReading };
+  enum class Phase : std::uint8_t {
+    kClosed,
+    kLoggingIn,
+    kIdle,
+    kReading
+  };
   void write_entries(Writer& handover, const Unit& unit, const ClientState& state);
+  void give_entry(Writer& handover, Bytes key, const ClientState& state);
   std::optional<Outcome> take_message(const Message& message);
+  void take_report(Reader report);
+  Outcome end_read();
+  Outcome::Kind kind_of_outcome() const;
   std::optional<Outcome> give_up(Outcome::Kind kind);
 
   Phase phase_ = Phase::kClosed;
-  TimePoint deadline_{}, next_login_{};
-  std::string input_, answer_;
-  std::map<std::string, std::uint64_t, std::less<>> has_;  // the versions of the entries there
-  std::map<std::string, std::uint64_t> gets_;              // with this read; 0: it is removed
-  char verdict_ = 0;
+  TimePoint deadline_{};  // of the login or the read
+  TimePoint next_login_{};
+  std::string input_;
+  // The versions of the entries that the session has.
+  std::map<std::string, std::uint64_t, std::less<>> has_;
+
+  // Of the present read.
+  std::map<std::string, std::uint64_t> gets_;  // the entries in its handover; 0: it is removed
+  std::string answer_;
+  char verdict_ = 0;  // a ReadVerdict, once it is reported
   std::uint64_t shown_ = 0;
   std::optional<Outcome::Kind> error_;
 };

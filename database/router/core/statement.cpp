@@ -1,3 +1,7 @@
+// Looks only at the first word of a statement, and parses no SQL.
+//
+// A write that is taken for a read is refused by the standby, and then runs on the primary. Its
+// shape is remembered, so that the next statements like it go there at once.
 #include "database/router/core/statement.hpp"
 
 #include <algorithm>
@@ -11,35 +15,58 @@ Bytes after(Bytes text, Bytes end) {
   return at == Bytes::npos ? Bytes() : text.substr(at + end.size());
 }
 
-Bytes without_comments_and(Bytes characters, Bytes text) {
-  for (Bytes before; !text.empty() && text.size() != before.size();) {
-    before = text;
+// Removes comments and these characters from the front.
+Bytes skip(Bytes characters, Bytes text) {
+  while (true) {
     text.remove_prefix(std::min(text.find_first_not_of(characters), text.size()));
-    if (text.starts_with("--")) text = after(text, "\n");
-    if (text.starts_with("/*")) text = after(text, "*/");
+    if (text.starts_with("--"))
+      text = after(text, "\n");
+    else if (text.starts_with("/*"))
+      text = after(text, "*/");
+    else
+      return text;
   }
-  return text;
+}
+
+char to_lower(char letter) {
+  return static_cast<char>(letter | 0x20);
+}
+
+bool is_digit(char each) {
+  return each >= '0' && each <= '9';
+}
+
+bool begins_name(char each) {
+  return each == '_' || (to_lower(each) >= 'a' && to_lower(each) <= 'z');
 }
 
 }  // namespace
 
-bool is_ping(Bytes text) { return !text.starts_with(FLUXPG_HANDOVER_QUERY) && without_comments_and(" \t\r\n\f;", text).empty(); }
-
-bool looks_like_read(Bytes text) {
-  text = without_comments_and(" \t\r\n\f(", text);
-  const auto is_same = [](char given, char lower) { return (given | 0x20) == lower; };
-  return std::ranges::any_of(std::array<Bytes, 4>{"select", "with", "values", "table"},
-                             [&](Bytes word) { return std::ranges::equal(text.substr(0, word.size()), word, is_same); });
+bool is_ping(Bytes text) {
+  return !text.starts_with(HANDOVER_QUERY) && skip(" \t\r\n\f;", text).empty();
 }
 
+bool looks_like_read(Bytes text) {
+  constexpr std::array<Bytes, 4> kFirstWords{"select", "with", "values", "table"};
+  text = skip(" \t\r\n\f(", text);
+  return std::ranges::any_of(kFirstWords, [text](Bytes word) {
+    return std::ranges::equal(text.substr(0, word.size()), word, {}, to_lower);
+  });
+}
+
+// The hash is FNV-1a.
 std::uint64_t shape_of(Bytes text, std::uint64_t seed) {
   constexpr std::uint64_t kPrime = 0x100000001b3;
-  bool is_quoted = false, is_name = false;
+  bool is_quoted = false;
+  bool is_in_name = false;
   for (const char each : text) {
-    const bool is_digit = each >= '0' && each <= '9';
-    is_quoted = is_quoted != (each == '\'');
-    is_name = is_digit ? is_name : each == '_' || ((each | 0x20) >= 'a' && (each | 0x20) <= 'z');
-    if (!is_quoted && (!is_digit || is_name)) seed = (seed ^ static_cast<unsigned char>(each)) * kPrime;
+    if (each == '\'')
+      is_quoted = !is_quoted;
+    if (!is_digit(each))
+      is_in_name = begins_name(each);
+    const bool is_value = is_quoted || (is_digit(each) && !is_in_name);
+    if (!is_value)
+      seed = (seed ^ static_cast<unsigned char>(each)) * kPrime;
   }
   return seed;
 }

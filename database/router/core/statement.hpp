@@ -1,4 +1,4 @@
-// Guesses from a statement's text whether it is worth a try on the standby. A wrong guess costs only time.
+// Guesses from a statement's text whether it is worth a try on the standby.
 #pragma once
 
 #include <array>
@@ -17,13 +17,18 @@ std::uint64_t shape_of(Bytes text, std::uint64_t seed);
 // The shapes that the standby has lately refused.
 class Refusals {
  public:
-  void add(TimePoint now, std::uint64_t shape) { slots_[shape % slots_.size()] = {shape, now + minutes(1)}; }
+  void add(TimePoint now, std::uint64_t shape) {
+    slots_[shape % slots_.size()] = {shape, now + kRememberedFor};
+  }
   bool has(TimePoint now, std::uint64_t shape) const {
     const Slot& slot = slots_[shape % slots_.size()];
     return slot.shape == shape && now < slot.until;
   }
 
  private:
+  static constexpr Duration kRememberedFor = minutes(1);
+
+  // A new shape pushes out the one that had its slot.
   struct Slot {
     std::uint64_t shape = 0;
     TimePoint until{};

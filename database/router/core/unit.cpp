@@ -1,3 +1,8 @@
+// Decides from a unit's messages whether the standby may get it.
+//
+// A unit must leave nothing in the standby's session that the primary's would need later, except
+// the unnamed statement, which the router can parse again. And each of its statements must look
+// like a read. Whether it is one, the standby decides.
 #include "database/router/core/unit.hpp"
 
 #include "database/router/core/statement.hpp"
@@ -6,47 +11,90 @@ namespace fluxpg::router {
 
 namespace {
 
-// The text of the statement that the message brings into the unit; nullopt: none.
+bool may_be_in_read(const Message& message, bool is_first) {
+  switch (message.type) {
+    case kParse:
+    case kClose:
+      // The pool learns a client's prepared statements from the primary.
+      return use_by(message).statement.empty();
+    case kQuery:
+      return is_first;
+    case kBind:
+    case kDescribe:
+    case kExecute:
+    case kSync:
+      return true;
+    default:
+      return false;
+  }
+}
+
+// Returns the text of the statement that the message brings into the unit, or nullopt for none.
 std::optional<Bytes> add_message(Unit& unit, const Message& message, const ClientState& state) {
+  unit.size += message.size;
+  if (message.type == kQuery || message.type == kBind)
+    ++unit.reads;
   const Use use = use_by(message);
+  if (use.replaces_unnamed())
+    unit.unnamed = message.type == kParse ? message.bytes : Bytes();
+
   Reader parts(message.body());
-  if (message.type == 'Q' || message.type == 'B') ++unit.reads;
-  if (use.replaces_unnamed()) unit.unnamed = message.type == 'P' ? message.bytes : Bytes();
-  if (message.type == 'P') parts.text();
-  if (message.type == 'P' || message.type == 'Q') return parts.text();
-  if (use.kind != Use::Kind::kNeeds || (use.statement.empty() && unit.unnamed)) return std::nullopt;
-  use.statement.empty() ? void(unit.needs_unnamed = true) : void(unit.keys.insert(ClientState::key_of(use.statement)));
+  if (message.type == kQuery)
+    return parts.text();
+  if (message.type == kParse) {
+    parts.text();  // its name
+    return parts.text();
+  }
+  if (use.kind != Use::Kind::kNeeds)
+    return std::nullopt;
+  if (!use.statement.empty()) {
+    unit.keys.insert(ClientState::key_of(use.statement));
+    return state.text_of(use.statement);
+  }
+  // This unit has parsed or dropped it itself.
+  if (unit.unnamed)
+    return std::nullopt;
+  unit.needs_unnamed = true;
   return state.text_of(use.statement);
 }
 
-// The pool learns a client's prepared statements from the primary.
-bool may_be_in_read(const Message& message, bool is_first) {
-  const Use use = use_by(message);
-  if (message.type == 'P' || message.type == 'C') return use.statement.empty();
-  return message.type == 'Q' ? is_first : Bytes("BDES").find(message.type) != Bytes::npos;
+// Returns false if the unit must go to the primary.
+bool add_statement(Unit& unit, char type, Bytes text) {
+  // A prepared statement that is not known here has no text either.
+  const bool has_own_text = type == kQuery || type == kParse;
+  if (has_own_text && is_ping(text)) {
+    if (unit.kind != Unit::Kind::kRead)
+      unit.kind = Unit::Kind::kPing;
+  } else if (looks_like_read(text)) {
+    unit.kind = Unit::Kind::kRead;
+  } else {
+    return false;
+  }
+  unit.shape = shape_of(text, unit.shape);
+  return true;
 }
 
 }  // namespace
 
 Unit first_unit(Bytes input, const ClientState& state, std::uint64_t seed) {
   Unit unit{.shape = seed};
-  bool has_read = false, has_ping = false;
   while (true) {
     const auto message = first_message(input.substr(unit.size));
-    if (unit.size + (message ? message->size : kHeader) > kLargestHeld) return {};
-    if (!message || !message->is_whole()) return {Unit::Kind::kIncomplete};
-    if (!may_be_in_read(*message, unit.size == 0)) return {};
-    unit.size += message->size;
-    if (const auto text = add_message(unit, *message, state)) {
-      const bool pings = Bytes("QP").find(message->type) != Bytes::npos && is_ping(*text);  // an unknown statement has no text either
-      if (!pings && !looks_like_read(*text)) return {};
-      unit.shape = shape_of(*text, unit.shape);
-      (pings ? has_ping : has_read) = true;
-    }
-    if (message->type == 'Q' || message->type == 'S') break;
+    const std::size_t least_size = unit.size + (message ? message->size : kHeader);
+    if (least_size > kLargestHeld)
+      return {Unit::Kind::kOther};
+    if (!message || !message->is_whole())
+      return {Unit::Kind::kIncomplete};
+    if (!may_be_in_read(*message, unit.size == 0))
+      return {Unit::Kind::kOther};
+    const auto text = add_message(unit, *message, state);
+    if (text && !add_statement(unit, message->type, *text))
+      return {Unit::Kind::kOther};
+    if (message->type == kQuery || message->type == kSync)
+      break;
   }
-  if (has_read || has_ping) unit.kind = has_read ? Unit::Kind::kRead : Unit::Kind::kPing;
-  if (!has_read) unit.reads = 0;
+  if (unit.kind != Unit::Kind::kRead)
+    unit.reads = 0;
   return unit;
 }
 

@@ -8,7 +8,14 @@
 namespace fluxpg::router {
 
 struct Unit {
-  enum class Kind : std::uint8_t { kOther, kIncomplete, kRead, kPing } kind = Kind::kOther;
+  enum class Kind : std::uint8_t {
+    kOther,       // it must go to the primary
+    kIncomplete,  // it may yet become a read
+    kRead,
+    kPing,  // it has only empty statements
+  };
+  Kind kind = Kind::kOther;
+
   // Of a read or a ping:
   std::size_t size = 0;
   std::uint64_t shape = 0;
@@ -18,6 +25,7 @@ struct Unit {
   std::optional<std::string> unnamed = {};  // what it leaves of that one; nullopt: no change
 };
 
+// `seed` goes into the unit's shape.
 Unit first_unit(Bytes input, const ClientState& state, std::uint64_t seed);
 
 }  // namespace fluxpg::router

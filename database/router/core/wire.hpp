@@ -6,12 +6,16 @@
 #include <string>
 #include <string_view>
 
+#include "database/router/core/protocol.hpp"
+
 namespace fluxpg::router {
 
 using Bytes = std::string_view;
 
+// The type of a message, and its length.
 constexpr std::size_t kHeader = 5;
-constexpr std::size_t kLargestHeld = 1 << 20;  // of a message or a unit. Larger ones pass in pieces
+// Of a message or a unit. Larger ones pass in pieces.
+constexpr std::size_t kLargestHeld = 1 << 20;
 
 struct Message {
   char type = 0;
@@ -25,8 +29,10 @@ struct Message {
 };
 // nullopt until its header has arrived.
 std::optional<Message> first_message(Bytes input);
+// nullopt until all of it has arrived.
+std::optional<Message> first_whole_message(Bytes input);
 
-// Past the end it gives zeros and empty texts.
+// Takes the fields of a message one after the other. Past the end it gives zeros and empty texts.
 class Reader {
  public:
   explicit Reader(Bytes input) : rest_(input) {}
@@ -40,7 +46,7 @@ class Reader {
   Bytes rest_;
 };
 
-// Appends one message, whose length is right after each step. A startup packet has the type 0.
+// Appends one message, whose length is right after each step.
 class Writer {
  public:
   Writer(std::string& to, char type);
@@ -54,9 +60,9 @@ class Writer {
   std::size_t length_at_;
 };
 
-constexpr std::uint64_t kProtocol = 3 << 16;
-// Begins a handover of the router's own, which gets no answer. It drops the session's unnamed statement.
-Writer begin_handover(std::string& to, char kind);
+// Begins a handover of the router's own, which gets no answer. It drops the session's unnamed
+// statement.
+Writer begin_handover(std::string& to, HandoverKind kind);
 // Appends this Parse message in a form that gets no answer.
 void parse_again(std::string& to, Bytes parse);
 
@@ -65,8 +71,9 @@ struct Link {
   std::uint64_t number = 0;  // another one for each connection; 0: it is closed
   std::string out;
 
-  void open() { number = ++opened_, out.clear(); }
-  void close() { number = 0, out.clear(); }
+  bool is_open() const { return number != 0; }
+  void open();
+  void close();
 
  private:
   std::uint64_t opened_ = 0;

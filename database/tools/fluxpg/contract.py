@@ -28,10 +28,7 @@ ROUTE_WAIT = "wait"
 ROUTE_HOLD = "hold"
 DRAIN_SECONDS = 5
 
-# Local reads: see docs/internals/protocols/local-reads.md. Queries without a statement ask the module for something.
-HANDOVER_QUERY = "-- fluxpg: next client"  # the module reads the next message itself
-LEASE_QUERY = "-- fluxpg: lease "  # the standby's name follows
-PARSED_AGAIN = "-- fluxpg: again"  # the last line of a statement whose Parse gets no answer
+# Local reads: see docs/internals/protocols/local-reads.md.
 LEASE_MS = 900
 # No role can have this name. It is as long as the longest one, because the module writes the ticket's role over it.
 TICKET_ROLE = "pg_fluxpg_local_read_with_a_ticket_____________________________"

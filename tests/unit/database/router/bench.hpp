@@ -33,7 +33,7 @@ struct Bench {
     Writer(startup, 0).number(kProtocol, 4).text("database").text("shop").text("fluxpg.keep").text("1").text("");
     session.from_pool(now, startup);
     session.from_primary(now, message('K', "pid.key.") + ready());
-    std::string login = query(FLUXPG_HANDOVER_QUERY);
+    std::string login = query(HANDOVER_QUERY);
     Writer(login, 'h').letter('l').number(0, 4).number(0, 8).text("login").number(6, 4).bytes("digest");
     session.from_pool(now, login);
     session.from_primary(now, entry("settings", "sealed") + message('k', std::string("tticket") + '\0') + report('y') + ready());

@@ -25,7 +25,7 @@ struct Server {
   }
   void answer(char type, Reader& parts, char verdict) {
     if (type == 'Q' || type == 'C') unnamed.reset();
-    if (type == 'Q' && parts.rest().starts_with(FLUXPG_HANDOVER_QUERY)) return;
+    if (type == 'Q' && parts.rest().starts_with(HANDOVER_QUERY)) return;
     if (type == 'Q') execute(std::string(parts.text()));
     if (type == 'Q' || type == 'S') output += (verdict != 0 ? report(verdict) : "") + ready(status), skips = false;
     if (type == 'C') output += message('3');
@@ -33,7 +33,7 @@ struct Server {
       parts.text();
       const Bytes text = parts.text();
       unnamed = text.substr(0, text.find('\n'));
-      if (!text.ends_with(FLUXPG_PARSED_AGAIN)) output += message('1');
+      if (!text.ends_with(PARSED_AGAIN)) output += message('1');
     }
     if (type == 'B') output += message(unnamed ? '2' : 'E'), skips = !unnamed;
     if (type == 'E') execute(*unnamed);

@@ -33,7 +33,7 @@ TEST_F(Sessions, PingIsLocalButNoReader) {
     session.from_standby(now, message('I') + report('y') + ready());
   }
   EXPECT_EQ(node.local_reads, 0U);
-  for (const char* text : {"; DELETE FROM t", FLUXPG_HANDOVER_QUERY}) EXPECT_FALSE(is_ping(text)) << text;
+  for (const char* text : {"; DELETE FROM t", HANDOVER_QUERY}) EXPECT_FALSE(is_ping(text)) << text;
   pass(minutes(2));
   EXPECT_FALSE(goes_here(query(";")));
   EXPECT_EQ(node.lease.link.number, 0U);
@@ -80,7 +80,7 @@ TEST_F(Sessions, NothingOvertakesATransactionOrAnAnswer) {
 }
 
 TEST_F(Sessions, ReadAfterAMoveOrOfAPinnedClientStaysAtThePrimary) {
-  std::string move = query(FLUXPG_HANDOVER_QUERY);
+  std::string move = query(HANDOVER_QUERY);
   Writer(move, 'h').letter('m').number(1, 4).number(0, 8);
   session.from_pool(now, move);
   EXPECT_FALSE(goes_here(read_));
@@ -93,15 +93,15 @@ TEST_F(Sessions, ReadAfterAMoveOrOfAPinnedClientStaysAtThePrimary) {
 TEST_F(Sessions, PrimaryLearnsWhatAnyLocalReadHasShown) {
   node.lease.standby_showed({kReceiver}, 500);
   std::string expected;
-  begin_handover(expected, 'w').number(500, 8);
+  begin_handover(expected, HANDOVER_AWAIT).number(500, 8);
   session.from_pool(now, query("BEGIN"));
   EXPECT_EQ(session.primary.out, expected + query("BEGIN"));
 }
 
 TEST_F(Sessions, NothingGoesBeforeThePoolsHandover) {
   node.lease.standby_showed({kReceiver}, 500);
-  session.from_pool(now, query(FLUXPG_HANDOVER_QUERY));
-  EXPECT_EQ(session.primary.out, query(FLUXPG_HANDOVER_QUERY));
+  session.from_pool(now, query(HANDOVER_QUERY));
+  EXPECT_EQ(session.primary.out, query(HANDOVER_QUERY));
 }
 
 TEST_F(Sessions, PreparedStatementGoesToTheStandbyOnce) {
