@@ -37,7 +37,10 @@
 // The parameters of the client's startup packet. Only a login has this entry.
 #define KEY_STARTUP "startup"
 #define KEY_SETTINGS "settings"
+// If a client has used many sequences, further entries add a blank and a number.
 #define KEY_SEQUENCES "sequences"
+// The client relies on data that a crash or a switchover can lose.
+#define KEY_VOLATILE_DATA "volatile data"
 // The name of a prepared statement follows. Its text begins at STATEMENT_TEXT_AT in the value.
 #define KEY_STATEMENT "statement "
 #define STATEMENT_TEXT_AT 5
@@ -60,6 +63,8 @@ typedef enum {
   // From the pool. It adds its random id (4), its limit of pinned clients (4), and entries.
   HANDOVER_LOGIN = 'l',  // a new client, which gets the answer
   HANDOVER_MOVE = 'm',   // a client from another session; only the entries that differ
+  // The same, but the session does not get the statements that it lacks. See "Deliveries" below.
+  HANDOVER_PARTIAL_MOVE = 'p',
   HANDOVER_FREE = 'f',   // the client has left
   HANDOVER_ADOPT = 'a',  // only from 0.4.0: a login that fires no triggers
 
@@ -78,6 +83,22 @@ typedef enum {
 // The router asks the primary for a lease with this query. The name of its standby follows.
 #define LEASE_QUERY "-- fluxpg: lease "
 
+// ---- Deliveries ----
+//
+// After a partial move, a session gets each prepared statement when it is needed. The module
+// confirms each one that it takes with REPORT_PUT. It ignores one that it has had since the move,
+// because the client may have dropped that meanwhile.
+//
+// Before a message of the protocol that names such a statement, the pool sends a Parse of this name
+// and text, which gets no answer. A CopyData follows, with the pool's id (4) and entries. After an
+// error, PostgreSQL skips both, together with the client's message.
+#define DELIVERY_NAME "fluxpg delivery"
+#define DELIVERY_TEXT "-- fluxpg: statements"
+
+// The pool does not see what SQL needs. So the module sends REPORT_NEED, and waits for this
+// message. It has only entries, and none if the client has no such statement.
+#define MESSAGE_STATEMENTS 'j'
+
 // ---- Reports ----
 
 #define MESSAGE_REPORT 'k'
@@ -89,6 +110,9 @@ typedef enum {
   REPORT_DROP = 'd',    // the key of an entry that the client no longer has
   REPORT_STATUS = 's',  // one of the texts STATUS_* below
   REPORT_END = 'x',     // the session ends, through no fault of its client
+  // At its start: the session takes HANDOVER_PARTIAL_MOVE. One of 0.4.0 does not.
+  REPORT_TAKES_PARTIAL = 'a',
+  REPORT_NEED = 'n',  // the key of a statement, or none for all that the session lacks
 
   // For the router.
   REPORT_TICKET = 't',  // the ticket
@@ -96,7 +120,8 @@ typedef enum {
   // settings (8).
   REPORT_READ = 'r',
   // A LeaseVerdict (1), the number of the standby's WAL receiver (8), the primary's position (8),
-  // and its time of day in microseconds since 1970 (8).
+  // its time of day in microseconds since 1970 (8), and a number that changes with each reload of
+  // its settings (8).
   REPORT_LEASE = 'l',
 } ReportKind;
 

@@ -9,6 +9,8 @@
 //    commit after that.
 // 3. A server starts, or is promoted, with such a commit in its WAL. So tables are closed until the
 //    standbys have all that the server has inherited.
+//
+// Other parts have their own steps around a commit, which this file calls: see CommitHooks.
 #include <postgres.h>
 
 #include <signal.h>
@@ -28,11 +30,13 @@
 #include "storage/pmsignal.h"
 #include "tcop/pquery.h"
 #include "tcop/tcopprot.h"
+#include "utils/resowner.h"
 #include "utils/wait_event.h"
 
 #include "database/extension/commits.h"
 #include "database/extension/common/hooks.h"
 #include "database/extension/common/shared_memory.h"
+#include "database/guards.h"
 
 #define LOOK_EVERY_MS 5
 #define MOST_PARTS 4
@@ -71,7 +75,7 @@ static void take_termination(int number, siginfo_t* sender, void* context) {
 }
 
 static void hold_signals(void) {
-  holds_signals = true;
+  holds_signals = holds("commit-holds-signals");
   // A signal that came before would end the wait, too.
   CHECK_FOR_INTERRUPTS();
 }
@@ -96,7 +100,8 @@ bool server_is_stopping(void) {
 
 // WAL senders outlast the sessions of a server that stops.
 static void refuse_after_stop(void) {
-  if (is_session && !am_walsender && !proc_exit_inprogress && server_is_stopping())
+  const bool is_of_client = is_session && !am_walsender && !proc_exit_inprogress;
+  if (is_of_client && server_is_stopping() && holds("no-commit-after-stop"))
     ereport(FATAL, errcode(ERRCODE_ADMIN_SHUTDOWN),
             errmsg("terminating connection because the server stops"));
 }
@@ -120,7 +125,7 @@ static void await_inherited_commits(void) {
   // After a clean stop, nothing is replayed, and the last checkpoint is the end of the WAL.
   const XLogRecPtr replayed = GetXLogReplayRecPtr(NULL);
   const XLogRecPtr inherited = Max(checkpoint_at_start, replayed);
-  while (!standbys_have(inherited)) {
+  while (!standbys_have(inherited) && holds("inherited-commits-wait")) {
     WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, LOOK_EVERY_MS,
               WAIT_EVENT_SYNC_REP);
     ResetLatch(MyLatch);
@@ -186,11 +191,27 @@ static void end_transaction(bool has_committed) {
     release_signals(is_in_procedure);
 }
 
+// At XACT_EVENT_COMMIT, other sessions see the commit's rows, but have not been told of its changes
+// to the catalogs. A step that waited there would show them half of the commit, for example new
+// rows to a role that it has revoked. So the last steps come when its locks are released.
+static bool awaits_release;
+
 static void follow_transaction(XactEvent event, void* unused) {
   if (is_before_commit(event))
     before_commit(event);
+  else if (event == XACT_EVENT_COMMIT && holds("commit-appears-whole"))
+    awaits_release = true;
   else
     end_transaction(event == XACT_EVENT_COMMIT);
+}
+
+static void follow_release(ResourceReleasePhase phase, bool is_commit, bool is_top_level,
+                           void* unused) {
+  if (!awaits_release || !is_top_level || phase != RESOURCE_RELEASE_AFTER_LOCKS)
+    return;
+  Assert(is_commit);
+  awaits_release = false;
+  end_transaction(true);
 }
 
 // These end a transaction without any event for it.
@@ -236,6 +257,7 @@ void commits_start_server(void) {
   pfree(control);
 
   RegisterXactCallback(follow_transaction, NULL);
+  RegisterResourceReleaseCallback(follow_release, NULL);
   add_hooks((Hooks){.around_utility = around_utility});
 }
 

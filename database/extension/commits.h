@@ -7,8 +7,9 @@
 typedef struct {
   // May be NULL. The commit can still fail.
   void (*before)(void);
-  // Must raise no error. `end` is that of the commit's record, or 0 if the commit has failed. The
-  // client has not been told yet, and no signal can make it think that the commit has failed.
+  // Must raise no error. `end` is that of the commit's record, or 0 if the commit has failed. Other
+  // sessions see all of it by now. The client has not been told yet, and no signal can make it
+  // think that the commit has failed.
   void (*after)(XLogRecPtr end);
 } CommitHooks;
 

@@ -56,13 +56,14 @@ static Counting counting_of(const Node* statement) {
 // PostgreSQL notes only whether the transaction has touched a temporary object. So that flag is
 // taken back for the time of this statement.
 static bool run_and_find_temporary(Utility* utility) {
-  const int flag_before = MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE;
+  const int flag = XACT_FLAGS_ACCESSEDTEMPNAMESPACE;
+  const int flag_before = MyXactFlags & flag;
   volatile bool has_touched = false;
-  MyXactFlags &= ~XACT_FLAGS_ACCESSEDTEMPNAMESPACE;
+  MyXactFlags &= ~flag;
   PG_TRY();
   {
     run_utility(utility);
-    has_touched = (MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE) != 0;
+    has_touched = (MyXactFlags & flag) != 0;
   }
   PG_FINALLY();
   { MyXactFlags |= flag_before; }

@@ -11,12 +11,12 @@
 
 #include "access/xlog.h"
 #include "miscadmin.h"
-#include "replication/slot.h"
 #include "replication/walreceiver.h"
 #include "replication/worker_internal.h"
 #include "utils/syscache.h"
 
 #include "database/extension/common/hooks.h"
+#include "database/extension/common/standbys.h"
 #include "database/extension/parts.h"
 
 // A status update of the replication protocol: its letter, the written position, the flushed one,
@@ -57,20 +57,6 @@ static void around_utility(Utility* utility) {
 
 static walrcv_send_fn send_unchanged;
 
-static bool standbys_have(XLogRecPtr position) {
-  bool all_have = true;
-  LWLockAcquire(ReplicationSlotControlLock, LW_SHARED);
-  for (int i = 0; i < max_replication_slots; i++) {
-    const volatile ReplicationSlot* slot = &ReplicationSlotCtl->replication_slots[i];
-    const XLogRecPtr reached = slot->data.restart_lsn;
-    const bool is_standby = slot->in_use && SlotIsPhysical(slot) && reached != InvalidXLogRecPtr;
-    if (is_standby && reached < position)
-      all_have = false;
-  }
-  LWLockRelease(ReplicationSlotControlLock);
-  return all_have;
-}
-
 // Returns what may be reported instead of `flushed`, or 0 for nothing. Both are positions of the
 // source, in the byte order of the message.
 static uint64 safe_position(uint64 flushed) {
@@ -78,14 +64,14 @@ static uint64 safe_position(uint64 flushed) {
   static uint64 waiting;
   static XLogRecPtr waits_for;
 
-  const uint64 safe = standbys_have(waits_for) ? waiting : 0;
+  const uint64 safe = all_slots_have_flushed(waits_for) ? waiting : 0;
   if (safe != 0 || waiting == 0) {
     waiting = flushed;
     waits_for = GetFlushRecPtr(NULL);
   }
   // A source that shuts down waits until all that it has sent is reported. So the latest position
   // must not wait for another update.
-  if (safe != waiting && standbys_have(waits_for))
+  if (safe != waiting && all_slots_have_flushed(waits_for))
     return waiting;
   return safe;
 }

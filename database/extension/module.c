@@ -30,6 +30,7 @@
 #include "database/extension/pool/free_sessions.h"
 #include "database/extension/pool/logins.h"
 #include "database/extension/pool/slots.h"
+#include "database/extension/pool/volatile_data.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/streams.h"
 #include "database/extension/reads/waits.h"
@@ -58,6 +59,7 @@ static void start_parts(void) {
 // module's hooks and shared memory outlast that.
 static void start_server(void) {
   static bool has_started;
+  volatile_data_begin_run();
   if (has_started) {
     leases_reset_after_crash();
     slots_reset_after_crash();

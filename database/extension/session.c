@@ -1,9 +1,10 @@
 // Sits on the connection of a pool's session: reads handovers, and adds reports to the answers.
 //
 // PostgreSQL has no hook between two transactions. But it sends each message through one function,
-// which a module may wrap. This file acts on two of them:
+// which a module may wrap. This file acts on three of them:
 //
 // - EmptyQueryResponse, if the query announces a handover. The module then reads that message.
+// - ParseComplete, if the Parse announces a delivery of prepared statements.
 // - ReadyForQuery outside a transaction. The module first reports what the client has changed.
 //
 // No client waits for the answers to the pool's own requests, so they are left out.
@@ -25,8 +26,10 @@
 #include "database/extension/common/connection.h"
 #include "database/extension/parts.h"
 #include "database/extension/pool/defaults.h"
+#include "database/extension/pool/deliveries.h"
 #include "database/extension/pool/free_sessions.h"
 #include "database/extension/pool/handover.h"
+#include "database/extension/pool/libraries.h"
 #include "database/extension/pool/logins.h"
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/pins.h"
@@ -36,6 +39,7 @@
 #include "database/extension/pool/settings.h"
 #include "database/extension/pool/slots.h"
 #include "database/extension/pool/statements.h"
+#include "database/extension/pool/volatile_data.h"
 #include "database/extension/reads/grants.h"
 #include "database/extension/reads/primary.h"
 #include "database/extension/reads/standby.h"
@@ -73,7 +77,7 @@ static bool is_allowed(HandoverKind handover) {
 
 // A client can send the announcing query. But PgBouncer passes on no handover of a client, so the
 // next message is then of another type.
-static void take_handover(void) {
+static void take_handover(const void* unused) {
   StringInfoData message;
   initStringInfo(&message);
   pq_startmsgread();
@@ -112,11 +116,12 @@ static const char* present_status(void) {
   return is_spent() ? STATUS_SPENT : STATUS_CLEAN;
 }
 
-static void report_state(void) {
+static void report_state(const void* unused) {
   if (!has_started) {
     has_started = true;
     event_triggers = had_event_triggers;
     mark_session_free(true);
+    report(REPORT_TAKES_PARTIAL, "", NULL);
   }
   if (kind == SESSION_LOCAL) {
     if (muted == 0)
@@ -124,10 +129,15 @@ static void report_state(void) {
     return;
   }
   if (has_client()) {
-    settings_report();
+    const bool has_settings = settings_report();
     statements_report();
-    const bool has_all_values = sequences_report();
-    pins_review(!has_all_values);
+    const bool has_sequences = sequences_report();
+    volatile_data_report();
+    if (!has_settings)
+      pins_review(UNREPORTED_TOO_LARGE);
+    else
+      pins_review(has_sequences ? UNREPORTED_NOTHING : UNREPORTED_FOR_NOW);
+    count_if_pinned();
   }
   report_status(present_status());
   if (kind == SESSION_ROUTED && has_client() && muted == 0)
@@ -160,6 +170,11 @@ static void before_fatal_error(void) {
   muted = 0;
 }
 
+// The last words of the session are then only a warning, from a signal handler.
+static bool has_crashed(void) {
+  return GetQuitSignalReason() != PMQUIT_NOT_SENT;
+}
+
 static bool is_parsed_again(void) {
   return kind != SESSION_POOLED && pg_str_endswith(debug_query_string, PARSED_AGAIN);
 }
@@ -180,15 +195,11 @@ static bool before_message(char type, const char* data, size_t size) {
         return false;
       break;
     case PqMsg_NotificationResponse:
-      if (kind == SESSION_ROUTED)
-        primary_report_notification();
-      return has_client() || muted == 0;
     case PqMsg_ParameterStatus:
-      // The client needs it also if a handover has caused it.
+      // The client needs these also during a handover.
       return has_client() || muted == 0;
     case PqMsg_NoticeResponse:
-      // After a crash, the last words of a session are only a warning, from a signal handler.
-      if (GetQuitSignalReason() != PMQUIT_NOT_SENT)
+      if (has_crashed())
         report_end();
       break;
     case PqMsg_ErrorResponse:
@@ -202,12 +213,23 @@ static bool before_message(char type, const char* data, size_t size) {
 }
 
 static int put_message(char type, const char* data, size_t size) {
+  if (type == PqMsg_ParseComplete && announces_delivery()) {
+    statements_take_delivery();
+    return 0;
+  }
   reports_follow_message(type);
   settings_follow_message(type);
   statements_follow_message(type);
   if (!before_message(type, data, size))
     return 0;
-  return socket_below->putmessage(type, data, size);
+  // The end of a transaction has just had its report, with a verdict that must stay the last.
+  const bool ends_transaction = type == PqMsg_ReadyForQuery && data[0] == IDLE;
+  if (kind == SESSION_ROUTED && has_client() && !ends_transaction && !has_crashed())
+    primary_report_position(type);
+  const int result = socket_below->putmessage(type, data, size);
+  if (ends_transaction)
+    pins_enforce_limit();
+  return result;
 }
 
 // ---- The start ----
@@ -240,6 +262,8 @@ static void begin_pooled_session(void) {
   event_triggers = false;
 
   slots_begin_session();
+  libraries_begin_session();
+  volatile_data_begin_session();
   sequences_begin_session();
   pins_begin_session();
   reuse_begin_session();

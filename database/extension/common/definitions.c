@@ -11,20 +11,14 @@
 #include "tcop/utility.h"
 
 #include "database/extension/common/definitions.h"
+#include "database/guards.h"
 
 // Far more than any application needs, and few enough for the stack of EXPLAIN.
 #define LONGEST_CHAIN 1000
 
-// Returns the statement that this one hands its work to, or NULL.
-static Node* inner_statement(const Node* statement) {
+// Returns NULL if the statement has no other one in it.
+static const Node* statement_within(const Node* statement) {
   switch (nodeTag(statement)) {
-    case T_ExecuteStmt: {
-      const PreparedStatement* prepared =
-          FetchPreparedStatement(((const ExecuteStmt*)statement)->name, false);
-      if (prepared == NULL || prepared->plansource->raw_parse_tree == NULL)
-        return NULL;
-      return prepared->plansource->raw_parse_tree->stmt;
-    }
     case T_ExplainStmt:
       return ((const ExplainStmt*)statement)->query;
     case T_CreateTableAsStmt:
@@ -34,6 +28,21 @@ static Node* inner_statement(const Node* statement) {
     default:
       return NULL;
   }
+}
+
+const char* name_executed_by(const Node* statement) {
+  while (statement != NULL && !IsA(statement, ExecuteStmt))
+    statement = statement_within(statement);
+  return statement == NULL ? NULL : ((const ExecuteStmt*)statement)->name;
+}
+
+// Returns the prepared statement that this one hands its work to, or NULL.
+static const Node* inner_statement(const Node* statement) {
+  const char* name = name_executed_by(statement);
+  const PreparedStatement* prepared = name == NULL ? NULL : FetchPreparedStatement(name, false);
+  if (prepared == NULL || prepared->plansource->raw_parse_tree == NULL)
+    return NULL;
+  return prepared->plansource->raw_parse_tree->stmt;
 }
 
 static void refuse_endless_chain(const Node* statement) {
@@ -47,6 +56,7 @@ static void refuse_endless_chain(const Node* statement) {
 }
 
 bool is_definition(Node* statement) {
-  refuse_endless_chain(statement);
+  if (holds("endless-chain-is-refused"))
+    refuse_endless_chain(statement);
   return GetCommandLogLevel(statement) == LOGSTMT_DDL;
 }

@@ -7,15 +7,20 @@
 
 #include <time.h>
 
+#include "access/htup_details.h"
+#include "catalog/pg_database.h"
 #include "commands/dbcommands.h"
 #include "commands/defrem.h"
 #include "miscadmin.h"
 #include "port/atomics.h"
+#include "utils/acl.h"
+#include "utils/syscache.h"
 
 #include "database/extension/common/hooks.h"
 #include "database/extension/common/shared_memory.h"
 #include "database/extension/pool/free_sessions.h"
 #include "database/extension/pool/slots.h"
+#include "database/guards.h"
 
 // A little longer than such a statement waits.
 #define NEEDED_FOR_S 6
@@ -70,6 +75,25 @@ static const char* database_needed_by(const Node* statement) {
   }
 }
 
+static bool is_template(Oid database) {
+  HeapTuple row = SearchSysCache1(DATABASEOID, ObjectIdGetDatum(database));
+  if (!HeapTupleIsValid(row))
+    return false;
+  const bool is_template = ((Form_pg_database)GETSTRUCT(row))->datistemplate;
+  ReleaseSysCache(row);
+  return is_template;
+}
+
+// PostgreSQL checks this only later. Without it, any role could end the sessions of all databases.
+static bool is_permitted(const Node* statement, Oid database) {
+  const bool is_owner = object_ownercheck(DatabaseRelationId, database, GetUserId());
+  if (IsA(statement, CreatedbStmt))
+    return have_createdb_privilege() && (is_owner || is_template(database));
+  // Only a rename may be part of a transaction.
+  const bool is_refused_here = IsTransactionBlock() && !IsA(statement, RenameStmt);
+  return is_owner && database != MyDatabaseId && !is_refused_here;
+}
+
 static void end_free_sessions(Oid database) {
   need->database = database;
   need->until = time(NULL) + NEEDED_FOR_S;
@@ -83,7 +107,8 @@ static void end_free_sessions(Oid database) {
 static void around_utility(Utility* utility) {
   const char* name = utility->defines ? database_needed_by(utility->statement) : NULL;
   const Oid database = name == NULL ? InvalidOid : get_database_oid(name, true);
-  if (OidIsValid(database))
+  if (OidIsValid(database) &&
+      (is_permitted(utility->statement, database) || !holds("only-owners-end-sessions")))
     end_free_sessions(database);
   run_utility(utility);
 }

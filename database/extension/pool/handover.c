@@ -15,8 +15,10 @@
 #include "utils/syscache.h"
 
 #include "database/extension/pool/defaults.h"
+#include "database/extension/pool/entries.h"
 #include "database/extension/pool/free_sessions.h"
 #include "database/extension/pool/handover.h"
+#include "database/extension/pool/login_log.h"
 #include "database/extension/pool/logins.h"
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/pins.h"
@@ -24,6 +26,7 @@
 #include "database/extension/pool/sequences.h"
 #include "database/extension/pool/settings.h"
 #include "database/extension/pool/statements.h"
+#include "database/extension/pool/volatile_data.h"
 
 static bool is_serving;
 static bool has_served_before;
@@ -55,6 +58,7 @@ static void log_in(StringInfo startup) {
 
 static void announce_login(void) {
   need_transaction();
+  log_login();
   // PostgreSQL has counted the session's own start.
   if (has_served_before)
     pgstat_report_connect(MyDatabaseId);
@@ -65,34 +69,29 @@ static void announce_login(void) {
 
 // ---- Entries ----
 
-// With NULL as its value, the client does not have the entry.
-static void take_entry(const char* key, StringInfo value) {
-  if (strcmp(key, KEY_LOGIN) == 0)
-    set_client_digest(value == NULL ? "" : pnstrdup(value->data, value->len));
-  else if (strcmp(key, KEY_STARTUP) == 0 && value != NULL)
-    log_in(value);
-  else if (strcmp(key, KEY_SETTINGS) == 0 && value != NULL)
-    settings_restore(value);
-  else if (strcmp(key, KEY_SEQUENCES) == 0)
-    sequences_restore(value);
-  else if (strncmp(key, KEY_STATEMENT, strlen(KEY_STATEMENT)) == 0)
-    statements_restore(key + strlen(KEY_STATEMENT), value);
+static void take_entry(Entry entry) {
+  const char* page = key_after(KEY_SEQUENCES, entry.key);
+  const char* statement = key_after(KEY_STATEMENT, entry.key);
+  if (statement != NULL)
+    statements_restore(statement, entry.value);
+  else if (page != NULL)
+    sequences_restore(page, entry.value);
+  else if (strcmp(entry.key, KEY_LOGIN) == 0)
+    set_client_digest(entry.value == NULL ? "" : pnstrdup(entry.value->data, entry.value->len));
+  else if (strcmp(entry.key, KEY_STARTUP) == 0 && entry.value != NULL)
+    log_in(entry.value);
+  else if (strcmp(entry.key, KEY_SETTINGS) == 0 && entry.value != NULL)
+    settings_restore(entry.value);
+  else if (strcmp(entry.key, KEY_VOLATILE_DATA) == 0)
+    volatile_data_restore(entry.value);
   else
     ereport(FATAL, errcode(ERRCODE_PROTOCOL_VIOLATION),
-            errmsg("this server cannot restore the \"%s\" of a client of the pool", key));
+            errmsg("this server cannot restore the \"%s\" of a client of the pool", entry.key));
 }
 
 void take_entries(StringInfo message) {
-  while (message->cursor < message->len) {
-    const char* key = pq_getmsgrawstring(message);
-    const uint32 size = pq_getmsgint(message, 4);
-    if (size == ENTRY_REMOVED) {
-      take_entry(key, NULL);
-      continue;
-    }
-    StringInfoData value = {.data = (char*)pq_getmsgbytes(message, (int)size), .len = (int)size};
-    take_entry(key, &value);
-  }
+  while (message->cursor < message->len)
+    take_entry(read_entry(message));
   end_transaction();
 }
 
@@ -100,7 +99,8 @@ void take_entries(StringInfo message) {
 
 static void clear_state(void) {
   statements_clear();
-  sequences_restore(NULL);
+  sequences_clear();
+  volatile_data_restore(NULL);
   settings_clear();
 }
 
@@ -135,7 +135,9 @@ void take_pool_handover(HandoverKind kind, StringInfo message) {
       set_free();
       return;
     case HANDOVER_MOVE:
+    case HANDOVER_PARTIAL_MOVE:
       take_move(message);
+      statements_end_move(kind == HANDOVER_PARTIAL_MOVE);
       break;
     case HANDOVER_LOGIN:
     case HANDOVER_ADOPT:

@@ -15,24 +15,32 @@
 #define FP_LOCK_SLOTS_PER_BACKEND FastPathLockSlotsPerBackend()
 #endif
 
+static bool has_weak_lock(Oid relation, LOCKMASK modes) {
+  for (LOCKMODE mode = AccessShareLock; mode <= RowExclusiveLock; mode++) {
+    if ((modes & LOCKBIT_ON(mode)) != 0 && CheckRelationOidLockedByMe(relation, mode, false))
+      return true;
+  }
+  return false;
+}
+
 // The first few weak locks of a session are only noted in its PGPROC. A slot there keeps its
 // relation after the lock is released.
-static List* append_fast_locks(List* relations, LOCKMODE mode) {
+static List* append_fast_locks(List* relations, LOCKMASK modes) {
   for (int i = 0; i < FP_LOCK_SLOTS_PER_BACKEND; i++) {
     const Oid relation = MyProc->fpRelId[i];
-    if (relation >= FirstNormalObjectId && CheckRelationOidLockedByMe(relation, mode, false))
+    if (relation >= FirstNormalObjectId && has_weak_lock(relation, modes))
       relations = lappend_oid(relations, relation);
   }
   return relations;
 }
 
-static List* append_partition(List* relations, int partition, LOCKMODE mode) {
+static List* append_partition(List* relations, int partition, LOCKMASK modes) {
   LWLockAcquire(LockHashPartitionLockByIndex(partition), LW_SHARED);
   dlist_iter each;
   dlist_foreach (each, &MyProc->myProcLocks[partition]) {
     const PROCLOCK* held = dlist_container(PROCLOCK, procLink, each.cur);
     const LOCKTAG* tag = &held->tag.myLock->tag;
-    if (tag->locktag_type == LOCKTAG_RELATION && (held->holdMask & LOCKBIT_ON(mode)) != 0)
+    if (tag->locktag_type == LOCKTAG_RELATION && (held->holdMask & modes) != 0)
       relations = lappend_oid(relations, tag->locktag_field2);
   }
   LWLockRelease(LockHashPartitionLockByIndex(partition));
@@ -40,11 +48,11 @@ static List* append_partition(List* relations, int partition, LOCKMODE mode) {
 }
 
 // Another session may move a fast lock into the shared table at any time. Its slot still names it.
-List* append_locked_relations(List* relations, LOCKMODE mode) {
-  relations = append_fast_locks(relations, mode);
+List* append_locked_relations(List* relations, LOCKMASK modes) {
+  relations = append_fast_locks(relations, modes);
   for (int i = 0; i < NUM_LOCK_PARTITIONS; i++) {
     if (!dlist_is_empty(&MyProc->myProcLocks[i]))
-      relations = append_partition(relations, i, mode);
+      relations = append_partition(relations, i, modes);
   }
   return relations;
 }

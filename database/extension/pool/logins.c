@@ -9,7 +9,7 @@
 // PgBouncer names it in each handover.
 //
 // A pool may have many more clients than a CONNECTION LIMIT allows. So its sessions count for such
-// a limit only during a transaction.
+// a limit only during a transaction, or while they are pinned.
 #include <postgres.h>
 
 #include "access/htup_details.h"
@@ -33,6 +33,7 @@
 #include "database/extension/common/hooks.h"
 #include "database/extension/pool/logins.h"
 #include "database/extension/pool/slots.h"
+#include "database/guards.h"
 #include "database/messages.h"
 
 #define LOOK_EVERY_MS 10
@@ -162,6 +163,14 @@ static void count_as_connection(bool counts) {
   pg_memory_barrier();
 }
 
+static bool counts_as_pinned(void) {
+  return own_slot()->pinned_by != 0 && holds("pins-count-as-connections");
+}
+
+void count_if_pinned(void) {
+  count_as_connection(counts_as_pinned());
+}
+
 // A negative limit is none. Each session counts itself first, so two cannot both take the last
 // place.
 static void await_turn(Oid role, int role_limit, int database_limit) {
@@ -198,9 +207,9 @@ void check_client(void) {
   if (!HeapTupleIsValid(role_row) || !HeapTupleIsValid(database_row))
     ereport(FATAL, errcode(ERRCODE_INVALID_AUTHORIZATION_SPECIFICATION),
             errmsg("the role of this session was dropped"));
-  if (!is_own_change(role_row))
+  if (!is_own_change(role_row) && holds("role-is-checked-again"))
     check_role(role_row);
-  if (!is_own_change(database_row))
+  if (!is_own_change(database_row) && holds("database-is-checked-again"))
     check_database(database_row, role);
   const bool is_superuser = ((Form_pg_authid)GETSTRUCT(role_row))->rolsuper;
   const int role_limit = ((Form_pg_authid)GETSTRUCT(role_row))->rolconnlimit;
@@ -210,7 +219,7 @@ void check_client(void) {
 
   own_slot()->active_role = role;
   const bool begins_transaction = checked_statement == 0;
-  if (begins_transaction && !is_superuser)
+  if (begins_transaction && !is_superuser && !counts_as_pinned())
     await_turn(role, role_limit, database_limit);
   checked_statement = GetCurrentStatementStartTimestamp();
 }
@@ -233,7 +242,7 @@ static void end_turn(XactEvent event, void* unused) {
     return;
   checked_statement = 0;
   own_slot()->active_role = InvalidOid;
-  count_as_connection(false);
+  count_if_pinned();
 }
 
 void logins_begin_pooled_session(void) {

@@ -7,7 +7,8 @@
 // 1. Before a statement makes such state, the session claims one of the pool's pins. If none is
 //    left, the statement fails, and the client goes on.
 // 2. After each transaction, the session looks at what it really has. That gives a pin back, or
-//    finds state that no hook has foreseen.
+//    finds state that no hook has foreseen. If no pin is left for that, it is too late to refuse
+//    it. The client then gets the answer to its transaction, and is ended.
 #include <postgres.h>
 
 #include "access/genam.h"
@@ -32,11 +33,13 @@
 #include "database/extension/pool/pins.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/pool/slots.h"
+#include "database/guards.h"
 
 static uint32 pool_id;
 static int32 most_pinned;
 
 static bool is_pinned_for_good;
+static bool is_beyond_limit;
 
 // Temporary objects, cursors and channels. A look at them needs a transaction, so the last result
 // is kept until a statement may have changed it.
@@ -47,6 +50,10 @@ void pins_take_limit(uint32 pool, int32 limit) {
   Assert(pool != 0 && !is_pinned());
   pool_id = pool;
   most_pinned = limit;
+}
+
+uint32 id_of_pool(void) {
+  return pool_id;
 }
 
 bool is_pinned(void) {
@@ -68,21 +75,30 @@ static int count_pins_of_pool(void) {
   return count;
 }
 
+// Each session counts itself first, so two cannot both take the last pin. The caller must give it
+// back if the result is false.
+static bool take_pin(int limit) {
+  own_slot()->pinned_by = pool_id;
+  pg_memory_barrier();
+  return count_pins_of_pool() <= limit;
+}
+
+static void refuse_pin(int level, const char* what) {
+  ereport(
+      level, errcode(ERRCODE_CONFIGURATION_LIMIT_EXCEEDED),
+      errmsg("%s needs a session of its own, but %d clients of this node's pool already have one",
+             what, most_pinned),
+      errhint("Raise max_connections, or let fewer clients hold advisory locks, temporary "
+              "tables, cursors or LISTEN at a time."));
+}
+
 // Comes before the wait for a lock, so that waiting clients cannot take all sessions either.
 static void claim_pin(const char* what) {
   if (is_pinned())
     return;
-  // Each session counts itself first, so two cannot both take the last pin.
-  own_slot()->pinned_by = pool_id;
-  pg_memory_barrier();
-  if (count_pins_of_pool() > most_pinned) {
+  if (!take_pin(most_pinned) && holds("pins-have-a-limit")) {
     own_slot()->pinned_by = 0;
-    ereport(ERROR, errcode(ERRCODE_CONFIGURATION_LIMIT_EXCEEDED),
-            errmsg("%s needs a session of its own, but %d clients of this node's pool already have "
-                   "one",
-                   what, most_pinned),
-            errhint("Raise max_connections, or let fewer clients hold advisory locks, temporary "
-                    "tables, cursors or LISTEN at a time."));
+    refuse_pin(ERROR, what);
   }
   // A planned stop does not wait for a pinned client, so the pool must know at once.
   report_status(STATUS_PINNED);
@@ -119,6 +135,11 @@ static void before_function(Oid function) {
     case F_PG_BACKUP_START:
     case F_PG_CREATE_LOGICAL_REPLICATION_SLOT:  // it may be temporary
     case F_PG_CREATE_PHYSICAL_REPLICATION_SLOT:
+    case F_PG_COPY_LOGICAL_REPLICATION_SLOT_NAME_NAME:
+    case F_PG_COPY_LOGICAL_REPLICATION_SLOT_NAME_NAME_BOOL:
+    case F_PG_COPY_LOGICAL_REPLICATION_SLOT_NAME_NAME_BOOL_NAME:
+    case F_PG_COPY_PHYSICAL_REPLICATION_SLOT_NAME_NAME:
+    case F_PG_COPY_PHYSICAL_REPLICATION_SLOT_NAME_NAME_BOOL:
     case F_PG_REPLICATION_ORIGIN_SESSION_SETUP:
       claim_pin("this function");
       pin_for_good();
@@ -244,15 +265,34 @@ static bool find_objects(void) {
          texts_from_builtin(F_PG_CURSOR) != NIL;
 }
 
-void pins_review(bool has_unreported_state) {
+void pins_review(Unreported unreported) {
+  // The reports may have taken locks of their own.
+  end_transaction();
   const bool has_locks = holds_locks();
   // A channel or a cursor has claimed a pin, and a temporary object has made its schema.
   if (objects_may_differ && (is_pinned() || OidIsValid(temporary_schema())))
     has_objects = find_objects();
   objects_may_differ = false;
 
-  const bool needs_pin = is_pinned_for_good || has_objects || has_locks || has_unreported_state;
-  own_slot()->pinned_by = needs_pin ? pool_id : 0;
+  const bool has_own_reason =
+      is_pinned_for_good || has_objects || has_locks || unreported == UNREPORTED_TOO_LARGE;
+  if (!has_own_reason && unreported == UNREPORTED_NOTHING) {
+    own_slot()->pinned_by = 0;
+    is_beyond_limit = false;
+  } else if (!is_pinned()) {
+    // A client that is pinned through no fault of its own may go a quarter beyond the limit.
+    const int limit = has_own_reason ? most_pinned : most_pinned + most_pinned / 4;
+    is_beyond_limit = !take_pin(limit) && holds("late-pins-have-a-limit");
+  }
+}
+
+void pins_enforce_limit(void) {
+  if (!is_beyond_limit)
+    return;
+  // No other client may get this session before it has ended.
+  Assert(is_pinned());
+  pq_flush();
+  refuse_pin(FATAL, "this client's state");
 }
 
 void pins_begin_session(void) {

@@ -6,7 +6,9 @@
 // PostgreSQL cannot be given the values either. After a move, the module replaces both functions.
 // They ask PostgreSQL first, and answer with the carried value if it has none in this session.
 //
-// The entry has the sequence of lastval() (4), and then each sequence (4) with its value (8).
+// A client may use thousands of sequences, and a new value must not cost a report of all. So they
+// are divided into pages, each of which is one entry: the sequence of lastval() (4), which counts
+// only in the first page, and then each sequence (4) with its value (8).
 #include <postgres.h>
 
 #include "catalog/pg_authid.h"
@@ -16,6 +18,7 @@
 #include "miscadmin.h"
 #include "storage/ipc.h"
 #include "storage/lmgr.h"
+#include "utils/builtins.h"
 #include "utils/fmgroids.h"
 #include "utils/fmgrprotos.h"
 #include "utils/lsyscache.h"
@@ -28,16 +31,23 @@
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/pool/sequences.h"
+#include "database/guards.h"
+
+#define VALUES_PER_PAGE 64
 
 typedef struct {
   Oid sequence;
   int64 value;
 } Value;
 
+typedef struct {
+  List* values;
+  bool is_reported;
+} Page;
+
 // As of the end of the last transaction.
-static List* values;
+static List* pages;
 static Oid last_sequence;
-static bool is_reported = true;
 
 // The relations that may be sequences with a new value.
 static List* touched;
@@ -46,34 +56,91 @@ static bool is_sequence(Oid relation) {
   return get_rel_relkind(relation) == RELKIND_SEQUENCE;
 }
 
-static Value* value_of(Oid sequence) {
-  foreach_ptr (Value, known, values) {
+static Page* page_at(int number) {
+  const MemoryContext before = MemoryContextSwitchTo(TopMemoryContext);
+  while (list_length(pages) <= number) {
+    Page* page = palloc(sizeof(Page));
+    *page = (Page){.is_reported = true};
+    pages = lappend(pages, page);
+  }
+  MemoryContextSwitchTo(before);
+  return list_nth(pages, number);
+}
+
+static void add_to_page(Page* page, Oid sequence, int64 value) {
+  const MemoryContext before = MemoryContextSwitchTo(TopMemoryContext);
+  Value* added = palloc(sizeof(Value));
+  *added = (Value){sequence, value};
+  page->values = lappend(page->values, added);
+  MemoryContextSwitchTo(before);
+}
+
+static void empty_page(Page* page) {
+  list_free_deep(page->values);
+  page->values = NIL;
+}
+
+static Value* value_in(const Page* page, Oid sequence) {
+  foreach_ptr (Value, known, page->values) {
     if (known->sequence == sequence)
       return known;
   }
   return NULL;
 }
 
+static const Value* value_of(Oid sequence) {
+  foreach_ptr (Page, page, pages) {
+    const Value* known = value_in(page, sequence);
+    if (known != NULL)
+      return known;
+  }
+  return NULL;
+}
+
+// Each temporary table with a serial column leaves a value behind.
+static void forget_dropped(Page* page) {
+  foreach_ptr (Value, known, page->values) {
+    if (is_sequence(known->sequence))
+      continue;
+    page->values = foreach_delete_current(page->values, known);
+    page->is_reported = false;
+    pfree(known);
+  }
+}
+
+static Page* page_with_room(void) {
+  foreach_ptr (Page, page, pages)
+    forget_dropped(page);
+  int number = 0;
+  while (list_length(page_at(number)->values) >= VALUES_PER_PAGE && holds("sequences-in-pages"))
+    number++;
+  return page_at(number);
+}
+
 // Returns true if the value is new.
 static bool note_value(Oid sequence, int64 value) {
-  Value* known = value_of(sequence);
-  if (known != NULL && known->value == value)
-    return false;
-  if (known == NULL) {
-    const MemoryContext before = MemoryContextSwitchTo(TopMemoryContext);
-    known = palloc(sizeof(Value));
-    values = lappend(values, known);
-    MemoryContextSwitchTo(before);
+  foreach_ptr (Page, page, pages) {
+    Value* known = value_in(page, sequence);
+    if (known == NULL)
+      continue;
+    if (known->value == value)
+      return false;
+    known->value = value;
+    page->is_reported = false;
+    return true;
   }
-  *known = (Value){sequence, value};
+  Page* page = page_with_room();
+  add_to_page(page, sequence, value);
+  page->is_reported = false;
   return true;
 }
 
 static void forget_values(void) {
-  if (values != NIL)
-    is_reported = false;
-  list_free_deep(values);
-  values = NIL;
+  foreach_ptr (Page, page, pages) {
+    if (page->values != NIL)
+      page->is_reported = false;
+    empty_page(page);
+  }
   last_sequence = InvalidOid;
 }
 
@@ -117,14 +184,12 @@ static void take_values(void) {
     if (!is_sequence(sequence) || !ask_postgres(currval_oid, sequence, &value))
       continue;
     const bool is_new = note_value(sequence, value);
-    if (is_new)
-      is_reported = false;
     if (!has_last || value != last_value)
       continue;
     const Value* of_last = value_of(last_sequence);
     if (is_new || of_last == NULL || of_last->value != last_value) {
       last_sequence = sequence;
-      is_reported = false;
+      page_at(0)->is_reported = false;
     }
   }
 }
@@ -164,7 +229,7 @@ static void follow_transaction(XactEvent event, void* unused) {
   if (proc_exit_inprogress || (!is_before_commit(event) && event != XACT_EVENT_ABORT))
     return;
   const MemoryContext before = MemoryContextSwitchTo(TopMemoryContext);
-  touched = append_locked_relations(touched, RowExclusiveLock);
+  touched = append_locked_relations(touched, LOCKBIT_ON(RowExclusiveLock));
   MemoryContextSwitchTo(before);
   list_sort(touched, list_oid_cmp);
   list_deduplicate_oid(touched);
@@ -186,20 +251,28 @@ static void around_utility(Utility* utility) {
     forget_values();
 }
 
+static void report_page(const Page* page, int number) {
+  const Oid last = number == 0 ? last_sequence : InvalidOid;
+  StringInfo entry = makeStringInfo();
+  pq_sendint32(entry, last);
+  foreach_ptr (Value, known, page->values) {
+    pq_sendint32(entry, known->sequence);
+    pq_sendint64(entry, known->value);
+  }
+  const char* key = number == 0 ? KEY_SEQUENCES : psprintf(KEY_SEQUENCES " %d", number);
+  const bool is_empty = page->values == NIL && !OidIsValid(last);
+  report_entry(key, is_empty ? NULL : entry);
+}
+
 bool sequences_report(void) {
   if (touched != NIL) {
     need_transaction();
     read_touched();
   }
-  if (!is_reported) {
-    is_reported = true;
-    StringInfo state = makeStringInfo();
-    pq_sendint32(state, last_sequence);
-    foreach_ptr (Value, known, values) {
-      pq_sendint32(state, known->sequence);
-      pq_sendint64(state, known->value);
-    }
-    report_entry(KEY_SEQUENCES, values == NIL ? NULL : state);
+  foreach_ptr (Page, page, pages) {
+    if (!page->is_reported)
+      report_page(page, foreach_current_index(page));
+    page->is_reported = true;
   }
   return touched == NIL;
 }
@@ -226,18 +299,29 @@ static Datum answer_lastval(PG_FUNCTION_ARGS) {
   return DirectFunctionCall1(answer_currval, ObjectIdGetDatum(last_sequence));
 }
 
-void sequences_restore(StringInfo state) {
+void sequences_clear(void) {
   ResetSequenceCaches();
   forget_values();
-  is_reported = true;
-  if (state == NULL)
-    return;
+  list_free_deep(pages);
+  pages = NIL;
+}
+
+void sequences_restore(const char* number, StringInfo entry) {
+  // PostgreSQL can only forget all of its values, also those of the pages that stay.
+  ResetSequenceCaches();
   replace_builtin(F_CURRVAL, answer_currval);
   replace_builtin(F_LASTVAL, answer_lastval);
-  last_sequence = pq_getmsgint(state, 4);
-  while (state->cursor < state->len) {
-    const Oid sequence = pq_getmsgint(state, 4);
-    note_value(sequence, pq_getmsgint64(state));
+
+  const bool is_first = number[0] == '\0';
+  Page* page = page_at(is_first ? 0 : pg_strtoint32(number));
+  Assert(page->is_reported);
+  empty_page(page);
+  const Oid last = entry == NULL ? InvalidOid : pq_getmsgint(entry, 4);
+  if (is_first)
+    last_sequence = last;
+  while (entry != NULL && entry->cursor < entry->len) {
+    const Oid sequence = pq_getmsgint(entry, 4);
+    add_to_page(page, sequence, pq_getmsgint64(entry));
   }
 }
 

@@ -5,8 +5,10 @@
 
 void sequences_begin_session(void);
 
-// Reports the entry KEY_SEQUENCES if it has changed. False if a value could not be read yet.
+// Reports the entries KEY_SEQUENCES that have changed. False if a value could not be read yet.
 bool sequences_report(void);
 
-// With NULL, the client has used no sequence.
-void sequences_restore(StringInfo state);
+void sequences_clear(void);
+
+// `number` is what follows KEY_SEQUENCES in the key. With NULL, the client has no such entry.
+void sequences_restore(const char* number, StringInfo entry);

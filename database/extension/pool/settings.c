@@ -11,11 +11,15 @@
 //   the value of the login, and that of the session: see put_layer()
 //   the value that the client has been told: see put_optional()
 //
+// An extension's settings exist only once its library is loaded. So the list also names those
+// libraries. Each has the form of a setting without values, which a server of 0.4.0 passes over.
+//
 // Comparing all settings takes longer than a short query. So that is only done after a statement or
 // a function that can change one.
 #include <postgres.h>
 
 #include <openssl/hmac.h>
+#include <unistd.h>
 
 #include "access/htup_details.h"
 #include "access/transam.h"
@@ -32,11 +36,18 @@
 #include "database/extension/common/connection.h"
 #include "database/extension/common/hooks.h"
 #include "database/extension/pool/defaults.h"
+#include "database/extension/pool/entries.h"
+#include "database/extension/pool/libraries.h"
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/pool/settings.h"
+#include "database/guards.h"
 
 #define SEAL_SIZE 32
+// The whole entry travels with each change and each move.
+#define LARGEST_ENTRY (64 * 1024)
+// The path follows. No setting can have a blank in its name.
+#define LIBRARY "library "
 
 // A value and its origin.
 typedef struct {
@@ -66,12 +77,13 @@ typedef enum {
 
 static uint64 version;
 static uint64 compared_version;
+static bool is_too_large;
 static StringInfoData reported;  // what the pool has, without the seal
 
 // ---- When a setting may change ----
 
 uint64 settings_version(void) {
-  return version;
+  return version + libraries_version();
 }
 
 void settings_follow_message(char type) {
@@ -134,7 +146,8 @@ static void check_seal(StringInfo state) {
   if (state->len > 0) {
     uint8 expected[SEAL_SIZE];
     seal(state->data, state->len, expected);
-    if (timingsafe_bcmp(expected, state->data + state->len, SEAL_SIZE) == 0)
+    const char* given = state->data + state->len;
+    if (timingsafe_bcmp(expected, given, SEAL_SIZE) == 0 || !holds("settings-are-sealed"))
       return;
   }
   ereport(ERROR, errcode(ERRCODE_PROTOCOL_VIOLATION),
@@ -219,17 +232,20 @@ static void put_setting(StringInfo state, Setting* setting) {
   put_carried(state, &carried);
 }
 
-void settings_report(void) {
-  if (compared_version == version)
-    return;
-  compared_version = version;
-
-  // PostgreSQL sorts the settings by name, so equal settings give equal entries.
+// PostgreSQL sorts the settings by name, so equal settings give equal entries.
+static StringInfo make_entry(void) {
   StringInfo state = makeStringInfo();
+  const List* libraries = libraries_with_settings();
+  foreach_ptr (char, path, libraries)
+    put_carried(state, &(Carried){.name = psprintf(LIBRARY "%s", path)});
   int count;
   Setting** all = get_guc_variables(&count);
   for (int i = 0; i < count; i++)
     put_setting(state, all[i]);
+  return state;
+}
+
+static void report_if_new(StringInfo state) {
   if (state->len == reported.len && memcmp(state->data, reported.data, state->len) == 0)
     return;
   note_reported(state->data, state->len);
@@ -240,7 +256,32 @@ void settings_report(void) {
   report_entry(KEY_SETTINGS, state);
 }
 
+bool settings_report(void) {
+  if (compared_version != settings_version()) {
+    compared_version = settings_version();
+    StringInfo state = make_entry();
+    is_too_large = state->len > LARGEST_ENTRY && holds("settings-have-a-limit");
+    if (!is_too_large)
+      report_if_new(state);
+  }
+  return !is_too_large;
+}
+
 // ---- Restoring ----
+
+// Another node's image may lack the library. Its settings are then placeholders.
+static void load_library(const char* path) {
+  if (access(path, R_OK) != 0)
+    return;
+  const List* loaded = own_libraries();
+  foreach_ptr (char, each, loaded) {
+    if (strcmp(each, path) == 0)
+      return;
+  }
+  // A library may read the catalogs when it starts.
+  need_transaction();
+  load_file(path, false);
+}
 
 static Turn turn_of(const Carried* carried) {
   if (strcmp(carried->name, "role") == 0)
@@ -281,8 +322,14 @@ void settings_restore(StringInfo state) {
   check_seal(state);
   List* settings = NIL;
   List* names = NIL;
+  List* libraries = NIL;
   while (state->cursor < state->len) {
     Carried* carried = take_carried(state);
+    const char* library = key_after(LIBRARY, carried->name);
+    if (library != NULL) {
+      libraries = lappend(libraries, (char*)library);
+      continue;
+    }
     settings = lappend(settings, carried);
     names = lappend(names, carried->name);
   }
@@ -290,6 +337,9 @@ void settings_restore(StringInfo state) {
   end_transaction();
   return_to_defaults(names);
   version++;
+  foreach_ptr (char, path, libraries)
+    load_library(path);
+  end_transaction();
   for (Turn turn = TURN_WITHOUT_CATALOGS; turn <= TURN_OF_ROLE; turn++) {
     foreach_ptr (Carried, carried, settings) {
       if (turn_of(carried) == turn)
@@ -324,7 +374,7 @@ static void tell_client(Setting* setting) {
 
 // PostgreSQL itself only tells of what has changed in this session.
 void settings_tell_client(void) {
-  if (compared_version == version)
+  if (compared_version == settings_version())
     return;
   int count;
   Setting** all = get_guc_variables(&count);

@@ -11,8 +11,8 @@ void settings_follow_message(char type);
 // Grows whenever a setting may have changed. While it stays, none has, except by a reload.
 uint64 settings_version(void);
 
-// Reports the entry KEY_SETTINGS if it has changed.
-void settings_report(void);
+// Reports the entry KEY_SETTINGS if it has changed. False if it is too large for that.
+bool settings_report(void);
 
 // For a client that has no settings yet, and for a session without a client.
 void settings_clear(void);

@@ -6,6 +6,8 @@
 //   the number of parameters (4), and the type of each (4)
 //   the number of columns (4), or NO_ROWS; and of each the name, type (4), modifier (4) and
 //   collation (4)
+//   how each column is stored: its length (2), whether by value (1), its alignment (1) and its
+//   storage (1). An entry of 0.4.0 lacks this part.
 //
 // A restored statement is only parsed. It is marked as outdated, so PostgreSQL analyses it when it
 // is next used, as it does after a migration. If its columns are then no longer those that the
@@ -20,6 +22,8 @@
 #include "parser/parser.h"
 #include "tcop/tcopprot.h"
 #include "tcop/utility.h"
+#include "utils/guc.h"
+#include "utils/lsyscache.h"
 #include "utils/syscache.h"
 
 #include "database/extension/common/connection.h"
@@ -37,6 +41,13 @@ static void put_columns(StringInfo entry, TupleDesc columns) {
     pq_sendint32(entry, column->atttypid);
     pq_sendint32(entry, column->atttypmod);
     pq_sendint32(entry, column->attcollation);
+  }
+  for (int i = 0; columns != NULL && i < columns->natts; i++) {
+    const FormData_pg_attribute* column = TupleDescAttr(columns, i);
+    pq_sendint16(entry, column->attlen);
+    pq_sendbyte(entry, column->attbyval);
+    pq_sendbyte(entry, column->attalign);
+    pq_sendbyte(entry, column->attstorage);
   }
 }
 
@@ -56,9 +67,13 @@ StringInfo entry_of_statement(const PreparedStatement* statement, bool has_confo
 
 static List* parse_text(const char* text, bool has_conforming_strings) {
   const bool before = standard_conforming_strings;
+  const int level_before = client_min_messages;
   standard_conforming_strings = has_conforming_strings;
+  // The client has had the parser's warnings before.
+  client_min_messages = ERROR;
   List* statements = raw_parser(text, RAW_PARSE_DEFAULT);
   standard_conforming_strings = before;
+  client_min_messages = level_before;
   return statements;
 }
 
@@ -76,26 +91,57 @@ static RawStmt* find_statement(List* statements, int place) {
   elog(ERROR, "a prepared statement is not in its text");
 }
 
+static void take_storage(Form_pg_attribute column, StringInfo entry) {
+  column->attlen = (int16)pq_getmsgint(entry, 2);
+  column->attbyval = pq_getmsgbyte(entry);
+  column->attalign = (char)pq_getmsgbyte(entry);
+  column->attstorage = (char)pq_getmsgbyte(entry);
+}
+
+// For an entry of 0.4.0. If the type cannot be looked up, the column gets one that no query has, so
+// PostgreSQL will refuse the statement.
+static void look_up_storage(Form_pg_attribute column) {
+  if (!IsTransactionState() ||
+      !SearchSysCacheExists1(TYPEOID, ObjectIdGetDatum(column->atttypid))) {
+    column->atttypid = UNKNOWNOID;
+    return;
+  }
+  get_typlenbyvalalign(column->atttypid, &column->attlen, &column->attbyval, &column->attalign);
+  column->attstorage = get_typstorage(column->atttypid);
+}
+
 static TupleDesc take_columns(StringInfo entry) {
   const int count = (int)pq_getmsgint(entry, 4);
   if (count < 0 || count > MaxTupleAttributeNumber)
     return NULL;
   TupleDesc columns = CreateTemplateTupleDesc(count);
-  for (int number = 1; number <= count; number++) {
-    const char* name = pq_getmsgrawstring(entry);
-    Oid type = pq_getmsgint(entry, 4);
-    const int32 modifier = (int32)pq_getmsgint(entry, 4);
-    const Oid collation = pq_getmsgint(entry, 4);
-    if (!SearchSysCacheExists1(TYPEOID, ObjectIdGetDatum(type)))
-      type = UNKNOWNOID;
-    TupleDescInitEntry(columns, (AttrNumber)number, name, type, modifier, 0);
-    TupleDescInitEntryCollation(columns, (AttrNumber)number, collation);
+  for (int i = 0; i < count; i++) {
+    // This fills in the other fields, and reads no catalog.
+    TupleDescInitBuiltinEntry(columns, (AttrNumber)(i + 1), pq_getmsgrawstring(entry), TEXTOID, -1,
+                              0);
+    Form_pg_attribute column = TupleDescAttr(columns, i);
+    column->atttypid = pq_getmsgint(entry, 4);
+    column->atttypmod = (int32)pq_getmsgint(entry, 4);
+    column->attcollation = pq_getmsgint(entry, 4);
+  }
+  const bool has_storage = entry->cursor < entry->len;
+  for (int i = 0; i < count; i++) {
+    if (has_storage)
+      take_storage(TupleDescAttr(columns, i), entry);
+    else
+      look_up_storage(TupleDescAttr(columns, i));
   }
   return columns;
 }
 
+// The hooks of extensions may read the catalogs, so they are left out after an error.
+static List* analyse_utility(RawStmt* raw, const char* text, const Oid* types, int count) {
+  if (IsTransactionState())
+    return pg_analyze_and_rewrite_fixedparams(raw, text, types, count, NULL);
+  return list_make1(transformTopLevelStmt(make_parsestate(NULL), raw));
+}
+
 void prepare_from_entry(const char* name, StringInfo entry) {
-  Assert(IsTransactionState());
   const bool has_conforming_strings = pq_getmsgbyte(entry);
   const int place = (int)pq_getmsgint(entry, 4);
   const char* text = pq_getmsgrawstring(entry);
@@ -109,16 +155,17 @@ void prepare_from_entry(const char* name, StringInfo entry) {
   const bool is_analysed_later = raw != NULL && stmt_requires_parse_analysis(raw);
   List* queries = NIL;
   if (raw != NULL && !is_analysed_later)
-    queries = pg_analyze_and_rewrite_fixedparams(raw, text, types, count, NULL);
+    queries = analyse_utility(raw, text, types, count);
 
-  // The queries are added afterwards, because CompleteCachedPlan() would look up the statement that
-  // an EXECUTE names, which may not be there yet.
+  // It is made as an empty statement, and filled afterwards. CompleteCachedPlan() would read the
+  // catalogs, and look up the statement that an EXECUTE names, which may not be there yet.
   const CommandTag tag = raw == NULL ? CMDTAG_UNKNOWN : CreateCommandTag(raw->stmt);
-  CachedPlanSource* source = CreateCachedPlan(raw, text, tag);
+  CachedPlanSource* source = CreateCachedPlan(NULL, text, tag);
   CompleteCachedPlan(source, NIL, NULL, types, count, NULL, NULL, CURSOR_OPT_PARALLEL_OK, true);
   const MemoryContext before = MemoryContextSwitchTo(source->query_context);
   source->query_list = copyObjectImpl(queries);
   MemoryContextSwitchTo(source->context);
+  source->raw_parse_tree = copyObjectImpl(raw);
   source->resultDesc = take_columns(entry);
   MemoryContextSwitchTo(before);
   source->is_valid = !is_analysed_later;

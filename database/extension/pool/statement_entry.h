@@ -8,5 +8,6 @@
 StringInfo entry_of_statement(const PreparedStatement* statement, bool has_conforming_strings);
 
 // No statement may have that name yet. Opens no table, so it neither waits for a lock nor fails
-// because a table is gone.
+// because a table is gone. It also works in a transaction that has failed. An error must end the
+// session.
 void prepare_from_entry(const char* name, StringInfo entry);

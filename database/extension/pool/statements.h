@@ -15,3 +15,9 @@ void statements_clear(void);
 
 // With NULL, the client has no statement of that name.
 void statements_restore(const char* name, StringInfo entry);
+
+// After the entries of a move. After a partial one, the client has more statements.
+void statements_end_move(bool is_partial);
+
+// Once PostgreSQL has run the Parse that announces a delivery.
+void statements_take_delivery(void);

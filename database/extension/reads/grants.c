@@ -12,16 +12,15 @@
 #include "catalog/pg_control.h"
 #include "libpq/pqformat.h"
 #include "miscadmin.h"
-#include "replication/syncrep.h"
 #include "replication/walsender.h"
 #include "replication/walsender_private.h"
-#include "storage/lwlock.h"
 #include "tcop/tcopprot.h"
 #include "utils/timestamp.h"
 #include "utils/wait_event.h"
 
 #include "database/extension/common/connection.h"
 #include "database/extension/common/shared_memory.h"
+#include "database/extension/common/standbys.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/reads/grants.h"
 #include "database/extension/reads/leases.h"
@@ -46,22 +45,6 @@ static bool has_older_standby(void) {
       return true;
   }
   return false;
-}
-
-// If commits wait for no standby, another node could become the primary without the empty record.
-static bool has_quorum(void) {
-  LWLockAcquire(SyncRepLock, LW_SHARED);
-  const bool is_defined = (WalSndCtl->sync_standbys_status & SYNC_STANDBY_DEFINED) != 0;
-  LWLockRelease(SyncRepLock);
-  return is_defined;
-}
-
-static bool quorum_has_flushed(XLogRecPtr position) {
-  LWLockAcquire(SyncRepLock, LW_SHARED);
-  const bool is_defined = (WalSndCtl->sync_standbys_status & SYNC_STANDBY_DEFINED) != 0;
-  const bool has_flushed = WalSndCtl->lsn[SYNC_REP_WAIT_FLUSH] >= position;
-  LWLockRelease(SyncRepLock);
-  return is_defined && has_flushed;
 }
 
 // A sender may outlast its connection, beside the next one. So the one that has come furthest is
@@ -166,6 +149,7 @@ static LeaseVerdict grant(const char* name, Lease* lease) {
     return LEASE_OFF;
   if (RecoveryInProgress() || !find_stream(name, lease))
     return LEASE_NO_STREAM;
+  // Otherwise another node could become the primary without the empty record.
   if (!has_quorum())
     return LEASE_ALONE;
   if (has_older_standby())
@@ -186,6 +170,7 @@ static void answer(const char* name) {
   pq_sendint64(&value, lease.receiver);
   pq_sendint64(&value, verdict == LEASE_GRANTED ? shown_position() : InvalidXLogRecPtr);
   pq_sendint64(&value, GetCurrentTimestamp() + epochs_apart);
+  pq_sendint64(&value, PgReloadTime);
   report(REPORT_LEASE, "", &value);
   pfree(value.data);
 }

@@ -8,6 +8,7 @@
 #include "access/xact.h"
 #include "access/xlog.h"
 #include "libpq/pqformat.h"
+#include "libpq/protocol.h"
 #include "storage/proc.h"
 
 #include "database/extension/pool/pins.h"
@@ -16,6 +17,7 @@
 #include "database/extension/reads/primary.h"
 #include "database/extension/reads/settings_digest.h"
 #include "database/extension/reads/tickets.h"
+#include "database/guards.h"
 
 void report_read(ReadVerdict verdict, XLogRecPtr shown, uint64 digest) {
   StringInfoData value;
@@ -27,19 +29,38 @@ void report_read(ReadVerdict verdict, XLogRecPtr shown, uint64 digest) {
   pfree(value.data);
 }
 
+static XLogRecPtr reported_position;
+
+static bool has_readers(void) {
+  return gives_leases && !RecoveryInProgress();
+}
+
 void primary_report(void) {
-  if (!gives_leases || RecoveryInProgress())
+  if (!has_readers())
     return;
   report_ticket();
   // This session would seem idle while its client reads elsewhere.
   const bool may_time_out = IdleSessionTimeout > 0;
   const ReadVerdict verdict = is_pinned() || may_time_out ? READ_REFUSED : READ_ALLOWED;
-  report_read(verdict, shown_position(), digest_of_settings());
+  reported_position = shown_position();
+  report_read(verdict, reported_position, digest_of_settings());
 }
 
-void primary_report_notification(void) {
-  if (gives_leases)
-    report_read(READ_REFUSED, shown_position(), 0);
+// Any message may be the first to tell of a commit: a row, a notification, a procedure's notice, or
+// the answer to COMMIT AND CHAIN. Only further rows come from the same snapshot as the first.
+void primary_report_position(char type) {
+  static char last_type;
+  const bool is_further_row =
+      type == last_type && (type == PqMsg_DataRow || type == PqMsg_CopyData);
+  last_type = type;
+  if (is_further_row || !has_readers() || !holds("each-answer-has-its-position"))
+    return;
+  const XLogRecPtr position = shown_position();
+  if (position <= reported_position)
+    return;
+  reported_position = position;
+  // The end of the transaction brings the next verdict.
+  report_read(READ_REFUSED, position, 0);
 }
 
 // Nothing flushes the WAL record of an exclusive lock before the commit. With this position, the

@@ -8,8 +8,8 @@
 // After each transaction.
 void primary_report(void);
 
-// Before a notification.
-void primary_report_notification(void);
+// Before each message that the client gets.
+void primary_report_position(char type);
 
 // After each statement in a transaction.
 void primary_report_locks(void);

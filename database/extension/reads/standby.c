@@ -24,6 +24,7 @@
 #include "database/extension/reads/primary.h"
 #include "database/extension/reads/settings_digest.h"
 #include "database/extension/reads/standby.h"
+#include "database/guards.h"
 
 #define SERVER_SETTING "fluxpg.server"
 
@@ -59,7 +60,7 @@ static bool await_replay(uint64 receiver, XLogRecPtr shown, int64 deadline) {
 
   const XLogRecPtr needed = Max(shown, flushed);
   long nap = FIRST_NAP_US;
-  while (GetXLogReplayRecPtr(NULL) < needed) {
+  while (GetXLogReplayRecPtr(NULL) < needed && holds("read-awaits-replay")) {
     if (boot_time() >= deadline)
       return false;
     pg_usleep(nap);
@@ -79,7 +80,8 @@ void standby_take_read(StringInfo message) {
   if (!await_replay(receiver, shown, deadline))
     return;
   take_entries(message);
-  verdict = digest == digest_of_settings() ? READ_ALLOWED : READ_REFUSED;
+  const bool has_same_settings = digest == digest_of_settings() || !holds("same-settings");
+  verdict = has_same_settings ? READ_ALLOWED : READ_REFUSED;
 
   // Compiled code would not pass the hooks of this session.
   jit_enabled = false;
@@ -112,7 +114,7 @@ static void before_query(const PlannedStmt* plan) {
 }
 
 static void before_function(Oid function) {
-  if (!may_run_on_standby(function))
+  if (!may_run_on_standby(function) && holds("only-listed-functions"))
     refuse("this function");
 }
 

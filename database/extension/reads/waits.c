@@ -25,12 +25,14 @@
 #include "replication/syncrep.h"
 #include "replication/walsender.h"
 #include "storage/latch.h"
+#include "storage/proc.h"
 #include "utils/wait_event.h"
 
 #include "database/extension/commits.h"
 #include "database/extension/common/hooks.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/waits.h"
+#include "database/guards.h"
 
 // A holder that delays a commit gets no new lease for a time, which doubles if it happens again.
 #define FIRST_BAR (5000 * MILLISECOND)
@@ -135,16 +137,35 @@ static void await_old_leases(void) {
 
 // ---- 4. A statement waits for the commits that a standby has shown ----
 
+// True if that session is in a commit whose record may lie within `shown`. Once that is false, it
+// stays so, because a standby has replayed `shown`, and each new record lies behind it.
+static bool has_commit_within(int index, XLogRecPtr shown) {
+  const XLogRecPtr began = pg_atomic_read_u64(&leases->processes[index].committing);
+  if (began == InvalidXLogRecPtr || began >= shown)
+    return false;
+  // A commit takes no lock after it has written its record. Before, it may queue for NOTIFY's.
+  const volatile PGPROC* process = &ProcGlobal->allProcs[index];
+  const bool has_no_record_yet = process->waitLock != NULL;
+  const bool has_later_record = process->waitLSN > shown;
+  return !(has_no_record_yet || has_later_record) || !holds("later-commits-are-not-awaited");
+}
+
+// All sessions are looked at in each round. Otherwise one that queues now could reach the front
+// before its turn, and be waited for, too.
 void await_visible(XLogRecPtr shown) {
   const int64 deadline = boot_time() + VISIBLE_WITHIN;
-  for (int i = 0; i < MaxBackends; i++) {
-    pg_atomic_uint64* committing = &leases->processes[i].committing;
-    const XLogRecPtr began = pg_atomic_read_u64(committing);
-    // A commit that began later has its record behind that position.
-    if (began == InvalidXLogRecPtr || began >= shown)
-      continue;
-    while (pg_atomic_read_u64(committing) == began && boot_time() < deadline)
-      pg_usleep(LOOK_EVERY_US);
+  bool* is_done = palloc0(MaxBackends * sizeof(bool));
+  for (;;) {
+    bool waits = false;
+    for (int i = 0; i < MaxBackends; i++) {
+      if (!is_done[i])
+        is_done[i] = !has_commit_within(i, shown);
+      if (!is_done[i])
+        waits = true;
+    }
+    if (!waits || boot_time() >= deadline)
+      break;
+    pg_usleep(LOOK_EVERY_US);
   }
   pg_memory_barrier();
 }
@@ -153,7 +174,8 @@ void await_visible(XLogRecPtr shown) {
 
 static void begin_commit(void) {
   Assert(running_commit == COMMIT_NONE);
-  await_old_leases();
+  if (holds("old-leases-are-waited-out"))
+    await_old_leases();
   if (!gives_leases)
     return;
   running_commit = synchronous_commit == SYNCHRONOUS_COMMIT_OFF ? COMMIT_UNFLUSHED : COMMIT_FLUSHED;
@@ -174,7 +196,7 @@ static void end_commit(XLogRecPtr end) {
 
   // A commit that has changed only temporary tables is not flushed, and concerns no standby.
   const bool is_flushed = end != InvalidXLogRecPtr && end <= GetFlushRecPtr(NULL);
-  if (is_flushed && SyncRepRequested())
+  if (is_flushed && SyncRepRequested() && holds("commit-awaits-holders"))
     await_holders(end);
 }
 
