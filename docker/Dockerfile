@@ -20,7 +20,7 @@ FROM tools AS pool
 # Another PgBouncer than the usual one: see database/pool/README.md.
 ARG PGBOUNCER_SOURCE=
 COPY database/pool /usr/local/src/pgbouncer/
-COPY database/messages.h /usr/local/src/pgbouncer/src/
+COPY database/guards.h database/messages.h /usr/local/src/pgbouncer/src/
 RUN /usr/local/src/pgbouncer/build "$PGBOUNCER_SOURCE"
 
 FROM tools AS module

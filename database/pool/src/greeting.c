@@ -8,7 +8,19 @@
 // then it can still get another session, if this one ends.
 #include "bouncer.h"
 
+#include "guards.h"
 #include "handover.h"
+#include "process_ids.h"
+
+// PostgreSQL's limit for a startup packet. PgBouncer would collect up to 2 GB from anybody.
+#define LARGEST_LOGIN_PACKET 10004
+
+bool session_takes_login_packet(PgSocket* client, const PktHdr* pkt) {
+  if (!cf_keep_sessions || pkt->len <= LARGEST_LOGIN_PACKET || !holds("login-has-a-limit"))
+    return true;
+  disconnect_client(client, true, "invalid length of a packet of the login");
+  return false;
+}
 
 bool session_take_startup(PgSocket* client, PktHdr* pkt) {
   struct Session* own = &client->session;
@@ -50,11 +62,7 @@ bool session_greet(PgSocket* client) {
   if (client->session.login != LOGIN_UNANSWERED || !client->wait_for_welcome)
     return true;
   client->session.login = LOGIN_GREETED;
-
-  // The key begins with the session's process id. Its secret part is the client's own.
-  get_random_bytes(client->cancel_key, BACKENDKEY_LEN);
-  memcpy(client->cancel_key, client->link->cancel_key, sizeof(uint32_t));
-
+  choose_cancel_key(client);
   PktBuf* message = pktbuf_temp();
   pktbuf_write_AuthenticationOk(message);
   pktbuf_write_BackendKeyData(message, client->cancel_key);

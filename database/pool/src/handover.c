@@ -4,16 +4,20 @@
 // trip. If the session cannot restore the state, it ends before it reads that packet.
 #include "bouncer.h"
 
+#include "guards.h"
 #include "handover.h"
 #include "state.h"
+
+// A session gets the statements that it lacks with the move, if they have at most so many bytes.
+// That saves a round trip if SQL uses them, and lets local reads use them at once.
+#define MOST_BYTES_AHEAD 4096
 
 // The other sessions stay for clients that may hold what the pinned ones wait for.
 int most_pinned(void) {
   return cf_max_sessions * 3 / 4;
 }
 
-// The module counts the pinned sessions of each pool by this number.
-static uint32_t pool_id(void) {
+uint32_t pool_id(void) {
   static uint32_t id;
   while (id == 0)
     get_random_bytes((uint8_t*)&id, sizeof(id));
@@ -34,14 +38,14 @@ static void begin_handover(PktBuf* to, PgSocket* server, HandoverKind kind) {
   server->session.has_unnamed = false;
 }
 
-static void put_entry(PktBuf* to, const char* key, const void* value, size_t size) {
+void write_entry(PktBuf* to, const char* key, const void* value, size_t size) {
   pktbuf_put_string(to, key);
   pktbuf_put_uint32(to, size);
   pktbuf_put_bytes(to, value, (int)size);
 }
 
 static void give_entry(PktBuf* to, PgSocket* server, const char* key, struct Value* value) {
-  put_entry(to, key, value->bytes, value->size);
+  write_entry(to, key, value->bytes, value->size);
   state_set(server, key, value);
 }
 
@@ -59,45 +63,73 @@ void write_login(PktBuf* to, PgSocket* client) {
   if (digest != NULL)
     give_entry(to, server, KEY_LOGIN, digest);
   const struct MBuf* startup = &client->session.startup;
-  put_entry(to, KEY_STARTUP, startup->data, mbuf_written(startup));
+  write_entry(to, KEY_STARTUP, startup->data, mbuf_written(startup));
   pktbuf_finish_packet(to);
 }
 
-static bool has_same_state(PgSocket* server, PgSocket* client) {
-  if (HASH_COUNT(server->session.entries) != HASH_COUNT(client->session.entries))
-    return false;
-  struct StateEntry* entry;
-  struct StateEntry* next;
-  HASH_ITER (hh, server->session.entries, entry, next) {
-    if (state_get(client, entry->key) != entry->value)
-      return false;
+// How the entries of a session's table compare with those of a client.
+struct Overlap {
+  size_t same_bytes;
+  bool has_others;  // the client lacks one, or has another value
+};
+
+static struct Overlap overlap_of(struct StateEntry* table, PgSocket* client) {
+  struct Overlap overlap = {0};
+  for (const struct StateEntry* entry = table; entry != NULL; entry = entry->hh.next) {
+    if (state_get(client, entry->key) == entry->value)
+      overlap.same_bytes += bytes_of_entry(entry);
+    else
+      overlap.has_others = true;
   }
-  return true;
+  return overlap;
 }
 
-// Writes only what differs, and nothing at all between clients with the same state.
-void write_move(PktBuf* to, PgSocket* client) {
-  PgSocket* server = client->link;
-  if (has_same_state(server, client))
-    return;
-  begin_handover(to, server, HANDOVER_MOVE);
-  struct StateEntry* entry;
-  struct StateEntry* next;
-  HASH_ITER (hh, client->session.entries, entry, next) {
+static void give_missing(PktBuf* to, PgSocket* server, struct StateEntry* table) {
+  for (const struct StateEntry* entry = table; entry != NULL; entry = entry->hh.next) {
     if (state_get(server, entry->key) != entry->value)
       give_entry(to, server, entry->key, entry->value);
   }
-  HASH_ITER (hh, server->session.entries, entry, next) {
-    if (state_get(client, entry->key) == NULL)
-      take_entry_away(to, server, entry->key);
+}
+
+static void take_others_away(PktBuf* to, PgSocket* client, struct StateEntry* table) {
+  struct StateEntry* next;
+  for (struct StateEntry* entry = table; entry != NULL; entry = next) {
+    next = entry->hh.next;
+    if (state_get(client, entry->key) != entry->value)
+      take_entry_away(to, client->link, entry->key);
   }
+}
+
+// Writes only what differs, and nothing at all between clients with the same state. A partial move
+// takes no longer for a client with many statements.
+void write_move(PktBuf* to, PgSocket* client) {
+  PgSocket* server = client->link;
+  const struct State* wanted = &client->session.state;
+  const struct State* there = &server->session.state;
+  Assert(wanted->unkept == 0 && there->unkept == 0);
+
+  const struct Overlap statements = overlap_of(there->statements, client);
+  const size_t missing_bytes = wanted->statement_bytes - statements.same_bytes;
+  const bool has_same_others = HASH_COUNT(there->others) == HASH_COUNT(wanted->others) &&
+                               !overlap_of(there->others, client).has_others;
+  if (has_same_others && !statements.has_others && missing_bytes == 0)
+    return;
+
+  const bool is_partial =
+      server->session.takes_partial && missing_bytes > MOST_BYTES_AHEAD && holds("move-is-partial");
+  begin_handover(to, server, is_partial ? HANDOVER_PARTIAL_MOVE : HANDOVER_MOVE);
+  give_missing(to, server, wanted->others);
+  take_others_away(to, client, there->others);
+  if (!is_partial && missing_bytes > 0)
+    give_missing(to, server, wanted->statements);
+  take_others_away(to, client, there->statements);
   pktbuf_finish_packet(to);
-  Assert(has_same_state(server, client));
+  Assert(is_partial || there->statement_bytes == wanted->statement_bytes);
 }
 
 bool set_session_free(PgSocket* server) {
   Assert(server->link == NULL);
-  if (server->session.entries == NULL)
+  if (server->session.state.bytes == 0)
     return false;
   PktBuf* message = pktbuf_temp();
   begin_handover(message, server, HANDOVER_FREE);

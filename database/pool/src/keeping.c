@@ -4,6 +4,8 @@
 // it be taken or closed without the client noticing. Its next packet gets it another one.
 #include "bouncer.h"
 
+#include "guards.h"
+
 int cf_keep_sessions;
 
 bool session_take_client(PgSocket* server, PgSocket* client) {
@@ -34,9 +36,27 @@ static bool has_pending_bytes(const SBuf* buffer) {
 // that packet must not reach another session.
 bool session_is_sending(PgSocket* client) {
   const SBuf* buffer = &client->sbuf;
-  const bool is_in_packet = buffer->pkt_remain > buffer->skip_remain;
+  const bool is_in_packet = buffer->pkt_remain > buffer->skip_remain && holds("packet-stays-whole");
   const bool has_own_packets = mbuf_avail_for_read(&buffer->extra_packets) > 0;
   return is_in_packet || has_own_packets || has_pending_bytes(buffer);
+}
+
+static bool has_unkept_state(const PgSocket* client) {
+  return client->session.state.unkept > 0 || client->session.awaits_bind;
+}
+
+bool session_is_pinned(const PgSocket* server) {
+  if (server->session.status == SESSION_PINNED)
+    return true;
+  return server->link != NULL && has_unkept_state(server->link);
+}
+
+// Its process id is free for the next login, because no driver remembers it any more.
+void session_client_left(PgSocket* server, PgSocket* client) {
+  server->session.is_named = false;
+  const bool has_unkept = server->session.state.unkept > 0;
+  if (server->session.status != SESSION_CLEAN || has_unkept || session_is_sending(client))
+    server->close_needed = true;
 }
 
 bool session_is_quiet(PgSocket* server) {
@@ -58,7 +78,7 @@ void session_after_answer(PgSocket* server) {
     if (server->close_needed)
       sessions_are_outdated = true;
     sbuf_continue(&client->sbuf);
-  } else if (server->close_needed && server->session.status != SESSION_PINNED) {
+  } else if (server->close_needed && !session_is_pinned(server)) {
     disconnect_server(server, true, "close_needed");
   }
 }
@@ -79,11 +99,11 @@ bool session_unlinked(PgSocket* server, PgSocket* client) {
     if (!server->query_failed)
       return false;
     disconnect_client(client, false, "the server has told why it ends the session");
-  } else if (server->session.status == SESSION_PINNED) {
+  } else if (server->session.status == SESSION_PINNED || has_unkept_state(client)) {
     disconnect_client_sqlstate(
         client, true, "57P01",
         "terminating connection because the primary stops or has changed, and this session's "
-        "advisory locks, temporary objects, cursors or LISTEN cannot move");
+        "advisory locks, temporary objects, cursors, LISTEN or large state cannot move");
   }
   return true;
 }

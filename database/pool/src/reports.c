@@ -4,9 +4,14 @@
 // state is complete whenever its session is quiet.
 #include "bouncer.h"
 
+#include "deliveries.h"
+#include "process_ids.h"
 #include "state.h"
 
+// The first one comes when the session has started.
 static void take_status(PgSocket* server, const char* status) {
+  if (!server->session.keeps && has_id_of_a_client(server))
+    server->close_needed = true;
   server->session.keeps = true;
   if (strcmp(status, STATUS_CLEAN) == 0)
     server->session.status = SESSION_CLEAN;
@@ -18,16 +23,50 @@ static void take_status(PgSocket* server, const char* status) {
     server->close_needed = true;
 }
 
-// With NULL as its value, the entry is dropped. The client may have left since.
-static void take_entry(PgSocket* server, const char* key, const struct MBuf* value) {
+static bool can_keep(PgSocket* client, const char* key, size_t size) {
+  const struct Value* old = state_get(client, key);
+  const size_t old_size = old == NULL ? 0 : old->size;
+  return size <= old_size || state_has_room(client, size - old_size);
+}
+
+// A packet that is larger than the socket's buffer is collected, and then comes here again.
+static bool await_whole_packet(PgSocket* server, const PktHdr* pkt) {
+  if (pkt->len <= (unsigned)cf_sbuf_len)
+    return false;
+  server->packet_cb_state.flag = CB_WANT_COMPLETE_PACKET;
+  sbuf_prepare_fetch(&server->sbuf, pkt->len);
+  return true;
+}
+
+static bool skip_packet(PgSocket* server, const PktHdr* pkt) {
+  const bool was_collected = server->packet_cb_state.flag == CB_HANDLE_COMPLETE_PACKET;
+  if (!was_collected)
+    sbuf_prepare_skip(&server->sbuf, pkt->len);
+  return true;
+}
+
+// A value that is not kept is not collected either. The client may have left.
+static bool take_put(PgSocket* server, const char* key, PktHdr* pkt) {
   PgSocket* client = server->link;
   if (client == NULL)
-    return;
-  if (value == NULL)
-    state_set(server, key, NULL);
+    return skip_packet(server, pkt);
+  const struct MBuf* value = &pkt->data;
+  const size_t size = pkt->len - value->read_pos;
+  if (!can_keep(client, key, size))
+    state_put_unkept(server, key);
+  else if (incomplete_pkt(pkt))
+    return await_whole_packet(server, pkt);
   else
-    state_put(server, key, value->data + value->read_pos, mbuf_avail_for_read(value));
+    state_put(server, key, value->data + value->read_pos, size);
   state_set(client, key, state_get(server, key));
+  return skip_packet(server, pkt);
+}
+
+static void take_drop(PgSocket* server, const char* key) {
+  if (server->link == NULL)
+    return;
+  state_set(server, key, NULL);
+  state_set(server->link, key, NULL);
 }
 
 // The session's last error follows. Only a client that waits for an answer shall see it.
@@ -43,32 +82,22 @@ static bool take_end(PgSocket* server) {
   return false;
 }
 
-// A packet that is larger than the socket's buffer is collected, and then comes here again.
-static bool await_whole_packet(PgSocket* server, const PktHdr* pkt) {
-  if (pkt->len <= (unsigned)cf_sbuf_len)
-    return false;
-  server->packet_cb_state.flag = CB_WANT_COMPLETE_PACKET;
-  sbuf_prepare_fetch(&server->sbuf, pkt->len);
-  return true;
-}
-
 bool session_take_report(PgSocket* server, PktHdr* pkt) {
   Assert(pkt->type == MESSAGE_REPORT);
-  if (incomplete_pkt(pkt))
-    return await_whole_packet(server, pkt);
   char kind;
   const char* text;
   if (!mbuf_get_char(&pkt->data, &kind) || !mbuf_get_string(&pkt->data, &text)) {
-    disconnect_server(server, true, "broken report of a session");
+    // Each text is far shorter than the socket's buffer.
+    if (!incomplete_pkt(pkt))
+      disconnect_server(server, true, "broken report of a session");
     return false;
   }
 
   switch (kind) {
     case REPORT_PUT:
-      take_entry(server, text, &pkt->data);
-      break;
+      return take_put(server, text, pkt);
     case REPORT_DROP:
-      take_entry(server, text, NULL);
+      take_drop(server, text);
       break;
     case REPORT_STATUS:
       take_status(server, text);
@@ -77,11 +106,14 @@ bool session_take_report(PgSocket* server, PktHdr* pkt) {
       if (!take_end(server))
         return false;
       break;
+    case REPORT_TAKES_PARTIAL:
+      server->session.takes_partial = true;
+      break;
+    case REPORT_NEED:
+      note_need(server, text);
+      break;
     default:
       break;
   }
-  const bool was_collected = server->packet_cb_state.flag == CB_HANDLE_COMPLETE_PACKET;
-  if (!was_collected)
-    sbuf_prepare_skip(&server->sbuf, pkt->len);
-  return true;
+  return skip_packet(server, pkt);
 }

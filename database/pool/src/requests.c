@@ -1,104 +1,129 @@
-// Gives a session what it needs before a client's packet: a move, and the unnamed statement.
+// Gives a session what it needs before a client's packet: a move, and the statement that it names.
 //
 // Some drivers parse the unnamed statement in one transaction, and run it in the next. The module
 // cannot see that statement. So the pool keeps the client's last Parse of it, and sends that again
 // if the client uses the statement in a session that does not have it.
+//
+// A Parse that is too large for that pins its client until the statement has run once.
 #include "bouncer.h"
 
+#include "deliveries.h"
+#include "excess.h"
+#include "guards.h"
 #include "handover.h"
+#include "state.h"
 
 // The first byte of a Describe or a Close that is not for a portal.
 #define TARGET_STATEMENT 'S'
 
-// What a packet does with the unnamed statement.
-enum Use {
-  USE_NONE,
-  USE_PARSES,
-  USE_DROPS,
-  USE_NEEDS,
-  USE_UNKNOWN,  // too little of the packet has arrived
+// Of the unnamed statement. A small one is always kept, and counts for no limit.
+#define SMALL_PARSE 16384U
+#define LARGEST_PARSE (1U << 20)
+
+// What a packet does with a prepared statement.
+struct Use {
+  enum {
+    USE_NONE,
+    USE_PARSES,
+    USE_DROPS,
+    USE_NEEDS
+  } kind;
+  const char* name;  // empty: the unnamed one. NULL: that part of the packet has not arrived
 };
 
-// Moves `data` to the name of the packet's statement. Returns the use that it would be if that is
-// the unnamed one.
-static enum Use find_statement(unsigned type, struct MBuf* data) {
-  const char* portal;
-  char target;
-  switch (type) {
-    case PqMsg_Parse:
-      return USE_PARSES;
-    case PqMsg_Bind:
-      return mbuf_get_string(data, &portal) ? USE_NEEDS : USE_UNKNOWN;
-    case PqMsg_Describe:
-    case PqMsg_Close:
-      if (!mbuf_get_char(data, &target))
-        return USE_UNKNOWN;
-      if (target != TARGET_STATEMENT)
-        return USE_NONE;
-      return type == PqMsg_Close ? USE_DROPS : USE_NEEDS;
-    default:
-      return USE_NONE;
-  }
-}
-
-static enum Use use_of_unnamed(const PktHdr* pkt) {
-  if (pkt->type == PqMsg_Query)
-    return USE_DROPS;
+static struct Use use_by(const PktHdr* pkt) {
   struct MBuf data = pkt->data;
   data.read_pos = NEW_HEADER_LEN;
-  const enum Use use = find_statement(pkt->type, &data);
-  if (use == USE_NONE || use == USE_UNKNOWN)
-    return use;
-  char first_letter;
-  if (!mbuf_get_char(&data, &first_letter))
-    return USE_UNKNOWN;
-  return first_letter == '\0' ? use : USE_NONE;
-}
-
-PreparedStatementAction session_inspect(PktHdr* pkt) {
-  switch (use_of_unnamed(pkt)) {
-    case USE_PARSES:
-      return PS_HANDLE_FULL_PACKET;
-    case USE_UNKNOWN:
-      // PostgreSQL has the right error for a packet that is complete but too short.
-      return incomplete_pkt(pkt) ? PS_INSPECT_FAILED : PS_IGNORE;
+  struct Use use = {USE_NEEDS, NULL};
+  const char* portal;
+  char target;
+  switch (pkt->type) {
+    case PqMsg_Query:
+      return (struct Use){USE_DROPS, ""};
+    case PqMsg_Parse:
+      use.kind = USE_PARSES;
+      break;
+    case PqMsg_Bind:
+      if (!mbuf_get_string(&data, &portal))
+        return use;
+      break;
+    case PqMsg_Describe:
+    case PqMsg_Close:
+      if (!mbuf_get_char(&data, &target))
+        return use;
+      if (target != TARGET_STATEMENT)
+        return (struct Use){USE_NONE, ""};
+      use.kind = pkt->type == PqMsg_Close ? USE_DROPS : USE_NEEDS;
+      break;
     default:
-      return PS_IGNORE;
+      return (struct Use){USE_NONE, ""};
   }
+  if (!mbuf_get_string(&data, &use.name))
+    use.name = NULL;
+  return use;
 }
 
-static void forget_unnamed(PgSocket* client) {
-  struct MBuf* unnamed = &client->session.unnamed;
-  if (unnamed->alloc_len > 4 * (unsigned)cf_sbuf_len)
-    mbuf_free(unnamed);
-  mbuf_rewind_writer(unnamed);
+static bool is_of_unnamed(struct Use use) {
+  return use.kind != USE_NONE && use.name != NULL && use.name[0] == '\0';
 }
 
-// The next three return false if there is no memory.
-static bool note_use(PgSocket* client, enum Use use, const PktHdr* pkt) {
-  if (use != USE_PARSES && use != USE_DROPS)
+static bool may_be_of_named(struct Use use) {
+  return use.kind != USE_NONE && !is_of_unnamed(use);
+}
+
+// ---- The unnamed statement ----
+
+// It counts from now on, because the packet may take long to arrive, or wait for a session.
+static bool reserve_for_parse(PgSocket* client, unsigned size) {
+  state_reserve(client, 0);
+  if (size <= SMALL_PARSE)
     return true;
-  forget_unnamed(client);
-  client->session.has_unnamed = true;
-  if (use == USE_DROPS)
+  if ((size > LARGEST_PARSE && holds("unnamed-has-a-limit")) || !state_has_room(client, size))
+    return false;
+  state_reserve(client, size);
+  return true;
+}
+
+PreparedStatementAction session_inspect(PgSocket* client, PktHdr* pkt) {
+  const struct Use use = use_by(pkt);
+  // A name that does not even fit into the socket's buffer is taken for any name.
+  const bool may_get_more = incomplete_pkt(pkt) && pkt->data.write_pos < (unsigned)cf_sbuf_len;
+  if (use.name == NULL)
+    return may_get_more ? PS_INSPECT_FAILED : PS_IGNORE;
+  if (use.kind == USE_PARSES && is_of_unnamed(use) && reserve_for_parse(client, pkt->len))
+    return PS_HANDLE_FULL_PACKET;
+  return PS_IGNORE;
+}
+
+static void forget_unnamed(struct Session* own) {
+  if (own->unnamed.alloc_len > SMALL_PARSE)
+    mbuf_free(&own->unnamed);
+  mbuf_rewind_writer(&own->unnamed);
+  own->has_unnamed = true;
+  own->awaits_bind = false;
+  own->parses_since = 0;
+}
+
+// The next two return false if there is no memory.
+static bool note_unnamed(PgSocket* client, struct Use use, const PktHdr* pkt) {
+  struct Session* own = &client->session;
+  if (use.kind == USE_NEEDS) {
+    if (pkt->type == PqMsg_Bind)
+      own->awaits_bind = false;
     return true;
-  Assert(!incomplete_pkt(pkt));
+  }
+  forget_unnamed(own);
+  if (use.kind == USE_DROPS) {
+    state_reserve(client, 0);
+    return true;
+  }
   client->link->session.has_unnamed = true;
-  return mbuf_write(&client->session.unnamed, pkt->data.data, pkt->len);
-}
-
-static bool write_arrival(PktBuf* to, PgSocket* client) {
-  write_move(to, client);
-  client->session.is_arriving = false;
-  client->session.has_unnamed = false;
-
-  // Without a handover, the last client's unnamed statement is still there.
-  struct Session* of_server = &client->link->session;
-  if (!of_server->has_unnamed)
-    return true;
-  of_server->has_unnamed = false;
-  pktbuf_write_generic(to, PqMsg_Close, "cs", TARGET_STATEMENT, "");
-  return add_outstanding_request(client, PqMsg_Close, RA_SKIP);
+  own->parses_since = 1;
+  own->was_parsed_again = false;
+  const bool is_kept = pkt->len <= SMALL_PARSE || own->reserved == pkt->len;
+  own->awaits_bind = !is_kept;
+  Assert(!is_kept || !incomplete_pkt(pkt));
+  return !is_kept || mbuf_write(&own->unnamed, pkt->data.data, pkt->len);
 }
 
 static bool write_unnamed(PktBuf* to, PgSocket* client) {
@@ -106,20 +131,90 @@ static bool write_unnamed(PktBuf* to, PgSocket* client) {
   pktbuf_put_bytes(to, unnamed->data, (int)mbuf_written(unnamed));
   client->session.has_unnamed = true;
   client->link->session.has_unnamed = true;
+  client->session.parses_since = 1;
+  client->session.was_parsed_again = true;
   return add_outstanding_request(client, PqMsg_Parse, RA_SKIP);
 }
 
-static bool lacks_unnamed(const struct Session* own, enum Use use) {
-  const bool is_there = own->has_unnamed && !own->is_arriving;
-  return use == USE_NEEDS && !is_there && mbuf_written(&own->unnamed) > 0;
+// True if the last Parse of the unnamed statement is among the requests before the next Sync.
+static bool has_parse_failed(PgSocket* server) {
+  uint64_t unanswered = 0;
+  uint64_t of_later_units = 0;
+  bool is_later = false;
+  struct List* item;
+  statlist_for_each (item, &server->outstanding_requests) {
+    const char type = container_of(item, OutstandingRequest, node)->type;
+    const bool is_first = item == statlist_first(&server->outstanding_requests);
+    // An error of these two skips nothing.
+    if (is_first && (type == PqMsg_Query || type == PqMsg_FunctionCall))
+      return false;
+    if (type == PqMsg_Sync)
+      is_later = true;
+    if (type == PqMsg_Parse)
+      unanswered++;
+    if (type == PqMsg_Parse && is_later)
+      of_later_units++;
+  }
+  const uint64_t place_from_end = server->link->session.parses_since;
+  return place_from_end > of_later_units && place_from_end <= unanswered;
 }
 
-static bool queue_ahead(PgSocket* client, enum Use use) {
+// A Parse that has failed or was skipped must not run in another session.
+void session_after_unit(PgSocket* server) {
+  if (!server->session.keeps || server->link == NULL || !server->query_failed)
+    return;
+  if (!has_parse_failed(server) || !holds("failed-parse-is-forgotten"))
+    return;
+  struct Session* own = &server->link->session;
+  if (own->was_parsed_again)
+    own->has_unnamed = false;
+  else
+    forget_unnamed(own);
+}
+
+// ---- Ahead of a packet ----
+
+static bool write_arrival(PktBuf* to, PgSocket* client) {
+  write_move(to, client);
+  client->session.is_arriving = false;
+  client->session.has_unnamed = false;
+  client->session.unit++;
+
+  // Without a handover, the last client's unnamed statement is still there.
+  struct Session* of_server = &client->link->session;
+  if (!of_server->has_unnamed || !holds("unnamed-is-not-inherited"))
+    return true;
+  of_server->has_unnamed = false;
+  pktbuf_write_generic(to, PqMsg_Close, "cs", TARGET_STATEMENT, "");
+  return add_outstanding_request(client, PqMsg_Close, RA_SKIP);
+}
+
+static bool lacks_unnamed(const struct Session* own, struct Use use) {
+  const bool may_need = use.kind == USE_NEEDS && (use.name == NULL || is_of_unnamed(use));
+  return may_need && !own->has_unnamed && mbuf_written(&own->unnamed) > 0;
+}
+
+static bool lacks_named(PgSocket* client, struct Use use) {
+  return may_be_of_named(use) && needs_delivery(client, use.name);
+}
+
+static bool must_send_ahead(PgSocket* client, struct Use use) {
+  if (client->session.is_arriving || client->link->session.needed != NULL)
+    return true;
+  return lacks_unnamed(&client->session, use) || lacks_named(client, use);
+}
+
+// Returns false if there is no memory.
+static bool queue_ahead(PgSocket* client, struct Use use) {
   PktBuf* ahead = pktbuf_temp();
+  if (client->link->session.needed != NULL)
+    write_needed(ahead, client);
   if (client->session.is_arriving && !write_arrival(ahead, client))
     return false;
   if (lacks_unnamed(&client->session, use) && !write_unnamed(ahead, client))
     return false;
+  if (lacks_named(client, use))
+    write_delivery(ahead, client, use.name);
   if (ahead->write_pos == 0 && !ahead->failed)
     return true;
   return sbuf_queue_packet(&client->sbuf, &client->link->sbuf, ahead);
@@ -127,14 +222,23 @@ static bool queue_ahead(PgSocket* client, enum Use use) {
 
 bool session_before_packet(PgSocket* client, PktHdr* pkt) {
   Assert(client->session.keeps && client->link->session.keeps);
-  const enum Use use = use_of_unnamed(pkt);
-  const bool sends_ahead = client->session.is_arriving || lacks_unnamed(&client->session, use);
-  // The client's earlier packets go first. If they must wait, this one comes here again.
-  if (sends_ahead && !sbuf_flush(&client->sbuf))
+  if (!may_add_request(client))
     return false;
-  if ((sends_ahead && !queue_ahead(client, use)) || !note_use(client, use, pkt)) {
-    disconnect_client(client, true, "out of memory");
-    return false;
+  const struct Use use = use_by(pkt);
+  bool has_memory = true;
+  if (must_send_ahead(client, use)) {
+    // The client's earlier packets go first. If they must wait, this one comes here again.
+    if (!sbuf_flush(&client->sbuf))
+      return false;
+    has_memory = queue_ahead(client, use);
   }
-  return true;
+  if (has_memory && is_of_unnamed(use))
+    has_memory = note_unnamed(client, use, pkt);
+  if (pkt->type == PqMsg_Parse && !is_of_unnamed(use) && client->session.parses_since > 0)
+    client->session.parses_since++;
+  if (pkt->type == PqMsg_Sync)
+    client->session.unit++;
+  if (!has_memory)
+    disconnect_client(client, true, "out of memory");
+  return has_memory;
 }

@@ -10,6 +10,15 @@
 
 struct StateEntry;
 
+// Only state.c changes it.
+struct State {
+  struct StateEntry* statements;
+  struct StateEntry* others;
+  size_t statement_bytes;
+  size_t bytes;  // of all entries, and what is reserved beside them
+  int unkept;    // the number of entries whose value was too large to be kept
+};
+
 // How far a client's login has come.
 enum LoginStep {
   LOGIN_UNANSWERED,  // it has not been told that its password was right
@@ -29,18 +38,30 @@ struct Session {
   // A client: it keeps its session. A server: it has the module, and reports its client's state.
   bool keeps;
   // A client: its state. A server: the state that it has now.
-  struct StateEntry* entries;
+  struct State state;
   // A client: its session has its unnamed statement. A server: it may have one of any client.
   bool has_unnamed;
 
   // Only of a client.
   enum LoginStep login;
   struct MBuf startup;  // the parameters of its login
-  struct MBuf unnamed;  // the Parse message of its unnamed statement
   bool is_arriving;     // its session does not have its state yet
+  usec_t turn_from;     // its wait for one of its role's sessions counts from this time on
+  uint64_t unit;        // changes with each Sync and each move
+  struct MBuf unnamed;  // the Parse message of its unnamed statement
+  size_t reserved;      // for a large one
+  // That statement was too large to be kept, and has not run yet.
+  bool awaits_bind;
+  // The number of Parses from the last one of that statement on, and whether the pool has sent it.
+  uint64_t parses_since;
+  bool was_parsed_again;
 
   // Only of a server.
   enum SessionStatus status;
+  bool takes_partial;  // it knows HANDOVER_PARTIAL_MOVE
+  bool is_named;       // its present client was told its process id
+  bool has_pool_pin;   // its client's state is too large to be kept, and a pin was left for that
+  char* needed;        // the text of a REPORT_NEED that has no answer yet
 };
 
 extern int cf_keep_sessions;
@@ -61,8 +82,10 @@ bool session_take_report(PgSocket* server, PktHdr* pkt);
 
 // ---- greeting.c ----
 
-// Returns false if the client was ended, as do the next two.
+// Returns false if the client was ended, as do the next three.
 bool session_take_startup(PgSocket* client, PktHdr* pkt);
+// Before a packet of a login is collected.
+bool session_takes_login_packet(PgSocket* client, const PktHdr* pkt);
 // Before each answer of a session.
 bool session_greet(PgSocket* client);
 // Is called until it returns true. Meanwhile the client's last packet stays unread.
@@ -71,9 +94,11 @@ bool session_log_in(PgSocket* client);
 // ---- requests.c ----
 
 // Says how much of a client's packet must have arrived.
-PreparedStatementAction session_inspect(PktHdr* pkt);
+PreparedStatementAction session_inspect(PgSocket* client, PktHdr* pkt);
 // Sends what must go before the packet. Returns false if that must wait, or has ended the client.
 bool session_before_packet(PgSocket* client, PktHdr* pkt);
+// At a ReadyForQuery, while the requests that an error has left without an answer are still listed.
+void session_after_unit(PgSocket* server);
 
 // ---- copy.c ----
 
@@ -89,6 +114,10 @@ void session_forget_copy(PgSocket* server);
 bool session_take_client(PgSocket* server, PgSocket* client);
 // True if a part of the client's packets has not reached its session.
 bool session_is_sending(PgSocket* client);
+// True if the session's client has state that cannot move.
+bool session_is_pinned(const PgSocket* server);
+// Before a session is released whose client has left.
+void session_client_left(PgSocket* server, PgSocket* client);
 // True between two transactions, once the client has got all its answers.
 bool session_is_quiet(PgSocket* server);
 void session_after_answer(PgSocket* server);
@@ -115,3 +144,7 @@ PgCredentials* unproved_credentials(const PgCredentials* found);
 // The client's password was right. Returns false if it was ended all the same.
 bool prove_credentials(PgSocket* client);
 void refuse_password(PgSocket* client);
+// Returns false if the client was ended, because its address has had too many wrong passwords.
+bool may_try_password(PgSocket* client);
+// Reads the third column of the query that looks up a secret.
+void take_connection_limit(PgCredentials* found, struct MBuf* row);

@@ -9,8 +9,15 @@
 //    pool that has more, or one that does not use it.
 // 3. If all are open, each waiting client gets the session of its own pool that has rested longest.
 // 4. Sessions whose client has left are told so.
+//
+// A role with a CONNECTION LIMIT has all its sessions open once it has that many. Its pools then
+// take the steps 2 and 3 among themselves.
 #include "bouncer.h"
 
+#include "deliveries.h"
+#include "each.h"
+#include "excess.h"
+#include "guards.h"
 #include "handover.h"
 
 // At once, because each takes several round trips to the primary.
@@ -18,15 +25,9 @@
 #define UNUSED_AFTER USEC
 #define SESSION_ENDS_WITHIN (2 * USEC)
 #define LOOK_EVERY (USEC / 3)
-
-// Walks a StatList of sockets or pools. The body may remove the present element, but cannot break.
-// clang-format off
-#define FOR_EACH(type, each, list)                                                           \
-  for (struct List *each##_item = (list)->head.next, *each##_next = each##_item->next;       \
-       each##_item != &(list)->head;                                                         \
-       each##_item = each##_next, each##_next = each##_item->next)                           \
-    for (type* each = container_of(each##_item, type, head); each != NULL; each = NULL)
-// clang-format on
+// How long a client waits for one of its role's sessions, and how long if all of them are pinned.
+#define TURN_WITHIN (10 * USEC)
+#define UNPINNED_WITHIN USEC
 
 int cf_max_sessions;
 bool sessions_are_outdated;
@@ -47,7 +48,7 @@ static int open_sessions(void) {
 static int pinned_of(PgPool* pool) {
   int count = 0;
   FOR_EACH (PgSocket, server, &pool->active_server_list) {
-    if (server->session.status == SESSION_PINNED)
+    if (session_is_pinned(server))
       count++;
   }
   return count;
@@ -58,8 +59,35 @@ static int shared_of(PgPool* pool) {
   return sessions_of(pool) - pinned_of(pool);
 }
 
+// When max_sessions falls, more clients may be pinned than it now allows. Their sessions then come
+// on top, so that the other clients still have theirs. Counting them takes too long for each turn.
+static int excess_pins;
+
+static void count_excess_pins(void) {
+  const int excess = holds("pins-leave-sessions") ? count_pinned() - most_pinned() : 0;
+  excess_pins = excess > 0 ? excess : 0;
+}
+
+static int most_sessions(void) {
+  return cf_max_sessions + excess_pins;
+}
+
 bool sessions_are_all_open(void) {
-  return cf_max_sessions > 0 && open_sessions() >= cf_max_sessions;
+  return cf_max_sessions > 0 && open_sessions() >= most_sessions();
+}
+
+static PgGlobalUser* role_of(PgPool* pool) {
+  return pool->user_credentials->global_user;
+}
+
+// How many sessions the pool's role has beyond its limit. Negative if it may have more.
+static int beyond_limit_of_role(PgPool* pool) {
+  const int limit = user_max_connections(role_of(pool));
+  return limit > 0 ? role_of(pool)->connection_count - limit : -1;
+}
+
+static bool role_is_full(PgPool* pool) {
+  return beyond_limit_of_role(pool) >= 0;
 }
 
 static bool lacks_sessions(PgPool* pool) {
@@ -108,7 +136,7 @@ static void open_sessions_for(PgPool* pool) {
 
 // A request to cancel that is on its way would hit the next client.
 static bool can_be_taken(PgSocket* server) {
-  if (!session_is_quiet(server) || server->session.status == SESSION_PINNED)
+  if (!session_is_quiet(server) || session_is_pinned(server))
     return false;
   return sbuf_is_empty(&server->sbuf) && statlist_empty(&server->canceling_clients) &&
          !server->link->wait_for_welcome;
@@ -140,7 +168,7 @@ static void close_outdated(PgPool* pool) {
     if (server->close_needed && session_is_quiet(server) && !server->link->wait_for_welcome)
       session_after_answer(server);
   }
-  while (open_sessions() > cf_max_sessions) {
+  while (open_sessions() > most_sessions() || beyond_limit_of_role(pool) > 0) {
     PgSocket* spare = spare_of(pool);
     if (spare == NULL)
       return;
@@ -158,14 +186,50 @@ static void outdate_old_limit(void) {
     tag_pool_dirty(pool);
 }
 
-static void close_outdated_sometimes(void) {
+static int shared_of_role(PgPool* pool) {
+  int count = 0;
+  FOR_EACH (PgPool, other, &pool_list) {
+    if (role_of(other) == role_of(pool))
+      count += shared_of(other);
+  }
+  return count;
+}
+
+static bool role_awaits_server(PgPool* pool) {
+  FOR_EACH (PgPool, other, &pool_list) {
+    if (role_of(other) == role_of(pool) && !statlist_empty(&other->new_server_list))
+      return true;
+  }
+  return false;
+}
+
+// PostgreSQL would have refused their logins. The time without a primary does not count.
+static void end_clients_beyond_limit(PgPool* pool) {
+  if (!role_is_full(pool))
+    return;
+  const usec_t now = get_cached_time();
+  const bool has_server = !role_awaits_server(pool);
+  const usec_t patience = shared_of_role(pool) > 0 ? TURN_WITHIN : UNPINNED_WITHIN;
+  FOR_EACH (PgSocket, client, &pool->waiting_client_list) {
+    if (!has_server || client->session.turn_from < client->wait_start)
+      client->session.turn_from = now;
+    if (now - client->session.turn_from > patience)
+      disconnect_client_sqlstate(client, true, "53300", "too many connections for this role");
+  }
+}
+
+static void look_at_all_sometimes(void) {
   static usec_t looked_at;
   if (!sessions_are_outdated && get_cached_time() - looked_at <= LOOK_EVERY)
     return;
   sessions_are_outdated = false;
   looked_at = get_cached_time();
-  FOR_EACH (PgPool, pool, &pool_list)
+  end_excess_pins();
+  count_excess_pins();
+  FOR_EACH (PgPool, pool, &pool_list) {
     close_outdated(pool);
+    end_clients_beyond_limit(pool);
+  }
 }
 
 // ---- 2. Between the pools ----
@@ -192,7 +256,9 @@ static bool needs_more_than(PgPool* pool, PgPool* other) {
 static PgPool* neediest_pool(void) {
   PgPool* found = NULL;
   FOR_EACH (PgPool, pool, &pool_list) {
-    if (wants_new_session(pool) && (found == NULL || needs_more_than(pool, found)))
+    if (!wants_new_session(pool) || role_is_full(pool))
+      continue;
+    if (found == NULL || needs_more_than(pool, found))
       found = pool;
   }
   return found;
@@ -227,6 +293,8 @@ static void make_room_for(PgPool* needy) {
   FOR_EACH (PgPool, pool, &pool_list) {
     if (pool == needy || sessions_of(pool) == 0)
       continue;
+    if (role_is_full(needy) && role_of(pool) != role_of(needy))
+      continue;
     PgSocket* offer = offer_of(pool, needy);
     if (offer != NULL && (given == NULL || offer->request_time < given->request_time))
       given = offer;
@@ -250,7 +318,8 @@ static void take_back(PgPool* pool) {
     PgSocket* spare = spare_of(pool);
     if (spare == NULL)
       return;
-    if (first_waiting(pool)->replication || spare->session.status != SESSION_CLEAN) {
+    const bool is_shareable = spare->session.status == SESSION_CLEAN && !spare->session.is_named;
+    if (first_waiting(pool)->replication || !is_shareable) {
       disconnect_server(spare, true, "the next client needs a new session");
       return;
     }
@@ -270,10 +339,12 @@ static void set_idle_free(PgPool* pool) {
 }
 
 void sessions_per_loop(void) {
+  answer_needs();
   if (cf_max_sessions == 0 || cf_pause_mode != P_NONE)
     return;
   outdate_old_limit();
-  close_outdated_sometimes();
+  look_at_all_sometimes();
+  end_excess_state();
 
   PgPool* needy = neediest_pool();
   if (needy != NULL) {
@@ -284,7 +355,11 @@ void sessions_per_loop(void) {
 
   const bool is_full = sessions_are_all_open();
   FOR_EACH (PgPool, pool, &pool_list) {
-    if (is_full || pool->last_login_failed)
+    if (wants_new_session(pool) && role_is_full(pool)) {
+      make_room_for(pool);
+      open_sessions_for(pool);
+    }
+    if (is_full || pool->last_login_failed || role_is_full(pool))
       take_back(pool);
     if (statlist_empty(&pool->waiting_client_list))
       set_idle_free(pool);
@@ -299,7 +374,7 @@ bool admin_show_sessions(PgSocket* admin, const char* arg) {
   int quiet = 0;
   FOR_EACH (PgPool, pool, &pool_list) {
     FOR_EACH (PgSocket, server, &pool->active_server_list) {
-      if (server->session.status == SESSION_PINNED)
+      if (session_is_pinned(server))
         pinned++;
       else if (server->session.keeps)
         kept++;

@@ -8,9 +8,11 @@ namespace {
 
 // Always returns a secret: without a row PgBouncer 1.24 accepts an empty password, and for NULL a fixed one. A role that cannot log in
 // gets one that no password matches, with a salt that does not give this away. The module checks the rest: see
-// database/extension/pool/logins.c, also for fluxpg.login. A user may own objects in this database, and control its search path.
+// database/extension/pool/logins.c, also for fluxpg.login. The third column is the role's CONNECTION LIMIT.
+// A user may own objects in this database, and control its search path.
 constexpr const char* kAuthQuery =
-    "SELECT $1::pg_catalog.name, secret FROM (SELECT coalesce("
+    "SELECT $1::pg_catalog.name, secret, "
+    "(SELECT rolconnlimit FROM pg_catalog.pg_authid WHERE rolname OPERATOR(pg_catalog.=) $1 AND NOT rolsuper) FROM (SELECT coalesce("
     "(SELECT rolpassword FROM pg_catalog.pg_authid WHERE rolname OPERATOR(pg_catalog.=) $1 AND rolcanlogin "
     "AND pg_catalog.starts_with(rolpassword, 'SCRAM-SHA-256$') "
     "AND (rolvaliduntil IS NULL OR rolvaliduntil OPERATOR(pg_catalog.>) pg_catalog.now()) "
