@@ -265,6 +265,7 @@ enum class Guard : std::uint8_t {
   kNothingOvertakes,
   kRefusalIsFinal,
   kPrimaryKeepsClient,
+  kReloadIsFollowed,
   kCount,
 };
 

@@ -258,6 +258,7 @@ constexpr Mutant kMutants[] = {
     {"read-overtakes", Guard::kNothingOvertakes, "reads from the standby inside a transaction, or before an earlier answer"},
     {"ignores-refusal", Guard::kRefusalIsFinal, "takes the answer of a function that has swallowed a refusal"},
     {"reads-for-any-client", Guard::kPrimaryKeepsClient, "reads from the standby for a client whose state is not there"},
+    {"ignores-reload", Guard::kReloadIsFollowed, "reads from the standby with the settings from before the primary's reload"},
     // Losing a copy
     {"unread-is-sound", Guard::kSoundMeansRead, "takes a copy for sound although its node has not read its pages"},
     {"sets-aside-unproved", Guard::kAsideNeedsSoundCopy, "sets its database aside although the primary's may be damaged"},

@@ -34,6 +34,7 @@ UNIT_TESTS = {
     "read-overtakes": (ROUTER, "Sessions.NothingOvertakesATransactionOrAnAnswer"),
     "ignores-refusal": (ROUTER, "Sessions.RefusalCountsWithoutAnErrorAndIsRemembered"),
     "reads-for-any-client": (ROUTER, "Sessions.ReadAfterAMoveOrOfAPinnedClientStaysAtThePrimary"),
+    "ignores-reload": (ROUTER, "Sessions.ReadAfterAReloadStaysAtThePrimary"),
     "restarts-electing-etcd": (CORE, "LeaderlessEtcd.StaysWithoutACut"),
     "founds-beside-etcd-data": (CORE, "MissingThirdNode.BlocksIfItIsUnlistedAndHasEtcdData"),
     "gives-up-as-founders-return": (CORE, "StartedPlan.ReturningFounderRestartsPatience"),

@@ -44,7 +44,8 @@ std::int64_t ClientState::take_handover(const Message& message) {
   const char kind = parts.letter();
   const auto muted = static_cast<std::int64_t>(parts.number(4));
   parts.bytes(8);  // the pool's id and limit
-  if (kind != HANDOVER_MOVE || !message.is_whole()) {
+  const bool has_only_differences = kind == HANDOVER_MOVE || kind == HANDOVER_PARTIAL_MOVE;
+  if (!has_only_differences || !message.is_whole()) {
     entries_.clear();
     bytes_ = 0;
   }

@@ -162,6 +162,9 @@ void Lease::take_answer(const Now& now, Reader answer) {
   const std::uint64_t receiver = answer.number(8);
   const std::uint64_t position = answer.number(8);
   const WallPoint answered = time_of_day(answer.number(8));
+  const std::uint64_t reload = answer.number(8);
+  if (std::exchange(last_reload_, reload) != reload)
+    ++reloads_;
   if (verdict != LEASE_GRANTED) {
     refuse(now, sentence_for(verdict), verdict == LEASE_SLOW ? Duration{} : kAfterRefusal);
     return;

@@ -40,6 +40,9 @@ class Lease {
     return is_wanted(now) && now >= until_ ? why_not_ : Bytes();
   }
 
+  // Grows when the primary has reloaded its settings, or may have.
+  std::uint64_t reloads() const { return reloads_; }
+
   void primary_showed(std::uint64_t position);
   void standby_showed(const Permit& permit, std::uint64_t position);
   void standby_was_late(TimePoint now) { rests_until_ = now + 4 * held_.patience; }
@@ -74,6 +77,9 @@ class Lease {
   Permit held_;
   TimePoint until_{};
   TimePoint rests_until_{};  // after the standby was late
+
+  std::uint64_t last_reload_ = 0;  // as the primary names it
+  std::uint64_t reloads_ = 0;
 
   std::uint64_t shown_here_ = 0;
   std::uint64_t shown_by_ = 0;  // the WAL receiver from whose stream that position is

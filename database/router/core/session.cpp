@@ -163,6 +163,9 @@ std::size_t Session::take_from_pool(const Now& now, Bytes input) {
 
 // Begins a login at the standby if only that is missing.
 bool Session::can_read(const Now& now, const Unit& unit) {
+  // The primary's session follows a reload only with its next statement.
+  if (reloads_of_digest_ != node_.lease.reloads() && holds(Guard::kReloadIsFollowed))
+    return false;
   const bool knows_client =
       state_.find(KEY_LOGIN) != nullptr && state_.find(KEY_SETTINGS) != nullptr;
   if (!knows_client || node_.refusals.has(now.boot, unit.shape))
@@ -228,6 +231,8 @@ void Session::send_ahead_of(const Message& message) {
 }
 
 void Session::note_sent(const Message& message) {
+  if (at_primary_.is_idle())
+    reloads_when_sent_ = node_.lease.reloads();
   at_primary_.sent(message);
   const Use use = use_by(message);
   if (use.replaces_unnamed()) {
@@ -297,6 +302,7 @@ bool Session::take_report(const Message& message) {
       routing_ = may_read ? Routing::kMayReadLocally : Routing::kPrimaryOnly;
       node_.lease.primary_showed(parts.number(8));
       digest_ = parts.number(8);
+      reloads_of_digest_ = reloads_when_sent_;
       return true;
     }
     default:

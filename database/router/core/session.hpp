@@ -92,6 +92,10 @@ class Session {
 
   Routing routing_ = Routing::kUnreported;
   std::uint64_t digest_ = 0;  // of the settings of the primary's session
+  // Lease::reloads() when that session last left its idle state, and the value that the digest is
+  // sure to cover.
+  std::uint64_t reloads_when_sent_ = 0;
+  std::uint64_t reloads_of_digest_ = 0;
   // The Lease::shown_here() that the primary's session has waited for; nullopt: a read of this
   // session has run here since.
   std::optional<std::uint64_t> awaited_ = 0;

@@ -54,7 +54,7 @@ struct Bench {
   void grant(std::uint64_t position, Duration clock_ahead = {}, char verdict = 'y') {
     std::string bytes;
     const auto time = static_cast<std::uint64_t>((now.wall + clock_ahead).time_since_epoch() / std::chrono::microseconds(1));
-    Writer(bytes, 'k').text("l").letter(verdict).number(kReceiver, 8).number(position, 8).number(time, 8);
+    Writer(bytes, 'k').text("l").letter(verdict).number(kReceiver, 8).number(position, 8).number(time, 8).number(reload, 8);
     node.lease.from_primary(now, bytes + ready());
   }
   // True if the unit went to the standby.
@@ -65,6 +65,7 @@ struct Bench {
   }
 
   Now now{TimePoint(minutes(10)), {}, WallPoint(minutes(20))};
+  std::uint64_t reload = 0;  // that the next grant names
   Node node;
   Session session{node};
 };

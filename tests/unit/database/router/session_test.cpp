@@ -90,6 +90,25 @@ TEST_F(Sessions, ReadAfterAMoveOrOfAPinnedClientStaysAtThePrimary) {
   EXPECT_TRUE(goes_here(read_));
 }
 
+TEST_F(Sessions, ReadAfterAReloadStaysAtThePrimary) {
+  session.from_pool(now, query("SHOW timezone"));
+  pass(milliseconds(200));
+  reload = 5;
+  grant(100);
+  session.from_primary(now, report('y') + ready());
+  EXPECT_FALSE(goes_here(read_)) << "that statement may have run before the reload";
+  session.from_primary(now, report('y') + ready());
+  EXPECT_TRUE(goes_here(read_));
+}
+
+TEST_F(Sessions, PartialMoveKeepsTheEntriesThatItDoesNotName) {
+  std::string move = query(HANDOVER_QUERY);
+  Writer(move, 'h').letter('p').number(1, 4).number(0, 8);
+  session.from_pool(now, move + query("SHOW timezone"));
+  session.from_primary(now, report('y') + ready());
+  EXPECT_TRUE(goes_here(read_));
+}
+
 TEST_F(Sessions, PrimaryLearnsWhatAnyLocalReadHasShown) {
   node.lease.standby_showed({kReceiver}, 500);
   std::string expected;
