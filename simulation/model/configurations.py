@@ -161,6 +161,8 @@ LEASES = Model(
         "no-wait-after-start": "-DASKS=1 -DPRIMARY_RESTARTS -DNO_PAUSE_AT_START",
         "no-wait-after-promotion": "-DASKS=1 -DFAILOVER -DNO_PAUSE_AT_PROMOTION",
         "new-primary-waits-too-late": "-DASKS=1 -DFAILOVER -DPAUSE_WHEN_VISIBLE",
+        "waits-before-announcing": "-DASKS=1 -DWAITS_BEFORE_ANNOUNCING",
+        "primary-awaits-only-rows": "-DASKS=1 -DAWAITS_ONLY_ROWS",
         "lease-without-quorum": "-DASKS=1 -DFAILOVER -DNO_QUORUM",
         "primary-gives-up": "-DASKS=1 -DGIVES_UP",
         "shown-position-lags": "-DASKS=1 -DSHOWN_LAGS",
@@ -170,6 +172,7 @@ LEASES = Model(
         "promoted": "L3: the primary hides what a local read has shown",
         "seen": "L2: a local read misses what its client has seen",
         "waited": "L4: a commit waits longer than one lease",
+        "announced": "L5: a commit waits while only its rows are visible",
     },
 )
 

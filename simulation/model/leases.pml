@@ -4,6 +4,9 @@
  * client of the holder's node. A position counts records, and a set of commits has one bit for each.
  * Timers count down to 0. Any step may come late or never, which delays or loses a message.
  *
+ * Each commit also changes the catalogs. The primary's sessions see its rows first, and keep their cached
+ * catalogs until the commit has announced its changes.
+ *
  * The quorum consists of other standbys. After a failover the old primary runs on, and the holder
  * still follows it.
  *
@@ -25,7 +28,7 @@
 #define BIT(c)    (1 << (c))
 #define NEW_BIT   BIT(COMMITS)          /* the new primary's commit */
 
-mtype = { Sent, Written, Confirmed, Listed, Placed, Answered, Visible, Waiting, Over };
+mtype = { Sent, Written, Confirmed, Listed, Placed, Answered, Visible, VisibleAsync, Announced, Waiting, Over };
 
 typedef Ask {
   mtype stage;
@@ -42,7 +45,7 @@ Commit commit[COMMITS];
 
 byte wal, quorum;                       /* primary: the end of its WAL, and what a quorum has confirmed */
 byte holder, pause;                     /* primary's timers: the holder's lease, and the wait after a start */
-byte visible, acked;                    /* sets of commits */
+byte visible, announced, acked;         /* sets of commits */
 bool restarted;
 
 bool promoted;                          /* the new primary */
@@ -140,17 +143,23 @@ end:
   :: d_step { (C.stage == 0 && pause == 0 && (ME == 0 || commit[MAX(ME, 1) - 1].stage != 0)) ->
        C.stage = Written; wal++; C.record = wal }
 #ifdef ASYNC
-  :: d_step { (C.stage == Written) -> C.stage = Over; visible = visible | BIT(ME) }
+  :: d_step { (C.stage == Written) -> C.stage = VisibleAsync; visible = visible | BIT(ME) }
+  :: d_step { (C.stage == VisibleAsync) -> C.stage = Over; announced = announced | BIT(ME) }
 #endif
   :: d_step { (C.stage == Written && CAN_CONFIRM(C.record)) ->
        C.stage = Visible; quorum = MAX(quorum, C.record); visible = visible | BIT(ME) }
-  :: d_step { (C.stage == Visible) -> C.stage = Waiting;
+  :: d_step { (C.stage == Visible) -> C.stage = Announced;
+#ifndef WAITS_BEFORE_ANNOUNCING
+       announced = announced | BIT(ME)
+#endif
+     }
+  :: d_step { (C.stage == Announced) -> C.stage = Waiting;
 #ifndef NO_WAIT
        C.left = holder
 #endif
      }
   :: d_step { (C.stage == Waiting && (disk >= C.record || EXPIRED(ME))) ->
-       C.stage = Over; C.left = 0; C.waited = 0; acked = acked | BIT(ME) }
+       C.stage = Over; C.left = 0; C.waited = 0; announced = announced | BIT(ME); acked = acked | BIT(ME) }
   od
 }
 
@@ -161,7 +170,10 @@ inline tick() {
   for (i : 0 .. ASKS - 1) { DOWN(ask[i].usable); DOWN(ask[i].listed) }
   for (i : 0 .. COMMITS - 1) {
     if
-    :: (commit[i].stage == Waiting) -> DOWN(commit[i].left); commit[i].waited++; assert(commit[i].waited <= LEASE)
+    :: (commit[i].stage == Waiting) ->
+       DOWN(commit[i].left); commit[i].waited++;
+       assert(commit[i].waited <= LEASE);
+       assert(announced & BIT(i))
     :: else
     fi
   }
@@ -177,7 +189,7 @@ inline restart_primary() {
 #ifndef NO_PAUSE_AT_START
   pause = LEASE;
 #endif
-  commits_up_to(wal); visible = set;
+  commits_up_to(wal); visible = set; announced = set;
   for (i : 0 .. COMMITS - 1) {
     if :: (commit[i].stage != 0) -> commit[i].stage = Over; commit[i].left = 0; commit[i].waited = 0 :: else fi
   }
@@ -249,8 +261,11 @@ end:
 #endif
 #ifdef GIVES_UP
 #define HIDES(c) false
-#else
+#elif defined(AWAITS_ONLY_ROWS)
 #define HIDES(c) (commit[c].stage == Written && commit[c].record <= standby_showed)
+#else
+#define IS_UNANNOUNCED(c) (commit[c].stage == Written || commit[c].stage == Visible || commit[c].stage == VisibleAsync)
+#define HIDES(c) (IS_UNANNOUNCED(c) && commit[c].record <= standby_showed)
 #endif
 
 /* A read is one step. One that takes its snapshot later only sees more. */
@@ -270,6 +285,10 @@ end:
      }
   :: d_step { (!HIDES(0) && !HIDES(COMMITS - 1)) ->
        assert(promoted || (seen & ~visible) == 0);
+#ifndef WAITS_BEFORE_ANNOUNCING         /* that mutant must fail by its wait */
+       commits_up_to(standby_showed);
+       assert(promoted || (set & ~announced) == 0);
+#endif
        seen = seen | visible;
        for (i : 0 .. COMMITS - 1) {
          if :: (visible & BIT(i)) -> primary_showed = MAX(primary_showed, commit[i].record) :: else fi
