@@ -9,8 +9,10 @@ import concurrent.futures
 import contextlib
 import os
 import pathlib
+import random
 import re
 import resource
+import selectors
 import sys
 import time
 
@@ -21,12 +23,16 @@ from cluster import Cluster  # noqa: E402
 from measure import write_result  # noqa: E402
 from releases import LAST_RELEASE, released_image  # noqa: E402
 from waiting import NOT_YET, run, wait_until  # noqa: E402
+from wire import Wire, message, string  # noqa: E402
 
 POOL_LOADS = {"8_clients": ["-c8"], "1000_clients": ["-c1000"], "1000_prepared": ["-c1000", "-Mprepared"], "new_connections": ["-c8", "-C"]}
+OWN_STATEMENT = "SELECT abalance FROM pgbench_accounts WHERE aid = {} /* " + "x" * 600 + " */"  # as long as one of Rails
 RESULTS = {"idle_processor_of_3": ("% of a core", {"p50": 5}), "idle_processor_of_5": ("% of a core", {"p50": 5}),
            "selects_on_plain_postgresql": ("transactions a second", None), "selects_at_the_primary": ("of plain PostgreSQL", None),
            "selects_through_another_node": ("of plain PostgreSQL", None), "selects_through_a_pool": ("of plain PostgreSQL", None),
            **{f"pool_with_{name}": ("transactions a second", None) for name in POOL_LOADS},
+           "pool_with_60_preparing_clients": ("transactions a second", None),
+           "pool_with_200_preparing_clients": ("of the rate with 60", {"least_p50": 0.5}),
            "unserved_of_1000_clients": ("clients", {"p99": 0}),
            "switchover_errors": ("errors", {"p99": 0}), "switchover_pause": ("s", {"p50": 2}),
            "kill_errors_on_5433": ("errors", {"p99": 1}), "kill_errors_on_pool": ("errors", {"p99": 1})}
@@ -98,6 +104,46 @@ def pool(cluster, options):
             yield f"pool_with_{name}", float(re.search(r"tps = ([\d.]+)", output)[1])
 
 
+def statements(cluster, options):
+    """Each client has 500 prepared statements of its own. 60 clients keep their sessions, and 200 move with each statement."""
+    def rate(count):
+        with contextlib.ExitStack() as at_end:
+            clients = [at_end.enter_context(Wire(address, 6432, APP["password"], user="app", database="appdb")) for _ in range(count)]
+            for number, client in enumerate(clients):
+                client.socket.sendall(b"".join(
+                    message(b"P", string(f"a{each}") + string(OWN_STATEMENT.format(number * 500 + each + 1)) + bytes(2))
+                    + message(b"B", b"\0" + string(f"a{each}") + bytes(6)) + message(b"E", bytes(5)) for each in range(500)) + message(b"S"))
+                client.result()
+            return statements_a_second(clients, options.select_seconds)
+
+    address = cluster.standbys()[0].address
+    run("pgbench", "-i", "-h", cluster.primary().address, env=APP_ENVIRONMENT)
+    for _ in range(options.select_rounds):
+        few, many = rate(60), rate(200)
+        yield "pool_with_60_preparing_clients", few
+        yield "pool_with_200_preparing_clients", many / few
+
+
+def statements_a_second(clients, seconds):
+    def ask(client):
+        client.socket.sendall(message(b"B", b"\0" + string(f"a{random.randrange(500)}") + bytes(6)) + message(b"E", bytes(5)) + message(b"S"))
+
+    count, began = 0, time.monotonic()
+    with selectors.DefaultSelector() as waiting:
+        for client in clients:
+            waiting.register(client.socket, selectors.EVENT_READ, client)
+            ask(client)
+        while waiting.get_map():
+            for ready, _ in waiting.select():
+                assert len(ready.data.result()) == 1
+                count += 1
+                if time.monotonic() - began < seconds:
+                    ask(ready.data)
+                else:
+                    waiting.unregister(ready.fileobj)
+    return count / (time.monotonic() - began)
+
+
 def crowd(cluster, _):
     def connect(_):
         with contextlib.suppress(*NOT_YET):
@@ -143,7 +189,7 @@ def five(cluster, options):
     yield from idle(cluster, options)
 
 
-PARTS = {part.__name__: part for part in (idle, selects, pool, crowd, kills, switchovers, five)}
+PARTS = {part.__name__: part for part in (idle, selects, pool, statements, crowd, kills, switchovers, five)}
 
 
 def start_cluster(image, variables, at_end):
