@@ -1,5 +1,8 @@
-# The tests that show each claim of the README. CI always runs them, and fails if one is skipped or does not exist.
+# The tests that show each claim of the README, and the lint that needs Docker.
+# CI always runs them, and fails if one is skipped or does not exist.
 # Each test here takes its time from the tests of what has changed, so add one only for a new claim.
+the C code is linted, like all other code: containers/ports/test_c_code.py::test_clang_tidy_finds_nothing[extension]
+and so is the pool's: containers/ports/test_c_code.py::test_clang_tidy_finds_nothing[pool]
 docker/up: containers/test_quick_start.py::test_quick_start_and_standard_commands_work
 local reads:
   - containers/ports/test_local_reads.py::test_postgresql_decides_what_is_a_read

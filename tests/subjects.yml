@@ -162,6 +162,7 @@ pool:
     - containers/ports
     - "!containers/ports/test_placement.py"
     - "!containers/ports/test_unconfirmed_commits.py"
+    - "!containers/ports/test_whole_commits.py"
     - "!containers/ports/test_real_applications.py::test_running_redmine_*"
     - containers/test_applications.py
     - containers/manual/test_tasks.py::test_manual_connects_*
@@ -185,6 +186,7 @@ local-reads:
     - "!*.md"
   tests:
     - containers/ports/test_local_reads.py
+    - containers/ports/test_whole_commits.py
     - containers/ports/*[local_reads*
     - update/test_pool_beside_release.py::test_reads_*
     - postgres/*local_reads]
@@ -213,8 +215,19 @@ module:
     - containers/healing/test_new_timeline.py
     - containers/ports/test_same_answers.py
     - containers/ports/test_unconfirmed_commits.py
+    - containers/ports/test_whole_commits.py
     - postgres
     - harness/Harness.RowsAreLostWithoutTheModule
+
+# These run tests of containers/ports and postgres on other builds of the module and the pool.
+checked-builds:
+  code: [database/guards.h, tests/checked/Dockerfile]
+  uses: [database/extension, database/messages.h, database/pool, database/router, tests/containers/ports, tests/postgres, "!*.md"]
+  tests: [checked]
+
+c-lint:
+  uses: [.clang-tidy, database/*.h, database/extension, database/pool, "!*.md"]
+  tests: [containers/ports/test_c_code.py]
 
 # These compile the whole module themselves.
 module-builds:
@@ -239,6 +252,7 @@ ports:
     - containers/test_connecting.py
     - containers/test_security.py
     - containers/healing/test_evidence.py::test_port_*
+    - containers/ports/test_limits.py::test_stranger_*
     - containers/ports/test_pool.py
     - containers/ports/test_same_answers.py
     - containers/ports/test_vanished_clients.py

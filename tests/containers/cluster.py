@@ -1,8 +1,10 @@
 """A cluster of real containers with a mock of the Flux API. Each has its own network and names, so several can run at once."""
 import contextlib
 import json
+import os
 import pathlib
 import random
+import re
 import secrets
 import shutil
 import tempfile
@@ -173,6 +175,7 @@ class Node:
 class Cluster:
     def __init__(self, image, env=None, args=(), disk=None, settings=None):
         self.image, self.env, self.args, self.disk = image, {**VARIABLES, **(env or {})}, list(args), disk
+        self.env["FLUXPG_MUTANT"] = os.environ.get("FLUXPG_MUTANT")  # see database/guards.h
         self.name = f"{LABEL}-{secrets.token_hex(4)}"  # also of the network
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix=self.name + "-", dir="/var/tmp"))
         self.nodes, self._writers, self._apps = [], [], {}
@@ -284,6 +287,12 @@ class Cluster:
         self._writers.append(writer)
         writer.wait_for_more()
         return writer
+
+    def assert_nothing_has_crashed(self):
+        """A client may not notice it, for example if a local read falls back to the primary."""
+        for node in self.running():
+            assert not re.findall(r".*(?:TRAP:|was terminated by signal).*", node.log("patroni"))
+            assert not re.findall(r".*exited: (?:pgbouncer|router).*", node.log())
 
     def keep_logs(self, folder):
         for node in [*self.nodes, *self.beside]:

@@ -25,6 +25,10 @@ def mac(key, text):
     return hmac.digest(key, text, "sha256")
 
 
+def message(kind, body=b""):
+    return kind + struct.pack("!I", len(body) + 4) + body
+
+
 class Wire:
     """`answer` is a mechanism, "plain" for the bare password, or "query" for none. Other keywords are start-up parameters."""
 
@@ -32,6 +36,7 @@ class Wire:
                  timeout=60, **parameters):
         self.address, self.key, self.notices, self.parameters = (host, port), b"", [], {}
         self.socket = socket.create_connection(self.address, timeout, (source, 0))
+        self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)  # as libpq does
         try:
             if tls:
                 self.socket.sendall(struct.pack("!II", 8, 80877103))
@@ -58,7 +63,7 @@ class Wire:
         self.socket.close()
 
     def send(self, kind, body=b""):
-        self.socket.sendall(kind + struct.pack("!I", len(body) + 4) + body)
+        self.socket.sendall(message(kind, body))
 
     def _read(self, size):
         data = b""
@@ -149,6 +154,10 @@ class Wire:
         """Calls a function without arguments by its oid, as drivers do for large objects."""
         self.send(b"F", struct.pack("!IHHH", function, 0, 0, 0))
         self.result()
+
+    def process_id(self):
+        """The one that a driver knows."""
+        return struct.unpack("!i", self.key[:4])[0]
 
     def cancel(self):
         with socket.create_connection(self.address, 60) as other:

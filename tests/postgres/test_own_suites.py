@@ -121,6 +121,7 @@ def test_suite_has_the_same_results(make_cluster, suites, plain_results, logs, s
     print("differ only by late notices:", late)
     assert set(different) == {*excused, *late}, f"see the *.diffs in {logs}"
     assert cluster.wait_streaming() is primary
+    cluster.assert_nothing_has_crashed()
 
 
 @pytest.mark.together("excuses")

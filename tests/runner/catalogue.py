@@ -10,8 +10,8 @@ import subprocess
 import sys
 
 # The order in which the tiers run and are reported.
-TIERS = ("lint", "fast", "sim", "native", "containers", "update", "postgres", "harness", "fuzz", "long", "bench")
-PYTEST_TIERS = ("containers", "update", "postgres", "long")
+TIERS = ("lint", "fast", "sim", "native", "containers", "update", "postgres", "harness", "checked", "fuzz", "long", "bench")
+PYTEST_TIERS = ("containers", "update", "postgres", "checked", "long")
 TIER_OF_LABEL = {"tidy": "lint", "unit": "fast", "sim": "sim", "proof": "sim", "seeds": "sim", "native": "native", "harness": "harness",
                  "fuzz": "fuzz", "bench": "bench"}
 # Begins the lines that pytest_plugin.py prints for the runner.

@@ -15,7 +15,7 @@ import yaml
 from runner.catalogue import Test
 
 IMPORT = re.compile(r"^ *(?:from ([\w.]+) import|import ([\w.]+))", re.M)
-# The tiers `update` and `postgres` import from there, too.
+# The tiers `update`, `postgres` and `checked` import from there, too.
 SHARED_HELPERS = "tests/containers"
 
 

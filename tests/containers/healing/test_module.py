@@ -121,6 +121,34 @@ def test_explain_of_a_statement_that_executes_itself_fails(shared_node):
                 session.sql(f"EXPLAIN {statement}")
 
 
+def test_temporary_objects_are_no_change(box):
+    box.start("old")
+    statements = "CREATE TEMP TABLE t (); ALTER TABLE t ADD n int; CREATE TABLE u ()"
+    box.sql("old", statements)
+    assert box.sql("old", "SHOW fluxpg.changes") == "0"
+    box.sql("old", statements.replace("CREATE TABLE u ()", "ALTER TABLE u ADD n int"))
+    assert box.sql("old", "SHOW fluxpg.changes") == "1"
+
+
+def test_promoted_standby_waits_for_the_old_lease(box):
+    """Its replay is paused, so it learns of the lease only when it is promoted."""
+    mark = box.shell("python3 -c 'import fluxpg.contract as c; print(c.LOCAL_READS_MARK)'")
+    run("docker", "exec", box.container, "install", "-D", "-m644", "/dev/null", mark)
+    box.shell("echo 'fsync = off' >> old/postgresql.conf")
+    box.start("old")
+    box.sql("old", "CREATE ROLE fluxpg_pool LOGIN")
+    box.shell("pg_basebackup -N -c fast -R -p 5501 -D new")
+    box.start("new")
+    box.shell("echo \"synchronous_standby_names = '*'\" >> old/postgresql.conf; pg_ctl reload -D old")
+    wait_until("it is synchronous", lambda: box.sql("old", "SELECT sync_state FROM pg_stat_replication") == "sync", step=0.1)
+    box.sql("new", "SELECT pg_wal_replay_pause(), pg_sleep(1)")
+    # psql ends at the answer, which it does not know.
+    box.shell("psql -p 5501 -U fluxpg_pool postgres -c '-- fluxpg: lease walreceiver' || true")
+    waited = box.shell("""psql -p 5502 -Atq -c "SELECT set_config('app.began', now()::text, false), pg_promote()" \
+                          -c 'CREATE TABLE t ()' -c "SELECT now() - current_setting('app.began')::timestamptz >= '0.9 s'" | tail -n 1""")
+    assert waited == "t"
+
+
 def read_testimony(box):
     return [json.loads(line) for line in box.shell(f"cat {TESTIMONY} || true").splitlines()]
 

@@ -76,8 +76,8 @@ class Servers(Container):
 
 @contextlib.contextmanager
 def running(image, *options, kind=Servers):
-    container = run("docker", "run", "-d", "--init", "--network=none", "--no-healthcheck", "--label=fluxpg-test", *options, image,
-                    "sleep", 900).stdout.strip()
+    container = run("docker", "run", "-d", "--init", "--network=none", "--no-healthcheck", "--label=fluxpg-test", "--env=FLUXPG_MUTANT",
+                    *options, image, "sleep", 900).stdout.strip()
     try:
         yield kind(container)
     finally:

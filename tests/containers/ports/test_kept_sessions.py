@@ -10,6 +10,7 @@ import pytest
 from applications import APP, APP_VARIABLES, make_table
 from cluster import PGDATA
 from doors import outcome
+from few_sessions import console
 from symptoms import wait_for_condition
 from waiting import PATIENCE, wait_until
 from wire import Refused, Wire
@@ -21,10 +22,6 @@ PINNING = ["SELECT pg_advisory_lock_shared(1)", "LISTEN news", "CREATE TEMP TABL
 
 def log_in(node, **login):
     return Wire(node.address, 6432, **{"password": APP["password"], "user": "app", "database": "appdb", "timeout": PATIENCE, **login})
-
-
-def console(node, command):
-    return node.exec("psql", "host=/run/fluxpg-pool/console port=6432 user=fluxpgd dbname=pgbouncer", "-Atc", command).stdout
 
 
 def with_state(node):

@@ -5,8 +5,7 @@ import time
 
 import pytest
 
-from applications import LOCAL_READS
-from doors import PASSWORD, Door, outcome, soon
+from doors import PASSWORD, outcome, soon
 from local_reads import SERVER, reads_locally
 from waiting import run, wait_until
 from wire import string
@@ -29,21 +28,6 @@ THERE = ["pg_backend_pid()", "pg_is_in_recovery()", "current_setting('in_hot_sta
          "repeat('x', 5000000)"]
 ENDLESS = "SELECT count(*) FROM (SELECT generate_series(1, 1000000000000)) s"
 names = itertools.count()
-
-
-@pytest.fixture
-def shared(share_cluster):
-    return share_cluster(env={**LOCAL_READS, "POSTGRES_SETTINGS": "max_prepared_transactions=5"})
-
-
-@pytest.fixture
-def door(shared):
-    """The pool of a standby. `door.node` is that node."""
-    node = shared.standbys()[0]
-    with Door(node.address, 6432, shared.primary().address) as made:
-        made.node = node
-        made.prepare()
-        yield made
 
 
 def server_of(session, expression):

@@ -1,49 +1,14 @@
 """Two clients take turns with the pool's last session, and neither gets anything that is the other's."""
 import concurrent.futures
-import contextlib
 import select
-import struct
 import time
 
 import pytest
 
 from doors import outcome
-from waiting import wait_until
-from wire import Wire, string
+from wire import message, string
 
-pytestmark = pytest.mark.together("one_session")
-SESSIONS = 8
-SET_UP = """CREATE ROLE one LOGIN PASSWORD 'p'; CREATE ROLE other LOGIN PASSWORD 'p'; CREATE ROLE third LOGIN PASSWORD 'p';
-CREATE TABLE numbers (n int); CREATE TABLE notes (note text); CREATE SEQUENCE s; GRANT ALL ON numbers, notes, s TO PUBLIC"""
-
-
-def message(kind, body=b""):
-    return kind + struct.pack("!I", len(body) + 4) + body
-
-
-def set_up(cluster):
-    node, = cluster.nodes
-    node.sql(SET_UP)
-    wait_until("the pool has all its sessions",
-               lambda: f"max_sessions = {SESSIONS}\n" in node.exec("cat", "/run/fluxpg-pool/pgbouncer.ini").stdout)
-
-
-@pytest.fixture
-def node(share_cluster):
-    return share_cluster(1, set_up, env={"POSTGRES_SETTINGS": "max_connections=26"}).nodes[0]
-
-
-@pytest.fixture
-def log_in(node):
-    """The look-up of passwords has a session, too. Open transactions take all but one of the others."""
-    def connect(user="one", **login):
-        return at_end.enter_context(Wire(node.address, 6432, "p", user=user, **{"database": "postgres", **login}))
-
-    with contextlib.ExitStack() as at_end:
-        for client in [connect() for _ in range(SESSIONS - 2)]:
-            client.sql("BEGIN")
-        yield connect
-    node.sql("SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE usename IN ('one', 'other', 'third'); TRUNCATE notes")
+pytestmark = pytest.mark.together("few_sessions")
 
 
 def test_two_clients_have_the_same_session(log_in):
@@ -78,6 +43,17 @@ def test_unnamed_statement_is_not_inherited(log_in):
     first.prepare("", "SELECT 'secret'")
     assert outcome(second.sql, b"SELECT '\xff'") == "22021"
     assert outcome(second.execute, "") == "26000"
+
+
+@pytest.mark.parametrize("before", [[], [message(b"B", b"\0nothing\0" + bytes(6))]], ids=["failed", "skipped"])
+def test_unnamed_statement_that_was_never_parsed_runs_nowhere(node, log_in, before):
+    first, second = log_in(), log_in()
+    first.socket.sendall(b"".join([*before, message(b"P", b"\0" + string("INSERT INTO later VALUES (1)") + bytes(2)), message(b"S")]))
+    assert outcome(first.result) in ("42P01", "26000")
+    node.sql("CREATE TABLE later (n int); GRANT ALL ON later TO one")
+    second.sql("SELECT")
+    assert outcome(first.execute, "") == "26000"
+    node.sql("DROP TABLE later")
 
 
 def test_used_temp_buffers_refuse_no_other_size(log_in):

@@ -5,9 +5,11 @@ import random
 
 import pytest
 
+import random_messages
 from doors import SUPERUSER, start_plain
 from local_reads import OFF_AND_ON, local_reads_of
 from random_sessions import SET_UP, Player, query
+from waiting import wait_until
 from wire import Refused, Wire
 
 CLIENTS, STEPS = 12, 1500
@@ -64,6 +66,38 @@ def test_every_answer_is_that_of_postgresql(make_cluster, seeds, variables):
                 if step == 900:
                     switch_over(cluster, places, players)
             assert cluster.primary().sql("SELECT count(*) FROM pg_stat_activity WHERE usename = 'player'") < CLIENTS
+    cluster.assert_nothing_has_crashed()
     if variables:
         print("local reads:", local := local_reads_of(cluster.nodes[0]))
+        assert local > 20
+
+
+@pytest.mark.parametrize("seeds", [os.environ.get("FLUXPG_SEEDS", "1-2")])
+@pytest.mark.parametrize("variables", OFF_AND_ON)
+def test_any_sequence_of_messages_gets_the_answer_of_postgresql(make_cluster, seeds, variables):
+    def is_running(place):
+        wait_until("the statement runs", step=0.02, quiet=True, condition=lambda: watchers[place].sql(
+            "SELECT count(*) FROM pg_stat_activity WHERE query = 'SELECT pg_sleep(60)' AND wait_event = 'PgSleep'") == "1")
+
+    cluster = make_cluster(env={"POSTGRES_SETTINGS": SETTINGS, **variables})
+    plain, primary = (start_plain(cluster), 5432), cluster.wait_healthy()
+    places = [plain, (cluster.standbys()[0].address, 6432)]
+    on_both(places, random_messages.SET_UP)
+    first, last = map(int, seeds.split("-"))
+    with contextlib.ExitStack() as at_end:
+        watchers = {place: at_end.enter_context(Wire(*server, SUPERUSER, user="postgres"))
+                    for place, server in zip(places, (plain, (primary.address, 5432)))}
+        for seed in range(first, last + 1):
+            print("seed", seed)
+            chance = random.Random(seed)
+            talkers = [random_messages.Talker(places, chance) for _ in range(CLIENTS)]
+            for _ in range(STEPS):
+                chance.choice(talkers).step(may_begin=sum(each.in_transaction for each in talkers) < 2, is_running=is_running)
+            for talker in talkers:
+                talker.close()
+            wait_until("no session works for a client that has left", timeout=60, condition=lambda: primary.sql(
+                "SELECT count(*) = 0 FROM pg_stat_activity WHERE usename ~ '^talker' AND state <> 'idle'"))
+    cluster.assert_nothing_has_crashed()
+    if variables:
+        print("local reads:", local := local_reads_of(cluster.standbys()[0]))
         assert local > 20

@@ -1,0 +1,70 @@
+"""Each guard of the module and the pool has a test that fails without it. database/guards.h says how one is turned off."""
+import re
+
+import pytest
+
+from cluster import ROOT
+from images import play, variant
+
+# The files are in containers/ports.
+KILLERS = {
+    # Commits
+    "commit-holds-signals": "test_unconfirmed_commits.py::test_no_signal_ends_the_wait",
+    "no-commit-after-stop": "test_unconfirmed_commits.py::test_restarted_primary_shows_only_confirmed_commits[KILL]",
+    "inherited-commits-wait": "test_unconfirmed_commits.py::test_restarted_primary_shows_only_confirmed_commits[session]",
+    "commit-appears-whole": "test_whole_commits.py::test_new_rows_never_meet_old_definitions",
+    "endless-chain-is-refused": "../healing/test_module.py::test_explain_of_a_statement_that_executes_itself_fails",
+    # Local reads
+    "commit-awaits-holders": "test_local_reads.py::test_dead_holder_holds_up_one_commit_and_gets_its_lease_back",
+    "old-leases-are-waited-out": "../healing/test_module.py::test_promoted_standby_waits_for_the_old_lease",
+    "read-awaits-replay": "test_local_reads.py::test_late_standby_costs_no_answer",
+    "only-listed-functions": "test_local_reads.py::test_postgresql_decides_what_is_a_read",
+    "ticket-is-signed": "test_local_reads.py::test_ticket_is_for_one_role_and_password",
+    "same-settings": "test_whole_commits.py::test_reader_follows_a_reload_of_the_primary",
+    "each-answer-has-its-position": "test_whole_commits.py::test_pool_sees_its_asynchronous_commit_however_it_ends[chain]",
+    "later-commits-are-not-awaited": "test_whole_commits.py::test_statement_after_a_read_waits_for_no_later_commit",
+    # Sharing a session
+    "unknown-code-spends": "test_sharing.py::test_only_known_code_leaves_a_session_shareable[moves]",
+    "named-session-is-not-shared": "test_sharing.py::test_process_id_of_a_moved_client_names_no_other[pg_cancel_backend]",
+    "old-id-is-not-used-again": "test_sharing.py::test_new_session_does_not_get_the_id_of_a_client",
+    "role-is-checked-again": "test_sharing.py::test_locked_client_cannot_go_on[role]",
+    "database-is-checked-again": "test_sharing.py::test_locked_client_cannot_go_on[database]",
+    "settings-are-sealed": "test_sharing.py::test_pool_cannot_make_up_a_setting",
+    "only-owners-end-sessions": "test_sharing.py::test_refused_statement_ends_no_free_session",
+    "packet-stays-whole": "test_one_session.py::test_rest_of_a_packet_runs_in_no_other_session",
+    "unnamed-is-not-inherited": "test_one_session.py::test_unnamed_statement_is_not_inherited",
+    "failed-parse-is-forgotten": "test_one_session.py::test_unnamed_statement_that_was_never_parsed_runs_nowhere[skipped]",
+    # Moves
+    "move-is-partial": "test_moved_statements.py::test_move_costs_what_the_next_statement_needs[protocol]",
+    "dropped-stays-dropped": "test_moved_statements.py::test_dropped_statement_does_not_come_back",
+    "delivery-needs-id": "test_moved_statements.py::test_client_cannot_deliver_a_statement",
+    "unlogged-data-ends-client": "test_lost_data.py::test_user_of_unlogged_data_moves_but_ends_with_a_crash",
+    "lost-commit-ends-client": "test_lost_data.py::test_client_ends_only_if_its_commit_is_lost",
+    # Limits
+    "pins-have-a-limit": "test_kept_sessions.py::test_pinned_clients_leave_sessions_to_the_others",
+    "late-pins-have-a-limit": "test_limits.py::test_each_way_to_pin_has_the_limit[seed]",
+    "large-state-counts-as-pin": "test_limits.py::test_each_way_to_pin_has_the_limit[statements]",
+    "pins-leave-sessions": "test_limits.py::test_pinned_clients_never_have_the_last_sessions",
+    "pins-count-as-connections": "test_limits.py::test_pinned_session_counts_for_the_limit_at_other_ports",
+    "role-has-a-limit": "test_limits.py::test_role_holds_no_more_sessions_than_its_limit[listen]",
+    "settings-have-a-limit": "test_limits.py::test_large_state_pins_until_it_is_gone[setting]",
+    "state-has-a-limit": "test_limits.py::test_large_state_pins_until_it_is_gone[statements]",
+    "unnamed-has-a-limit": "test_limits.py::test_large_state_pins_until_it_is_gone[unnamed]",
+    "all-state-has-a-limit": "test_limits.py::test_state_of_all_clients_has_a_limit",
+    "requests-have-a-limit": "test_limits.py::test_messages_after_an_error_have_a_limit",
+    "sequences-in-pages": "test_limits.py::test_many_sequences_cost_no_traffic[kept]",
+    "login-has-a-limit": "test_limits.py::test_login_packet_has_a_limit",
+    "guesses-have-a-limit": "test_limits.py::test_stranger_guesses_ten_passwords_a_second_at_each_port",
+}
+
+
+def test_each_guard_has_a_test():
+    sources = "".join(path.read_text() for path in (ROOT / "database").rglob("*.c"))
+    assert set(re.findall(r'holds\("([^"]+)"\)', sources)) == set(KILLERS)
+
+
+@pytest.mark.parametrize("guard", KILLERS)
+def test_mutant_is_noticed(image, guard):
+    """An error of the test's set-up would not count."""
+    output = play(variant(image, "mutants"), f"containers/ports/{KILLERS[guard]}", FLUXPG_MUTANT=guard)
+    assert output.splitlines()[-1].startswith("1 failed")
