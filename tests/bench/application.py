@@ -104,6 +104,10 @@ def pool(cluster, options):
             yield f"pool_with_{name}", float(re.search(r"tps = ([\d.]+)", output)[1])
 
 
+def use_of(number):
+    return message(b"B", b"\0" + string(f"a{number}") + bytes(6)) + message(b"E", bytes(5))
+
+
 def statements(cluster, options):
     """Each client has 500 prepared statements of its own. 60 clients keep their sessions, and 200 move with each statement."""
     def rate(count):
@@ -111,8 +115,8 @@ def statements(cluster, options):
             clients = [at_end.enter_context(Wire(address, 6432, APP["password"], user="app", database="appdb")) for _ in range(count)]
             for number, client in enumerate(clients):
                 client.socket.sendall(b"".join(
-                    message(b"P", string(f"a{each}") + string(OWN_STATEMENT.format(number * 500 + each + 1)) + bytes(2))
-                    + message(b"B", b"\0" + string(f"a{each}") + bytes(6)) + message(b"E", bytes(5)) for each in range(500)) + message(b"S"))
+                    message(b"P", string(f"a{each}") + string(OWN_STATEMENT.format(number * 500 + each + 1)) + bytes(2)) + use_of(each)
+                    for each in range(500)) + message(b"S"))
                 client.result()
             return statements_a_second(clients, options.select_seconds)
 
@@ -126,7 +130,7 @@ def statements(cluster, options):
 
 def statements_a_second(clients, seconds):
     def ask(client):
-        client.socket.sendall(message(b"B", b"\0" + string(f"a{random.randrange(500)}") + bytes(6)) + message(b"E", bytes(5)) + message(b"S"))
+        client.socket.sendall(use_of(random.randrange(500)) + message(b"S"))
 
     count, began = 0, time.monotonic()
     with selectors.DefaultSelector() as waiting:

@@ -10,7 +10,8 @@ from waiting import run
 pytestmark = pytest.mark.together("c code")
 # Left out besides those of .clang-tidy, because they report PostgreSQL's and PgBouncer's own macros and callbacks.
 CHECKS = "-misc-unused-parameters,-performance-no-int-to-ptr,-bugprone-sizeof-expression"
-COPY = """cp -rL /headers /pgbouncer /usr/include /out && cmake -S /source/docker/image -B /files -DPG_MAJOR=any -DPOSTGRES_HEADERS=/headers \
+COPY = """cp -rL /headers /pgbouncer /usr/include /out \
+  && cmake -S /source/docker/image -B /files -DPG_MAJOR=any -DPOSTGRES_HEADERS=/headers \
   && cp -r /files/include /out/contract && rm -r /out/pgbouncer/src/fluxpg && ln -s "$SOURCES" /out/pgbouncer/src/fluxpg"""
 
 
@@ -21,7 +22,8 @@ def tidy(tmp_path_factory):
     run("docker", "run", "--rm", f"--volume={ROOT}:/source:ro", f"--volume={out}:/out", f"--env=SOURCES={ROOT}/database/pool/src", stage,
         "sh", "-c", COPY)
     system = [out / "include", *out.glob("include/*-linux-gnu"), out / "contract"]
-    of_part = {"extension": [out / "headers", ROOT], "pool": [out / "pgbouncer/include", out / "pgbouncer/lib", out / "pgbouncer/uthash/src", ROOT / "database"]}
+    of_part = {"extension": [out / "headers", ROOT],
+               "pool": [*(out / "pgbouncer" / folder for folder in ("include", "lib", "uthash/src")), ROOT / "database"]}
 
     def tidy(file, part):
         folders = [f"{'-I' if folder.is_relative_to(ROOT) else '-isystem'}{folder}" for folder in of_part[part] + system]
