@@ -19,9 +19,9 @@ WORKDIR /source
 FROM tools AS pool
 # Another PgBouncer than the usual one: see database/pool/README.md.
 ARG PGBOUNCER_SOURCE=
-COPY database/pool /usr/local/src/pgbouncer/
-COPY database/guards.h database/messages.h /usr/local/src/pgbouncer/src/
-RUN /usr/local/src/pgbouncer/build "$PGBOUNCER_SOURCE"
+COPY database/guards.h database/messages.h /usr/local/src/database/
+COPY database/pool /usr/local/src/database/pool/
+RUN /usr/local/src/database/pool/build "$PGBOUNCER_SOURCE"
 
 FROM tools AS module
 ARG PG_MAJOR
