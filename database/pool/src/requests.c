@@ -238,6 +238,9 @@ bool session_before_packet(PgSocket* client, PktHdr* pkt) {
     client->session.parses_since++;
   if (pkt->type == PqMsg_Sync)
     client->session.unit++;
+  // PgBouncer passes a packet that it has collected on from its first byte.
+  if (client->packet_cb_state.flag == CB_HANDLE_COMPLETE_PACKET)
+    mbuf_rewind_reader(&pkt->data);
   if (!has_memory)
     disconnect_client(client, true, "out of memory");
   return has_memory;
