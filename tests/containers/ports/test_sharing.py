@@ -84,10 +84,13 @@ def test_new_session_does_not_get_the_id_of_a_client(node, connect):
 
     clients = [connect() for _ in range(6)]
     known = {client.process_id() for client in clients}
-    console(node, "RECONNECT postgres")
-    wait_until("their sessions have ended", lambda: not processes(), step=0.1)
-    run("nsenter", "-t", pid_of(node.container), "-p", "sh", "-c", f"echo {min(known) - 1} > /proc/sys/kernel/ns_last_pid")
-    assert known.isdisjoint(int(client.sql("SELECT pg_backend_pid()")) for client in clients)
+    # Other processes may start first, such as the session that looks up passwords.
+    for distance in (1, 2, 3, 1, 2, 3):
+        console(node, "RECONNECT postgres")
+        wait_until("their sessions have ended", lambda: not processes(), step=0.1)
+        run("nsenter", "-t", pid_of(node.container), "-p", "sh", "-c",
+            f"echo {min(known) - distance} > /proc/sys/kernel/ns_last_pid")
+        assert known.isdisjoint(int(client.sql("SELECT pg_backend_pid()")) for client in clients)
 
 
 @pytest.mark.parametrize("lock, unlock, state", [
