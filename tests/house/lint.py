@@ -41,11 +41,8 @@ def shellcheck(files, _):
 
 def cppcheck(files, _):
     """Needs no headers, which only the image's build has. It must be told the macros of PostgreSQL that are no expressions."""
-    macros = ["PG_VERSION_NUM=170000", "ERROR=21", "FATAL=22", "ereport(level,...)=do{if(level>=ERROR)abort();}while(0)",
-              "XL_ROUTINE(...)=NULL", "foreach(a,b)=while((a=next(b)))", "foreach_oid(a,b)=for(Oid a;(a=next(b));)",
-              *(f"{name}(type,a,b)=for(type*a;(a=next(b));)" for name in ("foreach_ptr", "foreach_node", "FOR_EACH"))]
-    yield ["cppcheck", "--quiet", "--error-exitcode=1", "--enable=warning,performance,portability", *(f"-D{each}" for each in macros),
-           *files]
+    macros = pathlib.Path(__file__).resolve().with_name("cppcheck_macros.h")
+    yield ["cppcheck", "--quiet", "--error-exitcode=1", "--enable=warning,performance,portability", f"--include={macros}", *files]
 
 
 def mypy(files, build):
