@@ -222,7 +222,8 @@ module:
 # These run tests of containers/ports and postgres on other builds of the module and the pool.
 checked-builds:
   code: [database/guards.h, tests/checked/Dockerfile]
-  uses: [database/extension, database/messages.h, database/pool, database/router, tests/containers/ports, tests/postgres, "!*.md"]
+  uses: [database/extension, database/messages.h, database/pool, database/router, tests/containers/healing, tests/containers/ports,
+         tests/postgres, "!*.md"]
   tests: [checked]
 
 c-lint:
@@ -232,7 +233,7 @@ c-lint:
 # These compile the whole module themselves.
 module-builds:
   uses: [database/extension]
-  tests: [containers/healing/test_module.py::test_no_statement_*, containers/healing/test_new_timeline.py]
+  tests: [containers/healing/test_module.py::test_no_statement_*]
 
 ports:
   code:

@@ -1,6 +1,11 @@
-// Shortens a standby's way to a new primary. PostgreSQL would ask for the begun WAL segment from
-// its start, once for each timeline, and repeat questions whose answers it has. Here the WAL
-// receiver gets those bytes and answers without the network.
+// Shortens a standby's way to a new primary.
+//
+// PostgreSQL would ask for the begun WAL segment from its start, once for each timeline, and repeat
+// questions whose answers it has. No commit is confirmed meanwhile, and on a narrow link that takes
+// longer than the election. Here the WAL receiver gets those bytes and answers without the network.
+//
+// The bytes reach it as a message of the documented replication protocol. So it writes them like
+// any others, and the replay checks their checksums again.
 #include <postgres.h>
 
 #include <fcntl.h>
@@ -17,20 +22,20 @@
 #include "replication/walreceiver.h"
 #include "utils/timestamp.h"
 
-#include "database/extension/common/version.h"
 #include "database/extension/parts.h"
+#include "database/guards.h"
 
-// The WAL receiver's protocol is private, so any minor version may change it.
-// docs/internals/releasing.md says how to test a new one.
-#define TESTED_VERSION "17.12"
+// The type of the replication protocol's message with WAL.
+#define XLOG_DATA 'w'
 
 static WalReceiverFunctionsType unchanged;
 
 // A WAL receiver has one connection in its life.
 static char server_id[32];
 static TimeLineID server_timeline;  // 0: ask the server
-static StringInfoData
-    own_bytes;  // the stream's first message. Its cursor is 1 once the receiver has it
+// The stream's first message. It is freed when the receiver asks for the second.
+static StringInfoData own_bytes;
+static bool has_given_own_bytes;
 
 // The begun segment, as this standby has it.
 typedef struct {
@@ -81,7 +86,7 @@ static XLogRecPtr fork_point(TimeLineID older, TimeLineID newer) {
 static Begun read_begun(XLogRecPtr start, TimeLineID wanted, TimeLineID* own) {
   Begun begun = {start, GetXLogReplayRecPtr(own), NULL};
   const XLogRecPtr fork = fork_point(*own, *own == wanted ? server_timeline : wanted);
-  if (*own != wanted || fork != InvalidXLogRecPtr)
+  if ((*own != wanted || fork != InvalidXLogRecPtr) && holds("own-wal-ends-at-fork"))
     begun.end = Min(begun.end, fork);
   if (begun.end <= start || begun.end >= start + wal_segment_size)
     return (Begun){start, start, NULL};
@@ -90,17 +95,21 @@ static Begun read_begun(XLogRecPtr start, TimeLineID wanted, TimeLineID* own) {
   const size_t size = TYPEALIGN64(XLOG_BLCKSZ, begun.end) - start;
   begun.bytes = palloc(size);
   const int file = open(path, O_RDONLY | O_CLOEXEC);
-  begun.end = file >= 0 && read(file, begun.bytes, size) == (ssize_t)size
-                  ? end_of_valid_records(&begun)
-                  : start;
+  const bool is_read = file >= 0 && read(file, begun.bytes, size) == (ssize_t)size;
   if (file >= 0)
     close(file);
+  if (!is_read)
+    begun.end = start;
+  else if (holds("own-wal-is-checked"))
+    begun.end = end_of_valid_records(&begun);
   return begun;
 }
 
 static void offer(const Begun* begun, XLogRecPtr from) {
+  Assert(begun->start <= from && from < begun->end);
+  has_given_own_bytes = false;
   initStringInfo(&own_bytes);
-  pq_sendbyte(&own_bytes, 'w');
+  pq_sendbyte(&own_bytes, XLOG_DATA);
   pq_sendint64(&own_bytes, from);
   pq_sendint64(&own_bytes, begun->end);
   pq_sendint64(&own_bytes, GetCurrentTimestamp());
@@ -140,7 +149,8 @@ static bool start_streaming(WalReceiverConn* connection, const WalRcvStreamOptio
 }
 
 static int receive(WalReceiverConn* connection, char** message, pgsocket* socket) {
-  if (own_bytes.data != NULL && own_bytes.cursor++ == 0) {
+  if (own_bytes.data != NULL && !has_given_own_bytes) {
+    has_given_own_bytes = true;
     *message = own_bytes.data;
     return own_bytes.len;
   }
@@ -168,25 +178,10 @@ static char* identify(WalReceiverConn* connection, TimeLineID* timeline) {
   return server_id;
 }
 
-static bool is_tested(void) {
-  const char* tested = getenv("FLUXPG_TESTED_VERSION");
-  if (tested == NULL)
-    tested = TESTED_VERSION;
-  char running[24];
-  snprintf(running, sizeof(running), "%d.%d", PG_MAJORVERSION_NUM, server_minor_version);
-  if (strcmp(running, tested) == 0)
-    return true;
-  ereport(LOG, errmsg("fluxpg's shortcut to a new primary is off, because it was tested with "
-                      "PostgreSQL %s and this is %s: "
-                      "failovers work, but take longer",
-                      tested, running));
-  return false;
-}
-
 // A WAL receiver loads this library just before it connects, and nothing can step in between. So
 // the postmaster loads it for all.
 void following_start_server(void) {
-  if (!is_tested())
+  if (!holds("begun-segment-is-not-sent"))
     return;
   load_file("$libdir/libpqwalreceiver", false);
   unchanged = *WalReceiverFunctions;

@@ -14,6 +14,10 @@ KILLERS = {
     "inherited-commits-wait": "test_unconfirmed_commits.py::test_restarted_primary_shows_only_confirmed_commits[session]",
     "commit-appears-whole": "test_whole_commits.py::test_new_rows_never_meet_old_definitions",
     "endless-chain-is-refused": "../healing/test_module.py::test_explain_of_a_statement_that_executes_itself_fails",
+    # A standby's way to a new primary
+    "begun-segment-is-not-sent": "../healing/test_new_timeline.py::test_only_what_is_missing_is_sent[False]",
+    "own-wal-is-checked": "../healing/test_new_timeline.py::test_damaged_bytes_come_from_the_primary",
+    "own-wal-ends-at-fork": "../healing/test_new_timeline.py::test_bytes_beyond_the_fork_do_not_enter_the_new_timeline",
     # Local reads
     "commit-awaits-holders": "test_local_reads.py::test_dead_holder_holds_up_one_commit_and_gets_its_lease_back",
     "old-leases-are-waited-out": "../healing/test_module.py::test_promoted_standby_waits_for_the_old_lease",

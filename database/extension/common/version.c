@@ -7,8 +7,6 @@
 
 #include "database/extension/common/version.h"
 
-int server_minor_version;
-
 // The program is asked in a process of its own, because nothing in this one is safe to touch until
 // its version is known.
 void check_server_version(void) {
@@ -16,8 +14,7 @@ void check_server_version(void) {
   setenv("FLUXPG_SERVER", program_invocation_name, 1);
   FILE* answer = popen("exec \"$FLUXPG_SERVER\" --version", "r");
   unsetenv("FLUXPG_SERVER");
-  const bool said = answer != NULL && fscanf(answer, "postgres (PostgreSQL) %d.%d", &major,
-                                             &server_minor_version) > 0;
+  const bool said = answer != NULL && fscanf(answer, "postgres (PostgreSQL) %d", &major) == 1;
   if (answer != NULL)
     pclose(answer);
   if (major == PG_MAJORVERSION_NUM)

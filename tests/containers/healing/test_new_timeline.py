@@ -1,8 +1,6 @@
 """A standby that turns to a new primary takes the begun WAL segment from its own disk, and ends up with the primary's bytes."""
 import contextlib
-import os
 import re
-import shutil
 
 import pytest
 
@@ -11,7 +9,6 @@ from waiting import run, wait_until
 
 PORTS = {"old": 5501, "new": 5502, "standby": 5503}
 SETTINGS = "fsync = off\nlog_replication_commands = on\nwal_retrieve_retry_interval = 50ms\nautovacuum = off\nwal_keep_size = 1GB"
-IS_OFF = "LOG: .* shortcut to a new primary is off"
 
 
 class Container:
@@ -84,19 +81,9 @@ def running(image, *options, kind=Servers):
         run("docker", "rm", "-fv", container)
 
 
-@contextlib.contextmanager
-def with_shortcut(image, *options):
-    """Skips the test on a version of PostgreSQL with which following.c was not tested, unless FLUXPG_TESTED_VERSION names it."""
-    with running(image, "--env=FLUXPG_TESTED_VERSION", *options) as servers:
-        if line := servers.shell(f"grep '{IS_OFF}' standby.log || true"):
-            assert "FLUXPG_TESTED_VERSION" not in os.environ, line
-            pytest.skip(line)
-        yield servers
-
-
 @pytest.fixture
 def servers(image):
-    with with_shortcut(image) as made:
+    with running(image) as made:
         yield made
 
 
@@ -123,16 +110,6 @@ def test_only_what_is_missing_is_sent(servers, behind):
     assert servers.shell(f"ls standby/pg_wal/archive_status | grep 00000001{segment}") == f"00000001{segment}.done"
 
 
-def test_untested_version_follows_without_the_shortcut(image):
-    with running(image, "--env=FLUXPG_TESTED_VERSION=17.0") as servers:
-        segment = servers.promote()
-        servers.follow("standby", "new")
-        servers.write("new", "standby")
-        servers.wait_for_same_bytes(segment)
-        assert {offset for _, offset in servers.starts()} == {0}
-        assert servers.shell(f"grep -c '{IS_OFF}' standby.log") == "1"
-
-
 def test_damaged_bytes_come_from_the_primary(servers):
     segment = servers.promote()
     servers.shell(f"printf damaged | dd of=standby/pg_wal/00000001{segment} bs=1 seek=500000 conv=notrunc")
@@ -153,15 +130,3 @@ def test_bytes_beyond_the_fork_do_not_enter_the_new_timeline(servers):
     servers.start("standby")
     servers.follow("standby", "new")
     servers.wait_for_same_bytes(segment, just_after_the_fork)
-
-
-@pytest.mark.parametrize("guard, mutant, test", [
-    ("? end_of_valid_records(&begun)", "? begun.end", test_damaged_bytes_come_from_the_primary),
-    ("begun.end = Min(begun.end, fork)", "", test_bytes_beyond_the_fork_do_not_enter_the_new_timeline)], ids=["checksums", "fork"])
-def test_wrong_bytes_arrive_without_the_guard(image, tmp_path, guard, mutant, test):
-    source = shutil.copytree(ROOT / "database/extension", tmp_path / "module") / "following.c"
-    assert guard in source.read_text()
-    source.write_text(source.read_text().replace(guard, mutant))
-    with with_shortcut(image, compile_module(tmp_path)) as servers:
-        with pytest.raises(AssertionError, match="differ: byte"):
-            test(servers)
