@@ -127,9 +127,11 @@ class Talker:
         choose, name, portal, text = self.random.choice, self.any_name(), self.random.choice(PORTALS), self.any_statement()
         target = choose([b"S" + string(name), b"P" + string(portal)])
         own_name = choose(["", "outer"]) if "EXECUTE" in text else choose(["", name])
+        # In a transaction block, a failed query leaves its unnamed portal behind, and PostgreSQL reads freed memory to execute that.
+        old_portal = "p" if self.in_transaction else portal
         whole = choose([
             bind(portal, name) + execute(portal), bind(portal, name) + execute(portal), parse("", text) + bind("", "") + execute(""),
-            parse(own_name, text), bind(portal, name, choose([(), (b"1",), (b"x",)])), execute(portal, choose([0, 1])),
+            parse(own_name, text), bind(portal, name, choose([(), (b"1",), (b"x",)])), execute(old_portal, choose([0, 1])),
             message(b"D", target), message(b"C", target), query(text), query(text), SYNC, SYNC, FLUSH,
             message(b"d", choose([b"1\n", b"0\n", b"x" * 9000])), choose([COPY_DONE, COPY_FAIL]),
             message(b"F", struct.pack("!IHHH", choose([PI, NO_FUNCTION]), 0, 0, 0))])

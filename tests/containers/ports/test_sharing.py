@@ -1,11 +1,13 @@
 """A session goes to another client only if nothing of the last one can be left in it, and no cancel can reach it."""
 import pytest
 
+from applications import build_image
 from cluster import ROOT
 from distances import pid_of
 from doors import outcome
 from few_sessions import console
 from waiting import run, wait_until
+from wire import Wire
 
 pytestmark = pytest.mark.together("few_sessions")
 EXTENSIONS = "".join(f'CREATE EXTENSION IF NOT EXISTS "{name}";' for name in (
@@ -22,6 +24,7 @@ HARMLESS = ["SELECT '[1,2]'::vector <-> '[2,3]', avg('[1]'::vector)", "SELECT si
 UNKNOWN = ["SELECT isn_weak(true)", "SELECT weaken(true)", "SELECT '978-0-393-04002-9'::isbn13", "SELECT sow(0.5)",
            "SELECT xpath_string('<a/>', '/a')", "SELECT postgres_fdw_disconnect_all()", "SELECT pg_replication_origin_xact_reset()",
            "SET search_path = pg_temp; SELECT current_schema()", "COMMENT ON TABLE notes IS NULL"]
+DISTANCE = "SELECT ST_Distance(ST_Transform(ST_Point(8, 50, 4326), 3857), ST_Buffer(ST_Point(0, 0, 3857), 5))"
 
 
 def is_shared_after(log_in, statement, leaves):
@@ -42,6 +45,20 @@ def test_only_known_code_leaves_a_session_shareable(node, log_in, leaves):
         log_in().sql(statement)
     assert [each for each in HARMLESS if not is_shared_after(log_in, each, leaves)] == []
     assert [each for each in UNKNOWN if is_shared_after(log_in, each, leaves)] == []
+
+
+def test_postgis_leaves_a_session_shareable(make_cluster, image):
+    with_postgis = build_image("fluxpg-test:postgis", image, "RUN add-packages postgresql-$PG_MAJOR-postgis-3")
+    node = make_cluster(1, image=with_postgis).wait_healthy()
+    node.sql("CREATE ROLE one LOGIN PASSWORD 'p'; CREATE EXTENSION postgis")
+    wait_until("the pool answers", lambda: node.sql("SELECT true", port=6432))
+
+    def log_in():
+        return Wire(node.address, 6432, "p", user="one", database="postgres")
+
+    with log_in() as client:
+        assert float(client.sql(DISTANCE)) > 0
+    assert is_shared_after(log_in, DISTANCE, leaves=True)
 
 
 def test_code_of_a_preloaded_library_is_noticed(make_cluster):

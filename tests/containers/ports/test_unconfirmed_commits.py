@@ -89,15 +89,17 @@ def test_no_signal_ends_the_wait(cluster):
 def test_restarted_primary_shows_only_confirmed_commits(cluster, end):
     """The postmaster is killed, is asked to stop, or restarts after a session has crashed. None of them may hang on the commit."""
     primary, standbys = cluster.primary(), cluster.standbys()
-    with log_in(primary) as first, log_in(primary) as retry:
+    with log_in(primary) as first, log_in(primary) as retry, log_in(primary) as busy:
         retry.sql("CREATE TEMP TABLE dropped_at_the_end ()")
         for node in standbys:
             replication_into(node, works=False)
         process = begin_to_wait(primary, first, INSERT.format(1))
+        # A session that waits for nothing does not notice that its postmaster has died.
+        busy.begin("DO 'BEGIN WHILE NOT EXISTS (TABLE t) LOOP END LOOP; END'")
         retry.begin(INSERT.format(1))
         wait_until("the retry waits", lambda: primary.sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'transactionid'"))
         send(primary, *(("KILL", process) if end == "session" else (end, "$(head -n 1 /var/lib/postgresql/data/postmaster.pid)")))
-        for session in (first, retry):
+        for session in (first, retry, busy):
             with pytest.raises(Refused):
                 session.result()
     wait_until("PostgreSQL has restarted", lambda: primary.is_primary() and primary.sql("SELECT count(*) FROM t", **APP, options=(
