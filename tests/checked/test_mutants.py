@@ -36,6 +36,8 @@ KILLERS = {
     "settings-are-sealed": "test_sharing.py::test_pool_cannot_make_up_a_setting",
     "only-owners-end-sessions": "test_sharing.py::test_refused_statement_ends_no_free_session",
     "packet-stays-whole": "test_one_session.py::test_rest_of_a_packet_runs_in_no_other_session",
+    "stray-end-of-copy-is-forgotten": "test_one_session.py::test_end_without_a_copy_shifts_no_answer[fail]",
+    "failed-copy-spends": "test_one_session.py::test_sync_within_a_failed_copy_shifts_no_answer",
     "unnamed-is-not-inherited": "test_one_session.py::test_unnamed_statement_is_not_inherited",
     "failed-parse-is-forgotten": "test_one_session.py::test_unnamed_statement_that_was_never_parsed_runs_nowhere[skipped]",
     # Moves

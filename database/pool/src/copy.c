@@ -4,6 +4,8 @@
 // would never be quiet again. With one too few, the next client would get this one's answer.
 #include "bouncer.h"
 
+#include "guards.h"
+
 static bool gets_no_answer_when_idle(unsigned type) {
   switch (type) {
     case PqMsg_Flush:
@@ -29,9 +31,16 @@ bool session_ignores(PgSocket* client, PktHdr* pkt) {
   return true;
 }
 
+// PostgreSQL ignores a Sync during a COPY, so PgBouncer forgets those before the COPY's end. But it
+// answers one that it reads after the COPY has failed, and nothing tells which ones these are.
+//
 // PgBouncer would also forget the query that began the COPY, and take its ReadyForQuery for that of
 // the next request.
 bool session_end_copy(PgSocket* server, const char types[]) {
+  const bool has_failed = strchr(types, PqMsg_CopyFail) != NULL;
+  if (has_failed && server->session.keeps && holds("failed-copy-spends"))
+    server->session.may_owe_answer = true;
+
   struct StatList* requests = &server->outstanding_requests;
   struct List* first = statlist_first(requests);
   const bool is_of_query =
@@ -45,10 +54,11 @@ bool session_end_copy(PgSocket* server, const char types[]) {
   return is_cleared;
 }
 
-// The end of a COPY that has failed, or never began, gets no answer.
+// The end of a COPY that has failed, or never began, gets no answer. At the head of the list, it
+// would keep each later answer from finding its request.
 void session_forget_copy(PgSocket* server) {
   const char ends[] = {PqMsg_CopyDone, PqMsg_CopyFail, '\0'};
-  bool has_more = server->session.keeps;
+  bool has_more = server->session.keeps && holds("stray-end-of-copy-is-forgotten");
   while (has_more)
     has_more = pop_outstanding_request(server, ends, NULL);
 }

@@ -51,11 +51,16 @@ bool session_is_pinned(const PgSocket* server) {
   return server->link != NULL && has_unkept_state(server->link);
 }
 
+bool session_is_shareable(const PgSocket* server) {
+  const struct Session* own = &server->session;
+  return own->status == SESSION_CLEAN && !own->is_named && !own->may_owe_answer;
+}
+
 // Its process id is free for the next login, because no driver remembers it any more.
 void session_client_left(PgSocket* server, PgSocket* client) {
   server->session.is_named = false;
   const bool has_unkept = server->session.state.unkept > 0;
-  if (server->session.status != SESSION_CLEAN || has_unkept || session_is_sending(client))
+  if (!session_is_shareable(server) || has_unkept || session_is_sending(client))
     server->close_needed = true;
 }
 

@@ -58,10 +58,11 @@ struct Session {
 
   // Only of a server.
   enum SessionStatus status;
-  bool takes_partial;  // it knows HANDOVER_PARTIAL_MOVE
-  bool is_named;       // its present client was told its process id
-  bool has_pool_pin;   // its client's state is too large to be kept, and a pin was left for that
-  char* needed;        // the text of a REPORT_NEED that has no answer yet
+  bool takes_partial;   // it knows HANDOVER_PARTIAL_MOVE
+  bool is_named;        // its present client was told its process id
+  bool may_owe_answer;  // a COPY has failed: see copy.c
+  bool has_pool_pin;    // its client's state is too large to be kept, and a pin was left for that
+  char* needed;         // the text of a REPORT_NEED that has no answer yet
 };
 
 extern int cf_keep_sessions;
@@ -106,6 +107,7 @@ void session_after_unit(PgSocket* server);
 bool session_ignores(PgSocket* client, PktHdr* pkt);
 // Instead of clear_outstanding_requests_until(), at the end of a COPY.
 bool session_end_copy(PgSocket* server, const char types[]);
+// Before each answer of a session, and after a ReadyForQuery.
 void session_forget_copy(PgSocket* server);
 
 // ---- keeping.c ----
@@ -116,6 +118,8 @@ bool session_take_client(PgSocket* server, PgSocket* client);
 bool session_is_sending(PgSocket* client);
 // True if the session's client has state that cannot move.
 bool session_is_pinned(const PgSocket* server);
+// True if nothing of its present client would reach the next one.
+bool session_is_shareable(const PgSocket* server);
 // Before a session is released whose client has left.
 void session_client_left(PgSocket* server, PgSocket* client);
 // True between two transactions, once the client has got all its answers.

@@ -318,8 +318,7 @@ static void take_back(PgPool* pool) {
     PgSocket* spare = spare_of(pool);
     if (spare == NULL)
       return;
-    const bool is_shareable = spare->session.status == SESSION_CLEAN && !spare->session.is_named;
-    if (first_waiting(pool)->replication || !is_shareable) {
+    if (first_waiting(pool)->replication || !session_is_shareable(spare)) {
       disconnect_server(spare, true, "the next client needs a new session");
       return;
     }

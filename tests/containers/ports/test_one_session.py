@@ -38,6 +38,26 @@ def test_end_of_a_failed_copy_shifts_no_answer(log_in):
     assert second.sql("SELECT 3") == "3" and first.result() == [["secret", ""]]
 
 
+PARSE, SYNC = message(b"P", b"\0" + string("SELECT") + bytes(2)), message(b"S")
+FAILS, SECRET = (message(b"Q", string(text)) for text in ("SELECT 1 / 0", "SELECT 'secret', pg_sleep(0.5)"))
+
+
+@pytest.mark.parametrize("end", [message(b"c"), message(b"f", string("no more"))], ids=["done", "fail"])
+def test_end_without_a_copy_shifts_no_answer(log_in, end):
+    first, second = log_in(), log_in()
+    first.socket.sendall(PARSE + end + PARSE + FAILS + SECRET + SYNC)
+    assert outcome(first.result) == "22012"
+    assert second.sql("SELECT 3") == "3" and first.result() == [["secret", ""]]
+
+
+def test_sync_within_a_failed_copy_shifts_no_answer(log_in):
+    """The pool cannot know whether that Sync gets an answer."""
+    first, second = log_in(), log_in()
+    first.socket.sendall(message(b"Q", string("COPY numbers FROM STDIN")) + message(b"d", b"no number\n") + SYNC + message(b"c") + SECRET)
+    assert outcome(first.result) == "22P02"
+    assert second.sql("SELECT 3") == "3"
+
+
 def test_unnamed_statement_is_not_inherited(log_in):
     first, second = log_in(), log_in()
     first.prepare("", "SELECT 'secret'")
