@@ -50,6 +50,7 @@ static void start_parts(void) {
   tablespaces_start_server();
   unsafe_ddl_start_server();
   importing_start_server();
+  held_cursors_start_server();
   creation_start_server();
   following_start_server();
   traffic_start_server();
@@ -79,6 +80,7 @@ static void begin_session(Port* port, int status) {
     return;
   commits_begin_session();
   ddl_counter_begin_session();
+  held_cursors_begin_session(port);
   streams_begin_session(port);
   // Before session.c wraps the socket, so that the answers which that leaves out are not counted.
   traffic_begin_session(port);

@@ -10,6 +10,7 @@ void creation_start_server(void);
 void ddl_counter_start_server(void);
 void drops_start_server(void);
 void following_start_server(void);
+void held_cursors_start_server(void);
 void importing_start_server(void);
 void process_log_start_server(void);
 void tablespaces_start_server(void);
@@ -18,5 +19,6 @@ void unsafe_ddl_start_server(void);
 
 void creation_begin_session(const Port* port);
 void ddl_counter_begin_session(void);
+void held_cursors_begin_session(const Port* port);
 void session_begin(Port* port);
 void traffic_begin_session(const Port* port);

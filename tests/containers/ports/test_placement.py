@@ -1,14 +1,16 @@
 """The primary counts what the clients of each node do, and moves to them."""
 import collections
 import contextlib
+import re
 import threading
 import time
 
 import pytest
 
-from cluster import PGDATA
+from cluster import PGDATA, ROOT
 from distances import apart
 from waiting import NOT_YET, wait_until
+from wire import Wire
 
 TRIPS_OF_LOGIN = 6
 ASK_HAPROXY = ("import socket; s = socket.socket(socket.AF_UNIX); s.connect('/run/fluxpg/haproxy.sock'); s.send(b'origins\\n');"
@@ -65,6 +67,33 @@ def test_primary_counts_the_clients_of_each_node(cluster):
     idle = counters(primary)
     time.sleep(12)  # each node checks its ports meanwhile
     assert counters(primary) == idle
+
+
+# What a session does, what the move then waits for, and what ends that.
+LOSSES = [("SELECT pg_create_logical_replication_slot('feed', 'pgoutput')", "the slot feed", "SELECT pg_drop_replication_slot('feed')"),
+          ("SELECT pg_create_physical_replication_slot('own', true, true)", "the slot own", "SELECT pg_drop_replication_slot('own')"),
+          ("CREATE TEMP TABLE work ()", "no temporary table", "DROP TABLE work"),
+          ("DECLARE c CURSOR WITH HOLD FOR SELECT 1", "a cursor WITH HOLD", "CLOSE ALL")]
+JOB = "DO 'BEGIN FOR step IN 1..8 LOOP PERFORM pg_sleep(1); COMMIT; END LOOP; END'"
+
+
+def test_server_tells_what_a_move_would_destroy(make_cluster):
+    source = (ROOT / "supervisor/daemon/proxy/placement/queries.hpp").read_text()
+    query = "".join(re.findall(r'R"\((.*?)\)"', source, re.DOTALL))
+    node = make_cluster(1).wait_healthy()
+
+    def obstacle():
+        return node.exec("psql", "-U", "postgres", "-Atc", query, user="postgres").stdout.strip()
+
+    with Wire(node.address, 5432, node.env["POSTGRES_SUPERUSER_PASSWORD"], user="postgres") as session:
+        for makes, words, ends in LOSSES:
+            session.sql(makes)
+            assert words in obstacle()
+            session.sql(ends)
+            wait_until("nothing is in the way", lambda: obstacle() == "", timeout=30)
+        session.begin(JOB)
+        wait_until("the job is in the way", lambda: "a moment without a long" in obstacle(), timeout=30)
+        session.result()
 
 
 @pytest.mark.alone

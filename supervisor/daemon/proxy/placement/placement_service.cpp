@@ -29,7 +29,7 @@ class PlacementService final : public Service {
 
   void look(const supervisor::NodeStatus& status) override {
     const bool leads = around_.server.state() == ServerState::kPrimary;
-    if (leads && status.awaits_calm && !session_.busy() && now() >= next_search_) search_obstacle();
+    if (leads && status.awaits_calm && !session_.busy() && now() >= next_search_) search_obstacle(status.has("slot-not-copied"));
     if (now() >= next_count_) {
       next_count_ = now() + kCountEvery;
       if (leads && !counting_) count(status.addresses);
@@ -57,9 +57,10 @@ class PlacementService final : public Service {
     });
   }
 
-  void search_obstacle() {
-    session_.run({kObstacle}, [this, asked_at = now()](const SqlResult& rows) {
+  void search_obstacle(bool slot_lacks_copy) {
+    session_.run({kObstacle}, [this, slot_lacks_copy, asked_at = now()](const SqlResult& rows) {
       std::string obstacle = rows && rows->size() == 1 ? rows->front().at(0) : "the primary to tell of its sessions and tables";
+      if (obstacle.empty() && slot_lacks_copy) obstacle = "the standbys to have a copy of each slot";
       const Duration took = std::min<Duration>(now() - asked_at, seconds(1));
       if (!obstacle.empty()) next_search_ = now() + std::max(kRestAfterObstacle, kRestFactorAfterObstacle * took);
       context_.feed(supervisor::SessionsSeen{asked_at, std::move(obstacle)});
