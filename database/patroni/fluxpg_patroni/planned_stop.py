@@ -12,6 +12,8 @@ from typing import Callable
 import psutil
 from fluxpg.contract import DRAIN_SECONDS, HOLD_SOCKET
 
+from . import testimony
+
 HOLD_SECONDS = DRAIN_SECONDS + 1
 SESSIONS_END_SECONDS = 5
 # The titles of the processes that may still have work when all sessions have ended. The cluster's name stands before them.
@@ -61,6 +63,7 @@ def _kill_sessions(processes: list[psutil.Process]) -> None:
             if process.is_running() and _is_session(process):
                 process.kill()
                 logger.warning("Killed the session %d, which kept PostgreSQL from stopping for %d s", process.pid, SESSIONS_END_SECONDS)
+                testimony.tell_of_cancel(f"kills the session {process.pid}, which kept PostgreSQL from stopping")
 
 
 def postmaster_ends(data_dir: str) -> bool:

@@ -11,6 +11,8 @@ from typing import Any, Callable
 
 from fluxpg.common.host import end_postgres
 
+from . import testimony
+
 logger = logging.getLogger(__name__)
 
 PERIOD = 0.5  # seconds
@@ -105,6 +107,7 @@ def end_blocking_readers(patroni: Any) -> None:
     if not patroni.api.query(STREAMS)[0][0]:
         for process, _ in patroni.api.query(END_BLOCKERS):
             logger.warning("Ended session %d, because it kept this standby from following a primary or becoming one", process)
+            testimony.tell_of_cancel(f"ends the session {process}, which kept it from following a primary or becoming one")
 
 
 def connect_to_voters(patroni: Any) -> None:

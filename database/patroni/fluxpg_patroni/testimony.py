@@ -25,6 +25,11 @@ def _testify(process: str, severity: str, message: str) -> None:
         file.write(line.encode())
 
 
+def tell_of_cancel(sentence: str) -> None:
+    """For the journal. The sentence continues the node's name."""
+    _testify("cancel", "WARNING", sentence)
+
+
 def _quote_tool(output: str) -> None:
     for tool, message in TOOL_ERROR.findall(output):
         _testify(tool, "error", message)

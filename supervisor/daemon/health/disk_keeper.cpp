@@ -18,7 +18,7 @@ namespace {
 // A session that waits for the standbys writes nothing more. DROP and TRUNCATE make room. So does a plain VACUUM, which takes a
 // transaction id just when it is about to shorten its table.
 constexpr const char* kEndWriters = R"(
-SELECT pg_terminate_backend(pid) FROM pg_stat_get_activity(NULL)
+SELECT pg_terminate_backend(pid), format('the session %s of the role %s', pid, usesysid::regrole) FROM pg_stat_get_activity(NULL)
 WHERE backend_type = 'client backend' AND wait_event IS DISTINCT FROM 'SyncRep' AND pid <> pg_backend_pid()
   AND query !~* '^\s*((begin|start|set)\M[^;]*;\s*)*((drop|truncate|commit)\M[^;]*(;\s*|$))+$'
   AND (query !~* '^\s*vacuum\M[^;]*;?\s*$' OR query ~* '\mfull\M')
@@ -46,7 +46,7 @@ DiskKeeper::DiskKeeper(const Surroundings& around, std::function<void()> changed
       changed_(std::move(changed)),
       errand_(around.context.timers),
       survey_(around.context.timers),
-      giving_way_(around.context),
+      giving_way_(around),
       session_(around.context),
       refusal_(around.context.log, "There is space on the disks again, so writes are allowed.") {
   around.context.later({}, [this] { look(); });
@@ -135,6 +135,7 @@ void DiskKeeper::end_writers() {
   if (session_.busy()) return;
   session_.run({kEndWriters}, [this](const SqlResult& ended) {
     if (!ended || ended->empty()) return;
+    for (const auto& row : *ended) around_.cancels->push_back("ends " + row.at(1) + ", which went on filling the disk");
     around_.context.log.write(Level::kWarning, "Sessions that went on filling the disk were ended: " + std::to_string(ended->size()) + ".");
   });
 }

@@ -15,7 +15,9 @@ constexpr Duration kFailedStepRests = seconds(5);
 
 // A cancel does nothing to a session that keeps a cursor open between its statements.
 constexpr const char* kEndQuery = R"(
-SELECT CASE WHEN state = 'active' THEN pg_cancel_backend(pid) ELSE pg_terminate_backend(pid) END FROM pg_stat_get_activity(NULL)
+SELECT CASE WHEN state = 'active' THEN pg_cancel_backend(pid) ELSE pg_terminate_backend(pid) END,
+  format('the query of the session %s of the role %s', pid, usesysid::regrole)
+FROM pg_stat_get_activity(NULL)
 WHERE backend_type = 'client backend' AND pid = (SELECT coalesce(leader_pid, pid) FROM pg_stat_get_activity($1::int)))";
 
 constexpr const char* kSlots = R"(
@@ -53,7 +55,8 @@ Holder holder_from(const std::vector<std::string>& row) {
 
 }  // namespace
 
-GivingWay::GivingWay(const Context& context) : context_(context), holders_(context), queries_(context), wal_(context) {}
+GivingWay::GivingWay(const Surroundings& around)
+    : around_(around), context_(around.context), holders_(context_), queries_(context_), wal_(context_) {}
 
 void GivingWay::complete(supervisor::DiskSeen seen) {
   if (seen.wal <= seen.wal_budget) {
@@ -74,7 +77,11 @@ void GivingWay::complete(supervisor::DiskSeen seen) {
 }
 
 void GivingWay::perform(const supervisor::EndQuery& end) {
-  if (!queries_.busy()) queries_.run({kEndQuery, {std::to_string(end.process)}}, [](const SqlResult&) {});
+  if (queries_.busy()) return;
+  queries_.run({kEndQuery, {std::to_string(end.process)}}, [this](const SqlResult& ended) {
+    for (const auto& row : ended.value_or(SqlRows{}))
+      around_.cancels->push_back("cancels " + row.at(1) + ", whose temporary files fill the disk");
+  });
 }
 
 void GivingWay::perform(const supervisor::FreeWal& step) {

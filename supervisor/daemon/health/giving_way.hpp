@@ -4,13 +4,14 @@
 #include <functional>
 #include <vector>
 
+#include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
 namespace fluxpg::runtime::vitals {
 
 class GivingWay {
  public:
-  explicit GivingWay(const Context& context);
+  explicit GivingWay(const Surroundings& around);
 
   // Adds the holders of WAL to a measurement, and passes it to the agent.
   void complete(supervisor::DiskSeen seen);
@@ -24,6 +25,7 @@ class GivingWay {
  private:
   void make_checkpoint(bool has_failed);
 
+  const Surroundings& around_;
   const Context& context_;
   SqlSession holders_, queries_, wal_;
   std::uint64_t users_wal_ = 0;

@@ -1,5 +1,8 @@
 // Keeps this node's journal, and answers `fluxpgctl events`.
+#include <fluxpg/contract.h>
+
 #include <algorithm>
+#include <nlohmann/json.hpp>
 #include <utility>
 
 #include "base/search.hpp"
@@ -9,6 +12,8 @@
 #include "supervisor/daemon/observe/kept_file.hpp"
 #include "supervisor/daemon/observe/primary_changes.hpp"
 #include "supervisor/daemon/os/files.hpp"
+#include "supervisor/daemon/os/json.hpp"
+#include "supervisor/daemon/os/log_tail.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/report.hpp"
 #include "supervisor/daemon/proxy/route_rules.hpp"
@@ -21,6 +26,7 @@ namespace {
 
 constexpr Duration kClockJump = seconds(3);
 constexpr Duration kPostFailover = minutes(1);
+constexpr std::size_t kLongestCancel = 300;
 
 class EventsService final : public Service {
  public:
@@ -30,6 +36,7 @@ class EventsService final : public Service {
         file_(around.context, path_, {[this](const std::string& stored) { return load(stored); }, [this] { return journal_.stored(); }}),
         last_(around.context.now()) {
     changed();
+    testimony_.skip(FLUXPG_TESTIMONY);
     around.board.listen(kRouteTopic, [this](const Posting& posting) {
       const RouteReport report = route_report_from_json(posting.text);
       if (report.hold != 0) primaries_.holds(posting.heard, report.name);
@@ -53,6 +60,7 @@ class EventsService final : public Service {
       withdraw_at_ = kNever;
     }
     look_at_backups(status);
+    look_at_cancels();
     file_.tick();
   }
 
@@ -81,6 +89,20 @@ class EventsService final : public Service {
   void look_at_backups(const supervisor::NodeStatus& status) {
     if (std::exchange(backups_, status.backups) == status.backups) return;
     if (const auto event = backup_event(status.backup_figures, unix_ms(last_.wall), status.leader_key == status.self_name)) add(*event);
+  }
+
+  // Patroni tells of its own in the testimony: see database/patroni/fluxpg_patroni/testimony.py.
+  void look_at_cancels() {
+    std::vector<std::string> cancels = std::exchange(*around_.cancels, {});
+    for (const std::string& line : testimony_.read(FLUXPG_TESTIMONY)) {
+      const auto fields = nlohmann::json::parse(line, nullptr, false);
+      if (text_at(fields, "process") == "cancel") cancels.push_back(text_at(fields, "message"));
+    }
+    const std::string& self = around_.self.name;
+    for (const std::string& cancel : cancels) {
+      const std::string text = timeline::plain(std::string(self).append(" ").append(cancel), kLongestCancel);
+      add({unix_ms(last_.wall), "cancel", "warning", self, text, text});
+    }
   }
 
   bool load(const std::string& stored) {
@@ -118,6 +140,7 @@ class EventsService final : public Service {
   KeptFile file_;
   Chronicler chronicler_;
   PrimaryChanges primaries_;
+  LogTail testimony_;
   Now last_;
   std::string revision_;
   std::string backups_;

@@ -28,6 +28,8 @@ struct Surroundings {
   OwnServer& server;
   // Like `status`, with volumes and all problems: what `fluxpgctl status` shows.
   std::function<supervisor::NodeStatus()> whole_status = {};
+  // A sentence for each query or session that a service has ended. The journal takes them out.
+  std::shared_ptr<std::vector<std::string>> cancels = std::make_shared<std::vector<std::string>>();
 };
 
 class Service {

@@ -34,6 +34,8 @@ def test_wal_for_a_stopped_standby_and_temporary_files_give_way(make_cluster):
     assert f"slot {b.name.replace('-', '_')} held was discarded" in primary.log()
     with pytest.raises(psycopg2.errors.QueryCanceled):
         primary.sql("SELECT count(*) FROM (SELECT repeat('x', 1000) || generate_series(1, 3000000) ORDER BY 1) sorted")
+    wait_until("the cancel is an event", lambda: [event for event in a.ctl_json("events")["events"]
+                                                  if event["kind"] == "cancel" and "role postgres, whose temporary files" in event["text"]])
     assert not has_refused(primary) and not has_refused(a) and writer.errors == []
 
     wait_until(f"{a} is full, and has nothing left to give up", lambda: leave_free(a, 80) and conditions(primary, "disk-full"), step=3)
