@@ -75,6 +75,7 @@ repair:
     - database/patroni/patches/15-useless-rewind.patch
     - database/tools/bin/set-database-aside
     - database/tools/fluxpg/first_aid.py
+    - database/tools/fluxpg/wal_comparison.py
     - supervisor/core/postgres/repair
     - "!supervisor/core/postgres/repair/room_keeper.*"
     - supervisor/daemon/etcd/damaged_files.*
@@ -83,7 +84,6 @@ repair:
     - supervisor/daemon/health/evidence.*
     - supervisor/daemon/health/replica_check.*
     - supervisor/daemon/health/symptom.*
-    - supervisor/daemon/health/wal_fit.*
     - supervisor/daemon/postgres/database_aside.*
   uses:
     - database/patroni/fluxpg_patroni/last_settings.py
@@ -95,6 +95,8 @@ repair:
     - containers/test_recovery.py::test_lost_majority_*
     - containers/healing/test_evidence.py
     - containers/healing/test_first_aid.py
+    - containers/healing/test_standing_still.py
+    - containers/healing/test_wal_comparison.py
     - containers/healing/test_module.py::*testimony*
     - containers/healing/test_pages.py::*sound*
     - containers/healing/test_starts.py

@@ -8,6 +8,7 @@ namespace {
 
 using Moment = Replication::Moment;
 using Hindrance = Replication::Hindrance;
+using Standstill = Replication::Standstill;
 using Effect = void (*)(Sim&, std::size_t, Duration);
 
 constexpr Duration kMomentComesWithin = minutes(2);
@@ -43,6 +44,11 @@ void freeze_process(Sim& sim, std::size_t host, Duration lasts) { sim.replicatio
 template <Hindrance kHindrance>
 void hinder(Sim& sim, std::size_t host, Duration /*lasts*/) {
   sim.replication()->hinder(host, kHindrance);
+}
+
+template <Standstill kStandstill>
+void stand_still(Sim& sim, std::size_t host, Duration /*lasts*/) {
+  sim.replication()->bring_to_standstill(host, kStandstill);
 }
 
 template <supervisor::Work kWork>
@@ -118,6 +124,9 @@ std::vector<FaultKind> faults_of_postgres() {
       {"primary-damaged", "a table on the primary has a damaged page", on_primary<damage_pages>},
       {"pages-rot", "a table on this node has a damaged page, which no query reads", on_host<rot_pages>},
       {"wal-lost", "the primary has deleted the WAL that this standby needs", on_host<lose_wal>},
+      {"stuck-until-restart", "the standby stops streaming without any error", on_host<stand_still<Standstill::kUntilRestart>>},
+      {"stuck-until-rewind", "the same, and a restart does not help", on_host<stand_still<Standstill::kUntilRewind>>},
+      {"stuck-until-clone", "the same, and only a new copy helps", on_host<stand_still<Standstill::kUntilClone>>},
       {"wal-piles-up", "the node holds 50 MB more WAL each second for each slow or absent standby", on_host<pile_up_wal>},
       {"archive-stops", "the backup repository takes none of the primary's WAL", on_primary<stop_archive>},
       {"query-fills-disk", "a query on the primary writes temporary files until it is ended", on_primary<run_large_query>},

@@ -8,7 +8,6 @@ namespace vitals = runtime::vitals;
 namespace {
 constexpr Duration kErrorLasts = seconds(10);
 constexpr Duration kSearchTakes = seconds(3);
-constexpr Duration kStandsStill = seconds(30);
 }  // namespace
 
 void Replication::hinder(std::size_t host, Hindrance hindrance) {
@@ -29,6 +28,32 @@ void Replication::lose_wal(std::size_t host) {
   if (!nodes_[host].data || nodes_[host].role == Role::kPrimary) return;
   nodes_[host].lacks_wal = true;
   end_wal_receiver(host);
+}
+
+void Replication::bring_to_standstill(std::size_t host, Standstill standstill) {
+  if (!nodes_[host].receives || nodes_[host].on_trial) return;
+  nodes_[host].standstill = standstill;
+  end_wal_receiver(host);
+}
+
+supervisor::ReplicaSeen Replication::compare_wal(std::size_t host) {
+  using Fit = supervisor::ReplicaSeen::Fit;
+  Node& node = nodes_[host];
+  const auto leader = sim_.cluster() != nullptr && store_.etcd_for(host) ? store_.read().leader : std::nullopt;
+  if (!leader || *leader == host || !reaches_primary(host, *leader)) return {"no connection"};
+  const Wal& source = nodes_[*leader].wal;
+  node.was_unfit = node.data && !source.contains(node.wal);
+  if (node.was_unfit) return {"", source.timeline() == node.wal.timeline() ? Fit::kHasDiverged : Fit::kCanRewind, true};
+  if (node.lacks_wal) return {"", Fit::kWalIsGone};
+  return {"", node.standstill == Standstill::kUntilRewind ? Fit::kCanRewind : Fit::kFits};
+}
+
+void Replication::rewind_for_agent(std::size_t host) {
+  Node& node = nodes_[host];
+  sim_.count("happened: the agent had a standby rewound");
+  if (node.damage_id == 0 && !has_sound_copy_beside(host))
+    sim_.violate("sound-data-stays", seen_.host(host).name + " rewinds the only copy without damaged pages");
+  if (node.standstill == Standstill::kUntilRewind) node.standstill = Standstill::kNone;
 }
 
 void Replication::ask_for_sound_copy(std::size_t host, std::uint64_t id) {
@@ -74,6 +99,8 @@ void Replication::give_first_aid(std::size_t host, supervisor::GiveFirstAid::Kin
     node.hindrance = Hindrance::kNone;
   if (kind == Aid::kClear) return void(node.is_frozen = node.is_frozen && node.stays_frozen);
   if (node.is_frozen && node.role != Role::kDown) check_work(host, false);
+  if (node.standstill == Standstill::kUntilRestart) node.standstill = Standstill::kNone;
+  if (kind == Aid::kRewind) rewind_for_agent(host);
   sim_.host(host).patroni = false;
   stop(host);
 }
@@ -92,9 +119,6 @@ void Replication::tell_of_data(std::size_t host) {
   seen.old_copy = node.old_copy;
   seen.short_of_room = node.old_copy && sim_.now() < node.full_until;
   sim_.input(host, seen);
-  if (!node.stands_still.holds_for(node.lacks_wal && node.role == Role::kStandby, sim_.now(), kStandsStill) || !sim_.cluster()) return;
-  const auto leader = store_.read().leader;
-  if (leader && reaches_primary(host, *leader)) sim_.input(host, supervisor::ReplicaSeen{true, false, true});
 }
 
 void Replication::check_repair(std::size_t host) {
@@ -104,7 +128,7 @@ void Replication::check_repair(std::size_t host) {
   const bool is_broken = node.hindrance == Hindrance::kDamage || node.hindrance == Hindrance::kCurse;
   if (node.damage_id == 0 && !has_sound_copy_beside(host))
     return sim_.violate("sound-data-stays", name + " gives up the only copy without damaged pages");
-  if (node.lacks_wal) return;
+  if (node.lacks_wal || node.was_unfit || node.standstill >= Standstill::kUntilRewind) return;
   if (!is_broken && node.damage_id == 0 && sim_.now() - faults_ended_at_ > seconds(10))
     return sim_.violate("sound-data-stays", name + " sets a sound database aside");
   if (is_broken && node.on_trial) return sim_.violate("remedy-once", name + " replaces a database that has never worked");

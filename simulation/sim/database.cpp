@@ -148,6 +148,11 @@ void Simulation::perform(std::size_t index, const supervisor::DeleteOldCopy&) {
   replication_ ? replication_->delete_old_copy(index) : violate("sound-data-stays", hosts_[index].name);
 }
 
+void Simulation::perform(std::size_t index, const supervisor::CompareWal&) {
+  if (!replication_) return;
+  queue_.in(milliseconds(200), [this, index, life = hosts_[index].life] { feed(index, life, replication_->compare_wal(index)); });
+}
+
 void Simulation::perform(std::size_t index, const supervisor::AskForSoundCopy& action) {
   if (replication_) replication_->ask_for_sound_copy(index, action.id);
 }

@@ -51,7 +51,8 @@ void Replication::lose_disk(std::size_t host) {
 void Replication::drop_data(std::size_t host) {
   Node& node = nodes_[host];
   if (node.rewinds) sim_.trace(host, "its rewind has failed, so it sets its copy of the database aside");
-  node.data = node.rewinds = node.lacks_wal = false;
+  node.data = node.rewinds = node.lacks_wal = node.was_unfit = false;
+  node.standstill = Standstill::kNone;
   node.damage_id = 0;
   if (node.hindrance != Hindrance::kCurse) node.hindrance = Hindrance::kNone;
   node.wal = {};
@@ -62,7 +63,7 @@ void Replication::drop_data(std::size_t host) {
 void Replication::copy_data(std::size_t host, std::size_t primary) {
   Node& node = nodes_[host];
   node.data = true;
-  node.rewinds = false;
+  node.rewinds = node.was_unfit = false;
   node.wal = nodes_[primary].wal;
   node.flushed = node.replayed = node.wal.end();
   sim_.host(host).system_id = kDatabase;

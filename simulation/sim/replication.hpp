@@ -29,6 +29,9 @@ class Replication {
   // What keeps PostgreSQL from starting, by its cure: clearing, a restart, a new copy, or none.
   enum class Hindrance : std::uint8_t { kNone, kLeftover, kOrphan, kDamage, kCurse };
 
+  // What keeps a standby from streaming without any error, by its cure.
+  enum class Standstill : std::uint8_t { kNone, kUntilRestart, kUntilRewind, kUntilClone };
+
   explicit Replication(Simulation& sim);
 
   void start(std::size_t host);  // Patroni
@@ -57,6 +60,8 @@ class Replication {
   // `noticed`: a query has met the page. Otherwise only a search finds it.
   void damage_pages(std::size_t host, bool noticed);
   void lose_wal(std::size_t host);  // no primary has the WAL that this standby needs
+  void bring_to_standstill(std::size_t host, Standstill standstill);
+  supervisor::ReplicaSeen compare_wal(std::size_t host);
   void change_to_bad_setting();
   // A process that replication does not need. `stays`: a debugger holds it.
   void freeze_process(std::size_t host, bool stays) { nodes_[host].is_frozen = true, nodes_[host].stays_frozen = stays; }
@@ -142,7 +147,8 @@ class Replication {
     std::vector<std::uint64_t> searches_for, searched_for;
     TimePoint search_ends{};
     bool damage_is_known = false, lacks_wal = false;
-    Spell stands_still;
+    Standstill standstill = Standstill::kNone;
+    bool was_unfit = false;  // at the last comparison of its WAL
     std::optional<WallPoint> old_copy;
     std::uint64_t wants_sound_copy = 0;
     std::uint64_t asked_at = 0;  // the number of ailments when it asked for that
@@ -246,6 +252,7 @@ class Replication {
   // ailments.cpp
   void tell_of_data(std::size_t host);
   void check_repair(std::size_t host);
+  void rewind_for_agent(std::size_t host);
   void report_pages(std::size_t host, runtime::vitals::Report& report);
   bool has_sound_copy_beside(std::size_t host) const;
 

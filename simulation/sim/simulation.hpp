@@ -247,6 +247,7 @@ class Simulation : private etcd_model::Surroundings {
   // Simulated etcd data is lost, but never damaged.
   void perform(std::size_t host, const supervisor::SetMembershipAside&) { violate("sound-data-stays", hosts_[host].name); }
   void perform(std::size_t host, const supervisor::DeleteOldCopy& action);
+  void perform(std::size_t host, const supervisor::CompareWal& action);
   void perform(std::size_t host, const supervisor::AskForSoundCopy& action);
   void perform(std::size_t host, const supervisor::EndQuery& action);
   void perform(std::size_t host, const supervisor::FreeWal& action);

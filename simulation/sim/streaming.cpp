@@ -11,7 +11,10 @@ constexpr Duration kSendAgain = milliseconds(300);
 
 void Replication::set_role(std::size_t host, Role role) {
   nodes_[host].role = role;
-  if (role == Role::kPrimary) nodes_[host].lacks_wal = false;
+  if (role == Role::kPrimary) {
+    nodes_[host].lacks_wal = false;
+    nodes_[host].standstill = Standstill::kNone;
+  }
   sim_.host(host).postgres_role = role == Role::kPrimary   ? supervisor::PostgresRole::kPrimary
                                   : role == Role::kStandby ? supervisor::PostgresRole::kReplica
                                                            : supervisor::PostgresRole::kUnknown;
@@ -59,7 +62,8 @@ void Replication::set_upstream(std::size_t host, std::optional<std::size_t> prim
 void Replication::connect(std::size_t host, std::uint64_t session) {
   Node& node = nodes_[host];
   if (node.session != session || !node.upstream) return;
-  if (node.lacks_wal || node.replayed < node.flushed || !reaches_primary(host, *node.upstream) ||
+  const bool is_stuck = node.lacks_wal || node.standstill != Standstill::kNone;
+  if (is_stuck || node.replayed < node.flushed || !reaches_primary(host, *node.upstream) ||
       !nodes_[*node.upstream].wal.contains(node.wal)) {
     return sim_.at(kConnectAgain, [this, host, session] { connect(host, session); });
   }

@@ -32,6 +32,7 @@ void Replication::examine(std::size_t host) {
   sample.timeline = node.role == Role::kPrimary ? node.wal.timeline() : 0;
   sample.flushed = node.flushed * kRecordSize;
   sample.replayed = node.replayed * kRecordSize;
+  sample.replay_is_held = sim_.now() < node.replays_from;
   sample.needed = node.needed;
   for (const auto& [standby, sender] : node.senders) sample.replies[static_cast<int>(standby)];
   found.take(now, std::move(sample));
@@ -65,6 +66,7 @@ void Replication::look_around(std::size_t host) {
   examine(host);
   vitals::Report report = vitals::report_of(node.findings, now, supervisor::AgentConfig{}.sick_after);
   report.streams = node.receives;
+  if (sim_.now() < node.starts_from) report.marks["recovery"] = ticks_;
   report_room(host, report);
   report_pages(host, report);
   if (node.is_frozen && node.role != Role::kDown) report.stopped = "backend process";

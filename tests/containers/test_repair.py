@@ -7,6 +7,7 @@ import time
 import pytest
 
 from cluster import QUICK_REPAIRS
+from symptoms import conditions
 from waiting import wait_until
 
 ASIDE = "postgres/pgsql_tmp.set-aside"
@@ -77,7 +78,8 @@ def test_standbys_replace_damaged_files(make_cluster, pair):
     b.kill()
     damage(b, *PAIRS[pair][1])
     b.start()
-    wait_for_problem(primary, f"PostgreSQL on {b} has damaged data")
+    wait_until("the primary quotes the error", step=2, condition=lambda: any(
+        f"PostgreSQL on {b}" in text for code in ("data-damaged", "program-fails") for text in conditions(primary, code)))
     a.kill()
     damage(a, *PAIRS[pair][0])
     a.start()

@@ -4,6 +4,7 @@
   first-aid kill-patroni DATA_DIR  supervisord starts it again
   first-aid end DATA_DIR           ends all of PostgreSQL
   first-aid restart DATA_DIR       ends Patroni and all of PostgreSQL, and clears
+  first-aid rewind DATA_DIR        the same, and runs pg_rewind. That drops the WAL which the primary lacks
 """
 import contextlib
 import os
@@ -19,9 +20,11 @@ from pathlib import Path
 
 import crc32c
 import psutil
+from psycopg2.extensions import make_dsn
 
 from .common.host import become_postgres, end_postgres, postgres_in, running, send
 from .contract import POSTGRES_RUN, RESERVE, SET_ASIDE, SUPERVISOR_CONFIG, UNFINISHED
+from .wal_comparison import primary_login
 
 SOCKETS = Path(POSTGRES_RUN)
 PROGRAMS = max(Path("/usr/lib/postgresql").iterdir())
@@ -170,15 +173,26 @@ def clear(data: Path) -> None:
             remove_lone_scratch_folders(data)
 
 
+def rewind(data: Path) -> None:
+    """pg_rewind first recovers a server that has not stopped cleanly, in a mode that refuses a standby."""
+    login = primary_login("rewind")
+    environment = {"PGPASSWORD": login.pop("password"), "LC_ALL": "C"}
+    (data / "standby.signal").unlink(missing_ok=True)
+    try:
+        subprocess.run([PROGRAMS / "bin/pg_rewind", "-D", data, "--source-server", make_dsn(**login)], env=environment, check=True)
+    finally:
+        (data / "standby.signal").touch(0o600)
+
+
 def main(arguments: list[str]) -> None:
-    if len(arguments) != 2 or arguments[0] not in ("clear", "kill-patroni", "end", "restart"):
+    if len(arguments) != 2 or arguments[0] not in ("clear", "kill-patroni", "end", "restart", "rewind"):
         sys.exit(__doc__)
     remedy, data = arguments[0], Path(arguments[1])
     if remedy == "clear":
         send(signal.SIGCONT, running("postgres", "patroni", "haproxy", "pgbouncer"))
     if remedy == "kill-patroni":
         return send(signal.SIGKILL, running("patroni"))
-    stop = subprocess.Popen(["supervisorctl", "-c", SUPERVISOR_CONFIG, "stop", "patroni"]) if remedy == "restart" else None
+    stop = subprocess.Popen(["supervisorctl", "-c", SUPERVISOR_CONFIG, "stop", "patroni"]) if remedy in ("restart", "rewind") else None
     become_postgres()
     if remedy == "end":
         return end_postgres(data)
@@ -189,3 +203,5 @@ def main(arguments: list[str]) -> None:
             break
         time.sleep(0.2)
     clear(data)
+    if remedy == "rewind":
+        rewind(data)

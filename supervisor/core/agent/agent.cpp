@@ -57,7 +57,7 @@ class Agent::Impl {
   bool take(const Now& now, const VitalsHeard& input) { return judge_.take(input), judge(now); }
   bool take(const Now& now, const OpinionHeard& input) { return judge_.take(now, input), judge(now); }
   bool take(const Now& now, const SetupStepEnded& input) { return database_.take(now, input), true; }
-  bool take(const Now&, const ReplicaSeen& input) { return work_.repair().take(input), true; }
+  bool take(const Now& now, const ReplicaSeen& input) { return work_.repair().take(now, input), true; }
   bool take(const Now&, const DataSeen& input) { return work_.repair().take(input); }
   bool take(const Now&, const DatabaseSetAside&);
   bool take(const Now& now, const DiskSeen& input) { return room_.take(now, observer_.observed(now).self(), input, out_), false; }

@@ -140,7 +140,7 @@ struct Say {
 using Action =
     std::variant<Send, AskEtcd, Persist, RunEtcd, StopEtcd, ArchiveEtcdData, RestoreEtcd, AskPostgres, RunPatroni, StopPatroni, WriteHosts,
                  EndWalReceiver, RouteClients, Say, SwitchOver, RunSetupStep, SetMembershipAside, SetDatabaseAside, DeleteOldCopy,
-                 RestartPostgres, RestartPrograms, AnnounceWork, GiveFirstAid, TakeName, AskForSoundCopy, EndQuery, FreeWal>;
+                 CompareWal, RestartPostgres, RestartPrograms, AnnounceWork, GiveFirstAid, TakeName, AskForSoundCopy, EndQuery, FreeWal>;
 using Actions = std::vector<Action>;
 
 }  // namespace fluxpg::supervisor

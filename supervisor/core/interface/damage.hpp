@@ -25,22 +25,39 @@ struct DataSeen {
   std::string system_id;              // from a control file with a valid checksum; empty: there is none
   bool database_works = false;        // PostgreSQL is the primary, or streams from it
   bool database_starts = false;       // it does not work yet, and reports no error
-  bool database_diverged = false;     // it has WAL that the primary lacks
-  bool blames_wal = false;            // `database.damage` says that its WAL does not fit the primary's
+  bool blames_machine = false;        // it lacks space, memory or permissions, or is another version than its data
   std::optional<WallPoint> old_copy;  // when the newest database that may be deleted was set aside; nullopt: there is none
   bool short_of_room = false;         // for a clone or for the application
   bool operator==(const DataSeen&) const = default;
 };
 
-// The remedies that keep all data, the mildest first.
+// Asks the primary about this node's PostgreSQL, which makes no progress.
+struct CompareWal {};
+// The answer. A new one replaces the last one.
+struct ReplicaSeen {
+  enum class Fit : std::uint8_t {
+    kFits,         // the primary has all of its WAL, and what follows
+    kCanRewind,    // it has gone on along a timeline that the primary has left
+    kHasDiverged,  // it has WAL that the primary lacks, and no rewind can undo that
+    kWalIsGone,    // the primary has deleted what follows
+  };
+  std::string obstacle = {};  // why the primary would not serve this node; empty: it would, and the other fields count
+  Fit fit = Fit::kFits;
+  bool has_own_commits = false;  // its WAL has commits that the primary lacks, or may have had some
+};
+// The words of database/tools/fluxpg/wal_comparison.py.
+inline const char* to_text(ReplicaSeen::Fit fit) { return name_of(fit, {"fits", "can-rewind", "has-diverged", "wal-is-gone"}); }
+
+// The remedies that keep all commits, the mildest first.
 struct GiveFirstAid {
   enum class Kind : std::uint8_t {
     kClear,        // removes what a crash left behind, and lets stopped processes continue
     kKillPatroni,  // supervisord starts it again, and PostgreSQL keeps running
     kRestart,      // ends Patroni and every process of PostgreSQL, and clears. The agent starts Patroni again
+    kRewind,       // the same, with pg_rewind in between
   } kind = Kind::kClear;
 };
-inline const char* to_text(GiveFirstAid::Kind kind) { return name_of(kind, {"clear", "kill-patroni", "restart"}); }
+inline const char* to_text(GiveFirstAid::Kind kind) { return name_of(kind, {"clear", "kill-patroni", "restart", "rewind"}); }
 
 // Stops etcd, and renames its data, the key and the state. The daemon then starts again as a new node.
 struct SetMembershipAside {};

@@ -98,12 +98,6 @@ struct SetupStepEnded {
   std::string step;
   std::string error;
 };
-// What the primary says about the WAL of this node's PostgreSQL, which does not stream. A new answer replaces the last one.
-struct ReplicaSeen {
-  bool wal_is_lost = false;   // it runs, has made no progress for a long time, and can never follow the primary again
-  bool is_ahead = false;      // it has WAL that the primary lacks
-  bool does_not_fit = false;  // the primary has deleted the WAL that it needs, or has another history
-};
 // PostgreSQL starts with POSTGRES_SETTINGS, or `error` says why not.
 struct PostgresSettingsChecked {
   std::string error;

@@ -94,6 +94,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"own-certificate", "Give this node a valid certificate with its key."},
     {"restored-copy", "Run `fluxpgctl backup activate` if this cluster is to replace the one that it was restored from."},
     {"ids-run-out", "End the transaction or slot that holds the ids back, then run VACUUM (FREEZE) in that database."},
+    {"slot-holds-rows", "Bring that standby back, or drop its slot."},
     {"collation-changed", "Run the commands in the message."},
     {"out-of-memory", "Give the node more memory, or lower work_mem and the number of sessions."},
     {"pool-pinned", "Raise max_connections, or let fewer clients hold such state at a time."},
@@ -150,6 +151,10 @@ inline std::string with_code(const Problem& problem) { return problem.text + " [
 
 inline Problem remedy_failed(const std::string& node, const std::string& reason) {
   return {"remedy-failed", node, node + " needs an operator, because " + reason, Severity::kError, reason};
+}
+
+inline Problem standby_stuck(const std::string& node, const std::string& trouble) {
+  return {"standby-stuck", node, "PostgreSQL on " + node + " " + trouble};
 }
 
 // The agent sees this in Patroni's keys, and the daemon may know the reason.

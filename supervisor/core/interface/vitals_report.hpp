@@ -59,6 +59,10 @@ struct Report {
   std::uint64_t done_mb = 0;
   std::uint64_t total_mb = 0;  // 0: unknown. A primary gives the size of the clone that it serves
 
+  // Only this node's agent gets these two.
+  bool replay_is_held = false;                 // by a pause, a delay or a query
+  std::map<std::string, std::uint64_t> marks;  // a number for each kind of `work`, which grows while that advances
+
   // This node's ports for applications, each with the reason why it does not serve them; empty: it does.
   std::map<std::string, std::string> ports;
 

@@ -95,6 +95,12 @@ void set_on_trial(const Settings& settings, Repaired part, bool on_trial) {
   on_trial ? void(write_atomically(mark, "", 0600)) : void(std::filesystem::remove(mark, ignored));
 }
 
+std::string own_commits_kept(const std::string& postgres_data_dir) {
+  const std::string folder = postgres_data_dir + kOldCopyDirectory + "/" + kKeptForGood;
+  std::error_code error;
+  return std::filesystem::is_empty(folder, error) || error ? "" : folder;
+}
+
 std::optional<WallPoint> newest_old_copy(const std::string& data_dir) {
   std::optional<WallPoint> newest;
   std::error_code error;

@@ -16,6 +16,8 @@ namespace fluxpg::runtime {
 // Where a damaged database is kept, inside its data directory. That is a mount point, so a rename cannot leave it.
 constexpr const char* kOldCopyDirectory = "/" FLUXPG_SET_ASIDE;
 constexpr const char* kKeptForGood = "own-commits";  // in that directory: what only an operator deletes
+// That folder; empty if it holds nothing.
+std::string own_commits_kept(const std::string& postgres_data_dir);
 // When the newest database that may be deleted was set aside, by this daemon or by Patroni.
 std::optional<WallPoint> newest_old_copy(const std::string& data_dir);
 

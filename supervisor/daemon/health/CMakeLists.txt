@@ -1,5 +1,5 @@
 # These have guards, so the tests compile them twice.
-fluxpg_module(fluxpg_symptoms data_directory.cpp evidence.cpp symptom.cpp wal_fit.cpp)
+fluxpg_module(fluxpg_symptoms data_directory.cpp evidence.cpp symptom.cpp)
 target_link_libraries(fluxpg_symptoms PUBLIC fluxpg_observe PRIVATE nlohmann_json::nlohmann_json)
 
 add_library(postgres_checksum STATIC pages/checksum.c)

@@ -48,6 +48,10 @@ class Diagnosis final : public Service {
 
   void first_aid_was_given() override { postgres_.clear(); }
 
+  void perform(const supervisor::Action& action) override {
+    if (std::holds_alternative<supervisor::CompareWal>(action)) replica_.compare();
+  }
+
   void look(const NodeStatus& status) override {
     const MemberRow* own = find_where(status.members, [&status](const MemberRow& row) { return row.node == status.self; });
     if (own == nullptr) return;
@@ -55,13 +59,14 @@ class Diagnosis final : public Service {
     const auto etcd = look_at_etcd(now, *own, status.own_etcd_answers);
     const auto postgres = look_at_postgres(now, *own);
     seen_.membership.damage = etcd && etcd->unusable ? quote(etcd->symptom.text) : "";
-    seen_.database.damage = postgres && postgres->unusable ? quote(postgres->symptom.text) : "";
+    const Cause cause = postgres ? postgres->symptom.cause : Cause::kProgress;
     seen_.failure = postgres && is_failure(*postgres, *own) ? quote(postgres->symptom.text) : "";
-    seen_.database.never_worked = on_trial_ && !(postgres && postgres->symptom.cause == Cause::kWalGone);
-    seen_.database_diverged = postgres && postgres->symptom.cause == Cause::kDiverged;
-    seen_.database_starts = !seen_.database_works && (!postgres || postgres->symptom.cause <= Cause::kPatroni);
-    seen_.blames_wal = seen_.database_diverged || (postgres && postgres->symptom.cause == Cause::kWalGone);
-    replica_.look(*own, seen_.blames_wal ? &postgres->symptom : nullptr);
+    seen_.database.damage = postgres && postgres->unusable ? quote(postgres->symptom.text) : "";
+    // If neither a setting nor the machine explains an error that ends each start, only the data is left.
+    if (cause == Cause::kUnknown) seen_.database.damage = seen_.failure;
+    seen_.database.never_worked = on_trial_;
+    seen_.database_starts = !seen_.database_works && cause <= Cause::kPatroni;
+    seen_.blames_machine = cause == Cause::kHost || cause == Cause::kFormat;
     if (!seen_.database_works || seen_.old_copy || now >= look_for_kept_at_) look_for_kept(now);
     seen_.short_of_room = seen_.old_copy && is_short_of_room(postgres);
     context_.feed(seen_);
@@ -129,9 +134,7 @@ class Diagnosis final : public Service {
   }
 
   void look_for_kept(TimePoint now) {
-    const std::string folder = settings_.postgres_data_dir + kOldCopyDirectory + "/" + kKeptForGood;
-    std::error_code error;
-    kept_ = std::filesystem::is_empty(folder, error) || error ? "" : folder;
+    kept_ = own_commits_kept(settings_.postgres_data_dir);
     seen_.old_copy = newest_old_copy(settings_.postgres_data_dir);
     look_for_kept_at_ = now + seconds(10);
   }

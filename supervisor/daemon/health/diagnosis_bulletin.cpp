@@ -16,7 +16,7 @@ constexpr Duration kDiagnosisLives = seconds(6);
 
 void tell_diagnosis(const MemberRow& row, const nlohmann::json& said, NodeStatus& status) {
   const auto is_vague = [&row](const supervisor::Problem& problem) { return problem.code == "not-confirming" && problem.node == row.name; };
-  if (said.contains("PostgreSQL")) status.withdraw("not-confirming", row.name);
+  if (said.contains("PostgreSQL") || said.contains("stuck")) status.withdraw("not-confirming", row.name);
   if (supervisor::Problem* problem = find_where(status.problems, is_vague); problem != nullptr && said.contains("start"))
     *problem = supervisor::not_confirming(row.name, text_at(said, "start") + ", and reports no error");
   const bool self = row.node == status.self;  // the agent tells of its own files and its own repair
@@ -28,6 +28,7 @@ void tell_diagnosis(const MemberRow& row, const nlohmann::json& said, NodeStatus
                 supervisor::Severity::kError, program});
   }
   if (said.contains("operator") && !self) status.add(supervisor::remedy_failed(row.name, text_at(said, "operator")));
+  if (said.contains("stuck") && !self) status.add({"standby-stuck", row.name, text_at(said, "stuck")});
   if (said.contains("kept"))
     status.warn("own-commits-kept", row.name,
                 row.name + " keeps its former database in " + text_at(said, "kept") +
@@ -42,12 +43,13 @@ void post_diagnosis(BulletinBoard& board, const OwnDiagnosis& own, const NodeSta
   auto said = nlohmann::json::object();
   for (const auto& [program, symptom] : own.failing) {
     said[program] = std::string(to_text(symptom.cause)) + ": " + symptom.text;
-    if (needs_new_data(symptom.cause)) said["repairs " + program] = true;
+    if (symptom.cause == Cause::kDamage) said["repairs " + program] = true;
   }
   if (!own.start.empty()) said["start"] = own.start;
   if (!own.kept.empty()) said["kept"] = own.kept;
   for (const supervisor::Problem& problem : status.problems) {
     if (problem.code == "remedy-failed" && problem.node == status.self_name) said["operator"] = problem.subject;
+    if (problem.code == "standby-stuck" && problem.node == status.self_name) said["stuck"] = problem.text;
   }
   for (const Activity& doing : status.doing) {
     if (doing.kind == Activity::Kind::kRepair && doing.node.empty()) said.emplace("repair", doing.waits_for);

@@ -10,7 +10,6 @@ namespace fluxpg::runtime {
 namespace {
 constexpr Duration kErrorIsRecent = seconds(45);  // etcd is started again after at most 30 s
 constexpr Duration kDamageLasts = seconds(10);
-constexpr Duration kRewindBegins = seconds(40);
 constexpr int kDamageReturns = 3;
 constexpr std::size_t kMaxErrors = 64;
 }  // namespace
@@ -30,7 +29,7 @@ void Evidence::note(TimePoint now, const Symptom& symptom) {
 }
 
 void Evidence::forget_damage() {
-  std::erase_if(errors_, [](const auto& entry) { return needs_new_data(entry.second.cause); });
+  std::erase_if(errors_, [](const auto& entry) { return entry.second.cause == Cause::kDamage || entry.second.cause == Cause::kUnknown; });
 }
 
 std::optional<Finding> Evidence::finding(TimePoint now) const {
@@ -39,9 +38,8 @@ std::optional<Finding> Evidence::finding(TimePoint now) const {
   for (const auto& [text, error] : errors_) {
     const bool vague = error.cause <= Cause::kUnknown;  // each failover brings some of these
     if (now - error.last > kErrorIsRecent || (vague && error.times == 1)) continue;
-    const Duration must_last = (error.cause == Cause::kDiverged ? kRewindBegins : kDamageLasts) / speedup_;
-    const bool lasts = error.times >= kDamageReturns && error.last - error.first >= must_last;
-    const bool unusable = needs_new_data(error.cause) && !error.overtaken && (lasts || !holds(Guard::kDamageReturns));
+    const bool lasts = error.times >= kDamageReturns && error.last - error.first >= kDamageLasts / speedup_;
+    const bool unusable = error.cause == Cause::kDamage && !error.overtaken && (lasts || !holds(Guard::kDamageReturns));
     // Of the errors of one attempt, the first is the reason for the others.
     const auto rank = std::tuple(error.cause, unusable, error.last, lines_ - error.order);
     if (best && rank < best_rank) continue;

@@ -173,6 +173,7 @@ Report Examiner::report() {
   };
   if (!down) out.refused_settings = quote(host_.refused_settings), out.refused_alter_system = quote(host_.refused_alter_system);
   out.work = progress_.work;
+  out.marks = progress_.marks;
   out.done_mb = progress_.done_bytes / kMb;
   out.total_mb = (down ? progress_.total_bytes : sample.clone_bytes) / kMb;
   return out;

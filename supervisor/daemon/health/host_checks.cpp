@@ -117,8 +117,16 @@ std::vector<ProcessState> all_processes() {
     if (after == std::string::npos) continue;
     char state = 0;
     int parent = 0;
-    std::istringstream(line.substr(after + 1)) >> state >> parent;
-    found.push_back({static_cast<int>(*pid), parent, line.substr(name, after - name), state == 'T' || state == 't'});
+    std::istringstream fields(line.substr(after + 1));
+    fields >> state >> parent;
+    constexpr int kFieldsBeforeTimes = 9;
+    std::string skipped;
+    for (int i = 0; i < kFieldsBeforeTimes; ++i) fields >> skipped;
+    std::uint64_t own_ticks = 0;
+    std::uint64_t kernel_ticks = 0;
+    fields >> own_ticks >> kernel_ticks;
+    found.push_back(
+        {static_cast<int>(*pid), parent, line.substr(name, after - name), state == 'T' || state == 't', own_ticks + kernel_ticks});
   }
   return found;
 }

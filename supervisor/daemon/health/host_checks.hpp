@@ -27,6 +27,7 @@ struct ProcessState {
   int parent = 0;
   std::string program;
   bool stopped = false;
+  std::uint64_t ticks = 0;  // of processor time, in hundredths of a second
 };
 std::vector<ProcessState> all_processes();
 // Such as "postgres: shop: checkpointer".

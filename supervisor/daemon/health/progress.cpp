@@ -7,6 +7,7 @@
 #include <filesystem>
 #include <fstream>
 
+#include "base/ids.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/daemon/health/host_checks.hpp"
 #include "supervisor/daemon/os/disk.hpp"
@@ -52,18 +53,48 @@ std::string segment_in_replay(const std::string& directory) {
   return "";
 }
 
-}  // namespace
+bool has_argument(int pid, const std::string& word) {
+  return read_file("/proc/" + std::to_string(pid) + "/cmdline").value_or("").find('\0' + word + '\0') != std::string::npos;
+}
+
+// These tell nothing of how far they are. But they use the processor only while they work, unlike a replay that asks for WAL in vain.
+std::map<std::string, std::uint64_t> efforts() {
+  constexpr std::uint64_t kTicksOfAStep = 10;
+  std::map<std::string, std::uint64_t> found;
+  for (const ProcessState& process : all_processes()) {
+    const std::string title = process.program == "postgres" ? title_of(process.pid) : "";
+    const std::string_view work = background_work(title);
+    const bool copies = process.program == "pg_basebackup" || process.program == "pg_rewind";
+    const bool syncs_files = work == "startup" || work == "startup ";
+    const bool recovers_alone = title.starts_with("/") && has_argument(process.pid, "--single");
+    if (copies || syncs_files || recovers_alone) found[process.program] += process.ticks / kTicksOfAStep;
+  }
+  return found;
+}
 
 // pg_basebackup writes backup_label first. Both it and pgBackRest write pg_control last.
-Progress progress_in(const std::string& data_dir) {
+Progress work_in(const std::string& data_dir) {
   for (const std::string& directory : {data_dir + "/.new", data_dir}) {
-    if (const std::string segment = segment_in_replay(directory); !segment.empty()) return {"replays WAL, now the file " + segment};
+    if (const std::string segment = segment_in_replay(directory); !segment.empty()) {
+      constexpr std::size_t kTimelineDigits = 8;
+      const std::uint64_t number = number_from_hex(segment.substr(std::min(kTimelineDigits, segment.size()))).value_or(0);
+      return {"replays WAL, now the file " + segment, 0, 0, {{"segment", number}}};
+    }
     if (is_there(directory + "/global/pg_control")) continue;
     const std::string manifest = directory + "/backup.manifest";
     if (is_there(manifest)) return {kRestores, bytes_of_tables(directory), bytes_in_manifest(manifest)};
     if (is_there(directory + "/backup_label")) return {kClones, bytes_of_tables(directory)};
   }
   return {};
+}
+
+}  // namespace
+
+Progress progress_in(const std::string& data_dir) {
+  Progress progress = work_in(data_dir);
+  progress.marks.merge(efforts());
+  progress.marks["copied"] = progress.done_bytes;
+  return progress;
 }
 
 }  // namespace fluxpg::runtime::vitals

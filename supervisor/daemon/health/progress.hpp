@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 
 namespace fluxpg::runtime::vitals {
@@ -9,7 +10,8 @@ namespace fluxpg::runtime::vitals {
 struct Progress {
   std::string work;  // empty: none
   std::uint64_t done_bytes = 0;
-  std::uint64_t total_bytes = 0;  // 0: unknown
+  std::uint64_t total_bytes = 0;                    // 0: unknown
+  std::map<std::string, std::uint64_t> marks = {};  // see Report::marks
 };
 // For a node whose PostgreSQL takes no sessions.
 Progress progress_in(const std::string& data_dir);

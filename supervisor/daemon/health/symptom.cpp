@@ -27,35 +27,6 @@ bool blames_host(std::string_view text) {
                    "esource temporarily unavailable", "failed to create new OS thread", "file already locked"});
 }
 
-bool blames_data(std::string_view message) {
-  if (opens_with(message, {"could not open file", "could not read file", "could not open directory", "could not stat file"}))
-    return !mentions(message, {" \"/", ".conf\""});  // PostgreSQL names its data by relative paths
-  if (opens_with(message, {"\"", "index \"pg_"}))
-    return mentions(message, {"is not a valid data directory", "contains unexpected zero page", "is not a btree"});
-  return opens_with(message, {"relation mapping file",
-                              "invalid page in block",
-                              "could not read block",
-                              "could not read from ",
-                              "could not access status of transaction",
-                              "incorrect checksum in control file",
-                              "control file contains invalid",
-                              "could not locate ",
-                              "could not find redo location",
-                              "invalid data in ",
-                              "backup_label contains",
-                              "syntax error in history file",
-                              "required WAL directory",
-                              "cache lookup failed",
-                              "catalog is missing",
-                              "pg_attribute catalog is missing",
-                              "could not find pg_class tuple",
-                              "WAL ends before",
-                              "corrupted two-phase state",
-                              "calculated CRC checksum",
-                              "invalid magic number stored",
-                              "incorrect size of file"});
-}
-
 // What a sound server answers to a session, too.
 bool is_about_client(std::string_view message) {
   return opens_with(message, {"the database system is", "terminating ", "password authentication failed", "no pg_hba.conf entry",
@@ -66,11 +37,7 @@ bool is_about_client(std::string_view message) {
 
 // These errors quote the primary, whose disk and settings are not those of this node.
 Cause cause_of_transfer(std::string_view message) {
-  if (mentions(message, {"password authentication failed", "no password supplied"})) return Cause::kPassword;
-  if (!opens_with(message, {"could not receive data from WAL stream", "could not start WAL streaming"})) return Cause::kNoPrimary;
-  if (mentions(message, {"has already been removed"})) return Cause::kWalGone;
-  return mentions(message, {"is not in this server's history", "is ahead of the WAL flush position"}) ? Cause::kDiverged
-                                                                                                      : Cause::kNoPrimary;
+  return mentions(message, {"password authentication failed", "no password supplied"}) ? Cause::kPassword : Cause::kNoPrimary;
 }
 
 std::optional<Cause> cause_of_fatal(std::string_view state, std::string_view message, bool panic) {
@@ -85,10 +52,9 @@ std::optional<Cause> cause_of_fatal(std::string_view state, std::string_view mes
     return holds(Guard::kSettingIsNoDamage) ? Cause::kSetting : Cause::kDamage;
   if (blames_host(message) || (state.starts_with("53") && holds(Guard::kHostIsNoDamage))) return Cause::kHost;  // insufficient resources
   if (opens_with(message, {"database files are incompatible"})) return Cause::kFormat;
-  if (opens_with(message, {"requested timeline"})) return Cause::kDiverged;
   if (opens_with(message, {"could not write", "could not fsync", "could not fdatasync"})) return Cause::kHost;
   const bool is_corrupted = state == "XX001" || state == "XX002";
-  return panic || is_corrupted || blames_data(message) ? Cause::kDamage : Cause::kUnknown;
+  return panic || is_corrupted ? Cause::kDamage : Cause::kUnknown;
 }
 
 std::optional<Cause> cause_of_notice(std::string_view message) {
@@ -96,7 +62,6 @@ std::optional<Cause> cause_of_notice(std::string_view message) {
   if (opens_with(message, {"syntax error in file", "invalid value for parameter", "unrecognized configuration parameter"}) ||
       mentions(message.substr(0, message.find(':')), {"is outside the valid range for parameter", "requires a Boolean value"}))
     return Cause::kSetting;
-  if (opens_with(message, {"new timeline"}) && mentions(message, {"forked off", "is not a child"})) return Cause::kDiverged;
   return std::nullopt;
 }
 
@@ -122,7 +87,7 @@ std::optional<Cause> cause_of(std::string_view process, std::string_view severit
 std::optional<Symptom> symptom_of(std::optional<Cause> cause, std::string_view message) {
   if (!cause) return std::nullopt;
   // A file full of noise has an error in each line.
-  const bool has_lines = cause == Cause::kDamage || message.starts_with("syntax error in file");
+  const bool has_lines = cause == Cause::kDamage || cause == Cause::kUnknown || message.starts_with("syntax error in file");
   return Symptom{*cause, std::string(has_lines ? message.substr(0, message.find(" line ")) : message)};
 }
 
@@ -159,17 +124,14 @@ std::optional<Symptom> etcd_symptom(std::string_view line) {
   return Symptom{panic || of_data ? Cause::kDamage : Cause::kUnknown, text};
 }
 
-bool needs_new_data(Cause cause) { return cause == Cause::kDamage || cause == Cause::kWalGone || cause == Cause::kDiverged; }
-
 bool may_pass(Cause cause) {
   return cause == Cause::kUnknown || cause == Cause::kSetting || cause == Cause::kDamage || cause == Cause::kHost;
 }
 
 const char* to_text(Cause cause) {
-  return name_of(
-      cause, {"starts", "does not work, and Patroni reports", "does not work, and reports", "does not work, and reports",
-              "refuses a setting", "has WAL that does not fit the primary's", "needs WAL that the primary has deleted", "has damaged data",
-              "has a password that the primary refuses", "has data of another version", "has a problem with its machine"});
+  return name_of(cause, {"starts", "does not work, and Patroni reports", "does not work, and reports", "does not work, and reports",
+                         "refuses a setting", "has damaged data", "has a password that the primary refuses", "has data of another version",
+                         "has a problem with its machine"});
 }
 
 std::string for_publication(std::string text, std::vector<std::string> secrets) {

@@ -21,8 +21,6 @@ enum class Cause : std::uint8_t {
   kNoPrimary,
   kUnknown,
   kSetting,
-  kDiverged,  // Patroni may still rewind it
-  kWalGone,
   kDamage,
   kPassword,
   kFormat,
@@ -36,14 +34,12 @@ struct Symptom {
 
 constexpr const char* kTestimonyFile = FLUXPG_TESTIMONY;
 
-// nullopt: the line says nothing about that. Only errors that are known to come from the data count as damage.
+// nullopt: the line says nothing about that. Only errors that say themselves that data is corrupted count as damage.
 std::optional<Symptom> postgres_symptom(std::string_view testimony);
 // For the error with which PostgreSQL has answered the daemon's own session.
 std::optional<Symptom> session_symptom(std::string_view sql_state, std::string_view message);
 std::optional<Symptom> etcd_symptom(std::string_view line);
 
-// True if a new copy of the data helps.
-bool needs_new_data(Cause cause);
 // True if the cause is on this node, so that clearing or a restart may help.
 bool may_pass(Cause cause);
 // Continues "PostgreSQL on NODE ...".

@@ -29,6 +29,10 @@ SELECT CASE WHEN age > 1500000000 THEN 'last ids' ELSE 'ids' END, '',
          coalesce((SELECT advice || '. Then run' FROM holders WHERE age IS NOT NULL ORDER BY age DESC, rank LIMIT 1), 'Run'))
 FROM oldest
 UNION ALL
+SELECT 'slot', slot_name, format('VACUUM cannot remove the rows that were deleted since the standby of the slot %I went away. If that '
+                                 'cannot wait for its return, run SELECT pg_drop_replication_slot(%1$L): it may then have to clone', slot_name)
+FROM pg_get_replication_slots() WHERE slot_type = 'physical' AND age(xmin) > 1000 AND inactive_since < now() - interval '30 s'
+UNION ALL
 SELECT 'database', datname, '' FROM pg_database WHERE datallowconn AND datconnlimit <> -2
   AND (NOT datistemplate OR datcollversion <> coalesce(pg_database_collation_actual_version(oid), '')))";
 

@@ -1,4 +1,4 @@
-// Warns on every node of what wears the database out: ids that run out, changed collations, unlogged tables, and too little memory.
+// Warns on every node of what wears the database out: ids that run out, dead rows, collations, unlogged tables, too little memory.
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -30,6 +30,7 @@ struct WearKind {
 };
 constexpr WearKind kWearKinds[] = {{"last ids", "ids-run-out", Severity::kError},
                                    {"ids", "ids-run-out"},
+                                   {"slot", "slot-holds-rows"},
                                    {"memory", "out-of-memory"},
                                    {"collation", "collation-changed"},
                                    {"unlogged", "unlogged-tables"}};

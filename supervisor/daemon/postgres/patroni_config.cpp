@@ -6,6 +6,7 @@
 
 #include "supervisor/daemon/config/render/patroni.hpp"
 #include "supervisor/daemon/config/render/postgresql.hpp"
+#include "supervisor/daemon/etcd/damaged_files.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/memory.hpp"
 
@@ -56,7 +57,8 @@ Expected<bool, std::string> write_patroni_config(const Settings& settings, const
   in.quorum_commit = settings.synchronous != "off";
   in.strict_commit = run.strict_commit;
   in.local_reads = settings.local_reads;
-  in.keeps_data = run.keeps_data;
+  // pg_rewind deletes each file that the primary lacks.
+  in.keeps_data = run.keeps_data || !own_commits_kept(settings.postgres_data_dir).empty();
   in.parameters = run.parameters;
   in.data_dir = settings.postgres_data_dir;
   in.creation = creation_settings(settings);

@@ -31,19 +31,22 @@ SELECT CASE WHEN NOT standby THEN left(pg_walfile_name(pg_current_wal_flush_lsn(
     (SELECT coalesce(extract(epoch FROM greatest(max(pg_stat_get_db_checksum_last_failure(oid)), pg_stat_get_db_checksum_last_failure(0))), 0)
      FROM pg_database) END,
   (SELECT string_agg(pid || ' ' || extract(epoch FROM reply_time), ' ') FROM pg_stat_get_wal_senders()
-   WHERE state = 'streaming' AND sync_priority > 0)
+   WHERE state = 'streaming' AND sync_priority > 0),
+  replay_is_held
 FROM (SELECT pg_is_in_recovery() AS standby,
         current_setting('wal_sender_timeout')::interval AS sender_timeout,
         current_setting('wal_receiver_timeout')::interval AS receiver_timeout,
         count(*) FILTER (WHERE backend_type = 'client backend') AS sessions,
         bool_or(lower(wait_event) IN ('walwrite', 'walsync', 'walinsert', 'walbufmapping', 'walinitwrite', 'walinitsync', 'xidgen'))
           AS waits_for_wal,
+        bool_or(backend_type = 'startup'
+                AND (wait_event_type IN ('Lock', 'BufferPin') OR wait_event ~ '^Recovery(Pause|ApplyDelay|Conflict)')) AS replay_is_held,
         min(coalesce(backend_xid::text, pid::text)) FILTER (WHERE wait_event = 'SyncRep') AS unconfirmed
       FROM pg_stat_get_activity(NULL)) AS server)";
 }
 
 std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& rows) {
-  if (rows.size() != 1 || rows.front().size() != 19) return std::nullopt;
+  if (rows.size() != 1 || rows.front().size() != 20) return std::nullopt;
   auto field = rows.front().begin();
   const auto number = [&field] { return number_from_decimal(*field++).value_or(0); };
   const auto flag = [&field] { return *field++ == "t"; };
@@ -67,8 +70,9 @@ std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& r
   sample.changes = number();
   sample.settings_read = *field++;
   sample.checksum_failed = *field++;
-  std::istringstream senders(*field);
+  std::istringstream senders(*field++);
   for (int pid = 0; senders >> pid;) senders >> sample.replies[pid];
+  sample.replay_is_held = flag();
   return sample;
 }
 

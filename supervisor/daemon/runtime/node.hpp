@@ -102,6 +102,7 @@ class Node {
   void perform(const supervisor::SetMembershipAside& aside) { etcd_.handle(aside); }
   void perform(const supervisor::SetDatabaseAside& aside) { aside_.move(aside.for_good); }
   void perform(const supervisor::DeleteOldCopy&) { aside_.delete_old_copy(); }
+  void perform(const supervisor::CompareWal& compare) { services_.perform(compare); }
   void perform(const supervisor::AskForSoundCopy& ask) { services_.perform(ask); }
   void perform(const supervisor::EndQuery& end) { services_.perform(end); }
   void perform(const supervisor::FreeWal& step) { services_.perform(step); }

@@ -151,6 +151,7 @@ Report report_of(Findings& f, TimePoint now, Duration patience) {
   out.ailing_ms = static_cast<std::uint32_t>(to_ms(std::chrono::floor<seconds>(diagnosis.ailing)));
   out.login_is_damaged = f.login == Login::kDamaged;
   out.lacks_module = !down && f.sample.lacks_module;
+  out.replay_is_held = !down && f.sample.replay_is_held;
   out.alone = out.primary && f.sample.needed == 0;
   out.received = down && !out.primary ? 0 : f.sample.flushed;
   out.replayed = down && !out.primary ? 0 : f.sample.replayed;

@@ -133,6 +133,7 @@ LeaveAnswer Maintenance::answer_to_leave() {
 void Maintenance::describe(NodeStatus& out) const {
   out.order = order_;
   if (!repair_.needs_operator().empty()) out.add(remedy_failed(out.self_name, repair_.needs_operator()));
+  if (const std::string& trouble = repair_.ladder().trouble(); !trouble.empty()) out.add(standby_stuck(out.self_name, trouble));
   const bool repairs = has_turn_ && turn_.is_for(Work::kRepair) && !down_.empty();
   const auto tell_repair = [&](const std::string& waits_for) {
     out.doing.push_back(repair_.only_restarts() ? Activity{"restarting this node's frozen PostgreSQL", waits_for}

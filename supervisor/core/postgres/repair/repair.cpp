@@ -52,9 +52,14 @@ Duration repair_delay(WallPoint now, const std::vector<WallPoint>& repairs) {
   return std::max(Duration::zero(), last + kFirstRepairDelay * (1 << std::min(count - 1, kMostDoublings)) - now);
 }
 
-bool Repair::take(const DataSeen& seen) {
-  if (seen.database_works) replica_ = {};
-  return std::exchange(seen_, seen) != seen;
+bool Repair::take(const DataSeen& seen) { return std::exchange(seen_, seen) != seen; }
+
+// Empty: there is none, or first aid may still help.
+std::string Repair::lasting_damage(const Now& now) const {
+  if (seen_.database_works && holds(Guard::kRepairSparesWhatWorks)) return "";
+  if (now.boot >= failure_counts_until_) return "";
+  const bool aid_is_left = !seen_.failure.empty() && !aid_.has_failed(seen_.failure);
+  return aid_is_left && holds(Guard::kMildestFirst) ? "" : seen_.database.damage;
 }
 
 void Repair::look(const Now& now, const Observation& observed, bool patroni_is_silent, Effects& out) {
@@ -70,6 +75,7 @@ void Repair::look(const Now& now, const Observation& observed, bool patroni_is_s
       own != nullptr && !own->stopped.empty() && view_->vitals_of(observed.self())->lag_seconds.value_or(0) > kReplayIsLateSeconds;
   if (now.boot >= acts_until_ && observed.config.damage.empty())
     aid_.tick(now, observed, {seen_, own, patroni_is_silent, now.boot < failure_counts_until_, is_late}, out);
+  ladder_.tick(now, observed, {seen_, own, view_->primary(), lasting_damage(now)}, out);
   const bool gives_up = !aid_.gave_up_on().empty() && seen_.database.damage.empty();
   needs_operator_ = gives_up ? "clearing and a restart have not helped: " + aid_.gave_up_on() : "";
   for (const Job job : {Job::kDatabase, Job::kMembership}) {
@@ -82,24 +88,33 @@ void Repair::look(const Now& now, const Observation& observed, bool patroni_is_s
 bool Repair::has_not_helped(Job job, const Observation& observed) const {
   if (!holds(Guard::kRepairIsTriedOnce)) return false;
   if (job == Job::kMembership) return seen_.membership.never_worked;
-  return job != Job::kFrozen && seen_.database.never_worked && !replica_.wal_is_lost && !observed.state.clones_postgres;
+  const bool clones = job == Job::kDatabase || job == Job::kPages;
+  return clones && seen_.database.never_worked && !ladder_.lacks_wal() && !observed.state.clones_postgres;
+}
+
+// True if the ladder asks for this job.
+bool Repair::is_rung(Job job) const {
+  if (job == Job::kStuck) return ladder_.due() == Ladder::Rung::kRestart;
+  if (job == Job::kRewind) return ladder_.due() == Ladder::Rung::kRewind;
+  return job == Job::kDatabase && ladder_.due() == Ladder::Rung::kClone;
+}
+
+bool Repair::takes_down_a_standby() const {
+  const bool may_confirm = streams_ && (job_ == Job::kFrozen || is_rung(job_));
+  return is_for_pages() || (may_confirm && holds(Guard::kFrozenLastStandbyStays));
 }
 
 // Empty: the job is not due.
 std::string Repair::cause(Job job, const Now& now, const Observation& observed) const {
-  const bool looks_again = holds(Guard::kRepairSparesWhatWorks);
   if (job == Job::kMembership) {
     if (!observed.config.damage.empty()) return observed.config.damage;
-    return observed.view.own_answers(now) && looks_again ? "" : seen_.membership.damage;
+    return observed.view.own_answers(now) && holds(Guard::kRepairSparesWhatWorks) ? "" : seen_.membership.damage;
   }
   if (job == Job::kFrozen) return aid_.needs_restart();
   if (job == Job::kPages) return pages_are_damaged_ ? "it has damaged pages" : "";
-  if (observed.state.clones_postgres && observed.config.runs_patroni) return "it may hold commits that the primary lacks";
-  if (seen_.database_works && looks_again) return "";
-  if (replica_.wal_is_lost) return "its WAL does not fit the primary's any more";
-  if (seen_.blames_wal ? !replica_.does_not_fit && holds(Guard::kPrimaryConfirmsWal) : now.boot >= failure_counts_until_) return "";
-  const bool aid_is_left = !seen_.failure.empty() && !aid_.has_failed(seen_.failure);
-  return aid_is_left && holds(Guard::kMildestFirst) ? "" : seen_.database.damage;
+  if (observed.state.clones_postgres && observed.config.runs_patroni)
+    return job == Job::kDatabase ? "it may hold commits that the primary lacks" : "";
+  return is_rung(job) ? ladder_.reason() : "";
 }
 
 std::string Repair::obstacle(Job job, const Now& now, const Observation& observed) const {
@@ -114,7 +129,7 @@ std::string Repair::obstacle(Job job, const Now& now, const Observation& observe
   if (!seen_.system_id.empty() && seen_.system_id != view.database() && holds(Guard::kRepairOwnDatabaseOnly))
     return "an operator, because the PostgreSQL data here is not a copy of the cluster's database";
   if (membership && observed.config.shadow && holds(Guard::kRepairNeedsEvictions)) return "evictions, which are in shadow mode";
-  if (job == Job::kOldCopy || job == Job::kFrozen || !holds(Guard::kRepairWaitsGrow)) return "";
+  if (job == Job::kOldCopy || job == Job::kRewind || restarts(job) || !holds(Guard::kRepairWaitsGrow)) return "";
   const Duration delay = repair_delay(now.wall, (membership ? seen_.membership : seen_.database).repairs);
   return delay == Duration::zero() ? "" : "another " + whole_seconds(delay) + ", because this is not its first repair. Check the disk";
 }
@@ -131,18 +146,18 @@ std::string Repair::missing_source(Job job, const Observation& observed, const r
   if (patroni.quorum_commit && patroni.sync_primary != primary && holds(Guard::kRepairNeedsAllCommits))
     return "a primary that is known to have all acknowledged commits";
   // Damaged pages are a request of their own, which Maintenance checks.
-  const bool loses_copy =
-      (job == Job::kDatabase && holds(Guard::kAsideNeedsSoundCopy)) || (job == Job::kOldCopy && holds(Guard::kDeleteNeedsSoundCopy));
+  const bool replaces = job == Job::kDatabase || job == Job::kRewind;
+  const bool loses_copy = (replaces && holds(Guard::kAsideNeedsSoundCopy)) || (job == Job::kOldCopy && holds(Guard::kDeleteNeedsSoundCopy));
   if (loses_copy && source && !sound_->is_on(*source))
     return "a primary whose pages are all verified: until then, the data here may be the only intact copy";
-  return "";
+  return is_rung(job) && !observed.state.clones_postgres ? ladder_.obstacle() : "";
 }
 
 // A job that must wait does not hold up the others.
 bool Repair::is_due(const Now& now, const Observation& observed) {
   if (now.boot < acts_until_) return false;
   job_ = Job::kNone;
-  for (const Job job : {Job::kMembership, Job::kFrozen, Job::kDatabase, Job::kPages}) {
+  for (const Job job : {Job::kMembership, Job::kFrozen, Job::kStuck, Job::kRewind, Job::kDatabase, Job::kPages}) {
     if (cause(job, now, observed).empty() || has_not_helped(job, observed)) continue;
     job_ = job;
     if (obstacle(job, now, observed).empty()) break;
@@ -158,18 +173,28 @@ void Repair::act(const Now& now, const Observation& observed, Effects& out) {
     out.warn("this node sets its etcd data and its identity aside, and joins as a new member: " + cause(job_, now, observed));
     return out.push(SetMembershipAside{});
   }
-  out.warn("this node sets its PostgreSQL data aside, and clones the primary again: " + cause(job_, now, observed));
-  if (replica_.is_ahead || seen_.database_diverged) {  // what an interrupted move leaves behind must be kept as well
+  const std::string why = cause(job_, now, observed);
+  const bool has_own_commits = ladder_.has_own_commits();
+  if (is_rung(job_)) ladder_.climb(now);
+  if (job_ == Job::kStuck) {
+    out.warn("this node restarts Patroni and PostgreSQL: " + why);
+    return out.push(GiveFirstAid{GiveFirstAid::Kind::kRestart});
+  }
+  if (job_ == Job::kRewind) {
+    out.warn("this node rewinds its PostgreSQL data: " + why);
+    return out.push(GiveFirstAid{GiveFirstAid::Kind::kRewind});
+  }
+  out.warn("this node sets its PostgreSQL data aside, and clones the primary again: " + why);
+  if (has_own_commits) {  // what an interrupted move leaves behind must be kept as well
     NodeState next = observed.state;
     next.clones_postgres = true;
     out.become(std::move(next));
   }
-  replica_ = {};
   out.push(SetDatabaseAside{observed.state.clones_postgres && holds(Guard::kOwnCommitsAreKept)});
 }
 
 bool Repair::goes_on(const Now& now, const Observation& observed) const {
-  const bool clones = seen_.database_starts && !replica_.wal_is_lost && !observed.state.clones_postgres;
+  const bool clones = seen_.database_starts && !ladder_.due() && !observed.state.clones_postgres;
   return now.boot < acts_until_ || (clones && observed.config.damage.empty());
 }
 

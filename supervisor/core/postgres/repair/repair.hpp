@@ -7,6 +7,7 @@
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/observation/observation.hpp"
 #include "supervisor/core/postgres/repair/first_aid.hpp"
+#include "supervisor/core/postgres/repair/ladder.hpp"
 #include "supervisor/core/postgres/repair/sound_copy.hpp"
 
 namespace fluxpg::supervisor {
@@ -21,12 +22,13 @@ class Repair {
   Repair(const runtime::vitals::ClusterView& view, const SoundCopy& sound) : view_(&view), sound_(&sound) {}
 
   bool take(const DataSeen& seen);  // true if it is news
-  void take(const ReplicaSeen& seen) { replica_ = seen; }
+  void take(const Now& now, const ReplicaSeen& seen) { ladder_.take(now, seen); }
 
   void look(const Now& now, const Observation& observed, bool patroni_is_silent, Effects& out);
-  bool needs_sound_copy() const { return job_ == Job::kDatabase || old_copy_must_go_; }
+  bool needs_sound_copy() const { return job_ == Job::kRewind || job_ == Job::kDatabase || old_copy_must_go_; }
   // What only an operator can mend; empty: nothing.
   const std::string& needs_operator() const { return needs_operator_; }
+  const Ladder& ladder() const { return ladder_; }
 
   // True if something here must be set aside or restarted. The next five functions speak of that.
   bool is_due(const Now& now, const Observation& observed);
@@ -36,11 +38,9 @@ class Repair {
   }
   // The database works, so it may go only as a healthy standby may.
   bool is_for_pages() const { return job_ == Job::kPages; }
-  // The same for a frozen standby that still confirms commits.
-  bool takes_down_a_standby() const {
-    return is_for_pages() || (job_ == Job::kFrozen && streams_ && holds(Guard::kFrozenLastStandbyStays));
-  }
-  bool only_restarts() const { return (job_ == Job::kNone ? done_ : job_) == Job::kFrozen; }
+  // The same for a standby that is frozen or stuck, but still confirms commits.
+  bool takes_down_a_standby() const;
+  bool only_restarts() const { return restarts(job_ == Job::kNone ? done_ : job_); }
   void act(const Now& now, const Observation& observed, Effects& out);
 
   // A clone that fails gives up its turn, so that it does not block the other nodes.
@@ -52,7 +52,11 @@ class Repair {
   void delete_old_copy(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) const;
 
  private:
-  enum class Job : std::uint8_t { kNone, kMembership, kFrozen, kDatabase, kPages, kOldCopy };
+  enum class Job : std::uint8_t { kNone, kMembership, kFrozen, kStuck, kRewind, kDatabase, kPages, kOldCopy };
+
+  static bool restarts(Job job) { return job == Job::kFrozen || job == Job::kStuck; }
+  bool is_rung(Job job) const;
+  std::string lasting_damage(const Now& now) const;
 
   std::string cause(Job job, const Now& now, const Observation& observed) const;
   std::string obstacle(Job job, const Now& now, const Observation& observed) const;
@@ -62,8 +66,8 @@ class Repair {
   const runtime::vitals::ClusterView* view_;
   const SoundCopy* sound_;
   DataSeen seen_;
-  ReplicaSeen replica_;
   FirstAid aid_;
+  Ladder ladder_;
   bool pages_are_damaged_ = false, streams_ = false, old_copy_must_go_ = false;
   TimePoint failure_counts_until_{};
   std::string needs_operator_;

@@ -7,7 +7,6 @@
 #include "supervisor/daemon/etcd/damaged_files.hpp"
 #include "supervisor/daemon/health/data_directory.hpp"
 #include "supervisor/daemon/health/evidence.hpp"
-#include "supervisor/daemon/health/wal_fit.hpp"
 #include "supervisor/daemon/os/log_tail.hpp"
 #include "supervisor/daemon/os/process_title.hpp"
 #include "supervisor/daemon/os/state_file.hpp"
@@ -31,12 +30,8 @@ std::optional<Cause> of_etcd(const std::string& message, const std::string& erro
 }
 
 TEST(Symptom, DamagedFilesAreDamage) {
-  for (const char* message :
-       {"PANIC:  could not locate a valid checkpoint record at 0/3000060",
-        "PANIC:  replication checkpoint has wrong magic 0 instead of 307747550",
-        "FATAL:  relation mapping file \"global/pg_filenode.map\" contains invalid data",
-        "FATAL:  could not open directory \"pg_notify\": No such file or directory",
-        "FATAL:  invalid page in block 0 of relation global/1260", "FATAL:  \"base/5\" is not a valid data directory"})
+  for (const char* message : {"PANIC:  could not locate a valid checkpoint record at 0/3000060",
+                              "PANIC:  replication checkpoint has wrong magic 0 instead of 307747550"})
     EXPECT_EQ(of_postgres(message), Cause::kDamage) << message;
   EXPECT_EQ(cause_in(testified("PANIC:  wrong magic", "single-user")), Cause::kDamage);
   EXPECT_EQ(cause_in(session_symptom("28000", "role \"postgres\" does not exist")), Cause::kDamage);
@@ -77,7 +72,7 @@ TEST(Symptom, ErrorsOfThePrimaryAreToldApart) {
   EXPECT_EQ(of_postgres("FATAL:  could not connect to the primary server: " + refused), Cause::kPassword);
   EXPECT_EQ(cause_in(testified("error:  " + refused, "pg_basebackup")), Cause::kPassword);
   const std::string stream = "FATAL:  could not receive data from WAL stream: ERROR:  ";
-  EXPECT_EQ(of_postgres(stream + "requested WAL segment 000000010000000000000003 has already been removed"), Cause::kWalGone);
+  EXPECT_EQ(of_postgres(stream + "requested WAL segment 000000010000000000000003 has already been removed"), Cause::kNoPrimary);
   EXPECT_EQ(of_postgres(stream + "could not read from WAL segment"), Cause::kNoPrimary);
 }
 
@@ -92,7 +87,7 @@ TEST(Symptom, ClientsAndNormalStartsSayNothing) {
 }
 
 TEST(Symptom, OnlyTheServersOwnProcessesAreHeard) {
-  for (const std::string message : {"PANIC:  invalid page in block 0", "LOG:  new timeline 9 forked off", "LOG:  redo starts at 0/1"}) {
+  for (const std::string message : {"PANIC:  invalid page in block 0", "LOG:  redo starts at 0/1"}) {
     EXPECT_TRUE(testified(message));
     for (const char* process : {"client backend", "autovacuum worker", "checkpointer", "patroni", ""})
       EXPECT_FALSE(testified(message, process)) << process;
@@ -109,20 +104,6 @@ TEST(ProcessTitle, ClientCannotPassForTheServer) {
   EXPECT_EQ(background_work("postgres: shop: walreceiver appdb 127.0.0.3(41234) authentication"), "");
   EXPECT_EQ(background_work("postgres: shop: startup recovering 00000001 [local] idle"), "");
   EXPECT_EQ(background_work("grep postgres: shop: walreceiver"), "");
-}
-
-TEST(WalFit, ForkIsFoundInThePrimarysHistory) {
-  const std::string second = "1\t0/5000000\tno recovery target\n", third = second + "\n2\t1/0\tno recovery target\n";
-  EXPECT_FALSE(has_forked({1, 0x9000000}, 1, ""));
-  EXPECT_FALSE(has_forked({1, 0x5000000}, 3, third));
-  EXPECT_FALSE(has_forked({2, 0xF0000000, second}, 3, third));
-  EXPECT_FALSE(has_forked({}, 3, third));
-  EXPECT_FALSE(has_forked({1, 0x9000000}, 3, "")) << "the primary's history could not be read";
-  EXPECT_TRUE(has_forked({1, 0x5000008}, 3, third));
-  EXPECT_TRUE(has_forked({2, 0x6000000, second}, 3, second)) << "the primary has skipped that timeline";
-  EXPECT_TRUE(has_forked({2, 0x6000000, "1\t0/4000000\tanother promotion\n"}, 2, second));
-  EXPECT_EQ(segment_named_in("requested WAL segment 000000010000000000000003 has already been removed"), "000000010000000000000003");
-  EXPECT_EQ(segment_named_in("could not read from WAL segment"), "");
 }
 
 TEST(Symptom, PublicationHasNoSecrets) {

@@ -59,6 +59,7 @@ class MaintenanceFixture : public ::testing::Test {
       work.tick(core.now, core.observed(), leaves, core.out);
       sound.tick(core.now, work.repair().needs_sound_copy(), core.out);
       for (const AskForSoundCopy& request : core.done<AskForSoundCopy>()) asked = request.id;
+      if (!core.done<CompareWal>().empty()) work.repair().take(core.now, comparison);
       for (bool asks = true; asks;) asks = answer();
     }
   }
@@ -69,6 +70,7 @@ class MaintenanceFixture : public ::testing::Test {
   Maintenance work{judge, sound};
   std::uint64_t asked = 0;               // for a sound copy
   std::map<std::string, bool> standbys;  // as the primary tells them
+  ReplicaSeen comparison;
   bool leaves = false;
   bool patroni_is_silent = false;
   bool third_vouches = true;

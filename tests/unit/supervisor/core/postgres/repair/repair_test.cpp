@@ -41,18 +41,6 @@ class RepairTest : public MaintenanceFixture {
   std::function<void(runtime::vitals::Report&)> of_primary = [](auto&) {};
 };
 
-TEST_F(RepairTest, ClonesOncePerMissingWal) {
-  seen = {};
-  seen.database_starts = true;
-  EXPECT_EQ(attempt(), "");
-  EXPECT_FALSE(turn_is_taken());
-  work.repair().take(ReplicaSeen{true});
-  EXPECT_EQ(attempt(), "database");
-  EXPECT_EQ(attempt(), "") << "it is being cloned";
-  work.repair().take(ReplicaSeen{true});
-  EXPECT_EQ(attempt(), "database") << "the WAL is still missing after the clone";
-}
-
 TEST_F(RepairTest, NeedsMajorityWithoutThisNode) {
   seen = {};
   core.config.damage = "the key is missing";
@@ -86,7 +74,7 @@ TEST_F(RepairTest, NeedsPrimaryThatSyncNames) {
 TEST_F(RepairTest, LeaderKeepsItsDatabase) {
   leads("n1", "n1");
   core.postgres.role = PostgresRole::kPrimary;
-  work.repair().take(ReplicaSeen{true});
+  core.persistent.clones_postgres = true;
   EXPECT_EQ(attempt(), "");
   damage_only_etcd();
   EXPECT_EQ(attempt(), "membership");
@@ -164,9 +152,8 @@ TEST_F(RepairTest, DataOfAnAbandonedClusterIsKeptForGood) {
   EXPECT_EQ(attempt(), "database for good");
 }
 
-TEST_F(RepairTest, DataThatIsAheadIsKeptForGood) {
-  seen = {};
-  work.repair().take(ReplicaSeen{true, true});
+TEST_F(RepairTest, OwnCommitsAreKeptForGood) {
+  comparison.has_own_commits = true;
   EXPECT_EQ(attempt(), "database for good");
   EXPECT_TRUE(core.persistent.clones_postgres) << "an interrupted move must keep the rest, too";
 }
@@ -214,17 +201,11 @@ TEST_F(RepairTest, ErrorsAloneProveNothing) {
   EXPECT_TRUE(core.done<GiveFirstAid>().empty());
 }
 
-TEST_F(RepairTest, PrimaryMustConfirmThatWalDoesNotFit) {
-  seen.blames_wal = takes_sessions = true;
+TEST_F(RepairTest, DamageWaitsUntilThePrimaryServes) {
+  comparison.obstacle = "no connection";
   EXPECT_EQ(attempt(), "");
-  work.repair().take(ReplicaSeen{.does_not_fit = true});
+  comparison = {};
   EXPECT_EQ(attempt(), "database");
-}
-
-TEST_F(RepairTest, PrimarysWordAloneIsNotEnough) {
-  seen = {};
-  work.repair().take(ReplicaSeen{.does_not_fit = true});
-  EXPECT_EQ(attempt(), "") << "Patroni may rewind it, or the backups may have that WAL";
 }
 
 TEST(ForgetfulNode, StartsNoEtcd) {

@@ -1,0 +1,161 @@
+"""Tells fluxpgd whether the primary would serve this node, and how the WAL on this disk compares with the primary's.
+
+  compare-wal DATA_DIR    prints {"obstacle": ...}, or {"fit": ..., "own_commits": "none" or "some"}
+
+It needs no running server here, and no control file. The primary has a record of ours only if it has all earlier ones, so two records
+decide: the last one, and the last commit. supervisor/core/interface/damage.hpp explains the answers.
+"""
+import contextlib
+import json
+import os
+import re
+import subprocess
+import sys
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any, NamedTuple
+
+import psycopg2
+import psycopg2.extensions
+import psycopg2.extras
+
+from .common import cluster
+from .common.errors import Failed
+from .common.host import become_postgres
+from .common.session import Session
+from .common.wal import SEGMENT_NAME, SEGMENT_SIZE, Lineage, Segment, history_name, parse_history, parse_lsn
+
+PAGE_ADDRESS = slice(8, 16)  # in the header of a page
+HEADER_SIZE = 24  # of a record. It ends with the checksum of the whole record
+RECORD = re.compile(rb"^rmgr: .*?, lsn: (\w+/\w+), prev \S+ desc: (\w*)", re.MULTILINE)
+COMMITS = (b"COMMIT", b"COMMIT_PREPARED")
+# A link may carry a login, and yet lose each large packet.
+LARGE_ANSWER = "SELECT repeat('x', 65536)"
+
+
+class Record(NamedTuple):
+    timeline: int  # of its file
+    lsn: int
+    header: bytes
+
+
+def primary_login(role: str) -> dict[str, Any]:
+    """As Patroni connects, by the leader's name. `role` is "replication" or "rewind"."""
+    patroni = cluster.patroni()
+    leader = cluster.get(f"/service/{patroni['scope']}/leader")
+    member = leader and leader != patroni["name"] and cluster.get(f"/service/{patroni['scope']}/members/{leader}")
+    if not member:
+        raise Failed("etcd names no other node as the primary")
+    login = dict(patroni["postgresql"]["authentication"][role])
+    login["user"] = login.pop("username")
+    return {**psycopg2.extensions.parse_dsn(json.loads(member)["conn_url"]), **login, "connect_timeout": 10, "tcp_user_timeout": 20000}
+
+
+class OwnWal:
+    def __init__(self, folder: Path, pg_waldump: Path) -> None:
+        self.folder, self.pg_waldump = folder, pg_waldump
+        found = [Segment.parse(file.name) for file in folder.glob("*") if re.fullmatch(SEGMENT_NAME, file.name)]
+        self.segments = sorted(filter(self._is_in_use, found), key=lambda segment: (segment.number, segment.timeline), reverse=True)
+
+    def _read(self, segment: Segment, offset: int, size: int) -> bytes:
+        with contextlib.suppress(OSError), open(self.folder / str(segment), "rb") as file:
+            return os.pread(file.fileno(), size, offset)
+        return b""
+
+    def _is_in_use(self, segment: Segment) -> bool:
+        """PostgreSQL also keeps empty and old files under future names."""
+        return int.from_bytes(self._read(segment, 0, PAGE_ADDRESS.stop)[PAGE_ADDRESS], sys.byteorder) == segment.number * SEGMENT_SIZE
+
+    def _positions(self, segment: Segment, only_commits: bool) -> Iterator[int]:
+        """Of the valid records. The last one of a file may end in the next, and pg_waldump would wait for one that does not exist."""
+        following = Segment(segment.timeline, segment.number + 1)
+        files = [self.folder / str(each) for each in (segment, following) if each in self.segments]
+        options = ["--rmgr=Transaction"] if only_commits else []
+        dump = subprocess.run([self.pg_waldump, *options, *files], capture_output=True, env={"LC_ALL": "C"}).stdout
+        for lsn, kind in RECORD.findall(dump):
+            if kind in COMMITS or not only_commits:
+                yield parse_lsn(lsn.decode())
+
+    def last(self, only_commits: bool) -> Record | None:
+        for segment in self.segments:
+            if lsn := max(self._positions(segment, only_commits), default=0):
+                number, offset = divmod(lsn, SEGMENT_SIZE)
+                return Record(segment.timeline, lsn, self._read(Segment(segment.timeline, number), offset, HEADER_SIZE))
+        return None
+
+    def lineage(self, timeline: int) -> Lineage:
+        file = self.folder / history_name(timeline)
+        return Lineage(timeline, parse_history(timeline, file.read_text(errors="replace") if file.is_file() else ""))
+
+
+class PrimarysWal:
+    def __init__(self, session: Session) -> None:
+        self.session = session
+        timeline = Segment.parse(session.value("SELECT pg_walfile_name(pg_current_wal_flush_lsn())")).timeline
+        history = self._read(history_name(timeline), 0, 1 << 20) or b""
+        self.lineage = Lineage(timeline, parse_history(timeline, history.decode(errors="replace")))
+
+    def end(self) -> int:
+        """It is asked each time, because this node may still receive WAL."""
+        return parse_lsn(self.session.value("SELECT pg_current_wal_flush_lsn()::text"))
+
+    def _read(self, name: str, offset: int, size: int) -> bytes | None:
+        found = self.session.value("SELECT pg_read_binary_file(%s, %s, %s, true)", f"pg_wal/{name}", offset, size)
+        return None if found is None else bytes(found)
+
+    def at(self, lsn: int, size: int = 1) -> bytes | None:
+        """None if it has deleted that file."""
+        number, offset = divmod(lsn, SEGMENT_SIZE)
+        return self._read(str(self.lineage.segment(number)), offset, size)
+
+    def fork_from(self, own: Lineage) -> int:
+        """The position up to which the two histories agree. Two nodes may have given one number to different timelines."""
+        shared = [min(part.stop, theirs.stop) for timeline, part in own.parts.items()
+                  if (theirs := self.lineage.parts.get(timeline)) is not None and theirs.start == part.start]
+        return max(shared, default=0)
+
+    def has(self, record: Record, own: Lineage) -> bool:
+        """The bytes decide while it has them, because a server that was started by hand writes on the primary's own timeline."""
+        if record.lsn >= self.end():
+            return False
+        header = self.at(record.lsn, len(record.header))
+        return record.lsn < self.fork_from(own) if header is None else header == record.header
+
+
+def compare(own: OwnWal, primary: PrimarysWal) -> dict[str, str]:
+    last = own.last(only_commits=False)
+    if last is None:
+        return {"fit": "fits", "own_commits": "none"}
+    lineage = own.lineage(last.timeline)
+    if primary.has(last, lineage):
+        # A standby whose last record ends its file needs only the next one.
+        is_gone = primary.at(last.lsn) is None and primary.at(min(last.lsn + SEGMENT_SIZE, primary.end() - 1)) is None
+        return {"fit": "wal-is-gone" if is_gone else "fits", "own_commits": "none"}
+    fork = primary.fork_from(lineage)
+    commit = own.last(only_commits=True)
+    # Without a commit in the WAL that is left, there may have been some in a part that is deleted.
+    has_deleted_some = fork < own.segments[-1].number * SEGMENT_SIZE
+    has_own = has_deleted_some if commit is None else not primary.has(commit, lineage)
+    can_rewind = 0 < fork <= last.lsn and primary.at(fork) is not None
+    return {"fit": "can-rewind" if can_rewind else "has-diverged", "own_commits": "some" if has_own else "none"}
+
+
+def ask_primary(data: Path) -> dict[str, str]:
+    replication = psycopg2.connect(connection_factory=psycopg2.extras.PhysicalReplicationConnection, **primary_login("replication"))
+    with contextlib.closing(replication):
+        replication.cursor().execute("IDENTIFY_SYSTEM")
+    own = OwnWal(data / "pg_wal", Path(cluster.patroni()["postgresql"]["bin_dir"], "pg_waldump"))
+    with Session(**primary_login("rewind")) as session:
+        session.rows(LARGE_ANSWER)
+        return compare(own, PrimarysWal(session))
+
+
+def main(arguments: list[str]) -> None:
+    if len(arguments) != 1:
+        sys.exit(__doc__)
+    become_postgres()
+    try:
+        answer = ask_primary(Path(arguments[0]))
+    except (Failed, psycopg2.Error) as error:
+        answer = {"obstacle": str(error).strip().partition("\n")[0]}
+    print(json.dumps(answer))

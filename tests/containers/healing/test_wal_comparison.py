@@ -1,0 +1,66 @@
+"""compare-wal tells from real WAL files whether a server can follow the primary, and whether it has commits of its own."""
+import json
+
+import pytest
+
+from test_new_timeline import PORTS, running
+
+COMPARE = """python3 -c "
+import json, pathlib, shutil
+from fluxpg.common.session import Session
+from fluxpg.wal_comparison import OwnWal, PrimarysWal, compare
+own = OwnWal(pathlib.Path('{}/pg_wal'), pathlib.Path(shutil.which('pg_waldump')))
+print(json.dumps(compare(own, PrimarysWal(Session(port={}, dbname='postgres')))))"
+"""
+WRITES = {"none": "CHECKPOINT", "some": "INSERT INTO t VALUES (1); CHECKPOINT"}
+
+
+@pytest.fixture
+def servers(image):
+    with running(image) as made:
+        yield made
+
+
+def compared(servers, name, primary):
+    answer = json.loads(servers.shell(COMPARE.format(name, PORTS[primary])))
+    return answer["fit"], answer["own_commits"]
+
+
+def delete_wal(servers, primary):
+    servers.sql(primary, "ALTER SYSTEM SET wal_keep_size = 0")
+    servers.sql(primary, "SELECT pg_reload_conf()")
+    for _ in range(4):
+        servers.sql(primary, "SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal(); CHECKPOINT")
+
+
+def test_standby_fits_until_the_wal_is_gone(servers):
+    assert compared(servers, "standby", "old") == ("fits", "none")
+    servers.follow("standby", None)
+    servers.write("old", "new")
+    servers.promote()
+    assert compared(servers, "standby", "new") == ("fits", "none")
+    delete_wal(servers, "new")
+    assert compared(servers, "standby", "new") == ("wal-is-gone", "none")
+    servers.shell("rm -r standby/pg_wal")
+    assert compared(servers, "standby", "new") == ("fits", "none")
+
+
+@pytest.mark.parametrize("commits", WRITES)
+def test_former_primary_has_own_commits_only_if_it_has_made_some(servers, commits):
+    servers.follow("new", None)
+    servers.sql("old", WRITES[commits])
+    servers.promote()
+    servers.write("new")
+    assert compared(servers, "old", "new") == ("can-rewind", commits)
+    delete_wal(servers, "new")
+    assert compared(servers, "old", "new") == ("has-diverged", commits)
+
+
+@pytest.mark.parametrize("commits", WRITES)
+def test_server_that_was_started_by_hand_has_diverged(servers, commits):
+    servers.shell("pg_ctl stop -D standby; rm standby/standby.signal")
+    servers.start("standby")
+    servers.sql("standby", WRITES[commits])
+    assert compared(servers, "standby", "old") == ("has-diverged", commits), "it is ahead"
+    servers.write("old")
+    assert compared(servers, "standby", "old") == ("has-diverged", commits)
