@@ -49,13 +49,35 @@ def test_idle_former_primary_keeps_no_copy_for_good(quickly_repaired):
     assert was_set_aside(old) and not (old.folder / OWN_COMMITS).exists()
 
 
-def test_paused_replay_is_left_alone(quickly_repaired):
+def test_hole_in_the_wal_gets_a_restart_and_then_a_clone(quickly_repaired):
+    """Its last record fits the primary, so nothing tells that a restart cannot help."""
     cluster = quickly_repaired
     primary, (node, _) = cluster.primary(), cluster.standbys()
-    node.sql("SELECT pg_wal_replay_pause()")
-    primary.sql("CREATE TABLE t AS SELECT generate_series(1, 100000)")
-    time.sleep(60)  # a restart would be due after 40 s
-    assert node.sql("SELECT pg_is_wal_replay_paused()") and not conditions(node, "standby-stuck")
+    primary.exec("patronictl", "edit-config", "--force", "-p", "wal_keep_size=16MB")
+    wait_until("it keeps little WAL", lambda: primary.sql("SHOW wal_keep_size") == "16MB")
+    names = [primary.sql("SELECT pg_walfile_name(pg_logical_emit_message(false, '', '')), pg_switch_wal()") for _ in range(6)]
+    wait_until_it_replays(node, primary)
+    node.kill()
+    wait_until("the primary has deleted that file", step=2, condition=lambda: primary.sql(
+        "CHECKPOINT; SELECT count(*) = 0 FROM pg_ls_waldir() WHERE name = %s", [names[1]]))
+    (node.folder / "postgres/pg_wal" / names[1]).unlink()
+    node.start()
+    wait_for_condition(primary, "standby-stuck", f"PostgreSQL on {node} makes no progress")
+    wait_until_it_replays(node, primary)
+    assert node.log().index("restarts Patroni and PostgreSQL: it makes no progress") < node.log().index("moved aside to")
+
+
+def test_replay_that_waits_for_a_query_is_left_alone(quickly_repaired):
+    cluster = quickly_repaired
+    primary, (node, _) = cluster.primary(), cluster.standbys()
+    wait_until_it_replays(node, primary)
+    node.sql("ALTER SYSTEM SET max_standby_streaming_delay = -1")
+    node.sql("SELECT pg_reload_conf()")
+    with node.connect() as reader:
+        reader.sql("BEGIN; TABLE marks")
+        primary.sql("DROP TABLE marks; CREATE TABLE t AS SELECT generate_series(1, 100000)")
+        time.sleep(60)  # a restart would be due after 40 s
+        assert reader.sql("SELECT count(*) FROM marks") == 1 and not conditions(node, "standby-stuck")
 
 
 def test_rewind_brings_a_promoted_standby_back(cluster):
