@@ -1,6 +1,7 @@
 # Builds what runs in or beside PostgreSQL, and says where it lies in the image. PgBouncer and Patroni have scripts of their own.
 fluxpg_fill(FILES ${FLUXPG_HAPROXY_FOLDER} proxy/gateway.cfg proxy/haproxy.cfg proxy/node.cfg proxy/pool.cfg proxy/route.lua)
-fluxpg_fill(PROGRAMS /usr/local/bin extension/pg_ctl tools/bin/check-settings tools/bin/set-database-aside tools/bin/set-up-database)
+fluxpg_fill(PROGRAMS /usr/local/bin extension/pg_ctl tools/bin/check-settings tools/bin/run-set-up-file tools/bin/set-database-aside
+            tools/bin/set-up-database)
 
 set(image COMPONENT image EXCLUDE_FROM_ALL)
 install(DIRECTORY tools/fluxpg patroni/fluxpg_patroni DESTINATION /usr/lib/python3/dist-packages ${image})

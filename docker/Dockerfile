@@ -75,6 +75,8 @@ RUN echo 'trusted = true' >> /usr/share/postgresql/${PG_MAJOR}/extension/vector.
 RUN install -d /etc/etcd /etc/patroni /etc/fluxpg /docker-entrypoint-initdb.d && install -d -m 0700 /run/fluxpg
 COPY docker/image/supervisord.patch /usr/local/src/
 RUN patch --batch --forward --fuzz=0 --no-backup-if-mismatch -d /usr/lib/python3/dist-packages -p1 < /usr/local/src/supervisord.patch
+# For the files of the first set-up.
+RUN add-packages xz-utils zstd
 ENV LANG=C.UTF-8 PG_MAJOR=${PG_MAJOR} PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml
 VOLUME ["/var/lib/postgresql/data", "/var/lib/etcd"]
 EXPOSE 5432 5433 5434 6432 8008 2379 2380 7946

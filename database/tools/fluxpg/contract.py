@@ -33,6 +33,9 @@ LEASE_MS = 900
 # No role can have this name. It is as long as the longest one, because the module writes the ticket's role over it.
 TICKET_ROLE = "pg_fluxpg_local_read_with_a_ticket_____________________________"
 
+# Clients stay out while a superuser of this name exists: see database/extension/creation.c.
+SETTING_UP_ROLE = "fluxpg_setting_up"
+
 # A disk counts as full with less than a twentieth of it free, within these limits, and never with more than a sixth.
 FULL_AT_SHARE = 20
 FULL_AT_MOST_SHARE = 6

@@ -56,6 +56,7 @@ class Agent::Impl {
   bool take(const Now& now, const WalReceiverEnded& input) { return database_.take(now, input, out_), true; }
   bool take(const Now& now, const VitalsHeard& input) { return judge_.take(input), judge(now); }
   bool take(const Now& now, const OpinionHeard& input) { return judge_.take(now, input), judge(now); }
+  bool take(const Now&, const SetupSeen& input) { return database_.take(input), true; }
   bool take(const Now& now, const SetupStepEnded& input) { return database_.take(now, input), true; }
   bool take(const Now&, const ReplicaSeen& input) { return work_.repair().take(input), true; }
   bool take(const Now&, const DataSeen& input) { return work_.repair().take(input); }

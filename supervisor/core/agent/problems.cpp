@@ -107,6 +107,7 @@ void tell_database(const Now& now, const Observation& facts, const Database& dat
   const record::PatroniCluster& cluster = database.cluster();
   out.add({out.commits == Commits::kOneDisk ? Code("one-disk") : Code("commits-wait"), "", commits_problem(out.commits, cluster)});
   out.add({"setup-stopped", "", database.setup().problem(facts)});
+  out.add({"setting-up", "", database.setup().unfinished(facts)});
   if (facts.settings) out.add({"settings-refused", "", facts.settings->error});
   if (!facts.postgres.system_id.empty() && !facts.view.database().empty() && facts.postgres.system_id != facts.view.database()) {
     out.add({"other-database", out.self_name,

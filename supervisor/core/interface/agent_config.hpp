@@ -11,16 +11,9 @@
 #include "gossip/core/member.hpp"
 #include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/settings.hpp"
+#include "supervisor/core/interface/setup.hpp"
 
 namespace fluxpg::supervisor {
-
-// One step of the database's first set-up: the role and its database, or a file of /docker-entrypoint-initdb.d.
-struct SetupStep {
-  std::string name;
-  std::string content = {};  // fingerprint of the file
-  bool repeatable = false;   // may run again after an interruption
-  bool operator==(const SetupStep&) const = default;
-};
 
 struct AgentConfig {
   std::string app;
@@ -32,11 +25,11 @@ struct AgentConfig {
   std::int64_t etcd_quota = std::int64_t{2} << 30;  // of etcd's database, in bytes
   bool shadow = false;                              // EVICTIONS=shadow
   bool runs_patroni = true;
-  bool quorum_commit = true;         // SYNCHRONOUS=quorum or strict
-  bool strict_commit = false;        // SYNCHRONOUS=strict
-  bool fast_failover = true;         // FAILOVER=verdict
-  Duration sick_after = seconds(8);  // see vitals::diagnose
-  std::vector<SetupStep> setup;
+  bool quorum_commit = true;                             // SYNCHRONOUS=quorum or strict
+  bool strict_commit = false;                            // SYNCHRONOUS=strict
+  bool fast_failover = true;                             // FAILOVER=verdict
+  Duration sick_after = seconds(8);                      // see vitals::diagnose
+  std::vector<SetupStep> setup;                          // as they were when the daemon started
   std::map<std::string, std::string> postgres_settings;  // POSTGRES_SETTINGS
   bool automatic_recovery = true;                        // RECOVERY=automatic
   // What is wrong with this node's key or state; empty: nothing. Otherwise its id is temporary, and it only waits for its repair.

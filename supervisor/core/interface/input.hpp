@@ -14,6 +14,7 @@
 #include "supervisor/core/interface/disk.hpp"
 #include "supervisor/core/interface/majority_loss.hpp"
 #include "supervisor/core/interface/placement.hpp"
+#include "supervisor/core/interface/setup.hpp"
 #include "supervisor/core/interface/vitals.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/interface/work.hpp"
@@ -120,7 +121,7 @@ struct OpinionHeard {
 };
 using Input = std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown, EtcdReplied, HostStatus, PostgresSeen,
                            PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, PatroniAnswered, WalReceiverEnded, SetupStepEnded,
-                           ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked, VitalsHeard, OpinionHeard, WorkOrdered,
-                           WorkWanted, DiskSeen, WalFreed, PlacementHeard, SessionsSeen>;
+                           SetupSeen, ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked, VitalsHeard, OpinionHeard,
+                           WorkOrdered, WorkWanted, DiskSeen, WalFreed, PlacementHeard, SessionsSeen>;
 
 }  // namespace fluxpg::supervisor

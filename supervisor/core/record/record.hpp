@@ -103,8 +103,8 @@ struct Founded {
 };
 
 // /fluxpg/{app}/setup: progress of the first setup of the database. It is written together with
-// `founded`. Without this key, nothing is set up: the cluster is older than this feature, or uses
-// an existing database.
+// `founded`. Without this key, nothing is set up: the cluster is older than this feature, or an
+// operator has finished the set-up by hand.
 struct SetupProgress {
   bool finished = false;
   std::vector<std::string> done;  // names of the finished steps

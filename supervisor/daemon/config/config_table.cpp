@@ -72,7 +72,7 @@ void add_programs(Rows& t) {
   t.push_back(text("postgres.import_from", "IMPORT_FROM", Kind::kPassword, AT(import_from), "URL of a database that a new cluster copies"));
   t.push_back(
       text("postgres.import_follow", "IMPORT_FOLLOW", Kind::kFlag, AT(import_follow), "replicate from it until `fluxpgctl import finish`"));
-  t.push_back(text("postgres.setup_dir", "", Kind::kPath, AT(setup_dir), "its *.sh, *.sql and *.sql.gz run once, at the first start"));
+  t.push_back(text("postgres.setup_dir", "", Kind::kPath, AT(setup_dir), "its scripts and SQL files run once, at the first start"));
   t.push_back(text("postgres.setup_program", "", Kind::kPath, AT(setup_program), "runs one step of the first start"));
   t.push_back(text("postgres.backup_status_file", "", Kind::kPath, AT(backup_status_file), "has no effect"));
   t.push_back(text("postgres.settings", "POSTGRES_SETTINGS", Kind::kText, AT(postgres_settings),

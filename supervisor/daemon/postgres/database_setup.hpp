@@ -13,8 +13,12 @@ namespace fluxpg::runtime {
 // POSTGRES_DB and POSTGRES_USER, if one is set, then the files of the setup directory, sorted by
 // name.
 std::vector<supervisor::SetupStep> setup_steps(const Settings& settings);
+// What else is in that directory, apart from hidden files.
+std::vector<std::string> ignored_setup_files(const Settings& settings);
 // The first error in the output of psql or of a script. If there is none, the last line.
 std::string error_in(const std::string& output);
+// Why a step with this output has failed. Empty: the output is empty.
+std::string setup_failure_in(const std::string& output);
 
 // The command, run as PostgreSQL's user if fluxpgd is root and the user exists.
 std::vector<std::string> as_postgres(const Settings& settings, std::vector<std::string> command);

@@ -8,6 +8,7 @@
 #include "supervisor/daemon/config/render/postgresql.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/memory.hpp"
+#include "supervisor/daemon/postgres/database_setup.hpp"
 
 namespace fluxpg::runtime {
 
@@ -60,6 +61,7 @@ Expected<bool, std::string> write_patroni_config(const Settings& settings, const
   in.parameters = run.parameters;
   in.data_dir = settings.postgres_data_dir;
   in.creation = creation_settings(settings);
+  if (!setup_steps(settings).empty()) in.after_creation = settings.setup_program + " --close";
   in.postgresql_conf = (std::filesystem::path(settings.patroni_config_file).parent_path() / "postgresql.conf").string();
   const auto volume = volume_of(settings.postgres_data_dir);
   const std::string sized = render::postgresql_conf({memory_limit(), volume ? volume->bytes : 0, settings.postgres_data_dir});

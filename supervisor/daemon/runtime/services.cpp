@@ -30,6 +30,7 @@ void Services::start() {
   services_.push_back(make_vitals(surroundings_));
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
   services_.push_back(make_creation(surroundings_));
+  services_.push_back(make_setup_watch(surroundings_));
   services_.push_back(make_import_watch(surroundings_));
   services_.push_back(make_own_certificate(surroundings_));
   services_.push_back(make_capture(surroundings_));

@@ -80,7 +80,9 @@ void Bootstrap::commit(const Now& now, const Observation& observed, Effects& out
   if (plan.database && holds(Guard::kDatabaseIsNamed)) {
     txn.writes.push_back(etcd::Put{record::patroni_initialize_key(app), plan.database->system_id, {}});
   }
-  if (!plan.database) txn.writes.push_back(etcd::Put{record::setup_key(app), record::to_json(record::SetupProgress{}), {}});
+  // A kept database is not set up again. It still gets the key, because a missing key would mean that an operator has ended the set-up.
+  const record::SetupProgress setup{plan.database.has_value(), {}};
+  txn.writes.push_back(etcd::Put{record::setup_key(app), record::to_json(setup), {}});
   commit_at_ = now.boot + seconds(3);
   out.ask_own(ViewChange{}, std::move(txn), seconds(3));
 }

@@ -23,6 +23,7 @@ class Database {
   void take(const Now& now, const PostgresReplied& input) { of_cluster_.failover.handle(now, input); }
   void take(const Now& now, const WalReceiverEnded& input, Effects& out) { of_cluster_.failover.handle(now, input, out); }
   bool take(const Now& now, const PrimarySick& input) { return of_cluster_.failover.handle(now, input); }
+  void take(const SetupSeen& input) { of_cluster_.setup.handle(input); }
   void take(const Now& now, const SetupStepEnded& input) { of_cluster_.setup.handle(now, input); }
 
   void tick(const Now& now, const Observation& observed, bool is_remover, Effects& out);

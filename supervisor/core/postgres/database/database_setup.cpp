@@ -12,12 +12,16 @@ using record::SetupProgress;
 namespace {
 
 constexpr Duration kEvery = seconds(1);
-constexpr Duration kEveryElsewhere = seconds(10);  // on the other nodes, which only show the progress
-constexpr Duration kLongestPause = seconds(30);    // after a failed step; it doubles from kEvery
+constexpr Duration kLongestPause = seconds(30);  // after a failed step; it doubles from kEvery
 constexpr Duration kAnswerWithin = seconds(3);
 
 const SetupStep* find(const std::vector<SetupStep>& steps, const std::string& name) {
   return find_where(steps, [&](const SetupStep& step) { return step.name == name; });
+}
+
+bool is_repeatable(const std::vector<SetupStep>& steps, const std::string& name) {
+  const SetupStep* step = find(steps, name);
+  return step != nullptr && step->repeatable;
 }
 
 // True while the file that failed is unchanged. Then no file runs.
@@ -35,11 +39,19 @@ SetupProgress fail(SetupProgress progress, const std::vector<SetupStep>& steps, 
   progress.failed = name;
   progress.content = step == nullptr ? "" : step->content;
   progress.error = std::move(error);
-  std::erase_if(progress.done, [&](const std::string& each) {
-    const SetupStep* done = find(steps, each);
-    return done != nullptr && done->repeatable;
-  });
+  std::erase_if(progress.done, [&](const std::string& each) { return is_repeatable(steps, each); });
   return progress;
+}
+
+// A script may write files into the folder, and these must not become steps. So steps come and go only after a failure.
+void refresh(std::vector<SetupStep>& steps, const std::vector<SetupStep>& found, const SetupProgress& progress) {
+  if (!progress.failed.empty()) {
+    steps = found;
+    return;
+  }
+  for (SetupStep& step : steps) {
+    if (const SetupStep* present = find(found, step.name)) step.content = present->content;
+  }
 }
 
 }  // namespace
@@ -56,9 +68,7 @@ std::optional<SetupProgress> next_progress(SetupProgress progress, const std::ve
       return progress;
     }
     // Another node is the primary now, or the daemon was restarted. The file may have run in part.
-    const SetupStep* step = find(steps, progress.running);
-    const bool again = step != nullptr && step->repeatable;
-    if (!again && holds(Guard::kSetupRunsOnce))
+    if (!is_repeatable(steps, progress.running) && holds(Guard::kSetupRunsOnce))
       return fail(std::move(progress), steps, "it was interrupted, and may have been run in part");
   }
   if (find(steps, progress.failed) == nullptr) progress.failed = progress.content = progress.error = "";
@@ -66,6 +76,7 @@ std::optional<SetupProgress> next_progress(SetupProgress progress, const std::ve
   const auto next = std::ranges::find_if_not(steps, is_done);
   if (next == steps.end()) {
     progress.finished = true;
+    progress.running.clear();
     return progress;
   }
   if (!next->repeatable && is_stopped(progress, steps)) return std::nullopt;
@@ -75,25 +86,25 @@ std::optional<SetupProgress> next_progress(SetupProgress progress, const std::ve
 }
 
 void DatabaseSetup::tick(const Now& now, const Observation& observed, Effects& out) {
+  if (!steps_) steps_ = observed.config.setup;
   primary_ = observed.postgres.role == PostgresRole::kPrimary;
-  const bool concerned = primary_ || !work_.step.empty() || !observed.config.setup.empty();
-  if (settled_ || !concerned || !observed.config.runs_patroni || !observed.view.patroni_initialized() || now.boot < next_) return;
+  const bool concerned = primary_ || is_closed_ || !work_.step.empty() || !steps_->empty();
+  if (is_settled() || !concerned || !observed.config.runs_patroni || !observed.view.patroni_initialized() || now.boot < next_) return;
   // A read from before the last write would begin the same step again.
   if (std::exchange(asking_, true) && holds(Guard::kSetupAsksInTurn)) return;
   pauses_ = now.boot < pause_ends_;
-  next_ = now.boot + (primary_ ? kEvery : kEveryElsewhere);
+  next_ = now.boot + kEvery;
   out.ask(Step::kRead, observed.view.voter(), etcd::Range{record::setup_key(observed.config.app), false, false, 1, false}, kAnswerWithin);
 }
 
 void DatabaseSetup::handle(const Observation& observed, SetupProgressStep step, const etcd::Result& result, Effects& out) {
   asking_ = false;
-  if (!result) return;  // tick() reads it again
+  if (!result || !steps_) return;  // tick() reads it again
   if (step == Step::kRead) {
     if (const auto* range = std::get_if<etcd::RangeResult>(&*result)) read(observed, *range, out);
   } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*result); txn != nullptr && txn->succeeded) {
     progress_ = writing_;
     next_ = TimePoint{};
-    settled_ = progress_.finished;
     run(out);
   }
 }
@@ -101,14 +112,25 @@ void DatabaseSetup::handle(const Observation& observed, SetupProgressStep step, 
 void DatabaseSetup::read(const Observation& observed, const etcd::RangeResult& range, Effects& out) {
   const auto progress = range.kvs.empty() ? SetupProgress{true, {}} : record::setup_from_json(range.kvs.front().value);
   progress_ = progress ? *progress : SetupProgress{false, {}, "", {}, "its record in etcd", "", progress.error()};
-  settled_ = progress_.finished;
-  if (!progress_.error.empty() && progress_.error != told_) out.warn(problem(observed));
-  told_ = progress_.error;
+  has_read_ = true;
+  has_key_ = !range.kvs.empty();
+  const std::string stopped = problem(observed);
+  if (!stopped.empty() && stopped != told_) out.warn(stopped);
+  told_ = stopped;
   const bool own = progress_.node == observed.self() && progress_.running == work_.step && !work_.step.empty();
   if (own && !started_) return run(out);  // the answer to the write was lost
-  if (settled_ || !progress || !(primary_ || own)) return;
-  const auto next = next_progress(progress_, observed.config.setup, observed.self(), work_);
+  if (is_settled() || !progress || !(primary_ || own)) return;
+  if (!has_key_) return admit(out);
+  advance(observed, range.kvs.front(), out);
+}
+
+void DatabaseSetup::advance(const Observation& observed, const etcd::KeyValue& stored, Effects& out) {
+  std::vector<SetupStep> steps = *steps_;
+  // If etcd's data was lost, the set-up counts as finished, and nobody knows which files have run. The other steps can be made up for.
+  if (progress_.finished) std::erase_if(steps, [](const SetupStep& step) { return !step.repeatable; });
+  const auto next = next_progress(progress_, steps, observed.self(), work_);
   if (!next) return;
+  if (progress_.finished && next->running.empty() && *next == progress_) return admit(out);
   if (!next->running.empty()) {
     if (pauses_) return;
     work_ = {next->running, std::nullopt};
@@ -118,8 +140,7 @@ void DatabaseSetup::read(const Observation& observed, const etcd::RangeResult& r
   asking_ = true;
   const std::string key = record::setup_key(observed.config.app);
   out.ask(Step::kWrite, observed.view.voter(),
-          etcd::Txn{{{etcd::Compare::What::kModRevision, key, range.kvs.front().mod_revision}},
-                    {etcd::Put{key, record::to_json(writing_), {}}}},
+          etcd::Txn{{{etcd::Compare::What::kModRevision, key, stored.mod_revision}}, {etcd::Put{key, record::to_json(writing_), {}}}},
           kAnswerWithin);
 }
 
@@ -129,22 +150,70 @@ void DatabaseSetup::run(Effects& out) {
   out.push(RunSetupStep{progress_.running});
 }
 
+void DatabaseSetup::admit(Effects& out) {
+  if (!primary_ || pauses_ || admits_ || !doubt().empty()) return;
+  admits_ = true;
+  out.info(std::string("the first set-up of the database: ") + kAdmitClients);
+  out.push(RunSetupStep{kAdmitClients});
+}
+
+std::string DatabaseSetup::doubt() const {
+  // An operator who deletes the key takes the database as it is.
+  if (!is_closed_ || !has_key_ || !progress_.finished) return "";
+  if (is_restored_) return "the database comes from a backup of a time before its set-up had ended";
+  const auto is_unrecorded = [&](const SetupStep& step) { return !step.repeatable && !contains(progress_.done, step.name); };
+  const SetupStep* file = find_where(*steps_, is_unrecorded);
+  return file == nullptr ? "" : "etcd has no record of whether " + file->name + " has run";
+}
+
 void DatabaseSetup::handle(const Now& now, const SetupStepEnded& ended) {
-  if (ended.step != work_.step) return;  // it has counted as interrupted, and another step has begun
-  work_.error = ended.error;
+  if (ended.step == kAdmitClients) {
+    admits_ = false;
+    admit_error_ = ended.error;
+    if (ended.error.empty()) is_closed_ = false;
+  } else if (ended.step == work_.step) {
+    work_.error = ended.error;
+  } else {
+    return;  // it has counted as interrupted, and another step has begun
+  }
   pause_ = ended.error.empty() ? Duration::zero() : std::clamp<Duration>(pause_ * 2, kEvery, kLongestPause);
   pause_ends_ = now.boot + pause_;
   next_ = TimePoint{};
 }
 
+void DatabaseSetup::handle(const SetupSeen& seen) {
+  if (seen.is_closed && !is_closed_) next_ = TimePoint{};
+  is_closed_ = seen.is_closed;
+  is_restored_ = seen.is_restored;
+  // If the running file fails, the content that has run must be recorded, and not a correction that came meanwhile.
+  const bool works = progress_.running == work_.step && !work_.step.empty();
+  if (steps_ && !works) refresh(*steps_, seen.steps, progress_);
+}
+
 std::string DatabaseSetup::problem(const Observation& observed) const {
-  if (progress_.error.empty()) return "";
-  const SetupStep* step = find(observed.config.setup, progress_.failed);
-  const std::string what = "the first set-up of the database stopped at " + progress_.failed + ": " + progress_.error;
-  if (step != nullptr && step->repeatable) return what + ". It is tried again within 30 s";
-  return what +
-         ". What comes after it was not run. The file is run again once it has changed; or do the rest by hand, and then: etcdctl del " +
-         record::setup_key(observed.config.app);
+  if (!has_read_ || is_settled()) return "";
+  const std::string by_hand = "by hand, and then: etcdctl del " + record::setup_key(observed.config.app);
+  if (const std::string why = doubt(); !why.empty())
+    return "the first set-up of the database may be incomplete, because " + why + ". Clients stay out. Check the data, do the rest " +
+           by_hand;
+  if (progress_.error.empty()) {
+    if (admit_error_.empty() || !primary_) return "";
+    return "the first set-up of the database is done, but clients could not be admitted: " + admit_error_ +
+           ". It is tried again within 30 s";
+  }
+  if (progress_.running == progress_.failed && !is_repeatable(*steps_, progress_.failed)) return "";  // the corrected file runs
+  const std::string what =
+      "the first set-up of the database stopped at " + progress_.failed + ": " + progress_.error + (is_closed_ ? ". Clients stay out" : "");
+  if (is_repeatable(*steps_, progress_.failed)) return what + ". It is tried again within 30 s";
+  return what + ". What comes after it was not run. The file is run again once it has changed; or do the rest " + by_hand;
+}
+
+std::string DatabaseSetup::unfinished(const Observation& observed) const {
+  const bool has_work = has_read_ && !progress_.finished && !steps_->empty();
+  if (!(is_closed_ || has_work) || !problem(observed).empty()) return "";
+  if (progress_.finished) return "the first set-up of the database has run, and the primary has not admitted clients yet";
+  const std::string step = progress_.running.empty() ? "" : " (" + progress_.running + ")";
+  return "the first set-up of the database is under way" + step + ", and clients are admitted when it is done";
 }
 
 std::optional<Activity> DatabaseSetup::doing(const Observation& observed) const {

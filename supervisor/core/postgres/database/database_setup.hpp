@@ -1,4 +1,4 @@
-// Sets up the database of a new cluster. The primary runs each step once, and stores the progress in etcd.
+// Sets up the database of a new cluster. The primary runs each step once, and stores the progress in etcd, and then admits clients.
 #pragma once
 
 #include <optional>
@@ -26,18 +26,32 @@ class DatabaseSetup {
   void tick(const Now& now, const Observation& observed, Effects& out);
   void handle(const Observation& observed, SetupProgressStep step, const etcd::Result& result, Effects& out);
   void handle(const Now& now, const SetupStepEnded& ended);
+  void handle(const SetupSeen& seen);
 
   // Why the setup has stopped. Empty: it has not.
   std::string problem(const Observation& observed) const;
+  // Says that the set-up is under way. Empty: it is done, or has stopped.
+  std::string unfinished(const Observation& observed) const;
   std::optional<Activity> doing(const Observation& observed) const;
 
  private:
   using Step = SetupProgressStep;
   void read(const Observation& observed, const etcd::RangeResult& range, Effects& out);
+  void advance(const Observation& observed, const etcd::KeyValue& stored, Effects& out);
   void run(Effects& out);
+  void admit(Effects& out);
+  // Why a database whose set-up is finished in etcd may still be incomplete. Empty: there is no such reason.
+  std::string doubt() const;
+  bool is_settled() const { return has_read_ && progress_.finished && !is_closed_; }
 
-  bool settled_ = false;  // finished, or not needed
-  bool asking_ = false;   // a request to etcd is open
+  std::optional<std::vector<SetupStep>> steps_;  // nullopt: before the first tick
+  bool is_closed_ = false;                       // see SetupSeen
+  bool is_restored_ = false;
+  bool has_read_ = false;
+  bool has_key_ = false;
+  bool admits_ = false;  // the runtime has the step kAdmitClients
+  std::string admit_error_;
+  bool asking_ = false;  // a request to etcd is open
   bool primary_ = false;
   TimePoint next_{};
   Duration pause_{};  // between a failed step and the next one

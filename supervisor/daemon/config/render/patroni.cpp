@@ -90,6 +90,7 @@ void bootstrap(YAML::Emitter& out, const PatroniInputs& in) {
     text(out, "max_wal_senders", std::to_string(kMaxConnections));
     for (const auto& [name, value] : in.parameters) text(out, name.c_str(), value);
   }
+  if (!in.after_creation.empty()) text(out, "post_bootstrap", in.after_creation);
   out << YAML::Key << "initdb" << YAML::Value << YAML::BeginSeq;
   out << YAML::BeginMap;
   text(out, "encoding", "UTF8");

@@ -32,6 +32,15 @@ TEST(SetupSteps, DatabaseComesBeforeFiles) {
   EXPECT_EQ(setup_steps(settings)[2].content, steps[2].content);
 }
 
+TEST(SetupSteps, TakesFilesOfOfficialImage) {
+  const test::Scratch scratch;
+  Settings settings;
+  settings.setup_dir = scratch / "";
+  for (const char* file : {"1.sql.xz", "2.sql.zst", ".old.sql", "3.dump", "4.sql.bz2"}) scratch.write(file, "x");
+  EXPECT_EQ(names(setup_steps(settings)), (std::vector<std::string>{"1.sql.xz", "2.sql.zst"}));
+  EXPECT_EQ(ignored_setup_files(settings), (std::vector<std::string>{"3.dump", "4.sql.bz2"}));
+}
+
 TEST(SetupFault, NamesSetting) {
   Settings settings;
   settings.user = "replicator";
@@ -48,6 +57,11 @@ TEST(ErrorIn, FirstErrorOrLastLine) {
   EXPECT_EQ(error_in("NOTICE:  x\npsql:1.sql:3: ERROR:  no table\nLINE 1: secret\n"), "psql:1.sql:3: ERROR:  no table");
   EXPECT_EQ(error_in("1.sh\n1.sh: line 2: foo: command not found\n\n"), "1.sh: line 2: foo: command not found");
   EXPECT_EQ(error_in(""), "");
+}
+
+TEST(SetupFailureIn, LastLineIsNotTakenForCause) {
+  EXPECT_EQ(setup_failure_in("psql:1.sql:3: ERROR:  no table\n"), "psql:1.sql:3: ERROR:  no table");
+  EXPECT_EQ(setup_failure_in("INSERT 0 1\n"), "it ended with an error, and its last output was: INSERT 0 1");
 }
 
 }  // namespace

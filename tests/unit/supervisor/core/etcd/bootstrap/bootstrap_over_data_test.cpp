@@ -271,6 +271,7 @@ TEST_F(BootstrapOverData, CommitWritesDatabaseIdForPatroni) {
   core.etcd.answer(txns[0]);
   ASSERT_EQ(core.etcd.keys.count(record::patroni_initialize_key("app")), 1U);
   EXPECT_EQ(core.etcd.keys.at(record::patroni_initialize_key("app")).value, kDatabase);
+  EXPECT_TRUE(record::setup_from_json(core.etcd.keys.at(record::setup_key("app")).value).value().finished) << "no file runs again";
   core.read(), core.read();
   EXPECT_EQ(core.view.founded()->database, copy(1, 500));
   EXPECT_EQ(core.view.database(), kDatabase) << "known before Patroni has started";

@@ -27,6 +27,7 @@ class DatabaseSetupTest : public ::testing::Test {
     for (int quiet = 0; quiet < 3; ++quiet) {
       core.pass(seconds(31));
       core.postgres.role = primary ? PostgresRole::kPrimary : PostgresRole::kReplica;
+      setup.handle(SetupSeen{closed, restored, core.config.setup});
       setup.tick(core.now, core.observed(), core.out);
       for (std::vector<Asked> asked = core.asked(); !asked.empty(); asked = core.asked()) {
         const bool lost = lost_answers-- > 0;
@@ -38,6 +39,7 @@ class DatabaseSetupTest : public ::testing::Test {
       for (const RunSetupStep& step : core.done<RunSetupStep>()) {
         ran.push_back(step.name);
         if (dies_in == step.name) return ran;
+        if (step.name == kAdmitClients && errors[step.name].empty()) closed = false;
         setup.handle(core.now, SetupStepEnded{step.name, errors[step.name]});
       }
     }
@@ -51,6 +53,8 @@ class DatabaseSetupTest : public ::testing::Test {
   std::map<std::string, std::string> errors;
   std::string dies_in;
   int lost_answers = 0;
+  bool closed = false;  // the database keeps clients out
+  bool restored = false;
 };
 
 using Steps = std::vector<std::string>;
@@ -205,6 +209,117 @@ TEST_F(DatabaseSetupTest, EmptySetupIsFinishedAtOnce) {
   core.config.setup.clear();
   EXPECT_EQ(run(here), Steps{});
   EXPECT_TRUE(progress().finished);
+}
+
+TEST_F(DatabaseSetupTest, FileThatAppearsDuringSetupIsNoStep) {
+  dies_in = "1.sql";
+  run(here);
+  core.config.setup.push_back({"unpacked.sql", "c"});
+  here.handle(core.now, SetupStepEnded{"1.sql", ""});
+  EXPECT_EQ(run(here), Steps{"2.sh"});
+}
+
+TEST_F(DatabaseSetupTest, CorrectionDuringFailingRunCounts) {
+  dies_in = "1.sql";
+  run(here);
+  core.config.setup[1].content = "corrected";
+  run(here);
+  dies_in = "";
+  here.handle(core.now, SetupStepEnded{"1.sql", "ERROR: no such table"});
+  EXPECT_EQ(run(here), (Steps{"database", "1.sql", "2.sh"}));
+}
+
+class ClosedDatabaseTest : public DatabaseSetupTest {
+ protected:
+  ClosedDatabaseTest() { closed = true; }
+  bool says(const DatabaseSetup& setup, const std::string& words) {
+    return setup.problem(core.observed()).find(words) != std::string::npos;
+  }
+  bool is_well(const DatabaseSetup& setup) { return setup.problem(core.observed()).empty() && setup.unfinished(core.observed()).empty(); }
+  void lose_etcd() { core.etcd.put(kKey, record::to_json(SetupProgress{true, {}})); }
+};
+
+TEST_F(ClosedDatabaseTest, ClientsAreAdmittedLast) {
+  dies_in = "2.sh";
+  EXPECT_EQ(run(here), (Steps{"database", "1.sql", "2.sh"}));
+  EXPECT_NE(here.unfinished(core.observed()).find("under way (2.sh)"), std::string::npos);
+  here.handle(core.now, SetupStepEnded{"2.sh", ""});
+  EXPECT_EQ(run(here), Steps{kAdmitClients});
+  EXPECT_TRUE(is_well(here));
+}
+
+TEST_F(ClosedDatabaseTest, NextPrimaryAdmitsClientsAndStandbyWaits) {
+  dies_in = kAdmitClients;
+  run(here);
+  dies_in = "";
+  EXPECT_EQ(run(next, false), Steps{});
+  EXPECT_NE(next.unfinished(core.observed()), "");
+  EXPECT_EQ(run(next), Steps{kAdmitClients});
+  EXPECT_TRUE(is_well(next));
+}
+
+TEST_F(ClosedDatabaseTest, LateSightOfClosedDatabaseStillAdmitsClients) {
+  closed = false;
+  run(here);
+  closed = true;
+  EXPECT_EQ(run(here), Steps{kAdmitClients});
+}
+
+TEST_F(ClosedDatabaseTest, FailedFileKeepsClientsOutUntilKeyIsDeleted) {
+  errors["1.sql"] = "ERROR: no such table";
+  EXPECT_EQ(run(here), (Steps{"database", "1.sql", "database"}));
+  EXPECT_TRUE(says(here, "Clients stay out"));
+  EXPECT_TRUE(says(here, "etcdctl del " + kKey));
+  EXPECT_EQ(here.unfinished(core.observed()), "");
+  core.etcd.keys.erase(kKey);
+  EXPECT_EQ(run(here), Steps{kAdmitClients});
+  EXPECT_TRUE(is_well(here));
+}
+
+TEST_F(ClosedDatabaseTest, RemovedFilesAdmitClients) {
+  errors["1.sql"] = "ERROR: no such table";
+  run(here);
+  core.config.setup.clear();
+  EXPECT_EQ(run(here), Steps{kAdmitClients});
+}
+
+TEST_F(ClosedDatabaseTest, FailedAdmissionIsToldAndRepeated) {
+  errors[kAdmitClients] = "FATAL: the database system is shutting down";
+  EXPECT_GT(std::ranges::count(run(here), kAdmitClients), 1);
+  EXPECT_TRUE(says(here, "clients could not be admitted: FATAL"));
+  errors.clear();
+  EXPECT_EQ(run(here), Steps{kAdmitClients});
+  EXPECT_TRUE(is_well(here));
+}
+
+TEST_F(ClosedDatabaseTest, LostRecordRunsNoFileAndAsksOperator) {
+  lose_etcd();
+  EXPECT_EQ(run(here), Steps{"database"}) << "this step takes the superuser's rights back";
+  EXPECT_TRUE(says(here, "no record of whether 1.sql has run"));
+  core.etcd.keys.erase(kKey);
+  EXPECT_EQ(run(here), Steps{kAdmitClients});
+}
+
+TEST_F(ClosedDatabaseTest, LostRecordWithoutFilesNeedsNoOperator) {
+  core.config.setup.resize(1);
+  lose_etcd();
+  EXPECT_EQ(run(here), (Steps{"database", kAdmitClients}));
+}
+
+TEST_F(ClosedDatabaseTest, LostRecordLeavesOpenDatabaseAlone) {
+  closed = false;
+  lose_etcd();
+  EXPECT_EQ(run(here), Steps{});
+  EXPECT_TRUE(is_well(here));
+}
+
+TEST_F(ClosedDatabaseTest, BackupOfUnfinishedSetupAsksOperator) {
+  restored = true;
+  core.config.setup.clear();
+  EXPECT_EQ(run(here), Steps{});
+  EXPECT_TRUE(says(here, "comes from a backup"));
+  core.etcd.keys.erase(kKey);
+  EXPECT_EQ(run(here), Steps{kAdmitClients});
 }
 
 }  // namespace
