@@ -144,6 +144,10 @@ void define_init(CLI::App& app, Options& o) {
   verb->add_option("--cpu", r.cpu, "cores")->needs(flux);
   verb->add_option("--ram", r.ram, "memory in MB")->needs(flux);
   verb->add_option("--hdd", r.hdd, "disk in GB")->needs(flux);
+  CLI::Option* from = verb->add_option("--from", r.old_specification, "import from an app with flux-pg-cluster: its specification, or -");
+  from->type_name("FILE")->needs(flux);
+  verb->add_option("--old-hosts", r.old_hosts, "the addresses of that app's hosts")->needs(from);
+  verb->add_option("--database", r.old_database, "the database to import; default: the one that the application uses")->needs(from);
   verb->callback([&o] { o.new_cluster.app = o.app; });
 }
 

@@ -6,6 +6,7 @@ import pathlib
 import subprocess
 import tempfile
 import unittest
+from urllib.parse import quote
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 PROGRAM = pathlib.Path(os.environ.get("FLUXPG_BUILD", ROOT / "build")).resolve() / "bin/fluxpgctl"
@@ -112,6 +113,141 @@ class Init(unittest.TestCase):
                          "BACKUP_CIPHER_PASS=" + "x" * 48, "ALERT_WEBHOOK=https://alerts.example.com/hook", "LOCAL_READS=on",
                          "POSTGRES_SETTINGS=work_mem=16MB,jit=off")
         self.assertEqual(len(json.loads(done.stdout)["environmentParameters"]), 17)
+
+
+OLD_PASSWORD = "Xq7@k/9:z#%41 ü?"
+OWN_PASSWORD = "Zr4@m/8?w#1"
+OLD_URL = f"postgresql://postgres:{quote(OLD_PASSWORD, safe='')}@"
+N8N = ["DB_TYPE=postgresdb", "DB_POSTGRESDB_HOST=pgcluster", "DB_POSTGRESDB_PORT=5433", "DB_POSTGRESDB_DATABASE=n8n",
+       "DB_POSTGRESDB_USER=postgres", f"DB_POSTGRESDB_PASSWORD={OLD_PASSWORD}"]
+
+
+def old_app(*clients, own=(), **fields):
+    """Each client is a list of variables. `own` and `fields` change the database's component."""
+    server = {"name": "pgcluster", "repotag": "runonflux/flux-pg-cluster:latest", "cpu": 0.5, "ram": 4000, "hdd": 50,
+              "containerPorts": [5433, 5432], "ports": [15433, 15432],
+              "environmentParameters": [f"POSTGRES_SUPERUSER_PASSWORD={OLD_PASSWORD}", "SSL_ENABLED=true", *own], **fields}
+    others = [{"name": f"web{n}", "repotag": "example.com/web:1", "environmentParameters": each} for n, each in enumerate(clients)]
+    return {"version": 8, "name": "Shop", "compose": [*others, server]}
+
+
+class InitFromOldApp(unittest.TestCase):
+    def init(self, app, *arguments, hosts="198.18.0.1,198.18.0.2", path="-", code=0):
+        """Returns the standard output and the messages, in which no secret may be."""
+        done = subprocess.run([PROGRAM, "init", "--flux", "--from", path, *(["--old-hosts", hosts] if hosts else []), *arguments],
+                              input=app if isinstance(app, bytes) else json.dumps(app).encode(), capture_output=True)
+        said = done.stderr.decode()
+        self.assertEqual(done.returncode, code, said)
+        self.assertNotRegex(said, "Xq7|Zr4|[0-9a-f]{48}")
+        return done.stdout, said
+
+    def made(self, app, *arguments, **options):
+        component, said = self.init(app, *arguments, **options)
+        return variables(json.loads(component)["environmentParameters"]), said
+
+    def assert_refused(self, app, cause, *arguments, **options):
+        with self.subTest(cause):
+            component, said = self.init(app, *arguments, code=64, **options)
+            self.assertIn(cause, said)
+            self.assertEqual((component, said.count("\n")), (b"", 1))
+
+    def test_layout_of_n8n(self):
+        env, said = self.made(old_app(N8N, own=["POSTGRES_DB=n8n"]))
+        self.assertEqual(env["IMPORT_FROM"], OLD_URL + "198.18.0.1:15432,198.18.0.2:15432/n8n?target_session_attrs=primary&sslmode=require")
+        self.assertEqual((env["POSTGRES_DB"], env["POSTGRES_SUPERUSER_PASSWORD"]), ("n8n", OLD_PASSWORD))
+        self.assertFalse({"POSTGRES_USER", "POSTGRES_PASSWORD", "SSL_ENABLED"} & env.keys())
+        self.assertIn("imports the database n8n, as named in DB_POSTGRESDB_DATABASE of the component web0.", said)
+        self.assertIn("The role postgres keeps its password", said)
+        self.assertNotRegex(said, "NOT|Change the host")
+
+    def test_layout_of_deploy_with_git(self):
+        env, said = self.made(old_app([f"DATABASE_URL={OLD_URL}pg:5433/appdb?sslmode=require"], name="pg"))
+        self.assertIn(":15432/appdb?", env["IMPORT_FROM"])
+        self.assertEqual(env["POSTGRES_SUPERUSER_PASSWORD"], OLD_PASSWORD)
+        self.assertIn("appdb, as named in DATABASE_URL", said)
+
+    def test_component_keeps_its_name_and_its_room(self):
+        for arguments, hdd in (([], 50), (["--hdd", "30"], 30)):
+            made = json.loads(self.init(old_app(N8N), *arguments)[0])
+            self.assertEqual([made[name] for name in ("name", "cpu", "ram", "hdd")], ["pgcluster", 1, 4000, hdd])
+
+    def test_own_role_keeps_its_login_in_each_spelling(self):
+        encoded = quote(OWN_PASSWORD, safe="")
+        for client in ([f"URL=postgres://web:{encoded}@pgcluster:5433/my%20shop"],
+                       [f"URL='postgres://web:{OWN_PASSWORD}@PGcluster/my shop'"],
+                       [f"URL=postgresql+asyncpg://web:{encoded}@fluxpgcluster_Shop:5432/other?dbname=my%20shop"],
+                       [f"URL=jdbc:postgresql://198.18.0.2:15432/my%20shop?user=web&password={encoded}"],
+                       ["PGHOST=pgcluster", "PGDATABASE=my shop", "PGUSER=web", f"PGPASSWORD={OWN_PASSWORD}"],
+                       ["a__db__host=pgcluster:5433", "a__db__name=my shop", "a__db__username=web", f"a__db__passwd={OWN_PASSWORD}"]):
+            with self.subTest(client):
+                env, said = self.made(old_app(client))
+                self.assertEqual([env["POSTGRES_" + name] for name in ("DB", "USER", "PASSWORD")], ["my shop", "web", OWN_PASSWORD])
+                self.assertIn(":15432/my%20shop?", env["IMPORT_FROM"])
+                self.assertRegex(env["POSTGRES_SUPERUSER_PASSWORD"], "^[0-9a-f]{48}$")
+                self.assertIn("The role web keeps its password", said)
+                self.assertEqual("Change the host" in said, "pgcluster:5433" not in client[0])
+
+    def test_weak_password_is_replaced(self):
+        for user, variable in (("postgres", "POSTGRES_SUPERUSER_PASSWORD"), ("web", "POSTGRES_PASSWORD")):
+            env, said = self.made(old_app([f"URL=postgres://{user}:Xq7@pgcluster:5433/shop"], own=["POSTGRES_SUPERUSER_PASSWORD=Xq7"]))
+            self.assertRegex(env[variable], "^[0-9a-f]{48}$")
+            self.assertIn("//postgres:Xq7@", env["IMPORT_FROM"])
+            self.assertRegex(said, f"The role {user} gets a NEW password, because .* weak.* the value of {variable}")
+
+    def test_messages_follow_what_was_set(self):
+        env, said = self.made(old_app(N8N), "--set", f"POSTGRES_SUPERUSER_PASSWORD={OWN_PASSWORD}", "POSTGRES_DB=flows")
+        self.assertIn("/n8n?", env["IMPORT_FROM"])
+        self.assertIn("The role postgres gets a NEW password.", said)
+        self.assertIn("connect to the database flows at pgcluster:5433", said)
+
+    def test_what_stays_behind_is_named(self):
+        clients = [[f"URL=postgres://{user}:{OWN_PASSWORD}@pgcluster:5433/{database}"]
+                   for user, database in (("stats", "figures"), ("web", "shop"), ("worker", "shop"))]
+        app = old_app(*clients, own=["POSTGRES_DB=first", "SSL_ENABLED=false"])
+        self.assert_refused(app, "several databases (figures in URL of the component web0, shop in URL of the component web1)")
+        env, said = self.made(app, "--database", "shop")
+        self.assertEqual((env["POSTGRES_USER"], env["IMPORT_FROM"].split("/")[-1]), ("web", "shop?target_session_attrs=primary"))
+        for part in ("shop, as named in --database", "NOT import the database figures", "NOT import the database first",
+                     "worker loses its login", "unencrypted"):
+            self.assertIn(part, said)
+
+    def test_database_is_never_guessed(self):
+        for client in ([], [f"URL={OLD_URL}db.example.com/shop"], ["URL=mysql://pgcluster/shop"], [f"URL={OLD_URL}pgcluster:5433"],
+                       [f"URL={OLD_URL}pgcluster/${{NAME}}"], ["DB_HOST=pgcluster", "DB_USER=postgres"], [*N8N, "OTHER_HOST=pgcluster"],
+                       ["URL=postgres://pgcluster:1/Xq7@db.example.com/shop"]):
+            app = old_app(client, own=["POSTGRES_DB=appdb"])
+            self.assert_refused(app, "--database NAME (POSTGRES_DB of the old server is appdb)")
+            self.assertIn("/appdb?", self.made(app, "--database", "appdb")[0]["IMPORT_FROM"])
+
+    def test_file_is_read_as_people_save_it(self):
+        app = old_app(N8N, containerPorts=["5432"], ports=["15432"], repotag="example.com:5000/copy/flux-pg-cluster")
+        expected = self.made(old_app(N8N))[0]["IMPORT_FROM"]
+        path = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "old app.json"
+        for content in (app, {"status": "success", "data": app}, {**app, "enterprise": "c2VhbGVk"}):
+            text = json.dumps(content, indent=2, ensure_ascii=False).replace("\n", "\r\n")
+            for encoding in ("utf-8", "utf-16-le", "utf-16-be"):
+                path.write_bytes(("\ufeff" + text).encode(encoding))
+                env, _ = self.made(b"", path=path, hosts="198.18.0.1:16137, 198.18.0.2:15432 198.18.0.1")
+                self.assertEqual(env["IMPORT_FROM"], expected)
+        self.made(json.dumps(app).encode().ljust(1 << 20))
+
+    def test_bad_input_gets_one_sentence(self):
+        good = old_app(N8N)
+        text = json.dumps(good).encode()
+        for app, cause in ((b"", "empty"), (text[:-9], "not valid JSON"), (text.ljust((1 << 20) + 1), "1 MB"), ([good], "compose"),
+                           (b"[" * 400000 + b"]" * 400000, "compose"), ({"compose": [1, None, {"repotag": []}]}, "No component"),
+                           ({"status": "error", "data": {"message": "Application not found"}}, "Flux API"),
+                           ({"status": "success", "data": {**good, "compose": [], "enterprise": "c2VhbGVk"}}, "encrypted"),
+                           (old_app(N8N, repotag="postgres:15"), "No component"), ({"compose": good["compose"] * 2}, "Several"),
+                           (old_app(N8N, ports=[15433]), "does not publish"), (old_app(N8N, ports=[1, "x"]), "does not publish"),
+                           (old_app(N8N, environmentParameters=None), "POSTGRES_SUPERUSER_PASSWORD")):
+            self.assert_refused(app, cause)
+        for hosts in ("", " , ", "198.18.0.1:5432", "2001:db8::1", OLD_URL + "198.18.0.1"):
+            self.assert_refused(good, "--old-hosts", hosts=hosts)
+        for path in ("/", "", text[:200] + b"Xq7"):
+            self.assert_refused(b"", "cannot be read", path=path)
+        self.assert_refused(good, "1 to 63", "--database", "")
+        self.assert_refused(good, "leave out one", "--set", f"IMPORT_FROM={OLD_URL}198.18.0.1/shop")
 
 
 if __name__ == "__main__":

@@ -25,19 +25,20 @@ std::string new_secret() {
   return text;
 }
 
+}  // namespace
+
 bool is_word(const std::string& text, std::string_view signs) {
   return std::ranges::all_of(
       text, [&](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || signs.find(c) != std::string::npos; });
 }
 
-}  // namespace
+std::string shown_name(const std::string& name, const char* placeholder) { return is_word(name, "_-.") ? name : placeholder; }
 
 std::string how_to_connect(const runtime::Settings& settings, const std::string& host) {
   const bool has_role = !settings.user.empty();
-  const auto shown = [](const std::string& name, const char* placeholder) { return is_word(name, "_-.") ? name : placeholder; };
   const char* unnamed = settings.import_from.empty() ? "postgres" : "DATABASE";  // an imported database keeps its name
-  return "Applications connect to postgresql://" + shown(has_role ? settings.user : "postgres", "USER") + ":PASSWORD@" + host + ":" +
-         std::to_string(settings.pool_port) + "/" + shown(settings.database.empty() ? unnamed : settings.database, "DATABASE") +
+  return "Applications connect to postgresql://" + shown_name(has_role ? settings.user : "postgres", "USER") + ":PASSWORD@" + host + ":" +
+         std::to_string(settings.pool_port) + "/" + shown_name(settings.database.empty() ? unnamed : settings.database, "DATABASE") +
          "?sslmode=require\nPASSWORD is the value of " + (has_role ? "POSTGRES_PASSWORD." : "POSTGRES_SUPERUSER_PASSWORD.");
 }
 

@@ -2,11 +2,17 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "supervisor/cli/init/init.hpp"
 #include "supervisor/daemon/config/variables.hpp"
 
 namespace fluxpg::init {
+
+// True if the text has only letters, digits and these signs.
+bool is_word(const std::string& text, std::string_view signs);
+// For a message. An unusual name may need quotes, or be a misplaced secret, so the placeholder stands for it.
+std::string shown_name(const std::string& name, const char* placeholder);
 
 struct Deployment {
   runtime::Variables variables;

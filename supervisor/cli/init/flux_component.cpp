@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "supervisor/cli/init/deployment.hpp"
+#include "supervisor/cli/init/successor.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::embedded {
@@ -69,14 +70,11 @@ std::string broken_limit(const Request& request, const Deployment& deployment) {
   return "";
 }
 
-}  // namespace
-
-Expected<Output, std::string> flux_component(const Request& request) {
-  auto component = nlohmann::json::parse(std::string(embedded::kFluxComponent));
+Expected<Deployment, std::string> fill_in_component(nlohmann::json& component, const Request& request) {
   runtime::Variables defaults;
   for (const std::string& each : component.at("environmentParameters").get<std::vector<std::string>>())
     defaults[each.substr(0, each.find('='))] = each.substr(each.find('=') + 1);
-  const auto deployment = make_deployment(std::move(defaults), request);
+  auto deployment = make_deployment(std::move(defaults), request);
   if (!deployment) return unexpected(deployment.error());
   if (const std::string limit = broken_limit(request, *deployment); !limit.empty()) return unexpected(limit);
 
@@ -88,6 +86,36 @@ Expected<Output, std::string> flux_component(const Request& request) {
   if (request.cpu) component["cpu"] = *request.cpu;
   if (request.ram) component["ram"] = std::lround(*request.ram);
   if (request.hdd) component["hdd"] = std::lround(*request.hdd);
+  return deployment;
+}
+
+Expected<Output, std::string> successor_component(nlohmann::json& component, Request request) {
+  const auto source = find_old_source(request);
+  if (!source) return unexpected(source.error());
+  const auto assignments = assignments_of_successor(*source, request.assignments);
+  if (!assignments) return unexpected(assignments.error());
+  request.assignments = *assignments;
+  // The application finds the database by the component's name, and its data needs the room that it had.
+  component["name"] = source->server.name;
+  const auto keep_at_least = [&](std::optional<double>& amount, const char* field) {
+    const auto old = source->server.resources.find(field);
+    if (!amount && old != source->server.resources.end()) amount = std::max(old->second, component.at(field).get<double>());
+  };
+  keep_at_least(request.cpu, "cpu");
+  keep_at_least(request.ram, "ram");
+  keep_at_least(request.hdd, "hdd");
+  const auto deployment = fill_in_component(component, request);
+  if (!deployment) return unexpected(deployment.error());
+  return Output{component.dump(2), advice_for_successor(*source, deployment->settings)};
+}
+
+}  // namespace
+
+Expected<Output, std::string> flux_component(const Request& request) {
+  auto component = nlohmann::json::parse(std::string(embedded::kFluxComponent));
+  if (request.old_specification) return successor_component(component, request);
+  const auto deployment = fill_in_component(component, request);
+  if (!deployment) return unexpected(deployment.error());
   return Output{component.dump(2), how_to_connect(deployment->settings, component.at("name").get<std::string>())};
 }
 

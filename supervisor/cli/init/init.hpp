@@ -18,6 +18,9 @@ struct Request {
   std::optional<double> cpu;
   std::optional<double> ram;
   std::optional<double> hdd;
+  std::optional<std::string> old_specification;  // a path, or "-" for standard input
+  std::vector<std::string> old_hosts;
+  std::optional<std::string> old_database;
 };
 
 // Returns the exit code.
