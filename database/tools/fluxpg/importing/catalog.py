@@ -1,6 +1,7 @@
 """Queries that mean the same in PostgreSQL 14 and later."""
 
 USERS = "nspname !~ '^(pg_|information_schema$)'"
+OUR_COMMENT = "fluxpg has made this database read-only: "  # how the comment of our publication begins
 
 
 def not_of_extension(catalog: str, oid: str) -> str:
@@ -24,9 +25,10 @@ FILLED_VIEWS = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'm' AND relispopul
 # Their rows are found by all their values.
 KEYLESS = f"""SELECT {NAME}, c.oid FROM {RELATIONS} AND relkind = 'r' AND relpersistence = 'p' AND relreplident = 'f'
   AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND indimmediate) ORDER BY 1"""
-# Gives a query whose answer changes with each change of the schema.
+# Gives a query whose answer changes with each change of the schema. Our own comment must not cause a dump while the application waits.
 SCHEMA_VERSION = f"""
-SELECT 'SELECT ARRAY[' || string_agg(format('({row_versions('%I')})', relname), ', ' ORDER BY relname) || ']::text' FROM pg_class
+SELECT 'SELECT ARRAY[' || string_agg(format('({row_versions('%I%s')})', relname, CASE relname WHEN 'pg_description'
+  THEN format(' WHERE NOT starts_with(description, %L)', '{OUR_COMMENT}') END), ', ' ORDER BY relname) || ']::text' FROM pg_class
 WHERE relnamespace = 11 AND relkind = 'r' AND has_table_privilege(oid, 'SELECT') AND relname !~ '^pg_(statistic$|largeobject|subscription)'
   AND relname <> 'pg_statistic_ext_data' AND (NOT relisshared OR relname = 'pg_auth_members')"""
 

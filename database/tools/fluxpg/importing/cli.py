@@ -19,13 +19,14 @@ import json
 import os
 import signal
 import sys
+import time
 
 import psycopg2
 
 from ..common.errors import Failed
 from ..common.host import become_postgres
 from ..common.session import Session
-from . import check, finish, following, opening, publisher, record, setback
+from . import check, finish, following, leftovers, opening, publisher, record, setback
 from .arguments import address
 from .errors import first_error, some
 from .node import Node, open_source
@@ -34,6 +35,7 @@ from .record import SUBSCRIPTION, Progress, Record
 OPTIONS = {"check": "--follow", "finish": "--accept-schema --wait --end-clients --ignore-clients", "retry": "--accept-schema", "open": "",
            "cancel": "", "report": "", "look": ""}
 ENDS = {"finish": "finished", "cancel": "cancelled", "open": "opened"}
+COPY_ENDS_WITHIN = 20  # seconds after it was cancelled
 
 
 def report(node: Node, imported: Record) -> None:
@@ -72,6 +74,16 @@ def _cancel(node: Node, target: Session) -> None:
         record.set_progress(target, Progress("cancelled"))
 
 
+def _state_of_source(node: Node, target: Session, imported: Record) -> str:
+    """The import has ended, so a source that cannot be read is no failure of the command."""
+    try:
+        origin = open_source(node.source(target))
+    except Failed as error:
+        return f"The source was not checked for anything of ours: {error}."
+    with origin:
+        return leftovers.sentence(origin, imported.slot)
+
+
 def act(node: Node, imported: Record, verb: str, options: set[str]) -> None:
     if not imported.slot:
         raise Failed("This import is complete: without IMPORT_FOLLOW=on, it has made nothing in the source")
@@ -90,7 +102,7 @@ def act(node: Node, imported: Record, verb: str, options: set[str]) -> None:
                 _cancel(node, target)
             print(f"The import is {record.progress(target).state}.", flush=True)
             following.clean_up(node, target, imported)
-    print("The source has nothing of ours any more.")
+        print(_state_of_source(node, target, imported))
 
 
 def remove_leftovers(url: str) -> None:
@@ -100,8 +112,11 @@ def remove_leftovers(url: str) -> None:
         if origin.value("SELECT true FROM pg_stat_activity WHERE application_name = 'fluxpg-import' AND state <> 'idle' "
                         "AND datname = current_database() AND pid <> pg_backend_pid()"):
             raise Failed("A cluster still imports this database. Run `fluxpgctl import cancel` in one of its nodes")
-        names = publisher.remove(origin, publisher.prefix(origin, app) if app else publisher.PREFIX, ends_senders=False)
-    print(f"Removed from the source: {some(names)}." if names else "The source has no unused slot or publication of ours.")
+        start = publisher.prefix(origin, app) if app else publisher.PREFIX
+        names = leftovers.remove(origin, start, ends_senders=False)
+        print(f"Removed from the source: {some(names)}." if names else "The source has no unused slot or publication of ours.")
+        in_use = publisher.present(origin, start)
+        print(f"These stay, because a cluster uses them: {some(in_use)}." if in_use else leftovers.sentence(origin, start))
 
 
 def cancel_copy(node: Node) -> None:
@@ -110,8 +125,12 @@ def cancel_copy(node: Node) -> None:
     node.cancel_copy()
     print("The import is cancelled. The cluster stays without a database until you change IMPORT_FROM or IMPORT_FOLLOW.", flush=True)
     with open_source(address(node.wish["import_from"])) as origin:
-        publisher.remove(origin, publisher.prefix(origin, node.app))
-    print("The source has nothing of ours any more.")
+        own, end = publisher.prefix(origin, node.app), time.monotonic() + COPY_ENDS_WITHIN
+        while not publisher.take_turn(origin, own) and time.monotonic() < end:  # the copy may be just about to make its slot
+            leftovers.remove(origin, own)
+            time.sleep(0.5)
+        leftovers.remove(origin, own)
+        print(leftovers.sentence(origin, own))
 
 
 def _run(verb: str, options: set[str], url: str) -> int:

@@ -1,9 +1,5 @@
 """The source's other clients, whose later writes would stay behind."""
-import contextlib
 import time
-from collections.abc import Iterator
-
-import psycopg2
 
 from ..common.errors import Failed
 from ..common.session import Session
@@ -11,7 +7,6 @@ from .errors import some
 
 LEAVING = 2  # seconds in which the sessions of a stopped application end
 READ_ONLY = "default_transaction_read_only"
-STAYS = "The source stays read-only. Run this command again, or undo that as shown above, and restart the application."
 # An ordinary role sees neither the kind nor the address of another role's session.
 OTHERS = """
 FROM pg_stat_activity WHERE datname = current_database() AND usesysid IS NOT NULL AND pid <> pg_backend_pid()
@@ -48,7 +43,7 @@ def require_rights(origin: Session) -> None:
         raise Failed(f"{some(roles)} would still write to the source: run ALTER ROLE ... RESET {READ_ONLY} there")
 
 
-def _end(origin: Session, condition: str = "true", milliseconds: int = 0) -> None:
+def end(origin: Session, condition: str = "true", milliseconds: int = 0) -> None:
     """One by one, because a superuser may have connected, whose session only another one can end."""
     for pid in origin.column(f"SELECT pid {OTHERS} AND {condition}"):
         origin.attempt(f"SELECT pg_terminate_backend({pid}, {milliseconds})")
@@ -58,30 +53,3 @@ def notes(origin: Session) -> list[str]:
     names = origin.column(NAMED)
     return [f"These clients are connected to the source: {some(names)}. Stop them, because what they write from now on stays there. "
             "Even a read-only database lets a client write that asks for it, as Go's lib/pq does."] * bool(names)
-
-
-@contextlib.contextmanager
-def ended(origin: Session) -> Iterator[None]:
-    """The source takes writes again if the block fails."""
-    require_rights(origin)
-    change = origin.value("SELECT 'ALTER DATABASE ' || quote_ident(current_database())")
-    was_read_only = origin.value(f"SELECT bool_and(value::bool) FROM ({STORED}) s (role, value) WHERE role = '-'")
-    undo = f"{change} RESET {READ_ONLY}"
-    print(f"The source becomes read-only, and its clients are ended. To undo that, run there:\n  BEGIN READ WRITE; {undo}; COMMIT;",
-          flush=True)
-    try:
-        origin.rows(f"{change} SET {READ_ONLY} = on")
-        for _ in range(2):  # a client that was just connecting may have read the old setting
-            _end(origin)
-            time.sleep(0.1)
-        _end(origin, "backend_xid IS NOT NULL", 5000)
-        yield
-    except BaseException:
-        said = STAYS
-        with contextlib.suppress(psycopg2.Error):
-            if not was_read_only:
-                origin.rows(undo)
-                _end(origin)  # those that have connected since are read-only
-                said = "The source takes writes again."
-        print(said, flush=True)
-        raise

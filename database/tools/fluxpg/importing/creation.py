@@ -3,6 +3,7 @@
 Patroni lets one node do this, and only while the cluster has no database. It serves the data once this program has succeeded, and
 deletes it after an interruption (database/patroni).
 """
+import contextlib
 import ctypes
 import re
 import shutil
@@ -17,7 +18,7 @@ from ..common import report
 from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..contract import CREATION_REPORT
-from . import following, importing, record, setback
+from . import following, importing, leftovers, record, setback
 from .arguments import InitdbOptions, address, initdb_options
 from .errors import first_error
 from .node import Node, conninfo
@@ -48,6 +49,12 @@ def keep_locale_settings(data: Path) -> None:
     (data / "postgresql.base.conf").write_text("".join(lines))
 
 
+def undo_earlier_attempts(node: Node) -> None:
+    """While no attempt runs, a slot would keep the source's WAL for nothing."""
+    with contextlib.suppress(Failed):
+        leftovers.Journal(node.app).try_to_undo(address(node.wish["import_from"]))
+
+
 def import_database(server: Server, node: Node, options: InitdbOptions, reporter: Reporter) -> None:
     if node.wish["fault"]:
         raise Failed(node.wish["fault"])
@@ -62,6 +69,8 @@ def import_database(server: Server, node: Node, options: InitdbOptions, reporter
         stop_if_cancelled()
         reporter.said = Report(progress=f"importing {wish.address.place}: {progress}")
 
+    if node.copy_is_cancelled():
+        undo_earlier_attempts(node)
     stop_if_cancelled()
     with server.running({"config_file": node.patroni["postgresql"]["custom_conf"], **wish.server_settings()}):
         imported = importing.run(server, wish, tell)
@@ -74,15 +83,17 @@ def import_database(server: Server, node: Node, options: InitdbOptions, reporter
 
 def await_person(node: Node, reporter: Reporter) -> bool:
     """Returns whether it has waited. No other node tries meanwhile."""
-    waited = False
+    waited = 0  # seconds
     while node.wish["import_from"] and (error := setback.standing(node)):
         text = f"there is no database, because IMPORT_FROM failed: {error}. Remove the cause, then run `fluxpgctl import retry`"
         reporter.said = Report([Condition("creation-failed", "", text)])
         if not waited:
             print(text, flush=True)
-        waited = True
+        if waited % SHORTEST_REST == 0:
+            undo_earlier_attempts(node)
+        waited += 1
         time.sleep(1)
-    return waited
+    return waited > 0
 
 
 def main(arguments: list[str]) -> int:

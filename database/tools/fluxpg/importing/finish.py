@@ -7,7 +7,7 @@ from collections.abc import Collection
 
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, clients, following, record, rounds, sequences, views
+from . import catalog, clients, following, read_only, record, rounds, sequences, views
 from .errors import some
 from .node import Node, open_source
 from .record import Progress, Record
@@ -77,7 +77,7 @@ def _equalize(work: Rounds, options: Collection[str]) -> Progress:
         _run_until_short(work)
     if waits:
         _run_until_enter(work)
-    with clients.ended(work.origin) if ends else contextlib.nullcontext():
+    with read_only.enforced(work.origin, work.imported.slot) if ends else contextlib.nullcontext():
         if writers := work.older_writers(0):
             raise Failed(f"the source is still written to by {some(writers)}. End it, then run this again")
         work.run()
@@ -91,6 +91,7 @@ def finish(node: Node, target: Session, imported: Record, options: Collection[st
     """One transaction opens the database, so after a failure or a failover the source is still followed."""
     following.require_own(node)
     with open_source(node.source(target)) as origin:
+        read_only.undo(origin, imported.slot)  # of a finish that was killed
         following.require_slot(origin, imported)
         if "--end-clients" in options:
             clients.require_rights(origin)
@@ -106,7 +107,7 @@ def finish(node: Node, target: Session, imported: Record, options: Collection[st
             following.end(target, outcome)
         except BaseException:
             if "--end-clients" in options:  # the commit may have succeeded
-                print(clients.STAYS, flush=True)
+                print(read_only.STAYS, flush=True)
             raise
         print(outcome.checked, *record.progress(target).notes,
               f"The database {imported.database} takes writes now. Connect the application.", sep="\n", flush=True)
@@ -117,6 +118,7 @@ def catch_up(node: Node, target: Session, imported: Record, accepts_schema: bool
     """Goes past a change that the subscription cannot apply."""
     following.require_own(node)
     with open_source(node.source(target)) as origin:
+        read_only.undo(origin, imported.slot)
         following.require_slot(origin, imported)
         with rounds.started(node, origin, target, imported, accepts_schema) as work:
             while work.older_writers(OPEN_TRANSACTION):

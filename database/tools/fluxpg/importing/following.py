@@ -13,7 +13,7 @@ from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..common.session import Session
 from ..contract import LOGS, POSTGRES_RUN, RESTORED
-from . import catalog, lookups, publisher, record, sequences
+from . import catalog, leftovers, lookups, publisher, read_only, record, sequences
 from .errors import first_error, may_pass, megabytes
 from .node import Node, conninfo, open_source
 from .record import SUBSCRIPTION, Progress, Record
@@ -105,7 +105,8 @@ def clean_up(node: Node, target: Session, imported: Record, origin: Session | No
     lookups.drop(target)
     if not record.progress(target).is_removed and not (node.data / RESTORED).exists():  # that slot is another cluster's
         with contextlib.ExitStack() as stack:
-            publisher.remove(origin or stack.enter_context(open_source(node.source(target))), imported.slot)
+            remove = publisher.remove if record.progress(target).state == "finished" else leftovers.remove  # then it stays read-only
+            remove(origin or stack.enter_context(open_source(node.source(target))), imported.slot)
         record.set_progress(target, record.progress(target)._replace(is_removed=True))
 
 
@@ -160,6 +161,7 @@ def _follow(node: Node, target: Session, imported: Record) -> str:
     require_own(node)
     address = node.source(target)
     with open_source(address) as origin:
+        read_only.undo(origin, imported.slot)  # no finish runs, so one was killed
         require_slot(origin, imported)
         for table in publisher.release_keyless(origin, imported.slot):
             target.rows("DELETE FROM pg_subscription_rel WHERE srrelid = to_regclass(%s)", table)

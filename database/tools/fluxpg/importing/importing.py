@@ -1,5 +1,4 @@
 """One attempt to import the source into the private server."""
-import contextlib
 import shutil
 import tempfile
 from collections.abc import Callable
@@ -10,7 +9,7 @@ import psycopg2
 
 from ..common.errors import Failed
 from ..common.session import Session, identifier, literal
-from . import catalog, comparison, lookups, pinning, publisher, record, samples, schema, source, views
+from . import catalog, comparison, leftovers, lookups, pinning, publisher, record, samples, schema, source, views
 from .arguments import Address
 from .carried_settings import Settings
 from .errors import first_error, megabytes, some
@@ -74,12 +73,15 @@ def rehearse(programs: Path, place: Path, origin: Session, found: source.Source,
 
 
 def run(server: Server, wish: Wish, tell: Tell) -> record.Record:
-    """After a failure, the source has nothing of ours."""
+    """After a failure, it removes what it has made in the source. If it cannot, a later attempt does."""
+    journal = leftovers.Journal(wish.app)
     with open_source(wish.address) as origin:
         found = source.examine(origin)
         if wish.follows and not origin.value("SELECT pg_is_in_recovery()"):
             publisher.require_alone(origin, own := publisher.prefix(origin, wish.app))
-            publisher.remove(origin, own)  # what a killed attempt has left
+            leftovers.remove(origin, own)  # etcd may have lost the journal
+        elsewhere = [f"An earlier attempt may have left the slot {name} in {place}, where it keeps WAL. Run `fluxpgctl import cancel` "
+                     "with the URL of that database." for name, place in journal.undo(origin, wish.address).items()]
         if said := _obstacles(server, origin, found, wish):
             raise Failed(said[0])
         if wish.follows:
@@ -88,25 +90,27 @@ def run(server: Server, wish: Wish, tell: Tell) -> record.Record:
             if origin.value(SIZE_OF_ROWS) > REHEARSE_FROM:
                 rehearse(server.programs, server.data, origin, found, wish, lambda _: tell("the schema is tried in a scratch server"))
             if wish.follows:
-                return _copy_with_slot(server, origin, found, wish, tell)
-            origin.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
-            return _copy(server, origin, found, wish, tell)
+                imported = _copy_with_slot(server, origin, found, wish, tell)
+            else:
+                origin.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
+                imported = _copy(server, origin, found, wish, tell)
+            return imported._replace(notes=imported.notes + elsewhere)
         except (Failed, psycopg2.Error) as error:
             raise Setback(first_error(str(error), 700)) from None
 
 
 def _copy_with_slot(server: Server, origin: Session, found: source.Source, wish: Wish, tell: Tell) -> record.Record:
     tell("the slot waits for the transactions that run in the source")
-    own = publisher.prefix(origin, wish.app)
+    slot, journal = publisher.new_name(publisher.prefix(origin, wish.app)), leftovers.Journal(wish.app)
+    journal.add(slot, wish.address)
     try:
         moment = origin.value(catalog.NOW)
-        slot = publisher.begin(origin, wish.address, own)
+        publisher.begin(origin, wish.address, slot)
         return _copy(server, origin, found, wish, tell)._replace(
             slot=slot, schema=schema.digests(schema.read(server.programs, server.folder / "schema")), is_exact=True, moment=moment,
             memberships=list(map(list, origin.rows(catalog.MEMBERSHIPS))))
     except BaseException:
-        with contextlib.suppress(Failed, psycopg2.Error), open_source(wish.address) as again:
-            publisher.remove(again, own)
+        journal.try_to_undo(wish.address)
         raise
 
 

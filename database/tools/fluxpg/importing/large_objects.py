@@ -27,7 +27,8 @@ def version(origin: Session) -> str:
     """Changes with each write. Only a superuser can tell that without reading all contents."""
     if not origin.value("SELECT has_table_privilege('pg_largeobject', 'SELECT')"):
         return str(sorted(_described(origin, {}).items()))
-    return str([origin.value(catalog.row_versions(name)) for name in ("pg_largeobject", "pg_largeobject_metadata", "pg_description")])
+    comments = "pg_description WHERE classoid = 'pg_largeobject'::regclass"
+    return str([origin.value(catalog.row_versions(name)) for name in ("pg_largeobject", "pg_largeobject_metadata", comments)])
 
 
 def equalize(pair: Pair, renamed: dict[str, str]) -> tuple[int, int]:

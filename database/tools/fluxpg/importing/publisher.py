@@ -26,6 +26,7 @@ COMPARED = f"""
 SELECT format('SELECT FROM ONLY %s GROUP BY %I LIMIT 0', (array_agg(name))[1], (array_agg(attname))[1]), array_agg(name)
 FROM ({catalog.KEYLESS}) keyless (name, id) JOIN pg_attribute ON attrelid = id AND attnum > 0 AND NOT attisdropped
 WHERE attgenerated = '' GROUP BY atttypid"""
+SLOTS = "FROM pg_replication_slots WHERE starts_with(slot_name, %s) AND database = current_database()"
 TABLES_AT_ONCE = 40  # each takes a lock
 SERVER = """
 SELECT NOT pg_is_in_recovery(), current_setting('wal_level') = 'logical',
@@ -77,9 +78,13 @@ def release_keyless(source: Session, name: str) -> list[str]:
             if not source.attempt(f"SET LOCAL lock_timeout = '1s'; ALTER PUBLICATION {name} DROP TABLE ONLY {table}")]
 
 
+def take_turn(source: Session, own: str) -> bool:
+    """An attempt to copy holds this lock to its end."""
+    return bool(source.value("SELECT pg_try_advisory_lock(hashtextextended(%s, 0))", own))
+
+
 def require_alone(source: Session, own: str) -> None:
-    if not source.value("SELECT pg_try_advisory_lock(hashtextextended(%s, 0))", own) or source.value(
-            "SELECT active FROM pg_replication_slots WHERE starts_with(slot_name, %s) AND active", own):
+    if not take_turn(source, own) or source.value(f"SELECT active {SLOTS} AND active", own):
         raise Failed("another cluster with this APP_NAME replicates from the source")
 
 
@@ -97,9 +102,13 @@ def require_replication(address: Address) -> None:
                      "address of PostgreSQL") from None
 
 
-def begin(source: Session, address: Address, own: str) -> str:
-    """Returns the name. `source` is then in a transaction that sees exactly what the slot will not send."""
-    name, tables = own + secrets.token_hex(4), source.column(catalog.LOGGED_TABLES)
+def new_name(own: str) -> str:
+    return own + secrets.token_hex(4)
+
+
+def begin(source: Session, address: Address, name: str) -> None:
+    """`source` is then in a transaction that sees exactly what the slot will not send."""
+    tables = source.column(catalog.LOGGED_TABLES)
     # Not FOR ALL TABLES: updates of a later table without a key would fail.
     source.rows(f"CREATE PUBLICATION {name}")
     for start in range(0, len(tables), TABLES_AT_ONCE):
@@ -111,25 +120,28 @@ def begin(source: Session, address: Address, own: str) -> str:
         source.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT %s", cursor.fetchall()[0][2])
     if source.column(catalog.LOGGED_TABLES) != tables:
         raise Failed("the source's tables have changed while the slot was made")
-    return name
+
+
+def present(source: Session, start: str, also_in_use: bool = True) -> list[str]:
+    """The slots and publications of this database whose names begin so."""
+    in_use = [] if also_in_use else source.column(f"SELECT slot_name {SLOTS} AND active", start)
+    return sorted({*source.column(f"SELECT slot_name {SLOTS}", start),
+                   *source.column("SELECT pubname FROM pg_publication WHERE starts_with(pubname, %s)", start)} - set(in_use))
 
 
 def remove(source: Session, start: str, ends_senders: bool = True) -> list[str]:
-    """The slots and publications of this database whose names begin so. Returns their names."""
-    slots = "FROM pg_replication_slots WHERE starts_with(slot_name, %s) AND database = current_database()"
-    in_use = [] if ends_senders else source.column(f"SELECT slot_name {slots} AND active", start)
-    names = sorted({*source.column(f"SELECT slot_name {slots}", start),
-                    *source.column("SELECT pubname FROM pg_publication WHERE starts_with(pubname, %s)", start)} - set(in_use))
+    """Those that present() finds. Returns their names."""
+    names = present(source, start, ends_senders)
     for name in names:
         for attempt in range(200):
             try:
-                source.rows(f"SELECT pg_drop_replication_slot(slot_name) {slots}", name)
+                source.rows(f"SELECT pg_drop_replication_slot(slot_name) {SLOTS}", name)
                 break
             except psycopg2.OperationalError as error:
                 if error.pgcode != IN_USE or attempt == 199:
                     raise
                 if attempt % 20 == 19:
-                    source.rows(f"SELECT pg_terminate_backend(active_pid) {slots}", name)
+                    source.rows(f"SELECT pg_terminate_backend(active_pid) {SLOTS}", name)
                 time.sleep(0.05)
         tables = published(source, name)
         for first in range(0, len(tables), TABLES_AT_ONCE):  # DROP PUBLICATION would lock all of its entries at once

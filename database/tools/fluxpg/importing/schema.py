@@ -40,7 +40,8 @@ class Entry(NamedTuple):
     @property
     def is_definition(self) -> bool:
         return not (self.kind.startswith(("BLOB", "MATERIALIZED VIEW DATA")) or self.name.startswith("LARGE OBJECT ")
-                    or (self.kind.startswith("PUBLICATION") and PREFIX in self.name))
+                    or (self.kind.startswith("PUBLICATION") and PREFIX in self.name)
+                    or (self.kind == "COMMENT" and self.name.startswith(f"PUBLICATION {PREFIX}")))
 
 
 def parse(script: str, listing: str) -> list[Entry]:
