@@ -147,6 +147,33 @@ def test_lost_source_leaves_a_way_out(make_cluster):
         wait_until("the slot is removed", lambda: source.ours() == [])
 
 
+def test_open_names_a_new_partition_and_knows_a_sequence_of_text(make_cluster):
+    def now():
+        return source.sql("SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS')")
+
+    schema = """CREATE TABLE events (id int PRIMARY KEY) PARTITION BY RANGE (id);
+    CREATE TABLE events_1 PARTITION OF events FOR VALUES FROM (0) TO (10); INSERT INTO events VALUES (1);
+    CREATE TABLE invoices (number text PRIMARY KEY); CREATE SEQUENCE numbers OWNED BY invoices.number;
+    ALTER TABLE invoices ALTER number SET DEFAULT 'INV-' || nextval('numbers'); CREATE SEQUENCE grown MAXVALUE 10"""
+    with followed(make_cluster, schema) as (node, source):
+        source.sql("CREATE TABLE events_2 PARTITION OF events FOR VALUES FROM (10) TO (999); "
+                   "INSERT INTO events SELECT generate_series(10, 509); ALTER SEQUENCE grown MAXVALUE 99 RESTART 50")
+        created = now()
+        said = wait_for_status(node, "changes of these tables do not arrive: public.events_2 (new)")
+        assert "behind, except for public.events_2" in said and "applications cannot write here yet" in said
+        source.sql("INSERT INTO invoices SELECT FROM generate_series(1, 30000)")
+        written = now()
+        wait_until("it knows that this has arrived", lambda: node.sql(
+            "SELECT shobj_description('fluxpg_import_arrived'::regrole, 'pg_authid')::json ->> 'others_until' > %s", [written + "x"]))
+        source.control("stop")
+        said = import_says(node, "open")
+    print(said)
+    everything, others = re.findall("commits up to (.{19}) UTC", said)
+    assert everything <= created and others > written and "did not arrive: public.events_2." in said
+    assert "older ones were used: public.grown." in said
+    assert node.sql("INSERT INTO invoices DEFAULT VALUES RETURNING substr(number, 5)::int", dbname="appdb") > 30000
+
+
 def test_old_fashioned_source_of_an_ordinary_role(make_cluster):
     def in_source(statement):
         with source.connect("old", "owner", "owner") as session:

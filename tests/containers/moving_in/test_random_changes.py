@@ -1,13 +1,16 @@
-"""A source changes at random while it is followed. Whenever `finish` succeeds, the dumps of both sides are equal."""
+"""A source changes at random while it is followed. After `finish` both dumps are equal, and all that `open` claims is true."""
 import contextlib
 import os
 import random
+import re
 import threading
+import time
 
 import psycopg2
 import pytest
 
 from followed import assert_equal_dumps, followed, import_says
+from waiting import wait_until
 
 SEEDS = os.environ.get("FLUXPG_SEEDS", "1 2 3").split()
 TABLES = ["a", "b", "keyless", "parts", "parts_1", "late", "renamed"]
@@ -88,3 +91,71 @@ def test_dumps_are_equal_after_random_changes(make_cluster, seed):
                 print(import_says(node, "finish", "--end-clients", "--accept-schema"))
         assert node.sql("SELECT count(*) FROM busy", dbname="appdb") > 0
         assert_equal_dumps(node, source)
+
+
+NOW = "SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS.US')"
+INVOICES = """; CREATE TABLE invoices (number text PRIMARY KEY); CREATE SEQUENCE numbers OWNED BY invoices.number;
+ALTER TABLE invoices ALTER number SET DEFAULT 'INV-' || nextval('numbers')"""
+UNSENT = ["ALTER TABLE {t} ALTER n TYPE int USING n + {n}", "CREATE TABLE late (id serial PRIMARY KEY, n int, s text)", "DROP TABLE late",
+          "CREATE TABLE parts_{k}x PARTITION OF parts FOR VALUES FROM ({k}000) TO ({k}999); INSERT INTO parts (id) VALUES ({k}00{k})",
+          "CREATE UNLOGGED TABLE renamed (id serial PRIMARY KEY, n int, s text)", "ALTER TABLE keyless REPLICA IDENTITY DEFAULT"]
+
+
+def rows_of(session):
+    """A checksum for each table, of the columns that all tables have from their start."""
+    with session:
+        session.sql("BEGIN ISOLATION LEVEL REPEATABLE READ")
+        names = session.rows("SELECT 'public.' || relname FROM pg_class JOIN pg_attribute ON attrelid = oid AND attname = 'n' "
+                             "WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace")
+        return {name: session.sql(f"SELECT sum(hashtext((id, n, s)::text)) FROM ONLY {name}") or 0 for name, in names}
+
+
+def assert_no_older(ours, history, moment, names):
+    """Each table is as the source had it at that moment or later. `history` has the time before each change, and the state after it."""
+    first = max((at for at, (began, _) in enumerate(history) if began < moment and at + 1 < len(history) and history[at + 1][0] <= moment),
+                default=0)
+    for name in names:
+        assert ours.get(name, 0) in [state.get(name, 0) for _, state in history[first:]], f"{name} lacks commits from before {moment}"
+
+
+@pytest.mark.parametrize("seed", SEEDS)
+def test_open_claims_what_is_true_after_the_source_is_lost_at_random(make_cluster, seed):
+    def step(statements):
+        began = source.sql(NOW)
+        print(began, change(source, chance, statements))
+        history.append((began, rows_of(source.connect())))
+
+    def await_look():
+        step(["SELECT"])  # its time shows that the last change had ended
+        moment = source.sql(NOW)
+        wait_until("it has looked since then", lambda: node.ctl("import", "look") and node.sql(
+            "SELECT shobj_description('fluxpg_import_arrived'::regrole, 'pg_authid')::json ->> 'others_until' > %s", [moment]), step=0.3)
+        return moment
+
+    chance = random.Random(seed)
+    with followed(make_cluster, START + INVOICES) as (node, source):
+        history = [("", rows_of(source.connect()))]
+        for _ in range(15):
+            step(ROWS + OTHERS[:3])
+        source.sql("INSERT INTO invoices SELECT FROM generate_series(1, 20000)")
+        complete = await_look()
+        for _ in range(chance.randint(1, 3)):
+            for _ in range(15):
+                step(chance.choice([ROWS, ROWS, UNSENT]))
+            await_look()
+            if chance.random() < 0.3:
+                import_says(node, "retry", "--accept-schema")
+        for _ in range(chance.randint(0, 15)):
+            step(chance.choice([ROWS, UNSENT, OTHERS[:3]]))
+            time.sleep(chance.uniform(0, 0.3))
+        history.append((source.sql(NOW), history[-1][1]))
+        source.control("stop")
+        said = import_says(node, "open")
+    print(said)
+    ours, names = rows_of(node.connect(dbname="appdb")), {name for _, state in history for name in state}
+    until = re.search("the source's commits up to (.{19}) UTC", said)[1]
+    assert until >= complete[:19]
+    assert_no_older(ours, history, until, names)
+    if others := re.search(r"did not arrive: (.*)\. The other tables have all commits up to (.{19}) UTC", said):
+        assert_no_older(ours, history, others[2], names - set(others[1].split(", ")))
+    assert node.sql("INSERT INTO invoices DEFAULT VALUES RETURNING substr(number, 5)::int", dbname="appdb") > 20000

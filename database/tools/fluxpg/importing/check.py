@@ -7,7 +7,7 @@ import psycopg2
 
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, importing, publisher, source
+from . import catalog, importing, publisher, samples, source
 from .arguments import Address, address, initdb_options
 from .errors import first_error, megabytes, some
 from .node import open_source
@@ -56,6 +56,9 @@ def check(url: str, follows: bool) -> int:
               *(f"\n  - {sentence}" for sentence in obstacles), sep="")
     if notes:
         print("Its report would say:", *(f"\n  - {note}" for note in notes), sep="")
+    if not of_import:
+        print(f"Not tried: more than {samples.ROWS} rows of a table, the rows of more than {samples.MOST_TABLES} tables, and whether the "
+              "nodes have the space and can reach the source.")
     if not reads_passwords:
         print("This user may not read passwords, so other roles than POSTGRES_USER will need new ones.")
     if not of_following and keeps_all:

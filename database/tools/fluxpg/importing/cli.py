@@ -45,7 +45,8 @@ def report(node: Node, imported: Record) -> None:
     print(f"{imported.place} was imported as the database {imported.database}." + state * bool(imported.slot))
     print("\n".join(filter(None, (imported.checked, now.checked))))
     notes = imported.notes + now.notes
-    print("Changed or left out:" if notes else "Nothing was changed or left out.", *(f"\n  - {note}" for note in notes), sep="")
+    print("Changed or left out:" if notes else "The import has noted no change.", *(f"\n  - {note}" for note in notes), sep="")
+    print("No import copies pg_hba.conf, or the server's settings that do not change the results of queries.")
 
 
 def _take_turn(target: Session) -> Progress:
@@ -63,7 +64,8 @@ def _retry(node: Node, target: Session, imported: Record, accepts_schema: bool) 
             following.stop(target, first_error(str(error)))
         raise
     following.resume(target)
-    print("Replication from the source has resumed.")
+    print("Replication from the source has resumed." if following.has_resumed(target) else
+          "Replication is enabled again, but nothing has arrived yet. `fluxpgctl status` shows whether it runs.")
 
 
 def _cancel(node: Node, target: Session) -> None:

@@ -7,7 +7,8 @@ from .errors import some
 from .tables import Pair
 
 # Their rows are gone for an older snapshot.
-REWRITTEN = f"SELECT c.oid FROM {catalog.RELATIONS} AND relkind = 'r' AND pg_relation_filenode(c.oid) IS DISTINCT FROM relfilenode"
+REWRITTEN = (f"SELECT c.oid, {catalog.NAME} FROM {catalog.RELATIONS} AND relkind = 'r' "
+             "AND pg_relation_filenode(c.oid) IS DISTINCT FROM relfilenode")
 
 
 def require_equal_rights(source: Session, target: Session, notes: list[str]) -> int:
@@ -51,4 +52,5 @@ def compare(origin: Session, target: Session, follows: bool, notes: list[str]) -
     if moved := [name for name in theirs if theirs[name] != ours[name]]:
         notes.append(f"The source was written to during the copy, and those writes are missing here. Sequences have moved: {some(moved)}.")
     return (f"Equal to the source at the copy: {proved}, " + f"{len(names) - len(moved)} sequences, " * (not follows)
-            + f"and {rights} owners, grants and policies.")
+            + f"and {rights} owners, grants and policies. Copied, but not compared: {'sequences, ' * follows}large objects, definitions "
+            "and the tables of extensions." + " What the source has written since the copy began is not here." * (not follows))

@@ -64,7 +64,8 @@ def _outcome(work: Rounds, sequence_count: int, position: str) -> Progress:
     checked = (f"Equal to the source at the finish: {work.proof.sentence()} at one position of its WAL, {work.objects:,} large objects "
                f"by their checksums, and {sequence_count:,} sequences by their values. {work.by_key:,} rows that changed meanwhile were "
                "copied by their keys. A dump of the source's schema, with owners and rights, equals what was restored here. The source "
-               f"had no later write up to {position}.")
+               f"had no later write up to {position}. Not compared: the tables of extensions, the passwords and settings of roles, the "
+               "settings of the database, and changes that were made to the schema here.")
     return Progress("finished", False, _changes(work) + work.proof.notes() + views.notes(work.view_errors)
                     + clients.notes(work.origin), checked)
 

@@ -13,11 +13,10 @@ from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..common.session import Session
 from ..contract import LOGS, POSTGRES_RUN, RESTORED
-from . import catalog, leftovers, lookups, publisher, read_only, record, sequences
-from .errors import first_error, may_pass, megabytes
+from . import arrival, catalog, leftovers, lookups, publisher, read_only, record
+from .errors import first_error, may_pass, megabytes, some
 from .node import Node, conninfo, open_source
 from .record import SUBSCRIPTION, Progress, Record
-from .tables import Pair
 
 LOG = Path(LOGS, "patroni.out.log")
 OWN = f"subname = '{SUBSCRIPTION}'"
@@ -25,6 +24,7 @@ RECEIVED = f"SELECT received_lsn::text FROM pg_stat_subscription WHERE {OWN} AND
 APPLIED = f"SELECT pg_replication_origin_progress('pg_' || oid, false)::text FROM pg_subscription WHERE {OWN}"
 STUMBLED = Path(POSTGRES_RUN, "import-stumbled")  # the position at which the subscription was last enabled
 STOPPED = Path(POSTGRES_RUN, "import-stopped")  # why catching up has failed, and this database's schema at that time
+CONNECTS_WITHIN = 15  # seconds
 AGAIN = "Run `fluxpgctl import cancel`, and begin again with empty volumes. If the source is lost, run `fluxpgctl import open`"
 KEEP = "Begin again with empty volumes, or keep it with `fluxpgctl import open`"
 CANCELLED = f"the import was cancelled, so this database lacks the source's later writes, and takes none. {KEEP}"
@@ -96,7 +96,7 @@ def end(target: Session, outcome: Progress) -> None:
     """From this commit on, the database takes writes."""
     with target.transaction():
         unsubscribe(target)
-        target.rows(f"DROP SUBSCRIPTION {SUBSCRIPTION}; DROP ROLE IF EXISTS {record.SCHEMA_ROLE}, {record.ARRIVED_ROLE}; "
+        target.rows(f"DROP SUBSCRIPTION {SUBSCRIPTION}; DROP ROLE IF EXISTS {', '.join(record.WHILE_FOLLOWING)}; "
                     "SET LOCAL synchronous_commit = on")
         record.set_progress(target, outcome._replace(notes=record.progress(target).notes + outcome.notes))
 
@@ -131,6 +131,14 @@ def resume(target: Session) -> None:
     target.rows(f"ALTER SUBSCRIPTION {SUBSCRIPTION} ENABLE")
 
 
+def has_resumed(target: Session) -> bool:
+    """Waits until the source has sent something."""
+    end = time.monotonic() + CONNECTS_WITHIN
+    while not (received := target.value(RECEIVED)) and time.monotonic() < end:
+        time.sleep(0.1)
+    return bool(received)
+
+
 def _get_going(target: Session) -> None:
     """An error disables the subscription. After the second one at the same position, the rows are copied by their keys."""
     if text := stop_text(target):
@@ -146,18 +154,8 @@ def _get_going(target: Session) -> None:
         resume(target)
 
 
-def _note_arrival(origin: Session, target: Session, received: str) -> None:
-    """For the day on which the source is lost: up to when its commits are here, and the sequences that no column tells."""
-    note = target.note(record.ARRIVED_ROLE)
-    if "position" not in note or target.value("SELECT %s::pg_lsn >= %s", received, note["position"]):
-        moment = origin.value(catalog.NOW)
-        target.set_note(record.ARRIVED_ROLE, {"until": note.get("moment"), "moment": moment,
-                                              "position": origin.value("SELECT pg_current_wal_flush_lsn()::text")})
-    if names := sorted(set(target.column(sequences.WITHOUT_COLUMN)) & set(origin.column(sequences.WITHOUT_COLUMN))):
-        sequences.copy(Pair(origin, target), names)
-
-
-def _follow(node: Node, target: Session, imported: Record) -> str:
+def _follow(node: Node, target: Session, imported: Record, conditions: list[Condition]) -> str:
+    """Returns the progress. What it adds to `conditions` also holds if it fails."""
     require_own(node)
     address = node.source(target)
     with open_source(address) as origin:
@@ -167,16 +165,21 @@ def _follow(node: Node, target: Session, imported: Record) -> str:
             target.rows("DELETE FROM pg_subscription_rel WHERE srrelid = to_regclass(%s)", table)
         if target.value(f"SELECT subconninfo FROM pg_subscription WHERE {OWN}") != conninfo(address):
             target.rows(f"ALTER SUBSCRIPTION {SUBSCRIPTION} CONNECTION %s", conninfo(address))
+        origin.configure({"lock_timeout": "1s"})  # a migration may hold a sequence for long
+        received = target.value(RECEIVED)
+        if gaps := arrival.watch(origin, target, imported, received):
+            text = arrival.warning(gaps, arrival.complete_until(arrival.read(target), imported))
+            conditions.append(Condition("import-follows", "tables", text, "warning"))
         if not target.value(f"SELECT subenabled FROM pg_subscription WHERE {OWN}"):
             _get_going(target)
             return "connecting"
-        if not (received := target.value(RECEIVED)):
+        if not received:
             if error := last_error():
                 raise Failed(f"its changes do not arrive: {error}")
             return "connecting"
-        _note_arrival(origin, target, received)
         behind = int(origin.value("SELECT greatest(pg_current_wal_lsn() - %s, 0)", received))
-    return f"{megabytes(behind)} behind" if behind >= 1_000_000 else "less than 1 MB behind"
+    lag = f"{megabytes(behind)} behind" if behind >= 1_000_000 else "less than 1 MB behind"
+    return f"{lag}, except for {some(list(gaps))}" if gaps else lag
 
 
 def _close(node: Node, target: Session, imported: Record, now: Progress) -> bool:
@@ -197,13 +200,15 @@ def look(node: Node, imported: Record) -> Report:
         if not target.value("SELECT NOT pg_is_in_recovery() AND pg_try_advisory_lock_shared(hashtext(%s))", SUBSCRIPTION):
             return Report(progress=f"comparing with {imported.place}, and copying what differs")
         now, subscribed = record.progress(target), target.value(f"SELECT true FROM pg_subscription WHERE {OWN}")
+        conditions: list[Condition] = []
         try:
             if subscribed and now.state == "following":
-                return Report([FOLLOWS], progress=f"replicating from {imported.place}: {_follow(node, target, imported)}")
+                progress = _follow(node, target, imported, conditions)
+                return Report([*conditions, FOLLOWS], progress=f"replicating from {imported.place}: {progress}")
             is_over = _close(node, target, imported, now)
         except (Failed, psycopg2.Error) as error:
             text = first_error(str(error), 600).removeprefix(imported.place + " cannot be read: ")
-            return Report([Condition("import-fails", "source", f"the import's source {imported.place}: {text}")])
+            return Report([*conditions, Condition("import-fails", "source", f"the import's source {imported.place}: {text}")])
     if subscribed:
         return Report([Condition("import-fails", "cancelled", CANCELLED)])
     return Report([CHANGED] if imported.notes + now.notes and node.wish.get("import_from") else [], figures={"over": 1} if is_over else {})

@@ -9,7 +9,7 @@ import psycopg2
 
 from ..common.errors import Failed
 from ..common.session import Session, identifier, literal
-from . import catalog, comparison, leftovers, lookups, pinning, publisher, record, samples, schema, source, views
+from . import arrival, catalog, comparison, leftovers, lookups, pinning, publisher, record, samples, schema, source, views
 from .arguments import Address
 from .carried_settings import Settings
 from .errors import first_error, megabytes, some
@@ -108,7 +108,8 @@ def _copy_with_slot(server: Server, origin: Session, found: source.Source, wish:
         publisher.begin(origin, wish.address, slot)
         return _copy(server, origin, found, wish, tell)._replace(
             slot=slot, schema=schema.digests(schema.read(server.programs, server.folder / "schema")), is_exact=True, moment=moment,
-            memberships=list(map(list, origin.rows(catalog.MEMBERSHIPS))))
+            memberships=list(map(list, origin.rows(catalog.MEMBERSHIPS))), tables=arrival.versions(origin, slot),
+            rewritten=list(origin.pairs(comparison.REWRITTEN).values()))
     except BaseException:
         journal.try_to_undo(wish.address)
         raise

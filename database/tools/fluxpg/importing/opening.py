@@ -5,13 +5,12 @@ import psycopg2
 
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, following, record, sequences
-from .errors import some
+from . import arrival, catalog, following, record, sequences
 from .node import Node, open_source
 from .record import Progress, Record
 
-UNFOLLOWED = (f"SELECT {catalog.NAME} FROM {catalog.RELATIONS} AND relkind IN ('r', 'm') "
-              "AND c.oid NOT IN (SELECT srrelid FROM pg_subscription_rel) ORDER BY 1")
+NEVER_SENT = f"""{catalog.VIEWS} UNION SELECT unnest(extconfig)::regclass::text FROM pg_extension
+UNION SELECT 'the large objects' ORDER BY 1"""
 
 
 def _can_finish(node: Node, target: Session, imported: Record) -> bool:
@@ -22,19 +21,31 @@ def _can_finish(node: Node, target: Session, imported: Record) -> bool:
     return False
 
 
+def _raise_sequences(target: Session, imported: Record) -> list[str]:
+    """Returns the notes."""
+    raised, note = sequences.raise_all(target), target.note(record.SEQUENCES_ROLE)
+    moment, unread = note.get("read_at") or imported.moment or "the copy", note.get("unread", [])
+    blind = [name for name, has_column in raised.items() if not has_column]
+    cycling = [name for name in target.column(catalog.SEQUENCES) if name not in raised]
+    return [sentence for sentence, applies in (
+        (f"{len(raised)} sequences were raised past the values that the source had at {moment}, and past those in their columns of "
+         "numbers. The source may have used more numbers since then, so each skips some.", raised),
+        (f"The source's values of these sequences could not be read then, so older ones were used: {', '.join(unread)}.", unread),
+        (f"No column of numbers shows how far these sequences had come, so compare them with your rows: {', '.join(blind)}.", blind),
+        (f"These sequences cycle, so they were not raised: {', '.join(cycling)}.", cycling)) if applies]
+
+
 def open_without_source(node: Node, target: Session, imported: Record, now: Progress) -> None:
     if now.state == "following" and _can_finish(node, target, imported):
         raise Failed("the source answers, so `fluxpgctl import finish` loses nothing. To do without it, first run "
                      "`fluxpgctl import cancel`")
     target.rows(f"ALTER SUBSCRIPTION {record.SUBSCRIPTION} DISABLE")
     following.await_stop(None, target, imported)
-    count = sequences.raise_all(target)
-    moment = target.note(record.ARRIVED_ROLE).get("until") or imported.moment
-    old = target.column(UNFOLLOWED) + ["the large objects"] * target.value("SELECT EXISTS (SELECT FROM pg_largeobject_metadata)")
-    said = (f"Opened without the source, and not compared with it. The database has all of its commits up to {moment or 'the copy'}, "
-            "and may lack later ones. Changes of its schema since the copy are missing.")
-    notes = [f"{count} sequences were raised well past their columns' highest values, because the source may have used more numbers."]
-    notes += [f"These are as they were at the copy{imported.moment and f', at {imported.moment}'}: {some(old)}."] * bool(old)
+    claim, *notes = arrival.claims(arrival.read(target), imported)
+    said = f"Opened without the source, and not compared with it. {claim}"
+    notes.append("Replication does not carry these, so they may be as old as the copy: the schema with all values that ALTER TABLE has "
+                 f"rewritten, the roles, {', '.join(target.column(NEVER_SENT))}.")
+    notes += _raise_sequences(target, imported)
     following.end(target, Progress("opened", now.is_removed, notes, said))
     print(said, *notes, f"The database {imported.database} takes writes now. Connect the application.", sep="\n", flush=True)
     with contextlib.suppress(Failed, psycopg2.Error):

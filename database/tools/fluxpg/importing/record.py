@@ -10,6 +10,9 @@ ROLE = "fluxpg_import"  # its comment holds the progress, so that this is replic
 # Release 0.3.0 knows no other fields in that comment.
 SCHEMA_ROLE = "fluxpg_import_schema"  # the digests that are no longer those of the copy
 ARRIVED_ROLE = "fluxpg_import_arrived"  # up to when the source's changes have arrived
+TABLES_ROLE = "fluxpg_import_tables"  # the versions of tables that are no longer those of the copy
+SEQUENCES_ROLE = "fluxpg_import_sequences"  # when the source's sequences were read
+WHILE_FOLLOWING = (SCHEMA_ROLE, ARRIVED_ROLE, TABLES_ROLE, SEQUENCES_ROLE)
 SUBSCRIPTION = IMPORT_SUBSCRIPTION
 
 
@@ -25,6 +28,8 @@ class Record(NamedTuple):
     memberships: list[list[Any]] = []
     is_exact: bool = False  # see schema.digests
     moment: str = ""  # of the copy, by the source's clock
+    tables: dict[str, str] = {}  # see arrival.versions
+    rewritten: list[str] = []  # during the copy, so that it may lack their rows
 
 
 class Progress(NamedTuple):

@@ -12,7 +12,7 @@ import psycopg2
 from ..common import checks
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, following, large_objects, publisher, rows, tables, views
+from . import arrival, catalog, following, large_objects, publisher, rows, tables, views
 from .errors import first_error, some
 from .node import Node, open_source
 from .record import SUBSCRIPTION, Record
@@ -128,6 +128,8 @@ class Rounds:
                 compared = self._copy(found, changes, stale if changed else set())
             self._copy(found, Changes(), stale - compared)
             self._copy_the_rest(filled, stale)
+            if not self.versions:  # all tables were compared
+                arrival.set_equal(self.target, self.imported, arrival.versions(self.origin, self.imported.slot))
             self.versions = versions
 
     def catch_up(self) -> None:

@@ -1,14 +1,15 @@
 """Logical replication does not carry sequences."""
 from collections.abc import Sequence
 
+import psycopg2
+import psycopg2.errors
+
 from ..common.session import Session
 from . import catalog
 from .tables import LOCKS_AT_ONCE, Pair, Question
 
 LEAST_GAP = 10_000  # steps, and a tenth of those that were taken
 OWNER = "FROM pg_depend WHERE (classid, objid, refclassid) = ('pg_class'::regclass, c.oid, 'pg_class'::regclass) AND refobjsubid > 0"
-WITHOUT_COLUMN = (f"SELECT {catalog.NAME} FROM {catalog.RELATIONS} AND relkind = 'S' AND NOT EXISTS (SELECT {OWNER}) "
-                  f"ORDER BY 1 LIMIT {5 * LOCKS_AT_ONCE}")
 DESCRIBED = f"""
 SELECT {catalog.NAME}, seqstart, seqincrement, seqmin, seqmax, ARRAY(
   SELECT format('SELECT pg_catalog.%s(%I)::numeric FROM %s', CASE WHEN seqincrement > 0 THEN 'max' ELSE 'min' END, attname, r.oid::regclass)
@@ -34,6 +35,19 @@ def copy(pair: Pair, names: Sequence[str]) -> dict[str, str]:
     return theirs
 
 
+def copy_readable(pair: Pair, names: Sequence[str]) -> list[str]:
+    """Returns those that it has copied. A sequence may be locked, just dropped, or beyond the limit that it has here."""
+    try:
+        copy(pair, names)
+    except psycopg2.DatabaseError as error:
+        if pair.origin.connection.closed or pair.target.connection.closed:
+            raise
+        if len(names) == 1 or isinstance(error, psycopg2.errors.LockNotAvailable):
+            return []
+        return copy_readable(pair, names[:len(names) // 2]) + copy_readable(pair, names[len(names) // 2:])
+    return list(names)
+
+
 def raised(values: Sequence[int], start: int, step: int, lowest: int, highest: int) -> int:
     """Well past all of `values`, but by no more than a tenth of the room that is left."""
     reached, limit = (max(values), highest) if step > 0 else (min(values), lowest)
@@ -42,11 +56,11 @@ def raised(values: Sequence[int], start: int, step: int, lowest: int, highest: i
     return min(max(start + steps * step, lowest), highest)
 
 
-def raise_all(target: Session) -> int:
-    """The source may have handed out numbers that never arrived. Returns how many sequences there are."""
+def raise_all(target: Session) -> dict[str, bool]:
+    """The source may have handed out numbers that never arrived. Returns for each sequence whether a column of numbers was read."""
     found = target.rows(DESCRIBED)
     for name, start, step, lowest, highest, queries in found:
         values = [target.value(query) for query in (f"SELECT last_value FROM {name}", *queries)]
         reached = [int(value) for value in values if value is not None and lowest <= value <= highest]
         target.rows("SELECT setval(%s, %s)", name, raised(reached or [start], start, step, lowest, highest))
-    return len(found)
+    return {name: bool(queries) for name, *_, queries in found}
