@@ -171,6 +171,7 @@ def test_open_names_a_new_partition_and_knows_a_sequence_of_text(make_cluster):
     everything, others = re.findall("commits up to (.{19}) UTC", said)
     assert everything <= created and others > written and "did not arrive: public.events_2." in said
     assert "older ones were used: public.grown." in said
+    assert "Opened without the source" in wait_for_status(node, "[import-incomplete]")
     assert node.sql("INSERT INTO invoices DEFAULT VALUES RETURNING substr(number, 5)::int", dbname="appdb") > 30000
 
 

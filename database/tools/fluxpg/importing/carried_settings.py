@@ -4,6 +4,7 @@ import re
 import psycopg2
 
 from ..common.session import Session, identifier, literal
+from .incomplete import Missing
 from .roles import Names, is_reserved
 
 OF_RESULTS = ["array_nulls", "backslash_quote", "bytea_output", "datestyle", "default_text_search_config", "default_transaction_deferrable",
@@ -39,7 +40,7 @@ class Settings:
             if name in in_files:
                 self.of_server[name] = in_files[name]
             elif not reads_files:
-                notes.append(f"The server's {name} is not known, because the source's user has its own. Compare it.")
+                notes.append(Missing(f"The server's {name} is not known, because the source's user has its own. Compare it."))
 
     def search_path(self, of: str = "") -> str:
         paths = {role: value for role, _, name, value in self.stored if name == "search_path"}
@@ -63,7 +64,7 @@ class Settings:
             for each in {names.here(role), *([role] if role == names.replaced and not is_reserved(role) else [])}:
                 subject = f"ROLE {identifier(each)}" + f" IN DATABASE {database}" * (here or each == "postgres")
                 if each == "postgres" and database == '"postgres"':
-                    self.notes.append(f"The setting {name} of postgres is left out, because the cluster uses that role.")
+                    self.notes.append(Missing(f"The setting {name} of postgres is left out, because the cluster uses that role."))
                 else:
                     self._set(target, subject if role else f"DATABASE {database}", name, names.here(value) if name == "role" else value)
                 if name == "default_transaction_read_only" and value.lower() in ("on", "true"):
@@ -88,8 +89,8 @@ class Settings:
         except psycopg2.DatabaseError:
             if target.connection.closed:
                 raise
-        self.notes.append(f"The setting {name} of {subject.replace('ROLE', 'the role').replace('DATABASE', 'the database')} is left out, "
-                          "because it does not work here.".replace(" IN ", " in "))
+        owner = subject.replace("ROLE", "the role").replace("DATABASE", "the database").replace(" IN ", " in ")
+        self.notes.append(Missing(f"The setting {name} of {owner} is left out, because it does not work here."))
         return False
 
 

@@ -7,7 +7,7 @@ import psycopg2
 
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, importing, publisher, samples, source
+from . import catalog, importing, incomplete, publisher, samples, source
 from .arguments import Address, address, initdb_options
 from .errors import first_error, megabytes, some
 from .node import open_source
@@ -54,8 +54,10 @@ def check(url: str, follows: bool) -> int:
     for what, obstacles in (("An import", of_import), ("IMPORT_FOLLOW=on", of_following)):
         print(f"{what} is prevented:" if obstacles else f"Nothing {'else ' * bool(of_import)}prevents {what.replace('An', 'an')}.",
               *(f"\n  - {sentence}" for sentence in obstacles), sep="")
-    if notes:
-        print("Its report would say:", *(f"\n  - {note}" for note in notes), sep="")
+    missing = incomplete.among(notes)
+    for title, listed in (("It would not carry this over:", missing), ("Its report would say:", [n for n in notes if n not in missing])):
+        if listed:
+            print(title, *(f"\n  - {note}" for note in listed), sep="")
     if not of_import:
         print(f"Not tried: more than {samples.ROWS} rows of a table, the rows of more than {samples.MOST_TABLES} tables, and whether the "
               "nodes have the space and can reach the source.")

@@ -3,6 +3,7 @@
 As `fluxpgctl import ...`, for people:
   import check [--follow] [URL]    rehearses an import of URL or IMPORT_FROM; changes nothing there, and needs no cluster
   import report                    what the import has checked, changed and left out
+  import acknowledge               ends the warning about what the import could not carry over
   import finish                    with IMPORT_FOLLOW=on: proves that this database equals the source, and opens it
     --wait                         compare while the application still runs, then wait for Enter
     --end-clients                  compare while it still runs, then make the source read-only and end its clients
@@ -26,32 +27,48 @@ import psycopg2
 from ..common.errors import Failed
 from ..common.host import become_postgres
 from ..common.session import Session
-from . import check, finish, following, leftovers, opening, publisher, record, setback
+from . import check, finish, following, incomplete, leftovers, opening, publisher, record, setback
 from .arguments import address
 from .errors import first_error, some
 from .node import Node, open_source
 from .record import SUBSCRIPTION, Progress, Record
 
 OPTIONS = {"check": "--follow", "finish": "--accept-schema --wait --end-clients --ignore-clients", "retry": "--accept-schema", "open": "",
-           "cancel": "", "report": "", "look": ""}
+           "cancel": "", "report": "", "acknowledge": "", "look": ""}
 ENDS = {"finish": "finished", "cancel": "cancelled", "open": "opened"}
 COPY_ENDS_WITHIN = 20  # seconds after it was cancelled
 
 
 def report(node: Node, imported: Record) -> None:
     with node.session("postgres") as session:
-        now = record.progress(session)
+        now, missing, unread = record.progress(session), incomplete.listed(session, imported), incomplete.unread(session, imported)
     state = f" The source is {'followed' if now.state == 'following' else f'no longer followed: the import was {now.state}'}."
     print(f"{imported.place} was imported as the database {imported.database}." + state * bool(imported.slot))
     print("\n".join(filter(None, (imported.checked, now.checked))))
-    notes = imported.notes + now.notes
-    print("Changed or left out:" if notes else "The import has noted no change.", *(f"\n  - {note}" for note in notes), sep="")
+    if lost := [note for note in missing if note != now.checked]:
+        print("Not carried over, or not proved to be here:", *(f"\n  - {note}" for note in lost), sep="")
+    if notes := [note for note in imported.notes + now.notes if note not in missing]:
+        print("Changed or left out:", *(f"\n  - {note}" for note in notes), sep="")
     print("No import copies pg_hba.conf, or the server's settings that do not change the results of queries.")
+    if unread:
+        print("When you have dealt with what is missing, run `fluxpgctl import acknowledge` on the primary.")
+
+
+def acknowledge(node: Node, imported: Record) -> None:
+    with node.session("postgres") as session:
+        _require_primary(session)
+        notes = incomplete.acknowledge(session, imported)
+    print("Acknowledged, so `status` no longer warns of this:" if notes else "There is nothing to acknowledge.",
+          *(f"\n  - {note}" for note in notes), sep="")
+
+
+def _require_primary(session: Session) -> None:
+    if session.value("SELECT pg_is_in_recovery()"):
+        raise Failed("Run this on the primary. `fluxpgctl status` names it")
 
 
 def _take_turn(target: Session) -> Progress:
-    if target.value("SELECT pg_is_in_recovery()"):
-        raise Failed("Run this on the primary. `fluxpgctl status` names it")
+    _require_primary(target)
     target.rows("SELECT pg_advisory_lock(hashtext(%s))", SUBSCRIPTION)
     return record.progress(target)
 
@@ -155,6 +172,8 @@ def _run(verb: str, options: set[str], url: str) -> int:
         print(json.dumps(following.look(node, imported).fields()))
     elif verb == "report":
         report(node, imported)
+    elif verb == "acknowledge":
+        acknowledge(node, imported)
     else:
         act(node, imported, verb, options)
     return 0

@@ -4,6 +4,7 @@ from ..common.errors import Failed
 from ..common.session import Session
 from . import catalog, rows, sequences, tables
 from .errors import some
+from .incomplete import Missing
 from .tables import Pair
 
 # Their rows are gone for an older snapshot.
@@ -20,7 +21,7 @@ def require_equal_rights(source: Session, target: Session, notes: list[str]) -> 
         raise Failed(f"the rights would differ from the source's: {some(wrong)}")
     if target.rows(catalog.MEMBERSHIPS) != source.rows(catalog.MEMBERSHIPS):
         raise Failed("the memberships of roles would differ from the source's")
-    notes += [f"Only in the source, {fact}." for fact in sorted(lacking)]
+    notes += [Missing(f"Only in the source, {fact}.") for fact in sorted(lacking)]
     return len(ours)
 
 
@@ -37,8 +38,8 @@ def _prove_rows(pair: Pair, follows: bool, notes: list[str]) -> str:
             rows.copy_all(pair, table)
     proof.compare(pair, differing)
     proof.keep_only([table for table in found if table not in unknown])
-    notes += proof.notes() + [f"Not compared at the copy, because the source has truncated or rewritten them meanwhile: "
-                              f"{some([table.name for table in unknown])}."] * bool(unknown)
+    notes += proof.notes() + [Missing("Not compared at the copy, because the source has truncated or rewritten them meanwhile: "
+                                      f"{some([table.name for table in unknown])}.")] * bool(unknown)
     return proof.sentence()
 
 
@@ -50,7 +51,8 @@ def compare(origin: Session, target: Session, follows: bool, notes: list[str]) -
         notes.append("Text sorts in another order than in the source.")
     theirs, ours = pair.both(sequences.questions([] if follows else names))
     if moved := [name for name in theirs if theirs[name] != ours[name]]:
-        notes.append(f"The source was written to during the copy, and those writes are missing here. Sequences have moved: {some(moved)}.")
+        notes.append(Missing("The source was written to during the copy, and those writes are missing here. Sequences have moved: "
+                             f"{some(moved)}."))
     return (f"Equal to the source at the copy: {proved}, " + f"{len(names) - len(moved)} sequences, " * (not follows)
             + f"and {rights} owners, grants and policies. Copied, but not compared: {'sequences, ' * follows}large objects, definitions "
             "and the tables of extensions." + " What the source has written since the copy began is not here." * (not follows))

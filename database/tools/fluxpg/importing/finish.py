@@ -7,8 +7,9 @@ from collections.abc import Collection
 
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, clients, following, read_only, record, rounds, sequences, views
+from . import catalog, clients, following, incomplete, read_only, record, rounds, sequences, views
 from .errors import some
+from .incomplete import Missing
 from .node import Node, open_source
 from .record import Progress, Record
 from .rounds import Rounds
@@ -56,6 +57,7 @@ def _changes(work: Rounds) -> list[str]:
 
 
 def _keep(target: Session, notes: list[str]) -> None:
+    incomplete.add(target, notes)
     now = record.progress(target)
     record.set_progress(target, now._replace(notes=now.notes + [note for note in notes if note not in now.notes]))
 
@@ -66,7 +68,7 @@ def _outcome(work: Rounds, sequence_count: int, position: str) -> Progress:
                "copied by their keys. A dump of the source's schema, with owners and rights, equals what was restored here. The source "
                f"had no later write up to {position}. Not compared: the tables of extensions, the passwords and settings of roles, the "
                "settings of the database, and changes that were made to the schema here.")
-    return Progress("finished", False, _changes(work) + work.proof.notes() + views.notes(work.view_errors)
+    return Progress("finished", False, _changes(work) + work.proof.notes() + list(map(Missing, views.notes(work.view_errors)))
                     + clients.notes(work.origin), checked)
 
 

@@ -13,7 +13,7 @@ from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..common.session import Session
 from ..contract import LOGS, POSTGRES_RUN, RESTORED
-from . import arrival, catalog, leftovers, lookups, publisher, read_only, record
+from . import arrival, catalog, incomplete, leftovers, lookups, publisher, read_only, record
 from .errors import first_error, may_pass, megabytes, some
 from .node import Node, conninfo, open_source
 from .record import SUBSCRIPTION, Progress, Record
@@ -24,6 +24,8 @@ RECEIVED = f"SELECT received_lsn::text FROM pg_stat_subscription WHERE {OWN} AND
 APPLIED = f"SELECT pg_replication_origin_progress('pg_' || oid, false)::text FROM pg_subscription WHERE {OWN}"
 STUMBLED = Path(POSTGRES_RUN, "import-stumbled")  # the position at which the subscription was last enabled
 STOPPED = Path(POSTGRES_RUN, "import-stopped")  # why catching up has failed, and this database's schema at that time
+WARNED = Path(POSTGRES_RUN, "import-warned")  # the last answer, while nothing is left but an acknowledgement
+LONGEST_WAIT = 30  # seconds for which such an answer is held back
 CONNECTS_WITHIN = 15  # seconds
 AGAIN = "Run `fluxpgctl import cancel`, and begin again with empty volumes. If the source is lost, run `fluxpgctl import open`"
 KEEP = "Begin again with empty volumes, or keep it with `fluxpgctl import open`"
@@ -98,6 +100,7 @@ def end(target: Session, outcome: Progress) -> None:
         unsubscribe(target)
         target.rows(f"DROP SUBSCRIPTION {SUBSCRIPTION}; DROP ROLE IF EXISTS {', '.join(record.WHILE_FOLLOWING)}; "
                     "SET LOCAL synchronous_commit = on")
+        incomplete.add(target, outcome.notes)
         record.set_progress(target, outcome._replace(notes=record.progress(target).notes + outcome.notes))
 
 
@@ -194,13 +197,38 @@ def _close(node: Node, target: Session, imported: Record, now: Progress) -> bool
     return True
 
 
+def _warnings(node: Node, session: Session, imported: Record) -> list[Condition]:
+    """Of an import that has ended."""
+    is_changed = bool(imported.notes + record.progress(session).notes and node.wish.get("import_from"))
+    return incomplete.conditions(session, imported) + [CHANGED] * is_changed
+
+
+def _look_after_the_end(node: Node, session: Session, imported: Record) -> Report:
+    """fluxpgd asks every few seconds, perhaps for months. Waiting for the acknowledgement here is cheaper than being started again."""
+    def answer() -> str:
+        return json.dumps([session.value("SELECT pg_postmaster_start_time()::text"), _warnings(node, session, imported)])
+
+    last = WARNED.read_text() if WARNED.exists() and time.time() - WARNED.stat().st_mtime < LONGEST_WAIT / 3 else ""
+    end = time.monotonic() + LONGEST_WAIT
+    while incomplete.unread(session, imported) and answer() == last and time.monotonic() < end:
+        time.sleep(1)
+    with contextlib.suppress(OSError):
+        WARNED.write_text(answer())
+    is_over = not incomplete.unread(session, imported)
+    return Report(_warnings(node, session, imported), figures={"over": 1} if is_over else {})
+
+
 def look(node: Node, imported: Record) -> Report:
     """What `status` shows. With the figure `over`, there is nothing more to do."""
+    with node.session("postgres") as session:  # the imported database may have been renamed or dropped since
+        now = record.progress(session)
+        if not imported.slot or (now.is_removed and now.state != "cancelled"):
+            return _look_after_the_end(node, session, imported)
     with node.session(imported.database) as target:
+        conditions = incomplete.conditions(target, imported)
         if not target.value("SELECT NOT pg_is_in_recovery() AND pg_try_advisory_lock_shared(hashtext(%s))", SUBSCRIPTION):
-            return Report(progress=f"comparing with {imported.place}, and copying what differs")
+            return Report(conditions, progress=f"comparing with {imported.place}, and copying what differs")
         now, subscribed = record.progress(target), target.value(f"SELECT true FROM pg_subscription WHERE {OWN}")
-        conditions: list[Condition] = []
         try:
             if subscribed and now.state == "following":
                 progress = _follow(node, target, imported, conditions)
@@ -209,6 +237,9 @@ def look(node: Node, imported: Record) -> Report:
         except (Failed, psycopg2.Error) as error:
             text = first_error(str(error), 600).removeprefix(imported.place + " cannot be read: ")
             return Report([*conditions, Condition("import-fails", "source", f"the import's source {imported.place}: {text}")])
-    if subscribed:
-        return Report([Condition("import-fails", "cancelled", CANCELLED)])
-    return Report([CHANGED] if imported.notes + now.notes and node.wish.get("import_from") else [], figures={"over": 1} if is_over else {})
+        if subscribed:
+            return Report([*conditions, Condition("import-fails", "cancelled", CANCELLED)])
+        if not is_over:
+            return Report(_warnings(node, target, imported))
+    with node.session("postgres") as session:
+        return _look_after_the_end(node, session, imported)

@@ -9,10 +9,11 @@ import psycopg2
 
 from ..common.errors import Failed
 from ..common.session import Session, identifier, literal
-from . import arrival, catalog, comparison, leftovers, lookups, pinning, publisher, record, samples, schema, source, views
+from . import arrival, catalog, comparison, incomplete, leftovers, lookups, pinning, publisher, record, samples, schema, source, views
 from .arguments import Address
 from .carried_settings import Settings
 from .errors import first_error, megabytes, some
+from .incomplete import Missing
 from .node import open_source
 from .roles import Roles
 from .server import Server
@@ -28,11 +29,13 @@ LEFT_OUT = {
                                   "WHERE datname = current_database()",
     "Other databases are left out": "SELECT datname FROM pg_database WHERE NOT datistemplate "
                                     "AND datname NOT IN ('postgres', current_database())",
-    "Tablespaces are left out, so their tables are in the default one": "SELECT DISTINCT spcname FROM pg_tablespace t JOIN pg_class "
-                                                                        "ON t.oid = reltablespace WHERE spcname <> 'pg_global'",
     "Security labels are left out": "SELECT DISTINCT provider FROM pg_seclabel",
     "Replication slots are left out": "SELECT slot_name FROM pg_replication_slots WHERE database = current_database() "
                                       f"AND NOT starts_with(slot_name, '{publisher.PREFIX}')",
+}
+CHANGED = {
+    "Tablespaces are left out, so their tables are in the default one": "SELECT DISTINCT spcname FROM pg_tablespace t JOIN pg_class "
+                                                                        "ON t.oid = reltablespace WHERE spcname <> 'pg_global'",
     "Materialized views were computed again": catalog.FILLED_VIEWS,
 }
 
@@ -80,8 +83,8 @@ def run(server: Server, wish: Wish, tell: Tell) -> record.Record:
         if wish.follows and not origin.value("SELECT pg_is_in_recovery()"):
             publisher.require_alone(origin, own := publisher.prefix(origin, wish.app))
             leftovers.remove(origin, own)  # etcd may have lost the journal
-        elsewhere = [f"An earlier attempt may have left the slot {name} in {place}, where it keeps WAL. Run `fluxpgctl import cancel` "
-                     "with the URL of that database." for name, place in journal.undo(origin, wish.address).items()]
+        elsewhere = [Missing(f"An earlier attempt may have left the slot {name} in {place}, where it keeps WAL. Run `fluxpgctl import "
+                             "cancel` with the URL of that database.") for name, place in journal.undo(origin, wish.address).items()]
         if said := _obstacles(server, origin, found, wish):
             raise Failed(said[0])
         if wish.follows:
@@ -94,7 +97,8 @@ def run(server: Server, wish: Wish, tell: Tell) -> record.Record:
             else:
                 origin.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
                 imported = _copy(server, origin, found, wish, tell)
-            return imported._replace(notes=imported.notes + elsewhere)
+            notes = [*imported.notes, *elsewhere]
+            return imported._replace(notes=notes, missing=incomplete.among(notes))
         except (Failed, psycopg2.Error) as error:
             raise Setback(first_error(str(error), 700)) from None
 
@@ -130,9 +134,11 @@ def _create_database(server: Server, roles: Roles, found: source.Source, wish: W
 
 
 def _copy(server: Server, origin: Session, found: source.Source, wish: Wish, tell: Tell, is_rehearsal: bool = False) -> record.Record:
-    notes = [f"{sentence}: {some(names)}." for sentence, query in LEFT_OUT.items() if (names := origin.column(query))]
+    notes: list[str] = [Missing(f"{sentence}: {', '.join(names)}.") for sentence, query in LEFT_OUT.items()
+                        if (names := origin.column(query))]
+    notes += [f"{sentence}: {some(names)}." for sentence, query in CHANGED.items() if (names := origin.column(query))]
     if wish.follows and (names := origin.column("SELECT unnest(extconfig)::regclass::text FROM pg_extension ORDER BY 1")):
-        notes.append(f"These belong to extensions, so they are not replicated, and stay as they were at the copy: {some(names)}.")
+        notes.append(Missing(f"These belong to extensions, so they are not replicated, and stay as they were at the copy: {some(names)}."))
     roles, settings = Roles(origin, found.owner, wish.user, notes), Settings(origin, notes)
     database, checked = _create_database(server, roles, found, wish), ""
     pins = pinning.needed(origin, settings.search_path())
@@ -163,7 +169,7 @@ def _copy(server: Server, origin: Session, found: source.Source, wish: Wish, tel
             target.run_results("SELECT 'GRANT ALL ON SCHEMA public TO ' || %s WHERE to_regnamespace('public') IS NOT NULL", owner)
     tell("all is copied, statistics are collected")
     with server.session(database) as target:
-        notes += _compute(target, set(origin.column(catalog.FILLED_VIEWS)), is_rehearsal)
+        notes += map(Missing, _compute(target, set(origin.column(catalog.FILLED_VIEWS)), is_rehearsal))
     return record.Record(wish.address.place, database, checked, notes, roles.names.renamed)
 
 

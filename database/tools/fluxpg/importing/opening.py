@@ -5,7 +5,8 @@ import psycopg2
 
 from ..common.errors import Failed
 from ..common.session import Session
-from . import arrival, catalog, following, record, sequences
+from . import arrival, catalog, following, incomplete, record, sequences
+from .incomplete import Missing
 from .node import Node, open_source
 from .record import Progress, Record
 
@@ -46,7 +47,9 @@ def open_without_source(node: Node, target: Session, imported: Record, now: Prog
     notes.append("Replication does not carry these, so they may be as old as the copy: the schema with all values that ALTER TABLE has "
                  f"rewritten, the roles, {', '.join(target.column(NEVER_SENT))}.")
     notes += _raise_sequences(target, imported)
-    following.end(target, Progress("opened", now.is_removed, notes, said))
+    with target.transaction():
+        incomplete.add(target, [Missing(said)])
+        following.end(target, Progress("opened", now.is_removed, list(map(Missing, notes)), said))
     print(said, *notes, f"The database {imported.database} takes writes now. Connect the application.", sep="\n", flush=True)
     with contextlib.suppress(Failed, psycopg2.Error):
         following.clean_up(node, target, imported)

@@ -30,6 +30,7 @@ class Record(NamedTuple):
     moment: str = ""  # of the copy, by the source's clock
     tables: dict[str, str] = {}  # see arrival.versions
     rewritten: list[str] = []  # during the copy, so that it may lack their rows
+    missing: list[str] = []  # those of the notes that are incomplete.Missing
 
 
 class Progress(NamedTuple):

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 from ..common.session import Session, identifier, literal
 from . import catalog
 from .errors import some
+from .incomplete import Missing
 
 BOOTSTRAP = "fluxpg_import_superuser"  # our `postgres`, while a role of the source needs that name
 ATTRIBUTES = {"rolsuper": "SUPERUSER", "rolinherit": "INHERIT", "rolcreaterole": "CREATEROLE", "rolcreatedb": "CREATEDB",
@@ -189,7 +190,7 @@ class Roles:
             elif row["rolcanlogin"] and row["rolpassword"]:
                 (old if self.reads_passwords else unread).append(name)
         for names, reason in ((unread, "the source's user may not read passwords"), (old, "its password is in the old form MD5")):
-            self.notes += [f"{name} cannot log in until you run ALTER ROLE with PASSWORD, because {reason}." for name in names]
+            self.notes += [Missing(f"{name} cannot log in until you run ALTER ROLE with PASSWORD, because {reason}.") for name in names]
 
 
 def _add_members(target: Session, memberships: Iterable[tuple[Any, ...]]) -> None:

@@ -10,6 +10,7 @@ import psycopg2
 from ..common.session import Session, identifier, literal
 from . import lookups
 from .errors import some
+from .incomplete import Missing
 from .tables import Pair, Question, Table, listed
 
 TRUNCATE_FROM = 10_000_000  # bytes. TRUNCATE waits for all who read the table here
@@ -135,5 +136,5 @@ class Proof:
         return f"the checksums of all rows in {len(equal):,} tables ({sum(equal):,} rows)"
 
     def notes(self) -> list[str]:
-        return [f"Not proved equal, although all rows were copied: {some(sorted(self.unlike))}. This server computes a generated column, "
-                "or prints a value, in another way than the source."] * bool(self.unlike)
+        return [Missing(f"Not proved equal, although all rows were copied: {some(sorted(self.unlike))}. This server computes a generated "
+                        "column, or prints a value, in another way than the source.")] * bool(self.unlike)
