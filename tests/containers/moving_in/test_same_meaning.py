@@ -100,4 +100,5 @@ def test_source_without_a_superuser_gives_none(make_cluster):
     assert node.sql("SELECT pg_get_userbyid(datdba) FROM pg_database WHERE datname = 'appdb'") == "app"
     report = node.exec("fluxpgctl", "import", "report").stdout
     print(report)
-    assert "keeper cannot log in" in report and "source_postgres" in report
+    assert "provider cannot log in" in report and "keeper cannot" not in report and "source_postgres" in report
+    assert node.sql("SELECT n FROM t", dbname="appdb", user="keeper", password="keeper") == 1

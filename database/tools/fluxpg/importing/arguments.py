@@ -15,6 +15,8 @@ WITHOUT_EFFECT = ["auth=", "auth-host=", "auth-local=", "no-sync"]
 
 # The user's own parameters come later, and win. Without these, a vanished source would hold the import for hours.
 CONNECTION = ["connect_timeout=10", "keepalives_idle=30", "keepalives_interval=10", "keepalives_count=9", "application_name=fluxpg-import"]
+ALLOW_EMPTY = "allow_empty"  # a parameter of ours, which libpq would refuse
+ON, OFF = ("on", "true", "yes", "y", "1"), ("off", "false", "no", "n", "0")
 HOST = r"(?:[\w.-]+|\[[0-9a-f:.]+\])(?::\d{1,5})?"
 URL = re.compile(rf"postgres(?:ql)?://(?:(?P<user>[^:]*)(?::(?P<password>.*))?@)?(?P<place>{HOST}(?:,{HOST})*(?:/[^?]*)?)", re.IGNORECASE)
 
@@ -28,6 +30,11 @@ class Address(NamedTuple):
     url: str  # without the password, so that it may appear in messages and in the list of processes
     password: str
     place: str  # HOST:PORT/DATABASE
+    allows_empty: bool = False  # although another database of that server has tables
+
+    def of_database(self, name: str) -> "Address":
+        """Another one of the same server."""
+        return self._replace(url=f"{self.url}&dbname={quote(name, safe='')}")
 
 
 def initdb_options(text: str) -> InitdbOptions:
@@ -57,10 +64,16 @@ def address(text: str) -> Address:
     if not (found := URL.fullmatch(front)):
         raise Failed("it must look like postgresql://USER:PASSWORD@HOST:PORT/DATABASE")
     password, parameters = found["password"] or "", list(CONNECTION)
+    allows_empty = False
     for parameter in filter(None, "".join(query).split("&")):
         if parameter.startswith("password="):
             password = parameter.removeprefix("password=")
+        elif parameter.startswith(f"{ALLOW_EMPTY}="):
+            if (value := parameter.partition("=")[2].lower()) not in ON + OFF:
+                raise Failed(f"{ALLOW_EMPTY} in the URL must be on or off")
+            allows_empty = value in ON
         elif not parameter.startswith("application_name="):  # ours tells our sessions from the application's
             parameters.append(parameter.replace("@", "%40"))
     user = quote(unquote(found["user"]), safe="") + "@" if found["user"] else ""
-    return Address(f"postgresql://{user}{found['place'].replace(' ', '%20')}?{'&'.join(parameters)}", unquote(password), found["place"])
+    url = f"postgresql://{user}{found['place'].replace(' ', '%20')}?{'&'.join(parameters)}"
+    return Address(url, unquote(password), found["place"], allows_empty)

@@ -8,11 +8,10 @@ import psycopg2
 from ..common.errors import Failed
 from ..common.session import Session
 from . import catalog, importing, incomplete, publisher, samples, source
-from .arguments import Address, address, initdb_options
+from .arguments import ON, Address, address, initdb_options
 from .errors import first_error, megabytes, some
 from .node import open_source
-
-ON = ("on", "true", "yes", "y", "1")
+from .roles import is_md5_of, is_reserved
 
 
 def source_of_environment() -> str:
@@ -35,6 +34,20 @@ def _of_following(session: Session, origin: Address) -> list[str]:
     return found
 
 
+def _of_passwords(session: Session, wish: importing.Wish) -> list[str]:
+    """This cluster accepts no MD5 hash. POSTGRES_USER and `postgres` get their passwords from variables."""
+    hashes = session.pairs("SELECT rolname, rolpassword FROM pg_authid WHERE rolcanlogin AND starts_with(rolpassword, 'md5') ORDER BY 1")
+    lost = [role for role, stored in hashes.items()
+            if role != wish.user and not is_reserved(role) and not is_md5_of(stored, role, wish.address.password)]
+    said = [f"These roles lose their logins, because their passwords are in the old form MD5: {', '.join(lost)}. To keep a login, run "
+            "`SET password_encryption = 'scram-sha-256'; ALTER ROLE ... PASSWORD '...'` in the source before the import, with the same "
+            "password. Or run that here afterwards, or give one of the roles as POSTGRES_USER and POSTGRES_PASSWORD."] * bool(lost)
+    password = os.environ.get("POSTGRES_PASSWORD")
+    if password and wish.user != "postgres" and wish.user in hashes and not is_md5_of(hashes[wish.user], wish.user, password):
+        said.append(f"POSTGRES_PASSWORD is not the password that {wish.user} has in the source, so its clients will need the new one.")
+    return said
+
+
 def check(url: str, follows: bool) -> int:
     wish, major = _wish(address(url)), int(os.environ["PG_MAJOR"])
     with open_source(wish.address) as session:
@@ -45,7 +58,8 @@ def check(url: str, follows: bool) -> int:
         of_following = _of_following(session, wish.address)
         reads_passwords, keeps_all = session.rows("SELECT has_table_privilege('pg_authid', 'SELECT'), "
                                                   "current_setting('max_slot_wal_keep_size') = '-1'")[0]
-        if not (of_import := source.obstacles(session, found, major, wish.initdb)):
+        warnings = (_of_passwords(session, wish) if reads_passwords else []) + source.patroni_warnings(session, found.name)
+        if not (of_import := source.wrong_database(session, wish.address) + source.obstacles(session, found, major, wish.initdb)):
             try:
                 notes = importing.rehearse(Path(f"/usr/lib/postgresql/{major}/bin"), Path("/var/tmp"), session, found, wish, lambda _: None)
                 print("The schema, the roles and some rows were imported into a scratch server.")
@@ -58,11 +72,13 @@ def check(url: str, follows: bool) -> int:
     for title, listed in (("It would not carry this over:", missing), ("Its report would say:", [n for n in notes if n not in missing])):
         if listed:
             print(title, *(f"\n  - {note}" for note in listed), sep="")
+    for warning in warnings:
+        print(warning)
     if not of_import:
         print(f"Not tried: more than {samples.ROWS} rows of a table, the rows of more than {samples.MOST_TABLES} tables, and whether the "
               "nodes have the space and can reach the source.")
     if not reads_passwords:
-        print("This user may not read passwords, so other roles than POSTGRES_USER will need new ones.")
+        print("This user may not read passwords, so other roles than itself and POSTGRES_USER will need new ones.")
     if not of_following and keeps_all:
         print("During replication, the source keeps its WAL for this cluster without a limit. Consider max_slot_wal_keep_size.")
     return int(bool(of_import or ((follows or os.environ.get("IMPORT_FOLLOW", "").strip().lower() in ON) and of_following)))

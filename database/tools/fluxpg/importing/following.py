@@ -68,7 +68,8 @@ def _lasting_error() -> str:
 
 def require_slot(origin: Session, imported: Record) -> None:
     if origin.value("SELECT wal_status FROM pg_replication_slots WHERE slot_name = %s", imported.slot) in (None, "lost"):
-        raise Failed(f"the source has lost the slot {imported.slot}, and with it changes. {AGAIN}")
+        raise Failed(f"the source has lost the slot {imported.slot}, and with it changes. Its max_slot_wal_keep_size, a failover "
+                     f"there, or a Patroni without ignore_slots can cause that. {AGAIN}")
 
 
 def require_own(node: Node) -> None:

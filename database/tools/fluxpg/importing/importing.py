@@ -27,8 +27,6 @@ REHEARSE_FROM = 100_000_000  # a smaller import fails as soon as its rehearsal w
 LEFT_OUT = {
     "Subscriptions are left out": "SELECT subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid "
                                   "WHERE datname = current_database()",
-    "Other databases are left out": "SELECT datname FROM pg_database WHERE NOT datistemplate "
-                                    "AND datname NOT IN ('postgres', current_database())",
     "Security labels are left out": "SELECT DISTINCT provider FROM pg_seclabel",
     "Replication slots are left out": "SELECT slot_name FROM pg_replication_slots WHERE database = current_database() "
                                       f"AND NOT starts_with(slot_name, '{publisher.PREFIX}')",
@@ -62,7 +60,7 @@ def _obstacles(server: Server, origin: Session, found: source.Source, wish: Wish
     needed, free = found.size * 4 // 3, shutil.disk_usage(server.data).free
     if needed > free:
         said.append(f"the source is too large for the disk: including WAL it needs {megabytes(needed)}, and {megabytes(free)} are free")
-    return said
+    return said + source.wrong_database(origin, wish.address)
 
 
 def rehearse(programs: Path, place: Path, origin: Session, found: source.Source, wish: Wish, tell: Tell) -> list[str]:
@@ -89,6 +87,8 @@ def run(server: Server, wish: Wish, tell: Tell) -> record.Record:
             raise Failed(said[0])
         if wish.follows:
             publisher.require_replication(wish.address)
+            for warning in source.patroni_warnings(origin, found.name):
+                print(f"IMPORT_FROM: {warning}", flush=True)
         try:
             if origin.value(SIZE_OF_ROWS) > REHEARSE_FROM:
                 rehearse(server.programs, server.data, origin, found, wish, lambda _: tell("the schema is tried in a scratch server"))
@@ -134,12 +134,13 @@ def _create_database(server: Server, roles: Roles, found: source.Source, wish: W
 
 
 def _copy(server: Server, origin: Session, found: source.Source, wish: Wish, tell: Tell, is_rehearsal: bool = False) -> record.Record:
-    notes: list[str] = [Missing(f"{sentence}: {', '.join(names)}.") for sentence, query in LEFT_OUT.items()
-                        if (names := origin.column(query))]
+    left_out = {"Other databases are left out": source.left_out_databases(origin, wish.address)}
+    left_out |= {sentence: origin.column(query) for sentence, query in LEFT_OUT.items()}
+    notes: list[str] = [Missing(f"{sentence}: {', '.join(names)}.") for sentence, names in left_out.items() if names]
     notes += [f"{sentence}: {some(names)}." for sentence, query in CHANGED.items() if (names := origin.column(query))]
     if wish.follows and (names := origin.column("SELECT unnest(extconfig)::regclass::text FROM pg_extension ORDER BY 1")):
         notes.append(Missing(f"These belong to extensions, so they are not replicated, and stay as they were at the copy: {some(names)}."))
-    roles, settings = Roles(origin, found.owner, wish.user, notes), Settings(origin, notes)
+    roles, settings = Roles(origin, found.owner, wish.user, notes, wish.address.password), Settings(origin, notes)
     database, checked = _create_database(server, roles, found, wish), ""
     pins = pinning.needed(origin, settings.search_path())
     notes += [f"The function {name} now has SET search_path = {path}, because a table or index calls it." for name, path in pins.values()]

@@ -3,8 +3,11 @@
 The dump is restored with the source's names. Afterwards the roles get their names here, so that every reference follows.
 """
 import contextlib
+import hashlib
 from collections.abc import Collection, Iterable, Iterator
 from typing import Any, NamedTuple
+
+from psycopg2.extensions import encrypt_password
 
 from ..common.session import Session, identifier, literal
 from . import catalog
@@ -61,10 +64,15 @@ def choose_names(superusers: dict[str, bool], owner: str, user: str) -> Names:
     return Names(renamed, dropped, replaced)
 
 
+def is_md5_of(stored: str | None, role: str, password: str) -> bool:
+    return stored == "md5" + hashlib.md5((password + role).encode(), usedforsecurity=False).hexdigest()
+
+
 class Roles:
-    def __init__(self, source: Session, owner: str, user: str, notes: list[str], renamed: dict[str, str] | None = None) -> None:
-        """With `renamed`, the import has chosen the names already."""
-        self.source, self.user, self.notes = source, user, notes
+    def __init__(self, source: Session, owner: str, user: str, notes: list[str], password: str,
+                 renamed: dict[str, str] | None = None) -> None:
+        """`password` is that of the source's URL. With `renamed`, the import has chosen the names already."""
+        self.source, self.user, self.notes, self.password = source, user, notes, password
         self.reads_passwords = source.value("SELECT has_table_privilege('pg_authid', 'SELECT')")
         self.rows: dict[str, dict[str, Any]] = {row["rolname"]: row for row in source.column(
             f"SELECT to_json(r) FROM {'pg_authid' if self.reads_passwords else 'pg_roles'} r WHERE rolname !~ '^pg_' ORDER BY rolname")}
@@ -178,19 +186,26 @@ class Roles:
         return (f"{self.user} is no superuser here. It may use all tables, and is a member of their other owners"
                 + ", and row-level security does not apply to it" * secured + ".")
 
+    def _has_our_password(self, role: str) -> bool:
+        """An MD5 hash cannot be used here, but it shows whether a password that we know is the role's."""
+        if self.reads_passwords:
+            return is_md5_of(self.rows[role]["rolpassword"], role, self.password)
+        login = self.source.connection.info
+        return bool(self.password and role == login.user and login.used_password)
+
     def _give_passwords(self, target: Session, roles: Collection[str]) -> None:
-        unread: list[str] = []
-        old: list[str] = []
+        reason = "its password is in the old form MD5" if self.reads_passwords else "the source's user may not read passwords"
         for role, row in self.rows.items():
             name = role if role == self.names.replaced else self.names.here(role)
             if name == self.user or is_reserved(name) or role not in roles:
                 continue
-            if self.reads_passwords and (row["rolpassword"] or "").startswith("SCRAM-"):
-                target.rows(f"ALTER ROLE {identifier(name)} PASSWORD {literal(row['rolpassword'])}")
-            elif row["rolcanlogin"] and row["rolpassword"]:
-                (old if self.reads_passwords else unread).append(name)
-        for names, reason in ((unread, "the source's user may not read passwords"), (old, "its password is in the old form MD5")):
-            self.notes += [Missing(f"{name} cannot log in until you run ALTER ROLE with PASSWORD, because {reason}.") for name in names]
+            secret = row["rolpassword"] or ""
+            if self._has_our_password(role):  # libpq computes the secret, so that no log gets the password
+                secret = encrypt_password(self.password, name, target.connection, "scram-sha-256")  # type: ignore[no-untyped-call]
+            if secret.startswith("SCRAM-"):
+                target.rows(f"ALTER ROLE {identifier(name)} PASSWORD {literal(secret)}")
+            elif row["rolcanlogin"] and secret:
+                self.notes.append(Missing(f"{name} cannot log in until you run ALTER ROLE with PASSWORD, because {reason}."))
 
 
 def _add_members(target: Session, memberships: Iterable[tuple[Any, ...]]) -> None:

@@ -63,7 +63,7 @@ class SchemaWatch:
         ours = [entry for entry in self._entries(target, [], self.node.environment(self.imported.database))
                 if lookups.PREFIX not in entry.name]
         work = Redefinition(target, self.theirs, ours, set(changed), schema.encoding(origin), self.imported.renamed)
-        roles = Roles(origin, source.examine(origin).owner, self.node.user, notes, self.imported.renamed)
+        roles = Roles(origin, source.examine(origin).owner, self.node.user, notes, self.address.password, self.imported.renamed)
         owners, pins = origin.pairs(SCHEMAS), pinning.needed(origin, Settings(origin, []).search_path())
         with target.transaction():
             work.drop(owners)

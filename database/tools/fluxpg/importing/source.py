@@ -1,11 +1,18 @@
 """What an import must know about its source before it copies anything, and what prevents it."""
+import contextlib
+import json
 import locale
 from pathlib import Path
 from typing import Any, NamedTuple
 
+import psycopg2
+
+from ..common.errors import Failed
 from ..common.session import Session
 from . import catalog
+from .arguments import ALLOW_EMPTY, Address
 from .errors import some
+from .node import open_source
 
 DATABASE = """
 SELECT pg_database_size(oid), datname, pg_encoding_to_char(encoding), to_json(d), pg_get_userbyid(datdba),
@@ -14,6 +21,12 @@ FROM pg_database d WHERE datname = current_database()"""
 UNREADABLE = f"""
 SELECT {catalog.NAME} FROM {catalog.RELATIONS} AND relkind IN ('r', 'p', 'S')
 AND (NOT has_schema_privilege(n.oid, 'USAGE') OR NOT has_table_privilege(c.oid, 'SELECT') OR row_security_active(c.oid)) ORDER BY 1"""
+OTHER_DATABASES = "SELECT datname FROM pg_database WHERE NOT datistemplate AND datname <> current_database() ORDER BY 1"
+HAS_TABLES = f"SELECT EXISTS (SELECT FROM {catalog.RELATIONS} AND relkind IN ('r', 'p'))"
+PATRONI_FILE = "patroni.dynamic.json"  # Patroni's copy of its configuration, in the data directory
+# Any role sees the application_name of other sessions. The Patroni of fluxpg keeps all logical slots.
+SEES_PATRONI = "SELECT EXISTS (SELECT FROM pg_stat_activity WHERE starts_with(application_name, 'Patroni'))"
+IS_FLUXPG = "SELECT to_regrole('fluxpg_last_replication_password') IS NOT NULL"
 
 
 class Source(NamedTuple):
@@ -71,3 +84,47 @@ def obstacles(session: Session, source: Source, major: int, chosen: dict[str, st
     if unreadable := session.column(UNREADABLE):
         found.append(f"the source's user cannot read all rows of {some(unreadable)}: use their owner, or a superuser")
     return found
+
+
+def has_tables(address: Address, database: str) -> bool | None:
+    """None if the source's user cannot look into it."""
+    with contextlib.suppress(Failed, psycopg2.Error), open_source(address.of_database(database)) as session:
+        return bool(session.value(HAS_TABLES))
+    return None
+
+
+def wrong_database(session: Session, address: Address) -> list[str]:
+    """An obstacle. Its import would succeed, and the operator might then delete the server that has the data."""
+    if address.allows_empty or session.value(HAS_TABLES):
+        return []
+    others = {name: has_tables(address, name) for name in session.column(OTHER_DATABASES)}
+    full, unknown = ([name for name, found in others.items() if found is answer] for answer in (True, None))
+    said = [f"there are tables in {some(full)}"] * bool(full) + [f"its user cannot look into {some(unknown)}"] * bool(unknown)
+    return [f"the source's database {session.value('SELECT current_database()')} has no tables, but {', and '.join(said)}: name your "
+            f"application's database in the URL, or add the parameter {ALLOW_EMPTY}=on to import the empty one"] * bool(said)
+
+
+def left_out_databases(session: Session, address: Address) -> list[str]:
+    """Each server has `postgres`, so that one counts only with tables."""
+    return [name for name in session.column(OTHER_DATABASES) if name != "postgres" or has_tables(address, name)]
+
+
+def ignores_our_slot(configuration: str, database: str) -> bool:
+    """As ignore_replication_slot() of Patroni decides. Our slot's name is not known beforehand."""
+    ours = {"type": "logical", "database": database, "plugin": "pgoutput"}
+    with contextlib.suppress(ValueError, TypeError, AttributeError):
+        return any(matcher.get("name") is None and all(not matcher.get(key) or matcher[key] == value for key, value in ours.items())
+                   for matcher in json.loads(configuration).get("ignore_slots") or ())
+    return False
+
+
+def patroni_warnings(session: Session, database: str) -> list[str]:
+    """Patroni drops each slot that it does not know, unless the slot is in use at that moment."""
+    configuration = None
+    if session.value("SELECT has_function_privilege('pg_read_file(text, bigint, bigint, boolean)', 'EXECUTE')"):
+        configuration = session.value("SELECT pg_read_file(%s, 0, 1000000, true)", PATRONI_FILE)
+    if not (configuration or session.value(SEES_PATRONI)) or session.value(IS_FLUXPG) or ignores_our_slot(configuration or "", database):
+        return []
+    return [f"The source runs under Patroni, which drops the slot of IMPORT_FOLLOW=on {'because' if configuration else 'if'} its "
+            "ignore_slots lacks that slot, for example when Patroni restarts. The import must then begin again. Before the import, run "
+            "`patronictl edit-config` there, and add `ignore_slots: [{type: logical, plugin: pgoutput}]`."]

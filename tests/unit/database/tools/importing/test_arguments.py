@@ -51,5 +51,13 @@ def test_bad_url_is_not_repeated(text):
         address(text)
 
 
+def test_our_own_parameter_does_not_reach_libpq():
+    plain = address("postgresql://me:secret@db/shop?sslmode=require")
+    assert address("postgresql://me:secret@db/shop?allow_empty=ON&sslmode=require") == plain._replace(allows_empty=True)
+    assert address("postgresql://me:secret@db/shop?sslmode=require&allow_empty=off") == plain
+    with pytest.raises(Failed, match="^allow_empty in the URL must be on or off$"):
+        address("postgresql://me:secret@db/shop?allow_empty=perhaps")
+
+
 def test_error_leaves_out_the_statement():
     assert first_error("warning: x\npg_restore: error: ERROR:  no.\nCommand was: password 'x'") == "pg_restore: error: ERROR: no"

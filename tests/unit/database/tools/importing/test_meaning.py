@@ -3,7 +3,7 @@ import pytest
 
 from fluxpg.importing import errors, pinning, roles
 from fluxpg.importing.arguments import initdb_options
-from fluxpg.importing.source import Source
+from fluxpg.importing.source import Source, ignores_our_slot
 
 
 @pytest.mark.parametrize("superusers, owner, user, renamed, dropped", [
@@ -26,6 +26,14 @@ def test_order_of_text_stays_unless_a_locale_is_named(arguments, encoding, colla
     source = Source(15, 0, "shop", "LATIN1", {"datcollate": "en_US.iso88591", "datctype": "en_US.iso88591"}, "app", [])
     options = source.locale(initdb_options(arguments).chosen)
     assert (options.get("ENCODING"), options.get("LC_COLLATE")) == (encoding, collation)
+
+
+@pytest.mark.parametrize("matchers, ignores", [
+    ('[{"type": "logical", "plugin": "pgoutput"}]', True), ('[{"name": "other"}, {"database": "shop"}]', True), ("[]", False),
+    ('[{"type": "physical"}]', False), ('[{"type": "logical", "database": "blog"}]', False), ('[{"name": "fluxpg_import_"}]', False),
+    ("null", False), ("[1]", False), ("{", False)])
+def test_ignore_slots_is_read_as_by_patroni(matchers, ignores):
+    assert ignores_our_slot(f'{{"ignore_slots": {matchers}}}', "shop") == ignores
 
 
 def test_names_without_a_schema_are_found():
