@@ -1,4 +1,5 @@
 """One attempt to import the source into the private server."""
+import contextlib
 import shutil
 import tempfile
 from collections.abc import Callable
@@ -115,7 +116,9 @@ def _copy_with_slot(server: Server, origin: Session, found: source.Source, wish:
             memberships=list(map(list, origin.rows(catalog.MEMBERSHIPS))), tables=arrival.versions(origin, slot),
             rewritten=list(origin.pairs(comparison.REWRITTEN).values()))
     except BaseException:
-        journal.try_to_undo(wish.address)
+        with contextlib.suppress(Failed, psycopg2.Error), open_source(wish.address) as again:
+            publisher.remove(again, slot)  # also while etcd does not answer
+            journal.undo(again, wish.address)
         raise
 
 
