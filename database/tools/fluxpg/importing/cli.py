@@ -3,6 +3,7 @@
 As `fluxpgctl import ...`, for people:
   import check [--follow] [URL]    rehearses an import of URL or IMPORT_FROM; changes nothing there, and needs no cluster
   import report                    what the import has checked, changed and left out
+  import acknowledge               ends the warning about what the import could not carry over
   import finish                    with IMPORT_FOLLOW=on: proves that this database equals the source, and opens it
     --wait                         compare while the application still runs, then wait for Enter
     --end-clients                  compare while it still runs, then make the source read-only and end its clients
@@ -19,36 +20,55 @@ import json
 import os
 import signal
 import sys
+import time
 
 import psycopg2
 
 from ..common.errors import Failed
 from ..common.host import become_postgres
 from ..common.session import Session
-from . import check, finish, following, opening, publisher, record, setback
+from . import check, finish, following, incomplete, leftovers, opening, publisher, record, setback
 from .arguments import address
 from .errors import first_error, some
 from .node import Node, open_source
 from .record import SUBSCRIPTION, Progress, Record
 
 OPTIONS = {"check": "--follow", "finish": "--accept-schema --wait --end-clients --ignore-clients", "retry": "--accept-schema", "open": "",
-           "cancel": "", "report": "", "look": ""}
+           "cancel": "", "report": "", "acknowledge": "", "look": ""}
 ENDS = {"finish": "finished", "cancel": "cancelled", "open": "opened"}
+COPY_ENDS_WITHIN = 20  # seconds after it was cancelled
 
 
 def report(node: Node, imported: Record) -> None:
     with node.session("postgres") as session:
-        now = record.progress(session)
+        now, missing, unread = record.progress(session), incomplete.listed(session, imported), incomplete.unread(session, imported)
     state = f" The source is {'followed' if now.state == 'following' else f'no longer followed: the import was {now.state}'}."
     print(f"{imported.place} was imported as the database {imported.database}." + state * bool(imported.slot))
     print("\n".join(filter(None, (imported.checked, now.checked))))
-    notes = imported.notes + now.notes
-    print("Changed or left out:" if notes else "Nothing was changed or left out.", *(f"\n  - {note}" for note in notes), sep="")
+    if lost := [note for note in missing if note != now.checked]:
+        print("Not carried over, or not proved to be here:", *(f"\n  - {note}" for note in lost), sep="")
+    if notes := [note for note in imported.notes + now.notes if note not in missing]:
+        print("Changed or left out:", *(f"\n  - {note}" for note in notes), sep="")
+    print("No import copies pg_hba.conf, or the server's settings that do not change the results of queries.")
+    if unread:
+        print("When you have dealt with what is missing, run `fluxpgctl import acknowledge` on the primary.")
+
+
+def acknowledge(node: Node, imported: Record) -> None:
+    with node.session("postgres") as session:
+        _require_primary(session)
+        notes = incomplete.acknowledge(session, imported)
+    print("Acknowledged, so `status` no longer warns of this:" if notes else "There is nothing to acknowledge.",
+          *(f"\n  - {note}" for note in notes), sep="")
+
+
+def _require_primary(session: Session) -> None:
+    if session.value("SELECT pg_is_in_recovery()"):
+        raise Failed("Run this on the primary. `fluxpgctl status` names it")
 
 
 def _take_turn(target: Session) -> Progress:
-    if target.value("SELECT pg_is_in_recovery()"):
-        raise Failed("Run this on the primary. `fluxpgctl status` names it")
+    _require_primary(target)
     target.rows("SELECT pg_advisory_lock(hashtext(%s))", SUBSCRIPTION)
     return record.progress(target)
 
@@ -61,7 +81,8 @@ def _retry(node: Node, target: Session, imported: Record, accepts_schema: bool) 
             following.stop(target, first_error(str(error)))
         raise
     following.resume(target)
-    print("Replication from the source has resumed.")
+    print("Replication from the source has resumed." if following.has_resumed(target) else
+          "Replication is enabled again, but nothing has arrived yet. `fluxpgctl status` shows whether it runs.")
 
 
 def _cancel(node: Node, target: Session) -> None:
@@ -70,6 +91,16 @@ def _cancel(node: Node, target: Session) -> None:
         target.rows("SET LOCAL synchronous_commit = on")
         following.unsubscribe(target)
         record.set_progress(target, Progress("cancelled"))
+
+
+def _state_of_source(node: Node, target: Session, imported: Record) -> str:
+    """The import has ended, so a source that cannot be read is no failure of the command."""
+    try:
+        origin = open_source(node.source(target))
+    except Failed as error:
+        return f"The source was not checked for anything of ours: {error}."
+    with origin:
+        return leftovers.sentence(origin, imported.slot)
 
 
 def act(node: Node, imported: Record, verb: str, options: set[str]) -> None:
@@ -90,7 +121,7 @@ def act(node: Node, imported: Record, verb: str, options: set[str]) -> None:
                 _cancel(node, target)
             print(f"The import is {record.progress(target).state}.", flush=True)
             following.clean_up(node, target, imported)
-    print("The source has nothing of ours any more.")
+        print(_state_of_source(node, target, imported))
 
 
 def remove_leftovers(url: str) -> None:
@@ -100,8 +131,11 @@ def remove_leftovers(url: str) -> None:
         if origin.value("SELECT true FROM pg_stat_activity WHERE application_name = 'fluxpg-import' AND state <> 'idle' "
                         "AND datname = current_database() AND pid <> pg_backend_pid()"):
             raise Failed("A cluster still imports this database. Run `fluxpgctl import cancel` in one of its nodes")
-        names = publisher.remove(origin, publisher.prefix(origin, app) if app else publisher.PREFIX, ends_senders=False)
-    print(f"Removed from the source: {some(names)}." if names else "The source has no unused slot or publication of ours.")
+        start = publisher.prefix(origin, app) if app else publisher.PREFIX
+        names = leftovers.remove(origin, start, ends_senders=False)
+        print(f"Removed from the source: {some(names)}." if names else "The source has no unused slot or publication of ours.")
+        in_use = publisher.present(origin, start)
+        print(f"These stay, because a cluster uses them: {some(in_use)}." if in_use else leftovers.sentence(origin, start))
 
 
 def cancel_copy(node: Node) -> None:
@@ -110,8 +144,12 @@ def cancel_copy(node: Node) -> None:
     node.cancel_copy()
     print("The import is cancelled. The cluster stays without a database until you change IMPORT_FROM or IMPORT_FOLLOW.", flush=True)
     with open_source(address(node.wish["import_from"])) as origin:
-        publisher.remove(origin, publisher.prefix(origin, node.app))
-    print("The source has nothing of ours any more.")
+        own, end = publisher.prefix(origin, node.app), time.monotonic() + COPY_ENDS_WITHIN
+        while not publisher.take_turn(origin, own) and time.monotonic() < end:  # the copy may be just about to make its slot
+            leftovers.remove(origin, own)
+            time.sleep(0.5)
+        leftovers.remove(origin, own)
+        print(leftovers.sentence(origin, own))
 
 
 def _run(verb: str, options: set[str], url: str) -> int:
@@ -134,6 +172,8 @@ def _run(verb: str, options: set[str], url: str) -> int:
         print(json.dumps(following.look(node, imported).fields()))
     elif verb == "report":
         report(node, imported)
+    elif verb == "acknowledge":
+        acknowledge(node, imported)
     else:
         act(node, imported, verb, options)
     return 0

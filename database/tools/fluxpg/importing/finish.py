@@ -7,8 +7,9 @@ from collections.abc import Collection
 
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, clients, following, record, rounds, sequences, views
+from . import catalog, clients, following, incomplete, read_only, record, rounds, sequences, views
 from .errors import some
+from .incomplete import Missing
 from .node import Node, open_source
 from .record import Progress, Record
 from .rounds import Rounds
@@ -56,6 +57,7 @@ def _changes(work: Rounds) -> list[str]:
 
 
 def _keep(target: Session, notes: list[str]) -> None:
+    incomplete.add(target, notes)
     now = record.progress(target)
     record.set_progress(target, now._replace(notes=now.notes + [note for note in notes if note not in now.notes]))
 
@@ -64,8 +66,9 @@ def _outcome(work: Rounds, sequence_count: int, position: str) -> Progress:
     checked = (f"Equal to the source at the finish: {work.proof.sentence()} at one position of its WAL, {work.objects:,} large objects "
                f"by their checksums, and {sequence_count:,} sequences by their values. {work.by_key:,} rows that changed meanwhile were "
                "copied by their keys. A dump of the source's schema, with owners and rights, equals what was restored here. The source "
-               f"had no later write up to {position}.")
-    return Progress("finished", False, _changes(work) + work.proof.notes() + views.notes(work.view_errors)
+               f"had no later write up to {position}. Not compared: the tables of extensions, the passwords and settings of roles, the "
+               "settings of the database, and changes that were made to the schema here.")
+    return Progress("finished", False, _changes(work) + work.proof.notes() + list(map(Missing, views.notes(work.view_errors)))
                     + clients.notes(work.origin), checked)
 
 
@@ -77,7 +80,7 @@ def _equalize(work: Rounds, options: Collection[str]) -> Progress:
         _run_until_short(work)
     if waits:
         _run_until_enter(work)
-    with clients.ended(work.origin) if ends else contextlib.nullcontext():
+    with read_only.enforced(work.origin, work.imported.slot) if ends else contextlib.nullcontext():
         if writers := work.older_writers(0):
             raise Failed(f"the source is still written to by {some(writers)}. End it, then run this again")
         work.run()
@@ -91,6 +94,7 @@ def finish(node: Node, target: Session, imported: Record, options: Collection[st
     """One transaction opens the database, so after a failure or a failover the source is still followed."""
     following.require_own(node)
     with open_source(node.source(target)) as origin:
+        read_only.undo(origin, imported.slot)  # of a finish that was killed
         following.require_slot(origin, imported)
         if "--end-clients" in options:
             clients.require_rights(origin)
@@ -106,7 +110,7 @@ def finish(node: Node, target: Session, imported: Record, options: Collection[st
             following.end(target, outcome)
         except BaseException:
             if "--end-clients" in options:  # the commit may have succeeded
-                print(clients.STAYS, flush=True)
+                print(read_only.STAYS, flush=True)
             raise
         print(outcome.checked, *record.progress(target).notes,
               f"The database {imported.database} takes writes now. Connect the application.", sep="\n", flush=True)
@@ -117,6 +121,7 @@ def catch_up(node: Node, target: Session, imported: Record, accepts_schema: bool
     """Goes past a change that the subscription cannot apply."""
     following.require_own(node)
     with open_source(node.source(target)) as origin:
+        read_only.undo(origin, imported.slot)
         following.require_slot(origin, imported)
         with rounds.started(node, origin, target, imported, accepts_schema) as work:
             while work.older_writers(OPEN_TRANSACTION):

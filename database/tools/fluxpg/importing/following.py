@@ -13,11 +13,10 @@ from ..common.errors import Failed
 from ..common.report import Condition, Report
 from ..common.session import Session
 from ..contract import LOGS, POSTGRES_RUN, RESTORED
-from . import catalog, lookups, publisher, record, sequences
-from .errors import first_error, may_pass, megabytes
+from . import arrival, catalog, incomplete, leftovers, lookups, publisher, read_only, record
+from .errors import first_error, may_pass, megabytes, some
 from .node import Node, conninfo, open_source
 from .record import SUBSCRIPTION, Progress, Record
-from .tables import Pair
 
 LOG = Path(LOGS, "patroni.out.log")
 OWN = f"subname = '{SUBSCRIPTION}'"
@@ -25,6 +24,9 @@ RECEIVED = f"SELECT received_lsn::text FROM pg_stat_subscription WHERE {OWN} AND
 APPLIED = f"SELECT pg_replication_origin_progress('pg_' || oid, false)::text FROM pg_subscription WHERE {OWN}"
 STUMBLED = Path(POSTGRES_RUN, "import-stumbled")  # the position at which the subscription was last enabled
 STOPPED = Path(POSTGRES_RUN, "import-stopped")  # why catching up has failed, and this database's schema at that time
+WARNED = Path(POSTGRES_RUN, "import-warned")  # the last answer, while nothing is left but an acknowledgement
+LONGEST_WAIT = 30  # seconds for which such an answer is held back
+CONNECTS_WITHIN = 15  # seconds
 AGAIN = "Run `fluxpgctl import cancel`, and begin again with empty volumes. If the source is lost, run `fluxpgctl import open`"
 KEEP = "Begin again with empty volumes, or keep it with `fluxpgctl import open`"
 CANCELLED = f"the import was cancelled, so this database lacks the source's later writes, and takes none. {KEEP}"
@@ -66,7 +68,8 @@ def _lasting_error() -> str:
 
 def require_slot(origin: Session, imported: Record) -> None:
     if origin.value("SELECT wal_status FROM pg_replication_slots WHERE slot_name = %s", imported.slot) in (None, "lost"):
-        raise Failed(f"the source has lost the slot {imported.slot}, and with it changes. {AGAIN}")
+        raise Failed(f"the source has lost the slot {imported.slot}, and with it changes. Its max_slot_wal_keep_size, a failover "
+                     f"there, or a Patroni without ignore_slots can cause that. {AGAIN}")
 
 
 def require_own(node: Node) -> None:
@@ -96,8 +99,9 @@ def end(target: Session, outcome: Progress) -> None:
     """From this commit on, the database takes writes."""
     with target.transaction():
         unsubscribe(target)
-        target.rows(f"DROP SUBSCRIPTION {SUBSCRIPTION}; DROP ROLE IF EXISTS {record.SCHEMA_ROLE}, {record.ARRIVED_ROLE}; "
+        target.rows(f"DROP SUBSCRIPTION {SUBSCRIPTION}; DROP ROLE IF EXISTS {', '.join(record.WHILE_FOLLOWING)}; "
                     "SET LOCAL synchronous_commit = on")
+        incomplete.add(target, outcome.notes)
         record.set_progress(target, outcome._replace(notes=record.progress(target).notes + outcome.notes))
 
 
@@ -105,7 +109,8 @@ def clean_up(node: Node, target: Session, imported: Record, origin: Session | No
     lookups.drop(target)
     if not record.progress(target).is_removed and not (node.data / RESTORED).exists():  # that slot is another cluster's
         with contextlib.ExitStack() as stack:
-            publisher.remove(origin or stack.enter_context(open_source(node.source(target))), imported.slot)
+            remove = publisher.remove if record.progress(target).state == "finished" else leftovers.remove  # then it stays read-only
+            remove(origin or stack.enter_context(open_source(node.source(target))), imported.slot)
         record.set_progress(target, record.progress(target)._replace(is_removed=True))
 
 
@@ -130,6 +135,14 @@ def resume(target: Session) -> None:
     target.rows(f"ALTER SUBSCRIPTION {SUBSCRIPTION} ENABLE")
 
 
+def has_resumed(target: Session) -> bool:
+    """Waits until the source has sent something."""
+    end = time.monotonic() + CONNECTS_WITHIN
+    while not (received := target.value(RECEIVED)) and time.monotonic() < end:
+        time.sleep(0.1)
+    return bool(received)
+
+
 def _get_going(target: Session) -> None:
     """An error disables the subscription. After the second one at the same position, the rows are copied by their keys."""
     if text := stop_text(target):
@@ -145,36 +158,32 @@ def _get_going(target: Session) -> None:
         resume(target)
 
 
-def _note_arrival(origin: Session, target: Session, received: str) -> None:
-    """For the day on which the source is lost: up to when its commits are here, and the sequences that no column tells."""
-    note = target.note(record.ARRIVED_ROLE)
-    if "position" not in note or target.value("SELECT %s::pg_lsn >= %s", received, note["position"]):
-        moment = origin.value(catalog.NOW)
-        target.set_note(record.ARRIVED_ROLE, {"until": note.get("moment"), "moment": moment,
-                                              "position": origin.value("SELECT pg_current_wal_flush_lsn()::text")})
-    if names := sorted(set(target.column(sequences.WITHOUT_COLUMN)) & set(origin.column(sequences.WITHOUT_COLUMN))):
-        sequences.copy(Pair(origin, target), names)
-
-
-def _follow(node: Node, target: Session, imported: Record) -> str:
+def _follow(node: Node, target: Session, imported: Record, conditions: list[Condition]) -> str:
+    """Returns the progress. What it adds to `conditions` also holds if it fails."""
     require_own(node)
     address = node.source(target)
     with open_source(address) as origin:
+        read_only.undo(origin, imported.slot)  # no finish runs, so one was killed
         require_slot(origin, imported)
         for table in publisher.release_keyless(origin, imported.slot):
             target.rows("DELETE FROM pg_subscription_rel WHERE srrelid = to_regclass(%s)", table)
         if target.value(f"SELECT subconninfo FROM pg_subscription WHERE {OWN}") != conninfo(address):
             target.rows(f"ALTER SUBSCRIPTION {SUBSCRIPTION} CONNECTION %s", conninfo(address))
+        origin.configure({"lock_timeout": "1s"})  # a migration may hold a sequence for long
+        received = target.value(RECEIVED)
+        if gaps := arrival.watch(origin, target, imported, received):
+            text = arrival.warning(gaps, arrival.complete_until(arrival.read(target), imported))
+            conditions.append(Condition("import-follows", "tables", text, "warning"))
         if not target.value(f"SELECT subenabled FROM pg_subscription WHERE {OWN}"):
             _get_going(target)
             return "connecting"
-        if not (received := target.value(RECEIVED)):
+        if not received:
             if error := last_error():
                 raise Failed(f"its changes do not arrive: {error}")
             return "connecting"
-        _note_arrival(origin, target, received)
         behind = int(origin.value("SELECT greatest(pg_current_wal_lsn() - %s, 0)", received))
-    return f"{megabytes(behind)} behind" if behind >= 1_000_000 else "less than 1 MB behind"
+    lag = f"{megabytes(behind)} behind" if behind >= 1_000_000 else "less than 1 MB behind"
+    return f"{lag}, except for {some(list(gaps))}" if gaps else lag
 
 
 def _close(node: Node, target: Session, imported: Record, now: Progress) -> bool:
@@ -189,19 +198,49 @@ def _close(node: Node, target: Session, imported: Record, now: Progress) -> bool
     return True
 
 
+def _warnings(node: Node, session: Session, imported: Record) -> list[Condition]:
+    """Of an import that has ended."""
+    is_changed = bool(imported.notes + record.progress(session).notes and node.wish.get("import_from"))
+    return incomplete.conditions(session, imported) + [CHANGED] * is_changed
+
+
+def _look_after_the_end(node: Node, session: Session, imported: Record) -> Report:
+    """fluxpgd asks every few seconds, perhaps for months. Waiting for the acknowledgement here is cheaper than being started again."""
+    def answer() -> str:
+        return json.dumps([session.value("SELECT pg_postmaster_start_time()::text"), _warnings(node, session, imported)])
+
+    last = WARNED.read_text() if WARNED.exists() and time.time() - WARNED.stat().st_mtime < LONGEST_WAIT / 3 else ""
+    end = time.monotonic() + LONGEST_WAIT
+    while incomplete.unread(session, imported) and answer() == last and time.monotonic() < end:
+        time.sleep(1)
+    with contextlib.suppress(OSError):
+        WARNED.write_text(answer())
+    is_over = not incomplete.unread(session, imported)
+    return Report(_warnings(node, session, imported), figures={"over": 1} if is_over else {})
+
+
 def look(node: Node, imported: Record) -> Report:
     """What `status` shows. With the figure `over`, there is nothing more to do."""
+    with node.session("postgres") as session:  # the imported database may have been renamed or dropped since
+        now = record.progress(session)
+        if not imported.slot or (now.is_removed and now.state != "cancelled"):
+            return _look_after_the_end(node, session, imported)
     with node.session(imported.database) as target:
+        conditions = incomplete.conditions(target, imported)
         if not target.value("SELECT NOT pg_is_in_recovery() AND pg_try_advisory_lock_shared(hashtext(%s))", SUBSCRIPTION):
-            return Report(progress=f"comparing with {imported.place}, and copying what differs")
+            return Report(conditions, progress=f"comparing with {imported.place}, and copying what differs")
         now, subscribed = record.progress(target), target.value(f"SELECT true FROM pg_subscription WHERE {OWN}")
         try:
             if subscribed and now.state == "following":
-                return Report([FOLLOWS], progress=f"replicating from {imported.place}: {_follow(node, target, imported)}")
+                progress = _follow(node, target, imported, conditions)
+                return Report([*conditions, FOLLOWS], progress=f"replicating from {imported.place}: {progress}")
             is_over = _close(node, target, imported, now)
         except (Failed, psycopg2.Error) as error:
             text = first_error(str(error), 600).removeprefix(imported.place + " cannot be read: ")
-            return Report([Condition("import-fails", "source", f"the import's source {imported.place}: {text}")])
-    if subscribed:
-        return Report([Condition("import-fails", "cancelled", CANCELLED)])
-    return Report([CHANGED] if imported.notes + now.notes and node.wish.get("import_from") else [], figures={"over": 1} if is_over else {})
+            return Report([*conditions, Condition("import-fails", "source", f"the import's source {imported.place}: {text}")])
+        if subscribed:
+            return Report([*conditions, Condition("import-fails", "cancelled", CANCELLED)])
+        if not is_over:
+            return Report(_warnings(node, target, imported))
+    with node.session("postgres") as session:
+        return _look_after_the_end(node, session, imported)

@@ -10,10 +10,11 @@ import psycopg2
 
 from ..common.errors import Failed
 from ..common.session import Session, identifier, literal
-from . import catalog, comparison, lookups, pinning, publisher, record, samples, schema, source, views
+from . import arrival, catalog, comparison, incomplete, leftovers, lookups, pinning, publisher, record, samples, schema, source, views
 from .arguments import Address
 from .carried_settings import Settings
 from .errors import first_error, megabytes, some
+from .incomplete import Missing
 from .node import open_source
 from .roles import Roles
 from .server import Server
@@ -27,13 +28,13 @@ REHEARSE_FROM = 100_000_000  # a smaller import fails as soon as its rehearsal w
 LEFT_OUT = {
     "Subscriptions are left out": "SELECT subname FROM pg_subscription JOIN pg_database d ON d.oid = subdbid "
                                   "WHERE datname = current_database()",
-    "Other databases are left out": "SELECT datname FROM pg_database WHERE NOT datistemplate "
-                                    "AND datname NOT IN ('postgres', current_database())",
-    "Tablespaces are left out, so their tables are in the default one": "SELECT DISTINCT spcname FROM pg_tablespace t JOIN pg_class "
-                                                                        "ON t.oid = reltablespace WHERE spcname <> 'pg_global'",
     "Security labels are left out": "SELECT DISTINCT provider FROM pg_seclabel",
     "Replication slots are left out": "SELECT slot_name FROM pg_replication_slots WHERE database = current_database() "
                                       f"AND NOT starts_with(slot_name, '{publisher.PREFIX}')",
+}
+CHANGED = {
+    "Tablespaces are left out, so their tables are in the default one": "SELECT DISTINCT spcname FROM pg_tablespace t JOIN pg_class "
+                                                                        "ON t.oid = reltablespace WHERE spcname <> 'pg_global'",
     "Materialized views were computed again": catalog.FILLED_VIEWS,
 }
 
@@ -60,7 +61,7 @@ def _obstacles(server: Server, origin: Session, found: source.Source, wish: Wish
     needed, free = found.size * 4 // 3, shutil.disk_usage(server.data).free
     if needed > free:
         said.append(f"the source is too large for the disk: including WAL it needs {megabytes(needed)}, and {megabytes(free)} are free")
-    return said
+    return said + source.wrong_database(origin, wish.address)
 
 
 def rehearse(programs: Path, place: Path, origin: Session, found: source.Source, wish: Wish, tell: Tell) -> list[str]:
@@ -74,39 +75,50 @@ def rehearse(programs: Path, place: Path, origin: Session, found: source.Source,
 
 
 def run(server: Server, wish: Wish, tell: Tell) -> record.Record:
-    """After a failure, the source has nothing of ours."""
+    """After a failure, it removes what it has made in the source. If it cannot, a later attempt does."""
+    journal = leftovers.Journal(wish.app)
     with open_source(wish.address) as origin:
         found = source.examine(origin)
         if wish.follows and not origin.value("SELECT pg_is_in_recovery()"):
             publisher.require_alone(origin, own := publisher.prefix(origin, wish.app))
-            publisher.remove(origin, own)  # what a killed attempt has left
+            leftovers.remove(origin, own)  # etcd may have lost the journal
+        elsewhere = [Missing(f"An earlier attempt may have left the slot {name} in {place}, where it keeps WAL. Run `fluxpgctl import "
+                             "cancel` with the URL of that database.") for name, place in journal.undo(origin, wish.address).items()]
         if said := _obstacles(server, origin, found, wish):
             raise Failed(said[0])
         if wish.follows:
             publisher.require_replication(wish.address)
+            for warning in source.patroni_warnings(origin, found.name):
+                print(f"IMPORT_FROM: {warning}", flush=True)
         try:
             if origin.value(SIZE_OF_ROWS) > REHEARSE_FROM:
                 rehearse(server.programs, server.data, origin, found, wish, lambda _: tell("the schema is tried in a scratch server"))
             if wish.follows:
-                return _copy_with_slot(server, origin, found, wish, tell)
-            origin.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
-            return _copy(server, origin, found, wish, tell)
+                imported = _copy_with_slot(server, origin, found, wish, tell)
+            else:
+                origin.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
+                imported = _copy(server, origin, found, wish, tell)
+            notes = [*imported.notes, *elsewhere]
+            return imported._replace(notes=notes, missing=incomplete.among(notes))
         except (Failed, psycopg2.Error) as error:
             raise Setback(first_error(str(error), 700)) from None
 
 
 def _copy_with_slot(server: Server, origin: Session, found: source.Source, wish: Wish, tell: Tell) -> record.Record:
     tell("the slot waits for the transactions that run in the source")
-    own = publisher.prefix(origin, wish.app)
+    slot, journal = publisher.new_name(publisher.prefix(origin, wish.app)), leftovers.Journal(wish.app)
+    journal.add(slot, wish.address)
     try:
         moment = origin.value(catalog.NOW)
-        slot = publisher.begin(origin, wish.address, own)
+        publisher.begin(origin, wish.address, slot)
         return _copy(server, origin, found, wish, tell)._replace(
             slot=slot, schema=schema.digests(schema.read(server.programs, server.folder / "schema")), is_exact=True, moment=moment,
-            memberships=list(map(list, origin.rows(catalog.MEMBERSHIPS))))
+            memberships=list(map(list, origin.rows(catalog.MEMBERSHIPS))), tables=arrival.versions(origin, slot),
+            rewritten=list(origin.pairs(comparison.REWRITTEN).values()))
     except BaseException:
         with contextlib.suppress(Failed, psycopg2.Error), open_source(wish.address) as again:
-            publisher.remove(again, own)
+            publisher.remove(again, slot)  # also while etcd does not answer
+            journal.undo(again, wish.address)
         raise
 
 
@@ -125,10 +137,13 @@ def _create_database(server: Server, roles: Roles, found: source.Source, wish: W
 
 
 def _copy(server: Server, origin: Session, found: source.Source, wish: Wish, tell: Tell, is_rehearsal: bool = False) -> record.Record:
-    notes = [f"{sentence}: {some(names)}." for sentence, query in LEFT_OUT.items() if (names := origin.column(query))]
+    left_out = {"Other databases are left out": source.left_out_databases(origin, wish.address)}
+    left_out |= {sentence: origin.column(query) for sentence, query in LEFT_OUT.items()}
+    notes: list[str] = [Missing(f"{sentence}: {', '.join(names)}.") for sentence, names in left_out.items() if names]
+    notes += [f"{sentence}: {some(names)}." for sentence, query in CHANGED.items() if (names := origin.column(query))]
     if wish.follows and (names := origin.column("SELECT unnest(extconfig)::regclass::text FROM pg_extension ORDER BY 1")):
-        notes.append(f"These belong to extensions, so they are not replicated, and stay as they were at the copy: {some(names)}.")
-    roles, settings = Roles(origin, found.owner, wish.user, notes), Settings(origin, notes)
+        notes.append(Missing(f"These belong to extensions, so they are not replicated, and stay as they were at the copy: {some(names)}."))
+    roles, settings = Roles(origin, found.owner, wish.user, notes, wish.address.password), Settings(origin, notes)
     database, checked = _create_database(server, roles, found, wish), ""
     pins = pinning.needed(origin, settings.search_path())
     notes += [f"The function {name} now has SET search_path = {path}, because a table or index calls it." for name, path in pins.values()]
@@ -158,7 +173,7 @@ def _copy(server: Server, origin: Session, found: source.Source, wish: Wish, tel
             target.run_results("SELECT 'GRANT ALL ON SCHEMA public TO ' || %s WHERE to_regnamespace('public') IS NOT NULL", owner)
     tell("all is copied, statistics are collected")
     with server.session(database) as target:
-        notes += _compute(target, set(origin.column(catalog.FILLED_VIEWS)), is_rehearsal)
+        notes += map(Missing, _compute(target, set(origin.column(catalog.FILLED_VIEWS)), is_rehearsal))
     return record.Record(wish.address.place, database, checked, notes, roles.names.renamed)
 
 
