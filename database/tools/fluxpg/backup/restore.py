@@ -95,8 +95,8 @@ def _describe(outcome: Outcome, remark: str) -> str:
 
 
 def _restore(own: Settings) -> None:
-    if own.problem:
-        raise Failed(own.problem)
+    if own.problem or own.restore_problem:
+        raise Failed(own.problem or own.restore_problem)
     if set(os.listdir(DATA)) - {"lost+found", SET_ASIDE}:
         raise Failed(f"{DATA} is not empty")
     restoring = Restoring(own)

@@ -134,6 +134,8 @@ def of_restore(own: Settings, said: Report, tenure: Tenure) -> Report:
     """Adds where this database came from."""
     first, problems = said.summary, [*said.conditions, *filter(None, [tenure.outside()])]
     at, end = origin.restored()
+    if own.restore_problem:
+        problems.append(peers.failure("variables", own.restore_problem))
     if own.restore and time.time() - at >= TELL_OF_RESTORE:
         first += ". RESTORE has no effect, because there is a database"
     if time.time() - at < TELL_OF_RESTORE:

@@ -120,9 +120,9 @@ def read_options(options):
     wish = os.environ.get("RESTORE") or "latest"
     if wish != "latest":
         try:
-            own["target"] = moments.exact(moments.parse(wish).timestamp())
-        except (ValueError, OverflowError):
-            raise Failed(f"RESTORE={wish} is not allowed: latest is, or a time such as 2026-12-24 18:00:00") from None
+            own["target"] = moments.exact(moments.parse_wish(wish))
+        except Failed as error:  # a cluster that has its database must go on with its backups
+            own["restore-problem"] = str(error)
     own["retention"] = retention(options, own["full-every"])
     if "type" not in options:
         raise Failed("BACKUP_TYPE is missing: s3, azure, gcs, sftp or posix. Or name a bucket in BACKUP_URL")

@@ -43,6 +43,7 @@ class Settings(NamedTuple):
     retention: Retention = Retention()
     database: str = ""  # POSTGRES_DB
     on_flux: bool = False
+    restore_problem: str = ""  # why RESTORE is wrong
 
     @property
     def major(self) -> int:

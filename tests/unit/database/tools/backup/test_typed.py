@@ -1,4 +1,7 @@
 """What people type and read: times, tables, drops, settings and the proof."""
+import datetime
+import zoneinfo
+
 import pytest
 
 from fluxpg.backup import drops, extract, kept_settings, moments, proof, reach
@@ -29,6 +32,43 @@ def test_date_pads_the_day_with_a_blank():
 def test_no_time(text):
     with pytest.raises(Failed):
         moments.parse_typed(text, NOON)
+
+
+@pytest.mark.parametrize("text, later", [
+    ("2026-12-24 13:00:00.123 +0100", 0.123), ("2026-12-24 12:00:00,5Z", 0.5), ("2026-12-24t12:00:00.1234569z utc", 0.123456),
+    ("20261224T120000", 0), ("20261224-120000", 0), ("2026-12-24_1200", 0), ("2026-12-24 12", 0), ("2026-12-24 13+01", 0),
+    ("2026-12-24 07-05:00", 0), ("2026-12-24 07:00-05", 0), ("2026-12-24-18:00", 6 * 3600), ("2026-W52-4 12:00", 0),
+    ("2026-12-24 12:00 Zulu", 0), ("20261224T07-0500", 0), ("2026-12-24 12:00:00:250", 0.25),
+    ("2026-12-24", -12 * 3600), ("2026-12-24 CET", -13 * 3600), ("2026-12-24 21:00 Japan", 0), ("2026-12-24 9:00 -03", 0),
+    ("2026-12-24 04:00 -0800 PST", 0), ("2026-12-24 13:00:30+01:00:30", 0), ("Thu Dec 24 13:00:00 PM CET 2026", 0),
+    ("2026-10-25 02:30 +01:00 Europe/Berlin", -60 * 86400 - 10.5 * 3600)])
+def test_each_spelling_of_one_moment(text, later):
+    assert moments.parse_typed(text, 0) == moments.parse_wish(text) == pytest.approx(NOON + later, abs=5e-7, rel=0)
+
+
+@pytest.mark.parametrize("text, reason", [
+    ("2026-12-24 18.30", "with colons"), ("2026-12-24 18,30 CET", "with colons"), ("2026-12-24 18:30.15", "with colons"),
+    ("2026-12-24 1830.5", "with colons"), ("2026-12-24 18-05", "minutes or a zone"), ("2026-12-24+01:00", "a time or a zone"),
+    ("2026-12-24-05", "a time or a zone"), ("2026-10-25 02:30 Europe/Berlin", "+01:00 or +02:00"),
+    ("2026-03-29 02:30 Europe/Berlin", "+01:00 or +02:00"), ("2026-07-01 12:00 CET", "+01:00 or +02:00"),
+    ("2026-12-24 12:00 PST", "-08:00 or +08:00"), ("2026-12-24 12:00 IST", "+05:30"), ("2026-12-24 12:00 Berlin", "is not known"),
+    ("2026-12-24 12:00+03 UTC", "UTC is +00:00"), ("Fri Dec 24 12:00:00 UTC 2026", "is a Thu"),
+    ("Thu Dec 24 13:00:00 AM UTC 2026", "contradicts AM"), ("2026-12-24 12:00 GMT+1", "such as"), ("2026-12-24 12:00+01:75", "such as"),
+    ("2026-12-24118:30", "such as"), ("04/05/2026 12:00", "such as"), ("0001-01-01 00:00+01", "such as")])
+def test_two_moments_are_refused_with_the_reason(text, reason):
+    readers = {f"--at {text!r} ": lambda: moments.parse_typed(text, NOON), f"RESTORE={text} ": lambda: moments.parse_wish(text)}
+    for named, read in readers.items():
+        with pytest.raises(Failed) as refusal:
+            read()
+        assert str(refusal.value).startswith(named) and reason in str(refusal.value)
+
+
+def test_short_zones_have_all_meanings_of_the_time_zone_database():
+    for place in zoneinfo.available_timezones():
+        for month in (1, 7):
+            there = datetime.datetime(2026, month, 15, tzinfo=zoneinfo.ZoneInfo(place))
+            if there.tzname() in moments.SHORT_ZONES:
+                assert there.utcoffset().total_seconds() / 3600 in moments.SHORT_ZONES[there.tzname()], place
 
 
 @pytest.mark.parametrize("typed, found", [
