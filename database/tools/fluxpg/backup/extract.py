@@ -2,6 +2,7 @@
 import contextlib
 import difflib
 import os
+import signal
 import sys
 import time
 from collections.abc import Callable, Iterator
@@ -112,11 +113,15 @@ def _await_wal(own: Settings, conf: str, moment: float, progress: Progress) -> N
         raise Failed(f"the repository has no commit after {utc(end)}, and may lack some. Choose an earlier time, or latest")
 
 
+def _why_ended(code: int) -> str:
+    return "its reader has ended" if code == -signal.SIGPIPE else f"pg_dump {child.ending(code)}"
+
+
 def _dump(server: Server, database: str, options: list[str], progress: Progress) -> None:
     command = [f"{server.own.bin}/pg_dump", "--lock-wait-timeout=10s", "--strict-names", *options]
     with child.started(command, env=server.environment(database), stdout=None) as dump:
         if dump.wait(progress.beat) != 0:
-            raise Failed("the dump is incomplete: " + (" ".join(dump.log()[:600].split()) or "its reader has ended"))
+            raise Failed("the dump is incomplete: " + (" ".join(dump.log()[:600].split()) or _why_ended(dump.process.returncode)))
 
 
 def _with_advice(error: NoRoom) -> Failed:

@@ -6,11 +6,18 @@ import subprocess
 from pathlib import Path
 from typing import Any
 
+from ..common.child import ending
 from .errors import OTHER_CHANGES, OTHER_DATABASE, Busy, Failed, Undecodable
 from .settings import CONF, KEY_FROM
 
 COMMAND = ["pgbackrest", "--stanza=main", "--log-level-console=off", "--log-level-stderr=error"]
 REFUSAL = "different checksum"
+OPTION = r"(?:option (?='))?'repo1-([a-z0-9-]+)'(?: option)?"
+
+
+def variable(option: str) -> str:
+    """The one that sets pgBackRest's option repo1-`option`."""
+    return "BACKUP_" + option.upper().replace("-", "_")
 
 
 def _wrong_key(conf: str) -> str:
@@ -26,6 +33,9 @@ def failure(text: str, conf: str = CONF) -> Failed:
         return Failed(f"{refusal[0].rstrip()}. If the endpoint is right, BACKUP_S3_URI_STYLE=path keeps an S3 bucket out of that name")
     if refusal := re.search(r"unable to (verify certificate|set .* CA certificate).*", text):
         return Failed(f"{refusal[0].rstrip()}. If the repository has a private certificate authority, set BACKUP_STORAGE_CA_FILE")
+    if url := re.search(r"invalid URL '(.*)'", text):  # pgBackRest does not name the option here
+        for option in re.findall(rf"^repo1-([a-z0-9-]+)={re.escape(url[1])}$", Path(conf).read_text(), re.M):
+            return Failed(f"{variable(option)} is not allowed: {url[1]!r} is no host, HOST:PORT or URL")
     if "CryptoError" in text or "[095]" in text or "outside of section" in text:
         return Undecodable(_wrong_key(conf))
     if REFUSAL in text:
@@ -35,10 +45,29 @@ def failure(text: str, conf: str = CONF) -> Failed:
     return (Busy if "another pgBackRest process" in text else Failed)(sentence(text))
 
 
+def _refused_value(text: str) -> str:
+    """Empty unless the error is about an option that a variable sets."""
+    if missing := re.search(r"command requires option: repo1-([a-z0-9-]+)", text):
+        return f"{variable(missing[1])} is missing, and this kind of repository needs it"
+    if not (error := re.search(rf"\[\w+\]:? (.*{OPTION}.*)", text)):
+        return ""
+    reason = re.sub(OPTION, "it", re.sub(rf" for {OPTION}", "", error[1])).removeprefix("boolean ")
+    hint = re.search(r"HINT: (.*)", text)
+    return f"{variable(error[2])} is not allowed: {reason}" + (f" ({hint[1].rstrip('.')})" if hint else "")
+
+
 def sentence(text: str) -> str:
+    if refusal := _refused_value(text):
+        return refusal
     answer = re.search("<Message>(.*?)</Message>", text)  # of the store
     error = re.search(r"(?:ERROR: )?\[\w+\]:? (.*)", text)
-    return (error[1] if error else " ".join(text.split()) or "no reason was given").rstrip(":") + (f": {answer[1]}" if answer else "")
+    return (error[1] if error else " ".join(text.split())).rstrip(":") + (f": {answer[1]}" if answer else "")
+
+
+def complaint(code: int, errors: str, output: str = "") -> str:
+    """What a failed run has said. Until pgBackRest has read its options, it writes errors to stdout, whatever the options ask for."""
+    early = re.search(r"^(?:\S+ \S+ )?P\d+ +(ERROR: \[\d+\]: .*)", output, re.M | re.S)
+    return errors.strip() or (early[1] if early else f"pgBackRest {ending(code)}")
 
 
 def run(*arguments: str, conf: str = CONF, nice: bool = False, content: bytes = b"", env: dict[str, str] | None = None) -> bytes:
@@ -46,7 +75,7 @@ def run(*arguments: str, conf: str = CONF, nice: bool = False, content: bytes = 
                           env={**os.environ, **(env or {})})
     is_missing = "--ignore-missing" in arguments and done.returncode == 1 and not done.stderr
     if done.returncode != 0 and not is_missing:
-        raise failure(done.stderr.decode(errors="replace"), conf)
+        raise failure(complaint(done.returncode, done.stderr.decode(errors="replace"), done.stdout.decode(errors="replace")), conf)
     return done.stdout
 
 

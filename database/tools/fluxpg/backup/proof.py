@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import NamedTuple
 
-from ..common import cluster
+from ..common import child, cluster
 from ..common.report import Condition
 from . import origin, peers, pgbackrest, scratch, store
 from .errors import OTHER_DATABASE, BadBackup, Failed, NoRoom
@@ -92,7 +92,9 @@ def try_restore(own: Settings, beat: Callable[[], None] = lambda: None) -> tuple
         pages = subprocess.run([f"{own.bin}/pg_checksums", "--check", "-D", recovery.data], capture_output=True, text=True)
     blocks = re.search(r"Blocks scanned: +(\d+)", pages.stdout)
     if pages.returncode != 0 or not blocks:
-        raise Failed("the newest backup has damaged pages: " + pages.stderr.strip().partition("\n")[0])
+        said = pages.stderr.strip().partition("\n")[0]
+        raise Failed(f"the newest backup has damaged pages: {said}" if said else
+                     f"the pages of the newest backup were not checked: pg_checksums {child.ending(pages.returncode)}")
     return outcome, blocks[1]
 
 

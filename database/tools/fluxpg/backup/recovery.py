@@ -124,7 +124,7 @@ class Recovery:
                                 f"--set={way.backup.label}", "--target-timeline=current", "--recovery-option=restore_command=false",
                                 "--protocol-timeout=86430", *options, "restore"], lambda _: None)
         if code != 0:
-            raise _blame(way, "cannot be read", pgbackrest.sentence(log))
+            raise _blame(way, "cannot be read", pgbackrest.sentence(pgbackrest.complaint(code, log)))
         # The file that it includes belongs to a node, and a lone container has none.
         conf = self.data / "postgresql.conf"
         conf.write_bytes(re.sub(rb"(?m)^include ", b"include_if_exists ", conf.read_bytes()))
@@ -164,7 +164,7 @@ class Recovery:
             raise Failed(f"the archive could not be read to its end: {feed.error(stuck)}. "
                          f"If WAL file {stuck} is damaged, move it out of the repository")
         if code != 0 and "recovery ended before configured recovery target was reached" not in log:
-            raise _blame(way, "does not start", fatal(log))
+            raise _blame(way, "does not start", fatal(log, code))
         damage = f"WAL file {stuck} is damaged, or belongs to another database" if stuck else ""
         missing = "; ".join(filter(None, (damage, way.missing)))
         if not target:

@@ -20,6 +20,7 @@ from .. import contract
 from ..common import report
 from . import drops, moments, scratch, writer
 from .errors import Failed
+from .pgbackrest import variable
 from .settings import CONF, HOME, KEY_FROM, OWN, SOURCE
 
 DATA = os.environ.get("PGDATA") or contract.DATA_VOLUME
@@ -85,8 +86,10 @@ def pgbackrest_conf(options, path):
     return "\n".join(lines) + "\n"
 
 
-def variable(option):
-    return "BACKUP_" + option.upper().replace("-", "_")
+def restore_from():
+    """The name of an app, or a path. People write a path with its slashes."""
+    given = os.environ.get("RESTORE_FROM", "")
+    return "/".join(filter(None, given.split("/"))) or given[:1]
 
 
 def retention(options, full_every):
@@ -137,11 +140,14 @@ def read_options(options):
             write(f"/etc/pgbackrest/{name}", (options[name] if whole else options[name].replace("\\n", "\n")) + "\n")
             options[name] = f"/etc/pgbackrest/{name}"
     write(CONF, pgbackrest_conf(options, f"/{app()}"))
-    source = os.environ.get("RESTORE_FROM")
+    source = restore_from()
+    if not source.isprintable():
+        raise Failed("RESTORE_FROM is not allowed: it has a control character, but must be the name of an app or a path")
     if source and source != app() and options.get("path", f"/{app()}").strip("/") == source.strip("/"):
         raise Failed(f"BACKUP_PATH names the backups of RESTORE_FROM={source}, and this app must not write there. "
                      "Remove BACKUP_PATH, or the path in BACKUP_URL")
-    write(SOURCE, pgbackrest_conf({**options, "path": f"/{source}"} if source else options, f"/{source or app()}"))
+    path = "/" + (source or app()).lstrip("/")
+    write(SOURCE, pgbackrest_conf({**options, "path": path} if source else options, path))
     return own
 
 
@@ -169,7 +175,7 @@ def write_files():
     if not options and not os.environ.get("RESTORE"):
         return
     own = {"app": app(), "bin": f"/usr/lib/postgresql/{os.environ['PG_MAJOR']}/bin", "port": str(settings()["ports"]["postgres"]),
-           "restore": os.environ.get("RESTORE", ""), "restore-from": os.environ.get("RESTORE_FROM", ""),
+           "restore": os.environ.get("RESTORE", ""), "restore-from": restore_from(),
            "database": os.environ.get("POSTGRES_DB") or os.environ.get("POSTGRES_USER", ""),
            "on-flux": os.getppid() == 1 and not settings().get("nodes"),  # only a node's entrypoint has that id
            "environment": {name: os.environ[name] for name in OF_AWS if name in os.environ}}

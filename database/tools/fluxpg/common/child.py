@@ -10,6 +10,13 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 
+def ending(code: int) -> str:
+    """How a program has ended, for an error that has no better reason. It follows the program's name."""
+    if code >= 0:
+        return f"ended with exit code {code}"
+    return f"was ended by signal {-code}" + ", perhaps for lack of memory" * (code == -signal.SIGKILL)
+
+
 class Child(NamedTuple):
     process: "subprocess.Popen[bytes]"
     file: Path

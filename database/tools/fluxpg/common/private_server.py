@@ -21,9 +21,13 @@ def is_ready(data: Path, sockets: Path) -> bool:
     return False
 
 
-def fatal(log: str) -> str:
+def fatal(log: str, code: int = 1) -> str:
     found = re.search("(?:FATAL|PANIC): +(?!the database system| )(.*)", log)
-    return found[1] if found else "no reason was given"
+    if found:
+        return found[1]
+    # A process that crashes leaves no FATAL, and neither does a wrong argument.
+    said = re.findall(r"\w+ process .* was terminated by .*", log)[:1] or log.strip().splitlines()[-1:]
+    return f"PostgreSQL {child.ending(code)}" + "".join(f", after: {line}" for line in said)
 
 
 class PrivateServer(NamedTuple):
@@ -43,10 +47,10 @@ class PrivateServer(NamedTuple):
         with child.started(self.command(settings)) as server:
             while not is_ready(self.data, self.folder):
                 if server.process.poll() is not None:
-                    raise Failed(f"{name} does not start: {fatal(server.log())}")
+                    raise Failed(f"{name} does not start: {fatal(server.log(), server.process.returncode)}")
                 beat()
                 time.sleep(0.02)
             yield
             server.process.send_signal(signal.SIGINT)
             if server.process.wait() != 0:
-                raise Failed(f"{name} does not stop: {fatal(server.log())}")
+                raise Failed(f"{name} does not stop: {fatal(server.log(), server.process.returncode)}")
