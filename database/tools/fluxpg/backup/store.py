@@ -6,7 +6,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path, PurePosixPath
 from typing import Any
 
-from ..common.wal import SEGMENT_NAME, Fork, Segment, parse_history, parse_lsn
+from ..common.wal import SEGMENT_NAME, Fork, Lineage, Segment, parse_history, parse_lsn
 from . import pgbackrest, records
 from .errors import Failed, Undecodable
 from .inventory import Backup, Inventory, Life
@@ -19,13 +19,13 @@ TIMELINES = 3  # the highest ones, on which a cluster may still write
 SEARCH = 64  # segments at each end of a timeline in which a record with a time is looked for
 
 
-def read(own: Settings, conf: str = CONF, recent: bool = False) -> Inventory:
-    """With `recent`, leaves out old WAL that the newest backup does not need: the store charges for each 1,000 names."""
+def read(own: Settings, conf: str = CONF, recent: Lineage | None = None) -> Inventory:
+    """With `recent`, leaves out old WAL that a primary of this lineage does not need: the store charges for each 1,000 names."""
     info = pgbackrest.info(conf)
     if not info:
         return Inventory()
     backups = tuple(_backup(entry) for entry in info["backup"] if entry["database"]["id"] == info["db"][-1]["id"])
-    paths = _list(conf, pgbackrest.archive_path(info), backups[-1] if recent and backups else None)
+    paths = _list(conf, pgbackrest.archive_path(info), first_needed(backups, recent) if recent else None)
 
     def named(pattern: str) -> dict[str, str]:
         return {found[1]: path for path in sorted(paths) if (found := re.search(f"/{pattern}$", path))}
@@ -47,6 +47,12 @@ def read(own: Settings, conf: str = CONF, recent: bool = False) -> Inventory:
         forks.update(parse_history(timeline, text))
     refused = frozenset(map(Segment.parse, named(rf"({SEGMENT_NAME})\.refused")))
     return Inventory(backups, frozenset(files), refused, forks, lives, texts, info["db"][-1]["system-id"])
+
+
+def first_needed(backups: tuple[Backup, ...], lineage: Lineage) -> Segment | None:
+    """After a restore to an earlier time, the newest backup is not one of this database's past. WAL that is not listed looks lost."""
+    own = [backup for backup in backups if backup.is_on(lineage)]
+    return min(Segment(backup.timeline, backup.numbers.start) for backup in (own[-1], backups[-1])) if own else None
 
 
 def highest_timeline() -> int:
@@ -137,11 +143,11 @@ def _backup(entry: Any) -> Backup:
                   tuple(entry.get("reference") or ()))
 
 
-def _list(conf: str, archive: str, since: Backup | None) -> list[str]:
+def _list(conf: str, archive: str, since: Segment | None) -> list[str]:
     paths = functools.partial(_paths, conf)
     if not since:
         return paths(archive, "--recurse")
-    first = str(Segment(since.timeline, since.numbers.start))
+    first = str(since)
     top = paths(archive)
     folders = [path for path in top if re.search("/[0-9A-F]{16}$", path) and path[-16:] >= first[:16]]
     histories = [path for path in top if path.endswith(".history") and path[-16:] >= first[:8]]

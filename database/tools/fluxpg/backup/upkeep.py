@@ -4,7 +4,7 @@ import tempfile
 import time
 from pathlib import Path
 
-from ..common.wal import SEGMENT_NAME, SEGMENT_SIZE, Segment, history_name, parse_history
+from ..common.wal import SEGMENT_NAME, SEGMENT_SIZE, Lineage, Segment, history_name, parse_history
 from . import drops, origin, pgbackrest, postgres, proof, store, wal_queue, writer
 from .coverage import Coverage, Local, coverage
 from .errors import OTHER_DATABASE, Failed
@@ -90,15 +90,17 @@ def _create_stanza(own: Settings) -> None:
 def _compare(own: Settings, recent: bool) -> Coverage:
     # In this order, a segment that is archived meanwhile is seen at least once.
     before, waiting = postgres.current_segment(own), _segments("ready")
-    inventory = store.read(own, recent=recent)
+    if not before:
+        raise Failed("this node is no longer the primary")
+    history = WAL / history_name(before.timeline)
+    forks = parse_history(before.timeline, history.read_text()) if history.exists() else {}
+    inventory = store.read(own, recent=Lineage(before.timeline, forks) if recent else None)
     after = postgres.current_segment(own)
-    if not before or not after or before.timeline != after.timeline:
+    if not after or before.timeline != after.timeline:
         raise Failed("this node is no longer the primary")
     if not inventory.database:
         _create_stanza(own)
     elif inventory.database != postgres.identifier(own):
         raise Failed(OTHER_DATABASE)
-    history = WAL / history_name(before.timeline)
-    forks = parse_history(before.timeline, history.read_text()) if history.exists() else {}
     local = Local(time.time(), before, forks, waiting | _segments("ready"), _segments("done") - waiting, after.number)
     return coverage(inventory, local)
