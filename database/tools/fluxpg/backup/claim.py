@@ -3,7 +3,7 @@
 The writer renews a claim in the store. Another cluster watches for changes, by its own clock alone.
 """
 import enum
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
 RENEW = 20  # seconds, as all that follow
@@ -21,6 +21,7 @@ class Claim(NamedTuple):
     lent_by: str = ""  # gets the store back if it returns
     used: tuple[str, ...] = ()  # the times of RESTORE from which a cluster has gone on
     tips: Mapping[str, str] = {}  # the last WAL of a writer of 0.2.0, which has no claim
+    began: Mapping[str, int] = {}  # for each of `used`: the first timeline of the last cluster that was restored to that time
 
 
 class Watch(NamedTuple):
@@ -63,9 +64,14 @@ def may_take(watch: Watch, lacks_commits: bool) -> bool:
 def taken(claim: Claim | None, cluster: str, now: float, lent: bool, tips: Mapping[str, str]) -> Claim:
     if not claim:
         return Claim(cluster, now, taken_at=now, tips=tips)
-    return Claim(cluster, now, taken_at=now, lent_by=claim.cluster if lent else "", used=claim.used)
+    return Claim(cluster, now, taken_at=now, lent_by=claim.cluster if lent else "", used=claim.used, began=claim.began)
 
 
 def older_writer_lives(claim: Claim, tips: Mapping[str, str]) -> bool:
     """An idle cluster of 0.2.0 looks gone, until it writes again."""
     return any(tips.get(timeline, last) > last for timeline, last in claim.tips.items())
+
+
+def has_backup_since(claim: Claim, wish: str, timelines: Iterable[int]) -> bool:
+    """True if one of the backups with these timelines was made after the restore to `wish`. Release 0.4.0 has not noted `began`."""
+    return any(timeline >= claim.began.get(wish, 0) for timeline in timelines)

@@ -54,7 +54,8 @@ class Recovery:
     """With `tablespaces`, the result is thrown away: they go into that folder, and nothing is written safely."""
 
     def __init__(self, own: Settings, conf: str, data: Path, beat: Callable[[], None], tablespaces: Path | None = None,
-                 before_replay: Callable[[], None] = lambda: None) -> None:
+                 before_replay: Callable[[], None] = lambda: None, taken: int = 0) -> None:
+        self.taken = taken  # the highest timeline in another store that the new cluster will write to
         self.own, self.conf, self.data, self.beat, self.tablespaces, self.before_replay = own, conf, data, beat, tablespaces, before_replay
         self.doing: Callable[[], str] = lambda: "starting"
 
@@ -143,7 +144,7 @@ class Recovery:
         wal = self.data / "pg_wal"
         for timeline in set(store.lineages[target].parts) - {1}:
             (wal / history_name(timeline)).write_text(format_history(timeline, store.forks))
-        taken = max([*store.lineages, *store.histories]) + LEFT_TO_OTHERS
+        taken = max([*store.lineages, *store.histories, self.taken]) + LEFT_TO_OTHERS
         placeholders = [wal / history_name(timeline) for timeline in range(target + 1, taken + 1)]
         for file in placeholders:
             file.touch()

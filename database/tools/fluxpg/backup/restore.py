@@ -80,12 +80,27 @@ def _choose(own: Settings) -> tuple[str, float, str]:
     """The store, the moment, and a remark. A time that a cluster has gone on from is left over from that restore."""
     if not own.target:
         return SOURCE, LATEST, ""
+    remark = ""
     if (found := writer.read_claim(CONF)) and own.wish in found.used:
-        return CONF, LATEST, (f"that is the latest state, because RESTORE={own.restore} was used before. To go back again, restore with "
-                              "a time that differs by a fraction of a second")
+        if not _reads_another_store() or claim.has_backup_since(found, own.wish, (each.timeline for each in store.read(own).backups)):
+            return CONF, LATEST, (f"that is the latest state, because RESTORE={own.restore} was used before. To go back again, restore "
+                                  "with a time that differs by a fraction of a second")
+        remark = "the cluster that was restored to this time before has made no backup, so its writes are lost"
     moment = moments.parse(own.target).timestamp()
     reach.require_past(moment)
-    return SOURCE, moment, ""
+    return SOURCE, moment, remark
+
+
+def _reads_another_store() -> bool:
+    return store.path(SOURCE) != store.path(CONF)
+
+
+def _own_timeline(conf: str) -> int:
+    """A cluster that was restored from another app before has left WAL in this app's store, and its names must not be used again."""
+    with contextlib.suppress(Failed):  # the restore does not need that store, and `status` will tell what is wrong with it
+        if conf == SOURCE and _reads_another_store():
+            return store.highest_timeline()
+    return 0
 
 
 def _describe(outcome: Outcome, remark: str) -> str:
@@ -105,7 +120,7 @@ def _restore(own: Settings) -> None:
     inventory = store.read(own, conf)
     reach.plan_for(own, conf, inventory, moment)
     NEW.mkdir(0o700)
-    recovery = Recovery(own, conf, NEW, restoring.beat)
+    recovery = Recovery(own, conf, NEW, restoring.beat, taken=_own_timeline(conf))
     outcome = recovery.run(inventory, moment)
     with recovery.opened() as server:
         kept_settings.bring_back(server, conf, NEW)

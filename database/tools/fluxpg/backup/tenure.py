@@ -117,7 +117,7 @@ class Tenure:
             self.tips_at = time.monotonic()
             return False
         self.notes = notes.update(self.server, seen=True, copy=True)
-        writer.write_claim(Claim(str(origin.database()), used=found.used))
+        writer.write_claim(Claim(str(origin.database()), used=found.used, began=found.began))
         return True
 
     def _renew(self, found: Claim | None) -> None:
@@ -127,7 +127,10 @@ class Tenure:
             found = claim.taken(found, origin.cluster(), time.time(), False, {})
         used = tuple(filter(None, dict.fromkeys([*found.used, _used(self.own)])))
         stuck_since = min(wal_queue.marked(WAL, "ready").values(), default=0)
-        writer.write_claim(found._replace(at=time.time(), stuck_since=stuck_since, used=used))
+        began = dict(found.began)
+        if (restored := origin.read()).wish:
+            began[restored.wish] = restored.timeline
+        writer.write_claim(found._replace(at=time.time(), stuck_since=stuck_since, used=used, began=began))
         self._become(Role.WRITES)
         self.watch = Watch()
         if self.notes.keys() & {"copy", "seen"}:

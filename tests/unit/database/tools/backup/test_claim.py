@@ -35,6 +35,12 @@ def check(module):
     assert module.older_writer_lives(of_older, {"01": "0106"}) and not module.older_writer_lives(of_older, {"02": "0209"})
 
 
+def test_used_time_counts_only_with_a_backup_of_its_cluster():
+    noted = claim.taken(claim.Claim("1-x", used=("noon", "one"), began={"one": 43}), "1-y", 5, False, {})
+    assert claim.has_backup_since(noted, "one", [22, 44]) and claim.has_backup_since(noted, "noon", [22])
+    assert not claim.has_backup_since(noted, "one", [22]) and not claim.has_backup_since(noted, "noon", [])
+
+
 def test_store_has_one_writer():
     check(claim)
 
