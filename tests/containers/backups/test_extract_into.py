@@ -100,7 +100,7 @@ def test_new_database_is_as_it_was_and_rows_come_back(make_cluster):
         *TABLES, "zones", "tickets", "orders_id_seq", "old_log", "part0", "part1"}
     for shell, counts in (("sh", [1, 1, 2, 2, 5, 6]), ("bash", [0] * 6)):
         said = node.exec(shell, "-c", done.stdout).stdout
-        assert sorted(map(int, re.findall(r"INSERT 0 (\d+)", said))) == counts
+        assert sorted(map(int, re.findall(r"copied (\d+) row", said))) == counts
         assert dump(node, "shop", "--data-only") == rows
 
     done = extract(node, at, "without_role")

@@ -61,7 +61,7 @@ def test_manual_sets_up_backups_and_gets_rows_back(make_cluster, tmp_path):
     node.sql("DELETE FROM orders WHERE id > 300; INSERT INTO orders DEFAULT VALUES", **AS_APP)
     archive(node)
     said = [reader.in_node(node, block) for block in blocks("tasks/get-rows-back", "After a DELETE", before)]
-    assert "INSERT 0 1200" in said[1] and node.sql("SELECT count(*) FROM orders", **AS_APP) == 1501
+    assert "copied 1200 rows" in said[1] and node.sql("SELECT count(*) FROM orders", **AS_APP) == 1501
     assert node.exec("sh", "/tmp/copy-back.sh", check=False).returncode != 0, "it has nothing to read from"
 
     node.sql("DROP TABLE orders", **AS_APP)

@@ -7,6 +7,8 @@ As `fluxpgctl backup ...`, for people:
   backup extract --at TIME [--database NAME] [--table NAME]... [--scratch FOLDER] [--into NAME]
                             writes what pg_dump would have at that time: '2026-12-24 18:00:00' in UTC, with a zone, '10m ago' or latest
                             --into makes a new database instead, on the primary, and prints the command that copies missing rows back
+  backup copy-back --from NAME --to NAME --table NAME... [--large-objects]
+                            that command: compares the tables of both databases, and inserts the rows that --to lacks
   backup check [--restore]  tests the archive; with --restore also RESTORE=latest, in a scratch directory
   backup activate           in a restored cluster: turns on subscriptions, scheduled jobs and alerts
   backup take-over          the same, and it gets the repository of a cluster that is gone
@@ -34,7 +36,7 @@ from ..common.host import become_postgres
 from ..contract import SUPERVISOR_SOCKET
 from . import commands, extract, proof, restore, service, settings, wal_queue
 from .errors import Failed
-from .into import loading
+from .into import copy_back, loading
 
 Verb = Callable[[settings.Settings], None]
 VERBS: dict[str, Verb] = {
@@ -65,6 +67,18 @@ def _extract(arguments: list[str], conf: str) -> Verb:
                              parent=Path(given.get("--scratch", settings.HOME)).absolute(), into=given.get("--into", ""))
 
 
+def _copy_back(arguments: list[str]) -> Verb:
+    try:
+        options, rest = getopt.gnu_getopt(arguments, "t:", ["from=", "to=", "table=", "large-objects"])
+    except getopt.GetoptError as error:
+        sys.exit(f"backup copy-back: {error}. It takes --from, --to, --table and --large-objects")
+    given, typed = dict(options), [value for name, value in options if name in ("-t", "--table")]
+    if rest or not typed or not all([*typed, given.get("--from"), given.get("--to")]) or given["--from"] == given["--to"]:
+        sys.exit("backup copy-back needs --from DATABASE, --to with another database, and --table NAME for each table")
+    return functools.partial(copy_back.copy_back, new=given["--from"], old=given["--to"], typed=typed,
+                             with_large_objects="--large-objects" in given)
+
+
 def _reader(arguments: list[str], conf: str) -> Verb | None:
     """These only read the store, so they also run in a container that is no node."""
     if arguments[:1] == ["extract"]:
@@ -88,7 +102,8 @@ def main(arguments: list[str]) -> None:
     os.chdir("/")
     if not settings.OWN.exists():
         sys.exit(0 if verb == "run" else "There are no backups: neither BACKUP_URL nor BACKUP_TYPE is set.")
-    if not reader and verb not in VERBS:
+    work = _copy_back(arguments[1:]) if arguments[:1] == ["copy-back"] else reader or VERBS.get(verb)
+    if not work:
         sys.exit(__doc__)
     own = settings.load()
     if own.problem and verb not in ("run", "restore"):
@@ -97,7 +112,7 @@ def main(arguments: list[str]) -> None:
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
             signal.signal(number, lambda number, _: sys.exit(128 + number))
     try:
-        (reader or VERBS[verb])(own)
+        work(own)
     except (Failed, OSError) as error:
         sys.exit(str(error))
     finally:

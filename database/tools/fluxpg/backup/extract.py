@@ -146,7 +146,7 @@ def _tell_way_back(own: Settings, into: str, database: str, chosen: list[Table],
     if gone:
         progress.say(f"These tables are no longer in {printable(database)}, so copy them from {into} with pg_dump --table: {some(gone)}.")
     if command:
-        progress.say(f"This command copies the rows that {printable(database)} lacks, and changes no other row:")
+        progress.say(f"This command compares the tables, copies the rows that {printable(database)} lacks, and changes no other row:")
         print(command, flush=True)
 
 

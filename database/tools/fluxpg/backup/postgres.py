@@ -6,6 +6,7 @@ from typing import Any, NamedTuple
 
 import psycopg2
 
+from ..common import cluster
 from ..common.session import Session
 from ..common.wal import Segment
 from ..contract import POSTGRES_RUN
@@ -66,6 +67,12 @@ def current_segment(own: Settings) -> Segment | None:
     except Failed:
         return None
     return Segment.parse(name) if name else None
+
+
+def require_primary(own: Settings, why: str) -> None:
+    if not current_segment(own):
+        leader = cluster.get(f"/service/{own.app}/leader")
+        raise Failed(f"{why}, so run this on the primary" + (f": {leader}" if leader else ", when there is one"))
 
 
 def identifier(own: Settings) -> int:

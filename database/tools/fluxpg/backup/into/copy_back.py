@@ -1,51 +1,29 @@
-"""The shell command that copies the rows which a table lacks from the new database. It is printed, and never run."""
+"""`backup copy-back`: copies the rows which a live table lacks from the database that `extract --into` has made.
+
+It compares both sides when it runs, because either can have changed since the extract. All tables are copied in one transaction.
+"""
+import contextlib
+import os
 import shlex
+import sys
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+
+import psycopg2
 
 from ...common.session import Session
+from .. import postgres
+from ..errors import Failed
 from ..postgres import Server
+from ..settings import Settings
+from ..text import counted, printable, some
+from . import large_objects, matching
+from .matching import Shape
 
-# Values must be printed exactly, whatever the application has set for its database.
-OPTIONS = "-c datestyle=ISO -c intervalstyle=postgres -c extra_float_digits=3 -c statement_timeout=0 -c role=none"
-# The rows of a partition come with its parent, but those of a table that inherits do not.
-TABLES = """
-WITH RECURSIVE family (id) AS (
-  SELECT unnest(%s::text[])::regclass::oid
-  UNION SELECT inhrelid FROM family JOIN pg_inherits ON inhparent = id JOIN pg_class c ON c.oid = inhrelid WHERE NOT relispartition)
-SELECT oid::regclass::text, ARRAY(SELECT confrelid::regclass::text FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f')
-FROM family JOIN pg_class c ON c.oid = id WHERE relkind IN ('r', 'p') ORDER BY 1"""
-COLUMNS = """SELECT quote_ident(attname), attgenerated <> '' FROM pg_attribute
-WHERE attrelid = to_regclass(%s) AND attnum > 0 AND NOT attisdropped ORDER BY attnum"""
-KEYS = """
-SELECT array_agg(quote_ident(attname) ORDER BY attnum) FROM pg_index
-JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey[:indnkeyatts - 1])
-WHERE indrelid = to_regclass(%s) AND indisunique AND indisvalid AND indpred IS NULL AND indexprs IS NULL
-GROUP BY indexrelid, indisprimary HAVING bool_and(attnotnull) ORDER BY indisprimary DESC, indexrelid"""
-
-
-def _in_order(references: dict[str, list[str]]) -> list[str]:
-    """A table follows those that it refers to."""
-    ordered: list[str] = []
-    while left := [table for table in references if table not in ordered]:
-        ordered += [table for table in left if not set(references[table]) & set(left) - {table}] or left[:1]
-    return ordered
-
-
-def _statements(earlier: Session, present: Session, table: str) -> list[str]:
-    """The first one runs in the new database. Empty if the table is gone. Without a key, equal rows are counted."""
-    had = earlier.pairs(COLUMNS, table)
-    columns = {name: is_generated for name, is_generated in present.rows(COLUMNS, table) if name in had}
-    if not columns:
-        return []
-    every, stored = ", ".join(columns), ", ".join(name for name, is_generated in columns.items() if not is_generated)
-    source, target = ("ONLY " * session.value("SELECT relkind <> 'p' FROM pg_class WHERE oid = %s::regclass", table) + table
-                      for session in (earlier, present))
-    if key := next((key for key in present.column(KEYS, table) if set(key) <= set(columns)), None):
-        missing = f"pg_temp.earlier e WHERE NOT EXISTS (SELECT FROM {target} t WHERE {' AND '.join(f't.{n} = e.{n}' for n in key)})"
-    else:
-        missing = (f"(SELECT (line::pg_temp.earlier).* FROM (SELECT ROW({every})::text FROM pg_temp.earlier "
-                   f"EXCEPT ALL SELECT ROW({every})::text FROM {target}) lines (line)) e")
-    return [f"COPY (SELECT {every} FROM {source}) TO STDOUT", f"CREATE TEMP TABLE earlier AS SELECT {every} FROM {table} LIMIT 0",
-            "COPY pg_temp.earlier FROM STDIN", f"INSERT INTO {table} ({stored}) OVERRIDING SYSTEM VALUE SELECT {stored} FROM {missing}"]
+# Values must be printed exactly. All other settings are those of the database, because its triggers and constraints rely on them.
+OPTIONS = ("-c datestyle=ISO -c intervalstyle=postgres -c extra_float_digits=3 -c role=none -c idle_in_transaction_session_timeout=0 "
+           "-c standard_conforming_strings=on")
+NOT_COMPARED = "Not compared: other tables, sequences, and large objects whose number is in a column of another type than oid or lo."
 
 
 def _word(text: str) -> str:
@@ -57,20 +35,155 @@ def _word(text: str) -> str:
     return f'"$(printf %b {shlex.quote(escaped)})"'
 
 
-def _pipe(new: str, old: str, statements: list[str]) -> str:
-    """If the first psql fails, a byte that is no UTF-8 makes the second one fail, too. With -d, a name with `=` would be an address."""
-    return (f"{{ PGDATABASE={_word(new)} psql -X -c {_word(statements[0])} || printf '\\377\\n'; }} |\n"
-            f"  PGDATABASE={_word(old)} psql -X -1 -v ON_ERROR_STOP=1" + "".join(f" \\\n    -c {_word(each)}" for each in statements[1:]))
-
-
 def command(live: Server, new: str, old: str, tables: list[str]) -> tuple[str, list[str]]:
-    """Also returns the tables that the database `old` no longer has."""
+    """For a shell. Also returns the tables that the database `old` no longer has."""
     if old not in live.databases().values():
         return "", tables
     with live.session(new) as earlier, live.session(old) as present:
-        references = {table: referenced for table, referenced in earlier.rows(TABLES, tables)}
-        found = {table: _statements(earlier, present, table) for table in _in_order(references)}
-    pipes = [_pipe(new, old, statements) for statements in found.values() if statements]
-    options = OPTIONS + " -c event_triggers=off" * (live.own.major >= 17)
-    start = f"(export PGHOST={live.host} PGPORT={live.port} PGUSER=postgres PGCLIENTENCODING=UTF8\nexport PGOPTIONS='{options}'\n"
-    return start + " &&\n".join(pipes) + ")" if pipes else "", [table for table, statements in found.items() if not statements]
+        is_there = {table: bool(matching.shape(present, table)) for table in matching.in_order(earlier, tables)}
+    options = "".join(f" --table={_word(table)}" for table in is_there if is_there[table])
+    return (options and f"fluxpgctl backup copy-back --from={_word(new)} --to={_word(old)}{options}",
+            [table for table in is_there if not is_there[table]])
+
+
+class Table:
+    """The earlier rows of one table, in a temporary table of the live database."""
+
+    def __init__(self, number: int, earlier: Shape, present: Shape) -> None:
+        self.earlier, self.present, self.staged = earlier, present, f"pg_temp.fluxpg_earlier_{number}"
+        self.stored = ", ".join(column.name for column in present.columns if not column.is_generated)
+        self.columns = [column for column in present.columns if present.key or not column.is_generated]  # a key may be generated
+        self.listed = ", ".join(column.name for column in self.columns)
+
+    def stage(self, source: Session, target: Session) -> None:
+        target.rows(f"CREATE TABLE {self.staged} AS SELECT {self.listed} FROM {self.present.name} LIMIT 0")
+        reading, writing = os.pipe()
+
+        def send() -> None:
+            with open(writing, "wb") as pipe:
+                source.connection.cursor().copy_expert(f"COPY (SELECT {self.listed} FROM {self.earlier.own_rows}) TO STDOUT", pipe)
+
+        with ThreadPoolExecutor(1) as thread, open(reading, "rb") as pipe:
+            sent = thread.submit(send)
+            target.connection.cursor().copy_expert(f"COPY {self.staged} FROM STDIN", pipe)
+            sent.result()  # for the receiver, a sender that fails looks like the end of the rows
+        target.rows(f"ANALYZE {self.staged}")
+
+    def _unequal(self) -> str:
+        """The earlier rows for which the live table has no row with the same values. Equal rows are counted."""
+        return (f"(SELECT ROW({self.stored})::text FROM {self.staged} "
+                f"EXCEPT ALL SELECT ROW({self.stored})::text FROM {self.present.own_rows}) lines (line)")
+
+    def missing(self) -> str:
+        """For a FROM clause."""
+        if not self.present.key:
+            return f"(SELECT (line::{self.staged}).* FROM {self._unequal()}) e"
+        same_key = " AND ".join(f"t.{name} = e.{name}" for name in self.present.key)
+        return f"{self.staged} e WHERE NOT EXISTS (SELECT FROM {self.present.own_rows} t WHERE {same_key})"
+
+    def insert(self, target: Session) -> int:
+        target.rows(f"CREATE TABLE pg_temp.fluxpg_missing AS SELECT {self.stored} FROM {self.missing()}")
+        wanted, cursor = int(target.value("SELECT count(*) FROM pg_temp.fluxpg_missing")), target.connection.cursor()
+        cursor.execute(f"INSERT INTO {self.present.name} ({self.stored}) OVERRIDING SYSTEM VALUE TABLE pg_temp.fluxpg_missing")
+        if cursor.rowcount != wanted:
+            raise Failed(f"a trigger or rule of {printable(self.present.name)} has let only {cursor.rowcount} of {wanted} rows in. "
+                         "Disable it, and run the command again")
+        target.rows("DROP TABLE pg_temp.fluxpg_missing")
+        return wanted
+
+    def result(self, target: Session, copied: int) -> str:
+        (total, unequal), = target.rows(f"SELECT (SELECT count(*) FROM {self.staged}), (SELECT count(*) FROM {self._unequal()})")
+        said = (f"{printable(self.present.name)}: copied {counted(copied, 'row')}. "
+                f"The table now has {total - unequal} of its {counted(total, 'earlier row')} with the same values.")
+        return said + f" Values differ in {counted(unequal, 'row')}, for example after an update or because of a trigger." * bool(unequal)
+
+
+class Copy:
+    def __init__(self, source: Session, target: Session, new: str, old: str) -> None:
+        self.source, self.target, self.new, self.old = source, target, printable(new), printable(old)
+
+    def run(self, typed: list[str], with_large_objects: bool) -> list[str]:
+        """Leaves the commit to the caller. Returns what to say after it."""
+        tables = self._compare(typed)
+        self.target.rows("SET LOCAL search_path TO DEFAULT; SET CONSTRAINTS ALL DEFERRED")
+        for table in tables:
+            table.stage(self.source, self.target)
+        of_objects = self._settle_large_objects(tables, with_large_objects)
+        copied = [table.insert(self.target) for table in tables]
+        self.target.rows("SET CONSTRAINTS ALL IMMEDIATE")
+        return [f"The columns have the same names and types in {self.new} and {self.old}.",
+                *(table.result(self.target, count) for table, count in zip(tables, copied)), *of_objects, NOT_COMPARED]
+
+    def _resolve(self, typed: str) -> str:
+        self.source.rows("SET LOCAL search_path = public")
+        number = self.source.value("SELECT oid FROM pg_class WHERE oid = to_regclass(%s) AND relkind IN ('r', 'p')", typed)
+        self.source.rows("SET LOCAL search_path = pg_catalog")
+        if not number:
+            raise Failed(f"{self.new} has no table {printable(typed)}. Write its name as in SQL, with the schema")
+        return str(self.source.value("SELECT %s::oid::regclass::text", number))
+
+    def _compare(self, typed: list[str]) -> list[Table]:
+        self.target.rows("SET LOCAL search_path = pg_catalog")
+        tables, differences = [], []
+        for number, name in enumerate(matching.in_order(self.source, list(map(self._resolve, typed)))):
+            self.source.rows(f"LOCK TABLE ONLY {name} IN ACCESS SHARE MODE")  # so that the comparison stays true
+            if matching.shape(self.target, name):
+                self.target.rows(f"LOCK TABLE ONLY {name} IN ROW EXCLUSIVE MODE")
+            earlier, present = matching.shape(self.source, name), matching.shape(self.target, name)
+            if earlier and present:
+                differences += matching.differences(earlier, present, self.new, self.old)
+                tables.append(Table(number, earlier, present))
+            else:
+                differences.append(f"the table {printable(name)} is only in {self.new}")
+        if differences:
+            raise Failed(f"{'; '.join(differences)}. Change {self.new} until it matches, and run the command again")
+        return tables
+
+    def _settle_large_objects(self, tables: list[Table], may_copy: bool) -> list[str]:
+        named = {number for table in tables for number in large_objects.referred_to(self.target, table.missing(), table.columns)}
+        needed = large_objects.existing(self.source, named)
+        lost = needed - large_objects.existing(self.target, needed)
+        if other := [str(number) for number in sorted(needed - lost) if not large_objects.are_equal(self.source, self.target, number)]:
+            raise Failed(f"the rows refer to large objects that have other contents in {self.old}: {some(other)}. To accept those "
+                         f"contents, remove these objects from {self.new} with lo_unlink, and run the command again")
+        if lost and not may_copy:
+            raise Failed(f"the rows refer to large objects that {self.old} lacks: {some(list(map(str, sorted(lost))))}. "
+                         "To copy those, too, add --large-objects to the command")
+        for number in lost:
+            large_objects.copy(self.source, self.target, number)
+        said = (f"The copied rows refer to {counted(len(needed), 'large object')}: {len(lost)} copied, "
+                f"and {len(needed - lost)} found with the same contents.")
+        return [said] if needed else []
+
+
+@contextlib.contextmanager
+def _transaction(live: Server, database: str) -> Iterator[Session]:
+    """It is rolled back, unless the block commits."""
+    options = f"{live.own.no_timeouts} {OPTIONS}" + " -c event_triggers=off" * (live.own.major >= 17)
+    with Session(host=live.host, port=live.port, user="postgres", dbname=database, connect_timeout=20, options=options) as session:
+        session.rows("RESET ALL")
+        session.rows("BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '60s'")
+        yield session
+
+
+def _reason(error: Exception) -> str:
+    return printable(" ".join(str(error)[:600].split())).rstrip(".")
+
+
+def copy_back(own: Settings, new: str, old: str, typed: list[str], with_large_objects: bool) -> None:
+    live = postgres.live(own)
+    postgres.require_primary(own, "copy-back changes a database")
+    for name in {new, old} - set(live.databases().values()):
+        raise Failed(f"no row was copied: there is no database {printable(name)} that takes connections")
+    try:
+        with _transaction(live, new) as source, _transaction(live, old) as target:
+            said = Copy(source, target, new, old).run(typed, with_large_objects)
+            try:
+                target.rows("COMMIT")
+            except psycopg2.Error as error:
+                sys.exit(f"the rows may or may not have been copied: {_reason(error)}. Run the command again: it copies only missing rows")
+    except Failed as error:
+        raise Failed(f"no row was copied: {error}") from None
+    except (psycopg2.Error, UnicodeError) as error:
+        raise Failed(f"no row was copied: {_reason(error)}") from None
+    print(*said, sep="\n")
