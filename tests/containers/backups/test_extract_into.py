@@ -77,6 +77,7 @@ def test_new_database_is_as_it_was_and_rows_come_back(make_cluster):
     shop = {"dbname": "shop", "client_encoding": "UTF8"}
     node.sql("CREATE SUBSCRIPTION feed CONNECTION 'host=127.0.0.1 port=9' PUBLICATION p WITH (connect = off)", **shop)
     node.sql(SHOP, **shop)
+    node.sql("SET app.tenant = 'a'; CREATE MATERIALIZED VIEW of_tenant AS SELECT current_setting('app.tenant')", **shop)
     node.sql("SELECT setval('tickets', 50), setval('orders_id_seq', 60)", **shop)  # after nextval(), the WAL is up to 32 ahead
     whole, rows = dump(node, "shop", "--create", "--no-subscriptions"), dump(node, "shop", "--data-only")
     node.sql("CREATE TABLE left_behind AS SELECT 1 n; ALTER TABLE left_behind OWNER TO leaver; GRANT ALL ON left_behind TO reader;"
@@ -90,6 +91,9 @@ def test_new_database_is_as_it_was_and_rows_come_back(make_cluster):
 
     done = extract(node, at, "shop_before", "-d", "shop")
     assert (done.returncode, done.stdout) == (0, ""), done.stderr
+    assert "The materialized view public.of_tenant cannot be computed here" in done.stderr
+    assert "left out: the subscription feed" in done.stderr and "and 1 large object, as many as were restored" in done.stderr
+    node.sql("SET event_triggers = off; SET app.tenant = 'a'; REFRESH MATERIALIZED VIEW of_tenant", dbname="shop_before")
     assert sorted(line.replace("shop_before", "shop") for line in dump(node, "shop_before", "--create")) == whole
     assert node.sql("SELECT count FROM counted", dbname="shop_before") == 10
 

@@ -4,12 +4,11 @@ import functools
 import re
 import signal
 import subprocess
-import tempfile
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from ..common import child
+from ..common import child, temporary
 from ..common.private_server import PORT, PrivateServer, fatal, is_ready
 from ..common.wal import format_history, history_name
 from . import patience, pgbackrest
@@ -76,12 +75,12 @@ class Recovery:
     @contextlib.contextmanager
     def opened(self) -> Iterator[Server]:
         """Runs the restored database where only this program can reach it."""
-        with tempfile.TemporaryDirectory() as scratch:
-            with self._server(Path(scratch)).running("the restored database", self._settings(), self.beat):
-                yield Server(self.own, scratch, PORT)
+        with temporary.folder() as scratch:
+            with self._server(scratch).running("the restored database", self._settings(), self.beat):
+                yield Server(self.own, str(scratch), PORT)
 
     def _restore(self, store: Inventory, way: Plan, target: dict[str, str]) -> Outcome:
-        with tempfile.TemporaryDirectory() as scratch, contextlib.closing(Feed(Path(scratch), self.conf, self.data, way.segments)) as feed:
+        with temporary.folder() as scratch, contextlib.closing(Feed(scratch, self.conf, self.data, way.segments)) as feed:
             self.doing = lambda: (f"copying the backup of {utc(way.backup.stopped)}: "
                                   f"{amount(size_of(self.data))} of {amount(way.backup.size)}")
             patience.persist(self.conf, lambda: self._copy(way, scratch), self._wait)
@@ -115,7 +114,7 @@ class Recovery:
             places += re.findall(rf"lsn: (\S+), prev \S+ desc: DROP dir.* \d+/(?:{gone})$", said.stdout, re.M)
         return places[0] if places else ""
 
-    def _copy(self, way: Plan, scratch: str) -> None:
+    def _copy(self, way: Plan, scratch: Path) -> None:
         """Keeps the files that an earlier attempt has completed."""
         (self.data / "postmaster.pid").unlink(missing_ok=True)
         options = ["--delta"] if any((self.data / name).exists() for name in ("backup.manifest", "PG_VERSION")) else []

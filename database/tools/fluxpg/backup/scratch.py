@@ -1,15 +1,14 @@
 """A restore that is thrown away. It runs beside a live database without harming it."""
 import contextlib
-import fcntl
 import os
 import re
 import shutil
-import signal
 import tempfile
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
+from ..common import temporary
 from ..common.host import spare_room
 from .errors import Cancelled, Failed, NoRoom
 from .plan import Plan
@@ -17,7 +16,7 @@ from .recovery import Recovery
 from .settings import DATA, HOME, Settings
 from .text import amount
 
-PREFIX = "restore-"  # set_up.py removes these when the container starts
+PREFIX = "restore-"  # of the folders of all releases. set_up.py removes these when the container starts
 FOR_WAL = 400 << 20
 ON_FLUX = 5_000_000_000  # outside the volumes. Flux removes an app whose containers grow
 MARGIN = 500_000_000  # of ON_FLUX, for what is written while the files are counted, and until the restore has ended
@@ -83,19 +82,12 @@ class _Limit:
 
 
 def require_room(own: Settings, parent: Path, way: Plan) -> None:
-    _remove_abandoned(parent)
+    temporary.remove_abandoned(parent)
     room = max(spare_room(parent), 0)
     if _is_limited(own, parent):
         room = min(room, max(_allowance() - own_disk_use(parent), 0))
     if way.backup.size + FOR_WAL > room:
         raise NoRoom(f"the restore needs {amount(way.backup.size + FOR_WAL)}, and {parent} can spare {amount(room)}")
-
-
-def _remove_abandoned(parent: Path) -> None:
-    for folder in parent.glob(PREFIX + "*"):
-        with contextlib.suppress(OSError), open(folder / "in-use") as lock:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            shutil.rmtree(folder)
 
 
 def _require_own_tablespaces(data: Path) -> None:
@@ -119,10 +111,8 @@ def recovery(own: Settings, conf: str, parent: Path, beat: Callable[[], None]) -
 
     if not os.access(parent, os.W_OK | os.X_OK):
         raise Failed(f"{parent} is no folder that the user postgres may write to")
-    folder = Path(tempfile.mkdtemp(prefix=PREFIX, dir=parent))
     try:
-        with open(folder / "in-use", "w") as lock:
-            fcntl.flock(lock, fcntl.LOCK_EX)
+        with temporary.folder(parent) as folder:
             for name in ("data", "tablespaces"):
                 (folder / name).mkdir(0o700)
             data = folder / "data"
@@ -131,7 +121,3 @@ def recovery(own: Settings, conf: str, parent: Path, beat: Callable[[], None]) -
         if re.search("No space left|quota exceeded", str(error)):
             raise OutOfRoom(f"the restore was ended, because the disk is full: {error}") from None
         raise
-    finally:
-        blocked = signal.pthread_sigmask(signal.SIG_BLOCK, {signal.SIGINT, signal.SIGTERM, signal.SIGHUP})  # a second Ctrl-C
-        shutil.rmtree(folder, ignore_errors=True)
-        signal.pthread_sigmask(signal.SIG_SETMASK, blocked)

@@ -3,28 +3,36 @@ import contextlib
 import re
 import secrets
 import signal
-import subprocess
 from collections.abc import Callable, Iterator
+from concurrent import futures
+from pathlib import Path
+from typing import TypeVar
 
 import psycopg2
 
-from ...common import checks, child, cluster
+from ...common import temporary as folders
 from ...common.host import spare_room
+from ...common.loading import Loader, Side
 from ...common.session import Session, identifier
-from ...importing import pinning
+from ...importing import catalog, pinning, views
 from .. import postgres
 from ..errors import Failed
 from ..postgres import Server
 from ..settings import DATA, Settings
-from ..text import amount, printable, some
+from ..text import amount, counted, printable, some
 from . import pruning
 
+Result = TypeVar("Result")
 PREFIX = "fluxpg_extract_"
 TEMPORARY = PREFIX + "[0-9a-f]{16}"
 LONGEST_NAME = 63  # bytes. PostgreSQL would cut a longer one
 SMALLEST = 32 << 20  # an empty database with its WAL
 # A subscription would take the changes away from the one that still runs.
 LEFT_OUT = ["--no-subscriptions", "--no-tablespaces"]
+DUMP = ["--format=custom", "--compress=0", *LEFT_OUT]
+# The name records whose they are. A CREATE DATABASE of a killed run may still be under way.
+LEFT_BEHIND = ("SELECT name FROM (SELECT datname::text FROM pg_database UNION SELECT application_name FROM pg_stat_activity) found (name) "
+               "WHERE name ~ %s")
 SEARCH_PATH = """SELECT substr(setting, 13) FROM pg_db_role_setting, unnest(setconfig) setting, pg_database d
 WHERE datname = current_database() AND setdatabase IN (0, d.oid) AND setrole IN (0, datdba) AND starts_with(setting, 'search_path=')
 ORDER BY setrole DESC, setdatabase DESC"""
@@ -38,11 +46,9 @@ def require_name(name: str) -> None:
 
 def require_possible(own: Settings, name: str) -> None:
     """Also drops what a killed run has left, because that may have the room."""
-    if not postgres.current_segment(own):
-        leader = cluster.get(f"/service/{own.app}/leader")
-        raise Failed("--into makes a database, so run this on the primary" + (f": {leader}" if leader else ", when there is one"))
+    postgres.require_primary(own, "--into makes a database")
     with postgres.live(own).session() as session:
-        for left in session.column("SELECT datname FROM pg_database WHERE datname ~ %s", f"^{TEMPORARY}$"):
+        for left in session.column(LEFT_BEHIND, f"^{TEMPORARY}$"):
             if _lock(session, left):
                 _drop(session, left)
         _require_free(session, name)
@@ -75,6 +81,12 @@ def _drop(session: Session, temporary: str) -> None:
     session.rows(f"DROP DATABASE IF EXISTS {temporary} WITH (FORCE)")
 
 
+def _counts(session: Session) -> dict[str, int]:
+    """Of the rows in each table, and of the large objects."""
+    return {table: session.value(f"SELECT count(*) FROM ONLY {table}")
+            for table in (*session.column(catalog.TABLES), "pg_largeobject_metadata")}
+
+
 class Loading:
     def __init__(self, scratch: Server, name: str, beat: Callable[[], None]) -> None:
         self.scratch, self.live, self.name, self.beat = scratch, postgres.live(scratch.own), name, beat
@@ -83,28 +95,62 @@ class Loading:
     def run(self, database: str, tables: list[str]) -> list[str]:
         """Without `tables` it takes the whole database. Returns remarks for the operator."""
         with self._session(self.scratch, database) as source:
-            pruning.detach(source)
-            if tables:
-                pruning.keep_only(source, tables)
-            gone = pruning.replace_roles(source, self.live.values("SELECT rolname FROM pg_roles"))
-            pins = pinning.needed(source, source.value(SEARCH_PATH) or "public").values()
-            for function, path in pins:
-                source.rows(f"ALTER ROUTINE {function} SET search_path = {path}")
-            _require_room(self.name, source.value("SELECT pg_database_size(current_database())") * 4 // 3)  # a third is for WAL
-            # pg_restore --create takes the name from the dump, together with the locale, owner, grants and settings.
-            source.rows("UPDATE pg_database SET datname = %s, datistemplate = false WHERE datname = current_database()", self.temporary)
-        with self._named_at_the_end():
-            self._copy("pre-data", "postgres", "--create")
+            remarks = self._prepare(source, tables)
+        with self._named_at_the_end(), self._session(self.scratch, self.temporary) as source, folders.folder() as folder:
+            loader = Loader(Path(self.live.own.bin), folder / "schema", Side(DUMP, self._environment(self.scratch, self.temporary)),
+                            self._side(self.temporary), self._watch, self._failure)
+            loader.dump_definitions()
+            loader.database(self._side("postgres"))
             with self._session(self.live, self.temporary) as target:
-                with checks.suspended(target):
-                    self._copy("data", self.temporary)
-                self._copy("post-data", self.temporary)
-                with self._started(self.live, self.temporary, ["psql", "-Xqc", "ANALYZE"]) as analyze:
-                    self._wait(analyze)
-                for function, _ in pins:
-                    target.rows(f"ALTER ROUTINE {function} RESET search_path")
-        return [f"These roles no longer exist, so their grants are left out, and the database's owner has their objects: {some(gone)}."
-                ] * bool(gone)
+                remarks += self._load(loader, source, target)
+                remarks.append(self._compare(source, target))
+        return remarks
+
+    def _prepare(self, source: Session, tables: list[str]) -> list[str]:
+        remarks = []
+        if (lacking := pruning.detach(source)) and not tables:
+            remarks.append(f"These are left out: {some(lacking)}.")
+        if tables:
+            pruning.keep_only(source, tables)
+        if gone := pruning.replace_roles(source, self.live.values("SELECT rolname FROM pg_roles")):
+            remarks.append("These roles no longer exist, so their grants are left out, and the database's owner has their objects: "
+                           f"{some(gone)}.")
+        _require_room(self.name, source.value("SELECT pg_database_size(current_database())") * 4 // 3)  # a third is for WAL
+        # pg_restore --create takes the name from the dump, together with the locale, owner, grants and settings.
+        source.rows("UPDATE pg_database SET datname = %s, datistemplate = false WHERE datname = current_database()", self.temporary)
+        return remarks
+
+    def _load(self, loader: Loader, source: Session, target: Session) -> list[str]:
+        pins, filled = pinning.needed(source, source.value(SEARCH_PATH) or "public"), source.column(catalog.FILLED_VIEWS)
+        loader.before_rows(target, pins)
+        loader.rows(source, target)
+        loader.after_rows()
+        self._watched(target, lambda: target.rows("ANALYZE"))
+        errors = self._watched(target, lambda: views.refresh(target, filled))
+        self._watched(target, lambda: [target.rows(f"ANALYZE {name}") for name in filled])
+        for function, _ in pins.values():
+            target.rows(f"ALTER ROUTINE {function} RESET search_path")
+        return list(map(printable, views.notes(errors)))
+
+    def _compare(self, source: Session, target: Session) -> str:
+        there, here = self._watched(source, lambda: _counts(source)), self._watched(target, lambda: _counts(target))
+        if unequal := [f"{name} has {here.get(name, 'none')} of {count} rows" for name, count in there.items() if here.get(name) != count]:
+            raise self._failure(f"it differs from the restored database: {some(unequal)}")
+        objects = there.pop("pg_largeobject_metadata")
+        return (f"{self.name} has {counted(len(there), 'table')} with {counted(sum(there.values()), 'row')}, and "
+                f"{counted(objects, 'large object')}, as many as were restored. Their values were not compared.")
+
+    def _watched(self, session: Session, work: Callable[[], Result]) -> Result:
+        """While a statement runs in this thread, neither Ctrl-C nor a full disk would be noticed."""
+        with futures.ThreadPoolExecutor(1) as thread:
+            job = thread.submit(work)
+            try:
+                while futures.wait([job], 0.03).not_done:
+                    self._watch()
+                return job.result()
+            finally:
+                while futures.wait([job], 0.03).not_done:
+                    session.connection.cancel()
 
     @contextlib.contextmanager
     def _session(self, server: Server, database: str) -> Iterator[Session]:
@@ -115,7 +161,7 @@ class Loading:
                 raise self._failure(str(error)) from None
 
     def _failure(self, log: str) -> Failed:
-        return Failed(f"{self.name} was not made: " + printable(" ".join(log[:600].split()) or "a program was ended"))
+        return Failed(f"{self.name} was not made: " + printable(" ".join(log[:600].split())))
 
     @contextlib.contextmanager
     def _named_at_the_end(self) -> Iterator[None]:
@@ -133,23 +179,11 @@ class Loading:
                 signal.pthread_sigmask(signal.SIG_SETMASK, blocked)
                 raise
 
-    def _started(self, server: Server, database: str, command: list[str], **pipe: object) -> contextlib.AbstractContextManager[child.Child]:
-        return child.started([f"{server.own.bin}/{command[0]}", *command[1:]], None,
-                             env={**server.environment(database), "PGAPPNAME": self.temporary}, **pipe)
+    def _environment(self, server: Server, database: str) -> dict[str, str]:
+        return {**server.environment(database), "PGAPPNAME": self.temporary}
 
-    def _copy(self, section: str, database: str, *options: str) -> None:
-        dumping = ["pg_dump", "--format=custom", "--compress=0", f"--section={section}", *LEFT_OUT, *options]
-        restoring = ["pg_restore", "--exit-on-error", f"--dbname={database}", *LEFT_OUT, *options]
-        with self._started(self.scratch, self.temporary, dumping, stdout=subprocess.PIPE) as dump:
-            with self._started(self.live, database, restoring, stdin=dump.process.stdout) as restore:
-                # This process keeps the pipe open, so pg_dump fails only for a reason of its own.
-                restore.wait(self._watch)
-                self._wait(dump if dump.process.poll() else restore)
-                self._wait(dump)
-
-    def _wait(self, program: child.Child) -> None:
-        if program.wait(self._watch) != 0:
-            raise self._failure(program.log())
+    def _side(self, database: str) -> Side:
+        return Side([f"--dbname={database}", *LEFT_OUT], self._environment(self.live, database))
 
     def _watch(self) -> None:
         if spare_room(DATA) < 0:

@@ -3,6 +3,7 @@ import re
 from collections import defaultdict
 
 from ...common.session import Session, identifier
+from .matching import OID_TYPES
 
 Object = tuple[str, int]  # a catalog, and the number in it
 
@@ -44,16 +45,20 @@ def keep_only(session: Session, tables: list[str]) -> None:
     kept = [oid for catalog, oid in _needed(session, tables) if catalog == "pg_class"]
     session.run_results(f"SELECT format('DROP %%s IF EXISTS %%s CASCADE', type, identity) FROM (SELECT oid, relkind FROM {RELATIONS}) r, "
                         "pg_identify_object('pg_class'::regclass, oid, 0) WHERE oid <> ALL (%s::oid[]) ORDER BY relkind = 'S'", kept)
-    if not session.value("SELECT 1 FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = ANY (%s::oid[]) AND attnum > 0 "
-                         "AND 'oid'::regtype IN (t.oid, typbasetype, typelem)", kept):
+    if not session.value(f"SELECT 1 FROM pg_attribute WHERE attrelid = ANY (%s::oid[]) AND attnum > 0 AND atttypid IN ({OID_TYPES})", kept):
         session.rows("SET allow_system_table_mods = on; TRUNCATE pg_largeobject, pg_largeobject_metadata; "
                      "DELETE FROM pg_shdepend WHERE classid = 'pg_largeobject'::regclass")
 
 
-def detach(session: Session) -> None:
-    """Ends what would block a DROP. pg_cron can be in only one database of a cluster."""
+def detach(session: Session) -> list[str]:
+    """Ends what would block a DROP, and returns what the new database will lack. pg_cron can be in only one database of a cluster."""
+    lacking = session.column("SELECT format('the subscription %I', subname) FROM pg_subscription JOIN pg_database d ON d.oid = subdbid "
+                             "WHERE datname = current_database() UNION ALL SELECT 'pg_cron' FROM pg_extension WHERE extname = 'pg_cron' "
+                             "UNION ALL SELECT format('the prepared transaction %L', gid) FROM pg_prepared_xacts "
+                             "WHERE database = current_database()")
     session.run_results("SELECT format('ROLLBACK PREPARED %L', gid) FROM pg_prepared_xacts WHERE database = current_database()")
     session.rows("DELETE FROM pg_subscription_rel; DROP EXTENSION IF EXISTS pg_cron CASCADE")
+    return lacking
 
 
 def replace_roles(session: Session, existing: list[str]) -> list[str]:
