@@ -21,8 +21,9 @@ def test_second_app_that_is_lost_before_its_first_backup_restores_again(make_clu
     wanted = moment(node)
     node.sql("INSERT INTO t VALUES (2)")
     archive(node)
+    node.env["APP_NAME"] = "shop-before"
     # With this value each backup fails, while the WAL is archived.
-    lose_all_nodes(cluster, APP_NAME="shop-before", RESTORE=wanted, RESTORE_FROM="/shop", BACKUP_BUNDLE_SIZE="1")
+    lose_all_nodes(cluster, RESTORE=wanted, RESTORE_FROM="/shop", BACKUP_BUNDLE_SIZE="1")
     wait_for_status(cluster.primary(), "BACKUP_BUNDLE_SIZE is not allowed")
     node.sql("INSERT INTO t VALUES (3)")
     archive(node)
