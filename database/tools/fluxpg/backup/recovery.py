@@ -4,12 +4,11 @@ import functools
 import re
 import signal
 import subprocess
-import tempfile
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from ..common import child
+from ..common import child, temporary
 from ..common.private_server import PORT, PrivateServer, fatal, is_ready
 from ..common.wal import format_history, history_name
 from . import patience, pgbackrest
@@ -54,7 +53,8 @@ class Recovery:
     """With `tablespaces`, the result is thrown away: they go into that folder, and nothing is written safely."""
 
     def __init__(self, own: Settings, conf: str, data: Path, beat: Callable[[], None], tablespaces: Path | None = None,
-                 before_replay: Callable[[], None] = lambda: None) -> None:
+                 before_replay: Callable[[], None] = lambda: None, taken: int = 0) -> None:
+        self.taken = taken  # the highest timeline in another store that the new cluster will write to
         self.own, self.conf, self.data, self.beat, self.tablespaces, self.before_replay = own, conf, data, beat, tablespaces, before_replay
         self.doing: Callable[[], str] = lambda: "starting"
 
@@ -75,12 +75,12 @@ class Recovery:
     @contextlib.contextmanager
     def opened(self) -> Iterator[Server]:
         """Runs the restored database where only this program can reach it."""
-        with tempfile.TemporaryDirectory() as scratch:
-            with self._server(Path(scratch)).running("the restored database", self._settings(), self.beat):
-                yield Server(self.own, scratch, PORT)
+        with temporary.folder() as scratch:
+            with self._server(scratch).running("the restored database", self._settings(), self.beat):
+                yield Server(self.own, str(scratch), PORT)
 
     def _restore(self, store: Inventory, way: Plan, target: dict[str, str]) -> Outcome:
-        with tempfile.TemporaryDirectory() as scratch, contextlib.closing(Feed(Path(scratch), self.conf, self.data, way.segments)) as feed:
+        with temporary.folder() as scratch, contextlib.closing(Feed(scratch, self.conf, self.data, way.segments)) as feed:
             self.doing = lambda: (f"copying the backup of {utc(way.backup.stopped)}: "
                                   f"{amount(size_of(self.data))} of {amount(way.backup.size)}")
             patience.persist(self.conf, lambda: self._copy(way, scratch), self._wait)
@@ -114,7 +114,7 @@ class Recovery:
             places += re.findall(rf"lsn: (\S+), prev \S+ desc: DROP dir.* \d+/(?:{gone})$", said.stdout, re.M)
         return places[0] if places else ""
 
-    def _copy(self, way: Plan, scratch: str) -> None:
+    def _copy(self, way: Plan, scratch: Path) -> None:
         """Keeps the files that an earlier attempt has completed."""
         (self.data / "postmaster.pid").unlink(missing_ok=True)
         options = ["--delta"] if any((self.data / name).exists() for name in ("backup.manifest", "PG_VERSION")) else []
@@ -124,7 +124,7 @@ class Recovery:
                                 f"--set={way.backup.label}", "--target-timeline=current", "--recovery-option=restore_command=false",
                                 "--protocol-timeout=86430", *options, "restore"], lambda _: None)
         if code != 0:
-            raise _blame(way, "cannot be read", pgbackrest.sentence(log))
+            raise _blame(way, "cannot be read", pgbackrest.sentence(pgbackrest.complaint(code, log)))
         # The file that it includes belongs to a node, and a lone container has none.
         conf = self.data / "postgresql.conf"
         conf.write_bytes(re.sub(rb"(?m)^include ", b"include_if_exists ", conf.read_bytes()))
@@ -143,7 +143,7 @@ class Recovery:
         wal = self.data / "pg_wal"
         for timeline in set(store.lineages[target].parts) - {1}:
             (wal / history_name(timeline)).write_text(format_history(timeline, store.forks))
-        taken = max([*store.lineages, *store.histories]) + LEFT_TO_OTHERS
+        taken = max([*store.lineages, *store.histories, self.taken]) + LEFT_TO_OTHERS
         placeholders = [wal / history_name(timeline) for timeline in range(target + 1, taken + 1)]
         for file in placeholders:
             file.touch()
@@ -164,7 +164,7 @@ class Recovery:
             raise Failed(f"the archive could not be read to its end: {feed.error(stuck)}. "
                          f"If WAL file {stuck} is damaged, move it out of the repository")
         if code != 0 and "recovery ended before configured recovery target was reached" not in log:
-            raise _blame(way, "does not start", fatal(log))
+            raise _blame(way, "does not start", fatal(log, code))
         damage = f"WAL file {stuck} is damaged, or belongs to another database" if stuck else ""
         missing = "; ".join(filter(None, (damage, way.missing)))
         if not target:
