@@ -24,7 +24,6 @@ from .common.errors import Failed
 from .common.host import become_postgres
 from .common.session import Session
 from .common.wal import SEGMENT_NAME, SEGMENT_SIZE, Lineage, Segment, history_name, parse_history, parse_lsn
-from .contract import POSTGRES_HOME
 
 PAGE_ADDRESS = slice(8, 16)  # in the header of a page
 HEADER_SIZE = 24  # of a record. It ends with the checksum of the whole record
@@ -155,7 +154,6 @@ def main(arguments: list[str]) -> None:
     if len(arguments) != 1:
         sys.exit(__doc__)
     become_postgres()
-    os.environ["HOME"] = POSTGRES_HOME  # libpq looks for certificates there
     try:
         answer = ask_primary(Path(arguments[0]))
     except (Failed, psycopg2.Error) as error:

@@ -18,6 +18,7 @@ def become_postgres() -> None:
         os.initgroups("postgres", user.pw_gid)
         os.setgid(user.pw_gid)
         os.setuid(user.pw_uid)
+        os.environ["HOME"] = user.pw_dir  # libpq refuses TLS if it cannot look for certificates there
 
 
 def running(*names: str) -> list[psutil.Process]:
