@@ -123,6 +123,7 @@ def test_kills_at_random_points(make_cluster, seed):
         kill_the_copy(node, source, chance)
         node.start()
         wait_for_status(node, "MB behind")
+        wait_until("the application logs in", lambda: node.sql("SELECT true", **AS_APP))
         assert len(source.ours()) == 2
         if int(seed) % 2:
             said = repeat_with_kills(node, chance, ["finish", "--end-clients"], application_goes_on)

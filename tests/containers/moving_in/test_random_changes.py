@@ -1,4 +1,5 @@
 """A source changes at random while it is followed. After `finish` both dumps are equal, and all that `open` claims is true."""
+import collections
 import contextlib
 import os
 import random
@@ -96,18 +97,24 @@ def test_dumps_are_equal_after_random_changes(make_cluster, seed):
 NOW = "SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS.US')"
 INVOICES = """; CREATE TABLE invoices (number text PRIMARY KEY); CREATE SEQUENCE numbers OWNED BY invoices.number;
 ALTER TABLE invoices ALTER number SET DEFAULT 'INV-' || nextval('numbers')"""
-UNSENT = ["ALTER TABLE {t} ALTER n TYPE int USING n + {n}", "CREATE TABLE late (id serial PRIMARY KEY, n int, s text)", "DROP TABLE late",
+# Not of `keyless`, whose rewritten rows replication would no longer find.
+UNSENT = ["ALTER TABLE b ALTER n TYPE int USING n + {n}", "ALTER TABLE parts ALTER n TYPE int USING n + {n}",
+          "CREATE TABLE late (id serial PRIMARY KEY, n int, s text)", "DROP TABLE late",
           "CREATE TABLE parts_{k}x PARTITION OF parts FOR VALUES FROM ({k}000) TO ({k}999); INSERT INTO parts (id) VALUES ({k}00{k})",
           "CREATE UNLOGGED TABLE renamed (id serial PRIMARY KEY, n int, s text)", "ALTER TABLE keyless REPLICA IDENTITY DEFAULT"]
 
 
+Rows = collections.namedtuple("Rows", "checksum without_n version_of_n", defaults=(0, 0, None))
+
+
 def rows_of(session):
-    """A checksum for each table, of the columns that all tables have from their start."""
+    """Checksums for each table, of the columns that all tables have from their start."""
     with session:
         session.sql("BEGIN ISOLATION LEVEL REPEATABLE READ")
-        names = session.rows("SELECT 'public.' || relname FROM pg_class JOIN pg_attribute ON attrelid = oid AND attname = 'n' "
-                             "WHERE relkind = 'r' AND relnamespace = 'public'::regnamespace")
-        return {name: session.sql(f"SELECT sum(hashtext((id, n, s)::text)) FROM ONLY {name}") or 0 for name, in names}
+        names = session.rows("SELECT 'public.' || relname, a.xmin::text FROM pg_class JOIN pg_attribute a ON attrelid = oid "
+                             "WHERE attname = 'n' AND relkind = 'r' AND relnamespace = 'public'::regnamespace")
+        sums = "SELECT coalesce(sum(hashtext((id, n, s)::text)), 0), coalesce(sum(hashtext((id, s)::text)), 0) FROM ONLY "
+        return {name: Rows(*session.rows(sums + name)[0], version) for name, version in names}
 
 
 def assert_no_older(ours, history, moment, names):
@@ -115,7 +122,11 @@ def assert_no_older(ours, history, moment, names):
     first = max((at for at, (began, _) in enumerate(history) if began < moment and at + 1 < len(history) and history[at + 1][0] <= moment),
                 default=0)
     for name in names:
-        assert ours.get(name, 0) in [state.get(name, 0) for _, state in history[first:]], f"{name} lacks commits from before {moment}"
+        here, states = ours.get(name, Rows()), [state.get(name, Rows()) for _, state in history[first:]]
+        if len({state.version_of_n for state in states} - {None}) > 1:  # a rewrite after the moment is missing, but later rows arrive
+            assert here.without_n in [state.without_n for state in states], f"{name} lacks rows from before {moment}"
+        else:
+            assert here.checksum in [state.checksum for state in states], f"{name} lacks commits from before {moment}"
 
 
 @pytest.mark.parametrize("seed", SEEDS)
