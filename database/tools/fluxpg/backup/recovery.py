@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ..common import child, temporary
+from ..common.host import end_restore_workers
 from ..common.private_server import PORT, PrivateServer, fatal, is_ready
 from ..common.wal import format_history, history_name
 from . import patience, pgbackrest
@@ -116,6 +117,7 @@ class Recovery:
 
     def _copy(self, way: Plan, scratch: Path) -> None:
         """Keeps the files that an earlier attempt has completed."""
+        end_restore_workers(self.data)
         (self.data / "postmaster.pid").unlink(missing_ok=True)
         options = ["--delta"] if any((self.data / name).exists() for name in ("backup.manifest", "PG_VERSION")) else []
         options += [f"--tablespace-map-all={self.tablespaces}"] if self.tablespaces else []

@@ -6,6 +6,7 @@ import shutil
 import time
 
 from ..common import cluster
+from ..common.host import end_restore_workers
 from ..common.report import Condition, Report
 from ..contract import SET_ASIDE, UNFINISHED
 from . import claim, kept_settings, moments, origin, outside, peers, reach, store, writer
@@ -110,6 +111,7 @@ def _describe(outcome: Outcome, remark: str) -> str:
 
 
 def _restore(own: Settings) -> None:
+    end_restore_workers(NEW)
     if own.problem or own.restore_problem:
         raise Failed(own.problem or own.restore_problem)
     if set(os.listdir(DATA)) - {"lost+found", SET_ASIDE}:

@@ -55,6 +55,21 @@ def end_postgres(data: Path, patience: float = float("inf")) -> None:
         time.sleep(0.1)
 
 
+def end_restore_workers(folder: Path) -> None:
+    """The workers of pgBackRest outlive it, and go on writing files by their paths. That would undo WAL which a later restore replays."""
+    while True:
+        workers = []
+        for process in running("pgbackrest"):
+            with contextlib.suppress(psutil.Error):
+                if any(f"{word}/".startswith(f"--pg1-path={folder}/") for word in process.cmdline()):
+                    workers.append(process)
+        if not workers:
+            return
+        send(signal.SIGKILL, workers)
+        while set(workers) & set(running("pgbackrest")):  # one that waits for the disk ends only later
+            time.sleep(0.05)
+
+
 def spare_room(folder: Path) -> int:
     """Twice the room below which fluxpgd refuses writes stays free: it also keeps a reserve, and the volumes may share a disk."""
     disk = shutil.disk_usage(folder)

@@ -8,6 +8,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import TextIO
 
+from .host import end_restore_workers
+
 # The name is the only record that a folder is ours, because it exists from the first moment to the last.
 PREFIX = "restore-fluxpg-"
 
@@ -17,6 +19,7 @@ def remove_abandoned(parent: Path) -> None:
     for found in parent.glob(PREFIX + "*"):
         with contextlib.suppress(OSError), open(found / "in-use", "a") as lock:
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            end_restore_workers(found)
             shutil.rmtree(found)
 
 
