@@ -1,4 +1,5 @@
 """The commands for people: now, list, check, activate and take-over."""
+import sys
 import time
 
 from ..common.wal import SEGMENT_SIZE, parse_lsn
@@ -7,7 +8,14 @@ from .claim import Role, Watch
 from .errors import OTHER_CHANGES, BadBackup, Busy, Failed, NotWriter
 from .plan import Plan
 from .settings import Settings
-from .text import amount, span
+from .text import amount, span, utc
+
+NOT_READ = "The files were not read back: `fluxpgctl backup check --restore` does that."
+
+
+def _remark(text: str) -> None:
+    """Scripts read the standard output."""
+    print(text, file=sys.stderr, flush=True)
 
 
 def _require_primary(own: Settings) -> None:
@@ -47,20 +55,31 @@ def now(own: Settings, kind: str) -> None:
     found = upkeep.mend(own)
     if not found.backups or found.backups[-1].started < int(begun):
         raise Failed(f"the backup was made, but cannot be restored: {found.missing}")
-    print(f"{found.backups[-1].label}: {amount(found.backups[-1].size)} in {span(time.time() - begun)}")
+    print(f"{found.backups[-1].label}: {amount(found.backups[-1].size)} in {span(time.time() - begun)}", flush=True)
+    if found.backups[-1].damaged_pages:
+        _remark("The backup has damaged pages. When the nodes have repaired them, run `fluxpgctl backup now full`.")
+    if found.missing:
+        _remark(f"A restore would not reach the present state: {found.missing}.")
+    _remark(f"The repository lists the backup and its WAL. {NOT_READ}")
 
 
 def show_list(own: Settings, conf: str, of_drops: bool) -> None:
     inventory = store.read(own, conf)
     since = inventory.backups[0].stopped if inventory.backups else time.time()
-    print("\n".join(drops.lines(drops.read(conf, since)) if of_drops else listing.lines(inventory)))
+    print("\n".join(drops.lines(drops.read(conf, since)) if of_drops else listing.lines(inventory)), flush=True)
+    if inventory.backups and not of_drops:
+        _remark(f"This follows from the names of the repository's files, up to its last WAL file. {NOT_READ}")
 
 
 def activate(own: Settings) -> None:
     _require_primary(own)
-    was_off = "off" in notes.read(postgres.live(own))
-    outside.turn_on(postgres.live(own))
-    print("Subscriptions, scheduled jobs and alerts are on " + ("again, as they were before the restore." if was_off else "already."))
+    if "off" not in notes.read(postgres.live(own)):
+        print("No restore keeps subscriptions, scheduled jobs or alerts off here, so nothing was changed.")
+    elif left := outside.turn_on(postgres.live(own)):
+        print(f"Subscriptions, scheduled jobs and alerts are on again, except {left} that the restore had turned off. Those were "
+              "dropped, have no replication slot, or are in a database that takes no connections.")
+    else:
+        print("Subscriptions, scheduled jobs and alerts are on again, as they were before the restore.")
 
 
 def take_over(own: Settings) -> None:
@@ -96,6 +115,8 @@ def check(own: Settings) -> None:
     print("WAL reaches the archive.", flush=True)
     if found.backups and found.missing:
         raise Failed(f"a restore would be incomplete: {found.missing}")
+    if not found.backups:
+        _remark("There is no backup yet, so nothing can be restored: `fluxpgctl backup now` makes one.")
 
 
 def check_restore(own: Settings) -> None:
@@ -113,7 +134,8 @@ def check_restore(own: Settings) -> None:
         proof.record(own, error)
         raise
     proof.record(own, None)
-    print(f"The newest backup was restored and started in {span(time.time() - begun)}. The checksums of its {pages} pages are right.")
+    print(f"The backup of {utc(outcome.way.backup.stopped)} was restored and started in {span(time.time() - begun)}. "
+          f"The checksums of its {pages} pages are right. Its rows were not compared with the live database.")
     print("; ".join(filter(None, (f"RESTORE=latest reaches {outcome.end}", outcome.way.left_out, _behind(outcome.way, replayed)))) + ".")
 
 

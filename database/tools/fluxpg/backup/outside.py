@@ -45,10 +45,21 @@ def turn_off(server: Server) -> None:
     notes.update(server, off=off, copy=True, seen=None, beside=None)
 
 
-def turn_on(server: Server) -> None:
+def _count_on(session: Session, ids: dict[str, list[int]]) -> int:
+    count = session.value(f"SELECT count(*) {SUBSCRIPTIONS} AND subenabled AND oid::bigint = ANY (%s::bigint[])", ids["subscriptions"])
+    if ids["jobs"] and _has_cron(session):
+        count += session.value("SELECT count(*) FROM cron.job WHERE active AND jobid = ANY (%s)", ids["jobs"])
+    return int(count)
+
+
+def turn_on(server: Server) -> int:
+    """Returns how many of those that the restore had turned off are not on afterwards."""
     off = notes.read(server).get("off") or {}
+    left = sum(len(ids) for kinds in off.values() for ids in kinds.values())
     for oid, database in server.databases().items():
         if oid in off:
             with server.session(database) as session:
                 _switch(session, off[oid], True)
+                left -= _count_on(session, off[oid])
     notes.update(server, off=None, beside=None)
+    return left
