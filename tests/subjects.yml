@@ -21,7 +21,9 @@ backups:
   uses:
     - database/tools/fluxpg/common
     - database/tools/fluxpg/importing/creation.py
+    - database/tools/fluxpg/importing/catalog.py
     - database/tools/fluxpg/importing/pinning.py
+    - database/tools/fluxpg/importing/views.py
     - supervisor/daemon/postgres/tools
   tests:
     - containers/backups
@@ -53,10 +55,12 @@ first-start:
     - database/extension/creation.c
     - database/patroni/fluxpg_patroni/data_directory.py
     - database/patroni/patches/03-data-directory.patch
+    - database/tools/bin/run-set-up-file
     - database/tools/bin/set-up-database
     - database/tools/fluxpg/data_directory.py
     - supervisor/core/postgres/database/database_setup.*
     - supervisor/daemon/postgres/database_setup.*
+    - supervisor/daemon/postgres/setup_watch.cpp
   uses:
     - database/tools/fluxpg/common
     - database/tools/fluxpg/importing/creation.py

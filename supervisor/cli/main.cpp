@@ -124,10 +124,11 @@ void define_verbs(CLI::App& app, Options& o) {
   app.add_subcommand("found", "found the cluster although a listed address is silent")
       ->add_option("--without", o.argument, "the silent address; it must not hold the only copy of the data")
       ->required();
-  app.add_subcommand("backup", "now, list [--drops], extract, check [--restore], activate or take-over: docs/reference/backups.md")
+  app.add_subcommand("backup",
+                     "now, list [--drops], extract, copy-back, check [--restore], activate or take-over: docs/reference/backups.md")
       ->fallthrough(false)
       ->prefix_command();
-  app.add_subcommand("import", "check URL, report, finish, retry, open or cancel: docs/tasks/move-in.md")
+  app.add_subcommand("import", "check URL, report, acknowledge, finish, retry, open or cancel: docs/tasks/move-in.md")
       ->fallthrough(false)
       ->prefix_command();
 }
