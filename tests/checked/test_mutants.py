@@ -63,6 +63,12 @@ KILLERS = {
     "guesses-have-a-limit": "test_limits.py::test_stranger_guesses_ten_passwords_a_second_at_each_port",
 }
 
+# The test of such a guard must fail for this reason and no other.
+SYMPTOMS = {
+    "own-wal-is-checked": "differ: byte",
+    "own-wal-ends-at-fork": "differ: byte",
+}
+
 
 def test_each_guard_has_a_test():
     sources = "".join(path.read_text() for path in (ROOT / "database").rglob("*.c"))
@@ -74,3 +80,5 @@ def test_mutant_is_noticed(image, guard):
     """An error of the test's set-up would not count."""
     output = play(variant(image, "mutants"), f"containers/ports/{KILLERS[guard]}", FLUXPG_MUTANT=guard)
     assert output.splitlines()[-1].startswith("1 failed")
+    if guard in SYMPTOMS:
+        assert SYMPTOMS[guard] in output
