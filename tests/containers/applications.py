@@ -1,6 +1,7 @@
 """Applications for tests and benchmarks: clients that count their errors and pauses, and Debian's Redmine and MediaWiki."""
 import concurrent.futures
 import contextlib
+import json
 import os
 import re
 import subprocess
@@ -39,8 +40,15 @@ def start_gateway(cluster):
     return f"{cluster.subnet}.3"
 
 
+def is_set_up(node):
+    record = node.exec("etcdctl", "get", "--print-value-only", f"/fluxpg/{node.env['APP_NAME']}/setup").stdout
+    return not record or json.loads(record)["finished"]
+
+
 def make_table(cluster):
     primary = cluster.wait_healthy()
+    # Release 0.4.0 admits clients during its first set-up. If they disturb it, it begins again, and sets the password anew.
+    wait_until("the first set-up is done", lambda: is_set_up(primary))
     wait_until("the application writes", lambda: primary.sql("CREATE TABLE IF NOT EXISTS t (n bigint); SELECT true", port=5433, **APP))
 
 
