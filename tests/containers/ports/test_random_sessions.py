@@ -7,13 +7,17 @@ import pytest
 
 import random_messages
 from doors import SUPERUSER, start_plain
-from local_reads import OFF_AND_ON, local_reads_of
+from local_reads import OFF_AND_ON, local_reads_of, reads_locally
 from random_sessions import SET_UP, Player, query
 from waiting import wait_until
 from wire import Refused, Wire
 
 CLIENTS, STEPS = 12, 1500
 SETTINGS = "max_connections=39,fsync=off"  # seven sessions for each node
+
+
+def after(cluster, node):
+    return cluster.nodes[(cluster.nodes.index(node) + 1) % len(cluster.nodes)]
 
 
 def on_both(places, statement):
@@ -31,10 +35,20 @@ def migrate(places, chance, players):
                                    f"ALTER ROLE player SET lock_timeout = '{60000 + number % 999}ms'", "ANALYZE public.t"]))
 
 
+def read_in_a_row(node, players):
+    """Few of the random steps can be local, and on a busy machine a standby may lack its lease during them."""
+    if node.env.get("LOCAL_READS") == "on" and not node.is_primary():
+        with node.connect(port=6432) as session:
+            reads_locally(session)
+    for player in players:
+        for _ in range(3):
+            player.play(query("TABLE public.t"))
+
+
 def switch_over(cluster, places, players):
     """A client keeps its connection, unless it is pinned. A new primary skips values of the sequences."""
-    old = cluster.primary()
-    assert old.ctl("switchover").returncode == 0 and cluster.wait_streaming() is not old
+    successor = after(cluster, cluster.primary())
+    assert successor.ctl("switchover", successor.name).returncode == 0 and cluster.wait_streaming() is successor
     on_both(places, "SELECT setval('s', 500), setval('hidden', 600), setval('ids_id_seq', 700)")
     for player in players:
         try:
@@ -48,8 +62,10 @@ def switch_over(cluster, places, players):
 @pytest.mark.parametrize("variables", OFF_AND_ON)
 def test_every_answer_is_that_of_postgresql(make_cluster, seeds, variables):
     cluster = make_cluster(env={"POSTGRES_SETTINGS": SETTINGS, **variables})
-    places = [(start_plain(cluster), 5432), (cluster.nodes[0].address, 6432)]
-    cluster.wait_healthy()
+    plain = start_plain(cluster), 5432
+    # The primary goes round, and reaches the clients' node with the second switchover.
+    beside_clients = after(cluster, after(cluster, cluster.wait_healthy()))
+    places = [plain, (beside_clients.address, 6432)]
     on_both(places, SET_UP)
     first, last = map(int, seeds.split("-"))
     for seed in range(first, last + 1):
@@ -63,13 +79,14 @@ def test_every_answer_is_that_of_postgresql(make_cluster, seeds, variables):
                                             may_pin=sum(each.may_be_pinned for each in players) < 3)
                 if step % 150 == 0:
                     migrate(places, chance, players)
+                    read_in_a_row(beside_clients, players)
                 if step == 900:
                     switch_over(cluster, places, players)
             assert cluster.primary().sql("SELECT count(*) FROM pg_stat_activity WHERE usename = 'player'") < CLIENTS
     cluster.assert_nothing_has_crashed()
     if variables:
-        print("local reads:", local := local_reads_of(cluster.nodes[0]))
-        assert local > 20
+        print("local reads:", local := local_reads_of(beside_clients))
+        assert local > 50
 
 
 @pytest.mark.parametrize("seeds", [os.environ.get("FLUXPG_SEEDS", "1-2")])
