@@ -130,6 +130,7 @@ full-disks:
 
 health:
   code:
+    - database/extension/precedence.c
     - database/patroni/fluxpg_patroni/vitals.py
     - database/patroni/patches/10-sick-primary.patch
     - supervisor/core/postgres/health
@@ -144,6 +145,7 @@ health:
     - supervisor/daemon/postgres/sample.*
   tests:
     - containers/test_busy.py
+    - containers/test_precedence.py
     - containers/test_vitals.py
     - containers/test_failover.py::test_frozen_*
     - containers/test_alerts.py::test_sick_*
@@ -211,6 +213,7 @@ module:
     - "!database/extension/drops.c"
     - "!database/extension/importing.c"
     - "!database/extension/own_certificate.c"
+    - "!database/extension/precedence.c"
     - "!database/extension/process_log.c"
     - "!database/extension/session.c"
     - "!database/extension/traffic.c"

@@ -54,6 +54,7 @@ static void start_parts(void) {
   creation_start_server();
   following_start_server();
   traffic_start_server();
+  precedence_start_server();
 }
 
 // After a crashed session, the postmaster ends all other processes and calls this again. The

@@ -97,6 +97,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"slot-holds-rows", "Bring that standby back, or drop its slot."},
     {"collation-changed", "Run the commands in the message."},
     {"out-of-memory", "Give the node more memory, or lower work_mem and the number of sessions."},
+    {"primary-busy", "Find the costly statements in pg_stat_activity, or give the nodes more cores."},
     {"pool-pinned", "Raise max_connections, or let fewer clients hold such state at a time."},
     {"unlogged-tables", "Make the tables logged, unless they may become empty."},
     {"setting-not-shared", "Set it with `patronictl edit-config`, and run ALTER SYSTEM RESET."},

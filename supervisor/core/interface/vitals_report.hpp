@@ -16,8 +16,9 @@ constexpr const char* kRestores = "restores a backup";
 struct Report {
   bool primary = false;
   std::uint64_t timeline = 0;  // of a primary
-  bool answers = false;        // this and the next four: see Diagnosis
+  bool answers = false;        // this and the next five: see Diagnosis
   bool fit = false;
+  bool busy = false;
   std::string fault;
   std::string sick;
   std::uint32_t ailing_ms = 0;

@@ -10,6 +10,7 @@
 #include "supervisor/daemon/health/symptom.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/process_title.hpp"
+#include "supervisor/daemon/os/processors.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 
 namespace fluxpg::runtime::vitals {
@@ -52,6 +53,7 @@ Examiner::Examiner(const Surroundings& around, std::function<void()> sampled)
       copying_(around.context.timers) {
   around.server.when_sampled([this](const Sample& sample) {
     if (!std::exchange(wants_sample_, false)) return;
+    findings_.cores = processor_limit();
     findings_.take(now(), sample);
     sampled_();
   });

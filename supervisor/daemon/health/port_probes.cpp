@@ -39,8 +39,10 @@ PortProbes::PortProbes(const Surroundings& around) : around_(around) {
 
 void PortProbes::look(const supervisor::NodeStatus& status) {
   const Report* primary = around_.vitals().report_of(around_.vitals().primary());
+  // A busy primary answers late at every port, which says nothing about the port.
+  const bool answers_soon = status.writable.value_or(false) && (primary == nullptr || !primary->busy);
   for (Port& port : ports_) {
-    if (port.check.is_due(now(), status.writable.value_or(false), primary == nullptr ? 0 : primary->timeline)) log_in(port);
+    if (port.check.is_due(now(), answers_soon, primary == nullptr ? 0 : primary->timeline)) log_in(port);
   }
 }
 

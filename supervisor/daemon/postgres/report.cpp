@@ -11,7 +11,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Report, primary, timeline, answe
                                                 total_mb, hears_primary, primary_commits, has_margin, fills, wants_checkpoint, doubts_pages,
                                                 damaged, damage_id, verified_for, intact_backup, refused_settings, refused_alter_system,
                                                 altered, wants_sound_copy, reads_on_request, damaged_indexes, rebuilds,
-                                                only_session_stopped, login_is_damaged, lacks_module, ports)
+                                                only_session_stopped, login_is_damaged, lacks_module, ports, busy)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(SecondOpinion, name, primary, disk, disk_ms, postmaster_ms)
 
 std::string to_text(const Report& report) { return json_without_defaults<nlohmann::json>(report); }

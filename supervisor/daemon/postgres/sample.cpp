@@ -32,11 +32,13 @@ SELECT CASE WHEN NOT standby THEN left(pg_walfile_name(pg_current_wal_flush_lsn(
      FROM pg_database) END,
   (SELECT string_agg(pid || ' ' || extract(epoch FROM reply_time), ' ') FROM pg_stat_get_wal_senders()
    WHERE state = 'streaming' AND sync_priority > 0),
-  replay_is_held
+  replay_is_held,
+  computing
 FROM (SELECT pg_is_in_recovery() AS standby,
         current_setting('wal_sender_timeout')::interval AS sender_timeout,
         current_setting('wal_receiver_timeout')::interval AS receiver_timeout,
         count(*) FILTER (WHERE backend_type = 'client backend') AS sessions,
+        count(*) FILTER (WHERE state = 'active' AND wait_event IS NULL AND pid <> pg_backend_pid()) AS computing,
         bool_or(lower(wait_event) IN ('walwrite', 'walsync', 'walinsert', 'walbufmapping', 'walinitwrite', 'walinitsync', 'xidgen'))
           AS waits_for_wal,
         bool_or(backend_type = 'startup'
@@ -46,7 +48,7 @@ FROM (SELECT pg_is_in_recovery() AS standby,
 }
 
 std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& rows) {
-  if (rows.size() != 1 || rows.front().size() != 20) return std::nullopt;
+  if (rows.size() != 1 || rows.front().size() != 21) return std::nullopt;
   auto field = rows.front().begin();
   const auto number = [&field] { return number_from_decimal(*field++).value_or(0); };
   const auto flag = [&field] { return *field++ == "t"; };
@@ -73,6 +75,7 @@ std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& r
   std::istringstream senders(*field++);
   for (int pid = 0; senders >> pid;) senders >> sample.replies[pid];
   sample.replay_is_held = flag();
+  sample.computing = number();
   return sample;
 }
 

@@ -18,9 +18,9 @@ exec postgres -D data -F -h 0.0.0.0 -c ssl=on -c max_prepared_transactions=5"""
 numbers = itertools.count()
 
 
-def start_plain(cluster, host=4):
+def start_plain(cluster, host=4, settings=""):
     """Starts the image's PostgreSQL without anything of ours, and returns its address."""
-    cluster.run_beside(host, "sh", "-ec", PLAIN, args=["--user=postgres"])
+    cluster.run_beside(host, "sh", "-ec", f"{PLAIN} {settings}", args=["--user=postgres"])
     address = f"{cluster.subnet}.{host}"
     wait_until("the plain PostgreSQL answers", lambda: Wire(address, 5432, SUPERUSER, user="postgres").close() is None)
     return address

@@ -159,6 +159,7 @@ def extract(own: Settings, conf: str, at: str, database: str, typed: list[str], 
         loading.require_possible(own, into)
     elif os.isatty(1):
         raise Failed("the dump would fill the terminal. Add `> FILE` or `| psql ...`, and leave out -t after docker")
+    os.nice(19)  # like the sessions of clients
     is_recent, progress, inventory = time.time() < moment + reach.ON_ITS_WAY < LATEST, Progress(), store.read(own, conf)
     try:
         scratch.require_room(own, parent, reach.plan_for(own, conf, inventory, moment))

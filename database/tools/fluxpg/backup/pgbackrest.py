@@ -11,6 +11,7 @@ from .errors import OTHER_CHANGES, OTHER_DATABASE, Busy, Failed, Undecodable
 from .settings import CONF, KEY_FROM
 
 COMMAND = ["pgbackrest", "--stanza=main", "--log-level-console=off", "--log-level-stderr=error"]
+AFTER_CLIENTS = ["chrt", "--idle", "0"]  # see host.yield_to_clients
 REFUSAL = "different checksum"
 OPTION = r"(?:option (?='))?'repo1-([a-z0-9-]+)'(?: option)?"
 
@@ -71,7 +72,7 @@ def complaint(code: int, errors: str, output: str = "") -> str:
 
 
 def run(*arguments: str, conf: str = CONF, nice: bool = False, content: bytes = b"", env: dict[str, str] | None = None) -> bytes:
-    done = subprocess.run([*["nice"] * nice, *COMMAND, f"--config={conf}", *arguments], input=content, capture_output=True,
+    done = subprocess.run([*(AFTER_CLIENTS if nice else []), *COMMAND, f"--config={conf}", *arguments], input=content, capture_output=True,
                           env={**os.environ, **(env or {})})
     is_missing = "--ignore-missing" in arguments and done.returncode == 1 and not done.stderr
     if done.returncode != 0 and not is_missing:

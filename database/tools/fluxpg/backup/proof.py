@@ -1,7 +1,6 @@
 """Proves that the backups restore: once a week on a standby, and for `backup check --restore`."""
 import contextlib
 import json
-import os
 import re
 import subprocess
 import time
@@ -9,7 +8,7 @@ from collections.abc import Callable, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import NamedTuple
 
-from ..common import child, cluster
+from ..common import child, cluster, host
 from ..common.report import Condition
 from . import origin, peers, pgbackrest, scratch, store
 from .errors import OTHER_DATABASE, BadBackup, Failed, NoRoom
@@ -127,7 +126,7 @@ def prove(own: Settings) -> None:
         if time.monotonic() - told > BEAT and (not telling or telling.done()):
             told, telling = time.monotonic(), thread.submit(tell)
 
-    os.nice(19)
+    host.yield_to_clients()
     try:
         try:
             with thread:  # a late beat would overwrite the result

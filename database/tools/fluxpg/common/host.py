@@ -21,6 +21,12 @@ def become_postgres() -> None:
         os.environ["HOME"] = user.pw_dir  # libpq refuses TLS if it cannot look for certificates there
 
 
+def yield_to_clients() -> None:
+    """For this process and its children. The sessions of clients already have the lowest priority that `nice` can give."""
+    with contextlib.suppress(OSError):  # a sandbox may forbid it
+        os.sched_setscheduler(0, os.SCHED_IDLE, os.sched_param(0))
+
+
 def running(*names: str) -> list[psutil.Process]:
     found = []
     for process in psutil.process_iter():

@@ -233,6 +233,10 @@ void ClusterView::describe_writes(NodeStatus& status) const {
   if (leader == nullptr) return describe_silent_primary(status);
   status.writable = leader->commits();
   const std::string name = name_in(status, primary());
+  if (leader->busy) {
+    status.warn("primary-busy", name,
+                "the primary " + name + " is busy: many more sessions compute than it has cores, so all statements are slow");
+  }
   if (leader->refuses && leader->fit) {
     status.add({"writes-refused", name,
                 "the primary " + name +

@@ -11,6 +11,8 @@ namespace {
 
 constexpr Duration kReplySlack = milliseconds(1500);
 constexpr Duration kSenderEnds = seconds(2);  // a working WAL sender ends this soon after wal_sender_timeout
+// With so many sessions that compute for each core, a statement takes ten times as long as usual.
+constexpr double kBusyPerCore = 10;
 
 // Whether another primary would help.
 enum class Cure : std::uint8_t { kNone, kPerhaps, kFailover };
@@ -96,7 +98,7 @@ Login login_from(const std::string& sql_state) {
 
 void Findings::take(TimePoint now, Sample next) {
   // A condition that two distant samples show may have ended between them.
-  if (now - sampled_at > kTooLong) wal_stalls = unconfirmed = crowded = {};
+  if (now - sampled_at > kTooLong) wal_stalls = unconfirmed = crowded = overloaded = {};
   std::map<int, TimePoint> replied;
   for (const auto& [pid, reply] : next.replies) replied[pid] = sample.replies[pid] == reply ? replied_at[pid] : now;
   replied_at = std::move(replied);
@@ -105,6 +107,7 @@ void Findings::take(TimePoint now, Sample next) {
   wal_stalls.set(next.waits_for_wal, now);
   unconfirmed.set(!next.unconfirmed.empty(), now);
   crowded.set(next.crowded, now);
+  overloaded.set(static_cast<double>(next.computing) >= kBusyPerCore * std::max(cores, 1.0), now);
   primary = next.timeline != 0;
   sample = std::move(next);
   sampled_at = now;
@@ -122,6 +125,7 @@ Diagnosis diagnose(const Findings& f, TimePoint now, Duration patience) {
   Diagnosis out;
   out.answers = f.login != Login::kDown && f.login != Login::kDamaged && f.login_waits.length(now) < kTooLong;
   out.fit = symptoms.empty();
+  out.busy = f.overloaded.length(f.sampled_at) >= kTooLong && now - f.sampled_at < kTooLong;
   if (f.primary) examine_commits(f, now, patience, symptoms);
   if (!symptoms.empty()) out.fault = symptoms.front().text;
   if (!f.primary) return out;
@@ -146,6 +150,7 @@ Report report_of(Findings& f, TimePoint now, Duration patience) {
   out.timeline = f.sample.timeline;
   out.answers = diagnosis.answers;
   out.fit = diagnosis.fit;
+  out.busy = diagnosis.busy;
   out.fault = diagnosis.fault;
   out.sick = f.sick;
   out.ailing_ms = static_cast<std::uint32_t>(to_ms(std::chrono::floor<seconds>(diagnosis.ailing)));

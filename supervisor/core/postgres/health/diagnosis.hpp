@@ -27,6 +27,8 @@ struct Findings {
   std::map<int, TimePoint> replied_at;  // by WAL sender
   Spell wal_stalls, unconfirmed, crowded;
   TimePoint flushed_at;
+  double cores = 1;  // that this node may use
+  Spell overloaded;  // many more sessions compute than there are cores
 
   Login login = Login::kDown;
   std::string login_error = "it was not asked yet";
@@ -53,6 +55,7 @@ struct Findings {
 struct Diagnosis {
   bool answers = false;
   bool fit = false;   // PostgreSQL and the disk work
+  bool busy = false;  // clients wait for the processor; that is no fault
   std::string fault;  // why a new session cannot commit, or a standby cannot work; empty: it can
   std::string sick;   // why this primary should be replaced; empty: it should not
   Duration ailing{};  // the age of a fault that will make it sick

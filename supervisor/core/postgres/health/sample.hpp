@@ -18,6 +18,7 @@ struct Sample {
   bool read_only = false;
   bool out_of_ids = false;        // PostgreSQL refuses writes to prevent a wraparound
   bool crowded = false;           // only reserved sessions are free
+  std::size_t computing = 0;      // sessions and their workers that run, or wait for a processor
   bool waits_for_wal = false;     // a process waits to write WAL
   std::string unconfirmed;        // one of the transactions that wait for standbys
   std::size_t needed = 0;         // so many standbys must confirm a commit

@@ -8,6 +8,7 @@
 
 #include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/daemon/health/pages/relation_session.hpp"
+#include "supervisor/daemon/os/processors.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/status/event.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
@@ -90,6 +91,7 @@ void PageChecker::begin_search() {
 
 void PageChecker::search() {
   const auto step = [before = *search_, directory = around_.context.settings.postgres_data_dir] {
+    yield_like_a_client();
     PageWalk walk = before;
     walk.step(directory, kFastStep);
     return walk;

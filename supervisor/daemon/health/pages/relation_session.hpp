@@ -16,6 +16,8 @@ inline void ask_about_file(const Context& context, std::optional<SqlSession>& se
   session->run({"SELECT datname FROM pg_database WHERE oid = $1::oid", {relation.database}},
                [&context, &session, relation, query, done](const SqlResult& rows) {
                  SqlLogin login = own_postgres(context.settings);
+                 // Under another name, its work has no precedence over that of clients.
+                 login["application_name"] = "fluxpg repair";
                  if (rows && !rows->empty()) login["dbname"] = rows->front().at(0);
                  session.emplace(context, login);
                  session->run({query, {relation.tablespace, relation.file}}, done);

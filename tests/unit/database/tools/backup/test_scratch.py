@@ -75,7 +75,7 @@ def prove(monkeypatch, restore, read=lambda _: None):
     done = []
     monkeypatch.setattr(Recovery, "run", lambda recovery, *_, **__: patience.persist("", lambda: restore(recovery)))
     monkeypatch.setattr(patience, "_answers", lambda _: done.append("tries again") or True)
-    monkeypatch.setattr(proof.os, "nice", lambda _: 0)
+    monkeypatch.setattr(proof.host, "yield_to_clients", lambda: None)
     monkeypatch.setattr(proof.store, "read", lambda _: SimpleNamespace(database="1"))
     monkeypatch.setattr(proof.origin, "database", lambda: "1")
     monkeypatch.setattr(proof, "read", read)

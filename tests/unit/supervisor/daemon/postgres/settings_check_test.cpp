@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "supervisor/daemon/os/memory.hpp"
+#include "supervisor/daemon/os/processors.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::runtime {
@@ -37,6 +38,21 @@ TEST(MemoryLimit, ControlGroupLimits) {
   std::filesystem::create_directory(scratch / "memory");
   scratch.write("memory/memory.limit_in_bytes", "52428800\n");
   EXPECT_EQ(memory_limit(scratch / ""), 52428800U);
+}
+
+TEST(ProcessorLimit, QuotaOfEachVersionLimits) {
+  const test::Scratch scratch;
+  const double machine = processor_limit(scratch / "none");
+  EXPECT_GE(machine, 1);
+  std::filesystem::create_directory(scratch / "cpu");
+  scratch.write("cpu/cpu.cfs_period_us", "100000\n");
+  scratch.write("cpu/cpu.cfs_quota_us", "-1\n");
+  scratch.write("cpu.max", "max 100000\n");
+  EXPECT_EQ(processor_limit(scratch / ""), machine);
+  scratch.write("cpu/cpu.cfs_quota_us", "25000\n");
+  EXPECT_EQ(processor_limit(scratch / ""), 0.25);
+  scratch.write("cpu.max", "50000 100000\n");
+  EXPECT_EQ(processor_limit(scratch / ""), 0.5);
 }
 
 }  // namespace

@@ -53,6 +53,21 @@ void expect_courses(const std::vector<Course>& courses) {
   }
 }
 
+TEST(Diagnosis, ComputingSessionsMakeItBusyButNotSick) {
+  expect_courses({{"computing sessions", kNot, kNot, [](Patient& p) { p.next.computing = 200; }}});
+  Patient patient;
+  patient.f.cores = 2;
+  const auto is_busy_after = [&patient](int length, std::size_t computing) {
+    Diagnosis last;
+    for (int second = 0; second < length; ++second) last = patient.second([computing](Patient& p) { p.next.computing = computing; });
+    return last.busy;
+  };
+  EXPECT_FALSE(is_busy_after(60, 19));
+  EXPECT_FALSE(is_busy_after(5, 20));
+  EXPECT_TRUE(is_busy_after(1, 20));
+  EXPECT_FALSE(is_busy_after(1, 0));
+}
+
 TEST(Diagnosis, DeviceWithoutCountersMayBeBusy) {
   expect_courses({{"stall on btrfs", 5, 48, [](Patient& p) { p.begin(p.f.disk_waits), p.f.device_counts = false; }}});
 }

@@ -1,0 +1,60 @@
+// Lets the work of clients yield the processor to the programs that keep the cluster together.
+//
+// All programs of a node may share one core. With a hundred sessions that compute, each would get a
+// hundredth of it, and the other nodes would take this one for dead. A container may not raise a
+// priority, so each process that works for clients lowers its own. Among themselves they stay
+// equal, as on a plain server.
+//
+// PostgreSQL has no hook for the start of every kind of process. But each of these commits a
+// transaction when it has started. Until then it keeps its priority, so a login is quick.
+#include <postgres.h>
+
+#include <fluxpg/contract.h>
+#include <sys/resource.h>
+
+#include "access/xact.h"
+#include "miscadmin.h"
+#include "replication/walsender.h"
+
+#include "database/extension/parts.h"
+#include "database/guards.h"
+
+#define LOWEST_PRIORITY 19
+
+// Any client can choose its application's name, so that alone proves nothing.
+static bool is_session_of_cluster(const Port* port) {
+  if (strcmp(port->user_name, "fluxpg_pool") == 0 || strcmp(port->user_name, "rewind") == 0)
+    return true;
+  if (strcmp(port->user_name, "postgres") != 0 || port->application_name == NULL)
+    return false;
+  return strcmp(port->application_name, FLUXPG_DAEMON_SESSION) == 0 ||
+         strncmp(port->application_name, "Patroni", strlen("Patroni")) == 0;
+}
+
+static bool works_for_clients(void) {
+  switch (MyBackendType) {
+    case B_BACKEND:
+      return !is_session_of_cluster(MyProcPort);
+    case B_WAL_SENDER:
+      return am_db_walsender;  // logical replication
+    case B_AUTOVAC_WORKER:
+    case B_BG_WORKER:  // of parallel queries, subscriptions and extensions
+      return true;
+    default:
+      return false;
+  }
+}
+
+// A failure leaves the priority as on a plain server.
+static void yield_once(XactEvent event, void* unused) {
+  static bool has_decided;
+  if (has_decided)
+    return;
+  has_decided = true;
+  if (works_for_clients() && holds("clients-yield"))
+    (void)setpriority(PRIO_PROCESS, 0, LOWEST_PRIORITY);
+}
+
+void precedence_start_server(void) {
+  RegisterXactCallback(yield_once, NULL);
+}

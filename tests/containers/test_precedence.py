@@ -1,0 +1,56 @@
+"""The programs that keep a cluster together get the processor before the sessions of clients."""
+import os
+import time
+
+import pytest
+
+from applications import APP, APP_VARIABLES, Steady, make_table, steady
+from cluster import PGDATA
+from computing import all_still_compute, computing, limit_cores
+from symptoms import conditions, timeline, wait_for_condition
+from waiting import wait_until
+
+LOWEST = 19
+NICE_OF = "split_part(split_part(pg_read_file('/proc/' || pid || '/stat', 0, 999, true), ') ', 2), ' ', 17)::int"
+
+
+def priorities(node, condition):
+    return {nice for nice, in node.rows(f"SELECT {NICE_OF} FROM pg_stat_activity WHERE {condition}")} - {None}
+
+
+@pytest.mark.together
+@pytest.mark.parametrize("port", [5432, 5433, 6432])
+@pytest.mark.parametrize("name", ["shop", "Patroni", "fluxpgd"])
+def test_client_yields_whatever_its_name(shared_node, port, name):
+    with shared_node.connect(port=port, application_name=name, **APP) as session:
+        assert priorities(shared_node, f"pid = {session.sql('SELECT pg_backend_pid()')}") == {LOWEST}
+
+
+@pytest.mark.together
+def test_parallel_worker_yields(shared_node):
+    with shared_node.connect(**APP) as session:
+        session.sql("SET debug_parallel_query = on")
+        cursor = session.connection.cursor()
+        cursor.execute("SELECT pg_sleep(5)")
+        assert wait_until("it runs", lambda: priorities(shared_node, "leader_pid IS NOT NULL AND wait_event = 'PgSleep'"), 30, 0.1) == {LOWEST}
+
+
+def test_busy_primary_stays_until_it_hangs(make_cluster):
+    cluster = make_cluster(env={**APP_VARIABLES, "PRIMARY_ON": "off"})
+    make_table(cluster)
+    primary, others = cluster.primary(), cluster.standbys()
+    first = timeline(primary)
+    of_cluster = "backend_type ~ 'walsender|checkpointer|walwriter' OR application_name ~ '^(Patroni|fluxpgd)' AND client_addr IS NULL"
+    assert priorities(primary, of_cluster) == {os.nice(0)}
+
+    limit_cores(primary.container, 0.5)
+    with computing(200, host=primary.address, port=5433, **APP) as sessions:
+        with steady(Steady(others[0], 5433), Steady(others[0], 6432)) as clients:
+            wait_for_condition(others[0], "primary-busy", primary.name)
+            time.sleep(20)  # longer than SICK_AFTER, and than a port may take
+            assert conditions(others[0], "port-fails") == []
+        assert all_still_compute(sessions) and timeline(primary) == first
+        assert [error for client in clients for error in client.errors] == []
+
+        primary.exec("sh", "-c", f"kill -STOP $(head -n 1 {PGDATA}/postmaster.pid)")
+        cluster.primary(others).sql("CREATE TABLE later (n bigint)")
