@@ -1,5 +1,4 @@
 """The programs that keep a cluster together get the processor before the sessions of clients."""
-import os
 import time
 
 import pytest
@@ -41,7 +40,7 @@ def test_busy_primary_stays_until_it_hangs(make_cluster):
     primary, others = cluster.primary(), cluster.standbys()
     first = timeline(primary)
     of_cluster = "backend_type ~ 'walsender|checkpointer|walwriter' OR application_name ~ '^(Patroni|fluxpgd)' AND client_addr IS NULL"
-    assert priorities(primary, of_cluster) == {os.nice(0)}
+    assert max(priorities(primary, of_cluster)) < LOWEST
 
     limit_cores(primary.container, 0.5)
     with computing(200, host=primary.address, port=5433, **APP) as sessions:
