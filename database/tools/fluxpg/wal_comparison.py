@@ -11,7 +11,6 @@ import os
 import re
 import subprocess
 import sys
-from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -31,6 +30,9 @@ RECORD = re.compile(rb"^rmgr: .*?, lsn: (\w+/\w+), prev \S+ desc: (\w*)", re.MUL
 COMMITS = (b"COMMIT", b"COMMIT_PREPARED")
 # A link may carry a login, and yet lose each large packet.
 LARGE_ANSWER = "SELECT repeat('x', 65536)"
+# Patroni makes a standby's slot only when that has announced itself, so a missing one alone says nothing. A clone needs a slot, too.
+LACKS_SLOT = """SELECT count(*) >= current_setting('max_replication_slots')::int
+  AND bool_or(slot_name = translate(%s, '-.', '__')) IS NOT TRUE FROM pg_get_replication_slots()"""
 
 
 class Record(NamedTuple):
@@ -66,21 +68,29 @@ class OwnWal:
         """PostgreSQL also keeps empty and old files under future names."""
         return int.from_bytes(self._read(segment, 0, PAGE_ADDRESS.stop)[PAGE_ADDRESS], sys.byteorder) == segment.number * SEGMENT_SIZE
 
-    def _positions(self, segment: Segment, only_commits: bool) -> Iterator[int]:
+    def _positions(self, segment: Segment, *options: str) -> list[tuple[int, bytes]]:
         """Of the valid records. The last one of a file may end in the next, and pg_waldump would wait for one that does not exist."""
         following = Segment(segment.timeline, segment.number + 1)
         files = [self.folder / str(each) for each in (segment, following) if each in self.segments]
-        options = ["--rmgr=Transaction"] if only_commits else []
         dump = subprocess.run([self.pg_waldump, *options, *files], capture_output=True, env={"LC_ALL": "C"}).stdout
-        for lsn, kind in RECORD.findall(dump):
-            if kind in COMMITS or not only_commits:
-                yield parse_lsn(lsn.decode())
+        return [(parse_lsn(lsn.decode()), kind) for lsn, kind in RECORD.findall(dump)]
 
-    def last(self, only_commits: bool) -> Record | None:
+    def _record(self, timeline: int, lsn: int) -> Record:
+        number, offset = divmod(lsn, SEGMENT_SIZE)
+        return Record(timeline, lsn, self._read(Segment(timeline, number), offset, HEADER_SIZE))
+
+    def first_in(self, segment: Segment) -> Record | None:
+        found = self._positions(segment, "--limit=1")
+        return self._record(segment.timeline, found[0][0]) if found else None
+
+    def last_commit_in(self, segment: Segment) -> Record | None:
+        found = [lsn for lsn, kind in self._positions(segment, "--rmgr=Transaction") if kind in COMMITS]
+        return self._record(segment.timeline, found[-1]) if found else None
+
+    def last(self) -> Record | None:
         for segment in self.segments:
-            if lsn := max(self._positions(segment, only_commits), default=0):
-                number, offset = divmod(lsn, SEGMENT_SIZE)
-                return Record(segment.timeline, lsn, self._read(Segment(segment.timeline, number), offset, HEADER_SIZE))
+            if found := self._positions(segment):
+                return self._record(segment.timeline, found[-1][0])
         return None
 
     def lineage(self, timeline: int) -> Lineage:
@@ -122,20 +132,29 @@ class PrimarysWal:
         return record.lsn < self.fork_from(own) if header is None else header == record.header
 
 
+def has_own_commits(own: OwnWal, primary: PrimarysWal, lineage: Lineage) -> bool:
+    """Reads backwards until it meets a commit, or WAL that both have."""
+    for segment in own.segments:
+        if commit := own.last_commit_in(segment):
+            return not primary.has(commit, lineage)
+        if (first := own.first_in(segment)) and primary.has(first, lineage):
+            return False
+    # There may have been some in a part that is deleted, unless this WAL begins just where the timelines fork.
+    return not own.segments[-1].number * SEGMENT_SIZE <= primary.fork_from(lineage) < (own.segments[-1].number + 1) * SEGMENT_SIZE
+
+
 def compare(own: OwnWal, primary: PrimarysWal) -> dict[str, str]:
-    last = own.last(only_commits=False)
+    last = own.last()
     if last is None:
         return {"fit": "fits", "own_commits": "none"}
     lineage = own.lineage(last.timeline)
     if primary.has(last, lineage):
-        # A standby whose last record ends its file needs only the next one.
-        is_gone = primary.at(last.lsn) is None and primary.at(min(last.lsn + SEGMENT_SIZE, primary.end() - 1)) is None
+        # A standby whose last record ends its file needs only the next one. One that receives a huge record may be many files further.
+        needed = max(last.lsn + SEGMENT_SIZE, own.segments[0].number * SEGMENT_SIZE)
+        is_gone = primary.at(last.lsn) is None and primary.at(min(needed, primary.end() - 1)) is None
         return {"fit": "wal-is-gone" if is_gone else "fits", "own_commits": "none"}
     fork = primary.fork_from(lineage)
-    commit = own.last(only_commits=True)
-    # Without a commit in the WAL that is left, there may have been some in a part that is deleted.
-    has_deleted_some = fork < own.segments[-1].number * SEGMENT_SIZE
-    has_own = has_deleted_some if commit is None else not primary.has(commit, lineage)
+    has_own = has_own_commits(own, primary, lineage)
     can_rewind = 0 < fork <= last.lsn and primary.at(fork) is not None
     return {"fit": "can-rewind" if can_rewind else "has-diverged", "own_commits": "some" if has_own else "none"}
 
@@ -147,6 +166,8 @@ def ask_primary(data: Path) -> dict[str, str]:
     own = OwnWal(data / "pg_wal", Path(cluster.patroni()["postgresql"]["bin_dir"], "pg_waldump"))
     with Session(**primary_login("rewind")) as session:
         session.rows(LARGE_ANSWER)
+        if session.value(LACKS_SLOT, cluster.patroni()["name"]):
+            raise Failed("it has no free replication slot for this node. Drop one, or raise max_replication_slots")
         return compare(own, PrimarysWal(session))
 
 

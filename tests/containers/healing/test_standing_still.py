@@ -80,6 +80,21 @@ def test_replay_that_waits_for_a_query_is_left_alone(quickly_repaired):
         assert reader.sql("SELECT count(*) FROM marks") == 1 and not conditions(node, "standby-stuck")
 
 
+def test_primary_without_a_free_slot_is_a_cause_outside(quickly_repaired):
+    cluster = quickly_repaired
+    primary, (node, _) = cluster.primary(), cluster.standbys()
+    slot = node.name.replace("-", "_")
+    node.stop()
+    with primary.connect() as hog:
+        hog.sql("""SELECT pg_drop_replication_slot(%s); SELECT count(pg_create_physical_replication_slot('hog' || n, false, true))
+            FROM generate_series((SELECT count(*) + 1 FROM pg_replication_slots), current_setting('max_replication_slots')::int) n""",
+                [slot])
+        node.start()
+        assert "max_replication_slots" in wait_for_condition(primary, "standby-stuck", f"PostgreSQL on {node}")
+    wait_until_it_replays(node, primary)
+    assert not was_set_aside(node)
+
+
 def test_rewind_brings_a_promoted_standby_back(cluster):
     primary, (node, _) = cluster.primary(), cluster.standbys()
     node.exec("patronictl", "pause", "--wait")

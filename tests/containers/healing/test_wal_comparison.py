@@ -64,3 +64,20 @@ def test_server_that_was_started_by_hand_has_diverged(servers, commits):
     assert compared(servers, "standby", "old") == ("has-diverged", commits), "it is ahead"
     servers.write("old")
     assert compared(servers, "standby", "old") == ("has-diverged", commits)
+
+
+def test_commit_of_a_server_that_was_started_by_hand_counts_after_its_wal_is_deleted(servers):
+    servers.shell("pg_ctl stop -D standby; rm standby/standby.signal")
+    servers.start("standby")
+    servers.sql("standby", WRITES["some"])
+    delete_wal(servers, "standby")
+    assert compared(servers, "standby", "old") == ("has-diverged", "some")
+
+
+def test_standby_in_the_middle_of_a_huge_record_needs_only_its_rest(servers):
+    servers.sql("old", "SELECT pg_logical_emit_message(true, '', repeat('x', 80 << 20))")
+    servers.write("old", "standby")
+    # The standby has four of its six files, and the primary has deleted the first three.
+    servers.shell("""pg_ctl stop -m immediate -D standby; cd standby/pg_wal; rm $(ls | grep ^0 | tail -n 2)
+                     for name in $(ls | grep ^0 | head -n -1); do rm -f ../../old/pg_wal/$name; done""")
+    assert compared(servers, "standby", "old") == ("fits", "none")
