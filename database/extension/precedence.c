@@ -21,14 +21,17 @@
 
 #define LOWEST_PRIORITY 19
 
+static bool name_begins_with(const Port* port, const char* text) {
+  return port->application_name != NULL && strncmp(port->application_name, text, strlen(text)) == 0;
+}
+
 // Any client can choose its application's name, so that alone proves nothing.
 static bool is_session_of_cluster(const Port* port) {
-  if (strcmp(port->user_name, "fluxpg_pool") == 0 || strcmp(port->user_name, "rewind") == 0)
+  if (strcmp(port->user_name, "fluxpg_pool") == 0)
     return true;
-  if (strcmp(port->user_name, "postgres") != 0 || port->application_name == NULL)
+  if (strcmp(port->user_name, "postgres") != 0 && strcmp(port->user_name, "rewind") != 0)
     return false;
-  return strcmp(port->application_name, FLUXPG_DAEMON_SESSION) == 0 ||
-         strncmp(port->application_name, "Patroni", strlen("Patroni")) == 0;
+  return name_begins_with(port, FLUXPG_DAEMON_SESSION) || name_begins_with(port, "Patroni");
 }
 
 static bool works_for_clients(void) {
@@ -36,7 +39,8 @@ static bool works_for_clients(void) {
     case B_BACKEND:
       return !is_session_of_cluster(MyProcPort);
     case B_WAL_SENDER:
-      return am_db_walsender;  // logical replication
+      // Logical replication and clones can work for hours, and no commit waits for them.
+      return am_db_walsender || name_begins_with(MyProcPort, "pg_basebackup");
     case B_AUTOVAC_WORKER:
     case B_BG_WORKER:  // of parallel queries, subscriptions and extensions
       return true;

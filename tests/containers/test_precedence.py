@@ -34,6 +34,12 @@ def test_parallel_worker_yields(shared_node):
         assert wait_until("it runs", lambda: priorities(shared_node, "leader_pid IS NOT NULL AND wait_event = 'PgSleep'"), 30, 0.1) == {LOWEST}
 
 
+@pytest.mark.together
+def test_clone_yields(shared_node):
+    shared_node.exec("sh", "-c", "timeout 10 pg_basebackup -U postgres -D /tmp/clone -r 32k -c fast -X none > /dev/null 2>&1 &")
+    assert wait_until("it runs", lambda: priorities(shared_node, "query ~ '^BASE_BACKUP'"), 10, 0.1) == {LOWEST}
+
+
 def test_busy_primary_stays_until_it_hangs(make_cluster):
     cluster = make_cluster(env={**APP_VARIABLES, "PRIMARY_ON": "off"})
     make_table(cluster)

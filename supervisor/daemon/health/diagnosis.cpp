@@ -66,7 +66,7 @@ class Diagnosis final : public Service {
     if (cause == Cause::kUnknown) seen_.database.damage = seen_.failure;
     seen_.database.never_worked = on_trial_;
     seen_.database_starts = !seen_.database_works && cause <= Cause::kPatroni;
-    seen_.blames_machine = cause == Cause::kHost || cause == Cause::kFormat;
+    seen_.blames_machine = postgres && blames_machine(postgres->symptom);
     if (!seen_.database_works || seen_.old_copy || now >= look_for_kept_at_) look_for_kept(now);
     seen_.short_of_room = seen_.old_copy && is_short_of_room(postgres);
     context_.feed(seen_);

@@ -36,6 +36,16 @@ std::string kind_of_process(const std::string& title) {
   return title.find(": walsender ") == std::string::npos ? kSession : "walsender";  // only the name in `status` depends on this
 }
 
+// A replay that only asks for WAL in vain uses hardly any processor time.
+std::uint64_t seconds_of_replay(const std::vector<ProcessState>& processes, int postmaster) {
+  for (const ProcessState& process : processes) {
+    const bool is_child = postmaster != 0 && process.parent == postmaster;
+    if (is_child && kind_of_process(title_of(process.pid)) == "startup")
+      return process.ticks / static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK));
+  }
+  return 0;
+}
+
 bool has_kind(const std::map<int, std::string>& processes, const char* kind) {
   return std::ranges::any_of(processes, [kind](const auto& process) { return process.second == kind; });
 }
@@ -117,7 +127,7 @@ void Examiner::knock_where_silent() {
              });
 }
 
-Examiner::Host Examiner::inspect(const std::string& data_dir) {
+Examiner::Host Examiner::inspect(const std::string& data_dir, bool is_primary) {
   Host host;
   host.sectors = sectors_written(data_dir);
   const std::string auto_conf = read_file(data_dir + "/postgresql.auto.conf").value_or("");
@@ -126,7 +136,9 @@ Examiner::Host Examiner::inspect(const std::string& data_dir) {
   host.refused_settings = refusal_in(FLUXPG_POSTGRES_RUN "/" FLUXPG_REFUSED_SETTINGS);
   host.refused_alter_system = refusal_in(FLUXPG_POSTGRES_RUN "/" FLUXPG_REFUSED_ALTER_SYSTEM, data_dir + "/postgresql.auto.conf");
   const int postmaster = postmaster_of(data_dir).value_or(0);
-  for (const ProcessState& process : all_processes()) {
+  const std::vector<ProcessState> processes = all_processes();
+  if (!is_primary) host.replay_seconds = seconds_of_replay(processes, postmaster);
+  for (const ProcessState& process : processes) {
     if (!process.stopped) continue;
     const bool is_proxy = process.program == "haproxy" || process.program == "pgbouncer";
     if (is_proxy && process.parent == ::getppid()) host.stopped_proxy = process.program;
@@ -143,7 +155,7 @@ void Examiner::check_host() {
     findings_.disk_waits.set(!error.empty(), now());
   };
   if (disk_.run([directory] { return write_through(directory); }, written)) findings_.disk_waits.set(true, now());
-  inspection_.run([directory] { return inspect(directory); },
+  inspection_.run([directory, is_primary = findings_.primary] { return inspect(directory, is_primary); },
                   [this](const Host& host) {
                     // The writes came at some time after the last inspection.
                     if (host.sectors != host_.sectors) findings_.device_wrote_at = now() - seconds(kHostEvery) / 2;
@@ -176,6 +188,9 @@ Report Examiner::report() {
   if (!down) out.refused_settings = quote(host_.refused_settings), out.refused_alter_system = quote(host_.refused_alter_system);
   out.work = progress_.work;
   out.marks = progress_.marks;
+  // One record can take minutes to arrive, or to be replayed. The position of the replay stays meanwhile.
+  if (!down && sample.replay_awaits_wal) out.marks["received"] = sample.flushed;
+  out.marks["replay"] = host_.replay_seconds;
   out.done_mb = progress_.done_bytes / kMb;
   out.total_mb = (down ? progress_.total_bytes : sample.clone_bytes) / kMb;
   return out;

@@ -26,8 +26,9 @@ class Examiner {
     std::map<std::string, std::uint16_t> altered;
     std::string refused_settings, refused_alter_system;
     std::uint64_t sectors = 0;
+    std::uint64_t replay_seconds = 0;  // of processor time
   };
-  static Host inspect(const std::string& data_dir);
+  static Host inspect(const std::string& data_dir, bool is_primary);
 
   TimePoint now() const { return around_.context.now().boot; }
   void follow_role(const supervisor::NodeStatus& status);

@@ -124,6 +124,11 @@ std::optional<Symptom> etcd_symptom(std::string_view line) {
   return Symptom{panic || of_data ? Cause::kDamage : Cause::kUnknown, text};
 }
 
+bool blames_machine(const Symptom& symptom) {
+  if (symptom.cause == Cause::kSetting) return blames_host(symptom.text);  // such as shared_buffers beyond the memory
+  return symptom.cause == Cause::kHost || symptom.cause == Cause::kFormat;
+}
+
 bool may_pass(Cause cause) {
   return cause == Cause::kUnknown || cause == Cause::kSetting || cause == Cause::kDamage || cause == Cause::kHost;
 }

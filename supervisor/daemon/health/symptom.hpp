@@ -40,6 +40,8 @@ std::optional<Symptom> postgres_symptom(std::string_view testimony);
 std::optional<Symptom> session_symptom(std::string_view sql_state, std::string_view message);
 std::optional<Symptom> etcd_symptom(std::string_view line);
 
+// True if a new copy of the database would meet the same trouble.
+bool blames_machine(const Symptom& symptom);
 // True if the cause is on this node, so that clearing or a restart may help.
 bool may_pass(Cause cause);
 // Continues "PostgreSQL on NODE ...".

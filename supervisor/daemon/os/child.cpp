@@ -36,7 +36,7 @@ int spawn(const Child& child, pid_t& pid) {
   sigset_t none;
   ::sigemptyset(&none);
   ::posix_spawnattr_setsigmask(&attributes, &none);
-  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK);
+  ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP);
   const int error = ::posix_spawnp(&pid, arguments.front(), &files, &attributes, arguments.data(), pointers(environment).data());
   ::posix_spawnattr_destroy(&attributes);
   ::posix_spawn_file_actions_destroy(&files);
@@ -52,7 +52,7 @@ void look(const Context& context, pid_t pid, const std::string& what, TimePoint 
     return done(unexpected("`" + what + "` ended with " + how + "."));
   }
   if (context.now().boot >= give_up) {
-    ::kill(pid, SIGKILL);
+    ::kill(-pid, SIGKILL);  // with the programs that it has started
     ::waitpid(pid, &status, 0);
     return done(unexpected("`" + what + "` was not done in time."));
   }

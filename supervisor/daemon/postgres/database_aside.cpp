@@ -9,6 +9,7 @@ namespace fluxpg::runtime {
 
 namespace {
 constexpr Duration kAsideDeadline = minutes(30);
+constexpr Duration kRewindDeadline = std::chrono::hours(6);  // it may copy most of the database
 }  // namespace
 
 void DatabaseAside::move(bool for_good) {
@@ -42,13 +43,13 @@ void DatabaseAside::delete_old_copy() {
 void DatabaseAside::run(bool& running, std::vector<std::string> command, const std::string& success, std::function<void()> then) {
   running = true;
   const std::string output = context_.settings.status_socket + ".repair.log";  // not on the disk that may be full
-  run_child(
-      context_, {std::move(command), output, kAsideDeadline}, [this, &running, success, output, then = std::move(then)](const Done& done) {
-        running = false;
-        if (done) then();
-        if (done && success.empty()) return;
-        context_.log.write(done ? Level::kWarning : Level::kError, done ? success : done.error() + " Its output is in " + output + ".");
-      });
+  const Duration deadline = command.at(1) == to_text(supervisor::GiveFirstAid::Kind::kRewind) ? kRewindDeadline : kAsideDeadline;
+  run_child(context_, {std::move(command), output, deadline}, [this, &running, success, output, then = std::move(then)](const Done& done) {
+    running = false;
+    if (done) then();
+    if (done && success.empty()) return;
+    context_.log.write(done ? Level::kWarning : Level::kError, done ? success : done.error() + " Its output is in " + output + ".");
+  });
 }
 
 }  // namespace fluxpg::runtime

@@ -60,12 +60,14 @@ void OwnServer::become(ServerState state) {
   if (std::exchange(state_, state) != state) changed_();
 }
 
-void OwnServer::end_idle_readers() {
+void OwnServer::end_idle_readers(std::function<void(std::size_t)> tell_count) {
   if (session_.busy()) return;
   session_.run({"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pg_is_in_recovery() "
                 "AND backend_type = 'client backend' AND state = 'idle' AND client_addr IN ('" FLUXPG_FROM_NODES
                 "', '" FLUXPG_FROM_STRANGERS_OF_NODES "')"},
-               [](const SqlResult&) {});
+               [tell_count = std::move(tell_count)](const SqlResult& ended) {
+                 if (ended && !ended->empty()) tell_count(ended->size());
+               });
 }
 
 }  // namespace fluxpg::runtime

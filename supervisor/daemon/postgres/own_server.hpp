@@ -32,7 +32,7 @@ class OwnServer {
   // Asks now. With `hurry` it goes on asking, until a call without it.
   void look(bool hurry);
   // Ends the sessions of the read port that are between two transactions, so that their clients connect to a better server.
-  void end_idle_readers();
+  void end_idle_readers(std::function<void(std::size_t)> tell_count);
 
  private:
   void take(const SqlResult& result);

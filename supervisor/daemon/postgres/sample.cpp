@@ -33,7 +33,8 @@ SELECT CASE WHEN NOT standby THEN left(pg_walfile_name(pg_current_wal_flush_lsn(
   (SELECT string_agg(pid || ' ' || extract(epoch FROM reply_time), ' ') FROM pg_stat_get_wal_senders()
    WHERE state = 'streaming' AND sync_priority > 0),
   replay_is_held,
-  computing
+  computing,
+  replay_awaits_wal
 FROM (SELECT pg_is_in_recovery() AS standby,
         current_setting('wal_sender_timeout')::interval AS sender_timeout,
         current_setting('wal_receiver_timeout')::interval AS receiver_timeout,
@@ -43,12 +44,13 @@ FROM (SELECT pg_is_in_recovery() AS standby,
           AS waits_for_wal,
         bool_or(backend_type = 'startup'
                 AND (wait_event_type IN ('Lock', 'BufferPin') OR wait_event ~ '^Recovery(Pause|ApplyDelay|Conflict)')) AS replay_is_held,
+        bool_or(wait_event = 'RecoveryWalStream') AS replay_awaits_wal,
         min(coalesce(backend_xid::text, pid::text)) FILTER (WHERE wait_event = 'SyncRep') AS unconfirmed
       FROM pg_stat_get_activity(NULL)) AS server)";
 }
 
 std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& rows) {
-  if (rows.size() != 1 || rows.front().size() != 21) return std::nullopt;
+  if (rows.size() != 1 || rows.front().size() != 22) return std::nullopt;
   auto field = rows.front().begin();
   const auto number = [&field] { return number_from_decimal(*field++).value_or(0); };
   const auto flag = [&field] { return *field++ == "t"; };
@@ -76,6 +78,7 @@ std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& r
   for (int pid = 0; senders >> pid;) senders >> sample.replies[pid];
   sample.replay_is_held = flag();
   sample.computing = number();
+  sample.replay_awaits_wal = flag();
   return sample;
 }
 

@@ -42,8 +42,11 @@ class Routing final : public Service {
     tell_haproxy();
     if (route_.mode != Mode::kUse) ask_for_leader();
     const auto own = std::ranges::find_if(nodes_, &RouteNode::self);
-    if (own != nodes_.end() && route_.mode == Mode::kUse && lags_behind(own->vitals, context_.settings.replica_max_lag))
-      server_.end_idle_readers();
+    if (own != nodes_.end() && route_.mode == Mode::kUse && lags_behind(own->vitals, context_.settings.replica_max_lag)) {
+      server_.end_idle_readers([cancels = around_.cancels](std::size_t count) {
+        cancels->push_back("ends idle sessions of the read port (" + std::to_string(count) + "), because it lags behind the primary");
+      });
+    }
     server_.look(hurries());
   }
 

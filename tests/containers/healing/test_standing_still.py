@@ -6,7 +6,7 @@ import time
 
 import pytest
 
-from symptoms import conditions, lose_wal_of, wait_for_condition, was_set_aside
+from symptoms import conditions, lose_wal_of, narrow_link, wait_for_condition, was_set_aside
 from waiting import run, wait_until
 
 OWN_COMMITS = "postgres/pgsql_tmp.set-aside/own-commits"
@@ -78,6 +78,16 @@ def test_replay_that_waits_for_a_query_is_left_alone(quickly_repaired):
         primary.sql("DROP TABLE marks; CREATE TABLE t AS SELECT generate_series(1, 100000)")
         time.sleep(60)  # a restart would be due after 40 s
         assert reader.sql("SELECT count(*) FROM marks") == 1 and not conditions(node, "standby-stuck")
+
+
+def test_standby_that_receives_a_huge_record_is_left_alone(quickly_repaired):
+    primary, standbys = quickly_repaired.primary(), quickly_repaired.standbys()
+    started = [node.sql("SELECT pg_postmaster_start_time()") for node in standbys]
+    with narrow_link(primary, "24mbit"):  # for over a minute
+        primary.sql("SELECT pg_logical_emit_message(true, '', repeat('x', 110 << 20))", timeout=300)
+        for node in standbys:
+            wait_until_it_replays(node, primary)
+    assert [node.sql("SELECT pg_postmaster_start_time()") for node in standbys] == started
 
 
 def test_primary_without_a_free_slot_is_a_cause_outside(quickly_repaired):

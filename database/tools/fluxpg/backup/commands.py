@@ -1,4 +1,5 @@
 """The commands for people: now, list, check, activate and take-over."""
+import os
 import sys
 import time
 
@@ -37,6 +38,7 @@ def _require_writer(own: Settings) -> None:
 def now(own: Settings, kind: str) -> None:
     _require_writer(own)
     waits = mended = False
+    os.nice(19)  # like the sessions of clients
     while True:
         begun = time.time()
         try:

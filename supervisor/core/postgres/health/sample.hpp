@@ -15,6 +15,7 @@ struct Sample {
   std::uint64_t replayed = 0;
   bool streams = false;
   bool replay_is_held = false;  // by a pause, a delay or a query
+  bool replay_awaits_wal = false;
   bool read_only = false;
   bool out_of_ids = false;        // PostgreSQL refuses writes to prevent a wraparound
   bool crowded = false;           // only reserved sessions are free

@@ -26,11 +26,16 @@ bool patroni_should_work(const Observation& observed) {
   return runs && observed.config.runs_patroni && !observed.view.patroni_paused();
 }
 
+// A full disk stops the ladder, too. But such a node still compares its WAL, because only a clone helps once that is gone.
+bool is_full(const Ladder::Signs& signs) {
+  return signs.report != nullptr && signs.report->lacks_mb != 0 && holds(Guard::kMachineStopsLadder);
+}
+
 // A person, a query or the machine holds the node up. A new copy would end that person's work, or fare no better.
 bool is_held_up(const Ladder::Signs& signs) {
   if (!signs.report->stopped.empty()) return true;  // first aid sees to that
   if (signs.report->replay_is_held && holds(Guard::kHeldReplayIsNoFault)) return true;
-  return (signs.data.blames_machine || signs.report->lacks_mb != 0) && holds(Guard::kMachineStopsLadder);
+  return signs.data.blames_machine && !is_full(signs) && holds(Guard::kMachineStopsLadder);
 }
 
 }  // namespace
@@ -94,7 +99,9 @@ void Ladder::tick(const Now& now, const Observation& observed, const Signs& sign
   if (is_suspect) ask_primary(now, scaled(kComparesEvery), out);
   if (!is_suspect && works_.length(now.boot) >= scaled(kLadderIsOverAfter)) lowest_ = Rung::kRestart;
 
-  const bool stands_still = answer_ && standstill >= scaled(kStandstillShows);
+  const bool waits_for_room = is_full(signs) && !needs_new_data();
+  if (waits_for_room) served_from_ = now.boot;
+  const bool stands_still = answer_ && !waits_for_room && standstill >= scaled(kStandstillShows);
   trouble_ = stands_still ? describe_standstill() : "";
   const bool is_served = stands_still && answer_->obstacle.empty();
   const bool has_waited = is_served && (needs_new_data() || now.boot - served_from_ >= scaled(kRungPatience - kComparesEvery));

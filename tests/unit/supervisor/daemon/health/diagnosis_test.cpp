@@ -56,6 +56,11 @@ TEST(Symptom, WrongSettingIsNoDamage) {
   EXPECT_EQ(of_postgres("FATAL:  an error of a later version"), Cause::kUnknown);
 }
 
+TEST(Symptom, SettingBeyondTheMachineNeedsNoNewCopy) {
+  EXPECT_TRUE(blames_machine({Cause::kSetting, "could not map anonymous shared memory: Cannot allocate memory"}));
+  EXPECT_FALSE(blames_machine({Cause::kSetting, "syntax error in file \"postgresql.conf\""}));
+}
+
 TEST(Symptom, LeftoversAreNoDamage) {
   for (const char* message : {"FATAL:  lock file \"/var/run/postgresql/.s.PGSQL.5432.lock\" is empty",
                               "FATAL:  bogus data in lock file \"postmaster.pid\": \"x\""})

@@ -113,6 +113,15 @@ TEST_F(LadderTest, TroubleOfTheMachineStopsIt) {
   EXPECT_EQ(remedies(minutes(20)), "");
 }
 
+TEST_F(LadderTest, FullStandbyClonesOnlyIfItsWalIsGone) {
+  seen.blames_machine = true;
+  of_own = [](Report& said) { said.lacks_mb = 100; };
+  EXPECT_EQ(remedies(minutes(20)), "");
+  EXPECT_FALSE(says("standby-stuck"));
+  comparison.fit = Fit::kWalIsGone;
+  EXPECT_EQ(remedies(seconds(45)), "clone ");
+}
+
 TEST_F(LadderTest, TimeWithoutThePrimaryDoesNotCount) {
   comparison.obstacle = "no connection";
   EXPECT_EQ(remedies(minutes(20)), "");
