@@ -183,6 +183,18 @@ def test_backup_of_an_unfinished_set_up_admits_clients_only_when_told(make_clust
     assert cluster.primary().rows(STATE, **AS_APP) == [("begun", False)]
 
 
+def test_database_that_has_served_clients_stays_open_and_runs_no_file(make_cluster, tmp_path):
+    node, = make_cluster(1, **with_files(tmp_path, {"1.sql": "SELECT first_mistake"})).nodes
+    wait_for_condition(node, "setup-stopped", "first_mistake")
+    at_socket(node, "DROP ROLE fluxpg_setting_up")  # as release 0.4.0 leaves a set-up that has stopped
+    node.sql(TABLE + note("of a client"), **AS_APP)
+    (tmp_path / "1.sql").write_text(f"DROP TABLE IF EXISTS ran; {TABLE}")
+    problem = wait_for_condition(node, "setup-stopped", "clients have been admitted")
+    assert node.rows(STATE, **AS_APP) == [("of a client", False)]
+    end_by_hand(node, problem)
+    wait_until("the problem has ended", lambda: not conditions(node, "setup-stopped"))
+
+
 def test_only_a_superuser_can_keep_clients_out(make_cluster):
     node = make_cluster(1).wait_healthy()
     node.sql("CREATE ROLE admin CREATEROLE; SET ROLE admin; CREATE ROLE fluxpg_setting_up")
