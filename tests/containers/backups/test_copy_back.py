@@ -1,5 +1,9 @@
 """`backup copy-back` compares both databases, and copies all missing rows or none."""
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
+
+from waiting import wait_until
 
 pytestmark = pytest.mark.together("copy-back")
 ORDERS = """
@@ -84,3 +88,17 @@ def test_any_obstacle_leaves_all_tables_unchanged(node):
     assert 'violates check constraint "small"' in refusal(node)
     node.sql("DROP TABLE orders", dbname="live")
     assert "the table public.orders is only in earlier" in refusal(node)
+
+
+def test_second_run_at_the_same_time_doubles_no_row(node):
+    """The first run stands for one that was killed while its commit waits for a standby. The table `first` has no key."""
+    node.sql("TRUNCATE orders", dbname="earlier")
+    node.sql("CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN PERFORM pg_sleep(6); RETURN NEW; END$$; "
+             "CREATE TRIGGER f BEFORE INSERT ON first FOR EACH ROW EXECUTE FUNCTION f()", dbname="live")
+    with ThreadPoolExecutor(1) as thread:
+        first = thread.submit(success, node)
+        wait_until("it inserts", lambda: node.sql("SELECT 1 FROM pg_stat_activity WHERE wait_event = 'PgSleep'"), step=0.1)
+        second = copy_back(node)
+        first.result()
+    assert node.sql("SELECT count(*) FROM first", dbname="live") == 1
+    assert second.returncode == 0 or "another copy-back into live has not ended" in second.stderr

@@ -23,6 +23,8 @@ from .matching import Shape
 # Values must be printed exactly. All other settings are those of the database, because its triggers and constraints rely on them.
 OPTIONS = ("-c datestyle=ISO -c intervalstyle=postgres -c extra_float_digits=3 -c role=none -c idle_in_transaction_session_timeout=0 "
            "-c standard_conforming_strings=on")
+# Two runs do not see each other's rows, so both would fill a table without a key. The commit of a killed run may still wait for a standby.
+RUNS_ALONE = "SELECT pg_catalog.pg_try_advisory_xact_lock(pg_catalog.hashtextextended('fluxpg copy-back', 0))"
 NOT_COMPARED = "Not compared: other tables, sequences, and large objects whose number is in a column of another type than oid or lo."
 
 
@@ -104,6 +106,8 @@ class Copy:
 
     def run(self, typed: list[str], with_large_objects: bool) -> list[str]:
         """Leaves the commit to the caller. Returns what to say after it."""
+        if not self.target.value(RUNS_ALONE):
+            raise Failed(f"another copy-back into {self.old} has not ended. Run the command again later")
         tables = self._compare(typed)
         self.target.rows("SET LOCAL search_path TO DEFAULT; SET CONSTRAINTS ALL DEFERRED")
         for table in tables:
