@@ -72,6 +72,11 @@ def older_writer_lives(claim: Claim, tips: Mapping[str, str]) -> bool:
     return any(tips.get(timeline, last) > last for timeline, last in claim.tips.items())
 
 
+def noted_as(claim: Claim, wish: str) -> str:
+    """The last entry of `used` that means `wish`, or an empty text. Release 0.4.0 has kept a slash at the end of RESTORE_FROM."""
+    return next((each for each in reversed(claim.used) if wish in (each, each.rstrip("/"))), "")
+
+
 def has_backup_since(claim: Claim, wish: str, timelines: Iterable[int]) -> bool:
     """True if one of the backups with these timelines was made after the restore to `wish`. Release 0.4.0 has not noted `began`."""
     return any(timeline >= claim.began.get(wish, 0) for timeline in timelines)

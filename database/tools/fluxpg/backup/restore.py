@@ -82,8 +82,8 @@ def _choose(own: Settings) -> tuple[str, float, str]:
     if not own.target:
         return SOURCE, LATEST, ""
     remark = ""
-    if (found := writer.read_claim(CONF)) and own.wish in found.used:
-        if not _reads_another_store() or claim.has_backup_since(found, own.wish, (each.timeline for each in store.read(own).backups)):
+    if (found := writer.read_claim(CONF)) and (wish := claim.noted_as(found, own.wish)):
+        if not _reads_another_store() or claim.has_backup_since(found, wish, (each.timeline for each in store.read(own).backups)):
             return CONF, LATEST, (f"that is the latest state, because RESTORE={own.restore} was used before. To go back again, restore "
                                   "with a time that differs by a fraction of a second")
         remark = "the cluster that was restored to this time before has made no backup, so its writes are lost"

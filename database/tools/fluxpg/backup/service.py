@@ -135,7 +135,9 @@ def of_restore(own: Settings, said: Report, tenure: Tenure) -> Report:
     first, problems = said.summary, [*said.conditions, *filter(None, [tenure.outside()])]
     at, end = origin.restored()
     if own.restore_problem:
-        problems.append(peers.failure("variables", own.restore_problem))
+        # A corrected time may differ from the one that was used. After a loss of the volumes, the cluster would then go back to it.
+        advice = "This cluster has its database, so set RESTORE=latest instead" + ", and remove RESTORE_FROM" * bool(own.restore_from)
+        problems.append(peers.failure("variables", f"{own.restore_problem}. {advice}"))
     if own.restore and time.time() - at >= TELL_OF_RESTORE:
         first += ". RESTORE has no effect, because there is a database"
     if time.time() - at < TELL_OF_RESTORE:
