@@ -66,6 +66,7 @@ std::string fingerprint_of_file(const Settings& s, const std::string& path) {
   text << std::hex << std::hash<std::string>{}(content) << "-" << size;
   // A file that has failed for its permissions is corrected with chmod.
   if (!postgres_may(s, s.setup_dir, S_IXOTH) || !postgres_may(s, path, S_IROTH)) text << "-unreadable";
+  if (path.ends_with(".sh") && postgres_may(s, path, S_IXOTH)) text << "-executable";
   return text.str();
 }
 

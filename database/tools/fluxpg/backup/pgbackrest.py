@@ -11,7 +11,7 @@ from .errors import OTHER_CHANGES, OTHER_DATABASE, Busy, Failed, Undecodable
 from .settings import CONF, KEY_FROM
 
 COMMAND = ["pgbackrest", "--stanza=main", "--log-level-console=off", "--log-level-stderr=error"]
-AFTER_CLIENTS = ["chrt", "--idle", "0"]  # see host.yield_to_clients
+AFTER_CLIENTS = ["sh", "-c", 'chrt --idle --pid 0 $$ 2> /dev/null; exec "$@"', "sh"]  # as host.yield_to_clients
 REFUSAL = "different checksum"
 OPTION = r"(?:option (?='))?'repo1-([a-z0-9-]+)'(?: option)?"
 

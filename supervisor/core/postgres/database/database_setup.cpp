@@ -205,6 +205,8 @@ std::string DatabaseSetup::problem(const Observation& observed) const {
   const std::string what =
       "the first set-up of the database stopped at " + progress_.failed + ": " + progress_.error + (is_closed_ ? ". Clients stay out" : "");
   if (is_repeatable(*steps_, progress_.failed)) return what + ". It is tried again within 30 s";
+  // Release 0.4.0 has admitted clients, and a file could now destroy their data.
+  if (!is_closed_) return what + ". What comes after it was not run. Do the rest " + by_hand;
   return what + ". What comes after it was not run. The file is run again once it has changed; or do the rest " + by_hand;
 }
 
