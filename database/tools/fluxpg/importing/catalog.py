@@ -2,6 +2,21 @@
 
 USERS = "nspname !~ '^(pg_|information_schema$)'"
 OUR_COMMENT = "fluxpg has made this database read-only: "  # how the comment of our publication begins
+# quote_ident() quotes these only since PostgreSQL 16 or 17.
+NEW_KEYWORDS = "^(system_user|merge_action|json(_(array|arrayagg|exists|object|objectagg|query|scalar|serialize|table|value))?)$"
+
+
+def quoted(name: str) -> str:
+    """Each version gives the same text, so that names can be compared, and the source's can be used here."""
+    return f"""CASE WHEN {name} ~ '{NEW_KEYWORDS}' THEN concat('"', {name}, '"') ELSE quote_ident({name}) END"""
+
+
+def qualified(schema: str, name: str) -> str:
+    return f"concat({quoted(schema)}, '.', {quoted(name)})"
+
+
+def role(oid: str) -> str:
+    return f"CASE {oid} WHEN 0 THEN 'PUBLIC' ELSE {quoted(f'pg_get_userbyid({oid})')} END"
 
 
 def not_of_extension(catalog: str, oid: str) -> str:
@@ -16,7 +31,7 @@ def row_versions(table: str) -> str:
 RELATIONS = f"pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE {USERS} AND {not_of_extension('pg_class', 'c.oid')}"
 ROUTINES = (f"pg_proc p JOIN pg_namespace n ON n.oid = pronamespace WHERE {USERS} AND NOT EXISTS "
             "(SELECT FROM pg_depend WHERE classid = 'pg_proc'::regclass AND objid = p.oid AND deptype IN ('e', 'i'))")
-NAME = "format('%I.%I', nspname, relname)"
+NAME = qualified("nspname", "relname")
 TABLES = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'r' ORDER BY relpages, 1"
 LOGGED_TABLES = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'r' AND relpersistence = 'p' ORDER BY 1"
 SEQUENCES = f"SELECT {NAME} FROM {RELATIONS} AND relkind = 'S' ORDER BY 1"
@@ -36,19 +51,19 @@ WHERE relnamespace = 11 AND relkind = 'r' AND has_table_privilege(oid, 'SELECT')
 RIGHTS = f"""
 WITH owned (what, owner, acl) AS (
   SELECT {NAME}, relowner, relacl FROM {RELATIONS} AND relkind IN ('r', 'p', 'v', 'm', 'f', 'S')
-  UNION ALL SELECT format('%s.%I', name, attname), owner, attacl FROM pg_attribute
+  UNION ALL SELECT format('%s.%s', name, {quoted('attname')}), owner, attacl FROM pg_attribute
     JOIN (SELECT c.oid, {NAME}, relowner FROM {RELATIONS}) r (id, name, owner) ON attrelid = id WHERE attacl <> '{{}}' AND NOT attisdropped
-  UNION ALL SELECT format('%I.%I(%s)', nspname, proname, oidvectortypes(proargtypes)), proowner, coalesce(proacl, acldefault('f', proowner))
-    FROM {ROUTINES}
-  UNION ALL SELECT format('schema %I', nspname), nspowner, nspacl FROM pg_namespace n
+  UNION ALL SELECT format('%s(%s)', {qualified('nspname', 'proname')}, oidvectortypes(proargtypes)), proowner,
+    coalesce(proacl, acldefault('f', proowner)) FROM {ROUTINES}
+  UNION ALL SELECT format('schema %s', {quoted('nspname')}), nspowner, nspacl FROM pg_namespace n
     WHERE {USERS} AND {not_of_extension('pg_namespace', 'n.oid')})
-SELECT format('%s owns %s', owner::regrole, what) FROM owned
-UNION SELECT format('%s may %s%s on %s', CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END,
-                    CASE WHEN is_grantable THEN 'grant ' END, privilege_type, what)
+SELECT format('%s owns %s', {role('owner')}, what) FROM owned
+UNION SELECT format('%s may %s%s on %s', {role('grantee')}, CASE WHEN is_grantable THEN 'grant ' END, privilege_type, what)
   FROM owned, aclexplode(acl) WHERE grantee <> owner AND privilege_type <> 'MAINTAIN'
 UNION SELECT format('%s has row-level security%s', {NAME}, CASE WHEN relforcerowsecurity THEN ', forced' END)
   FROM {RELATIONS} AND relrowsecurity
-UNION SELECT format('%I.%I has the %s policy %I for %s to %s', schemaname, tablename, lower(permissive), policyname, cmd, roles)
+UNION SELECT format('%s has the %s policy %s for %s to %s', {qualified('schemaname', 'tablename')}, lower(permissive),
+                    {quoted('policyname')}, cmd, roles)
   FROM pg_policies WHERE {not_of_extension('pg_class', "format('%I.%I', schemaname, tablename)::regclass")}"""
 MEMBERSHIPS = """
 SELECT r.rolname, m.rolname, bool_or(admin_option), bool_or(coalesce((to_json(a) ->> 'inherit_option')::bool, m.rolinherit)),

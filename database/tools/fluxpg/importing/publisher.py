@@ -67,8 +67,8 @@ def _without_equality(source: Session) -> list[str]:
 
 
 def published(source: Session, name: str) -> list[str]:
-    return source.column("SELECT prrelid::regclass::text FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid "
-                         "WHERE pubname = %s", name)
+    return source.column(f"SELECT {catalog.NAME} FROM pg_publication_rel JOIN pg_publication p ON p.oid = prpubid "
+                         "JOIN pg_class c ON c.oid = prrelid JOIN pg_namespace n ON n.oid = relnamespace WHERE pubname = %s", name)
 
 
 def release_keyless(source: Session, name: str) -> list[str]:

@@ -17,7 +17,7 @@ from .incomplete import Missing
 BOOTSTRAP = "fluxpg_import_superuser"  # our `postgres`, while a role of the source needs that name
 ATTRIBUTES = {"rolsuper": "SUPERUSER", "rolinherit": "INHERIT", "rolcreaterole": "CREATEROLE", "rolcreatedb": "CREATEDB",
               "rolcanlogin": "LOGIN", "rolreplication": "REPLICATION", "rolbypassrls": "BYPASSRLS"}
-GRANTEE = "concat(CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END, CASE WHEN is_grantable THEN ' WITH GRANT OPTION' END)"
+GRANTEE = f"concat({catalog.role('grantee')}, CASE WHEN is_grantable THEN ' WITH GRANT OPTION' END)"
 # An ordinary role could use these to act as a superuser, or may not own them.
 TAKE_BACK = """
 SELECT format('ALTER ROUTINE %%s OWNER TO CURRENT_USER', oid::regprocedure) FROM pg_proc

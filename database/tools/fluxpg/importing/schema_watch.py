@@ -18,7 +18,7 @@ from .roles import Roles, is_reserved
 from .tables import Pair
 
 MEMBERSHIPS = "the memberships of roles"
-SCHEMAS = (f"SELECT nspname, nspowner::regrole::text FROM pg_namespace n WHERE {catalog.USERS} "
+SCHEMAS = (f"SELECT nspname, {catalog.role('nspowner')} FROM pg_namespace n WHERE {catalog.USERS} "
            f"AND {catalog.not_of_extension('pg_namespace', 'n.oid')}")
 ROLES = "SELECT rolname FROM pg_roles WHERE rolname !~ '^pg_'"
 

@@ -15,7 +15,7 @@ SELECT {catalog.NAME}, c.oid, 1 + (SELECT count(*) FROM pg_index WHERE indrelid 
   {COLUMNS.format("attgenerated <> ''")}, {PUBLISHED.format('%(slot)s')} IS NOT NULL,
   concat_ws(' ', c.oid, relfilenode, {PUBLISHED.format('%(slot)s')},
             (SELECT sum(xmin::text::bigint) FROM pg_attribute WHERE attrelid = c.oid))
-FROM {catalog.RELATIONS} AND relkind = %(kind)s AND relispopulated ORDER BY 1""".replace("%I", "%%I")
+FROM {catalog.RELATIONS} AND relkind = %(kind)s AND relispopulated ORDER BY 1"""
 WIDE_PATH = ("SELECT concat('pg_catalog', string_agg(',' || quote_ident(nspname), '' ORDER BY nspname)) "
              f"FROM pg_namespace WHERE {catalog.USERS}")
 ALIKE = "SELECT current_setting('server_encoding'), hashtextextended(repeat('fluxpg', 9), 0)"
