@@ -79,6 +79,16 @@ def test_source_takes_writes_again_after_the_node_is_killed_in_finish(make_clust
         assert settings(source) == found and write(source) and source.ours() == []
 
 
+def test_lost_login_stays_a_warning_although_finish_is_killed(make_cluster):
+    with followed(make_cluster, PRICES) as (node, source):
+        source.sql("SET password_encryption = md5; CREATE ROLE aged LOGIN PASSWORD 'x'")
+        node.exec("python3", "-c", INTERRUPTED, int(signal.SIGKILL), "pg_current_wal_lsn", 1, "finish", "--accept-schema", check=False)
+        assert node.sql("SELECT to_regrole('aged') IS NOT NULL")
+        import_says(node, "finish")
+    assert "aged cannot log in" in import_says(node, "report")
+    wait_for_status(node, "[import-incomplete]")
+
+
 def kill_the_copy(node, source, chance):
     for _ in range(2):
         earlier = set(source.ours())

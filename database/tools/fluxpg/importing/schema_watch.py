@@ -7,7 +7,7 @@ from pathlib import Path
 
 from ..common.errors import Failed
 from ..common.session import Session
-from . import catalog, following, lookups, pinning, publisher, record, schema, source
+from . import catalog, following, incomplete, lookups, pinning, publisher, record, schema, source
 from .arguments import Address
 from .carried_settings import Settings
 from .errors import some
@@ -78,6 +78,7 @@ class SchemaWatch:
                 lookups.create(target, [name for name, oid in origin.rows(catalog.KEYLESS) if oid in made])
                 work.make(after, {})
             following.add_tables(target, publisher.published(origin, self.imported.slot))
+            incomplete.add(target, notes)  # with the new roles, because a later run would no longer find them new
             at_copy = self._at_copy()
             target.set_note(record.SCHEMA_ROLE, {key: self.now.get(key, "") for key in self.now.keys() | at_copy.keys()
                                                  if self.now.get(key) != at_copy.get(key)})
