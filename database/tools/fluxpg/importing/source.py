@@ -105,8 +105,8 @@ def wrong_database(session: Session, address: Address) -> list[str]:
 
 
 def left_out_databases(session: Session, address: Address) -> list[str]:
-    """Each server has `postgres`, so that one counts only with tables."""
-    return [name for name in session.column(OTHER_DATABASES) if name != "postgres" or has_tables(address, name)]
+    """Each server has `postgres`, so that one counts unless it is seen to have no tables."""
+    return [name for name in session.column(OTHER_DATABASES) if name != "postgres" or has_tables(address, name) is not False]
 
 
 def ignores_our_slot(configuration: str, database: str) -> bool:

@@ -1,7 +1,9 @@
 """The names, locales and search paths that an import chooses."""
+import types
+
 import pytest
 
-from fluxpg.importing import errors, pinning, roles
+from fluxpg.importing import errors, pinning, roles, source
 from fluxpg.importing.arguments import initdb_options
 from fluxpg.importing.source import Source, ignores_our_slot
 
@@ -23,8 +25,8 @@ def test_no_role_of_the_source_becomes_one_of_the_cluster(superusers, owner, use
     ("", "LATIN1", "en_US.iso88591"), ("--data-checksums -T german", "LATIN1", "en_US.iso88591"), ("-E utf-8", "utf-8", "en_US.UTF-8"),
     ("--lc-ctype=C", "LATIN1", "en_US.iso88591"), ("--locale=C", None, None), ("--no-locale", None, None)])
 def test_order_of_text_stays_unless_a_locale_is_named(arguments, encoding, collation):
-    source = Source(15, 0, "shop", "LATIN1", {"datcollate": "en_US.iso88591", "datctype": "en_US.iso88591"}, "app", [])
-    options = source.locale(initdb_options(arguments).chosen)
+    found = Source(15, 0, "shop", "LATIN1", {"datcollate": "en_US.iso88591", "datctype": "en_US.iso88591"}, "app", [])
+    options = found.locale(initdb_options(arguments).chosen)
     assert (options.get("ENCODING"), options.get("LC_COLLATE")) == (encoding, collation)
 
 
@@ -34,6 +36,13 @@ def test_order_of_text_stays_unless_a_locale_is_named(arguments, encoding, colla
     ("null", False), ("[1]", False), ("{", False)])
 def test_ignore_slots_is_read_as_by_patroni(matchers, ignores):
     assert ignores_our_slot(f'{{"ignore_slots": {matchers}}}', "shop") == ignores
+
+
+@pytest.mark.parametrize("has_tables, names", [(False, ["blog"]), (True, ["blog", "postgres"]), (None, ["blog", "postgres"])])
+def test_database_postgres_is_named_unless_it_is_seen_to_be_empty(monkeypatch, has_tables, names):
+    monkeypatch.setattr(source, "has_tables", lambda *_: has_tables)
+    session = types.SimpleNamespace(column=lambda _: ["blog", "postgres"])
+    assert source.left_out_databases(session, None) == names
 
 
 def test_names_without_a_schema_are_found():
