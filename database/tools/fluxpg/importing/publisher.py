@@ -34,7 +34,8 @@ SELECT NOT pg_is_in_recovery(), current_setting('wal_level') = 'logical',
    WHERE rolname = current_user OR (rolname = 'rds_replication' AND pg_has_role(oid, 'USAGE'))),
   has_database_privilege(current_database(), 'CREATE'), current_setting('max_wal_senders')::int > 0 AND
   (SELECT count(*) FROM pg_replication_slots WHERE NOT starts_with(slot_name, %s)) < current_setting('max_replication_slots')::int"""
-CURES = ["it is a standby: name its primary, or add target_session_attrs=primary", "set wal_level=logical there, and restart it",
+CURES = ["it is a standby: name its primary, or add target_session_attrs=primary",
+         "set wal_level=logical there (under Patroni with `patronictl edit-config`), and restart it",
          "its user needs ALTER ROLE ... REPLICATION", "its user needs GRANT CREATE ON DATABASE, for the publication",
          "it has no free slot: raise max_replication_slots and max_wal_senders"]
 
