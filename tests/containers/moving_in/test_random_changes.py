@@ -2,8 +2,10 @@
 import collections
 import contextlib
 import os
+import pathlib
 import random
 import re
+import signal
 import threading
 import time
 
@@ -11,7 +13,7 @@ import psycopg2
 import pytest
 
 from followed import assert_equal_dumps, followed, import_says
-from waiting import wait_until
+from waiting import run, wait_until
 
 SEEDS = os.environ.get("FLUXPG_SEEDS", "1 2 3").split()
 TABLES = ["a", "b", "keyless", "parts", "parts_1", "late", "renamed"]
@@ -96,7 +98,9 @@ def test_dumps_are_equal_after_random_changes(make_cluster, seed):
 
 NOW = "SELECT to_char(clock_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS.US')"
 INVOICES = """; CREATE TABLE invoices (number text PRIMARY KEY); CREATE SEQUENCE numbers OWNED BY invoices.number;
-ALTER TABLE invoices ALTER number SET DEFAULT 'INV-' || nextval('numbers')"""
+ALTER TABLE invoices ALTER number SET DEFAULT 'INV-' || nextval('numbers');
+CREATE TABLE ledger (entry int, line int, PRIMARY KEY (entry, line))"""
+LINES = 50  # of each entry in the ledger
 # Not of `keyless`, whose rewritten rows replication would no longer find.
 UNSENT = ["ALTER TABLE b ALTER n TYPE int USING n + {n}", "ALTER TABLE parts ALTER n TYPE int USING n + {n}",
           "CREATE TABLE late (id serial PRIMARY KEY, n int, s text)", "DROP TABLE late",
@@ -129,8 +133,40 @@ def assert_no_older(ours, history, moment, names):
             assert here.checksum in [state.checksum for state in states], f"{name} lacks commits from before {moment}"
 
 
+@contextlib.contextmanager
+def bookkeeping(source, chance):
+    """Writes until the source is lost, so that the loss interrupts a transaction. Yields for each entry a time after its commit."""
+    def write():
+        with contextlib.suppress(psycopg2.Error), source.connect() as session:
+            while not stopped.wait(0.005):
+                session.sql(f"BEGIN; SET LOCAL synchronous_commit = {chance.choice(['on', 'off'])}")
+                session.sql("INSERT INTO ledger SELECT %s, generate_series(1, %s)", [len(committed), LINES])
+                session.sql("COMMIT")
+                committed.append(session.sql(NOW))
+
+    committed = []
+    stopped = threading.Event()
+    writer = threading.Thread(target=write)
+    writer.start()
+    try:
+        yield committed
+    finally:
+        stopped.set()
+        writer.join()
+
+
+def kill(source):
+    """All its processes at once, so that none sends its last WAL."""
+    postmaster = int(pathlib.Path(source.sql("SHOW data_directory"), "postmaster.pid").read_text().split()[0])
+    os.kill(postmaster, signal.SIGSTOP)  # it starts no further child
+    for pid in [*run("ps", "-o", "pid=", "--ppid", postmaster).stdout.split(), postmaster]:
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(int(pid), signal.SIGKILL)
+
+
 @pytest.mark.parametrize("seed", SEEDS)
 def test_open_claims_what_is_true_after_the_source_is_lost_at_random(make_cluster, seed):
+    """With an odd seed the source is killed, and otherwise stopped."""
     def step(statements):
         began = source.sql(NOW)
         print(began, change(source, chance, statements))
@@ -156,12 +192,21 @@ def test_open_claims_what_is_true_after_the_source_is_lost_at_random(make_cluste
             await_look()
             if chance.random() < 0.3:
                 import_says(node, "retry", "--accept-schema")
-        for _ in range(chance.randint(0, 15)):
-            step(chance.choice([ROWS, UNSENT, OTHERS[:3]]))
-            time.sleep(chance.uniform(0, 0.3))
-        history.append((source.sql(NOW), history[-1][1]))
-        source.control("stop")
+        with bookkeeping(source, random.Random(seed)) as committed:
+            time.sleep(1)  # the claimed times have whole seconds
+            await_look()
+            for _ in range(chance.randint(0, 15)):
+                step(chance.choice([ROWS, UNSENT, OTHERS[:3]]))
+                time.sleep(chance.uniform(0, 0.3))
+            history.append((source.sql(NOW), history[-1][1]))
+            time.sleep(chance.uniform(0, 3))
+            if int(seed) % 2:
+                kill(source)
+            else:
+                source.control("stop")
         said = import_says(node, "open")
+        source.control("start")  # this also frees the shared memory of a killed server
+        wait_until("the slot is removed", lambda: source.ours() == [])
     print(said)
     ours, names = rows_of(node.connect(dbname="appdb")), {name for _, state in history for name in state}
     until = re.search("the source's commits up to (.{19}) UTC", said)[1]
@@ -169,4 +214,9 @@ def test_open_claims_what_is_true_after_the_source_is_lost_at_random(make_cluste
     assert_no_older(ours, history, until, names)
     if others := re.search(r"did not arrive: (.*)\. The other tables have all commits up to (.{19}) UTC", said):
         assert_no_older(ours, history, others[2], names - set(others[1].split(", ")))
+    entries = dict(node.rows("SELECT entry, count(*) FROM ledger GROUP BY 1", dbname="appdb"))
+    claimed = [entry for entry, moment in enumerate(committed) if moment < (others[2] if others else until)]
+    print(f"{len(committed)} entries were committed, {len(entries)} have arrived, and {len(claimed)} are claimed")
+    assert claimed and set(claimed) <= entries.keys()
+    assert entries == dict.fromkeys(range(len(entries)), LINES)
     assert node.sql("INSERT INTO invoices DEFAULT VALUES RETURNING substr(number, 5)::int", dbname="appdb") > 20000
