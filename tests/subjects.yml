@@ -139,13 +139,14 @@ health:
     - supervisor/daemon/health/host_checks.*
     - supervisor/daemon/health/port_probes.*
     - supervisor/daemon/health/probes.*
+    - supervisor/daemon/health/processors.*
     - supervisor/daemon/health/progress.*
     - supervisor/daemon/health/vitals_service.cpp
     - supervisor/daemon/health/wear_*
     - supervisor/daemon/postgres/sample.*
   tests:
     - containers/test_busy.py
-    - containers/test_precedence.py
+    - containers/healing/test_precedence.py
     - containers/test_vitals.py
     - containers/test_failover.py::test_frozen_*
     - containers/test_alerts.py::test_sick_*

@@ -14,7 +14,7 @@ KILLERS = {
     "inherited-commits-wait": "test_unconfirmed_commits.py::test_restarted_primary_shows_only_confirmed_commits[session]",
     "commit-appears-whole": "test_whole_commits.py::test_new_rows_never_meet_old_definitions",
     "endless-chain-is-refused": "../healing/test_module.py::test_explain_of_a_statement_that_executes_itself_fails",
-    "clients-yield": "../test_precedence.py::test_client_yields_whatever_its_name[shop-6432]",
+    "clients-yield": "../healing/test_precedence.py::test_client_yields_whatever_its_name[shop-6432]",
     # A standby's way to a new primary
     "begun-segment-is-not-sent": "../healing/test_new_timeline.py::test_only_what_is_missing_is_sent[False]",
     "own-wal-is-checked": "../healing/test_new_timeline.py::test_damaged_bytes_come_from_the_primary",

@@ -7,10 +7,10 @@
 
 #include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/daemon/health/host_checks.hpp"
+#include "supervisor/daemon/health/processors.hpp"
 #include "supervisor/daemon/health/symptom.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/process_title.hpp"
-#include "supervisor/daemon/os/processors.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 
 namespace fluxpg::runtime::vitals {

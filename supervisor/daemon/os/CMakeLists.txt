@@ -1,4 +1,4 @@
 fluxpg_module(fluxpg_os bulletin_board.cpp child.cpp clocks.cpp disk.cpp files.cpp interfaces.cpp lock.cpp log.cpp log_tail.cpp
-  memory.cpp node_files.cpp processors.cpp state_file.cpp supervisord.cpp supervisord_xml.cpp tool_report.cpp)
+  memory.cpp node_files.cpp state_file.cpp supervisord.cpp supervisord_xml.cpp tool_report.cpp)
 target_link_libraries(fluxpg_os PUBLIC fluxpg_config fluxpg_http fluxpg_keys PRIVATE fluxpg_health fluxpg_render fluxpg_certificates
   nlohmann_json::nlohmann_json spdlog::spdlog_header_only PkgConfig::sodium tinyxml2::tinyxml2)

@@ -8,7 +8,7 @@
 
 #include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/daemon/health/pages/relation_session.hpp"
-#include "supervisor/daemon/os/processors.hpp"
+#include "supervisor/daemon/health/processors.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/status/event.hpp"
 #include "supervisor/daemon/status/report/text.hpp"

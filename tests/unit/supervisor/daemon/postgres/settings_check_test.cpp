@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "supervisor/daemon/health/processors.hpp"
 #include "supervisor/daemon/os/memory.hpp"
-#include "supervisor/daemon/os/processors.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::runtime {

@@ -1,4 +1,4 @@
-#include "supervisor/daemon/os/processors.hpp"
+#include "supervisor/daemon/health/processors.hpp"
 
 #include <sched.h>
 #include <sys/resource.h>
