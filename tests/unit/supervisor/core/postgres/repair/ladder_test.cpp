@@ -119,7 +119,7 @@ TEST_F(LadderTest, FullStandbyClonesOnlyIfItsWalIsGone) {
   EXPECT_EQ(remedies(minutes(20)), "");
   EXPECT_FALSE(says("standby-stuck"));
   comparison.fit = Fit::kWalIsGone;
-  EXPECT_EQ(remedies(seconds(45)), "clone ");
+  EXPECT_EQ(remedies(seconds(25)), "clone ");
 }
 
 TEST_F(LadderTest, TimeWithoutThePrimaryDoesNotCount) {
