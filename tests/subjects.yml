@@ -131,6 +131,8 @@ full-disks:
 health:
   code:
     - database/extension/precedence.c
+    - database/tools/fluxpg/cores.py
+    - supervisor/daemon/health/core_sharing.cpp
     - database/patroni/fluxpg_patroni/vitals.py
     - database/patroni/patches/10-sick-primary.patch
     - supervisor/core/postgres/health

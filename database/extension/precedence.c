@@ -3,13 +3,16 @@
 // All programs of a node may share one core. With a hundred sessions that compute, each would get a
 // hundredth of it, and the other nodes would take this one for dead. A container may not raise a
 // priority, so each process that works for clients lowers its own. Among themselves they stay
-// equal, as on a plain server.
+// equal, as on a plain server. Under a quota it also moves to the cores of the clients, for the
+// reason that database/tools/fluxpg/cores.py gives.
 //
 // PostgreSQL has no hook for the start of every kind of process. But each of these commits a
 // transaction when it has started. Until then it keeps its priority, so a login is quick.
 #include <postgres.h>
 
 #include <fluxpg/contract.h>
+#include <sched.h>
+#include <stdio.h>
 #include <sys/resource.h>
 
 #include "access/xact.h"
@@ -18,8 +21,6 @@
 
 #include "database/extension/parts.h"
 #include "database/guards.h"
-
-#define LOWEST_PRIORITY 19
 
 static bool name_begins_with(const Port* port, const char* text) {
   return port->application_name != NULL && strncmp(port->application_name, text, strlen(text)) == 0;
@@ -49,14 +50,33 @@ static bool works_for_clients(void) {
   }
 }
 
-// A failure leaves the priority as on a plain server.
+// Without a quota, there is no such file.
+static void move_to_cores_of_clients(void) {
+  FILE* file = fopen(FLUXPG_CORES, "r");
+  if (file == NULL)
+    return;
+  cpu_set_t cores;
+  CPU_ZERO(&cores);
+  unsigned core;
+  char next = ' ';
+  while (next == ' ' && fscanf(file, "%u%c", &core, &next) == 2)
+    CPU_SET(core, &cores);
+  fclose(file);
+  (void)sched_setaffinity(0, sizeof(cores), &cores);
+}
+
+// After a failure, the process runs as on a plain server.
 static void yield_once(XactEvent event, void* unused) {
   static bool has_decided;
   if (has_decided)
     return;
   has_decided = true;
-  if (works_for_clients() && holds("clients-yield"))
-    (void)setpriority(PRIO_PROCESS, 0, LOWEST_PRIORITY);
+  if (!works_for_clients())
+    return;
+  if (holds("clients-yield"))
+    (void)setpriority(PRIO_PROCESS, 0, FLUXPG_PRIORITY_OF_CLIENTS);
+  if (holds("clients-have-own-cores"))
+    move_to_cores_of_clients();
 }
 
 void precedence_start_server(void) {

@@ -15,6 +15,7 @@ KILLERS = {
     "commit-appears-whole": "test_whole_commits.py::test_new_rows_never_meet_old_definitions",
     "endless-chain-is-refused": "../healing/test_module.py::test_explain_of_a_statement_that_executes_itself_fails",
     "clients-yield": "../healing/test_precedence.py::test_client_yields_whatever_its_name[shop-6432]",
+    "clients-have-own-cores": "../healing/test_precedence.py::test_quota_separates_the_cores_until_it_is_gone",
     # A standby's way to a new primary
     "begun-segment-is-not-sent": "../healing/test_new_timeline.py::test_only_what_is_missing_is_sent[False]",
     "own-wal-is-checked": "../healing/test_new_timeline.py::test_damaged_bytes_come_from_the_primary",

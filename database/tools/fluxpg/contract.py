@@ -36,6 +36,9 @@ TICKET_ROLE = "pg_fluxpg_local_read_with_a_ticket_____________________________"
 # Clients stay out while a superuser of this name exists: see database/extension/creation.c.
 SETTING_UP_ROLE = "fluxpg_setting_up"
 
+# The value of `nice` for all that works for clients: see database/extension/precedence.c.
+PRIORITY_OF_CLIENTS = 19
+
 # A disk counts as full with less than a twentieth of it free, within these limits, and never with more than a sixth.
 FULL_AT_SHARE = 20
 FULL_AT_MOST_SHARE = 6
@@ -78,6 +81,7 @@ ROUTER_RUN = f"{POOL_RUN}/router"
 ROUTER_CONSOLE = f"{ROUTER_RUN}/console"
 LOCAL_READS_MARK = f"{POOL_RUN}/local-reads"  # tells the module that LOCAL_READS is on
 OWN_CERTIFICATE = f"{POOL_RUN}/own-certificate.pem"
+CORES = "/run/fluxpg-cores"  # a line with those of the clients, and one with the others: see cores.py
 POSTGRES_RUN = "/var/run/postgresql"
 TESTIMONY = f"{POSTGRES_RUN}/testimony.jsonl"
 

@@ -27,6 +27,7 @@ void Services::start() {
   services_.push_back(make_alerts(surroundings_));
   services_.push_back(make_metrics(surroundings_));
   if (!surroundings_.context.settings.patroni_manage) return;
+  services_.push_back(make_core_sharing(surroundings_));
   services_.push_back(make_vitals(surroundings_));
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
   services_.push_back(make_creation(surroundings_));

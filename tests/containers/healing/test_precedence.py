@@ -1,4 +1,5 @@
 """The programs that keep a cluster together get the processor before the sessions of clients."""
+import os
 import time
 
 import pytest
@@ -38,6 +39,25 @@ def test_parallel_worker_yields(shared_node):
 def test_clone_yields(shared_node):
     shared_node.exec("sh", "-c", "timeout 10 pg_basebackup -U postgres -D /tmp/clone -r 32k -c fast -X none > /dev/null 2>&1 &")
     assert wait_until("it runs", lambda: priorities(shared_node, "query ~ '^BASE_BACKUP'"), 10, 0.1) == {LOWEST}
+
+
+def cores(node, process):
+    return node.exec("taskset", "--pid", process).stdout.split()[-1]
+
+
+def test_quota_separates_the_cores_until_it_is_gone(make_cluster):
+    node = make_cluster(1).wait_healthy()
+    with node.connect() as earlier:
+        session = earlier.sql("SELECT pg_backend_pid()")
+        programs = [node.exec("supervisorctl", "pid", name).stdout.strip() for name in ("updater", "etcd", "patroni", "haproxy")]
+        programs.append(node.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'"))
+        all_cores = cores(node, session)
+        limit_cores(node.container, 1)
+        wait_until("they are apart", lambda: all(int(cores(node, each), 16) & int(cores(node, session), 16) == 0 for each in programs))
+        with node.connect() as later:
+            assert cores(node, later.sql("SELECT pg_backend_pid()")) == cores(node, session)
+        limit_cores(node.container, len(os.sched_getaffinity(0)))
+        wait_until("each has all again", lambda: {cores(node, each) for each in (session, *programs)} == {all_cores})
 
 
 def test_busy_primary_stays_until_it_hangs(make_cluster):

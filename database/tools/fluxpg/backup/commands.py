@@ -4,6 +4,7 @@ import sys
 import time
 
 from ..common.wal import SEGMENT_SIZE, parse_lsn
+from ..contract import PRIORITY_OF_CLIENTS
 from . import claim, drops, listing, notes, origin, outside, peers, pgbackrest, postgres, proof, store, tenure, upkeep, writer
 from .claim import Role, Watch
 from .errors import OTHER_CHANGES, BadBackup, Busy, Failed, NotWriter
@@ -38,7 +39,7 @@ def _require_writer(own: Settings) -> None:
 def now(own: Settings, kind: str) -> None:
     _require_writer(own)
     waits = mended = False
-    os.nice(19)  # like the sessions of clients
+    os.nice(PRIORITY_OF_CLIENTS)
     while True:
         begun = time.time()
         try:

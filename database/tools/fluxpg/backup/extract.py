@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ..common import child
+from ..contract import PRIORITY_OF_CLIENTS
 from . import moments, postgres, reach, scratch, store, writer
 from .errors import Failed, NoRoom
 from .into import copy_back, loading
@@ -159,7 +160,7 @@ def extract(own: Settings, conf: str, at: str, database: str, typed: list[str], 
         loading.require_possible(own, into)
     elif os.isatty(1):
         raise Failed("the dump would fill the terminal. Add `> FILE` or `| psql ...`, and leave out -t after docker")
-    os.nice(19)  # like the sessions of clients
+    os.nice(PRIORITY_OF_CLIENTS)
     is_recent, progress, inventory = time.time() < moment + reach.ON_ITS_WAY < LATEST, Progress(), store.read(own, conf)
     try:
         scratch.require_room(own, parent, reach.plan_for(own, conf, inventory, moment))

@@ -40,19 +40,17 @@ TEST(MemoryLimit, ControlGroupLimits) {
   EXPECT_EQ(memory_limit(scratch / ""), 52428800U);
 }
 
-TEST(ProcessorLimit, QuotaOfEachVersionLimits) {
+TEST(ProcessorQuota, IsReadInEachVersion) {
   const test::Scratch scratch;
-  const double machine = processor_limit(scratch / "none");
-  EXPECT_GE(machine, 1);
   std::filesystem::create_directory(scratch / "cpu");
   scratch.write("cpu/cpu.cfs_period_us", "100000\n");
   scratch.write("cpu/cpu.cfs_quota_us", "-1\n");
   scratch.write("cpu.max", "max 100000\n");
-  EXPECT_EQ(processor_limit(scratch / ""), machine);
+  EXPECT_EQ(processor_quota(scratch / ""), 0);
   scratch.write("cpu/cpu.cfs_quota_us", "25000\n");
-  EXPECT_EQ(processor_limit(scratch / ""), 0.25);
+  EXPECT_EQ(processor_quota(scratch / ""), 0.25);
   scratch.write("cpu.max", "50000 100000\n");
-  EXPECT_EQ(processor_limit(scratch / ""), 0.5);
+  EXPECT_EQ(processor_quota(scratch / ""), 0.5);
 }
 
 }  // namespace

@@ -1,0 +1,48 @@
+// Has the cores divided between the clients and the cluster's programs, whenever the container's quota changes.
+//
+// The image's program share-cores does the work, and explains why.
+#include <fluxpg/contract.h>
+
+#include <utility>
+
+#include "supervisor/daemon/health/processors.hpp"
+#include "supervisor/daemon/os/child.hpp"
+#include "supervisor/daemon/os/service.hpp"
+
+namespace fluxpg::runtime {
+
+namespace {
+
+constexpr const char* kProgram = "/usr/local/bin/share-cores";
+constexpr Duration kSharingDeadline = minutes(5);  // the container may be starved until it is done
+
+class CoreSharing final : public Service {
+ public:
+  explicit CoreSharing(const Context& context) : context_(context) {}
+
+  void look(const supervisor::NodeStatus&) override {
+    if (!is_in_image_ || runs_) return;
+    const double quota = processor_quota();
+    if (std::exchange(shared_for_, quota) == quota) return;
+    runs_ = true;
+    const std::string output = context_.settings.status_socket + ".share-cores.log";
+    run_child(context_, {{kProgram, std::to_string(quota)}, output, kSharingDeadline}, [this, output](const Done& done) {
+      runs_ = false;
+      if (done) return;
+      context_.log.write(Level::kWarning, "Heavy queries may starve this node's programs: " + done.error() + " See " + output + ".");
+    });
+  }
+
+ private:
+  const Context& context_;
+  const bool is_in_image_ = is_there(kProgram);
+  // An earlier daemon may have divided the cores for a quota that is gone.
+  double shared_for_ = is_there(FLUXPG_CORES) ? -1 : 0;
+  bool runs_ = false;
+};
+
+}  // namespace
+
+std::unique_ptr<Service> make_core_sharing(const Surroundings& around) { return std::make_unique<CoreSharing>(around.context); }
+
+}  // namespace fluxpg::runtime
