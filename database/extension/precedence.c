@@ -28,9 +28,9 @@ static bool name_begins_with(const Port* port, const char* text) {
 
 // Any client can choose its application's name, so that alone proves nothing.
 static bool is_session_of_cluster(const Port* port) {
-  if (strcmp(port->user_name, "fluxpg_pool") == 0)
+  if (strcmp(port->user_name, "fluxpg_pool") == 0 || strcmp(port->user_name, "rewind") == 0)
     return true;
-  if (strcmp(port->user_name, "postgres") != 0 && strcmp(port->user_name, "rewind") != 0)
+  if (strcmp(port->user_name, "postgres") != 0)
     return false;
   return name_begins_with(port, FLUXPG_DAEMON_SESSION) || name_begins_with(port, "Patroni");
 }
@@ -58,8 +58,7 @@ static void move_to_cores_of_clients(void) {
   cpu_set_t cores;
   CPU_ZERO(&cores);
   unsigned core;
-  char next = ' ';
-  while (next == ' ' && fscanf(file, "%u%c", &core, &next) == 2)
+  while (fscanf(file, "%u", &core) == 1)
     CPU_SET(core, &cores);
   fclose(file);
   (void)sched_setaffinity(0, sizeof(cores), &cores);

@@ -81,7 +81,7 @@ ROUTER_RUN = f"{POOL_RUN}/router"
 ROUTER_CONSOLE = f"{ROUTER_RUN}/console"
 LOCAL_READS_MARK = f"{POOL_RUN}/local-reads"  # tells the module that LOCAL_READS is on
 OWN_CERTIFICATE = f"{POOL_RUN}/own-certificate.pem"
-CORES = "/run/fluxpg-cores"  # a line with those of the clients, and one with the others: see cores.py
+CORES = "/run/fluxpg-cores"  # the numbers of the clients' cores: see cores.py
 POSTGRES_RUN = "/var/run/postgresql"
 TESTIMONY = f"{POSTGRES_RUN}/testimony.jsonl"
 

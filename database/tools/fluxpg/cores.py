@@ -17,6 +17,7 @@ from .contract import CORES, PRIORITY_OF_CLIENTS
 
 # More than the quota, because other containers may be using some. But not all, because each busy core takes a part of the quota.
 CORES_PER_QUOTA = 4
+MOST_CORES = 1024
 
 
 class Shares(NamedTuple):
@@ -27,7 +28,8 @@ class Shares(NamedTuple):
 def divide(cores: list[int], quota: float) -> Shares:
     """Both get all cores unless the clients can use the whole quota on theirs."""
     needed = math.ceil(quota)
-    count = min(CORES_PER_QUOTA * needed, len(cores) - max(1, len(cores) // 4))
+    of_cluster = max(math.ceil(quota / 2), len(cores) // 4)  # its proxies carry all traffic
+    count = min(CORES_PER_QUOTA * needed, len(cores) - of_cluster)
     if quota == 0 or count < needed:
         return Shares(cores, cores)
     return Shares(cores[:count], cores[count:])
@@ -35,16 +37,15 @@ def divide(cores: list[int], quota: float) -> Shares:
 
 def usable_cores() -> list[int]:
     """After an earlier run, this process has inherited only those of the cluster."""
-    try:
-        return sorted({int(word) for word in Path(CORES).read_text().split()})
-    except FileNotFoundError:
-        return sorted(os.sched_getaffinity(0))
+    if Path(CORES).exists():
+        os.sched_setaffinity(0, range(MOST_CORES))  # Linux leaves out those that the container may not use
+    return sorted(os.sched_getaffinity(0))
 
 
 def note(shares: Shares) -> None:
-    """The module reads the first line whenever a process begins to work for clients."""
+    """The module reads this whenever a process begins to work for clients."""
     unfinished = Path(f"{CORES}.new")
-    unfinished.write_text("".join(" ".join(map(str, cores)) + "\n" for cores in shares))
+    unfinished.write_text(" ".join(map(str, shares.of_clients)) + "\n")
     unfinished.chmod(0o644)
     unfinished.replace(CORES)
 
@@ -80,5 +81,6 @@ def main(arguments: list[str]) -> None:
     note(shares)
     for _ in range(2):  # a process that started during the first round may have inherited the old cores
         for thread in threads_of_container():
-            with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            # It may have ended, or be changing its user, as each `docker exec` does at first.
+            with contextlib.suppress(FileNotFoundError, ProcessLookupError, PermissionError):
                 move(thread, shares)

@@ -15,13 +15,15 @@ namespace {
 
 constexpr const char* kProgram = "/usr/local/bin/share-cores";
 constexpr Duration kSharingDeadline = minutes(5);  // the container may be starved until it is done
+constexpr Duration kFailureRests = minutes(1);
+constexpr double kUnknown = -1;
 
 class CoreSharing final : public Service {
  public:
   explicit CoreSharing(const Context& context) : context_(context) {}
 
   void look(const supervisor::NodeStatus&) override {
-    if (!is_in_image_ || runs_) return;
+    if (!is_in_image_ || runs_ || context_.now().boot < next_try_) return;
     const double quota = processor_quota();
     if (std::exchange(shared_for_, quota) == quota) return;
     runs_ = true;
@@ -29,6 +31,9 @@ class CoreSharing final : public Service {
     run_child(context_, {{kProgram, std::to_string(quota)}, output, kSharingDeadline}, [this, output](const Done& done) {
       runs_ = false;
       if (done) return;
+      shared_for_ = kUnknown;
+      next_try_ = context_.now().boot + kFailureRests;
+      if (std::exchange(has_warned_, true)) return;
       context_.log.write(Level::kWarning, "Heavy queries may starve this node's programs: " + done.error() + " See " + output + ".");
     });
   }
@@ -37,8 +42,10 @@ class CoreSharing final : public Service {
   const Context& context_;
   const bool is_in_image_ = is_there(kProgram);
   // An earlier daemon may have divided the cores for a quota that is gone.
-  double shared_for_ = is_there(FLUXPG_CORES) ? -1 : 0;
+  double shared_for_ = is_there(FLUXPG_CORES) ? kUnknown : 0;
   bool runs_ = false;
+  bool has_warned_ = false;
+  TimePoint next_try_{};
 };
 
 }  // namespace

@@ -27,6 +27,10 @@ constexpr std::uint64_t kPrimaryLoginEvery = 3;
 constexpr std::uint64_t kStandbyLoginEvery = 4;
 constexpr std::uint64_t kHostEvery = 2;
 
+// A replay that tries the same record again and again sleeps in between, so it never works for so long at a stretch.
+constexpr Duration kReplayIsAtWork = seconds(10);
+constexpr Duration kLongestRecord = minutes(60);  // after that, it probably spins or hangs
+
 constexpr const char* kSession = "backend";
 
 std::string kind_of_process(const std::string& title) {
@@ -36,14 +40,10 @@ std::string kind_of_process(const std::string& title) {
   return title.find(": walsender ") == std::string::npos ? kSession : "walsender";  // only the name in `status` depends on this
 }
 
-// A replay that only asks for WAL in vain uses hardly any processor time.
-std::uint64_t seconds_of_replay(const std::vector<ProcessState>& processes, int postmaster) {
-  for (const ProcessState& process : processes) {
-    const bool is_child = postmaster != 0 && process.parent == postmaster;
-    if (is_child && kind_of_process(title_of(process.pid)) == "startup")
-      return process.ticks / static_cast<std::uint64_t>(::sysconf(_SC_CLK_TCK));
-  }
-  return 0;
+bool replay_works(const std::vector<ProcessState>& processes, int postmaster) {
+  return std::ranges::any_of(processes, [postmaster](const ProcessState& process) {
+    return process.works && postmaster != 0 && process.parent == postmaster && kind_of_process(title_of(process.pid)) == "startup";
+  });
 }
 
 bool has_kind(const std::map<int, std::string>& processes, const char* kind) {
@@ -137,7 +137,7 @@ Examiner::Host Examiner::inspect(const std::string& data_dir, bool is_primary) {
   host.refused_alter_system = refusal_in(FLUXPG_POSTGRES_RUN "/" FLUXPG_REFUSED_ALTER_SYSTEM, data_dir + "/postgresql.auto.conf");
   const int postmaster = postmaster_of(data_dir).value_or(0);
   const std::vector<ProcessState> processes = all_processes();
-  if (!is_primary) host.replay_seconds = seconds_of_replay(processes, postmaster);
+  if (!is_primary) host.replay_works = replay_works(processes, postmaster);
   for (const ProcessState& process : processes) {
     if (!process.stopped) continue;
     const bool is_proxy = process.program == "haproxy" || process.program == "pgbouncer";
@@ -162,6 +162,7 @@ void Examiner::check_host() {
                     findings_.device_counts = host.sectors != 0;
                     findings_.stopped = host.stopped;
                     findings_.upkeep_is_stopped.set(has_kind(host.stopped, "checkpointer") || has_kind(host.stopped, "walwriter"), now());
+                    replay_works_.set(host.replay_works, now());
                     host_ = host;
                   });
   if (findings_.login == Login::kDown)
@@ -190,7 +191,8 @@ Report Examiner::report() {
   out.marks = progress_.marks;
   // One record can take minutes to arrive, or to be replayed. The position of the replay stays meanwhile.
   if (!down && sample.replay_awaits_wal) out.marks["received"] = sample.flushed;
-  out.marks["replay"] = host_.replay_seconds;
+  const Duration at_work = replay_works_.length(now());
+  if (at_work >= kReplayIsAtWork && at_work < kLongestRecord) out.marks["replay"] = static_cast<std::uint64_t>(to_ms(at_work));
   out.done_mb = progress_.done_bytes / kMb;
   out.total_mb = (down ? progress_.total_bytes : sample.clone_bytes) / kMb;
   return out;

@@ -26,7 +26,7 @@ class Examiner {
     std::map<std::string, std::uint16_t> altered;
     std::string refused_settings, refused_alter_system;
     std::uint64_t sectors = 0;
-    std::uint64_t replay_seconds = 0;  // of processor time
+    bool replay_works = false;
   };
   static Host inspect(const std::string& data_dir, bool is_primary);
 
@@ -42,6 +42,7 @@ class Examiner {
   Errand disk_, inspection_, postmaster_, proxy_, copying_;
   Findings findings_;
   Host host_;
+  Spell replay_works_;
   Progress progress_;
   bool wants_sample_ = false;  // one a second is enough
   std::uint64_t looks_ = 0;

@@ -125,8 +125,8 @@ std::vector<ProcessState> all_processes() {
     std::uint64_t own_ticks = 0;
     std::uint64_t kernel_ticks = 0;
     fields >> own_ticks >> kernel_ticks;
-    found.push_back(
-        {static_cast<int>(*pid), parent, line.substr(name, after - name), state == 'T' || state == 't', own_ticks + kernel_ticks});
+    found.push_back({static_cast<int>(*pid), parent, line.substr(name, after - name), state == 'T' || state == 't',
+                     own_ticks + kernel_ticks, state == 'R' || state == 'D'});
   }
   return found;
 }

@@ -28,6 +28,7 @@ struct ProcessState {
   std::string program;
   bool stopped = false;
   std::uint64_t ticks = 0;  // of processor time, in hundredths of a second
+  bool works = false;       // it runs, or waits for a processor or a disk
 };
 std::vector<ProcessState> all_processes();
 // Such as "postgres: shop: checkpointer".

@@ -44,8 +44,8 @@ bool is_held_up(const Ladder::Signs& signs) {
 bool Ladder::has_raised(const std::string& name, std::uint64_t value) {
   if (value == 0) return false;
   Mark& mark = marks_[name];
-  if (value < std::exchange(mark.last, value) && new_attempts_ < kMostNewAttempts) {
-    ++new_attempts_;
+  if (value < std::exchange(mark.last, value) && mark.new_attempts < kMostNewAttempts) {
+    ++mark.new_attempts;
     mark.best = 0;
   }
   if (value <= mark.best) return false;
@@ -61,7 +61,6 @@ bool Ladder::has_advanced(const runtime::vitals::Report& report) {
 
 void Ladder::begin_anew(const Now& now) {
   marks_.clear();
-  new_attempts_ = 0;
   advanced_at_ = now.boot;
 }
 

@@ -42,6 +42,7 @@ class Ladder {
   struct Mark {
     std::uint64_t last = 0;
     std::uint64_t best = 0;
+    int new_attempts = 0;
   };
 
   bool has_advanced(const runtime::vitals::Report& report);
@@ -55,7 +56,6 @@ class Ladder {
   NodeId primary_;
   Spell works_;
   std::map<std::string, Mark> marks_;
-  int new_attempts_ = 0;
   TimePoint advanced_at_ = kNever;
   TimePoint served_from_{};  // the primary has had no obstacle since
 

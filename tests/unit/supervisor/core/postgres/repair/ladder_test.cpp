@@ -87,6 +87,13 @@ TEST_F(LadderTest, WorkThatKeepsBeginningAgainIsNoProgress) {
   EXPECT_EQ(remedies(minutes(4)), "restart ");
 }
 
+TEST_F(LadderTest, OneNewAttemptMayLowerSeveralMarks) {
+  of_own = [](Report& said) { said.marks = {{"a", 9000}, {"b", 9000}, {"segment", 9000}}; };
+  EXPECT_EQ(remedies(seconds(10)), "");
+  of_own = [this](Report& said) { said.marks = {{"a", 1}, {"b", 1}, {"segment", ++count}}; };
+  EXPECT_EQ(remedies(minutes(5)), "");
+}
+
 TEST_F(LadderTest, IdleStandbyIsUseful) {
   seen.database_works = true;
   EXPECT_EQ(remedies(minutes(20)), "");
