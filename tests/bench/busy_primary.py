@@ -11,7 +11,7 @@ import pathlib
 import sys
 import time
 
-sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in ("containers", "containers/healing", "containers/ports")]
+sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / "containers" / folder) for folder in (".", "healing", "ports")]
 from applications import APP, APP_VARIABLES, Steady, make_table, steady  # noqa: E402
 from clients import Session  # noqa: E402
 from cluster import Cluster  # noqa: E402

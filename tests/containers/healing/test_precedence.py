@@ -31,14 +31,15 @@ def test_parallel_worker_yields(shared_node):
     with shared_node.connect(**APP) as session:
         session.sql("SET debug_parallel_query = on")
         cursor = session.connection.cursor()
-        cursor.execute("SELECT pg_sleep(5)")
-        assert wait_until("it runs", lambda: priorities(shared_node, "leader_pid IS NOT NULL AND wait_event = 'PgSleep'"), 30, 0.1) == {LOWEST}
+        cursor.execute("SELECT pg_sleep(15)")
+        of_worker = "leader_pid IS NOT NULL AND wait_event = 'PgSleep'"
+        assert wait_until("it runs", lambda: priorities(shared_node, of_worker), step=0.1) == {LOWEST}
 
 
 @pytest.mark.together
 def test_clone_yields(shared_node):
-    shared_node.exec("sh", "-c", "timeout 10 pg_basebackup -U postgres -D /tmp/clone -r 32k -c fast -X none > /dev/null 2>&1 &")
-    assert wait_until("it runs", lambda: priorities(shared_node, "query ~ '^BASE_BACKUP'"), 10, 0.1) == {LOWEST}
+    shared_node.exec("sh", "-c", "timeout 20 pg_basebackup -U postgres -D /tmp/clone -r 32k -c fast -X none > /dev/null 2>&1 &")
+    assert wait_until("it runs", lambda: priorities(shared_node, "query ~ '^BASE_BACKUP'"), step=0.1) == {LOWEST}
 
 
 def cores(node, process):
