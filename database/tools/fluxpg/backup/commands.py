@@ -94,6 +94,8 @@ def take_over(own: Settings) -> None:
         print(f"Making sure that the repository's writer is gone. That takes {claim.GONE} s.", flush=True)
     while not writer.is_owner(writer.read_claim()):
         if (watch := writer.look(watch)).seen:
+            if writer.is_owner(writer.read_claim()):  # this node's service has just taken the repository
+                break
             raise Failed("another cluster still writes to the repository. Stop it first, or set another BACKUP_PATH here")
         if watch.silence >= claim.GONE:
             tenure.take(own, watch, lent=False)
