@@ -159,9 +159,12 @@ def kill(source):
     """All its processes at once, so that none sends its last WAL."""
     postmaster = int(pathlib.Path(source.sql("SHOW data_directory"), "postmaster.pid").read_text().split()[0])
     os.kill(postmaster, signal.SIGSTOP)  # it starts no further child
-    for pid in [*run("ps", "-o", "pid=", "--ppid", postmaster).stdout.split(), postmaster]:
+    processes = [*run("ps", "-o", "pid=", "--ppid", postmaster).stdout.split(), postmaster]
+    for pid in processes:
         with contextlib.suppress(ProcessLookupError):
             os.kill(int(pid), signal.SIGKILL)
+    # Until the machine's first process has reaped them, PostgreSQL would not start again.
+    wait_until("they are gone", lambda: not any(os.path.exists(f"/proc/{pid}") for pid in processes), step=0.1)
 
 
 @pytest.mark.parametrize("seed", SEEDS)
