@@ -544,6 +544,9 @@ moved-pages:
 reference/drivers:
   code: [docs/reference/drivers.md]
   tests: [containers/test_applications.py::test_examples_*]
+reference/import:
+  code: [docs/reference/import.md]
+  tests: [containers/moving_in/test_under_patroni.py]
 reference/ports:
   code: [docs/reference/ports.md]
   tests: [containers/ports/test_same_answers.py::test_manual_*]
