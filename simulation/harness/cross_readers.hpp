@@ -7,6 +7,7 @@
 #include <thread>
 #include <vector>
 
+#include "simulation/containers/postgres.hpp"
 #include "simulation/harness/result.hpp"
 #include "simulation/harness/writers.hpp"
 
@@ -33,10 +34,22 @@ class CrossReaders {
     Acknowledged row;
     SteadyTime asked;
     bool local = false;
+    bool in_transaction = false;
   };
 
-  void read(std::size_t node);
-  std::optional<Acknowledged> next_row(std::size_t node);
+  // Each node has two, because a failover ends a client inside a transaction, and the other client must outlast it.
+  struct Reader {
+    std::size_t node = 0;
+    bool in_transactions = false;
+    std::optional<Acknowledged> unread = {};
+  };
+
+  void run(Reader& reader);
+  // False if a statement has failed, so that the transaction may still be open.
+  bool run_transaction(Reader& reader, Session& session, std::size_t number);
+  Answer read(const Reader& reader, Session& session, const Acknowledged& row);
+  // Nullopt after the deadline, and at the end of the run.
+  std::optional<Acknowledged> next_row(Reader& reader, SteadyTime deadline = SteadyTime::max());
   bool primary_has_changed() const;
 
   const Machines& machines_;
@@ -46,7 +59,7 @@ class CrossReaders {
   std::condition_variable announced_;
   bool ended_ = false;
   bool calm_ = false;
-  std::vector<std::optional<Acknowledged>> unread_;  // for each node
+  std::vector<Reader> readers_;
   CrossReads counts_;
   ReadShare recent_;  // since the last note_calm
   std::vector<OldRead> old_;

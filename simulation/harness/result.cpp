@@ -54,8 +54,14 @@ Json json_of(const std::vector<Time>& sorted) { return {{"median", json_of(media
 
 Json json_of(const std::optional<CrossReads>& reads) {
   if (!reads) return nullptr;
-  return {{"answered", reads->answered.reads}, {"local", reads->answered.local},      {"old", reads->old},
-          {"excused", reads->excused},         {"between_faults", reads->calm.reads}, {"local_between_faults", reads->calm.local}};
+  return {{"answered", reads->answered.reads},
+          {"local", reads->answered.local},
+          {"old", reads->old},
+          {"excused", reads->excused},
+          {"between_faults", reads->calm.reads},
+          {"local_between_faults", reads->calm.local},
+          {"in_transactions", reads->in_transactions.reads},
+          {"local_in_transactions", reads->in_transactions.local}};
 }
 
 // In percent, rounded down: 100 means that there was a row in every second.
@@ -141,7 +147,8 @@ std::string to_text(const CrossReads& reads) {
   out << reads.answered.reads << " reads of another node's rows, " << reads.answered.local << " of them local; " << reads.old
       << " old, and " << reads.excused << " more from a cut-off primary; between the faults, "
       << 100 * reads.calm.local / std::max<std::size_t>(reads.calm.reads, 1) << " % of " << reads.calm.reads
-      << " reads beside a standby were local";
+      << " single reads beside a standby were local; " << reads.in_transactions.local << " of " << reads.in_transactions.reads
+      << " reads inside transactions were local";
   return out.str();
 }
 

@@ -17,10 +17,17 @@ struct ReadShare {
 // Reads of rows that were just acknowledged at another node.
 struct CrossReads {
   ReadShare answered;
-  ReadShare calm;           // at the nodes of standbys between the faults, also those that failed
-  std::size_t old = 0;      // violations
-  std::size_t excused = 0;  // old values from a primary that was replaced
-  void operator+=(const CrossReads& more) { answered += more.answered, calm += more.calm, old += more.old, excused += more.excused; }
+  ReadShare in_transactions;  // a part of `answered`
+  ReadShare calm;             // single reads at the nodes of standbys between the faults, also those that failed
+  std::size_t old = 0;        // violations
+  std::size_t excused = 0;    // old values from a primary that was replaced
+  void operator+=(const CrossReads& more) {
+    answered += more.answered;
+    in_transactions += more.in_transactions;
+    calm += more.calm;
+    old += more.old;
+    excused += more.excused;
+  }
 };
 
 struct Result {
