@@ -10,8 +10,9 @@
  * The quorum consists of other standbys. After a failover the old primary runs on, and the holder
  * still follows it.
  *
- * -DSTANDBY_RESTARTS, -DPRIMARY_RESTARTS and -DFAILOVER allow that fault once. -DASYNC allows
- * asynchronous commits. All other names in #ifdef are mutants.
+ * -DSTANDBY_RESTARTS, -DPRIMARY_RESTARTS and -DFAILOVER allow that fault once. -DASYNC
+ * allows asynchronous commits. With -DLOGINS the first commit changes a password, and the client logs in
+ * instead of reading. All other names in #ifdef are mutants.
  */
 #ifndef LEASE
 #define LEASE 2                         /* ticks */
@@ -33,7 +34,8 @@ mtype = { Sent, Written, Confirmed, Listed, Placed, Answered, Visible, VisibleAs
 typedef Ask {
   mtype stage;
   byte usable, listed;                  /* timers: since the router asked, and since the primary noted the time */
-  byte record, position, number
+  byte record, position, number;
+  byte shown_since                      /* what the primary has shown since the router asked */
 }
 typedef Commit {
   mtype stage;
@@ -44,6 +46,7 @@ Ask ask[ASKS];
 Commit commit[COMMITS];
 
 byte wal, quorum;                       /* primary: the end of its WAL, and what a quorum has confirmed */
+byte durable;                           /* primary: what it has flushed. It sends no more than that */
 byte holder, pause;                     /* primary's timers: the holder's lease, and the wait after a start */
 byte visible, announced, acked;         /* sets of commits */
 bool restarted;
@@ -58,7 +61,7 @@ byte lease, lease_position, lease_number;   /* router */
 byte primary_showed, standby_showed;
 byte seen;                              /* the client's set of commits */
 
-hidden byte i, set;
+hidden byte i, j, set;
 
 /* A quorum that has elected a new primary flushes nothing more. */
 #define CAN_CONFIRM(record) (!promoted || (record) <= fork)
@@ -88,14 +91,18 @@ active [ASKS] proctype Lease() {
 end:
   do
   :: d_step { (A.stage == 0 && (_pid == 0 || ask[MAX(_pid, 1) - 1].stage != 0)) -> A.stage = Sent; A.usable = LEASE }
-  :: d_step { (A.stage == Sent) -> A.stage = Written; A.listed = LEASE; wal++; A.record = wal }
+  :: d_step { (A.stage == Sent) -> A.stage = Written; A.listed = LEASE; wal++; A.record = wal;
+#ifndef GRANT_DOES_NOT_FLUSH
+       durable = wal
+#endif
+     }
   :: d_step { (A.stage == Written && STANDBY_HAS(A.record) && QUORUM_HAS(A.record)) ->
        A.stage = Confirmed; A.number = receiver;
 #ifndef NO_QUORUM
        quorum = MAX(quorum, A.record);
 #endif
 #ifdef POSITION_FIRST
-       A.position = wal
+       A.position = durable
 #endif
      }
   :: d_step { (A.stage == Confirmed) -> A.stage = Listed;
@@ -107,7 +114,7 @@ end:
      }
   :: d_step { (A.stage == Listed) ->
 #ifndef POSITION_FIRST
-       A.position = wal;
+       A.position = durable;
 #endif
 #ifdef NUMBER_LAST
        A.stage = Placed }
@@ -119,6 +126,8 @@ end:
        A.usable = LEASE;
 #endif
        lease = A.usable; lease_position = A.position; lease_number = A.number;
+       primary_showed = A.shown_since;  /* the flush of the empty record covers what was shown before */
+       A.shown_since = 0;
        A.stage = Over; A.usable = 0; A.position = 0; A.number = 0;
 #ifndef FAILOVER
        A.listed = 0; A.record = 0       /* only a new primary needs them */
@@ -135,6 +144,12 @@ end:
 #define EXPIRED(c) (commit[c].left == 0)
 #endif
 
+#if defined(LOGINS) && !defined(ROLE_COMMIT_IS_ASYNC)
+#define WAITS_ANYWAY (ME == 0)
+#else
+#define WAITS_ANYWAY false
+#endif
+
 #define ME (_pid - ASKS)
 #define C  commit[ME]
 active [COMMITS] proctype Committer() {
@@ -143,10 +158,22 @@ end:
   :: d_step { (C.stage == 0 && pause == 0 && (ME == 0 || commit[MAX(ME, 1) - 1].stage != 0)) ->
        C.stage = Written; wal++; C.record = wal }
 #ifdef ASYNC
-  :: d_step { (C.stage == Written) -> C.stage = VisibleAsync; visible = visible | BIT(ME) }
-  :: d_step { (C.stage == VisibleAsync) -> C.stage = Over; announced = announced | BIT(ME) }
+  :: d_step { (C.stage == Written && !WAITS_ANYWAY) -> C.stage = VisibleAsync; visible = visible | BIT(ME) }
+  :: d_step { (C.stage == VisibleAsync) -> C.stage = Over; announced = announced | BIT(ME);
+#ifdef ROLE_COMMIT_IS_ASYNC
+       acked = acked | BIT(ME)
 #endif
-  :: d_step { (C.stage == Written && CAN_CONFIRM(C.record)) ->
+     }
+  /* A change of a role with synchronous_commit=off waits for the holder, but not for a quorum. */
+  :: d_step { (C.stage == Written && WAITS_ANYWAY) ->
+#ifndef ROLE_COMMIT_NOT_FLUSHED
+       durable = MAX(durable, C.record);
+#endif
+       C.stage = Visible;
+       visible = visible | BIT(ME)
+     }
+#endif
+  :: d_step { (C.stage == Written && durable >= C.record && CAN_CONFIRM(C.record)) ->
        C.stage = Visible; quorum = MAX(quorum, C.record); visible = visible | BIT(ME) }
   :: d_step { (C.stage == Visible) -> C.stage = Announced;
 #ifndef WAITS_BEFORE_ANNOUNCING
@@ -183,14 +210,17 @@ inline tick() {
 /* A commit whose wait has ended goes on before the next tick. There are at most two commits. */
 #define DUE(c) (commit[c].stage == Waiting && EXPIRED(c))
 
-/* Recovery makes every commit in the WAL visible. Their clients get no answer. */
+/* Recovery makes every flushed commit visible, and loses the others. Their clients get no answer. */
 inline restart_primary() {
   restarted = true; holder = 0;
 #ifndef NO_PAUSE_AT_START
   pause = LEASE;
 #endif
+  wal = durable;
   commits_up_to(wal); visible = set; announced = set;
+  seen = seen & (set | NEW_BIT);        /* one PostgreSQL loses an unflushed commit, too */
   for (i : 0 .. COMMITS - 1) {
+    if :: (commit[i].record > wal) -> commit[i].record = 0 :: else fi;
     if :: (commit[i].stage != 0) -> commit[i].stage = Over; commit[i].left = 0; commit[i].waited = 0 :: else fi
   }
   for (i : 0 .. ASKS - 1) {
@@ -220,7 +250,8 @@ active proctype World() {
 end:
   do
   :: d_step { (!DUE(0) && !DUE(COMMITS - 1)) -> tick() }
-  :: d_step { (flushed < wal) -> flushed++; disk = MAX(disk, flushed) }
+  :: d_step { (durable < wal) -> durable++ }
+  :: d_step { (flushed < durable) -> flushed++; disk = MAX(disk, flushed) }
   :: d_step { (replayed < disk) -> replayed++ }
 #ifdef STANDBY_RESTARTS
   :: d_step { (receiver == 1) -> receiver = 2; flushed = 0; replayed = 0 }
@@ -229,7 +260,7 @@ end:
   :: d_step { (!restarted) -> restart_primary(); skip }
 #endif
 #ifdef FAILOVER
-  :: d_step { (!promoted && quorum < wal) -> quorum++ }
+  :: d_step { (!promoted && quorum < durable) -> quorum++ }
   :: d_step { (!promoted) -> promote() }
   :: d_step { (promoted && MAY_COMMIT) -> new_visible = new_visible | NEW_BIT }
   :: d_step { ((new_visible & NEW_BIT) && new_pause == 0) -> acked = acked | NEW_BIT }
@@ -268,11 +299,22 @@ end:
 #define HIDES(c) (IS_UNANNOUNCED(c) && commit[c].record <= standby_showed)
 #endif
 
+#define MAY_READ      (lease > 0 && SAME_RECEIVER && HAS_FLUSHED && HAS_POSITION && HAS_SHOWN)
+#define HIDES_NOTHING (!HIDES(0) && !HIDES(COMMITS - 1))
+
+#ifndef LOGINS
+inline note_shown(shown) {
+  for (j : 0 .. ASKS - 1) {
+    if :: (ask[j].stage != 0 && ask[j].stage != Over) -> ask[j].shown_since = MAX(ask[j].shown_since, shown) :: else fi
+  }
+  primary_showed = MAX(primary_showed, shown)
+}
+
 /* A read is one step. One that takes its snapshot later only sees more. */
 active proctype Client() {
 end:
   do
-  :: d_step { (lease > 0 && SAME_RECEIVER && HAS_FLUSHED && HAS_POSITION && HAS_SHOWN) ->
+  :: d_step { MAY_READ ->
        commits_up_to(replayed);
        assert((acked & ~set) == 0);
        assert((seen & ~set) == 0);
@@ -283,7 +325,7 @@ end:
        standby_showed = MAX(standby_showed, replayed)
 #endif
      }
-  :: d_step { (!HIDES(0) && !HIDES(COMMITS - 1)) ->
+  :: d_step { HIDES_NOTHING ->
        assert(promoted || (seen & ~visible) == 0);
 #ifndef WAITS_BEFORE_ANNOUNCING         /* that mutant must fail by its wait */
        commits_up_to(standby_showed);
@@ -291,12 +333,78 @@ end:
 #endif
        seen = seen | visible;
        for (i : 0 .. COMMITS - 1) {
-         if :: (visible & BIT(i)) -> primary_showed = MAX(primary_showed, commit[i].record) :: else fi
+         if :: (visible & BIT(i)) -> note_shown(commit[i].record) :: else fi
        }
        skip
      }
   :: d_step { promoted ->
        seen = seen | new_visible;
-       primary_showed = MAX(primary_showed, (new_visible & NEW_BIT -> fork + 1 : fork)) }
+       note_shown(fork + ((new_visible & NEW_BIT) != 0)) }
   od
 }
+#else
+
+/* ---- A login ---- */
+
+#define OLD 1
+#define NEW 2
+#define SECRET_IN(commits) (((commits) & BIT(0)) -> NEW : OLD)
+#define STANDBYS_SECRET    ((commit[0].record > 0 && replayed >= commit[0].record) -> NEW : OLD)
+
+#ifdef LOOK_UP_DOES_NOT_WAIT
+#define MAY_LOOK_UP (lease > 0)
+#else
+#define MAY_LOOK_UP MAY_READ
+#endif
+#ifdef CHECK_DOES_NOT_WAIT
+#define MAY_CHECK (lease > 0)
+#else
+#define MAY_CHECK MAY_READ
+#endif
+#ifdef STANDBY_CHECKS_ONCE
+#define STANDBY_ACCEPTS (proved == STANDBYS_SECRET || logged_in)
+#else
+#define STANDBY_ACCEPTS (proved == STANDBYS_SECRET)
+#endif
+#ifdef PRIMARY_CHECKS_ONCE
+#define PRIMARY_ACCEPTS (proved == SECRET_IN(announced) || logged_in)
+#else
+#define PRIMARY_ACCEPTS (proved == SECRET_IN(announced))
+#endif
+
+byte proved;                            /* the secret that the look-up has found, and the client has proved */
+bool logged_in;
+
+inline look_up(secret) {
+  proved = secret;
+  assert(proved >= SECRET_IN(acked))
+}
+
+/* The first check is that of the login, and each further one that of a statement. */
+inline pass_check() {
+  assert(proved != OLD || SECRET_IN(acked) == OLD);
+  logged_in = true
+}
+
+/* A check that fails on the standby runs again at the primary, so only the primary ends the client. */
+active proctype Login() {
+end:
+  do
+  :: d_step { (!proved && MAY_LOOK_UP) ->
+       look_up(STANDBYS_SECRET);
+#ifndef LOOK_UP_NOT_SHOWN
+       standby_showed = MAX(standby_showed, replayed)
+#endif
+     }
+  :: d_step { (!proved && HIDES_NOTHING) -> look_up(SECRET_IN(announced)) }
+  :: d_step { (proved && MAY_CHECK && STANDBY_ACCEPTS) -> pass_check() }
+  :: d_step { (proved && HIDES_NOTHING && PRIMARY_ACCEPTS) -> pass_check() }
+  :: d_step { (proved && HIDES_NOTHING && !PRIMARY_ACCEPTS) ->
+       assert(proved == OLD);
+       proved = 0;
+       logged_in = false
+     }
+  :: d_step { (promoted && proved == SECRET_IN(new_visible)) -> pass_check() }
+  od
+}
+#endif
