@@ -9,9 +9,9 @@ namespace fluxpg::runtime::vitals {
 namespace {
 
 constexpr Duration kPortDeadline = seconds(15);
-// The server's timeline, if it is a primary. With the semicolon, the router takes this for no read, and asks for no lease.
+// The server's timeline, if it is a primary. The router knows the daemon by its application_name, and sends this to the primary.
 constexpr const char* kWhichServer =
-    "; SELECT CASE WHEN NOT pg_catalog.pg_is_in_recovery() THEN "
+    "SELECT CASE WHEN NOT pg_catalog.pg_is_in_recovery() THEN "
     "pg_catalog.left(pg_catalog.pg_walfile_name(pg_catalog.pg_current_wal_flush_lsn()), 8) END";
 
 // Passwords, rights and limits have problems of their own. PgBouncer can refuse a password only after it has asked the primary.

@@ -61,10 +61,11 @@ std::string pool_access(const PoolInputs& in) {
 
 std::map<std::string, std::string> pool_files(const PoolInputs& in) {
   const std::string directory = kPoolDirectory;
+  const std::string host = in.mode.is_routed ? FLUXPG_ROUTER_RUN : directory;
   std::string ini = "; Written by fluxpgd.\n[databases]\n";
   // With a session that it must keep, PgBouncer tries again after a failure by itself, and not at the cost of a client.
-  ini += "fluxpg_logins = host=" + directory + " port=2 dbname=postgres pool_size=8 user=fluxpg_pool min_pool_size=1\n";
-  ini += "* = host=" + (in.mode.is_routed ? FLUXPG_ROUTER_RUN : directory) + " port=1 auth_user=fluxpg_pool auth_dbname=fluxpg_logins\n";
+  ini += "fluxpg_logins = host=" + host + " port=2 dbname=postgres pool_size=8 user=fluxpg_pool min_pool_size=1\n";
+  ini += "* = host=" + host + " port=1 auth_user=fluxpg_pool auth_dbname=fluxpg_logins\n";
   ini += "[pgbouncer]\nlisten_port = " + std::to_string(in.port) + "\nunix_socket_dir = " FLUXPG_POOL_CONSOLE "\n" + kFixedPoolSettings;
   ini += "auth_file = " + directory + "/users.txt\nauth_hba_file = " + directory + "/hba.conf\nauth_query = " + kAuthQuery + "\n";
   ini += "client_tls_cert_file = " + directory + "/server.crt\nclient_tls_key_file = " + directory + "/server.key\n";

@@ -116,7 +116,7 @@ void account(YAML::Emitter& out, const char* key, const char* user, const std::s
 // - Over the socket, root and postgres of this container are the superuser without a password, because the kernel proves who they are.
 //   `docker exec CONTAINER psql -U postgres` uses this.
 // - HAProxy is the role fluxpg_pool there, with which the pools look up passwords.
-// - The router of local reads shows a ticket, which the module checks.
+// - The router of local reads shows a ticket, which the module checks. It runs as pgbouncer, and looks up passwords as fluxpg_pool.
 // - All other logins need a password, also for replication.
 // - HAProxy connects from addresses of its own for clients that are neither nodes nor in a trusted network. They cannot be the superuser.
 void access(YAML::Emitter& out, const PatroniInputs& in) {
@@ -128,7 +128,9 @@ void access(YAML::Emitter& out, const PatroniInputs& in) {
        "host replication replicator all scram-sha-256", "host all all all scram-sha-256"});
   if (in.local_reads) rules.insert(rules.begin(), "local all " FLUXPG_TICKET_ROLE " trust");
   list(out, "pg_hba", rules);
-  list(out, "pg_ident", {"fluxpg root postgres", "fluxpg postgres postgres", "fluxpg haproxy fluxpg_pool"});
+  std::vector<std::string> identities{"fluxpg root postgres", "fluxpg postgres postgres", "fluxpg haproxy fluxpg_pool"};
+  if (in.local_reads) identities.emplace_back("fluxpg pgbouncer fluxpg_pool");
+  list(out, "pg_ident", identities);
 }
 
 void postgresql(YAML::Emitter& out, const PatroniInputs& in) {

@@ -44,6 +44,13 @@ void expect_survives(const std::string& password) {
 
 TEST(PatroniYml, EqualsGoldenFile) { expect_golden("render/patroni.yml", patroni_yml(patroni_inputs())); }
 
+TEST(PatroniYml, RouterMayLookUpPasswordsOnlyWithLocalReads) {
+  PatroniInputs in = patroni_inputs();
+  EXPECT_EQ(patroni_yml(in).find("fluxpg pgbouncer fluxpg_pool"), std::string::npos);
+  in.local_reads = true;
+  EXPECT_NE(patroni_yml(in).find("fluxpg pgbouncer fluxpg_pool"), std::string::npos);
+}
+
 TEST(PatroniYml, AnnouncesHostPorts) {
   const YAML::Node yml = YAML::Load(patroni_yml(patroni_inputs()));
   EXPECT_EQ(yml["postgresql"]["listen"].as<std::string>(), "127.0.0.1:5432");
