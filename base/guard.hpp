@@ -269,6 +269,15 @@ enum class Guard : std::uint8_t {
   kRefusalIsFinal,
   kPrimaryKeepsClient,
   kReloadIsFollowed,
+  kPrimaryCatchesUp,
+  kRefusedUnitIsUndone,
+  kMoveBringsMissedEntries,
+  kLocalEntriesAreKept,
+  kNameNeedsAllStatements,
+  kSpentStandbyIsClosed,
+  kCancelFailsTransaction,
+  kIdleTransactionTimesOut,
+  kDefinitionAwaitsHolders,
   kCount,
 };
 

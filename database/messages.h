@@ -20,6 +20,11 @@
 #define STARTUP_KEEP "fluxpg.keep"
 #define KEEP_POOLED "1"
 #define KEEP_ROUTED "routed"
+// With this value, the router logs in at its standby to look up secrets.
+#define KEEP_LOOKUPS "lookups"
+
+// The role that looks up secrets, and asks for leases.
+#define POOL_ROLE "fluxpg_pool"
 
 // The router logs in at its standby with the text of a REPORT_TICKET.
 #define STARTUP_TICKET "fluxpg.ticket"
@@ -54,7 +59,8 @@
 // PostgreSQL would refuse a message of an unknown type. So a query without statements announces
 // each handover, and the module reads the next message itself. Like each query, that one drops the
 // session's unnamed statement.
-#define HANDOVER_QUERY "-- fluxpg: next client"
+#define PRIVATE_QUERY "-- fluxpg: "
+#define HANDOVER_QUERY PRIVATE_QUERY "next client"
 #define MESSAGE_HANDOVER 'h'
 
 // The body begins with one of these letters. Four bytes follow with the number of requests whose
@@ -68,20 +74,39 @@ typedef enum {
   HANDOVER_FREE = 'f',   // the client has left
   HANDOVER_ADOPT = 'a',  // only from 0.4.0: a login that fires no triggers
 
-  // From the router to the standby, before each local read: the number of the lease's WAL receiver
-  // (8), the position to replay (8), the microseconds to wait for it (4), the digest of the
-  // settings (8), and the entries that differ.
+  // From the router to the standby, before each unit: the number of the lease's WAL receiver (8),
+  // the position to replay (8), the microseconds to wait for it (4), the primary's digests of this
+  // client's settings (8) and of its own defaults (8), ReadFlags (1), and an update. A digest that
+  // is not known is 0. Both programs are of one release, so this message may change.
   HANDOVER_READ = 'r',
   // From the router to the primary: the position that local reads have shown (8).
   HANDOVER_AWAIT = 'w',
+  // The same, and then a CatchUpCause (1) and an update. A primary of 0.4.0 does not know it.
+  HANDOVER_CATCH_UP = 'c',
 } HandoverKind;
+
+// An "update" gives one server what the client has done at the other: the size of the record of its
+// open transaction (4), which is 0 for none, that record, and the entries that differ.
+
+typedef enum {
+  READ_FORGETS_STATE = 1,  // the entries are all that the router has
+  READ_LOGS_IN = 2,        // they are those of HANDOVER_LOGIN, and the client gets the answer
+  READ_LACKS_ENTRIES = 4,  // the client may have entries that the router does not know
+} ReadFlags;
+
+typedef enum {
+  CATCH_UP_FOR_UNIT = 'u',    // the client's next message follows
+  CATCH_UP_FOR_CANCEL = 'x',  // the same, but the client has cancelled that unit on the standby
+  CATCH_UP_FOR_IDLE = 'i',    // only its transaction moves, and the answer is REPORT_MOVED
+  CATCH_UP_FOR_LOGIN = 'l',   // a new client has logged in at the standby
+} CatchUpCause;
 
 // A Parse whose last line is this one gives a server the unnamed statement that the other server
 // has parsed. It gets no answer. Only the router sends it.
-#define PARSED_AGAIN "-- fluxpg: again"
+#define PARSED_AGAIN PRIVATE_QUERY "again"
 
 // The router asks the primary for a lease with this query. The name of its standby follows.
-#define LEASE_QUERY "-- fluxpg: lease "
+#define LEASE_QUERY PRIVATE_QUERY "lease "
 
 // ---- Deliveries ----
 //
@@ -93,7 +118,7 @@ typedef enum {
 // and text, which gets no answer. A CopyData follows, with the pool's id (4) and entries. After an
 // error, PostgreSQL skips both, together with the client's message.
 #define DELIVERY_NAME "fluxpg delivery"
-#define DELIVERY_TEXT "-- fluxpg: statements"
+#define DELIVERY_TEXT PRIVATE_QUERY "statements"
 
 // The pool does not see what SQL needs. So the module sends REPORT_NEED, and waits for this
 // message. It has only entries, and none if the client has no such statement.
@@ -116,12 +141,18 @@ typedef enum {
 
   // For the router.
   REPORT_TICKET = 't',  // the ticket
-  // A ReadVerdict (1), a position that covers what the session has shown (8), and the digest of its
-  // settings (8).
+  // The reason for a refusal, as "code: sentence". Then a ReadVerdict (1), a position that covers
+  // what the session has shown (8), the digest of its settings (8), and a 1 if it knows
+  // HANDOVER_CATCH_UP (1).
   REPORT_READ = 'r',
+  // From the standby, if a unit leaves a transaction open: the milliseconds until a timeout ends
+  // it, or 0 (4), whether it has locked a table (1), and its record.
+  REPORT_TRANSACTION = 'o',
+  REPORT_MOVED = 'm',  // the primary has that transaction now, with its locks
   // A LeaseVerdict (1), the number of the standby's WAL receiver (8), the primary's position (8),
-  // its time of day in microseconds since 1970 (8), and a number that changes with each reload of
-  // its settings (8).
+  // its time of day in microseconds since 1970 (8), a number that changes with each reload of its
+  // settings (8), and the digest of its defaults (8). After a reload that digest is 0, until the
+  // router logs in again.
   REPORT_LEASE = 'l',
 } ReportKind;
 
@@ -139,6 +170,13 @@ typedef enum {
   // The standby has not replayed enough, and has taken no entries.
   READ_LATE = 'l',
 } ReadVerdict;
+
+// The reasons for a refusal that both the module and the router can find.
+#define REASON_PINNED "pinned: its client is pinned to a session"
+#define REASON_WRITE "write: it writes or locks rows"
+#define REASON_STATEMENT "statement: only the primary runs such a statement"
+#define REASON_LACKS_ENTRIES "many-statements: its client has too many prepared statements"
+#define REASON_OTHER_DEFAULTS "other-settings: the primary has other settings, or another version"
 
 typedef enum {
   LEASE_GRANTED = 'y',

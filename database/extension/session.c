@@ -5,7 +5,8 @@
 //
 // - EmptyQueryResponse, if the query announces a handover. The module then reads that message.
 // - ParseComplete, if the Parse announces a delivery of prepared statements.
-// - ReadyForQuery outside a transaction. The module first reports what the client has changed.
+// - ReadyForQuery outside a transaction. The module first reports what the client has changed. On
+//   the standby, it also does so within a transaction.
 //
 // No client waits for the answers to the pool's own requests, so they are left out.
 #include <postgres.h>
@@ -40,11 +41,13 @@
 #include "database/extension/pool/slots.h"
 #include "database/extension/pool/statements.h"
 #include "database/extension/pool/volatile_data.h"
+#include "database/extension/reads/catch_up.h"
 #include "database/extension/reads/grants.h"
 #include "database/extension/reads/primary.h"
+#include "database/extension/reads/refusals.h"
+#include "database/extension/reads/settings_digest.h"
 #include "database/extension/reads/standby.h"
 #include "database/extension/reads/tickets.h"
-#include "database/extension/reads/waits.h"
 
 // The transaction status of ReadyForQuery.
 #define IDLE 'I'
@@ -55,6 +58,7 @@ typedef enum {
   SESSION_POOLED,  // of a pool, at the primary
   SESSION_ROUTED,  // the same, by way of the router of local reads
   SESSION_LOCAL,   // of the router, at its standby
+  SESSION_LOOKUP,  // the same, but it only looks up secrets for the pool
 } SessionKind;
 
 static SessionKind kind;
@@ -70,8 +74,9 @@ static int muted;
 // ---- Handovers ----
 
 static bool is_allowed(HandoverKind handover) {
-  if (kind == SESSION_LOCAL || handover == HANDOVER_READ)
-    return kind == SESSION_LOCAL && handover == HANDOVER_READ;
+  const bool is_on_standby = kind == SESSION_LOCAL || kind == SESSION_LOOKUP;
+  if (is_on_standby || handover == HANDOVER_READ)
+    return is_on_standby && handover == HANDOVER_READ;
   return handover == HANDOVER_AWAIT || !is_pinned();
 }
 
@@ -91,10 +96,14 @@ static void take_handover(const void* unused) {
   muted = (int)pq_getmsgint(&message, 4);
   switch (handover) {
     case HANDOVER_READ:
-      standby_take_read(&message);
+      if (kind == SESSION_LOOKUP)
+        standby_take_lookup(&message);
+      else
+        standby_take_read(&message);
       break;
     case HANDOVER_AWAIT:
-      await_visible(pq_getmsgint64(&message));
+    case HANDOVER_CATCH_UP:
+      take_catch_up(handover, &message);
       break;
     default:
       take_pool_handover(handover, &message);
@@ -124,8 +133,10 @@ static void report_state(const void* unused) {
     report(REPORT_TAKES_PARTIAL, "", NULL);
   }
   if (kind == SESSION_LOCAL) {
-    if (muted == 0)
-      standby_report();
+    if (muted == 0) {
+      standby_report_state();
+      standby_report_verdict();
+    }
     return;
   }
   if (has_client()) {
@@ -148,7 +159,11 @@ static void report_state(const void* unused) {
 
 // Returns true if the client gets this ReadyForQuery.
 static bool before_ready(char status) {
-  if (status == IDLE)
+  if (kind == SESSION_LOCAL && status != IDLE && muted == 0) {
+    run_or_end_session(standby_leave_transaction, NULL);
+    status = IDLE;
+  }
+  if (status == IDLE && !is_silent())
     between_transactions(report_state);
   if (status == IN_TRANSACTION && kind == SESSION_ROUTED)
     primary_report_locks();
@@ -197,7 +212,7 @@ static bool before_message(char type, const char* data, size_t size) {
     case PqMsg_NotificationResponse:
     case PqMsg_ParameterStatus:
       // The client needs these also during a handover.
-      return has_client() || muted == 0;
+      return (has_client() && !is_silent()) || muted == 0;
     case PqMsg_NoticeResponse:
       if (has_crashed())
         report_end();
@@ -220,8 +235,12 @@ static int put_message(char type, const char* data, size_t size) {
   reports_follow_message(type);
   settings_follow_message(type);
   statements_follow_message(type);
-  if (!before_message(type, data, size))
+  refusals_follow_message(type, muted > 0);
+  if (!before_message(type, data, size)) {
+    if (type == PqMsg_ReadyForQuery)
+      catch_up_after_ready(false);
     return 0;
+  }
   // The end of a transaction has just had its report, with a verdict that must stay the last.
   const bool ends_transaction = type == PqMsg_ReadyForQuery && data[0] == IDLE;
   if (kind == SESSION_ROUTED && has_client() && !ends_transaction && !has_crashed())
@@ -229,7 +248,24 @@ static int put_message(char type, const char* data, size_t size) {
   const int result = socket_below->putmessage(type, data, size);
   if (ends_transaction)
     pins_enforce_limit();
+  if (type == PqMsg_ReadyForQuery)
+    catch_up_after_ready(ends_transaction);
   return result;
+}
+
+// Such a session has no client, and so no state.
+static int put_message_of_lookup(char type, const char* data, size_t size) {
+  if (type == PqMsg_EmptyQueryResponse && announces_handover()) {
+    between_transactions(take_handover);
+    return 0;
+  }
+  if (type == PqMsg_ReadyForQuery && muted > 0) {
+    muted--;
+    return 0;
+  }
+  if (type == PqMsg_ReadyForQuery)
+    standby_report_verdict();
+  return socket_below->putmessage(type, data, size);
 }
 
 // ---- The start ----
@@ -243,6 +279,8 @@ static bool is_from_pool(const Port* port) {
 static SessionKind kind_of_session(Port* port) {
   if (admit_with_ticket(port))
     return SESSION_LOCAL;
+  if (strcmp(port->user_name, POOL_ROLE) == 0)
+    return take_startup_parameter(port, STARTUP_KEEP) != NULL ? SESSION_LOOKUP : SESSION_DIRECT;
   if (!is_from_pool(port) || am_walsender)
     return SESSION_DIRECT;
   const char* wish = take_startup_parameter(port, STARTUP_KEEP);
@@ -257,6 +295,8 @@ static SessionKind kind_of_session(Port* port) {
 static void begin_pooled_session(void) {
   wrap_socket(&socket_below)->putmessage = put_message;
   reports_begin_session(socket_below);
+  if (kind == SESSION_LOCAL)
+    note_digest_of_defaults();
   // Login triggers are for the session's clients, and not for its own start.
   had_event_triggers = event_triggers;
   event_triggers = false;
@@ -277,10 +317,17 @@ static void begin_pooled_session(void) {
 void session_begin(Port* port) {
   define_server_setting();
   kind = kind_of_session(port);
-  if (kind != SESSION_DIRECT) {
-    begin_pooled_session();
-    return;
+  switch (kind) {
+    case SESSION_DIRECT:
+      logins_begin_other_session();
+      grants_begin_session(port);
+      break;
+    case SESSION_LOOKUP:
+      logins_begin_other_session();
+      wrap_socket(&socket_below)->putmessage = put_message_of_lookup;
+      reports_begin_session(socket_below);
+      break;
+    default:
+      begin_pooled_session();
   }
-  logins_begin_other_session();
-  grants_begin_session(port);
 }

@@ -1,5 +1,5 @@
-set(core core/client_state.cpp core/lease.cpp core/primary_session.cpp core/session.cpp core/standby.cpp core/statement.cpp core/unit.cpp
-         core/wire.cpp)
+set(core core/client_state.cpp core/dispatcher.cpp core/lease.cpp core/lock_holders.cpp core/primary_session.cpp core/round_trips.cpp
+         core/session.cpp core/standby.cpp core/statement.cpp core/tokens.cpp core/unit.cpp core/wire.cpp)
 if(PG_MAJOR)  # for the image
   add_executable(fluxpg-router main.cpp socket.cpp ${core})
   set_target_properties(fluxpg-router PROPERTIES CXX_STANDARD 20 UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)

@@ -4,8 +4,9 @@
 // the pool, to the primary, and to this node's standby. One more connection asks for the lease.
 //
 // fluxpgd sends a line to the console each second: PostgreSQL's port, and this node's name and the
-// primary's while it may hold a lease. The answer is the number of local reads, that of the other
-// ones, and why there is no lease.
+// primary's while it may hold a lease. The answer is the number of reads here and at the primary,
+// the same for round trips, the milliseconds of the oldest local transaction, and why there is no
+// lease. The line "round-trips" gets RoundTrips::list() instead.
 #include <fluxpg/contract.h>
 #include <sys/epoll.h>
 
@@ -24,10 +25,11 @@ namespace fluxpg::router {
 
 namespace {
 
+// The pool has two ways, here and at HAProxy: for its clients' sessions, and for its own role.
 constexpr const char* kListenPath = FLUXPG_ROUTER_RUN "/.s.PGSQL.1";
-// HAProxy's two ways to the primary: for sessions, and for the role fluxpg_pool.
+constexpr const char* kLookupsPath = FLUXPG_ROUTER_RUN "/.s.PGSQL.2";
 constexpr const char* kPrimaryPath = FLUXPG_POOL_RUN "/.s.PGSQL.1";
-constexpr const char* kLeasePath = FLUXPG_POOL_RUN "/.s.PGSQL.2";
+constexpr const char* kOwnRolePath = FLUXPG_POOL_RUN "/.s.PGSQL.2";
 
 constexpr Duration kBusyTick = milliseconds(25);
 constexpr Duration kIdleTick = milliseconds(500);
@@ -38,6 +40,7 @@ constexpr int kMostTurns = 8;
 // router's own sockets have the id 0.
 enum OwnSocket : std::uint8_t {
   kPoolListener,
+  kLookupsListener,
   kConsoleListener,
   kConsole,
   kLease,
@@ -60,19 +63,21 @@ Now read_clocks() {
 }
 
 struct Connection {
-  Connection(Node& node, int epoll, std::uint64_t id)
-      : session(node),
+  Connection(Node& node, Purpose purpose, int epoll, std::uint64_t id)
+      : session(node, purpose),
+        primary_path(purpose == Purpose::kLookups ? kOwnRolePath : kPrimaryPath),
         sockets{{{epoll, id * kSockets + kPool},
                  {epoll, id * kSockets + kPrimary},
                  {epoll, id * kSockets + kStandby}}} {}
   Session session;
+  std::string primary_path;
   std::array<Socket, 3> sockets;
 };
 
 class Router {
  public:
   bool listen() {
-    return own_[kPoolListener].listen(kListenPath) &&
+    return own_[kPoolListener].listen(kListenPath) && own_[kLookupsListener].listen(kLookupsPath) &&
            own_[kConsoleListener].listen(FLUXPG_ROUTER_CONSOLE);
   }
 
@@ -87,6 +92,8 @@ class Router {
     for (const std::uint64_t id : std::exchange(busy_, {}))
       serve(id);
     serve_lease();
+    if (node_.lock_holders.take_news())
+      tick(read_clocks());
   }
 
  private:
@@ -112,17 +119,19 @@ class Router {
     } else if (id == 0) {
       own_.at(which).take_events(event.events);
       if (which == kPoolListener)
-        accept_sessions();
+        accept_sessions(own_[kPoolListener], Purpose::kClients);
+      if (which == kLookupsListener)
+        accept_sessions(own_[kLookupsListener], Purpose::kLookups);
       if (which == kConsoleListener || which == kConsole)
         serve_console();
     }
   }
 
-  void accept_sessions() {
-    while (const auto descriptor = own_[kPoolListener].accept()) {
+  void accept_sessions(Socket& listener, Purpose purpose) {
+    while (const auto descriptor = listener.accept()) {
       ++last_id_;
       Connection& connection =
-          connections_.try_emplace(last_id_, node_, epoll_, last_id_).first->second;
+          connections_.try_emplace(last_id_, node_, purpose, epoll_, last_id_).first->second;
       connection.sockets[kPool].adopt(*descriptor);
     }
   }
@@ -139,6 +148,24 @@ class Router {
     node_.lease.follow(name, primary);
   }
 
+  std::string counts(TimePoint now) const {
+    TimePoint oldest = now;
+    for (const auto& [id, connection] : connections_)
+      oldest = std::min(oldest, connection.session.transaction_began());
+    std::ostringstream line;
+    line << node_.local_reads << ' ' << node_.primary_reads << ' ';
+    line << node_.trips.local() << ' ' << node_.trips.to_primary() << ' ';
+    line << to_ms(now - oldest) << ' ' << node_.lease.why_not(now) << '\n';
+    return line.str();
+  }
+
+  std::string answer_to(Bytes line) {
+    if (line.starts_with("round-trips"))
+      return node_.trips.list(read_clocks().boot);
+    take_console_line(line);
+    return counts(read_clocks().boot);
+  }
+
   // Only the newest question counts.
   void serve_console() {
     Socket& console = own_[kConsole];
@@ -149,10 +176,7 @@ class Router {
     const auto line = console.receive();
     if (line && line->empty())
       return;
-    take_console_line(line.value_or(""));
-    std::string answer = std::to_string(node_.local_reads) + " " +
-                         std::to_string(node_.primary_reads) + " " +
-                         std::string(node_.lease.why_not(read_clocks().boot)) + "\n";
+    std::string answer = answer_to(line.value_or(""));
     console.send(answer);
     console.close();
   }
@@ -161,7 +185,7 @@ class Router {
     node_.lease.tick(now);
     next_tick_ = now.boot + kIdleTick;
     for (auto& [id, connection] : connections_) {
-      if (!connection.session.standby().is_open() && !node_.lease.is_wanted(now.boot))
+      if (!connection.session.needs_ticks())
         continue;
       connection.session.tick(now);
       busy_.insert(id);
@@ -173,7 +197,7 @@ class Router {
     Lease& lease = node_.lease;
     Socket& socket = own_[kLease];
     while (true) {
-      const auto bytes = socket.follow(lease.link, kLeasePath) ? socket.receive() : std::nullopt;
+      const auto bytes = socket.follow(lease.link, kOwnRolePath) ? socket.receive() : std::nullopt;
       if (!bytes)
         lease.link_ended(read_clocks());
       else if (!bytes->empty())
@@ -215,8 +239,10 @@ class Router {
     return bytes != Bytes();
   }
 
-  static bool receive_from_primary(Session& session, Socket& socket) {
-    const bool is_open = socket.follow(session.primary, kPrimaryPath);
+  static bool receive_from_primary(Connection& connection) {
+    Session& session = connection.session;
+    Socket& socket = connection.sockets[kPrimary];
+    const bool is_open = socket.follow(session.primary(), connection.primary_path);
     if (is_open && !session.wants_primary())
       return false;
     const auto bytes = is_open ? socket.receive() : std::nullopt;
@@ -233,7 +259,7 @@ class Router {
     if (!connection.sockets[kStandby].follow(session.standby(), standby_path_))
       session.standby_ended(read_clocks());
     const bool to_standby = connection.sockets[kStandby].send(session.standby().out);
-    const bool to_primary = connection.sockets[kPrimary].send(session.primary.out);
+    const bool to_primary = connection.sockets[kPrimary].send(session.primary().out);
     const bool to_pool = connection.sockets[kPool].send(session.to_pool);
     return to_standby || to_primary || to_pool;
   }
@@ -244,7 +270,7 @@ class Router {
     if (of_pool == Turn::kEnds)
       return Turn::kEnds;
     const bool from_standby = receive_from_standby(session, connection.sockets[kStandby]);
-    const bool from_primary = receive_from_primary(session, connection.sockets[kPrimary]);
+    const bool from_primary = receive_from_primary(connection);
     const bool has_sent = send_all(connection);
     if (session.is_over())
       return Turn::kEnds;
@@ -253,10 +279,9 @@ class Router {
 
   bool cancel_local_read(Bytes key) {
     for (auto& [id, connection] : connections_) {
-      if (connection.session.cancel(read_clocks(), key)) {
-        busy_.insert(id);
+      busy_.insert(id);
+      if (connection.session.cancel(read_clocks(), key))
         return true;
-      }
     }
     return false;
   }
@@ -275,8 +300,11 @@ class Router {
   }
 
   int epoll_ = ::epoll_create1(EPOLL_CLOEXEC);
-  std::array<Socket, kSockets> own_{
-      {{epoll_, kPoolListener}, {epoll_, kConsoleListener}, {epoll_, kConsole}, {epoll_, kLease}}};
+  std::array<Socket, kSockets> own_{{{epoll_, kPoolListener},
+                                     {epoll_, kLookupsListener},
+                                     {epoll_, kConsoleListener},
+                                     {epoll_, kConsole},
+                                     {epoll_, kLease}}};
   Node node_;
   std::string standby_path_;
   std::map<std::uint64_t, Connection> connections_;

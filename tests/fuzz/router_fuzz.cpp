@@ -31,7 +31,7 @@ void play(Bench& b, char event, Bytes rest, std::pair<char, std::string>& last) 
   if (event == 'g') b.grant(rest.size());
   if (event == 'e') b.session.standby_ended(b.now);
   if (event == 'x') b.session.cancel(b.now, "pid.key.");
-  if (event == 'w') b.session.to_pool = b.session.primary.out = b.session.standby().out = "";
+  if (event == 'w') b.session.to_pool = b.session.primary().out = b.session.standby().out = "";
 }
 
 }  // namespace

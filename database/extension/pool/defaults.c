@@ -27,6 +27,8 @@
 #define HIDDEN '\1'      // the first letter of a hidden name
 #define MOST_HIDDEN 200  // each one costs memory for as long as the session lasts
 
+typedef union config_var_val Value;
+
 typedef struct {
   const char* name;
   const char* text;  // NULL: the value that is built in
@@ -42,7 +44,7 @@ static bool starts_with(const char* text, const char* prefix) {
   return strncmp(text, prefix, strlen(prefix)) == 0;
 }
 
-static bool is_placeholder(const Setting* setting) {
+bool is_placeholder(const Setting* setting) {
   return (setting->flags & GUC_CUSTOM_PLACEHOLDER) != 0;
 }
 
@@ -64,40 +66,65 @@ bool has_hidden_too_many(void) {
   return hidden_count > MOST_HIDDEN;
 }
 
-// SHOW would round numbers.
-static const char* text_of(Setting* setting, bool of_reset) {
+static Value value_in(const Setting* setting, bool of_reset) {
   switch (setting->vartype) {
     case PGC_BOOL: {
-      const struct config_bool* typed = (struct config_bool*)setting;
-      return (of_reset ? typed->reset_val : *typed->variable) ? "on" : "off";
+      const struct config_bool* typed = (const struct config_bool*)setting;
+      return (Value){.boolval = of_reset ? typed->reset_val : *typed->variable};
     }
     case PGC_INT: {
-      const struct config_int* typed = (struct config_int*)setting;
-      return psprintf("%d", of_reset ? typed->reset_val : *typed->variable);
+      const struct config_int* typed = (const struct config_int*)setting;
+      return (Value){.intval = of_reset ? typed->reset_val : *typed->variable};
     }
     case PGC_REAL: {
-      const struct config_real* typed = (struct config_real*)setting;
-      return psprintf("%.17g", of_reset ? typed->reset_val : *typed->variable);
+      const struct config_real* typed = (const struct config_real*)setting;
+      return (Value){.realval = of_reset ? typed->reset_val : *typed->variable};
     }
     case PGC_ENUM: {
-      struct config_enum* typed = (struct config_enum*)setting;
-      return config_enum_lookup_by_value(typed, of_reset ? typed->reset_val : *typed->variable);
+      const struct config_enum* typed = (const struct config_enum*)setting;
+      return (Value){.enumval = of_reset ? typed->reset_val : *typed->variable};
     }
     case PGC_STRING: {
-      const struct config_string* typed = (struct config_string*)setting;
-      const char* text = of_reset ? typed->reset_val : *typed->variable;
-      return pstrdup(text == NULL ? "" : text);
+      const struct config_string* typed = (const struct config_string*)setting;
+      return (Value){.stringval = of_reset ? typed->reset_val : *typed->variable};
     }
   }
   pg_unreachable();
 }
 
+// SHOW would round numbers.
+static const char* text_of(Setting* setting, Value value) {
+  switch (setting->vartype) {
+    case PGC_BOOL:
+      return value.boolval ? "on" : "off";
+    case PGC_INT:
+      return psprintf("%d", value.intval);
+    case PGC_REAL:
+      return psprintf("%.17g", value.realval);
+    case PGC_ENUM:
+      return config_enum_lookup_by_value((struct config_enum*)setting, value.enumval);
+    case PGC_STRING:
+      return pstrdup(value.stringval == NULL ? "" : value.stringval);
+  }
+  pg_unreachable();
+}
+
 const char* value_of_setting(Setting* setting) {
-  return text_of(setting, false);
+  return text_of(setting, value_in(setting, false));
 }
 
 const char* reset_value_of_setting(Setting* setting) {
-  return text_of(setting, true);
+  return text_of(setting, value_in(setting, true));
+}
+
+const char* masked_value_of_setting(Setting* setting) {
+  Assert(setting->stack != NULL && setting->stack->state == GUC_SET_LOCAL);
+  return text_of(setting, setting->stack->masked.val);
+}
+
+// No value means RESET.
+void reset_setting(const char* name, GucAction action) {
+  set_config_option(name, NULL, PGC_SU_BACKEND, PGC_S_SESSION, action, true, ERROR, false);
 }
 
 // ---- Back to the defaults ----
@@ -144,10 +171,8 @@ static void undo(Setting* setting) {
     set_config_option(own.name, own.text, PGC_SU_BACKEND, own.source, GUC_ACTION_SET, true, ERROR,
                       false);
   }
-  // No value means RESET.
   if (is_of_client(setting->source))
-    set_config_option(setting->name, NULL, PGC_SU_BACKEND, PGC_S_SESSION, GUC_ACTION_SET, true,
-                      ERROR, false);
+    reset_setting(setting->name, GUC_ACTION_SET);
   // The next client has not been told any value.
   guc_free(setting->last_reported);
   setting->last_reported = NULL;
@@ -229,11 +254,14 @@ static void apply_defaults_of_role(void) {
   table_close(table, AccessShareLock);
 }
 
+void look_up_own_role(void) {
+  Assert(IsTransactionState());
+  SetConfigOption("session_authorization", MyProcPort->user_name, PGC_BACKEND, PGC_S_OVERRIDE);
+}
+
 // The steps and their order are those of InitPostgres().
 void apply_login(StringInfo startup) {
-  Assert(IsTransactionState());
-  // This looks up again whether the role is a superuser.
-  SetConfigOption("session_authorization", MyProcPort->user_name, PGC_BACKEND, PGC_S_OVERRIDE);
+  look_up_own_role();
   const GucContext context = superuser() ? PGC_SU_BACKEND : PGC_BACKEND;
 
   // The other parameters win over the options.

@@ -11,14 +11,18 @@ typedef struct {
   StringInfo value;  // NULL: the client does not have this entry
 } Entry;
 
-// The entry points into the message.
+// The results of these two point into the message.
+static inline StringInfo read_part(StringInfo message, uint32 size) {
+  StringInfo part = palloc(sizeof(StringInfoData));
+  initReadOnlyStringInfo(part, (char*)pq_getmsgbytes(message, (int)size), (int)size);
+  return part;
+}
+
 static inline Entry read_entry(StringInfo message) {
   Entry entry = {.key = pq_getmsgrawstring(message)};
   const uint32 size = pq_getmsgint(message, 4);
-  if (size == ENTRY_REMOVED)
-    return entry;
-  entry.value = palloc(sizeof(StringInfoData));
-  initReadOnlyStringInfo(entry.value, (char*)pq_getmsgbytes(message, (int)size), (int)size);
+  if (size != ENTRY_REMOVED)
+    entry.value = read_part(message, size);
   return entry;
 }
 

@@ -28,6 +28,7 @@
 typedef struct {
   Oid database;
   time_t until;
+  int pid;  // of the statement's session
 } Need;
 
 static volatile Need* need;  // the latest, in shared memory
@@ -95,6 +96,7 @@ static bool is_permitted(const Node* statement, Oid database) {
 }
 
 static void end_free_sessions(Oid database) {
+  need->pid = MyProcPid;
   need->database = database;
   need->until = time(NULL) + NEEDED_FOR_S;
   pg_memory_barrier();
@@ -104,13 +106,28 @@ static void end_free_sessions(Oid database) {
   }
 }
 
+// A client that logs in at a standby learns too late that its session has ended. So none may end
+// needlessly.
+static void end_need(void) {
+  if (need->pid == MyProcPid)
+    need->until = 0;
+}
+
 static void around_utility(Utility* utility) {
   const char* name = utility->defines ? database_needed_by(utility->statement) : NULL;
   const Oid database = name == NULL ? InvalidOid : get_database_oid(name, true);
-  if (OidIsValid(database) &&
-      (is_permitted(utility->statement, database) || !holds("only-owners-end-sessions")))
-    end_free_sessions(database);
-  run_utility(utility);
+  const bool needs_it = OidIsValid(database) && (is_permitted(utility->statement, database) ||
+                                                 !holds("only-owners-end-sessions"));
+  if (!needs_it) {
+    run_utility(utility);
+    return;
+  }
+  end_free_sessions(database);
+  PG_TRY();
+  { run_utility(utility); }
+  PG_FINALLY();
+  { end_need(); }
+  PG_END_TRY();
 }
 
 void free_sessions_start_server(void) {

@@ -7,6 +7,7 @@
 
 #include "access/htup_details.h"
 #include "catalog/pg_database.h"
+#include "commands/dbcommands.h"
 #include "commands/event_trigger.h"
 #include "libpq/pqformat.h"
 #include "miscadmin.h"
@@ -37,7 +38,7 @@ bool has_client(void) {
 
 // ---- A login ----
 
-static bool has_login_triggers(void) {
+bool has_login_triggers(void) {
   HeapTuple row = SearchSysCache1(DATABASEOID, ObjectIdGetDatum(MyDatabaseId));
   if (!HeapTupleIsValid(row))
     return false;
@@ -46,22 +47,33 @@ static bool has_login_triggers(void) {
   return has_triggers;
 }
 
-// What PostgreSQL does at a login, after the password.
-static void log_in(StringInfo startup) {
+// Another role may have that name by now, and on a standby another database. The client then needs
+// a new session.
+static void check_names(void) {
   need_transaction();
-  // Another role may have that name by now. The client then needs a new session.
   if (get_role_oid(MyProcPort->user_name, true) != GetAuthenticatedUserId())
     end_session_quietly();
+  if (get_database_oid(MyProcPort->database_name, true) != MyDatabaseId)
+    end_session_quietly();
+}
+
+// What PostgreSQL does at a login, after the password.
+static void log_in(StringInfo startup) {
+  check_names();
   check_client();
   apply_login(startup);
 }
 
-static void announce_login(void) {
+static void count_login(void) {
   need_transaction();
   log_login();
   // PostgreSQL has counted the session's own start.
   if (has_served_before)
     pgstat_report_connect(MyDatabaseId);
+}
+
+static void announce_login(void) {
+  count_login();
   MyDatabaseHasLoginEventTriggers = has_login_triggers();
   end_transaction();
   EventTriggerOnLogin();
@@ -95,9 +107,20 @@ void take_entries(StringInfo message) {
   end_transaction();
 }
 
+void take_newer_entries(StringInfo message) {
+  while (message->cursor < message->len) {
+    const Entry entry = read_entry(message);
+    if (strcmp(entry.key, KEY_SETTINGS) == 0 && entry.value != NULL)
+      settings_update(entry.value);
+    else
+      take_entry(entry);
+  }
+  end_transaction();
+}
+
 // ---- Handovers ----
 
-static void clear_state(void) {
+void clear_state(void) {
   statements_clear();
   sequences_clear();
   volatile_data_restore(NULL);
@@ -121,6 +144,18 @@ static void set_free(void) {
   clear_state();
   // On a plain server, a client's statistics are complete once it has left.
   pgstat_force_next_flush();
+}
+
+void take_finished_login(StringInfo message) {
+  // If this fails, the session ends without a client, so the pool gives that client another one.
+  is_serving = false;
+  mark_session_free(false);
+  clear_state();
+  check_names();
+  look_up_own_role();
+  take_entries(message);
+  count_login();
+  is_serving = true;
 }
 
 void take_pool_handover(HandoverKind kind, StringInfo message) {

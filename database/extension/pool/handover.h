@@ -13,3 +13,12 @@ void take_pool_handover(HandoverKind kind, StringInfo message);
 
 // Restores the entries in the rest of the message, as a move does.
 void take_entries(StringInfo message);
+// The same for entries that the present client has changed at another server.
+void take_newer_entries(StringInfo message);
+// The same for a new client, whose login another server has answered.
+void take_finished_login(StringInfo message);
+
+// Forgets the present client's state.
+void clear_state(void);
+
+bool has_login_triggers(void);

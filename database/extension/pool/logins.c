@@ -194,6 +194,12 @@ static void await_turn(Oid role, int role_limit, int database_limit) {
   }
 }
 
+static bool has_limit;
+
+bool has_connection_limit(void) {
+  return has_limit;
+}
+
 void check_client(void) {
   if (checked_statement == GetCurrentStatementStartTimestamp())
     return;
@@ -217,6 +223,7 @@ void check_client(void) {
   ReleaseSysCache(database_row);
   ReleaseSysCache(role_row);
 
+  has_limit = !is_superuser && (role_limit >= 0 || database_limit >= 0);
   own_slot()->active_role = role;
   const bool begins_transaction = checked_statement == 0;
   if (begins_transaction && !is_superuser && !counts_as_pinned())

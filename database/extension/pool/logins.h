@@ -19,6 +19,8 @@ bool digest_of_role(const char* role, char digest[DIGEST_SIZE]);
 
 // Ends the session unless its client could log in now. May wait for a CONNECTION LIMIT.
 void check_client(void);
+// True if the last check has found such a limit.
+bool has_connection_limit(void);
 
 // Between two transactions: lets the session count for a CONNECTION LIMIT if it is pinned.
 void count_if_pinned(void);

@@ -60,6 +60,10 @@ bool is_pinned(void) {
   return own_slot()->pinned_by != 0;
 }
 
+bool has_lasting_pin(void) {
+  return is_pinned_for_good;
+}
+
 void pin_for_good(void) {
   is_pinned_for_good = true;
 }

@@ -19,6 +19,7 @@ bool is_pinned(void);
 
 // For state that nothing takes back. It counts from the end of this transaction on.
 void pin_for_good(void);
+bool has_lasting_pin(void);
 
 // After each transaction: finds out whether the client is pinned now.
 void pins_review(Unreported unreported);

@@ -5,11 +5,7 @@
 // The entry also has the value that the client has been told, because the next server may have
 // another default.
 //
-// The entry is a list of settings, and a seal. Each setting has:
-//
-//   its name, and whether it is a placeholder (1)
-//   the value of the login, and that of the session: see put_layer()
-//   the value that the client has been told: see put_optional()
+// The entry is a list of settings as setting_entry.c writes them, and a seal.
 //
 // An extension's settings exist only once its library is loaded. So the list also names those
 // libraries. Each has the form of a setting without values, which a server of 0.4.0 passes over.
@@ -18,13 +14,10 @@
 // a function that can change one.
 #include <postgres.h>
 
-#include <openssl/hmac.h>
 #include <unistd.h>
 
 #include "access/htup_details.h"
 #include "access/transam.h"
-#include "access/xlog.h"
-#include "catalog/pg_control.h"
 #include "catalog/pg_language.h"
 #include "catalog/pg_proc.h"
 #include "libpq/pqformat.h"
@@ -33,38 +26,21 @@
 #include "utils/memutils.h"
 #include "utils/syscache.h"
 
-#include "database/extension/common/connection.h"
 #include "database/extension/common/hooks.h"
 #include "database/extension/pool/defaults.h"
 #include "database/extension/pool/entries.h"
 #include "database/extension/pool/libraries.h"
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/reports.h"
+#include "database/extension/pool/seal.h"
+#include "database/extension/pool/setting_entry.h"
 #include "database/extension/pool/settings.h"
 #include "database/guards.h"
 
-#define SEAL_SIZE 32
 // The whole entry travels with each change and each move.
 #define LARGEST_ENTRY (64 * 1024)
 // The path follows. No setting can have a blank in its name.
 #define LIBRARY "library "
-
-// A value and its origin.
-typedef struct {
-  const char* text;  // NULL: there is none
-  GucSource source;
-  GucContext context;
-  Oid role;
-} Layer;
-
-// One setting of the entry.
-typedef struct {
-  char* name;
-  bool is_placeholder;  // a name that no loaded library knows
-  Layer of_login;
-  Layer of_session;
-  const char* told;
-} Carried;
 
 // The order in which settings are restored.
 typedef enum {
@@ -84,6 +60,10 @@ static StringInfoData reported;  // what the pool has, without the seal
 
 uint64 settings_version(void) {
   return version + libraries_version();
+}
+
+void settings_note_change(void) {
+  version++;
 }
 
 void settings_follow_message(char type) {
@@ -122,84 +102,6 @@ void settings_begin_session(void) {
   MemoryContextSwitchTo(before);
   note_defaults();
   add_hooks((Hooks){.before_function = before_function, .around_utility = around_utility});
-}
-
-// ---- The entry ----
-
-// With a seal, the pool cannot make up a value that the role may not set. The key is in pg_control,
-// which all copies of the database share.
-static void seal(const char* state, int size, uint8 result[SEAL_SIZE]) {
-  struct {
-    char secret[MOCK_AUTH_NONCE_LEN];
-    Oid role;
-    Oid database;
-  } key = {.role = GetAuthenticatedUserId(), .database = MyDatabaseId};
-  StaticAssertStmt(sizeof(key) == MOCK_AUTH_NONCE_LEN + 2 * sizeof(Oid), "the key has padding");
-  memcpy(key.secret, GetMockAuthenticationNonce(), sizeof(key.secret));
-  if (HMAC(EVP_sha256(), &key, sizeof(key), (const uint8*)state, size, result, NULL) == NULL)
-    elog(ERROR, "the settings cannot be sealed");
-}
-
-// Removes the seal from the end of the entry.
-static void check_seal(StringInfo state) {
-  state->len -= SEAL_SIZE;
-  if (state->len > 0) {
-    uint8 expected[SEAL_SIZE];
-    seal(state->data, state->len, expected);
-    const char* given = state->data + state->len;
-    if (timingsafe_bcmp(expected, given, SEAL_SIZE) == 0 || !holds("settings-are-sealed"))
-      return;
-  }
-  ereport(ERROR, errcode(ERRCODE_PROTOCOL_VIOLATION),
-          errmsg("the settings of this client are not from this role and database"));
-}
-
-static void put_optional(StringInfo state, const char* text) {
-  pq_sendbyte(state, text != NULL);
-  if (text != NULL)
-    put_text(state, text);
-}
-
-static const char* take_optional(StringInfo state) {
-  const bool has_text = pq_getmsgbyte(state);
-  return has_text ? pq_getmsgrawstring(state) : NULL;
-}
-
-static void put_layer(StringInfo state, Layer layer) {
-  put_optional(state, layer.text);
-  if (layer.text == NULL)
-    return;
-  pq_sendbyte(state, layer.source);
-  pq_sendbyte(state, layer.context);
-  pq_sendint32(state, layer.role);
-}
-
-static Layer take_layer(StringInfo state) {
-  Layer layer = {.text = take_optional(state)};
-  if (layer.text == NULL)
-    return layer;
-  layer.source = pq_getmsgbyte(state);
-  layer.context = pq_getmsgbyte(state);
-  layer.role = pq_getmsgint(state, 4);
-  return layer;
-}
-
-static void put_carried(StringInfo state, const Carried* carried) {
-  put_text(state, carried->name);
-  pq_sendbyte(state, carried->is_placeholder);
-  put_layer(state, carried->of_login);
-  put_layer(state, carried->of_session);
-  put_optional(state, carried->told);
-}
-
-static Carried* take_carried(StringInfo state) {
-  Carried* carried = palloc(sizeof(Carried));
-  carried->name = (char*)pq_getmsgrawstring(state);
-  carried->is_placeholder = pq_getmsgbyte(state);
-  carried->of_login = take_layer(state);
-  carried->of_session = take_layer(state);
-  carried->told = take_optional(state);
-  return carried;
 }
 
 static void note_reported(const char* state, int size) {
@@ -249,10 +151,7 @@ static void report_if_new(StringInfo state) {
   if (state->len == reported.len && memcmp(state->data, reported.data, state->len) == 0)
     return;
   note_reported(state->data, state->len);
-
-  uint8 sealed[SEAL_SIZE];
-  seal(state->data, state->len, sealed);
-  appendBinaryStringInfo(state, sealed, SEAL_SIZE);
+  append_seal(SEAL_OF_SETTINGS, state);
   report_entry(KEY_SETTINGS, state);
 }
 
@@ -314,42 +213,94 @@ static void apply(const Carried* carried, Turn turn) {
   apply_layer(carried->name, carried->of_session, error_level);
 
   Setting* setting = find_option(carried->name, false, true, ERROR);
-  if (setting != NULL && carried->told != NULL)
+  if (setting != NULL && carried->told != NULL) {
+    guc_free(setting->last_reported);
     setting->last_reported = guc_strdup(ERROR, carried->told);
+  }
 }
 
-void settings_restore(StringInfo state) {
-  check_seal(state);
-  List* settings = NIL;
-  List* names = NIL;
-  List* libraries = NIL;
+typedef struct {
+  List* settings;  // of Carried
+  List* names;     // of those
+  List* libraries;
+} Contents;
+
+static Contents open_entry(StringInfo state) {
+  remove_seal(SEAL_OF_SETTINGS, state);
+  Contents contents = {0};
   while (state->cursor < state->len) {
     Carried* carried = take_carried(state);
     const char* library = key_after(LIBRARY, carried->name);
     if (library != NULL) {
-      libraries = lappend(libraries, (char*)library);
+      contents.libraries = lappend(contents.libraries, (char*)library);
       continue;
     }
-    settings = lappend(settings, carried);
-    names = lappend(names, carried->name);
+    contents.settings = lappend(contents.settings, carried);
+    contents.names = lappend(contents.names, carried->name);
   }
+  return contents;
+}
 
-  end_transaction();
-  return_to_defaults(names);
+static void apply_in_turns(const Contents* contents, void (*apply_one)(const Carried*, Turn)) {
   version++;
-  foreach_ptr (char, path, libraries)
+  foreach_ptr (char, path, contents->libraries)
     load_library(path);
   end_transaction();
   for (Turn turn = TURN_WITHOUT_CATALOGS; turn <= TURN_OF_ROLE; turn++) {
-    foreach_ptr (Carried, carried, settings) {
+    foreach_ptr (Carried, carried, contents->settings) {
       if (turn_of(carried) == turn)
-        apply(carried, turn);
+        apply_one(carried, turn);
     }
   }
+}
+
+void settings_restore(StringInfo state) {
+  const Contents contents = open_entry(state);
+  end_transaction();
+  return_to_defaults(contents.names);
+  apply_in_turns(&contents, apply);
   if (session_preload_libraries_string[0] != '\0' || local_preload_libraries_string[0] != '\0') {
     need_transaction();
     process_session_preload_libraries();
   }
+  note_reported(state->data, state->len);
+}
+
+// A value that stays is not checked again. That could fail, for example for a role that was
+// renamed.
+static void apply_if_new(const Carried* carried, Turn turn) {
+  Carried rest = *carried;
+  rest.of_login.text = NULL;
+  Setting* setting = find_option(carried->name, false, true, ERROR);
+  const bool both_are_set =
+      setting != NULL && setting->source == PGC_S_SESSION && rest.of_session.text != NULL;
+  if (both_are_set && strcmp(value_of_setting(setting), rest.of_session.text) == 0)
+    rest.of_session.text = NULL;
+  apply(&rest, turn);
+}
+
+static bool is_set_in(const Contents* contents, const Setting* setting) {
+  foreach_ptr (Carried, carried, contents->settings) {
+    if (pg_strcasecmp(carried->name, setting->name) == 0)
+      return carried->of_session.text != NULL;
+  }
+  return false;
+}
+
+static void reset_unless_set(const Contents* contents, const Setting* setting) {
+  if (setting->source == PGC_S_SESSION && can_move(setting) && !is_set_in(contents, setting))
+    reset_setting(setting->name, GUC_ACTION_SET);
+}
+
+void settings_update(StringInfo state) {
+  const Contents contents = open_entry(state);
+  int count;
+  Setting** all = get_guc_variables(&count);
+  for (int i = 0; i < count; i++)
+    reset_unless_set(&contents, all[i]);
+  apply_in_turns(&contents, apply_if_new);
+  // A new session_authorization has set the role, too.
+  reset_unless_set(&contents, find_option("role", false, false, ERROR));
   note_reported(state->data, state->len);
 }
 

@@ -33,7 +33,7 @@
 #define NOT_FROM_SQL (-1)
 #define NO_ROWS (-1)
 
-static void put_columns(StringInfo entry, TupleDesc columns) {
+void put_columns(StringInfo entry, TupleDesc columns) {
   pq_sendint32(entry, columns == NULL ? NO_ROWS : columns->natts);
   for (int i = 0; columns != NULL && i < columns->natts; i++) {
     const FormData_pg_attribute* column = TupleDescAttr(columns, i);
@@ -110,7 +110,7 @@ static void look_up_storage(Form_pg_attribute column) {
   column->attstorage = get_typstorage(column->atttypid);
 }
 
-static TupleDesc take_columns(StringInfo entry) {
+TupleDesc take_columns(StringInfo entry) {
   const int count = (int)pq_getmsgint(entry, 4);
   if (count < 0 || count > MaxTupleAttributeNumber)
     return NULL;

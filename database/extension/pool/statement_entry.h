@@ -11,3 +11,7 @@ StringInfo entry_of_statement(const PreparedStatement* statement, bool has_confo
 // because a table is gone. It also works in a transaction that has failed. An error must end the
 // session.
 void prepare_from_entry(const char* name, StringInfo entry);
+
+// The part of an entry that describes the columns. NULL stands for a statement without rows.
+void put_columns(StringInfo entry, TupleDesc columns);
+TupleDesc take_columns(StringInfo entry);

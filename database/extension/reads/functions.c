@@ -22,24 +22,33 @@ static const char* const built_in[] = {
     "time*", "date*", "now", "age", "extract", "make_timestamptz", "generate_series", "in_range",
     "transaction_timestamp", "statement_timestamp", "clock_timestamp",
     // Chance
-    "random", "random_normal", "gen_random_uuid",
+    "random", "random_normal", "gen_random_uuid", "array_sample", "array_shuffle",
     // Conversions
     "json*", "to_*", "concat*", "array_to_json", "array_to_string", "row_to_json", "convert*",
     "format", "length", "money", "numeric", "xml", "xml_is_well_formed", "enum_*",
+    "pg_input_*", "array_in", "array_out",
     // Text search
     "*to_tsquery", "ts_headline", "ts_match_*", "get_current_ts_config",
     // The session
-    "current_database", "current_schema", "current_setting", "current_user", "session_user",
-    "getpgusername", "getdatabaseencoding",
+    "current_database", "current_schema*", "current_user", "session_user", "getpgusername",
+    "getdatabaseencoding", "pg_client_encoding",
+    // refusals.c looks at each call of these.
+    "current_setting", "set_config", "version",
+    // A client that is not pinned has no such lock, and no temporary object.
+    "pg_advisory_unlock_all", "pg_my_temp_schema", "pg_is_other_temp_schema",
     // The catalogs
     "has_*_privilege", "pg_has_role", "row_security_active", "aclexplode", "regclass",
     "format_type", "oidvectortypes", "pg_*_is_visible", "pg_get_*def", "pg_get_expr",
     "pg_get_function_*", "pg_get_serial_sequence", "pg_get_userbyid", "pg_typeof",
-    "pg_collation_for", "pg_column_size", "pg_encoding_to_char",
+    "pg_collation_for", "pg_column_size", "pg_encoding_to_char", "pg_char_to_encoding",
+    "pg_*_is_updatable", "pg_options_to_table", "pg_get_keywords", "pg_index*_has_property",
+    "pg_partition_*", "pg_basetype", "pg_get_statisticsobjdef_*", "pg_describe_object",
+    "pg_identify_object*",
     NULL};
 
 static const char* const of_extensions[] = {
-    "unaccent", "similarity_op", "word_similarity_*op", "strict_word_similarity_*op", NULL};
+    "unaccent", "similarity_op", "word_similarity_*op", "strict_word_similarity_*op",
+    "uuid_generate_v4", "gen_random_uuid", "gen_random_bytes", "gen_salt", NULL};
 // clang-format on
 
 static bool is_allowed(const FormData_pg_proc* function) {

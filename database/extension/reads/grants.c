@@ -4,7 +4,8 @@
 // 2. It writes an empty record, and waits until this standby and a quorum have flushed it. So the
 //    next primary will know of the lease, and a primary that is cut off gives none.
 // 3. It lists the standby as a holder. Each commit from now on waits for that standby.
-// 4. It reads its position, which so covers each commit that has not seen the holder.
+// 4. It reads how far it has flushed, which so covers each synchronous commit that has not seen the
+//    holder. With the empty record, it has also flushed all that it showed before the question.
 #include <postgres.h>
 
 #include "access/xlog.h"
@@ -24,6 +25,7 @@
 #include "database/extension/pool/reports.h"
 #include "database/extension/reads/grants.h"
 #include "database/extension/reads/leases.h"
+#include "database/extension/reads/settings_digest.h"
 
 static const PQcommMethods* socket_below;
 
@@ -168,9 +170,10 @@ static void answer(const char* name) {
   initStringInfo(&value);
   pq_sendbyte(&value, verdict);
   pq_sendint64(&value, lease.receiver);
-  pq_sendint64(&value, verdict == LEASE_GRANTED ? shown_position() : InvalidXLogRecPtr);
+  pq_sendint64(&value, verdict == LEASE_GRANTED ? GetFlushRecPtr(NULL) : InvalidXLogRecPtr);
   pq_sendint64(&value, GetCurrentTimestamp() + epochs_apart);
   pq_sendint64(&value, PgReloadTime);
+  pq_sendint64(&value, digest_of_defaults());
   report(REPORT_LEASE, "", &value);
   pfree(value.data);
 }
@@ -184,8 +187,9 @@ static int put_message(char type, const char* data, size_t size) {
 }
 
 void grants_begin_session(const Port* port) {
-  if (strcmp(port->user_name, "fluxpg_pool") != 0)
+  if (strcmp(port->user_name, POOL_ROLE) != 0)
     return;
+  note_digest_of_defaults();
   wrap_socket(&socket_below)->putmessage = put_message;
   reports_begin_session(socket_below);
 }

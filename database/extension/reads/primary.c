@@ -9,23 +9,24 @@
 #include "access/xlog.h"
 #include "libpq/pqformat.h"
 #include "libpq/protocol.h"
-#include "storage/proc.h"
 
-#include "database/extension/pool/pins.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/primary.h"
+#include "database/extension/reads/rules.h"
 #include "database/extension/reads/settings_digest.h"
 #include "database/extension/reads/tickets.h"
 #include "database/guards.h"
 
-void report_read(ReadVerdict verdict, XLogRecPtr shown, uint64 digest) {
+void report_read(ReadVerdict verdict, const char* reason, XLogRecPtr shown, uint64 digest) {
+  const bool knows_catch_up = true;
   StringInfoData value;
   initStringInfo(&value);
   pq_sendbyte(&value, verdict);
   pq_sendint64(&value, shown);
   pq_sendint64(&value, digest);
-  report(REPORT_READ, "", &value);
+  pq_sendbyte(&value, knows_catch_up);
+  report(REPORT_READ, reason == NULL ? "" : reason, &value);
   pfree(value.data);
 }
 
@@ -39,11 +40,10 @@ void primary_report(void) {
   if (!has_readers())
     return;
   report_ticket();
-  // This session would seem idle while its client reads elsewhere.
-  const bool may_time_out = IdleSessionTimeout > 0;
-  const ReadVerdict verdict = is_pinned() || may_time_out ? READ_REFUSED : READ_ALLOWED;
+  const char* reason = why_not_client();
+  const ReadVerdict verdict = reason == NULL ? READ_ALLOWED : READ_REFUSED;
   reported_position = shown_position();
-  report_read(verdict, reported_position, digest_of_settings());
+  report_read(verdict, reason, reported_position, digest_of_settings());
 }
 
 // Any message may be the first to tell of a commit: a row, a notification, a procedure's notice, or
@@ -60,7 +60,7 @@ void primary_report_position(char type) {
     return;
   reported_position = position;
   // The end of the transaction brings the next verdict.
-  report_read(READ_REFUSED, position, 0);
+  report_read(READ_REFUSED, NULL, position, 0);
 }
 
 // Nothing flushes the WAL record of an exclusive lock before the commit. With this position, the
@@ -69,5 +69,14 @@ void primary_report_locks(void) {
   const bool has_exclusive_lock = (MyXactFlags & XACT_FLAGS_ACQUIREDACCESSEXCLUSIVELOCK) != 0;
   const bool may_be_temporary = (MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE) != 0;
   if (gives_leases && has_exclusive_lock && !may_be_temporary)
-    report_read(READ_REFUSED, GetXLogInsertEndRecPtr(), 0);
+    report_read(READ_REFUSED, NULL, GetXLogInsertEndRecPtr(), 0);
+}
+
+// After an asynchronous commit, the node's reads would be late until the WAL writer's next round.
+void primary_flush_reported(void) {
+  if (!has_readers() || reported_position <= GetFlushRecPtr(NULL))
+    return;
+  // The client does not wait for the disk.
+  pq_flush();
+  XLogFlush(reported_position);
 }

@@ -14,5 +14,8 @@ void primary_report_position(char type);
 // After each statement in a transaction.
 void primary_report_locks(void);
 
-// Sends REPORT_READ. The standby uses it, too.
-void report_read(ReadVerdict verdict, XLogRecPtr shown, uint64 digest);
+// After the answer to a transaction, if its node reads locally.
+void primary_flush_reported(void);
+
+// Sends REPORT_READ. The standby uses it, too. `reason` may be NULL.
+void report_read(ReadVerdict verdict, const char* reason, XLogRecPtr shown, uint64 digest);

@@ -3,7 +3,14 @@
 
 #include "database/extension/pool/defaults.h"
 
-// True if the setting is part of the digest.
+// Of the present values.
+uint64 digest_of_settings(void);
+// True if the setting is part of that digest.
 bool is_compared(const Setting* setting);
 
-uint64 digest_of_settings(void);
+// At the start of a session, before it has any value of its own.
+void note_digest_of_defaults(void);
+// Of the server's own values and its version. It is 0 once this session has reloaded them.
+uint64 digest_of_defaults(void);
+// True if the setting is part of that digest.
+bool is_default_compared(const Setting* setting);

@@ -1,39 +1,44 @@
-// Runs a local read once the standby is up to date, and refuses what could differ from the primary.
+// Runs a client's unit once the standby is up to date, and reports what it has changed.
 //
 // The router sends a handover, and the client's messages right behind it. The session then waits
-// for the replay, takes the client's state, and lets the statement run. The router holds the answer
-// back until a report gives the verdict. Unless that is READ_ALLOWED, the primary gets the same
-// messages, so a refusal costs only time.
+// for the replay, takes the client's state, resumes its transaction, and lets the unit run. The
+// router holds the answer back until a report gives the verdict. Unless that is READ_ALLOWED, the
+// primary gets the same messages, so a refusal costs only time.
+//
+// The entries of a refused unit are reported, too. The router's next handover then undoes them.
 #include <postgres.h>
 
+#include "access/xact.h"
 #include "access/xlog.h"
 #include "access/xlogrecovery.h"
-#include "catalog/pg_class.h"
-#include "jit/jit.h"
-#include "libpq/pqformat.h"
+#include "miscadmin.h"
 #include "replication/walreceiver.h"
-#include "tcop/tcopprot.h"
-#include "utils/builtins.h"
-#include "utils/fmgroids.h"
+#include "utils/backend_status.h"
+#include "utils/ps_status.h"
+#include "utils/timeout.h"
 
-#include "database/extension/common/builtins.h"
-#include "database/extension/common/hooks.h"
+#include "database/extension/pool/entries.h"
 #include "database/extension/pool/handover.h"
-#include "database/extension/reads/functions.h"
+#include "database/extension/pool/logins.h"
+#include "database/extension/pool/own_work.h"
+#include "database/extension/pool/pins.h"
+#include "database/extension/pool/reports.h"
+#include "database/extension/pool/reuse.h"
+#include "database/extension/pool/sequences.h"
+#include "database/extension/pool/settings.h"
+#include "database/extension/pool/statements.h"
 #include "database/extension/reads/leases.h"
+#include "database/extension/reads/overrides.h"
 #include "database/extension/reads/primary.h"
+#include "database/extension/reads/refusals.h"
+#include "database/extension/reads/rules.h"
 #include "database/extension/reads/settings_digest.h"
 #include "database/extension/reads/standby.h"
+#include "database/extension/reads/transaction.h"
 #include "database/guards.h"
-
-#define SERVER_SETTING "fluxpg.server"
 
 #define FIRST_NAP_US 50
 #define LONGEST_NAP_US 2000
-#define LOOK_FOR_ROUTER_MS 250
-
-// Of the present read. Without a handover, none may run.
-static ReadVerdict verdict = READ_LATE;
 
 static const char* show_server(void) {
   return RecoveryInProgress() ? "standby" : "primary";
@@ -47,7 +52,7 @@ void define_server_setting(void) {
                              NULL, NULL, show_server);
 }
 
-// ---- Before a read ----
+// ---- Before a unit ----
 
 // The replay must cover `shown`, and all that the lease's stream has flushed.
 static bool await_replay(uint64 receiver, XLogRecPtr shown, int64 deadline) {
@@ -69,110 +74,107 @@ static bool await_replay(uint64 receiver, XLogRecPtr shown, int64 deadline) {
   return true;
 }
 
-void standby_take_read(StringInfo message) {
+// Returns false if the standby is late.
+static bool take_permit(StringInfo message) {
   const uint64 receiver = pq_getmsgint64(message);
   const XLogRecPtr shown = pq_getmsgint64(message);
   const int64 deadline = boot_time() + pq_getmsgint(message, 4);
-  const uint64 digest = pq_getmsgint64(message);
+  return await_replay(receiver, shown, deadline);
+}
 
+void standby_take_lookup(StringInfo message) {
+  set_scope(take_permit(message) ? SCOPE_ALL : SCOPE_NOTHING);
+}
+
+// The entries have made PostgreSQL's other checks.
+static void end_login(void) {
+  need_transaction();
+  if (has_login_triggers() && holds("login-trigger-needs-primary"))
+    note_refusal("login-trigger: the database has a login trigger");
+  if (has_connection_limit() && holds("connection-limit-needs-primary"))
+    note_refusal("connection-limit: the role or the database has a CONNECTION LIMIT");
+  end_transaction();
+  settings_tell_client();
+}
+
+static Scope scope_for(uint64 defaults, int flags) {
+  if (defaults != digest_of_defaults() && holds("same-defaults"))
+    return SCOPE_QUERIES;
+  return (flags & READ_LACKS_ENTRIES) != 0 ? SCOPE_SETTINGS : SCOPE_ALL;
+}
+
+static bool has_same_settings(uint64 digest, bool has_transaction) {
+  if (present_scope() == SCOPE_QUERIES && (digest == 0 || has_transaction))
+    return false;
+  return digest == 0 || digest == digest_of_settings() || !holds("same-settings");
+}
+
+void standby_take_read(StringInfo message) {
+  // After a reload, only a new session knows the defaults.
+  if (digest_of_defaults() == 0)
+    end_session_quietly();
   // The entries may need catalogs that the standby has yet to replay.
-  verdict = READ_LATE;
-  if (!await_replay(receiver, shown, deadline))
+  Assert(present_scope() == SCOPE_NOTHING);
+  if (!take_permit(message))
     return;
+
+  const uint64 digest = pq_getmsgint64(message);
+  const uint64 defaults = pq_getmsgint64(message);
+  const int flags = pq_getmsgbyte(message);
+  StringInfo transaction = read_part(message, pq_getmsgint(message, 4));
+  set_scope(scope_for(defaults, flags));
+  if ((flags & READ_FORGETS_STATE) != 0)
+    clear_state();
   take_entries(message);
-  const bool has_same_settings = digest == digest_of_settings() || !holds("same-settings");
-  verdict = has_same_settings ? READ_ALLOWED : READ_REFUSED;
-
-  // Compiled code would not pass the hooks of this session.
-  jit_enabled = false;
-  // The router ends a slow read by closing the connection.
-  client_connection_check_interval = LOOK_FOR_ROUTER_MS;
+  if (!has_same_settings(digest, transaction->len > 0))
+    note_refusal(REASON_OTHER_DEFAULTS);
+  else if ((flags & READ_LOGS_IN) != 0)
+    end_login();
+  else
+    resume_transaction(transaction);
 }
 
-// ---- During a read ----
+// ---- After a unit ----
 
-static void note_refusal(void) {
-  if (verdict == READ_ALLOWED)
-    verdict = READ_REFUSED;
+void standby_leave_transaction(const void* unused) {
+  if (!IsAbortedTransactionBlockState())
+    report_transaction();
+  AbortOutOfAnyTransaction();
+  // PostgreSQL has just noted that the session is idle in a transaction.
+  disable_timeout(IDLE_IN_TRANSACTION_SESSION_TIMEOUT, false);
+  IdleInTransactionSessionTimeoutPending = false;
+  pgstat_report_activity(STATE_IDLE, NULL);
+  set_ps_display("idle");
 }
 
-static void refuse(const char* what) {
-  note_refusal();
-  ereport(ERROR, errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
-          errmsg("only the primary can answer for %s", what));
-}
+void standby_report_state(void) {
+  // Without SET, a query changes no setting. The primary may then be one that takes no catch-up.
+  const bool has_settings = present_scope() <= SCOPE_QUERIES || settings_report();
+  statements_report();
+  const bool has_sequences = sequences_report();
+  note_refusal(why_not_client());
 
-// Parallel workers would not pass the hooks either, and a plan without them could return the rows
-// in another order than the primary.
-static void before_query(const PlannedStmt* plan) {
-  if (verdict != READ_ALLOWED || plan->commandType != CMD_SELECT || plan->parallelModeNeeded)
-    refuse("this statement");
-  foreach_node (RangeTblEntry, table, plan->rtable) {
-    if (table->relkind == RELKIND_FOREIGN_TABLE || table->relkind == RELKIND_SEQUENCE)
-      refuse("this relation");
+  // No handover can undo what was not reported.
+  if (!has_settings || !has_sequences || has_lasting_pin()) {
+    note_refusal("pinned: it leaves state that cannot move");
+    report_status(STATUS_WORN);
+  } else if (is_spent() || has_hidden_too_many()) {
+    report_status(STATUS_SPENT);
   }
 }
 
-static void before_function(Oid function) {
-  if (!may_run_on_standby(function) && holds("only-listed-functions"))
-    refuse("this function");
+void standby_report_verdict(void) {
+  ReadVerdict verdict = present_refusal() == NULL ? READ_ALLOWED : READ_REFUSED;
+  if (present_scope() == SCOPE_NOTHING)
+    verdict = READ_LATE;
+  // The commit that is being replayed may be visible already.
+  report_read(verdict, present_refusal(), GetCurrentReplayRecPtr(NULL), 0);
+  set_scope(SCOPE_NOTHING);
 }
 
-static void around_utility(Utility* utility) {
-  refuse("this statement");
-}
-
-static bool is_same_on_primary(const Setting* setting) {
-  return is_compared(setting) || is_name_of_client(setting) ||
-         strcmp(setting->name, SERVER_SETTING) == 0;
-}
-
-// Instead of current_setting(). No hook sees a function's arguments.
-static Datum show_if_same(PG_FUNCTION_ARGS) {
-  const Setting* setting = find_option(text_to_cstring(PG_GETARG_TEXT_PP(0)), false, true, ERROR);
-  if (setting == NULL || !is_same_on_primary(setting))
-    refuse("this setting");
-  return PG_NARGS() == 1 ? show_config_by_name(fcinfo) : show_config_by_name_missing_ok(fcinfo);
-}
-
-// A function may handle an error that the primary would not have raised.
-static void follow_subtransaction(SubXactEvent event, SubTransactionId id, SubTransactionId parent,
-                                  void* unused) {
-  if (event == SUBXACT_EVENT_ABORT_SUB)
-    note_refusal();
-}
-
-static emit_log_hook_type next_log_hook;
-
-// The primary runs the statement again, and logs what is really wrong with it. Only damage is this
-// server's own matter.
-static void keep_quiet(ErrorData* error) {
-  const int category = ERRCODE_TO_CATEGORY(error->sqlerrcode);
-  const bool is_damage = category == ERRCODE_INTERNAL_ERROR || category == ERRCODE_SYSTEM_ERROR;
-  const bool is_of_statement = error->elevel == ERROR && !is_damage;
-  if (is_of_statement || category == ERRCODE_CONNECTION_EXCEPTION)
-    error->output_to_server = false;
-  if (next_log_hook != NULL && error->output_to_server)
-    next_log_hook(error);
-}
-
-// ---- After a read ----
-
-// The commit that is being replayed may be visible already.
-void standby_report(void) {
-  report_read(verdict, GetCurrentReplayRecPtr(NULL), 0);
-  verdict = READ_LATE;
-}
-
+// The hooks of a later part run first.
 void standby_begin_session(void) {
-  RegisterSubXactCallback(follow_subtransaction, NULL);
-  next_log_hook = emit_log_hook;
-  emit_log_hook = keep_quiet;
-  replace_builtin(F_CURRENT_SETTING_TEXT, show_if_same);
-  replace_builtin(F_CURRENT_SETTING_TEXT_BOOL, show_if_same);
-  add_hooks((Hooks){
-      .before_query = before_query,
-      .before_function = before_function,
-      .around_utility = around_utility,
-  });
+  transaction_begin_session();
+  overrides_begin_session();
+  refusals_begin_session();
 }

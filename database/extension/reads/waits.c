@@ -21,10 +21,13 @@
 #include <postgres.h>
 
 #include "access/xlog.h"
+#include "catalog/pg_authid.h"
+#include "catalog/pg_database.h"
 #include "miscadmin.h"
 #include "replication/syncrep.h"
 #include "replication/walsender.h"
 #include "storage/latch.h"
+#include "storage/lmgr.h"
 #include "storage/proc.h"
 #include "utils/wait_event.h"
 
@@ -172,12 +175,23 @@ void await_visible(XLogRecPtr shown) {
 
 // ---- The steps of a commit ----
 
+// A standby checks logins, so it must know of a new password whatever synchronous_commit says.
+static bool changes_logins;
+
+static bool has_changed(Oid catalog) {
+  return CheckRelationOidLockedByMe(catalog, RowExclusiveLock, false);
+}
+
 static void begin_commit(void) {
   Assert(running_commit == COMMIT_NONE);
   if (holds("old-leases-are-waited-out"))
     await_old_leases();
   if (!gives_leases)
     return;
+  changes_logins = (has_changed(AuthIdRelationId) || has_changed(DatabaseRelationId)) &&
+                   holds("new-password-awaits-holders");
+  if (changes_logins)
+    ForceSyncCommit();
   running_commit = synchronous_commit == SYNCHRONOUS_COMMIT_OFF ? COMMIT_UNFLUSHED : COMMIT_FLUSHED;
   if (running_commit == COMMIT_UNFLUSHED)
     pg_atomic_add_fetch_u32(&leases->unflushed_commits, 1);
@@ -196,7 +210,7 @@ static void end_commit(XLogRecPtr end) {
 
   // A commit that has changed only temporary tables is not flushed, and concerns no standby.
   const bool is_flushed = end != InvalidXLogRecPtr && end <= GetFlushRecPtr(NULL);
-  if (is_flushed && SyncRepRequested() && holds("commit-awaits-holders"))
+  if (is_flushed && (SyncRepRequested() || changes_logins) && holds("commit-awaits-holders"))
     await_holders(end);
 }
 

@@ -1,7 +1,10 @@
-// Overhears the handovers and the reports that pass between the pool and the primary.
+// Overhears the handovers and the reports of both servers.
 //
-// The router needs no complete copy. It may leave out any entry, because a read that needs an entry
-// which is not known here runs on the primary. It must only never keep an outdated one.
+// The router's entries are those that the pool believes the session to have. Whichever server has
+// run the last unit has them, too, and the other one gets the difference when it is next needed.
+//
+// The router may lose an entry that the primary has, because a unit that needs it then runs there.
+// It must never keep an outdated one, or lose one that only the standby has.
 #include "database/router/core/client_state.hpp"
 
 #include <cassert>
@@ -10,71 +13,160 @@ namespace fluxpg::router {
 
 namespace {
 
-// With what the map needs for it.
+// What the maps need for an entry.
+constexpr std::size_t kOverhead = 192;
+// Statements and sequences leave room for the settings.
+constexpr std::size_t kRoomForMany = ClientState::kMostBytes - ClientState::kMostBytes / 8;
+
 std::size_t size_of(Bytes key, Bytes value) {
-  constexpr std::size_t kOverhead = 128;
   return kOverhead + key.size() + value.size();
 }
 
-// How many bytes all entries may have with this one. Statements leave room for the settings.
+// How many bytes all entries may have with this one. 0: it is of no use to the standby.
 std::size_t room_for(Bytes key) {
-  constexpr std::size_t kAll = ClientState::kMostBytes;
-  if (key.starts_with(KEY_STATEMENT))
-    return kAll - kAll / 8;
-  return key == KEY_LOGIN || key == KEY_SETTINGS ? kAll : 0;
+  if (key.starts_with(KEY_STATEMENT) || key.starts_with(KEY_SEQUENCES))
+    return kRoomForMany;
+  return key == KEY_LOGIN || key == KEY_SETTINGS ? ClientState::kMostBytes : 0;
 }
 
 }  // namespace
 
-void ClientState::put(Bytes key, std::optional<Bytes> value) {
-  if (const auto old = entries_.find(key); old != entries_.end()) {
-    assert(bytes_ >= size_of(key, old->second.value));
-    bytes_ -= size_of(key, old->second.value);
+void ClientState::put(const Entry& entry, Outdated& at_other_server) {
+  if (room_for(entry.key) == 0)
+    return;
+  const auto old = entries_.find(entry.key);
+  const auto outdated = at_other_server.emplace(entry.key, old != entries_.end()).first;
+  if (old != entries_.end()) {
+    assert(bytes_ >= size_of(entry.key, old->second));
+    bytes_ -= size_of(entry.key, old->second);
     entries_.erase(old);
   }
-  if (!value || bytes_ + size_of(key, *value) > room_for(key))
+  if (entry.value && bytes_ + size_of(entry.key, *entry.value) <= room_for(entry.key)) {
+    bytes_ += size_of(entry.key, *entry.value);
+    entries_.emplace(entry.key, *entry.value);
     return;
-  bytes_ += size_of(key, *value);
-  entries_.emplace(key, Entry{std::string(*value), ++versions_});
+  }
+  if (entry.value)
+    has_lost_ = true;
+  // Some drivers use each name only once. The other server need not hear of those.
+  const bool other_has_one = outdated->second;
+  if (!other_has_one)
+    at_other_server.erase(outdated);
 }
 
-std::int64_t ClientState::take_handover(const Message& message) {
-  assert(message.type == MESSAGE_HANDOVER);
-  Reader parts(message.body());
-  const char kind = parts.letter();
-  const auto muted = static_cast<std::int64_t>(parts.number(4));
-  parts.bytes(8);  // the pool's id and limit
-  const bool has_only_differences = kind == HANDOVER_MOVE || kind == HANDOVER_PARTIAL_MOVE;
+// ---- What the pool and the primary have exchanged ----
+
+void ClientState::primary_changed(const Entry& entry) {
+  outdated_at_primary_.erase(std::string(entry.key));
+  put(entry, outdated_at_standby_);
+}
+
+void ClientState::lose(Bytes key) {
+  primary_changed({key, std::nullopt});
+  has_lost_ = true;
+}
+
+void ClientState::take_handover(const Message& message) {
+  const PoolHandover handover(message);
+  is_partial_ = handover.kind == HANDOVER_PARTIAL_MOVE;
+  const bool has_only_differences = handover.kind == HANDOVER_MOVE || is_partial_;
   if (!has_only_differences || !message.is_whole()) {
     entries_.clear();
     bytes_ = 0;
+    has_lost_ = !message.is_whole();
+    outdated_at_primary_.clear();
+    standby_lacks_all();
   }
-  while (message.is_whole() && !parts.rest().empty()) {
-    const Bytes key = parts.text();
-    const std::uint64_t size = parts.number(4);
-    put(key, size == ENTRY_REMOVED ? std::nullopt : std::optional(parts.bytes(size)));
-  }
-  return muted;
+  for (Reader entries(handover.entries); message.is_whole() && !entries.rest().empty();)
+    primary_changed(read_entry(entries));
 }
 
-const ClientState::Entry* ClientState::find(Bytes key) const {
+// ---- What the standby has done ----
+
+bool ClientState::has_room_for(std::size_t entries, std::size_t bytes) const {
+  return entries == 0 || bytes_ + entries * kOverhead + bytes <= kRoomForMany;
+}
+
+void ClientState::standby_changed(const Entry& entry) {
+  put(entry, outdated_at_primary_);
+}
+
+void ClientState::standby_lacks_all() {
+  outdated_at_standby_.clear();
+  standby_lacks_all_ = true;
+}
+
+void ClientState::standby_is_updated() {
+  outdated_at_standby_.clear();
+  standby_lacks_all_ = false;
+}
+
+// ---- Updates ----
+
+// In the order of their keys, the login comes first, as the module needs it.
+void ClientState::write_entries(Writer& handover, const Outdated& outdated) const {
+  for (const auto& [key, has_one] : outdated)
+    write_entry(handover, {key, find(key)});
+}
+
+void ClientState::write_for_standby(Writer& handover) const {
+  const std::uint64_t forgets = standby_lacks_all_ ? READ_FORGETS_STATE : 0;
+  const std::uint64_t lacks = is_complete() ? 0 : READ_LACKS_ENTRIES;
+  handover.number(forgets | lacks, 1);
+  handover.number(transaction.size(), 4).bytes(transaction);
+  if (!standby_lacks_all_) {
+    write_entries(handover, outdated_at_standby_);
+    return;
+  }
+  for (const auto& [key, value] : entries_)
+    write_entry(handover, {key, value});
+}
+
+void ClientState::give_to_primary(Writer& handover) {
+  handover.number(transaction.size(), 4).bytes(transaction);
+  transaction.clear();
+  give_entries_to_primary(handover);
+}
+
+void ClientState::give_entries_to_primary(Writer& handover) {
+  write_entries(handover, outdated_at_primary_);
+  outdated_at_primary_.clear();
+}
+
+// ---- Looking ----
+
+std::optional<Bytes> ClientState::find(Bytes key) const {
   const auto found = entries_.find(key);
-  return found == entries_.end() ? nullptr : &found->second;
+  if (found == entries_.end())
+    return std::nullopt;
+  return found->second;
 }
 
-Bytes ClientState::text_of(Bytes statement) const {
+std::optional<Bytes> ClientState::text_of(Bytes statement) const {
   if (statement.empty()) {
-    Reader parse(unnamed);
-    parse.bytes(kHeader);
-    parse.text();  // its empty name
-    return parse.text();
+    const auto parse = first_message(unnamed);
+    return parse ? text_in(*parse) : std::nullopt;
   }
-  const Entry* entry = find(key_of(statement));
-  if (entry == nullptr)
-    return {};
-  Reader value(entry->value);
+  const auto entry = find(key_of(statement));
+  if (!entry)
+    return std::nullopt;
+  Reader value(*entry);
   value.bytes(STATEMENT_TEXT_AT);
   return value.text();
+}
+
+std::optional<Bytes> text_in(const Message& message) {
+  if (message.type != kQuery && message.type != kParse)
+    return std::nullopt;
+  Reader parts(message.body());
+  if (message.type == kParse)
+    parts.text();  // its name
+  return parts.text();
+}
+
+std::optional<Bytes> text_for(const Message& message, const ClientState& state) {
+  const Use use = use_by(message);
+  return use.kind == Use::Kind::kNeeds ? state.text_of(use.statement) : text_in(message);
 }
 
 Use use_by(const Message& message) {

@@ -1,4 +1,4 @@
-// What a local read needs of a client's state.
+// A client's newest state, and what each of the two servers lacks of it.
 #pragma once
 
 #include <map>
@@ -10,29 +10,58 @@ namespace fluxpg::router {
 class ClientState {
  public:
   static constexpr std::size_t kMostBytes = 2 << 20;
-  struct Entry {
-    std::string value;
-    std::uint64_t version = 0;  // another one for each value; never 0
-  };
 
   static std::string key_of(Bytes statement) { return KEY_STATEMENT + std::string(statement); }
 
-  // nullopt removes the entry.
-  void put(Bytes key, std::optional<Bytes> value);
-  // Returns the number of answers that the primary will hold back.
-  std::int64_t take_handover(const Message& message);
-  const Entry* find(Bytes key) const;
-  // Of a prepared statement, or of the unnamed one. Empty if it is not known.
-  Bytes text_of(Bytes statement) const;
-  std::size_t size() const { return entries_.size(); }
-  std::size_t bytes() const { return bytes_ + unnamed.size(); }
+  // ---- What the pool and the primary have exchanged ----
+  void take_handover(const Message& message);
+  void primary_changed(const Entry& entry);
+  // The entry was too large to be read.
+  void lose(Bytes key);
 
-  std::string unnamed;  // its Parse message
+  // ---- What the standby has done ----
+  bool has_room_for(std::size_t entries, std::size_t bytes) const;
+  void standby_changed(const Entry& entry);
+  // It has changed that entry in a unit whose answer was dropped.
+  void standby_must_undo(Bytes key) { outdated_at_standby_[std::string(key)] = true; }
+  // Its session is new, or has another client's state.
+  void standby_lacks_all();
+  void standby_is_updated();
+
+  // ---- Updates, as messages.h describes them ----
+  // With the ReadFlags before it.
+  void write_for_standby(Writer& handover) const;
+  bool primary_is_behind() const { return !outdated_at_primary_.empty() || !transaction.empty(); }
+  // The transaction is the primary's from then on.
+  void give_to_primary(Writer& handover);
+  void give_entries_to_primary(Writer& handover);
+  void send_to_primary_again(Bytes key) { outdated_at_primary_[std::string(key)] = true; }
+
+  std::optional<Bytes> find(Bytes key) const;
+  // False if the client may have statements or sequences that find() does not know.
+  bool is_complete() const { return !is_partial_ && !has_lost_; }
+  // Of a prepared statement, or of the unnamed one.
+  std::optional<Bytes> text_of(Bytes statement) const;
+  std::size_t bytes() const { return bytes_ + unnamed.size() + transaction.size(); }
+
+  std::string unnamed;      // its Parse message
+  std::string transaction;  // the record of one that the primary does not know of
 
  private:
-  std::map<std::string, Entry, std::less<>> entries_;
+  // The keys whose entry differs at a server, and for each whether that server has one at all.
+  using Outdated = std::map<std::string, bool, std::less<>>;
+
+  void put(const Entry& entry, Outdated& at_other_server);
+  void write_entries(Writer& handover, const Outdated& outdated) const;
+
+  std::map<std::string, std::string, std::less<>> entries_;
   std::size_t bytes_ = 0;
-  std::uint64_t versions_ = 0;
+  bool is_partial_ = false;  // the pool has statements that it has not delivered
+  bool has_lost_ = false;    // an entry was too large to be kept
+
+  Outdated outdated_at_primary_;
+  Outdated outdated_at_standby_;
+  bool standby_lacks_all_ = true;
 };
 
 // What a message of the client does with a prepared statement.
@@ -52,5 +81,10 @@ struct Use {
   bool needs_unnamed() const { return statement.empty() && kind == Kind::kNeeds; }
 };
 Use use_by(const Message& message);
+
+// The text of a Query or a Parse.
+std::optional<Bytes> text_in(const Message& message);
+// That, or the text of the prepared statement that the message needs.
+std::optional<Bytes> text_for(const Message& message, const ClientState& state);
 
 }  // namespace fluxpg::router

@@ -77,12 +77,13 @@ void Lease::log_in(const Now& now) {
   Writer login(link.out, kStartupPacket);
   login.number(kProtocol, 4)
       .text("user")
-      .text("fluxpg_pool")
+      .text(POOL_ROLE)
       .text("database")
       .text("postgres")
       .text("");
   opened_at_ = now.boot;
   is_logged_in_ = false;
+  has_reloaded_ = false;
   questions_.clear();
   input_.clear();
 }
@@ -99,6 +100,8 @@ void Lease::tick(const Now& now) {
     link.close();
     return;
   }
+  if (has_reloaded_)
+    log_in(now);
   if (link.is_open() && now.boot - waits_since(now.boot) > kAnswerWithin)
     link_ended(now);
   if (now.boot < next_question_)
@@ -165,6 +168,9 @@ void Lease::take_answer(const Now& now, Reader answer) {
   const std::uint64_t reload = answer.number(8);
   if (std::exchange(last_reload_, reload) != reload)
     ++reloads_;
+  const bool is_of_0_4_0 = answer.rest().empty();
+  held_.defaults = answer.number(8);
+  has_reloaded_ = held_.defaults == 0 && !is_of_0_4_0;
   if (verdict != LEASE_GRANTED) {
     refuse(now, sentence_for(verdict), verdict == LEASE_SLOW ? Duration{} : kAfterRefusal);
     return;
@@ -190,7 +196,7 @@ void Lease::take_answer(const Now& now, Reader answer) {
 
 std::optional<Permit> Lease::permit(TimePoint now) const {
   const bool is_valid = holds(Guard::kReadNeedsLease) ? now < until_ : until_ != TimePoint{};
-  return is_valid && now >= rests_until_ ? std::optional(held_) : std::nullopt;
+  return is_valid && !rests(now) ? std::optional(held_) : std::nullopt;
 }
 
 void Lease::primary_showed(std::uint64_t position) {

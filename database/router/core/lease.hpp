@@ -15,6 +15,7 @@ struct Permit {
   std::uint64_t receiver = 0;  // the number of its WAL receiver
   std::uint64_t position = 0;  // that it must have replayed
   Duration patience{};         // how long it may wait for that
+  std::uint64_t defaults = 0;  // the digest of the primary's; 0: it is not known
 };
 
 class Lease {
@@ -33,6 +34,8 @@ class Lease {
 
   // For a read that has arrived by now.
   std::optional<Permit> permit(TimePoint now) const;
+  bool is_beside_standby() const { return !name_.empty(); }
+  bool rests(TimePoint now) const { return now < rests_until_; }
   bool is_wanted(TimePoint now) const { return !name_.empty() && now < wanted_until_; }
   bool has_lapsed(TimePoint now) const { return now > until_ + milliseconds(500); }
   // A sentence about why the last question got no lease; empty: there is nothing to say.
@@ -71,6 +74,7 @@ class Lease {
   std::string input_;
   TimePoint opened_at_{};
   bool is_logged_in_ = false;
+  bool has_reloaded_ = false;  // so its session no longer knows the primary's defaults
   TimePoint next_question_{};
   std::deque<Question> questions_;  // that are under way
 

@@ -1,6 +1,7 @@
 // The names of PostgreSQL's messages, as far as the router looks at them.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 
 #include "database/messages.h"
@@ -15,7 +16,9 @@ constexpr char kDescribe = 'D';
 constexpr char kExecute = 'E';
 constexpr char kClose = 'C';
 constexpr char kSync = 'S';
+constexpr char kFlush = 'H';
 constexpr char kFunctionCall = 'F';
+constexpr char kTerminate = 'X';
 // The first byte of a Describe or a Close that is not for a portal.
 constexpr char kOfStatement = 'S';
 
@@ -24,12 +27,15 @@ constexpr char kBackendKeyData = 'K';
 constexpr char kErrorResponse = 'E';
 constexpr char kParameterStatus = 'S';
 constexpr char kReadyForQuery = 'Z';
-// What ReadyForQuery says outside a transaction.
+// What ReadyForQuery says.
 constexpr char kNoTransaction = 'I';
+constexpr char kInTransaction = 'T';
 
 // The first packet of a connection has no type. It begins with its size and one of these codes.
 constexpr char kStartupPacket = 0;
 constexpr std::uint64_t kProtocol = 3 << 16;
 constexpr std::uint64_t kCancelRequest = 80877102;
+// With which a client cancels.
+constexpr std::size_t kKeySize = 8;
 
 }  // namespace fluxpg::router

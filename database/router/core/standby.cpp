@@ -1,192 +1,216 @@
-// Sends a read to the standby, and holds its answer back until that is complete.
+// Sends a unit to the standby, and holds its answer back until that is complete.
 //
 // The standby may fail or refuse after any number of rows. As long as the client has seen none of
-// them, the primary can still run the read instead.
+// them, the primary can still run the unit instead. The session has nothing that the router cannot
+// give to a new one, so it may be closed at any time.
 #include "database/router/core/standby.hpp"
 
 #include <fluxpg/contract.h>
 
 #include <cassert>
+#include <utility>
 
 #include "base/guard.hpp"
+#include "database/router/core/reasons.hpp"
 
 namespace fluxpg::router {
 
 namespace {
 
-constexpr Duration kLoginWithin = seconds(5);
-constexpr Duration kAfterFailedLogin = seconds(2);
-// The session may keep so many entries that the client no longer has.
-constexpr std::size_t kSpareEntries = 32;
+constexpr Duration kAfterFailure = seconds(2);
+constexpr std::size_t kLongestReason = 256;
 
-// The class 22 is about a value, so the same statement may work with the next one.
-bool is_about_value(Bytes error) {
+Bytes code_of(Bytes error) {
+  constexpr std::size_t kCodeSize = 5;
   for (Reader fields(error); !fields.rest().empty();) {
-    if (fields.text().starts_with("C22"))
-      return true;
+    if (const Bytes field = fields.text(); field.starts_with('C'))
+      return field.substr(1, kCodeSize);
   }
-  return false;
+  return {};
 }
 
 }  // namespace
 
-bool Standby::is_ready(TimePoint now, const std::string& database, const std::string& ticket) {
-  if (phase_ != Phase::kClosed || now < next_login_)
-    return phase_ == Phase::kIdle;
+// The standby asks for no password, so the first unit can follow at once.
+bool Standby::open(TimePoint now, Bytes database, Bytes ticket) {
+  if (link.is_open() || now < next_login_)
+    return link.is_open();
   link.open();
   Writer login(link.out, kStartupPacket);
-  login.number(kProtocol, 4).text("user").text(FLUXPG_TICKET_ROLE).text("database").text(database);
-  login.text(STARTUP_TICKET).text(ticket).text("");
-  phase_ = Phase::kLoggingIn;
-  deadline_ = now + kLoginWithin;
-  return false;
+  login.number(kProtocol, 4).text("database").text(database);
+  if (ticket.empty())
+    login.text("user").text(POOL_ROLE).text(STARTUP_KEEP).text(KEEP_LOOKUPS);
+  else
+    login.text("user").text(FLUXPG_TICKET_ROLE).text(STARTUP_TICKET).text(ticket);
+  login.text("");
+  state_.standby_lacks_all();
+  return true;
 }
 
 void Standby::close() {
   link.close();
-  phase_ = Phase::kClosed;
+  status_ = Status::kLoggingIn;
+  deadline_ = kNever;
   drop_front(input_, input_.size());
-  drop_front(answer_, answer_.size());
-  has_.clear();
+  drop_front(outcome_.answer, outcome_.answer.size());
+  outcome_ = {};
 }
 
-void Standby::give_entry(Writer& handover, Bytes key, const ClientState& state) {
-  const ClientState::Entry* entry = state.find(key);
-  assert(entry != nullptr);
-  const auto there = has_.find(key);
-  if (there != has_.end() && there->second == entry->version)
-    return;
-  handover.text(key).number(entry->value.size(), 4).bytes(entry->value);
-  gets_[std::string(key)] = entry->version;
+void Standby::before_next_client() {
+  assert(!is_running());
+  if (status_ == Status::kSpent && holds(Guard::kSpentStandbyIsClosed))
+    close();
 }
 
-// The session gets only the statements that this unit needs.
-void Standby::write_entries(Writer& handover, const Unit& unit, const ClientState& state) {
-  gets_.clear();
-  give_entry(handover, KEY_LOGIN, state);
-  give_entry(handover, KEY_SETTINGS, state);
-  for (const std::string& key : unit.keys)
-    give_entry(handover, key, state);
+void Standby::run(TimePoint now, const Unit& unit, Bytes messages, const Permit& permit,
+                  std::uint64_t digest) {
+  assert(link.is_open() && !is_running() && outcome_.answer.empty());
+  deadline_ = now + kAnswersWithin;
+  has_own_sync_ = unit.kind == Unit::Kind::kPreparation;
+  const bool logs_in = unit.kind == Unit::Kind::kLogin;
 
-  if (has_.size() <= state.size() + kSpareEntries)
-    return;
-  for (const auto& [key, version] : has_) {
-    if (state.find(key) != nullptr)
-      continue;
-    handover.text(key).number(ENTRY_REMOVED, 4);
-    gets_[key] = 0;
-  }
-}
-
-void Standby::read(TimePoint now, const Unit& unit, Bytes messages, const ClientState& state,
-                   const Permit& permit, std::uint64_t digest) {
-  assert(phase_ == Phase::kIdle && answer_.empty());
-  Writer handover = begin_handover(link.out, HANDOVER_READ);
+  Writer handover = begin_handover(link.out, HANDOVER_READ, logs_in);
   handover.number(permit.receiver, 8).number(permit.position, 8);
   const auto patience = static_cast<std::uint64_t>(permit.patience / std::chrono::microseconds(1));
-  handover.number(patience, 4).number(digest, 8);
-  write_entries(handover, unit, state);
-  if (unit.needs_unnamed)
-    parse_again(link.out, state.unnamed);
-  link.out += messages;
-  phase_ = Phase::kReading;
-  deadline_ = now + kAnswersWithin;
-  verdict_ = 0;
-  error_.reset();
-}
-
-void Standby::take_report(Reader report) {
-  if (report.letter() != REPORT_READ)
+  handover.number(patience, 4).number(logs_in ? 0 : digest, 8).number(permit.defaults, 8);
+  if (logs_in) {
+    constexpr std::uint64_t kNoRecord = 0;
+    handover.number(READ_FORGETS_STATE | READ_LOGS_IN, 1).number(kNoRecord, 4);
+    handover.bytes(PoolHandover(handover_of_login(messages)).entries);
     return;
-  report.text();
-  verdict_ = report.letter();
-  shown_ = report.number(8);
+  }
+  state_.write_for_standby(handover);
+  if (unit.needs_unnamed)
+    parse_again(link.out, state_.unnamed);
+  link.out += messages;
+  // The session reports only at the end of a unit.
+  if (has_own_sync_)
+    Writer(link.out, kSync).bytes("");
 }
 
 // A function may have handled the error of a refusal, so only the verdict tells.
-Standby::Outcome::Kind Standby::kind_of_outcome() const {
-  if (verdict_ == READ_ALLOWED || !holds(Guard::kRefusalIsFinal))
-    return error_.value_or(Outcome::Kind::kAnswered);
-  return verdict_ == READ_LATE ? Outcome::Kind::kLate : Outcome::Kind::kRefused;
+void Standby::take_verdict(Bytes why, Reader parts) {
+  const char verdict = parts.letter();
+  outcome_.shown = parts.number(8);
+  if (verdict == READ_ALLOWED || !holds(Guard::kRefusalIsFinal)) {
+    if (outcome_.kind != Outcome::Kind::kError)
+      outcome_.kind = Outcome::Kind::kAnswered;
+  } else if (verdict == READ_LATE) {
+    outcome_.kind = Outcome::Kind::kLate;
+    outcome_.reason = reason::kLate;
+  } else {
+    outcome_.kind = Outcome::Kind::kRefused;
+    outcome_.reason = why.substr(0, kLongestReason);
+  }
 }
 
-Standby::Outcome Standby::end_read() {
-  phase_ = Phase::kIdle;
-  const bool has_taken_entries = verdict_ != READ_LATE;
-  if (has_taken_entries) {
-    for (const auto& [key, version] : gets_) {
-      if (version == 0)
-        has_.erase(key);
-      else
-        has_[key] = version;
-    }
+void Standby::take_report(const Message& message) {
+  Reader parts(message.body());
+  const char kind = parts.letter();
+  const Bytes text = parts.text();
+  switch (kind) {
+    case REPORT_PUT:
+    case REPORT_DROP:
+      outcome_.changes[std::string(text)] =
+          kind == REPORT_PUT ? std::optional(std::string(parts.rest())) : std::nullopt;
+      outcome_.changed_bytes += message.size;
+      outcome_.answer += message.bytes;
+      break;
+    case REPORT_TRANSACTION:
+      outcome_.times_out_after = milliseconds(parts.number(4));
+      outcome_.has_locks = parts.number(1) != 0;
+      outcome_.transaction = parts.rest();
+      break;
+    case REPORT_STATUS:
+      status_ = text == STATUS_SPENT ? Status::kSpent : Status::kWorn;
+      break;
+    case REPORT_END:
+      status_ = Status::kEnding;
+      break;
+    case REPORT_READ:
+      take_verdict(text, parts);
+      break;
+    default:
+      break;
   }
-  const Outcome outcome{kind_of_outcome(), shown_};
-  if (outcome.kind != Outcome::Kind::kAnswered)
-    drop_front(answer_, answer_.size());
+}
+
+bool Standby::take_message(const Message& message) {
+  if (status_ == Status::kLoggingIn) {
+    if (message.type == kReadyForQuery)
+      status_ = Status::kClean;
+    return false;
+  }
+  if (!is_running())
+    return false;
+  switch (message.type) {
+    case MESSAGE_REPORT:
+      take_report(message);
+      return false;
+    case kErrorResponse:
+      outcome_.kind = Outcome::Kind::kError;
+      outcome_.reason = std::string(reason::kError) + std::string(code_of(message.body()));
+      return false;
+    case kReadyForQuery:
+      if (!has_own_sync_)
+        outcome_.answer += message.bytes;
+      return true;
+    default:
+      outcome_.answer += message.bytes;
+      return false;
+  }
+}
+
+Outcome Standby::end_unit() {
+  Outcome outcome = std::exchange(outcome_, {});
+  deadline_ = kNever;
+  if (outcome.kind != Outcome::Kind::kLate)
+    state_.standby_is_updated();
   return outcome;
 }
 
-std::optional<Standby::Outcome> Standby::take_message(const Message& message) {
-  if (phase_ == Phase::kLoggingIn && message.type == kReadyForQuery)
-    phase_ = Phase::kIdle;
-  if (phase_ != Phase::kReading)
-    return std::nullopt;
-  switch (message.type) {
-    case kParameterStatus:
-      // The primary tells the client its settings.
-      return std::nullopt;
-    case MESSAGE_REPORT:
-      take_report(Reader(message.body()));
-      return std::nullopt;
-    case kErrorResponse:
-      error_ = is_about_value(message.body()) ? Outcome::Kind::kFailed : Outcome::Kind::kRefused;
-      return std::nullopt;
-    case kReadyForQuery:
-      answer_ += message.bytes;
-      return end_read();
-    default:
-      answer_ += message.bytes;
-      return std::nullopt;
-  }
-}
-
-std::optional<Standby::Outcome> Standby::take(Bytes bytes) {
+std::optional<Outcome> Standby::take(Bytes bytes) {
   input_ += bytes;
-  if (input_.size() + answer_.size() > kLargestAnswer)
-    return give_up(Outcome::Kind::kRefused);
+  if (this->bytes() - link.out.size() > kLargestAnswer)
+    return give_up(Outcome::Kind::kTooCostly, reason::kLargeAnswer);
   std::optional<Outcome> outcome;
   std::size_t done = 0;
   while (const auto message = first_whole_message(Bytes(input_).substr(done))) {
-    if (const auto ended = take_message(*message))
-      outcome = ended;
+    if (take_message(*message))
+      outcome = end_unit();
     done += message->size;
   }
   drop_front(input_, done);
+  if (outcome && status_ == Status::kWorn)
+    close();
   return outcome;
 }
 
-void Standby::move_answer_to(std::string& client) {
-  assert(!is_reading());
-  client += answer_;
-  drop_front(answer_, answer_.size());
-}
-
-std::optional<Standby::Outcome> Standby::give_up(Outcome::Kind kind) {
-  const bool was_reading = is_reading();
+std::optional<Outcome> Standby::give_up(Outcome::Kind kind, Bytes why) {
+  const bool was_running = is_running();
   close();
-  return was_reading ? std::optional(Outcome{kind}) : std::nullopt;
+  return was_running ? std::optional(Outcome{kind, std::string(why)}) : std::nullopt;
 }
 
-std::optional<Standby::Outcome> Standby::link_ended(TimePoint now) {
-  next_login_ = now + kAfterFailedLogin;
-  return give_up(Outcome::Kind::kFailed);
+std::optional<Outcome> Standby::link_ended(TimePoint now) {
+  const bool has_failed = status_ != Status::kEnding || outcome_.kind == Outcome::Kind::kError;
+  if (is_running() && has_failed)
+    next_login_ = now + kAfterFailure;
+  return give_up(Outcome::Kind::kFailed, reason::kNoStandby);
 }
 
-std::optional<Standby::Outcome> Standby::tick(TimePoint now) {
-  if (now < deadline_ || phase_ == Phase::kClosed || phase_ == Phase::kIdle)
+std::optional<Outcome> Standby::tick(TimePoint now) {
+  if (now < deadline_)
     return std::nullopt;
-  return give_up(Outcome::Kind::kRefused);
+  if (status_ == Status::kLoggingIn)
+    return link_ended(now);
+  return give_up(Outcome::Kind::kTooCostly, reason::kSlow);
+}
+
+std::size_t Standby::bytes() const {
+  const std::size_t of_unit =
+      outcome_.answer.size() + outcome_.changed_bytes + outcome_.transaction.size();
+  return link.out.size() + input_.size() + of_unit;
 }
 
 }  // namespace fluxpg::router

@@ -6,66 +6,82 @@
 
 namespace fluxpg::router {
 
+// What has become of a unit.
+struct Outcome {
+  enum class Kind : std::uint8_t {
+    kAnswered,
+    kRefused,    // it would be so again
+    kTooCostly,  // too slow, or too large
+    kError,      // the primary may raise it, too
+    kLate,       // the standby has not replayed enough
+    kFailed,     // its session has ended
+  };
+  Kind kind = Kind::kFailed;
+  std::string reason = {};  // unless it was answered
+
+  std::string answer = {};  // for the pool, with the reports of entries
+  std::uint64_t shown = 0;  // a position that covers it
+  // The entries that the session has changed, whatever the kind.
+  std::map<std::string, std::optional<std::string>, std::less<>> changes = {};
+  std::size_t changed_bytes = 0;
+
+  // Of the transaction that it has left open.
+  std::string transaction = {};
+  Duration times_out_after{};  // 0: never
+  bool has_locks = false;
+};
+
 class Standby {
  public:
   static constexpr std::size_t kLargestAnswer = 4 << 20;
-  static constexpr Duration kAnswersWithin = seconds(1);
+  // A read has locks for which the replay may wait. With the time until the router and the standby
+  // have noticed, that stays under a second.
+  static constexpr Duration kAnswersWithin = milliseconds(900);
 
-  struct Outcome {
-    enum class Kind : std::uint8_t {
-      kAnswered,
-      kRefused,  // it would be so again
-      kLate,     // the standby has not replayed enough
-      kFailed,   // only this time
-    };
-    Kind kind = Kind::kFailed;
-    std::uint64_t shown = 0;  // a position that covers the answer
-  };
+  explicit Standby(ClientState& state) : state_(state) {}
 
   Link link;
-  // Begins a login if none is under way, and none has just failed.
-  bool is_ready(TimePoint now, const std::string& database, const std::string& ticket);
-  void read(TimePoint now, const Unit& unit, Bytes messages, const ClientState& state,
-            const Permit& permit, std::uint64_t digest);
-  bool is_reading() const { return phase_ == Phase::kReading; }
+  // Logs in unless it has. False if a session has just failed. No ticket: it looks up secrets.
+  bool open(TimePoint now, Bytes database, Bytes ticket);
+  void run(TimePoint now, const Unit& unit, Bytes messages, const Permit& permit,
+           std::uint64_t digest);
+  bool is_running() const { return deadline_ != kNever; }
   void close();
+  // Closes a session that may have kept something of the last client.
+  void before_next_client();
 
-  // Each gives the outcome of the read, once that has ended.
+  // Each gives the outcome of the unit, once that has ended.
   std::optional<Outcome> take(Bytes bytes);
   std::optional<Outcome> link_ended(TimePoint now);
   std::optional<Outcome> tick(TimePoint now);
-  void move_answer_to(std::string& client);
 
-  std::size_t bytes() const { return link.out.size() + input_.size() + answer_.size(); }
+  std::size_t bytes() const;
 
  private:
-  enum class Phase : std::uint8_t {
-    kClosed,
+  // What the session has last reported of itself.
+  enum class Status : std::uint8_t {
     kLoggingIn,
-    kIdle,
-    kReading
+    kClean,
+    kSpent,   // it serves no other client
+    kWorn,    // it serves no other unit
+    kEnding,  // a new one will work
   };
-  void write_entries(Writer& handover, const Unit& unit, const ClientState& state);
-  void give_entry(Writer& handover, Bytes key, const ClientState& state);
-  std::optional<Outcome> take_message(const Message& message);
-  void take_report(Reader report);
-  Outcome end_read();
-  Outcome::Kind kind_of_outcome() const;
-  std::optional<Outcome> give_up(Outcome::Kind kind);
+  // Returns true at the end of the unit.
+  bool take_message(const Message& message);
+  void take_report(const Message& message);
+  void take_verdict(Bytes why, Reader parts);
+  Outcome end_unit();
+  std::optional<Outcome> give_up(Outcome::Kind kind, Bytes why);
 
-  Phase phase_ = Phase::kClosed;
-  TimePoint deadline_{};  // of the login or the read
+  ClientState& state_;
+  Status status_ = Status::kLoggingIn;
   TimePoint next_login_{};
   std::string input_;
-  // The versions of the entries that the session has.
-  std::map<std::string, std::uint64_t, std::less<>> has_;
 
-  // Of the present read.
-  std::map<std::string, std::uint64_t> gets_;  // the entries in its handover; 0: it is removed
-  std::string answer_;
-  char verdict_ = 0;  // a ReadVerdict, once it is reported
-  std::uint64_t shown_ = 0;
-  std::optional<Outcome::Kind> error_;
+  // Of the present unit.
+  TimePoint deadline_ = kNever;
+  bool has_own_sync_ = false;  // whose answer is not for the client
+  Outcome outcome_;
 };
 
 }  // namespace fluxpg::router

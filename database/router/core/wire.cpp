@@ -47,11 +47,15 @@ Writer::Writer(std::string& to, char type) : to_(to) {
   number(0, 4);
 }
 
-Writer& Writer::bytes(Bytes more) {
-  to_ += more;
-  const std::size_t length = to_.size() - length_at_;
+void Writer::leave_open(std::size_t size) {
+  const std::size_t length = to_.size() - length_at_ + size;
   for (std::size_t i = 0; i < 4; ++i)
     to_[length_at_ + i] = static_cast<char>(length >> (24 - 8 * i));
+}
+
+Writer& Writer::bytes(Bytes more) {
+  to_ += more;
+  leave_open(0);
   return *this;
 }
 
@@ -63,10 +67,50 @@ Writer& Writer::number(std::uint64_t value, std::size_t size) {
   return bytes({digits, size});
 }
 
-Writer begin_handover(std::string& to, HandoverKind kind) {
-  constexpr std::uint64_t kMutedRequests = 1;
+Bytes parameter_in(Bytes parameters, Bytes name) {
+  Bytes found;
+  for (Reader parts(parameters); !parts.rest().empty();) {
+    const bool is_wanted = parts.text() == name;
+    const Bytes value = parts.text();
+    if (is_wanted)
+      found = value;
+  }
+  return found;
+}
+
+Writer begin_handover(std::string& to, HandoverKind kind, bool is_answered) {
+  const std::uint64_t muted_requests = is_answered ? 0 : 1;
   Writer(to, kQuery).text(HANDOVER_QUERY);
-  return Writer(to, MESSAGE_HANDOVER).letter(static_cast<char>(kind)).number(kMutedRequests, 4);
+  return Writer(to, MESSAGE_HANDOVER).letter(static_cast<char>(kind)).number(muted_requests, 4);
+}
+
+bool announces_handover(const Message& message) {
+  return message.type == kQuery && message.body() == Bytes(HANDOVER_QUERY, sizeof(HANDOVER_QUERY));
+}
+
+PoolHandover::PoolHandover(const Message& message) {
+  assert(message.type == MESSAGE_HANDOVER);
+  Reader parts(message.body());
+  kind = parts.letter();
+  muted = static_cast<std::int64_t>(parts.number(4));
+  parts.bytes(8);  // the pool's id and limit
+  entries = parts.rest();
+}
+
+Entry read_entry(Reader& entries) {
+  const Bytes key = entries.text();
+  const std::uint64_t size = entries.number(4);
+  if (size == ENTRY_REMOVED)
+    return {key, std::nullopt};
+  return {key, entries.bytes(size)};
+}
+
+void write_entry(Writer& handover, const Entry& entry) {
+  handover.text(entry.key);
+  if (entry.value)
+    handover.number(entry.value->size(), 4).bytes(*entry.value);
+  else
+    handover.number(ENTRY_REMOVED, 4);
 }
 
 void parse_again(std::string& to, Bytes parse) {

@@ -53,6 +53,8 @@ class Writer {
   Writer& bytes(Bytes more);
   Writer& number(std::uint64_t value, std::size_t size);
   Writer& letter(char value) { return bytes({&value, 1}); }
+  // Counts so many bytes that the caller will send after this part. It must be the last step.
+  void leave_open(std::size_t size);
   Writer& text(Bytes value) { return bytes(value).letter(0); }
 
  private:
@@ -60,9 +62,28 @@ class Writer {
   std::size_t length_at_;
 };
 
-// Begins a handover of the router's own, which gets no answer. It drops the session's unnamed
-// statement.
-Writer begin_handover(std::string& to, HandoverKind kind);
+// The value of this parameter among those of a startup packet; empty if it is missing.
+Bytes parameter_in(Bytes parameters, Bytes name);
+
+// Begins a handover of the router's own. It drops the session's unnamed statement.
+Writer begin_handover(std::string& to, HandoverKind kind, bool is_answered = false);
+bool announces_handover(const Message& message);
+
+// The parts of a handover from the pool.
+struct PoolHandover {
+  explicit PoolHandover(const Message& message);
+  char kind = 0;
+  std::int64_t muted = 0;
+  Bytes entries;  // as far as they have arrived
+};
+
+struct Entry {
+  Bytes key;
+  std::optional<Bytes> value;  // nullopt: it is removed
+};
+Entry read_entry(Reader& entries);
+void write_entry(Writer& handover, const Entry& entry);
+
 // Appends this Parse message in a form that gets no answer.
 void parse_again(std::string& to, Bytes parse);
 

@@ -58,6 +58,26 @@ TEST_F(Leases, AreOnlyHeldForReaders) {
   EXPECT_EQ(node.lease.link.number + session.standby().number, 0U);
 }
 
+TEST_F(Leases, AreNotStartedByWhatCannotBeLocal) {
+  ASSERT_TRUE(goes_here(query("SELECT 1 FOR UPDATE")));
+  session.from_standby(now, report('n') + ready());
+  pass(minutes(2));
+  for (const auto& [verdict, text] : {std::pair{'y', "SELECT 2 FOR UPDATE"}, {'y', "BEGIN"}, {'n', "TABLE t"}, {'y', "TABLE t"}}) {
+    EXPECT_FALSE(node.lease.is_wanted(now.boot)) << text;
+    session.from_primary(now, report(verdict) + ready());
+    session.from_pool(now, query(text));
+  }
+  EXPECT_TRUE(node.lease.is_wanted(now.boot));
+}
+
+TEST_F(Leases, GetANewConnectionAfterAReload) {
+  const std::uint64_t first = node.lease.link.number;
+  pass(milliseconds(200));
+  defaults = 0;
+  grant(100);
+  EXPECT_GT(node.lease.link.number, first);
+}
+
 TEST_F(Leases, EndWithTheirPrimary) {
   node.lease.follow("", "");
   EXPECT_FALSE(goes_here(query("SELECT 1")));

@@ -8,7 +8,7 @@
 namespace fluxpg::router {
 namespace {
 
-// Answers each statement with its text.
+// Answers each statement with its text and the present setting.
 struct Server {
   void take(Bytes bytes, char verdict) {
     for (input += bytes; first_message(input) && first_message(input)->is_whole();) {
@@ -19,15 +19,34 @@ struct Server {
     }
   }
   void execute(const std::string& text) {
-    status = text == "BEGIN" ? 'T' : text == "COMMIT" ? 'I' : status;
-    if (!looks_like_read(text)) effects += text;
-    output += message('D', text);
+    if (text == "BEGIN") status = 'T';
+    if (text == "COMMIT") status = 'I';
+    if (text.starts_with("SET")) setting = text;
+    if (text == "DELETE") effects += status + setting;
+    output += message('D', text + setting);
+  }
+  void take_update(Reader& parts) {
+    const char kind = parts.letter();
+    if (kind == HANDOVER_AWAIT) return;
+    is_standby = kind == HANDOVER_READ;
+    parts.bytes(is_standby ? 41 : 13);
+    status = parts.bytes(parts.number(4)).empty() ? 'I' : 'T';
+    while (!parts.rest().empty()) {
+      if (const Entry next = read_entry(parts); next.key == "settings") setting = reported = *next.value;
+    }
+  }
+  void end_unit(char verdict) {
+    if (is_standby && status == 'T') output += open_transaction("record");
+    if (std::exchange(reported, setting) != setting) output += entry("settings", setting);
+    output += (verdict != 0 ? report(verdict) : "") + ready(status);
+    skips = false;
   }
   void answer(char type, Reader& parts, char verdict) {
+    if (type == 'h') take_update(parts);
     if (type == 'Q' || type == 'C') unnamed.reset();
     if (type == 'Q' && parts.rest().starts_with(HANDOVER_QUERY)) return;
     if (type == 'Q') execute(std::string(parts.text()));
-    if (type == 'Q' || type == 'S') output += (verdict != 0 ? report(verdict) : "") + ready(status), skips = false;
+    if (type == 'Q' || type == 'S') end_unit(verdict);
     if (type == 'C') output += message('3');
     if (type == 'P') {
       parts.text();
@@ -42,22 +61,25 @@ struct Server {
   std::string input, output, effects;
   std::optional<std::string> unnamed;
   char status = 'I';
-  bool skips = false;
+  bool skips = false, is_standby = false;
+  std::string setting = "sealed", reported = setting;
 };
 
 std::string random_unit(std::mt19937& chance) {
   const std::string name(1 + chance() % 500, 'x');
-  const std::string text = chance() % 4 != 0 ? "SELECT " + name : chance() % 6 == 0 ? "BEGIN" : chance() % 2 == 0 ? "COMMIT" : "DELETE";
+  const std::vector<std::string> others{"BEGIN", "COMMIT", "COMMIT", "DELETE", "SET " + name};
+  const std::string text = chance() % 2 == 0 ? "SELECT " + name : others.at(chance() % others.size());
   const std::string sync = message('S');
   return std::vector{query(text),
                      parse("", text) + run("") + sync,
+                     parse("", text) + message('H'),
                      parse("", text) + sync,
                      run("") + sync,
                      run("") + message('H') + sync,
                      message('C', std::string("S") + '\0') + parse("", text) + run("") + sync,
                      message('C', std::string("S") + '\0') + sync,
                      run("") + parse("", text) + run("") + sync}
-      .at(chance() % 8);
+      .at(chance() % 9);
 }
 
 std::string some_of(std::string& bytes, std::mt19937& chance) {
@@ -80,11 +102,15 @@ TEST(RandomUnits, PoolGetsTheAnswersOfOneServer) {
         unsent += unit;
       }
       b.session.from_pool(b.now, some_of(unsent, chance));
-      primary.take(some_of(b.session.primary.out, chance), 'y');
+      primary.take(some_of(b.session.primary().out, chance), 'y');
       b.session.from_primary(b.now, some_of(primary.output, chance));
       if (chance() % 300 == 0) b.session.standby_ended(b.now);
-      if (std::exchange(link, b.session.standby().number) != b.session.standby().number)
-        standby = {}, standby.output = link != 0 ? ready() : "", b.session.standby().out.clear();
+      if (std::exchange(link, b.session.standby().number) != b.session.standby().number) {
+        std::string& login = b.session.standby().out;
+        login.erase(0, Reader(login).number(4));
+        standby = {};
+        standby.output = link != 0 ? ready() : "";
+      }
       standby.take(some_of(b.session.standby().out, chance), "yyyyyynl"[chance() % 8]);
       b.session.from_standby(b.now, some_of(standby.output, chance));
       b.pass(milliseconds(chance() % 40));

@@ -1,0 +1,12 @@
+// Says what only the primary can run. functions.h does that for functions.
+//
+// Each result is NULL if a standby may run it, and otherwise the reason, as "code: sentence".
+#pragma once
+
+#include "nodes/plannodes.h"
+
+// Between two transactions.
+const char* why_not_client(void);
+
+const char* why_not_plan(const PlannedStmt* plan);
+const char* why_not_utility(const Node* statement);

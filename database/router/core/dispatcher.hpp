@@ -1,0 +1,89 @@
+// Decides for each unit of one session which server gets it.
+#pragma once
+
+#include "database/router/core/node.hpp"
+#include "database/router/core/primary_session.hpp"
+#include "database/router/core/standby.hpp"
+
+namespace fluxpg::router {
+
+enum class Purpose : std::uint8_t {
+  kClients,
+  kLookups,  // of the secrets with which the pool checks passwords
+};
+
+// Each `input` is what the pool has sent, from the present unit or message on.
+class Dispatcher {
+ public:
+  Dispatcher(Node& node, Purpose purpose)
+      : primary(node.lease, state), node_(node), purpose_(purpose) {}
+
+  // True if the unit runs on the standby now, or must wait. Otherwise the caller sends it on.
+  bool holds_back(const Now& now, Bytes input);
+  // Instead of that question.
+  void choose_primary(Bytes why);
+  void send_to_primary(const Now& now, const Message& message, Bytes input);
+  // True if the message is for the router alone.
+  bool take_from_primary(const Message& message);
+
+  // These two end the unit on the standby. Each returns how much of the input has got its answer.
+  std::size_t finish(const Now& now, Outcome outcome, Bytes input, std::string& to_pool);
+  std::size_t cancel(std::string& to_pool);
+  // For a request to cancel that goes to the primary, and must find the statement there.
+  void stop_waiting();
+
+  // Moves an idle transaction if it is due. True if holds_back() may now answer otherwise.
+  bool tick(const Now& now);
+  bool needs_ticks() const;
+  // When its local transaction began, or kNever.
+  TimePoint transaction_began() const { return state.transaction.empty() ? kNever : began_; }
+  std::size_t bytes() const;
+
+  std::string database;
+  ClientState state;
+  PrimarySession primary;
+  Standby standby{state};
+
+ private:
+  static constexpr std::size_t kOwnRefusals = 61;
+
+  // Each returns why the unit must go to the primary, or an empty text.
+  Bytes try_standby(const Now& now, Bytes input);
+  Bytes why_not_node(const Now& now, const Unit& unit);
+  Bytes why_not_client(TimePoint now, const Unit& unit, Bytes messages) const;
+  Bytes why_not_outcome(const Outcome& outcome) const;
+
+  bool awaits_lock_holders(TimePoint now, Bytes input);
+  void accept(const Now& now, Outcome& outcome, Bytes messages);
+  void remember(TimePoint now, const Outcome& outcome, Bytes messages);
+  void take_transaction(TimePoint now, Outcome& outcome);
+  void change_client(const Message& handover);
+
+  void count_trip(TimePoint now, Bytes why, Bytes statement);
+  void count_handover(TimePoint now, const Message& handover, Bytes why);
+  void count_message(TimePoint now, const Message& message, Bytes input);
+  bool is_counted() const;
+
+  Node& node_;
+  const Purpose purpose_;
+  bool has_had_client_ = false;
+
+  // Of the present client.
+  bool is_daemon_ = false;  // it checks the way to the primary
+  Refusals refusals_{kOwnRefusals};
+
+  // Of its local transaction.
+  TimePoint began_{};
+  TimePoint times_out_at_ = kNever;
+  LockHolders::Place locks_{node_.lock_holders};
+
+  // Of the unit at the front of the input.
+  Unit unit_;
+  Permit permit_;
+  TimePoint sent_at_{};
+  bool is_for_primary_ = false;
+  std::string reason_;             // for that
+  TimePoint held_until_ = kNever;  // while it is incomplete, or waits for the holders of locks
+};
+
+}  // namespace fluxpg::router
