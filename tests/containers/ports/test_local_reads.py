@@ -12,7 +12,7 @@ from wire import string
 
 pytestmark = pytest.mark.together("local_reads")
 SCHEMA = """
-CREATE EXTENSION file_fdw; CREATE SERVER files FOREIGN DATA WRAPPER file_fdw;
+CREATE EXTENSION "uuid-ossp"; CREATE EXTENSION file_fdw; CREATE SERVER files FOREIGN DATA WRAPPER file_fdw;
 CREATE FOREIGN TABLE far (line text) SERVER files OPTIONS (filename '/etc/hostname'); GRANT SELECT ON far TO {role};
 SET ROLE {role}; CREATE SEQUENCE s; CREATE UNLOGGED TABLE cache AS SELECT 7 n;
 CREATE FUNCTION reads() RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN (SELECT min(n) FROM t); END';
@@ -21,11 +21,14 @@ CREATE FUNCTION swallows() RETURNS int LANGUAGE plpgsql
   AS 'BEGIN INSERT INTO t VALUES (2); RETURN 1; EXCEPTION WHEN OTHERS THEN RETURN 0; END';
 CREATE TABLE secrets AS SELECT 'a' tenant UNION SELECT 'b'; ALTER TABLE secrets ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
 CREATE POLICY own ON secrets USING (tenant = current_setting('app.tenant'))"""
-HERE = ["reads()", "now()::date", "to_char(current_date, 'YYYY')", "(SELECT json_agg(t) FROM t)", "'t'::regclass", "current_user"]
+HERE = ["reads()", "now()::date", "to_char(current_date, 'YYYY')", "(SELECT json_agg(t) FROM t)", "'t'::regclass", "current_user",
+        "set_config('app.x', '1', false)", "version()", "current_setting('server_version_num')", "current_setting('role')",
+        "current_schemas(true)", "uuid_generate_v4()", "pg_input_is_valid('1', 'int')", "current_setting('app.nobody', true)",
+        *(f"(SELECT count(v) FROM information_schema.{view} v)" for view in ("tables", "columns", "views", "key_column_usage"))]
 THERE = ["pg_backend_pid()", "pg_is_in_recovery()", "current_setting('in_hot_standby')", "writes()", "swallows()", "(TABLE cache)",
          "(SELECT last_value FROM s)", "(SELECT count(*) FROM far)", "(SELECT min(n) FROM (SELECT n FROM t FOR SHARE) t)", "txid_current()",
-         "(SELECT count(*) FROM pg_stat_activity)", "(SELECT max(age(xmin)) FROM t)", "set_config('app.x', '1', false)",
-         "repeat('x', 5000000)"]
+         "(SELECT count(*) FROM pg_stat_activity)", "(SELECT max(age(xmin)) FROM t)", "set_config('work_mem', NULL, false)",
+         "current_setting('shared_buffers')", "set_config('temp_buffers', '9MB', false)", "repeat('x', 5000000)"]
 ENDLESS = "SELECT count(*) FROM (SELECT generate_series(1, 1000000000000)) s"
 names = itertools.count()
 
@@ -49,8 +52,8 @@ def test_postgresql_decides_what_is_a_read(door):
     for tenant in "ab":
         session.sql(f"SET app.tenant = {tenant}; SET timezone = 'Asia/Tokyo'")
         assert server_of(session, "(SELECT max(tenant) FROM secrets) || to_timestamp(0)") == ["standby", tenant + "1970-01-01 09:00:00+09"]
-    for begin, end in (("BEGIN", "END"), ("CREATE TEMP TABLE t ()", "DROP TABLE t"), ("SET idle_session_timeout = '1h'", "RESET ALL"),
-                       ("SET default_transaction_isolation = serializable", "RESET ALL")):
+    for begin, end in (("BEGIN ISOLATION LEVEL REPEATABLE READ", "END"), ("CREATE TEMP TABLE t ()", "DROP TABLE t"),
+                       ("SET idle_session_timeout = '1h'", "RESET ALL"), ("SET default_transaction_isolation = serializable", "RESET ALL")):
         reads_locally(session).sql(begin)
         assert session.sql(f"SELECT {SERVER} AS c{next(names)}") == "primary", begin
         session.sql(end)

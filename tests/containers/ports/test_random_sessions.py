@@ -6,6 +6,8 @@ import random
 import pytest
 
 import random_messages
+import random_transactions
+from applications import LOCAL_READS
 from doors import SUPERUSER, start_plain
 from local_reads import OFF_AND_ON, local_reads_of, reads_locally
 from random_sessions import SET_UP, Player, query
@@ -118,3 +120,42 @@ def test_any_sequence_of_messages_gets_the_answer_of_postgresql(make_cluster, se
     if variables:
         print("local reads:", local := local_reads_of(cluster.standbys()[0]))
         assert local > 20
+
+
+def fail_over(cluster, places, readers):
+    """An open transaction ends with its primary, whether it has moved or not, and leaves no row."""
+    old = cluster.primary()
+    old.kill()
+    wait_until("another node is the primary", lambda: any(node.is_primary() for node in cluster.nodes if node is not old))
+    old.start()
+    cluster.wait_healthy()
+    on_both(places, "SELECT setval('s', 500)")
+    for reader in readers:
+        if reader.in_transaction:
+            with pytest.raises(OSError):
+                reader.sessions[1].sql("INSERT INTO public.written VALUES (1000); COMMIT")
+            reader.log_in()
+        reader.play(query(random_transactions.STATE), query("SELECT count(*), sum(n) FROM public.written"))
+
+
+@pytest.mark.parametrize("seeds", [os.environ.get("FLUXPG_SEEDS", "1-2")])
+def test_transactions_move_at_any_point(make_cluster, seeds):
+    cluster = make_cluster(env={"POSTGRES_SETTINGS": "fsync=off,temp_file_limit=-1", **LOCAL_READS})
+    plain = start_plain(cluster), 5432
+    on_both([plain, (cluster.wait_healthy().address, 5432)], f"{SET_UP}; {random_transactions.SET_UP}")
+    first, last = map(int, seeds.split("-"))
+    for seed in range(first, last + 1):
+        print("seed", seed)
+        chance, node = random.Random(seed), cluster.standbys()[0]
+        places = [plain, (node.address, 6432)]
+        with contextlib.ExitStack() as at_end:
+            reads_locally(at_end.enter_context(node.connect(port=6432)))
+            readers = [at_end.enter_context(contextlib.closing(random_transactions.Reader(places, chance))) for _ in range(6)]
+            for step in range(1, 2 * STEPS):
+                chance.choice(readers).step()
+                if step % 500 == 0:
+                    node.sql("SELECT pg_terminate_backend(pid, 9999) FROM pg_stat_activity WHERE usename = 'player'")
+            cluster.assert_nothing_has_crashed()
+            fail_over(cluster, places, readers)
+    print("steps within transactions:", seen := random_transactions.Reader.seen)
+    assert seen["standby"] > 200 and seen["primary"] > 200
