@@ -216,6 +216,7 @@ enum class Guard : std::uint8_t {
   kOlderClusterStays,
   kMoveNeedsAll,
   kMoveSparesSessions,
+  kMoveSparesLocalTransactions,
   kSessionsAreFresh,
   kMovesAreRare,
   kRestIsCompared,

@@ -221,6 +221,8 @@ constexpr Mutant kMutants[] = {
     {"moves-beside-a-late-node", Guard::kMoveNeedsAll, "moves the primary while a node is down or has not caught up"},
     {"moves-despite-sessions", Guard::kMoveSparesSessions,
      "moves the primary despite a long transaction, a lock, an import or an unlogged table"},
+    {"moves-despite-local-transactions", Guard::kMoveSparesLocalTransactions,
+     "moves the primary despite a long transaction that is still on a standby"},
     {"moves-on-an-old-look", Guard::kSessionsAreFresh, "moves the primary long after it looked at its sessions"},
     {"moves-without-rest", Guard::kMovesAreRare, "moves the primary again soon after a planned switchover"},
     {"moves-in-a-new-rest", Guard::kRestIsCompared, "moves the primary in a rest that has begun since it read the key"},

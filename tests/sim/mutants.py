@@ -142,6 +142,7 @@ UNIT_TESTS = {
     "moves-without-agreement": (CORE, "PrimarysPlace.AllNodesMustHaveOneSetting"),
     "moves-in-older-cluster": (CORE, "PrimarysPlace.OlderClusterGetsASuggestion"),
     "moves-beside-a-late-node": (CORE, "PrimarysPlace.WaitsForEveryNode"),
+    "moves-despite-local-transactions": (CORE, "PrimarysPlace.LongLocalTransactionHoldsTheMoveUp"),
     "moves-on-an-old-look": (CORE, "PrimarysPlace.ObstaclesMustBeFresh"),
     "moves-without-rest": (CORE, "PrimarysPlace.RestOutlastsTheDaemon"),
     "moves-in-a-new-rest": (CORE, "PrimarysPlace.RestThatHasJustBegunStopsTheMove"),

@@ -49,6 +49,7 @@ struct PlacementHeard {
   NodeId node;
   TimePoint at;
   PlacementReport report;
+  Duration oldest_local_transaction = {};  // as in that node's LocalReads
 };
 
 // What a move of the primary, which is this node, would harm. Measured while NodeStatus::awaits_calm is set.
@@ -57,12 +58,22 @@ struct SessionsSeen {
   std::string obstacle;  // what the move must wait for; empty: nothing
 };
 
+// How often the clients of a node's pool have waited for any answer, by the server that gave it. The primary's node counts nothing.
+struct ClientTrips {
+  std::uint64_t local = 0;  // this and the next: since its router started
+  std::uint64_t primary = 0;
+  std::optional<double> share = {};  // of the last minute's round trips that were local; nullopt: there were none
+  std::uint64_t primary_last_minute = 0;
+};
+
 // What a node with LOCAL_READS=on says about the reads at its pool.
 struct LocalReads {
   std::uint64_t local = 0;  // this and the next: since its router started
   std::uint64_t primary = 0;
-  std::optional<double> share = {};  // of the last minute's reads that were local; nullopt: there were none
-  std::string why = {};              // no read is local now
+  std::optional<double> share = {};        // of the last minute's reads that were local; nullopt: there were none
+  std::string why = {};                    // no read is local now
+  std::optional<ClientTrips> trips = {};   // nullopt: the node runs 0.4.0
+  Duration oldest_local_transaction = {};  // the age of the oldest that is open on its standby
 };
 
 }  // namespace fluxpg::supervisor

@@ -13,7 +13,7 @@ constexpr Duration kHalfMinute = seconds(30);
 constexpr double kTrickle = 2;  // round trips in a second
 constexpr double kMostUnknownShare = 0.1;
 constexpr double kFeltMs = 10;
-constexpr double kTripsOfAWrite = 4;  // BEGIN, two statements and COMMIT, which all need the primary
+constexpr double kTripsOfAWrite = 3;  // two statements and COMMIT; the standby answers BEGIN
 
 // The round trip to the standby that completes the quorum.
 std::optional<double> commit_ms(const std::string& primary, std::size_t confirmations, const Distances& distances,

@@ -14,7 +14,8 @@ constexpr Duration kPlacementLooksEvery = seconds(1);
 constexpr Duration kPlacementReportLasts = seconds(10);
 constexpr Duration kSessionsAreFresh = seconds(3);
 constexpr Duration kObstacleOfAJob = seconds(30);
-constexpr double kCostStepMs = 5;  // between successors whose costs differ less, the lag decides
+constexpr Duration kLongTransaction = seconds(5);  // as in the query for the primary's own obstacles
+constexpr double kCostStepMs = 5;                  // between successors whose costs differ less, the lag decides
 
 std::string in_ms(double ms) { return std::to_string(std::llround(ms)) + " ms"; }
 
@@ -25,10 +26,17 @@ bool runs_undisturbed(const Observation& observed, const NodeId& node) {
 
 }  // namespace
 
-void Placement::take(const SessionsSeen& seen) {
+bool Placement::has_long_local_transaction() const {
+  return std::ranges::any_of(heard_, [](const auto& each) { return each.second.oldest_local_transaction > kLongTransaction; });
+}
+
+void Placement::take(SessionsSeen seen) {
+  // The primary does not see a transaction that is still on a standby, but a switchover would end that transaction too.
+  const bool spares_local = has_long_local_transaction() && holds(Guard::kMoveSparesLocalTransactions);
+  if (seen.obstacle.empty() && spares_local) seen.obstacle = "a moment without a long transaction on a standby";
   if (seen.obstacle.empty() && obstructed_.length(seen.asked_at) >= kObstacleOfAJob) job_ended_at_ = seen.asked_at;
   obstructed_.set(!seen.obstacle.empty(), seen.asked_at);
-  sessions_ = seen;
+  sessions_ = std::move(seen);
 }
 
 void Placement::tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) {

@@ -16,7 +16,7 @@ class Placement {
   explicit Placement(const runtime::vitals::ClusterView& vitals) : vitals_(&vitals) {}
 
   void take(const PlacementHeard& heard) { heard_[heard.node] = heard; }
-  void take(const SessionsSeen& seen);
+  void take(SessionsSeen seen);
   void tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out);
 
   // The node to which this one should hand the primary over; empty: none.
@@ -30,6 +30,7 @@ class Placement {
   void describe(NodeStatus& out) const;
 
  private:
+  bool has_long_local_transaction() const;
   void follow_primary(const Observation& observed);
   void survey(const Now& now, const Observation& observed, const record::PatroniCluster& patroni);
   void rank(const Observation& observed);

@@ -41,7 +41,8 @@ class PlacementFixture : public MaintenanceFixture {
   std::function<std::uint32_t(int, int)> round_trip = [](int, int) { return 60U; };  // gets the lower number first
   std::function<void(std::uint8_t, runtime::vitals::Report&)> change_vitals = [](std::uint8_t, auto&) {};
   std::function<bool(std::uint8_t, PlacementReport&)> reports = [](std::uint8_t, auto&) { return true; };
-  std::optional<std::string> obstacle = "";  // nullopt: PostgreSQL does not answer
+  std::optional<std::string> obstacle = "";             // nullopt: PostgreSQL does not answer
+  std::map<std::uint8_t, Duration> local_transactions;  // the age of each node's oldest
 
  private:
   void measure() {
@@ -50,7 +51,7 @@ class PlacementFixture : public MaintenanceFixture {
       for (std::uint8_t other = 1; other <= 3; ++other) {
         if (other != node) said.round_trips_ms[info_of(other).name] = round_trip(std::min(node, other), std::max(node, other));
       }
-      if (reports(node, said)) work.placement().take(PlacementHeard{node_id(node), core.now.boot, said});
+      if (reports(node, said)) work.placement().take(PlacementHeard{node_id(node), core.now.boot, said, local_transactions[node]});
     }
     if (obstacle) work.placement().take(SessionsSeen{core.now.boot, *obstacle});
     if (core.etcd.revision != read_revision_) {

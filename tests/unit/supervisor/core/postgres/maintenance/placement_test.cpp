@@ -239,6 +239,20 @@ TEST_F(PrimarysPlace, PrimaryDoesNotFollowAJobThatHasEnded) {
   EXPECT_EQ(moves(minutes(5)), "");
 }
 
+TEST_F(PrimarysPlace, LongLocalTransactionHoldsTheMoveUp) {
+  local_transactions[3] = seconds(6);
+  EXPECT_EQ(moves(minutes(11)), "");
+  EXPECT_EQ(waits_for(), "a moment without a long transaction on a standby");
+  local_transactions[3] = seconds(5);
+  EXPECT_EQ(moves(seconds(110)), "") << "it may have been a job, so the traffic is counted anew";
+  EXPECT_EQ(moves(seconds(20)), "n1 to n2");
+}
+
+TEST(LocalReadsGain, HalfOfTheTripsMustBecomeLocal) {
+  EXPECT_TRUE(is_worth_local_reads({60, 10}, 60));
+  EXPECT_FALSE(is_worth_local_reads({60, 11}, 60));
+}
+
 TEST_F(PrimarysPlace, FirstChoiceMayBeFitALittleLater) {
   core.config.placement.primary_on = "n2,n3";
   change_vitals = [](std::uint8_t node, auto& said) { said.roomy = node != 2; };
