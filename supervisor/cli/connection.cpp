@@ -59,6 +59,19 @@ std::string read_all(int fd, Clock::time_point until) {
   return line;
 }
 
+Expected<std::string, int> read_until_closed(int fd, Clock::time_point until) {
+  std::string all;
+  std::array<char, 65536> buffer;
+  while (all.size() <= runtime::kMaxReplyBytes) {
+    if (!ready(fd, POLLIN, until)) return unexpected(ETIMEDOUT);
+    const ssize_t n = ::read(fd, buffer.data(), buffer.size());
+    if (n < 0) return unexpected(errno);
+    if (n == 0) return all;
+    all.append(buffer.data(), static_cast<std::size_t>(n));
+  }
+  return unexpected(EMSGSIZE);
+}
+
 }  // namespace
 
 std::optional<runtime::StatusReply> ask(const std::string& socket, const runtime::StatusRequest& request, std::string& why) {
@@ -77,6 +90,16 @@ std::optional<runtime::StatusReply> ask(const std::string& socket, const runtime
   }
   if (fd >= 0) ::close(fd);
   return reply;
+}
+
+Expected<std::string, int> ask_console(const std::string& socket, const std::string& line) {
+  const auto until = Clock::now() + kPatience;
+  const int fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+  if (fd < 0) return unexpected(errno);
+  const bool is_sent = connect_to(fd, socket) && send_all(fd, line, until);
+  Expected<std::string, int> answer = is_sent ? read_until_closed(fd, until) : unexpected(errno);
+  ::close(fd);
+  return answer;
 }
 
 }  // namespace fluxpg::ctl

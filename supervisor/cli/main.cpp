@@ -17,6 +17,7 @@
 #include "supervisor/cli/events.hpp"
 #include "supervisor/cli/exporter.hpp"
 #include "supervisor/cli/init/init.hpp"
+#include "supervisor/cli/round_trips.hpp"
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/cli/ui/ui.hpp"
 #include "supervisor/cli/verbs.hpp"
@@ -36,6 +37,7 @@ Examples:
   fluxpgctl explain 8e9e05c52164694d    why that member was (or was not) removed, and by whose votes;
                                         MEMBER is a node name, a node id, or a member id as etcdctl prints it
   fluxpgctl matrix                      which nodes hear each other
+  fluxpgctl round-trips                 why a page is slow: the statements that this node sent to the primary most often
   fluxpgctl evictions pause             decide and explain, but remove nobody, until `evictions resume`
   fluxpgctl switchover [NODE]           make a standby the primary; clients of the pool only see a pause
   fluxpgctl restart                     restart PostgreSQL on one node after the other
@@ -94,6 +96,7 @@ void define_verbs(CLI::App& app, Options& o) {
       ->add_flag("--all", o.all, "ask every node, and show where their views differ");
   app.add_subcommand("members", "one line per node");
   app.add_subcommand("matrix", "which nodes hear each other, with round-trip times");
+  app.add_subcommand("round-trips", "with LOCAL_READS: what this node sent to the primary in the last five minutes, and why");
   app.add_subcommand("decisions", "changes of membership, the newest first");
   app.add_subcommand("metrics", "counters in Prometheus' text format")
       ->add_option("--listen", o.metrics_at, "[ADDRESS:]PORT: serve those of all nodes there, until Ctrl-C; default address: 127.0.0.1");
@@ -197,8 +200,16 @@ int run_in_image(std::string program, std::vector<std::string> arguments) {
 
 bool is_planned_change(const StatusRequest& request) { return request.verb == "switchover" || request.verb == "restart"; }
 
+int show_round_trips(const Ask& ask, const StatusRequest& request) {
+  const auto text = list_round_trips(ask, request);
+  if (!text) return fail(text.error());
+  print(stdout, *text);
+  return 0;
+}
+
 int run(const Ask& ask, StatusRequest request) {
   look_at_terminal(request);  // as late as possible, because Docker sets the size of a new terminal only after the start
+  if (request.verb == "round-trips") return show_round_trips(ask, request);
   if (request.verb == "watch") return watch(ask, request.json);
   if ((request.verb == "leave" && request.args.empty()) || request.verb == "alert" || is_planned_change(request))
     return follow(ask, request);
@@ -207,6 +218,8 @@ int run(const Ask& ask, StatusRequest request) {
 
 int run_remote(const Options& o) {
   const StatusRequest& request = o.request;
+  if (request.verb == "round-trips")
+    return fail({kExitUsage, "The list of statements never leaves its node, so run `fluxpgctl round-trips` in that node's container."});
   const bool changes = !only_reads(request);
   const bool one_node = changes && request.verb != "evictions" && request.verb != "alert" && !is_planned_change(request);
   if (one_node && o.connect.empty()) {

@@ -52,7 +52,8 @@ ARROWS = {
     "supervisor/daemon/status/report": [*FACTS, "supervisor/core/interface"],
     "supervisor/daemon/config": [*FACTS, "supervisor/core/interface"],
     "supervisor/daemon/runtime": [*DAEMON_BASE, *AGENT, *DAEMON, "gossip/wire", "discovery", "etcdctl-adapter"],
-    "supervisor/cli": [*(f"supervisor/daemon/status/{name}.hpp" for name in ("status_protocol", "status_messages", "event", "timeline")),
+    "supervisor/cli": [*(f"supervisor/daemon/status/{name}.hpp"
+                         for name in ("status_protocol", "status_messages", "event", "timeline", "round_trips")),
                        *GOSSIP, "gossip/net", "gossip/wire", "discovery", "base/http", "supervisor/daemon/config"],
     "simulation": [*FACTS, *AGENT, "supervisor/daemon/status/report"],
     "simulation/containers": ["simulation", "base/http"],

@@ -76,6 +76,12 @@ TEST_F(Ctl, PrintsAnswerAndReturnsExitCode) {
   EXPECT_EQ(asked_, (StatusRequest{"status", {}, false}));
 }
 
+TEST_F(Ctl, RoundTripsAreNotListedFromAfar) {
+  const Ran ran = run("--app shop round-trips");
+  EXPECT_EQ(ran.exit, 64);
+  EXPECT_NE(ran.output.find("in that node's container"), std::string::npos);
+}
+
 TEST_F(Ctl, AcceptsOptionsBeforeAndAfterCommand) {
   EXPECT_EQ(run(at() + "--json explain 8e9e05c52164694d").exit, 0);
   EXPECT_EQ(asked_, (StatusRequest{"explain", {"8e9e05c52164694d"}, true}));
