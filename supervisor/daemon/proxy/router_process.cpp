@@ -1,6 +1,5 @@
 #include "supervisor/daemon/proxy/router_process.hpp"
 
-#include <sstream>
 #include <utility>
 
 #include "supervisor/daemon/os/files.hpp"
@@ -52,6 +51,8 @@ void RouterProcess::miss() {
   around_.control.start(kRouterProgram, ignore);
   if (++misses_ % kMostMisses != 0) return;
   around_.control.signal(kRouterProgram, "KILL", ignore);
+  // The board repeats the last posting, in which a transaction that has ended with the router would hold up the primary's move for ever.
+  around_.board.post(placement::kReadSharesTopic, placement::to_bulletin(counts_.without_router()));
   if (misses_ > kMostMisses)
     trouble_.set("The router of local reads does not answer, so all reads go to the primary. See " FLUXPG_LOGS "/router.out.log.");
 }
@@ -60,18 +61,7 @@ void RouterProcess::take(const std::string& answer) {
   answered_ = true;
   misses_ = 0;
   trouble_.set("");
-  Counts counts{now()};
-  std::string why;
-  std::istringstream words(answer);
-  std::getline(words >> counts.local >> counts.primary >> std::ws, why);
-  if (!last_minute_.empty() && (counts.local < last_minute_.back().local || counts.primary < last_minute_.back().primary))
-    last_minute_.clear();
-  last_minute_.push_back(counts);
-  while (now() - last_minute_.front().at > minutes(1)) last_minute_.pop_front();
-  const std::uint64_t local = counts.local - last_minute_.front().local, all = local + counts.primary - last_minute_.front().primary;
-  supervisor::LocalReads reads{counts.local, counts.primary, std::nullopt, why};
-  if (all > 0) reads.share = static_cast<double>(local) / static_cast<double>(all);
-  around_.board.post(placement::kReadSharesTopic, placement::to_bulletin(reads));
+  if (const auto reads = counts_.take(now(), answer)) around_.board.post(placement::kReadSharesTopic, placement::to_bulletin(*reads));
 }
 
 }  // namespace fluxpg::runtime

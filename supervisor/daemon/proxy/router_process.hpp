@@ -1,10 +1,9 @@
-// Runs the router of local reads, tells it who the primary is, and tells the other nodes how many reads it answers.
+// Runs the router of local reads, tells it who the primary is, and tells the other nodes how much it answers locally.
 #pragma once
-
-#include <deque>
 
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/proxy/route_rules.hpp"
+#include "supervisor/daemon/proxy/router_counts.hpp"
 
 namespace fluxpg::runtime {
 
@@ -20,10 +19,6 @@ class RouterProcess {
   const std::string& trouble() const { return trouble_.sentence(); }
 
  private:
-  struct Counts {
-    TimePoint at;
-    std::uint64_t local = 0, primary = 0;
-  };
   TimePoint now() const { return around_.context.now().boot; }
   void ask();
   void take(const std::string& answer);
@@ -36,7 +31,7 @@ class RouterProcess {
   bool is_asking_ = false;
   bool answered_ = false;
   int misses_ = 0;
-  std::deque<Counts> last_minute_;
+  RouterCounts counts_;
 };
 
 }  // namespace fluxpg::runtime

@@ -30,11 +30,17 @@ export function lookOf(node) {
   return node.state === 'suspect' || faultOf(node) ? 'ailing' : node.role;
 }
 
-/** Empty if LOCAL_READS is off there. @param {Node} node */
+/** Empty if LOCAL_READS is off there, or if it has counted nothing. @param {Node} node */
 export function readsOf({ row }) {
   const reads = row?.local_reads;
   if (!reads) return '';
-  return reads.share === null ? 'no reads' : `${Math.round(100 * reads.share)} % read locally`;
+  const trips = reads.round_trips;
+  // A node of 0.4.0 counts only its reads.
+  if (!trips) return reads.share === null ? 'no reads' : `${Math.round(100 * reads.share)} % read locally`;
+  if (trips.share === null) return '';
+  // Rounding must not claim that nothing has crossed the network.
+  const percent = Math.min(Math.round(100 * trips.share), trips.primary_last_minute > 0 ? 99 : 100);
+  return `${trips.primary_last_minute} trips/min, ${percent} % local`;
 }
 
 /** @param {string} title @param {string} value @param {Element | string} below */

@@ -43,7 +43,8 @@
  * @property {string} version
  * @property {string} note
  * @property {number} [primary_rtt_ms]
- * @property {{local: number, primary: number, share: number | null, why: string}} [local_reads]
+ * @property {{local: number, primary: number, share: number | null, why: string,
+ *   round_trips?: {share: number | null, primary_last_minute: number}}} [local_reads]
  * @property {Vitals} [vitals]
  */
 

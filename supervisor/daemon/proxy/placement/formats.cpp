@@ -15,8 +15,16 @@ namespace {
 using nlohmann::json;
 
 constexpr std::size_t kLongestWhy = 300;
+constexpr double kGreatestAgeMs = 1e12;  // far beyond any real age, and fits into a Duration
 
 double in_hundredths(double rate) { return std::round(100 * rate) / 100; }
+
+json share_as_json(std::optional<double> share) { return share ? json(in_hundredths(*share)) : json(nullptr); }
+
+std::optional<double> share_from(const json& share) {
+  if (share.is_null()) return std::nullopt;
+  return std::clamp(share.get<double>(), 0.0, 1.0);
+}
 
 // Empty unless exactly one node has this address.
 std::string node_at(const std::string& address, const std::map<std::string, std::string>& addresses) {
@@ -54,14 +62,28 @@ std::optional<supervisor::PlacementReport> report_from_bulletin(const std::strin
 }
 
 std::string to_bulletin(const supervisor::LocalReads& reads) {
-  const json share = reads.share ? json(in_hundredths(*reads.share)) : json(nullptr);
-  return ascii_json(json{{"local", reads.local}, {"primary", reads.primary}, {"share", share}, {"why", reads.why}});
+  json said{{"local", reads.local}, {"primary", reads.primary}, {"share", share_as_json(reads.share)}, {"why", reads.why}};
+  said["oldest_transaction_ms"] = to_ms(reads.oldest_local_transaction);
+  if (const auto& trips = reads.trips) {
+    said["trips"] = {{"local", trips->local},
+                     {"primary", trips->primary},
+                     {"share", share_as_json(trips->share)},
+                     {"primary_last_minute", trips->primary_last_minute}};
+  }
+  return ascii_json(said);
 }
 
 std::optional<supervisor::LocalReads> reads_from_bulletin(const std::string& text) try {
   const json said = json::parse(text);
   supervisor::LocalReads reads{said.at("local"), said.at("primary"), std::nullopt, timeline::plain(text_at(said, "why"), kLongestWhy)};
-  if (!said.at("share").is_null()) reads.share = std::clamp(said.at("share").get<double>(), 0.0, 1.0);
+  reads.share = share_from(said.at("share"));
+  // Nodes of 0.4.0 send none of the following.
+  const double oldest_ms = std::clamp(said.value("oldest_transaction_ms", 0.0), 0.0, kGreatestAgeMs);
+  reads.oldest_local_transaction = milliseconds(std::llround(oldest_ms));
+  if (said.contains("trips")) {
+    const json& trips = said.at("trips");
+    reads.trips = {trips.at("local"), trips.at("primary"), share_from(trips.at("share")), trips.at("primary_last_minute")};
+  }
   return reads;
 } catch (const json::exception&) {
   return std::nullopt;

@@ -18,6 +18,11 @@ constexpr Duration kHeardWithin = seconds(7);
 constexpr Duration kRestAfterObstacle = seconds(3);
 constexpr int kRestFactorAfterObstacle = 50;  // the search for unlogged tables lists all files, and they may stay for ever
 
+Duration oldest_local_transaction(const supervisor::NodeStatus& status, const NodeId& node) {
+  const auto* member = find_where(status.members, [&node](const supervisor::MemberRow& row) { return row.node == node; });
+  return member != nullptr && member->reads ? member->reads->oldest_local_transaction : Duration{};
+}
+
 class PlacementService final : public Service {
  public:
   explicit PlacementService(const Surroundings& around)
@@ -37,7 +42,8 @@ class PlacementService final : public Service {
     }
     for (const Posting& posting : around_.board.read(kPlacementTopic, kHeardWithin)) {
       if (auto report = report_from_bulletin(posting.text))
-        context_.feed(supervisor::PlacementHeard{posting.node, posting.heard, std::move(*report)});
+        context_.feed(
+            supervisor::PlacementHeard{posting.node, posting.heard, std::move(*report), oldest_local_transaction(status, posting.node)});
     }
   }
 

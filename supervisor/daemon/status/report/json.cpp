@@ -83,7 +83,14 @@ Json measured(const supervisor::Vitals& v) {
 }
 
 Json local_reads(const supervisor::LocalReads& r) {
-  return {{"local", r.local}, {"primary", r.primary}, {"share", r.share ? Json(*r.share) : Json(nullptr)}, {"why", r.why}};
+  Json all = {{"local", r.local}, {"primary", r.primary}, {"share", r.share ? Json(*r.share) : Json(nullptr)}, {"why", r.why}};
+  if (!r.trips) return all;
+  all["round_trips"] = {{"local", r.trips->local},
+                        {"primary", r.trips->primary},
+                        {"share", r.trips->share ? Json(*r.trips->share) : Json(nullptr)},
+                        {"primary_last_minute", r.trips->primary_last_minute}};
+  all["oldest_transaction_ms"] = to_ms(r.oldest_local_transaction);
+  return all;
 }
 
 Json replaced_json(const record::ReplacedPrimary& replaced) {

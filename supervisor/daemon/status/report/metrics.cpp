@@ -192,6 +192,21 @@ void waits_of_clients(Families& out, const NodeStatus& s) {
               static_cast<double>(count), labels);
     }
   }
+  for (const supervisor::MemberRow& row : s.members) {
+    const auto share = row.reads && row.reads->trips ? row.reads->trips->share : std::nullopt;
+    if (share)
+      out.gauge("fluxpg_member_local_round_trip_ratio", "Share of the last minute's round trips that stayed on it.", *share, of(row));
+  }
+  for (const supervisor::MemberRow& row : s.members) {
+    if (!row.reads || !row.reads->trips) continue;
+    const supervisor::ClientTrips& trips = *row.reads->trips;
+    for (const auto& [server, count] : {std::pair("local", trips.local), std::pair("primary", trips.primary)}) {
+      Labels labels = of(row);
+      labels.push_back({"server", server});
+      out.add(MetricType::Counter, "fluxpg_member_round_trips_total",
+              "Round trips of its pool's clients with LOCAL_READS, by the server that answered.", static_cast<double>(count), labels);
+    }
+  }
 }
 
 void links(Families& out, const NodeStatus& s) {

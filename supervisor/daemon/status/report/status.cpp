@@ -1,4 +1,5 @@
 // Writes the text of `fluxpgctl status`. The most urgent facts come first: the health, the problems, and what the cluster does about them.
+#include <algorithm>
 #include <cmath>
 #include <map>
 
@@ -96,10 +97,24 @@ const char* service(const supervisor::Vitals& vitals) {
   return vitals.streams ? "streams" : "does not stream";
 }
 
+// Empty if the last minute had nothing to count.
+std::string local_share(const supervisor::LocalReads& reads) {
+  // A node of 0.4.0 counts only its reads.
+  if (!reads.trips) return reads.share ? std::to_string(std::lround(100 * *reads.share)) + " % of reads" : "";
+  if (!reads.trips->share) return "";
+  const std::uint64_t crossed = reads.trips->primary_last_minute;
+  // Rounding must not claim that nothing has crossed the network.
+  const long percent = std::min(std::lround(100 * *reads.trips->share), crossed > 0 ? 99L : 100L);
+  return std::to_string(percent) + " % of trips, " + std::to_string(crossed) + "/min to primary";
+}
+
 std::string local_reads(const supervisor::MemberRow& row) {
   if (!row.reads) return "off";
-  const std::string share = row.reads->share ? std::to_string(std::lround(100 * *row.reads->share)) + " %" : "no reads";
-  return row.reads->why.empty() ? share : share + ": " + row.reads->why;
+  if (row.vitals && row.vitals->primary) return "-";
+  const std::string share = local_share(*row.reads);
+  const std::string& why = row.reads->why;
+  if (share.empty()) return why.empty() ? "idle" : why;
+  return why.empty() ? share : share + ": " + why;
 }
 
 std::string database(const NodeStatus& s, const TextOptions& options) {

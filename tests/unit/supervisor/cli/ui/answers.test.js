@@ -109,3 +109,9 @@ test('the share of local reads', () => {
   const shown = [undefined, { share: null }, { share: 0.974 }].map((reads) => readsOf({ row: { local_reads: reads } }));
   assert.deepEqual(shown, ['', 'no reads', '97 % read locally']);
 });
+
+test('round trips count, also if all reads are local', () => {
+  const shown = [[null, 0], [0.33, 1200], [1, 2], [1, 0]].map(([share, crossed]) =>
+    readsOf({ row: { local_reads: { share: 1, round_trips: { share, primary_last_minute: crossed } } } }));
+  assert.deepEqual(shown, ['', '1200 trips/min, 33 % local', '2 trips/min, 99 % local', '0 trips/min, 100 % local']);
+});

@@ -1,6 +1,7 @@
 #include <gtest/gtest.h>
 
 #include "supervisor/daemon/proxy/placement/formats.hpp"
+#include "supervisor/daemon/proxy/router_counts.hpp"
 
 namespace fluxpg::runtime::placement {
 namespace {
@@ -38,6 +39,38 @@ TEST(PlacementFormats, CounterBelongsToTheOnlyNodeAtItsAddress) {
        counts_from("0 10 1 1 20 2 2 30 3 3 40 4 62 50 5 ", "1 198.18.0.2\n2 198.18.0.3\n3 10.0.0.1\n\n", "a", addresses))
     all += count.node + ":" + std::to_string(count.trips) + "/" + std::to_string(count.commits) + " ";
   EXPECT_EQ(all, "a:10/1 b:20/2 :30/3 :40/4 :50/5 ");
+}
+
+TEST(PlacementFormats, RoundTripsOnlyAddToTheReleasedBulletin) {
+  const std::string text = to_bulletin(supervisor::LocalReads{9, 1, 0.9, "", supervisor::ClientTrips{10, 30, 0.25, 6}, seconds(7)});
+  EXPECT_EQ(text, R"({"local":9,"oldest_transaction_ms":7000,"primary":1,"share":0.9,)"
+                  R"("trips":{"local":10,"primary":30,"primary_last_minute":6,"share":0.25},"why":""})");
+  EXPECT_EQ(to_bulletin(reads_from_bulletin(text).value()), text);
+  const auto released = reads_from_bulletin(R"({"local":9,"primary":1,"share":0.9,"why":""})").value();
+  EXPECT_FALSE(released.trips);
+  EXPECT_EQ(released.oldest_local_transaction, Duration{});
+}
+
+TEST(RouterConsole, SharesCoverTheLastMinute) {
+  RouterCounts counts;
+  const TimePoint start{};
+  EXPECT_FALSE(counts.take(start, "0 0 0 0 0 \n").value().trips.value().share);
+  counts.take(start + seconds(30), "0 50 0 50 0 \n");
+  const auto reads = counts.take(start + seconds(70), "10 50 10 80 6000 its standby is late\n").value();
+  EXPECT_EQ(reads.share, 1.0);
+  EXPECT_EQ(reads.trips.value().share, 0.25);
+  EXPECT_EQ(reads.trips.value().primary_last_minute, 30U);
+  EXPECT_EQ(reads.oldest_local_transaction, seconds(6));
+  EXPECT_EQ(reads.why, "its standby is late");
+  EXPECT_FALSE(counts.take(start + seconds(71), "10 50 its standby is late\n"));
+}
+
+TEST(RouterConsole, EndOfTheRouterEndsItsTransactionsAndItsMinute) {
+  RouterCounts counts;
+  counts.take(TimePoint{}, "0 0 10 80 6000 \n");
+  EXPECT_EQ(counts.without_router().oldest_local_transaction, Duration{});
+  EXPECT_EQ(counts.without_router().trips.value().primary, 80U);
+  EXPECT_EQ(counts.take(TimePoint{} + seconds(1), "0 0 10 2 0 \n").value().trips.value().primary_last_minute, 0U);
 }
 
 }  // namespace

@@ -26,7 +26,8 @@ TEST(ReportJson, EqualsGoldenFile) {
 TEST(ReportJson, StatusTellsWhereTheTimeGoes) {
   const json j = json::parse(status_json(far_apart()));
   EXPECT_EQ(j["members"][1]["primary_rtt_ms"], 60);
-  EXPECT_EQ(j["members"][1]["local_reads"], json::parse(R"({"local":9700,"primary":300,"share":0.97,"why":""})"));
+  EXPECT_EQ(j["members"][1]["local_reads"], json::parse(R"({"local":9700,"primary":300,"share":0.97,"why":"",
+    "oldest_transaction_ms":250,"round_trips":{"local":23000,"primary":2000,"share":0.92,"primary_last_minute":140}})"));
   EXPECT_TRUE(j["members"][0]["local_reads"]["share"].is_null());
   EXPECT_FALSE(j["members"][2].contains("local_reads"));
   EXPECT_EQ(j["suggestions"][0]["code"], "local-reads");

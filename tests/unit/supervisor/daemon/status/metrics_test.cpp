@@ -52,6 +52,13 @@ TEST(Metrics, RenamedCountersKeepTheirEarlierNames) {
   EXPECT_THAT(text, HasSubstr("\nfluxpg_gossip_total{kind=\"ill_health\",by=\"node-198-18-0-11\"} 1\n"));
 }
 
+TEST(Metrics, RoundTripsStandBesideReads) {
+  const std::string text = metrics(far_apart());
+  for (const char* line : {"reads_total[^ ]*primary[^ ]* 300\n", "round_trips_total[^ ]*primary[^ ]* 2000\n",
+                           "round_trips_total[^ ]*local[^ ]* 23000\n", "local_round_trip_ratio[^ ]* 0.92"})
+    EXPECT_THAT(text, ::testing::ContainsRegex(std::string("fluxpg_member_") + line));
+}
+
 TEST(Metrics, EqualNodeNamesGiveUniqueSeries) {
   NodeStatus s = healthy();
   s.members[2].name = s.members[1].name;

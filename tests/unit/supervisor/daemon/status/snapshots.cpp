@@ -85,8 +85,8 @@ NodeStatus far_apart() {
     member.vitals->free_bytes = 12'000'000'000;
     member.round_trip_ms = leads ? 0 : 60;
   }
-  s.members[0].reads = {0, 0, std::nullopt, "it is the primary"};
-  s.members[1].reads = {9700, 300, 0.97};
+  s.members[0].reads = {0, 0, std::nullopt, "it is the primary", supervisor::ClientTrips{}};
+  s.members[1].reads = {9700, 300, 0.97, "", supervisor::ClientTrips{23000, 2000, 0.92, 140}, milliseconds(250)};
   s.suggestions = {{"local-reads", "node-198-18-0-13", "the clients of node-198-18-0-13 mostly read"}};
   return s;
 }

@@ -87,5 +87,19 @@ TEST(StatusText, SecondLineTellsOfEndangeredCommits) {
   EXPECT_THAT(status_text(status), HasSubstr("further failure\ncommits wait for a standby\n"));
 }
 
+TEST(LocalReadsColumn, ShowsRoundTripsWhereTheyAreKnown) {
+  const auto shown = [](std::optional<supervisor::ClientTrips> trips, const std::string& why) {
+    NodeStatus s = far_apart();
+    s.members[1].reads = {100, 0, 1.0, why, trips};
+    return status_text(s);
+  };
+  using supervisor::ClientTrips, ::testing::HasSubstr;
+  EXPECT_THAT(shown(ClientTrips{100, 200, 0.33, 200}, ""), HasSubstr(" 33 % of trips, 200/min to primary\n"));
+  EXPECT_THAT(shown(ClientTrips{9000, 2, 1.0, 2}, ""), HasSubstr(" 99 % of trips, 2/min to primary\n"));
+  EXPECT_THAT(shown(ClientTrips{0, 2, 0.0, 2}, "it is late"), HasSubstr(" 0 % of trips, 2/min to primary: it is late\n"));
+  EXPECT_THAT(shown(ClientTrips{}, ""), HasSubstr(" idle\n"));
+  EXPECT_THAT(shown(std::nullopt, ""), HasSubstr(" 100 % of reads\n")) << "a node of 0.4.0";
+}
+
 }  // namespace
 }  // namespace fluxpg::report

@@ -1,0 +1,56 @@
+"""With LOCAL_READS=on, the user sees how often a node's clients wait for the primary, and why."""
+import re
+
+import pytest
+
+from local_reads import reads_locally
+from waiting import wait_until
+
+pytestmark = pytest.mark.together("local_reads")
+
+
+def local_reads(node, seen_by):
+    return next(row["local_reads"] for row in seen_by.status()["members"] if row["name"] == node.name)
+
+
+def test_status_and_metrics_count_every_round_trip(shared, door):
+    primary = shared.primary()
+    session = reads_locally(door.connect())
+    before = local_reads(door.node, primary)["round_trips"]
+    for statement in ["SET work_mem = '8MB'"] * 60 + ["INSERT INTO t VALUES (2)"] * 30:  # none of them is a read
+        session.sql(statement)
+
+    def has_counted():
+        now = local_reads(door.node, primary)["round_trips"]
+        return all(now[server] >= before[server] + 30 for server in ("local", "primary"))
+
+    wait_until("another node shows the round trips", has_counted)
+    assert re.search(r"\d+ % of trips, [1-9]\d+/min to primary", primary.ctl("status").stdout)
+    series = rf'fluxpg_member_round_trips_total{{[^}}]*"{door.node.name}"[^}}]*server="primary"[^}}]*}} (\d+)'
+    assert int(re.findall(series, primary.ctl("metrics").stdout)[0]) >= before["primary"] + 30
+
+
+def test_primary_hears_of_a_long_local_transaction(shared, door):
+    primary = shared.primary()
+    session = reads_locally(door.connect())
+    session.sql("BEGIN")
+    wait_until("its age is known", lambda: local_reads(door.node, primary)["oldest_transaction_ms"] > 5000)
+    session.sql("COMMIT")
+    wait_until("its end is known", lambda: local_reads(door.node, primary)["oldest_transaction_ms"] == 0)
+
+
+def test_command_lists_statements_with_reasons_and_without_values(shared, door):
+    session = reads_locally(door.connect())
+    for number in range(200):
+        session.sql(f"INSERT INTO t SELECT length('confidential') + {number} AS listed_only_here")
+    for _ in range(100):
+        session.sql("SELECT pg_backend_pid()")
+    write, call = [row for row in door.node.ctl_json("round-trips")["round_trips"] if row["database"] == door.database][:2]
+    assert "listed_only_here" in write["statement"] and write["reason"] == "it writes or locks rows"
+    assert 100 < write["count"] <= 200
+    assert call["reason"] == "it calls pg_backend_pid()"
+    text = door.node.ctl("round-trips").stdout
+    assert "listed_only_here" in text and "confidential" not in text
+    for command in ("status", "metrics", "events"):
+        assert "listed_only_here" not in door.node.ctl("--json", command).stdout
+    assert "runs the primary" in shared.primary().ctl("round-trips").stdout
