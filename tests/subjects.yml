@@ -184,7 +184,9 @@ local-reads:
   code:
     - database/router
     - database/extension/reads
-    - supervisor/daemon/proxy/router_process.*
+    - supervisor/daemon/proxy/router_*
+    - supervisor/cli/round_trips.*
+    - supervisor/daemon/status/round_trips.*
     - tests/support/without_leases.cpp
   uses:
     - database/messages.h
@@ -197,6 +199,8 @@ local-reads:
     - "!*.md"
   tests:
     - containers/ports/test_local_reads.py
+    - containers/ports/test_round_trips.py
+    - containers/ports/test_placement.py::test_primary_forecasts_*
     - containers/ports/test_whole_commits.py
     - containers/ports/*[local_reads*
     - update/test_pool_beside_release.py::test_reads_*
@@ -219,7 +223,7 @@ module:
     - "!database/extension/precedence.c"
     - "!database/extension/process_log.c"
     - "!database/extension/session.c"
-    - "!database/extension/traffic.c"
+    - "!database/extension/traffic.*"
     - tests/postgres/fetch-suites
   tests:
     - containers/healing/test_habits.py
@@ -273,7 +277,7 @@ ports:
 
 planned-work:
   code:
-    - database/extension/traffic.c
+    - database/extension/traffic.*
     - database/patroni/fluxpg_patroni/planned_stop.py
     - database/patroni/patches/11-planned-stop.patch
     - supervisor/core/postgres/maintenance

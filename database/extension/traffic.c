@@ -1,7 +1,8 @@
 // Counts how often the clients of each node wait for this server.
 //
 // fluxpgd uses that to move the primary to its clients. It reads the setting fluxpg.traffic, which
-// has "ORIGIN ROUND_TRIPS COMMITS " for each origin that has had a client.
+// has "ORIGIN ROUND_TRIPS COMMITS REMAINING " for each origin that has had a client. REMAINING
+// counts the round trips that a standby could not have answered: see reads/forecast.c.
 //
 // All connections come from this node's HAProxy. It tells from which node each one is with the TOS
 // byte of its packets: see database/proxy/node.cfg.
@@ -21,6 +22,7 @@
 #include "database/extension/common/hooks.h"
 #include "database/extension/common/shared_memory.h"
 #include "database/extension/parts.h"
+#include "database/extension/traffic.h"
 
 #define ORIGINS FLUXPG_ORIGIN_NOT_COUNTED
 
@@ -30,21 +32,28 @@
 typedef struct {
   pg_atomic_uint64 trips;
   pg_atomic_uint64 commits;
+  pg_atomic_uint64 remaining;
 } Counters;
 
 static Counters* counters;  // by origin, in shared memory
 static Counters* own_counters;
 static const PQcommMethods* socket_below;
 
+static bool answer_would_remain = true;
+// A pipeline has several answers in one round trip, which remains if any of them does.
+static bool trip_would_remain;
+
 static const char* show_traffic(void) {
-  static char text[ORIGINS * sizeof("62 18446744073709551615 18446744073709551615 ")];
+  static char text[ORIGINS * (sizeof("62 ") + 3 * sizeof("18446744073709551615 "))];
   char* end = text;
   *end = '\0';
   for (int origin = 0; origin < ORIGINS; origin++) {
     const uint64 trips = pg_atomic_read_u64(&counters[origin].trips);
     const uint64 commits = pg_atomic_read_u64(&counters[origin].commits);
+    const uint64 remaining = pg_atomic_read_u64(&counters[origin].remaining);
     if (trips != 0)
-      end += sprintf(end, "%d " UINT64_FORMAT " " UINT64_FORMAT " ", origin, trips, commits);
+      end += sprintf(end, "%d " UINT64_FORMAT " " UINT64_FORMAT " " UINT64_FORMAT " ", origin,
+                     trips, commits, remaining);
   }
   return text;
 }
@@ -75,11 +84,29 @@ static bool is_client(const char* application) {
   return application == NULL || strcmp(application, FLUXPG_DAEMON_SESSION) != 0;
 }
 
-static int put_message(char type, const char* data, size_t size) {
+void traffic_forecast(bool would_remain) {
+  answer_would_remain = would_remain;
+}
+
+static void count_trips(int trips, bool would_remain) {
+  pg_atomic_fetch_add_u64(&own_counters->trips, trips);
+  if (would_remain)
+    pg_atomic_fetch_add_u64(&own_counters->remaining, trips);
+}
+
+static void count_answer(void) {
+  trip_would_remain |= answer_would_remain;
   // A client that has already sent more does not wait for this answer.
-  const bool is_awaited = type == PqMsg_ReadyForQuery && pq_buffer_remaining_data() == 0;
-  if (is_awaited && is_client(application_name))
-    pg_atomic_fetch_add_u64(&own_counters->trips, 1);
+  if (pq_buffer_remaining_data() != 0)
+    return;
+  if (is_client(application_name))
+    count_trips(1, trip_would_remain);
+  trip_would_remain = false;
+}
+
+static int put_message(char type, const char* data, size_t size) {
+  if (type == PqMsg_ReadyForQuery)
+    count_answer();
   return socket_below->putmessage(type, data, size);
 }
 
@@ -97,6 +124,7 @@ void traffic_start_server(void) {
   for (int origin = 0; origin < ORIGINS; origin++) {
     pg_atomic_init_u64(&counters[origin].trips, 0);
     pg_atomic_init_u64(&counters[origin].commits, 0);
+    pg_atomic_init_u64(&counters[origin].remaining, 0);
   }
 }
 
@@ -115,7 +143,7 @@ void traffic_begin_session(const Port* port) {
   Assert(origin >= 0 && origin < ORIGINS);
   own_counters = &counters[origin];
   if (is_client(port->application_name))
-    pg_atomic_fetch_add_u64(&own_counters->trips, TRIPS_OF_LOGIN);
+    count_trips(TRIPS_OF_LOGIN, true);
   wrap_socket(&socket_below)->putmessage = put_message;
   RegisterXactCallback(count_commit, NULL);
 }

@@ -7,8 +7,10 @@ import time
 
 import pytest
 
+from applications import LOCAL_READS
 from cluster import PGDATA, ROOT
 from distances import apart
+from doors import outcome
 from waiting import NOT_YET, wait_until
 from wire import Wire
 
@@ -23,7 +25,7 @@ def counters(primary):
     words = primary.exec("python3", "-c", ASK_HAPROXY).stdout.split()
     addresses = {"0": primary.address, **dict(zip(words[::2], words[1::2]))}
     found = collections.Counter()
-    for origin, trips, commits in zip(numbers[::3], numbers[1::3], numbers[2::3]):
+    for origin, trips, commits in zip(numbers[::4], numbers[1::4], numbers[2::4]):
         found.update({(addresses[origin], "trips"): int(trips), (addresses[origin], "commits"): int(commits)})
     return found
 
@@ -67,6 +69,37 @@ def test_primary_counts_the_clients_of_each_node(cluster):
     idle = counters(primary)
     time.sleep(12)  # each node checks its ports meanwhile
     assert counters(primary) == idle
+
+
+# Statements, and how many of their round trips a standby could not answer.
+FORECASTS = [(["SELECT count(*) FROM t", "SET work_mem = '8MB'", "SHOW work_mem"], 0),
+             (["BEGIN", "TABLE t", "COMMIT"], 0),
+             (["BEGIN", "TABLE t", "INSERT INTO t VALUES (1)", "TABLE t", "COMMIT", "TABLE t"], 3),
+             (["BEGIN ISOLATION LEVEL REPEATABLE READ", "TABLE t", "COMMIT", "TABLE t"], 3),
+             (["SELECT pg_backend_pid()", "SELECT n FROM t FOR UPDATE", "TABLE cache", "SELECT 1 / 0", "TABLE t"], 4),
+             (["SELECT pg_advisory_lock(1)", "TABLE t", "SELECT pg_advisory_unlock(1)", "TABLE t"], 3)]
+
+
+def test_primary_forecasts_the_round_trips_that_would_remain(make_cluster):
+    node = make_cluster(1, env=LOCAL_READS).wait_healthy()
+    node.sql("CREATE TABLE t AS SELECT 1 n; CREATE UNLOGGED TABLE cache AS SELECT 1 n")
+
+    def remaining():
+        origin, _, _, count = node.exec("psql", "-Upostgres", "-Atc", "SHOW fluxpg.traffic").stdout.split()
+        assert origin == "0"
+        return int(count)
+
+    def forecast(session, statements):
+        before = remaining()
+        for statement in statements:
+            outcome(session.sql, statement)
+        return remaining() - before
+
+    for port in (6432, 5433):
+        with Wire(node.address, port, node.env["POSTGRES_SUPERUSER_PASSWORD"], user="postgres") as session:
+            for statements, expected in FORECASTS:
+                least = min(forecast(session, statements) for _ in range(2))  # the pool may open a session meanwhile
+                assert least == (expected if port == 6432 else len(statements)), statements
 
 
 # What a session does, what the move then waits for, and what ends that.

@@ -14,6 +14,7 @@ namespace {
 
 using nlohmann::json;
 
+constexpr std::uint64_t kOwnOrigin = 0;
 constexpr std::size_t kLongestWhy = 300;
 constexpr double kGreatestAgeMs = 1e12;  // far beyond any real age, and fits into a Duration
 
@@ -91,13 +92,16 @@ std::optional<supervisor::LocalReads> reads_from_bulletin(const std::string& tex
 
 vitals::TrafficMeter::Counts counts_from(const std::string& counters, const std::string& origins, const std::string& self,
                                          const std::map<std::string, std::string>& addresses) {
-  std::map<std::uint64_t, std::string> nodes{{0, self}};
+  std::map<std::uint64_t, std::string> nodes{{kOwnOrigin, self}};
   std::uint64_t number = 0;
   std::istringstream numbered(origins);
   for (std::string address; numbered >> number >> address;) nodes.try_emplace(number, node_at(address, addresses));
   vitals::TrafficMeter::Counts counts;
   std::istringstream counted(counters);
-  for (std::uint64_t trips = 0, commits = 0; counted >> number >> trips >> commits;) counts[number] = {nodes[number], trips, commits};
+  for (std::uint64_t trips = 0, commits = 0, remaining = 0; counted >> number >> trips >> commits >> remaining;) {
+    // What another node has sent did cross the network, whatever the forecast says.
+    counts[number] = {nodes[number], number == kOwnOrigin ? remaining : trips, commits};
+  }
   return counts;
 }
 

@@ -14,6 +14,7 @@ std::string to_bulletin(const supervisor::LocalReads& reads);
 std::optional<supervisor::LocalReads> reads_from_bulletin(const std::string& text);
 
 // `counters` is the setting fluxpg.traffic, and `origins` the answer of route.lua's command of that name. `addresses` are by name.
+// Of the round trips of `self`, only those count that would remain if the primary were on another node.
 vitals::TrafficMeter::Counts counts_from(const std::string& counters, const std::string& origins, const std::string& self,
                                          const std::map<std::string, std::string>& addresses);
 

@@ -36,9 +36,15 @@ TEST(PlacementFormats, CounterBelongsToTheOnlyNodeAtItsAddress) {
   const std::map<std::string, std::string> addresses{{"b", "198.18.0.2"}, {"c", "198.18.0.3"}, {"d", "198.18.0.3"}};
   std::string all;
   for (const auto& [number, count] :
-       counts_from("0 10 1 1 20 2 2 30 3 3 40 4 62 50 5 ", "1 198.18.0.2\n2 198.18.0.3\n3 10.0.0.1\n\n", "a", addresses))
+       counts_from("0 10 1 10 1 20 2 20 2 30 3 30 3 40 4 40 62 50 5 50 ", "1 198.18.0.2\n2 198.18.0.3\n3 10.0.0.1\n\n", "a", addresses))
     all += count.node + ":" + std::to_string(count.trips) + "/" + std::to_string(count.commits) + " ";
   EXPECT_EQ(all, "a:10/1 b:20/2 :30/3 :40/4 :50/5 ");
+}
+
+TEST(PlacementFormats, ForecastCountsOnlyForThePrimarysNode) {
+  const auto counts = counts_from("0 100 1 7 1 100 1 7 ", "1 198.18.0.2\n", "a", {{"b", "198.18.0.2"}});
+  EXPECT_EQ(counts.at(0).trips, 7U);
+  EXPECT_EQ(counts.at(1).trips, 100U);
 }
 
 TEST(PlacementFormats, RoundTripsOnlyAddToTheReleasedBulletin) {
