@@ -198,7 +198,8 @@ local-reads:
     - database/extension/session.c
     - "!*.md"
   tests:
-    - containers/ports/test_local_reads.py
+    - containers/ports/test_local_*.py
+    - containers/ports/test_random_sessions.py::test_transactions_*
     - containers/ports/test_round_trips.py
     - containers/ports/test_placement.py::test_primary_forecasts_*
     - containers/ports/test_whole_commits.py

@@ -42,6 +42,7 @@
 #include "database/extension/pool/statements.h"
 #include "database/extension/pool/volatile_data.h"
 #include "database/extension/reads/catch_up.h"
+#include "database/extension/reads/forecast.h"
 #include "database/extension/reads/grants.h"
 #include "database/extension/reads/primary.h"
 #include "database/extension/reads/refusals.h"
@@ -312,6 +313,8 @@ static void begin_pooled_session(void) {
   logins_begin_pooled_session();
   if (kind == SESSION_LOCAL)
     standby_begin_session();
+  if (kind == SESSION_ROUTED)
+    forecast_begin_session();
 }
 
 void session_begin(Port* port) {

@@ -14,6 +14,7 @@
 #include <array>
 #include <cstdio>
 #include <ctime>
+#include <list>
 #include <set>
 #include <sstream>
 #include <utility>
@@ -35,6 +36,7 @@ constexpr Duration kBusyTick = milliseconds(25);
 constexpr Duration kIdleTick = milliseconds(500);
 // Of one session, before the others get theirs.
 constexpr int kMostTurns = 8;
+constexpr std::size_t kMostAskers = 16;
 
 // The tag of a socket's events is the id of its connection, times kSockets, plus one of these. The
 // router's own sockets have the id 0.
@@ -42,8 +44,8 @@ enum OwnSocket : std::uint8_t {
   kPoolListener,
   kLookupsListener,
   kConsoleListener,
-  kConsole,
   kLease,
+  kConsole,
   kSockets
 };
 enum SessionSocket : std::uint8_t {
@@ -116,13 +118,15 @@ class Router {
     if (const auto found = connections_.find(id); found != connections_.end()) {
       found->second.sockets.at(which).take_events(event.events);
       busy_.insert(id);
+    } else if (id == 0 && which == kConsole) {
+      serve_console();
     } else if (id == 0) {
       own_.at(which).take_events(event.events);
       if (which == kPoolListener)
         accept_sessions(own_[kPoolListener], Purpose::kClients);
       if (which == kLookupsListener)
         accept_sessions(own_[kLookupsListener], Purpose::kLookups);
-      if (which == kConsoleListener || which == kConsole)
+      if (which == kConsoleListener)
         serve_console();
     }
   }
@@ -166,19 +170,24 @@ class Router {
     return counts(read_clocks().boot);
   }
 
-  // Only the newest question counts.
-  void serve_console() {
-    Socket& console = own_[kConsole];
-    while (const auto descriptor = own_[kConsoleListener].accept()) {
-      console.close();
-      console.adopt(*descriptor);
-    }
-    const auto line = console.receive();
+  // Returns false while its line has not come.
+  bool serve_asker(Socket& asker) {
+    // All askers share one tag, so an event may be for any of them.
+    asker.take_events(EPOLLIN | EPOLLOUT);
+    const auto line = asker.receive();
     if (line && line->empty())
-      return;
+      return false;
     std::string answer = answer_to(line.value_or(""));
-    console.send(answer);
-    console.close();
+    asker.send(answer);
+    return true;
+  }
+
+  void serve_console() {
+    while (const auto descriptor = own_[kConsoleListener].accept())
+      askers_.emplace_back(epoll_, kConsole).adopt(*descriptor);
+    askers_.remove_if([this](Socket& asker) { return serve_asker(asker); });
+    while (askers_.size() > kMostAskers)
+      askers_.pop_front();
   }
 
   void tick(const Now& now) {
@@ -300,11 +309,12 @@ class Router {
   }
 
   int epoll_ = ::epoll_create1(EPOLL_CLOEXEC);
-  std::array<Socket, kSockets> own_{{{epoll_, kPoolListener},
+  std::array<Socket, kConsole> own_{{{epoll_, kPoolListener},
                                      {epoll_, kLookupsListener},
                                      {epoll_, kConsoleListener},
-                                     {epoll_, kConsole},
+
                                      {epoll_, kLease}}};
+  std::list<Socket> askers_;  // at the console
   Node node_;
   std::string standby_path_;
   std::map<std::uint64_t, Connection> connections_;

@@ -52,7 +52,7 @@ void volatile_data_begin_run(void) {
 
 // ---- What the client relies on ----
 
-static bool is_unlogged(Oid relation) {
+bool is_unlogged(Oid relation) {
   HeapTuple row = SearchSysCache1(RELOID, ObjectIdGetDatum(relation));
   if (!HeapTupleIsValid(row))
     return false;

@@ -12,3 +12,5 @@ void volatile_data_report(void);
 
 // With NULL, the client relies on no such data.
 void volatile_data_restore(StringInfo entry);
+
+bool is_unlogged(Oid relation);

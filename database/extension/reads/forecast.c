@@ -8,7 +8,6 @@
 
 #include "database/extension/common/connection.h"
 #include "database/extension/common/hooks.h"
-#include "database/extension/pool/pins.h"
 #include "database/extension/reads/forecast.h"
 #include "database/extension/reads/functions.h"
 #include "database/extension/reads/leases.h"
@@ -59,7 +58,7 @@ static int put_message(char type, const char* data, size_t size) {
   const int result = socket_below->putmessage(type, data, size);
   // Only now has session.c reviewed the pins, and finished its own work.
   if (is_idle)
-    needs_primary = is_pinned();
+    needs_primary = why_not_client() != NULL;
   return result;
 }
 

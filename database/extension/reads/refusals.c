@@ -160,9 +160,21 @@ static void follow_subtransaction(SubXactEvent event, SubTransactionId id, SubTr
 
 static emit_log_hook_type next_log_hook;
 
+// PostgreSQL refuses these two before any hook runs. Their code alone would tell an operator
+// little.
+static void name_reason(const ErrorData* error) {
+  if (error->sqlerrcode != ERRCODE_FEATURE_NOT_SUPPORTED || error->message_id == NULL)
+    return;
+  if (strstr(error->message_id, "unlogged") != NULL)
+    note_refusal(REASON_UNLOGGED);
+  if (strstr(error->message_id, "serializable") != NULL)
+    note_refusal(REASON_ISOLATION);
+}
+
 // The primary runs the statement again, and logs what is really wrong with it. Only damage is this
 // server's own matter.
 static void keep_quiet(ErrorData* error) {
+  name_reason(error);
   const int category = ERRCODE_TO_CATEGORY(error->sqlerrcode);
   const bool is_damage = category == ERRCODE_INTERNAL_ERROR || category == ERRCODE_SYSTEM_ERROR;
   const bool is_of_statement = error->elevel == ERROR && !is_damage;

@@ -7,6 +7,7 @@
 #include "storage/proc.h"
 
 #include "database/extension/pool/pins.h"
+#include "database/extension/pool/volatile_data.h"
 #include "database/extension/reads/rules.h"
 #include "database/messages.h"
 
@@ -29,6 +30,8 @@ const char* why_not_plan(const PlannedStmt* plan) {
   foreach_node (RangeTblEntry, table, plan->rtable) {
     if (table->relkind == RELKIND_FOREIGN_TABLE || table->relkind == RELKIND_SEQUENCE)
       return "relation: it reads a foreign table or a sequence";
+    if (table->rtekind == RTE_RELATION && is_unlogged(table->relid))
+      return REASON_UNLOGGED;
   }
   return NULL;
 }

@@ -5,6 +5,9 @@
 
 #include "nodes/plannodes.h"
 
+#define REASON_UNLOGGED "relation: it reads an unlogged table"
+#define REASON_ISOLATION "isolation: its transaction is REPEATABLE READ or SERIALIZABLE"
+
 // Between two transactions.
 const char* why_not_client(void);
 

@@ -34,6 +34,7 @@
 #include "database/extension/reads/overrides.h"
 #include "database/extension/reads/portals.h"
 #include "database/extension/reads/refusals.h"
+#include "database/extension/reads/rules.h"
 #include "database/extension/reads/transaction.h"
 #include "database/guards.h"
 
@@ -81,7 +82,7 @@ void transaction_begin_session(void) {
 
 static const char* why_not_transaction(void) {
   if (IsolationUsesXactSnapshot() && holds("snapshot-does-not-move"))
-    return "isolation: its transaction is REPEATABLE READ or SERIALIZABLE";
+    return REASON_ISOLATION;
   if (has_open_portal() && holds("cursor-does-not-move"))
     return "cursor: it leaves a cursor or a portal open";
   // It also changes the role, so the order of the changes would matter.
