@@ -85,8 +85,10 @@ void PrimarySession::send(const Message& message) {
   if (use_by(message).needs_unnamed() && unnamed_ == Unnamed::kMissing) {
     if (!state_.unnamed.empty())
       parse_again(link.out, state_.unnamed);
-    unnamed_ = Unnamed::kOfClient;
+    unnamed_ = Unnamed::kParsedAgain;
   }
+  if (message.type == kSync && unnamed_ == Unnamed::kParsedAgain)
+    unnamed_ = Unnamed::kMissing;
   note_sent(message);
   if (message.type == MESSAGE_HANDOVER)
     send_handover(message);

@@ -43,6 +43,9 @@ class PrimarySession {
   enum class Unnamed : std::uint8_t {
     kOfClient,  // the client's, or none if the client has none
     kMissing,   // none, although the client has one
+    // The client's until the next Sync. An error may have skipped the Parse that the router has
+    // sent.
+    kParsedAgain,
     // The client's, but the router has no copy: it is too large, or an error may have left an
     // earlier one. Nothing may drop it, and no read can run without it.
     kUnknown,

@@ -65,6 +65,14 @@ TEST_F(LocalState, FlushGetsTheAnswersOfAPreparation) {
   EXPECT_TRUE(session.primary().out.ends_with(message('H')));
 }
 
+TEST_F(LocalState, UnnamedStatementOutlastsAnErrorThatSkipsIt) {
+  ASSERT_TRUE(runs_here(parse("", "DELETE FROM t") + sync_));
+  session.from_pool(now, run("unknown") + run("") + sync_);
+  taken(session.primary().out);
+  session.from_pool(now, run("") + sync_);
+  EXPECT_THAT(session.primary().out, HasSubstr("DELETE FROM t"));
+}
+
 TEST_F(LocalState, StaysAtAnOlderPrimary) {
   pass(milliseconds(200));
   defaults.reset();
