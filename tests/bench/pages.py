@@ -1,33 +1,34 @@
 #!/usr/bin/python3
-"""Times the pages of real applications and single commits on three distant nodes with LOCAL_READS=on, beside the last release.
+"""Times the pages of applications and single commits on three distant nodes with LOCAL_READS=on, beside the last release.
 
-Needs root, the program fluxpg-delay, and the image that FLUXPG_IMAGE names (default: fluxpg:latest). The images take turns, with one
-cluster each. The applications' images, fluxpg-bench:NAME, stay for the next run.
+Needs root, the program fluxpg-delay, and the image that FLUXPG_IMAGE names (default: fluxpg:latest). Three clusters take turns: the
+image with local reads, the image without them (only beside the primary), and the release with local reads. The applications' images,
+fluxpg-bench:NAME, stay for the next run.
 """
 import argparse
 import collections
 import concurrent.futures
 import contextlib
-import os
 import pathlib
 import sys
 import threading
 import time
 
 sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / folder) for folder in ("containers", "update")]
-from applications import APP, APP_VARIABLES, LOCAL_READS, build_image, make_table, pgbench  # noqa: E402
-from cluster import Cluster  # noqa: E402
+from applications import APP, LOCAL_READS  # noqa: E402
+from distant import FAR, IMAGE, RELEASE, far_and_busy, prepare, print_round_trips, report_load, three_nodes  # noqa: E402
 from measure import percentile, write_result  # noqa: E402
-from ports.distances import DELAY, apart  # noqa: E402
-from releases import LAST_RELEASE, released_image  # noqa: E402
+from ports.distances import apart  # noqa: E402
 from sites import SITES  # noqa: E402
 from waiting import run  # noqa: E402
 
-FAR, NEAR = 60, 20  # round trips in ms
-COMMITS_A_SECOND = 50
+NEAR = 20  # a round trip in ms
 LOAD = "load_during_pages"  # the rate that the other client has reached
 COMMITS_FOR_A_SAMPLE = 10
-READING_PAGES = ("redmine_list", "redmine_issue")  # beside a standby, they may take 1.3 times as long as beside the primary
+# A page is repeated for this many seconds in each round. Beside the primary, a difference of a tenth must stand out from the noise.
+TURNS = {"primary": 0.8, "standby": 0.2}
+COST_BESIDE_STANDBY = 1.3  # a reading page may take this many times as long as beside the primary, plus one round trip
+COST_OF_LOCAL_READS = 1.1  # beside the primary, a page may take this many times as long as without local reads
 
 
 @contextlib.contextmanager
@@ -64,80 +65,94 @@ def commits(cluster, samples):
                     yield f"commit_at_{layout}_{load}", time.monotonic() - began
 
 
-def pages(cluster, application, samples):
-    """Two copies of the application take turns. They are installed and load their code while the nodes are still close."""
-    def visit_all():
-        for page in SITES[application].PAGES:
-            for place, copy in copies.items():
-                seconds = getattr(copy, page)()
-                copy.settle()
-                yield f"{application}_{page}_beside_{place}", seconds
+def visits(copy, page, seconds):
+    """Requests the page at least once, and again until the time is over."""
+    times, end = [], time.monotonic() + seconds
+    while not times or time.monotonic() < end:
+        times.append(getattr(copy, page)())
+        copy.settle()
+    return times
 
-    primary = cluster.primary()
-    with primary.connect(**APP) as database:
-        copies = {place: SITES[application](f"fluxpg-bench:{application}", node, host, database)
-                  for place, node, host in (("primary", primary, 5), ("standby", cluster.standbys()[0], 6))}
+
+def pages(cluster, application, places, rounds):
+    """The copies of the application take turns. They are installed and load their code while the nodes are still close."""
+    def warm_up():
+        for page, place in turns:
+            visits(copies[place], page, 0)
+
+    site, nodes = SITES[application], {"primary": cluster.primary(), "standby": cluster.standbys()[0]}
+    turns = [(page, place) for page in site.READS + site.WRITES for place in places]
+    with nodes["primary"].connect(**APP) as database:
+        copies = {place: site(f"fluxpg-bench:{application}", nodes[place], host, database) for host, place in enumerate(places, 5)}
         for place, copy in copies.items():
             copy.start(is_first=place == "primary")
         for _ in range(2):
-            list(visit_all())
-        # It takes several sessions to reach the rate, because each commit waits for a distant standby.
-        with apart(cluster.nodes, FAR), pgbench([primary], 5432, 10, f"-R{COMMITS_A_SECOND}") as errors:
-            list(visit_all())
-            before, began = database.sql("SELECT count(*) FROM t"), time.monotonic()
-            for _ in range(samples):
-                yield from visit_all()
-            yield LOAD, (database.sql("SELECT count(*) FROM t") - before) / (time.monotonic() - began)
-        assert not errors, errors
+            warm_up()
+        with far_and_busy(cluster) as rate:
+            warm_up()
+            for page, place in turns * rounds:
+                name, times = f"{application}_{page}_beside_{place}", visits(copies[place], page, TURNS[place])
+                print(f"{name}: {percentile(times, 0.5):.3f} s (n={len(times)})", flush=True)
+                yield from ((name, seconds) for seconds in times)
+            yield LOAD, rate()
+            if "standby" in places:
+                print_round_trips(nodes["standby"], application)
     run("docker", "rm", "-f", "-v", *(copy.container for copy in copies.values()))
 
 
-def measure(image, variables, options):
-    samples = collections.defaultdict(list)
-    with contextlib.closing(Cluster(image, env={**APP_VARIABLES, **variables}, args=["--memory=2000m"])) as cluster:
-        cluster.open()
-        cluster.list([cluster.add() for _ in range(3)])
-        cluster.start()
-        make_table(cluster)
+def measure(image, options, local_reads=True):
+    samples, places = collections.defaultdict(list), ["primary", "standby"] if local_reads else ["primary"]
+    with three_nodes(image, {**LOCAL_READS, "LOCAL_READS": "on" if local_reads else "off"}) as cluster:
         primary = cluster.primary()
-        for part in (commits(cluster, options.samples), *(pages(cluster, name, options.samples) for name in options.applications)):
+        parts = [commits(cluster, options.samples)] if local_reads and not options.only_new else []
+        for part in parts + [pages(cluster, name, places, options.samples) for name in options.applications]:
             with contextlib.closing(part):
                 for name, value in part:
                     samples[name].append(value)
-                    if not name.startswith("commit"):
-                        print(f"{image} {name}: {value:.3f}", flush=True)
             assert cluster.primary() is primary, "the primary has moved"
     return samples
 
 
-def report(ours, release):
-    write_result(LOAD, "commits a second", ours.pop(LOAD, []), f"release {LAST_RELEASE}", release[LOAD],
-                 {"least_p50": 0.9 * COMMITS_A_SECOND})
+def at_most(times, values, plus=0):
+    """The goal for a median, or None if the run to compare with was left out."""
+    return {"p50": round(times * percentile(values, 0.5) + plus, 4)} if values else None
+
+
+def report_page(page, writes, ours, release, without):
+    near, far = f"{page}_beside_primary", f"{page}_beside_standby"
+    write_result(near, "s", ours[near], RELEASE, release.get(near))
+    if without:
+        write_result(f"{near}_cost_of_local_reads", "s", ours[near], "without local reads", without[near],
+                     at_most(COST_OF_LOCAL_READS, without[near]))
+    goal = at_most(1, release.get(far)) if writes else at_most(COST_BESIDE_STANDBY, ours[near], FAR / 1000)
+    times = round(percentile(ours[far], 0.5) / percentile(ours[near], 0.5), 2)
+    write_result(far, "s", ours[far], RELEASE, release.get(far), goal, times_the_primary=times)
+    print(f"  that is {times} times as long as beside the primary")
+
+
+def report(applications, ours, release, without):
+    report_load(LOAD, ours.get(LOAD), release.get(LOAD))
     for name, values in ours.items():
-        page, goal, more = name.removesuffix("_beside_standby"), None, {}
-        if page != name:
-            beside_primary = percentile(ours[f"{page}_beside_primary"], 0.5)
-            more["times_the_primary"] = round(percentile(values, 0.5) / beside_primary, 2)
-            if page in READING_PAGES:
-                goal = {"p50": round(1.3 * beside_primary, 4)}
-            if page == "redmine_comment":
-                goal = {"p50": round(percentile(release[name], 0.5) / 3, 4)}
-        write_result(name, "s", values, f"release {LAST_RELEASE}", release[name], goal, **more)
-        if more:
-            print(f"  that is {more['times_the_primary']} times as long as beside the primary")
+        if name.startswith("commit"):
+            write_result(name, "s", values, RELEASE, release[name])
+    for application in applications:
+        site = SITES[application]
+        for page in site.READS + site.WRITES:
+            report_page(f"{application}_{page}", page in site.WRITES, ours, release, without)
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--applications", nargs="*", choices=SITES, default=list(SITES), help="with none, only commits are timed")
-    parser.add_argument("--samples", type=int, default=5, help=f"of each page; commits get {COMMITS_FOR_A_SAMPLE} times as many")
+    parser.add_argument("--samples", type=int, default=5,
+                        help=f"of a slow page; quick pages get more, and commits {COMMITS_FOR_A_SAMPLE} times as many")
+    parser.add_argument("--only-new", action="store_true", help="for diagnosis: only the first cluster, and no single commits")
     options = parser.parse_args()
-    if not DELAY.exists():
-        sys.exit(f"{DELAY} is missing. Build it with `cmake --preset release && cmake --build build --target fluxpg-delay`.")
-    release = released_image(LAST_RELEASE)
-    for name in options.applications:  # on top of the release, so that a new FLUXPG_IMAGE leaves them in Docker's cache
-        build_image(f"fluxpg-bench:{name}", release, SITES[name].PACKAGES)
-    report(measure(os.environ.get("FLUXPG_IMAGE", "fluxpg:latest"), LOCAL_READS, options), measure(release, {}, options))
+    released = prepare({name: SITES[name].PACKAGES for name in options.applications})
+    ours = measure(IMAGE, options)
+    without = measure(IMAGE, options, local_reads=False) if options.applications and not options.only_new else {}
+    release = {} if options.only_new else measure(released, options)
+    report(options.applications, ours, release, without)
 
 
 if __name__ == "__main__":

@@ -1,7 +1,7 @@
-"""Redmine, MediaWiki and Django's admin site from Debian, each with a user who is logged in.
+"""Redmine, MediaWiki and Django's admin site from Debian, and a small shop of ours on SQLAlchemy, each with a user who is logged in.
 
-An object is one copy of an application, which uses port 6432 of one node. Each method in PAGES makes one request, checks what it
-showed or saved, and returns its seconds. A save changes other rows than the pages show, so that these do not grow.
+An object is one copy of an application, which uses port 6432 of one node. Each method in READS and WRITES makes one request, checks
+what it showed or saved, and returns its seconds. A save changes other rows than the pages show, so that these do not grow.
 """
 import json
 import pathlib
@@ -11,8 +11,9 @@ import time
 import urllib.parse
 import urllib.request
 
-from applications import (APP, MEDIAWIKI, MEDIAWIKI_CONFIGURES, REDMINE, REDMINE_DATA, REDMINE_STARTS, install_mediawiki,
+from applications import (MEDIAWIKI, MEDIAWIKI_CONFIGURES, REDMINE, REDMINE_DATA, REDMINE_STARTS, install_mediawiki,
                           mediawiki_options, url_of)
+from distant import PROGRAMS, client_options
 from ports.distances import pid_of
 from waiting import run, wait_until
 
@@ -57,7 +58,7 @@ class Site:
 
 class Redmine(Site):
     """Puma in the environment `production`, with the pool and the prepared statements of Rails."""
-    PACKAGES, PAGES = REDMINE, ("list", "issue", "comment")
+    PACKAGES, READS, WRITES = REDMINE, ("list", "issue"), ("comment",)
     DATA = f"""{REDMINE_DATA}
 User.current = admin = User.find_by_login('admin')
 shop = Project.create!(name: 'Shop', identifier: 'shop')
@@ -89,7 +90,7 @@ class MediaWiki(Site):
 
     The main cache is each copy's own APCu. Sessions and parsed articles are in the database, which is all that the copies share.
     """
-    PACKAGES, PAGES = f"{MEDIAWIKI} apache2 libapache2-mod-php php-apcu", ("article", "edit")
+    PACKAGES, READS, WRITES = f"{MEDIAWIKI} apache2 libapache2-mod-php php-apcu", ("article",), ("edit",)
     STARTS = f"""{MEDIAWIKI_CONFIGURES}
 cat >> /etc/mediawiki/LocalSettings.php <<'END'
 $wgMainCacheType = CACHE_ACCEL;
@@ -137,12 +138,13 @@ exec apache2ctl -D FOREGROUND"""
 
 class Django(Site):
     """The project that `startproject` makes, under Gunicorn, with DEBUG off and CONN_MAX_AGE=600. The pages are those of its users."""
-    PACKAGES, PAGES = "RUN add-packages python3-django python3-psycopg gunicorn", ("list", "detail", "save")
+    PACKAGES, READS, WRITES = "RUN add-packages python3-django python3-psycopg gunicorn", ("list", "detail"), ("save",)
+    ATOMIC_REQUESTS = False
     STARTS = """cd /srv; django-admin startproject shop .
 cat >> shop/settings.py <<'END'
 DEBUG = False
 ALLOWED_HOSTS = ['*']
-DATABASES = {'default': {'ENGINE': 'django.db.backends.postgresql', 'NAME': 'appdb', 'CONN_MAX_AGE': 600}}
+DATABASES = {'default': {'ENGINE': 'django.db.backends.postgresql', 'NAME': 'appdb', 'CONN_MAX_AGE': 600, 'ATOMIC_REQUESTS': %s}}
 END
 python3 manage.py migrate
 exec gunicorn --bind 0.0.0.0:80 shop.wsgi"""
@@ -151,9 +153,8 @@ User.objects.create_superuser('admin', password='admin')
 for n in range(2, 26): User.objects.create_user(f'clerk{n}', f'clerk{n}@shop.example')"""
 
     def start(self, is_first):
-        variables = {"PGHOST": self.node.address, "PGPORT": 6432, "PGUSER": "app", "PGPASSWORD": APP["password"], "PGSSLMODE": "require"}
-        self.serve(self.STARTS, [f"--env={name}={value}" for name, value in variables.items()], "/admin/login/")
-        if is_first:
+        self.serve(self.STARTS % self.ATOMIC_REQUESTS, client_options(self.node), "/admin/login/")
+        if not self.database.sql("SELECT count(*) FROM auth_user"):  # Django and AtomicDjango share their tables
             run("docker", "exec", self.container, "python3", "/srv/manage.py", "shell", "-c", self.DATA)
         token = self.field("/admin/login/", "csrfmiddlewaretoken")
         self.ask("/admin/login/", {"username": "admin", "password": "admin", "csrfmiddlewaretoken": token}, 302)
@@ -172,4 +173,27 @@ for n in range(2, 26): User.objects.create_user(f'clerk{n}', f'clerk{n}@shop.exa
         return self.saved("SELECT count(*) FROM auth_user WHERE id = 3 AND last_name = %s", text)
 
 
-SITES = {site.__name__.lower(): site for site in (Redmine, MediaWiki, Django)}
+class AtomicDjango(Django):
+    """The same, with each view in a transaction."""
+    ATOMIC_REQUESTS = True
+
+
+class Shop(Site):
+    """Our own programs/shop.py, on Flask-SQLAlchemy and psycopg2 under Gunicorn."""
+    PACKAGES, READS, WRITES = "RUN add-packages python3-flask-sqlalchemy python3-psycopg2 gunicorn", ("order",), ("note",)
+
+    def start(self, is_first):
+        install = "python3 -m flask --app shop install;" if is_first else ""
+        self.serve(f"cd /programs; {install} exec gunicorn --bind 0.0.0.0:80 shop:app",
+                   [PROGRAMS, f"--env=DATABASE_URL={url_of(self.node)}"], "/login/admin")
+
+    def order(self):
+        return self.shows("/orders/1", "Logged in as admin", "Order 1 of 25, for Customer 1<", "Parcel 10", "admin: Reminder 3")
+
+    def note(self):
+        text = secrets.token_hex(8)
+        self.ask("/orders/2/notes", {"text": text}, 302)
+        return self.saved("SELECT count(*) FROM note WHERE order_id = 2 AND text = %s", text)
+
+
+SITES = {"redmine": Redmine, "mediawiki": MediaWiki, "django": Django, "django_atomic": AtomicDjango, "our_sqlalchemy_shop": Shop}
