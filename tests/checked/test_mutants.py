@@ -31,6 +31,7 @@ KILLERS = {
     "later-commits-are-not-awaited": "test_whole_commits.py::test_statement_after_a_read_waits_for_no_later_commit",
     "only-same-settings-are-shown": "test_local_reads.py::test_postgresql_decides_what_is_a_read",
     "same-defaults": "test_local_state.py::test_other_defaults_keep_settings_at_the_primary",
+    "role-is-known-by-id": "test_local_state.py::test_new_role_with_an_old_name_reaches_the_primary",
     "reset-needs-all-entries": "test_local_state.py::test_reset_drops_statements_that_the_router_could_not_keep",
     "new-password-awaits-holders": "test_local_state.py::test_asynchronous_change_of_a_password_holds_at_once",
     "login-trigger-needs-primary": "test_local_state.py::test_login_trigger_runs_at_the_primary",

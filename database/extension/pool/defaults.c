@@ -178,7 +178,7 @@ static void undo(Setting* setting) {
   setting->last_reported = NULL;
 }
 
-static bool is_among(const List* names, const char* name) {
+bool is_among(const List* names, const char* name) {
   foreach_ptr (char, each, names) {
     if (strcmp(each, name) == 0)
       return true;

@@ -31,6 +31,8 @@ void reset_setting(const char* name, GucAction action);
 // At the start of a session, before any client's settings are applied.
 void note_defaults(void);
 
+bool is_among(const List* names, const char* name);
+
 // `next_names` are the names of the next client's settings.
 void return_to_defaults(const List* next_names);
 

@@ -9,6 +9,7 @@
 //
 // An extension's settings exist only once its library is loaded. So the list also names those
 // libraries. Each has the form of a setting without values, which a server of 0.4.0 passes over.
+// So have the ids of the client's roles, because another role can get the name of one.
 //
 // Comparing all settings takes longer than a short query. So that is only done after a statement or
 // a function that can change one.
@@ -41,6 +42,7 @@
 #define LARGEST_ENTRY (64 * 1024)
 // The path follows. No setting can have a blank in its name.
 #define LIBRARY "library "
+#define ROLES "roles "
 
 // The order in which settings are restored.
 typedef enum {
@@ -134,12 +136,17 @@ static void put_setting(StringInfo state, Setting* setting) {
   put_carried(state, &carried);
 }
 
+static char* present_roles(void) {
+  return psprintf(ROLES "%u %u", GetSessionUserId(), GetCurrentRoleId());
+}
+
 // PostgreSQL sorts the settings by name, so equal settings give equal entries.
 static StringInfo make_entry(void) {
   StringInfo state = makeStringInfo();
   const List* libraries = libraries_with_settings();
   foreach_ptr (char, path, libraries)
     put_carried(state, &(Carried){.name = psprintf(LIBRARY "%s", path)});
+  put_carried(state, &(Carried){.name = present_roles()});
   int count;
   Setting** all = get_guc_variables(&count);
   for (int i = 0; i < count; i++)
@@ -294,6 +301,9 @@ static void reset_unless_set(const Contents* contents, const Setting* setting) {
 
 void settings_update(StringInfo state) {
   const Contents contents = open_entry(state);
+  // Both names are then looked up again, even if they have stayed.
+  if (!is_among(contents.names, present_roles()) && holds("role-is-known-by-id"))
+    reset_setting("session_authorization", GUC_ACTION_SET);
   int count;
   Setting** all = get_guc_variables(&count);
   for (int i = 0; i < count; i++)

@@ -60,6 +60,15 @@ def test_refused_unit_leaves_nothing_behind(door):
         assert reads_locally(session).sql("SHOW app.n") == str(count)
 
 
+def test_new_role_with_an_old_name_reaches_the_primary(door):
+    session = door.connect()
+    for _ in range(3):
+        door.admin("DROP ROLE IF EXISTS {role}_other; CREATE ROLE {role}_other ROLE {role}")
+        reads_locally(session).sql(door.text("SET ROLE {role}_other"))
+        assert session.sql(f"SELECT current_user {AT_PRIMARY}") == f"{door.role}_other"
+        session.sql("RESET ROLE")
+
+
 def test_reset_drops_statements_that_the_router_could_not_keep(door):
     session = door.connect()
     session.prepare("large", f"SELECT 1 -- {'x' * 1_500_000}")
