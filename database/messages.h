@@ -46,6 +46,10 @@
 #define KEY_SEQUENCES "sequences"
 // The client relies on data that a crash or a switchover can lose.
 #define KEY_VOLATILE_DATA "volatile data"
+// The rows of the cursors WITH HOLD that the client has declared on a standby, and how far it has
+// read.
+#define KEY_CURSORS "cursors"
+#define KEY_CURSOR_POSITIONS KEY_CURSORS " positions"
 // The name of a prepared statement follows. Its text begins at STATEMENT_TEXT_AT in the value.
 #define KEY_STATEMENT "statement "
 #define STATEMENT_TEXT_AT 5
@@ -97,12 +101,13 @@ typedef enum {
 typedef enum {
   CATCH_UP_FOR_UNIT = 'u',    // the client's next message follows
   CATCH_UP_FOR_CANCEL = 'x',  // the same, but the client has cancelled that unit on the standby
-  CATCH_UP_FOR_IDLE = 'i',    // only its transaction moves, and the answer is REPORT_MOVED
+  CATCH_UP_FOR_IDLE = 'i',    // only its transaction moves
   CATCH_UP_FOR_LOGIN = 'l',   // a new client has logged in at the standby
 } CatchUpCause;
 
-// A Parse whose last line is this one gives a server the unnamed statement that the other server
-// has parsed. It gets no answer. Only the router sends it.
+// The router gives a server the unnamed statement that the other server has parsed. A Parse of this
+// text goes ahead, and neither gets an answer. With 0.4.0, the text is the statement's last line
+// instead, where current_query() shows it.
 #define PARSED_AGAIN PRIVATE_QUERY "again"
 
 // The router asks the primary for a lease with this query. The name of its standby follows.
@@ -142,8 +147,8 @@ typedef enum {
   // For the router.
   REPORT_TICKET = 't',  // the ticket
   // The reason for a refusal, as "code: sentence". Then a ReadVerdict (1), a position that covers
-  // what the session has shown (8), the digest of its settings (8), and a 1 if it knows
-  // HANDOVER_CATCH_UP (1).
+  // what the session has shown (8), the digest of its settings (8), whether it knows
+  // HANDOVER_CATCH_UP (1), and whether it has all of its client's statements (1).
   REPORT_READ = 'r',
   // From the standby, if a unit leaves a transaction open: the milliseconds until a timeout ends
   // it, or 0 (4), whether it has locked a table (1), and its record.

@@ -26,6 +26,7 @@
 #include "database/extension/commits.h"
 #include "database/extension/common/connection.h"
 #include "database/extension/parts.h"
+#include "database/extension/pool/cursors.h"
 #include "database/extension/pool/defaults.h"
 #include "database/extension/pool/deliveries.h"
 #include "database/extension/pool/free_sessions.h"
@@ -71,6 +72,8 @@ static bool had_event_triggers;
 
 // The number of requests that get no answer.
 static int muted;
+// The router may hold the first unit of a client that has moved back until it has a verdict.
+static bool has_just_moved;
 
 // ---- Handovers ----
 
@@ -108,6 +111,7 @@ static void take_handover(const void* unused) {
       break;
     default:
       take_pool_handover(handover, &message);
+      has_just_moved = true;
   }
 }
 
@@ -145,6 +149,8 @@ static void report_state(const void* unused) {
     statements_report();
     const bool has_sequences = sequences_report();
     volatile_data_report();
+    if (!cursors_report())
+      pin_for_good();
     if (!has_settings)
       pins_review(UNREPORTED_TOO_LARGE);
     else
@@ -152,8 +158,9 @@ static void report_state(const void* unused) {
     count_if_pinned();
   }
   report_status(present_status());
-  if (kind == SESSION_ROUTED && has_client() && muted == 0)
+  if (kind == SESSION_ROUTED && has_client() && (muted == 0 || has_just_moved))
     primary_report();
+  has_just_moved = false;
 }
 
 // ---- PostgreSQL's messages ----
@@ -191,8 +198,15 @@ static bool has_crashed(void) {
   return GetQuitSignalReason() != PMQUIT_NOT_SENT;
 }
 
+// True from the Parse that announces it until its own answer.
+static bool parses_again;
+
 static bool is_parsed_again(void) {
-  return kind != SESSION_POOLED && pg_str_endswith(debug_query_string, PARSED_AGAIN);
+  if (kind == SESSION_POOLED)
+    return false;
+  const bool was_announced = parses_again;
+  parses_again = strcmp(debug_query_string, PARSED_AGAIN) == 0;
+  return was_announced || pg_str_endswith(debug_query_string, PARSED_AGAIN);
 }
 
 // Does what must come before the message. Returns true if it is to be sent.
@@ -205,6 +219,7 @@ static bool before_message(char type, const char* data, size_t size) {
       return false;
     case PqMsg_ReadyForQuery:
       Assert(size == 1);
+      parses_again = false;
       return before_ready(data[0]);
     case PqMsg_ParseComplete:
       if (is_parsed_again())

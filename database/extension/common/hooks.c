@@ -10,7 +10,7 @@
 #include "database/extension/common/definitions.h"
 #include "database/extension/common/hooks.h"
 
-#define MOST_PARTS 24
+#define MOST_PARTS 32
 
 // The other arguments of ProcessUtility(), and how many parts have yet to see the statement.
 struct UtilityCall {

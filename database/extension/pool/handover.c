@@ -15,6 +15,7 @@
 #include "utils/acl.h"
 #include "utils/syscache.h"
 
+#include "database/extension/pool/cursors.h"
 #include "database/extension/pool/defaults.h"
 #include "database/extension/pool/entries.h"
 #include "database/extension/pool/free_sessions.h"
@@ -94,6 +95,10 @@ static void take_entry(Entry entry) {
     log_in(entry.value);
   else if (strcmp(entry.key, KEY_SETTINGS) == 0 && entry.value != NULL)
     settings_restore(entry.value);
+  else if (strcmp(entry.key, KEY_CURSORS) == 0)
+    cursors_restore(entry.value);
+  else if (strcmp(entry.key, KEY_CURSOR_POSITIONS) == 0)
+    cursors_restore_positions(entry.value);
   else if (strcmp(entry.key, KEY_VOLATILE_DATA) == 0)
     volatile_data_restore(entry.value);
   else
@@ -123,6 +128,8 @@ void take_newer_entries(StringInfo message) {
 void clear_state(void) {
   statements_clear();
   sequences_clear();
+  cursors_restore(NULL);
+  cursors_restore_positions(NULL);
   volatile_data_restore(NULL);
   settings_clear();
 }

@@ -29,6 +29,7 @@
 
 #include "database/extension/common/builtins.h"
 #include "database/extension/common/hooks.h"
+#include "database/extension/pool/cursors.h"
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/pins.h"
 #include "database/extension/pool/reports.h"
@@ -222,7 +223,8 @@ static void before_statement(const Node* statement) {
       break;
     case T_DeclareCursorStmt:
       objects_may_differ = true;
-      if ((((const DeclareCursorStmt*)statement)->options & CURSOR_OPT_HOLD) != 0)
+      // A session of local reads belongs to no pool, and its cursors move: see cursors.c.
+      if ((((const DeclareCursorStmt*)statement)->options & CURSOR_OPT_HOLD) != 0 && pool_id != 0)
         claim_pin("a cursor WITH HOLD");
       break;
     case T_LoadStmt:
@@ -266,7 +268,7 @@ static bool holds_locks(void) {
 static bool find_objects(void) {
   need_transaction();
   return count_temporary_objects() > 0 || texts_from_builtin(F_PG_LISTENING_CHANNELS) != NIL ||
-         texts_from_builtin(F_PG_CURSOR) != NIL;
+         portals_outside_entry() != NIL;
 }
 
 void pins_review(Unreported unreported) {

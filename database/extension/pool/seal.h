@@ -3,10 +3,11 @@
 
 #include "lib/stringinfo.h"
 
-// A seal of one kind is void for the other.
+// A seal of one kind is void for the others.
 typedef enum {
   SEAL_OF_SETTINGS,
   SEAL_OF_TRANSACTION,
+  SEAL_OF_CURSORS,
 } SealKind;
 
 void append_seal(SealKind kind, StringInfo state);

@@ -82,6 +82,10 @@ static Known* restore(const char* name, StringInfo entry) {
 
 // ---- Statements that come after the move ----
 
+bool has_all_statements(void) {
+  return has_all;
+}
+
 // True if the session knows all about that name, so that the pool has nothing to add.
 static bool is_settled(const char* name) {
   if (has_all || FetchPreparedStatement(name, false) != NULL)

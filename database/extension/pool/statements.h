@@ -18,6 +18,8 @@ void statements_restore(const char* name, StringInfo entry);
 
 // After the entries of a move. After a partial one, the client has more statements.
 void statements_end_move(bool is_partial);
+// False from a partial move until the session has asked for the rest.
+bool has_all_statements(void);
 
 // Once PostgreSQL has run the Parse that announces a delivery.
 void statements_take_delivery(void);

@@ -74,6 +74,8 @@ void take_catch_up(HandoverKind kind, StringInfo message) {
   }
   take_newer_entries(message);
   idle_since = resume_transaction(transaction);
+  if (transaction->len > 0)
+    report(REPORT_MOVED, "", NULL);
   settings_tell_client();
 }
 
@@ -86,7 +88,6 @@ static void go_on_idling(void) {
   const TimestampTz end = TimestampTzPlusMilliseconds(idle_since, IdleInTransactionSessionTimeout);
   if (get_timeout_active(IDLE_IN_TRANSACTION_SESSION_TIMEOUT))
     enable_timeout_at(IDLE_IN_TRANSACTION_SESSION_TIMEOUT, end);
-  report(REPORT_MOVED, "", NULL);
 }
 
 void catch_up_after_ready(bool ends_transaction) {

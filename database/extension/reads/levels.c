@@ -5,7 +5,8 @@
 // gone.
 //
 // The record has changes up to an empty name, and then tables (4) up to 0. A change is the name,
-// its GucAction (1), and the value as put_layer() writes it, or none for RESET.
+// its GucAction (1), whether it is a placeholder (1), and the value as put_layer() writes it, or
+// none for RESET.
 #include <postgres.h>
 
 #include "access/transam.h"
@@ -24,6 +25,7 @@
 static void put_change(StringInfo record, const Setting* setting, GucAction action, Layer value) {
   put_text(record, setting->name);
   pq_sendbyte(record, action);
+  pq_sendbyte(record, is_placeholder(setting));
   put_layer(record, value);
 }
 
@@ -67,13 +69,16 @@ bool put_level(StringInfo record, bool may_have_settings) {
 // Each value is checked with the rights of the role that has set it.
 static void take_change(const char* name, StringInfo record) {
   const GucAction action = pq_getmsgbyte(record);
+  // An earlier client of this session may have loaded a library that refuses the value. PostgreSQL
+  // drops such a value, too, when it loads that library.
+  const bool was_placeholder = pq_getmsgbyte(record);
   const Layer value = take_layer(record);
   settings_note_change();
   if (value.text == NULL)
     reset_setting(name, action);
   else
     set_config_option_ext(name, value.text, value.context, value.source, value.role, action, true,
-                          ERROR, false);
+                          was_placeholder ? LOG_SERVER_ONLY : ERROR, false);
 }
 
 void take_level(StringInfo record) {

@@ -11,6 +11,7 @@
 #include "libpq/protocol.h"
 
 #include "database/extension/pool/reports.h"
+#include "database/extension/pool/statements.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/primary.h"
 #include "database/extension/reads/rules.h"
@@ -26,6 +27,7 @@ void report_read(ReadVerdict verdict, const char* reason, XLogRecPtr shown, uint
   pq_sendint64(&value, shown);
   pq_sendint64(&value, digest);
   pq_sendbyte(&value, knows_catch_up);
+  pq_sendbyte(&value, has_all_statements());
   report(REPORT_READ, reason == NULL ? "" : reason, &value);
   pfree(value.data);
 }

@@ -2,6 +2,7 @@
 // that transaction.c can move. Whatever is not listed here needs the primary.
 #include <postgres.h>
 
+#include "access/xact.h"
 #include "catalog/pg_class.h"
 #include "nodes/parsenodes.h"
 #include "storage/proc.h"
@@ -61,7 +62,9 @@ static bool is_local_utility(const Node* statement) {
     case T_VariableSetStmt:
     case T_VariableShowStmt:
     case T_DeallocateStmt:
-    // A client that is not pinned has no cursor and no channel at the primary.
+    // A client that is not pinned has no channel, and only the cursors that move with it.
+    case T_DeclareCursorStmt:
+    case T_FetchStmt:
     case T_ClosePortalStmt:
     case T_UnlistenStmt:
       return true;
@@ -71,5 +74,7 @@ static bool is_local_utility(const Node* statement) {
 }
 
 const char* why_not_utility(const Node* statement) {
+  if (IsA(statement, DeclareCursorStmt) && IsTransactionBlock())
+    return REASON_CURSOR;
   return is_local_utility(statement) ? NULL : REASON_STATEMENT;
 }

@@ -6,6 +6,7 @@
 #include "nodes/plannodes.h"
 
 #define REASON_UNLOGGED "relation: it reads an unlogged table"
+#define REASON_CURSOR "cursor: it leaves a cursor or unread rows in a transaction"
 #define REASON_ISOLATION "isolation: its transaction is REPEATABLE READ or SERIALIZABLE"
 
 // Between two transactions.

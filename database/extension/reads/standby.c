@@ -17,6 +17,8 @@
 #include "utils/ps_status.h"
 #include "utils/timeout.h"
 
+#include "database/extension/common/hooks.h"
+#include "database/extension/pool/cursors.h"
 #include "database/extension/pool/entries.h"
 #include "database/extension/pool/handover.h"
 #include "database/extension/pool/logins.h"
@@ -147,15 +149,32 @@ void standby_leave_transaction(const void* unused) {
   set_ps_display("idle");
 }
 
+// Looking for new cursors needs a transaction, so that is only done after a DECLARE.
+static bool has_declared;
+
+static void note_declare(Utility* utility) {
+  if (IsA(utility->statement, DeclareCursorStmt))
+    has_declared = true;
+  run_utility(utility);
+}
+
+static bool report_cursors(void) {
+  if (has_declared && !cursors_adopt())
+    note_refusal("cursor: its cursor is too large, or cannot move");
+  has_declared = false;
+  return cursors_report();
+}
+
 void standby_report_state(void) {
   // Without SET, a query changes no setting. The primary may then be one that takes no catch-up.
   const bool has_settings = present_scope() <= SCOPE_QUERIES || settings_report();
   statements_report();
   const bool has_sequences = sequences_report();
+  const bool has_cursors = report_cursors();
   note_refusal(why_not_client());
 
   // No handover can undo what was not reported.
-  if (!has_settings || !has_sequences || has_lasting_pin()) {
+  if (!has_settings || !has_sequences || !has_cursors || has_lasting_pin()) {
     note_refusal("pinned: it leaves state that cannot move");
     report_status(STATUS_WORN);
   } else if (is_spent() || has_hidden_too_many()) {
@@ -174,6 +193,7 @@ void standby_report_verdict(void) {
 
 // The hooks of a later part run first.
 void standby_begin_session(void) {
+  add_hooks((Hooks){.around_utility = note_declare});
   transaction_begin_session();
   overrides_begin_session();
   refusals_begin_session();

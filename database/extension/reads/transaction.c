@@ -84,10 +84,15 @@ static const char* why_not_transaction(void) {
   if (IsolationUsesXactSnapshot() && holds("snapshot-does-not-move"))
     return REASON_ISOLATION;
   if (has_open_portal() && holds("cursor-does-not-move"))
-    return "cursor: it leaves a cursor or a portal open";
-  // It also changes the role, so the order of the changes would matter.
-  if (find_option("session_authorization", false, false, ERROR)->stack != NULL)
-    return "setting: it changes the setting session_authorization";
+    return REASON_CURSOR;
+  // The record has no order of its changes. But the first of these also changes the role, and
+  // whether the others are allowed depends on it.
+  static const char* const ordered[] = {"session_authorization", "default_text_search_config",
+                                        "temp_tablespaces"};
+  for (size_t i = 0; i < lengthof(ordered); i++) {
+    if (find_option(ordered[i], false, false, ERROR)->stack != NULL)
+      return psprintf("setting: it changes the setting %s", ordered[i]);
+  }
   return NULL;
 }
 

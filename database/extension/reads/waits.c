@@ -178,8 +178,19 @@ void await_visible(XLogRecPtr shown) {
 // A standby checks logins, so it must know of a new password whatever synchronous_commit says.
 static bool changes_logins;
 
-static bool has_changed(Oid catalog) {
-  return CheckRelationOidLockedByMe(catalog, RowExclusiveLock, false);
+// A statement since the last commit may have taken the privilege CONNECT away.
+static bool has_changed_privileges;
+
+static bool changes_privileges(const Node* statement) {
+  return IsA(statement, GrantStmt) || IsA(statement, GrantRoleStmt) ||
+         IsA(statement, DropOwnedStmt) || IsA(statement, ReassignOwnedStmt);
+}
+
+// Unlike those statements, the ones that change a role or a database keep their lock.
+static bool has_changed_logins(void) {
+  return has_changed_privileges ||
+         CheckRelationOidLockedByMe(AuthIdRelationId, RowExclusiveLock, false) ||
+         CheckRelationOidLockedByMe(DatabaseRelationId, RowExclusiveLock, false);
 }
 
 static void begin_commit(void) {
@@ -188,8 +199,8 @@ static void begin_commit(void) {
     await_old_leases();
   if (!gives_leases)
     return;
-  changes_logins = (has_changed(AuthIdRelationId) || has_changed(DatabaseRelationId)) &&
-                   holds("new-password-awaits-holders");
+  changes_logins = has_changed_logins() && holds("new-password-awaits-holders");
+  has_changed_privileges = false;
   if (changes_logins)
     ForceSyncCommit();
   running_commit = synchronous_commit == SYNCHRONOUS_COMMIT_OFF ? COMMIT_UNFLUSHED : COMMIT_FLUSHED;
@@ -214,8 +225,10 @@ static void end_commit(XLogRecPtr end) {
     await_holders(end);
 }
 
-// VACUUM changes a table's size in pg_class without a commit, and so without a flush.
 static void around_utility(Utility* utility) {
+  if (changes_privileges(utility->statement))
+    has_changed_privileges = true;
+  // VACUUM changes a table's size in pg_class without a commit, and so without a flush.
   const bool vacuums = IsA(utility->statement, VacuumStmt);
   run_utility(utility);
   if (vacuums && gives_leases)

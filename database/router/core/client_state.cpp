@@ -15,8 +15,8 @@ namespace {
 
 // What the maps need for an entry.
 constexpr std::size_t kOverhead = 192;
-// Statements and sequences leave room for the settings.
-constexpr std::size_t kRoomForMany = ClientState::kMostBytes - ClientState::kMostBytes / 8;
+// Statements and sequences leave room for the settings and the cursors, which so are never lost.
+constexpr std::size_t kRoomForMany = ClientState::kMostBytes - ClientState::kMostBytes / 4;
 
 std::size_t size_of(Bytes key, Bytes value) {
   return kOverhead + key.size() + value.size();
@@ -26,7 +26,8 @@ std::size_t size_of(Bytes key, Bytes value) {
 std::size_t room_for(Bytes key) {
   if (key.starts_with(KEY_STATEMENT) || key.starts_with(KEY_SEQUENCES))
     return kRoomForMany;
-  return key == KEY_LOGIN || key == KEY_SETTINGS ? ClientState::kMostBytes : 0;
+  const bool has_limit = key == KEY_LOGIN || key == KEY_SETTINGS || key.starts_with(KEY_CURSORS);
+  return has_limit ? ClientState::kMostBytes : 0;
 }
 
 }  // namespace
@@ -103,7 +104,7 @@ void ClientState::standby_is_updated() {
 
 // ---- Updates ----
 
-// In the order of their keys, the login comes first, as the module needs it.
+// In the order of their keys, the login comes before the settings, as the module needs it.
 void ClientState::write_entries(Writer& handover, const Outdated& outdated) const {
   for (const auto& [key, has_one] : outdated)
     write_entry(handover, {key, find(key)});

@@ -18,6 +18,7 @@ class ClientState {
   void primary_changed(const Entry& entry);
   // The entry was too large to be read.
   void lose(Bytes key);
+  void primary_has_all_statements() { is_partial_ = false; }
 
   // ---- What the standby has done ----
   bool has_room_for(std::size_t entries, std::size_t bytes) const;

@@ -22,6 +22,7 @@ namespace fluxpg::router {
 namespace {
 
 constexpr Duration kSyncComesWithin = milliseconds(50);
+constexpr Duration kPrimaryAnswersWithin = seconds(1);
 // A holder may first have to end its present read.
 constexpr Duration kHoldersMoveWithin = seconds(2);
 
@@ -30,9 +31,6 @@ constexpr int kRestsForEachTry = 100;
 constexpr Duration kLongestRest = minutes(1);
 constexpr Duration kTooCostlyFor = seconds(10);
 constexpr Duration kStartsNoLeaseFor = minutes(10);
-
-// TCP, TLS and the password.
-constexpr std::uint64_t kTripsOfNewSession = 5;
 
 bool is_login_of_daemon(const Message& handover) {
   for (Reader entries(PoolHandover(handover).entries); !entries.rest().empty();) {
@@ -94,6 +92,12 @@ Bytes Dispatcher::why_not_client(TimePoint now, const Unit& unit, Bytes messages
   return node_.too_costly.reason_for(hash_of(messages, unit.shape), now);
 }
 
+// Returns `why` once the unit has waited for that long.
+Bytes Dispatcher::hold(TimePoint now, Duration longest, Bytes why) {
+  held_until_ = std::min(held_until_, now + longest);
+  return now < held_until_ ? Bytes() : why;
+}
+
 Bytes Dispatcher::try_standby(const Now& now, Bytes input) {
   if (!primary.is_idle() && holds(Guard::kNothingOvertakes))
     return primary.is_in_transaction() ? reason::kInTransaction : reason::kPipeline;
@@ -106,14 +110,19 @@ Bytes Dispatcher::try_standby(const Now& now, Bytes input) {
     return why;
 
   // A client may wait for an answer before it sends its Sync.
-  if (unit.kind == Unit::Kind::kIncomplete) {
-    held_until_ = std::min(held_until_, now.boot + kSyncComesWithin);
-    return now.boot < held_until_ ? Bytes() : unit.reason;
-  }
+  if (unit.kind == Unit::Kind::kIncomplete)
+    return hold(now.boot, kSyncComesWithin, unit.reason);
   const Bytes messages = input.substr(0, unit.size);
   if (unit.kind == Unit::Kind::kLogin)
     change_client(handover_of_login(messages));
-  if (const Bytes why = why_not_client(now.boot, unit, messages); !why.empty())
+  const Bytes why = why_not_client(now.boot, unit, messages);
+  // The verdict after a move takes one round trip. A BEGIN there would cost one for each statement.
+  if (why == reason::kMoved && unit.changes_state) {
+    if (held_until_ == kNever)
+      counter_.count(now.boot, why, "(move)");
+    return hold(now.boot, kPrimaryAnswersWithin, why);
+  }
+  if (!why.empty())
     return why;
   if (!standby.open(now.boot, database, primary.ticket()))
     return reason::kNoStandby;
@@ -154,11 +163,6 @@ void Dispatcher::choose_primary(Bytes why) {
   held_until_ = kNever;
 }
 
-void Dispatcher::stop_waiting() {
-  if (held_until_ != kNever)
-    held_until_ = {};
-}
-
 // ---- At the primary ----
 
 void Dispatcher::change_client(const Message& handover) {
@@ -167,53 +171,32 @@ void Dispatcher::change_client(const Message& handover) {
   standby.before_next_client();
 }
 
-bool Dispatcher::is_counted() const {
-  return purpose_ == Purpose::kClients && !is_daemon_ && node_.lease.is_beside_standby();
-}
-
-// `why` is empty if the standby has answered.
-void Dispatcher::count_trip(TimePoint now, Bytes why, Bytes statement) {
-  if (!is_counted())
+void Dispatcher::count(TimePoint now, const Message& message, Bytes input) {
+  if (purpose_ == Purpose::kLookups) {
+    if (primary.begins_round_trip(message.type))
+      node_.reason_of_lookup = reason_;
     return;
-  if (why.empty())
-    node_.trips.count_local();
-  else
-    node_.trips.count_to_primary(now, {why, database, statement});
-}
-
-void Dispatcher::count_handover(TimePoint now, const Message& handover, Bytes why) {
-  if (!std::exchange(has_had_client_, true) && is_counted())
-    node_.trips.count_to_primary(now, {reason::kNewSession, database, "(new session)"},
-                                 kTripsOfNewSession);
-  if (PoolHandover(handover).kind != HANDOVER_LOGIN)
+  }
+  if (is_daemon_) {
+    counter_.skip_handover();
     return;
-  count_trip(now, node_.reason_of_lookup, "(look-up of the password)");
-  count_trip(now, why, "(login)");
-}
-
-void Dispatcher::count_message(TimePoint now, const Message& message, Bytes input) {
-  const bool begins_trip = primary.begins_round_trip(message.type);
-  if (purpose_ == Purpose::kLookups && begins_trip)
-    node_.reason_of_lookup = reason_;
-  if (purpose_ == Purpose::kLookups || is_daemon_)
-    return;
+  }
+  if (message.type == MESSAGE_HANDOVER)
+    counter_.count_handover(now, reason_, message);
   const bool runs = message.type == kQuery || message.type == kBind;
   if (runs && verb_of(text_for(message, state).value_or("")) == Verb::kRead)
     ++node_.primary_reads;
-  if (begins_trip && is_counted()) {
+  if (counter_.is_on() && primary.begins_round_trip(message.type) && !announces_handover(message)) {
     const std::string statement = without_values(main_statement(input, state));
-    count_trip(now, reason_, statement.empty() ? Bytes("(no statement)") : statement);
+    counter_.count(now, reason_, statement.empty() ? Bytes("(no statement)") : statement);
   }
 }
 
 void Dispatcher::send_to_primary(const Now& now, const Message& message, Bytes input) {
   assert(is_for_primary_);
-  if (message.type == MESSAGE_HANDOVER) {
+  if (message.type == MESSAGE_HANDOVER)
     change_client(message);
-    count_handover(now.boot, message, reason_);
-  } else if (!announces_handover(message)) {
-    count_message(now.boot, message, input);
-  }
+  count(now.boot, message, input);
   primary.send(message);
   // The handover shares the reason of its announcement.
   is_for_primary_ = announces_handover(message);
@@ -265,13 +248,15 @@ void Dispatcher::accept(const Now& now, Outcome& outcome, Bytes messages) {
 
   if (logs_in) {
     primary.missed_login();
-    count_handover(now.boot, handover_of_login(messages), {});
+    counter_.count_handover(now.boot, {}, handover_of_login(messages));
     return;
   }
-  count_trip(now.boot, {}, {});
   if (purpose_ == Purpose::kLookups) {
     node_.reason_of_lookup.clear();
-  } else if (unit_.reads > 0) {
+    return;
+  }
+  counter_.count(now.boot, {}, {});
+  if (unit_.reads > 0) {
     node_.local_reads += unit_.reads;
     node_.refused.forget(unit_.shape);
     node_.lease.want(now);
@@ -320,13 +305,19 @@ std::size_t Dispatcher::finish(const Now& now, Outcome outcome, Bytes input, std
 
 // Outside a transaction, a unit that only reads has had no effect, so it fails at its first
 // message.
-std::size_t Dispatcher::cancel(std::string& to_pool) {
-  assert(standby.is_running());
+std::optional<std::size_t> Dispatcher::cancel(std::string& to_pool) {
+  if (!standby.is_running()) {
+    // The request must find the statement at the primary.
+    if (held_until_ != kNever)
+      held_until_ = {};
+    return std::nullopt;
+  }
   standby.close();
   const Unit unit = std::exchange(unit_, {});
+  // No Sync would end the primary's own cancelling.
   if (unit.kind != Unit::Kind::kStatements) {
     choose_primary(reason::kCancelled);
-    return 0;
+    return std::nullopt;
   }
   const bool has_effect = unit.changes_state || !state.transaction.empty();
   if (has_effect && primary.knows_catch_up() && holds(Guard::kCancelFailsTransaction)) {

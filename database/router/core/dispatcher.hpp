@@ -4,6 +4,7 @@
 #include "database/router/core/node.hpp"
 #include "database/router/core/primary_session.hpp"
 #include "database/router/core/standby.hpp"
+#include "database/router/core/trip_counter.hpp"
 
 namespace fluxpg::router {
 
@@ -28,9 +29,8 @@ class Dispatcher {
 
   // These two end the unit on the standby. Each returns how much of the input has got its answer.
   std::size_t finish(const Now& now, Outcome outcome, Bytes input, std::string& to_pool);
-  std::size_t cancel(std::string& to_pool);
-  // For a request to cancel that goes to the primary, and must find the statement there.
-  void stop_waiting();
+  // nullopt: the request to cancel must go on to the primary.
+  std::optional<std::size_t> cancel(std::string& to_pool);
 
   // Moves an idle transaction if it is due. True if holds_back() may now answer otherwise.
   bool tick(const Now& now);
@@ -49,6 +49,7 @@ class Dispatcher {
 
   // Each returns why the unit must go to the primary, or an empty text.
   Bytes try_standby(const Now& now, Bytes input);
+  Bytes hold(TimePoint now, Duration longest, Bytes why);
   Bytes why_not_node(const Now& now, const Unit& unit);
   Bytes why_not_client(TimePoint now, const Unit& unit, Bytes messages) const;
   Bytes why_not_outcome(const Outcome& outcome) const;
@@ -59,14 +60,11 @@ class Dispatcher {
   void take_transaction(TimePoint now, Outcome& outcome);
   void change_client(const Message& handover);
 
-  void count_trip(TimePoint now, Bytes why, Bytes statement);
-  void count_handover(TimePoint now, const Message& handover, Bytes why);
-  void count_message(TimePoint now, const Message& message, Bytes input);
-  bool is_counted() const;
+  void count(TimePoint now, const Message& message, Bytes input);
 
   Node& node_;
   const Purpose purpose_;
-  bool has_had_client_ = false;
+  TripCounter counter_{node_, database};
 
   // Of the present client.
   bool is_daemon_ = false;  // it checks the way to the primary
@@ -83,7 +81,7 @@ class Dispatcher {
   TimePoint sent_at_{};
   bool is_for_primary_ = false;
   std::string reason_;             // for that
-  TimePoint held_until_ = kNever;  // while it is incomplete, or waits for the holders of locks
+  TimePoint held_until_ = kNever;  // while it is incomplete, or waits for a report
 };
 
 }  // namespace fluxpg::router

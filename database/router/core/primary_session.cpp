@@ -83,8 +83,10 @@ void PrimarySession::send(const Message& message) {
   if (must_catch_up(message))
     catch_up(CATCH_UP_FOR_UNIT);
   if (use_by(message).needs_unnamed() && unnamed_ == Unnamed::kMissing) {
-    if (!state_.unnamed.empty())
+    if (!state_.unnamed.empty() && knows_catch_up_)
       parse_again(link.out, state_.unnamed);
+    else if (!state_.unnamed.empty())
+      parse_again_for_0_4_0(link.out, state_.unnamed);
     unnamed_ = Unnamed::kParsedAgain;
   }
   if (message.type == kSync && unnamed_ == Unnamed::kParsedAgain)
@@ -198,6 +200,8 @@ void PrimarySession::take_verdict(Bytes why, Reader parts) {
   reloads_followed_ = reloads_when_sent_;
   if (parts.number(1) != 0)
     knows_catch_up_ = true;
+  if (parts.number(1) != 0)
+    state_.primary_has_all_statements();
 }
 
 bool PrimarySession::take_report(const Message& message) {

@@ -183,13 +183,10 @@ void Session::finish_unit(const Now& now, std::optional<Outcome> outcome) {
 bool Session::cancel(const Now& now, Bytes key) {
   if (key != dispatcher_.primary.cancel_key())
     return false;
-  const bool runs_here = dispatcher_.standby.is_running();
-  if (runs_here)
-    drop_front(pool_input_, dispatcher_.cancel(to_pool));
-  else
-    dispatcher_.stop_waiting();
+  const auto answered = dispatcher_.cancel(to_pool);
+  drop_front(pool_input_, answered.value_or(0));
   advance(now);
-  return runs_here;
+  return answered.has_value();
 }
 
 void Session::tick(const Now& now) {

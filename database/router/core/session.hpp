@@ -23,7 +23,7 @@ class Session {
   void standby_ended(const Now& now);
   void tick(const Now& now);
   bool needs_ticks() const { return dispatcher_.needs_ticks(); }
-  // False if this request to cancel is not for a unit that runs here.
+  // False if this request to cancel must go on to the primary, or is for another session.
   bool cancel(const Now& now, Bytes key);
 
   bool wants_pool() const;

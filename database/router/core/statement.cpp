@@ -19,13 +19,13 @@ bool is_among(const Token& token, std::initializer_list<Bytes> words) {
 }
 
 Verb verb_for(const Token& first) {
-  if (first.text == "(" || is_among(first, {"select", "with", "values", "table"}))
+  if (first.text == "(" || is_among(first, {"select", "with", "values", "table", "declare"}))
     return Verb::kRead;
   if (is_among(first, {"insert", "update", "delete", "merge"}))
     return Verb::kWrite;
-  if (is_among(first,
-               {"begin", "start", "commit", "end", "rollback", "abort", "savepoint", "release",
-                "set", "reset", "show", "deallocate", "discard", "close", "unlisten"}))
+  if (is_among(first, {"begin", "start", "commit", "end", "rollback", "abort", "savepoint",
+                       "release", "set", "reset", "show", "deallocate", "discard", "close",
+                       "unlisten", "fetch", "move"}))
     return Verb::kState;
   if (is_among(first, {"alter", "create", "drop", "truncate", "lock", "reindex", "cluster",
                        "vacuum", "refresh"}))
@@ -54,7 +54,10 @@ Bytes take_rest(Bytes& text) {
 // Removes the next statement from the text.
 Verb take_verb(Bytes& text) {
   const Token first = take_first_word(text);
-  take_rest(text);
+  Bytes rest = take_rest(text);
+  // No other session can have locked a new temporary table.
+  if (first.is("create") && is_among(take_first_word(rest), {"temp", "temporary"}))
+    return Verb::kOther;
   return first.kind == Token::Kind::kEnd ? Verb::kNone : verb_for(first);
 }
 
@@ -138,10 +141,16 @@ std::string without_values(Bytes text) {
       shown += "; ";
     show_query(shown, first.text);
     const Verb verb = verb_for(first);
+    Bytes rest = take_rest(text);
+    // The name of a channel or a cursor is as good as a value.
+    if (is_among(first, {"notify", "listen", "unlisten", "declare"})) {
+      take_first_word(rest);
+      shown += " ?";
+    }
     if (verb == Verb::kRead || verb == Verb::kWrite)
-      show_query(shown, take_rest(text));
+      show_query(shown, rest);
     else
-      show_utility(shown, take_rest(text));
+      show_utility(shown, rest);
   }
   return shown.substr(0, kLongestShown) + "...";
 }

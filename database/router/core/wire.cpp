@@ -114,6 +114,12 @@ void write_entry(Writer& handover, const Entry& entry) {
 }
 
 void parse_again(std::string& to, Bytes parse) {
+  constexpr std::uint64_t kNoParameters = 0;
+  Writer(to, kParse).text("").text(PARSED_AGAIN).number(kNoParameters, 2);
+  to += parse;
+}
+
+void parse_again_for_0_4_0(std::string& to, Bytes parse) {
   assert(parse.size() >= kHeader && parse[0] == kParse);
   Reader parts(parse.substr(kHeader));
   const Bytes name = parts.text();

@@ -23,6 +23,8 @@ MOVING = [f"{STATE} WHERE pg_backend_pid() > 0"] * 3 + [
     "INSERT INTO public.written VALUES (1)", "INSERT INTO public.written VALUES (2)", "SELECT 1 / 0", "COMMIT AND CHAIN", "FETCH c",
     "SELECT public.opens()", "SET LOCAL SESSION AUTHORIZATION player", "SELECT nextval('public.s')", "SELECT lastval()",
     "SELECT name, statement FROM pg_prepared_statements ORDER BY 1"]
+CURSORS = ["FETCH h", "FETCH 3 h", "FETCH BACKWARD 2 h", "MOVE LAST h", "FETCH ABSOLUTE 0 h", "FETCH ALL h", "FETCH RELATIVE 0 h", "CLOSE h",
+           "SELECT name, statement, is_holdable, is_binary, is_scrollable FROM pg_cursors WHERE name = 'h'"]
 ENDLESS = "SELECT count(*) FROM (SELECT generate_series(1, 1000000000000)) s"
 
 
@@ -51,6 +53,15 @@ class Reader(Player):
             moves = [(b"c", b"")] * self.random.randrange(2)
             self.play(*moves, (b"D", b"P\0"), (b"E", bytes(5)), SYNC)
 
+    def use_cursor(self):
+        if not self.in_transaction:
+            kind, rows = self.random.choice(["SCROLL", "SCROLL", "NO SCROLL", "BINARY"]), self.random.choice([0, 1, 5, 5])
+            self.play(query(f"DECLARE h {kind} CURSOR WITH HOLD FOR SELECT generate_series(1, {rows}), NULL, repeat('x', 999)"))
+        for _ in range(6):
+            first = self.random.choice(["", "", "SELECT pg_backend_pid() > 0;", "BEGIN;"])
+            self.play(*self.random.choice([[query(first + self.random.choice(CURSORS))]] * 5 + [[(b"D", b"Ph\0"), SYNC]]))
+        self.play(query("ROLLBACK; CLOSE ALL"))
+
     def note_server(self):
         """SHOW takes no snapshot, so it changes nothing."""
         seen, _, _ = answer(self.sessions[1], [query("SHOW fluxpg.server")])
@@ -71,6 +82,6 @@ class Reader(Player):
         self.play(query(STATE))
 
     def step(self):
-        self.random.choices([self.talk, self.log_in, self.cancel], [100, 3, 0.7])[0]()
+        self.random.choices([self.talk, self.log_in, self.use_cursor, self.cancel], [100, 3, 4, 0.7])[0]()
         if self.in_transaction:
             self.note_server()

@@ -1,7 +1,7 @@
 """With LOCAL_READS=on, a login and a session's state need no round trip, and the primary has them when it is next used."""
 import pytest
 
-from doors import PASSWORD, outcome
+from doors import SUPERUSER, outcome
 from local_reads import SERVER, reads_locally, stays_local
 from random_messages import FLUSH, SYNC, bind, execute, parse, query
 from waiting import wait_until
@@ -13,6 +13,8 @@ RUN = bind("", "") + execute("")
 HABITS = {"named": [parse("s", "TABLE t") + SYNC, bind("", "s") + execute("") + SYNC, query("DEALLOCATE s")],
           "named_check": [parse("s", "") + SYNC, bind("", "s") + execute("") + SYNC, message(b"C", b"Ss\0") + SYNC],
           "flush": [parse("", "TABLE t") + message(b"D", b"S\0") + FLUSH, RUN + FLUSH + SYNC],
+          "cursor": [query("DECLARE c NO SCROLL CURSOR WITH HOLD FOR TABLE t"), message(b"D", b"Pc\0") + SYNC, query("FETCH 2000 c"),
+                     query("CLOSE c")],
           "sync": [SYNC],
           "discard": [parse("", "DISCARD ALL") + RUN + parse("", "TABLE t") + RUN + SYNC],
           "reset": [query("SELECT pg_advisory_unlock_all(); CLOSE ALL; UNLISTEN *; RESET ALL;")],
@@ -69,6 +71,37 @@ def test_new_role_with_an_old_name_reaches_the_primary(door):
         session.sql("RESET ROLE")
 
 
+def test_write_keeps_the_text_that_the_standby_has_parsed(door):
+    session, text = reads_locally(door.connect()), "DELETE FROM t RETURNING current_query()"
+    stays_local(door.node, lambda: session.prepare("", text))
+    assert session.execute("") == [[text]]
+
+
+def test_held_cursor_moves_with_its_rows_and_position(door):
+    def declare():
+        session.sql("CLOSE ALL")
+        session.sql("DECLARE c SCROLL CURSOR WITH HOLD FOR SELECT generate_series(n, 3) FROM t")
+        assert session.sql("FETCH c") == "1"
+
+    session = reads_locally(door.connect())
+    stays_local(door.node, declare)
+    assert session.sql("DELETE FROM t; FETCH c") == "2"
+    assert reads_locally(session).sql("FETCH 5 c") == "3"
+    assert session.sql("DELETE FROM t; FETCH BACKWARD c") == "3"
+    session.close()
+    assert [door.sql("SELECT count(*) FROM pg_cursors"), outcome(door.sql, "FETCH c")] == ["0", "34000"]
+
+
+@pytest.mark.parametrize("value, shown", [("ROW(1, 'a')", "(1,a)"), ("repeat('x', 300000)", "x" * 300000)], ids=["record", "large"])
+def test_cursor_that_cannot_move_is_declared_at_the_primary(door, value, shown):
+    session = reads_locally(door.connect())
+    session.sql(f"DECLARE c CURSOR WITH HOLD FOR SELECT {value}")
+    assert session.sql("DELETE FROM t; FETCH c") == shown
+    assert session.sql(f"SELECT {SERVER}") == "primary"
+    session.sql("CLOSE c")
+    assert outcome(reads_locally(session).sql, "FETCH c") == "34000"
+
+
 def test_reset_drops_statements_that_the_router_could_not_keep(door):
     session = door.connect()
     session.prepare("large", f"SELECT 1 -- {'x' * 1_500_000}")
@@ -115,27 +148,31 @@ def test_login_is_local_and_that_of_the_primary(door):
     assert session.sql(f"SET app.tenant = c; RESET ALL; SELECT current_setting('app.tenant') {AT_PRIMARY}") == "b"
 
 
-@pytest.mark.parametrize("lock", ["ALTER ROLE {role} PASSWORD 'new'", "ALTER ROLE {role} NOLOGIN", "ALTER ROLE {role} VALID UNTIL 'epoch'",
-                                  "REVOKE CONNECT ON DATABASE {database} FROM PUBLIC, {role}"], ids=["password", "role", "time", "database"])
+LOCKS = {"password": "ALTER ROLE {role} PASSWORD 'new'", "role": "ALTER ROLE {role} NOLOGIN",
+         "time": "ALTER ROLE {role} VALID UNTIL 'epoch'", "database": "REVOKE CONNECT ON DATABASE {database} FROM PUBLIC, {role}"}
+
+
+@pytest.mark.parametrize("lock", LOCKS)
 def test_lock_holds_at_a_late_standby(shared, door, lock):
     logs_in_locally(door)
     door.node.sql("SELECT pg_wal_replay_pause()")
     try:
-        shared.primary().sql(door.text(lock))
+        shared.primary().sql(door.text(LOCKS[lock]))
         assert outcome(door.connect) in ("28P01", "42501")
     finally:
         door.node.sql("SELECT pg_wal_replay_resume()")
 
 
-def test_asynchronous_change_of_a_password_holds_at_once(door):
-    """The standby gets no WAL meanwhile, so only the end of its lease keeps the old password out."""
-    changer = door.connect(direct=True, synchronous_commit="off")
+@pytest.mark.parametrize("lock", ["password", "database"])
+def test_asynchronous_lock_holds_at_once(door, lock):
+    """The standby gets no WAL meanwhile, so only the end of its lease keeps the client out."""
+    changer = door.connect(SUPERUSER, user="postgres", direct=True, synchronous_commit="off")
     receiver = door.node.sql("SELECT pid FROM pg_stat_wal_receiver")
     logs_in_locally(door)
     door.node.exec("sh", "-c", f"kill -STOP {receiver}")
     try:
-        changer.sql("ALTER ROLE current_user PASSWORD 'new'")
-        assert outcome(door.connect, PASSWORD) == "28P01"
+        changer.sql(door.text(LOCKS[lock]))
+        assert outcome(door.connect) in ("28P01", "42501")
     finally:
         door.node.exec("sh", "-c", f"kill -CONT {receiver}")
 

@@ -57,6 +57,14 @@ def test_suspended_portal_goes_on(door):
     assert session.result() + session.result() == [["1"], ["2"]]
 
 
+def test_setting_that_needs_a_local_role_lasts(door):
+    door.admin("CREATE ROLE {role}_other; GRANT {role}_other TO {role} WITH INHERIT false; CREATE SCHEMA o AUTHORIZATION {role}_other; "
+               "CREATE TEXT SEARCH CONFIGURATION o.c (COPY = simple)", door.database)
+    session = begin_locally(door.connect(), "BEGIN", door.text("SET LOCAL ROLE {role}_other"))
+    session.sql("SET LOCAL default_text_search_config = 'o.c'")
+    assert session.sql("SHOW default_text_search_config") == "o.c"
+
+
 def test_move_that_fails_commits_nothing(door):
     door.admin("CREATE ROLE {role}_other; GRANT {role}_other TO {role}; GRANT ALL ON t TO PUBLIC", door.database)
     session = begin_locally(door.connect(), "BEGIN", door.text("SET LOCAL ROLE {role}_other"))

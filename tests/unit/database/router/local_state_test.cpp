@@ -54,6 +54,16 @@ TEST_F(LocalState, NamesNeedThePrimaryAfterAPartialMove) {
   session.from_pool(now, handover('p') + write_);
   session.from_primary(now, report('y') + ready());
   EXPECT_FALSE(goes_here(parse("a", "SELECT 1") + sync_));
+  const std::string has_all_statements = message('k', report('y').substr(kHeader) + '\1');
+  session.from_primary(now, has_all_statements + ready());
+  EXPECT_TRUE(goes_here(parse("b", "SELECT 1") + sync_));
+}
+
+TEST_F(LocalState, CancelFollowsAPreparationToThePrimary) {
+  const std::string unit = parse("", "TABLE t") + message('H');
+  session.from_pool(now, unit);
+  EXPECT_FALSE(session.cancel(now, "pid.key."));
+  EXPECT_EQ(session.primary().out, unit);
 }
 
 TEST_F(LocalState, FlushGetsTheAnswersOfAPreparation) {

@@ -51,8 +51,8 @@ struct Server {
     if (type == 'P') {
       parts.text();
       const Bytes text = parts.text();
-      unnamed = text.substr(0, text.find('\n'));
-      if (!text.ends_with(PARSED_AGAIN)) output += message('1');
+      if (text != PARSED_AGAIN && unnamed != PARSED_AGAIN) output += message('1');
+      unnamed = text;
     }
     if (type == 'B') output += message(unnamed ? '2' : 'E'), skips = !unnamed;
     if (type == 'E') execute(*unnamed);

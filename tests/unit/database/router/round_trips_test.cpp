@@ -17,6 +17,7 @@ TEST(Statements, AreShownWithoutTheirValues) {
       {R"(SELECT E'a\' secret', 'secret')", "SELECT E?"},
       {"SET app.tenant = secret; ALTER ROLE secret PASSWORD 'secret'; COMMIT;", "SET app ...; ALTER ROLE ...; COMMIT"},
       {"DEALLOCATE pdo_stmt_00000001", "DEALLOCATE ..."},
+      {"NOTIFY secret, 'secret'; DECLARE c1 CURSOR FOR SELECT 1", "NOTIFY ? ...; DECLARE ? CURSOR FOR SELECT ?"},
       {"DO $$ secret; secret $$", "DO ..."},
       {"SELECT 'secret", "SELECT ?"}};
   for (const auto& [text, shown] : cases) EXPECT_EQ(without_values(text), shown);

@@ -15,6 +15,7 @@ TEST(Statements, FirstWordDecidesAboutATry) {
   for (const char* text : {"", "BEGIN", "-- select", "/* select", "sel", "INSERT INTO t SELECT"})
     EXPECT_NE(verb_of(text), Verb::kRead) << text;
   EXPECT_EQ(verb_of("BEGIN; SELECT ';DROP', $a$;DROP$a$ /* /* */ ;DROP */; SET a = 1;"), Verb::kRead);
+  EXPECT_EQ(verb_of("CREATE TEMP TABLE t ()"), Verb::kOther);
   EXPECT_EQ(verb_of("BEGIN; LOCK t; SELECT 1"), Verb::kLock);
   EXPECT_EQ(shape_of("SELECT 'a' FROM t1 WHERE n = 12", 1), shape_of("SELECT 'bc' FROM t1 WHERE n = 3", 1));
   EXPECT_NE(shape_of("SELECT 1 FROM t1", 1), shape_of("SELECT 1 FROM t2", 1));
@@ -117,7 +118,7 @@ TEST_F(Sessions, ReadAfterAReloadStaysAtThePrimary) {
 TEST_F(Sessions, PartialMoveKeepsTheEntriesThatItDoesNotName) {
   std::string move = query(HANDOVER_QUERY);
   Writer(move, 'h').letter('p').number(1, 4).number(0, 8);
-  session.from_pool(now, move + query("SHOW timezone"));
+  session.from_pool(now, move + query("DELETE FROM t"));
   session.from_primary(now, report('y') + ready());
   EXPECT_TRUE(goes_here(read_));
 }

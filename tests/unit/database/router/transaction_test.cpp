@@ -30,6 +30,14 @@ TEST_F(Transactions, MoveWithTheRecordFromBeforeTheRefusedUnit) {
   EXPECT_FALSE(goes_here(query("SELECT 1")));
 }
 
+TEST_F(Transactions, OfAClientThatHasMovedWaitForOneVerdict) {
+  session.from_pool(now, handover('m') + begin_);
+  EXPECT_EQ(session.primary().out + session.standby().out, handover('m'));
+  session.from_primary(now, report('y'));
+  EXPECT_TRUE(session.standby().out.ends_with(begin_));
+  EXPECT_EQ(node.trips.to_primary(), 1U);
+}
+
 TEST_F(Transactions, NeedTheLeaseForEachStatement) {
   ASSERT_TRUE(runs_here(begin_, open_transaction("first"), 'T'));
   pass(Lease::kLasts);
