@@ -25,9 +25,9 @@
 #include "database/extension/common/connection.h"
 #include "database/extension/pool/cursors.h"
 #include "database/extension/pool/own_work.h"
-#include "database/extension/pool/portal_entry.h"
+#include "database/extension/pool/formats/portal_entry.h"
 #include "database/extension/pool/reports.h"
-#include "database/extension/pool/seal.h"
+#include "database/extension/pool/formats/seal.h"
 #include "database/guards.h"
 
 #define LARGEST_ENTRY (256 * 1024)

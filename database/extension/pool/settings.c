@@ -33,8 +33,8 @@
 #include "database/extension/pool/libraries.h"
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/reports.h"
-#include "database/extension/pool/seal.h"
-#include "database/extension/pool/setting_entry.h"
+#include "database/extension/pool/formats/seal.h"
+#include "database/extension/pool/formats/setting_entry.h"
 #include "database/extension/pool/settings.h"
 #include "database/guards.h"
 

@@ -25,7 +25,7 @@
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/pins.h"
 #include "database/extension/pool/reports.h"
-#include "database/extension/pool/statement_entry.h"
+#include "database/extension/pool/formats/statement_entry.h"
 #include "database/extension/pool/statements.h"
 #include "database/guards.h"
 

@@ -17,7 +17,7 @@
 #include "database/extension/common/connection.h"
 #include "database/extension/pool/defaults.h"
 #include "database/extension/pool/locks.h"
-#include "database/extension/pool/setting_entry.h"
+#include "database/extension/pool/formats/setting_entry.h"
 #include "database/extension/pool/settings.h"
 #include "database/extension/reads/levels.h"
 #include "database/guards.h"

@@ -6,7 +6,7 @@
 #include "libpq/pqformat.h"
 
 #include "database/extension/pool/cursors.h"
-#include "database/extension/pool/portal_entry.h"
+#include "database/extension/pool/formats/portal_entry.h"
 #include "database/extension/reads/portals.h"
 
 static bool is_finished(Portal portal) {

@@ -7,7 +7,7 @@
 #include "catalog/pg_control.h"
 #include "miscadmin.h"
 
-#include "database/extension/pool/seal.h"
+#include "database/extension/pool/formats/seal.h"
 #include "database/guards.h"
 
 #define SEAL_SIZE 32

@@ -8,7 +8,7 @@
 #include "libpq/pqformat.h"
 
 #include "database/extension/common/connection.h"
-#include "database/extension/pool/setting_entry.h"
+#include "database/extension/pool/formats/setting_entry.h"
 
 static void put_optional(StringInfo state, const char* text) {
   pq_sendbyte(state, text != NULL);

@@ -27,7 +27,7 @@
 #include "utils/syscache.h"
 
 #include "database/extension/common/connection.h"
-#include "database/extension/pool/statement_entry.h"
+#include "database/extension/pool/formats/statement_entry.h"
 #include "database/messages.h"
 
 #define NOT_FROM_SQL (-1)

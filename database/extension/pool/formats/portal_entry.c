@@ -6,8 +6,8 @@
 #include "tcop/pquery.h"
 
 #include "database/extension/common/connection.h"
-#include "database/extension/pool/portal_entry.h"
-#include "database/extension/pool/statement_entry.h"
+#include "database/extension/pool/formats/portal_entry.h"
+#include "database/extension/pool/formats/statement_entry.h"
 
 void put_portal(StringInfo entry, Portal portal) {
   put_text(entry, portal->name);
