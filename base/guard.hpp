@@ -275,6 +275,7 @@ enum class Guard : std::uint8_t {
   kMoveBringsMissedEntries,
   kLocalEntriesAreKept,
   kNameNeedsAllStatements,
+  kUnnamedKeepsTypes,
   kSpentStandbyIsClosed,
   kCancelFailsTransaction,
   kIdleTransactionTimesOut,

@@ -149,8 +149,7 @@ static void report_state(const void* unused) {
     statements_report();
     const bool has_sequences = sequences_report();
     volatile_data_report();
-    if (!cursors_report())
-      pin_for_good();
+    cursors_report();
     if (!has_settings)
       pins_review(UNREPORTED_TOO_LARGE);
     else
@@ -232,6 +231,9 @@ static bool before_message(char type, const char* data, size_t size) {
     case PqMsg_NoticeResponse:
       if (has_crashed())
         report_end();
+      // The client has had those of its statement before.
+      if (parses_again)
+        return false;
       break;
     case PqMsg_ErrorResponse:
       if (is_fatal(data, size))

@@ -271,6 +271,7 @@ constexpr Mutant kMutants[] = {
      "hands the primary's session over although it lacks a part of the last state"},
     {"loses-local-statement", Guard::kLocalEntriesAreKept, "accepts a prepared statement from the standby that it has no room to keep"},
     {"prepares-taken-name", Guard::kNameNeedsAllStatements, "prepares on the standby under a name that the client may have used"},
+    {"forgets-types", Guard::kUnnamedKeepsTypes, "lets a server infer other types of parameters than the client was told"},
     {"shares-spent-standby", Guard::kSpentStandbyIsClosed, "gives the next client a session of the standby that has run unknown code"},
     {"cancel-ends-transaction", Guard::kCancelFailsTransaction, "tells a client that has cancelled that it has no transaction"},
     {"never-times-out", Guard::kIdleTransactionTimesOut, "lets an idle local transaction outlast its timeout"},

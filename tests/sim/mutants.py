@@ -40,6 +40,7 @@ UNIT_TESTS = {
     "moves-onto-old-state": (ROUTER, "LocalState.MoveBringsWhatThePrimaryHasMissed"),
     "loses-local-statement": (ROUTER, "LocalState.StatementWithoutRoomIsPreparedAtThePrimary"),
     "prepares-taken-name": (ROUTER, "LocalState.NamesNeedThePrimaryAfterAPartialMove"),
+    "forgets-types": (ROUTER, "LocalState.UnnamedStatementKeepsItsTypes"),
     "shares-spent-standby": (ROUTER, "Logins.GetANewSessionAfterUnknownCode"),
     "cancel-ends-transaction": (ROUTER, "Transactions.FailAtThePrimaryAfterACancel"),
     "never-times-out": (ROUTER, "Transactions.MoveWhenTheyTimeOut"),

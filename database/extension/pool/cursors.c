@@ -10,7 +10,8 @@
 //   its rows as PostgreSQL stores them, each with its size (4), up to the size 0
 //
 // A FETCH changes only KEY_CURSOR_POSITIONS. There each cursor has its name, the number of rows
-// that it has passed (8), and whether it is at the start (1) and at the end (1).
+// that it has passed (8), and whether it is at the start (1), is at the end (1), and has failed
+// (1).
 #include <postgres.h>
 
 #include "access/htup_details.h"
@@ -24,10 +25,10 @@
 #include "database/extension/common/builtins.h"
 #include "database/extension/common/connection.h"
 #include "database/extension/pool/cursors.h"
-#include "database/extension/pool/own_work.h"
 #include "database/extension/pool/formats/portal_entry.h"
-#include "database/extension/pool/reports.h"
 #include "database/extension/pool/formats/seal.h"
+#include "database/extension/pool/own_work.h"
+#include "database/extension/pool/reports.h"
 #include "database/guards.h"
 
 #define LARGEST_ENTRY (256 * 1024)
@@ -172,6 +173,7 @@ static void report_positions(void) {
     pq_sendint64(entry, portal->portalPos);
     pq_sendbyte(entry, portal->atStart);
     pq_sendbyte(entry, portal->atEnd);
+    pq_sendbyte(entry, portal->status == PORTAL_FAILED);
   }
   if (entry->len == positions.len && memcmp(entry->data, positions.data, entry->len) == 0)
     return;
@@ -179,16 +181,12 @@ static void report_positions(void) {
   report_entry(KEY_CURSOR_POSITIONS, cursors == NIL ? NULL : entry);
 }
 
-bool cursors_report(void) {
+void cursors_report(void) {
   if (cursors == NIL)
-    return true;
-  bool can_move = true;
+    return;
   foreach_ptr (Cursor, cursor, cursors) {
-    Portal portal = portal_of(cursor);
-    if (portal != NULL && portal->status == PORTAL_READY)
+    if (portal_of(cursor) != NULL)
       continue;
-    if (portal != NULL)
-      can_move = false;
     cursors = foreach_delete_current(cursors, cursor);
     pfree(cursor);
     are_reported = false;
@@ -196,7 +194,6 @@ bool cursors_report(void) {
   if (!are_reported)
     report_rows();
   report_positions();
-  return can_move;
 }
 
 // ---- Restoring ----
@@ -208,8 +205,10 @@ static void apply_positions(void) {
     const int64 passed = pq_getmsgint64(&positions);
     const bool is_at_start = pq_getmsgbyte(&positions);
     const bool is_at_end = pq_getmsgbyte(&positions);
+    const bool has_failed = pq_getmsgbyte(&positions);
     if (!is_in_entry(portal))
       continue;
+    portal->status = has_failed ? PORTAL_FAILED : PORTAL_READY;
     portal->portalPos = passed;
     portal->atStart = is_at_start;
     portal->atEnd = is_at_end;

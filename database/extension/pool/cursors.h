@@ -12,9 +12,8 @@ List* portals_outside_entry(void);
 // Takes those other cursors into the entry. False if one cannot move, which is then closed.
 bool cursors_adopt(void);
 
-// Reports KEY_CURSORS and KEY_CURSOR_POSITIONS if they have changed. False if a cursor has failed,
-// so that it can no longer move.
-bool cursors_report(void);
+// Reports KEY_CURSORS and KEY_CURSOR_POSITIONS if they have changed.
+void cursors_report(void);
 
 // With NULL, the client has no such entry.
 void cursors_restore(StringInfo entry);

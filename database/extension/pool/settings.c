@@ -30,11 +30,11 @@
 #include "database/extension/common/hooks.h"
 #include "database/extension/pool/defaults.h"
 #include "database/extension/pool/entries.h"
+#include "database/extension/pool/formats/seal.h"
+#include "database/extension/pool/formats/setting_entry.h"
 #include "database/extension/pool/libraries.h"
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/reports.h"
-#include "database/extension/pool/formats/seal.h"
-#include "database/extension/pool/formats/setting_entry.h"
 #include "database/extension/pool/settings.h"
 #include "database/guards.h"
 

@@ -22,10 +22,10 @@
 #include "database/extension/common/hooks.h"
 #include "database/extension/pool/deliveries.h"
 #include "database/extension/pool/entries.h"
+#include "database/extension/pool/formats/statement_entry.h"
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/pins.h"
 #include "database/extension/pool/reports.h"
-#include "database/extension/pool/formats/statement_entry.h"
 #include "database/extension/pool/statements.h"
 #include "database/guards.h"
 

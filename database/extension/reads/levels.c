@@ -16,8 +16,8 @@
 
 #include "database/extension/common/connection.h"
 #include "database/extension/pool/defaults.h"
-#include "database/extension/pool/locks.h"
 #include "database/extension/pool/formats/setting_entry.h"
+#include "database/extension/pool/locks.h"
 #include "database/extension/pool/settings.h"
 #include "database/extension/reads/levels.h"
 #include "database/guards.h"

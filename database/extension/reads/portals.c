@@ -4,6 +4,7 @@
 #include <postgres.h>
 
 #include "libpq/pqformat.h"
+#include "nodes/parsenodes.h"
 
 #include "database/extension/pool/cursors.h"
 #include "database/extension/pool/formats/portal_entry.h"
@@ -14,10 +15,18 @@ static bool is_finished(Portal portal) {
   return is_empty || portal->status == PORTAL_DONE || (portal->tupDesc != NULL && portal->atEnd);
 }
 
+// The columns of a FETCH are those of its cursor.
+static bool has_lost_cursor(Portal portal) {
+  const PlannedStmt* plan = PortalGetPrimaryStmt(portal);
+  const Node* statement = plan == NULL ? NULL : plan->utilityStmt;
+  return statement != NULL && IsA(statement, FetchStmt) &&
+         GetPortalByName(((const FetchStmt*)statement)->portalname) == NULL;
+}
+
 bool has_open_portal(void) {
   const List* portals = portals_outside_entry();
   foreach_ptr (PortalData, portal, portals) {
-    if (portal->name[0] != '\0' || !is_finished(portal))
+    if (portal->name[0] != '\0' || !is_finished(portal) || has_lost_cursor(portal))
       return true;
   }
   return false;

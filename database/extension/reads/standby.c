@@ -158,11 +158,11 @@ static void note_declare(Utility* utility) {
   run_utility(utility);
 }
 
-static bool report_cursors(void) {
+static void report_cursors(void) {
   if (has_declared && !cursors_adopt())
     note_refusal("cursor: its cursor is too large, or cannot move");
   has_declared = false;
-  return cursors_report();
+  cursors_report();
 }
 
 void standby_report_state(void) {
@@ -170,11 +170,11 @@ void standby_report_state(void) {
   const bool has_settings = present_scope() <= SCOPE_QUERIES || settings_report();
   statements_report();
   const bool has_sequences = sequences_report();
-  const bool has_cursors = report_cursors();
+  report_cursors();
   note_refusal(why_not_client());
 
   // No handover can undo what was not reported.
-  if (!has_settings || !has_sequences || !has_cursors || has_lasting_pin()) {
+  if (!has_settings || !has_sequences || has_lasting_pin()) {
     note_refusal("pinned: it leaves state that cannot move");
     report_status(STATUS_WORN);
   } else if (is_spent() || has_hidden_too_many()) {

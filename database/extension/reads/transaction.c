@@ -27,8 +27,8 @@
 
 #include "database/extension/common/connection.h"
 #include "database/extension/common/hooks.h"
-#include "database/extension/pool/reports.h"
 #include "database/extension/pool/formats/seal.h"
+#include "database/extension/pool/reports.h"
 #include "database/extension/pool/settings.h"
 #include "database/extension/reads/levels.h"
 #include "database/extension/reads/overrides.h"

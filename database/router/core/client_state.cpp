@@ -9,6 +9,8 @@
 
 #include <cassert>
 
+#include "base/guard.hpp"
+
 namespace fluxpg::router {
 
 namespace {
@@ -132,6 +134,18 @@ void ClientState::give_to_primary(Writer& handover) {
 void ClientState::give_entries_to_primary(Writer& handover) {
   write_entries(handover, outdated_at_primary_);
   outdated_at_primary_.clear();
+}
+
+// After a migration, a server that parses it again would infer other types, and misread binary
+// values. A Parse lists its types as that description does.
+void ClientState::fix_types_of_unnamed(Bytes types) {
+  constexpr std::size_t kLargestList = 2 + 4 * 0xffff;
+  const auto text = text_of("");
+  if (!text || types.size() > kLargestList || !holds(Guard::kUnnamedKeepsTypes))
+    return;
+  std::string parse;
+  Writer(parse, kParse).text("").text(*text).bytes(types);
+  unnamed = std::move(parse);
 }
 
 // ---- Looking ----

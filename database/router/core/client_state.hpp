@@ -45,6 +45,9 @@ class ClientState {
   std::optional<Bytes> text_of(Bytes statement) const;
   std::size_t bytes() const { return bytes_ + unnamed.size() + transaction.size(); }
 
+  // `types` is the body of the ParameterDescription that the client has got for it.
+  void fix_types_of_unnamed(Bytes types);
+
   std::string unnamed;      // its Parse message
   std::string transaction;  // the record of one that the primary does not know of
 

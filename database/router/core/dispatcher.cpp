@@ -184,7 +184,7 @@ void Dispatcher::count(TimePoint now, const Message& message, Bytes input) {
   if (message.type == MESSAGE_HANDOVER)
     counter_.count_handover(now, reason_, message);
   const bool runs = message.type == kQuery || message.type == kBind;
-  if (runs && verb_of(text_for(message, state).value_or("")) == Verb::kRead)
+  if (runs && is_query(verb_of(text_for(message, state).value_or(""))))
     ++node_.primary_reads;
   if (counter_.is_on() && primary.begins_round_trip(message.type) && !announces_handover(message)) {
     const std::string statement = without_values(main_statement(input, state));
@@ -242,6 +242,8 @@ void Dispatcher::accept(const Now& now, Outcome& outcome, Bytes messages) {
     state.standby_changed({key, value});
   if (unit_.unnamed)
     state.unnamed = std::move(*unit_.unnamed);
+  if (unit_.describes_unnamed)
+    state.fix_types_of_unnamed(outcome.types);
   take_transaction(now.boot, outcome);
   node_.lease.standby_showed(permit_, outcome.shown);
   primary.missed_unit(outcome.changes.contains(KEY_SETTINGS));

@@ -102,7 +102,14 @@ void PrimarySession::note_sent(const Message& message) {
   if (is_idle())
     reloads_when_sent_ = lease_.reloads();
   has_answered_ = false;
-  if (use_by(message).replaces_unnamed()) {
+  const Use use = use_by(message);
+  if (message.type == kDescribe && use.kind == Use::Kind::kNeeds) {
+    ++descriptions_owed_;
+    describes_unnamed_ = use.needs_unnamed();
+  }
+  if (use.replaces_unnamed()) {
+    describes_unnamed_ = false;
+    is_parsing_ = message.type == kParse && owed_ == 0 && !awaits_sync_;
     const bool is_too_large = message.type == kParse && !message.is_whole();
     unnamed_ = is_too_large ? Unnamed::kUnknown : Unnamed::kOfClient;
     may_skip_change_ = awaits_sync_;
@@ -174,6 +181,23 @@ void PrimarySession::note_ready(char status) {
     unnamed_ = Unnamed::kUnknown;
 }
 
+void PrimarySession::follow_unnamed(const Message& answer) {
+  if (answer.type == kParameterDescription) {
+    --descriptions_owed_;
+    if (descriptions_owed_ == 0 && describes_unnamed_)
+      state_.fix_types_of_unnamed(answer.body());
+  }
+  // A statement whose Parse has failed must not come back.
+  if (answer.type == kErrorResponse && is_parsing_)
+    state_.unnamed.clear();
+  if (answer.type == kErrorResponse || answer.type == kParseComplete)
+    is_parsing_ = false;
+  if (is_idle()) {
+    may_skip_change_ = false;
+    descriptions_owed_ = 0;
+  }
+}
+
 bool PrimarySession::received(const Message& message) {
   if (message.type == MESSAGE_REPORT)
     return take_report(message);
@@ -184,8 +208,7 @@ bool PrimarySession::received(const Message& message) {
     has_failed_ = true;
   if (message.type == kReadyForQuery)
     note_ready(Reader(message.body()).letter());
-  if (is_idle())
-    may_skip_change_ = false;
+  follow_unnamed(message);
   return false;
 }
 

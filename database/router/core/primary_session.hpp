@@ -54,6 +54,7 @@ class PrimarySession {
   bool must_catch_up(const Message& message) const;
   void send_handover(const Message& message);
   void note_sent(const Message& message);
+  void follow_unnamed(const Message& answer);
   void note_ready(char status);
   bool take_report(const Message& message);
   void take_verdict(Bytes why, Reader parts);
@@ -74,6 +75,10 @@ class PrimarySession {
   Unnamed unnamed_ = Unnamed::kOfClient;
   // An error earlier in its unit would keep the latest change of that statement from running.
   bool may_skip_change_ = false;
+  bool is_parsing_ = false;  // the next answer is for the client's Parse of that statement
+  // The ParameterDescriptions that may still come, and whether the last is for that statement.
+  std::int64_t descriptions_owed_ = 0;
+  bool describes_unnamed_ = false;
 
   // From its last REPORT_READ. Without one, it gives no leases, and takes no handover of the
   // router.

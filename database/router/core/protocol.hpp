@@ -25,7 +25,8 @@ constexpr char kOfStatement = 'S';
 // From a server.
 constexpr char kBackendKeyData = 'K';
 constexpr char kErrorResponse = 'E';
-constexpr char kParameterStatus = 'S';
+constexpr char kParameterDescription = 't';
+constexpr char kParseComplete = '1';
 constexpr char kReadyForQuery = 'Z';
 // What ReadyForQuery says.
 constexpr char kNoTransaction = 'I';

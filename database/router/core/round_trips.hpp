@@ -1,5 +1,4 @@
-// Counts how often this node's clients wait for a server, and for which statements it is the
-// primary.
+// Counts how often this node's clients wait for each server, and for which statements.
 #pragma once
 
 #include <deque>

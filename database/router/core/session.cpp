@@ -27,7 +27,8 @@ std::size_t pass(Bytes input, std::size_t& rest, std::string& to) {
 
 // Other answers are passed on as soon as their header has arrived.
 bool needs_body(char type) {
-  return type == MESSAGE_REPORT || type == kBackendKeyData || type == kReadyForQuery;
+  return type == MESSAGE_REPORT || type == kBackendKeyData || type == kReadyForQuery ||
+         type == kParameterDescription;
 }
 
 }  // namespace

@@ -143,6 +143,8 @@ bool Standby::take_message(const Message& message) {
   }
   if (!is_running())
     return false;
+  if (message.type == kParameterDescription)
+    outcome_.types = message.body();
   switch (message.type) {
     case MESSAGE_REPORT:
       take_report(message);
@@ -208,8 +210,8 @@ std::optional<Outcome> Standby::tick(TimePoint now) {
 }
 
 std::size_t Standby::bytes() const {
-  const std::size_t of_unit =
-      outcome_.answer.size() + outcome_.changed_bytes + outcome_.transaction.size();
+  const std::size_t of_unit = outcome_.answer.size() + outcome_.types.size() +
+                              outcome_.changed_bytes + outcome_.transaction.size();
   return link.out.size() + input_.size() + of_unit;
 }
 

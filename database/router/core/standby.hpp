@@ -21,6 +21,7 @@ struct Outcome {
 
   std::string answer = {};  // for the pool, with the reports of entries
   std::uint64_t shown = 0;  // a position that covers it
+  std::string types = {};   // of its last ParameterDescription
   // The entries that the session has changed, whatever the kind.
   std::map<std::string, std::optional<std::string>, std::less<>> changes = {};
   std::size_t changed_bytes = 0;

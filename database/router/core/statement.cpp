@@ -19,8 +19,10 @@ bool is_among(const Token& token, std::initializer_list<Bytes> words) {
 }
 
 Verb verb_for(const Token& first) {
-  if (first.text == "(" || is_among(first, {"select", "with", "values", "table", "declare"}))
+  if (first.text == "(" || is_among(first, {"select", "with", "values", "table"}))
     return Verb::kRead;
+  if (first.is("declare"))
+    return Verb::kDeclare;
   if (is_among(first, {"insert", "update", "delete", "merge"}))
     return Verb::kWrite;
   if (is_among(first, {"begin", "start", "commit", "end", "rollback", "abort", "savepoint",
@@ -147,7 +149,7 @@ std::string without_values(Bytes text) {
       take_first_word(rest);
       shown += " ?";
     }
-    if (verb == Verb::kRead || verb == Verb::kWrite)
+    if (is_query(verb) || verb == Verb::kWrite)
       show_query(shown, rest);
     else
       show_utility(shown, rest);

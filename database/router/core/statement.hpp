@@ -7,13 +7,18 @@ namespace fluxpg::router {
 
 // Each needs more of a server than those before it.
 enum class Verb : std::uint8_t {
-  kNone,   // an empty statement, with which a driver checks its connection
-  kState,  // it concerns only the session or its transaction
+  kNone,     // an empty statement, with which a driver checks its connection
+  kState,    // it concerns only the session or its transaction
+  kDeclare,  // it reads, and leaves a cursor
   kRead,
   kWrite,
   kOther,
   kLock,  // it may have to wait for transactions that have only read
 };
+
+inline bool is_query(Verb verb) {
+  return verb == Verb::kDeclare || verb == Verb::kRead;
+}
 
 // For several statements, the one that needs most.
 Verb verb_of(Bytes text);

@@ -34,6 +34,8 @@ class UnitReader {
     const Use use = use_by(message);
     if (use.kind == Use::Kind::kNone)
       return {};
+    if (message.type == kDescribe || use.replaces_unnamed())
+      unit.describes_unnamed = use.needs_unnamed();
     return use.kind == Use::Kind::kNeeds ? add_need(message, use) : add_change(message, use);
   }
 
@@ -89,9 +91,9 @@ class UnitReader {
     const Verb verb = verb_of(text);
     if (verb > Verb::kRead)
       return verb == Verb::kWrite ? REASON_WRITE : REASON_STATEMENT;
-    if (verb == Verb::kRead)
+    if (is_query(verb))
       ++unit.reads;
-    if (has_verb(text, Verb::kState))
+    if (verb == Verb::kDeclare || has_verb(text, Verb::kState))
       unit.changes_state = true;
     unit.shape = shape_of(text, unit.shape);
     return {};

@@ -23,6 +23,7 @@ struct Unit {
   bool changes_state = false;               // as far as its text tells
   bool needs_unnamed = false;               // as an earlier unit has left it
   std::optional<std::string> unnamed = {};  // what it leaves of that one; nullopt: no change
+  bool describes_unnamed = false;           // its last ParameterDescription is for what it leaves
 };
 
 // `seed` goes into the unit's shape.

@@ -17,14 +17,14 @@ BEGINS = ["BEGIN"] * 8 + ["BEGIN READ ONLY", "START TRANSACTION READ WRITE, DEFE
                           "BEGIN ISOLATION LEVEL REPEATABLE READ"]
 LOCAL = [STATE, STATE, "TABLE public.t", "SELECT count(*), sum(n) FROM public.written", "SHOW timezone", "", "SAVEPOINT a", "SAVEPOINT b",
          "SAVEPOINT a", "RESET ALL", "SELECT public.limit_files()", "SELECT public.inside()", "DEALLOCATE ALL", "DISCARD SEQUENCES"]
-MAY_MOVE = ["ROLLBACK TO a", "ROLLBACK TO a", "ROLLBACK TO b", "RELEASE a", "RELEASE b", "TABLE public.tenants", "SET TRANSACTION READ ONLY",
-            "SET TRANSACTION READ WRITE", "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", "SHOW temp_file_limit", "DISCARD ALL"]
+MAY_MOVE = ["ROLLBACK TO a", "ROLLBACK TO a", "ROLLBACK TO b", "RELEASE a", "RELEASE b", "TABLE public.tenants", "SHOW temp_file_limit",
+            "SET TRANSACTION READ ONLY", "SET TRANSACTION READ WRITE", "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ", "DISCARD ALL"]
 MOVING = [f"{STATE} WHERE pg_backend_pid() > 0"] * 3 + [
     "INSERT INTO public.written VALUES (1)", "INSERT INTO public.written VALUES (2)", "SELECT 1 / 0", "COMMIT AND CHAIN", "FETCH c",
     "SELECT public.opens()", "SET LOCAL SESSION AUTHORIZATION player", "SELECT nextval('public.s')", "SELECT lastval()",
     "SELECT name, statement FROM pg_prepared_statements ORDER BY 1"]
-CURSORS = ["FETCH h", "FETCH 3 h", "FETCH BACKWARD 2 h", "MOVE LAST h", "FETCH ABSOLUTE 0 h", "FETCH ALL h", "FETCH RELATIVE 0 h", "CLOSE h",
-           "SELECT name, statement, is_holdable, is_binary, is_scrollable FROM pg_cursors WHERE name = 'h'"]
+CURSORS = ["FETCH h", "FETCH 3 h", "FETCH BACKWARD 2 h", "MOVE LAST h", "FETCH ABSOLUTE 0 h", "FETCH ALL h", "FETCH RELATIVE 0 h",
+           "CLOSE h", "SELECT name, statement, is_holdable, is_binary, is_scrollable FROM pg_cursors WHERE name = 'h'"]
 ENDLESS = "SELECT count(*) FROM (SELECT generate_series(1, 1000000000000)) s"
 
 

@@ -1,4 +1,6 @@
 """With LOCAL_READS=on, a login and a session's state need no round trip, and the primary has them when it is next used."""
+import struct
+
 import pytest
 
 from doors import SUPERUSER, outcome
@@ -75,6 +77,31 @@ def test_write_keeps_the_text_that_the_standby_has_parsed(door):
     session, text = reads_locally(door.connect()), "DELETE FROM t RETURNING current_query()"
     stays_local(door.node, lambda: session.prepare("", text))
     assert session.execute("") == [[text]]
+
+
+def test_binary_value_keeps_its_type_across_a_migration(door):
+    def prepare():
+        session.socket.sendall(parse("", "INSERT INTO t VALUES ($1) RETURNING n::text") + message(b"D", b"S\0") + SYNC)
+        session.result()
+
+    session = reads_locally(door.connect())
+    stays_local(door.node, prepare)
+    door.sql("ALTER TABLE t ALTER n TYPE real", direct=True)
+    session.socket.sendall(message(b"B", bytes(2) + struct.pack("!HHHIIH", 1, 1, 1, 4, 42, 0)) + execute("") + SYNC)
+    assert session.result() == [["42"]]
+
+
+def test_cursor_that_has_failed_pins_nobody(door):
+    def declare():
+        session.sql("CLOSE ALL; RESET work_mem")
+        session.sql("DECLARE c NO SCROLL CURSOR WITH HOLD FOR SELECT generate_series(1, 5000)")
+
+    door.admin("ALTER ROLE {role} SET temp_file_limit = 0")
+    session = reads_locally(door.connect())
+    session.sql(f"SET work_mem = 64; SELECT {AT_PRIMARY}")
+    stays_local(door.node, declare)
+    assert outcome(session.sql, "FETCH BACKWARD c") == "55000"
+    assert outcome(reads_locally(session).sql, "FETCH c") == "55000"
 
 
 def test_held_cursor_moves_with_its_rows_and_position(door):

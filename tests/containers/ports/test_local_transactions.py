@@ -27,7 +27,8 @@ def test_transaction_moves_with_its_savepoints_settings_and_time(door):
     session = begin_locally(door.connect(), "BEGIN", "SET app.x = kept", "SET LOCAL app.x = outer_one", "SAVEPOINT a",
                             "SELECT set_config('app.x', 'inner', true), set_config('app.began', now()::text, true)", "SAVEPOINT gone",
                             "SET app.x = gone", "ROLLBACK TO gone", "RELEASE gone")
-    assert session.sql("INSERT INTO t SELECT 2 WHERE now()::text = current_setting('app.began') RETURNING current_setting('app.x')") == "inner"
+    write = "INSERT INTO t SELECT 2 WHERE now()::text = current_setting('app.began') RETURNING current_setting('app.x')"
+    assert session.sql(write) == "inner"
     assert outcome(session.sql, "RELEASE gone") == "3B001"
     assert session.sql("ROLLBACK TO a; INSERT INTO t VALUES (4); SHOW app.x") == "outer_one"
     assert door.sql("SELECT sum(n) FROM t", direct=True) == "1"

@@ -3,11 +3,14 @@
 #include <postgres.h>
 
 #include "libpq/pqformat.h"
+#include "miscadmin.h"
 #include "tcop/pquery.h"
 
 #include "database/extension/common/connection.h"
 #include "database/extension/pool/formats/portal_entry.h"
 #include "database/extension/pool/formats/statement_entry.h"
+
+#define STORE_KB 4096
 
 void put_portal(StringInfo entry, Portal portal) {
   put_text(entry, portal->name);
@@ -43,6 +46,14 @@ static PlannedStmt* take_origins(Portal portal, StringInfo entry) {
   return plan;
 }
 
+// An entry is small, and a temporary file could fail because of another client's settings.
+static void make_store(Portal portal) {
+  const int before = work_mem;
+  work_mem = STORE_KB;
+  PortalCreateHoldStore(portal);
+  work_mem = before;
+}
+
 Portal take_portal(StringInfo entry) {
   Portal portal = CreatePortal(pq_getmsgrawstring(entry), false, false);
   const MemoryContext before = MemoryContextSwitchTo(portal->portalContext);
@@ -54,7 +65,7 @@ Portal take_portal(StringInfo entry) {
     portal->stmts = list_make1(take_origins(portal, entry));
     portal->strategy = PORTAL_ONE_SELECT;
     portal->status = PORTAL_READY;
-    PortalCreateHoldStore(portal);
+    make_store(portal);
   }
   MemoryContextSwitchTo(before);
   return portal;

@@ -83,6 +83,28 @@ TEST_F(LocalState, UnnamedStatementOutlastsAnErrorThatSkipsIt) {
   EXPECT_THAT(session.primary().out, HasSubstr("DELETE FROM t"));
 }
 
+TEST_F(LocalState, UnnamedStatementKeepsItsTypes) {
+  const std::string describe = message('D', std::string("S") + '\0');
+  ASSERT_TRUE(runs_here(parse("", "DELETE FROM t") + describe + sync_, message('t', "types of the standby")));
+  session.from_pool(now, run("") + parse("", "TABLE t") + describe + sync_);
+  EXPECT_THAT(session.primary().out, HasSubstr("types of the standby"));
+  session.from_primary(now, message('1') + message('t', "types of the primary") + report('y') + ready());
+  ASSERT_TRUE(goes_here(run("") + sync_));
+  EXPECT_THAT(session.standby().out, HasSubstr("types of the primary"));
+}
+
+TEST_F(LocalState, UnnamedStatementThatHasFailedIsGone) {
+  ASSERT_TRUE(runs_here(parse("", "TABLE nowhere") + sync_, message('E')));
+  session.from_primary(now, message('E') + report('y') + ready());
+  EXPECT_FALSE(goes_here(run("") + sync_));
+  EXPECT_EQ(session.primary().out, run("") + sync_);
+}
+
+TEST_F(LocalState, CursorOfAClientThatHasMovedPinsNoSession) {
+  session.from_pool(now, handover('m') + query("DECLARE c CURSOR WITH HOLD FOR TABLE t"));
+  EXPECT_EQ(session.primary().out, handover('m'));
+}
+
 TEST_F(LocalState, StaysAtAnOlderPrimary) {
   pass(milliseconds(200));
   defaults.reset();
