@@ -7,6 +7,7 @@ docker/up: containers/test_quick_start.py::test_quick_start_and_standard_command
 local reads:
   - containers/ports/test_local_reads.py::test_postgresql_decides_what_is_a_read
   - containers/ports/test_local_reads.py::test_read_sees_each_earlier_commit[{}]
+  - containers/ports/test_local_transactions.py::test_transaction_moves_with_its_savepoints_settings_and_time
 local reads are never stale: harness/Harness.late-standby
 a failover keeps all commits: harness/Harness.Killed
 the harness notices a lost row: harness/Harness.RowsAreLostWithoutQuorumCommit

@@ -39,6 +39,7 @@ KILLERS = {
     "connection-limit-needs-primary": "test_local_state.py::test_connection_limit_counts_the_sessions_of_the_primary",
     "snapshot-does-not-move": "test_local_transactions.py::test_repeatable_read_keeps_its_snapshot",
     "cursor-does-not-move": "test_local_transactions.py::test_suspended_portal_goes_on",
+    "limited-transaction-needs-primary": "test_local_transactions.py::test_transaction_counts_for_a_connection_limit",
     "timeout-moves": "test_local_transactions.py::test_timeout_counts_from_the_start_of_the_transaction",
     "locks-move": "test_local_transactions.py::test_definition_waits_for_a_reader_of_its_pool",
     # Sharing a session

@@ -7,6 +7,7 @@
 
 #define REASON_UNLOGGED "relation: it reads an unlogged table"
 #define REASON_CURSOR "cursor: it leaves a cursor or unread rows in a transaction"
+#define REASON_LIMIT "connection-limit: the role or the database has a CONNECTION LIMIT"
 #define REASON_ISOLATION "isolation: its transaction is REPEATABLE READ or SERIALIZABLE"
 
 // Between two transactions.

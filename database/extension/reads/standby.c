@@ -94,7 +94,7 @@ static void end_login(void) {
   if (has_login_triggers() && holds("login-trigger-needs-primary"))
     note_refusal("login-trigger: the database has a login trigger");
   if (has_connection_limit() && holds("connection-limit-needs-primary"))
-    note_refusal("connection-limit: the role or the database has a CONNECTION LIMIT");
+    note_refusal(REASON_LIMIT);
   end_transaction();
   settings_tell_client();
 }

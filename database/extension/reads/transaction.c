@@ -28,6 +28,7 @@
 #include "database/extension/common/connection.h"
 #include "database/extension/common/hooks.h"
 #include "database/extension/pool/formats/seal.h"
+#include "database/extension/pool/logins.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/pool/settings.h"
 #include "database/extension/reads/levels.h"
@@ -85,6 +86,9 @@ static const char* why_not_transaction(void) {
     return REASON_ISOLATION;
   if (has_open_portal() && holds("cursor-does-not-move"))
     return REASON_CURSOR;
+  // The primary counts each running transaction for it.
+  if (has_connection_limit() && holds("limited-transaction-needs-primary"))
+    return REASON_LIMIT;
   // The record has no order of its changes. But the first of these also changes the role, and
   // whether the others are allowed depends on it.
   static const char* const ordered[] = {"session_authorization", "default_text_search_config",

@@ -24,7 +24,8 @@ CREATE POLICY own ON secrets USING (tenant = current_setting('app.tenant'))"""
 HERE = ["reads()", "now()::date", "to_char(current_date, 'YYYY')", "(SELECT json_agg(t) FROM t)", "'t'::regclass", "current_user",
         "set_config('app.x', '1', false)", "version()", "current_setting('server_version_num')", "current_setting('role')",
         "current_schemas(true)", "uuid_generate_v4()", "pg_input_is_valid('1', 'int')", "current_setting('app.nobody', true)",
-        *(f"(SELECT count(v) FROM information_schema.{view} v)" for view in ("tables", "columns", "views", "key_column_usage"))]
+        *(f"(SELECT count(v) FROM information_schema.{view} v WHERE table_name = 't')"
+          for view in ("tables", "columns", "views", "key_column_usage"))]
 THERE = ["pg_backend_pid()", "pg_is_in_recovery()", "current_setting('in_hot_standby')", "writes()", "swallows()", "(TABLE cache)",
          "(SELECT last_value FROM s)", "(SELECT count(*) FROM far)", "(SELECT min(n) FROM (SELECT n FROM t FOR SHARE) t)", "txid_current()",
          "(SELECT count(*) FROM pg_stat_activity)", "(SELECT max(age(xmin)) FROM t)", "set_config('work_mem', NULL, false)",

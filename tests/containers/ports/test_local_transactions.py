@@ -66,6 +66,12 @@ def test_setting_that_needs_a_local_role_lasts(door):
     assert session.sql("SHOW default_text_search_config") == "o.c"
 
 
+def test_transaction_counts_for_a_connection_limit(door):
+    door.admin("ALTER ROLE {role} CONNECTION LIMIT 1")
+    reads_locally(door.connect()).sql("BEGIN; TABLE t")
+    assert not door.admits(direct=True)
+
+
 def test_move_that_fails_commits_nothing(door):
     door.admin("CREATE ROLE {role}_other; GRANT {role}_other TO {role}; GRANT ALL ON t TO PUBLIC", door.database)
     session = begin_locally(door.connect(), "BEGIN", door.text("SET LOCAL ROLE {role}_other"))

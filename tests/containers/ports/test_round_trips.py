@@ -3,7 +3,7 @@ import re
 
 import pytest
 
-from local_reads import reads_locally
+from local_reads import begin_locally, reads_locally
 from waiting import wait_until
 
 pytestmark = pytest.mark.together("local_reads")
@@ -32,8 +32,7 @@ def test_status_and_metrics_count_every_round_trip(shared, door):
 
 def test_primary_hears_of_a_long_local_transaction(shared, door):
     primary = shared.primary()
-    session = reads_locally(door.connect())
-    session.sql("BEGIN")
+    session = begin_locally(door.connect(), "BEGIN")
     wait_until("its age is known", lambda: local_reads(door.node, primary)["oldest_transaction_ms"] > 5000)
     session.sql("COMMIT")
     wait_until("its end is known", lambda: local_reads(door.node, primary)["oldest_transaction_ms"] == 0)
