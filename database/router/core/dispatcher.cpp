@@ -47,11 +47,16 @@ std::uint64_t hash_of_settings(const ClientState& state) {
   return hash_of(settings.substr(settings.size() - std::min(settings.size(), kEnough)), 1);
 }
 
+// The verdict after a move takes one round trip. A BEGIN there would cost one for each statement.
+bool awaits_verdict(const Unit& unit, Bytes why) {
+  return why == reason::kMoved && unit.changes_state;
+}
+
 }  // namespace
 
 // ---- Before a unit ----
 
-// Each commit waits for the holder of a lease. So only a read that may be local starts one.
+// The reason is kNoLease only if a lease would help.
 Bytes Dispatcher::why_not_node(const Now& now, const Unit& unit) {
   if (const auto permit = node_.lease.permit(now.boot)) {
     permit_ = *permit;
@@ -59,13 +64,11 @@ Bytes Dispatcher::why_not_node(const Now& now, const Unit& unit) {
   }
   if (node_.lease.rests(now.boot))
     return reason::kLate;
-  if (unit.reads == 0 || purpose_ == Purpose::kLookups || is_daemon_)
-    return reason::kNoLease;
-  if (const Bytes why = primary.why_it_keeps_client(); !why.empty())
-    return why;
+  const Bytes kept = primary.why_it_keeps_client();
+  if (!kept.empty() && !awaits_verdict(unit, kept))
+    return kept;
   if (const Bytes why = node_.refused.reason_for(unit.shape, now.boot); !why.empty())
     return why;
-  node_.lease.want(now);
   return reason::kNoLease;
 }
 
@@ -116,8 +119,7 @@ Bytes Dispatcher::try_standby(const Now& now, Bytes input) {
   if (unit.kind == Unit::Kind::kLogin)
     change_client(handover_of_login(messages));
   const Bytes why = why_not_client(now.boot, unit, messages);
-  // The verdict after a move takes one round trip. A BEGIN there would cost one for each statement.
-  if (why == reason::kMoved && unit.changes_state) {
+  if (awaits_verdict(unit, why)) {
     if (held_until_ == kNever)
       counter_.count(now.boot, why, "(move)");
     return hold(now.boot, kPrimaryAnswersWithin, why);
@@ -160,6 +162,8 @@ bool Dispatcher::holds_back(const Now& now, Bytes input) {
 void Dispatcher::choose_primary(Bytes why) {
   is_for_primary_ = true;
   reason_ = why;
+  if (primary.is_idle())
+    lacks_only_lease_ = why == reason::kNoLease && node_.lease.is_beside_standby();
   held_until_ = kNever;
 }
 
@@ -192,11 +196,29 @@ void Dispatcher::count(TimePoint now, const Message& message, Bytes input) {
   }
 }
 
+// Each commit waits for the holder of a lease. So only a read that could have been local starts
+// one. Its transaction may have begun at the primary for the same lack.
+void Dispatcher::start_lease_for(const Now& now, const Message& message) {
+  const bool is_of_client = purpose_ == Purpose::kClients && !is_daemon_;
+  if (!lacks_only_lease_ || !is_of_client)
+    return;
+  const Bytes text = text_for(message, state).value_or("");
+  if (text.empty())
+    return;
+  const Verb verb = verb_of(text);
+  const std::uint64_t shape = shape_of(text, hash_of_settings(state));
+  if (verb > Verb::kRead || !node_.refused.reason_for(shape, now.boot).empty())
+    lacks_only_lease_ = false;
+  else if (is_query(verb))
+    node_.lease.want(now);
+}
+
 void Dispatcher::send_to_primary(const Now& now, const Message& message, Bytes input) {
   assert(is_for_primary_);
   if (message.type == MESSAGE_HANDOVER)
     change_client(message);
   count(now.boot, message, input);
+  start_lease_for(now, message);
   primary.send(message);
   // The handover shares the reason of its announcement.
   is_for_primary_ = announces_handover(message);
@@ -258,11 +280,10 @@ void Dispatcher::accept(const Now& now, Outcome& outcome, Bytes messages) {
     return;
   }
   counter_.count(now.boot, {}, {});
-  if (unit_.reads > 0) {
-    node_.local_reads += unit_.reads;
-    node_.refused.forget(unit_.shape);
+  node_.refused.forget(unit_.shape);
+  node_.local_reads += unit_.reads;
+  if (unit_.reads > 0)
     node_.lease.want(now);
-  }
 }
 
 void Dispatcher::remember(TimePoint now, const Outcome& outcome, Bytes messages) {
@@ -271,11 +292,11 @@ void Dispatcher::remember(TimePoint now, const Outcome& outcome, Bytes messages)
     node_.lease.standby_was_late(now);
   const bool is_about_servers = outcome.kind == Kind::kLate || outcome.kind == Kind::kFailed ||
                                 outcome.reason == REASON_OTHER_DEFAULTS;
-  if (is_about_servers || unit_.reads == 0)
+  if (is_about_servers || unit_.kind == Unit::Kind::kLogin)
     return;
   node_.refused.add(unit_.shape, now + kStartsNoLeaseFor, outcome.reason);
   // The same statement may work with the next value.
-  if (outcome.kind == Kind::kError)
+  if (outcome.kind == Kind::kError || unit_.reads == 0)
     return;
   const Duration rest = std::min(kRestsForEachTry * (now - sent_at_), kLongestRest);
   refusals_.add(unit_.shape, now + rest, outcome.reason);

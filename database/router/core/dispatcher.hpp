@@ -60,6 +60,7 @@ class Dispatcher {
   void take_transaction(TimePoint now, Outcome& outcome);
   void change_client(const Message& handover);
 
+  void start_lease_for(const Now& now, const Message& message);
   void count(TimePoint now, const Message& message, Bytes input);
 
   Node& node_;
@@ -69,6 +70,8 @@ class Dispatcher {
   // Of the present client.
   bool is_daemon_ = false;  // it checks the way to the primary
   Refusals refusals_{kOwnRefusals};
+  // All that the primary has got since it was last idle could have been local with a lease.
+  bool lacks_only_lease_ = false;
 
   // Of its local transaction.
   TimePoint began_{};

@@ -3,12 +3,23 @@ import time
 
 import pytest
 
-from doors import outcome
+from doors import outcome, soon
 from local_reads import SERVER, begin_locally, reads_locally, stays_local
 from random_messages import SYNC, bind, execute, parse
+from waiting import wait_until
 
 pytestmark = pytest.mark.together("local_reads")
 ENDLESS = "SELECT count(*) FROM (SELECT generate_series(1, 1000000000000)) s"
+
+
+def test_reads_in_transactions_start_a_lease(door):
+    def server():
+        session.sql("BEGIN")
+        return session.sql(f"SELECT {SERVER}; COMMIT")
+
+    door.node.exec("supervisorctl", "restart", "router", check=False)  # the daemon may start it first
+    session = wait_until("the pool answers", door.connect)
+    assert soon("standby", server) == "standby"
 
 
 def test_each_read_sees_the_commits_before_it(door):

@@ -70,6 +70,25 @@ TEST_F(Leases, AreNotStartedByWhatCannotBeLocal) {
   EXPECT_TRUE(node.lease.is_wanted(now.boot));
 }
 
+TEST_F(Leases, AreStartedByATransactionThatCouldHaveBeenLocal) {
+  const auto play = [this](std::initializer_list<Bytes> statements) {
+    for (const Bytes text : statements) {
+      session.from_pool(now, query(text));
+      session.from_primary(now, ready('T'));
+    }
+    session.from_pool(now, query("COMMIT"));
+    session.from_primary(now, report('y') + ready());
+    return node.lease.is_wanted(now.boot);
+  };
+  ASSERT_TRUE(goes_here(query("BEGIN ISOLATION LEVEL SERIALIZABLE")));
+  session.from_standby(now, report('n') + ready());
+  session.from_primary(now, report('y') + ready());
+  pass(minutes(2));
+  EXPECT_FALSE(play({"BEGIN ISOLATION LEVEL SERIALIZABLE", "TABLE t"}));
+  EXPECT_FALSE(play({"BEGIN", "DELETE FROM t", "TABLE t"}));
+  EXPECT_TRUE(play({"BEGIN", "SET LOCAL a.b = 1", "TABLE t"}));
+}
+
 TEST_F(Leases, GetANewConnectionAfterAReload) {
   const std::uint64_t first = node.lease.link.number;
   pass(milliseconds(200));
