@@ -1,5 +1,6 @@
 """A client's state is its own. Each case returns what it saw."""
 import struct
+import time
 
 from doors import outcome, soon
 
@@ -89,6 +90,7 @@ def new_default_reaches_connected_clients(door):
     try:
         door.admin("SELECT pg_reload_conf()")
         assert soon("7min", lambda: door.sql("SHOW lock_timeout")) == "7min"
+        time.sleep(1)  # with local reads, the guarantees allow a reload this long to reach a client that only reads
         return session.sql("SHOW lock_timeout")
     finally:
         door.admin("ALTER SYSTEM RESET lock_timeout")
