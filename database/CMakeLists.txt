@@ -1,7 +1,7 @@
 # Builds what runs in or beside PostgreSQL, and says where it lies in the image. PgBouncer and Patroni have scripts of their own.
 fluxpg_fill(FILES ${FLUXPG_HAPROXY_FOLDER} proxy/gateway.cfg proxy/haproxy.cfg proxy/node.cfg proxy/pool.cfg proxy/route.lua)
-fluxpg_fill(PROGRAMS /usr/local/bin extension/pg_ctl tools/bin/check-settings tools/bin/run-set-up-file tools/bin/set-database-aside
-            tools/bin/set-up-database)
+fluxpg_fill(PROGRAMS /usr/local/bin extension/pg_ctl tools/bin/check-settings tools/bin/own-programs tools/bin/run-set-up-file
+            tools/bin/set-database-aside tools/bin/set-up-database)
 
 set(image COMPONENT image EXCLUDE_FROM_ALL)
 install(DIRECTORY tools/fluxpg patroni/fluxpg_patroni DESTINATION /usr/lib/python3/dist-packages ${image})
@@ -12,6 +12,10 @@ foreach(tool backup=backup.cli compare-wal=wal_comparison data-directory=data_di
   set(file ${CMAKE_CURRENT_BINARY_DIR}/tools/bin/${CMAKE_MATCH_1})
   file(WRITE ${file} "#!/usr/bin/python3\nimport sys\n\nfrom fluxpg.${CMAKE_MATCH_2} import main\n\nsys.exit(main(sys.argv[1:]))\n")
   install(PROGRAMS ${file} DESTINATION /usr/local/bin ${image})
+endforeach()
+foreach(program pg_dump pg_dumpall pg_restore)
+  file(CREATE_LINK own-programs ${CMAKE_CURRENT_BINARY_DIR}/tools/bin/${program} SYMBOLIC)
+  install(PROGRAMS ${CMAKE_CURRENT_BINARY_DIR}/tools/bin/${program} DESTINATION /usr/local/bin ${image})
 endforeach()
 
 # The rest needs the image's PostgreSQL and Lua.

@@ -14,6 +14,7 @@ from typing import Any
 import psycopg2
 from fluxpg.common import child, private_server
 
+from . import programs
 from .setting_files import AUTO, Settings, read
 
 PREFIX = "fluxpg-scratch-server-"
@@ -126,7 +127,8 @@ class ScratchServer:
         """Runs PostgreSQL's own program, without fluxpg's module. It outlives neither the block nor Patroni."""
         shutil.rmtree(self._logs, ignore_errors=True)
         self._logs.mkdir()
-        command = [os.path.join(self._postgresql._bin_dir, program), "-D", str(self._data), *options]
+        folder = programs.folder(self._postgresql._bin_dir, self._postgresql.data_dir)
+        command = [os.path.join(folder, program), "-D", str(self._data), *options]
         with child.started(command, self._logs / "stderr", cwd=self._folder, stdout=subprocess.DEVNULL) as running:
             yield running.process
 

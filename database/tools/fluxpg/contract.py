@@ -61,6 +61,15 @@ RESTORED = "restored"
 RESTORED_SETTINGS = "restored-settings.json"
 PRIMARY_MOVES = "primary-moves"  # made with the database. Without PRIMARY_ON, the primary moves only if this file exists
 
+# A major upgrade, also in the data directory: see docs/internals/protocols/upgrade.md.
+UPGRADE = f"{SET_ASIDE}/upgrade"
+UPGRADE_ATTEMPTS = f"{UPGRADE}/attempts.json"
+UPGRADE_WORK = f"{UPGRADE}/work"  # Patroni is not started while this folder exists
+UPGRADE_READY = f"{UPGRADE_WORK}/ready"  # has the system identifier of the new database, once all of that is on disk
+UPGRADE_SWITCHING = f"{UPGRADE_WORK}/switching"  # exists while the old files and the new ones change places
+BEFORE_UPGRADE = f"{SET_ASIDE}/before-upgrade"
+UPGRADED = "upgraded.json"  # `system_id`, `timeline` and `major` of the database from which this one was made, and `at` of its stop
+
 DAEMON_CONFIG = "/etc/fluxpg/fluxpg.yml"
 ETCD_CONFIG = "/etc/etcd/etcd.yml"
 PATRONI_FOLDER = "/etc/patroni"
@@ -91,6 +100,7 @@ BACKUP_SETTINGS = "/etc/pgbackrest/fluxpg.json"  # only exists if backups or a r
 BACKUP_REPORT = f"{REPORTS}/backups.json"
 BACKUP_KEY_REPORT = f"{REPORTS}/backup-key.json"
 CREATION_REPORT = f"{REPORTS}/creation.json"
+UPGRADE_REPORT = f"{REPORTS}/upgrade.json"
 DATA_DIRECTORY_REPORT = f"{REPORTS}/data-directory.json"
 REFUSED_SETTINGS = "refused-settings"
 REFUSED_ALTER_SYSTEM = "refused-alter-system"

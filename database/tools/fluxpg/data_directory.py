@@ -15,7 +15,8 @@ from .common.report import Condition, Report
 VOLUME = Path(contract.DATA_VOLUME)
 IN_USE = Path("/etc/fluxpg/pgdata")  # for programs that do not get the environment
 LAST_USED = Path(contract.ETCD_VOLUME, "pgdata-path")  # outlives the container, so that data on a third volume is found without PGDATA
-SIGNS = ("PG_VERSION", "global/pg_control", "pg_wal", "backup_label", contract.UNFINISHED)  # damaged or incomplete data has only some
+# Damaged or incomplete data has only some.
+SIGNS = ("PG_VERSION", "global/pg_control", "pg_wal", "backup_label", contract.UNFINISHED, contract.UPGRADE_SWITCHING)
 NOT_LIVE = re.compile(r"^\.|set-aside|\.failed$|^lost\+found$")
 
 

@@ -22,12 +22,12 @@ import crc32c
 import psutil
 from psycopg2.extensions import make_dsn
 
+from .common import majors
 from .common.host import become_postgres, end_postgres, postgres_in, running, send
 from .contract import POSTGRES_RUN, RESERVE, SET_ASIDE, SUPERVISOR_CONFIG, UNFINISHED
 from .wal_comparison import primary_login
 
 SOCKETS = Path(POSTGRES_RUN)
-PROGRAMS = max(Path("/usr/lib/postgresql").iterdir())
 # A clone leaves out what is in these, so it is no data.
 SCRATCH = ("pg_dynshmem", "pg_notify", "pg_replslot", "pg_serial", "pg_snapshots", "pg_stat", "pg_stat_tmp", "pg_subtrans")
 # Their parents hold data, so they are never made. PostgreSQL would start with an empty pg_logical, and repeat a subscription's changes.
@@ -98,7 +98,8 @@ def remove_lone_scratch_folders(data: Path) -> None:
 def folders_without_data(data: Path) -> Iterator[Path]:
     yield from (data / name for name in (*SCRATCH, *SUBFOLDERS))
     with if_possible():
-        control = subprocess.run([PROGRAMS / "bin/pg_controldata", data], capture_output=True, env={"LC_ALL": "C"}, timeout=10)
+        program = majors.programs_for(data) / "pg_controldata"
+        control = subprocess.run([program, data], capture_output=True, env={"LC_ALL": "C"}, timeout=10)
         if re.search(rb"track_commit_timestamp setting: +off", control.stdout):
             yield data / "pg_commit_ts"
 
@@ -150,7 +151,8 @@ def mend(data: Path) -> None:
     for file in matching(data, *WRITABLE):
         with if_possible():
             allow(file, 0o600)
-    if (version := (data / "PG_VERSION").read_bytes()).strip() == PROGRAMS.name.encode():
+    if majors.of_data(data) in majors.carried():
+        version = (data / "PG_VERSION").read_bytes()
         for database in matching(data, *DATABASES):
             with if_possible():
                 mend_version(database, version)
@@ -179,7 +181,8 @@ def rewind(data: Path) -> None:
     environment = {"PGPASSWORD": login.pop("password"), "LC_ALL": "C"}
     (data / "standby.signal").unlink(missing_ok=True)
     try:
-        subprocess.run([PROGRAMS / "bin/pg_rewind", "-D", data, "--source-server", make_dsn(**login)], env=environment, check=True)
+        program = majors.programs_for(data) / "pg_rewind"
+        subprocess.run([program, "-D", data, "--source-server", make_dsn(**login)], env=environment, check=True)
     finally:
         (data / "standby.signal").touch(0o600)
 

@@ -18,7 +18,7 @@ import psycopg2
 import psycopg2.extensions
 import psycopg2.extras
 
-from .common import cluster
+from .common import cluster, majors
 from .common.errors import Failed
 from .common.host import become_postgres
 from .common.session import Session
@@ -163,7 +163,7 @@ def ask_primary(data: Path) -> dict[str, str]:
     replication = psycopg2.connect(connection_factory=psycopg2.extras.PhysicalReplicationConnection, **primary_login("replication"))
     with contextlib.closing(replication):
         replication.cursor().execute("IDENTIFY_SYSTEM")
-    own = OwnWal(data / "pg_wal", Path(cluster.patroni()["postgresql"]["bin_dir"], "pg_waldump"))
+    own = OwnWal(data / "pg_wal", majors.programs_for(data) / "pg_waldump")
     with Session(**primary_login("rewind")) as session:
         session.rows(LARGE_ANSWER)
         if session.value(LACKS_SLOT, cluster.patroni()["name"]):
