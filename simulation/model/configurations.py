@@ -236,4 +236,23 @@ SESSIONS = Model(
     },
 )
 
-MODELS = {"eviction": EVICTION, "failover": FAILOVER, "timelines": TIMELINES, "leases": LEASES, "sessions": SESSIONS}
+UPGRADE = Model(
+    quick={"safe": "-DCOMMITS=2"},
+    big={"safe-four-commits": "-DCOMMITS=4"},
+    mutants={
+        "no-note": "-DWITHOUT=NOTE",
+        "no-second-copy": "-DWITHOUT=SECOND_COPY",
+        "second-lags": "-DWITHOUT=SECOND_IS_FURTHEST",
+        "no-leader-compare": "-DWITHOUT=LEADER_COMPARE",
+        "no-void": "-DWITHOUT=VOID",
+        "no-hold": "-DWITHOUT=HOLD",
+        "old-version-wins": "-DWITHOUT=SUCCESSOR_WINS",
+    },
+    meanings={
+        "attempts": "U3: a failed attempt is repeated",
+        "new_has_written": "U2: the old version commits after the new one",
+        "acked": "U1: the cluster's database lacks an acknowledged commit",
+    },
+)
+
+MODELS = {"eviction": EVICTION, "failover": FAILOVER, "timelines": TIMELINES, "leases": LEASES, "sessions": SESSIONS, "upgrade": UPGRADE}
