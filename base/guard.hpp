@@ -8,7 +8,7 @@
 
 namespace fluxpg {
 
-enum class Guard : std::uint8_t {
+enum class Guard : std::uint16_t {
   kNone,
   // Votes
   kVeto,
@@ -280,6 +280,27 @@ enum class Guard : std::uint8_t {
   kCancelFailsTransaction,
   kIdleTransactionTimesOut,
   kDefinitionAwaitsHolders,
+  // Major upgrade
+  kUpgradeNeedsAllWishes,
+  kUpgradeNeedsPrograms,
+  kUpgradeNeedsCalm,
+  kUpgradeNeedsAllListed,
+  kUpgradeIsRehearsed,
+  kUpgradeIsTriedOnce,
+  kAttemptIsNotedFirst,
+  kUpgradeIsNoSickness,
+  kUpgradeHasDeadlines,
+  kUpgradeNeedsTwoCopies,
+  kSecondHasAllWal,
+  kDecisionNeedsLeaderKey,
+  kDecisionNamesCopies,
+  kSwitchNeedsDecision,
+  kDiscardVoidsDecision,
+  kWorkHoldsPatroni,
+  kRetireNeedsPrimary,
+  kSuccessorReplacesOld,
+  kPredecessorStoodStill,
+  kOldVersionStaysAWeek,
   kCount,
 };
 

@@ -24,7 +24,7 @@ endfunction()
 
 # tests/house looks for clocks and sockets in fluxpg_cores, so it may have only pure code.
 fluxpg_join(fluxpg_cores verdict gossip_core observation ballot membership bootstrap recovery member health failover database
-            repair maintenance agent)
+            repair maintenance upgrade agent)
 fluxpg_join(fluxpg_daemon os status etcd_process postgres proxy observe symptoms checks)
 fluxpg_join(fluxpg_simulator policy simulation faults)
 fluxpg_join(fluxpg_commands ctl init ui)

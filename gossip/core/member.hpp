@@ -38,6 +38,13 @@ struct UnknownFields {
   bool operator==(const UnknownFields&) const = default;
 };
 
+// The database from which a major upgrade has made another one, as it was when it stopped.
+struct Predecessor {
+  std::string system_id;
+  std::uint32_t timeline = 0;
+  bool operator==(const Predecessor&) const = default;
+};
+
 // What a node announces about itself. Each change raises its incarnation.
 struct NodeInfo {
   NodeId id;
@@ -63,6 +70,7 @@ struct NodeInfo {
   // Fingerprint of POSTGRES_SETTINGS, after PostgreSQL passed a test start with them. Earlier
   // versions do not send it.
   std::optional<std::uint64_t> postgres_settings;
+  std::optional<Predecessor> predecessor;  // of `system_id`
   // Kept so that a newer node recognises its own announcement when an older node repeats it.
   // Otherwise it would refute that announcement for ever.
   UnknownFields unknown;

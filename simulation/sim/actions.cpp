@@ -14,6 +14,12 @@ bool only_reads(const etcd::Call& call) {
   return std::holds_alternative<etcd::GetStatus>(call) || std::holds_alternative<etcd::ListMembers>(call) ||
          std::holds_alternative<etcd::Range>(call);
 }
+
+bool decides_upgrade(const etcd::Call& call) {
+  const auto* txn = std::get_if<etcd::Txn>(&call);
+  const auto* put = txn == nullptr || txn->writes.empty() ? nullptr : std::get_if<etcd::Put>(&txn->writes.front());
+  return put != nullptr && put->key == record::patroni_initialize_key(kApp) && put->value != kDatabase;
+}
 }  // namespace
 
 std::size_t Simulation::host_at(const std::string& address) const {
@@ -119,6 +125,7 @@ void Simulation::perform(std::size_t index, const supervisor::AskEtcd& action) {
   }
   Duration delay = target == index ? hosts_[index].etcd_delay + random_.below(milliseconds(3)) : network_.delay(index, target, random_);
   if (std::holds_alternative<etcd::RemoveMember>(action.call)) delay += hosts_[index].removal_delay;
+  if (hosts_[index].decision_delay != Duration::zero() && decides_upgrade(action.call)) delay += hosts_[index].decision_delay;
   queue_.in(delay, [this, index, target, ticket, call = action.call] { ask(index, target, ticket, call); });
 }
 

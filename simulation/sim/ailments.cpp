@@ -117,7 +117,8 @@ void Replication::tell_of_data(std::size_t host) {
   node.on_trial = node.on_trial && !seen.database_works;
   seen.database.never_worked = node.on_trial;
   seen.old_copy = node.old_copy;
-  seen.short_of_room = node.old_copy && sim_.now() < node.full_until;
+  seen.old_version = node.upgrading.old_version;
+  seen.short_of_room = (seen.old_copy || seen.old_version) && sim_.now() < node.full_until;
   sim_.input(host, seen);
 }
 

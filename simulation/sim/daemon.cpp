@@ -22,6 +22,7 @@ supervisor::AgentConfig Simulation::config(std::size_t index) const {
   config.runs_patroni = options_.runs_patroni;
   config.rules = options_.rules;
   config.placement = options_.placement;
+  if (replication_) config.upgrade = replication_->upgrade_settings(index);
   config.listing = options_.listing;
   config.listing.from_nodes = has_own_list();
   return config;
@@ -115,7 +116,7 @@ void Simulation::see_processes(std::size_t index, std::uint64_t life) {
     if (!hosts_[index].patroni) postgres.timeline = hosts_[index].timeline, postgres.lsn = hosts_[index].lsn;
     if (replication_) {
       const supervisor::PostgresPlace place = replication_->place(index);
-      postgres = {place.role, place.system_id};
+      postgres = {{place.role, place.system_id}, place.system_id.empty() ? std::nullopt : replication_->lineage(index).predecessor};
       if (!hosts_[index].patroni) postgres.timeline = place.timeline, postgres.lsn = place.lsn;
     }
     if (lives(index, life)) feed(index, life, postgres);

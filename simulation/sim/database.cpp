@@ -144,7 +144,8 @@ void Simulation::perform(std::size_t index, const supervisor::SetDatabaseAside& 
   queue_.in(milliseconds(20), [this, index, life = hosts_[index].life] { feed(index, life, supervisor::DatabaseSetAside{}); });
 }
 
-void Simulation::perform(std::size_t index, const supervisor::DeleteOldCopy&) {
+void Simulation::perform(std::size_t index, const supervisor::DeleteOldCopy& action) {
+  if (replication_ && action.of_old_version) return replication_->upgrading(index).old_version.reset();
   replication_ ? replication_->delete_old_copy(index) : violate("sound-data-stays", hosts_[index].name);
 }
 

@@ -33,6 +33,7 @@ struct Daemon {
   TimePoint second_began{};
   bool has_run = false;  // false while its machine has been stopped ever since its start
   std::optional<supervisor::Work> announced;
+  supervisor::UpgradeReport upgrade;
   bool policy_polled = false;
   bool writes = false;  // the daemon waits for its disk, and later actions wait, too
 };
@@ -73,8 +74,9 @@ struct Host {
   std::uint64_t patroni_runs = 0;  // how often it was started
   // The daemon carries out this many more actions, and then dies.
   std::optional<std::uint64_t> crash_in;
-  Duration etcd_delay{};     // of each request to the node's own etcd
-  Duration removal_delay{};  // further delay of calls that remove a member
+  Duration etcd_delay{};      // of each request to the node's own etcd
+  Duration removal_delay{};   // further delay of calls that remove a member
+  Duration decision_delay{};  // and of those that decide an upgrade
   std::uint32_t lost_answers_per_mille = 0;
   Duration disk_delay{};          // of each write to disk
   bool crash_at_persist = false;  // the daemon dies after its next write to disk

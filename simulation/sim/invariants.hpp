@@ -53,6 +53,7 @@ inline constexpr InvariantText kInvariants[] = {
      "A commit on one disk is lost with it. A primary goes on alone only after 30 s without a standby; if strict, never."},
     {"last-standby-stays", "If planned work takes down the last standby that confirms commits, writes stop, and then go to one disk only."},
     {"one-node-down", "Planned work waits until the last node that it took down is back. Two at once can cost the majority."},
+    {"one-version", "An upgrade needs two complete copies, and only the version that it has decided on is used."},
     {"only-copy-stays", "A database that is deleted or rewound after a recovery may hold the only copy of a commit."},
     {"remedy-once", "A new copy that has never worked shows that the fault is elsewhere. Another one would only load the primary."},
     {"writes-come-first", "WAL that is held for an absent standby must give way before a disk counts as full."},

@@ -288,6 +288,27 @@ constexpr Mutant kMutants[] = {
     {"discards-moving-archive", Guard::kMovingArchiveKeepsWal, "discards WAL that the backup repository is still taking"},
     {"discards-in-vain", Guard::kDiscardMustFree, "discards WAL that something else still holds"},
     {"checkpoints-on-demand", Guard::kCheckpointsAreRationed, "makes every checkpoint that a standby asks for"},
+    // Major upgrade
+    {"upgrades-unasked-node", Guard::kUpgradeNeedsAllWishes, "upgrades although a node lacks POSTGRES_VERSION"},
+    {"upgrades-old-image", Guard::kUpgradeNeedsPrograms, "upgrades although a node's image lacks the new version"},
+    {"upgrades-at-once", Guard::kUpgradeNeedsCalm, "upgrades although a node has only just started"},
+    {"upgrades-without-listed", Guard::kUpgradeNeedsAllListed, "upgrades although a listed node is silent"},
+    {"ignores-rehearsal", Guard::kUpgradeIsRehearsed, "stops the primary although the rehearsal has failed"},
+    {"repeats-upgrade", Guard::kUpgradeIsTriedOnce, "repeats a failed upgrade without a person"},
+    {"stops-unnoted", Guard::kAttemptIsNotedFirst, "stops the primary before all nodes have noted the attempt"},
+    {"upgrade-is-sickness", Guard::kUpgradeIsNoSickness, "replaces a primary that is down for an upgrade"},
+    {"waits-for-hung-step", Guard::kUpgradeHasDeadlines, "keeps the database down for a step that hangs"},
+    {"opens-with-one-copy", Guard::kUpgradeNeedsTwoCopies, "decides for the new version before a standby has it"},
+    {"second-lacks-wal", Guard::kSecondHasAllWal, "decides although the copying standby lacks commits of the old version"},
+    {"decides-after-failover", Guard::kDecisionNeedsLeaderKey, "decides although another node has led since the stop"},
+    {"keeps-old-voters", Guard::kDecisionNamesCopies, "lets the new version's election wait for nodes that lack it"},
+    {"switches-undecided", Guard::kSwitchNeedsDecision, "puts the new version in place before the decision"},
+    {"discards-before-void", Guard::kDiscardVoidsDecision, "deletes the new version while the decision may still arrive"},
+    {"starts-during-upgrade", Guard::kWorkHoldsPatroni, "starts the old version while the attempt goes on"},
+    {"retires-without-primary", Guard::kRetireNeedsPrimary, "sets the old version's data aside although it cannot clone the new one"},
+    {"sees-two-databases", Guard::kSuccessorReplacesOld, "takes an upgraded database and its predecessor for strangers"},
+    {"retires-newer-data", Guard::kPredecessorStoodStill, "gives up data of the old version that has gone on after the upgrade"},
+    {"deletes-old-version-early", Guard::kOldVersionStaysAWeek, "deletes the old version's copy after a day"},
 };
 
 }  // namespace

@@ -45,6 +45,9 @@ void Replication::lose_disk(std::size_t host) {
   drop_data(host);
   nodes_[host].kept.clear();
   nodes_[host].old_copy.reset();
+  nodes_[host].upgrading.work.reset();
+  nodes_[host].upgrading.attempts = {};
+  nodes_[host].upgrading.old_version.reset();
   nodes_[host].on_trial = false;
 }
 
@@ -66,7 +69,8 @@ void Replication::copy_data(std::size_t host, std::size_t primary) {
   node.rewinds = node.was_unfit = false;
   node.wal = nodes_[primary].wal;
   node.flushed = node.replayed = node.wal.end();
-  sim_.host(host).system_id = kDatabase;
+  node.lineage = nodes_[primary].lineage;
+  sim_.host(host).system_id = node.lineage.system_id;
   plan_loop(host, milliseconds(10));
 }
 
@@ -99,6 +103,8 @@ void Replication::announce(std::size_t host, const PatroniKeys& keys) {
   Node& node = nodes_[host];
   node.seen_at = sim_.now();
   if (keys.leader == host) lease_ends_ = sim_.now() + kTtl;
+  if (keys.leader == host && store_.find("leader")->lease)
+    write(host, {{store_.has("leader", keys.leader_revision)}, {store_.put("leader", seen_.host(host).name)}});
   const bool primary = node.role == Role::kPrimary || node.crashed_as_primary || node.promotes;
   const char* role = primary ? "primary" : node.role == Role::kStandby ? "replica" : node.data ? "demoted" : "uninitialized";
   const std::string value = R"({"conn_url":"postgres://)" + seen_.host(host).name + R"(:5432/postgres","knows_absent":true,"role":")" +
@@ -112,6 +118,7 @@ void Replication::announce(std::size_t host, const PatroniKeys& keys) {
 void Replication::act(std::size_t host, const PatroniKeys& keys) {
   const Node& node = nodes_[host];
   if (!node.data) return create_or_clone(host, keys);
+  if (!keys.database.empty() && keys.database != node.lineage.system_id) return end_postgres(host);
   if (node.role == Role::kDown) return start_postgres(host, keys);
   if (keys.leader == host) return node.role == Role::kStandby ? promote(host, keys) : act_as_leader(host, keys);
   if (node.role == Role::kStandby) return keys.leader ? follow(host, *keys.leader) : race(host, keys);

@@ -46,6 +46,7 @@ const PatroniKeys& PatroniStore::read() {
   for (std::size_t i = 0; i < sim_.hosts(); ++i) {
     if (find(member(i)) != nullptr) out.members.insert(i);
   }
+  if (const auto* database = find("initialize")) out.database = database->value;
   if (const auto* history = find("history")) out.timeline = static_cast<std::uint32_t>(std::stoul(history->value));
   if (const auto* failover = find("failover")) {
     const auto request = nlohmann::json::parse(failover->value);

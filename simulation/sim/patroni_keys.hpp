@@ -34,6 +34,7 @@ struct PatroniKeys {
   std::uint32_t timeline = 0;            // of the last primary that ran for a moment
   std::optional<std::size_t> candidate;  // of a switchover, or of an operator's failover
   bool forced = false;                   // it is an operator's failover
+  std::string database;
 };
 
 class PatroniStore {

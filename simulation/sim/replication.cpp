@@ -30,6 +30,7 @@ void Replication::tick() {
     acknowledge(i);
   }
   if (sim_.cluster() == nullptr) return;
+  if (!complete_copies_.empty()) check_decision();
   expire_keys();
   watch_keys();
 }
@@ -60,7 +61,8 @@ void Replication::expire_keys() {
   }
   const PatroniKeys& keys = store_.read();
   etcd::Txn txn;
-  if (keys.leader && sim_.now() >= lease_ends_) txn.writes.emplace_back(store_.remove("leader"));
+  // During an upgrade the key has a lease of the agent, which the model of etcd ends.
+  if (keys.leader && sim_.now() >= lease_ends_ && !store_.find("leader")->lease) txn.writes.emplace_back(store_.remove("leader"));
   for (const std::size_t i : keys.members) {
     if (sim_.now() - nodes_[i].seen_at >= kTtl) txn.writes.emplace_back(store_.remove(store_.member(i)));
   }
@@ -74,6 +76,7 @@ bool Replication::connects(std::size_t a, std::size_t b, Service service) const 
 bool Replication::reaches_primary(std::size_t host, std::size_t primary) const {
   if (nodes_[primary].role != Role::kPrimary || !connects(host, primary, Service::kPostgres)) return false;
   if (sim_.now() < nodes_[primary].sick_until) return false;
+  if (nodes_[host].data && nodes_[host].lineage.system_id != nodes_[primary].lineage.system_id) return false;
   const auto known = nodes_[host].addresses.find(seen_.host(primary).name);
   return known != nodes_[host].addresses.end() && known->second != kFenced;
 }
@@ -129,7 +132,8 @@ void Replication::end_faults() {
 
 supervisor::PostgresPlace Replication::place(std::size_t host) const {
   const Node& node = nodes_[host];
-  return {seen_.host(host).postgres_role, node.data ? kDatabase : "", node.wal.timeline(), node.flushed};
+  if (node.upgrading.work && node.upgrading.work->is_switching) return {};
+  return {seen_.host(host).postgres_role, node.data ? node.lineage.system_id : "", node.wal.timeline(), node.flushed};
 }
 
 bool Replication::every_copy_is_lost() const { return created_ && std::ranges::none_of(nodes_, &Node::data); }

@@ -12,14 +12,14 @@
 
 #include "simulation/sim/commit_check.hpp"
 #include "simulation/sim/patroni_keys.hpp"
+#include "simulation/sim/upgrading.hpp"
 #include "supervisor/core/postgres/health/diagnosis.hpp"
 #include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/core/postgres/health/traffic_meter.hpp"
 
 namespace fluxpg::simulation {
 
-constexpr Duration kTtl = seconds(20);                    // of Patroni's keys
-constexpr const char* kDatabase = "7300000000000000001";  // the only system id
+constexpr Duration kTtl = seconds(20);  // of Patroni's keys
 
 class Replication {
  public:
@@ -94,6 +94,14 @@ class Replication {
   void change_secret();
   bool has_planned_work() const;
 
+  // upgrade.cpp
+  Upgrading& upgrading(std::size_t host) { return nodes_[host].upgrading; }
+  const Lineage& lineage(std::size_t host) const { return nodes_[host].lineage; }
+  supervisor::UpgradeSettings upgrade_settings(std::size_t host) const;
+  void tell_of_upgrade(std::size_t host);
+  void run_upgrade_step(std::size_t host, const supervisor::RunUpgradeStep& order, std::size_t source);
+  void end_upgrade_step(std::size_t host);
+
   // Operators. A request returns false if Patroni refuses it.
   bool switch_over(std::size_t candidate);
   // True if so many copies are lost that no node can get enough votes.
@@ -133,7 +141,9 @@ class Replication {
     TimePoint replays_from{};
     std::vector<Wal> kept;  // set aside for good
     TimePoint full_until{};
+    Lineage lineage;
     // Planned work.
+    Upgrading upgrading;
     bool needs_restart = false;
     int secret_steps = 0;  // still to do
     Duration restart_takes{};
@@ -268,6 +278,15 @@ class Replication {
   void await_switchover(std::size_t successor, TimePoint until, const Answer& answer);
   void await_start(std::size_t host, std::uint64_t life, const Answer& answer);
 
+  // upgrade.cpp
+  bool plays_upgrade() const;
+  supervisor::UpgradeDiskSeen upgrade_disk(std::size_t host) const;
+  bool complete_upgrade_step(std::size_t host, const supervisor::RunUpgradeStep& order, std::size_t source);
+  void end_patroni(std::size_t host);
+  void switch_version(std::size_t host);
+  void check_decision();
+  void check_version_of_commit(std::size_t host);
+
   // streaming.cpp: PostgreSQL.
   void set_role(std::size_t host, Role role);
   void end_postgres(std::size_t host);
@@ -322,10 +341,12 @@ class Replication {
   std::uint64_t ailments_ = 0;
   TimePoint faults_ended_at_{};
   std::uint32_t reigns_ = 0;
-  std::optional<std::size_t> elected_;  // took the leader key last
-  std::int64_t watched_ = 0;            // revision of the leader key
-  std::int64_t replaced_ = 0;           // revision of fluxpg's key `replaced`
-  TimePoint lease_ends_{};              // of the leader key
+  std::string decided_ = kDatabase;
+  std::map<std::string, int> complete_copies_;  // of each new version, without those that were discarded
+  std::optional<std::size_t> elected_;          // took the leader key last
+  std::int64_t watched_ = 0;                    // revision of the leader key
+  std::int64_t replaced_ = 0;                   // revision of fluxpg's key `replaced`
+  TimePoint lease_ends_{};                      // of the leader key
 };
 
 }  // namespace fluxpg::simulation

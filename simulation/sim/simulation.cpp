@@ -97,6 +97,7 @@ void Simulation::halt_processes(std::size_t index) {
   etcd_.stop(index, -1);
   host.patroni = false;
   if (replication_) replication_->stop(index);
+  if (replication_) replication_->end_upgrade_step(index);
 }
 
 void Simulation::vanish(std::size_t index) {

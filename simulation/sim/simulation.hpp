@@ -47,6 +47,8 @@ struct Options {
   // For reports. `told` gets each line of the trace. `watch` is called before the time advances.
   std::function<void(std::size_t host, const std::string& text)> told = {};
   std::function<void(const Simulation&)> watch = {};
+  // Called when an agent's upgrade enters a stage.
+  std::function<void(std::size_t host, const supervisor::UpgradeReport& report)> at_upgrade_stage = {};
 };
 
 struct Violation {
@@ -251,6 +253,10 @@ class Simulation : private etcd_model::Surroundings {
   void perform(std::size_t host, const supervisor::AskForSoundCopy& action);
   void perform(std::size_t host, const supervisor::EndQuery& action);
   void perform(std::size_t host, const supervisor::FreeWal& action);
+  void perform(std::size_t host, const supervisor::RunUpgradeStep& action);
+  void perform(std::size_t host, const supervisor::SaveUpgradeAttempts& action);
+  void perform(std::size_t host, const supervisor::AnnounceUpgrade& action);
+  void perform(std::size_t, const supervisor::EndPooledSessions&) { count("happened: a pool ended its sessions"); }
   // database.cpp
   void open_database(std::size_t host, std::uint64_t run);
   void make_database(std::size_t host);

@@ -124,6 +124,7 @@ void Replication::acknowledge(std::size_t primary) {
     ++node.answered;
   }
   if (node.answered == before) return;
+  check_version_of_commit(primary);
   check_.acknowledged(primary, node.wal, node.answered);
   if (node.needed == 0) check_.acknowledged_alone(primary, sim_.now() - node.had_standby_at);
 }

@@ -25,7 +25,7 @@ void Replication::examine(std::size_t host) {
   found.login_error = "it does not run";
   found.login_fails.set(node.role == Role::kDown, now);
   if (node.role == Role::kDown) {
-    found.primary = found.primary && node.crashed_as_primary;
+    found.primary = found.primary && (node.crashed_as_primary || node.upgrading.work);
     return;
   }
   vitals::Sample sample;
@@ -45,6 +45,7 @@ void Replication::tell_others(std::size_t host, const supervisor::Input& input, 
     sim_.at(seen_.network().delay(host, i, sim_.random()), [this, i, copy = input]() mutable {
       if (auto* heard = std::get_if<supervisor::VitalsHeard>(&copy)) heard->at = sim_.now() + seen_.host(i).boot_offset;
       if (auto* heard = std::get_if<supervisor::PlacementHeard>(&copy)) heard->at = sim_.now() + seen_.host(i).boot_offset;
+      if (auto* heard = std::get_if<supervisor::UpgradeHeard>(&copy)) heard->at = sim_.now() + seen_.host(i).boot_offset;
       sim_.input(i, copy);
     });
   }
@@ -81,6 +82,7 @@ void Replication::look_around(std::size_t host) {
   sim_.input(host, heard);
   ask_for_work(host);
   measure_clients(host);
+  tell_of_upgrade(host);
 }
 
 void Replication::ask_for_work(std::size_t host) {

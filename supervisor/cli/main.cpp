@@ -47,6 +47,7 @@ Examples:
   fluxpgctl recover --app orders-db     do it: the cluster is made anew from this node's copy
   fluxpgctl backup now                  make a backup; also: backup list, backup check --restore
   fluxpgctl backup extract --at '10m ago' --table orders > orders.sql
+  fluxpgctl upgrade check               rehearse the upgrade to the next major version of PostgreSQL
   fluxpgctl ca > ca.crt                 then: psql "... sslmode=verify-ca sslrootcert=ca.crt"
   fluxpgctl --json status | jq .health
 
@@ -136,6 +137,16 @@ void define_verbs(CLI::App& app, Options& o) {
       ->prefix_command();
 }
 
+void define_upgrade(CLI::App& app, Options& o) {
+  CLI::App* verb = app.add_subcommand("upgrade", "check, retry, cancel or extract: docs/tasks/major-upgrade.md")->require_subcommand(1);
+  verb->add_subcommand("check", "rehearse it while the application runs; takes --to MAJOR and --json")
+      ->fallthrough(false)
+      ->prefix_command();
+  verb->add_subcommand("extract", "print a dump of the data from before it; takes --database NAME")->fallthrough(false)->prefix_command();
+  verb->add_subcommand("retry", "allow another attempt after a failed one")->callback([&o] { o.argument = "retry"; });
+  verb->add_subcommand("cancel", "stay on the old version, unless the upgrade is decided")->callback([&o] { o.argument = "cancel"; });
+}
+
 void define_init(CLI::App& app, Options& o) {
   init::Request& r = o.new_cluster;
   CLI::App* verb = app.add_subcommand("init", "the files of a new cluster, with new secrets; never overwrites a file")->fallthrough(false);
@@ -198,6 +209,14 @@ int run_in_image(std::string program, std::vector<std::string> arguments) {
   return fail({kExitUsage, program + " cannot be run: " + std::strerror(errno) + ". Run this command in a container of the cluster."});
 }
 
+int run_upgrade_tool(const CLI::App& verb, const Options& o) {
+  if (o.is_remote()) return fail({kExitUsage, "Run `fluxpgctl upgrade " + verb.get_name() + "` in a container of the cluster."});
+  std::vector<std::string> arguments = verb.remaining();
+  arguments.insert(arguments.begin(), verb.get_name());
+  if (o.request.json) arguments.emplace_back("--json");
+  return run_in_image("/usr/local/bin/upgrade-database", std::move(arguments));
+}
+
 bool is_planned_change(const StatusRequest& request) { return request.verb == "switchover" || request.verb == "restart"; }
 
 int show_round_trips(const Ask& ask, const StatusRequest& request) {
@@ -221,7 +240,8 @@ int run_remote(const Options& o) {
   if (request.verb == "round-trips")
     return fail({kExitUsage, "The list of statements never leaves its node, so run `fluxpgctl round-trips` in that node's container."});
   const bool changes = !only_reads(request);
-  const bool one_node = changes && request.verb != "evictions" && request.verb != "alert" && !is_planned_change(request);
+  const bool is_for_cluster = request.verb == "evictions" || request.verb == "alert" || request.verb == "upgrade";
+  const bool one_node = changes && !is_for_cluster && !is_planned_change(request);
   if (one_node && o.connect.empty()) {
     return fail({kExitUsage, "`" + request.verb + "` acts on one node: name it with --connect HOST[:PORT]."});
   }
@@ -271,6 +291,7 @@ int main(int argc, char** argv) {
   define_options(app, options);
   define_verbs(app, options);
   define_news(app, options);
+  define_upgrade(app, options);
   define_init(app, options);
   try {
     app.parse(argc, argv);
@@ -279,6 +300,8 @@ int main(int argc, char** argv) {
   }
   if (app.got_subcommand("backup")) return run_in_image("/usr/local/bin/backup", app.get_subcommands().front()->remaining());
   if (app.got_subcommand("import")) return run_in_image("/usr/local/bin/database-import", app.get_subcommands().front()->remaining());
+  if (app.got_subcommand("upgrade") && options.argument.empty())
+    return run_upgrade_tool(*app.get_subcommand("upgrade")->get_subcommands().front(), options);
   if (app.got_subcommand("init")) return fluxpg::init::run(options.new_cluster);
   if (app.got_subcommand("ui")) return fail(ui::serve_page(options.target(), options.ui_listen));
   complete(options.request, app.get_subcommands().front()->get_name(), options);

@@ -6,7 +6,7 @@ DISCOVERY_PURE = ["discovery/types", "discovery/listing", "discovery/parse", "di
 # The parts of the agent. Each may include those before it. `bootstrap` and `recovery` stand side by side.
 AGENT = ["supervisor/core/" + name for name in ("interface", "observation", "etcd/ballot", "etcd/membership", "etcd/bootstrap", "etcd/recovery",
                                                 "etcd/member", "postgres/health", "postgres/failover", "postgres/database", "postgres/repair",
-                                                "postgres/maintenance", "agent")]
+                                                "postgres/maintenance", "postgres/upgrade", "agent")]
 CORES = ["gossip/core", "gossip/verdict", *AGENT]  # may not even include a third-party header
 PURE = CORES + ["database/router/core", "supervisor/core/record", "supervisor/daemon/config/render", "supervisor/daemon/status/report"] + DISCOVERY_PURE
 
@@ -47,6 +47,7 @@ ARROWS = {
     "supervisor/core/postgres/health": OBSERVED,
     "supervisor/core/postgres/repair": [*OBSERVED, "supervisor/core/postgres/health"],
     "supervisor/core/postgres/maintenance": [*OBSERVED, "supervisor/core/postgres/health", "supervisor/core/postgres/repair"],
+    "supervisor/core/postgres/upgrade": [*OBSERVED, "supervisor/core/postgres/maintenance"],
     "supervisor/core/agent": [*FACTS, *AGENT],
     "supervisor/daemon/config/render": ["supervisor/core/record"],
     "supervisor/daemon/status/report": [*FACTS, "supervisor/core/interface"],

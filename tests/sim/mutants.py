@@ -23,8 +23,28 @@ PATIENCE = 600  # seconds, in case the program hangs
 # Mutants that no simulated cluster detects reliably, for example because another rule also prevents the harm. Each
 # one must fail this unit test, whose program must be able to disable a rule (tests/CMakeLists.txt).
 CORE, GOSSIP, VERDICT, DISCOVERY = "supervisor_test", "gossip_core_test", "verdict_test", "discovery_test"
-ROUTER = "router_test"
+ROUTER, UPGRADE = "router_test", "upgrade_test"
 UNIT_TESTS = {
+    "upgrades-unasked-node": (UPGRADE, "Upgrade.WaitsForTheLastVariable"),
+    "upgrades-old-image": (UPGRADE, "Upgrade.WaitsForTheLastImage"),
+    "upgrades-at-once": (UPGRADE, "Upgrade.WaitsOutTheSecondRestart"),
+    "upgrades-without-listed": (UPGRADE, "Upgrade.WaitsForAListedNode"),
+    "ignores-rehearsal": (UPGRADE, "Upgrade.FailedRehearsalStopsNothing"),
+    "repeats-upgrade": (UPGRADE, "Upgrade.FailedStepIsRepeatedOnlyForAPerson"),
+    "stops-unnoted": (UPGRADE, "Upgrade.NeedsTheNoteOnEachVolume"),
+    "upgrade-is-sickness": (UPGRADE, "Upgrade.SlowStopIsNoSickness"),
+    "waits-for-hung-step": (UPGRADE, "Upgrade.HungStepEnds"),
+    "opens-with-one-copy": (UPGRADE, "Upgrade.TakesOneAttempt"),
+    "second-lacks-wal": (UPGRADE, "Upgrade.StandbyThatMissedCommitsIsNotEnough"),
+    "decides-after-failover": (UPGRADE, "Upgrade.LateDecisionLosesAgainstAFailover"),
+    "keeps-old-voters": (UPGRADE, "Upgrade.SecondCopyLeadsIfThePrimaryIsLost"),
+    "switches-undecided": (UPGRADE, "Upgrade.TakesOneAttempt"),
+    "discards-before-void": (UPGRADE, "Upgrade.LateDecisionLosesAgainstADiscard"),
+    "starts-during-upgrade": (UPGRADE, "Upgrade.TakesOneAttempt"),
+    "retires-without-primary": (UPGRADE, "Upgrade.OldDataStaysUntilItCanClone"),
+    "sees-two-databases": (UPGRADE, "Upgrade.BootstrapKeepsTheNewVersionBesideOldData"),
+    "retires-newer-data": (UPGRADE, "Upgrade.OldDataThatWentOnIsNotReplaced"),
+    "deletes-old-version-early": (UPGRADE, "Upgrade.OldVersionStaysAWeekIfThereIsRoom"),
     "reads-without-lease": (ROUTER, "Leases.NoReadIsLocalAfterTheEnd"),
     "lease-from-answer": (ROUTER, "Leases.CountFromTheQuestion"),
     "ignores-lease-position": (ROUTER, "Leases.StandbyMustReachTheirPosition"),

@@ -65,6 +65,9 @@ class Agent::Impl {
   bool take(const Now& now, const WalFreed& input) { return room_.take(now, input), false; }
   bool take(const Now&, const OneOf<PlacementHeard, SessionsSeen> auto& input) { return work_.placement().take(input), false; }
   bool take(const Now&, const PostgresSettingsChecked& input) { return observer_.take(input, out_), true; }
+  bool take(const Now&, const OneOf<UpgradeDiskSeen, UpgradeHeard> auto& input) { return upgrade_.take(input); }
+  bool take(const Now&, const UpgradeOrdered& input) { return upgrade_.take(input), true; }
+  bool take(const Now& now, const UpgradeStepEnded& input) { return upgrade_.take(now, observer_.observed(now), input, out_), true; }
 
   // Hands an answer of etcd to the part that asked. True if a step is due.
   bool deliver(ViewStep tag, const EtcdReply& reply) { return observer_.take(reply.now, tag, reply.result, out_); }
@@ -79,6 +82,7 @@ class Agent::Impl {
     return true;
   }
   bool deliver(TurnStep tag, const EtcdReply& reply) { return work_.take(tag, reply, out_), true; }
+  bool deliver(UpgradeWrite tag, const EtcdReply& reply) { return upgrade_.take(tag, reply, out_), true; }
   bool deliver(RestStep tag, const EtcdReply& reply) { return work_.placement().rest().take(tag, reply), false; }
   bool deliver(MaintenanceStep tag, const EtcdReply& reply) {
     return maintenance_.handle(reply.now, reply.observed, tag, reply.result, out_), true;
@@ -91,6 +95,7 @@ class Agent::Impl {
   bool only_watches() const { return !config_.damage.empty() && holds(Guard::kForgetfulOnlyWatches); }
   bool judge(const Now& now);
   void step(const Now& now);
+  void tend_upgrade(const Now& now, const Observation& observed);
   TimePoint step_due() const;
   Duration heartbeat(const Observation& observed) const;
   void announce(const Now& now, const Observation& observed);
@@ -115,6 +120,7 @@ class Agent::Impl {
   RoomKeeper room_{judge_.view(), sound_};
   Maintenance work_{judge_, sound_};
   Database database_;
+  Upgrade upgrade_{config_.upgrade, judge_.view()};
   TimePoint next_step_{};
   TimePoint due_ = kNever;  // when the runtime calls at the latest
 };
@@ -232,6 +238,7 @@ void Agent::Impl::step(const Now& now) {
 
   const Observation observed = observer_.observed(now);
   if (observed.host_known && !only_watches()) leave_.tick(now, observed, work_.answer_to_leave(), out_);
+  if (!only_watches()) tend_upgrade(now, observed);
   work_.look_after_node(now, observed, database_.patroni_is_silent(observed), out_);
   work_.placement().tick(now, observed, database_.cluster(), out_);
   work_.tick(now, observed, leave_.asks_maintenance(), out_);
@@ -253,6 +260,18 @@ void Agent::Impl::step(const Now& now) {
   pause_.tick(now, observed, out_);
   maintenance_.run(now, observed, members_.lease().held(), out_);
   database_.tick(now, observed, members_.lease().held(), out_);
+}
+
+// Comes before the other parts that care for PostgreSQL, because it tells them what is down on purpose.
+void Agent::Impl::tend_upgrade(const Now& now, const Observation& observed) {
+  if (auto turn = work_.turn_for_upgrade()) upgrade_.take(now, observed, std::move(*turn), out_);
+  upgrade_.tick(now, observed, database_.cluster(), out_);
+  const bool database_has_changed = database_.cluster().database_revision > observed.view.database_revision();
+  if (upgrade_.doubts_database() || database_has_changed) observer_.view().doubt_database();
+  work_.follow_upgrade(upgrade_.own_stage());
+  judge_.excuse_primary(upgrade_.pauses_cluster() && holds(Guard::kUpgradeIsNoSickness));
+  database_.hold_patroni(upgrade_.holds_patroni(observed));
+  if (upgrade_.pauses_cluster() || upgrade_.holds_patroni(observed)) work_.repair().rest(now);
 }
 
 TimePoint Agent::Impl::step_due() const {
@@ -284,12 +303,13 @@ void Agent::Impl::forget_cluster() {
   maintenance_ = {};
   work_.forget_cluster(out_);
   database_.forget_cluster();
+  upgrade_.forget_cluster();
   out_.forget();
 }
 
 NodeStatus Agent::Impl::snapshot(const Now& now) const {
   return describe(now, observer_.observed(now),
-                  {observer_, bootstrap_, recovery_, members_, pause_, leave_, etcd_, judge_, work_, database_});
+                  {observer_, bootstrap_, recovery_, members_, pause_, leave_, etcd_, judge_, work_, database_, upgrade_});
 }
 
 Agent::Agent(AgentConfig config, const Signing& signing, NodeState state, const Now& now)

@@ -73,6 +73,7 @@ const gossip::NodeInfo* Announcement::update(const Now& now, const Observation& 
   const bool etcd_says_removed = removed_ == state.member() && now.boot - removal_seen_at_ < kTriedAgainWithin;
   tell(said_->member, announced_member(state, observed.view.list_is_current(now), etcd_says_removed));
   tell(said_->system_id, observed.postgres.system_id);
+  tell(said_->predecessor, observed.postgres.predecessor);
   tell(said_->timeline, observed.postgres.timeline);
   tell(said_->lsn, observed.postgres.lsn);
   tell(said_->postgres_role, to_text(observed.postgres.role));

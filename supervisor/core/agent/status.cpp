@@ -221,6 +221,7 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   tell_counters(facts, parts.members, out);
   tell_problems(now, facts, parts, out);
   if (parts.judge.has_heard()) parts.judge.view().describe(out);
+  parts.upgrade.describe(now, facts, parts.database.cluster(), out);
   return out;
 }
 

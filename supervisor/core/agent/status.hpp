@@ -11,6 +11,7 @@
 #include "supervisor/core/observation/observer.hpp"
 #include "supervisor/core/postgres/database/database.hpp"
 #include "supervisor/core/postgres/maintenance/maintenance.hpp"
+#include "supervisor/core/postgres/upgrade/upgrade.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -25,6 +26,7 @@ struct Parts {
   const Judge& judge;
   const Maintenance& work;
   const Database& database;
+  const Upgrade& upgrade;
 };
 
 NodeStatus describe(const Now& now, const Observation& observed, const Parts& parts);

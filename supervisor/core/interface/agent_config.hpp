@@ -12,6 +12,7 @@
 #include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/settings.hpp"
 #include "supervisor/core/interface/setup.hpp"
+#include "supervisor/core/interface/upgrade.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -36,6 +37,7 @@ struct AgentConfig {
   std::string damage;
   MembershipSettings rules;
   PlacementSettings placement;
+  UpgradeSettings upgrade;
   gossip::Config gossip;
   discovery::ListingConfig listing;
   std::uint64_t seed = 1;

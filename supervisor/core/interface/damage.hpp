@@ -28,6 +28,8 @@ struct DataSeen {
   bool blames_machine = false;        // it lacks space, memory or permissions, or is another version than its data
   std::optional<WallPoint> old_copy;  // when the newest database that may be deleted was set aside; nullopt: there is none
   bool short_of_room = false;         // for a clone or for the application
+  // When a major upgrade set the old version's data aside; nullopt: there is none.
+  std::optional<WallPoint> old_version = {};
   bool operator==(const DataSeen&) const = default;
 };
 
@@ -67,7 +69,9 @@ struct SetDatabaseAside {
 };
 struct DatabaseSetAside {};  // the answer, once all is moved
 // Deletes what SetDatabaseAside has kept, unless that was for good.
-struct DeleteOldCopy {};
+struct DeleteOldCopy {
+  bool of_old_version = false;  // what a major upgrade has kept, instead
+};
 // Asks all nodes to read their pages. Each one that finds them sound repeats `id` in its report. 0 withdraws the request.
 struct AskForSoundCopy {
   std::uint64_t id = 0;

@@ -15,6 +15,7 @@
 #include "supervisor/core/interface/majority_loss.hpp"
 #include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/setup.hpp"
+#include "supervisor/core/interface/upgrade.hpp"
 #include "supervisor/core/interface/vitals.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/interface/work.hpp"
@@ -64,6 +65,7 @@ struct HostStatus {
 };
 // This node's PostgreSQL. `timeline` and `lsn` are the end of the log on disk, which is read while Patroni is stopped. 0: not known.
 struct PostgresSeen : PostgresPlace {
+  std::optional<gossip::Predecessor> predecessor = {};
   bool operator==(const PostgresSeen&) const = default;
 };
 // The answer to AskPostgres. nullopt: that node's Patroni does not answer.
@@ -116,6 +118,7 @@ struct OpinionHeard {
 using Input = std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown, EtcdReplied, HostStatus, PostgresSeen,
                            PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, PatroniAnswered, WalReceiverEnded, SetupStepEnded,
                            SetupSeen, ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked, VitalsHeard, OpinionHeard,
-                           WorkOrdered, WorkWanted, DiskSeen, WalFreed, PlacementHeard, SessionsSeen>;
+                           WorkOrdered, WorkWanted, DiskSeen, WalFreed, PlacementHeard, SessionsSeen, UpgradeDiskSeen, UpgradeHeard,
+                           UpgradeStepEnded, UpgradeOrdered>;
 
 }  // namespace fluxpg::supervisor

@@ -50,6 +50,9 @@ enum class MaintenanceStep : std::uint8_t { kStatus, kCompact, kDefragment, kAla
 enum class TurnStep : std::uint8_t { kReadTurn, kKeepAlive, kReadPatroni, kGrant, kWrite, kRevoke };
 enum class RestStep : std::uint8_t { kRead, kBegin, kEnd };
 
+// ---- Upgrade ----
+enum class UpgradeWrite : std::uint8_t { kHold, kDecide, kCallOff };
+
 // ---- Database ----
 enum class DefaultsStep : std::uint8_t { kRead, kWrite };
 enum class SetupProgressStep : std::uint8_t { kRead, kWrite };
@@ -59,6 +62,6 @@ struct PrimaryStatus {};
 // A type that no part takes does not compile.
 using Purpose = std::variant<ViewStep, SilentVoterStatus, ViewChange, LeaseStep, ChangeStep, VoteRequest, RelayRequest, LearnerStatus,
                              SurvivorStatus, RestoreCommit, LookupRead, MaintenanceStep, TurnStep, RestStep, DefaultsStep,
-                             SetupProgressStep, FailoverStep, PrimaryStatus>;
+                             SetupProgressStep, FailoverStep, PrimaryStatus, UpgradeWrite>;
 
 }  // namespace fluxpg::supervisor

@@ -13,6 +13,7 @@
 #include "supervisor/core/interface/majority_loss.hpp"
 #include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/problem.hpp"
+#include "supervisor/core/interface/upgrade.hpp"
 #include "supervisor/core/interface/vitals.hpp"
 #include "supervisor/core/interface/work.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
@@ -134,6 +135,8 @@ struct NodeStatus {
   std::vector<Activity> doing;
   std::optional<BallotView> ballot;
   std::optional<LeaveView> leave;
+  std::uint32_t postgres_major = 0;  // of the cluster's database; 0: unknown
+  std::optional<UpgradeView> upgrade;
   std::optional<OrderView> order;         // the last switchover or restart that an operator asked this node for
   std::optional<std::string> leader_key;  // the node that holds Patroni's; empty: none; nullopt: it cannot be read
   // Where each node's PostgreSQL runs now, by name. A node keeps its name when it moves, so the name does not tell.

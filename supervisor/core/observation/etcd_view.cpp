@@ -66,7 +66,7 @@ void EtcdView::next(const Now& now, Step step, Effects& out) {
     case Step::kPatroni:
       return ask(step, etcd::Range{record::patroni_config_key(app_), false, false, 1, false}, seconds(2), out);
     case Step::kDatabase:
-      if ((patroni_config_ || (founded_ && founded_->database)) && database_.empty()) {
+      if ((patroni_config_ || (founded_ && founded_->database)) && (database_.empty() || database_is_doubted_)) {
         return ask(Step::kDatabase, etcd::Range{record::patroni_initialize_key(app_), false, false, 1, false}, seconds(2), out);
       }
       [[fallthrough]];
@@ -175,7 +175,10 @@ void EtcdView::took_keys(const Now& now, Step step, const etcd::RangeResult& ran
       patroni_paused_ = patroni_config_ && record::patroni_is_paused(patroni_config_->value);
       return;
     case Step::kDatabase:
-      if (!range.kvs.empty()) database_ = range.kvs.front().value;
+      database_is_doubted_ = false;
+      if (range.kvs.empty()) return;
+      database_ = range.kvs.front().value;
+      database_revision_ = range.kvs.front().mod_revision;
       return;
     case Step::kFounded:
       founded_read_ = true;

@@ -4,6 +4,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "gossip/verdict/tally.hpp"
@@ -32,6 +33,10 @@ class EtcdView {
   void refresh_soon() {
     next_cycle_ = TimePoint{};
     revision_read_ = -1;
+  }
+  // Only a major upgrade changes the database's identifier, so that key is read again only on request.
+  void doubt_database() {
+    if (!database_.empty() && !std::exchange(database_is_doubted_, true)) refresh_soon();
   }
   // This node has just written this record.
   void note_record(const Now& now, record::Record record, Epoch revision);
@@ -79,6 +84,7 @@ class EtcdView {
   const std::optional<etcd::KeyValue>& patroni_config() const { return patroni_config_; }
   bool patroni_initialized() const { return patroni_config_.has_value(); }
   const std::string& database() const { return database_; }  // the system identifier that Patroni keeps; empty: none known
+  std::int64_t database_revision() const { return database_revision_; }
   const std::map<MemberId, record::Binding>& bindings() const { return bindings_; }
   verdict::Bindings keys() const;
   const std::vector<record::Record>& history() const { return history_; }  // newest first
@@ -145,6 +151,8 @@ class EtcdView {
   bool patroni_paused_ = false;
   std::optional<etcd::KeyValue> patroni_config_;
   std::string database_;
+  std::int64_t database_revision_ = 0;
+  bool database_is_doubted_ = false;
   std::map<MemberId, record::Binding> bindings_;
   bool bindings_complete_ = false;
   std::vector<record::Record> history_;

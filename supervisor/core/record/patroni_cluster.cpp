@@ -93,6 +93,8 @@ void PatroniCluster::take(std::string_view name, const std::string& value, std::
   if (name == "leader") {
     primary = value;
     leader_revision = revision;
+  } else if (name == "initialize") {
+    database_revision = revision;
   } else if (name == "status") {
     status = value;
   } else if (name == "sync" || name == "config" || name.substr(0, kMembers.size()) == kMembers) {
@@ -164,6 +166,10 @@ std::string with_absent(const std::string& sync, const std::vector<std::string>&
   CHECK(json.is_object());
   json["absent"] = nodes;
   return as_text(json);
+}
+
+std::string sync_of_two(const std::string& primary, const std::string& standby) {
+  return as_text({{"leader", primary}, {"sync_standby", standby}, {"quorum", 0}});
 }
 
 std::string unanimous_sync(const std::vector<std::string>& nodes) {

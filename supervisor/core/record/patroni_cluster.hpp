@@ -46,6 +46,7 @@ struct PatroniCluster {
   bool paused = false;
   std::int64_t config_revision = 0;
   std::map<std::string, Member> members;
+  std::int64_t database_revision = 0;  // of the key `initialize`
   bool operator==(const PatroniCluster&) const = default;
 
   // Reads one key. `name` is the key without its prefix, such as "leader" or
@@ -86,6 +87,8 @@ std::string with_absent(const std::string& sync, const std::vector<std::string>&
 // The value of /sync with which a new primary needs the votes of all these nodes. Its leader would need none, so that is no real node.
 constexpr const char* kLostPrimary = "lost-primary";
 std::string unanimous_sync(const std::vector<std::string>& nodes);
+// The value of /sync in which each commit waits for this one standby, or for none if the name is empty.
+std::string sync_of_two(const std::string& primary, const std::string& standby);
 
 std::string replaced_key(const std::string& app);
 std::string patroni_prefix(const std::string& app);                        // "/service/app/"

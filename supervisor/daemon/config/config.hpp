@@ -16,6 +16,7 @@
 #include "gossip/core/member.hpp"
 #include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/settings.hpp"
+#include "supervisor/core/interface/upgrade.hpp"
 
 namespace fluxpg::runtime {
 
@@ -83,6 +84,8 @@ struct Settings {
   std::string postgres_data_dir = FLUXPG_DATA_VOLUME;
   std::string postgres_bin_dir;
   std::uint32_t postgres_major = 17;
+  std::string postgres_version;
+  Duration upgrade_after = supervisor::UpgradeSettings{}.calm_for;
   std::string database;  // created at the first start
   std::string user;
   std::string user_password;

@@ -90,7 +90,11 @@ void add_programs(Rows& t) {
                      "verdict: a dead primary is replaced once enough standbys agree. expiry: when Patroni's leader key expires"));
   t.push_back(text("postgres.data_dir", "PGDATA", Kind::kPath, AT(postgres_data_dir), "PostgreSQL's data"));
   t.push_back(text("postgres.bin_dir", "", Kind::kPath, AT(postgres_bin_dir), "default: /usr/lib/postgresql/MAJOR/bin"));
-  t.push_back(number("postgres.major", "PG_MAJOR", AT(postgres_major), 9, 99, "PostgreSQL's major version"));
+  t.push_back(number("postgres.major", "PG_MAJOR", AT(postgres_major), 9, 99, "the image's major version for a new database"));
+  t.push_back(text("postgres.version", "POSTGRES_VERSION", Kind::kText, AT(postgres_version),
+                   "the major version for a new database. A higher one on all nodes upgrades the cluster"));
+  t.push_back(time("postgres.upgrade_after", "UPGRADE_AFTER", AT(upgrade_after), 5 * kS, 24 * kHour,
+                   "all nodes must have worked for so long before that upgrade begins"));
   t.push_back(text("patroni.manage", "", Kind::kFlag, AT(patroni_manage), "false: fluxpgd leaves Patroni alone"));
   t.push_back(text("patroni.config_file", "", Kind::kPath, AT(patroni_config_file), "written by fluxpgd"));
   t.push_back(text("patroni.user", "", Kind::kText, AT(patroni_user), "owner of that file, if fluxpgd is root and the user exists"));

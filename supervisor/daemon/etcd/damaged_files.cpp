@@ -101,15 +101,33 @@ std::string own_commits_kept(const std::string& postgres_data_dir) {
   return std::filesystem::is_empty(folder, error) || error ? "" : folder;
 }
 
-std::optional<WallPoint> newest_old_copy(const std::string& data_dir) {
-  std::optional<WallPoint> newest;
+std::vector<std::string> old_copies(const std::string& data_dir) {
+  const std::filesystem::path data(data_dir);
+  std::vector<std::string> copies;
   std::error_code error;
   for (std::filesystem::directory_iterator it(data_dir + kOldCopyDirectory, error), end; !error && it != end; it.increment(error)) {
-    struct stat found {};
-    if (it->path().filename() != kKeptForGood && ::lstat(it->path().c_str(), &found) == 0)
-      newest = std::max(newest, std::optional(WallPoint(seconds(found.st_mtime))));
+    const bool is_of_upgrade = it->path() == data / FLUXPG_UPGRADE || it->path() == data / FLUXPG_BEFORE_UPGRADE;
+    if (it->path().filename() != kKeptForGood && !is_of_upgrade) copies.push_back(it->path());
   }
+  return copies;
+}
+
+namespace {
+
+std::optional<WallPoint> last_changed(const std::string& path) {
+  struct stat found {};
+  if (::lstat(path.c_str(), &found) != 0) return std::nullopt;
+  return WallPoint(seconds(found.st_mtime));
+}
+
+}  // namespace
+
+std::optional<WallPoint> newest_old_copy(const std::string& data_dir) {
+  std::optional<WallPoint> newest;
+  for (const std::string& copy : old_copies(data_dir)) newest = std::max(newest, last_changed(copy));
   return newest;
 }
+
+std::optional<WallPoint> old_version_since(const std::string& data_dir) { return last_changed(data_dir + "/" FLUXPG_BEFORE_UPGRADE); }
 
 }  // namespace fluxpg::runtime

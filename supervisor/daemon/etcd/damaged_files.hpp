@@ -20,6 +20,10 @@ constexpr const char* kKeptForGood = "own-commits";  // in that directory: what 
 std::string own_commits_kept(const std::string& postgres_data_dir);
 // When the newest database that may be deleted was set aside, by this daemon or by Patroni.
 std::optional<WallPoint> newest_old_copy(const std::string& data_dir);
+// The paths of the databases that a repair has set aside, and that may be deleted.
+std::vector<std::string> old_copies(const std::string& data_dir);
+// When a major upgrade set the old version's data aside. nullopt: there is none.
+std::optional<WallPoint> old_version_since(const std::string& data_dir);
 
 // Why this node cannot be the one that it was. Empty if it can, and also if a file is unreadable, newer or of another app.
 std::string damage_of_own_files(const Settings& settings);

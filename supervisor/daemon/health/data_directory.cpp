@@ -34,7 +34,7 @@ DataDirectory inspect_data_directory(const std::string& path, std::uint32_t majo
   const auto has = [&path](const char* name) { return is_there(path + "/" + name); };
   DataDirectory found;
   // pg_basebackup and pgBackRest write the control file last. Patroni itself begins again if they were interrupted.
-  found.has_database = has("global/pg_control") && !has(FLUXPG_UNFINISHED) && !has("backup_manifest.tmp");
+  found.has_database = has("global/pg_control") && !has(FLUXPG_UNFINISHED) && !has("backup_manifest.tmp") && !has(FLUXPG_UPGRADE_SWITCHING);
   if (!found.has_database) return found;
   const auto control = read_file(path + "/global/pg_control");
   const bool valid = control && has_valid_checksum(*control);

@@ -15,6 +15,7 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
+#include "supervisor/daemon/postgres/upgrade/majors.hpp"
 
 namespace fluxpg::runtime {
 
@@ -67,8 +68,8 @@ class Diagnosis final : public Service {
     seen_.database.never_worked = on_trial_;
     seen_.database_starts = !seen_.database_works && cause <= Cause::kPatroni;
     seen_.blames_machine = postgres && blames_machine(postgres->symptom);
-    if (!seen_.database_works || seen_.old_copy || now >= look_for_kept_at_) look_for_kept(now);
-    seen_.short_of_room = seen_.old_copy && is_short_of_room(postgres);
+    if (!seen_.database_works || seen_.old_copy || seen_.old_version || now >= look_for_kept_at_) look_for_kept(now);
+    seen_.short_of_room = (seen_.old_copy || seen_.old_version) && is_short_of_room(postgres);
     context_.feed(seen_);
     publish(status, etcd, postgres);
   }
@@ -113,7 +114,7 @@ class Diagnosis final : public Service {
       if (const auto symptom = postgres_symptom(line)) postgres_.note(now, *symptom);
     }
     if (const auto symptom = session_symptom(server_.error().state, server_.error().text)) postgres_.note(now, *symptom);
-    const DataDirectory data = inspect_data_directory(settings_.postgres_data_dir, settings_.postgres_major);
+    const DataDirectory data = inspect_data_directory(settings_.postgres_data_dir, running_major(settings_));
     if (has_database_ && !data.has_database) postgres_.clear();
     has_database_ = data.has_database;
     if (!data.has_database) postgres_.forget_damage();
@@ -136,6 +137,7 @@ class Diagnosis final : public Service {
   void look_for_kept(TimePoint now) {
     kept_ = own_commits_kept(settings_.postgres_data_dir);
     seen_.old_copy = newest_old_copy(settings_.postgres_data_dir);
+    seen_.old_version = old_version_since(settings_.postgres_data_dir);
     look_for_kept_at_ = now + seconds(10);
   }
 

@@ -4,7 +4,8 @@
 #include "supervisor/daemon/etcd/etcd_process.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
-#include "supervisor/daemon/postgres/patroni_config.hpp"
+#include "supervisor/daemon/postgres/upgrade/formats.hpp"
+#include "supervisor/daemon/postgres/upgrade/majors.hpp"
 #include "supervisor/daemon/postgres/wal_end.hpp"
 
 namespace fluxpg::runtime {
@@ -112,6 +113,7 @@ void Probes::look_at_patroni() {
 
 void Probes::patroni_seen(PostgresSeen seen) {
   if (seen.system_id.empty()) seen.system_id = postgres_system_id(context_.settings.postgres_data_dir);
+  if (!seen.system_id.empty()) seen.predecessor = read_predecessor(context_.settings.postgres_data_dir);
   // PostgreSQL may still run after Patroni was killed.
   const bool stopped = patroni_is_down_ && !postmaster_of(context_.settings.postgres_data_dir);
   const auto end = stopped ? end_of_log(context_.settings.postgres_data_dir) : std::nullopt;

@@ -93,6 +93,17 @@ void Chronicler::note_work(const NodeStatus& status) {
   }
 }
 
+void Chronicler::note_upgrade(const NodeStatus& status) {
+  const auto ends_it = [](const supervisor::Problem& each) { return each.code == "upgrade-failed" || each.code == "upgrade-refused"; };
+  const supervisor::Problem* end = find_where(status.warnings, ends_it);
+  const std::string text = end != nullptr ? end->text : status.upgrade ? status.upgrade->step : "";
+  if (std::exchange(upgrade_, text) != text && !text.empty()) note("upgrade", end != nullptr ? "warning" : "info", "", text).key += text;
+  if (status.postgres_major == 0) return;
+  if (major_ != 0 && status.postgres_major > major_)
+    note("upgrade", "info", "", status.app + " now has PostgreSQL " + std::to_string(status.postgres_major));
+  major_ = status.postgres_major;
+}
+
 void Chronicler::note_cluster(const NodeStatus& status) {
   if (status.cluster && std::exchange(cluster_, status.cluster) != status.cluster) {
     timeline::Event& event = note("cluster", "info", "", "etcd's cluster is now " + to_text(cluster_));
@@ -146,6 +157,7 @@ std::vector<timeline::Event> Chronicler::look(const Now& now, const NodeStatus& 
   note_cluster(status);
   note_decisions(status);
   note_work(status);
+  note_upgrade(status);
   settled_ = settled_ || status.health() == supervisor::Health::kHealthy || now.boot - *started_ >= kSettle;
   if (settled_) note_health(status);
   note_problems(status);

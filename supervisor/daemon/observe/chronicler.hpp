@@ -28,6 +28,7 @@ class Chronicler {
   void note_members(const supervisor::NodeStatus& status);
   void note_decisions(const supervisor::NodeStatus& status);
   void note_work(const supervisor::NodeStatus& status);
+  void note_upgrade(const supervisor::NodeStatus& status);
   void note_cluster(const supervisor::NodeStatus& status);
   void note_health(const supervisor::NodeStatus& status);
   void note_problems(const supervisor::NodeStatus& status);
@@ -41,6 +42,8 @@ class Chronicler {
   std::map<std::string, Known> members_;
   std::pair<ClusterId, Epoch> decided_;
   std::map<std::string, TimePoint> work_;
+  std::string upgrade_;  // its step, or why it does not go on
+  std::uint32_t major_ = 0;
   ClusterId cluster_;
   supervisor::Evictions evictions_ = supervisor::Evictions::kEnforced;
   std::optional<Gravity> gravity_;

@@ -26,6 +26,9 @@ Expected<bool, std::string> nothing_there(const std::string& path, const std::er
 // deletes the data and starts from the beginning.
 bool is_new(const std::string& postgres_data_dir) { return is_there(postgres_data_dir + "/" FLUXPG_UNFINISHED); }
 
+// True while the directory has a mixture of two major versions' files, or for a moment none.
+bool is_switching(const std::string& postgres_data_dir) { return is_there(postgres_data_dir + "/" FLUXPG_UPGRADE_SWITCHING); }
+
 }  // namespace
 
 // A failed join leaves member/snap without a log, which is no data. `0.tmp` is a file that etcd
@@ -41,6 +44,7 @@ Expected<bool, std::string> has_etcd_data(const std::string& data_dir) {
 
 Expected<bool, std::string> has_postgres_data(const std::string& data_dir) {
   std::error_code error;
+  if (is_switching(data_dir)) return true;
   if (fs::exists(data_dir + "/PG_VERSION", error)) return !is_new(data_dir);
   // A file in place of the directory is an error, too.
   const fs::directory_iterator looked(data_dir, error);
@@ -87,7 +91,7 @@ std::string postgres_version(const std::string& data_dir) {
 std::string postgres_system_id(const std::string& data_dir) {
   const auto control = read_file(data_dir + "/global/pg_control", 64 * 1024);
   std::uint64_t id = 0;
-  if (!control || control->size() < sizeof(id) || is_new(data_dir)) return "";
+  if (!control || control->size() < sizeof(id) || is_new(data_dir) || is_switching(data_dir)) return "";
   std::memcpy(&id, control->data(), sizeof(id));  // in the byte order of the machine
   return id == 0 ? "" : std::to_string(id);
 }

@@ -33,11 +33,16 @@ void DatabaseAside::give(const supervisor::GiveFirstAid& aid) {
 void DatabaseAside::delete_old_copy() {
   if (moves_ || deletes_) return;
   const std::string aside = context_.settings.postgres_data_dir + kOldCopyDirectory;
-  run(deletes_,
-      {"find", aside, "-mindepth", "1", "-maxdepth", "1", "!", "-name", kKeptForGood, "-exec", "rm", "-rf", "--one-file-system", "--", "{}",
-       "+"},
-      "The old copies in " + aside + " were deleted, because they were a day old or their space was needed.",
+  std::vector<std::string> command = old_copies(context_.settings.postgres_data_dir);
+  command.insert(command.begin(), {"rm", "-rf", "--one-file-system", "--"});
+  run(deletes_, std::move(command), "The old copies in " + aside + " were deleted, because they were a day old or their space was needed.",
       [aside] { ::rmdir(aside.c_str()); });
+}
+
+void DatabaseAside::delete_old_version() {
+  if (moves_ || deletes_) return;
+  run(deletes_, {"upgrade-database", "step", "delete-old", context_.settings.postgres_data_dir},
+      "The data from before the upgrade was deleted, because it was a week old or its space was needed.", [] {});
 }
 
 void DatabaseAside::run(bool& running, std::vector<std::string> command, const std::string& success, std::function<void()> then) {

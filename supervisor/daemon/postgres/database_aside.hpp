@@ -13,6 +13,7 @@ class DatabaseAside {
   void give(const supervisor::GiveFirstAid& aid);
   void move(bool for_good);
   void delete_old_copy();
+  void delete_old_version();
   // Patroni must not start meanwhile.
   bool moves() const { return moves_; }
 

@@ -16,6 +16,7 @@
 
 #include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/postgres/patroni_config.hpp"
+#include "supervisor/daemon/postgres/upgrade/majors.hpp"
 
 namespace fluxpg::runtime {
 
@@ -101,6 +102,7 @@ std::vector<std::string> environment(const Settings& s) {
                                      std::string("HOME=") + FLUXPG_POSTGRES_HOME,
                                      "PGPORT=" + std::to_string(s.ports.postgres)};
   result.push_back("PGDATA=" + s.postgres_data_dir);
+  result.push_back("PG_MAJOR=" + std::to_string(running_major(s)));
   static constexpr std::array kNotPassedOn{
       "PATH=", "POSTGRES_SUPERUSER_PASSWORD=", "POSTGRES_REPLICATION_PASSWORD=", "CLUSTER_SECRET=", "IMPORT_FROM=", "POSTGRES_TLS_KEY="};
   const auto begins_alike = [](const std::string& one, const std::string& other) {

@@ -10,6 +10,7 @@
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/memory.hpp"
 #include "supervisor/daemon/postgres/database_setup.hpp"
+#include "supervisor/daemon/postgres/upgrade/majors.hpp"
 
 namespace fluxpg::runtime {
 
@@ -29,14 +30,6 @@ std::map<std::string, std::string> creation_settings(const Settings& s) {
           {"database", s.database},       {"fault", setup_fault(s)}};
 }
 
-std::string other_postgres_version(const Settings& s) {
-  const std::string found = postgres_version(s.postgres_data_dir);
-  const std::string own = std::to_string(s.postgres_major);
-  if (found.empty() || found == own) return "";
-  return "PostgreSQL " + found + " wrote the data in " + s.postgres_data_dir + ", and this image has PostgreSQL " + own +
-         ". PostgreSQL is not started, and nothing is changed. Use an image with PostgreSQL " + found + ".";
-}
-
 Expected<bool, std::string> write_patroni_config(const Settings& settings, const Self& self, const supervisor::RunPatroni& run) {
   render::PatroniInputs in;
   in.app = settings.app;
@@ -54,7 +47,7 @@ Expected<bool, std::string> write_patroni_config(const Settings& settings, const
   in.postgres_key = postgres_tls(settings).key;
   in.superuser_password = settings.superuser_password;
   in.replication_password = settings.replication_password;
-  in.pg_major = std::to_string(settings.postgres_major);
+  in.pg_major = std::to_string(major_for_creation(settings));
   in.quorum_commit = settings.synchronous != "off";
   in.strict_commit = run.strict_commit;
   in.local_reads = settings.local_reads;

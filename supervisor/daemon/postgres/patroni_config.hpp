@@ -9,8 +9,6 @@ namespace fluxpg::runtime {
 Expected<bool, std::string> write_patroni_config(const Settings& settings, const Self& self, const supervisor::RunPatroni& run);
 // True if that file tells the other nodes to reach this one's PostgreSQL by the name, and not by the address.
 bool is_reached_by_name(const Settings& settings, const std::string& name);
-// Why PostgreSQL cannot start with the data on this node: another major version wrote it. Empty if it can.
-std::string other_postgres_version(const Settings& settings);
 // One sentence if these settings cannot work; otherwise empty.
 std::string setup_fault(const Settings& settings);
 // What make-database needs to know. Empty if plain initdb can make the data.

@@ -3,6 +3,7 @@
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/postgres/patroni_config.hpp"
+#include "supervisor/daemon/postgres/upgrade/majors.hpp"
 
 namespace fluxpg::runtime {
 
@@ -36,6 +37,8 @@ void PatroniProcess::begin(const supervisor::RunPatroni& run) {
                   run.system_id_expected + ".");
   }
   if (!other_postgres_version(context_.settings).empty()) return finish();  // Probes reports it
+  const bool may_create = run.system_id_expected.empty() && on_disk.empty();
+  if (may_create && !missing_wished_version(context_.settings).empty()) return finish();  // `status` reports it
   configured_ = run;
   // A new name or address comes with new certificates, so Patroni must stop. The agent starts it again.
   const std::string before = read_file(context_.settings.patroni_config_file).value_or("");

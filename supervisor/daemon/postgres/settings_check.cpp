@@ -4,6 +4,7 @@
 
 #include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/postgres/database_setup.hpp"
+#include "supervisor/daemon/postgres/upgrade/majors.hpp"
 
 namespace fluxpg::runtime {
 
@@ -19,7 +20,7 @@ void check_postgres_settings(const Context& context) {
   const auto wanted = postgres_settings(s.postgres_settings);
   if (!wanted) return end(wanted.error());
   if (wanted->empty()) return end("");
-  std::vector<std::string> command = as_postgres(s, {s.postgres_check_program, s.postgres_bin_dir});
+  std::vector<std::string> command = as_postgres(s, {s.postgres_check_program, running_programs(s)});
   for (const auto& [name, value] : *wanted) command.push_back(name + "=" + value);
   const std::string output = s.data_dir + "/settings-check.log";
   std::error_code ignored;

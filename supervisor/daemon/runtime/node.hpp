@@ -101,7 +101,11 @@ class Node {
   void perform(const supervisor::RunSetupStep& step) { run_setup_step(context_, step); }
   void perform(const supervisor::SetMembershipAside& aside) { etcd_.handle(aside); }
   void perform(const supervisor::SetDatabaseAside& aside) { aside_.move(aside.for_good); }
-  void perform(const supervisor::DeleteOldCopy&) { aside_.delete_old_copy(); }
+  void perform(const supervisor::DeleteOldCopy& order) { order.of_old_version ? aside_.delete_old_version() : aside_.delete_old_copy(); }
+  void perform(const supervisor::RunUpgradeStep& step) { services_.perform(step); }
+  void perform(const supervisor::SaveUpgradeAttempts& save) { services_.perform(save); }
+  void perform(const supervisor::AnnounceUpgrade& news) { services_.perform(news); }
+  void perform(const supervisor::EndPooledSessions& end) { services_.perform(end); }
   void perform(const supervisor::CompareWal& compare) { services_.perform(compare); }
   void perform(const supervisor::AskForSoundCopy& ask) { services_.perform(ask); }
   void perform(const supervisor::EndQuery& end) { services_.perform(end); }

@@ -5,6 +5,8 @@
 #include "base/version.hpp"
 #include "gossip/wire/codec.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
+#include "supervisor/daemon/postgres/upgrade/formats.hpp"
+#include "supervisor/daemon/postgres/upgrade/majors.hpp"
 #include "supervisor/daemon/runtime/kept_name.hpp"
 #include "supervisor/daemon/runtime/node.hpp"
 
@@ -126,6 +128,7 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   config.damage = parts_.damage;
   config.rules = s.rules;
   config.placement = {s.primary_on, s.move_after, s.move_rest};
+  if (s.patroni_manage) config.upgrade = {wished_major(s), carried_majors(s), s.upgrade_after, read_upgrade_disk(s)};
   config.gossip = s.gossip;
   config.listing = s.listing;
   config.seed = seed;

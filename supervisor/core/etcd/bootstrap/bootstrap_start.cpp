@@ -50,7 +50,8 @@ void Bootstrap::take(const Now& now, const Observation& observed, const Founding
   if (start.plan.token == observed.state.abandoned_token && holds(Guard::kGivenUpForGood)) return;
   const auto mine = [&observed](const Founder& founder) { return founder.node == observed.self(); };
   if (std::ranges::none_of(start.plan.founders, mine)) return;
-  if (!agrees(observed.gossip.self(), promised->plan) && holds(Guard::kUnchangedSincePromise)) {
+  const gossip::NodeInfo* leader = promised->plan.database ? observed.info(promised->plan.database->node) : nullptr;
+  if (!agrees(observed.gossip.self(), promised->plan, leader) && holds(Guard::kUnchangedSincePromise)) {
     return out.warn("bootstrap round " + std::to_string(start.plan.round) +
                     " is not started here: the PostgreSQL data on this node's disk is not as it was promised");
   }

@@ -32,6 +32,10 @@ PostgresCopies copies_among(const std::vector<const NodeInfo*>& nodes) {
       result.obstacles.push_back(described(*info) + " to say how far its PostgreSQL data goes: it cannot be read, or PostgreSQL runs");
       continue;
     }
+    const auto replaces_it = [info](const NodeInfo* other) {
+      return other->data == DataState::kOnlyPostgres && succeeds(*other, info->system_id, info->timeline);
+    };
+    if (std::ranges::any_of(nodes, replaces_it)) continue;
     holders[info->system_id].push_back(described(*info));
     const bool further = !result.furthest || (place(*info) > place(*result.furthest) && holds(Guard::kFurthestLeads));
     if (further) result.furthest = DatabaseCopy{info->system_id, info->id, info->timeline, info->lsn};
@@ -47,11 +51,13 @@ PostgresCopies copies_among(const std::vector<const NodeInfo*>& nodes) {
   return result;
 }
 
-bool agrees(const NodeInfo& own, const verdict::FoundingPlan& plan) {
+bool agrees(const NodeInfo& own, const verdict::FoundingPlan& plan, const NodeInfo* leader) {
   const auto& database = plan.database;
   const bool leads = database && database->node == own.id;
   if (own.data != DataState::kOnlyPostgres) return !leads;
-  if (!database || !is_known(own) || own.system_id != database->system_id) return false;
+  if (!database || !is_known(own)) return false;
+  if (own.system_id != database->system_id)
+    return leader != nullptr && leader->system_id == database->system_id && succeeds(*leader, own.system_id, own.timeline);
   return leads ? place(own) == place(*database) : place(own) <= place(*database);
 }
 

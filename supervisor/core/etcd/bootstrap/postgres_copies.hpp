@@ -18,7 +18,7 @@ struct PostgresCopies {
 };
 
 PostgresCopies copies_among(const std::vector<const gossip::NodeInfo*>& nodes);
-// True if the node's data has not changed since it promised the plan.
-bool agrees(const gossip::NodeInfo& own, const verdict::FoundingPlan& plan);
+// True if the node's data has not changed since it promised the plan. `leader` has the copy that the plan keeps.
+bool agrees(const gossip::NodeInfo& own, const verdict::FoundingPlan& plan, const gossip::NodeInfo* leader = nullptr);
 
 }  // namespace fluxpg::supervisor

@@ -175,6 +175,14 @@ Survivor SurvivorSurvey::survivor(const Now& now, const Observation& observed, c
   if (place != postgres_.end() && now.boot - place->second.asked_at < kAnswerLasts) out.postgres = place->second.answer;
   // While Patroni is stopped, the node announces where its log ends.
   if (info.timeline != 0) out.postgres = PostgresPlace{PostgresRole::kUnknown, info.system_id, info.timeline, info.lsn};
+  // An upgrade begins with the first timeline again, so data from before it must not be compared.
+  const auto replaces_it = [&](const auto& other) {
+    return observed.alive(other.first) && succeeds(other.second.info, info.system_id, info.timeline);
+  };
+  if (succeeds(observed.gossip.self(), info.system_id, info.timeline) || std::ranges::any_of(observed.gossip.members(), replaces_it)) {
+    out.has_database = false;
+    out.postgres.reset();
+  }
   return out;
 }
 

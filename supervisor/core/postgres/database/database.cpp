@@ -8,6 +8,7 @@ namespace fluxpg::supervisor {
 
 // A Patroni that runs is told its new address.
 bool Database::may_run_patroni(const Observation& observed, Effects& out) {
+  if (patroni_is_held_) return false;
   if (!observed.host_known) return true;
   const std::string name = next_name(observed, cluster());
   if (!name.empty() && !std::exchange(takes_name_, true)) out.push(TakeName{name});

@@ -26,6 +26,8 @@ class Database {
   void take(const SetupSeen& input) { of_cluster_.setup.handle(input); }
   void take(const Now& now, const SetupStepEnded& input) { of_cluster_.setup.handle(now, input); }
 
+  // Call it before tick().
+  void hold_patroni(bool is_held) { patroni_is_held_ = is_held; }
   void tick(const Now& now, const Observation& observed, bool is_remover, Effects& out);
   TimePoint next_deadline() const { return of_cluster_.failover.next_deadline(); }
   // This node has changed its cluster.
@@ -33,6 +35,7 @@ class Database {
 
   // True if Patroni should run here, and has no key in etcd. Before the first primary has written `status`, it need not have one.
   bool patroni_is_silent(const Observation& observed) const {
+    if (patroni_is_held_) return false;
     return patroni().is_configured() && !cluster().status.empty() && !cluster().members.contains(observed.config.name);
   }
 
@@ -52,6 +55,7 @@ class Database {
   bool may_run_patroni(const Observation& observed, Effects& out);
 
   bool takes_name_ = false;
+  bool patroni_is_held_ = false;
   ClientRoutes routes_;
   OfCluster of_cluster_;
 };

@@ -16,9 +16,10 @@ constexpr Duration kFlightRests = minutes(1);
 constexpr int kMostRestartAttempts = 3;
 
 const char* activity_of(Work work) {
-  return name_of(work, {"replacing this node's unusable data", "a switchover away from the full disk",
-                        "a switchover away from the damaged pages", "a planned switchover", "handing over before the leave",
-                        "a planned restart", "a restart for the new cluster secret", "moving the primary"});
+  return name_of(work,
+                 {"replacing this node's unusable data", "a switchover away from the full disk", "a switchover away from the damaged pages",
+                  "a planned switchover", "handing over before the leave", "a planned restart", "a restart for the new cluster secret",
+                  "stopping the primary for the upgrade", "moving the primary"});
 }
 
 }  // namespace
@@ -101,6 +102,7 @@ void Maintenance::tick(const Now& now, const Observation& observed, bool leaves,
   const runtime::vitals::Report* own = judge_->view().report_of(observed.self());
   want(now, Work::kDamagedPages, own != nullptr && own->primary && own->damage_id != 0);
   want(now, Work::kLeave, leaves);
+  want(now, Work::kUpgrade, upgrade_ == UpgradeStage::kChecked);
   want_restart(now, own);
   want_move(now);
   for (const auto& [work, wish] : wishes_) {

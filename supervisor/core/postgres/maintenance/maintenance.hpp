@@ -1,4 +1,4 @@
-// Decides which node may go down. Switchovers, moves, restarts, new secrets, full disks, damage, leaves and repairs all ask here.
+// Decides which node may go down. Switchovers, restarts, upgrades, new secrets, full disks, damage, leaves and repairs all ask here.
 //
 // While there is work, a round reads the turn, Patroni's keys and the primary's standbys, and makes at most one move. The turn is taken a
 // round before the first move, and kept until the node that went down is back.
@@ -40,6 +40,10 @@ class Maintenance {
   }
   // A grant or a refusal is given once.
   LeaveAnswer answer_to_leave();
+  // Call it before tick(), with the stage of this node's own attempt.
+  void follow_upgrade(UpgradeStage stage) { upgrade_ = stage; }
+  // It is given once.
+  std::optional<UpgradeTurn> turn_for_upgrade() { return std::exchange(upgrade_turn_, std::nullopt); }
   Repair& repair() { return repair_; }
   Placement& placement() { return placement_; }
   void describe(NodeStatus& out) const;
@@ -87,6 +91,8 @@ class Maintenance {
   bool restarted_for_module_ = false;
   std::optional<OrderView> order_;
   LeaveAnswer leave_;
+  UpgradeStage upgrade_ = UpgradeStage::kNone;
+  std::optional<UpgradeTurn> upgrade_turn_;
   std::optional<Work> announced_;
   std::string move_reason_;  // of the last move to a better place
 

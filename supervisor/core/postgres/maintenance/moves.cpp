@@ -127,6 +127,16 @@ Move move_to_better_place(const Job& job, const Situation& s) {
   return hand_over(job, s);
 }
 
+Move stop_for_upgrade(const Situation& s) {
+  for (std::string missing : {absent_voter(s), late_node(s)}) {
+    if (!missing.empty()) return {MoveKind::kWait, std::move(missing)};
+  }
+  std::string second = successor(s, "", Work::kUpgrade);
+  const bool is_single = s.observed.instances == 1 && s.patroni.members.size() == 1;
+  if (second.empty() && !is_single) return {MoveKind::kWait, "a standby that may become the primary"};
+  return {MoveKind::kUpgrade, std::move(second), s.patroni.primary};
+}
+
 Move let_go(const Situation& s) {
   const std::string& self = s.observed.config.name;
   if (s.observed.postgres.role == PostgresRole::kPrimary) return {MoveKind::kWait, "this node to become a standby"};
@@ -191,10 +201,11 @@ std::string missing_for_repair(const Situation& s, bool for_pages) {
 Move next_move(Job& job, const Situation& s) {
   const bool leads = s.patroni.primary == s.observed.config.name;
   if (job.work == Work::kLeave && !job.begun() && !leads) return let_go(s);
-  const bool moves_itself = flees(job.work) || job.work == Work::kPlacement;
+  const bool moves_itself = flees(job.work) || job.work == Work::kPlacement || job.work == Work::kUpgrade;
   if (moves_itself && !job.begun() && !leads) return {MoveKind::kWait, "Patroni's leader key"};
   if (!s.primary_runs() && !(job.despite_unwell && !job.begun()))
     return {MoveKind::kWait, s.patroni.primary.empty() ? "a primary" : s.patroni.primary + " to run as the primary"};
+  if (job.work == Work::kUpgrade) return stop_for_upgrade(s);
   if (job.work == Work::kRestart) return restart_next(job, s);
   if (job.work == Work::kPlacement && !job.begun()) return move_to_better_place(job, s);
   return job.work == Work::kSecret && !job.begun() ? change_secret(job, s) : hand_over(job, s);

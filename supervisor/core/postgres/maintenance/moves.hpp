@@ -58,10 +58,28 @@ struct Job {
 
 struct Move {
   // From kSwitchOver on, `node` goes down.
-  enum class Kind : std::uint8_t { kWait, kWaitForSuccessor, kDone, kFail, kSwitchOver, kRestart, kRestartPrograms, kLetGo, kRepair } kind;
-  std::string text = {};  // what it waits for, or why it ends; of a switchover: the successor
+  enum class Kind : std::uint8_t {
+    kWait,
+    kWaitForSuccessor,
+    kDone,
+    kFail,
+    kSwitchOver,
+    kRestart,
+    kRestartPrograms,
+    kLetGo,
+    kRepair,
+    kUpgrade
+  } kind;
+  std::string text = {};  // what it waits for, or why it ends; of a switchover or an upgrade: the chosen standby
   std::string node = {};
   bool operator==(const Move&) const = default;
+};
+
+// Lets the primary stop for a major upgrade.
+struct UpgradeTurn {
+  etcd::LeaseId lease;
+  record::PatroniCluster patroni;  // as it was when the turn was written
+  std::string second;              // the standby that gets the first copy; empty: the cluster has one node
 };
 
 // Not for a repair. Leaves the next restart at the front of `job.restarts`.

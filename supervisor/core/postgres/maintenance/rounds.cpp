@@ -81,6 +81,8 @@ void Maintenance::take(const Now& now, const Observation& observed, const Postgr
 void Maintenance::await_return(const Now& now, const Situation& situation) {
   // The primary's answer must be younger than the end of the move.
   if (told_ || round_began_ < moves_from_) return;
+  // Patroni's leader key has the turn's lease meanwhile.
+  if (upgrade_ >= UpgradeStage::kNotes) return;
   const bool gone_for_good = turn_.is_for(Work::kLeave) && situation.observed.state.left();
   const bool over = turn_.is_for(Work::kRepair) ? !repair_.goes_on(now, situation.observed)
                                                 : situation.is_ready(down_) || gone_for_good || now.boot >= gives_up_at_;
@@ -171,6 +173,7 @@ void Maintenance::make_move(const Now& now, const Observation& observed, Effects
     leave_.granted = move.kind == Move::Kind::kLetGo;
     if (move.kind == Move::Kind::kRepair) repair_.act(now, observed, out);
     if (move.kind == Move::Kind::kRestartPrograms) out.push(RestartPrograms{});
+    if (move.kind == Move::Kind::kUpgrade) upgrade_turn_ = {turn_.lease(), patroni_, move.text};
     wishes_.erase(job.work);
     jobs_.erase(choice_.work);
     return;

@@ -14,6 +14,7 @@ constexpr Duration kFirstRepairDelay = seconds(30);
 constexpr std::ptrdiff_t kMostDoublings = 10;
 constexpr Duration kVouchedLately = seconds(25);     // each voter is asked every 10 s
 constexpr Duration kFailureCountsFor = seconds(30);  // a standby may take sessions between two failures at the same record
+constexpr Duration kOldVersionStays = std::chrono::hours(7 * 24);
 constexpr double kReplayIsLateSeconds = 30;
 
 bool majority_is_healthy(const Now& now, const Observation& observed, bool own_vote_counts) {
@@ -52,6 +53,8 @@ Duration repair_delay(WallPoint now, const std::vector<WallPoint>& repairs) {
   return std::max(Duration::zero(), last + kFirstRepairDelay * (1 << std::min(count - 1, kMostDoublings)) - now);
 }
 
+void Repair::rest(const Now& now) { rests_until_ = now.boot + kActionTakes; }
+
 bool Repair::take(const DataSeen& seen) { return std::exchange(seen_, seen) != seen; }
 
 // Empty: there is none, or first aid may still help.
@@ -68,12 +71,14 @@ void Repair::look(const Now& now, const Observation& observed, bool patroni_is_s
   streams_ = own != nullptr && own->streams;
   const bool is_old = seen_.old_copy && seen_.database_works && now.wall - *seen_.old_copy > kRepairsCountFor;
   old_copy_must_go_ = is_old || (seen_.old_copy && seen_.short_of_room);
+  const Duration stays = holds(Guard::kOldVersionStaysAWeek) ? kOldVersionStays : kRepairsCountFor;
+  old_version_must_go_ = seen_.old_version && (seen_.short_of_room || (seen_.database_works && now.wall - *seen_.old_version > stays));
   // What PostgreSQL says of itself is one fact. The second is that two other programs get no session.
   const bool is_unusable = own != nullptr && !own->fit && observed.postgres.role == PostgresRole::kUnknown;
   if (is_unusable || !holds(Guard::kFailureIsSeen)) failure_counts_until_ = now.boot + kFailureCountsFor;
   const bool is_late =
       own != nullptr && !own->stopped.empty() && view_->vitals_of(observed.self())->lag_seconds.value_or(0) > kReplayIsLateSeconds;
-  if (now.boot >= acts_until_ && observed.config.damage.empty())
+  if (now.boot >= std::max(acts_until_, rests_until_) && observed.config.damage.empty())
     aid_.tick(now, observed, {seen_, own, patroni_is_silent, now.boot < failure_counts_until_, is_late}, out);
   ladder_.tick(now, observed, {seen_, own, view_->primary(), lasting_damage(now)}, out);
   const bool gives_up = !aid_.gave_up_on().empty() && seen_.database.damage.empty();
@@ -155,7 +160,7 @@ std::string Repair::missing_source(Job job, const Observation& observed, const r
 
 // A job that must wait does not hold up the others.
 bool Repair::is_due(const Now& now, const Observation& observed) {
-  if (now.boot < acts_until_) return false;
+  if (now.boot < std::max(acts_until_, rests_until_)) return false;
   job_ = Job::kNone;
   for (const Job job : {Job::kMembership, Job::kFrozen, Job::kStuck, Job::kRewind, Job::kDatabase, Job::kPages}) {
     if (cause(job, now, observed).empty() || has_not_helped(job, observed)) continue;
@@ -200,7 +205,7 @@ bool Repair::goes_on(const Now& now, const Observation& observed) const {
 
 void Repair::delete_old_copy(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) const {
   if (old_copy_must_go() && obstacle(Job::kOldCopy, now, observed).empty() && missing_source(Job::kOldCopy, observed, patroni).empty())
-    out.push(DeleteOldCopy{});
+    out.push(DeleteOldCopy{.of_old_version = !old_copy_must_go_});
 }
 
 }  // namespace fluxpg::supervisor

@@ -24,8 +24,10 @@ class Repair {
   bool take(const DataSeen& seen);  // true if it is news
   void take(const Now& now, const ReplicaSeen& seen) { ladder_.take(now, seen); }
 
+  // PostgreSQL is down on purpose, so what it shows now and in the next seconds needs no remedy.
+  void rest(const Now& now);
   void look(const Now& now, const Observation& observed, bool patroni_is_silent, Effects& out);
-  bool needs_sound_copy() const { return job_ == Job::kRewind || job_ == Job::kDatabase || old_copy_must_go_; }
+  bool needs_sound_copy() const { return job_ == Job::kRewind || job_ == Job::kDatabase || old_copy_must_go(); }
   // What only an operator can mend; empty: nothing.
   const std::string& needs_operator() const { return needs_operator_; }
   const Ladder& ladder() const { return ladder_; }
@@ -48,7 +50,7 @@ class Repair {
   bool keeps_etcd_down(const Now& now) const { return job_ == Job::kMembership && now.boot < acts_until_; }
 
   // Deleting an old copy takes no node down, so it needs no turn. The clone may need its room.
-  bool old_copy_must_go() const { return old_copy_must_go_; }
+  bool old_copy_must_go() const { return old_copy_must_go_ || old_version_must_go_; }
   void delete_old_copy(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) const;
 
  private:
@@ -73,6 +75,8 @@ class Repair {
   std::string needs_operator_;
   Job job_ = Job::kNone;
   Job done_ = Job::kNone;
+  bool old_version_must_go_ = false;
+  TimePoint rests_until_{};
   TimePoint acts_until_{};
 };
 

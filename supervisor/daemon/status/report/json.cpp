@@ -156,6 +156,9 @@ std::string status_json(const NodeStatus& s) {
   Json json = overview(s);
   if (s.writable) json["writable"] = *s.writable;
   json["version"] = s.version;
+  if (s.postgres_major != 0) json["postgres_version"] = s.postgres_major;
+  if (s.upgrade) json["upgrade"] = {{"to", s.upgrade->to}, {"stage", to_text(s.upgrade->stage)}};
+  if (s.upgrade && !s.upgrade->second.empty()) json["upgrade"]["second"] = s.upgrade->second;
   for (const char* list : {"problems", "conditions"}) json[list] = Json::array();
   for (const auto* list : {&s.problems, &s.warnings}) {
     for (const supervisor::Problem& problem : *list) {

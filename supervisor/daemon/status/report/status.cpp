@@ -128,7 +128,8 @@ std::string database(const NodeStatus& s, const TextOptions& options) {
     const std::string round_trip = v.primary ? "-" : row.round_trip_ms ? std::to_string(*row.round_trip_ms) + " ms" : "?";
     table.add({row.name, service(v), lag, amount(v.free_bytes) + (v.disk_full ? ", FULL" : ""), round_trip, local_reads(row)});
   }
-  return measured ? heading("\nDatabase", options) + table.text(options) : "";
+  const std::string major = s.postgres_major == 0 ? "" : " (PostgreSQL " + std::to_string(s.postgres_major) + ")";
+  return measured ? heading("\nDatabase" + major, options) + table.text(options) : "";
 }
 
 // Empty unless the running nodes differ.

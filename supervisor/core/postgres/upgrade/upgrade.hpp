@@ -1,0 +1,72 @@
+// Takes this node through a major upgrade of PostgreSQL: see docs/internals/protocols/upgrade.md.
+//
+// The new version is made in a folder beside the data. What a node does with both follows from its disk, and from the database that
+// Patroni's key `initialize` names. So it does the same after any crash.
+#pragma once
+
+#include "base/spell.hpp"
+#include "supervisor/core/postgres/upgrade/attempt.hpp"
+
+namespace fluxpg::supervisor {
+
+class Upgrade {
+ public:
+  // `vitals` must outlive this object.
+  Upgrade(const UpgradeSettings& settings, const runtime::vitals::ClusterView& vitals) : vitals_(&vitals) { shop_.disk = settings.disk; }
+  Upgrade(const Upgrade&) = delete;
+  Upgrade& operator=(const Upgrade&) = delete;
+
+  // These two return true if it is news.
+  bool take(const UpgradeDiskSeen& seen) { return std::exchange(shop_.disk, seen) != seen; }
+  bool take(const UpgradeHeard& heard) { return shop_.reports.take(heard); }
+  void take(const UpgradeOrdered& order);
+  void take(const Now& now, const Observation& observed, const UpgradeStepEnded& ended, Effects& out);
+  void take(const Now& now, const Observation& observed, UpgradeTurn turn, Effects& out) {
+    attempt_.take(now, observed, std::move(turn), out);
+  }
+  void take(UpgradeWrite write, const EtcdReply& reply, Effects& out);
+  void tick(const Now& now, const Observation& observed, const record::PatroniCluster& cluster, Effects& out);
+  void forget_cluster();
+
+  UpgradeStage own_stage() const { return attempt_.stage(); }
+  // True while some primary is down for an upgrade. It is not sick then, and no node needs a repair.
+  bool pauses_cluster() const { return shop_.reports.stage() >= UpgradeStage::kStops; }
+  // True if Patroni must not start here.
+  bool holds_patroni(const Observation& observed) const;
+  // True once, when `initialize` has probably changed.
+  bool doubts_database() { return std::exchange(doubts_database_, false); }
+
+  // upgrade_status.cpp
+  void describe(const Now& now, const Observation& observed, const record::PatroniCluster& cluster, NodeStatus& out) const;
+
+ private:
+  void follow_database(const Observation& observed, Effects& out);
+  void keep_attempts(const Now& now, const Observation& observed, Effects& out);
+  void tend_data(const Now& now, const Observation& observed, Effects& out);
+  bool is_second(const Observation& observed) const;
+  bool work_is_needed(const Observation& observed) const;
+  void call_off(const Observation& observed, Effects& out);
+  void fetch(const Observation& observed, Effects& out);
+  bool is_outdated(const Observation& observed) const;
+  void retire(const Now& now, const Observation& observed, Effects& out);
+  void announce(const Now& now, const Observation& observed, Effects& out);
+
+  const runtime::vitals::ClusterView* vitals_;
+  Workshop shop_;
+  UpgradeAttempt attempt_{shop_, *vitals_};
+  UpgradeReport announced_;
+  UpgradeStage heard_stage_ = UpgradeStage::kNone;
+  bool doubts_database_ = false;
+  Spell works_;
+  Spell unwanted_;  // no node asks for an upgrade
+  Spell stopped_;   // Patroni
+
+  UpgradeAttempts saving_;
+  TimePoint saves_again_at_{};
+  std::uint32_t fetched_for_ = 0;  // the number of an attempt
+  bool calls_off_ = false;         // that transaction is on its way
+  TimePoint rests_until_{};
+  std::string trouble_;  // why the last switch, discard or retire has failed
+};
+
+}  // namespace fluxpg::supervisor
