@@ -2,7 +2,9 @@
 # or HAProxy alone.
 # Built from the repository's root: docker/build, or docker build -f docker/Dockerfile .
 ARG BASE=debian:trixie-slim
+# The major of PostgreSQL for new clusters, and all majors that the image carries, separated by blanks or commas.
 ARG PG_MAJOR=17
+ARG PG_MAJORS=${PG_MAJOR}
 
 FROM ${BASE} AS tools
 COPY docker/image/add-packages docker/build-packages /usr/local/sbin/
@@ -12,8 +14,7 @@ RUN printf 'path-exclude=%s\n' '/usr/include/boost/*/*' '/usr/share/cmake-*/Help
       > /etc/dpkg/dpkg.cfg.d/unused && xargs -a /usr/local/sbin/build-packages add-packages libkrb5-dev liblua5.4-dev \
       libevent-dev make patch xz-utils
 COPY base/cmake/fetch-postgres-headers /usr/local/sbin/
-ARG PG_MAJOR
-RUN fetch-postgres-headers ${PG_MAJOR} /headers
+RUN fetch-postgres-headers newest /headers
 WORKDIR /source
 
 FROM tools AS pool
@@ -22,15 +23,6 @@ ARG PGBOUNCER_SOURCE=
 COPY database/guards.h database/messages.h /usr/local/src/database/
 COPY database/pool /usr/local/src/database/pool/
 RUN /usr/local/src/database/pool/build "$PGBOUNCER_SOURCE"
-
-FROM tools AS module
-ARG PG_MAJOR
-COPY base base/
-COPY database database/
-COPY docker/image docker/image/
-RUN cmake -S docker/image -B /files -G Ninja -DPG_MAJOR=${PG_MAJOR} -DPOSTGRES_HEADERS=/headers && cmake --build /files \
-    && DESTDIR=/image cmake --install /files --component image \
-    && sed -n 's/^#define PG_VERSION "\(.*\)"$/\1/p' /headers/pg_config.h > database/extension/headers-version
 
 FROM tools AS build
 COPY CMakeLists.txt ./
@@ -49,9 +41,32 @@ COPY CMakeLists.txt .gi[t] .git/
 ARG FLUXPG_COMMIT=
 RUN base/cmake/compile-image
 
+# Docker repeats each step after an argument that has changed. So the expensive stages read these lists instead of the arguments.
+FROM ${BASE} AS majors
+COPY docker/majors/divide /
+ARG PG_MAJOR
+ARG PG_MAJORS
+RUN /divide "$PG_MAJORS" "$PG_MAJOR" /majors
+
+FROM ${BASE} AS compiled
+COPY docker/image/add-packages docker/majors/mirror docker/majors/fetch-source docker/majors/compile-postgres /usr/local/sbin/
+COPY --from=majors /majors/compiled /majors
+RUN xargs -r -n 1 -a /majors compile-postgres
+COPY docker/majors/compile-pgvector docker/majors/collect /usr/local/sbin/
+RUN xargs -r -n 1 -a /majors compile-pgvector && mkdir -p /compiled/usr/include && xargs -r -n 1 -a /majors collect /compiled
+
+FROM tools AS module
+COPY --from=compiled /compiled/usr/include /usr/include/
+COPY --from=majors /majors /majors/
+COPY docker/majors/compile-modules /usr/local/sbin/
+COPY base base/
+COPY database database/
+COPY docker/image docker/image/
+RUN compile-modules $(cat /majors/*)
+
 FROM ${BASE} AS runtime
 COPY docker/image/add-packages /usr/local/sbin/
-ARG PG_MAJOR
+COPY --from=majors /majors/packaged /usr/local/src/packaged-majors
 # Fixed user ids: the volumes outlive the image. No service may start, and no default cluster may appear, while packages install.
 RUN groupadd -r -g 999 postgres && useradd -r -u 999 -g postgres -d /var/lib/postgresql -s /bin/bash postgres \
     && groupadd -r -g 998 etcd && useradd -r -u 998 -g etcd -d /var/lib/etcd -s /usr/sbin/nologin etcd \
@@ -59,7 +74,8 @@ RUN groupadd -r -g 999 postgres && useradd -r -u 999 -g postgres -d /var/lib/pos
     && printf '#!/bin/sh\nexit 101\n' > /usr/sbin/policy-rc.d && chmod 755 /usr/sbin/policy-rc.d \
     && mkdir -p /etc/postgresql-common && echo 'create_main_cluster = false' > /etc/postgresql-common/createcluster.conf \
     && add-packages \
-      postgresql-${PG_MAJOR} postgresql-${PG_MAJOR}-pgvector etcd-server etcd-client patroni python3-etcd haproxy supervisor ca-certificates patch \
+      $(sed 's/.*/postgresql-& postgresql-&-pgvector/' /usr/local/src/packaged-majors) postgresql-common '^libicu[0-9]+$' libxslt1.1 \
+      etcd-server etcd-client patroni python3-etcd haproxy supervisor ca-certificates patch \
       pgbackrest python3-crc32c jq locales tzdata-legacy \
       libcurl4 libzmq5 '^lib(cpp-httplib|fmt|prometheus-cpp-core|tinyxml2-|yaml-cpp)[0-9.]+$' '^libevent-[0-9.]+-[0-9t]+$' \
     && localedef -i en_US -f UTF-8 -A /usr/share/locale/locale.alias en_US.UTF-8
@@ -70,20 +86,21 @@ RUN /usr/local/src/patroni/choose "$PATRONI_DEB" && rm -f /etc/patroni/dcs.yml
 # More Debian packages, separated by blanks or commas, such as "postgresql-17-postgis-3 postgresql-17-cron".
 ARG EXTRA_PACKAGES=
 RUN echo "$EXTRA_PACKAGES" | tr , ' ' | xargs -r add-packages
-# The owner of a database may create pgvector in it, as each restore of its dump does.
-RUN echo 'trusted = true' >> /usr/share/postgresql/${PG_MAJOR}/extension/vector.control
 RUN install -d /etc/etcd /etc/patroni /etc/fluxpg /docker-entrypoint-initdb.d && install -d -m 0700 /run/fluxpg
 COPY docker/image/supervisord.patch /usr/local/src/
 RUN patch --batch --forward --fuzz=0 --no-backup-if-mismatch -d /usr/lib/python3/dist-packages -p1 < /usr/local/src/supervisord.patch
 # For the files of the first set-up.
 RUN add-packages xz-utils zstd
-ENV LANG=C.UTF-8 PG_MAJOR=${PG_MAJOR} PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml
+ENV LANG=C.UTF-8 PATRONICTL_CONFIG_FILE=/etc/patroni/patroni.yml
 VOLUME ["/var/lib/postgresql/data", "/var/lib/etcd"]
 EXPOSE 5432 5433 5434 6432 8008 2379 2380 7946
 HEALTHCHECK --interval=10s --timeout=5s --start-period=2m CMD ["/usr/local/bin/healthy"]
 CMD ["/usr/local/bin/entrypoint"]
 
 FROM runtime AS files
+COPY --from=compiled /compiled/ /
+# The owner of a database may create pgvector in it, as each restore of its dump does.
+RUN sed -i -e '$a trusted = true' -e '/^trusted/d' /usr/share/postgresql/*/extension/vector.control
 COPY --from=module /image/ /
 COPY database/patroni/install database/patroni/openssl.cnf /usr/local/src/patroni/
 COPY database/patroni/patches /usr/local/src/patroni/patches/
@@ -93,11 +110,12 @@ RUN /usr/local/src/patroni/install
 FROM files AS checks
 COPY tests/patroni /tests/
 RUN /usr/local/src/patroni/install /tests
-COPY --from=module /source/database/extension/check-headers /source/database/extension/headers-version /
-RUN /check-headers /usr/lib/postgresql/${PG_MAJOR}/bin/postgres /headers-version
+COPY --from=module /source/database/extension/check-headers /
+COPY --from=module /versions /versions/
+RUN ls /versions | xargs -I {} /check-headers /usr/lib/postgresql/{}/bin/postgres /versions/{}
 
 FROM files AS database
-COPY --from=checks /headers-version /usr/local/src/module/
+COPY --from=checks /versions /usr/local/src/module/
 COPY --from=pool /pgbouncer/pgbouncer /usr/sbin/
 COPY --from=pool /pgbouncer/debian/copyright /usr/share/doc/pgbouncer/
 
@@ -105,6 +123,9 @@ FROM database
 COPY --from=build /programs/ /usr/local/bin/
 # Fails if the packages above lack a library of the programs, or PostgreSQL a function that the module calls.
 RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version && pgbouncer --version \
-    && LD_BIND_NOW=1 /usr/lib/postgresql/${PG_MAJOR}/bin/postgres-with-module --version
+    && ls /usr/lib/postgresql/*/bin/postgres-with-module | xargs -I {} env LD_BIND_NOW=1 {} --version \
+    && ! ldd /usr/lib/postgresql/*/bin/psql /usr/lib/postgresql/*/lib/*.so | grep 'not found'
+ARG PG_MAJOR
+ENV PG_MAJOR=${PG_MAJOR}
 ARG FLUXPG_COMMIT=
 LABEL org.opencontainers.image.title=fluxpg org.opencontainers.image.version=0.4.0 org.opencontainers.image.revision="${FLUXPG_COMMIT}"

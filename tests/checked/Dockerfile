@@ -1,18 +1,14 @@
-# The variants of the image that images.py builds. It passes the image, and two stages of docker/Dockerfile.
+# The variants of the image that images.py builds. It passes the image, and three stages of docker/Dockerfile.
 ARG IMAGE
 ARG TOOLS
 ARG POOL
+ARG MODULE
 
 FROM ${POOL} AS pool
 RUN cd /pgbouncer && make --quiet clean && make --quiet -j "$(nproc)" pgbouncer CPPFLAGS='-DCASSERT -DFLUXPG_MUTANTS'
 
-FROM ${TOOLS} AS module
-ARG PG_MAJOR
-COPY base base/
-COPY database database/
-COPY docker/image docker/image/
-RUN CFLAGS=-DFLUXPG_MUTANTS cmake -S docker/image -B /files -G Ninja -DPG_MAJOR=${PG_MAJOR} -DPOSTGRES_HEADERS=/headers \
-    && cmake --build /files --target fluxpg
+FROM ${MODULE} AS module
+RUN cmake -DCMAKE_C_FLAGS=-DFLUXPG_MUTANTS /files && cmake --build /files --target fluxpg
 
 FROM ${IMAGE} AS mutants
 COPY --from=module /files/database/fluxpg.so /usr/lib/postgresql/${PG_MAJOR}/lib/
@@ -25,14 +21,16 @@ RUN sed -i 's/exec env -i/& FLUXPG_MUTANT=$FLUXPG_MUTANT/' /etc/supervisor/super
 FROM ${TOOLS} AS server
 ARG PG_MAJOR
 ARG VERSION
+COPY docker/majors/fetch-source docker/majors/mirror /usr/local/sbin/
 RUN sed -i 's/^Types: deb$/Types: deb deb-src/' /etc/apt/sources.list.d/*.sources 2> /dev/null || sed -i 'p; s/^deb /deb-src /' /etc/apt/sources.list
 RUN add-packages bison bzip2 dpkg-dev flex libicu-dev liblz4-dev libxml2-dev libzstd-dev zlib1g-dev \
     && apt-get update -qq -o Acquire::Languages=none && mkdir /server && cd /server \
-    && apt-get source -qq -o APT::Sandbox::User=root postgresql-${PG_MAJOR}=${VERSION} && cd postgresql-*/ \
+    && source=postgresql-${PG_MAJOR}=${VERSION%+b*} \
+    && { apt-get source -qq -o APT::Sandbox::User=root $source || fetch-source $source /server/postgresql-next; } && cd postgresql-*/ \
     && ./configure --quiet --enable-cassert --with-openssl --with-libxml --with-lz4 --with-zstd --without-readline \
       --with-system-tzdata=/usr/share/zoneinfo --prefix=/usr --sysconfdir=/etc/postgresql-common --includedir=/usr/include/postgresql \
       --bindir=/usr/lib/postgresql/${PG_MAJOR}/bin --datadir=/usr/share/postgresql/${PG_MAJOR} \
-      --with-extra-version="$(sed -n 's/^#define PG_VERSION "[0-9.]*\(.*\)"$/\1/p' /headers/pg_config.h)" CFLAGS=-Og \
+      --with-extra-version=" (Debian ${VERSION})" CFLAGS=-Og \
     && make --quiet -C src/backend generated-headers \
     && for part in port common backend; do make --quiet -j "$(nproc)" -C src/$part || exit; done \
     && make --quiet -C src/include install DESTDIR=/checked && cp src/backend/postgres /checked && rm -rf /server

@@ -7,21 +7,20 @@ import subprocess
 import sys
 
 from cluster import ROOT
+from stages import major_of, stage
 from waiting import run
 
 HERE = pathlib.Path(__file__).resolve().parent
-
-
-def stage(name):
-    return run("docker", "build", "-q", "-f", "docker/Dockerfile", f"--target={name}", ".", cwd=ROOT, timeout=3600).stdout.strip()
 
 
 def variant(image, target):
     """`target` is a stage of the Dockerfile in this folder. Returns the id of its image."""
     with open(__file__) as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        version = run("docker", "run", "--rm", image, "sh", "-c", "dpkg-query -W -f '${source:Version}' postgresql-$PG_MAJOR").stdout
-        arguments = {"IMAGE": image, "TOOLS": stage("tools"), "POOL": stage("pool"), "VERSION": version, "PG_MAJOR": version.split(".")[0]}
+        major = major_of(image)
+        version = run("docker", "run", "--rm", image, "cat", f"/usr/local/src/module/{major}").stdout  # 17.12 (Debian 17.12-1)
+        arguments = {"IMAGE": image, "TOOLS": stage("tools"), "POOL": stage("pool"), "MODULE": stage("module", major),
+                     "VERSION": version.split()[-1].rstrip(")"), "PG_MAJOR": major}
         return run("docker", "build", "-q", "-t", f"fluxpg-test:{target}", f"--target={target}", "-f", HERE / "Dockerfile",
                    *(f"--build-arg={name}={value}" for name, value in arguments.items()), ".", cwd=ROOT, timeout=3600).stdout.strip()
 

@@ -7,10 +7,11 @@ import re
 import shutil
 import signal
 import threading
+import zlib
 
 import pytest
 
-from applications import APP_VARIABLES, make_table
+from applications import APP_VARIABLES, build_image, make_table
 from cluster import QUICK_REPAIRS, ROOT, Cluster
 from prepared import Prepared
 from waiting import run
@@ -39,6 +40,24 @@ def image():
         fcntl.flock(lock, fcntl.LOCK_EX)
         run("tests/harness/image", cwd=ROOT, timeout=3600)
     return "fluxpg:latest"
+
+
+@pytest.fixture(scope="session")
+def both_majors():
+    """An image with PostgreSQL 17 and 18, whose default is 17: the one that FLUXPG_BOTH_IMAGE names, or one from this checkout."""
+    if name := os.environ.get("FLUXPG_BOTH_IMAGE"):
+        return name
+    name = f"fluxpg-test:both-{zlib.crc32(bytes(ROOT)):x}"  # another checkout's build must not take the name
+    with open(ROOT / "docker/Dockerfile") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        run("docker/build", "-t", name, "--build-arg=PG_MAJORS=17 18", cwd=ROOT, timeout=3600)
+    return name
+
+
+@pytest.fixture(scope="session")
+def image_of_18(both_majors):
+    """The same with 18 as its default."""
+    return build_image(f"fluxpg-test:18-{zlib.crc32(both_majors.encode()):x}", both_majors, "ENV PG_MAJOR=18")
 
 
 @pytest.fixture
@@ -126,7 +145,7 @@ def share_cluster(request, image, logs, kept_cluster):
             kept_cluster.popitem()[1].close()
 
     def share(nodes=3, set_up=None, **options):
-        key = repr((nodes, set_up, options))
+        key = repr((image, nodes, set_up, options))
         if key not in kept_cluster:
             close()
             cluster = kept_cluster[key] = Cluster(image, **options)

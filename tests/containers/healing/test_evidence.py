@@ -80,7 +80,7 @@ def test_no_client_makes_evidence(make_cluster):
                 "CREATE OPERATOR + (FUNCTION = next_byte, LEFTARG = pg_lsn, RIGHTARG = int)")
     # As if it had far to go before it is consistent: it replays, and takes no session.
     recovers.sql("ALTER SYSTEM SET hot_standby = off")
-    recovers.exec("sed", "-i", 's/"$@"/"$@" -c hot_standby=off/', "/usr/lib/postgresql/17/bin/postgres-with-module")
+    recovers.exec("sh", "-c", """sed -i 's/"$@"/"$@" -c hot_standby=off/' /usr/lib/postgresql/$PG_MAJOR/bin/postgres-with-module""")
     recovers.exec("pg_ctl", "stop", "-D", PGDATA, user="postgres")
     wait_until("it recovers", lambda: "not accepting connections" in recovers.exec("psql", "-Upostgres", check=False).stderr)
     postmasters = [node.exec("head", "-1", f"{PGDATA}/postmaster.pid").stdout for node in cluster.nodes]
@@ -105,7 +105,7 @@ def test_small_faults_get_small_remedies(quickly_repaired):
     started = {node: node.sql(STARTED) for node in cluster.nodes}
 
     a.exec("patronictl", "pause", "--wait")
-    a.exec("sh", "-c", f"pg_ctl stop -D {PGDATA}; /usr/lib/postgresql/17/bin/pg_ctl start -D {PGDATA} -l /tmp/log", user="postgres")
+    a.exec("sh", "-c", f"pg_ctl stop -D {PGDATA}; /usr/lib/postgresql/$PG_MAJOR/bin/pg_ctl start -D {PGDATA} -l /tmp/log", user="postgres")
     wait_for_condition(primary, "module-missing", a.name)
     a.exec("patronictl", "resume", "--wait")
     wait_until("it has the module", lambda: a.sql("SELECT current_setting('fluxpg.changes', true)"))

@@ -63,7 +63,7 @@ def test_build_refuses_the_headers_of_another_package():
 
 def test_module_refuses_another_major_version(image, tmp_path):
     shutil.copytree(ROOT / "database/extension", tmp_path / "module")
-    module = compile_module(tmp_path, r"sed -i -E '/define PG_MAJORVERSION(_NUM)? /s/17/16/' /headers/pg_config.h")
+    module = compile_module(image, tmp_path, r"sed -i -E '/define PG_MAJORVERSION(_NUM)? /s/[0-9]+/16/' /headers/pg_config.h")
     with running(image, module, kind=Container) as box:
         box.shell("initdb -N old")
         assert "built for PostgreSQL 16" in box.shell("timeout 60 postgres-with-module -D old 2>&1 || test $? = 1")
@@ -198,7 +198,7 @@ void _PG_init(void) {
 def test_extension_neither_hides_nor_forges_testimony(image, tmp_path):
     shutil.copytree(ROOT / "database/extension", tmp_path / "module")
     (tmp_path / "rude.c").write_text(RUDE)
-    compile_module(tmp_path, "gcc -shared -fPIC -D_GNU_SOURCE -isystem /headers rude.c -o rude.so")
+    compile_module(image, tmp_path, "gcc -shared -fPIC -D_GNU_SOURCE -isystem /headers rude.c -o rude.so")
     with running(image, f"--volume={tmp_path}/rude.so:/rude.so", kind=Container) as box:
         box.shell("initdb -N old; echo \"shared_preload_libraries = '/rude.so'\" >> old/postgresql.conf")
         box.start("old")

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from cluster import ROOT
+from stages import major_of, stage
 from waiting import run, wait_until
 
 PORTS = {"old": 5501, "new": 5502, "standby": 5503}
@@ -87,12 +87,12 @@ def servers(image):
         yield made
 
 
-def compile_module(folder, before=":"):
+def compile_module(image, folder, before=":"):
     """Compiles folder/module as the Dockerfile does, after the command `before`. Returns the option that puts it into a container."""
-    compiler = run("docker", "build", "-q", "-f", "docker/Dockerfile", "--target=module", ".", cwd=ROOT, timeout=3600).stdout.strip()
+    compiler = stage("module", major_of(image))
     run("docker", "run", "--rm", f"--volume={folder}:/mutant", f"--volume={folder}/module:/source/database/extension", "--workdir=/mutant",
         compiler, "sh", "-ec", f"{before}; cmake --build /files --clean-first --target fluxpg; cp /files/database/fluxpg.so .")
-    return f"--volume={folder}/fluxpg.so:/usr/lib/postgresql/17/lib/fluxpg.so"
+    return f"--volume={folder}/fluxpg.so:/usr/lib/postgresql/{major_of(image)}/lib/fluxpg.so"
 
 
 @pytest.mark.parametrize("behind", [False, True])
