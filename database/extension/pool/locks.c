@@ -9,11 +9,8 @@
 #include "storage/lmgr.h"
 #include "storage/proc.h"
 
+#include "database/extension/common/majors.h"
 #include "database/extension/pool/locks.h"
-
-#if PG_VERSION_NUM >= 180000
-#define FP_LOCK_SLOTS_PER_BACKEND FastPathLockSlotsPerBackend()
-#endif
 
 static bool has_weak_lock(Oid relation, LOCKMASK modes) {
   for (LOCKMODE mode = AccessShareLock; mode <= RowExclusiveLock; mode++) {
@@ -26,7 +23,8 @@ static bool has_weak_lock(Oid relation, LOCKMASK modes) {
 // The first few weak locks of a session are only noted in its PGPROC. A slot there keeps its
 // relation after the lock is released.
 static List* append_fast_locks(List* relations, LOCKMASK modes) {
-  for (int i = 0; i < FP_LOCK_SLOTS_PER_BACKEND; i++) {
+  const int slots = count_fast_lock_slots();
+  for (int i = 0; i < slots; i++) {
     const Oid relation = MyProc->fpRelId[i];
     if (relation >= FirstNormalObjectId && has_weak_lock(relation, modes))
       relations = lappend_oid(relations, relation);

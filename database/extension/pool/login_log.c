@@ -4,12 +4,11 @@
 
 #include "libpq/libpq-be.h"
 #include "miscadmin.h"
-#include "postmaster/postmaster.h"
-#include "utils/builtins.h"
 #include "utils/conffiles.h"
 #include "utils/guc.h"
 #include "utils/timestamp.h"
 
+#include "database/extension/common/majors.h"
 #include "database/extension/pool/login_log.h"
 
 static bool is_on_in_files(void) {
@@ -22,7 +21,7 @@ static bool is_on_in_files(void) {
   bool is_on = false;
   for (; line != NULL; line = line->next) {
     if (line->name != NULL && pg_strcasecmp(line->name, "log_connections") == 0)
-      parse_bool(line->value, &is_on);
+      is_on = value_logs_logins(line->value);
   }
   return is_on;
 }
@@ -32,7 +31,7 @@ static bool logs_connections(void) {
   static TimestampTz read_after_reload;
   static bool is_on;
   if (PgReloadTime < MyStartTimestamp)
-    return Log_connections;
+    return session_logs_logins();
   if (read_after_reload != PgReloadTime) {
     read_after_reload = PgReloadTime;
     is_on = is_on_in_files();

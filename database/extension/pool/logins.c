@@ -31,6 +31,7 @@
 #include "utils/wait_event.h"
 
 #include "database/extension/common/hooks.h"
+#include "database/extension/common/majors.h"
 #include "database/extension/pool/logins.h"
 #include "database/extension/pool/slots.h"
 #include "database/guards.h"
@@ -155,11 +156,7 @@ static void check_database(HeapTuple row, Oid role) {
 // PostgreSQL leaves background workers out of each CONNECTION LIMIT, and uses this mark for nothing
 // else.
 static void count_as_connection(bool counts) {
-#if PG_VERSION_NUM >= 180000
-  MyProc->isRegularBackend = counts;
-#else
-  MyProc->isBackgroundWorker = !counts;
-#endif
+  mark_as_regular_session(counts);
   pg_memory_barrier();
 }
 

@@ -28,4 +28,4 @@ void flush_reports(void);
 void report_end(void);
 
 // Ends the session in that way, so that the pool gives its client another one.
-void end_session_quietly(void) pg_attribute_noreturn();
+_Noreturn void end_session_quietly(void);

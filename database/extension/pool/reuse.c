@@ -51,6 +51,7 @@ static const char* const harmless_builtins[] = {
     // They leave nothing in the session.
     "random", "random_normal", "current_query", "currtid2", "pg_sequence_last_value",
     "pg_notification_queue_usage", "pg_logical_emit_message", "brin_*", "gin_*",
+    "pg_get_sequence_data", "pg_restore_*_stats", "pg_clear_*_stats",
     NULL};
 
 // clang-format on

@@ -12,6 +12,7 @@
 // itself.
 #include <postgres.h>
 
+#include "nodes/memnodes.h"
 #include "parser/analyze.h"
 #include "parser/parser.h"
 #include "utils/fmgroids.h"

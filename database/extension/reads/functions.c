@@ -21,8 +21,8 @@ static const char* const built_in[] = {
     // Time
     "time*", "date*", "now", "age", "extract", "make_timestamptz", "generate_series", "in_range",
     "transaction_timestamp", "statement_timestamp", "clock_timestamp",
-    // Chance
-    "random", "random_normal", "gen_random_uuid", "array_sample", "array_shuffle",
+    // Chance. Not uuidv7(), whose values must ascend, although the servers' clocks differ.
+    "random", "random_normal", "gen_random_uuid", "uuidv4", "array_sample", "array_shuffle",
     // Conversions
     "json*", "to_*", "concat*", "array_to_json", "array_to_string", "row_to_json", "convert*",
     "format", "length", "money", "numeric", "xml", "xml_is_well_formed", "enum_*",
@@ -43,7 +43,7 @@ static const char* const built_in[] = {
     "pg_collation_for", "pg_column_size", "pg_encoding_to_char", "pg_char_to_encoding",
     "pg_*_is_updatable", "pg_options_to_table", "pg_get_keywords", "pg_index*_has_property",
     "pg_partition_*", "pg_basetype", "pg_get_statisticsobjdef_*", "pg_describe_object",
-    "pg_identify_object*",
+    "pg_identify_object*", "pg_get_acl",
     NULL};
 
 static const char* const of_extensions[] = {

@@ -203,6 +203,9 @@ TimestampTz resume_transaction(StringInfo record) {
   const TimestampTz idle_since = pq_getmsgint64(record);
   const TimestampTz deadline = pq_getmsgint64(record);
 
+  // Since PostgreSQL 18, a transaction ends in the memory context in which it began. That must not
+  // be the one of own_work.c, which is emptied while the client's statement may still run.
+  MemoryContextSwitchTo(MessageContext);
   // Within a block, CommitTransactionCommand() only ends a statement.
   StartTransactionCommand();
   BeginTransactionBlock();

@@ -27,6 +27,7 @@
 #include "utils/syscache.h"
 
 #include "database/extension/common/connection.h"
+#include "database/extension/common/majors.h"
 #include "database/extension/pool/formats/statement_entry.h"
 #include "database/messages.h"
 
@@ -130,6 +131,7 @@ TupleDesc take_columns(StringInfo entry) {
       take_storage(TupleDescAttr(columns, i), entry);
     else
       look_up_storage(TupleDescAttr(columns, i));
+    finish_column(columns, i);
   }
   return columns;
 }

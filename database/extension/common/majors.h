@@ -1,0 +1,17 @@
+// Hides the differences between PostgreSQL's majors. No other file asks for the version.
+#pragma once
+
+#include "access/tupdesc.h"
+
+// The length of fpRelId in a PGPROC.
+int count_fast_lock_slots(void);
+
+// Sets the mark in this session's PGPROC that tells it from a background worker.
+void mark_as_regular_session(bool is_regular);
+
+// Must follow each change to how a column is stored.
+void finish_column(TupleDesc columns, int index);
+
+// Whether log_connections asks for "connection authorized": this session's value, or the given one.
+bool session_logs_logins(void);
+bool value_logs_logins(char* value);
