@@ -11,7 +11,8 @@ local CONNECTING = 1.5 -- longer than `timeout connect`: by then no client is be
 local WITHOUT_PRIMARY = 10 -- the sessions of a primary without successor end after this time
 local STEP = 0.02
 local PROBE_TAKES = 0.5
-local CANCEL_REQUEST = string.pack(">I4I4", 16, 80877102)
+local CANCEL_REQUEST = 80877102
+local SHORTEST_CANCEL, LONGEST_CANCEL = 16, 268 -- bytes. With protocol 3.2, the key has up to 256
 local LOGIN = string.pack(">I4I4", 27, 3 << 16) .. "user\0fluxpg_probe\0\0"
 local ROLES = { -- by backend
   primary = "primary", primary_for_strangers = "primary", pooled = "primary", logins = "primary",
@@ -184,8 +185,10 @@ end
 -- A request to cancel comes on a new connection, and its session may be on an earlier reader. A server ignores keys that it does not know.
 -- The copies carry the number of their server as their port.
 core.register_action("copy_cancel", { "tcp-req" }, function(txn, backend)
-  local request = txn.req:input() == 16 and txn.req:data(0, 16)
-  if not request or request:sub(1, 8) ~= CANCEL_REQUEST then return end
+  local size = txn.req:input()
+  if size < SHORTEST_CANCEL or size > LONGEST_CANCEL then return end
+  local request = txn.req:data(0, size)
+  if request:sub(1, 8) ~= string.pack(">I4I4", size, CANCEL_REQUEST) then return end
   for number, name in ipairs(names) do
     if readers[name] and name ~= chosen.reader and sessions(name, backend, backend .. "_for_strangers") > 0 then
       local copy = ("PROXY TCP4 127.0.0.1 127.0.0.1 1 %d\r\n"):format(number) .. request

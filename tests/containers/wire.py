@@ -161,7 +161,7 @@ class Wire:
 
     def cancel(self):
         with socket.create_connection(self.address, 60) as other:
-            other.sendall(struct.pack("!II", 16, 80877102) + self.key)
+            other.sendall(struct.pack("!II", 8 + len(self.key), 80877102) + self.key)
             with contextlib.suppress(ConnectionError):
                 other.recv(1)
 
