@@ -48,7 +48,10 @@ def contents(session):
         queries = [f"SELECT count(*), sum(hashtextextended(t::text, 0)) FROM {name} t" for name, in tables]
         queries += [f"SELECT nspname, relname, relkind, relispartition FROM {RELATIONS}",
                     "SELECT sequencename, last_value FROM pg_sequences", "SELECT oid, md5(lo_get(oid)) FROM pg_largeobject_metadata",
-                    "SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE connamespace = 'public'::regnamespace",
+                    "SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE connamespace = 'public'::regnamespace "
+                    "AND contype <> 'n'",  # only PostgreSQL 18 lists NOT NULL there, so the next query compares it
+                    f"SELECT c.oid::regclass, ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attnotnull "
+                    f"ORDER BY attnum) FROM {RELATIONS}",
                     "SELECT policyname, roles, qual FROM pg_policies", "SELECT extname FROM pg_extension"]
         return {query: sorted(session.rows(query, timeout=3600)) for query in queries}
 

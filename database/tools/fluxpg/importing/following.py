@@ -41,7 +41,8 @@ def subscribe(target: Session, imported: Record, origin: str) -> None:
 
     CREATE SUBSCRIPTION would ask the source for the tables, or leave them out. Here they are those of the copy.
     """
-    options = "connect = false, slot_name = %s" + ", run_as_owner = true" * (target.major >= 16)
+    # Since PostgreSQL 18, the default applies large transactions in parallel workers, whose errors last_error() would not find.
+    options = "connect = false, streaming = off, slot_name = %s" + ", run_as_owner = true" * (target.major >= 16)
     target.rows(f"CREATE SUBSCRIPTION {SUBSCRIPTION} CONNECTION %s PUBLICATION {imported.slot} WITH ({options})", origin, imported.slot)
     add_tables(target, target.column(catalog.LOGGED_TABLES))
 

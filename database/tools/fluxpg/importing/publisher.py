@@ -18,6 +18,11 @@ IN_USE, NO_OPERATOR = "55006", "42883"
 PUBLISHED = f"SELECT {catalog.NAME} FROM {catalog.RELATIONS} AND relkind = 'r' AND relpersistence = 'p'"
 WITHOUT_IDENTITY = PUBLISHED + """ AND relreplident <> 'f' AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisvalid
   AND indimmediate AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END) ORDER BY 1"""
+# Since PostgreSQL 18, a published table refuses updates if a generated column is among those that identify its rows.
+GENERATED_IDENTITY = PUBLISHED + """ AND current_setting('server_version_num')::int >= 180000 AND EXISTS (
+  SELECT FROM pg_attribute WHERE attrelid = c.oid AND attgenerated <> '' AND (relreplident = 'f' OR EXISTS (
+    SELECT FROM pg_index WHERE indrelid = c.oid AND attnum = ANY (indkey[0:indnkeyatts - 1])
+    AND CASE relreplident WHEN 'd' THEN indisprimary WHEN 'i' THEN indisreplident END))) ORDER BY 1"""
 FIRE_TWICE = (f"SELECT {catalog.NAME} FROM {catalog.RELATIONS} AND relkind = 'r' "
               "AND c.oid IN (SELECT tgrelid FROM pg_trigger WHERE tgenabled IN ('A', 'R')) ORDER BY 1")
 FIRES_TWICE = "triggers of {} would fire here again: change their ENABLE ALWAYS or ENABLE REPLICA to ENABLE"
@@ -50,6 +55,8 @@ def obstacles(source: Session, own: str) -> list[str]:
     for query, sentence in (
             (WITHOUT_IDENTITY, "replication would make updates of {} fail in the source: add a primary key, or run ALTER TABLE ... "
                                "REPLICA IDENTITY FULL"),
+            (GENERATED_IDENTITY, "replication would make updates of {} fail in the source, because a generated column is part of the "
+                                 "replica identity: choose a key without one, with ALTER TABLE ... REPLICA IDENTITY USING INDEX"),
             (FIRE_TWICE, FIRES_TWICE),
             (PUBLISHED + " AND NOT pg_has_role(relowner, 'USAGE') ORDER BY 1",
              "the source's user may not publish {}: make it a member of their owners")):
@@ -74,7 +81,7 @@ def published(source: Session, name: str) -> list[str]:
 
 def release_keyless(source: Session, name: str) -> list[str]:
     """A table that has lost its key could not be updated while we publish it. Returns those tables."""
-    keyless = set(source.column(WITHOUT_IDENTITY))
+    keyless = {*source.column(WITHOUT_IDENTITY), *source.column(GENERATED_IDENTITY)}
     return [table for table in keyless and keyless & set(published(source, name))
             if not source.attempt(f"SET LOCAL lock_timeout = '1s'; ALTER PUBLICATION {name} DROP TABLE ONLY {table}")]
 
