@@ -199,6 +199,7 @@ local-reads:
     - "!*.md"
   tests:
     - containers/ports/test_local_*.py
+    - containers/ports/test_ports_of_18.py
     - containers/ports/test_random_sessions.py::test_transactions_*
     - containers/ports/test_round_trips.py
     - containers/ports/test_placement.py::test_primary_forecasts_*
@@ -235,6 +236,11 @@ module:
     - containers/ports/test_whole_commits.py
     - postgres
     - harness/Harness.RowsAreLostWithoutTheModule
+
+# docker/majors is no subject's code, because each image is built with it.
+postgres-18:
+  uses: [database/extension, database/patroni, database/proxy, database/tools, supervisor/core/postgres, supervisor/daemon, "!*.md"]
+  tests: [containers/test_image_of_18.py, containers/ports/test_ports_of_18.py]
 
 # These run tests of containers/ports and postgres on other builds of the module and the pool.
 checked-builds:

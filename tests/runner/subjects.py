@@ -128,8 +128,9 @@ class Keys:
     def __init__(self, subjects: Subjects) -> None:
         self._subjects = subjects
         self._variables = repr(sorted(item for item in os.environ.items() if item[0].startswith("FLUXPG_")))
-        if image := os.environ.get("FLUXPG_IMAGE"):  # a new build may have taken this name
-            self._variables += _image_id(image)
+        for variable in ("FLUXPG_IMAGE", "FLUXPG_BOTH_IMAGE"):
+            if image := os.environ.get(variable):  # a new build may have taken this name
+                self._variables += _image_id(image)
         self._of_file = functools.cache(self._hash_file)
         self._of_files = functools.cache(self._hash_files)
 
