@@ -9,15 +9,25 @@ from typing import Any, Callable
 
 import psutil
 
-from . import slot_copies
+from . import planned_stop, slot_copies
 
 logger = logging.getLogger(__name__)
 
 HOLD = "standbys_not_known_yet"  # no slot has this name, so consumers wait
+LAST_CHANGES_SECONDS = 15  # for the consumers before an upgrade, which fails if a slot has changes left
 
 
 def end_consumers(postmaster: psutil.Process) -> None:
-    """A shutdown waits until each consumer has confirmed all changes, which some never do. Only their senders name a database."""
+    """A shutdown waits until each consumer has confirmed all changes, which some never do."""
+    if not planned_stop.is_for_upgrade():
+        return _end_senders(postmaster)
+    timer = threading.Timer(LAST_CHANGES_SECONDS, _end_senders, [postmaster])
+    timer.daemon = True
+    timer.start()
+
+
+def _end_senders(postmaster: psutil.Process) -> None:
+    """Only the senders of consumers name a database."""
     with contextlib.suppress(psutil.Error):
         for child in postmaster.children():
             with contextlib.suppress(psutil.Error):

@@ -1,5 +1,6 @@
 """What Patroni waits for when it stops a primary on purpose."""
 import contextlib
+import fcntl
 import logging
 import os
 import re
@@ -7,15 +8,16 @@ import signal
 import socket
 import threading
 import time
-from typing import Callable
+from typing import Any, Callable, Iterator
 
 import psutil
-from fluxpg.contract import DRAIN_SECONDS, HOLD_SOCKET
+from fluxpg.contract import DRAIN_SECONDS, HOLD_SOCKET, UPGRADE_STOP
 
 from . import testimony
 
 HOLD_SECONDS = DRAIN_SECONDS + 1
 SESSIONS_END_SECONDS = 5
+RENEW_SECONDS = 1
 # The titles of the processes that may still have work when all sessions have ended. The cluster's name stands before them.
 OUTLASTS_SESSIONS = re.compile(r"postgres: (\S+: )?(archiver|background writer|checkpointer|logger|startup|walreceiver|walsummarizer|"
                                r"walwriter)( |$)")
@@ -81,3 +83,33 @@ def try_briefly(write: Callable[[], object]) -> None:
     thread = threading.Thread(target=write, daemon=True)
     thread.start()
     thread.join(1)
+
+
+def is_for_upgrade() -> bool:
+    """The sign is a lock, because that ends with the program that has asked for the stop."""
+    try:
+        with open(UPGRADE_STOP) as sign:
+            fcntl.flock(sign, fcntl.LOCK_SH | fcntl.LOCK_NB)
+    except OSError as error:
+        return isinstance(error, BlockingIOError)
+    return False
+
+
+@contextlib.contextmanager
+def lease_renewed(dcs: Any) -> Iterator[None]:
+    """Patroni's loop has ended, and clients, consumers and the archive together may take longer than the lease lasts."""
+    ended = threading.Event()
+
+    def renew() -> None:
+        while not ended.is_set():
+            try:
+                dcs._client.lease_keepalive(dcs._lease)
+            except Exception as error:
+                logger.warning("The leader key's lease was not renewed: %r", error)
+            ended.wait(RENEW_SECONDS)
+
+    threading.Thread(target=renew, daemon=True).start()
+    try:
+        yield
+    finally:
+        ended.set()

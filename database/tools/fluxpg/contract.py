@@ -93,6 +93,7 @@ OWN_CERTIFICATE = f"{POOL_RUN}/own-certificate.pem"
 CORES = "/run/fluxpg-cores"  # the numbers of the clients' cores: see cores.py
 POSTGRES_RUN = "/var/run/postgresql"
 TESTIMONY = f"{POSTGRES_RUN}/testimony.jsonl"
+UPGRADE_STOP = f"{POSTGRES_RUN}/upgrade-stop"  # while this file is locked, a Patroni that stops keeps the leader key
 
 # The reports of the tools: see common/report.py. Patroni's two lie beside PostgreSQL's socket.
 REPORTS = f"{POSTGRES_RUN}/reports"
