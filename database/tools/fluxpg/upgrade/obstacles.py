@@ -1,0 +1,86 @@
+"""What keeps a running database from being upgraded, as far as a few queries can tell. Each has a subject and a sentence."""
+import contextlib
+import json
+import os
+from collections.abc import Iterator
+from pathlib import Path
+
+import psycopg2
+
+from .. import contract
+from ..common import majors
+from ..common.session import identifier, literal
+from .servers import Server
+
+Obstacles = Iterator[tuple[str, str]]
+
+LIBRARIES = r"""
+SELECT probin FROM pg_proc WHERE probin IS NOT NULL AND oid >= 16384
+UNION SELECT plugin::text FROM pg_replication_slots WHERE database = current_database() AND NOT temporary
+UNION SELECT btrim(string_to_table(split_part(entry, '=', 2), ','), ' "')
+      FROM (SELECT name || '=' || setting FROM pg_settings UNION SELECT unnest(setconfig) FROM pg_db_role_setting) entries (entry)
+      WHERE entry ~ '^(shared|session)_preload_libraries=' AND current_database() = 'postgres'"""
+
+
+def of_primary(primary: Server) -> Obstacles:
+    with primary.session() as session:
+        for name, database in session.rows("SELECT gid, database FROM pg_prepared_xacts"):
+            yield f"prepared {name}", (f"the prepared transaction {literal(name)} is open in the database {identifier(database)}; "
+                                       "end it with COMMIT PREPARED or ROLLBACK PREPARED")
+        for name, allows, limit in session.rows("SELECT datname, datallowconn, datconnlimit FROM pg_database"):
+            if fault := _fault_of_database(name, allows, limit):
+                yield f"database {name}", f"the database {identifier(name)} {fault}"
+        if session.value("SELECT rolsuper FROM pg_roles WHERE rolname = %s", contract.SETTING_UP_ROLE):
+            yield "set-up", "the first set-up of the database has not ended; wait until `fluxpgctl status` no longer shows it"
+        if session.value("SELECT true FROM pg_subscription WHERE subname = %s", contract.IMPORT_SUBSCRIPTION):
+            yield "import", "an import still replicates from its source; end it with `fluxpgctl import finish`"
+        slots = session.rows("SELECT slot_name, database, invalidation_reason FROM pg_replication_slots "
+                             "WHERE slot_type = 'logical' AND NOT temporary AND NOT active")
+    for name, database, invalid in slots:
+        drop = f"drop it with pg_drop_replication_slot({literal(name)})"
+        if invalid:
+            yield f"slot {name}", f"the logical slot {identifier(name)} is invalid; {drop}"
+        elif _has_changes(primary, name, database):
+            yield f"slot {name}", f"the logical slot {identifier(name)} has unread changes and no consumer; start its consumer, or {drop}"
+
+
+def _fault_of_database(name: str, allows_connections: bool, connection_limit: int) -> str:
+    if connection_limit == -2:
+        return "is invalid after an interrupted DROP DATABASE; drop it again"
+    if set(name) & set("\r\n"):
+        return "has a line break in its name, which pg_upgrade cannot handle; rename it"
+    if allows_connections == (name == "template0"):
+        return f"cannot be upgraded as it is; set ALLOW_CONNECTIONS {str(not allows_connections).lower()} with ALTER DATABASE"
+    return ""
+
+
+def _has_changes(primary: Server, slot: str, database: str) -> bool:
+    """Reads a temporary copy, so that the consumer can connect meanwhile. Like pg_upgrade, this plugin counts each transaction."""
+    copy = f"fluxpg_upgrade_{os.urandom(4).hex()}"
+    with contextlib.suppress(psycopg2.Error), primary.session(database) as session:
+        session.configure({"statement_timeout": "20s"})
+        session.rows("SELECT pg_copy_logical_replication_slot(%s, %s, true, 'test_decoding')", slot, copy)
+        return bool(session.value("SELECT count(*) FROM pg_logical_slot_peek_binary_changes(%s, NULL, 1)", copy))
+    return True
+
+
+def of_node(own: Server, data: Path) -> Obstacles:
+    with contextlib.suppress(FileNotFoundError, ValueError):
+        if json.loads((data / "patroni.dynamic.json").read_bytes()).get("pause"):
+            yield "paused", "Patroni is paused, so it would not stop PostgreSQL; run `patronictl resume`"
+    with own.session() as session:
+        for name, location in session.rows("SELECT spcname, pg_tablespace_location(oid) FROM pg_tablespace WHERE oid >= 16384"):
+            if (data / location).resolve().is_relative_to(data):
+                yield f"tablespace {name}", (f"the tablespace {identifier(name)} lies in the data directory, whose files change places; "
+                                             "move its tables to pg_default, and drop it")
+
+
+def of_image(own: Server, major: int) -> Obstacles:
+    folder = majors.programs(major).with_name("lib")
+    for database, session in own.databases():
+        search = session.value("SHOW dynamic_library_path").replace("$libdir", str(folder)).split(":")
+        for name in filter(None, session.column(LIBRARIES)):
+            file = name.replace("$libdir", str(folder))
+            if not any(Path(place, file + ending).is_file() for place in search for ending in ("", ".so")):
+                yield f"library {database} {name}", (f"the database {identifier(database)} needs the library {identifier(name)}, which "
+                                                     f"this image lacks for PostgreSQL {major}; add its package, or drop what uses it")

@@ -1,0 +1,122 @@
+"""Upgrades a copy of the schema, with the node's real settings, in a scratch folder."""
+import shutil
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+from ..common import majors, private_server
+from ..common.errors import Failed
+from ..common.private_server import PrivateServer
+from ..common.session import identifier
+from . import finishing, new_data, processes, programs, servers
+from .layout import major_of
+from .servers import Server
+
+THROWN_AWAY = {"archive_mode": "off", "fsync": "off", "wal_keep_size": "0", "maintenance_work_mem": "16MB", "summarize_wal": "off"}
+# pg_upgrade tries to start the old server, to see whether it runs. That must fail even if the node's own server has just stopped.
+NEVER_STARTS = "-c this_server_must_not_start=on"
+CAN_UPDATE = """SELECT default_version = %s OR EXISTS (
+                  SELECT FROM pg_extension_update_paths(name) WHERE source = %s AND target = default_version AND path IS NOT NULL)
+                FROM pg_available_extensions WHERE name = %s"""
+OF_ROLES = """SELECT rolname, datname, split_part(entry, '=', 1) FROM pg_db_role_setting CROSS JOIN unnest(setconfig) entry
+              LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase"""
+
+
+class _Rehearsal:
+    def __init__(self, own: Server, data: Path, major: int, folder: Path) -> None:
+        self.own = own
+        self.data = data
+        self.major = major
+        self.folder = folder
+        self.old = PrivateServer(majors.programs(major_of(data)), folder / "old", folder)
+        self.new = PrivateServer(majors.programs(major), folder / "new", folder)
+        self.scratch = Server(str(folder), private_server.PORT)
+        with own.session() as session:
+            self.fixed = servers.fixed_by_patroni(session)
+
+    def _settings(self, server: PrivateServer) -> dict[str, str]:
+        return self.fixed | servers.SMALL | THROWN_AWAY | servers.private(server.data, self.folder)
+
+    def _options(self, server: PrivateServer) -> str:
+        return programs.server_options(self._settings(server))
+
+    def _create(self, server: PrivateServer, major: int) -> None:
+        with self.own.session() as session:
+            new_data.create(server.data, major, session)
+        new_data.carry_over(self.data, server.data)
+        programs.require_known_settings(major, server.data)
+
+    def try_settings_and_extensions(self) -> None:
+        self._create(self.new, self.major)
+        with self.new.running(f"PostgreSQL {self.major} with this node's settings", self._settings(self.new)):
+            self._require_settings_of_roles()
+            self._require_updates()
+
+    def _require_settings_of_roles(self) -> None:
+        """Their values are tried with the schema."""
+        with self.own.session() as old, self.scratch.session() as new:
+            for role, database, name in old.rows(OF_ROLES):
+                if "." in name or new.value("SELECT current_setting(%s, true)", name) is not None:
+                    continue
+                owners = [f"{kind} {identifier(its)}" for kind, its in (("ROLE", role), ("DATABASE", database)) if its]
+                raise Failed(f"PostgreSQL {self.major} has no setting {name}; run ALTER {' IN '.join(owners) or 'ROLE ALL'} RESET {name}")
+
+    def _require_updates(self) -> None:
+        """The copy of the schema gets the newest version that the old major has, which need not be the installed one."""
+        with self.scratch.session() as new:
+            for database, old in self.own.databases():
+                for name, version in old.rows("SELECT extname, extversion FROM pg_extension"):
+                    if not new.value(CAN_UPDATE, version, version, name):
+                        raise Failed(f"the database {identifier(database)} has version {version} of the extension {identifier(name)}, and "
+                                     f"this image has neither that nor an update for PostgreSQL {self.major}; add its package, or drop it")
+
+    def check_real_catalogs(self) -> None:
+        """A dump has no slots and no states of subscriptions, and mends some faults of the schema by the way."""
+        other_port = int(self.own.port) ^ 1
+        options = ["--check", f"--old-port={self.own.port}", f"--new-port={other_port}", "-o", NEVER_STARTS, "-O", self._options(self.new)]
+        programs.pg_upgrade(self.data, self.new.data, self.folder, options)
+
+    def copy_schema(self) -> None:
+        """The dump goes into a file first, so that its locks are held briefly."""
+        major = major_of(self.data)
+        dump = self.folder / "dump.sql"
+        script = self.folder / "schema.sql"
+        words = ["pg_dumpall", *self.own.arguments(), "--schema-only", "--clean", "--if-exists", "--no-tablespaces", "--no-role-passwords",
+                 "--lock-wait-timeout=5s", f"--file={dump}"]
+        programs.require("the schema cannot be read", programs.run(major, words))
+        _without_own_role(dump, script)
+        self._create(self.old, major)
+        with self.old.running("the copy of the schema", self._settings(self.old)):
+            words = ["psql", *self.scratch.arguments(), "-Xq", "--dbname=postgres", "--set=ON_ERROR_STOP=1", f"--file={script}"]
+            programs.require("a dump of the schema cannot be loaded", programs.run(major, words))
+
+    def upgrade(self) -> None:
+        programs.pg_upgrade(self.old.data, self.new.data, self.folder, ["-o", self._options(self.old), "-O", self._options(self.new)])
+        with self.new.running(f"PostgreSQL {self.major}", self._settings(self.new)):
+            finishing.finish(self.scratch, self.major)
+
+
+def _without_own_role(dump: Path, script: Path) -> None:
+    """The scratch server has that role already, and no other error is allowed."""
+    with open(dump, "rb") as source, open(script, "wb") as target:
+        for line in source:
+            if line == b"CREATE ROLE postgres;\n":
+                break
+            if line != b"DROP ROLE IF EXISTS postgres;\n":
+                target.write(line)
+        shutil.copyfileobj(source, target)
+
+
+def rehearse(own: Server, data: Path, major: int, tell: Callable[[str], None]) -> float:
+    """Returns the seconds that the upgrade of the schema has taken."""
+    with processes.scratch_folder() as folder:
+        rehearsal = _Rehearsal(own, data, major, folder)
+        tell("trying the settings and extensions")
+        rehearsal.try_settings_and_extensions()
+        rehearsal.check_real_catalogs()
+        tell("copying the schema")
+        rehearsal.copy_schema()
+        tell("upgrading the copy of the schema")
+        began = time.monotonic()
+        rehearsal.upgrade()
+        return time.monotonic() - began
