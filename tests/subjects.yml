@@ -35,6 +35,16 @@ backups:
     - containers/manual/test_tasks.py::test_manual_sets_up_backups_*
     - update/test_update.py::test_update_keeps_*
 
+upgrade:
+  code:
+    - database/tools/fluxpg/upgrade
+    - database/patroni/patches/18-upgrade-stop.patch
+  uses:
+    - database/tools/fluxpg/common
+    - database/patroni/fluxpg_patroni/failover_slots.py
+    - database/patroni/fluxpg_patroni/planned_stop.py
+  tests: [containers/upgrade]
+
 import:
   code:
     - database/tools/fluxpg/importing

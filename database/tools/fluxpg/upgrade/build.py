@@ -36,9 +36,10 @@ def _upgrade(layout: Layout, major: int, fixed: dict[str, str]) -> None:
 
 def _begin_sync(layout: Layout, major: int) -> None:
     """It goes on while the standby fetches. Its result is kept, because the kernel reports a failed write only once."""
+    initdb = majors.programs(major) / "initdb"
     with open(layout.sync_log, "w") as log:
         fcntl.flock(log, fcntl.LOCK_EX)
-        subprocess.Popen(["/bin/sh", "-c", '"$0" --sync-only "$1" && : > "$2"', majors.programs(major) / "initdb", layout.new, layout.synced],
+        subprocess.Popen(["/bin/sh", "-c", '"$0" --sync-only "$1" && : > "$2"', initdb, layout.new, layout.synced],
                          stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
 
 

@@ -33,7 +33,7 @@ class Verdict:
             self.refusals.append(Condition("upgrade-refused", sentences.printable(subject), sentences.printable(sentence)))
 
     def pause_seconds(self) -> int:
-        return sum(map(math.ceil, self.pause.values()))
+        return sum(math.ceil(seconds) for seconds in self.pause.values())
 
     def report(self) -> Report:
         if self.refusals:

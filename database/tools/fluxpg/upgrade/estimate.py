@@ -42,7 +42,8 @@ def parts(own: Server, data: Path, size: int, nodes: int, rehearsed: float) -> d
         indexes += [(its or 0) / (1 << 20) for _, its in session.rows(finishing.STALE_INDEXES)]
         objects += session.value("SELECT count(*) FROM pg_largeobject_metadata")
     if indexes:
-        found[f"to rebuild {sum(indexes):,.1f} MB of text indexes (assuming {INDEX_MB_PER_SECOND} MB/s)"] = sum(indexes) / INDEX_MB_PER_SECOND
+        stale = sum(indexes)
+        found[f"to rebuild {stale:,.1f} MB of text indexes (assuming {INDEX_MB_PER_SECOND} MB/s)"] = stale / INDEX_MB_PER_SECOND
     if objects >= LARGE_OBJECTS_PER_SECOND:
         found[f"for {objects:,} large objects (assuming {LARGE_OBJECTS_PER_SECOND:,} a second)"] = objects / LARGE_OBJECTS_PER_SECOND
     return found

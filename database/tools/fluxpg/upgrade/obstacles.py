@@ -79,7 +79,7 @@ def of_image(own: Server, major: int) -> Obstacles:
     folder = majors.programs(major).with_name("lib")
     for database, session in own.databases():
         search = session.value("SHOW dynamic_library_path").replace("$libdir", str(folder)).split(":")
-        for name in filter(None, session.column(LIBRARIES)):
+        for name in sorted(set(session.column(LIBRARIES)) - {""}):
             file = name.replace("$libdir", str(folder))
             if not any(Path(place, file + ending).is_file() for place in search for ending in ("", ".so")):
                 yield f"library {database} {name}", (f"the database {identifier(database)} needs the library {identifier(name)}, which "

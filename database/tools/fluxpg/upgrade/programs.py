@@ -23,7 +23,7 @@ def _short(text: str) -> str:
 
 def reason(log: str) -> str:
     """The first error with its detail and its statement, or else the last line."""
-    found = re.search(r"(?:ERROR|FATAL|PANIC): +(.*(?:\n(?:DETAIL|HINT):.*)*)", log) or re.search("error: (.*)", log)
+    found = re.search(r"(?:ERROR|FATAL|PANIC): +(.*(?:\n(?:DETAIL|pg_dump: detail):.*)*)", log) or re.search("error: (.*)", log)
     return _short(found[1] if found else log.strip().rpartition("\n")[2])
 
 

@@ -48,7 +48,7 @@ class _Rehearsal:
 
     def try_settings_and_extensions(self) -> None:
         self._create(self.new, self.major)
-        with self.new.running(f"PostgreSQL {self.major} with this node's settings", self._settings(self.new)):
+        with self.new.running(f"PostgreSQL {self.major} with this node's settings", self._settings(self.new) | {"ssl": "on"}):
             self._require_settings_of_roles()
             self._require_updates()
 

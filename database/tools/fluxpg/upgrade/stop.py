@@ -19,7 +19,7 @@ def _unarchived(data: Path) -> set[str]:
 
 def _require_archived(names: set[str]) -> None:
     if names:
-        raise Failed(f"the WAL file {min(names)} has not reached the backup repository; mend the backups, which `fluxpgctl status` explains")
+        raise Failed(f"the WAL file {min(names)} has not reached the backup repository; mend the backups (see `fluxpgctl status`)")
 
 
 def _let_archive_catch_up(data: Path) -> None:
