@@ -139,7 +139,8 @@ bool Replication::complete_upgrade_step(std::size_t host, const supervisor::RunU
     case UpgradeStep::kDiscard:
       check_decision();
       if (work && work->is_ready) --complete_copies_[work->lineage.system_id];
-      if (work && work->lineage.system_id == decided_) sim_.violate(kOneVersion, seen_.host(host).name + " deletes the decided version");
+      if (work && work->is_ready && work->lineage.system_id == decided_)
+        sim_.violate(kOneVersion, seen_.host(host).name + " deletes the decided version");
       work.reset();
       break;
     case UpgradeStep::kRetire:

@@ -242,7 +242,12 @@ TEST(Upgrade, SlowStopIsNoSickness) {
 
 TEST(Upgrade, StandbyThatMissedCommitsIsNotEnough) {
   UpgradeRun run;
-  run.traps[Stage::kNotes] = [&] { run.database().bring_to_standstill(run.second, Replication::Standstill::kUntilRestart); };
+  run.traps[Stage::kNotes] = [&] {
+    run.database().bring_to_standstill(run.second, Replication::Standstill::kUntilRestart);
+    // The commits go on for a moment.
+    run.node(run.third).cannot_save = true;
+    run.sim.at(seconds(2), [&] { run.node(run.third).cannot_save = false; });
+  };
   run.raise();
   run.expect_old_version(1, "did not confirm the last WAL", minutes(10));
 }
