@@ -39,7 +39,11 @@ upgrade:
   code:
     - database/tools/fluxpg/upgrade
     - database/patroni/patches/18-upgrade-stop.patch
+    - supervisor/core/postgres/upgrade
+    - supervisor/daemon/postgres/upgrade
   uses:
+    - docs/tasks/major-upgrade.md
+    - supervisor/core/postgres/maintenance
     - database/tools/fluxpg/common
     - database/patroni/fluxpg_patroni/failover_slots.py
     - database/patroni/fluxpg_patroni/planned_stop.py

@@ -23,6 +23,10 @@ void Replication::tick() {
     if (stands_still(i)) continue;
     if (node.role == Role::kStandby && sim_.now() >= node.replays_from) node.replayed = node.flushed;
     if ((ticks_ + i) % 4 == 0) look_around(i);
+    if (node.upgrading.renews_lease && store_.etcd_for(i) && store_.read().leader == i) {
+      node.seen_at = sim_.now();
+      lease_ends_ = sim_.now() + kTtl;
+    }
     if (node.role != Role::kPrimary || node.shuts_down || sim_.now() < node.sick_until || node.report.refuses) continue;
     node.wal.commit();
     node.flushed = node.replayed = node.wal.end();

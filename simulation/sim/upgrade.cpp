@@ -76,6 +76,7 @@ void Simulation::perform(std::size_t index, const supervisor::RunUpgradeStep& ac
 void Replication::end_upgrade_step(std::size_t host) {
   ++nodes_[host].upgrading.step;
   nodes_[host].upgrading.serves = false;
+  nodes_[host].upgrading.renews_lease = false;
 }
 
 // A step outlives its daemon, but not its container.
@@ -85,6 +86,7 @@ void Replication::run_upgrade_step(std::size_t host, const supervisor::RunUpgrad
   if (order.step == UpgradeStep::kStop || order.step == UpgradeStep::kFetch) own.work.emplace();
   if (order.step == UpgradeStep::kStop) {
     check_work(host, true);
+    own.renews_lease = true;
     sim_.count("happened: a primary stopped for an upgrade");
     nodes_[host].shuts_down = own.fails != order.step;
     sim_.at(milliseconds(300), [this, host] {
@@ -100,6 +102,7 @@ void Replication::run_upgrade_step(std::size_t host, const supervisor::RunUpgrad
   const Duration usual = milliseconds(400) + sim_.random().below(longest_time_of(order.step));
   sim_.at(own.takes.contains(order.step) ? own.takes.at(order.step) : usual, [=, this, step = own.step, life = seen_.host(host).life] {
     if (nodes_[host].upgrading.step != step) return;
+    nodes_[host].upgrading.renews_lease = false;
     const bool works = nodes_[host].upgrading.fails != order.step && complete_upgrade_step(host, order, source);
     sim_.trace(host, std::string("its step ") + to_text(order.step) + (works ? " is done" : " fails"));
     if (seen_.host(host).life != life) return;

@@ -44,8 +44,9 @@ struct Upgrading {
   supervisor::UpgradeAttempts attempts;
   std::optional<WallPoint> old_version;
   // Processes.
-  std::uint64_t step = 0;  // changes when the running one is ended
-  bool serves = false;     // the new version, for a standby's copy
+  std::uint64_t step = 0;     // changes when the running one is ended
+  bool renews_lease = false;  // Patroni, while it stops
+  bool serves = false;        // the new version, for a standby's copy
 };
 
 }  // namespace fluxpg::simulation

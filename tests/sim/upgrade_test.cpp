@@ -235,7 +235,7 @@ TEST(Upgrade, HungStepEnds) {
 
 TEST(Upgrade, SlowStopIsNoSickness) {
   UpgradeRun run;
-  run.on_all([&](std::size_t i) { run.node(i).takes[Step::kStop] = seconds(14); });
+  run.on_all([&](std::size_t i) { run.node(i).takes[Step::kStop] = seconds(50); });
   run.raise();
   EXPECT_TRUE(run.settles_on(kNewMajor));
 }
