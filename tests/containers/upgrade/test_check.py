@@ -93,3 +93,14 @@ def test_check_knows_the_image_and_the_room(node):
 
     node.exec("rm", "/usr/lib/postgresql/18/bin/postgres")
     assert "no newer major" in refusal(node)
+
+
+def test_composite_values_need_a_release_that_keeps_their_versions(node):
+    def has_versions(major):
+        return node.exec("grep", "-q", "pg_attver", f"/usr/lib/postgresql/{major}/bin/postgres", check=False).returncode == 0
+
+    node.sql("CREATE TYPE pair AS (a int, b text); CREATE DOMAIN pairs AS pair[]; CREATE TABLE nested (many pairs)")
+    if has_versions(17) and not has_versions(18):
+        assert "public.nested.many" in refusal(node)
+    else:
+        assert check(node).returncode == 0

@@ -7,7 +7,7 @@ from pathlib import Path
 from .. import contract
 from ..common import cluster, majors, private_server
 from ..common.errors import Failed
-from . import finishing, new_data, processes, programs, progress, servers, work
+from . import column_versions, finishing, new_data, processes, programs, progress, servers, work
 from .layout import SOCKETS, Layout, major_of, system_id
 
 # Only `fetch` shows a certificate. The old standbys know the password, too, and would take the other system identifier for a fault of
@@ -79,7 +79,9 @@ def build(layout: Layout, major: int) -> None:
         progress.tell("updating extensions and statistics")
         _start(layout, major, noted["settings"] | {"port": noted["port"]})
         _begin_sync(layout, major)
-        finishing.finish(servers.Server(str(SOCKETS), noted["port"]), major)
+        server = servers.Server(str(SOCKETS), noted["port"])
+        column_versions.require_none_needed(server, major_of(layout.data), major)  # the schema may have changed since the check
+        finishing.finish(server, major)
         layout.built.touch()
     except BaseException:
         processes.end_marked(layout.work)

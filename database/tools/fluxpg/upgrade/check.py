@@ -14,7 +14,7 @@ from .. import contract
 from ..common import majors
 from ..common.errors import Failed
 from ..common.report import Condition, Report
-from . import estimate, obstacles, processes, rehearsal, room, sentences, servers
+from . import column_versions, estimate, obstacles, processes, rehearsal, room, sentences, servers
 from .layout import major_of
 
 STATUS_ATTEMPTS = 5  # a busy daemon may need longer than fluxpgctl waits
@@ -87,6 +87,7 @@ def _examine(verdict: Verdict, data: Path, tell: Callable[[str], None]) -> None:
     members = [member for member in status["members"] if member["listed"] or member.get("vitals")]
     size, verdict.rooms = room.measure(data, members)
     verdict.refuse((f"room {each.place}", each.refusal()) for each in verdict.rooms if not each.suffices())
+    column_versions.require_none_needed(own, major_of(data), verdict.new)
     # The rehearsal would fail for the same reasons, and it needs room itself.
     if not verdict.refusals:
         rehearsed = rehearsal.rehearse(own, data, verdict.new, tell)

@@ -82,6 +82,8 @@ def upgrade_failure(log: str, read: Callable[[str], str]) -> str:
         return f"pg_upgrade refuses the database ({_short(objects)}): {_short(listed[1])}"
     if consult := re.search(r'Consult the last few lines of "(.*?)"', log):
         details = read(consult[1])
+        if 'unrecognized parameter "pg_attver"' in details:  # see column_versions.py
+            return "this image's new major version was released before its old one, and cannot take over its tables; use a later image"
         entries = re.findall(r"from TOC entry \d+; \d+ \d+ (.*)", details)
         said = ": ".join([*entries[:1], reason(details)])
     else:
