@@ -184,7 +184,7 @@ def test_full_disk_fails_a_build_but_no_switch(make_cluster, both_majors):
 
     stop(node)
     fill_disk()
-    run("truncate", "--size=-20M", filler)
+    run("truncate", "--size=-3M", filler)
     assert "No space left" in step(node, "build", 18, check=False)["conditions"][0]["text"]
     fill_disk()
     assert step(node, "discard")["conditions"], "the reason stays in the report"

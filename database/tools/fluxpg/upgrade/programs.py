@@ -74,7 +74,7 @@ def server_options(settings: Mapping[str, str]) -> str:
 
 def upgrade_failure(log: str, read: Callable[[str], str]) -> str:
     """pg_upgrade names the objects in a second file, which is deleted with the new data."""
-    if listed := re.search(r"fatal\n(.*)\sA\s+list\s+of\s.*?(/\S+\.txt)", log, re.S):
+    if listed := re.search(r"(?:fatal|Data type checks failed: )\n(.*?)\sA\s+list\s+of\s.*?(/\S+\.txt)", log, re.S):
         objects = read(listed[2])
         if slots := re.findall(r'The slot (".*") has not consumed', objects):
             return (f"the consumer of the logical slot {', '.join(slots)} has not confirmed the last changes; let it confirm every few "
