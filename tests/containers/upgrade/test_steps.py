@@ -42,7 +42,7 @@ def go_back(cluster, primary):
     start_patroni(primary)
     assert cluster.wait_streaming() is primary
     wait_until("Patroni leads", lambda: primary.patroni("/primary"))
-    assert primary.sql("SELECT n FROM unlogged", dbname=ODD) == 1
+    assert primary.sql("SELECT count(*) FROM items", dbname=ODD) == 500
 
 
 def consume(cluster, primary):

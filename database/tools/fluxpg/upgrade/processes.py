@@ -81,7 +81,7 @@ def postmasters(processes: list[psutil.Process]) -> list[psutil.Process]:
 
 
 def end_marked(folder: Path) -> None:
-    """Servers shut down cleanly if they can, because a crash would empty the unlogged tables of the old data."""
+    """Servers shut down cleanly if they can, so that the old data needs no crash recovery."""
     while marked := _marked(folder):
         of_servers = host.running("postgres")
         if programs := [process for process in marked if process not in of_servers]:
