@@ -14,11 +14,16 @@ from .layout import major_of
 # These win over the settings of a role or a database.
 SESSION = ("-c statement_timeout=0 -c transaction_timeout=0 -c idle_session_timeout=0 -c idle_in_transaction_session_timeout=0 "
            "-c default_transaction_read_only=off -c event_triggers=off -c role=none -c lock_timeout=5s")
+FULL = "No space left|quota exceeded"
 LONGEST = 600  # letters that a sentence quotes
 
 
 def _short(text: str) -> str:
     return " ".join(text.split())[:LONGEST].rstrip(".")
+
+
+def _cure(said: str) -> str:
+    return "delete data, or give the node a larger disk" if re.search(FULL, said) else "remove that cause, and try again"
 
 
 def reason(log: str) -> str:
@@ -38,7 +43,7 @@ def run(major: int, words: Sequence[str | Path], tend: Callable[[], None] = lamb
 
 def require(what: str, log: str | None) -> None:
     if log is not None:
-        raise Failed(f"{what} ({reason(log)}); remove that cause, and try again")
+        raise Failed(f"{what} ({reason(log)}); {_cure(log)}")
 
 
 def control_data(data: Path) -> dict[str, str]:
@@ -84,11 +89,15 @@ def upgrade_failure(log: str, read: Callable[[str], str]) -> str:
         details = read(consult[1])
         if 'unrecognized parameter "pg_attver"' in details:  # see column_versions.py
             return "this image's new major version was released before its old one, and cannot take over its tables; use a later image"
-        entries = re.findall(r"from TOC entry \d+; \d+ \d+ (.*)", details)
-        said = ": ".join([*entries[:1], reason(details)])
+        said = reason(details)
+        entry = re.search(r"from TOC entry \d+; \d+ \d+ (.*) \S*\n", details)  # its owner stands last
+        database = re.search(r'creating DATABASE (".*")', details)
+        is_refused = "ERROR:" in details and not re.search(FULL, said)
+        if entry and database and is_refused:
+            return f"the new version refuses {entry[1]} in the database {database[1]} ({said}); change or drop it"
     else:
         said = _short(log.partition("Failure, exiting")[0].strip().rpartition("\n")[2])
-    return f"pg_upgrade fails ({said}); remove that cause, and try again"
+    return f"pg_upgrade fails ({said}); {_cure(said)}"
 
 
 def pg_upgrade(old: Path, new: Path, sockets: Path, options: list[str], tend: Callable[[], None] = lambda: None) -> None:
