@@ -21,7 +21,7 @@ OBSTACLES = [
      ["DROP EXTENSION pg_stat_statements CASCADE"]),
     (["CREATE EXTENSION hstore", "UPDATE pg_extension SET extversion = '0.1' WHERE extname = 'hstore'"], '"hstore"',
      ["DROP EXTENSION hstore"]),
-    (["ALTER SYSTEM SET ssl_ecdh_curve = 'none'"], "none", ["ALTER SYSTEM RESET ssl_ecdh_curve"]),
+    (["ALTER SYSTEM SET ssl_ecdh_curve = 'none'"], "ssl_groups", ["ALTER SYSTEM RESET ssl_ecdh_curve"]),
 ]
 
 
