@@ -31,6 +31,7 @@ def _upgrade(layout: Layout, major: int, fixed: dict[str, str]) -> None:
     new = fixed | servers.SMALL | servers.private(layout.new, SOCKETS) | {"archive_mode": "off"}
     options = ["-o", programs.server_options(old), "-O", programs.server_options(new)]
     programs.pg_upgrade(layout.data, layout.new, SOCKETS, options, progress.of_copy(layout, major))
+    work.require_old_at_rest(layout)
     work.restore_options(layout)
 
 

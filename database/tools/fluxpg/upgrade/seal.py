@@ -27,4 +27,5 @@ def seal(layout: Layout) -> None:
         programs.require(failure, None if layout.synced.exists() else log.read())
     # Only what the server has changed since the first pass is left to write.
     programs.require(failure, programs.run(major_of(layout.new), ["initdb", "--sync-only", layout.new]))
+    work.require_old_at_rest(layout)
     work.declare_ready(layout)

@@ -1,9 +1,11 @@
 """The folder in which the new version is built: its beginning, and its ends."""
 import contextlib
+import json
 
+from .. import contract
 from ..common import majors
 from ..common.errors import Failed
-from . import files, processes
+from . import files, processes, programs
 from .layout import ARRIVING, SOCKETS, Layout, system_id, tablespace_links, version_folders
 
 
@@ -17,6 +19,14 @@ def begin(layout: Layout) -> None:
 
 def declare_ready(layout: Layout) -> None:
     files.write(layout.ready, system_id(layout.new))
+
+
+def require_old_at_rest(layout: Layout) -> None:
+    """If somebody has started Patroni, the copy may be torn, or lack commits. Patroni always starts with a new timeline."""
+    timeline = json.loads((layout.new / contract.UPGRADED).read_text())["timeline"]
+    now = int(programs.control_data(layout.data)["Latest checkpoint's TimeLineID"])
+    if now != timeline or not programs.is_shut_down(layout.data):
+        raise Failed("the old server was started during the upgrade; try again, and leave Patroni to fluxpgd meanwhile")
 
 
 def restore_options(layout: Layout) -> None:
