@@ -6,7 +6,7 @@ from followed import FOLLOW, import_says
 from ports.doors import SUPERUSER, start_plain
 from stores import wait_for_status
 from test_equal_contents import test_rewrites_new_tables_and_clients  # noqa: F401
-from waiting import wait_until
+from waiting import run, wait_until
 
 SCHEMA = """
 CREATE EXTENSION btree_gist;
@@ -48,3 +48,14 @@ def test_source_of_18_keeps_its_new_features_and_its_updates(make_cluster):
         expected = source.sql(CONTENTS)
     import_says(node, "finish", "--accept-schema")
     assert node.sql(CONTENTS, dbname="appdb") == expected
+
+
+def test_check_rehearses_on_the_major_of_the_variable(make_cluster, both_majors):
+    def check(version):
+        return run("docker", "run", "--rm", *cluster.placement(f"{cluster.name}-check", f"{cluster.subnet}.5"),
+                   f"--env=POSTGRES_VERSION={version}", both_majors, "fluxpgctl", "import", "check", url, check=False).stdout
+
+    cluster = make_cluster(0)
+    url = f"postgresql://postgres:{SUPERUSER}@{start_plain(cluster)}:5432/postgres"
+    assert "newer than this cluster's 17: set POSTGRES_VERSION=18\n" in check("latest")
+    assert "Nothing prevents an import" in check("18")

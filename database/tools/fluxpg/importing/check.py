@@ -5,6 +5,7 @@ from pathlib import Path
 
 import psycopg2
 
+from ..common import majors
 from ..common.errors import Failed
 from ..common.session import Session
 from . import catalog, importing, incomplete, publisher, samples, source
@@ -16,6 +17,12 @@ from .roles import is_md5_of, is_reserved
 
 def source_of_environment() -> str:
     return os.environ.get("IMPORT_FROM") or Path(os.environ.get("IMPORT_FROM_FILE", "/dev/null")).read_text()
+
+
+def major_of_new_cluster() -> int:
+    """Other images leave values in POSTGRES_VERSION such as 14 or `latest`, which count for nothing."""
+    wished = os.environ.get("POSTGRES_VERSION", "").strip().partition(".")[0]
+    return int(wished if wished in map(str, majors.carried()) else os.environ["PG_MAJOR"])
 
 
 def _wish(origin: Address) -> importing.Wish:
@@ -49,7 +56,7 @@ def _of_passwords(session: Session, wish: importing.Wish) -> list[str]:
 
 
 def check(url: str, follows: bool) -> int:
-    wish, major = _wish(address(url)), int(os.environ["PG_MAJOR"])
+    wish, major = _wish(address(url)), major_of_new_cluster()
     with open_source(wish.address) as session:
         found, notes = source.examine(session), []
         print(f"{wish.address.place}: PostgreSQL {found.major}, {megabytes(found.size)} in {len(session.column(catalog.TABLES))} tables. "
@@ -61,7 +68,7 @@ def check(url: str, follows: bool) -> int:
         warnings = (_of_passwords(session, wish) if reads_passwords else []) + source.patroni_warnings(session, found.name)
         if not (of_import := source.wrong_database(session, wish.address) + source.obstacles(session, found, major, wish.initdb)):
             try:
-                notes = importing.rehearse(Path(f"/usr/lib/postgresql/{major}/bin"), Path("/var/tmp"), session, found, wish, lambda _: None)
+                notes = importing.rehearse(majors.programs(major), Path("/var/tmp"), session, found, wish, lambda _: None)
                 print("The schema, the roles and some rows were imported into a scratch server.")
             except (Failed, psycopg2.Error) as error:
                 of_import.append(first_error(str(error), 700))

@@ -7,6 +7,7 @@ from typing import Any, NamedTuple
 
 import psycopg2
 
+from ..common import majors
 from ..common.errors import Failed
 from ..common.session import Session
 from . import catalog
@@ -69,7 +70,8 @@ def _has_locale(name: str) -> bool:
 def obstacles(session: Session, source: Source, major: int, chosen: dict[str, str]) -> list[str]:
     found = []
     if source.major > major:
-        found.append(f"the source has PostgreSQL {source.major}, which is newer than this image's {major}")
+        cure = f"set POSTGRES_VERSION={source.major}" + ", and use an image that has it" * (source.major not in majors.carried())
+        found.append(f"the source has PostgreSQL {source.major}, which is newer than this cluster's {major}: {cure}")
     folder = Path(f"/usr/share/postgresql/{major}/extension")
     if missing := [name for name in source.extensions if not (folder / f"{name}.control").exists()]:
         found.append(f"the source needs extensions that this image lacks ({some(missing)}): "
