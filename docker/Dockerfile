@@ -123,8 +123,7 @@ FROM database
 COPY --from=build /programs/ /usr/local/bin/
 # Fails if the packages above lack a library of the programs, or PostgreSQL a function that the module calls.
 RUN fluxpgd --version && fluxpgctl --version && mock-flux-api --version && pgbouncer --version \
-    && ls /usr/lib/postgresql/*/bin/postgres-with-module | xargs -I {} env LD_BIND_NOW=1 {} --version \
-    && ! ldd /usr/lib/postgresql/*/bin/psql /usr/lib/postgresql/*/lib/*.so | grep 'not found'
+    && ls /usr/lib/postgresql/*/bin/postgres-with-module /usr/lib/postgresql/*/bin/psql | xargs -I {} env LD_BIND_NOW=1 {} --version
 ARG PG_MAJOR
 ENV PG_MAJOR=${PG_MAJOR}
 ARG FLUXPG_COMMIT=

@@ -6,8 +6,8 @@ import signal
 import subprocess
 import sys
 
+from applications import major_of, stage
 from cluster import ROOT
-from stages import major_of, stage
 from waiting import run
 
 HERE = pathlib.Path(__file__).resolve().parent

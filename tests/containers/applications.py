@@ -1,6 +1,7 @@
 """Applications for tests and benchmarks: clients that count their errors and pauses, and Debian's Redmine and MediaWiki."""
 import concurrent.futures
 import contextlib
+import functools
 import json
 import os
 import re
@@ -11,6 +12,7 @@ import urllib.parse
 
 import psycopg2
 
+from cluster import ROOT
 from waiting import run, wait_until
 
 APP_VARIABLES = {"POSTGRES_USER": "app", "POSTGRES_PASSWORD": "it's \"the\" app", "POSTGRES_DB": "appdb"}
@@ -156,6 +158,18 @@ def visiting(node):
 def build_image(tag, base, line):
     run("docker", "build", "-q", "-t", tag, "-", input=f"FROM {base}\n{line}\n", timeout=1800)
     return tag
+
+
+@functools.cache
+def major_of(image):
+    """The major of PostgreSQL that a new cluster gets."""
+    return int(run("docker", "run", "--rm", image, "printenv", "PG_MAJOR").stdout)
+
+
+def stage(name, major=17):
+    """Builds a stage of docker/Dockerfile, and returns the id of its image."""
+    return run("docker", "build", "-q", "-f", "docker/Dockerfile", f"--target={name}", f"--build-arg=PG_MAJOR={major}", ".",
+               cwd=ROOT, timeout=3600).stdout.strip()
 
 
 def url_of(node):

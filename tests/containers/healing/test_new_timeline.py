@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from stages import major_of, stage
+from applications import major_of, stage
 from waiting import run, wait_until
 
 PORTS = {"old": 5501, "new": 5502, "standby": 5503}
