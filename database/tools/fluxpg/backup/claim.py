@@ -6,6 +6,8 @@ import enum
 from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 
+from .eras import Era
+
 RENEW = 20  # seconds, as all that follow
 TRUSTED = 40  # a writer that has not read its claim for so long reads it before it writes
 GONE = 75
@@ -22,6 +24,7 @@ class Claim(NamedTuple):
     used: tuple[str, ...] = ()  # the times of RESTORE from which a cluster has gone on
     tips: Mapping[str, str] = {}  # the last WAL of a writer of 0.2.0, which has no claim
     began: Mapping[str, int] = {}  # for each of `used`: the first timeline of the last cluster that was restored to that time
+    eras: tuple[Era, ...] = ()  # see eras.py. Release 0.4.0 drops them
 
 
 class Watch(NamedTuple):
@@ -54,6 +57,18 @@ def owns(cluster: str, restored: bool, claim: Claim | None, store_is_empty: bool
     return cluster in (claim.cluster, claim.lent_by) if claim else not restored
 
 
+def inherited(claim: Claim, former: str, cluster: str, stanza: str) -> Claim:
+    """The claim with this cluster's new name in place of the one that it had before its upgrade.
+
+    That works only once. If the former database has taken the store back since, they are two clusters.
+    """
+    if not former or any(era.stanza == stanza for era in claim.eras):
+        return claim
+    if claim.cluster == former:
+        return claim._replace(cluster=cluster, tips={})
+    return claim._replace(lent_by=cluster) if claim.lent_by == former else claim
+
+
 def may_take(watch: Watch, lacks_commits: bool) -> bool:
     """A forgotten drill must not become what RESTORE=latest means when the real cluster is lost."""
     if not watch.seen:
@@ -79,4 +94,6 @@ def noted_as(claim: Claim, wish: str) -> str:
 
 def has_backup_since(claim: Claim, wish: str, timelines: Iterable[int]) -> bool:
     """True if one of the backups with these timelines was made after the restore to `wish`. Release 0.4.0 has not noted `began`."""
+    if claim.began.get(wish) == 0:  # that cluster was upgraded since, so the timelines say nothing
+        return True
     return any(timeline >= claim.began.get(wish, 0) for timeline in timelines)

@@ -3,9 +3,10 @@ import os
 import sys
 import time
 
+from ..common import majors
 from ..common.wal import SEGMENT_SIZE, parse_lsn
 from ..contract import PRIORITY_OF_CLIENTS
-from . import claim, drops, listing, notes, origin, outside, peers, pgbackrest, postgres, proof, store, tenure, upkeep, writer
+from . import claim, drops, eras, listing, notes, origin, outside, peers, pgbackrest, postgres, proof, store, tenure, upkeep, writer
 from .claim import Role, Watch
 from .errors import OTHER_CHANGES, BadBackup, Busy, Failed, NotWriter
 from .plan import Plan
@@ -66,11 +67,13 @@ def now(own: Settings, kind: str) -> None:
     _remark(f"The repository lists the backup and its WAL. {NOT_READ}")
 
 
-def show_list(own: Settings, conf: str, of_drops: bool) -> None:
-    inventory = store.read(own, conf)
-    since = inventory.backups[0].stopped if inventory.backups else time.time()
-    print("\n".join(drops.lines(drops.read(conf, since)) if of_drops else listing.lines(inventory)), flush=True)
-    if inventory.backups and not of_drops:
+def show_list(_: Settings, conf: str, of_drops: bool) -> None:
+    known = writer.read_eras(conf)
+    stanzas = {name: store.read(pgbackrest.Stanza(conf, name)) for name in eras.periods(known)}
+    ends = [backup.stopped for inventory in stanzas.values() for backup in inventory.backups]
+    since = min(ends, default=time.time())
+    print("\n".join(drops.lines(drops.read(conf, since)) if of_drops else listing.of_store(known, stanzas, majors.carried())), flush=True)
+    if ends and not of_drops:
         _remark(f"This follows from the names of the repository's files, up to its last WAL file. {NOT_READ}")
 
 
@@ -110,13 +113,13 @@ def take_over(own: Settings) -> None:
 
 
 def show_timeline(_: Settings) -> None:
-    print(store.highest_timeline())
+    print(store.highest_timeline(pgbackrest.own_stanza()))
 
 
 def check(own: Settings) -> None:
     _require_writer(own)
     found = upkeep.mend(own)
-    pgbackrest.run(*upkeep.timeouts(), "check")
+    pgbackrest.run(pgbackrest.own_stanza(), *upkeep.timeouts(), "check")
     print("WAL reaches the archive.", flush=True)
     if found.backups and found.missing:
         raise Failed(f"a restore would be incomplete: {found.missing}")

@@ -26,5 +26,9 @@ class Cancelled(Failed):
     """The work is no longer wanted."""
 
 
+class Superseded(Failed):
+    """The cluster has gone on with another database, as after an upgrade."""
+
+
 class Undecodable(Failed):
     """The store has delivered the file, but it is damaged or has another key."""

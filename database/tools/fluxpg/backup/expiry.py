@@ -20,15 +20,19 @@ class Expiry(NamedTuple):
     backups: tuple[Backup, ...] = ()  # each before those that it is based on
     segments: frozenset[Segment] = frozenset()
     horizon: float = 0  # each later moment stays as restorable as it is
+    counted: tuple[Backup, ...] = ()  # those that count for the retention
+    oldest: float = 0  # when the oldest full backup that must stay has ended
 
 
-def expiry(store: Inventory, keep: Retention, now: float, restored_at: float) -> Expiry:
+def expiry(store: Inventory, keep: Retention, now: float, restored_at: float, successors: Iterable[Backup] = ()) -> Expiry:
+    """`successors` are the good backups since an upgrade of this database. They count like its own."""
     latest = _complete(store, LATEST)
     if not latest or now - restored_at < AFTER_RESTORE:
         return Expiry()
     # Only these count: not what a restore has left behind, and not what is damaged.
     good = [backup for backup in store.backups
             if starts(store, backup, store.lineages[latest.timeline]) and not backup.damaged_pages and not backup.is_ahead(now)]
+    good += successors
     recent = sum(backup.kind == "full" and now - backup.stopped < keep.days * 86400 for backup in good)
     oldest = _nth(good, "full", max(keep.full, recent + 1))
     horizon = max(oldest, _nth(good, keep.archive_type, keep.archive))
@@ -48,7 +52,7 @@ def expiry(store: Inventory, keep: Retention, now: float, restored_at: float) ->
     after = _without(store, kept, unused)
     if not all(_serves(after, moment, way) for moment, way in promised.items()):
         return Expiry()
-    return Expiry(tuple(backup for backup in reversed(store.backups) if backup not in kept), unused, horizon)
+    return Expiry(tuple(backup for backup in reversed(store.backups) if backup not in kept), unused, horizon, tuple(good), oldest)
 
 
 def _nth(good: list[Backup], kind: str, count: int) -> float:

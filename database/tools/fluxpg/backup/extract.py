@@ -14,6 +14,7 @@ from ..contract import PRIORITY_OF_CLIENTS
 from . import moments, postgres, reach, scratch, store, writer
 from .errors import Failed, NoRoom
 from .into import copy_back, loading
+from .pgbackrest import Stanza
 from .plan import LATEST
 from .postgres import Server
 from .recovery import Recovery
@@ -102,15 +103,15 @@ class Progress:
             self.say(f"{span(time.monotonic() - self.begun)}: {self.doing()}")
 
 
-def _await_wal(own: Settings, conf: str, moment: float, progress: Progress) -> None:
+def _await_wal(stanza: Stanza, moment: float, progress: Progress) -> None:
     """A later commit in the store proves that it has all earlier ones."""
     progress.doing = lambda: "waiting for the last commits to reach the repository"
     while time.time() < moment + reach.ON_ITS_WAY:
-        if store.last_commit(own, conf) > moment:
+        if store.last_commit(stanza) > moment:
             return
         progress.beat()
         time.sleep(1)
-    if reach.may_lack(writer.read_claim(conf), moment) and (end := store.last_commit(own, conf)) <= moment:
+    if reach.may_lack(writer.read_claim(stanza.conf), moment) and (end := store.last_commit(stanza)) <= moment:
         raise Failed(f"the repository has no commit after {utc(end)}, and may lack some. Choose an earlier time, or latest")
 
 
@@ -118,8 +119,8 @@ def _why_ended(code: int) -> str:
     return "its reader has ended" if code == -signal.SIGPIPE else f"pg_dump {child.ending(code)}"
 
 
-def _dump(server: Server, database: str, options: list[str], progress: Progress) -> None:
-    command = [f"{server.own.bin}/pg_dump", "--lock-wait-timeout=10s", "--strict-names", *options]
+def _dump(programs: Path, server: Server, database: str, options: list[str], progress: Progress) -> None:
+    command = [f"{programs}/pg_dump", "--lock-wait-timeout=10s", "--strict-names", *options]
     with child.started(command, env=server.environment(database), stdout=None) as dump:
         if dump.wait(progress.beat) != 0:
             raise Failed("the dump is incomplete: " + (" ".join(dump.log()[:600].split()) or _why_ended(dump.process.returncode)))
@@ -130,9 +131,9 @@ def _with_advice(error: NoRoom) -> Failed:
 
 
 @contextlib.contextmanager
-def _recovery(own: Settings, conf: str, parent: Path, progress: Progress) -> Iterator[Recovery]:
+def _recovery(own: Settings, stanza: Stanza, parent: Path, progress: Progress) -> Iterator[Recovery]:
     try:
-        with scratch.recovery(own, conf, parent, progress.beat) as recovery:
+        with scratch.recovery(own, stanza, parent, progress.beat) as recovery:
             yield recovery
     except scratch.OutOfRoom as error:
         raise _with_advice(error) from None
@@ -161,18 +162,20 @@ def extract(own: Settings, conf: str, at: str, database: str, typed: list[str], 
     elif os.isatty(1):
         raise Failed("the dump would fill the terminal. Add `> FILE` or `| psql ...`, and leave out -t after docker")
     os.nice(PRIORITY_OF_CLIENTS)
-    is_recent, progress, inventory = time.time() < moment + reach.ON_ITS_WAY < LATEST, Progress(), store.read(own, conf)
+    is_recent = time.time() < moment + reach.ON_ITS_WAY < LATEST
+    progress = Progress()
+    source = reach.find(own, conf, moment)
     try:
-        scratch.require_room(own, parent, reach.plan_for(own, conf, inventory, moment))
+        scratch.require_room(own, parent, source.way)
     except NoRoom as error:
         raise _with_advice(error) from None
     if moment != LATEST:
-        _await_wal(own, conf, moment, progress)
-    inventory = store.read(own, conf) if is_recent else inventory
+        _await_wal(source.stanza, moment, progress)
+    source = reach.find(own, conf, moment) if is_recent else source
     progress.say(f"Restoring {at if moment == LATEST else utc(moment)} into a scratch folder in {parent}")
-    with _recovery(own, conf, parent, progress) as recovery:
+    with _recovery(own, source.stanza, parent, progress) as recovery:
         progress.doing = lambda: recovery.doing()
-        outcome = recovery.run(inventory, moment)
+        outcome = recovery.run(source.inventory, moment)
         if outcome.missing:
             raise Failed(f"later writes are missing: {outcome.missing}. The repository reaches {outcome.end}. Choose that time")
         with recovery.opened() as server:
@@ -183,11 +186,12 @@ def extract(own: Settings, conf: str, at: str, database: str, typed: list[str], 
             progress.say(f"Writing {some(list(map(str, chosen))) + ' of ' if chosen else ''}the database {printable(database)}"
                          + (into and f" into {into}"))
             if into:
-                for remark in loading.Loading(server, into, recovery.beat).run(database, [table.quoted() for table in chosen]):
+                load = loading.Loading(server, source.inventory.major, into, recovery.beat)
+                for remark in load.run(database, [table.quoted() for table in chosen]):
                     progress.say(remark)
             else:
-                _dump(server, database, [f"--table{'-and-children' * (table.partitioned and own.major >= 16)}={table.quoted()}"
-                                         for table in chosen], progress)
+                options = [f"--table{'-and-children' * table.partitioned}={table.quoted()}" for table in chosen]
+                _dump(recovery.programs, server, database, options, progress)
     if outcome.passed_over:
         progress.say(f"An older backup was used, because {outcome.passed_over}.")
     if empty := [str(table) for table in tables if table.unlogged and not typed]:

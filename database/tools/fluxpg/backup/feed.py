@@ -17,8 +17,8 @@ AT_ONCE = 4
 
 
 class Feed:
-    def __init__(self, scratch: Path, conf: str, data: Path, segments: tuple[Segment, ...]) -> None:
-        self.scratch, self.conf, self.segments = scratch, conf, segments
+    def __init__(self, scratch: Path, stanza: pgbackrest.Stanza, data: Path, segments: tuple[Segment, ...]) -> None:
+        self.scratch, self.stanza, self.segments = scratch, stanza, segments
         self.get = ["--no-archive-async", f"--pg1-path={data}", "archive-get"]
         self.threads = ThreadPoolExecutor(AT_ONCE)
         self.ordered = self.position = 0  # indices of the last segment that is fetched ahead, and of the last one asked for
@@ -26,8 +26,8 @@ class Feed:
         self.asked = (scratch / "asked").open("w+")
 
     def restore_command(self) -> str:
-        here, get = shlex.quote(str(self.scratch)), shlex.join([*pgbackrest.COMMAND, f"--config={self.conf}", *self.get])
-        patiently = shlex.join([sys.executable, "-m", "fluxpg.backup.patience", self.conf, *self.get])
+        here, get = shlex.quote(str(self.scratch)), shlex.join([*self.stanza.command(), *self.get])
+        patiently = shlex.join([sys.executable, "-m", "fluxpg.backup.patience", *self.stanza, *self.get])
         return (f'echo %f >> {here}/asked; grep -qx %f {here}/planned || exit 1; mv {here}/%f.ahead "%p" 2>/dev/null || '
                 f'{get} %f "%p" 2>/dev/null || {patiently} %f "%p" 2> {here}/%f.error')
 
@@ -64,7 +64,7 @@ class Feed:
             file.rename(file.with_suffix(".ahead"))
 
     def fetch(self, segment: Segment) -> Path:
-        pgbackrest.run(*self.get, str(segment), str(self.scratch / str(segment)), conf=self.conf)
+        pgbackrest.run(self.stanza, *self.get, str(segment), str(self.scratch / str(segment)))
         return self.scratch / str(segment)
 
     def close(self) -> None:

@@ -1,4 +1,4 @@
-"""What a store holds. No I/O. The times of its objects are left out, because a copy of the bucket changes them."""
+"""What a stanza holds. No I/O. The times of its objects are left out, because a copy of the bucket changes them."""
 import dataclasses
 import functools
 from collections.abc import Mapping
@@ -52,6 +52,7 @@ class Inventory:
     lives: Mapping[int, Life] = dataclasses.field(default_factory=dict)  # from the records in the WAL
     histories: Mapping[int, str] = dataclasses.field(default_factory=dict)  # the files as they are stored
     database: int = 0  # the system identifier; 0 in a new store
+    major: int = 0
 
     @functools.cached_property
     def ends(self) -> dict[int, int]:

@@ -1,26 +1,59 @@
 """The text of `backup list`. No I/O."""
+from collections.abc import Mapping, Sequence
+
+from . import eras
 from .errors import Failed
-from .inventory import Inventory
+from .inventory import Backup, Inventory
 from .plan import LATEST, plan, starts
 from .text import amount, utc
 
 
-def lines(store: Inventory) -> list[str]:
+def of_store(known: Sequence[eras.Era], stanzas: Mapping[str, Inventory], carried: Sequence[int]) -> list[str]:
+    """A store that has seen no upgrade needs no headings."""
+    filled = {name: store for name, store in stanzas.items() if store.backups}
+    if not filled:
+        return lines(Inventory())
+    said = []
+    for name, store in filled.items():
+        if len(known) > 1:
+            said.append(f"PostgreSQL {store.major}, in the stanza {name}:")
+        if store.major in carried:
+            said += lines(store, eras.periods(known)[name])
+        else:
+            said += [*map(_line, store.backups), f"This image lacks PostgreSQL {store.major}, so it cannot restore these backups."]
+    if known[-1].stanza not in filled:
+        said.append(f"RESTORE=latest fails: there is no backup since the upgrade of {utc(known[-1].since)}.")
+    return said
+
+
+def _line(backup: Backup) -> str:
+    return (f"{utc(backup.stopped)}  {backup.kind}  {amount(backup.size)}, {amount(backup.stored)} in the repository"
+            + "  WITH DAMAGED PAGES" * backup.damaged_pages)
+
+
+def lines(store: Inventory, periods: Sequence[tuple[float, float]] = ((0, LATEST),)) -> list[str]:
+    """For one stanza, which the cluster has used in these periods."""
     if not store.backups:
         return ["There is no backup."]
     usable = [backup for backup in store.backups if any(starts(store, backup, lineage) for lineage in store.lineages.values())]
-    said = [f"{utc(backup.stopped)}  {backup.kind}  {amount(backup.size)}, {amount(backup.stored)} in the repository"
-            + "  WITH DAMAGED PAGES" * backup.damaged_pages + "  CANNOT BE RESTORED: its WAL is missing" * (backup not in usable)
-            for backup in store.backups]
+    said = [_line(backup) + "  CANNOT BE RESTORED: its WAL is missing" * (backup not in usable) for backup in store.backups]
     if not usable:
         return [*said, "No moment can be restored."]
-    said.append(f"Any moment since {utc(usable[0].stopped + 1)} can be restored.")
-    for backup, until in zip(usable, [*(later.stopped for later in usable[1:]), LATEST]):
+    for since, until in periods:
+        first = max(since, usable[0].stopped) + 1
+        if until == LATEST:
+            said.append(f"Any moment since {utc(first)} can be restored.")
+        elif first <= until:
+            said.append(f"Any moment from {utc(first)} to {utc(until)} can be restored.")
+    end = periods[-1][1]
+    for backup, until in zip(usable, [*(later.stopped for later in usable[1:]), end]):
         # The plan changes only where a backup ends or a timeline begins.
         changes = [*(life.first for life in store.lives.values() if backup.stopped < life.first < until), until]
         if missing := next(filter(None, (_missing(store, moment - 0.001) for moment in sorted(changes))), ""):
             said.append(f"Except: changes are missing between {utc(backup.stopped)} and {'now' if until == LATEST else utc(until)}. "
                         f"The reason: {missing}.")
+    if end != LATEST:
+        return said
     try:
         way = plan(store)
     except Failed as error:

@@ -10,6 +10,7 @@ SENTENCE = ("subscriptions, scheduled jobs and alerts are off, because this data
 BESIDE = Condition("restored-copy", "", SENTENCE.format("from another cluster that may still use them"), "warning")
 FOR_NOW = BESIDE._replace(text=SENTENCE.format("a moment ago, and stay so if the cluster that it came from lives"))
 
+IDENTIFIER = "SELECT system_identifier::text FROM pg_control_system()"
 SUBSCRIPTIONS = "FROM pg_subscription WHERE subdbid = (SELECT oid FROM pg_database WHERE datname = current_database())"
 
 
@@ -32,9 +33,26 @@ def _has_cron(session: Session) -> bool:
     return bool(session.value("SELECT 1 FROM pg_extension WHERE extname = 'pg_cron'"))
 
 
+def _names(server: Server) -> dict[str, str]:
+    """For the number of each subscription, a text that an upgrade does not change."""
+    return dict(server.values("SELECT ARRAY[oid::text, subdbid || ' ' || encode(namesend(subname), 'hex')] FROM pg_subscription"))
+
+
+def _turned_off(server: Server) -> dict[str, dict[str, list[int]]]:
+    """An upgrade keeps the numbers of databases and jobs, but gives the subscriptions new ones."""
+    noted = notes.read(server)
+    off = dict(noted.get("off") or {})
+    then = noted.get("names")
+    if then and then["database"] != server.sql(IDENTIFIER):
+        numbers = {name: int(oid) for oid, name in _names(server).items()}
+        for ids in off.values():
+            ids["subscriptions"] = [numbers.get(then["subscriptions"].get(str(oid)), 0) for oid in ids["subscriptions"]]
+    return off
+
+
 def turn_off(server: Server) -> None:
     """On a server without background workers. A copy of a copy keeps what that one has noted."""
-    off = notes.read(server).get("off") or {}
+    off = _turned_off(server)
     for oid, database in server.databases().items():
         with server.session(database) as session:
             found = {"subscriptions": session.column(f"SELECT oid::bigint {SUBSCRIPTIONS} AND subenabled"),
@@ -42,7 +60,8 @@ def turn_off(server: Server) -> None:
             _switch(session, found, False)
         if any(found.values()):
             off[oid] = {kind: sorted({*ids, *off.get(oid, {}).get(kind, ())}) for kind, ids in found.items()}
-    notes.update(server, off=off, copy=True, seen=None, beside=None)
+    names = {"database": server.sql(IDENTIFIER), "subscriptions": _names(server)} if off else None
+    notes.update(server, off=off, names=names, copy=True, seen=None, beside=None)
 
 
 def _count_on(session: Session, ids: dict[str, list[int]]) -> int:
@@ -54,12 +73,12 @@ def _count_on(session: Session, ids: dict[str, list[int]]) -> int:
 
 def turn_on(server: Server) -> int:
     """Returns how many of those that the restore had turned off are not on afterwards."""
-    off = notes.read(server).get("off") or {}
+    off = _turned_off(server)
     left = sum(len(ids) for kinds in off.values() for ids in kinds.values())
     for oid, database in server.databases().items():
         if oid in off:
             with server.session(database) as session:
                 _switch(session, off[oid], True)
                 left -= _count_on(session, off[oid])
-    notes.update(server, off=None, beside=None)
+    notes.update(server, off=None, names=None, beside=None)
     return left

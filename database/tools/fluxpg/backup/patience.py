@@ -1,6 +1,6 @@
 """Lets a restore outlast a store that is away, without hiding a file that is damaged.
 
-As a program, it runs pgBackRest in this way: patience CONF ARGUMENT...
+As a program, it runs pgBackRest in this way: patience CONF STANZA ARGUMENT...
 """
 import sys
 import time
@@ -8,20 +8,21 @@ from collections.abc import Callable
 
 from . import pgbackrest
 from .errors import Cancelled, Failed, Undecodable
+from .pgbackrest import Stanza
 
 OUTAGE = 1800  # seconds; after that another node gets its turn, which may reach the store
 ASK_EVERY = 3
 ATTEMPTS = 3  # in a row that fail although the store answers
 
 
-def _answers(conf: str) -> bool:
+def _answers(stanza: Stanza) -> bool:
     try:
-        return pgbackrest.info(conf) is not None
+        return pgbackrest.info(stanza) is not None
     except Failed:
         return False
 
 
-def persist(conf: str, work: Callable[[], object], waiting: Callable[[Failed], None] = lambda _: None) -> None:
+def persist(stanza: Stanza, work: Callable[[], object], waiting: Callable[[Failed], None] = lambda _: None) -> None:
     """Repeats `work`, which must continue where it has stopped. Calls `waiting` again and again while the store is away."""
     attempts = 0
     while True:
@@ -33,7 +34,7 @@ def persist(conf: str, work: Callable[[], object], waiting: Callable[[Failed], N
         except Failed as error:
             attempts += 1
             end = time.monotonic() + OUTAGE
-            while not _answers(conf):
+            while not _answers(stanza):
                 if time.monotonic() > end:
                     raise
                 attempts = 0
@@ -44,7 +45,8 @@ def persist(conf: str, work: Callable[[], object], waiting: Callable[[Failed], N
 
 
 if __name__ == "__main__":
+    source = Stanza(*sys.argv[1:3])
     try:
-        persist(sys.argv[1], lambda: pgbackrest.run(*sys.argv[2:], conf=sys.argv[1]))
+        persist(source, lambda: pgbackrest.run(source, *sys.argv[3:]))
     except Failed as last:
         sys.exit("the file cannot be decrypted or unpacked" if isinstance(last, Undecodable) else str(last))

@@ -4,16 +4,32 @@ import os
 import re
 import subprocess
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from ..common.child import ending
+from . import origin
+from .eras import MAIN
 from .errors import OTHER_CHANGES, OTHER_DATABASE, Busy, Failed, Undecodable
 from .settings import CONF, KEY_FROM
 
-COMMAND = ["pgbackrest", "--stanza=main", "--log-level-console=off", "--log-level-stderr=error"]
+COMMAND = ["pgbackrest", "--log-level-console=off", "--log-level-stderr=error"]
 AFTER_CLIENTS = ["sh", "-c", 'chrt --idle --pid 0 $$ 2> /dev/null; exec "$@"', "sh"]  # as host.yield_to_clients
 REFUSAL = "different checksum"
 OPTION = r"(?:option (?='))?'repo1-([a-z0-9-]+)'(?: option)?"
+
+
+class Stanza(NamedTuple):
+    """The part of a store that has one database: see eras.py."""
+    conf: str
+    name: str = MAIN
+
+    def command(self) -> list[str]:
+        return [*COMMAND, f"--stanza={self.name}", f"--config={self.conf}"]
+
+
+def own_stanza() -> Stanza:
+    """An upgrade changes it while the service runs, so ask again for each piece of work."""
+    return Stanza(CONF, origin.stanza())
 
 
 def variable(option: str) -> str:
@@ -71,24 +87,28 @@ def complaint(code: int, errors: str, output: str = "") -> str:
     return errors.strip() or (early[1] if early else f"pgBackRest {ending(code)}")
 
 
-def run(*arguments: str, conf: str = CONF, nice: bool = False, content: bytes = b"", env: dict[str, str] | None = None) -> bytes:
-    done = subprocess.run([*(AFTER_CLIENTS if nice else []), *COMMAND, f"--config={conf}", *arguments], input=content, capture_output=True,
+def run(stanza: Stanza, *arguments: str, nice: bool = False, content: bytes = b"", env: dict[str, str] | None = None) -> bytes:
+    done = subprocess.run([*(AFTER_CLIENTS if nice else []), *stanza.command(), *arguments], input=content, capture_output=True,
                           env={**os.environ, **(env or {})})
     is_missing = "--ignore-missing" in arguments and done.returncode == 1 and not done.stderr
     if done.returncode != 0 and not is_missing:
-        raise failure(complaint(done.returncode, done.stderr.decode(errors="replace"), done.stdout.decode(errors="replace")), conf)
+        raise failure(complaint(done.returncode, done.stderr.decode(errors="replace"), done.stdout.decode(errors="replace")), stanza.conf)
     return done.stdout
 
 
-def info(conf: str = CONF) -> Any:
+def info(stanza: Stanza) -> Any:
     """What `pgbackrest info` says; None where there is no stanza yet."""
     # Errors quote what they cannot decrypt.
-    said = json.loads(run("info", "--output=json", conf=conf).decode(errors="replace"), strict=False)[0]
+    said = json.loads(run(stanza, "info", "--output=json").decode(errors="replace"), strict=False)[0]
     if said["status"]["code"] == 99:
-        raise failure(said["repo"][0]["status"]["message"], conf)
+        raise failure(said["repo"][0]["status"]["message"], stanza.conf)
     return None if said["status"]["code"] in (1, 3) else said
 
 
 def archive_path(said: Any) -> str:
     """Where the store keeps WAL, from the answer of info()."""
-    return f"archive/main/{said['db'][-1]['version']}-{said['db'][-1]['id']}"
+    return f"archive/{said['name']}/{said['db'][-1]['version']}-{said['db'][-1]['id']}"
+
+
+def major(said: Any) -> int:
+    return int(said["db"][-1]["version"])

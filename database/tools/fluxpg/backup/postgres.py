@@ -11,7 +11,7 @@ from ..common.session import Session
 from ..common.wal import Segment
 from ..contract import POSTGRES_RUN
 from .errors import Failed
-from .settings import Settings
+from .settings import NO_TIMEOUTS, Settings
 
 
 class Server(NamedTuple):
@@ -22,9 +22,9 @@ class Server(NamedTuple):
     def environment(self, database: str) -> dict[str, str]:
         """Settings of the database or of the role are meant for the application."""
         options = ("-c search_path=pg_catalog -c default_transaction_read_only=off -c synchronous_commit=local -c lock_timeout=10s "
-                   "-c role=none" + " -c event_triggers=off" * (self.own.major >= 17))
+                   "-c role=none -c event_triggers=off")
         return {"PGHOST": self.host, "PGPORT": self.port, "PGUSER": "postgres", "PGDATABASE": database, "PGCONNECT_TIMEOUT": "20",
-                "PGOPTIONS": f"{self.own.no_timeouts} {options}"}
+                "PGOPTIONS": f"{NO_TIMEOUTS} {options}"}
 
     @contextlib.contextmanager
     def session(self, database: str = "postgres") -> Iterator[Session]:

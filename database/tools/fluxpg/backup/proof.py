@@ -10,9 +10,10 @@ from typing import NamedTuple
 
 from ..common import child, cluster, host
 from ..common.report import Condition
-from . import origin, peers, pgbackrest, scratch, store
-from .errors import OTHER_DATABASE, BadBackup, Failed, NoRoom
-from .plan import Plan, plan
+from . import origin, peers, pgbackrest, reach, scratch, store, writer
+from .errors import BadBackup, Failed, NoRoom, Superseded
+from .pgbackrest import Stanza
+from .plan import Plan
 from .recovery import Outcome
 from .settings import CONF, HOME, Settings
 from .text import span, utc
@@ -49,8 +50,10 @@ def _write(own: Settings, proof: Proof) -> None:
     cluster.put(_key(own), json.dumps(proof._asdict()))
 
 
-def is_due(proof: Proof, figures: Mapping[str, float], every: float, now: float) -> bool:
-    """`figures` are the primary's. A new backup may have cured a failure."""
+def is_due(proof: Proof, figures: Mapping[str, float], every: float, now: float, upgraded_at: float = 0) -> bool:
+    """`figures` are the primary's. A new backup may have cured a failure, and the first one after an upgrade is tested at once."""
+    if proof.passed_at < upgraded_at and max(proof.at, upgraded_at) < figures.get("oldest", 0):
+        return True
     if not figures.get("newest") or abs(now - max(proof.at, figures.get("oldest", 0))) < min(every, AGAIN):
         return bool(proof.error) and proof.at + BEAT < now and proof.at < figures.get("newest", 0)
     return bool(proof.error) or abs(now - proof.passed_at) >= every
@@ -67,33 +70,40 @@ def lines(proof: Proof, own: Settings, now: float) -> tuple[str, list[Condition]
     return remark, [peers.failure("proof-late", f"backups: no node has tested a restore since {utc(proof.passed_at)}")] if is_late else []
 
 
-def _verify_files(way: Plan) -> None:
+def _verify_files(stanza: Stanza, way: Plan) -> None:
     """pgBackRest exits with 0 whatever it finds, and takes a backup without a manifest for one that is being made."""
     label = way.backup.label
-    said = pgbackrest.run("verify", f"--set={label}", "--output=text", "--verbose", "--protocol-timeout=86430").decode(errors="replace")
+    options = [f"--set={label}", "--output=text", "--verbose", "--protocol-timeout=86430"]
+    said = pgbackrest.run(stanza, "verify", *options).decode(errors="replace")
     all_valid = re.search(rf"backup: {label}, status: valid, total files checked: ([1-9]\d*), total valid files: \1$", said, re.M)
     if not all_valid or "status: error" in said or "status: invalid" in said:
         raise BadBackup(f"the backup of {utc(way.backup.stopped)} has files that are missing or damaged")
 
 
+def _require_latest(stanza: Stanza) -> None:
+    """A test of the old major's backups must not count for those of the new one."""
+    if writer.read_eras()[-1].stanza != stanza.name:
+        raise Superseded("the cluster has begun to change its major version during the test. Run it again")
+
+
 def try_restore(own: Settings, beat: Callable[[], None] = lambda: None) -> tuple[Outcome, str]:
     """Does what RESTORE=latest does, in a scratch directory. Also returns the number of pages."""
-    inventory = store.read(own)
-    way = plan(inventory)
+    stanza, inventory, way = reach.find(own, CONF)
     with contextlib.suppress(FileNotFoundError):  # a node without a database can check the store, too
         if origin.database() != inventory.database:
-            raise Failed(OTHER_DATABASE)
+            writer.require_related(store.databases(CONF))
     scratch.require_room(own, HOME, way)
-    with scratch.recovery(own, CONF, HOME, beat) as recovery:
+    with scratch.recovery(own, stanza, HOME, beat) as recovery:
         outcome = recovery.run(inventory, falls_back=False)
         if outcome.missing:
             raise Failed(f"a restore would be incomplete: {outcome.missing}. It reaches {outcome.end}. Run `fluxpgctl backup now`")
-        pages = subprocess.run([f"{own.bin}/pg_checksums", "--check", "-D", recovery.data], capture_output=True, text=True)
+        pages = subprocess.run([f"{recovery.programs}/pg_checksums", "--check", "-D", recovery.data], capture_output=True, text=True)
     blocks = re.search(r"Blocks scanned: +(\d+)", pages.stdout)
     if pages.returncode != 0 or not blocks:
         said = pages.stderr.strip().partition("\n")[0]
         raise Failed(f"the newest backup has damaged pages: {said}" if said else
                      f"the pages of the newest backup were not checked: pg_checksums {child.ending(pages.returncode)}")
+    _require_latest(stanza)
     return outcome, blocks[1]
 
 
@@ -106,7 +116,7 @@ def record(own: Settings, error: Failed | None, restored: bool = True) -> None:
 def begin(own: Settings, figures: Mapping[str, float]) -> bool:
     """True for the one node that is to run the proof now."""
     text = cluster.get(_key(own))
-    if text is None or not is_due(parse(text), figures, own.verify_every, time.time()):
+    if text is None or not is_due(parse(text), figures, own.verify_every, time.time(), origin.upgrade().at):
         return False
     return cluster.put(_key(own), json.dumps(parse(text)._replace(at=time.time())._asdict()), replaces=text)
 
@@ -133,11 +143,14 @@ def prove(own: Settings) -> None:
                 try_restore(own, beat)
             record(own, None)
         except NoRoom:
-            way = plan(store.read(own))
+            stanza, _, way = reach.find(own, CONF)
             if way.missing:
                 raise Failed(f"a restore would be incomplete: {way.missing}") from None
-            _verify_files(way)
+            _verify_files(stanza, way)
+            _require_latest(stanza)
             record(own, None, restored=False)
+    except Superseded:  # the first backup of the new major gets a test of its own
+        pass
     except (Failed, OSError) as error:
         print(f"pgbackrest: error: the backups have failed their restore test: {error}", flush=True)
         record(own, error if isinstance(error, Failed) else Failed(str(error)))

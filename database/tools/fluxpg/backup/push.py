@@ -5,7 +5,7 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-from . import drops, wal_queue, writer
+from . import drops, pgbackrest, wal_queue, writer
 from .claim import Role
 from .errors import Failed
 
@@ -30,12 +30,13 @@ def push(file: Path) -> int:
     try:
         with _limited():
             role = writer.role()
+        stanza = pgbackrest.own_stanza()
     except Failed as error:
         print(error, file=sys.stderr)
-        role = Role.WAITS
+        return 1
     if role == Role.COPY:
         return 0
-    code = wal_queue.push(file, holds=role != Role.WRITES)
+    code = wal_queue.push(stanza, file, holds=role != Role.WRITES)
     if code == 0 and role == Role.WRITES and drops.wait_to_be_sent():
         with contextlib.suppress(Failed, OSError), _limited():
             drops.send()

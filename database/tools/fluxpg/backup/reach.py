@@ -1,16 +1,26 @@
-"""Tells before any long work whether a moment can be restored."""
+"""Tells before any long work whether a moment can be restored, and from which stanza."""
 import time
+from typing import NamedTuple
 
-from . import store
+from ..common import majors
+from . import eras, store, writer
 from .claim import Claim
-from .errors import Failed
+from .eras import Era
+from .errors import Failed, Superseded
 from .inventory import Inventory
+from .pgbackrest import Stanza
 from .plan import LATEST, Plan, plan
 from .settings import SOURCE, Settings
 from .text import some, utc
 
 CLOCKS_DIFFER = 5  # seconds
 ON_ITS_WAY = 45  # seconds; a commit may need so long to reach the store
+
+
+class Source(NamedTuple):
+    stanza: Stanza
+    inventory: Inventory
+    way: Plan
 
 
 def require_past(moment: float) -> None:
@@ -27,17 +37,41 @@ def _why_empty(own: Settings, conf: str) -> str:
             f"{variable}" + ". To begin with an empty database, remove RESTORE" * bool(own.restore))
 
 
-def plan_for(own: Settings, conf: str, inventory: Inventory, moment: float) -> Plan:
-    if not inventory.backups:
-        raise Failed(_why_empty(own, conf))
-    if moment <= inventory.backups[0].stopped:
-        raise Failed(f"the repository has no backup from before that time. The earliest moment is {utc(inventory.backups[0].stopped + 1)}")
+def _without_backup(own: Settings, conf: str, known: list[Era], moment: float) -> Failed:
+    """For a moment whose stanza has no earlier backup."""
+    era = eras.at(known, moment)
+    first = {name: backup.stopped for name in eras.periods(known) for backup in store.backups_in(Stanza(conf, name))[:1]}
+    if not first:
+        return Failed(_why_empty(own, conf))
+    if moment <= (earliest := min(first.values())):
+        return Failed(f"the repository has no backup from before that time. The earliest moment is {utc(earliest + 1)}")
+    later = f", or a time from {utc(first[era.stanza] + 1)} on" if era.stanza in first else ""
+    return _cut_off(era, later)
+
+
+def _cut_off(era: Era, later: str = "") -> Superseded:
+    return Superseded(f"no backup leads to that state, because the cluster had begun to change its major version. Choose {utc(era.since)} "
+                      f"for the last state before that, which lacks all later writes{later}")
+
+
+def find(own: Settings, conf: str, moment: float = LATEST) -> Source:
+    """Never falls back to another stanza, because that would lack writes without a sign of it."""
+    known = writer.read_eras(conf)
+    era = eras.at(known, moment)
+    stanza = Stanza(conf, era.stanza)
+    inventory = Inventory() if era.stanza == eras.UPGRADING else store.read(stanza)
+    if not inventory.backups or moment <= inventory.backups[0].stopped:
+        raise _without_backup(own, conf, known, moment)
+    if inventory.major not in majors.carried():
+        raise Failed(f"that state needs PostgreSQL {inventory.major}, which this image lacks. Use an image that has it")
     way = plan(inventory, moment)
-    if way.missing and moment != LATEST and (end := store.last_commit_of(own, conf, way)) <= moment:
+    if way.timeline < era.timeline:  # the stanza has only what it got in an earlier era
+        raise _cut_off(era)
+    if way.missing and moment != LATEST and (end := store.last_commit_of(stanza, way)) <= moment:
         later = [backup.stopped + 1 for backup in inventory.backups if backup.stopped >= moment]
         raise Failed(f"the archive lacks WAL before that time: {way.missing}. It reaches {utc(end)}. Choose a time that is earlier, "
                      + (f"or from {utc(later[0])} on" if later else "or latest"))
-    return way
+    return Source(stanza, inventory, way)
 
 
 def may_lack(claim: Claim | None, moment: float) -> bool:

@@ -37,7 +37,7 @@ def parse(dump: str, timeline: int) -> Records:
     return found
 
 
-def read(programs: str, segment: Segment, compressed: bytes) -> Records:
+def read(programs: Path, segment: Segment, compressed: bytes) -> Records:
     """A damaged segment has no records."""
     # pgBackRest unpacks WAL only into a data directory, and there is none before a restore. This is the library that it uses.
     unpack = ctypes.CDLL("libzstd.so.1").ZSTD_decompress

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from ..common import child, temporary
+from ..common import child, majors, temporary
 from ..common.host import end_restore_workers
 from ..common.private_server import PORT, PrivateServer, fatal, is_ready
 from ..common.wal import format_history, history_name
@@ -17,6 +17,7 @@ from .errors import BadBackup, Cancelled, Failed
 from .feed import Feed
 from .inventory import Inventory
 from .moments import exact, parse_logged
+from .pgbackrest import Stanza
 from .plan import LATEST, Plan, plan
 from .postgres import Server
 from .settings import Settings
@@ -32,6 +33,11 @@ SCRATCH_SETTINGS = {"archive_mode": "off", "fsync": "off", "min_wal_size": "32MB
                     "shared_buffers": "64MB", "huge_pages": "off"}
 LEFT_TO_OTHERS = 20  # numbers of timelines, because the cluster that wrote the store may still live, or return
 DROP_WITHIN = 8  # segments before the end, in which an unfinished DROP DATABASE is looked for
+# The invalid databases, with the size of one of their files if it exists. A tablespace has a folder for each major that has used it.
+INVALID = """SELECT ARRAY[oid::text, (pg_stat_file(CASE dattablespace WHEN 1663 THEN 'base'
+  ELSE concat('pg_tblspc/', dattablespace, '/PG_', current_setting('server_version_num')::int / 10000, '_', catalog_version_no)
+  END || '/' || oid || '/PG_VERSION', true)).size::text]
+FROM pg_database, pg_control_system() WHERE datconnlimit = -2"""
 
 
 class Outcome(NamedTuple):
@@ -53,11 +59,17 @@ def size_of(folder: Path) -> int:
 class Recovery:
     """With `tablespaces`, the result is thrown away: they go into that folder, and nothing is written safely."""
 
-    def __init__(self, own: Settings, conf: str, data: Path, beat: Callable[[], None], tablespaces: Path | None = None,
+    def __init__(self, own: Settings, stanza: Stanza, data: Path, beat: Callable[[], None], tablespaces: Path | None = None,
                  before_replay: Callable[[], None] = lambda: None, taken: int = 0) -> None:
         self.taken = taken  # the highest timeline in another store that the new cluster will write to
-        self.own, self.conf, self.data, self.beat, self.tablespaces, self.before_replay = own, conf, data, beat, tablespaces, before_replay
+        self.own, self.stanza, self.data = own, stanza, data
+        self.beat, self.tablespaces, self.before_replay = beat, tablespaces, before_replay
         self.doing: Callable[[], str] = lambda: "starting"
+
+    @property
+    def programs(self) -> Path:
+        """Those of the backup's major, once it is copied."""
+        return majors.programs_for(self.data)
 
     def run(self, store: Inventory, moment: float = LATEST, falls_back: bool = True) -> Outcome:
         """Leaves a stopped database. For a moment, fails instead of ending before it at a gap."""
@@ -81,10 +93,10 @@ class Recovery:
                 yield Server(self.own, str(scratch), PORT)
 
     def _restore(self, store: Inventory, way: Plan, target: dict[str, str]) -> Outcome:
-        with temporary.folder() as scratch, contextlib.closing(Feed(scratch, self.conf, self.data, way.segments)) as feed:
+        with temporary.folder() as scratch, contextlib.closing(Feed(scratch, self.stanza, self.data, way.segments)) as feed:
             self.doing = lambda: (f"copying the backup of {utc(way.backup.stopped)}: "
                                   f"{amount(size_of(self.data))} of {amount(way.backup.size)}")
-            patience.persist(self.conf, lambda: self._copy(way, scratch), self._wait)
+            patience.persist(self.stanza, lambda: self._copy(way, scratch), self._wait)
             self.before_replay()
             placeholders = self._write_histories(store, way.timeline)
             self.doing = lambda: f"replaying WAL file {min(feed.position + 1, len(way.segments))} of {len(way.segments)} at most"
@@ -102,16 +114,13 @@ class Recovery:
         Takes the mark back. If the files are gone, returns the position in the WAL before which a second restore must end.
         """
         with self.opened() as server:
-            invalid = server.values("SELECT ARRAY[oid::text, (pg_stat_file(CASE dattablespace WHEN 1663 THEN 'base' ELSE "
-                                    "'pg_tblspc/' || dattablespace || '/' || (SELECT min(name) FROM pg_ls_dir('pg_tblspc/' || "
-                                    "dattablespace) name) END || '/' || oid || '/PG_VERSION', true)).size::text] "
-                                    "FROM pg_database WHERE datconnlimit = -2")
+            invalid = server.values(INVALID)
             for oid in (oid for oid, size in invalid if size):
                 server.sql("UPDATE pg_database SET datconnlimit = -1 WHERE oid = %s", oid)
         gone = "|".join(oid for oid, size in invalid if not size)
         places: list[str] = []
         for segment in feed.segments[:feed.position + 1][-DROP_WITHIN:] if gone and may_go_back else ():
-            said = subprocess.run([f"{self.own.bin}/pg_waldump", "--rmgr=Database", feed.fetch(segment)], capture_output=True, text=True)
+            said = subprocess.run([f"{self.programs}/pg_waldump", "--rmgr=Database", feed.fetch(segment)], capture_output=True, text=True)
             places += re.findall(rf"lsn: (\S+), prev \S+ desc: DROP dir.* \d+/(?:{gone})$", said.stdout, re.M)
         return places[0] if places else ""
 
@@ -122,7 +131,7 @@ class Recovery:
         options = ["--delta"] if any((self.data / name).exists() for name in ("backup.manifest", "PG_VERSION")) else []
         options += [f"--tablespace-map-all={self.tablespaces}"] if self.tablespaces else []
         # A restore empties the spool, and the real one may be in use.
-        code, log = self._call([*pgbackrest.COMMAND, f"--config={self.conf}", f"--pg1-path={self.data}", f"--spool-path={scratch}",
+        code, log = self._call([*self.stanza.command(), f"--pg1-path={self.data}", f"--spool-path={scratch}",
                                 f"--set={way.backup.label}", "--target-timeline=current", "--recovery-option=restore_command=false",
                                 "--protocol-timeout=86430", *options, "restore"], lambda _: None)
         if code != 0:
@@ -182,7 +191,7 @@ class Recovery:
             postgres.process.send_signal(signal.SIGINT)
 
     def _server(self, scratch: Path) -> PrivateServer:
-        return PrivateServer(Path(self.own.bin), self.data, scratch)
+        return PrivateServer(self.programs, self.data, scratch)
 
     def _settings(self) -> dict[str, str]:
         return {**SETTINGS, **(SCRATCH_SETTINGS if self.tablespaces else {}), "data_directory": str(self.data)}

@@ -9,8 +9,9 @@ from ..common import cluster
 from ..common.host import end_restore_workers
 from ..common.report import Condition, Report
 from ..contract import SET_ASIDE, UNFINISHED
-from . import claim, kept_settings, moments, origin, outside, peers, reach, store, writer
+from . import claim, eras, kept_settings, moments, origin, outside, peers, reach, store, writer
 from .errors import Cancelled, Failed
+from .pgbackrest import Stanza
 from .plan import LATEST
 from .recovery import Outcome, Recovery
 from .settings import CONF, DATA, INCOMPLETE, RESTORED, SOURCE, SUBSCRIPTION_GAP, Settings
@@ -83,7 +84,7 @@ def _choose(own: Settings) -> tuple[str, float, str]:
         return SOURCE, LATEST, ""
     remark = ""
     if (found := writer.read_claim(CONF)) and (wish := claim.noted_as(found, own.wish)):
-        if not _reads_another_store() or claim.has_backup_since(found, wish, (each.timeline for each in store.read(own).backups)):
+        if not _reads_another_store() or _has_gone_on(found, wish):
             return CONF, LATEST, (f"that is the latest state, because RESTORE={own.restore} was used before. To go back again, restore "
                                   "with a time that differs by a fraction of a second")
         remark = "the cluster that was restored to this time before has made no backup, so its writes are lost"
@@ -92,15 +93,22 @@ def _choose(own: Settings) -> tuple[str, float, str]:
     return SOURCE, moment, remark
 
 
+def _has_gone_on(found: claim.Claim, wish: str) -> bool:
+    last = writer.eras_of(found)[-1].stanza
+    if last == eras.UPGRADING:
+        return True
+    return claim.has_backup_since(found, wish, (each.timeline for each in store.backups_in(Stanza(CONF, last))))
+
+
 def _reads_another_store() -> bool:
     return store.path(SOURCE) != store.path(CONF)
 
 
-def _own_timeline(conf: str) -> int:
+def _own_timeline(source: Stanza) -> int:
     """A cluster that was restored from another app before has left WAL in this app's store, and its names must not be used again."""
     with contextlib.suppress(Failed):  # the restore does not need that store, and `status` will tell what is wrong with it
-        if conf == SOURCE and _reads_another_store():
-            return store.highest_timeline()
+        if source.conf == SOURCE and _reads_another_store():
+            return store.highest_timeline(Stanza(CONF, source.name))
     return 0
 
 
@@ -119,10 +127,9 @@ def _restore(own: Settings) -> None:
     restoring = Restoring(own)
     restoring.beat()
     conf, moment, remark = _choose(own)
-    inventory = store.read(own, conf)
-    reach.plan_for(own, conf, inventory, moment)
+    stanza, inventory, _ = reach.find(own, conf, moment)
     NEW.mkdir(0o700)
-    recovery = Recovery(own, conf, NEW, restoring.beat, taken=_own_timeline(conf))
+    recovery = Recovery(own, stanza, NEW, restoring.beat, taken=_own_timeline(stanza))
     outcome = recovery.run(inventory, moment)
     with recovery.opened() as server:
         kept_settings.bring_back(server, conf, NEW)

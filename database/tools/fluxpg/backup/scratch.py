@@ -11,6 +11,7 @@ from pathlib import Path
 from ..common import temporary
 from ..common.host import spare_room
 from .errors import Cancelled, Failed, NoRoom
+from .pgbackrest import Stanza
 from .plan import Plan
 from .recovery import Recovery
 from .settings import DATA, HOME, Settings
@@ -98,7 +99,7 @@ def _require_own_tablespaces(data: Path) -> None:
 
 
 @contextlib.contextmanager
-def recovery(own: Settings, conf: str, parent: Path, beat: Callable[[], None]) -> Iterator[Recovery]:
+def recovery(own: Settings, stanza: Stanza, parent: Path, beat: Callable[[], None]) -> Iterator[Recovery]:
     """The room is not watched while `beat` runs, so it must not wait for anything."""
     limit = _Limit(parent) if _is_limited(own, parent) else None
 
@@ -116,7 +117,7 @@ def recovery(own: Settings, conf: str, parent: Path, beat: Callable[[], None]) -
             for name in ("data", "tablespaces"):
                 (folder / name).mkdir(0o700)
             data = folder / "data"
-            yield Recovery(own, conf, data, watch_room, folder / "tablespaces", lambda: _require_own_tablespaces(data))
+            yield Recovery(own, stanza, data, watch_room, folder / "tablespaces", lambda: _require_own_tablespaces(data))
     except (Failed, OSError) as error:
         if re.search("No space left|quota exceeded", str(error)):
             raise OutOfRoom(f"the restore was ended, because the disk is full: {error}") from None

@@ -45,8 +45,9 @@ def _touched(file: Path) -> int:
 class Primary:
     """One term of this node as the primary. Threads talk to the store, so that the report stays true while it hangs."""
 
-    def __init__(self, own: Settings, timeline: int) -> None:
-        self.own, self.timeline = own, timeline
+    def __init__(self, own: Settings, term: tuple[int, int]) -> None:
+        self.own = own
+        self.term = term  # the system identifier and the timeline
         self.threads = futures.ThreadPoolExecutor(3)
         self.look: futures.Future[Coverage] | None = None
         self.backup: futures.Future[None] | None = None
@@ -165,9 +166,13 @@ class Prover:
 
     def __init__(self, own: Settings) -> None:
         self.own, self.ask_at = own, 0.0
+        self.known = (0.0, 0.0)  # the times of the upgrade and of the oldest backup. A change can make the proof due
         self.process: subprocess.Popen[bytes] | None = None
 
     def step(self, told: peers.Told, is_primary: bool) -> None:
+        known = (origin.upgrade().at, told.report.figures.get("oldest", 0))
+        if known != self.known:
+            self.known, self.ask_at = known, 0.0
         if time.monotonic() < self.ask_at or (self.process and self.process.poll() is None) or time.time() - told.at > STALE:
             return
         self.ask_at, figures = time.monotonic() + min(self.own.verify_every / 4, LOOK_AT_STORE), told.report.figures
@@ -209,10 +214,11 @@ def run(own: Settings) -> None:
                 time.sleep(CYCLE / 3 if tenure.role == Role.WAITS else CYCLE)
                 continue
             if current:
-                if not primary or primary.timeline != current.timeline:
+                term = (origin.database(), current.timeline)
+                if not primary or primary.term != term:
                     if current.timeline > 1:
                         postgres.wake_archiver(own)  # the last commits of the previous primary have waited already
-                    primary = Primary(own, current.timeline)
+                    primary = Primary(own, term)
                 primary.step()
                 primary.do_chores()
                 told = peers.tell_all(own, of_restore(own, primary.report(), tenure))

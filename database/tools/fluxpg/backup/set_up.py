@@ -174,7 +174,7 @@ def write_files():
     options = {name: value for name, value in options.items() if name not in OF_FLUX}
     if not options and not os.environ.get("RESTORE"):
         return
-    own = {"app": app(), "bin": f"/usr/lib/postgresql/{os.environ['PG_MAJOR']}/bin", "port": str(settings()["ports"]["postgres"]),
+    own = {"app": app(), "port": str(settings()["ports"]["postgres"]),
            "restore": os.environ.get("RESTORE", ""), "restore-from": restore_from(),
            "database": os.environ.get("POSTGRES_DB") or os.environ.get("POSTGRES_USER", ""),
            "on-flux": os.getppid() == 1 and not settings().get("nodes"),  # only a node's entrypoint has that id

@@ -19,6 +19,9 @@ RESTORED = contract.RESTORED  # in the data of a restored database, two lines: w
 INCOMPLETE = "restored-incomplete"  # beside it: what that restore lacked
 SUBSCRIPTION_GAP = "restored-subscriptions"  # and what its subscriptions lack
 
+# For PGOPTIONS. The session of a backup is idle for hours, and limits in POSTGRES_SETTINGS are meant for the application.
+NO_TIMEOUTS = "-c statement_timeout=0 -c idle_session_timeout=0 -c transaction_timeout=0"
+
 
 class Retention(NamedTuple):
     """What pgBackRest's options repo1-retention-... mean. 0: no limit."""
@@ -31,7 +34,6 @@ class Retention(NamedTuple):
 
 class Settings(NamedTuple):
     app: str
-    bin: str  # of PostgreSQL
     port: str
     restore: str = ""
     restore_from: str = ""
@@ -46,15 +48,6 @@ class Settings(NamedTuple):
     restore_problem: str = ""  # why RESTORE is wrong
 
     @property
-    def major(self) -> int:
-        return int(Path(self.bin).parent.name)
-
-    @property
-    def no_timeouts(self) -> str:
-        """For PGOPTIONS. The session of a backup is idle for hours, and limits in POSTGRES_SETTINGS are meant for the application."""
-        return "-c statement_timeout=0 -c idle_session_timeout=0" + " -c transaction_timeout=0" * (self.major >= 17)
-
-    @property
     def wish(self) -> str:
         """Names a restore to a time, however that was written."""
         return self.target and f"{self.target} {self.restore_from}".strip()
@@ -67,5 +60,7 @@ def load() -> Settings:
     own = Settings(**{name: value for name, value in given.items() if name in Settings._fields})
     for name in [name for name in os.environ if name.startswith("PG") and not name.startswith("PGBACKREST_")]:
         del os.environ[name]  # those of the container are meant for its user's clients
-    os.environ.update(given.get("environment", {}), PGOPTIONS=own.no_timeouts)
+    os.environ.update(given.get("environment", {}), PGOPTIONS=NO_TIMEOUTS)
+    # The configuration has these only for `main`, because it is written before an upgrade names its stanza.
+    os.environ.update(PGBACKREST_PG1_PATH=str(DATA), PGBACKREST_PG1_PORT=own.port)
     return own

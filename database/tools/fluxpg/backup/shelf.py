@@ -1,4 +1,4 @@
-"""fluxpg's own files in the store: JSON in the folder `fluxpg`, encrypted with the key of the backups."""
+"""fluxpg's own files in the store: JSON in the folder `fluxpg`, encrypted with the key of the backups. All stanzas share them."""
 import json
 import re
 from pathlib import Path
@@ -6,6 +6,7 @@ from typing import Any
 
 from . import pgbackrest
 from .errors import Undecodable
+from .pgbackrest import Stanza
 from .settings import CONF
 
 
@@ -16,7 +17,7 @@ def _key(conf: str) -> dict[str, str]:
 
 def get(name: str, conf: str = CONF) -> Any:
     """None if there is no such file."""
-    content = pgbackrest.run("repo-get", "--ignore-missing", f"fluxpg/{name}", conf=conf, env=_key(conf))
+    content = pgbackrest.run(Stanza(conf), "repo-get", "--ignore-missing", f"fluxpg/{name}", env=_key(conf))
     try:
         return json.loads(content) if content else None
     except ValueError:
@@ -24,12 +25,12 @@ def get(name: str, conf: str = CONF) -> Any:
 
 
 def put(name: str, value: Any) -> None:
-    pgbackrest.run("repo-put", f"fluxpg/{name}", content=json.dumps(value).encode(), env=_key(CONF))
+    pgbackrest.run(Stanza(CONF), "repo-put", f"fluxpg/{name}", content=json.dumps(value).encode(), env=_key(CONF))
 
 
 def names(folder: str, conf: str = CONF) -> list[str]:
-    return pgbackrest.run("repo-ls", f"fluxpg/{folder}", conf=conf).decode(errors="replace").splitlines()
+    return pgbackrest.run(Stanza(conf), "repo-ls", f"fluxpg/{folder}").decode(errors="replace").splitlines()
 
 
 def remove(name: str) -> None:
-    pgbackrest.run("repo-rm", f"fluxpg/{name}")
+    pgbackrest.run(Stanza(CONF), "repo-rm", f"fluxpg/{name}")

@@ -1,4 +1,4 @@
-"""Takes the inventory of a store, and deletes its WAL."""
+"""Takes the inventory of a stanza, and deletes its WAL."""
 import contextlib
 import functools
 import re
@@ -6,12 +6,13 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path, PurePosixPath
 from typing import Any
 
+from ..common import majors
 from ..common.wal import SEGMENT_NAME, Fork, Lineage, Segment, parse_history, parse_lsn
-from . import pgbackrest, records
+from . import eras, pgbackrest, records
 from .errors import Failed, Undecodable
 from .inventory import Backup, Inventory, Life
+from .pgbackrest import Stanza
 from .plan import Plan
-from .settings import CONF, Settings
 
 AT_ONCE = 4  # requests
 NEIGHBOURS = 40  # folders in which backups are looked for if the path has none
@@ -19,13 +20,30 @@ TIMELINES = 3  # the highest ones, on which a cluster may still write
 SEARCH = 64  # segments at each end of a timeline in which a record with a time is looked for
 
 
-def read(own: Settings, conf: str = CONF, recent: Lineage | None = None) -> Inventory:
+def stanzas(conf: str) -> list[str]:
+    """`main`, which need not exist, and those of upgrades."""
+    names = pgbackrest.run(Stanza(conf), "repo-ls", "archive").decode(errors="replace").splitlines()
+    return [eras.MAIN, *filter(eras.is_upgraded, names)]
+
+
+def databases(conf: str) -> dict[str, int]:
+    """The system identifier in each stanza that exists."""
+    return {name: info["db"][-1]["system-id"] for name in stanzas(conf) if (info := pgbackrest.info(Stanza(conf, name)))}
+
+
+def backups_in(stanza: Stanza) -> tuple[Backup, ...]:
+    info = pgbackrest.info(stanza)
+    return _backups(info) if info else ()
+
+
+def read(stanza: Stanza, recent: Lineage | None = None) -> Inventory:
     """With `recent`, leaves out old WAL that a primary of this lineage does not need: the store charges for each 1,000 names."""
-    info = pgbackrest.info(conf)
+    info = pgbackrest.info(stanza)
     if not info:
         return Inventory()
-    backups = tuple(_backup(entry) for entry in info["backup"] if entry["database"]["id"] == info["db"][-1]["id"])
-    paths = _list(conf, pgbackrest.archive_path(info), first_needed(backups, recent) if recent else None)
+    backups = _backups(info)
+    major = pgbackrest.major(info)
+    paths = _list(stanza, pgbackrest.archive_path(info), first_needed(backups, recent) if recent else None)
 
     def named(pattern: str) -> dict[str, str]:
         return {found[1]: path for path in sorted(paths) if (found := re.search(f"/{pattern}$", path))}
@@ -35,9 +53,11 @@ def read(own: Settings, conf: str = CONF, recent: Lineage | None = None) -> Inve
     timelines = sorted({segment.timeline for segment in files})
     if {*timelines, *(backup.timeline for backup in backups[-1:])} == {1}:  # there is nothing to choose
         timelines = []
+    if major not in majors.carried():  # its WAL cannot be read here, and nothing of it is restored
+        timelines = []
     with ThreadPoolExecutor(AT_ONCE) as pool:
-        texts = dict(zip(histories, pool.map(lambda path: _get(conf, path).decode(errors="replace"), histories.values())))
-        seen = [found for ends in pool.map(functools.partial(_ends_of_timeline, own, conf, files), timelines) for found in ends]
+        texts = dict(zip(histories, pool.map(lambda path: _get(stanza, path).decode(errors="replace"), histories.values())))
+        seen = [found for ends in pool.map(functools.partial(_ends_of_timeline, major, stanza, files), timelines) for found in ends]
     lives: dict[int, Life] = {}
     forks: dict[int, Fork] = {}
     for found in seen:
@@ -46,7 +66,7 @@ def read(own: Settings, conf: str = CONF, recent: Lineage | None = None) -> Inve
     for timeline, text in texts.items():
         forks.update(parse_history(timeline, text))
     refused = frozenset(map(Segment.parse, named(rf"({SEGMENT_NAME})\.refused")))
-    return Inventory(backups, frozenset(files), refused, forks, lives, texts, info["db"][-1]["system-id"])
+    return Inventory(backups, frozenset(files), refused, forks, lives, texts, info["db"][-1]["system-id"], major)
 
 
 def first_needed(backups: tuple[Backup, ...], lineage: Lineage) -> Segment | None:
@@ -55,10 +75,10 @@ def first_needed(backups: tuple[Backup, ...], lineage: Lineage) -> Segment | Non
     return min(Segment(backup.timeline, backup.numbers.start) for backup in (own[-1], backups[-1])) if own else None
 
 
-def highest_timeline() -> int:
+def highest_timeline(stanza: Stanza) -> int:
     """0 in an empty store."""
-    info = pgbackrest.info()
-    names = pgbackrest.run("repo-ls", pgbackrest.archive_path(info)).decode(errors="replace") if info else ""
+    info = pgbackrest.info(stanza)
+    names = pgbackrest.run(stanza, "repo-ls", pgbackrest.archive_path(info)).decode(errors="replace") if info else ""
     return max((int(number, 16) for number in re.findall(r"^([0-9A-F]{8})(?:[0-9A-F]{8}|\.history)$", names, re.M)), default=0)
 
 
@@ -72,68 +92,92 @@ def paths_beside(conf: str) -> list[str]:
 
     def names(folder: PurePosixPath, *inside: str) -> list[str]:
         with contextlib.suppress(Failed):
-            return pgbackrest.run("repo-ls", f"--repo1-path={folder}", *inside, conf=conf).decode(errors="replace").splitlines()
+            return pgbackrest.run(Stanza(conf), "repo-ls", f"--repo1-path={folder}", *inside).decode(errors="replace").splitlines()
         return []
+
+    def has_backups(folder: PurePosixPath) -> bool:
+        return any("backup.history" in names(folder, f"backup/{stanza}") for stanza in names(folder, "backup"))
 
     others = [own.parent / name for name in names(own.parent)[:NEIGHBOURS] if name != own.name]
     with ThreadPoolExecutor(AT_ONCE) as pool:
-        return [str(other) for other, found in zip(others, pool.map(lambda other: names(other, "backup/main"), others))
-                if "backup.history" in found]
+        return [str(other) for other, found in zip(others, pool.map(has_backups, others)) if found]
 
 
-def _last_files(conf: str, timelines: int) -> dict[Segment, str]:
+def _last_files(stanza: Stanza, info: Any) -> dict[Segment, str]:
     """Those in the last two folders of the highest timelines, with few requests."""
-    if not (info := pgbackrest.info(conf)):
+    if not info:
         return {}
-    folders = [name for name in _paths(conf, pgbackrest.archive_path(info)) if re.search("/[0-9A-F]{16}$", name)]
-    highest = sorted({name[-16:-8] for name in folders})[-timelines:]
+    folders = [name for name in _paths(stanza, pgbackrest.archive_path(info)) if re.search("/[0-9A-F]{16}$", name)]
+    highest = sorted({name[-16:-8] for name in folders})[-TIMELINES:]
     chosen = [name for timeline in highest for name in [name for name in folders if name[-16:-8] == timeline][-2:]]
-    return _segment_files([file for folder in chosen for file in _paths(conf, folder)])
+    return _segment_files([file for folder in chosen for file in _paths(stanza, folder)])
 
 
-def tips(conf: str) -> dict[str, str]:
+def tips(stanza: Stanza) -> dict[str, str]:
     """The last segment of each of the highest timelines."""
-    return {str(segment)[:8]: str(segment) for segment in sorted(_last_files(conf, TIMELINES))}
+    return {str(segment)[:8]: str(segment) for segment in sorted(_last_files(stanza, pgbackrest.info(stanza)))}
 
 
-def last_commit(own: Settings, conf: str) -> float:
+def last_commit(stanza: Stanza) -> float:
     """The time of the newest transaction in the store; 0 if none is found."""
-    files = _last_files(conf, TIMELINES)
-    return max((_last_time(own, conf, files, [segment for segment in sorted(files) if segment.timeline == timeline])
+    if not (info := pgbackrest.info(stanza)):
+        return 0
+    major = pgbackrest.major(info)
+    files = _last_files(stanza, info)
+    return max((_last_time(major, stanza, files, [segment for segment in sorted(files) if segment.timeline == timeline])
                 for timeline in {segment.timeline for segment in files}), default=0)
 
 
-def last_commit_of(own: Settings, conf: str, way: Plan) -> float:
-    files = _segment_files(_paths(conf, pgbackrest.archive_path(pgbackrest.info(conf)), "--recurse"))
-    return max(_last_time(own, conf, files, [segment for segment in way.segments if segment in files]), way.backup.stopped)
+def last_commit_of(stanza: Stanza, way: Plan) -> float:
+    info = pgbackrest.info(stanza)
+    major = pgbackrest.major(info)
+    files = _segment_files(_paths(stanza, pgbackrest.archive_path(info), "--recurse"))
+    return max(_last_time(major, stanza, files, [segment for segment in way.segments if segment in files]), way.backup.stopped)
 
 
-def remove(segments: frozenset[Segment]) -> None:
+def empty(stanza: Stanza) -> None:
+    """Deletes all backups and WAL. The files that name the database stay, so that no other cluster takes the store for a new one."""
+    if not (info := pgbackrest.info(stanza)):
+        return
+    # pgBackRest refuses to expire the last full backup, but its `expire` forgets a backup whose folder is gone.
+    for backup in reversed(_backups(info)):
+        pgbackrest.run(stanza, "repo-rm", "--recurse", f"backup/{stanza.name}/{backup.label}", nice=True)
+    if info["backup"]:
+        pgbackrest.run(stanza, "expire", nice=True)
+    pgbackrest.run(stanza, "repo-rm", "--recurse", pgbackrest.archive_path(info), nice=True)
+
+
+def remove(stanza: Stanza, segments: frozenset[Segment]) -> None:
     """With the files that are named after them. A whole folder takes one request to pgBackRest."""
-    names, archive = set(map(str, segments)), pgbackrest.archive_path(pgbackrest.info())
+    names, archive = set(map(str, segments)), pgbackrest.archive_path(pgbackrest.info(stanza))
     for folder in sorted({name[:16] for name in names}):
-        files = _paths(CONF, f"{archive}/{folder}")
+        files = _paths(stanza, f"{archive}/{folder}")
         going = [file for file in files if file.rpartition("/")[2][:24] in names]
         if all(segment in segments for segment in _segment_files(files)) and folder + "000000FF" in names:
             going = [f"{archive}/{folder}"]
         with ThreadPoolExecutor(AT_ONCE) as pool:
-            list(pool.map(lambda path: pgbackrest.run("repo-rm", "--recurse", path, nice=True), going))
+            list(pool.map(lambda path: pgbackrest.run(stanza, "repo-rm", "--recurse", path, nice=True), going))
 
 
-def _last_time(own: Settings, conf: str, files: dict[Segment, str], segments: list[Segment]) -> float:
+def _last_time(major: int, stanza: Stanza, files: dict[Segment, str], segments: list[Segment]) -> float:
     for segment in segments[::-1][:SEARCH]:
-        if time := _records(own, conf, segment, files[segment]).last:
+        if time := _records(major, stanza, segment, files[segment]).last:
             return time
     return 0
 
 
-def _paths(conf: str, folder: str, *options: str) -> list[str]:
-    return [f"{folder}/{name}" for name in pgbackrest.run("repo-ls", *options, folder, conf=conf).decode(errors="replace").splitlines()]
+def _paths(stanza: Stanza, folder: str, *options: str) -> list[str]:
+    names = pgbackrest.run(stanza, "repo-ls", *options, folder).decode(errors="replace").splitlines()
+    return [f"{folder}/{name}" for name in names]
 
 
 def _segment_files(paths: list[str]) -> dict[Segment, str]:
     pattern = re.compile(rf"/({SEGMENT_NAME})-[0-9a-f]{{40}}(\.\w+)?$")
     return {Segment.parse(found[1]): path for path in sorted(paths) if (found := pattern.search(path))}
+
+
+def _backups(info: Any) -> tuple[Backup, ...]:
+    return tuple(_backup(entry) for entry in info["backup"] if entry["database"]["id"] == info["db"][-1]["id"])
 
 
 def _backup(entry: Any) -> Backup:
@@ -143,8 +187,8 @@ def _backup(entry: Any) -> Backup:
                   tuple(entry.get("reference") or ()))
 
 
-def _list(conf: str, archive: str, since: Segment | None) -> list[str]:
-    paths = functools.partial(_paths, conf)
+def _list(stanza: Stanza, archive: str, since: Segment | None) -> list[str]:
+    paths = functools.partial(_paths, stanza)
     if not since:
         return paths(archive, "--recurse")
     first = str(since)
@@ -154,24 +198,24 @@ def _list(conf: str, archive: str, since: Segment | None) -> list[str]:
     return histories + [path for folder in folders for path in paths(folder)]
 
 
-def _get(conf: str, path: str) -> bytes:
+def _get(stanza: Stanza, path: str) -> bytes:
     try:
-        return pgbackrest.run("repo-get", path, conf=conf)
+        return pgbackrest.run(stanza, "repo-get", path)
     except Undecodable:  # the key is right, or there would be no list of backups
         return b""
 
 
 @functools.lru_cache(maxsize=1024)  # the path contains the checksum
-def _records(own: Settings, conf: str, segment: Segment, path: str) -> records.Records:
-    return records.read(own.bin, segment, _get(conf, path))
+def _records(major: int, stanza: Stanza, segment: Segment, path: str) -> records.Records:
+    return records.read(majors.programs(major), segment, _get(stanza, path))
 
 
-def _ends_of_timeline(own: Settings, conf: str, files: dict[Segment, str], timeline: int) -> list[records.Records]:
+def _ends_of_timeline(major: int, stanza: Stanza, files: dict[Segment, str], timeline: int) -> list[records.Records]:
     segments = sorted(segment for segment in files if segment.timeline == timeline)
     seen = []
     for end in (segments[:SEARCH], segments[::-1][:SEARCH]):
         for segment in end:
-            seen.append(_records(own, conf, segment, files[segment]))
+            seen.append(_records(major, stanza, segment, files[segment]))
             if timeline in seen[-1].lives:
                 break
     return seen

@@ -1,15 +1,17 @@
 """The primary renews its claim to the store, or watches the cluster that has it."""
 import contextlib
+import math
 import threading
 import time
 
 from ..common.report import Condition
 from ..common.wal import history_name, parse_history
-from . import claim, notes, origin, outside, pgbackrest, postgres, store, wal_queue, writer
+from . import claim, eras, notes, origin, outside, pgbackrest, postgres, store, wal_queue, writer
 from .claim import Claim, Role, Watch
+from .eras import Era
 from .errors import Failed
 from .moments import parse_logged
-from .settings import CONF, SOURCE, WAL, Settings
+from .settings import SOURCE, WAL, Settings
 
 WHILE_WAITING = 5  # seconds between two looks
 WITHOUT_POSTGRES = 120  # seconds for which the claim is renewed while PostgreSQL restarts
@@ -18,7 +20,7 @@ TIPS_EVERY = 60
 
 def obstacle(own: Settings) -> str:
     """Two clusters that have begun a timeline of the same number cannot share a store: their files have the same names."""
-    current, inventory = postgres.current_segment(own), store.read(own)
+    current, inventory = postgres.current_segment(own), store.read(pgbackrest.own_stanza())
     if not current:
         return "this node is no longer the primary"
     history = WAL / history_name(current.timeline)
@@ -35,9 +37,20 @@ def take(own: Settings, watch: Watch, lent: bool) -> bool:
     current = postgres.current_segment(own)
     if not current or writer.look(watch).sign != watch.sign:
         return False
-    tips = {timeline: last for timeline, last in store.tips(CONF).items() if int(timeline, 16) < origin.read().timeline}
-    writer.write_claim(claim.taken(writer.read_claim(), origin.cluster(), time.time(), lent, tips))
+    tips = {timeline: last for timeline, last in store.tips(pgbackrest.own_stanza()).items() if int(timeline, 16) < origin.first_timeline()}
+    found = writer.read_claim()
+    writer.write_claim(claim.taken(found, origin.cluster(), time.time(), lent, tips)._replace(eras=_with_own_era(found)))
     return True
+
+
+def _with_own_era(found: Claim | None) -> tuple[Era, ...]:
+    """The era begins when this database was made or restored, but not while another cluster still had the store."""
+    stanza = origin.stanza()
+    if found and found.eras and found.eras[-1].stanza == stanza:
+        return found.eras
+    other_until = found.at if found and found.cluster != origin.cluster() else 0
+    since = math.ceil(max(eras.made_at(stanza), origin.restored()[0], other_until))
+    return eras.followed_by(writer.eras_of(found), Era(since, stanza, origin.first_timeline()))
 
 
 def _used(own: Settings) -> str:
@@ -76,33 +89,55 @@ class Tenure:
     def run(self) -> None:
         while True:
             self.wake.clear()
+            was_upgrading = origin.is_upgrading()
             try:
                 self.step()
                 self.error = ""
             except (Failed, OSError) as error:
                 self.error = str(error)
-            self.wake.wait(WHILE_WAITING if self.error or self.role == Role.WAITS or self.outside() == outside.FOR_NOW else claim.RENEW)
+            self._sleep(was_upgrading)
+
+    def _sleep(self, was_upgrading: bool) -> None:
+        """The upgrade of a small database would fit between two renewals."""
+        is_waiting = self.error or self.role == Role.WAITS or self.outside() == outside.FOR_NOW
+        for _ in range(WHILE_WAITING if is_waiting else claim.RENEW):
+            if self.wake.wait(1) or origin.is_upgrading() != was_upgrading:
+                return
 
     def outside(self) -> Condition | None:
         """Why subscriptions, jobs and alerts are off."""
         return None if "off" not in self.notes else outside.BESIDE if self.notes.get("beside") else outside.FOR_NOW
 
     def step(self) -> None:
-        if not self.is_primary:
-            if time.monotonic() - self.primary_at < WITHOUT_POSTGRES and (found := writer.read_claim()):
-                if found.cluster == origin.cluster():
-                    writer.write_claim(found._replace(at=time.time()))
+        if not self.is_primary or origin.is_upgrading():
+            self._hold()
             return
         if self.notes.keys() - {"settings"}:
             with contextlib.suppress(Failed):  # a PostgreSQL that is too busy still has its store
                 self.notes = notes.read(self.server)
         found = writer.read_claim()
+        found = found and writer.after_upgrade(found)
         if writer.is_owner(found) and not self._gives_back(found):
             self._renew(found)
         else:
             self._watch()
         if self.outside() == outside.FOR_NOW:
             self._judge_source()
+
+    def _hold(self) -> None:
+        """Keeps the claim while PostgreSQL restarts, and for as long as an upgrade takes."""
+        if time.monotonic() - self.primary_at >= WITHOUT_POSTGRES:
+            return
+        now = time.time()
+        is_upgrading = origin.is_upgrading()
+        if is_upgrading:
+            self.primary_at = time.monotonic()
+        found = writer.read_claim()
+        if not found or found.cluster != origin.cluster():
+            return
+        if is_upgrading:  # the new database may take writes and be lost before it reaches the store
+            found = found._replace(eras=eras.followed_by(writer.eras_of(found), Era(math.ceil(now), eras.UPGRADING)))
+        writer.write_claim(found._replace(at=time.time()))
 
     def _become(self, role: Role) -> None:
         before, self.role = self.role, role
@@ -113,14 +148,15 @@ class Tenure:
     def _gives_back(self, found: Claim | None) -> bool:
         if not found or not found.tips or time.monotonic() - self.tips_at < TIPS_EVERY:
             return False
-        if not claim.older_writer_lives(found, store.tips(CONF)):
+        if not claim.older_writer_lives(found, store.tips(pgbackrest.own_stanza())):
             self.tips_at = time.monotonic()
             return False
         self.notes = notes.update(self.server, seen=True, copy=True)
-        writer.write_claim(Claim(str(origin.database()), used=found.used, began=found.began))
+        writer.write_claim(Claim(str(origin.database()), used=found.used, began=found.began, eras=found.eras))
         return True
 
     def _renew(self, found: Claim | None) -> None:
+        known = _with_own_era(found)
         if not found:
             found = Claim(origin.cluster())
         elif found.cluster != origin.cluster():
@@ -129,8 +165,8 @@ class Tenure:
         stuck_since = min(wal_queue.marked(WAL, "ready").values(), default=0)
         began = dict(found.began)
         if (restored := origin.read()).wish:
-            began[restored.wish] = restored.timeline
-        writer.write_claim(found._replace(at=time.time(), stuck_since=stuck_since, used=used, began=began))
+            began[restored.wish] = origin.first_timeline()
+        writer.write_claim(found._replace(at=time.time(), stuck_since=stuck_since, used=used, began=began, eras=known))
         self._become(Role.WRITES)
         self.watch = Watch()
         if self.notes.keys() & {"copy", "seen"}:
@@ -149,12 +185,15 @@ class Tenure:
             take(self.own, self.watch, lent=self.watch.seen)
 
     def _lacks_commits(self, is_copy: bool) -> bool:
-        return not is_copy or store.last_commit(self.own, CONF) > origin.read().reached
+        stanza = pgbackrest.own_stanza()
+        if not is_copy or writer.read_eras()[-1].stanza != stanza.name:
+            return True
+        return store.last_commit(stanza) > origin.read().reached
 
     def _judge_source(self) -> None:
         if self.own.restore_from:
             self.source_watch = writer.look(self.source_watch, SOURCE)
-            if self.source_watch.seen or (pgbackrest.info(SOURCE) and not writer.read_claim(SOURCE)):  # 0.2.0 may be idle
+            if self.source_watch.seen or (not writer.read_claim(SOURCE) and store.databases(SOURCE)):  # 0.2.0 may be idle
                 self.notes = notes.update(self.server, beside=True)
                 return
         if self.source_watch.silence >= claim.GONE if self.own.restore_from else self.role == Role.WRITES:

@@ -4,12 +4,14 @@ import tempfile
 import time
 from pathlib import Path
 
+from ..common import majors
 from ..common.wal import SEGMENT_NAME, SEGMENT_SIZE, Lineage, Segment, history_name, parse_history
-from . import drops, origin, pgbackrest, postgres, proof, store, wal_queue, writer
+from . import drops, eras, origin, pgbackrest, postgres, proof, store, wal_queue, writer
 from .coverage import Coverage, Local, coverage
 from .errors import OTHER_DATABASE, Failed
-from .expiry import expiry
-from .settings import WAL, Settings
+from .expiry import Expiry, expiry
+from .pgbackrest import Stanza
+from .settings import CONF, WAL, Settings
 
 SLOW_UPLOAD = 1 << 20  # bytes per second
 
@@ -29,18 +31,19 @@ def mend(own: Settings) -> Coverage:
 
 def back_up(own: Settings, kind: str, nice: bool = False) -> None:
     writer.require()
+    stanza = pgbackrest.own_stanza()
     postgres.sql(own, "CHECKPOINT")  # else pgBackRest refuses a new primary, whose control file still has the old timeline
     size = int(postgres.sql(own, "SELECT sum(pg_database_size(oid)) FROM pg_database"))
     options = ["--io-timeout=60", *timeouts(size), "backup"]
     try:
-        pgbackrest.run(f"--type={kind}", *options, nice=nice)
+        pgbackrest.run(stanza, f"--type={kind}", *options, nice=nice)
     except Failed as error:
         if "is not later than latest backup label" not in str(error):
             raise
         # After a backup with a date in the future, only the other kind gets a name that sorts behind it.
         expire(own)
-        pgbackrest.run(f"--type={'diff' if kind == 'full' and store.read(own).backups[-1].is_ahead(time.time()) else 'full'}", *options,
-                       nice=nice)
+        other = "diff" if kind == "full" and store.backups_in(stanza)[-1].is_ahead(time.time()) else "full"
+        pgbackrest.run(stanza, f"--type={other}", *options, nice=nice)
     expire(own)
 
 
@@ -48,15 +51,38 @@ def expire(own: Settings) -> None:
     claim, proved = writer.read_claim(), proof.read(own)
     if not claim or claim.cluster != origin.cluster() or not proved or proved.error:
         return
-    going = expiry(store.read(own), own.retention, time.time(), max(claim.taken_at, origin.restored()[0]))
+    stanza = pgbackrest.own_stanza()
+    going = expiry(store.read(stanza), own.retention, time.time(), max(claim.taken_at, origin.restored()[0]))
+    _delete(stanza, going)
+    known = writer.eras_of(claim)
+    is_proved = known[-1].stanza == stanza.name and proved.passed_at > known[-1].since
+    ends = {name: periods[-1][1] for name, periods in eras.periods(known).items() if name != stanza.name}
+    if going.counted and is_proved:
+        for name, end in ends.items():
+            _expire_former(own, Stanza(CONF, name), end, going)
+    if is_proved or not ends:
+        drops.expire(going.horizon)
+
+
+def _expire_former(own: Settings, stanza: Stanza, end: float, present: Expiry) -> None:
+    """For a stanza that the cluster left at `end`. Only that of the predecessor is its past, and so loses its backups one by one."""
+    if end < present.oldest:
+        writer.require()
+        store.empty(stanza)
+        return
+    inventory = store.read(stanza)
+    if inventory.database == origin.upgrade().predecessor and inventory.major in majors.carried():
+        _delete(stanza, expiry(inventory, own.retention, time.time(), 0, present.counted))
+
+
+def _delete(stanza: Stanza, going: Expiry) -> None:
     for backup in going.backups:
         writer.require()
-        pgbackrest.run("expire", f"--set={backup.label}", nice=True)
+        pgbackrest.run(stanza, "expire", f"--set={backup.label}", nice=True)
         if backup.is_ahead(time.time()):  # its name would still count
-            pgbackrest.run("repo-rm", f"backup/main/backup.history/{backup.label[:4]}/{backup.label}.manifest.gz")
+            pgbackrest.run(stanza, "repo-rm", f"backup/{stanza.name}/backup.history/{backup.label[:4]}/{backup.label}.manifest.gz")
     writer.require()
-    store.remove(going.segments)
-    drops.expire(going.horizon)
+    store.remove(stanza, going.segments)
 
 
 def timeouts(size: int = 0) -> list[str]:
@@ -69,37 +95,40 @@ def _segments(mark: str) -> frozenset[Segment]:
     return frozenset(Segment.parse(name) for name in wal_queue.marked(WAL, mark) if re.fullmatch(SEGMENT_NAME, name))
 
 
-def _create_stanza(own: Settings) -> None:
+def _create_stanza(own: Settings, stanza: Stanza) -> None:
     """pgBackRest writes archive.info and then backup.info, and refuses to go on if it was interrupted.
 
     WAL may have arrived since, so the second file is added. That would make existing backups unreadable, so there must be none.
     """
-    found = {folder: set(pgbackrest.run("repo-ls", f"{folder}/main").decode(errors="replace").split()) for folder in ("archive", "backup")}
-    if found["backup"] <= {"backup.info.pgbackrest.tmp"}:
-        if found["archive"] == {"archive.info.pgbackrest.tmp"}:
-            pgbackrest.run("repo-rm", "archive/main/archive.info.pgbackrest.tmp")
-        if "archive.info" in found["archive"]:
-            if f"db-system-id={postgres.identifier(own)}\n".encode() not in pgbackrest.run("repo-get", "archive/main/archive.info"):
+    archive, backup = f"archive/{stanza.name}", f"backup/{stanza.name}"
+    found = {folder: set(pgbackrest.run(stanza, "repo-ls", folder).decode(errors="replace").split()) for folder in (archive, backup)}
+    if found[backup] <= {"backup.info.pgbackrest.tmp"}:
+        if found[archive] == {"archive.info.pgbackrest.tmp"}:
+            pgbackrest.run(stanza, "repo-rm", f"{archive}/archive.info.pgbackrest.tmp")
+        if "archive.info" in found[archive]:
+            if f"db-system-id={postgres.identifier(own)}\n".encode() not in pgbackrest.run(stanza, "repo-get", f"{archive}/archive.info"):
                 raise Failed(OTHER_DATABASE)
             with tempfile.TemporaryDirectory() as folder:
-                pgbackrest.run("stanza-create", "--repo1-type=posix", f"--repo1-path={folder}")
-                pgbackrest.run("repo-put", "--raw", "backup/main/backup.info", content=Path(folder, "backup/main/backup.info").read_bytes())
-    pgbackrest.run("stanza-create")
+                pgbackrest.run(stanza, "stanza-create", "--repo1-type=posix", f"--repo1-path={folder}")
+                content = Path(folder, backup, "backup.info").read_bytes()
+                pgbackrest.run(stanza, "repo-put", "--raw", f"{backup}/backup.info", content=content)
+    pgbackrest.run(stanza, "stanza-create")
 
 
 def _compare(own: Settings, recent: bool) -> Coverage:
+    stanza = pgbackrest.own_stanza()
     # In this order, a segment that is archived meanwhile is seen at least once.
     before, waiting = postgres.current_segment(own), _segments("ready")
     if not before:
         raise Failed("this node is no longer the primary")
     history = WAL / history_name(before.timeline)
     forks = parse_history(before.timeline, history.read_text()) if history.exists() else {}
-    inventory = store.read(own, recent=Lineage(before.timeline, forks) if recent else None)
+    inventory = store.read(stanza, recent=Lineage(before.timeline, forks) if recent else None)
     after = postgres.current_segment(own)
-    if not after or before.timeline != after.timeline:
+    if not after or (before.timeline, stanza) != (after.timeline, pgbackrest.own_stanza()):
         raise Failed("this node is no longer the primary")
     if not inventory.database:
-        _create_stanza(own)
+        _create_stanza(own, stanza)
     elif inventory.database != postgres.identifier(own):
         raise Failed(OTHER_DATABASE)
     local = Local(time.time(), before, forks, waiting | _segments("ready"), _segments("done") - waiting, after.number)

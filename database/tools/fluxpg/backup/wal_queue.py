@@ -13,9 +13,9 @@ from pathlib import Path
 from ..common.wal import SEGMENT_NAME
 from . import pgbackrest
 from .errors import Failed
-from .settings import HOME
+from .settings import DATA, HOME
 
-SPOOL = Path("/var/spool/pgbackrest/archive/main/out")
+SPOOL = Path("/var/spool/pgbackrest/archive")
 GIVEN_UP = HOME / "backup-given-up"  # touched when a segment does not reach the store
 
 
@@ -38,23 +38,23 @@ def make_room(wal: Path) -> None:
             _mark(wal, name, "ready").rename(_mark(wal, name, "done"))
 
 
-def push(file: Path, holds: bool = False) -> int:
+def push(stanza: pgbackrest.Stanza, file: Path, holds: bool = False) -> int:
     """Returns 0 if PostgreSQL may delete the file. With `holds` it waits, as if the store were away."""
     if holds:
         return 1
     # Not a pipe, because pgBackRest leaves a process behind that would hold it open. Not on the disk, which may be full.
     with open(os.memfd_create("output"), "w+", errors="replace") as output:
-        code = subprocess.run([*pgbackrest.COMMAND, "archive-push", str(file)], stdout=output, stderr=output).returncode
+        code = subprocess.run([*stanza.command(), "archive-push", f"--pg1-path={DATA}", str(file)], stdout=output, stderr=output).returncode
         output.seek(0)
         said = output.read()
     sys.stderr.write(said)
-    return _give_up_refused(file.name) if code != 0 and pgbackrest.REFUSAL in said else min(abs(code), 1)
+    return _give_up_refused(stanza, file.name) if code != 0 and pgbackrest.REFUSAL in said else min(abs(code), 1)
 
 
-def _give_up_refused(name: str) -> int:
+def _give_up_refused(stanza: pgbackrest.Stanza, name: str) -> int:
     """The store will never take this file. A mark beside the stored one tells each later plan not to rely on it."""
     try:
-        pgbackrest.run("repo-put", f"{pgbackrest.archive_path(pgbackrest.info())}/{name[:16]}/{name}.refused")
+        pgbackrest.run(stanza, "repo-put", f"{pgbackrest.archive_path(pgbackrest.info(stanza))}/{name[:16]}/{name}.refused")
     except Failed as error:
         print(error, file=sys.stderr)
         return 1
@@ -72,9 +72,13 @@ def _mark(wal: Path, name: str, mark: str) -> Path:
     return wal / "archive_status" / f"{name}.{mark}"
 
 
+def _spool() -> Path:
+    return SPOOL / pgbackrest.own_stanza().name / "out"
+
+
 def add(wal: Path, name: str) -> None:
     """Makes PostgreSQL archive a file that it takes for archived."""
-    (SPOOL / f"{name}.ok").unlink(missing_ok=True)
+    (_spool() / f"{name}.ok").unlink(missing_ok=True)
     try:
         _mark(wal, name, "done").rename(_mark(wal, name, "ready"))
     except FileNotFoundError:
@@ -84,7 +88,8 @@ def add(wal: Path, name: str) -> None:
 
 def last_error() -> str:
     """Why the oldest file that waits is not in the store, as pgBackRest has written it down."""
-    for file in sorted(SPOOL.glob("*.error")):
-        with contextlib.suppress(FileNotFoundError):
-            return str(pgbackrest.failure(file.read_text(errors="replace").partition("\n")[2]))
+    with contextlib.suppress(Failed):  # a look at the store tells why the stanza is not known
+        for file in sorted(_spool().glob("*.error")):
+            with contextlib.suppress(FileNotFoundError):
+                return str(pgbackrest.failure(file.read_text(errors="replace").partition("\n")[2]))
     return ""

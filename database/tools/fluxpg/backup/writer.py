@@ -3,9 +3,11 @@ import contextlib
 import json
 import time
 
-from . import origin, pgbackrest, shelf, store
-from .claim import TRUSTED, Claim, Role, Watch, owns
+from . import eras, origin, pgbackrest, shelf, store
+from .claim import GONE, TRUSTED, Claim, Role, Watch, inherited, owns
+from .eras import Era
 from .errors import OTHER_DATABASE, Failed, NotWriter, Undecodable
+from .pgbackrest import Stanza
 from .settings import CONF, HOME
 
 ROLE = HOME / "backup-role"  # as the service has found it last
@@ -24,9 +26,12 @@ SENTENCES = {
 def read_claim(conf: str = CONF) -> Claim | None:
     try:
         said = shelf.get("writer", conf)
-        return Claim(**{name: said[name] for name in Claim._fields if name in said}) if said is not None else None
+        if said is None:
+            return None
+        found = Claim(**{name: said[name] for name in Claim._fields if name in said})
+        return found._replace(eras=tuple(Era(*era[:len(Era._fields)]) for era in said.get("eras", ())))
     except (Undecodable, TypeError):
-        pgbackrest.info(conf)  # fails if the key is wrong
+        pgbackrest.info(Stanza(conf))  # fails if the key is wrong
         return Claim("unknown")
 
 
@@ -34,13 +39,36 @@ def write_claim(claim: Claim) -> None:
     shelf.put("writer", claim._asdict())
 
 
+def eras_of(claim: Claim | None, conf: str = CONF) -> list[Era]:
+    claim = claim or Claim("")
+    return eras.complete(claim.eras, store.stanzas(conf), claim.taken_at - GONE)
+
+
+def read_eras(conf: str = CONF) -> list[Era]:
+    return eras_of(read_claim(conf), conf)
+
+
+def after_upgrade(claim: Claim) -> Claim:
+    return inherited(claim, origin.former_cluster(), origin.cluster(), origin.stanza())
+
+
+def require_related(databases: dict[str, int]) -> None:
+    """The store must be empty, or have this database, or the one from which an upgrade has made it."""
+    if origin.stanza() in databases:
+        is_related = databases[origin.stanza()] == origin.database()
+    else:
+        is_related = not databases or origin.upgrade().predecessor in databases.values()
+    if not is_related:
+        raise Failed(OTHER_DATABASE)
+
+
 def is_owner(claim: Claim | None) -> bool:
+    claim = claim and after_upgrade(claim)
     if claim and claim.cluster == origin.cluster():
         return True
-    info = pgbackrest.info()
-    if info and info["db"][-1]["system-id"] != origin.database():
-        raise Failed(OTHER_DATABASE)
-    return owns(origin.cluster(), bool(origin.read().name), claim, not info)
+    databases = store.databases(CONF)
+    require_related(databases)
+    return owns(origin.cluster(), bool(origin.read().name), claim, not databases)
 
 
 def note(role: Role) -> None:
@@ -63,7 +91,10 @@ def require() -> None:
 
 def look(watch: Watch, conf: str = CONF) -> Watch:
     """WAL counts, too, because a primary of 0.2.0 renews no claim."""
-    return watch.after(json.dumps([read_claim(conf), store.tips(conf)]), time.clock_gettime(time.CLOCK_BOOTTIME))
+    claim = read_claim(conf)
+    last = claim.eras[-1].stanza if claim and claim.eras else ""
+    tips = store.tips(Stanza(conf, last or eras.MAIN))
+    return watch.after(json.dumps([claim, tips]), time.clock_gettime(time.CLOCK_BOOTTIME))
 
 
 def kept_watch() -> Watch:

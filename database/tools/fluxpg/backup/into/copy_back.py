@@ -15,7 +15,7 @@ from ...common.session import Session
 from .. import postgres
 from ..errors import Failed
 from ..postgres import Server
-from ..settings import Settings
+from ..settings import NO_TIMEOUTS, Settings
 from ..text import counted, printable, some
 from . import large_objects, matching
 from .matching import Shape
@@ -163,7 +163,7 @@ class Copy:
 @contextlib.contextmanager
 def _transaction(live: Server, database: str) -> Iterator[Session]:
     """It is rolled back, unless the block commits."""
-    options = f"{live.own.no_timeouts} {OPTIONS}" + " -c event_triggers=off" * (live.own.major >= 17)
+    options = f"{NO_TIMEOUTS} {OPTIONS} -c event_triggers=off"
     with Session(host=live.host, port=live.port, user="postgres", dbname=database, connect_timeout=20, options=options) as session:
         session.rows("RESET ALL")
         session.rows("BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '60s'")

@@ -5,11 +5,11 @@ import secrets
 import signal
 from collections.abc import Callable, Iterator
 from concurrent import futures
-from pathlib import Path
 from typing import TypeVar
 
 import psycopg2
 
+from ...common import majors
 from ...common import temporary as folders
 from ...common.host import spare_room
 from ...common.loading import Loader, Side
@@ -88,16 +88,18 @@ def _counts(session: Session) -> dict[str, int]:
 
 
 class Loading:
-    def __init__(self, scratch: Server, name: str, beat: Callable[[], None]) -> None:
+    def __init__(self, scratch: Server, major: int, name: str, beat: Callable[[], None]) -> None:
         self.scratch, self.live, self.name, self.beat = scratch, postgres.live(scratch.own), name, beat
         self.temporary = PREFIX + secrets.token_hex(8)
+        # pg_dump reads no server that is newer than itself, and writes for its own major.
+        self.programs = majors.programs(max(major, majors.of_data(DATA) or major))
 
     def run(self, database: str, tables: list[str]) -> list[str]:
         """Without `tables` it takes the whole database. Returns remarks for the operator."""
         with self._session(self.scratch, database) as source:
             remarks = self._prepare(source, tables)
         with self._named_at_the_end(), self._session(self.scratch, self.temporary) as source, folders.folder() as folder:
-            loader = Loader(Path(self.live.own.bin), folder / "schema", Side(DUMP, self._environment(self.scratch, self.temporary)),
+            loader = Loader(self.programs, folder / "schema", Side(DUMP, self._environment(self.scratch, self.temporary)),
                             self._side(self.temporary), self._watch, self._failure)
             loader.dump_definitions()
             loader.database(self._side("postgres"))

@@ -18,10 +18,13 @@ SELECT id FROM found"""
 COLUMNS = f"""
 SELECT quote_ident(attname), format_type(atttypid, atttypmod), attgenerated <> '', atttypid IN ({OID_TYPES}), typcategory = 'A'
 FROM pg_attribute JOIN pg_type t ON t.oid = atttypid WHERE attrelid = %s::regclass AND attnum > 0 AND NOT attisdropped ORDER BY attnum"""
+# Since PostgreSQL 18, a column can have nulls in spite of `attnotnull`, while its constraint is NOT VALID.
 KEYS = """
 SELECT array_agg(quote_ident(attname) ORDER BY attnum) FROM pg_index
 JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey[:indnkeyatts - 1])
 WHERE indrelid = %s::regclass AND indisunique AND indisvalid AND indpred IS NULL AND indexprs IS NULL
+AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = indrelid AND contype = 'n' AND NOT convalidated
+                AND conkey[1] = ANY (indkey[:indnkeyatts - 1]))
 GROUP BY indexrelid, indisprimary HAVING bool_and(attnotnull) ORDER BY indisprimary DESC, indexrelid"""
 
 

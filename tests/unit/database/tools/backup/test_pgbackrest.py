@@ -33,7 +33,7 @@ def test_certificate_is_no_wrong_key(said, cure):
 def test_each_failure_has_a_reason(monkeypatch, script, told):
     monkeypatch.setattr(pgbackrest, "COMMAND", ["sh", "-c", script])
     with pytest.raises(Failed) as failure:
-        pgbackrest.run("info")
+        pgbackrest.run(pgbackrest.Stanza(""), "info")
     assert str(failure.value) == told
 
 

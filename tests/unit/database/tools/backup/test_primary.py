@@ -10,7 +10,7 @@ from fluxpg.backup.settings import Settings
 from fluxpg.common.report import Report
 from notation import backup, forks, segments, store
 
-OWN = Settings("shop", "", "", every=5000, full_every=50000)
+OWN = Settings("shop", "", every=5000, full_every=50000)
 WELL = status.Facts(3000, Coverage((backup("1:2"),), "", (), False), 30, 3000)
 
 

@@ -7,12 +7,14 @@ from types import SimpleNamespace
 import pytest
 
 from fluxpg.backup import patience, proof, scratch
+from fluxpg.backup.eras import MAIN, UPGRADING, Era
 from fluxpg.backup.errors import BadBackup, Failed, NoRoom
+from fluxpg.backup.pgbackrest import Stanza
 from fluxpg.backup.recovery import Recovery, size_of
 from fluxpg.backup.settings import Settings
 
 LIMIT = 20_000_000
-ON_FLUX = Settings("shop", "/usr/lib/postgresql/17/bin", "5432", 0, on_flux=True)
+ON_FLUX = Settings("shop", "5432", 0, on_flux=True)
 WAY = SimpleNamespace(backup=SimpleNamespace(size=LIMIT // 2), missing="")
 
 
@@ -70,17 +72,17 @@ def test_files_are_not_counted_at_each_beat(disk, monkeypatch):
     assert len(counts) == 1
 
 
-def prove(monkeypatch, restore, read=lambda _: None):
+def prove(monkeypatch, restore, read=lambda _: None, latest=MAIN):
     """Returns what the weekly test does after this restore."""
     done = []
     monkeypatch.setattr(Recovery, "run", lambda recovery, *_, **__: patience.persist("", lambda: restore(recovery)))
     monkeypatch.setattr(patience, "_answers", lambda _: done.append("tries again") or True)
     monkeypatch.setattr(proof.host, "yield_to_clients", lambda: None)
-    monkeypatch.setattr(proof.store, "read", lambda _: SimpleNamespace(database="1"))
+    monkeypatch.setattr(proof.reach, "find", lambda *_: (Stanza(""), SimpleNamespace(database="1"), WAY))
     monkeypatch.setattr(proof.origin, "database", lambda: "1")
     monkeypatch.setattr(proof, "read", read)
-    monkeypatch.setattr(proof, "plan", lambda _: WAY)
-    monkeypatch.setattr(proof, "_verify_files", lambda _: done.append("verifies"))
+    monkeypatch.setattr(proof.writer, "read_eras", lambda: [Era(0, latest)])
+    monkeypatch.setattr(proof, "_verify_files", lambda *_: done.append("verifies"))
     monkeypatch.setattr(proof, "record", lambda _, error, restored=True: done.append((error and str(error), restored)))
     proof.prove(ON_FLUX)
     return done
@@ -112,3 +114,8 @@ def test_only_a_lack_of_room_is_no_failure(monkeypatch, error, outcome):
     def restore(_):
         raise error
     assert prove(monkeypatch, restore)[-1] == outcome
+
+
+def test_weekly_test_that_an_upgrade_overtakes_has_no_result(monkeypatch):
+    monkeypatch.setattr(scratch, "spare_room", lambda _: -1)
+    assert prove(monkeypatch, None, latest=UPGRADING) == ["verifies"]

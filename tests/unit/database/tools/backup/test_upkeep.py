@@ -25,7 +25,8 @@ def test_nothing_is_sent_twice_after_a_second_restore(monkeypatch, tmp_path, bac
     for segment in segments("1:2-6 43:7-9"):
         (tmp_path / f"archive_status/{segment}.done").touch()
     (tmp_path / history_name(43)).write_text(format_history(43, history))
-    info = {"db": [{"id": 1, "version": "17", "system-id": 5}], "backup": [{"database": {"id": 1}, "is": each} for each in backups.split()]}
+    info = {"name": "main", "db": [{"id": 1, "version": "17", "system-id": 5}],
+            "backup": [{"database": {"id": 1}, "is": each} for each in backups.split()]}
     for module, name, value in [
             (upkeep, "WAL", tmp_path), (writer, "require", lambda: None), (pgbackrest, "info", lambda conf: info), (store, "_paths", paths),
             (store, "_backup", lambda entry: backup(entry["is"])), (store, "_ends_of_timeline", lambda *_: []),
@@ -33,6 +34,6 @@ def test_nothing_is_sent_twice_after_a_second_restore(monkeypatch, tmp_path, bac
             (postgres, "current_segment", lambda own: segments("43:10")[0]), (postgres, "identifier", lambda own: 5),
             (postgres, "wake_archiver", lambda own: None), (wal_queue, "add", lambda wal, name: sent.append(name))]:
         monkeypatch.setattr(module, name, value)
-    found = upkeep.mend(Settings("shop", "", ""))
+    found = upkeep.mend(Settings("shop", ""))
     assert (sent, found.missing) == ([], "")
     assert (f"{ARCHIVE}/0000000100000000" in listed) == lists_the_first_timeline

@@ -7,12 +7,12 @@ from notation import segments
 NAMES = [str(segment) for segment in segments("2:1-5")]
 HISTORY, LABEL = "00000002.history", NAMES[0] + ".00000028.backup"
 AWAY = "exit 82"
-REFUSES = 'case $1 in archive-push) echo "already exists in the repo1 archive with a different checksum"; exit 45;; esac; '
+REFUSES = 'case $3 in archive-push) echo "already exists in the repo1 archive with a different checksum"; exit 45;; esac; '
 
 
 @pytest.fixture
 def wal(tmp_path, monkeypatch):
-    monkeypatch.setattr(pgbackrest, "info", lambda: {"db": [{"version": "17", "id": 1}]})
+    monkeypatch.setattr(pgbackrest, "info", lambda _: {"name": "main", "db": [{"version": "17", "id": 1}]})
     monkeypatch.setattr(wal_queue, "GIVEN_UP", tmp_path / "given-up")
     (tmp_path / "archive_status").mkdir()
     for name in [HISTORY, LABEL, *NAMES]:
@@ -24,12 +24,12 @@ def wal(tmp_path, monkeypatch):
     ("exit 0", 0, False),
     (AWAY, 1, False),
     ("kill $$", 1, False),
-    (REFUSES + f"test $3 = archive/main/17-1/{NAMES[0][:16]}/{NAMES[0]}.refused", 0, True),
+    (REFUSES + f"test $4 = archive/main/17-1/{NAMES[0][:16]}/{NAMES[0]}.refused", 0, True),
     (REFUSES + AWAY, 1, False),
 ], ids=["stored", "waits", "killed", "refused", "not marked"])
 def test_push(wal, monkeypatch, answer, code, given_up):
     monkeypatch.setattr(pgbackrest, "COMMAND", ["sh", "-c", answer, "pgbackrest"])
-    assert wal_queue.push(wal / NAMES[0]) == code
+    assert wal_queue.push(pgbackrest.Stanza(""), wal / NAMES[0]) == code
     assert set(wal_queue.marked(wal, "ready")) == {HISTORY, LABEL, *NAMES}  # PostgreSQL marks the first file itself
     assert wal_queue.GIVEN_UP.exists() == given_up
 
