@@ -11,7 +11,7 @@ from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 MAIN = "main"
-UPGRADING = ""  # in place of a stanza: the writer has stopped for an upgrade, and the store has not learnt the outcome
+UPGRADING = ""  # in place of a stanza: the writer has begun an upgrade, and the store has not learnt the outcome
 STAMP = "%Y%m%d-%H%M%S"
 
 

@@ -1,4 +1,5 @@
 """Tells before any long work whether a moment can be restored, and from which stanza."""
+import math
 import time
 from typing import NamedTuple
 
@@ -54,9 +55,18 @@ def _cut_off(era: Era, later: str = "") -> Superseded:
                       f"for the last state before that, which lacks all later writes{later}")
 
 
+def _eras(conf: str) -> list[Era]:
+    """The old major still takes writes for a while after it has announced its upgrade."""
+    *before, last = writer.read_eras(conf)
+    if last.stanza == eras.UPGRADING:
+        last_commit = store.last_commit(Stanza(conf, before[-1].stanza))
+        last = last._replace(since=max(last.since, math.ceil(last_commit)))
+    return [*before, last]
+
+
 def find(own: Settings, conf: str, moment: float = LATEST) -> Source:
     """Never falls back to another stanza, because that would lack writes without a sign of it."""
-    known = writer.read_eras(conf)
+    known = _eras(conf)
     era = eras.at(known, moment)
     stanza = Stanza(conf, era.stanza)
     inventory = Inventory() if era.stanza == eras.UPGRADING else store.read(stanza)

@@ -53,8 +53,6 @@ def read(stanza: Stanza, recent: Lineage | None = None) -> Inventory:
     timelines = sorted({segment.timeline for segment in files})
     if {*timelines, *(backup.timeline for backup in backups[-1:])} == {1}:  # there is nothing to choose
         timelines = []
-    if major not in majors.carried():  # its WAL cannot be read here, and nothing of it is restored
-        timelines = []
     with ThreadPoolExecutor(AT_ONCE) as pool:
         texts = dict(zip(histories, pool.map(lambda path: _get(stanza, path).decode(errors="replace"), histories.values())))
         seen = [found for ends in pool.map(functools.partial(_ends_of_timeline, major, stanza, files), timelines) for found in ends]
@@ -207,6 +205,8 @@ def _get(stanza: Stanza, path: str) -> bytes:
 
 @functools.lru_cache(maxsize=1024)  # the path contains the checksum
 def _records(major: int, stanza: Stanza, segment: Segment, path: str) -> records.Records:
+    if major not in majors.carried():  # nothing of it is restored here, but its backups are listed
+        return records.Records({}, {})
     return records.read(majors.programs(major), segment, _get(stanza, path))
 
 

@@ -53,6 +53,14 @@ def _with_own_era(found: Claim | None) -> tuple[Era, ...]:
     return eras.followed_by(writer.eras_of(found), Era(since, stanza, origin.first_timeline()))
 
 
+def _prolong(found: Claim) -> None:
+    """The store learns of an upgrade beforehand, because the new database may take writes and be lost before it reaches the store."""
+    now = time.time()
+    if origin.is_upgrading():
+        found = found._replace(eras=eras.followed_by(writer.eras_of(found), Era(math.ceil(now), eras.UPGRADING)))
+    writer.write_claim(found._replace(at=now))
+
+
 def _used(own: Settings) -> str:
     """The time of RESTORE that has made this database. A restore of 0.2.0 has noted only when it ran, and how far it went."""
     if origin.read().name or not own.target:
@@ -109,7 +117,8 @@ class Tenure:
         return None if "off" not in self.notes else outside.BESIDE if self.notes.get("beside") else outside.FOR_NOW
 
     def step(self) -> None:
-        if not self.is_primary or origin.is_upgrading():
+        has_just_stopped = origin.is_upgrading() and not postgres.current_segment(self.own)
+        if not self.is_primary or has_just_stopped:
             self._hold()
             return
         if self.notes.keys() - {"settings"}:
@@ -128,16 +137,11 @@ class Tenure:
         """Keeps the claim while PostgreSQL restarts, and for as long as an upgrade takes."""
         if time.monotonic() - self.primary_at >= WITHOUT_POSTGRES:
             return
-        now = time.time()
-        is_upgrading = origin.is_upgrading()
-        if is_upgrading:
+        if origin.is_upgrading():
             self.primary_at = time.monotonic()
         found = writer.read_claim()
-        if not found or found.cluster != origin.cluster():
-            return
-        if is_upgrading:  # the new database may take writes and be lost before it reaches the store
-            found = found._replace(eras=eras.followed_by(writer.eras_of(found), Era(math.ceil(now), eras.UPGRADING)))
-        writer.write_claim(found._replace(at=time.time()))
+        if found and found.cluster == origin.cluster():
+            _prolong(found)
 
     def _become(self, role: Role) -> None:
         before, self.role = self.role, role
@@ -166,7 +170,7 @@ class Tenure:
         began = dict(found.began)
         if (restored := origin.read()).wish:
             began[restored.wish] = origin.first_timeline()
-        writer.write_claim(found._replace(at=time.time(), stuck_since=stuck_since, used=used, began=began, eras=known))
+        _prolong(found._replace(stuck_since=stuck_since, used=used, began=began, eras=known))
         self._become(Role.WRITES)
         self.watch = Watch()
         if self.notes.keys() & {"copy", "seen"}:

@@ -152,12 +152,14 @@ def test_latest_is_refused_until_the_new_major_has_a_backup(world):
     assert "RESTORE=latest fails" in listing.of_store(UPGRADED, world.stanzas, [17, 18])[-1]
 
 
-def test_latest_is_refused_while_the_outcome_of_an_upgrade_is_unknown(world):
+def test_latest_is_refused_while_the_outcome_of_an_upgrade_is_unknown(world, monkeypatch):
+    last_commit = time.time() + 15
+    monkeypatch.setattr(store, "last_commit", lambda _: last_commit)
     (world.data / contract.UPGRADE_WORK).mkdir(parents=True)
-    step()
+    assert step() == Role.WRITES
     with pytest.raises(Failed, match="major version"):
         found(LATEST)
-    assert found(writer.read_eras()[-1].since) == MAIN
+    assert found(last_commit) == MAIN
     (world.data / contract.UPGRADE_WORK).rmdir()
     step()
     assert found(LATEST) == MAIN
