@@ -29,6 +29,7 @@ backups:
     - containers/backups
     - containers/test_backups.py
     - containers/test_restores.py
+    - containers/upgrade/test_backups_across.py
     - containers/test_variables.py::test_backups_*
     - containers/test_variables.py::test_any_key_*
     - containers/test_wiped.py::test_backups_*
