@@ -4,6 +4,7 @@ import sys
 import time
 
 from ..common import majors
+from ..common.text import amount, span, utc
 from ..common.wal import SEGMENT_SIZE, parse_lsn
 from ..contract import PRIORITY_OF_CLIENTS
 from . import claim, drops, eras, listing, notes, origin, outside, peers, pgbackrest, postgres, proof, store, tenure, upkeep, writer
@@ -11,7 +12,6 @@ from .claim import Role, Watch
 from .errors import OTHER_CHANGES, BadBackup, Busy, Failed, NotWriter
 from .plan import Plan
 from .settings import Settings
-from .text import amount, span, utc
 
 NOT_READ = "The files were not read back: `fluxpgctl backup check --restore` does that."
 

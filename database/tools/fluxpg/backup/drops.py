@@ -8,12 +8,12 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
+from ..common.text import printable
 from ..contract import NOTED_DROPS
 from . import shelf
 from .errors import Undecodable
 from .moments import exact
 from .settings import CONF
-from .text import printable
 
 NOTED = Path(NOTED_DROPS)
 SENDING = NOTED.with_name("sending")

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ..common import child
+from ..common.text import printable, some, span, utc
 from ..contract import PRIORITY_OF_CLIENTS
 from . import moments, postgres, reach, scratch, store, writer
 from .errors import Failed, NoRoom
@@ -19,7 +20,6 @@ from .plan import LATEST
 from .postgres import Server
 from .recovery import Recovery
 from .settings import Settings
-from .text import printable, some, span, utc
 
 TABLES = """SELECT json_build_array(nspname, relname, pg_table_is_visible(c.oid), relkind = 'p', relpersistence = 'u')
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace

@@ -1,11 +1,11 @@
 """The text of `backup list`. No I/O."""
 from collections.abc import Mapping, Sequence
 
+from ..common.text import amount, utc
 from . import eras
 from .errors import Failed
 from .inventory import Backup, Inventory
 from .plan import LATEST, plan, starts
-from .text import amount, utc
 
 
 def of_store(known: Sequence[eras.Era], stanzas: Mapping[str, Inventory], carried: Sequence[int]) -> list[str]:

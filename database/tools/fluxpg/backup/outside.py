@@ -1,9 +1,9 @@
 """Turns off what lets a restored database act on others: subscriptions, and the jobs of pg_cron. fluxpgd holds the alerts back."""
 from ..common.report import Condition
 from ..common.session import Session
+from ..common.text import some
 from . import notes
 from .postgres import Server
-from .text import some
 
 SENTENCE = ("subscriptions, scheduled jobs and alerts are off, because this database was restored {}. "
             "`fluxpgctl backup activate` turns them on")

@@ -3,10 +3,10 @@ import itertools
 import math
 from typing import NamedTuple
 
+from ..common.text import utc
 from ..common.wal import SEGMENT_SIZE, Lineage, Segment, history_name
 from .errors import Failed
 from .inventory import Backup, Inventory
-from .text import utc
 
 LATEST = math.inf
 # Seconds. A primary that was replaced may write on until it notices, and the clocks of two hosts differ.

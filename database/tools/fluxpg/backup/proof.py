@@ -10,13 +10,13 @@ from typing import NamedTuple
 
 from ..common import child, cluster, host
 from ..common.report import Condition
+from ..common.text import span, utc
 from . import origin, peers, pgbackrest, reach, scratch, store, writer
 from .errors import BadBackup, Failed, NoRoom, Superseded
 from .pgbackrest import Stanza
 from .plan import Plan
 from .recovery import Outcome
 from .settings import CONF, HOME, Settings
-from .text import span, utc
 
 AGAIN = 3600  # seconds: before the first proof, after a failure, and after a node has vanished during one
 BEAT = 60

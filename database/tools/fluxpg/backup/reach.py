@@ -4,6 +4,7 @@ import time
 from typing import NamedTuple
 
 from ..common import majors
+from ..common.text import some, utc
 from . import eras, store, writer
 from .claim import Claim
 from .eras import Era
@@ -12,7 +13,6 @@ from .inventory import Inventory
 from .pgbackrest import Stanza
 from .plan import LATEST, Plan, plan
 from .settings import SOURCE, Settings
-from .text import some, utc
 
 CLOCKS_DIFFER = 5  # seconds
 ON_ITS_WAY = 45  # seconds; a commit may need so long to reach the store

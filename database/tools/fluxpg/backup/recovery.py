@@ -11,6 +11,7 @@ from typing import NamedTuple
 from ..common import child, majors, temporary
 from ..common.host import end_restore_workers
 from ..common.private_server import PORT, PrivateServer, fatal, is_ready
+from ..common.text import amount, utc
 from ..common.wal import format_history, history_name
 from . import patience, pgbackrest
 from .errors import BadBackup, Cancelled, Failed
@@ -21,7 +22,6 @@ from .pgbackrest import Stanza
 from .plan import LATEST, Plan, plan
 from .postgres import Server
 from .settings import Settings
-from .text import amount, utc
 
 # These override what the backup brings. The WAL of the end of recovery waits for Patroni's PostgreSQL, which has an archive_command.
 # Without background workers, no subscription and no scheduled job runs.

@@ -8,6 +8,7 @@ import time
 from ..common import cluster
 from ..common.host import end_restore_workers
 from ..common.report import Condition, Report
+from ..common.text import utc
 from ..contract import SET_ASIDE, UNFINISHED
 from . import claim, eras, kept_settings, moments, origin, outside, peers, reach, store, writer
 from .errors import Cancelled, Failed
@@ -15,7 +16,6 @@ from .pgbackrest import Stanza
 from .plan import LATEST
 from .recovery import Outcome, Recovery
 from .settings import CONF, DATA, INCOMPLETE, RESTORED, SOURCE, SUBSCRIPTION_GAP, Settings
-from .text import utc
 
 NEW = DATA / UNFINISHED  # where a restore works. Patroni removes it when the database is complete, and begins again if it finds it
 

@@ -10,12 +10,12 @@ from pathlib import Path
 
 from ..common import temporary
 from ..common.host import spare_room
+from ..common.text import amount
 from .errors import Cancelled, Failed, NoRoom
 from .pgbackrest import Stanza
 from .plan import Plan
 from .recovery import Recovery
 from .settings import DATA, HOME, Settings
-from .text import amount
 
 PREFIX = "restore-"  # of the folders of all releases. set_up.py removes these when the container starts
 FOR_WAL = 400 << 20

@@ -9,13 +9,13 @@ from pathlib import Path
 from typing import Any
 
 from ..common.report import Report
+from ..common.text import utc
 from . import drops, kept_settings, origin, peers, postgres, proof, status, upkeep, wal_queue, writer
 from .claim import Role
 from .coverage import Coverage
 from .errors import OTHER_CHANGES, Busy, Failed
 from .settings import DATA, HOME, INCOMPLETE, SUBSCRIPTION_GAP, WAL, Settings
 from .tenure import Tenure
-from .text import utc
 
 LOOK_NOW = HOME / "backup-look"  # a command touches it, so that `status` agrees with its answer
 

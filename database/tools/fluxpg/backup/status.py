@@ -2,10 +2,10 @@
 from typing import NamedTuple
 
 from ..common.report import Report
+from ..common.text import span, utc
 from .coverage import Coverage
 from .errors import OTHER_CHANGES
 from .peers import failure
-from .text import span, utc
 
 TOO_LATE = 300  # seconds; WAL that waits for longer is a problem
 

@@ -12,11 +12,11 @@ from concurrent.futures import ThreadPoolExecutor
 import psycopg2
 
 from ...common.session import Session
+from ...common.text import counted, printable, some
 from .. import postgres
 from ..errors import Failed
 from ..postgres import Server
 from ..settings import NO_TIMEOUTS, Settings
-from ..text import counted, printable, some
 from . import large_objects, matching
 from .matching import Shape
 

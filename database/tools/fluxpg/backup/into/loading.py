@@ -14,12 +14,12 @@ from ...common import temporary as folders
 from ...common.host import spare_room
 from ...common.loading import Loader, Side
 from ...common.session import Session, identifier
+from ...common.text import amount, counted, printable, some
 from ...importing import catalog, pinning, views
 from .. import postgres
 from ..errors import Failed
 from ..postgres import Server
 from ..settings import DATA, Settings
-from ..text import amount, counted, printable, some
 from . import pruning
 
 Result = TypeVar("Result")

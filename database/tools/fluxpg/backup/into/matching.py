@@ -2,7 +2,7 @@
 from typing import NamedTuple
 
 from ...common.session import Session
-from ..text import printable
+from ...common.text import printable
 
 # The rows of a partition come with its parent, but those of a table that inherits do not.
 FAMILY = """
