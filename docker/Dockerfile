@@ -50,6 +50,7 @@ RUN /divide "$PG_MAJORS" "$PG_MAJOR" /majors
 
 FROM ${BASE} AS compiled
 COPY docker/image/add-packages docker/majors/mirror docker/majors/fetch-source docker/majors/compile-postgres /usr/local/sbin/
+COPY docker/majors/column-versions.patch /usr/local/src/
 COPY --from=majors /majors/compiled /majors
 RUN xargs -r -n 1 -a /majors compile-postgres
 COPY docker/majors/compile-pgvector docker/majors/collect /usr/local/sbin/

@@ -1,5 +1,6 @@
 """Takes a cluster through a major upgrade as an operator does, and holds the upgrade at chosen steps."""
 import concurrent.futures
+import itertools
 
 from waiting import run, wait_until
 
@@ -88,7 +89,14 @@ class Gates:
 
     def reached(self, step):
         """Returns a node that has begun the step."""
-        address = wait_until(f"a node begins {step}", (self.folder / f"{step}.reached").read_text, step=0.05).strip()
+        def worker():
+            if next(looks) % 100 == 0:
+                found = conditions(self.cluster.running()[0])
+                assert not found.keys() & {"upgrade-failed", "upgrade-refused"}, found
+            return (self.folder / f"{step}.reached").read_text().strip()
+
+        looks = itertools.count(1)
+        address = wait_until(f"a node begins {step}", worker, step=0.05)
         return next(node for node in self.cluster.nodes if node.address == address)
 
     def open(self, step):
