@@ -22,6 +22,7 @@ def test_build_refuses_wrong_majors(majors, sentence):
 def test_18_has_each_extension_of_17_and_its_own_libpq(make_cluster):
     node = make_cluster(1, env=APP_VARIABLES).wait_healthy()
     assert node.sql("SHOW server_version").startswith("18.")
+    node.sql("DROP EXTENSION vector", dbname="appdb")  # the first set-up has made it
     node.sql("CREATE EXTENSION vector", **APP)
     for name in node.exec("sh", "-c", "basename -s .control /usr/share/postgresql/17/extension/*.control").stdout.split():
         node.sql(f'CREATE EXTENSION IF NOT EXISTS "{name}" CASCADE', dbname="appdb")
