@@ -12,7 +12,7 @@
 
 #include "simulation/sim/commit_check.hpp"
 #include "simulation/sim/patroni_keys.hpp"
-#include "simulation/sim/upgrading.hpp"
+#include "simulation/sim/upgrade/upgrading.hpp"
 #include "supervisor/core/postgres/health/diagnosis.hpp"
 #include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/core/postgres/health/traffic_meter.hpp"
@@ -94,7 +94,7 @@ class Replication {
   void change_secret();
   bool has_planned_work() const;
 
-  // upgrade.cpp
+  // upgrade/steps.cpp
   Upgrading& upgrading(std::size_t host) { return nodes_[host].upgrading; }
   const Lineage& lineage(std::size_t host) const { return nodes_[host].lineage; }
   supervisor::UpgradeSettings upgrade_settings(std::size_t host) const;
@@ -278,7 +278,7 @@ class Replication {
   void await_switchover(std::size_t successor, TimePoint until, const Answer& answer);
   void await_start(std::size_t host, std::uint64_t life, const Answer& answer);
 
-  // upgrade.cpp
+  // upgrade/steps.cpp
   bool plays_upgrade() const;
   supervisor::UpgradeDiskSeen upgrade_disk(std::size_t host) const;
   bool complete_upgrade_step(std::size_t host, const supervisor::RunUpgradeStep& order, std::size_t source);

@@ -58,7 +58,7 @@ void add_cluster(Rows& t) {
   t.push_back(port("host_ports.gossip", "HOST_GOSSIP_PORT", AT(host_ports.gossip), "as peers reach it; default: the same number"));
 }
 
-void add_programs(Rows& t) {
+void add_postgres(Rows& t) {
   t.push_back(text("postgres.superuser_password", "POSTGRES_SUPERUSER_PASSWORD", Kind::kPassword, AT(superuser_password), "required"));
   t.push_back(
       text("postgres.replication_password", "POSTGRES_REPLICATION_PASSWORD", Kind::kPassword, AT(replication_password), "required"));
@@ -95,6 +95,9 @@ void add_programs(Rows& t) {
                    "the major version for a new database. A higher one on all nodes upgrades the cluster"));
   t.push_back(time("postgres.upgrade_after", "UPGRADE_AFTER", AT(upgrade_after), 5 * kS, 24 * kHour,
                    "all nodes must have worked for so long before that upgrade begins"));
+}
+
+void add_programs(Rows& t) {
   t.push_back(text("patroni.manage", "", Kind::kFlag, AT(patroni_manage), "false: fluxpgd leaves Patroni alone"));
   t.push_back(text("patroni.config_file", "", Kind::kPath, AT(patroni_config_file), "written by fluxpgd"));
   t.push_back(text("patroni.user", "", Kind::kText, AT(patroni_user), "owner of that file, if fluxpgd is root and the user exists"));
@@ -209,6 +212,7 @@ const std::vector<Row>& table() {
   static const std::vector<Row> rows = [] {
     Rows t;
     add_cluster(t);
+    add_postgres(t);
     add_programs(t);
     add_placement(t);
     add_monitoring(t);
