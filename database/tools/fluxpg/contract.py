@@ -62,12 +62,13 @@ RESTORED_SETTINGS = "restored-settings.json"
 PRIMARY_MOVES = "primary-moves"  # made with the database. Without PRIMARY_ON, the primary moves only if this file exists
 
 # A major upgrade, also in the data directory: see docs/internals/protocols/upgrade.md.
-UPGRADE = f"{SET_ASIDE}/upgrade"
+# pg_rewind leaves out what begins with pgsql_tmp only below a folder, so both names repeat that.
+UPGRADE = f"{SET_ASIDE}/pgsql_tmp.upgrade"
 UPGRADE_ATTEMPTS = f"{UPGRADE}/attempts.json"
 UPGRADE_WORK = f"{UPGRADE}/work"  # Patroni is not started while this folder exists
 UPGRADE_READY = f"{UPGRADE_WORK}/ready"  # has the system identifier of the new database, once all of that is on disk
 UPGRADE_SWITCHING = f"{UPGRADE_WORK}/switching"  # exists while the old files and the new ones change places
-BEFORE_UPGRADE = f"{SET_ASIDE}/before-upgrade"
+BEFORE_UPGRADE = f"{SET_ASIDE}/pgsql_tmp.before-upgrade"
 UPGRADED = "upgraded.json"  # `system_id`, `timeline` and `major` of the database from which this one was made, and `at` of its stop
 
 DAEMON_CONFIG = "/etc/fluxpg/fluxpg.yml"

@@ -3,8 +3,8 @@ import json
 import time
 
 DATA = "/var/lib/postgresql/data"
-WORK = f"{DATA}/pgsql_tmp.set-aside/upgrade/work"
-BEFORE = f"{DATA}/pgsql_tmp.set-aside/before-upgrade"
+WORK = f"{DATA}/pgsql_tmp.set-aside/pgsql_tmp.upgrade/work"
+BEFORE = f"{DATA}/pgsql_tmp.set-aside/pgsql_tmp.before-upgrade"
 SPACE = "/var/lib/postgresql/a=space"
 ODD = "-it's \"odd\" host=é $(x) %s"
 LOGICAL = {"POSTGRES_SETTINGS": "wal_level=logical,max_prepared_transactions=5"}

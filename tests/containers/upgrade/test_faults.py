@@ -64,6 +64,7 @@ def test_kill_in_each_step(make_cluster, both_majors, who):
         if step in BEFORE_DECISION:
             print(wait_given_up(cluster))
             assert_all_rows(cluster, writer)
+            assert "Permission denied" not in "".join(node.log() for node in cluster.nodes), "pg_rewind must pass over the upgrade's files"
             retry(cluster)
     wait_upgraded(cluster)
     assert_all_rows(cluster, writer)
@@ -85,7 +86,7 @@ def test_full_disk_returns_to_the_old_version(make_cluster, both_majors):
         filler.unlink()
         assert "space" in wait_given_up(cluster)
         assert_all_rows(cluster, writer)
-        node.exec("test", "!", "-e", f"{PGDATA}/pgsql_tmp.set-aside/upgrade/work")
+        node.exec("test", "!", "-e", f"{PGDATA}/pgsql_tmp.set-aside/pgsql_tmp.upgrade/work")
         retry(cluster)
     wait_upgraded(cluster)
     assert_all_rows(cluster, writer)

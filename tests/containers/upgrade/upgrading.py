@@ -6,7 +6,9 @@ from waiting import run, wait_until
 
 RAISED = {"POSTGRES_VERSION": "18", "UPGRADE_AFTER": "5s"}
 # The daemon finds this before the real program. The step runs as usual, but the daemon learns of its end only when the gate is open.
+# A rehearsal costs more than all other steps, so it runs only if its gate is closed.
 GATED = """#!/bin/sh
+[ "$2" != check ] || [ -e /gates/check ] || exit 0
 [ ! -e "/gates/$2" ] || hostname -i > "/gates/$2.reached"
 while [ -e "/gates/$2.before" ]; do sleep 0.1; done
 /usr/local/bin/upgrade-database "$@"

@@ -6,7 +6,7 @@ import psycopg2
 import psycopg2.extensions
 
 from .. import contract
-from ..common import cluster
+from ..common import cluster, majors
 from ..common.errors import Failed
 from ..common.session import Session
 from . import pool, record
@@ -43,7 +43,8 @@ class Node:
         if not self.patroni:
             raise Failed("Run this in a node that has joined its cluster")
         self.app, self.wish = self.patroni["scope"], self.patroni.get("fluxpg", {})
-        self.data, self.programs = (Path(self.patroni["postgresql"][name]) for name in ("data_dir", "bin_dir"))
+        self.data = Path(self.patroni["postgresql"]["data_dir"])
+        self.programs = majors.programs_for(self.data, Path(self.patroni["postgresql"]["bin_dir"]))
         self.user: str = self.wish.get("user") or "postgres"
         self.port: str = self.patroni["postgresql"]["listen"].rpartition(":")[2]
 
