@@ -1,6 +1,7 @@
 """Backups go on across a major upgrade, and reach the moments on both sides of it."""
 import re
 
+from cluster import PGDATA
 from stores import (archive, backups, copy_beside, folder_store, in_lone_container, lose_all_nodes, moment, numbers, restored,
                     start_with_backup, wait_for_status)
 from upgrading import RAISED, major_of, upgrade
@@ -48,7 +49,7 @@ def test_backups_go_on_and_the_old_ones_expire(make_cluster, both_majors):
     commit(node, 2)
     node = upgrade(cluster)
     wait_for_status(node, TESTED)
-    assert not [each for each in cluster.nodes if re.search("another database|another cluster", each.log())]
+    assert not [each for each in cluster.nodes if re.search("another database|another cluster|missing file .*pg18-", each.log())]
     node.sql("CREATE TABLE of_18 ()")
     after = commit(node, 3)
     node.sql("DROP TABLE of_18")
@@ -120,6 +121,7 @@ def test_upgraded_copy_stays_held_back(make_cluster, both_majors):
     archive(real)
     copy = copy_beside(cluster)
     wait_for_status(copy, "this is a restored cluster")
+    copy.exec("rm", f"{PGDATA}/restored-subscriptions")  # the rehearsal refuses while this warning stands
     copy.stop()
     copy.replace(env=RAISED)
     wait_until("the copy runs PostgreSQL 18", lambda: major_of(copy) == 18, timeout=900)

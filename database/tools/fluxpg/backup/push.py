@@ -5,9 +5,10 @@ import sys
 from collections.abc import Iterator
 from pathlib import Path
 
-from . import drops, pgbackrest, wal_queue, writer
+from . import drops, eras, pgbackrest, wal_queue, writer
 from .claim import Role
 from .errors import Failed
+from .settings import DATA
 
 PATIENCE = 10  # seconds. PostgreSQL's end waits for each attempt
 
@@ -25,6 +26,14 @@ def _limited() -> Iterator[None]:
         signal.alarm(0)
 
 
+def _prepare(stanza: pgbackrest.Stanza) -> None:
+    """After an upgrade, the first file comes before the service has made the stanza. If this fails, the service tells why."""
+    is_first_file = not (wal_queue.SPOOL / stanza.name).exists()
+    if is_first_file and eras.is_upgraded(stanza.name):
+        with contextlib.suppress(Failed), _limited():
+            pgbackrest.run(stanza, "stanza-create", "--no-online", f"--pg1-path={DATA}")
+
+
 def push(file: Path) -> int:
     """Returns 0 if PostgreSQL may delete the file."""
     try:
@@ -36,6 +45,8 @@ def push(file: Path) -> int:
         return 1
     if role == Role.COPY:
         return 0
+    if role == Role.WRITES:
+        _prepare(stanza)
     code = wal_queue.push(stanza, file, holds=role != Role.WRITES)
     if code == 0 and role == Role.WRITES and drops.wait_to_be_sent():
         with contextlib.suppress(Failed, OSError), _limited():
