@@ -119,7 +119,7 @@ def test_steps_upgrade_three_nodes(make_cluster, both_majors):
     assert writer.missing(primary) == []
     wait_until("the consumer has all rows",
                lambda: set(map(int, re.findall(r"bigint\]:(\d+)", run("docker", "logs", consumer).stdout))) >= set(writer.acknowledged))
-    assert sorted(names(second, f"{BEFORE}/..")) == ["before-upgrade", "upgrade"], "it has not cloned"
+    assert sorted(names(second, f"{BEFORE}/..")) == ["pgsql_tmp.before-upgrade", "pgsql_tmp.upgrade"], "it has not cloned"
     for node in cluster.nodes:
         assert_has_way_back(node, last_row)
         assert_is_upgraded(node)

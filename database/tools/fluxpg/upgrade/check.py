@@ -82,7 +82,7 @@ def _examine(verdict: Verdict, data: Path, tell: Callable[[str], None]) -> None:
     verdict.refuse(obstacles.of_image(own, verdict.new))
 
     status = _status()
-    failures = [each["text"] for each in status["conditions"] if each["code"] == "backups-fail"]
+    failures = [each["text"] for each in status["conditions"] if each["code"] == "backups-fail" and each["severity"] != "warning"]
     verdict.refuse(("backups", f"the backups fail ({text}); mend them first") for text in failures[:1])
     members = [member for member in status["members"] if member["listed"] or member.get("vitals")]
     size, verdict.rooms = room.measure(data, members)
