@@ -20,7 +20,7 @@ SESSIONS_END_SECONDS = 5
 RENEW_SECONDS = 1
 # The titles of the processes that may still have work when all sessions have ended. The cluster's name stands before them.
 OUTLASTS_SESSIONS = re.compile(r"postgres: (\S+: )?(archiver|background writer|checkpointer|logger|startup|walreceiver|walsummarizer|"
-                               r"walwriter)( |$)")
+                               r"walwriter|io worker)( |$)")
 WAL_SENDER = re.compile(r"postgres: (\S+: )?walsender ")
 # A session's title begins with its role, which may be called "logger". Its client's address tells it from the real one.
 CLIENT_ADDRESS = re.compile(r"\S\(\d+\)|\[local\]")

@@ -34,7 +34,7 @@ constexpr Duration kLongestRecord = minutes(60);  // after that, it probably spi
 constexpr const char* kSession = "backend";
 
 std::string kind_of_process(const std::string& title) {
-  for (const char* kind : {"checkpointer", "walwriter", "walreceiver", "startup", "archiver", "background writer"}) {
+  for (const char* kind : {"checkpointer", "io worker", "walwriter", "walreceiver", "startup", "archiver", "background writer"}) {
     if (background_work(title).starts_with(kind)) return kind;
   }
   return title.find(": walsender ") == std::string::npos ? kSession : "walsender";  // only the name in `status` depends on this

@@ -100,6 +100,9 @@ def test_one_node_as_the_manual_says_and_the_way_back(make_cluster, both_majors)
     make_table(cluster)
     node = cluster.nodes[0]
     node.sql("INSERT INTO t VALUES (17)", **APP)
+    node.exec("mkdir", f"{PGDATA}/dumps")
+    assert f"cannot move the folder {PGDATA}/dumps" in node.ctl("upgrade", "check").stdout
+    node.exec("rmdir", f"{PGDATA}/dumps")
     reader.in_node(node, blocks(PAGE, "Rehearse")[0])
     replace_all(cluster, env={**variables(PAGE, "Upgrade"), "UPGRADE_AFTER": "5s"})
     wait_upgraded(cluster).sql("INSERT INTO t VALUES (18)", port=6432, **APP)
@@ -123,6 +126,11 @@ def test_node_runs_the_major_of_its_data(make_cluster, both_majors, image):
     node.replace(both_majors)
     assert major_of(cluster.wait_healthy()) == 18
     assert " 18." in node.exec("pg_dump", "--version").stdout
+
+    # The I/O workers of 18 outlast a slow last checkpoint, and must not be killed like sessions that hang.
+    checkpointer = node.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'")
+    node.exec("bash", "-c", f"kill -STOP {checkpointer}; (sleep 9; kill -CONT {checkpointer}) & supervisorctl stop patroni; wait")
+    assert "Killed the session" not in node.log("patroni")
 
     node.stop()
     node.replace(image, {"POSTGRES_VERSION": None})

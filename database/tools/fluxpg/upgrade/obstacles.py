@@ -64,7 +64,20 @@ def _has_changes(primary: Server, slot: str, database: str) -> bool:
     return True
 
 
+def of_files(data: Path) -> Obstacles:
+    """The switch comes after the decision, so it must be able to move every entry. Moving a folder needs the right to write in it."""
+    mounted = {line.split()[1] for line in Path("/proc/self/mounts").read_text(errors="replace").splitlines()}
+    for entry in sorted(data.iterdir()):
+        if entry.name == "lost+found" or entry.is_symlink():
+            continue
+        if str(entry).replace(" ", r"\040") in mounted:
+            yield f"file {entry.name}", f"{entry} is a mount point, so the upgrade cannot move it; mount it outside the data directory"
+        elif entry.is_dir() and not os.access(entry, os.W_OK):
+            yield f"file {entry.name}", f"the user postgres cannot move the folder {entry}; take it out of the data directory"
+
+
 def of_node(own: Server, data: Path) -> Obstacles:
+    yield from of_files(data)
     with contextlib.suppress(FileNotFoundError, ValueError):
         if json.loads((data / "patroni.dynamic.json").read_bytes()).get("pause"):
             yield "paused", "Patroni is paused, so it would not stop PostgreSQL; run `patronictl resume`"

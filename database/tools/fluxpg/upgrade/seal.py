@@ -4,7 +4,7 @@ import signal
 
 from ..common import host
 from ..common.errors import Failed
-from . import files, processes, programs, progress, work
+from . import files, obstacles, processes, programs, progress, work
 from .layout import Layout, major_of
 
 
@@ -28,4 +28,6 @@ def seal(layout: Layout) -> None:
     # Only what the server has changed since the first pass is left to write.
     programs.require(failure, programs.run(major_of(layout.new), ["initdb", "--sync-only", layout.new]))
     work.require_old_at_rest(layout)
+    for _, sentence in obstacles.of_files(layout.data):
+        raise Failed(sentence)
     work.declare_ready(layout)

@@ -101,13 +101,15 @@ std::string UpgradeAttempt::reason_to_give_up(const Now& now, const Observation&
   if (cluster.primary != name) return name + " lost Patroni's leader key";
   if (observed.view.database_revision() > turn_.patroni.database_revision) return "a standby was interrupted, or did not hear " + name;
   if (second_ && shop_->reports.of(second_) == nullptr) return turn_.second + " did not answer";
+  const bool is_unconfirmed = stage_ > UpgradeStage::kStops && !second_has_all_;
+  if (is_unconfirmed && now.boot - since_ >= kNodesAnswerWithin) return "the standbys did not confirm the last WAL of " + name;
 
   const bool only_waits = stage_ == UpgradeStage::kNotes || stage_ == UpgradeStage::kDecides;
   const Duration limit = only_waits ? kNodesAnswerWithin : kToolTakes + kTimesTheEstimate * pause_;
   if (now.boot - since_ < limit || !holds(Guard::kUpgradeHasDeadlines)) return "";
   if (stage_ == UpgradeStage::kNotes) return "a node could not note the attempt on its data volume";
   if (stage_ != UpgradeStage::kDecides) return "a step took more than " + whole_seconds(limit);
-  return second_has_all_ ? "etcd did not take the decision" : "the standbys did not confirm the last WAL of " + name;
+  return "etcd did not take the decision";
 }
 
 void UpgradeAttempt::advance(const Now& now, const Observation& observed, Effects& out) {

@@ -15,7 +15,7 @@ std::string upgrade_step_of(const std::string& node, const UpgradeReport& report
       return "the rehearsal on " + node + " has passed";
     case UpgradeStage::kNotes:
     case UpgradeStage::kStops:
-      return node + " stops, and clients wait (step 2 of 5)";
+      return node + " prepares the pause, and stops (step 2 of 5)";
     case UpgradeStage::kBuilds:
       return node + " converts a copy of the data (step 3 of 5)";
     case UpgradeStage::kCopies:
@@ -56,7 +56,7 @@ void tell_of_pause(const std::string& wanted, NodeStatus& out) {
   for (const Code code : std::initializer_list<Code>{"primary-sick", "cannot-commit", "commits-wait", "one-disk", "patroni-down",
                                                      "no-primary", "not-confirming", "standby-fails", "standby-stuck", "port-fails"})
     out.withdraw(code);
-  out.add({"upgrading", "", "the database takes no writes during the upgrade to " + wanted});
+  out.add({"upgrading", "", "writes pause for the upgrade to " + wanted});
 }
 
 }  // namespace
