@@ -1,3 +1,5 @@
+import os
+
 from stage import Stage, until
 
 
@@ -6,4 +8,5 @@ class MajorOfData(Stage):
         self.a.crash()
         self.a.postgresql.remove_data_directory()
         self.a.postgresql._bin_dir = "/usr/lib/postgresql/99/bin"
+        self.assertTrue(os.path.exists(self.a.postgresql.pgcommand("pg_basebackup")))
         until(lambda: self.a.rows() == 0, self.p, self.a)
