@@ -43,7 +43,6 @@ upgrade:
     - supervisor/core/postgres/upgrade
     - supervisor/daemon/postgres/upgrade
   uses:
-    - docs/tasks/major-upgrade.md
     - supervisor/core/postgres/maintenance
     - database/tools/fluxpg/common
     - database/patroni/fluxpg_patroni/failover_slots.py
@@ -594,6 +593,9 @@ tasks/deploy-on-servers:
 tasks/get-rows-back:
   code: [docs/tasks/get-rows-back.md, docs/tasks/set-up-backups.md]
   tests: [containers/manual/test_tasks.py::test_manual_sets_up_backups_*]
+tasks/major-upgrade:
+  code: [docs/tasks/major-upgrade.md]
+  tests: [containers/upgrade/test_in_place.py::test_one_node_as_the_manual_*]
 tasks/move-from-flux-image:
   code: [docs/tasks/move-from-flux-image.md]
   tests: [containers/manual/test_on_flux.py::test_manual_moves_*]

@@ -31,6 +31,11 @@ def leader(cluster):
     return next(node for node in cluster.nodes if node.name == name)
 
 
+def has_begun_switch(node):
+    data = node.folder / "postgres"
+    return (data / "pgsql_tmp.set-aside/pgsql_tmp.upgrade/work/switching").exists() or (data / "upgraded.json").exists()
+
+
 def victims_of(who, cluster, step, worker):
     if who.startswith("all"):
         return list(cluster.nodes)
@@ -49,7 +54,10 @@ def test_kill_in_each_step(make_cluster, both_majors, who):
     replace_all(cluster, env=RAISED)
     for step, following in zip(STEPS, [*STEPS[1:], "nothing"]):
         worker = gates.reached(step)
-        time.sleep(0.5)  # so that the step is under way
+        if step == "switch":  # a cluster that loses etcd before any file has moved returns to 17, as after `seal`
+            wait_until("the files begin to move", lambda: has_begun_switch(worker), step=0.01)
+        else:
+            time.sleep(0.5)  # so that the step is under way
         victims = victims_of(who, cluster, step, worker)
         cluster.kill(*victims)
         if who == "standby" and step in BEFORE_DECISION:  # one that is back at once may not disturb the attempt at all
