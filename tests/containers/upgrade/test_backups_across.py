@@ -1,7 +1,6 @@
 """Backups go on across a major upgrade, and reach the moments on both sides of it."""
 import re
 
-from cluster import PGDATA
 from stores import (archive, backups, copy_beside, folder_store, in_lone_container, lose_all_nodes, moment, numbers, restored,
                     start_with_backup, wait_for_status)
 from upgrading import RAISED, major_of, upgrade
@@ -121,7 +120,6 @@ def test_upgraded_copy_stays_held_back(make_cluster, both_majors):
     archive(real)
     copy = copy_beside(cluster)
     wait_for_status(copy, "this is a restored cluster")
-    copy.exec("rm", f"{PGDATA}/restored-subscriptions")  # the rehearsal refuses while this warning stands
     copy.stop()
     copy.replace(env=RAISED)
     wait_until("the copy runs PostgreSQL 18", lambda: major_of(copy) == 18, timeout=900)
