@@ -80,13 +80,13 @@ def test_kill_in_each_step(make_cluster, both_majors, who):
 
 def test_full_disk_returns_to_the_old_version(make_cluster, both_majors):
     cluster, writer, gates = started(make_cluster, both_majors, disk="2500M")
+    # The daemon gives its reserve up when the disk is full, and that must not be enough either. Each row takes a page.
+    cluster.primary().sql("CREATE TABLE ballast WITH (fillfactor = 10) AS SELECT repeat('x', 900) FROM generate_series(1, 50000)")
     gates.close("build", before=True)
     replace_all(cluster, env=RAISED)
     for step, following in (("build", "fetch"), ("fetch", "nothing")):
         node = gates.reached(step)
         filler = node.folder / "filler"
-        # The daemon gives its reserve up when the disk is full, and that must not be enough either.
-        (node.folder / "postgres/pg_stat_tmp/fluxpg-reserve").unlink(missing_ok=True)
         run("fallocate", "-l", shutil.disk_usage(node.folder).free - (20 << 20), filler)
         gates.close(following, before=True)
         gates.open(step)
