@@ -53,6 +53,7 @@ def complete_mocks(monkeypatch):
     monkeypatch.setattr(last_settings, "parameters", lambda config: config["parameters"].copy())
     monkeypatch.setattr(last_settings, "refusal", lambda *_, **__: "")
     monkeypatch.setattr(planned_stop, "limit_sessions", Mock())
+    monkeypatch.setattr(planned_stop, "is_for_upgrade", lambda: False)
     monkeypatch.setattr(testimony, "_testify", Mock())
     monkeypatch.setattr(Postgresql, "start", Postgresql.start.__wrapped__)
     monkeypatch.setattr(election, "unless_decided", lambda _, ask, voters: ask(voters))
