@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from by_hand import LOGICAL, fill, names, pids, step
+from by_hand import DATA, LOGICAL, fill, names, pids, step
 from waiting import run, wait_until
 
 # What makes an obstacle, what the refusal must say, and the cure.
@@ -80,6 +80,17 @@ def test_refusals_name_their_objects(node):
 def test_check_knows_the_image_and_the_room(node):
     assert check(node, "--to=next").returncode == 64
     assert "choose 18" in refusal(node, "--to=19")
+
+    node.stop()
+    node.args.append(f"--tmpfs={DATA}/scratch")
+    node.replace()
+    node.cluster.wait_healthy()
+    assert "is a mount point" in refusal(node)
+    node.stop()
+    node.args.pop()
+    (node.folder / "postgres/scratch").rmdir()
+    node.replace()
+    node.cluster.wait_healthy()
 
     node.sql("CREATE EXTENSION vector")
     node.exec("rm", "/usr/lib/postgresql/18/lib/vector.so")

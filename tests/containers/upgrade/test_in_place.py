@@ -1,6 +1,8 @@
 """POSTGRES_VERSION chooses the major of a new cluster, and upgrades a running one."""
+import contextlib
 import re
 
+import psycopg2
 import pytest
 
 from applications import APP, APP_VARIABLES, LOCAL_READS, REDMINE, REDMINE_DATA, REDMINE_STARTS, build_image, make_table, url_of
@@ -93,6 +95,28 @@ def test_five_nodes(make_cluster, both_majors):
     writer.wait_for_more()
     assert writer.missing(primary) == []
     wait_until("commits wait for two standbys again", lambda: primary.sql("SHOW synchronous_standby_names").startswith("ANY 2"))
+
+
+def test_open_transactions_end_whole_and_many_subscriptions_stay(make_cluster, both_majors):
+    cluster = make_cluster(1, image=both_majors, env={**APP_VARIABLES, "POSTGRES_SETTINGS": "max_replication_slots=20"})
+    make_table(cluster)
+    node = cluster.nodes[0]
+    for number in range(12):
+        node.sql(f"CREATE SUBSCRIPTION feed_{number} CONNECTION 'host=/nowhere' PUBLICATION everything WITH (connect = off)")
+    replace_all(cluster, env=RAISED)
+    wait_until("the pool serves", lambda: node.sql("INSERT INTO t VALUES (0) RETURNING true", port=6432, **APP))
+    with contextlib.ExitStack() as stack:
+        sessions = [stack.enter_context(node.connect(port=port, **APP)) for port in (5432, 5433, 6432, 6432, 6432)]
+        for number, session in enumerate(sessions, 1):
+            session.sql(f"BEGIN; INSERT INTO t VALUES ({number})")
+        assert major_of(node) == 17
+        wait_upgraded(cluster)
+        for session in sessions:
+            with pytest.raises(psycopg2.Error):
+                session.sql("COMMIT")
+    assert node.rows("TABLE t", port=6432, **APP) == [(0,)]
+    assert node.sql("SELECT count(*) FROM pg_subscription") == 12
+    assert node.sql("SHOW max_active_replication_origins") == "20"
 
 
 def test_one_node_as_the_manual_says_and_the_way_back(make_cluster, both_majors):

@@ -108,6 +108,9 @@ def test_steps_upgrade_three_nodes(make_cluster, both_majors):
     decide(primary)
     for node in (primary, second):
         step(node, "switch")
+    third.exec("mkdir", f"{DATA}/of-root")
+    assert "cannot move the folder" in step(third, "retire", old, check=False)["conditions"][0]["text"]
+    third.exec("rmdir", f"{DATA}/of-root")
     step(third, "retire", old)
     start_patroni(primary, second, third)
 
@@ -167,6 +170,18 @@ def test_consumer_that_does_not_confirm_is_named(make_cluster, both_majors):
     assert failure["code"] == "upgrade-failed" and 'slot "feed"' in failure["text"]
     go_back(cluster, node)
     assert "unread" in str(node.rows("SELECT data FROM pg_logical_slot_get_changes('feed', NULL, NULL)"))
+
+
+def test_copy_is_refused_if_the_old_server_ran_meanwhile(make_cluster, both_majors):
+    cluster = make_cluster(1, image=both_majors)
+    node = cluster.wait_healthy()
+    stop_daemons(cluster)
+    stop(node)
+    step(node, "build", 18)
+    node.exec("/usr/lib/postgresql/17/bin/pg_ctl", "start", "-D", DATA, "-l", "/tmp/log", "-o", "-p 5999", user="postgres")
+    assert "the old server was started" in step(node, "seal", check=False)["conditions"][0]["text"]
+    node.exec("/usr/lib/postgresql/17/bin/pg_ctl", "stop", "-D", DATA, user="postgres")
+    assert "ready" not in names(node, WORK)
 
 
 def test_full_disk_fails_a_build_but_no_switch(make_cluster, both_majors):

@@ -74,6 +74,7 @@ def build(layout: Layout, major: int) -> None:
     (SOCKETS / "hba").write_text(servers.ONLY_LOCAL)
     try:
         new_data.carry_over(layout.data, layout.new)
+        new_data.keep_room_for_subscriptions(layout.data, layout.new, noted["settings"])
         _note_origin(layout, noted["at"])
         programs.require_known_settings(major, layout.new)
         _upgrade(layout, major, noted["settings"])

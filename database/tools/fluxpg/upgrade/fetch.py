@@ -71,8 +71,7 @@ def _is_successor(layout: Layout, major: int) -> bool:
 
 def fetch(layout: Layout, major: int, address: str, port: str) -> None:
     work.begin(layout)
-    for _, sentence in obstacles.of_files(layout.data):
-        raise Failed(sentence)
+    obstacles.require_movable(layout.data)
     words = ["pg_basebackup", f"--dbname={_source(address, port)}", f"--pgdata={layout.new}", "--checkpoint=fast", "--no-password",
              "--no-manifest", "--no-estimate-size", *map(_mapping, tablespace_links(layout.data))]
     with concurrent.futures.ThreadPoolExecutor() as meanwhile:

@@ -4,11 +4,12 @@ from pathlib import Path
 
 from ..common.session import Session
 from . import programs
-from .layout import NOT_OF_DATABASE
+from .layout import NOT_OF_DATABASE, major_of
 
 # All else is carried over, so a new marker file or a user's included settings need no entry here.
 LEFT_BEHIND = ("PG_VERSION", "postmaster.*", "*.signal", "backup_label*", "backup_manifest*", "tablespace_map*", "current_logfiles",
                "autoprewarm.blocks*", "core", "core.[0-9]*", "log", "pg_log", "pgsql_tmp*", "*.tmp", *NOT_OF_DATABASE)
+USUAL_ORIGINS = 10  # the default of max_active_replication_origins
 
 
 def create(folder: Path, major: int, like: Session) -> None:
@@ -34,3 +35,11 @@ def carry_over(old: Path, new: Path) -> None:
             shutil.copytree(entry, target, symlinks=True)
         elif entry.is_file():
             shutil.copy2(entry, target)
+
+
+def keep_room_for_subscriptions(old: Path, new: Path, fixed: dict[str, str]) -> None:
+    """Up to 17, max_replication_slots also limits the subscriptions. Nobody can set its successor before the upgrade."""
+    slots = int(fixed["max_replication_slots"])
+    if major_of(old) < 18 <= major_of(new) and slots > USUAL_ORIGINS:
+        with open(new / "postgresql.auto.conf", "a") as file:
+            file.write(f"\nmax_active_replication_origins = '{slots}'\n")

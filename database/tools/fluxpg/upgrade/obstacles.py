@@ -9,6 +9,7 @@ import psycopg2
 
 from .. import contract
 from ..common import majors
+from ..common.errors import Failed
 from ..common.session import identifier, literal
 from .servers import Server
 
@@ -74,6 +75,11 @@ def of_files(data: Path) -> Obstacles:
             yield f"file {entry.name}", f"{entry} is a mount point, so the upgrade cannot move it; mount it outside the data directory"
         elif entry.is_dir() and not os.access(entry, os.W_OK):
             yield f"file {entry.name}", f"the user postgres cannot move the folder {entry}; take it out of the data directory"
+
+
+def require_movable(data: Path) -> None:
+    for _, sentence in of_files(data):
+        raise Failed(sentence)
 
 
 def of_node(own: Server, data: Path) -> Obstacles:

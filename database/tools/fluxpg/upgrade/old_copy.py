@@ -6,7 +6,7 @@ from pathlib import Path
 
 from .. import contract
 from ..common import host, majors
-from . import files, processes, supervised, work
+from . import files, obstacles, processes, supervised, work
 from .layout import NOT_OF_DATABASE, Layout, system_id, tablespace_links, version_folders
 
 
@@ -77,6 +77,7 @@ def _empty_tablespaces(before: Path) -> None:
 def retire(layout: Layout, identifier: str) -> None:
     if system_id(layout.data) != identifier:
         return
+    obstacles.require_movable(layout.data)
     work.discard(layout)
     supervised.end_quickly(layout.data)
     files.remove(layout.data / contract.RESERVE)  # on a full disk, the new folder needs its room

@@ -44,6 +44,7 @@ class _Rehearsal:
         with self.own.session() as session:
             new_data.create(server.data, major, session)
         new_data.carry_over(self.data, server.data)
+        new_data.keep_room_for_subscriptions(self.data, server.data, self.fixed)
         programs.require_known_settings(major, server.data)
 
     def try_settings_and_extensions(self) -> None:

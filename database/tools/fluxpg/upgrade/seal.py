@@ -28,6 +28,5 @@ def seal(layout: Layout) -> None:
     # Only what the server has changed since the first pass is left to write.
     programs.require(failure, programs.run(major_of(layout.new), ["initdb", "--sync-only", layout.new]))
     work.require_old_at_rest(layout)
-    for _, sentence in obstacles.of_files(layout.data):
-        raise Failed(sentence)
+    obstacles.require_movable(layout.data)
     work.declare_ready(layout)
