@@ -10,6 +10,7 @@ import pytest
 
 from browser import chromium, process_of
 from cluster import LABEL, QUICK, http
+from upgrade.upgrading import RAISED, Gates, replace_all, wait_upgraded
 from waiting import run, wait_until
 
 MARKUP = "<img src=x onerror=alert(1)></script><b id=injected>&amp; `<i id=injected>`"
@@ -152,3 +153,21 @@ def test_page_keeps_text_as_text_and_refuses_strangers(served, page):
     assert run("docker", "wait", cluster.name + "-ui").stdout == "0\n"
     page.wait_for("#outage", "fluxpgctl ui does not answer")
     assert page.text("#writes strong") == "Unknown"
+
+
+def test_page_shows_an_upgrade(make_cluster, both_majors, page):
+    cluster = make_cluster(image=both_majors)
+    first = cluster.wait_healthy()
+    key = first.ctl("reader-key").stdout.strip()
+    gates = Gates(cluster)
+    gates.close("build")
+    replace_all(cluster, env=RAISED)
+    page.open(serve(cluster, f"--env=CLUSTER_READER_KEY={key}", "--app", "shop", "--connect", first.address))
+    primary = gates.reached("build")
+    page.wait_for("body", f"{primary.name} converts a copy of the data (step 3 of 5)")
+    page.wait_for("#writes", "Paused")
+    page.wait_for("#action", "Stop no node")
+    page.screenshots("upgrade")
+    gates.open("build")
+    wait_upgraded(cluster)
+    page.wait_for("h1", "Healthy")

@@ -32,6 +32,9 @@ const votersIn = (nodes) => nodes.filter((node) => node.row?.etcd.role === 'vote
 /** From here, a dead node looks like one behind a partition. @param {Cluster} cluster */
 const majorityMayHide = (cluster) => votersIn(cluster.down) >= needed(cluster.sides[0]);
 
+/** With a node, that code only says that the node has yet to clone. @param {Side} side */
+const pausesForUpgrade = (side) => side.status.conditions?.some(({ code, node }) => code === 'upgrading' && !node);
+
 /** @param {Side} side */
 export function writesOn(side) {
   const { status, primary } = side;
@@ -41,6 +44,7 @@ export function writesOn(side) {
     return confirmed ? answer('bad', 'Not for long', 'The primary steps down without a majority.')
       : answer('bad', 'No', 'Writes need a majority of the voters.');
   }
+  if (pausesForUpgrade(side) && !status.writable) return answer('warn', 'Paused', sentence(problemOf(side, 'upgrading') ?? ''));
   if (!primary && side.nodes.some((node) => node.vitals?.streams) && status.voters_live === status.voters && status.writable !== false) {
     return answer('warn', 'Probably', 'A standby streams, but no daemon speaks for the primary.');
   }
@@ -119,6 +123,7 @@ function action(cluster) {
   }
   const full = cluster.nodes.filter((node) => node.vitals?.disk_full);
   if (full.length > 0) return answer('bad', 'Free disk space', `${namedAre(full)} full.`);
+  if (pausesForUpgrade(main)) return answer('warn', 'Wait', 'Stop no node until the upgrade is done. Its step is shown below.');
   if (main.status.commits === 'one_disk') return answer('bad', 'Bring a standby back', 'Until then, no other node can take over.');
   if (!main.primary && writesOn(main).tone === 'bad') {
     return answer('warn', 'Wait for a primary', 'If there is none after half a minute, read `docker logs` on the nodes.');

@@ -45,7 +45,10 @@ class UpgradeService final : public Service {
   void describe(supervisor::NodeStatus& status) const override {
     if (status.postgres_major == 0 && !has_data_) status.add({"creation-failed", status.self_name, missing_version_});
     // The standbys complain that they cannot reach the primary.
-    if (status.upgrade && status.upgrade->stage >= UpgradeStage::kStops) status.withdraw("program-fails");
+    const auto is_of_postgres = [](const supervisor::Problem& each) {
+      return each.code == "program-fails" && each.subject == "PostgreSQL";
+    };
+    if (status.upgrade && status.upgrade->stage >= UpgradeStage::kStops) std::erase_if(status.problems, is_of_postgres);
     const std::string& variable = context_.settings.postgres_version;
     if (variable.empty() || wished_major(context_.settings) != 0) return;
     const std::string text = "POSTGRES_VERSION=" + timeline::plain(variable, 40) + " has no effect: it takes a major version, such as 18";
