@@ -254,7 +254,7 @@ module:
 # docker/majors is no subject's code, because each image is built with it.
 postgres-18:
   uses: [database/extension, database/patroni, database/proxy, database/tools, supervisor/core/postgres, supervisor/daemon, "!*.md"]
-  tests: [containers/healing/test_image_of_18.py, containers/ports/test_ports_of_18.py]
+  tests: [containers/healing/test_image_of_18.py, containers/ports/test_ports_of_18.py, harness/Harness.On18.*]
 
 # These run tests of containers/ports and postgres on other builds of the module and the pool.
 checked-builds:

@@ -49,6 +49,11 @@ list(REMOVE_DUPLICATES tests)
 foreach(test ${tests})
   harness_test(${test} ${files_of_${test}})
 endforeach()
+foreach(test ${patient})
+  add_test(NAME Harness.On18.${test} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/on-18 $<TARGET_FILE:fluxpg-harness>
+    --report ${PROJECT_BINARY_DIR}/logs/Harness.On18.${test} --patience 180 ${files_of_${test}})
+  set_tests_properties(Harness.On18.${test} PROPERTIES LABELS harness TIMEOUT 2400)
+endforeach()
 # Five nodes with their clients need both cores.
 set_tests_properties(Harness.holder-cut-off-with-primary PROPERTIES RUN_SERIAL TRUE)
 add_test(NAME Harness.Storm COMMAND fluxpg-harness storm --seed 1 --rounds 6 --report ${PROJECT_BINARY_DIR}/logs/Harness.Storm)
