@@ -8,6 +8,7 @@ fluxpg_script_test(Repository.FilesAndFunctionsAreShort unit 120 ${house} length
 fluxpg_script_test(Repository.PureModulesDoNoIo unit 120 ${house} purity)
 fluxpg_script_test(Repository.PagesNameWhatExists unit 120 ${house} pages)
 fluxpg_script_test(Repository.ExplainedMessagesExist unit 120 ${house} messages)
+fluxpg_script_test(Repository.TableOfCodesIsCurrent unit 120 ${house} problems)
 fluxpg_script_test(Repository.FoldersHoldFewFiles unit 120 ${house} folders)
 fluxpg_script_test(Repository.SharedFactsAreWrittenOnce unit 120 ${house} contract)
 fluxpg_script_test(Repository.NoCodeSearchesOurSentences unit 120 ${house} sentences)

@@ -11,6 +11,7 @@ import re
 import subprocess
 import sys
 
+import codes
 import cpp
 import plan
 import sharing
@@ -188,6 +189,10 @@ def messages(root, _build):
             quoted = quoted or line.startswith("| `status` says")
 
 
+def problems(root, _build):
+    yield from codes.faults(root)
+
+
 def folders(root, _build):
     counts = collections.Counter(name.rpartition("/")[0] for name, _ in files(root))
     for folder, count in sorted(counts.items()):
@@ -231,7 +236,8 @@ def symbols(root, build):
         yield from banned_symbols("base/cmake/join.cmake", library)
 
 
-CHECKS = {check.__name__: check for check in (arrows, circles, lengths, purity, pages, messages, folders, contract, sentences, symbols)}
+CHECKS = {check.__name__: check
+          for check in (arrows, circles, lengths, purity, pages, messages, problems, folders, contract, sentences, symbols)}
 
 
 def main():

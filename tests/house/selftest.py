@@ -6,6 +6,7 @@ import subprocess
 import tempfile
 import unittest
 
+import codes
 import cpp
 import house
 import plan
@@ -185,9 +186,18 @@ class Checks(unittest.TestCase):
         self.refused("contract", {"supervisor/a.cpp": "", "database/a.cfg": "  source 127.0.0.2\n"}, "database/a.cfg:1: repeats 127.0.0.2")
 
     def test_a_tool_reports_only_known_codes(self):
-        codes = {"supervisor/core/interface/problem.hpp": '    {"backups-fail", "Wait."},\n'}
-        self.accepted("contract", {**codes, "database/a.py": 'Condition("backups-fail", "gap", "x")\n'})
+        known = {"supervisor/core/interface/problem.hpp": '    {"backups-fail", "Wait."},\n'}
+        self.accepted("contract", {**known, "database/a.py": 'Condition("backups-fail", "gap", "x")\n'})
         self.refused("contract", {"database/a.py": 'Condition("backup-fails", "gap", "x")\n'}, "the code backup-fails")
+
+    def test_the_table_of_codes_follows_the_source(self):
+        entry = '    {"left",\n     "Remove "\n     "it."},\n'
+        tree = {codes.SOURCE: "    // It has\n    // left.\n" + entry, codes.PAGE: f"Before\n{codes.HEAD}After\n"}
+        self.refused("problems", tree, "run tests/house/codes.py")
+        codes.write(self.root)
+        self.assertEqual((self.root / codes.PAGE).read_text(), f"Before\n{codes.HEAD}| `left` | It has left. | Remove it. |\nAfter\n")
+        self.accepted("problems", {})
+        self.assertIn("problem.hpp:1: left needs a // comment", self.faults("problems", {codes.SOURCE: entry})[0])
 
     def test_a_sentence_of_ours_is_not_searched(self):
         self.accepted("sentences", {"database/a.py": 'say(f"the newest backup is {age} old")\nif kind == "full":\n    pass\n',
