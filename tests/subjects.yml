@@ -572,6 +572,9 @@ reference/drivers:
 reference/import:
   code: [docs/reference/import.md]
   tests: [containers/moving_in/test_under_patroni.py]
+reference/older-releases:
+  code: [docs/reference/older-releases.md]
+  tests: [containers/test_import.py::test_habits_*, update/test_update.py::test_update_from_*]
 reference/ports:
   code: [docs/reference/ports.md]
   tests: [containers/ports/test_same_answers.py::test_manual_*]
@@ -613,5 +616,3 @@ tasks/update:
   tests:
     - containers/manual/test_own_hosts.py::test_the_manual_*
     - containers/manual/test_own_hosts.py::test_manual_connects_*
-    - containers/test_import.py::test_habits_*
-    - update/test_update.py::test_update_from_*

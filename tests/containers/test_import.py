@@ -103,7 +103,7 @@ def test_habits_of_the_official_image(make_cluster):
     # A role and a database as earlier releases made them, and the manual's statements.
     primary.sql("CREATE ROLE app LOGIN PASSWORD %(password)s", AS_APP)
     primary.sql("CREATE DATABASE appdb OWNER app")
-    statements = re.search(r"```sql\n(.*?)```", (ROOT / "docs/tasks/update.md").read_text(), re.DOTALL)[1]
+    statements = re.search(r"```sql\n(.*?)```", (ROOT / "docs/reference/older-releases.md").read_text(), re.DOTALL)[1]
     primary.sql("CREATE EXTENSION vector;" + statements, dbname="appdb")
     restore_own_dump(primary, **AS_APP)
 

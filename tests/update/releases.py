@@ -11,7 +11,7 @@ from waiting import run
 
 LAST_RELEASE = "d7314ccc"
 RELEASE_0_3 = "358753f9"
-RELEASES = (LAST_RELEASE, RELEASE_0_3, "e92f632", "ec1d2b7", "3bfee28")
+RELEASES = (LAST_RELEASE, RELEASE_0_3, "e92f632", "ec1d2b7", "3bfee28")  # the last three are 0.2.0, the second 0.1.0 and the first
 
 
 def is_built(commit):

@@ -166,7 +166,7 @@ def test_node_beside_an_earlier_release_names_the_way_and_waits(make_cluster, im
 
 
 def documented_commands(heading):
-    section = (ROOT / "docs/tasks/update.md").read_text().split(f"\n### {heading}\n")[1].split("\n### ")[0]
+    section = (ROOT / "docs/reference/older-releases.md").read_text().split(f"\n## {heading}\n")[1].split("\n## ")[0]
     return [textwrap.dedent(block) for block in re.findall(r"```bash\n(.*?)```", section, re.S)]
 
 
