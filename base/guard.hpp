@@ -301,6 +301,13 @@ enum class Guard : std::uint16_t {
   kSuccessorReplacesOld,
   kPredecessorStoodStill,
   kOldVersionStaysAWeek,
+  // Nightly dumps
+  kDumpsGoFirst,
+  kNewestDumpAwaitsNext,
+  kUnmeasuredDiskKeepsDumps,
+  kFutureDumpsCountLast,
+  kDumpsExpireBesideServer,
+  kStandbyMakesDumps,
   kCount,
 };
 

@@ -14,6 +14,7 @@
 backups:
   code:
     - database/tools/fluxpg/backup
+    - "!database/tools/fluxpg/backup/dumps"
     - database/extension/drops.c
     - database/patroni/fluxpg_patroni/restored.py
     - database/patroni/patches/13-restore.patch
@@ -35,6 +36,11 @@ backups:
     - containers/test_wiped.py::test_backups_*
     - containers/manual/test_tasks.py::test_manual_sets_up_backups_*
     - update/test_update.py::test_update_keeps_*
+
+dumps:
+  code: [database/tools/fluxpg/backup/dumps, supervisor/core/postgres/health/dump_*, supervisor/daemon/health/dumps]
+  uses: [supervisor/core/postgres/health/room.*, supervisor/daemon/health/disk_*]
+  tests: [containers/backups/test_dumps.py]
 
 upgrade:
   code:
@@ -150,6 +156,7 @@ health:
     - database/patroni/fluxpg_patroni/vitals.py
     - database/patroni/patches/10-sick-primary.patch
     - supervisor/core/postgres/health
+    - "!supervisor/core/postgres/health/dump_*"
     - "!supervisor/core/postgres/health/room.*"
     - supervisor/daemon/health/examiner.*
     - supervisor/daemon/health/host_checks.*
@@ -569,6 +576,9 @@ moved-pages:
 reference/drivers:
   code: [docs/reference/drivers.md]
   tests: [containers/test_applications.py::test_examples_*]
+reference/dumps:
+  code: [docs/reference/dumps.md]
+  tests: [containers/backups/test_dumps.py::test_all_*]
 reference/import:
   code: [docs/reference/import.md]
   tests: [containers/moving_in/test_under_patroni.py]
@@ -595,7 +605,7 @@ tasks/deploy-on-servers:
   tests: [containers/manual/test_own_hosts.py, "!*::test_one_name_*"]
 tasks/get-rows-back:
   code: [docs/tasks/get-rows-back.md, docs/tasks/set-up-backups.md]
-  tests: [containers/manual/test_tasks.py::test_manual_sets_up_backups_*]
+  tests: [containers/manual/test_tasks.py::test_manual_sets_up_backups_*, containers/backups/test_dumps.py::test_standby_*]
 tasks/major-upgrade:
   code: [docs/tasks/major-upgrade.md]
   tests: [containers/upgrade/test_in_place.py::test_one_node_as_the_manual_*]

@@ -309,6 +309,12 @@ constexpr Mutant kMutants[] = {
     {"sees-two-databases", Guard::kSuccessorReplacesOld, "takes an upgraded database and its predecessor for strangers"},
     {"retires-newer-data", Guard::kPredecessorStoodStill, "gives up data of the old version that has gone on after the upgrade"},
     {"deletes-old-version-early", Guard::kOldVersionStaysAWeek, "deletes the old version's copy after a day"},
+    {"dumps-fill-disk", Guard::kDumpsGoFirst, "keeps dumps while the disk fills"},
+    {"deletes-last-dump", Guard::kNewestDumpAwaitsNext, "deletes the newest dump before the next one is whole"},
+    {"deletes-dumps-blindly", Guard::kUnmeasuredDiskKeepsDumps, "deletes dumps if the disk cannot be measured"},
+    {"trusts-dump-dates", Guard::kFutureDumpsCountLast, "lets dumps with a date in the future hold back new ones"},
+    {"clone-expires-dumps", Guard::kDumpsExpireBesideServer, "lets dumps expire while the node has no database"},
+    {"primary-dumps", Guard::kStandbyMakesDumps, "lets the primary make a dump although it has a standby"},
 };
 
 }  // namespace

@@ -71,6 +71,11 @@ UPGRADE_SWITCHING = f"{UPGRADE_WORK}/switching"  # exists while the old files an
 BEFORE_UPGRADE = f"{SET_ASIDE}/pgsql_tmp.before-upgrade"
 UPGRADED = "upgraded.json"  # `system_id`, `timeline` and `major` of the database from which this one was made, and `at` of its stop
 
+# Nightly dumps, also in the data directory: see docs/reference/dumps.md.
+KEEPS_DUMPS = "keeps-dumps"  # made with the database. Without DUMPS, there are dumps only if this file exists
+DUMPS = f"{SET_ASIDE}/pgsql_tmp.dumps"  # each is a file UNIX_TIME.zip
+UNFINISHED_DUMP = "unfinished"
+
 DAEMON_CONFIG = "/etc/fluxpg/fluxpg.yml"
 ETCD_CONFIG = "/etc/etcd/etcd.yml"
 PATRONI_FOLDER = "/etc/patroni"
@@ -104,6 +109,7 @@ BACKUP_KEY_REPORT = f"{REPORTS}/backup-key.json"
 CREATION_REPORT = f"{REPORTS}/creation.json"
 UPGRADE_REPORT = f"{REPORTS}/upgrade.json"
 DATA_DIRECTORY_REPORT = f"{REPORTS}/data-directory.json"
+DUMPS_PERMIT = f"{REPORTS}/dumps-permit.json"  # from fluxpgd: see backup/dumps/shelf.py
 REFUSED_SETTINGS = "refused-settings"
 REFUSED_ALTER_SYSTEM = "refused-alter-system"
 

@@ -85,7 +85,7 @@ struct Activity {
   std::string brief = {};  // of a copy: `what` without its progress; of a move: its reason
 };
 
-// How the cluster could be faster. Unlike a problem or a warning, it changes no health and causes no alert.
+// How the cluster could be faster or safer. Unlike a problem or a warning, it changes no health and causes no alert.
 struct Suggestion {
   std::string code;
   std::string node;  // the name of the one that it is about; empty: the cluster
@@ -104,6 +104,12 @@ struct Volume {
   std::string path;
   std::uint64_t free_bytes = 0;
   std::uint64_t bytes = 0;
+};
+
+struct DumpsView {
+  std::int64_t newest = 0;  // unix time; 0: there is none
+  std::int64_t age = 0;     // seconds
+  std::size_t copies = 0;   // so many nodes have it
 };
 
 using Figures = std::map<std::string, double>;
@@ -146,6 +152,7 @@ struct NodeStatus {
   record::ReplacedPrimary replaced;               // the last primary that was replaced within seconds; without a name: none yet
   std::string backups;                            // the newest backup; empty: backups are off
   Figures backup_figures;                         // as docs/reference/backups.md lists them
+  std::optional<DumpsView> dumps;                 // nullopt: nightly dumps are off
   std::vector<record::Record> history;            // newest first
   std::map<std::string, std::uint64_t> counters;  // "discovery_bad_answers.html", "verdict.vetoes", …
 

@@ -86,6 +86,9 @@ struct Settings {
   std::uint32_t postgres_major = 17;
   std::string postgres_version;
   Duration upgrade_after = supervisor::UpgradeSettings{}.calm_for;
+  std::string dumps = "auto";
+  std::string dumps_of_flux;
+  Duration dumps_every = std::chrono::hours(24);
   std::string database;  // created at the first start
   std::string user;
   std::string user_password;

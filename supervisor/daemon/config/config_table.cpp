@@ -95,6 +95,12 @@ void add_postgres(Rows& t) {
                    "the major version for a new database. A higher one on all nodes upgrades the cluster"));
   t.push_back(time("postgres.upgrade_after", "UPGRADE_AFTER", AT(upgrade_after), 5 * kS, 24 * kHour,
                    "all nodes must have worked for so long before that upgrade begins"));
+  t.push_back(choice("postgres.dumps", "DUMPS", AT(dumps), "on|off|auto",
+                     "nightly dumps on the nodes' volumes. auto: on without a bucket, unless a release before 0.5.0 made the database"));
+  t.push_back(
+      text("postgres.dumps_of_flux", "BACKUP_ENABLED", Kind::kText, AT(dumps_of_flux), "true or false decides while DUMPS is auto"));
+  t.push_back(
+      time("postgres.dumps_every", "DUMPS_EVERY", AT(dumps_every), 10 * kS, 24 * 7 * kHour, "between two dumps, counted from 03:00 UTC"));
 }
 
 void add_programs(Rows& t) {

@@ -107,7 +107,7 @@ std::vector<std::string> old_copies(const std::string& data_dir) {
   std::error_code error;
   for (std::filesystem::directory_iterator it(data_dir + kOldCopyDirectory, error), end; !error && it != end; it.increment(error)) {
     const bool is_of_upgrade = it->path() == data / FLUXPG_UPGRADE || it->path() == data / FLUXPG_BEFORE_UPGRADE;
-    if (it->path().filename() != kKeptForGood && !is_of_upgrade) copies.push_back(it->path());
+    if (it->path().filename() != kKeptForGood && !is_of_upgrade && it->path() != data / FLUXPG_DUMPS) copies.push_back(it->path());
   }
   return copies;
 }

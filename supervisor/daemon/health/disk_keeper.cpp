@@ -7,6 +7,7 @@
 
 #include "supervisor/daemon/config/render/postgresql.hpp"
 #include "supervisor/daemon/health/disk_usage.hpp"
+#include "supervisor/daemon/health/dumps/dump_files.hpp"
 #include "supervisor/daemon/health/reserve.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
@@ -79,12 +80,15 @@ void DiskKeeper::look() {
   const Settings& settings = around_.context.settings;
   const std::string file = std::filesystem::path(settings.patroni_config_file).replace_filename(render::kFullDiskFile);
   const auto work = [file, postgres = postgres_reserve(settings), etcd = etcd_reserve(settings), now = situation_, before = last_.budget,
-                     users_wal = giving_way_.users_wal()] {
+                     users_wal = giving_way_.users_wal(), time = dump_time(around_.context.now().wall)] {
     Outcome out;
     out.postgres = postgres.measure();
+    const DumpShelf dumps = read_dump_shelf(postgres.volume);
+    out.deleted_dumps = delete_dumps(postgres.volume, dumps_in_the_way(dumps, out.postgres, time));
+    out.postgres.free += out.deleted_dumps;
     out.wal = wal_bytes(postgres.volume);
     out.temporary = temporary_bytes(postgres.volume);
-    Holdings held{out.wal, users_wal};
+    Holdings held{out.wal, users_wal, 0, dumps.bytes() - std::min(dumps.bytes(), out.deleted_dumps)};
     for (const auto& [pid, bytes] : out.temporary) held.temporary += bytes;
     out.budget = budget_of(out.postgres, held, before);
     const bool refuse = out.budget.lacks != 0 || now.others_are_full;
@@ -104,6 +108,8 @@ void DiskKeeper::looked(TimePoint began, const Outcome& outcome) {
   const Outcome before = std::exchange(last_, outcome);
   refusal_.set(outcome.refuses ? "A disk is full, so PostgreSQL refuses writes. `fluxpgctl status` says how to free space."
                                : outcome.error);
+  if (outcome.deleted_dumps != 0)
+    around_.context.log.write(Level::kWarning, "Nightly dumps were deleted, because the disk needs their space.");
   const bool is_full = outcome.budget.lacks != 0;
   if (situation_.postgres_is_up)
     giving_way_.complete(

@@ -30,6 +30,7 @@ class DiskKeeper {
     Space postgres, etcd;
     Budget budget;
     std::uint64_t wal = 0;
+    std::uint64_t deleted_dumps = 0;         // bytes
     std::map<int, std::uint64_t> temporary;  // by process
     bool refuses = false;
     std::string error;

@@ -1,5 +1,6 @@
 #include "supervisor/daemon/health/disk_usage.hpp"
 
+#include <fluxpg/contract.h>
 #include <sys/stat.h>
 
 #include <algorithm>
@@ -67,6 +68,8 @@ std::string what_fills(const std::string& data_dir, const Space& space) {
   });
   std::uint64_t& tables = parts["tables and indexes"];
   tables -= parts["temporary files of queries"] = std::min(tables, bytes_under(data_dir + "/base/pgsql_tmp"));
+  std::uint64_t& former = parts["former databases in " + (std::filesystem::path(data_dir) / FLUXPG_SET_ASIDE).string()];
+  former -= parts["nightly dumps"] = std::min(former, bytes_under(data_dir + "/" FLUXPG_DUMPS));
   parts["files outside " + data_dir] = space.size - std::min(space.size, space.free + inside);
   std::vector<std::pair<std::uint64_t, std::string>> sorted;
   for (const auto& [what, bytes] : parts) {

@@ -43,6 +43,7 @@ void Services::start() {
   services_.push_back(make_placement(surroundings_));
   services_.push_back(make_diagnosis(surroundings_));
   services_.push_back(make_tools(surroundings_));
+  services_.push_back(make_dumps(surroundings_));
   services_.push_back(make_upgrade(surroundings_));
 }
 

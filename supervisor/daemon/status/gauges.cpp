@@ -89,6 +89,10 @@ Readings pool_readings(const Rows& rows, const Rows& sessions) {
 
 Readings backup_readings(const supervisor::NodeStatus& status) {
   Readings result = {{"fluxpg_backup_enabled", "1 if backups are set up.", status.backups.empty() ? 0.0 : 1.0}};
+  if (status.dumps) {
+    result.push_back({"fluxpg_dump_newest_timestamp_seconds", "The time of the newest nightly dump. 0: there is none.",
+                      static_cast<double>(status.dumps->newest)});
+  }
   for (const Figure& figure : kBackupFigures) {
     const auto found = status.backup_figures.find(figure.source);
     if (found != status.backup_figures.end()) result.push_back({figure.name, figure.help, std::round(found->second)});

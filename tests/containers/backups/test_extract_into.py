@@ -137,7 +137,7 @@ def test_refusal_failure_and_interruption_leave_nothing(make_cluster):
     for words, name in (("exists", "appdb"), ("exists", "template0"), ("1 to 63 bytes", ""), ("1 to 63 bytes", "é" * 32),
                         ("1 to 63 bytes", "a\nb"), ("fluxpg_extract_", "fluxpg_extract_" + "0" * 16)):
         refuses(words, extract(node, at, name))
-    refuses("container of the primary", in_lone_container(cluster, "extract", "--at", at, "--into", "x"))
+    refuses("container of a node", in_lone_container(cluster, "extract", "--at", at, "--into", "x"))
     fill()
     refuses("can spare", extract(node, at, "x"))
     node.exec("rm", "/var/lib/etcd/filler")

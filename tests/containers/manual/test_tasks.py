@@ -83,8 +83,8 @@ def test_manual_sets_up_backups_and_gets_rows_back(make_cluster, tmp_path):
     assert node.sql("SELECT count(*) FROM orders", dbname="appdb_replaced") == 1501
     standby, = cluster.standbys()
     wait_until("the standby has it", lambda: standby.sql("SELECT count(state) FROM orders", **AS_APP) == 1501)
-    refused = standby.ctl("backup", "extract", "--at", "latest", "--into", "x")
-    assert refused.returncode == 1 and refused.stderr.endswith(f"run this on the primary: {node.name}\n")
+    standby.exec("fluxpgctl", "backup", "extract", "--at", "latest", "--database", "postgres", "--into", "by_standby")
+    assert node.sql("SELECT current_database()", dbname="by_standby") == "by_standby"
 
     (tmp_path / "backups.env").write_text(f"APP_NAME=shop\nBACKUP_URL={url}\nBACKUP_CIPHER_PASS={SHOP['BACKUP_CIPHER_PASS']}\n")
     reader.here(tmp_path, *blocks("tasks/get-rows-back", "Without a running cluster", before), with_docker_in(cluster))

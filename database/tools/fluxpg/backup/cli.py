@@ -1,4 +1,4 @@
-"""Backups with pgBackRest. docs/reference/backups.md tells how to use them.
+"""Backups with pgBackRest, and nightly dumps. docs/reference/backups.md and dumps.md tell how to use them.
 
 As `fluxpgctl backup ...`, for people:
   backup now [full]         makes a backup, on the primary
@@ -6,12 +6,13 @@ As `fluxpgctl backup ...`, for people:
   backup list --drops       when tables and databases were dropped or truncated
   backup extract --at TIME [--database NAME] [--table NAME]... [--scratch FOLDER] [--into NAME]
                             writes what pg_dump would have at that time: '2026-12-24 18:00:00' in UTC, with a zone, '10m ago' or latest
-                            --into makes a new database instead, on the primary, and prints the command that copies missing rows back
+                            --into makes a new database instead, and prints the command that copies missing rows back
   backup copy-back --from NAME --to NAME --table NAME... [--large-objects]
                             that command: compares the tables of both databases, and inserts the rows that --to lacks
   backup check [--restore]  tests the archive; with --restore also RESTORE=latest, in a scratch directory
   backup activate           in a restored cluster: turns on subscriptions, scheduled jobs and alerts
   backup take-over          the same, and it gets the repository of a cluster that is gone
+Without a repository, or with --dumps, the commands now, list and extract work with the nightly dumps, on any node.
 
 For supervisord and Patroni:
   backup run                on every node: the primary starts each backup when it is due
@@ -21,6 +22,8 @@ For supervisord and Patroni:
 
 For fluxpgd:
   backup give-up-wal        discards the WAL that the repository does not take, because the disk needs the space
+  backup make-dump          makes a nightly dump
+  backup copy-dump TIME     copies one from another node
 """
 import contextlib
 import functools
@@ -35,6 +38,8 @@ from pathlib import Path
 from ..common.host import become_postgres
 from ..contract import SUPERVISOR_SOCKET
 from . import commands, extract, proof, restore, service, settings, wal_queue
+from .dumps import commands as dump_commands
+from .dumps import copies, making, shelf
 from .errors import Failed
 from .into import copy_back, loading
 
@@ -47,7 +52,7 @@ VERBS: dict[str, Verb] = {
 ON_A_NODE = Path(SUPERVISOR_SOCKET)
 
 
-def _extract(arguments: list[str], conf: str) -> Verb:
+def _wish(arguments: list[str]) -> extract.Wish:
     try:
         options, rest = getopt.gnu_getopt(arguments, "d:t:", ["at=", "database=", "table=", "scratch=", "into="])
     except getopt.GetoptError as error:
@@ -59,12 +64,11 @@ def _extract(arguments: list[str], conf: str) -> Verb:
         except Failed as error:
             sys.exit(str(error))
         if not ON_A_NODE.exists():
-            sys.exit("--into makes a database in a running cluster, so run this in the container of the primary")
+            sys.exit("--into makes a database in a running cluster, so run this in the container of a node")
     if rest or not all(value for _, value in options) or "--at" not in given:
         sys.exit("backup extract needs --at TIME, and a value for each option. Put a value with blanks in quotes: --at '10m ago'")
-    return functools.partial(extract.extract, conf=conf, at=given["--at"], database=given.get("--database", ""),
-                             typed=[value for name, value in options if name in ("-t", "--table")],
-                             parent=Path(given.get("--scratch", settings.HOME)).absolute(), into=given.get("--into", ""))
+    return extract.Wish(given["--at"], given.get("--database", ""), [value for name, value in options if name in ("-t", "--table")],
+                        Path(given.get("--scratch", settings.HOME)).absolute(), given.get("--into", ""))
 
 
 def _copy_back(arguments: list[str]) -> Verb:
@@ -82,13 +86,40 @@ def _copy_back(arguments: list[str]) -> Verb:
 def _reader(arguments: list[str], conf: str) -> Verb | None:
     """These only read the store, so they also run in a container that is no node."""
     if arguments[:1] == ["extract"]:
-        return _extract(arguments[1:], conf)
+        return functools.partial(extract.extract, conf=conf, wish=_wish(arguments[1:]))
     if arguments in (["list"], ["list", "--drops"]):
         return functools.partial(commands.show_list, conf=conf, of_drops=len(arguments) == 2)
     return None
 
 
-def main(arguments: list[str]) -> None:
+def _of_dumps(arguments: list[str]) -> Verb:
+    match arguments:
+        case ["make-dump"] | ["now"] | ["now", "full"]:
+            return making.make
+        case ["copy-dump", time] if time.isdecimal():
+            return functools.partial(copies.fetch, time=int(time))
+        case ["list"]:
+            return dump_commands.show_list
+        case ["extract", *options]:
+            return functools.partial(dump_commands.extract, wish=_wish(options))
+        case ["copy-back", *options]:
+            return _copy_back(options)
+    if (verb := " ".join(arguments)) in (*VERBS, "list --drops"):
+        sys.exit(f"`backup {verb}` works only with a repository, which BACKUP_URL or BACKUP_TYPE names, and not with nightly dumps.")
+    sys.exit(__doc__)
+
+
+def _settings_for_dumps() -> settings.Settings:
+    permit = shelf.permit()
+    if not permit.is_on and not shelf.sizes():
+        sys.exit("There are no nightly dumps: set DUMPS=on." if settings.OWN.exists() else
+                 "There are no backups: neither BACKUP_URL nor BACKUP_TYPE is set, and this container keeps no nightly dumps (DUMPS=on).")
+    settings.forget_variables_of_clients()
+    return settings.Settings(**permit.settings) if permit.settings else settings.Settings("", "")
+
+
+def main(given: list[str]) -> None:
+    arguments = [word for word in given if word != "--dumps"]
     verb, is_alone = " ".join(arguments), not ON_A_NODE.exists()
     if {"-h", "--help"} & set(arguments[:2]):
         print(__doc__)
@@ -100,13 +131,14 @@ def main(arguments: list[str]) -> None:
         subprocess.run(["fluxpgd", "--run", "/usr/local/bin/set-up-backups"], stdout=sys.stderr)
     become_postgres()
     os.chdir("/")
-    if not settings.OWN.exists():
-        sys.exit(0 if verb == "run" else "There are no backups: neither BACKUP_URL nor BACKUP_TYPE is set.")
-    work = _copy_back(arguments[1:]) if arguments[:1] == ["copy-back"] else reader or VERBS.get(verb)
+    if verb == "run" and not settings.OWN.exists():
+        return
+    is_for_dumps = "--dumps" in given or arguments[:1] in (["make-dump"], ["copy-dump"]) or not settings.OWN.exists()
+    own = _settings_for_dumps() if is_for_dumps else settings.load()
+    work = _of_dumps(arguments) if is_for_dumps or arguments[:1] == ["copy-back"] else reader or VERBS.get(verb)
     if not work:
         sys.exit(__doc__)
-    own = settings.load()
-    if own.problem and verb not in ("run", "restore"):
+    if own.problem and arguments[0] not in ("run", "restore", "copy-back"):
         sys.exit(own.problem)
     if verb not in ("run", "restore"):  # these clean up at their next start
         for number in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
@@ -117,5 +149,5 @@ def main(arguments: list[str]) -> None:
         sys.exit(str(error))
     finally:
         with contextlib.suppress(OSError):
-            if verb != "give-up-wal":
+            if verb != "give-up-wal" and not is_for_dumps:
                 service.LOOK_NOW.touch()

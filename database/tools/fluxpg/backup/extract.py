@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from ..common import child
+from ..common import child, majors
 from ..common.text import printable, some, span, utc
 from ..contract import PRIORITY_OF_CLIENTS
 from . import moments, postgres, reach, scratch, store, writer
@@ -18,7 +18,6 @@ from .into import copy_back, loading
 from .pgbackrest import Stanza
 from .plan import LATEST
 from .postgres import Server
-from .recovery import Recovery
 from .settings import Settings
 
 TABLES = """SELECT json_build_array(nspname, relname, pg_table_is_visible(c.oid), relkind = 'p', relpersistence = 'u')
@@ -40,6 +39,24 @@ class Table(NamedTuple):
         return printable(f"{self.schema}.{self.name}")
 
 
+class Wish(NamedTuple):
+    """The options."""
+    at: str
+    database: str
+    typed: list[str]  # the names of tables
+    parent: Path  # of the scratch folder
+    into: str
+
+
+class Choice(NamedTuple):
+    database: str
+    tables: list[Table]  # all
+    chosen: list[Table]
+
+    def quoted(self) -> list[str]:
+        return [table.quoted() for table in self.chosen]
+
+
 def named(typed: str, tables: list[Table]) -> list[Table]:
     """The name as it is, or else as SQL reads it. It is no pattern."""
     def spellings(table: Table) -> list[set[str]]:
@@ -58,19 +75,19 @@ def _tables(server: Server, database: str) -> list[Table]:
     return [Table(*row) for row in server.values(TABLES, database)]
 
 
-def _choose_database(server: Server, wished: str, typed: list[str]) -> str:
-    names = [name for name in server.databases().values() if name != "template1"]
-    if wished:
-        if wished not in server.databases().values():
-            raise Failed(f"there was no database {printable(wished)} at that time. There were: {some(names)}")
-        return wished
-    if typed:
-        found = [name for name in names if named(typed[0], _tables(server, name))]
+def _choose_database(own: Settings, wish: Wish, databases: list[str], tables_of: Callable[[str], list[Table]]) -> str:
+    names = [name for name in databases if name != "template1"]
+    if wish.database:
+        if wish.database not in databases:
+            raise Failed(f"there was no database {printable(wish.database)} at that time. There were: {some(names)}")
+        return wish.database
+    if wish.typed:
+        found = [name for name in names if named(wish.typed[0], tables_of(name))]
     else:
-        found = [name for name in names if name != "postgres" or _tables(server, name)]
-    found = found or [name for name in names if name == server.own.database] or names[-1:]
-    if server.own.database in found:
-        return server.own.database
+        found = [name for name in names if name != "postgres" or tables_of(name)]
+    found = found or [name for name in names if name == own.database] or names[-1:]
+    if own.database in found:
+        return own.database
     if found[1:]:
         raise Failed(f"choose one of these with --database: {some(found)}")
     return found[0]
@@ -81,12 +98,18 @@ def _choose_table(typed: str, tables: list[Table], database: str) -> Table:
     if not found:
         similar = difflib.get_close_matches(typed, [str(table) for table in tables], len(tables) or 1, 0)
         raise Failed(f"there was no table {printable(typed)} in {printable(database)} at that time. There were: {some(similar)}. "
-                     "`fluxpgctl backup list --drops` shows when tables were dropped")
+                     "With a repository, `fluxpgctl backup list --drops` shows when tables were dropped")
     if found[1:]:
         raise Failed(f"choose one of these with --table: {some(list(map(str, found)))}")
     if found[0].unlogged:
         raise Failed(f"{found[0]} is unlogged, so no backup has its rows")
     return found[0]
+
+
+def choose(own: Settings, wish: Wish, databases: list[str], tables_of: Callable[[str], list[Table]]) -> Choice:
+    database = _choose_database(own, wish, databases, tables_of)
+    tables = tables_of(database)
+    return Choice(database, tables, [_choose_table(name, tables, database) for name in wish.typed])
 
 
 class Progress:
@@ -111,32 +134,23 @@ def _await_wal(stanza: Stanza, moment: float, progress: Progress) -> None:
             return
         progress.beat()
         time.sleep(1)
-    if reach.may_lack(writer.read_claim(stanza.conf), moment) and (end := store.last_commit(stanza)) <= moment:
-        raise Failed(f"the repository has no commit after {utc(end)}, and may lack some. Choose an earlier time, or latest")
+    if reach.may_lack(writer.read_claim(stanza.conf), moment) and (last := store.last_commit(stanza)) <= moment:
+        raise Failed(f"the repository has no commit after {utc(last)}, and may lack some. Choose an earlier time, or latest")
 
 
-def _why_ended(code: int) -> str:
-    return "its reader has ended" if code == -signal.SIGPIPE else f"pg_dump {child.ending(code)}"
-
-
-def _dump(programs: Path, server: Server, database: str, options: list[str], progress: Progress) -> None:
-    command = [f"{programs}/pg_dump", "--lock-wait-timeout=10s", "--strict-names", *options]
-    with child.started(command, env=server.environment(database), stdout=None) as dump:
-        if dump.wait(progress.beat) != 0:
-            raise Failed("the dump is incomplete: " + (" ".join(dump.log()[:600].split()) or _why_ended(dump.process.returncode)))
-
-
-def _with_advice(error: NoRoom) -> Failed:
-    return Failed(f"{error}. Name a larger disk with --scratch, or use a container on another machine")
+def print_output(command: list[str], environment: dict[str, str], progress: Progress) -> None:
+    with child.started(command, env=environment, stdout=None) as dump:
+        if code := dump.wait(progress.beat):
+            why = "its reader has ended" if code == -signal.SIGPIPE else f"{Path(command[0]).name} {child.ending(code)}"
+            raise Failed("the dump is incomplete: " + (" ".join(dump.log()[:600].split()) or why))
 
 
 @contextlib.contextmanager
-def _recovery(own: Settings, stanza: Stanza, parent: Path, progress: Progress) -> Iterator[Recovery]:
+def advising(lack: type[NoRoom], advice: str = "Name a larger disk with --scratch") -> Iterator[None]:
     try:
-        with scratch.recovery(own, stanza, parent, progress.beat) as recovery:
-            yield recovery
-    except scratch.OutOfRoom as error:
-        raise _with_advice(error) from None
+        yield
+    except lack as error:
+        raise Failed(f"{error}. {advice}") from None
 
 
 def _tell_way_back(own: Settings, into: str, database: str, chosen: list[Table], progress: Progress) -> None:
@@ -144,7 +158,7 @@ def _tell_way_back(own: Settings, into: str, database: str, chosen: list[Table],
         progress.say(f"To use {into} in place of {printable(database)}, swap their names: docs/tasks/get-rows-back.md. "
                      "With --table, this prints a command that copies missing rows back.")
         return
-    command, gone = copy_back.command(postgres.live(own), into, database, [table.quoted() for table in chosen])
+    command, gone = copy_back.command(postgres.primary(own), into, database, [table.quoted() for table in chosen])
     if gone:
         progress.say(f"These tables are no longer in {printable(database)}, so copy them from {into} with pg_dump --table: {some(gone)}.")
     if command:
@@ -152,50 +166,62 @@ def _tell_way_back(own: Settings, into: str, database: str, chosen: list[Table],
         print(command, flush=True)
 
 
-def extract(own: Settings, conf: str, at: str, database: str, typed: list[str], parent: Path, into: str = "") -> None:
-    moment = LATEST if at.strip().lower() == "latest" else moments.parse_typed(at, time.time())
+def begin(own: Settings, wish: Wish) -> float:
+    """Refuses what cannot work, and returns the moment."""
+    moment = LATEST if wish.at.strip().lower() == "latest" else moments.parse_typed(wish.at, time.time())
     reach.require_past(moment)
-    if not parent.is_dir():
-        raise Failed(f"--scratch {parent} is no folder")
-    if into:
-        loading.require_possible(own, into)
+    if not wish.parent.is_dir():
+        raise Failed(f"--scratch {wish.parent} is no folder")
+    if wish.into:
+        loading.require_possible(own, wish.into)
     elif os.isatty(1):
         raise Failed("the dump would fill the terminal. Add `> FILE` or `| psql ...`, and leave out -t after docker")
     os.nice(PRIORITY_OF_CLIENTS)
+    return moment
+
+
+def write(server: Server, major: int, wish: Wish, choice: Choice, progress: Progress, beat: Callable[[], None]) -> None:
+    progress.doing = lambda: f"loading {wish.into}" if wish.into else "writing the dump"
+    part = some(list(map(str, choice.chosen))) + " of " if choice.chosen else ""
+    progress.say(f"Writing {part}the database {printable(choice.database)}" + (wish.into and f" into {wish.into}"))
+    if wish.into:
+        for remark in loading.Loading(server, major, wish.into, beat).run(choice.database, choice.quoted()):
+            progress.say(remark)
+    else:
+        options = [f"--table{'-and-children' * table.partitioned}={table.quoted()}" for table in choice.chosen]
+        command = [f"{majors.programs(major)}/pg_dump", "--lock-wait-timeout=10s", "--strict-names", *options]
+        print_output(command, server.environment(choice.database), progress)
+
+
+def end(own: Settings, wish: Wish, choice: Choice, progress: Progress, reached: str) -> None:
+    if empty := [str(table) for table in choice.tables if table.unlogged and not wish.typed]:
+        progress.say(f"Unlogged tables are empty, because no backup has their rows: {some(empty)}.")
+    progress.say(f"Done in {span(time.monotonic() - progress.begun)}. {reached}.")
+    if wish.into:
+        _tell_way_back(own, wish.into, choice.database, choice.chosen, progress)
+
+
+def extract(own: Settings, conf: str, wish: Wish) -> None:
+    """From the repository. dumps/commands.py does the same from a nightly dump."""
+    moment = begin(own, wish)
     is_recent = time.time() < moment + reach.ON_ITS_WAY < LATEST
     progress = Progress()
     source = reach.find(own, conf, moment)
-    try:
-        scratch.require_room(own, parent, source.way)
-    except NoRoom as error:
-        raise _with_advice(error) from None
+    advice = "Name a larger disk with --scratch, or use a container on another machine"
+    with advising(NoRoom, advice):
+        scratch.require_room(own, wish.parent, source.way)
     if moment != LATEST:
         _await_wal(source.stanza, moment, progress)
     source = reach.find(own, conf, moment) if is_recent else source
-    progress.say(f"Restoring {at if moment == LATEST else utc(moment)} into a scratch folder in {parent}")
-    with _recovery(own, source.stanza, parent, progress) as recovery:
+    progress.say(f"Restoring {wish.at if moment == LATEST else utc(moment)} into a scratch folder in {wish.parent}")
+    with advising(scratch.OutOfRoom, advice), scratch.recovery(own, source.stanza, wish.parent, progress.beat) as recovery:
         progress.doing = lambda: recovery.doing()
         outcome = recovery.run(source.inventory, moment)
         if outcome.missing:
             raise Failed(f"later writes are missing: {outcome.missing}. The repository reaches {outcome.end}. Choose that time")
         with recovery.opened() as server:
-            database = _choose_database(server, database, typed)
-            tables = _tables(server, database)
-            chosen = [_choose_table(name, tables, database) for name in typed]
-            progress.doing = lambda: f"loading {into}" if into else "writing the dump"
-            progress.say(f"Writing {some(list(map(str, chosen))) + ' of ' if chosen else ''}the database {printable(database)}"
-                         + (into and f" into {into}"))
-            if into:
-                load = loading.Loading(server, source.inventory.major, into, recovery.beat)
-                for remark in load.run(database, [table.quoted() for table in chosen]):
-                    progress.say(remark)
-            else:
-                options = [f"--table{'-and-children' * table.partitioned}={table.quoted()}" for table in chosen]
-                _dump(recovery.programs, server, database, options, progress)
+            choice = choose(own, wish, list(server.databases().values()), lambda name: _tables(server, name))
+            write(server, source.inventory.major, wish, choice, progress, recovery.beat)
     if outcome.passed_over:
         progress.say(f"An older backup was used, because {outcome.passed_over}.")
-    if empty := [str(table) for table in tables if table.unlogged and not typed]:
-        progress.say(f"Unlogged tables are empty, because no backup has their rows: {some(empty)}.")
-    progress.say(f"Done in {span(time.monotonic() - progress.begun)}. The last transaction is from {outcome.end}.")
-    if into:
-        _tell_way_back(own, into, database, chosen, progress)
+    end(own, wish, choice, progress, f"The last transaction is from {outcome.end}")

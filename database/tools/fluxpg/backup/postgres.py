@@ -1,4 +1,4 @@
-"""Asks this node's PostgreSQL, or that of a restore."""
+"""Asks this node's PostgreSQL, the primary, or that of a restore."""
 import contextlib
 import json
 from collections.abc import Iterator
@@ -18,18 +18,19 @@ class Server(NamedTuple):
     own: Settings
     host: str
     port: str
+    password: str = ""
 
     def environment(self, database: str) -> dict[str, str]:
         """Settings of the database or of the role are meant for the application."""
         options = ("-c search_path=pg_catalog -c default_transaction_read_only=off -c synchronous_commit=local -c lock_timeout=10s "
                    "-c role=none -c event_triggers=off")
         return {"PGHOST": self.host, "PGPORT": self.port, "PGUSER": "postgres", "PGDATABASE": database, "PGCONNECT_TIMEOUT": "20",
-                "PGOPTIONS": f"{NO_TIMEOUTS} {options}"}
+                "PGPASSWORD": self.password, "PGOPTIONS": f"{NO_TIMEOUTS} {options}"}
 
     @contextlib.contextmanager
     def session(self, database: str = "postgres") -> Iterator[Session]:
         try:
-            with Session(host=self.host, port=self.port, user="postgres", dbname=database, connect_timeout=20,
+            with Session(host=self.host, port=self.port, user="postgres", password=self.password, dbname=database, connect_timeout=20,
                          options=self.environment(database)["PGOPTIONS"]) as session:
                 session.rows("SET lock_timeout = '10s'")
                 yield session
@@ -69,10 +70,12 @@ def current_segment(own: Settings) -> Segment | None:
     return Segment.parse(name) if name else None
 
 
-def require_primary(own: Settings, why: str) -> None:
-    if not current_segment(own):
-        leader = cluster.get(f"/service/{own.app}/leader")
-        raise Failed(f"{why}, so run this on the primary" + (f": {leader}" if leader else ", when there is one"))
+def primary(own: Settings) -> Server:
+    if current_segment(own):
+        return live(own)
+    if not cluster.get(f"/service/{own.app}/leader"):
+        raise Failed("this node knows no primary, so try again when `fluxpgctl status` shows one")
+    return Server(own, *cluster.way_to_primary())
 
 
 def identifier(own: Settings) -> int:

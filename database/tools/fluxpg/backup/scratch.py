@@ -83,12 +83,16 @@ class _Limit:
 
 
 def require_room(own: Settings, parent: Path, way: Plan) -> None:
+    require_room_for(own, parent, way.backup.size + FOR_WAL)
+
+
+def require_room_for(own: Settings, parent: Path, size: int) -> None:
     temporary.remove_abandoned(parent)
     room = max(spare_room(parent), 0)
     if _is_limited(own, parent):
         room = min(room, max(_allowance() - own_disk_use(parent), 0))
-    if way.backup.size + FOR_WAL > room:
-        raise NoRoom(f"the restore needs {amount(way.backup.size + FOR_WAL)}, and {parent} can spare {amount(room)}")
+    if size > room:
+        raise NoRoom(f"the restore needs {amount(size)}, and {parent} can spare {amount(room)}")
 
 
 def _require_own_tablespaces(data: Path) -> None:
@@ -99,8 +103,8 @@ def _require_own_tablespaces(data: Path) -> None:
 
 
 @contextlib.contextmanager
-def recovery(own: Settings, stanza: Stanza, parent: Path, beat: Callable[[], None]) -> Iterator[Recovery]:
-    """The room is not watched while `beat` runs, so it must not wait for anything."""
+def watched_folder(own: Settings, parent: Path, beat: Callable[[], None]) -> Iterator[tuple[Path, Callable[[], None]]]:
+    """Call the function often. The room is not watched while `beat` runs, so it must not wait for anything."""
     limit = _Limit(parent) if _is_limited(own, parent) else None
 
     def watch_room() -> None:
@@ -114,11 +118,17 @@ def recovery(own: Settings, stanza: Stanza, parent: Path, beat: Callable[[], Non
         raise Failed(f"{parent} is no folder that the user postgres may write to")
     try:
         with temporary.folder(parent) as folder:
-            for name in ("data", "tablespaces"):
-                (folder / name).mkdir(0o700)
-            data = folder / "data"
-            yield Recovery(own, stanza, data, watch_room, folder / "tablespaces", lambda: _require_own_tablespaces(data))
+            yield folder, watch_room
     except (Failed, OSError) as error:
         if re.search("No space left|quota exceeded", str(error)):
             raise OutOfRoom(f"the restore was ended, because the disk is full: {error}") from None
         raise
+
+
+@contextlib.contextmanager
+def recovery(own: Settings, stanza: Stanza, parent: Path, beat: Callable[[], None]) -> Iterator[Recovery]:
+    with watched_folder(own, parent, beat) as (folder, watch_room):
+        for name in ("data", "tablespaces"):
+            (folder / name).mkdir(0o700)
+        data = folder / "data"
+        yield Recovery(own, stanza, data, watch_room, folder / "tablespaces", lambda: _require_own_tablespaces(data))

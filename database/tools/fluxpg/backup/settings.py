@@ -53,13 +53,18 @@ class Settings(NamedTuple):
         return self.target and f"{self.target} {self.restore_from}".strip()
 
 
+def forget_variables_of_clients() -> None:
+    """Those of the container are meant for its user's clients."""
+    for name in [name for name in os.environ if name.startswith("PG") and not name.startswith("PGBACKREST_")]:
+        del os.environ[name]
+
+
 def load() -> Settings:
     """Also sets what pgBackRest reads from the environment."""
     given = {name.replace("-", "_"): value for name, value in json.loads(OWN.read_text()).items()}
     given["retention"] = Retention(**given.get("retention", {}))
     own = Settings(**{name: value for name, value in given.items() if name in Settings._fields})
-    for name in [name for name in os.environ if name.startswith("PG") and not name.startswith("PGBACKREST_")]:
-        del os.environ[name]  # those of the container are meant for its user's clients
+    forget_variables_of_clients()
     os.environ.update(given.get("environment", {}), PGOPTIONS=NO_TIMEOUTS)
     # The configuration has these only for `main`, because it is written before an upgrade names its stanza.
     os.environ.update(PGBACKREST_PG1_PATH=str(DATA), PGBACKREST_PG1_PORT=own.port)

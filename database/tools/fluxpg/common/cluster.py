@@ -3,6 +3,7 @@ import base64
 import contextlib
 import http.client
 import json
+import re
 import ssl
 from pathlib import Path
 from typing import Any
@@ -24,6 +25,10 @@ def _packed(text: str) -> str:
     return base64.b64encode(text.encode()).decode()
 
 
+def _unpacked(text: str) -> str:
+    return base64.b64decode(text).decode(errors="replace")
+
+
 def _ask(verb: str, request: dict[str, Any]) -> Any:
     """None if no member answers."""
     access = patroni().get("etcd3", {})
@@ -42,7 +47,7 @@ def _ask(verb: str, request: dict[str, Any]) -> Any:
 def get(key: str) -> str | None:
     """Empty if there is no such key, and None if etcd does not answer."""
     answer = _ask("range", {"key": _packed(key)})
-    return None if answer is None else base64.b64decode(answer.get("kvs", [{}])[0].get("value", "")).decode(errors="replace")
+    return None if answer is None else _unpacked(answer.get("kvs", [{}])[0].get("value", ""))
 
 
 def put(key: str, value: str, replaces: str | None = None) -> bool:
@@ -51,3 +56,18 @@ def put(key: str, value: str, replaces: str | None = None) -> bool:
     answer = _ask("txn", {"compare": [] if replaces is None else [{"key": _packed(key), **unchanged}],
                           "success": [{"request_put": {"key": _packed(key), "value": _packed(value)}}]})
     return bool(answer and answer.get("succeeded"))
+
+
+def below(prefix: str) -> dict[str, str] | None:
+    """By the rest of each key. None if etcd does not answer."""
+    assert prefix.endswith("/")
+    answer = _ask("range", {"key": _packed(prefix), "range_end": _packed(prefix[:-1] + "0")})
+    if answer is None:
+        return None
+    return {_unpacked(each["key"]).removeprefix(prefix): _unpacked(each.get("value", "")) for each in answer.get("kvs", ())}
+
+
+def way_to_primary() -> tuple[str, str, str]:
+    """The host, the port and the superuser's password, through this node's HAProxy."""
+    port = re.findall(r"PRIMARY_PORT\W+(\d+)", Path(contract.HAPROXY_SERVERS).read_text())[0]
+    return "127.0.0.1", port, patroni()["postgresql"]["authentication"]["superuser"]["password"]

@@ -1,8 +1,8 @@
-"""Loads a database with pg_dump and pg_restore, for the import and for `backup extract --into`."""
+"""Loads a database with pg_dump and pg_restore, for the import and for `backup extract`."""
 import contextlib
 import re
 import subprocess
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
@@ -73,6 +73,15 @@ class Loader(NamedTuple):
                 self._require_success("pg_restore", restore)
             if dump.process.returncode is None:
                 raise self.explain("pg_dump has not ended after the last row, perhaps because its connection hangs")
+
+    def rows_of_archive(self, target: Session, tables: Collection[int] | None) -> None:
+        """Instead of `rows`, if the archive has them. `tables` are numbers in the source; None: all."""
+        def is_wanted(entry: bytes) -> bool:
+            table = re.match(rb"\d+; 0 (\d+) TABLE DATA ", entry)
+            return tables is None or (int(table[1]) in tables if table else bool(tables))
+
+        with checks.suspended(target):
+            self._restore_listed(list(filter(is_wanted, self._listed("--section=data"))), self.target, *self._batches())
 
     def after_rows(self) -> None:
         entries = [entry for entry in self._listed("--section=post-data") if not re.match(rb"\d+; 0 \d+ MATERIALIZED VIEW DATA ", entry)]

@@ -1,5 +1,4 @@
 """The servers that an upgrade talks to, and the settings that keep its own ones from doing anything by themselves."""
-import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
@@ -51,8 +50,7 @@ def primary() -> Server:
     with server.session() as session:
         if not session.value("SELECT pg_is_in_recovery()"):
             return server
-    port = re.findall(r'PRIMARY_PORT\W+(\d+)', Path(contract.HAPROXY_SERVERS).read_text())[0]
-    return Server("127.0.0.1", port, cluster.patroni()["postgresql"]["authentication"]["superuser"]["password"])
+    return Server(*cluster.way_to_primary())
 
 
 def fixed_by_patroni(session: Session) -> dict[str, str]:

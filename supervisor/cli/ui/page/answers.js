@@ -90,10 +90,19 @@ function failures(side) {
   return answer('good', String(status.failures_survivable), voters(side) + risk);
 }
 
+/** @param {Side} side */
+function dump(side) {
+  const dumps = side.views.map((view) => view.status.dumps).find(Boolean);
+  if (!dumps) return answer('plain', 'No backup', 'No node reports one. Backups are off until you name a bucket.');
+  const tone = problemOf(side, 'dumps-fail') ? 'warn' : 'plain';
+  if (dumps.age === undefined) return answer(tone, 'No backup', 'There is no nightly dump yet, and no bucket.');
+  return answer(tone, span(Math.max(dumps.age, 0)), 'It is a dump on the nodes, and does not survive the loss of all hosts.');
+}
+
 /** Standbys repeat what the primary reports. Nodes of 0.3.0 give only a sentence. @param {Side} side */
 function backup(side) {
   const said = side.views.map((view) => view.status).filter((status) => status.backups);
-  if (said.length === 0) return answer('plain', 'No backup', 'No node reports one. Backups are off until you name a bucket.');
+  if (said.length === 0) return dump(side);
   const status = said.find((each) => each.backup_figures) ?? said[0];
   const { newest, age, silent, at_risk: atRisk } = status.backup_figures ?? {};
   const fails = problemOf(side, 'backups-fail');

@@ -26,6 +26,7 @@
  * @property {{code: string, node: string | null, text: string}[]} [suggestions]
  * @property {boolean} [writable]
  * @property {string} [commits]
+ * @property {{newest: number, age?: number, copies: number}} [dumps]
  * @property {string | null} [backups]
  * @property {{newest?: number, age?: number, silent?: number, at_risk?: number}} [backup_figures]
  * @property {Volume[]} [volumes] PostgreSQL's is the first

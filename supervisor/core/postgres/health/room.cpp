@@ -18,6 +18,7 @@ constexpr std::uint64_t kFastestWriterPerMs = kMb / 2;
 // What would be free without any reserve.
 std::uint64_t unused(const Space& space) { return space.free + space.reserve; }
 std::uint64_t kept_unused(const Space& space) { return full_mark(space.size) + whole_reserve(space.size); }
+std::uint64_t roomy_mark(const Space& space) { return kept_unused(space) + 2 * full_mark(space.size); }
 
 }  // namespace
 
@@ -48,9 +49,15 @@ std::uint64_t lacking(const Space& space, bool was_full) {
 }
 
 bool is_low(const Space& space) { return space.free < space.size / 10; }
-bool is_roomy(const Space& space) { return unused(space) > kept_unused(space) + 2 * full_mark(space.size); }
+bool is_roomy(const Space& space) { return unused(space) > roomy_mark(space); }
 
 bool needs_room_of_old_copy(const Space& space) { return space.free < space.size / 10 + std::min(space.size / 5, 5 * 1024 * kMb); }
+
+std::uint64_t room_for_dumps(const Space& space, std::uint64_t held) {
+  const std::uint64_t without = unused(space) + held;
+  const std::uint64_t spare = without - std::min(without, roomy_mark(space));
+  return holds(Guard::kDumpsGoFirst) ? std::min(space.size / 10, spare) : space.size / 10;
+}
 
 bool has_margin(const Space& space) { return space.free >= std::max(2 * kExhausted, full_mark(space.size) / 3); }
 
@@ -58,7 +65,7 @@ Budget budget_of(const Space& space, const Holdings& held, const Budget& before)
   Budget out;
   out.lacks = lacking(space, before.lacks != 0);
   if (space.size == 0 || !holds(Guard::kHoldingsGiveWay)) return out;
-  const std::uint64_t without = unused(space) + held.wal + held.temporary;
+  const std::uint64_t without = unused(space) + held.wal + held.temporary + held.dumps;
   out.wal = std::max(kLeastWal, (without - std::min(without, kept_unused(space))) / 2);
   out.wal_gives_way = held.wal > out.wal;
   const std::uint64_t safe = kept_unused(space) + full_mark(space.size) / 2;

@@ -29,6 +29,8 @@ bool is_low(const Space& space);
 bool is_roomy(const Space& space);
 // True early enough that neither a clone nor the application runs out of room because of an old copy.
 bool needs_room_of_old_copy(const Space& space);
+// How much the nightly dumps may take, which now take `held`. They are gone before anything else gives way.
+std::uint64_t room_for_dumps(const Space& space, std::uint64_t held);
 // True if a standby can go on receiving, even though its disk is full.
 bool has_margin(const Space& space);
 // The nearer the mark, the sooner the next look.
@@ -39,6 +41,7 @@ struct Holdings {
   std::uint64_t wal = 0;
   std::uint64_t users_wal = 0;  // the part of it that the slots of applications hold
   std::uint64_t temporary = 0;  // files of queries
+  std::uint64_t dumps = 0;
 };
 
 struct Budget {

@@ -169,6 +169,8 @@ std::string status_json(const NodeStatus& s) {
   for (const supervisor::Suggestion& each : s.suggestions)
     json["suggestions"].push_back(
         {{"code", each.code}, {"node", each.node.empty() ? Json(nullptr) : Json(each.node)}, {"text", each.text}});
+  if (s.dumps) json["dumps"] = {{"newest", s.dumps->newest}, {"copies", s.dumps->copies}};
+  if (s.dumps && s.dumps->newest != 0) json["dumps"]["age"] = s.dumps->age;
   json["backups"] = s.backups.empty() ? Json(nullptr) : Json(s.backups);
   for (const auto& [name, value] : s.backup_figures) json["backup_figures"][name] = std::llround(value);
   json["doing"] = Json::array();

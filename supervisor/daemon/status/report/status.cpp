@@ -160,6 +160,14 @@ std::string last_decision(const record::Record& r, const TextOptions& options) {
                                                     options);
 }
 
+std::string dumps_line(const supervisor::DumpsView& dumps) {
+  if (dumps.newest == 0) return "there is no nightly dump yet; dumps do not survive the loss of all hosts";
+  const std::string age =
+      dumps.age < -60 ? "has a date in the future" : "is " + span(std::max(0.0, static_cast<double>(dumps.age))) + " old";
+  const std::string nodes = std::to_string(dumps.copies) + (dumps.copies == 1 ? " node" : " nodes");
+  return "the newest dump " + age + ", on " + nodes + "; it does not survive the loss of all hosts";
+}
+
 }  // namespace
 
 std::string status_text(const NodeStatus& s, const TextOptions& options) {
@@ -168,6 +176,7 @@ std::string status_text(const NodeStatus& s, const TextOptions& options) {
   if (s.commits == supervisor::Commits::kWaiting) text += paint("commits wait for a standby", Color::kBad, options) + "\n";
   text += paint(second_line(s, options.width), Color::kFaint, options) + "\n";
   text += paint(wrapped(printable(failover(s)), options.width, 0), Color::kFaint, options) + "\n";
+  if (s.dumps) text += paint(wrapped(dumps_line(*s.dumps), options.width, 0), Color::kFaint, options) + "\n";
   if (!s.backups.empty()) text += paint(wrapped(printable(s.backups), options.width, 0), Color::kFaint, options) + "\n";
   if (!s.problems.empty()) {
     text += heading("\nProblems", options);

@@ -164,7 +164,8 @@ class Copy:
 def _transaction(live: Server, database: str) -> Iterator[Session]:
     """It is rolled back, unless the block commits."""
     options = f"{NO_TIMEOUTS} {OPTIONS} -c event_triggers=off"
-    with Session(host=live.host, port=live.port, user="postgres", dbname=database, connect_timeout=20, options=options) as session:
+    with Session(host=live.host, port=live.port, user="postgres", password=live.password, dbname=database, connect_timeout=20,
+                 options=options) as session:
         session.rows("RESET ALL")
         session.rows("BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '60s'")
         yield session
@@ -175,8 +176,7 @@ def _reason(error: Exception) -> str:
 
 
 def copy_back(own: Settings, new: str, old: str, typed: list[str], with_large_objects: bool) -> None:
-    live = postgres.live(own)
-    postgres.require_primary(own, "copy-back changes a database")
+    live = postgres.primary(own)
     for name in {new, old} - set(live.databases().values()):
         raise Failed(f"no row was copied: there is no database {printable(name)} that takes connections")
     try:

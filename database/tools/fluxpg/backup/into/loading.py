@@ -46,8 +46,7 @@ def require_name(name: str) -> None:
 
 def require_possible(own: Settings, name: str) -> None:
     """Also drops what a killed run has left, because that may have the room."""
-    postgres.require_primary(own, "--into makes a database")
-    with postgres.live(own).session() as session:
+    with postgres.primary(own).session() as session:
         for left in session.column(LEFT_BEHIND, f"^{TEMPORARY}$"):
             if _lock(session, left):
                 _drop(session, left)
@@ -89,7 +88,7 @@ def _counts(session: Session) -> dict[str, int]:
 
 class Loading:
     def __init__(self, scratch: Server, major: int, name: str, beat: Callable[[], None]) -> None:
-        self.scratch, self.live, self.name, self.beat = scratch, postgres.live(scratch.own), name, beat
+        self.scratch, self.live, self.name, self.beat = scratch, postgres.primary(scratch.own), name, beat
         self.temporary = PREFIX + secrets.token_hex(8)
         # pg_dump reads no server that is newer than itself, and writes for its own major.
         self.programs = majors.programs(max(major, majors.of_data(DATA) or major))

@@ -37,12 +37,16 @@ def _needed(session: Session, tables: list[str]) -> set[Object]:
     return found
 
 
+def needed_relations(session: Session, tables: list[str]) -> list[int]:
+    return [oid for catalog, oid in _needed(session, tables) if catalog == "pg_class"]
+
+
 def keep_only(session: Session, tables: list[str]) -> None:
     """Drops the other tables, views and sequences, with all that depends on them. What has no rows costs no room, and stays."""
     session.run_results("SELECT format('DROP PUBLICATION %I', pubname) FROM pg_publication "
                         "UNION ALL SELECT format('DROP EVENT TRIGGER %I', evtname) FROM pg_event_trigger "
                         "WHERE oid NOT IN (SELECT objid FROM pg_depend WHERE classid = 'pg_event_trigger'::regclass AND deptype = 'e')")
-    kept = [oid for catalog, oid in _needed(session, tables) if catalog == "pg_class"]
+    kept = needed_relations(session, tables)
     session.run_results(f"SELECT format('DROP %%s IF EXISTS %%s CASCADE', type, identity) FROM (SELECT oid, relkind FROM {RELATIONS}) r, "
                         "pg_identify_object('pg_class'::regclass, oid, 0) WHERE oid <> ALL (%s::oid[]) ORDER BY relkind = 'S'", kept)
     if not session.value(f"SELECT 1 FROM pg_attribute WHERE attrelid = ANY (%s::oid[]) AND attnum > 0 AND atttypid IN ({OID_TYPES})", kept):

@@ -37,7 +37,9 @@ def write(recovery, folder, size=LIMIT * 5 // 4):
 
 
 @pytest.mark.parametrize("place", ["data/base", "data/pg_wal", "tablespaces", "spool", "new tablespace", "another restore"])
-def test_limit_holds_wherever_the_restore_grows(disk, place):
+def test_limit_holds_wherever_the_restore_grows(disk, place, monkeypatch):
+    # On the real disk, files that other programs delete would hide the growth until the next count.
+    monkeypatch.setattr(scratch.shutil, "disk_usage", lambda _: SimpleNamespace(total=1 << 40, free=(1 << 40) - size_of(disk)))
     with pytest.raises(NoRoom, match="Flux"), scratch.recovery(ON_FLUX, "", disk / "home", lambda: None) as recovery:
         (recovery.data / "pg_tblspc").mkdir()
         (recovery.data / "pg_tblspc/16400").symlink_to(disk / "space")

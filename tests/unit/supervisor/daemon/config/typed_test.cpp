@@ -100,7 +100,7 @@ TEST(Typed, AmbiguousNumberIsRefused) {
 TEST(Typed, DoubtfulVariablesGetAWarning) {
   EXPECT_EQ(variable_warnings({{"SYNCHRONUS", "off"}}).at(0), "SYNCHRONUS is not used: did you mean SYNCHRONOUS?");
   for (const char* name : {"failover", "RESTROE", "CLUSTER_SECRETS_FILE", "APP_NAME_FILE", "POSTGRES_HOST_AUTH_METHOD", "POSTGRES_DATABASE",
-                           "PATRONI_TTL", "SSL_ENABLED", "BACKUP_ENABLED", "POSTGRES_PASSWORD", "POSTGRES_DB"}) {
+                           "PATRONI_TTL", "SSL_ENABLED", "BACKUP_DIR", "POSTGRES_PASSWORD", "POSTGRES_DB"}) {
     const std::string warning = variable_warnings({{name, "'hidden'"}}).at(0);
     EXPECT_TRUE(warning.starts_with(name) && warning.find("hidden") == std::string::npos) << warning;
   }

@@ -1,0 +1,71 @@
+"""The format of a dump: a ZIP file with pg_dumpall's roles, pg_dump's archive of each database, and a list of these."""
+import contextlib
+import json
+import zipfile
+from collections.abc import Callable
+from typing import Any, NamedTuple
+
+import psycopg2
+
+from ...common.session import Session
+from ...importing import catalog, pinning
+from ..errors import Failed
+from ..extract import TABLES
+from ..into.loading import SEARCH_PATH
+
+FORMAT = 1
+LIST = "contents.json"
+ROLES = "roles.sql"
+# A server needs these to load the database as it is.
+SETTINGS = ["shared_preload_libraries", "dynamic_library_path", "cron.database_name", "max_locks_per_transaction", "lc_monetary"]
+NUMBERS = "SELECT oid::regclass::text, oid FROM pg_class WHERE oid >= 16384 AND relkind = 'r' AND relpersistence = 'p'"
+
+
+class Database(NamedTuple):
+    """What loading needs to know, as of the archive's snapshot."""
+    name: str
+    file: str
+    size: int
+    settings: dict[str, str]
+    roles: list[str]
+    tables: list[list[Any]]  # the fields of extract.Table
+    numbers: dict[str, int]  # of the tables, as the archive has them
+    pins: list[tuple[int, str, str]]  # see importing/pinning.py
+    filled_views: list[str]
+
+
+class Contents(NamedTuple):
+    major: int
+    databases: list[Database]
+
+    def text(self) -> str:
+        return json.dumps({"format": FORMAT, "major": self.major, "databases": [each._asdict() for each in self.databases]})
+
+
+def _if_readable(session: Session, read: Callable[[], list[Any]]) -> list[Any]:
+    """In SQL_ASCII, a name or a function may be no text. The database is dumped all the same, and can be extracted as a whole."""
+    with contextlib.suppress(psycopg2.DataError, UnicodeError), session.transaction():
+        return read()
+    return []
+
+
+def describe(session: Session, name: str, file: str) -> Database:
+    """Reads only catalogs, so it waits for no lock of the application."""
+    def pins() -> list[tuple[int, str, str]]:
+        return [(number, *pin) for number, pin in pinning.needed(session, session.value(SEARCH_PATH) or "public").items()]
+
+    return Database(name, file,
+                    size=session.value("SELECT pg_database_size(current_database())"),
+                    settings=session.pairs("SELECT name, setting FROM pg_settings WHERE name = ANY (%s)", SETTINGS),
+                    roles=_if_readable(session, lambda: session.column("SELECT rolname FROM pg_roles")),
+                    tables=_if_readable(session, lambda: session.column(TABLES)),
+                    numbers=dict(_if_readable(session, lambda: session.rows(NUMBERS))),
+                    pins=_if_readable(session, pins),
+                    filled_views=_if_readable(session, lambda: session.column(catalog.FILLED_VIEWS)))
+
+
+def read(archive: zipfile.ZipFile) -> Contents:
+    given = json.loads(archive.read(LIST))
+    if given["format"] != FORMAT:
+        raise Failed("a newer release has made it, so use that release")
+    return Contents(given["major"], [Database(*(each[name] for name in Database._fields)) for each in given["databases"]])

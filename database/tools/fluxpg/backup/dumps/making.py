@@ -1,0 +1,145 @@
+"""Makes a dump of all databases and roles from this node's server."""
+import contextlib
+import math
+import os
+import select
+import subprocess
+import time
+import zipfile
+from collections.abc import Callable
+from typing import BinaryIO, cast
+
+from ... import contract
+from ...common import child, majors
+from ...common.text import amount, counted, printable, span, utc
+from .. import postgres
+from ..errors import Failed
+from ..settings import Settings
+from . import contents, courtesy, shelf
+
+RESTS = (2, 10, 30, 60)  # seconds between the attempts for one database
+# Afterwards a standby lets its replay wait, as for any long read. Otherwise a frequent TRUNCATE would prevent every dump.
+POLITE_ATTEMPTS = 3
+CATCH_UP_SECONDS = 60
+FILES = "SELECT oid, relfilenode FROM pg_class WHERE oid >= 16384 AND relkind = 'r' AND relpersistence = 'p'"
+OPTIONS = ["--format=custom", "--compress=zstd:3", "--no-unlogged-table-data", "--lock-wait-timeout=60s"]
+
+
+class _Making:
+    def __init__(self, live: postgres.Server, watch: courtesy.Watch, out: shelf.Unfinished) -> None:
+        self.live = live
+        self.watch = watch
+        self.out = out
+        self.archive = zipfile.ZipFile(cast(BinaryIO, out), "w")
+        self.last_snapshot = 0.0
+
+    def _store(self, file: str, database: str, words: list[str], has_begun: Callable[[], None] = lambda: None) -> None:
+        program = majors.programs(self.watch.session.major) / words[0]
+        command = ["/usr/bin/nice", f"-n{contract.PRIORITY_OF_CLIENTS}", str(program), *words[1:]]
+        environment = {**self.live.environment(database), "PGAPPNAME": courtesy.NAME}
+        with (self.archive.open(file, "w", force_zip64=True) as member,
+              child.started(command, env=environment, stdout=subprocess.PIPE) as dump):
+            assert dump.process.stdout
+            is_first = True
+            while True:
+                self.watch.beat()
+                shelf.require_present(self.out.file)
+                if not select.select([dump.process.stdout], [], [], courtesy.LOOK_EVERY)[0]:
+                    continue
+                if not (data := os.read(dump.process.stdout.fileno(), 1 << 20)):
+                    break
+                if is_first:
+                    has_begun()
+                is_first = False
+                member.write(data)
+            if code := dump.process.wait():
+                raise Failed(printable(" ".join(dump.log()[:400].split())) or f"{words[0]} {child.ending(code)}")
+
+    def _require_same_files(self, name: str, before: dict[str, str]) -> None:
+        """pg_dump locks the tables after its snapshot, and before its first byte. One that was rewritten in between would seem empty."""
+        with self.live.session(name) as session:
+            if not before.items() <= session.pairs(FILES).items():
+                raise courtesy.InTheWay("other statements keep truncating or rewriting its tables")
+
+    def _attempt(self, name: str, file: str) -> contents.Database:
+        with self.live.session(name) as session:
+            session.configure({"application_name": courtesy.NAME})
+            session.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
+            snapshot = session.value("SELECT pg_export_snapshot()")
+            self.last_snapshot = time.time()
+            files = session.pairs(FILES)
+            described = contents.describe(session, name, file)
+            self._store(file, name, ["pg_dump", f"--snapshot={snapshot}", *OPTIONS], lambda: self._require_same_files(name, files))
+        return described
+
+    def _take_back(self, file: str) -> None:
+        """zipfile cannot remove a member, but the last one only needs to be forgotten."""
+        if member := self.archive.NameToInfo.pop(file, None):
+            self.archive.filelist.remove(member)
+            self.archive.start_dir = self.out.seek(member.header_offset)
+            self.out.file.truncate()
+
+    def database(self, number: str) -> contents.Database | None:
+        """None if it has been dropped. Migrations can fail an attempt in many ways, so each failure of the database is tried again."""
+        file = f"{number}.dump"
+        attempt = 0
+        while name := self.live.databases().get(number):
+            self.watch.gives_way = self.watch.role == "primary" or attempt < POLITE_ATTEMPTS
+            try:
+                return self._attempt(name, file)
+            except (courtesy.Interrupted, shelf.OutOfRoom):
+                raise
+            except Failed as error:
+                if attempt == len(RESTS):
+                    raise Failed(f"the database {printable(name)} could not be dumped in {attempt + 1} attempts: {error}") from None
+            # A session that waits for a lock, or that computes, would notice only later that its pg_dump has ended.
+            self.watch.session.rows("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = %s "
+                                    "AND usename = current_user", courtesy.NAME)
+            self._take_back(file)
+            self.watch.sleep(RESTS[attempt])
+            attempt += 1
+        return None
+
+    def write(self) -> int:
+        """Returns the number of databases."""
+        try:
+            databases = list(filter(None, map(self.database, self.live.databases())))
+            self.watch.gives_way = False
+            self._store(contents.ROLES, "postgres", ["pg_dumpall", "--roles-only"])
+            self.archive.writestr(contents.LIST, contents.Contents(self.watch.session.major, databases).text(), zipfile.ZIP_DEFLATED)
+        except BaseException:
+            with contextlib.suppress(Failed, OSError, ValueError):  # only the first error counts
+                self.archive.close()
+            raise
+        self.archive.close()
+        return len(databases)
+
+
+def _catch_up(own: Settings, watch: courtesy.Watch) -> None:
+    """A dump has all commits from before its start."""
+    goal = postgres.primary(own).sql("SELECT pg_current_wal_flush_lsn()")
+    end = time.monotonic() + CATCH_UP_SECONDS
+    while watch.session.value("SELECT pg_last_wal_replay_lsn() < %s", goal):
+        if time.monotonic() > end:
+            raise Failed(f"this standby is more than {CATCH_UP_SECONDS} s behind the primary")
+        watch.sleep(0.1)
+
+
+def make(own: Settings) -> None:
+    if not shelf.permit().is_on:
+        raise Failed("nightly dumps are off on this node: set DUMPS=on")
+    live = postgres.live(own)
+    with shelf.turn(), live.session() as session:
+        begun = time.monotonic()
+        watch = courtesy.Watch(session)
+        if watch.role != "primary":
+            _catch_up(own, watch)
+        with shelf.unfinished() as out:
+            making = _Making(live, watch, out)
+            count = making.write()
+            size = out.tell()
+            # So the dump has nothing that is later than its time, and all that follows this command is later.
+            moment = math.ceil(making.last_snapshot)
+            time.sleep(min(max(moment - time.time(), 0), 1))
+            out.keep_as(moment)
+    print(f"The dump of {utc(moment)} has the roles and {counted(count, 'database')}: {amount(size)} in {span(time.monotonic() - begun)}.")

@@ -1,0 +1,87 @@
+"""Loads one database of a dump into a private server, which `extract` then treats like a restored backup."""
+import contextlib
+from collections.abc import Callable, Iterator
+from pathlib import Path
+
+from ...common import child, temporary
+from ...common.loading import Loader, Side
+from ...common.private_server import PORT, PrivateServer
+from ...common.session import identifier
+from ...common.text import printable
+from .. import recovery
+from ..errors import Failed
+from ..into import pruning
+from ..postgres import Server
+from ..settings import Settings
+from . import contents
+
+SETTINGS = {**recovery.SCRATCH_SETTINGS, "max_worker_processes": "0", "wal_level": "minimal", "max_wal_senders": "0",
+            "full_page_writes": "off", "max_connections": "300", "dynamic_shared_memory_type": "sysv"}
+# The name of the database is in the environment, because pg_restore would take one with = for an address.
+OPTIONS = ["--dbname=application_name=extract", "--no-tablespaces"]
+
+
+def _failure(log: str) -> Failed:
+    return Failed(f"the dump cannot be loaded: {printable(' '.join(log[:600].split()))}. Without --table and --into, extract writes it "
+                  "without loading it")
+
+
+class Reviving:
+    """`folder` has the files of the roles and of the database."""
+
+    def __init__(self, programs: Path, folder: Path, database: contents.Database, beat: Callable[[], None]) -> None:
+        self.programs = programs
+        self.folder = folder
+        self.database = database
+        self.beat = beat
+
+    def _run(self, program: str, *words: str, environment: dict[str, str] | None = None) -> None:
+        with child.started([str(self.programs / program), *words], env=environment) as running:
+            if code := running.wait(self.beat):
+                raise _failure(running.log()[-600:] or f"{program} {child.ending(code)}")
+
+    def _make_roles(self, server: Server) -> None:
+        """psql goes on after an error, such as that postgres exists. The roles were dumped last, so one may have been dropped by then."""
+        self._run("psql", "-Xq", f"--file={self.folder / contents.ROLES}", environment=server.environment("postgres"))
+        with server.session() as session:
+            for role in set(self.database.roles) - set(session.column("SELECT rolname FROM pg_roles")):
+                session.rows(f"CREATE ROLE {identifier(role)}")
+
+    def _load(self, server: Server, tables: set[int] | None) -> None:
+        """Replaces the database. Only these tables get their rows; None: all do."""
+        name = self.database.name
+        beside = "template1" if name == "postgres" else "postgres"
+        with server.session(beside) as session:
+            session.rows("UPDATE pg_database SET datistemplate = false WHERE datname = %s; DELETE FROM pg_subscription", name)
+            session.rows(f"DROP DATABASE IF EXISTS {identifier(name)} WITH (FORCE)")
+        side = Side(OPTIONS, server.environment(name))
+        loader = Loader(self.programs, self.folder / self.database.file, side, side, self.beat, _failure)
+        loader.database(Side(OPTIONS, server.environment(beside)))
+        with server.session(name) as target:
+            loader.before_rows(target, {number: (function, path) for number, function, path in self.database.pins})
+            loader.rows_of_archive(target, tables)
+            loader.after_rows()
+            for _, function, _ in self.database.pins:
+                target.rows(f"ALTER ROUTINE {function} RESET search_path")
+            # No dump reads the rows of a materialized view, so they need not be computed here.
+            target.rows("UPDATE pg_class SET relispopulated = true WHERE oid = ANY (%s::text[]::regclass[])", self.database.filled_views)
+
+    def _needed(self, server: Server, tables: list[str]) -> set[int]:
+        """A load without rows shows which other tables these need."""
+        with server.session(self.database.name) as session:
+            names = session.column("SELECT unnest(%s::oid[])::regclass::text", pruning.needed_relations(session, tables))
+        return {self.database.numbers[name] for name in names if name in self.database.numbers}
+
+    @contextlib.contextmanager
+    def opened(self, own: Settings, tables: list[str]) -> Iterator[Server]:
+        """Without `tables`, it has the whole database."""
+        data = self.folder / "data"
+        self._run("initdb", f"--pgdata={data}", "--username=postgres", "--encoding=UTF8", "--locale=C.UTF-8", "--auth=reject", "--no-sync")
+        with temporary.folder() as sockets:
+            with PrivateServer(self.programs, data, sockets).running("the scratch server", self.database.settings | SETTINGS, self.beat):
+                server = Server(own, str(sockets), PORT)
+                self._make_roles(server)
+                if tables:
+                    self._load(server, set())
+                self._load(server, self._needed(server, tables) if tables else None)
+                yield server

@@ -1,0 +1,67 @@
+// Decides when this node makes a nightly dump, copies one from another node, or deletes one. No I/O.
+//
+// The nodes only tell each other what they have and do. If they do not hear each other, the worst result is a second dump.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "base/ids.hpp"
+#include "base/spell.hpp"
+#include "supervisor/core/postgres/health/dump_shelf.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+// What a node tells the others.
+struct DumpReport {
+  Dumps dumps;              // only while its PostgreSQL runs, through which they are copied
+  bool is_standby = false;  // and its dumps are on
+  bool is_ready = false;    // to make one
+  bool makes = false;
+  std::string trouble;  // follows the node's name
+};
+
+struct DumpFacts {
+  enum class Server : std::uint8_t { kDown, kLoneStandby, kStandby, kPrimary } server = Server::kDown;
+  bool is_on = false;
+  bool is_upgraded = false;  // right now
+  Space space;
+  DumpShelf shelf;  // as it is after the last task
+  std::map<NodeId, DumpReport> others;
+};
+
+struct DumpPlan {
+  std::optional<DumpTime> task;  // the dump to copy; kUnfinishedDump: make one. The answer is DumpKeeper::ended()
+  std::vector<DumpTime> expired;
+  // For any dump that is written, also at an operator's command.
+  std::uint64_t room = 0;  // for all dumps together
+  std::vector<DumpTime> expendable;
+  DumpTime newest = 0;  // of all nodes; 0: there is none
+  DumpReport report;
+};
+
+class DumpKeeper {
+ public:
+  DumpKeeper(NodeId self, Duration every) : self_(self), every_(every) {}
+  DumpPlan look(const Now& now, const DumpFacts& facts);
+  void ended(const Now& now, const std::string& error);
+
+ private:
+  struct Setback {
+    std::string error;
+    Duration rest{};
+    TimePoint until{};
+  };
+  bool rests(const Now& now, DumpTime task) const;
+  bool has_turn(const DumpFacts& facts) const;
+  std::optional<DumpTime> to_copy(const Now& now, const DumpFacts& facts, const Dumps& all, const DumpPlan& plan) const;
+  std::string trouble(const Now& now, const DumpFacts& facts, const Dumps& all, const DumpPlan& plan) const;
+
+  NodeId self_;
+  Duration every_;
+  Spell works_, due_;
+  std::optional<DumpTime> running_;
+  std::map<DumpTime, Setback> setbacks_;  // by task
+};
+
+}  // namespace fluxpg::runtime::vitals

@@ -1,0 +1,40 @@
+// Decides which nightly dumps stay on a node. No I/O.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "supervisor/core/postgres/health/room.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+// The unix time of a dump's last snapshot. It names the dump on all nodes.
+using DumpTime = std::int64_t;
+constexpr DumpTime kUnfinishedDump = 0;  // the one that is being made or copied
+// The bytes of whole dumps.
+using Dumps = std::map<DumpTime, std::uint64_t>;
+
+// One node's files.
+struct DumpShelf {
+  Dumps whole;
+  std::uint64_t unfinished = 0;
+
+  std::uint64_t bytes() const;
+};
+
+inline DumpTime dump_time(WallPoint wall) { return unix_ms(wall) / 1000; }
+// Periods of a day begin at 03:00 UTC.
+std::int64_t dump_period(DumpTime time, Duration length);
+// A clock was wrong, or is. Such a dump must neither hold back nor displace later ones.
+bool is_dated_ahead(DumpTime time, DumpTime now);
+// Those that are dated ahead count as the oldest.
+std::vector<DumpTime> oldest_first(const Dumps& dumps, DumpTime now);
+// The first dump of each of the last seven days that have one, and the three newest. So only newer dumps make one expire, and no clock.
+Dumps worth_keeping(const Dumps& dumps, DumpTime now);
+// Those that may be deleted, in this order, while a newer one is written.
+std::vector<DumpTime> expendable_dumps(const Dumps& dumps, DumpTime now);
+// Those that must be deleted now, because the disk needs their room.
+std::vector<DumpTime> dumps_in_the_way(const DumpShelf& shelf, const Space& space, DumpTime now);
+
+}  // namespace fluxpg::runtime::vitals

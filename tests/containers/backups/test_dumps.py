@@ -1,0 +1,243 @@
+"""Nightly dumps: who makes and keeps them, how they give way, and what comes back from them."""
+import concurrent.futures
+import re
+import shutil
+import time
+
+import pytest
+
+from applications import APP, APP_VARIABLES, make_table
+from cluster import PGDATA
+from manual.reader import Reader, blocks
+from test_extract_into import ODD, QUOTED, SHOP, dump
+from waiting import run, wait_until
+
+FOLDER = "pgsql_tmp.set-aside/pgsql_tmp.dumps"
+# Holds pg_dump after it has locked the tables: nobody takes the rest of its output while the gate exists.
+GATED = """#!/bin/bash
+[[ $* = *--snapshot* && $PGDATABASE = appdb ]] || exec "$0.real" "$@"
+set -o pipefail
+echo >> /tmp/attempts
+while [ -e /tmp/early-gate ]; do sleep 0.1; done
+"$0.real" "$@" | { dd bs=1 count=5 status=none; while [ -e /tmp/gate ]; do sleep 0.1; done; cat; }
+"""
+NOISE = "CREATE TABLE noise AS SELECT n, sha512(n::text::bytea) FROM generate_series(1, %s) n"
+
+
+def files(node):
+    return sorted((node.folder / "postgres" / FOLDER).glob("*.zip"))
+
+
+def backup(node, *arguments):
+    done = node.exec("fluxpgctl", "backup", *arguments)
+    print(done.stderr, done.stdout[:500])
+    return done.stdout
+
+
+def refusal(node, *arguments):
+    done = node.exec("fluxpgctl", "backup", *arguments, check=False)
+    assert done.returncode == 1 and "Traceback" not in done.stderr, done.stderr
+    return done.stderr
+
+
+def warning(node):
+    return " ".join(each["text"] for each in node.status()["conditions"] if (each["code"], each["severity"]) == ("dumps-fail", "warning"))
+
+
+def started(make_cluster, nodes, **options):
+    cluster = make_cluster(nodes, env=APP_VARIABLES, **options)
+    make_table(cluster)
+    wait_until("dumps are on", lambda: all("dumps" in node.status() for node in cluster.nodes))
+    return cluster, cluster.primary()
+
+
+def restart(node, **env):
+    node.stop()
+    node.replace(env=env)
+    node.cluster.wait_healthy()
+
+
+def gate(node, name="gate"):
+    node.exec("sh", "-c", "cd /usr/lib/postgresql/$PG_MAJOR/bin; cp -n pg_dump pg_dump.real; cat > pg_dump; rm -f /tmp/attempts; "
+              f"touch /tmp/{name}", input=GATED)
+
+
+def wait_for_locks(node):
+    holds = "SELECT count(*) FROM pg_stat_activity WHERE application_name = 'fluxpg dump' AND datname = 'appdb' AND query ~ '^COPY'"
+    wait_until("pg_dump has its locks", lambda: node.sql(holds), step=0.2)
+
+
+@pytest.fixture
+def meanwhile():
+    threads = concurrent.futures.ThreadPoolExecutor()
+    yield threads.submit
+    threads.shutdown(wait=False)
+
+
+def test_standby_makes_them_and_any_node_gets_rows_back(make_cluster):
+    cluster = make_cluster(env={**APP_VARIABLES, "DUMPS_EVERY": "1 min"})
+    make_table(cluster)
+    primary, reader = cluster.primary(), Reader()
+    primary.sql("CREATE TABLE orders (id serial PRIMARY KEY); INSERT INTO orders SELECT FROM generate_series(1, 1500)", **APP)
+    filled = time.time() + 20
+    wait_until("all nodes have a later dump", lambda: (found := primary.status()["dumps"])["newest"] > filled and found["copies"] == 3)
+    before = {"10m ago": time.strftime("%F %T", time.gmtime())}
+    assert re.search(r"the newest dump is \d+ s old, on . nodes?; it does not survive the loss of all hosts", primary.ctl("status").stdout)
+    assert "fluxpg_dump_newest_timestamp_seconds" in primary.ctl("metrics").stdout
+    maker = next(node for node in cluster.standbys() if "has the roles" in node.log())
+
+    primary.sql("DELETE FROM orders WHERE id > 300", **APP)
+    other, = set(cluster.standbys()) - {maker}
+    maker.kill()
+    reader.in_node(other, *blocks("tasks/get-rows-back", "See what there is"))
+    for node, block in zip((other, other, primary), blocks("tasks/get-rows-back", "After a DELETE", before), strict=True):
+        reader.in_node(node, block)
+    assert primary.sql("SELECT count(*) FROM orders", **APP) == 1500
+    reader.finish()
+
+
+def test_dump_gives_way_to_a_migration_and_to_a_failover(make_cluster, meanwhile):
+    cluster, primary = started(make_cluster, 3)
+    standby = cluster.standbys()[0]
+    primary.sql(NOISE, [50000], **APP)
+    gate(standby)
+    dumping = meanwhile(backup, standby, "now")
+    wait_for_locks(standby)
+    primary.sql("ALTER TABLE noise ADD later int", **APP)
+    wait_until("the standby has replayed it", lambda: standby.sql("SELECT count(later) = 0 FROM noise", timeout=5, **APP), timeout=60)
+    standby.exec("rm", "/tmp/gate")
+    dumping.result()
+    wait_until("all nodes have it", lambda: all(map(files, cluster.nodes)))
+    whole = files(standby)[0].read_bytes()
+
+    files(primary)[0].write_bytes(whole[:len(whole) // 2] + b"rot" + whole[len(whole) // 2 + 3:])
+    assert "later integer" in backup(primary, "extract", "--at", "latest")
+
+    gate(standby)
+    dumping = meanwhile(refusal, standby, "now")
+    wait_for_locks(standby)
+    primary.kill()
+    assert "has lost its primary" in dumping.result()
+    assert standby.exec("ls", f"{PGDATA}/{FOLDER}").stdout.split() == [files(standby)[0].name]
+    cluster.primary()
+    primary.wipe("postgres")
+    primary.start()
+    wait_until("the clone has it, too", lambda: [file.read_bytes() for file in files(primary)] == [whole])
+
+
+def test_lone_primary_gives_way_and_loses_no_rewritten_table(make_cluster, meanwhile):
+    _, node = started(make_cluster, 1)
+    node.sql(NOISE, [50000], **APP)
+    gate(node)
+    dumping = meanwhile(backup, node, "now")
+    wait_for_locks(node)
+    node.sql("SET lock_timeout = '30s'; TRUNCATE t", **APP)
+    wait_for_locks(node)
+    node.sql("CREATE DATABASE twin TEMPLATE appdb")
+    node.exec("rm", "/tmp/gate")
+    dumping.result()
+
+    gate(node, "early-gate")
+    dumping = meanwhile(backup, node, "now")
+    wait_until("the snapshot is taken", lambda: node.exec("cat", "/tmp/attempts").stdout)
+    node.sql("ALTER TABLE noise ALTER n TYPE bigint", **APP)
+    node.sql("DROP DATABASE twin")
+    node.exec("rm", "/tmp/early-gate")
+    assert "3 databases" in dumping.result()
+    assert "\n50000\t" in backup(node, "extract", "--at", "latest", "--table", "noise")
+
+    gate(node)
+    run("docker", "exec", "-d", node.container, "sh", "-c", "echo $$ > /tmp/pid; exec fluxpgctl backup now")
+    wait_for_locks(node)
+    node.exec("sh", "-c", "kill -9 $(cat /tmp/pid); rm /tmp/gate")
+    assert len(files(node)) == 2
+    backup(node, "now")
+    assert "unfinished" not in node.exec("ls", f"{PGDATA}/{FOLDER}").stdout
+
+
+def test_all_comes_back_as_it_was(make_cluster):
+    _, node = started(make_cluster, 1)
+    assert "There is no dump yet" in refusal(node, "extract", "--at", "latest")
+    name = "host=x O'dd é"
+    node.sql("CREATE ROLE reader PASSWORD 'secret'; CREATE TABLE here AS SELECT 1.5::money; CREATE UNLOGGED TABLE cache ()")
+    node.sql(f"CREATE DATABASE \"{name}\" OWNER app ENCODING 'UTF8' LOCALE 'C' TEMPLATE template0")
+    node.sql(f'ALTER DATABASE "{name}" SET search_path = public, lib')
+    node.sql(SHOP, dbname=name)
+    node.sql(f'ALTER DATABASE "{name}" SET default_transaction_read_only = on')
+    node.sql("CREATE SUBSCRIPTION feed CONNECTION 'host=/nowhere' PUBLICATION everything WITH (connect = off)")
+    node.sql("CREATE DATABASE bytes ENCODING 'SQL_ASCII' LOCALE 'C' TEMPLATE template0")
+    node.sql(r"DO $$ BEGIN EXECUTE E'CREATE TABLE caf\xe9 ()'; END $$", dbname="bytes")
+    at = re.search("dump of (.*? UTC)", backup(node, "now"))[1]
+    earlier = dump(node, name)
+    node.sql(f'DROP DATABASE "{name}"')
+    backup(node, "now")
+
+    backup(node, "extract", "--at", at, "--database", name, "--into", "whole")
+    assert dump(node, "whole") == earlier
+    backup(node, "extract", "--at", at, "--table", "orders", "--table", "parts", "--table", ODD, "--into", "some")
+    counts = [node.sql(f"SELECT count(*) FROM {table}", dbname="some") for table in ("orders", "users", "parts", QUOTED)]
+    assert counts == [10, 2, 9, 2]
+    assert "$1.50" in backup(node, "extract", "--at", at, "--table", "here")
+    node.exec("sh", "-c", "fluxpgctl backup extract --at latest --database bytes | grep -aq 'TABLE public..*caf'")
+    reader = Reader()
+    assert "CREATE ROLE reader" in reader.in_node(node, *blocks("reference/dumps", "The files"))
+
+    assert "there was no database" in refusal(node, "extract", "--at", "latest", "--database", name)
+    assert "is unlogged" in refusal(node, "extract", "--at", at, "--table", "cache")
+    assert f"The oldest is of {at}" in refusal(node, "extract", "--at", "1d ago")
+    assert "only with a repository" in refusal(node, "list", "--drops")
+    files(node)[-1].write_bytes(b"no dump")
+    assert "it is damaged" in refusal(node, "extract", "--at", "latest")
+    assert "restore-" not in node.exec("ls", "/tmp", "/var/lib/postgresql").stdout
+
+
+def test_they_take_a_tenth_and_go_first(make_cluster):
+    _, node = started(make_cluster, 1, disk="1500M")
+    backup(node, "now")
+    first, = files(node)
+    # An older dump that leaves room for one more of 3.5 MB, but not for two.
+    large = first.with_stem("1000000000")
+    run("fallocate", "-l", shutil.disk_usage(node.folder).total // 10 - (6 << 20), large)
+    node.sql(NOISE, [50000], **APP)
+    backup(node, "now")
+    assert large.exists()
+    time.sleep(5)  # until fluxpgd has seen both
+    backup(node, "now")
+    assert not large.exists() and len(files(node)) == 3
+
+    newest = files(node)[-1]
+    run("fallocate", "-l", shutil.disk_usage(node.folder).total // 10 - (2 << 20), newest)
+    restart(node, DUMPS_EVERY="10s")
+    assert "does not fit" in wait_until("it warns", lambda: warning(node))
+    assert files(node) == [newest] and node.status()["health"] == "healthy"
+
+    run("fallocate", "-l", shutil.disk_usage(node.folder).free - (60 << 20), node.folder / "filler")
+    wait_until("the dump has gone", lambda: not files(node))
+    node.sql("INSERT INTO t VALUES (1)", **APP)
+    (node.folder / "filler").unlink()
+    wait_until("there is a new one", lambda: files(node) and not warning(node))
+    assert "refuses writes" not in node.log()
+
+
+def test_older_cluster_gets_a_suggestion_and_a_variable_decides(make_cluster):
+    def state():
+        status = node.status()
+        return "dumps" in status, "dumps" in [each["code"] for each in status.get("suggestions", ())]
+
+    _, node = started(make_cluster, 1)
+    assert state() == (True, False)
+    node.exec("rm", f"{PGDATA}/keeps-dumps")
+    wait_until("they are suggested", lambda: state() == (False, True))
+    restart(node, BACKUP_ENABLED='"True"')
+    wait_until("they are on", lambda: state() == (True, False))
+    assert node.status()["conditions"] == []
+    backup(node, "now")
+    restart(node, DUMPS="false")
+    assert "set DUMPS=on" in refusal(node, "now")
+    assert state() == (False, False) and " dump " in backup(node, "list")
+
+    restart(node, DUMPS=None, BACKUP_ENABLED=None, BACKUP_TYPE="posix", BACKUP_PATH="/tmp/repository")
+    node.exec("touch", f"{PGDATA}/keeps-dumps")
+    assert "CREATE TABLE public.t" in backup(node, "extract", "--dumps", "--at", "latest")
+    time.sleep(5)  # until fluxpgd has seen the file
+    assert state() == (False, False)

@@ -1,0 +1,181 @@
+#include <gtest/gtest.h>
+
+#include "base/random.hpp"
+#include "supervisor/core/postgres/health/dump_keeper.hpp"
+#include "tests/support/fake_signing.hpp"
+
+namespace fluxpg::runtime::vitals {
+namespace {
+
+using std::chrono::hours;
+
+// Three nodes with 20 GB each, of which the first is the primary. It is noon, and each task takes a minute.
+class NightlyDumps : public ::testing::Test {
+ protected:
+  using Server = DumpFacts::Server;
+  struct Host {
+    NodeId id;
+    DumpKeeper keeper{id, hours(24)};
+    DumpFacts facts = {};
+    DumpPlan plan = {};
+    std::uint64_t data = 5000 * kMb;
+    std::string fault = {};
+    int made = 0, copied = 0;  // attempts
+  };
+
+  NightlyDumps() {
+    for (std::uint8_t n = 1; n <= 3; ++n) {
+      hosts.push_back({testing::node_id(n)});
+      hosts.back().facts.is_on = true;
+      hosts.back().facts.server = n == 1 ? Server::kPrimary : Server::kStandby;
+    }
+    now.wall += hours(24 * 20'000 + 12);
+  }
+
+  static Space space_of(const Host& host) { return {20'000 * kMb, 20'000 * kMb - host.data - host.facts.shelf.bytes(), 0}; }
+
+  // As database/tools/fluxpg/backup/dumps/shelf.py does.
+  std::string write(Host& host, DumpTime task) {
+    ++(task == kUnfinishedDump ? host.made : host.copied);
+    if (!host.fault.empty()) return host.fault;
+    const DumpTime time = task == kUnfinishedDump ? dump_time(now.wall) : task;
+    const std::uint64_t bytes = sizes.try_emplace(time, size).first->second;
+    const auto fits = [&] { return host.facts.shelf.bytes() + bytes <= host.plan.room; };
+    for (const DumpTime other : host.plan.expendable) {
+      if (!fits() && (task == kUnfinishedDump || other < task)) host.facts.shelf.whole.erase(other);
+    }
+    if (!fits()) return "it does not fit";
+    host.facts.shelf.whole[time] = bytes;
+    return "";
+  }
+
+  void run(Duration time) {
+    for (const TimePoint end = now.boot + time; now.boot < end; now.boot += minutes(1), now.wall += minutes(1)) {
+      for (Host& host : hosts) {
+        if (host.plan.task) host.keeper.ended(now, write(host, *host.plan.task));
+        for (const DumpTime gone : dumps_in_the_way(host.facts.shelf, space_of(host), dump_time(now.wall)))
+          host.facts.shelf.whole.erase(gone);
+        host.facts.space = space_of(host);
+        for (const Host& other : hosts) host.facts.others[other.id] = other.plan.report;
+        host.facts.others.erase(host.id);
+        host.plan = host.keeper.look(now, host.facts);
+        for (const DumpTime gone : host.plan.expired) host.facts.shelf.whole.erase(gone);
+        ASSERT_LE(host.facts.shelf.bytes(), 2000 * kMb);
+      }
+    }
+  }
+
+  Dumps& of(std::size_t host) { return hosts.at(host).facts.shelf.whole; }
+
+  Now now;
+  std::vector<Host> hosts;
+  std::uint64_t size = 100 * kMb;  // of the next dump
+  Dumps sizes;
+};
+
+TEST_F(NightlyDumps, OneStandbyMakesThemAndAllKeepAWeek) {
+  run(minutes(14));
+  EXPECT_TRUE(sizes.empty());
+  run(hours(24 * 9));
+  EXPECT_EQ(hosts[1].made, 10);
+  EXPECT_EQ(hosts[0].made + hosts[2].made, 0);
+  ASSERT_EQ(of(0).size(), 7U);
+  EXPECT_TRUE(of(0) == of(1) && of(0) == of(2));
+  EXPECT_EQ(of(0).rbegin()->first % 86400, 3 * 3600 + 60);
+}
+
+TEST_F(NightlyDumps, PrimaryMakesThemWithoutAStandby) {
+  hosts[1].facts.server = Server::kDown;
+  hosts[2].facts.server = Server::kLoneStandby;
+  run(hours(1));
+  EXPECT_EQ(hosts[0].made, 1);
+  EXPECT_EQ(sizes.size(), 1U);
+}
+
+TEST_F(NightlyDumps, AnotherStandbyTriesAndFailuresBecomeRare) {
+  hosts[1].fault = hosts[2].fault = "a page is damaged";
+  run(hours(13));
+  EXPECT_EQ(hosts[1].made + hosts[2].made, 10);
+  EXPECT_EQ(hosts[1].plan.report.trouble, "could not make the nightly dump: a page is damaged");
+  EXPECT_EQ(hosts[0].plan.report.trouble, "has waited 12 hours or more for the nightly dump");
+  hosts[2].fault = "";
+  run(hours(24));
+  EXPECT_EQ(hosts[0].plan.report.trouble, "");
+  EXPECT_EQ(hosts[1].plan.report.trouble, "could not copy the newest dump: a page is damaged");
+}
+
+TEST_F(NightlyDumps, NewestStaysUntilTheNextIsWhole) {
+  run(hours(48));
+  const DumpTime newest = hosts[0].plan.newest;
+  size = 3000 * kMb;
+  run(hours(24 * 30));
+  EXPECT_EQ(hosts[1].plan.report.trouble, "could not make the nightly dump: it does not fit");
+  EXPECT_TRUE(of(1).contains(newest));
+  const DumpShelf shelf{{{1, 900 * kMb}, {2, 900 * kMb}}, 1500 * kMb};
+  EXPECT_EQ(dumps_in_the_way(shelf, space_of(hosts[0]), 3), (std::vector<DumpTime>{1, kUnfinishedDump}));
+}
+
+TEST_F(NightlyDumps, ManyOfTodayDoNotDisplaceYesterdays) {
+  run(hours(24 * 8));
+  const Dumps week = of(0);
+  for (int each = 0; each < 20; ++each) {
+    of(0)[dump_time(now.wall)] = size;
+    run(minutes(3));
+  }
+  EXPECT_TRUE(std::ranges::includes(of(2), week));
+  EXPECT_EQ(of(2).size(), 10U);
+}
+
+TEST_F(NightlyDumps, GoBeforeAnythingElseGivesWay) {
+  run(hours(24 * 7));
+  for (Host& host = hosts[0]; host.data < 18'000 * kMb; host.data += 50 * kMb) {
+    run(minutes(1));
+    EXPECT_TRUE(of(0).empty() || budget_of(space_of(host), {}, {}).shortfall == 0);
+    EXPECT_EQ(budget_of(space_of(host), {.dumps = host.facts.shelf.bytes()}, {}).wal,
+              budget_of({20'000 * kMb, 20'000 * kMb - host.data, 0}, {}, {}).wal);
+  }
+  EXPECT_EQ(hosts[0].plan.report.trouble, "has no room for a copy of the newest dump");
+  hosts[0].data = 0;
+  run(hours(1));
+  EXPECT_EQ(of(0), of(1));
+}
+
+TEST_F(NightlyDumps, StayOnADiskThatCannotBeMeasured) { EXPECT_TRUE(dumps_in_the_way({{{1, kMb}}}, {}, 2).empty()); }
+
+TEST_F(NightlyDumps, GoOnAfterAClockWasAhead) {
+  now.wall += hours(24 * 365);
+  run(hours(24 * 8));
+  now.wall -= hours(24 * 365);
+  run(hours(24 * 8));
+  EXPECT_EQ(of(0).size(), 7U);
+  EXPECT_LT(of(0).rbegin()->first, dump_time(now.wall));
+}
+
+TEST_F(NightlyDumps, ExpireAfterAWeekWhenOffButNotDuringAClone) {
+  run(hours(1));
+  for (Host& host : hosts) host.facts.is_on = false;
+  hosts[2].facts.server = Server::kDown;
+  run(hours(24 * 6));
+  EXPECT_EQ(of(0).size(), 1U);
+  run(hours(24));
+  EXPECT_TRUE(of(0).empty());
+  EXPECT_EQ(of(2).size(), 1U);
+}
+
+TEST_F(NightlyDumps, CopiesComeToRestAfterRandomFaults) {
+  Random random(1);
+  for (int day = 0; day < 100; ++day) {
+    size = (1 + random.below(900)) * kMb;
+    std::swap(hosts[0].facts.server, hosts[random.below(3)].facts.server);
+    if (random.below(4) == 0) of(random.below(3)).clear();
+    hosts[0].data = random.below(17'900) * kMb;
+    run(hours(20));
+    const int copied = hosts[0].copied + hosts[1].copied + hosts[2].copied;
+    run(hours(4));
+    EXPECT_EQ(hosts[0].copied + hosts[1].copied + hosts[2].copied, copied) << day;
+    EXPECT_LT(dump_time(now.wall) - of(2).rbegin()->first, 10 * 3600) << day;
+  }
+}
+
+}  // namespace
+}  // namespace fluxpg::runtime::vitals
