@@ -7,17 +7,21 @@ from ..errors import Failed
 NAME = "fluxpg dump"  # of the sessions that dump
 LOOK_EVERY = 0.05  # seconds
 # On a standby, the replay of a migration waits in the migration's place, and then the node's readers get old rows or none.
-# A statement that drops, renames or copies a database waits without a lock, and fails after 5 s.
+# pg_blocking_pids() does not know that process. A statement that drops, renames or copies a database waits without a lock, and fails
+# after 5 s. Reading pg_locks is costly, so that happens only for such sessions.
 IS_IN_THE_WAY = r"""
-WITH sessions AS (SELECT * FROM pg_stat_get_activity(NULL) WHERE pid <> pg_backend_pid())
-SELECT EXISTS (SELECT FROM sessions WHERE CASE
-  WHEN application_name = %s THEN false
-  WHEN wait_event_type = 'Lock' AND wait_event IN ('relation', 'object', 'virtualxid')
-    THEN pg_blocking_pids(pid) && ARRAY(SELECT pid FROM sessions WHERE application_name = %s)
+WITH sessions AS (SELECT * FROM pg_stat_get_activity(NULL) WHERE pid <> pg_backend_pid()),
+     ours AS (SELECT pid, datid FROM sessions WHERE application_name = %s)
+SELECT EXISTS (SELECT FROM sessions s WHERE pid NOT IN (SELECT pid FROM ours) AND CASE
+  WHEN backend_type = 'startup' AND wait_event_type = 'Lock'
+    THEN EXISTS (SELECT FROM pg_locks wanted JOIN pg_locks held USING (database, relation)
+                 WHERE wanted.pid = s.pid AND NOT wanted.granted AND held.granted AND held.pid IN (SELECT pid FROM ours))
   WHEN backend_type = 'startup' THEN wait_event ~ '^(BufferPin|RecoveryConflict)'
+  WHEN wait_event_type = 'Lock' AND wait_event IN ('relation', 'object', 'virtualxid')
+    THEN pg_blocking_pids(pid) && ARRAY(SELECT pid FROM ours)
   WHEN state = 'active' AND query ~* '\m(create|drop|alter)\s+database\M'
-    THEN EXISTS (SELECT FROM pg_locks l WHERE l.pid = sessions.pid AND classid = 'pg_database'::regclass
-                 AND mode IN ('ShareLock', 'AccessExclusiveLock') AND objid IN (SELECT datid FROM sessions WHERE application_name = %s))
+    THEN EXISTS (SELECT FROM pg_locks held WHERE held.pid = s.pid AND classid = 'pg_database'::regclass
+                 AND mode IN ('ShareLock', 'AccessExclusiveLock') AND objid IN (SELECT datid FROM ours))
   END)"""
 ROLE = "SELECT CASE WHEN pg_is_in_recovery() THEN (SELECT status FROM pg_stat_get_wal_receiver()) ELSE 'primary' END"
 
@@ -34,6 +38,7 @@ class Watch:
     def __init__(self, session: Session) -> None:
         self.session = session
         self.role = session.value(ROLE)
+        session.configure({"jit": "off"})
         self.look_at = 0.0
         self.gives_way = True
         if self.role not in ("primary", "streaming"):
@@ -44,7 +49,7 @@ class Watch:
             return
         if self.session.value(ROLE) != self.role:
             raise Interrupted("this standby has lost its primary")
-        if self.gives_way and self.session.value(IS_IN_THE_WAY, NAME, NAME, NAME):
+        if self.gives_way and self.session.value(IS_IN_THE_WAY, NAME):
             raise InTheWay("other statements keep needing its tables for themselves")
         self.look_at = time.monotonic() + LOOK_EVERY
 
