@@ -6,7 +6,7 @@ namespace fluxpg::runtime::vitals {
 
 namespace {
 
-constexpr Duration kPortIsTriedEvery = seconds(10);  // each login costs two nodes a handshake, and PostgreSQL a process
+constexpr Duration kPortIsTriedEvery = seconds(30);  // each login derives a key, and costs a handshake and a process of PostgreSQL
 constexpr Duration kPortMayFailFor = seconds(8);     // the route follows a new primary within seconds
 
 std::string fault_in(const PortAnswer& answer, bool for_writes, std::uint64_t primary) {
