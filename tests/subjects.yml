@@ -34,6 +34,7 @@ backups:
     - containers/test_variables.py::test_any_key_*
     - containers/test_wiped.py::test_backups_*
     - containers/manual/test_tasks.py::test_manual_sets_up_backups_*
+    - containers/manual/test_short_tasks.py::test_manual_enlarges_*
     - update/test_update.py::test_update_keeps_*
 
 upgrade:
@@ -339,6 +340,7 @@ failover:
   uses: [database/patroni, "!*.md", database/extension/commits.c, database/extension/following.c]
   tests:
     - containers/test_capture.py
+    - containers/manual/test_short_tasks.py::test_manual_captures_*
     - containers/test_commits.py
     - containers/test_connecting.py
     - containers/test_failover.py
@@ -392,6 +394,7 @@ settings:
     - containers/test_variables.py
     - containers/healing/test_starts.py::*setting*
     - containers/manual/test_tasks.py::test_manual_configures_*
+    - containers/manual/test_short_tasks.py::test_manual_changes_*
 
 security:
   code:
@@ -412,11 +415,12 @@ monitoring:
     - containers/test_alerts.py
     - containers/test_monitoring.py
     - containers/backups/test_one_writer.py::test_copy_pages_nobody
+    - containers/manual/test_short_tasks.py::test_manual_monitors
     - containers/manual/test_tasks.py::test_manual_connects_*
 
 page:
   code: [supervisor/cli/ui]
-  tests: [containers/test_page.py]
+  tests: [containers/test_page.py, containers/manual/test_short_tasks.py::test_manual_monitors]
 
 deployment:
   code:
@@ -432,6 +436,8 @@ deployment:
     - supervisor/cli/init
   tests:
     - containers/test_quick_start.py
+    - containers/manual/test_short_tasks.py::test_manual_gets_*
+    - containers/manual/test_short_tasks.py::test_manual_changes_*
     - containers/manual/test_on_flux.py
     - containers/manual/test_own_hosts.py
     - containers/manual/test_release.py
@@ -581,6 +587,15 @@ reference/ports:
 start/example:
   code: [docs/start/example.md]
   tests: [containers/manual/*::*_the_example*]
+start/getting-started:
+  code: [docs/start/getting-started.md]
+  tests: [containers/manual/test_short_tasks.py::test_manual_gets_*]
+tasks/change-data-capture:
+  code: [docs/tasks/change-data-capture.md]
+  tests: [containers/manual/test_short_tasks.py::test_manual_captures_*]
+tasks/change-secrets:
+  code: [docs/tasks/change-secrets.md]
+  tests: [containers/manual/test_short_tasks.py::test_manual_changes_*]
 tasks/configure:
   code: [docs/tasks/configure.md, docs/tasks/maintain.md]
   tests: [containers/manual/test_tasks.py::test_manual_configures_*]
@@ -592,13 +607,23 @@ tasks/deploy-on-flux:
   tests: [containers/manual/test_on_flux.py::test_manual_deploys_*]
 tasks/deploy-on-servers:
   code: [docs/tasks/deploy-on-servers.md]
-  tests: [containers/manual/test_own_hosts.py, "!*::test_one_name_*"]
+  tests:
+    - containers/manual/test_own_hosts.py
+    - "!*::test_one_name_*"
+    - containers/manual/test_short_tasks.py::test_manual_changes_*
+    - containers/manual/test_short_tasks.py::test_manual_gets_*
+tasks/enlarge-disks:
+  code: [docs/tasks/enlarge-disks.md]
+  tests: [containers/manual/test_short_tasks.py::test_manual_enlarges_*]
 tasks/get-rows-back:
   code: [docs/tasks/get-rows-back.md, docs/tasks/set-up-backups.md]
   tests: [containers/manual/test_tasks.py::test_manual_sets_up_backups_*]
 tasks/major-upgrade:
   code: [docs/tasks/major-upgrade.md]
   tests: [containers/upgrade/test_in_place.py::test_one_node_as_the_manual_*]
+tasks/monitor:
+  code: [docs/tasks/monitor.md]
+  tests: [containers/manual/test_short_tasks.py::test_manual_monitors]
 tasks/move-from-flux-image:
   code: [docs/tasks/move-from-flux-image.md]
   tests: [containers/manual/test_on_flux.py::test_manual_moves_*]

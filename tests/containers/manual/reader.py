@@ -40,8 +40,8 @@ def blocks(page, heading=None, own=None):
 
 def variables(page, heading=None, own=None):
     """Those of the section's first block of variables."""
-    lines = re.search(r"```ini\n(.*?)```", section(page, heading), re.S)[1].splitlines()
-    return dict(replaced(line, own).split("=", 1) for line in lines)
+    lines = re.search(r"```ini\n(.*?)```", section(page, heading), re.S)[1].strip().splitlines()
+    return dict(replaced(line.strip(), own).split("=", 1) for line in lines)
 
 
 def missing_lines(shown, printed):

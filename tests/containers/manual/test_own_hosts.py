@@ -81,6 +81,11 @@ def test_the_manual_word_for_word(site):
     follow(site, "On your own servers", "tasks/update")
     wait_for_voters(site, 5)
     writer.wait_for_more()
+    follow(site, "Shrink to three")
+    for name in ("db5", "db6"):
+        site.machines[name].power_off()
+    wait_for_voters(site, 3)
+    writer.wait_for_more()
     writer.stop()
     for machine in site.running():
         wait_until(f"{machine.name} has all {len(writer.acknowledged)} rows", lambda: writer.missing(machine) == [])
