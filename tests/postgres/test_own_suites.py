@@ -98,7 +98,8 @@ def plain_results():
 @pytest.mark.parametrize("suite", [pytest.param(suite, marks=pytest.mark.together(suite)) for suite in SUITES])
 def test_suite_has_the_same_results(make_cluster, suites, plain_results, logs, suite, port, variables):
     volume = f"--volume={suites}:/suites"
-    cluster = make_cluster(start=False, args=[volume], env={"POSTGRES_SETTINGS": SETTINGS, **variables})
+    # A dump would hold a snapshot, which changes what VACUUM reports.
+    cluster = make_cluster(start=False, args=[volume], env={"POSTGRES_SETTINGS": SETTINGS, "DUMPS": "off", **variables})
     if suite not in plain_results:
         server = cluster.run_beside(4, "sh", "-ec", PLAIN, args=["--user=postgres", volume])
         plain_results[suite] = play(cluster, suites, suite, f"{cluster.subnet}.4", 5432, logs)
