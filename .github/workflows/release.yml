@@ -1,4 +1,4 @@
-# Builds, tests and publishes the image and the package for a tag such as v0.4.0. See docs/internals/releasing.md.
+# Builds, tests and publishes the images and the package for a tag such as v0.4.0. See docs/internals/releasing.md.
 name: release
 
 on:
@@ -40,16 +40,19 @@ jobs:
               docker/release
               FLUXPG_RELEASE=build/release tests/run containers -k test_release'
 
-      - name: Publish the image
+      - name: Publish the images
         env:
           TOKEN: ${{ github.token }}
         run: |
           version=${GITHUB_REF_NAME#v}
           image=ghcr.io/${GITHUB_REPOSITORY,,}:$version  # Flux misreads capital letters
           docker load --input build/release/*.image.tar.gz
+          docker load --input build/release/*.extensions-image.tar.gz
           docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
           docker tag "fluxpg:$version" "$image"
+          docker tag "fluxpg:$version-extensions" "$image-extensions"
           docker push "$image"
+          docker push "$image-extensions"
 
       - name: Publish the package
         env:

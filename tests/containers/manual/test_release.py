@@ -19,11 +19,15 @@ def release():
     return [folder / name for name in re.findall(r"(.*): OK", checked)]
 
 
+def load(archive):
+    return re.search(r"Loaded image: (\S+)", run("docker", "load", "-i", archive, timeout=600).stdout)[1]
+
+
 @pytest.mark.together("release")
 @pytest.mark.alone
 def test_package_shows_a_cluster_from_the_archive(release, make_cluster):
-    package, archive = release
-    image = re.search(r"Loaded image: (\S+)", run("docker", "load", "-i", archive, timeout=600).stdout)[1]
+    package, archive, _ = release
+    image = load(archive)
     cluster = make_cluster(image=image)
     fresh = cluster.run_beside(3, "sleep", "1800", image="debian:trixie-slim", args=[f"--volume={package}:/fluxpg.deb:ro"])
 
@@ -48,9 +52,18 @@ def test_package_shows_a_cluster_from_the_archive(release, make_cluster):
 @pytest.mark.together("release")
 @pytest.mark.alone
 def test_package_and_archive_run_the_example(release, tmp_path):
-    package, archive = release
-    image = re.search(r"Loaded image: (\S+)", run("docker", "load", "-i", archive, timeout=600).stdout)[1]
+    package, archive, _ = release
+    image = load(archive)
     run("dpkg", "-x", package, tmp_path / "root")
     example = tmp_path / "root/usr/share/fluxpg/example"
     assert f"FLUXPG_IMAGE:-{image}}}" in (example / "docker-compose.yml").read_text()
     run_example(example, image, tmp_path)
+
+
+@pytest.mark.together("release")
+@pytest.mark.alone
+def test_second_archive_adds_the_extensions(release):
+    plain, extended = (load(archive) for archive in release[1:])
+    assert extended == f"{plain}-extensions"
+    files = run("docker", "run", "--rm", extended, "ls", "/usr/share/postgresql/17/extension").stdout.split()
+    assert {f"{name}.control" for name in ("postgis", "pg_cron", "pg_partman", "pg_repack", "pgaudit", "timescaledb")} <= set(files)
