@@ -256,6 +256,11 @@ postgres-18:
   uses: [database/extension, database/patroni, database/proxy, database/tools, supervisor/core/postgres, supervisor/daemon, "!*.md"]
   tests: [containers/healing/test_image_of_18.py, containers/ports/test_ports_of_18.py, harness/Harness.On18.*]
 
+extensions:
+  code: [docker/extensions]
+  uses: [database/extension, database/messages.h, database/pool, database/router, database/tools/fluxpg/upgrade, "!*.md"]
+  tests: [containers/extensions]
+
 # These run tests of containers/ports and postgres on other builds of the module and the pool.
 checked-builds:
   code: [database/guards.h, tests/checked/Dockerfile]
@@ -438,7 +443,7 @@ deployment:
     - harness/Harness.Flux*
 
 package:
-  uses: [simulation/program, simulation/scenario, tests/run, tests/runner]
+  uses: [docker/extensions, simulation/program, simulation/scenario, tests/run, tests/runner]
   tests: [containers/manual/test_release.py]
 
 # The tools that prove it
@@ -569,6 +574,9 @@ moved-pages:
 reference/drivers:
   code: [docs/reference/drivers.md]
   tests: [containers/test_applications.py::test_examples_*]
+reference/extensions:
+  code: [docs/reference/extensions.md, docs/tasks/configure.md]
+  tests: [containers/extensions]
 reference/import:
   code: [docs/reference/import.md]
   tests: [containers/moving_in/test_under_patroni.py]

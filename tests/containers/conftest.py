@@ -60,6 +60,14 @@ def image_of_18(both_majors):
     return build_image(f"fluxpg-test:18-{zlib.crc32(both_majors.encode()):x}", both_majors, "ENV PG_MAJOR=18")
 
 
+@pytest.fixture(scope="session")
+def image_with_extensions(both_majors):
+    """The image with both majors and the usual extensions, as docker/release builds it."""
+    name = f"fluxpg-test:extensions-{zlib.crc32(both_majors.encode()):x}"
+    run("docker", "build", "-t", name, f"--build-arg=IMAGE={both_majors}", ROOT / "docker/extensions", timeout=1800)
+    return name
+
+
 @pytest.fixture
 def logs(request):
     """The folder for the logs of a failed test."""
