@@ -32,6 +32,8 @@ static const char* const harmless_libraries[] = {
     "postgis_topology-3", "uuid-ossp", "citext", "hstore", "ltree", "unaccent", "fuzzystrmatch",
     "btree_gin", "btree_gist", "bloom", "_int", "cube", "earthdistance", "seg", "tablefunc", "lo",
     "tcn", "autoinc", "insert_username", "moddatetime", "tsm_system_*", "dict_int", "dict_xsyn",
+    // Beside its settings, the Apache edition keeps only caches of the catalogs.
+    "timescaledb-2",
     // For operators
     "pg_stat_statements", "auto_explain", "pgstattuple", "pg_buffercache", "pg_prewarm",
     // Parts of PostgreSQL itself: text search, the JIT compiler, and conversions of encodings
