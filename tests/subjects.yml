@@ -266,7 +266,7 @@ postgres-18:
 
 extensions:
   code: [docker/extensions]
-  uses: [database/extension, database/messages.h, database/pool, database/router, database/tools/fluxpg/upgrade, "!*.md"]
+  uses: [database/extension, database/messages.h, database/pool, database/router, database/tools, "!*.md"]
   tests: [containers/extensions]
 
 # These run tests of containers/ports and postgres on other builds of the module and the pool.

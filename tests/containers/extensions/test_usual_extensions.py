@@ -93,10 +93,10 @@ def follow_reference(primary, heading):
     reader.finish()
 
 
-def set_up_as_the_manual_says(make_cluster, image):
+def set_up_as_the_manual_says(make_cluster, image, nodes=3):
     settings = variables("tasks/configure", "Add an extension")
     settings["POSTGRES_SETTINGS"] += ",pg_partman_bgw.interval=3"
-    cluster = make_cluster(image=image, env={**APP_VARIABLES, **LOCAL_READS, **settings})
+    cluster = make_cluster(nodes, image=image, env={**APP_VARIABLES, **LOCAL_READS, **settings})
     make_table(cluster)
     primary = cluster.primary()
     create, _ = blocks("tasks/configure", "Add an extension")
@@ -143,6 +143,35 @@ def test_each_extension_works_after_a_failover(make_cluster, image_with_extensio
     old.start()
     assert_upgrade_is_refused(cluster.wait_healthy())
     cluster.assert_nothing_has_crashed()
+
+
+def test_their_rows_come_back_from_a_dump(make_cluster, image_with_extensions):
+    def backup(*arguments):
+        return node.exec("fluxpgctl", "backup", *arguments).stdout
+
+    node = set_up_as_the_manual_says(make_cluster, image_with_extensions, 1).primary()
+    node.sql("INSERT INTO readings VALUES ('2020-01-01', 4711), ('2020-02-01', 1); INSERT INTO events VALUES (1), (11); "
+             "INSERT INTO places VALUES (1, ST_Point(1, 2, 3857))", **POOL)
+    backup("now")
+    assert "\t4711\n" in backup("extract", "--at", "latest", "--table", "readings")
+    counts = "SELECT ARRAY[(SELECT count(*) FROM readings), (SELECT count(*) FROM events), (SELECT count(*) FROM places)]"
+    backup("extract", "--at", "latest", "--into", "whole")
+    assert node.sql(counts, dbname="whole") == [2, 2, 1]
+    assert node.sql("SELECT count(*) FROM show_chunks('readings')", dbname="whole") == 2
+    node.sql("DELETE FROM readings; DELETE FROM events; DELETE FROM places", **POOL)
+    node.exec("sh", "-c", backup("extract", "--at", "latest", "--table=readings", "--table=events", "--table=places", "--into=part"))
+    assert node.sql(counts, **POOL) == [2, 2, 1]
+
+
+def test_pool_reuses_their_sessions(make_cluster, image_with_extensions):
+    node = set_up_as_the_manual_says(make_cluster, image_with_extensions, 1).primary()
+    sessions = set()
+    for _ in range(20):
+        with node.connect(**POOL) as client:
+            assert client.sql("SHOW timescaledb.max_open_chunks_per_insert") != "7"
+            client.sql("SET timescaledb.max_open_chunks_per_insert = 7")
+            sessions.add(client.sql("INSERT INTO readings VALUES (time_bucket('1 day', now()), 1) RETURNING pg_backend_pid()"))
+    assert len(sessions) < 10
 
 
 def test_build_keeps_the_servers_and_fails_for_a_missing_package(both_majors, image_with_extensions):

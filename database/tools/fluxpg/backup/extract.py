@@ -20,7 +20,7 @@ from .plan import LATEST
 from .postgres import Server
 from .settings import Settings
 
-TABLES = """SELECT json_build_array(nspname, relname, pg_table_is_visible(c.oid), relkind = 'p', relpersistence = 'u')
+TABLES = """SELECT json_build_array(nspname, relname, pg_table_is_visible(c.oid), relpersistence = 'u')
 FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
 WHERE relkind IN ('r', 'p', 'v', 'm', 'f', 'S') AND relpersistence <> 't' AND nspname NOT IN ('pg_catalog', 'information_schema')"""
 
@@ -29,7 +29,6 @@ class Table(NamedTuple):
     schema: str
     name: str
     visible: bool
-    partitioned: bool
     unlogged: bool
 
     def quoted(self) -> str:
@@ -188,7 +187,7 @@ def write(server: Server, major: int, wish: Wish, choice: Choice, progress: Prog
         for remark in loading.Loading(server, major, wish.into, beat).run(choice.database, choice.quoted()):
             progress.say(remark)
     else:
-        options = [f"--table{'-and-children' * table.partitioned}={table.quoted()}" for table in choice.chosen]
+        options = [f"--table-and-children={table}" for table in choice.quoted()]
         command = [f"{majors.programs(major)}/pg_dump", "--lock-wait-timeout=10s", "--strict-names", *options]
         print_output(command, server.environment(choice.database), progress)
 

@@ -101,5 +101,6 @@ def of_image(own: Server, major: int) -> Obstacles:
         for name in sorted(set(session.column(LIBRARIES)) - {""}):
             file = name.replace("$libdir", str(folder))
             if not any(Path(place, file + ending).is_file() for place in search for ending in ("", ".so")):
-                yield f"library {database} {name}", (f"the database {identifier(database)} needs the library {identifier(name)}, which "
-                                                     f"this image lacks for PostgreSQL {major}; add its package, or drop what uses it")
+                yield f"library {database} {name}", (f"a setting or the database {identifier(database)} needs the library "
+                                                     f"{identifier(name)}, which this image lacks for PostgreSQL {major}; use an image "
+                                                     "that has it, or drop what uses it, also from shared_preload_libraries")

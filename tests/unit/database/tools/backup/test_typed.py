@@ -75,7 +75,7 @@ def test_short_zones_have_all_meanings_of_the_time_zone_database():
     ("orders", ["public.orders"]), ("Orders", ["public.Orders"]), ("ORDERS", ["public.orders"]), ('"Orders"', ["public.Orders"]),
     ("old.orders", ["old.orders"]), ('"old"."a.b"', ["old.a.b"]), ("a.b", ["old.a.b"]), ("log", ["old.log", "new.log"]), ("ord*", [])])
 def test_table(typed, found):
-    tables = [extract.Table(*name.split(".", 1), False, False, False)
+    tables = [extract.Table(*name.split(".", 1), False, False)
               for name in ("public.orders", "public.Orders", "old.orders", "old.a.b", "old.log", "new.log")]
     assert list(map(str, extract.named(typed, tables))) == found
 

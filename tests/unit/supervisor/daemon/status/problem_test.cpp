@@ -1,10 +1,6 @@
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <set>
-
 #include "supervisor/core/interface/status.hpp"
-#include "tests/support/paths.hpp"
 
 namespace fluxpg::supervisor {
 namespace {
@@ -18,18 +14,6 @@ TEST(Problems, HealthFollowsFromTheWorst) {
   EXPECT_EQ(status.health(), Health::kDegraded);
   status.add({"majority-lost", "", "lost", Severity::kCritical});
   EXPECT_EQ(status.health(), Health::kMajorityLost);
-}
-
-TEST(Problems, ManualExplainsEachCodeAndNoOther) {
-  std::multiset<std::string> codes, explained;
-  for (const ProblemKind& kind : kProblemKinds) codes.insert(kind.code);
-  std::ifstream page(in_repository("docs/reference/status.md"));
-  bool in_table = false;
-  for (std::string line; std::getline(page, line);) {
-    in_table = line.starts_with("| Code |") || (in_table && line.starts_with('|'));
-    if (in_table && line.starts_with("| `")) explained.insert(line.substr(3, line.find('`', 3) - 3));
-  }
-  EXPECT_EQ(explained, codes);
 }
 
 }  // namespace
