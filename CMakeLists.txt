@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.22)
-project(fluxpg VERSION 0.4.0 LANGUAGES C CXX)
+project(fluxpg VERSION 0.5.0 LANGUAGES C CXX)
 
 option(FLUXPG_TESTS "Build the tests" ON)
 option(FLUXPG_IMAGE "Compile for the image: adds the target image-programs, and no guard can be disabled" OFF)
