@@ -100,6 +100,7 @@ def test_dump_gives_way_to_a_migration_and_to_a_failover(make_cluster, meanwhile
     cluster, primary = started(make_cluster, 3)
     standby = cluster.standbys()[0]
     primary.sql(NOISE, [50000], **APP)
+    primary.sql("ALTER DATABASE template1 SET default_transaction_isolation = serializable")
     gate(standby)
     dumping = meanwhile(backup, standby, "now")
     wait_for_locks(standby)
@@ -146,13 +147,53 @@ def test_lone_primary_gives_way_and_loses_no_rewritten_table(make_cluster, meanw
     assert "3 databases" in dumping.result()
     assert "\n50000\t" in backup(node, "extract", "--at", "latest", "--table", "noise")
 
+    gate(node, "early-gate")
+    dumping = meanwhile(backup, node, "now")
+    wait_until("the snapshot is taken", lambda: node.exec("cat", "/tmp/attempts").stdout)
+    node.sql("ALTER TABLE noise RENAME TO former; CREATE TABLE noise (LIKE former)", **APP)
+    node.exec("rm", "/tmp/early-gate")
+    dumping.result()
+    assert "\n50000\t" in backup(node, "extract", "--at", "latest")
+
     gate(node)
     run("docker", "exec", "-d", node.container, "sh", "-c", "echo $$ > /tmp/pid; exec fluxpgctl backup now")
     wait_for_locks(node)
     node.exec("sh", "-c", "kill -9 $(cat /tmp/pid); rm /tmp/gate")
-    assert len(files(node)) == 2
+    assert len(files(node)) == 3
     backup(node, "now")
     assert "unfinished" not in node.exec("ls", f"{PGDATA}/{FOLDER}").stdout
+
+
+def test_standby_dumps_although_a_table_is_truncated_all_the_time(make_cluster, meanwhile):
+    cluster, primary = started(make_cluster, 2)
+    standby, = cluster.standbys()
+    primary.sql(NOISE, [50000], **APP)
+    standby.exec("sed", "-i", "s/^RESTS = .*/RESTS = (0, 0, 0, 0)/", "/usr/lib/python3/dist-packages/fluxpg/backup/dumps/making.py")
+
+    def wait_for_attempt(number):
+        wait_until(f"attempt {number} begins", lambda: len(standby.exec("cat", "/tmp/attempts").stdout) == number, timeout=90)
+
+    gate(standby)
+    dumping = meanwhile(backup, standby, "now")
+    for attempt in (1, 2, 3, 4):
+        wait_for_attempt(attempt)
+        wait_for_locks(standby)
+        time.sleep(2)  # until its first byte has passed
+        primary.sql("TRUNCATE t", **APP)
+    time.sleep(3)
+    wait_for_attempt(4)
+    standby.exec("touch", "/tmp/early-gate")
+    primary.sql("SELECT pg_logical_emit_message(true, 'ballast', repeat('x', 40 << 20))")
+    wait_for_attempt(5)
+    primary.sql("TRUNCATE t; CREATE TABLE replayed ()", **APP)
+    wait_until("the standby has replayed it", lambda: standby.sql("SELECT to_regclass('replayed')", **APP))
+    standby.exec("rm", "/tmp/gate", "/tmp/early-gate")
+    assert "as the dump began: public.t." in dumping.result()
+    assert "may lack rows" in standby.exec("fluxpgctl", "backup", "extract", "--at", "latest").stderr
+
+    primary.sql("ALTER ROLE postgres PASSWORD 'another one'")
+    assert "may lack rows" not in backup(standby, "now")
+    assert f"run this there: {primary.name}" in refusal(standby, "extract", "--at", "latest", "--into", "x")
 
 
 def test_all_comes_back_as_it_was(make_cluster):
@@ -167,6 +208,9 @@ def test_all_comes_back_as_it_was(make_cluster):
     node.sql("CREATE SUBSCRIPTION feed CONNECTION 'host=/nowhere' PUBLICATION everything WITH (connect = off)")
     node.sql("CREATE DATABASE bytes ENCODING 'SQL_ASCII' LOCALE 'C' TEMPLATE template0")
     node.sql(r"DO $$ BEGIN EXECUTE E'CREATE TABLE caf\xe9 ()'; END $$", dbname="bytes")
+    node.sql("CREATE DATABASE café ENCODING 'LATIN1' LOCALE 'C' TEMPLATE template0")
+    node.sql("CREATE TABLE menu AS SELECT 4711", dbname="café")
+    node.sql("CREATE TABLE prices AS SELECT '€' AS sign; ALTER DATABASE appdb SET client_encoding = 'LATIN1'", **APP)
     at = re.search("dump of (.*? UTC)", backup(node, "now"))[1]
     earlier = dump(node, name)
     node.sql(f'DROP DATABASE "{name}"')
@@ -177,6 +221,8 @@ def test_all_comes_back_as_it_was(make_cluster):
     backup(node, "extract", "--at", at, "--table", "orders", "--table", "parts", "--table", ODD, "--into", "some")
     counts = [node.sql(f"SELECT count(*) FROM {table}", dbname="some") for table in ("orders", "users", "parts", QUOTED)]
     assert counts == [10, 2, 9, 2]
+    assert "4711" in backup(node, "extract", "--at", at, "--table", "menu")
+    assert "€" in backup(node, "extract", "--at", at, "--table", "prices")
     assert "$1.50" in backup(node, "extract", "--at", at, "--table", "here")
     node.exec("sh", "-c", "fluxpgctl backup extract --at latest --database bytes | grep -aq 'TABLE public..*caf'")
     reader = Reader()

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ..common import child, majors
+from ..common.loading import own_encoding
 from ..common.text import printable, some, span, utc
 from ..contract import PRIORITY_OF_CLIENTS
 from . import moments, postgres, reach, scratch, store, writer
@@ -187,7 +188,8 @@ def write(server: Server, major: int, wish: Wish, choice: Choice, progress: Prog
         for remark in loading.Loading(server, major, wish.into, beat).run(choice.database, choice.quoted()):
             progress.say(remark)
     else:
-        options = [f"--table-and-children={table}" for table in choice.quoted()]
+        with server.session(choice.database) as session:
+            options = [own_encoding(session), *(f"--table-and-children={table}" for table in choice.quoted())]
         command = [f"{majors.programs(major)}/pg_dump", "--lock-wait-timeout=10s", "--strict-names", *options]
         print_output(command, server.environment(choice.database), progress)
 

@@ -13,6 +13,8 @@ from ..contract import POSTGRES_RUN
 from .errors import Failed
 from .settings import NO_TIMEOUTS, Settings
 
+READ_COMMITTED = r"-c default_transaction_isolation=read\ committed"  # a standby refuses serializable transactions
+
 
 class Server(NamedTuple):
     own: Settings
@@ -23,7 +25,7 @@ class Server(NamedTuple):
     def environment(self, database: str) -> dict[str, str]:
         """Settings of the database or of the role are meant for the application."""
         options = ("-c search_path=pg_catalog -c default_transaction_read_only=off -c synchronous_commit=local -c lock_timeout=10s "
-                   "-c role=none -c event_triggers=off")
+                   f"-c role=none -c event_triggers=off {READ_COMMITTED}")
         return {"PGHOST": self.host, "PGPORT": self.port, "PGUSER": "postgres", "PGDATABASE": database, "PGCONNECT_TIMEOUT": "20",
                 "PGPASSWORD": self.password, "PGOPTIONS": f"{NO_TIMEOUTS} {options}"}
 
@@ -73,9 +75,15 @@ def current_segment(own: Settings) -> Segment | None:
 def primary(own: Settings) -> Server:
     if current_segment(own):
         return live(own)
-    if not cluster.get(f"/service/{own.app}/leader"):
+    leader = cluster.get(f"/service/{own.app}/leader")
+    if not leader:
         raise Failed("this node knows no primary, so try again when `fluxpgctl status` shows one")
-    return Server(own, *cluster.way_to_primary())
+    server = Server(own, *cluster.way_to_primary())
+    try:
+        server.sql("SELECT 1")
+    except Failed as error:
+        raise Failed(f"this node cannot log in at the primary ({error}), so run this there: {leader}") from None
+    return server
 
 
 def identifier(own: Settings) -> int:

@@ -14,6 +14,11 @@ HAS_MONEY = ("SELECT EXISTS (SELECT FROM pg_attribute WHERE atttypid IN ('money'
              "UNION ALL SELECT FROM pg_type WHERE typbasetype = 'money'::regtype)")
 
 
+def own_encoding(source: Session) -> str:
+    """An option for pg_dump, which would fail on letters that a database's client_encoding lacks."""
+    return f"--encoding={source.value('SHOW server_encoding')}"
+
+
 class Side(NamedTuple):
     """How pg_dump reaches the source, or pg_restore the target."""
     options: Sequence[str]

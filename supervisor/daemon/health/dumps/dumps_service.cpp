@@ -15,11 +15,12 @@
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/status/event.hpp"
 
+namespace fluxpg::runtime::vitals {
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DumpReport, dumps, is_standby, is_ready, makes, trouble)
+}  // namespace fluxpg::runtime::vitals
+
 namespace fluxpg::runtime {
 namespace vitals {
-
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DumpReport, dumps, is_standby, is_ready, makes, trouble)
-
 namespace {
 
 constexpr const char* kDumpsTopic = "dumps";

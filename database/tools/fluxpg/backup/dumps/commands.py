@@ -76,6 +76,8 @@ def extract(own: Settings, wish: Wish) -> None:
             databases = {each.name: each for each in found.databases}
             choice = backups.choose(own, wish, list(databases), lambda name: [Table(*row) for row in databases[name].tables])
             database = databases[choice.database]
+            if database.doubtful:
+                progress.say(database.doubts())
             if wish.typed or wish.into:
                 scratch.require_room_for(own, wish.parent, 0 if wish.typed else database.size)
                 progress.doing = lambda: "loading the dump into a scratch server"

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 import psycopg2
 
 from ...common.session import Session
+from ...common.text import printable, some
 from ...importing import catalog, pinning
 from ..errors import Failed
 from ..extract import TABLES
@@ -32,6 +33,11 @@ class Database(NamedTuple):
     numbers: dict[str, int]  # of the tables, as the archive has them
     pins: list[tuple[int, str, str]]  # see importing/pinning.py
     filled_views: list[str]
+    doubtful: list[str]  # tables that were changed between the snapshot and their lock
+
+    def doubts(self) -> str:
+        return (f"These tables of {printable(self.name)} may lack rows, because they were truncated or altered as the dump began: "
+                f"{some(self.doubtful)}.")
 
 
 class Contents(NamedTuple):
@@ -61,7 +67,8 @@ def describe(session: Session, name: str, file: str) -> Database:
                     tables=_if_readable(session, lambda: session.column(TABLES)),
                     numbers=dict(_if_readable(session, lambda: session.rows(NUMBERS))),
                     pins=_if_readable(session, pins),
-                    filled_views=_if_readable(session, lambda: session.column(catalog.FILLED_VIEWS)))
+                    filled_views=_if_readable(session, lambda: session.column(catalog.FILLED_VIEWS)),
+                    doubtful=[])
 
 
 def read(archive: zipfile.ZipFile) -> Contents:

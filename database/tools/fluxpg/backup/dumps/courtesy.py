@@ -23,6 +23,7 @@ SELECT EXISTS (SELECT FROM sessions s WHERE pid NOT IN (SELECT pid FROM ours) AN
     THEN EXISTS (SELECT FROM pg_locks held WHERE held.pid = s.pid AND classid = 'pg_database'::regclass
                  AND mode IN ('ShareLock', 'AccessExclusiveLock') AND objid IN (SELECT datid FROM ours))
   END)"""
+BACKLOG = "SELECT pg_last_wal_receive_lsn() - pg_last_wal_replay_lsn()"
 ROLE = "SELECT CASE WHEN pg_is_in_recovery() THEN (SELECT status FROM pg_stat_get_wal_receiver()) ELSE 'primary' END"
 
 
@@ -40,7 +41,7 @@ class Watch:
         self.role = session.value(ROLE)
         session.configure({"jit": "off"})
         self.look_at = 0.0
-        self.gives_way = True
+        self.backlog: int | None = None  # the dump gives way once so much WAL waits to be replayed; None: it holds no lock
         if self.role not in ("primary", "streaming"):
             raise Interrupted("this standby does not stream from a primary")
 
@@ -49,12 +50,13 @@ class Watch:
             return
         if self.session.value(ROLE) != self.role:
             raise Interrupted("this standby has lost its primary")
-        if self.gives_way and self.session.value(IS_IN_THE_WAY, NAME):
+        gives_way = self.backlog == 0 or (self.backlog is not None and self.session.value(BACKLOG) >= self.backlog)
+        if gives_way and self.session.value(IS_IN_THE_WAY, NAME):
             raise InTheWay("other statements keep needing its tables for themselves")
         self.look_at = time.monotonic() + LOOK_EVERY
 
     def sleep(self, seconds: float) -> None:
-        self.gives_way = False
+        self.backlog = None
         end = time.monotonic() + seconds
         while time.monotonic() < end:
             self.beat()

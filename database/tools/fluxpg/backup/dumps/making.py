@@ -9,19 +9,26 @@ import zipfile
 from collections.abc import Callable
 from typing import BinaryIO, cast
 
+import psycopg2
+
 from ... import contract
-from ...common import child, majors
+from ...common import child, cluster, loading, majors
+from ...common.session import Session
 from ...common.text import amount, counted, printable, span, utc
 from .. import postgres
 from ..errors import Failed
 from ..settings import Settings
-from . import contents, courtesy, shelf
+from . import contents, copies, courtesy, shelf
 
 RESTS = (2, 10, 30, 60)  # seconds between the attempts for one database
 # Afterwards a standby lets its replay wait, as for any long read. Otherwise a frequent TRUNCATE would prevent every dump.
 POLITE_ATTEMPTS = 3
+MOST_BACKLOG = 32 << 20  # bytes of WAL, which a failover to this standby would have to replay first
 CATCH_UP_SECONDS = 60
-FILES = "SELECT oid, relfilenode FROM pg_class WHERE oid >= 16384 AND relkind = 'r' AND relpersistence = 'p'"
+# All by which pg_dump finds a table's rows. Functions such as the cast to regclass would ignore the snapshot.
+SHAPES = """
+SELECT c.oid, md5(ROW(relfilenode, relname, nspname, ARRAY(SELECT attname FROM pg_attribute WHERE attrelid = c.oid ORDER BY attnum))::text)
+FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace WHERE c.oid >= 16384 AND relkind = 'r' AND relpersistence = 'p'"""
 OPTIONS = ["--format=custom", "--compress=zstd:3", "--no-unlogged-table-data", "--lock-wait-timeout=60s"]
 
 
@@ -55,21 +62,27 @@ class _Making:
             if code := dump.process.wait():
                 raise Failed(printable(" ".join(dump.log()[:400].split())) or f"{words[0]} {child.ending(code)}")
 
-    def _require_same_files(self, name: str, before: dict[str, str]) -> None:
-        """pg_dump locks the tables after its snapshot, and before its first byte. One that was rewritten in between would seem empty."""
-        with self.live.session(name) as session:
-            if not before.items() <= session.pairs(FILES).items():
-                raise courtesy.InTheWay("other statements keep truncating or rewriting its tables")
+    def _changed_tables(self, database: contents.Database, before: dict[str, str]) -> list[str]:
+        """pg_dump locks tables after its snapshot, and before its first byte. One that was rewritten or renamed in between seems empty."""
+        with self.live.session(database.name) as session:
+            changed = dict(before.items() - session.pairs(SHAPES).items())
+        names = {number: name for name, number in database.numbers.items()}
+        return sorted(names.get(int(number), str(number)) for number in changed)
 
-    def _attempt(self, name: str, file: str) -> contents.Database:
+    def _attempt(self, name: str, file: str, is_last: bool) -> contents.Database:
+        def has_locked() -> None:
+            described.doubtful.extend(self._changed_tables(described, shapes))
+            if described.doubtful and not is_last:
+                raise courtesy.InTheWay("a table was changed before it could be locked")
+
         with self.live.session(name) as session:
             session.configure({"application_name": courtesy.NAME})
             session.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
             snapshot = session.value("SELECT pg_export_snapshot()")
             self.last_snapshot = time.time()
-            files = session.pairs(FILES)
+            shapes = session.pairs(SHAPES)
             described = contents.describe(session, name, file)
-            self._store(file, name, ["pg_dump", f"--snapshot={snapshot}", *OPTIONS], lambda: self._require_same_files(name, files))
+            self._store(file, name, ["pg_dump", f"--snapshot={snapshot}", loading.own_encoding(session), *OPTIONS], has_locked)
         return described
 
     def _take_back(self, file: str) -> None:
@@ -84,9 +97,9 @@ class _Making:
         file = f"{number}.dump"
         attempt = 0
         while name := self.live.databases().get(number):
-            self.watch.gives_way = self.watch.role == "primary" or attempt < POLITE_ATTEMPTS
+            self.watch.backlog = 0 if self.watch.role == "primary" or attempt < POLITE_ATTEMPTS else MOST_BACKLOG
             try:
-                return self._attempt(name, file)
+                return self._attempt(name, file, is_last=attempt == len(RESTS))
             except (courtesy.Interrupted, shelf.OutOfRoom):
                 raise
             except Failed as error:
@@ -100,11 +113,10 @@ class _Making:
             attempt += 1
         return None
 
-    def write(self) -> int:
-        """Returns the number of databases."""
+    def write(self) -> list[contents.Database]:
         try:
             databases = list(filter(None, map(self.database, self.live.databases())))
-            self.watch.gives_way = False
+            self.watch.backlog = None
             self._store(contents.ROLES, "postgres", ["pg_dumpall", "--roles-only"])
             self.archive.writestr(contents.LIST, contents.Contents(self.watch.session.major, databases).text(), zipfile.ZIP_DEFLATED)
         except BaseException:
@@ -112,12 +124,19 @@ class _Making:
                 self.archive.close()
             raise
         self.archive.close()
-        return len(databases)
+        return databases
 
 
-def _catch_up(own: Settings, watch: courtesy.Watch) -> None:
-    """A dump has all commits from before its start."""
-    goal = postgres.primary(own).sql("SELECT pg_current_wal_flush_lsn()")
+def _catch_up(watch: courtesy.Watch) -> None:
+    """A dump has all commits from before its start. An operator may change the superuser's password, but not that of this role."""
+    host, port, _ = cluster.way_to_primary()
+    login = copies.login_of_rewind()
+    try:
+        with Session(host=host, port=port, dbname="postgres", user=login["user"], password=login["password"],
+                     connect_timeout=20) as primary:
+            goal = primary.value("SELECT pg_current_wal_flush_lsn()")
+    except psycopg2.Error as error:
+        raise Failed("the primary does not answer: " + str(error).partition("\n")[0]) from None
     end = time.monotonic() + CATCH_UP_SECONDS
     while watch.session.value("SELECT pg_last_wal_replay_lsn() < %s", goal):
         if time.monotonic() > end:
@@ -133,13 +152,15 @@ def make(own: Settings) -> None:
         begun = time.monotonic()
         watch = courtesy.Watch(session)
         if watch.role != "primary":
-            _catch_up(own, watch)
+            _catch_up(watch)
         with shelf.unfinished() as out:
             making = _Making(live, watch, out)
-            count = making.write()
+            databases = making.write()
+            copies.require_intact(out.file.name)
             size = out.tell()
             # So the dump has nothing that is later than its time, and all that follows this command is later.
             moment = math.ceil(making.last_snapshot)
             time.sleep(min(max(moment - time.time(), 0), 1))
             out.keep_as(moment)
-    print(f"The dump of {utc(moment)} has the roles and {counted(count, 'database')}: {amount(size)} in {span(time.monotonic() - begun)}.")
+    print(f"The dump of {utc(moment)} has the roles and {counted(len(databases), 'database')}: {amount(size)} in "
+          f"{span(time.monotonic() - begun)}.", *(each.doubts() for each in databases if each.doubtful))

@@ -76,7 +76,8 @@ class Reviving:
     def opened(self, own: Settings, tables: list[str]) -> Iterator[Server]:
         """Without `tables`, it has the whole database."""
         data = self.folder / "data"
-        self._run("initdb", f"--pgdata={data}", "--username=postgres", "--encoding=UTF8", "--locale=C.UTF-8", "--auth=reject", "--no-sync")
+        # With another encoding, the names of the database and the roles would be converted.
+        self._run("initdb", f"--pgdata={data}", "--username=postgres", "--encoding=SQL_ASCII", "--locale=C", "--auth=reject", "--no-sync")
         with temporary.folder() as sockets:
             with PrivateServer(self.programs, data, sockets).running("the scratch server", self.database.settings | SETTINGS, self.beat):
                 server = Server(own, str(sockets), PORT)

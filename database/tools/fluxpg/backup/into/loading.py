@@ -12,7 +12,7 @@ import psycopg2
 from ...common import majors
 from ...common import temporary as folders
 from ...common.host import spare_room
-from ...common.loading import Loader, Side
+from ...common.loading import Loader, Side, own_encoding
 from ...common.session import Session, identifier
 from ...common.text import amount, counted, printable, some
 from ...importing import catalog, pinning, views
@@ -98,8 +98,8 @@ class Loading:
         with self._session(self.scratch, database) as source:
             remarks = self._prepare(source, tables)
         with self._named_at_the_end(), self._session(self.scratch, self.temporary) as source, folders.folder() as folder:
-            loader = Loader(self.programs, folder / "schema", Side(DUMP, self._environment(self.scratch, self.temporary)),
-                            self._side(self.temporary), self._watch, self._failure)
+            origin = Side([*DUMP, own_encoding(source)], self._environment(self.scratch, self.temporary))
+            loader = Loader(self.programs, folder / "schema", origin, self._side(self.temporary), self._watch, self._failure)
             loader.dump_definitions()
             loader.database(self._side("postgres"))
             with self._session(self.live, self.temporary) as target:
