@@ -37,10 +37,15 @@ supervisor::NodeStatus full_status() {
   s.counters = counters_of_last_release();
   s.writable = true;
   s.backups = "a sentence";
-  s.backup_figures = {{"problems", 0}, {"newest", 1}, {"bytes", 1}, {"verified", 1}, {"interval", 1}, {"wal_waiting", 0}};
+  for (const char* figure :
+       {"problems", "newest", "bytes", "verified", "interval", "wal_waiting", "age", "at_risk", "intact", "oldest", "timeline"})
+    s.backup_figures[figure] = 1;
   s.warn("disk-low", "node-1", "a sentence");
   s.replaced.parts = {{"notice", 1}};
-  s.members.front().vitals = {.lag_bytes = 0, .lag_seconds = 0};
+  for (supervisor::MemberRow& member : s.members) {
+    member.vitals = {.lag_bytes = 0, .lag_seconds = 0, .ports = {{"5433", true}, {"5434", true}, {"6432", true}}};
+    member.round_trip_ms = 1;
+  }
   s.loss = supervisor::MajorityLoss{};
   s.loss->lost = {{{2}, s.self, "node-2", "198.18.0.12", "a minute", discovery::Presence::kListed, "it is listed"}};
   s.loss->survivors = {{s.self, "node-1", "198.18.0.11", true, s.cluster, supervisor::EtcdCopy::kOfVoter, gossip::DataState::kHasEtcd, 9, 2,
