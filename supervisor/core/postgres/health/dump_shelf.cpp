@@ -29,7 +29,8 @@ bool is_dated_ahead(DumpTime time, DumpTime now) { return time > now + kClocksDi
 std::vector<DumpTime> oldest_first(const Dumps& dumps, DumpTime now) {
   std::vector<DumpTime> times;
   for (const auto& [time, size] : dumps) times.push_back(time);
-  std::ranges::rotate(times, std::ranges::find_if(times, [now](DumpTime time) { return is_dated_ahead(time, now); }));
+  const auto ahead = std::ranges::find_if(times, [now](DumpTime time) { return is_dated_ahead(time, now); });
+  std::rotate(times.begin(), ahead, times.end());
   return times;
 }
 
