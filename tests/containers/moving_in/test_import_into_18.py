@@ -52,10 +52,12 @@ def test_source_of_18_keeps_its_new_features_and_its_updates(make_cluster):
 
 def test_check_rehearses_on_the_major_of_the_variable(make_cluster, both_majors):
     def check(version):
-        return run("docker", "run", "--rm", *cluster.placement(f"{cluster.name}-check", f"{cluster.subnet}.5"),
-                   f"--env=POSTGRES_VERSION={version}", both_majors, "fluxpgctl", "import", "check", url, check=False).stdout
+        done = run("docker", "run", "--rm", *cluster.placement(f"{cluster.name}-check", f"{cluster.subnet}.5"),
+                   f"--env=POSTGRES_VERSION={version}", both_majors, "fluxpgctl", "import", "check", url, check=False)
+        return done.stdout + done.stderr
 
     cluster = make_cluster(0)
     url = f"postgresql://postgres:{SUPERUSER}@{start_plain(cluster)}:5432/postgres"
     assert "newer than this cluster's 17: set POSTGRES_VERSION=18\n" in check("latest")
     assert "Nothing prevents an import" in check("18")
+    assert check("19").startswith("import check: POSTGRES_VERSION is 19, which this image lacks")

@@ -22,6 +22,8 @@ def source_of_environment() -> str:
 def major_of_new_cluster() -> int:
     """Other images leave values in POSTGRES_VERSION such as 14 or `latest`, which count for nothing."""
     wished = os.environ.get("POSTGRES_VERSION", "").strip().partition(".")[0]
+    if re.fullmatch("[0-9]{2}", wished) and int(wished) > majors.carried()[-1]:
+        raise Failed(f"POSTGRES_VERSION is {wished}, which this image lacks: use an image that has it, or remove that variable")
     return int(wished if wished in map(str, majors.carried()) else os.environ["PG_MAJOR"])
 
 
