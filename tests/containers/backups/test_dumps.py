@@ -221,6 +221,11 @@ def test_all_comes_back_as_it_was(make_cluster):
     backup(node, "extract", "--at", at, "--table", "orders", "--table", "parts", "--table", ODD, "--into", "some")
     counts = [node.sql(f"SELECT count(*) FROM {table}", dbname="some") for table in ("orders", "users", "parts", QUOTED)]
     assert counts == [10, 2, 9, 2]
+    node.sql("ALTER DATABASE whole RESET default_transaction_read_only")
+    node.sql("DELETE FROM users", dbname="whole")
+    copy_back = ["copy-back", "--from=some", "--to=whole"]
+    assert "add it to this command with --table" in refusal(node, *copy_back, "--table=orders")
+    assert "which were not copied: public.orders." in backup(node, *copy_back, "--table=users")
     assert "4711" in backup(node, "extract", "--at", at, "--table", "menu")
     assert "€" in backup(node, "extract", "--at", at, "--table", "prices")
     assert "$1.50" in backup(node, "extract", "--at", at, "--table", "here")

@@ -14,7 +14,7 @@ from ..settings import Settings
 from . import contents, copies
 from .reviving import Reviving
 
-NONE_YET = "There is no dump yet. `fluxpgctl backup now --dumps` makes one"
+NONE_YET = "There is no dump yet. The first comes 15 minutes after the start, or with `fluxpgctl backup now`"
 
 
 def _unasked(found: copies.Survey) -> str:
@@ -87,4 +87,4 @@ def extract(own: Settings, wish: Wish) -> None:
                 progress.say(f"Writing the database {printable(database.name)}")
                 progress.doing = lambda: "writing the dump"
                 backups.print_output([f"{majors.programs(major)}/pg_restore", "--file=-", str(folder / database.file)], {}, progress)
-    backups.end(own, wish, choice, progress, f"The dump is {span(time.time() - its[0].time)} old, and has no later change")
+    backups.end(own, wish, choice, progress, f"The dump is {span(time.time() - its[0].time)} old, so later changes are not included")

@@ -10,6 +10,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
 import psycopg2
+from psycopg2.errorcodes import FOREIGN_KEY_VIOLATION
 
 from ...common.session import Session
 from ...common.text import counted, printable, some
@@ -25,6 +26,10 @@ OPTIONS = ("-c datestyle=ISO -c intervalstyle=postgres -c extra_float_digits=3 -
            "-c standard_conforming_strings=on")
 # Two runs do not see each other's rows, so both would fill a table without a key. The commit of a killed run may still wait for a standby.
 RUNS_ALONE = "SELECT pg_catalog.pg_try_advisory_xact_lock(pg_catalog.hashtextextended('fluxpg copy-back', 0))"
+# The other tables that a DELETE in these has changed, too.
+CASCADES = """SELECT DISTINCT conrelid::regclass::text FROM pg_constraint, (SELECT %s::text[]::regclass[]) copied (tables)
+WHERE contype = 'f' AND confdeltype IN ('c', 'n', 'd') AND confrelid = ANY (tables) AND conparentid = 0
+  AND conrelid <> ALL (tables) ORDER BY 1"""
 NOT_COMPARED = "Not compared: other tables, sequences, and large objects whose number is in a column of another type than oid or lo."
 
 
@@ -109,6 +114,8 @@ class Copy:
         if not self.target.value(RUNS_ALONE):
             raise Failed(f"another copy-back into {self.old} has not ended. Run the command again later")
         tables = self._compare(typed)
+        others = self.target.column(CASCADES, [table.present.name for table in tables])
+        of_others = [f"A DELETE here also changes these tables, which were not copied: {some(others)}. Extract them, too."] * bool(others)
         self.target.rows("SET LOCAL search_path TO DEFAULT; SET CONSTRAINTS ALL DEFERRED")
         for table in tables:
             table.stage(self.source, self.target)
@@ -116,7 +123,7 @@ class Copy:
         copied = [table.insert(self.target) for table in tables]
         self.target.rows("SET CONSTRAINTS ALL IMMEDIATE")
         return [f"The columns have the same names and types in {self.new} and {self.old}.",
-                *(table.result(self.target, count) for table, count in zip(tables, copied)), *of_objects, NOT_COMPARED]
+                *(table.result(self.target, count) for table, count in zip(tables, copied)), *of_objects, *of_others, NOT_COMPARED]
 
     def _resolve(self, typed: str) -> str:
         self.source.rows("SET LOCAL search_path = public")
@@ -189,5 +196,7 @@ def copy_back(own: Settings, new: str, old: str, typed: list[str], with_large_ob
     except Failed as error:
         raise Failed(f"no row was copied: {error}") from None
     except (psycopg2.Error, UnicodeError) as error:
-        raise Failed(f"no row was copied: {_reason(error)}") from None
+        lacks_parent = isinstance(error, psycopg2.Error) and error.pgcode == FOREIGN_KEY_VIOLATION
+        cure = ". The table that it refers to lacks rows, too: add it to this command with --table" * lacks_parent
+        raise Failed(f"no row was copied: {_reason(error)}{cure}") from None
     print(*said, sep="\n")

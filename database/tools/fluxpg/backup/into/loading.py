@@ -61,7 +61,7 @@ def _lock(session: Session, temporary: str) -> bool:
 
 def _require_free(session: Session, name: str) -> None:
     if session.value("SELECT 1 FROM pg_database WHERE datname = %s", name):
-        raise Failed(f"the database {name} exists, and is never changed: choose another name for --into")
+        raise Failed(f"the database {name} exists, and is never changed: choose another name for --into, or drop it first")
 
 
 def _require_room(name: str, size: int) -> None:
