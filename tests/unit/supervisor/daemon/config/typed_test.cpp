@@ -106,7 +106,7 @@ TEST(Typed, DoubtfulVariablesGetAWarning) {
   }
   for (const char* name :
        {"PATH", "HOSTNAME", "PGPORT", "PATRONICTL_CONFIG_FILE", "PATRONI_API_PORT", "NODE2_POSTGRES_PORT", "FLUX_APP_NAME",
-        "BACKUP_S3_KEY_TYPE", "BACKUP_AZURE_KEY_TYPE", "BACKUP_S3_BUCKET", "SSL_CERT_FILE", "CLUSTER_SECRET_FILE"})
+        "BACKUP_S3_KEY_TYPE", "BACKUP_AZURE_KEY_TYPE", "BACKUP_S3_BUCKET", "SSL_CERT_FILE", "CLUSTER_SECRET_FILE", "PG_MAJORS"})
     EXPECT_TRUE(variable_warnings({{name, "1"}}).empty()) << name;
 }
 
