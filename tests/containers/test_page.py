@@ -54,6 +54,8 @@ def test_page_follows_failover_partition_and_removal(make_cluster, page):
     page.wait_for("#answers strong", "Yes 1 No backup Nothing")
     wait_until("all links have a round trip", lambda: page.text("#graph .label").count("ms") == 3)
     page.screenshots("healthy")
+    others[0].exec("fluxpgctl", "backup", "now")
+    page.wait_for("#answers", "It is a dump on the nodes")
 
     delays = {"death": page.delay(threading.Thread(target=first.kill).start, others, calls_dead(first), "h1", f"{first.name} is down")}
     second = cluster.primary()
@@ -162,8 +164,8 @@ def test_page_shows_an_upgrade(make_cluster, both_majors, page):
     gates = Gates(cluster)
     gates.close("build")
     replace_all(cluster, env=RAISED)
+    primary = gates.reached("build")  # first, because the command ends if no daemon answers at its start
     page.open(serve(cluster, f"--env=CLUSTER_READER_KEY={key}", "--app", "shop", "--connect", first.address))
-    primary = gates.reached("build")
     page.wait_for("body", f"{primary.name} converts a copy of the data (step 3 of 5)")
     page.wait_for("#writes", "Paused")
     page.wait_for("#action", "Stop no node")
