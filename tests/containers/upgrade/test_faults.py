@@ -107,7 +107,7 @@ def test_cancel_and_a_node_that_returns_with_old_data(make_cluster, both_majors)
     primary = gates.reached("build")
     standby = next(node for node in cluster.nodes if node is not primary)
     assert standby.sql("SELECT count(*) FROM pgbench_branches", port=5434) == 3
-    standby.exec("fluxpgctl", "upgrade", "cancel")
+    assert '"accepted": true' in standby.exec("fluxpgctl", "--json", "upgrade", "cancel").stdout
     assert "an operator cancelled it" in wait_given_up(cluster)
 
     gates.open("build")

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <filesystem>
+#include <nlohmann/json.hpp>
 
 #include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/os/errand.hpp"
@@ -66,9 +67,15 @@ class UpgradeService final : public Service {
   }
 
   std::optional<StatusReply> answer(const StatusRequest& request) override {
-    using What = supervisor::UpgradeOrdered::What;
     if (request.verb != "upgrade") return std::nullopt;
-    const std::string word = request.args.size() == 1 ? request.args.front() : "";
+    StatusReply reply = order(request.args.size() == 1 ? request.args.front() : "");
+    if (request.json) reply.body = nlohmann::json{{"accepted", reply.exit == 0}, {"detail", reply.body}}.dump(1);
+    return reply;
+  }
+
+ private:
+  StatusReply order(const std::string& word) const {
+    using What = supervisor::UpgradeOrdered::What;
     if (word != "retry" && word != "cancel") return StatusReply{kExitUsage, "upgrade takes `check`, `retry`, `cancel` or `extract`."};
     const auto upgrade = around_.status().upgrade;
     if (!upgrade) return StatusReply{kExitDegraded, "POSTGRES_VERSION on this node asks for no upgrade."};
@@ -82,7 +89,6 @@ class UpgradeService final : public Service {
     return StatusReply{0, "The upgrade is cancelled, unless the primary decides it before it hears of that: see `fluxpgctl status`."};
   }
 
- private:
   void heard(const Posting& posting) const {
     if (auto report = upgrade_report_from(posting.text)) context_.feed(supervisor::UpgradeHeard{posting.node, posting.heard, *report});
   }
