@@ -48,8 +48,7 @@ def primary_login(role: str) -> dict[str, Any]:
     member = leader and leader != patroni["name"] and cluster.get(f"/service/{patroni['scope']}/members/{leader}")
     if not member:
         raise Failed("etcd names no other node as the primary")
-    login = dict(patroni["postgresql"]["authentication"][role])
-    login["user"] = login.pop("username")
+    login = cluster.login(role)
     return {**psycopg2.extensions.parse_dsn(json.loads(member)["conn_url"]), **login, "connect_timeout": 10, "tcp_user_timeout": 20000}
 
 

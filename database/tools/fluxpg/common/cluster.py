@@ -21,6 +21,13 @@ def patroni() -> dict[str, Any]:
     return dict(yaml.safe_load(file.read_text())) if file.exists() else {}
 
 
+def login(role: str) -> dict[str, Any]:
+    """The arguments of libpq with which Patroni logs in. `role` is "replication" or "rewind"."""
+    arguments = dict(patroni()["postgresql"]["authentication"][role])
+    arguments["user"] = arguments.pop("username")
+    return arguments
+
+
 def _packed(text: str) -> str:
     return base64.b64encode(text.encode()).decode()
 

@@ -77,8 +77,12 @@ def end_restore_workers(folder: Path) -> None:
             time.sleep(0.05)
 
 
-def spare_room(folder: Path) -> int:
+def spare_of(total: int, free: int) -> int:
     """Twice the room below which fluxpgd refuses writes stays free: it also keeps a reserve, and the volumes may share a disk."""
+    usual = max(total // contract.FULL_AT_SHARE, contract.FULL_AT_LEAST_MB << 20)
+    return free - 2 * min(usual, total // contract.FULL_AT_MOST_SHARE, contract.FULL_AT_MOST_MB << 20)
+
+
+def spare_room(folder: Path) -> int:
     disk = shutil.disk_usage(folder)
-    usual = max(disk.total // contract.FULL_AT_SHARE, contract.FULL_AT_LEAST_MB << 20)
-    return disk.free - 2 * min(usual, disk.total // contract.FULL_AT_MOST_SHARE, contract.FULL_AT_MOST_MB << 20)
+    return spare_of(disk.total, disk.free)

@@ -9,11 +9,11 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from .. import contract
-from ..common import majors, private_server
+from ..common import files, majors, private_server
 from ..common.errors import Failed
 from ..common.session import identifier
 from ..common.wal import parse_lsn
-from . import files, processes, programs, servers
+from . import processes, programs, servers
 from .layout import Layout, major_of, system_id, tablespace_links
 
 MOMENT = "fluxpg-moment"  # noted before the first start, which changes the control file

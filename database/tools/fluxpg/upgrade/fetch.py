@@ -9,9 +9,9 @@ import psycopg2
 import psycopg2.extensions
 
 from .. import contract
-from ..common import cluster
+from ..common import cluster, files
 from ..common.errors import Failed
-from . import files, obstacles, programs, progress, servers, work
+from . import obstacles, programs, progress, servers, work
 from .layout import ARRIVING, Layout, major_of, system_id, tablespace_links, version_folders
 
 # A primary that vanishes must end the step.

@@ -5,8 +5,8 @@ import sys
 from pathlib import Path
 
 from .. import contract
-from ..common import host, majors
-from . import files, obstacles, processes, supervised, work
+from ..common import files, host, majors
+from . import obstacles, processes, supervised, work
 from .layout import NOT_OF_DATABASE, Layout, system_id, tablespace_links, version_folders
 
 

@@ -9,8 +9,7 @@ from pathlib import Path
 
 import psutil
 
-from ..common import host, temporary
-from . import files
+from ..common import files, host, temporary
 
 MARK = "UPGRADE_DATABASE_FOLDER"
 STOP_SECONDS = 10  # for a server to end by itself

@@ -4,8 +4,7 @@ from collections.abc import Callable
 from pathlib import Path
 
 from .. import contract
-from ..common import report
-from . import files
+from ..common import files, report
 from .layout import ARRIVING, Layout, major_of, tablespace_links, version_folders
 
 COUNT_EVERY = 1  # seconds, or longer if there are many files

@@ -3,8 +3,8 @@ import shutil
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from ..common import host
-from . import files, progress
+from ..common import files, host
+from . import progress
 from .layout import major_of
 
 FOR_WAL = 96 << 20  # of the new database, and of the old one during its last stops

@@ -2,9 +2,9 @@
 import fcntl
 import signal
 
-from ..common import host
+from ..common import files, host
 from ..common.errors import Failed
-from . import files, obstacles, processes, programs, progress, work
+from . import obstacles, processes, programs, progress, work
 from .layout import Layout, major_of
 
 

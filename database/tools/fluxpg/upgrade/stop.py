@@ -3,9 +3,10 @@ import json
 import time
 from pathlib import Path
 
+from ..common import files
 from ..common.errors import Failed
 from ..common.session import Session
-from . import files, new_data, obstacles, processes, programs, progress, servers, supervised, work
+from . import new_data, obstacles, processes, programs, progress, servers, supervised, work
 from .layout import Layout
 
 CATCH_UP_SECONDS = 90  # for the archive, and again for the consumers of slots. Some of those confirm only once a minute

@@ -5,8 +5,9 @@ The folders are the journal. While `old` exists in the work folder, all in the d
 import os
 
 from .. import contract
+from ..common import files
 from ..common.errors import Failed
-from . import files, old_copy, supervised, work
+from . import old_copy, supervised, work
 from .layout import Layout
 
 

@@ -3,9 +3,9 @@ import contextlib
 import json
 
 from .. import contract
-from ..common import majors
+from ..common import files, majors
 from ..common.errors import Failed
-from . import files, processes, programs
+from . import processes, programs
 from .layout import ARRIVING, SOCKETS, Layout, system_id, tablespace_links, version_folders
 
 
