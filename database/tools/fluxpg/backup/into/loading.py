@@ -11,7 +11,6 @@ import psycopg2
 
 from ...common import majors
 from ...common import temporary as folders
-from ...common.host import spare_room
 from ...common.loading import Loader, Side, own_encoding
 from ...common.session import Session, identifier
 from ...common.text import amount, counted, printable, some
@@ -21,6 +20,7 @@ from ..errors import Failed
 from ..postgres import Server
 from ..settings import DATA, Settings
 from . import pruning
+from .room import Room
 
 Result = TypeVar("Result")
 PREFIX = "fluxpg_extract_"
@@ -51,7 +51,7 @@ def require_possible(own: Settings, name: str) -> None:
             if _lock(session, left):
                 _drop(session, left)
         _require_free(session, name)
-    _require_room(name, SMALLEST)
+        _require_room(Room(session), name, SMALLEST)
 
 
 def _lock(session: Session, temporary: str) -> bool:
@@ -64,9 +64,10 @@ def _require_free(session: Session, name: str) -> None:
         raise Failed(f"the database {name} exists, and is never changed: choose another name for --into, or drop it first")
 
 
-def _require_room(name: str, size: int) -> None:
-    if size > (room := spare_room(DATA)):
-        raise Failed(f"{name} needs {amount(size)} or more, and {DATA} can spare {amount(max(room, 0))}: free some space, or name "
+def _require_room(room: Room, name: str, size: int) -> None:
+    spare, volume = room.least()
+    if size > spare:
+        raise Failed(f"{name} needs {amount(size)} or more, and {volume} can spare {amount(max(spare, 0))}: free some space, or name "
                      "fewer tables with --table")
 
 
@@ -95,6 +96,11 @@ class Loading:
 
     def run(self, database: str, tables: list[str]) -> list[str]:
         """Without `tables` it takes the whole database. Returns remarks for the operator."""
+        with self._session(self.live, "postgres") as measuring:
+            self.room = Room(measuring)
+            return self._build(database, tables)
+
+    def _build(self, database: str, tables: list[str]) -> list[str]:
         with self._session(self.scratch, database) as source:
             remarks = self._prepare(source, tables)
         with self._named_at_the_end(), self._session(self.scratch, self.temporary) as source, folders.folder() as folder:
@@ -116,7 +122,7 @@ class Loading:
         if gone := pruning.replace_roles(source, self.live.values("SELECT rolname FROM pg_roles")):
             remarks.append("These roles no longer exist, so their grants are left out, and the database's owner has their objects: "
                            f"{some(gone)}.")
-        _require_room(self.name, source.value("SELECT pg_database_size(current_database())") * 4 // 3)  # a third is for WAL
+        _require_room(self.room, self.name, source.value("SELECT pg_database_size(current_database())") * 4 // 3)  # a third is for WAL
         # pg_restore --create takes the name from the dump, together with the locale, owner, grants and settings.
         source.rows("UPDATE pg_database SET datname = %s, datistemplate = false WHERE datname = current_database()", self.temporary)
         return remarks
@@ -187,6 +193,8 @@ class Loading:
         return Side([f"--dbname={database}", *LEFT_OUT], self._environment(self.live, database))
 
     def _watch(self) -> None:
-        if spare_room(DATA) < 0:
-            raise Failed(f"{self.name} was not made, because {DATA} has too little space left: free some, or give fewer tables to --table")
+        spare, volume = self.room.least()
+        if spare < 0:
+            raise Failed(f"{self.name} was not made, because {volume} has too little space left: free some, or give fewer tables to "
+                         "--table")
         self.beat()
