@@ -1,8 +1,10 @@
 """Nightly dumps: who makes and keeps them, how they give way, and what comes back from them."""
 import concurrent.futures
+import json
 import re
 import shutil
 import time
+import zipfile
 
 import pytest
 
@@ -13,6 +15,7 @@ from test_extract_into import ODD, QUOTED, SHOP, dump
 from waiting import run, wait_until
 
 FOLDER = "pgsql_tmp.set-aside/pgsql_tmp.dumps"
+MAKING = "/usr/lib/python3/dist-packages/fluxpg/backup/dumps/making.py"
 # Holds pg_dump after it has locked the tables: nobody takes the rest of its output while the gate exists.
 GATED = """#!/bin/bash
 [[ $* = *--snapshot* && $PGDATABASE = appdb ]] || exec "$0.real" "$@"
@@ -168,13 +171,13 @@ def test_standby_dumps_although_a_table_is_truncated_all_the_time(make_cluster, 
     cluster, primary = started(make_cluster, 2)
     standby, = cluster.standbys()
     primary.sql(NOISE, [50000], **APP)
-    standby.exec("sed", "-i", "s/^RESTS = .*/RESTS = (0, 0, 0, 0)/", "/usr/lib/python3/dist-packages/fluxpg/backup/dumps/making.py")
+    standby.exec("sed", "-i", "s/^RESTS = .*/RESTS = (0, 0, 0, 0)/", MAKING)
 
     def wait_for_attempt(number):
         wait_until(f"attempt {number} begins", lambda: len(standby.exec("cat", "/tmp/attempts").stdout) == number, timeout=90)
 
     gate(standby)
-    dumping = meanwhile(backup, standby, "now")
+    dumping = meanwhile(refusal, standby, "now")
     for attempt in (1, 2, 3, 4):
         wait_for_attempt(attempt)
         wait_for_locks(standby)
@@ -194,6 +197,21 @@ def test_standby_dumps_although_a_table_is_truncated_all_the_time(make_cluster, 
     primary.sql("ALTER ROLE postgres PASSWORD 'another one'")
     assert "may lack rows" not in backup(standby, "now")
     assert f"run this there: {primary.name}" in refusal(standby, "extract", "--at", "latest", "--into", "x")
+
+
+def test_standby_minds_the_primarys_disk_and_its_own_lag(make_cluster):
+    cluster, primary = started(make_cluster, 2, disk="1500M")
+    standby, = cluster.standbys()
+    backup(standby, "now")
+    run("fallocate", "-l", shutil.disk_usage(primary.folder).free - (200 << 20), primary.folder / "filler")
+    assert "the primary's data volume can spare" in refusal(standby, "extract", "--at", "latest", "--into", "x")
+    (primary.folder / "filler").unlink()
+    backup(standby, "extract", "--at", "latest", "--into", "x")
+
+    standby.exec("sed", "-i", "s/^CATCH_UP_SECONDS = .*/CATCH_UP_SECONDS = 2/", MAKING)
+    standby.sql("SELECT pg_wal_replay_pause()")
+    primary.sql("INSERT INTO t VALUES (1)", **APP)
+    assert "behind the primary" in refusal(standby, "now")
 
 
 def test_all_comes_back_as_it_was(make_cluster):
@@ -237,6 +255,11 @@ def test_all_comes_back_as_it_was(make_cluster):
     assert "is unlogged" in refusal(node, "extract", "--at", at, "--table", "cache")
     assert f"The oldest is of {at}" in refusal(node, "extract", "--at", "1d ago")
     assert "only with a repository" in refusal(node, "list", "--drops")
+    for contents, words in (({"format": 2}, "a newer release"), ({"format": 1, "major": 99, "databases": []}, "needs PostgreSQL 99")):
+        with zipfile.ZipFile(files(node)[-1], "w") as archive:
+            archive.writestr("roles.sql", "")
+            archive.writestr("contents.json", json.dumps(contents))
+        assert words in refusal(node, "extract", "--at", "latest")
     files(node)[-1].write_bytes(b"no dump")
     assert "it is damaged" in refusal(node, "extract", "--at", "latest")
     assert "restore-" not in node.exec("ls", "/tmp", "/var/lib/postgresql").stdout

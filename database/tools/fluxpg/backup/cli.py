@@ -102,8 +102,6 @@ def _of_dumps(arguments: list[str]) -> Verb:
             return dump_commands.show_list
         case ["extract", *options]:
             return functools.partial(dump_commands.extract, wish=_wish(options))
-        case ["copy-back", *options]:
-            return _copy_back(options)
     if (verb := " ".join(arguments)) in (*VERBS, "list --drops"):
         sys.exit(f"`backup {verb}` works only with a repository, which BACKUP_URL or BACKUP_TYPE names, and not with nightly dumps.")
     sys.exit(__doc__)
@@ -135,7 +133,13 @@ def main(given: list[str]) -> None:
         return
     is_for_dumps = "--dumps" in given or arguments[:1] in (["make-dump"], ["copy-dump"]) or not settings.OWN.exists()
     own = _settings_for_dumps() if is_for_dumps else settings.load()
-    work = _of_dumps(arguments) if is_for_dumps or arguments[:1] == ["copy-back"] else reader or VERBS.get(verb)
+    work: Verb | None
+    if arguments[:1] == ["copy-back"]:  # it reads neither a repository nor a dump
+        work = _copy_back(arguments[1:])
+    elif is_for_dumps:
+        work = _of_dumps(arguments)
+    else:
+        work = reader or VERBS.get(verb)
     if not work:
         sys.exit(__doc__)
     if own.problem and arguments[0] not in ("run", "restore", "copy-back"):

@@ -60,6 +60,8 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
 
   const bool is_due = all.empty() || is_dated_ahead(plan.newest, time) || dump_period(plan.newest, every_) < dump_period(time, every_);
   due_.set(facts.is_on && is_due, now.boot);
+  if (!fresh_error_.empty() && !is_due && facts.shelf.whole.contains(plan.newest)) flaw_ = Flaw{plan.newest, fresh_error_};
+  fresh_error_.clear();
   std::erase_if(setbacks_, [&](const auto& entry) { return entry.first == kUnfinishedDump ? !is_due : !all.contains(entry.first); });
   const bool is_calm = works_.holds_for(facts.server != DumpServer::kDown, now.boot, std::min(every_, kCalmBeforeDump));
   const bool is_able = facts.is_on && facts.server >= DumpServer::kStandby && !facts.is_upgraded && !running_;
@@ -78,6 +80,7 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
 
 void DumpKeeper::ended(const Now& now, const std::string& error) {
   if (!running_) return;
+  if (running_ == kUnfinishedDump) fresh_error_ = error;
   // A success rests, too, in case it has left no dump.
   Setback& setback = setbacks_[*running_];
   const Duration shortest = running_ == kUnfinishedDump ? kFailedDumpRests : kFailedCopyRests;
@@ -116,6 +119,7 @@ std::string DumpKeeper::trouble(const Now& now, const DumpFacts& facts, const Du
   if (!error_of(kUnfinishedDump).empty()) return "could not make the nightly dump: " + error_of(kUnfinishedDump);
   if (due_.length(now.boot) >= kDumpIsLateAfter && facts.server == DumpServer::kPrimary)
     return "has waited " + std::to_string(kDumpIsLateAfter.count()) + " hours or more for the nightly dump";
+  if (flaw_ && flaw_->time == plan.newest) return "had trouble with the nightly dump: " + flaw_->error;
   if (all.empty() || facts.shelf.whole.contains(plan.newest)) return "";
   if (!copy_fits(plan.newest, all.at(plan.newest), facts.shelf.whole, plan)) return "has no room for a copy of the newest dump";
   return error_of(plan.newest).empty() ? "" : "could not copy the newest dump: " + error_of(plan.newest);

@@ -52,6 +52,11 @@ class DumpKeeper {
     Duration rest{};
     TimePoint until{};
   };
+  // A dump that its task has kept in spite of an error.
+  struct Flaw {
+    DumpTime time = 0;
+    std::string error;
+  };
   bool rests(const Now& now, DumpTime task) const;
   bool has_turn(const DumpFacts& facts) const;
   std::optional<DumpTime> to_copy(const Now& now, const DumpFacts& facts, const Dumps& all, const DumpPlan& plan) const;
@@ -61,6 +66,8 @@ class DumpKeeper {
   Duration every_;
   Spell works_, due_;
   std::optional<DumpTime> running_;
+  std::string fresh_error_;  // of making a dump, until the next look
+  std::optional<Flaw> flaw_;
   std::map<DumpTime, Setback> setbacks_;  // by task
 };
 

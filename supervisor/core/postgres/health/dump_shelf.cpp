@@ -1,5 +1,7 @@
 #include "supervisor/core/postgres/health/dump_shelf.hpp"
 
+#include <fluxpg/contract.h>
+
 #include <algorithm>
 
 #include "base/guard.hpp"
@@ -10,7 +12,6 @@ namespace {
 
 constexpr Duration kDumpDay = std::chrono::hours(24);
 constexpr Duration kDumpDayBegins = std::chrono::hours(3);
-constexpr DumpTime kClocksDifferBy = 3600;  // seconds
 constexpr std::size_t kDaysOfDumps = 7;
 constexpr std::size_t kNewestDumps = 3;
 
@@ -24,7 +25,7 @@ std::uint64_t DumpShelf::bytes() const {
 
 std::int64_t dump_period(DumpTime time, Duration length) { return (time - kDumpDayBegins / seconds(1)) / (length / seconds(1)); }
 
-bool is_dated_ahead(DumpTime time, DumpTime now) { return time > now + kClocksDifferBy && holds(Guard::kFutureDumpsCountLast); }
+bool is_dated_ahead(DumpTime time, DumpTime now) { return time > now + FLUXPG_DUMP_AHEAD_SECONDS && holds(Guard::kFutureDumpsCountLast); }
 
 std::vector<DumpTime> oldest_first(const Dumps& dumps, DumpTime now) {
   std::vector<DumpTime> times;

@@ -4,6 +4,7 @@ import zipfile
 from collections.abc import Callable
 from pathlib import Path
 
+from ... import contract
 from ...common import majors
 from ...common.text import amount, printable, some, span, utc
 from .. import extract as backups
@@ -14,7 +15,7 @@ from ..settings import Settings
 from . import contents, copies
 from .reviving import Reviving
 
-NONE_YET = "There is no dump yet. The first comes 15 minutes after the start, or with `fluxpgctl backup now`"
+NONE_YET = "There is no dump yet. The first begins within 15 minutes of PostgreSQL's start, or with `fluxpgctl backup now --dumps`"
 
 
 def _unasked(found: copies.Survey) -> str:
@@ -35,8 +36,7 @@ def _choose(moment: float, progress: Progress) -> list[copies.Copy]:
         progress.say(_unasked(found))
     if not found.copies:
         raise Failed(NONE_YET)
-    # One that a wrong clock has dated ahead is not the latest. The clocks of the nodes may differ a little.
-    earlier = [each for each in found.copies if each <= min(moment, time.time() + 3600)]
+    earlier = [each for each in found.copies if each <= min(moment, time.time() + contract.DUMP_AHEAD_SECONDS)]
     if not earlier:
         raise Failed(f"there is no dump of that time or before it. The oldest is of {utc(min(found.copies))}")
     return found.copies[max(earlier)]

@@ -74,5 +74,5 @@ def describe(session: Session, name: str, file: str) -> Database:
 def read(archive: zipfile.ZipFile) -> Contents:
     given = json.loads(archive.read(LIST))
     if given["format"] != FORMAT:
-        raise Failed("a newer release has made it, so use that release")
+        raise Failed("a newer release has made that dump, so use that release")
     return Contents(given["major"], [Database(*(each[name] for name in Database._fields)) for each in given["databases"]])

@@ -67,12 +67,6 @@ class Survey(NamedTuple):
     silent: list[str]  # nodes
 
 
-def login_of_rewind() -> dict[str, Any]:
-    login = dict(cluster.patroni()["postgresql"]["authentication"]["rewind"])
-    login["user"] = login.pop("username")
-    return {**login, **PATIENCE, "options": postgres.READ_COMMITTED}
-
-
 def _of_peer(node: str, member: str, login: dict[str, Any]) -> list[Copy] | None:
     with contextlib.suppress(psycopg2.Error, KeyError, ValueError):
         login = {**psycopg2.extensions.parse_dsn(json.loads(member)["conn_url"]), **login}
@@ -90,7 +84,7 @@ def survey() -> Survey:
     if members is None:
         return found._replace(silent=["etcd"])
     members.pop(own, None)
-    login = login_of_rewind()
+    login: dict[str, Any] = {**cluster.login("rewind"), **PATIENCE, "options": postgres.READ_COMMITTED}
     with futures.ThreadPoolExecutor() as threads:
         for node, copies in zip(members, threads.map(lambda entry: _of_peer(entry[0], entry[1], login), members.items())):
             if copies is None:

@@ -130,7 +130,7 @@ class _Making:
 def _catch_up(watch: courtesy.Watch) -> None:
     """A dump has all commits from before its start. An operator may change the superuser's password, but not that of this role."""
     host, port, _ = cluster.way_to_primary()
-    login = copies.login_of_rewind()
+    login = cluster.login("rewind")
     try:
         with Session(host=host, port=port, dbname="postgres", user=login["user"], password=login["password"],
                      connect_timeout=20) as primary:
@@ -162,5 +162,7 @@ def make(own: Settings) -> None:
             moment = math.ceil(making.last_snapshot)
             time.sleep(min(max(moment - time.time(), 0), 1))
             out.keep_as(moment)
+    if doubts := [each.doubts() for each in databases if each.doubtful]:
+        raise Failed(f"the dump of {utc(moment)} is kept, but it may not be whole. {' '.join(doubts)}")
     print(f"The dump of {utc(moment)} has the roles and {counted(len(databases), 'database')}: {amount(size)} in "
-          f"{span(time.monotonic() - begun)}.", *(each.doubts() for each in databases if each.doubtful))
+          f"{span(time.monotonic() - begun)}.")

@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any, BinaryIO, NamedTuple
 
 from ... import contract
+from ...common import files
 from ...common.text import amount
 from ..errors import Failed
 from ..settings import DATA
@@ -102,11 +103,7 @@ class Unfinished:
         self.flush()
         require_present(self.file)
         os.rename(self.file.name, file_of(time))
-        folder = os.open(FOLDER, os.O_RDONLY)
-        try:
-            os.fsync(folder)
-        finally:
-            os.close(folder)
+        files.sync(FOLDER)
 
 
 @contextlib.contextmanager

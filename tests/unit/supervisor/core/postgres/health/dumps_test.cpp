@@ -20,6 +20,7 @@ class NightlyDumps : public ::testing::Test {
     DumpPlan plan = {};
     std::uint64_t data = 5000 * kMb;
     std::string fault = {};
+    std::string flaw = {};
     int made = 0, copied = 0;  // attempts
   };
 
@@ -46,7 +47,7 @@ class NightlyDumps : public ::testing::Test {
     }
     if (!fits()) return "it does not fit";
     host.facts.shelf.whole[time] = bytes;
-    return "";
+    return host.flaw;
   }
 
   void run(Duration time) {
@@ -102,6 +103,16 @@ TEST_F(NightlyDumps, AnotherStandbyTriesAndFailuresBecomeRare) {
   run(hours(24));
   EXPECT_EQ(hosts[0].plan.report.trouble, "");
   EXPECT_EQ(hosts[1].plan.report.trouble, "could not copy the newest dump: a page is damaged");
+}
+
+TEST_F(NightlyDumps, OneThatMayLackRowsWarnsUntilTheNext) {
+  hosts[1].flaw = "a table may lack rows";
+  run(hours(14));
+  EXPECT_EQ(of(0).size(), 1U);
+  EXPECT_EQ(hosts[1].plan.report.trouble, "had trouble with the nightly dump: a table may lack rows");
+  hosts[1].flaw = "";
+  run(hours(2));
+  EXPECT_EQ(hosts[1].plan.report.trouble, "");
 }
 
 TEST_F(NightlyDumps, NewestStaysUntilTheNextIsWhole) {
