@@ -203,15 +203,17 @@ def test_standby_minds_the_primarys_disk_and_its_own_lag(make_cluster):
     cluster, primary = started(make_cluster, 2, disk="1500M")
     standby, = cluster.standbys()
     backup(standby, "now")
+    standby.exec("sed", "-i", "s/^CATCH_UP_SECONDS = .*/CATCH_UP_SECONDS = 2/", MAKING)
+    replay = standby.sql("SELECT pid FROM pg_stat_activity WHERE backend_type = 'startup'")
+    standby.exec("sh", "-c", f"kill -STOP {replay}")  # Patroni would undo pg_wal_replay_pause()
+    primary.sql("SET synchronous_commit = local; INSERT INTO t VALUES (1)", **APP)
+    assert "behind the primary" in refusal(standby, "now")
+    standby.exec("sh", "-c", f"kill -CONT {replay}")
+
     run("fallocate", "-l", shutil.disk_usage(primary.folder).free - (200 << 20), primary.folder / "filler")
     assert "the primary's data volume can spare" in refusal(standby, "extract", "--at", "latest", "--into", "x")
     (primary.folder / "filler").unlink()
     backup(standby, "extract", "--at", "latest", "--into", "x")
-
-    standby.exec("sed", "-i", "s/^CATCH_UP_SECONDS = .*/CATCH_UP_SECONDS = 2/", MAKING)
-    standby.sql("SELECT pg_wal_replay_pause()")
-    primary.sql("INSERT INTO t VALUES (1)", **APP)
-    assert "behind the primary" in refusal(standby, "now")
 
 
 def test_all_comes_back_as_it_was(make_cluster):
