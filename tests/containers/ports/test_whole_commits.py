@@ -108,7 +108,7 @@ def test_statement_after_a_read_waits_for_no_later_commit(shared, door):
     def round_trips():
         reads_locally(reader)
         began = time.monotonic()
-        reader.sql("SHOW fluxpg.server")
+        assert reader.sql(f"SELECT {SERVER} FROM pg_current_wal_lsn()") == "primary"
         return (time.monotonic() - began) / 0.1
 
     reader, done = door.connect(), threading.Event()
