@@ -26,7 +26,6 @@ HARNESS = pathlib.Path(os.environ.get("FLUXPG_BUILD", HERE.parents[1] / "build")
 GOALS = {"new-primary": 5, "long-reader": 5, "postgres-killed": 4, "all-restart": 6, "killed": 2, "serializable": 5,
          "local-reads": 3, "two-of-five": 5, "bad-links": 8, "flux": 5}
 WITH_EXPIRY = ("killed", "flux")
-NOT_IN_RELEASE = ("local-reads",)
 INTERRUPTED = 130
 
 
@@ -101,9 +100,8 @@ def main():
                  for row in GOALS if row in options.rows}
     code, results = play(scenarios, options)
     released = {}
-    in_release = {row: text for row, text in scenarios.items() if row not in NOT_IN_RELEASE}
-    if options.beside_release and in_release and code != INTERRUPTED:
-        code_of_release, released = play(in_release, options, LAST_RELEASE)
+    if options.beside_release and code != INTERRUPTED:
+        code_of_release, released = play(scenarios, options, LAST_RELEASE)
         code = code or code_of_release
     table = ["| No writes for | Rounds | Median | Longest | Goal | Through 5433 | `FAILOVER=expiry` | Last release "
              "| Parts of the median round |", "|---" * 9 + "|"]
