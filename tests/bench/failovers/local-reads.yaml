@@ -5,7 +5,8 @@ settled: 2s
 lasts: 150s
 let: {old: primary}
 faults:
-  - {name: hit, at: 0s, fault: container-killed, on: old}
+  # The harness needs some time without a fault, in which it checks that the reads are local.
+  - {name: hit, at: 10s, fault: container-killed, on: old}
 expect:
   - {after: hit, within: 100s, that: [{works: primary}, {not: {primary: old}}]}
 never:
