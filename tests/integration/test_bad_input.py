@@ -18,6 +18,10 @@ def says(node, *texts):
     return all(text in problems for text in texts)
 
 
+def etcd_found_no_space(node):
+    return "no space left on device" in node.log("etcd")
+
+
 def etcd_ran(node):
     return os.path.exists(f"{node.home}/log/etcd.log") and node.log("etcd") != ""
 
@@ -151,7 +155,10 @@ def daemon_waits_for_full_or_read_only_disk():
             wait_until("it says that the disk is full", lambda: says(victim, "No space left on device"), 20)
             print(victim.ctl("status").stdout)
             time.sleep(15)
-            check(victim.etcdctl("get", "x").returncode == 0, "etcd does not serve any more")
+            # The daemon leaves etcd alone. But etcd exits when its file must grow, which any write of the cluster can cause.
+            check(victim.etcdctl("get", "x", check=False).returncode == 0 or etcd_found_no_space(victim), "etcd was stopped")
+            witness.etcdctl("put", "large", "x" * 100_000)
+            wait_until("etcd exits", lambda: etcd_found_no_space(victim) and not victim.pid_of("etcd"), 20)
             os.remove(f"{volume}/filler")
             c.wait_healthy(3, 40)
             victim.kill()
