@@ -1,9 +1,12 @@
 #!/usr/bin/env python3
-"""Shows which lines of the pure modules the simulator's default run executes, and a tenth as many seeds with NODES and with clients.
+"""Shows which lines of the pure modules the simulator executes.
 
 usage: coverage.py [--at-least PERCENT] [--missed] [-- OPTIONS OF fluxpg-sim run]
 
-Builds fluxpg-sim with instrumentation in build/coverage. Exits with 1 if the total is below PERCENT.
+Without options it plays the default run, a tenth as many seeds with NODES and with clients, and the major upgrades of
+upgrade_test, because no random run asks for one.
+
+Builds both programs with instrumentation in build/coverage. Exits with 1 if the total is below PERCENT.
 The parsers of the Flux API are tested in tests/unit/discovery.
 """
 import argparse
@@ -33,9 +36,9 @@ def must(command, **more):
 
 
 def build():
-    must(["cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja", "-DFLUXPG_TESTS=OFF", "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_CXX_COMPILER=g++",
+    must(["cmake", "-S", ROOT, "-B", BUILD, "-G", "Ninja", "-DFLUXPG_TESTS=ON", "-DCMAKE_BUILD_TYPE=None", "-DCMAKE_CXX_COMPILER=g++",
           "-DCMAKE_CXX_FLAGS=-O1 --coverage -fprofile-update=atomic -DNDEBUG"])
-    must(["cmake", "--build", BUILD, "--target", "fluxpg-sim"])
+    must(["cmake", "--build", BUILD, "--target", "fluxpg-sim", "upgrade_test"])
     for old in BUILD.rglob("*.gcda"):
         old.unlink()
     return BUILD / "bin" / "fluxpg-sim"
@@ -75,6 +78,8 @@ def main():
     program = build()
     for options in [wanted.options] if wanted.options else [[], WITH_OWN_LIST, WITH_CLIENTS]:
         print(must([program, "run", *options]).splitlines()[-1])
+    if not wanted.options:
+        print(must([program.with_name("upgrade_test")]).splitlines()[-1])
     found = counts()
     modules = {module: [0, 0] for module in MODULES}
     for path, lines in sorted(found.items()):
