@@ -13,7 +13,7 @@ fluxpg_script_test(Sim.ExcusesAreCountedAndDocumented sim 60 ${CMAKE_CURRENT_SOU
 # Builds fluxpg-sim four more times, which can take more than 40 minutes on two slow cores.
 fluxpg_script_test(Sim.SameHashWithOtherCompilers fuzz 7200 ${CMAKE_CURRENT_SOURCE_DIR}/same_hash.py)
 add_dependencies(tests-fuzz fluxpg-sim)  # the reference of that comparison
-fluxpg_script_test(Sim.RunsReachMostLines fuzz 7200 ${CMAKE_CURRENT_SOURCE_DIR}/coverage.py)
+fluxpg_script_test(Sim.RunsReachMostLines fuzz 2400 ${CMAKE_CURRENT_SOURCE_DIR}/coverage.py)
 # Takes minutes on two idle cores. tests/run runs it as part of the tier sim.
 fluxpg_script_test(Sim.FirstSeedsHaveNoViolation seeds 5000 ${CMAKE_CURRENT_SOURCE_DIR}/many_seeds.py)
 # For the quick tests.
