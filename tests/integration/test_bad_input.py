@@ -150,14 +150,16 @@ def daemon_waits_for_full_or_read_only_disk():
             c.start()
             c.wait_healthy(3)
             members = set(witness.members())
+            # etcd exits if its file cannot grow. This leaves room for the cluster's own writes.
+            run("fallocate", "--keep-size", "--length=1M", f"{volume}/data/member/snap/db")
             run("dd", "if=/dev/zero", f"of={volume}/filler", "bs=1M", check=False)
             victim.signal(signal.SIGKILL, ("fluxpgd",))
             wait_until("it says that the disk is full", lambda: says(victim, "No space left on device"), 20)
             print(victim.ctl("status").stdout)
             time.sleep(15)
-            # The daemon leaves etcd alone. But etcd exits when its file must grow, which any write of the cluster can cause.
-            check(victim.etcdctl("get", "x", check=False).returncode == 0 or etcd_found_no_space(victim), "etcd was stopped")
-            witness.etcdctl("put", "large", "x" * 100_000)
+            check(victim.etcdctl("get", "x").returncode == 0, "etcd does not serve any more")
+            for number in range(15):  # more than that room
+                witness.etcdctl("put", f"large-{number}", "x" * 100_000, check=False)  # fails if the leader exits
             wait_until("etcd exits", lambda: etcd_found_no_space(victim) and not victim.pid_of("etcd"), 20)
             os.remove(f"{volume}/filler")
             c.wait_healthy(3, 40)
