@@ -174,6 +174,7 @@ int run(const Wanted& wanted) {
 }
 
 int replay(const Wanted& wanted) {
+  name_seed_at_crash(wanted.seed);
   Tell trace;
   if (wanted.trace) trace = [](const std::string& line) { std::cout << line << "\n"; };
   std::cout << "seed " << wanted.seed << ", " << describe(wanted) << (wanted.policy.empty() ? "" : ", policy " + wanted.policy) << "\n";

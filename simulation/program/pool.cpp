@@ -2,8 +2,11 @@
 
 #include <unistd.h>
 
+#include <array>
 #include <chrono>
 #include <csignal>
+#include <cstdio>
+#include <cstring>
 #include <iostream>
 
 namespace fluxpg::simulation {
@@ -16,6 +19,14 @@ constexpr double kSilent = 3;
 constexpr double kOnTerminal = 0.5;
 constexpr double kElsewhere = 10;
 
+// It is worded in advance, because a signal handler may not format anything.
+thread_local std::array<char, 80> crash_message{};
+
+void report_crash(int signal) {
+  [[maybe_unused]] const auto written = write(STDERR_FILENO, crash_message.data(), std::strlen(crash_message.data()));
+  std::raise(signal);  // the handler was reset, so this ends the program
+}
+
 }  // namespace
 
 std::atomic<bool> interrupted{false};
@@ -25,6 +36,14 @@ void catch_interrupt() {
   action.sa_handler = [](int) { interrupted = true; };
   action.sa_flags = static_cast<int>(SA_RESETHAND);
   sigaction(SIGINT, &action, nullptr);
+}
+
+void name_seed_at_crash(std::uint64_t seed) {
+  std::snprintf(crash_message.data(), crash_message.size(), "fluxpg-sim: crashed in seed %s\n", std::to_string(seed).c_str());
+  struct sigaction action = {};
+  action.sa_handler = report_crash;
+  action.sa_flags = static_cast<int>(SA_RESETHAND);
+  for (const int signal : {SIGSEGV, SIGABRT, SIGBUS, SIGFPE, SIGILL}) sigaction(signal, &action, nullptr);
 }
 
 Progress::Progress(std::uint64_t all) : all_(all), began_(wall_seconds()), told_(began_ + kSilent), terminal_(isatty(STDERR_FILENO) == 1) {}

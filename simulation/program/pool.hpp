@@ -16,6 +16,9 @@ namespace fluxpg::simulation {
 extern std::atomic<bool> interrupted;
 void catch_interrupt();
 
+// If this thread crashes from now on, the program names this seed on stderr before it ends.
+void name_seed_at_crash(std::uint64_t seed);
+
 // Prints the progress to stderr after the first three seconds: on a terminal one line that updates
 // itself, otherwise a line every ten seconds.
 class Progress {
@@ -52,6 +55,7 @@ void for_seeds(std::uint64_t first, std::uint64_t last, unsigned jobs, std::func
   for (unsigned i = 0; i < jobs; ++i) {
     std::thread([shared, last] {
       for (std::uint64_t seed = shared->next++; seed <= last && !interrupted; seed = shared->next++) {
+        name_seed_at_crash(seed);
         Result result = shared->work(seed);
         const std::lock_guard lock(shared->mutex);
         shared->results.emplace(seed, std::move(result));
