@@ -9,6 +9,8 @@
 #include <variant>
 #include <vector>
 
+#include "base/time.hpp"
+
 namespace fluxpg::discovery {
 
 // One instance of the app as the Flux API lists it. The port is the host's Flux API port, not a
@@ -16,6 +18,7 @@ namespace fluxpg::discovery {
 struct Row {
   std::string address;  // IPv4
   std::uint16_t api_port = 16127;
+  std::optional<WallPoint> running_since = {};  // by its host's clock. It begins anew when the row was lost
   auto operator<=>(const Row&) const = default;
 };
 // Reads "1.2.3.4" (port 16127) or "1.2.3.4:PORT". Refuses addresses that no host can have (0.x,

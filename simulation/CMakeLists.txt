@@ -1,4 +1,4 @@
-foreach(room flux-api etcd-model policy scenario sim faults report program)
+foreach(room flux-api etcd-model policy scenario sim faults life report program)
   if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt)
     add_subdirectory(${room})
   endif()

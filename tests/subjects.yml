@@ -465,6 +465,7 @@ simulator:
   code:
     - simulation/etcd-model
     - simulation/faults
+    - simulation/life
     - simulation/policy
     - simulation/program
     - simulation/sim

@@ -107,6 +107,33 @@ void overwrite_remover_key(Sim& sim, const ResolvedFault& deed) {
   if (deed.lasts) sim.at(*deed.lasts, [&sim, key] { ask_leader(sim, etcd::Txn{{}, {etcd::Delete{key}}}); });
 }
 
+void close_ports(Sim& sim, std::size_t host, const ResolvedFault& deed, const std::vector<Service>& services) {
+  for (const Service service : services) {
+    sim.network().close(host, service);
+    if (deed.lasts) sim.at(*deed.lasts, [&sim, host, service] { sim.network().open(host, service); });
+  }
+}
+
+void install_app(Sim& sim, std::size_t host, const ResolvedFault&) {
+  sim.flux().set_running_since(sim.host(host).address, sim.clocks(host).wall);
+  sim.start(host);
+}
+
+void kill_app(Sim& sim, std::size_t host) {
+  sim.uninstall(host);
+  sim.flux().unlist(sim.host(host).address);
+}
+
+void remove_app(Sim& sim, std::size_t host, const ResolvedFault&) {
+  sim.input(host, supervisor::StopRequested{});
+  sim.at(seconds(2), [&sim, host] { kill_app(sim, host); });
+}
+
+void start_twin(Sim& sim, std::size_t host, const ResolvedFault& deed) {
+  sim.start_twin(host, deed.to.front());
+  if (deed.lasts) sim.at(*deed.lasts, [&sim, host] { sim.uninstall(host); });
+}
+
 using OnHost = void (*)(Sim&, std::size_t, const ResolvedFault&);
 using OnAll = void (*)(Sim&, const ResolvedFault&);
 using What = supervisor::OperatorCommand::What;
@@ -114,6 +141,14 @@ using What = supervisor::OperatorCommand::What;
 const std::map<std::string, OnHost> kOnHosts = {
     {"node-starts", [](Sim& s, std::size_t h, const ResolvedFault&) { s.start(h); }},
     {"node-starts-unlisted", [](Sim& s, std::size_t h, const ResolvedFault&) { s.start_unlisted(h); }},
+    {"app-installed", install_app},
+    {"app-removed", remove_app},
+    {"app-killed", [](Sim& s, std::size_t h, const ResolvedFault&) { kill_app(s, h); }},
+    {"router-stops", [](Sim& s, std::size_t h, const ResolvedFault& d) { close_ports(s, h, d, {kServices.begin(), kServices.end()}); }},
+    {"postgres-port-closed", [](Sim& s, std::size_t h, const ResolvedFault& d) { close_ports(s, h, d, {Service::kPostgres}); }},
+    {"twin-starts", start_twin},
+    {"switchover-asked",
+     [](Sim& s, std::size_t h, const ResolvedFault&) { s.input(h, supervisor::WorkOrdered{supervisor::Work::kSwitchover, s.host(h).name}); }},
     {"host-vanishes", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.vanish(h), start_again(s, h, d); }},
     {"container-killed", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.stop_container(h), start_again(s, h, d); }},
     {"container-recreated", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.stop_container(h), start_again(s, h, d); }},
@@ -225,6 +260,11 @@ const std::map<std::string, OnAll> kOnAll = {
     {"long-transaction",
      [](Sim& s, const ResolvedFault& d) {
        if (s.replication() != nullptr) s.replication()->hold_transaction(lasts(d));
+     }},
+    {"instances-set", [](Sim& s, const ResolvedFault& d) { s.set_instances(static_cast<std::uint32_t>(std::stoul(d.with))); }},
+    {"leader-key-deleted",
+     [](Sim& s, const ResolvedFault&) {
+       ask_leader(s, etcd::Txn{{}, {etcd::Delete{record::patroni_prefix(kApp) + "leader"}}});
      }},
     {"patroni-paused", pause_patroni},
     {"remover-key-overwritten", overwrite_remover_key},

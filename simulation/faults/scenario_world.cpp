@@ -4,6 +4,7 @@
 
 #include "simulation/faults/scenario_faults.hpp"
 #include "simulation/scenario/events.hpp"
+#include "simulation/sim/patroni_keys.hpp"
 #include "simulation/sim/replication.hpp"
 
 namespace fluxpg::simulation {
@@ -87,6 +88,10 @@ void ScenarioWorld::observe() {
 
 bool ScenarioWorld::evicted(Node node) const {
   return was_voter_[node] && sim_.cluster() != nullptr && sim_.cluster()->find(*was_voter_[node]) == nullptr;
+}
+
+bool ScenarioWorld::confirms(Node node) const {
+  return sim_.cluster() != nullptr && PatroniStore(sim_).read().sync.standbys.contains(node);
 }
 
 std::optional<scenario::Node> ScenarioWorld::leader() const {

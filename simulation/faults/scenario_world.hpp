@@ -37,6 +37,8 @@ class ScenarioWorld : public scenario::World {
   bool keeps_its_database(Node node) const override { return sim_.host(node).system_id == databases_.at(node); }
   std::optional<Node> postgres_leader() const override { return sim_.postgres_leader(); }
   bool runs_postgres(Node node) const override { return sim_.host(node).patroni; }
+  bool confirms(Node node) const override;
+  bool forgotten(Node node) const override { return sim_.has_forgotten(node); }
   std::optional<Node> primary() const override { return primary_; }
   std::optional<Node> remover() const override { return remover_; }
   std::optional<Node> leader() const override;

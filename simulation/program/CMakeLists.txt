@@ -1,6 +1,6 @@
-set(sources main.cpp commands.cpp compare.cpp conditions.cpp poisson.cpp pool.cpp recorder.cpp report.cpp seeds.cpp)
+set(sources main.cpp commands.cpp compare.cpp conditions.cpp lives.cpp poisson.cpp pool.cpp recorder.cpp report.cpp seeds.cpp)
 if(NOT FLUXPG_SANITIZE)
   list(APPEND sources memory.cpp)
 endif()
 fluxpg_program(fluxpg-sim ${sources})
-target_link_libraries(fluxpg-sim PRIVATE fluxpg_faults fluxpg_chart nlohmann_json::nlohmann_json CLI11::CLI11 Threads::Threads)
+target_link_libraries(fluxpg-sim PRIVATE fluxpg_faults fluxpg_life fluxpg_chart nlohmann_json::nlohmann_json CLI11::CLI11 Threads::Threads)

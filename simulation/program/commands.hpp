@@ -10,6 +10,7 @@ bool read_scenario(Wanted& wanted);
 int run(const Wanted& wanted);      // many seeds
 int compare(const Wanted& wanted);  // many seeds, each under every policy
 int replay(const Wanted& wanted);   // one seed
+int lives(const Wanted& wanted);    // many lives of an app on Flux
 int list_faults(const Wanted& wanted);
 int list_invariants(const Wanted& wanted);
 int list_excuses(const Wanted& wanted);

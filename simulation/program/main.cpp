@@ -20,6 +20,7 @@ The same seed always gives exactly the same run, on every machine.
   fluxpg-sim run --faults deaf,one-way-cut     only these kinds of fault (see list-faults)
   fluxpg-sim replay --seed 17 --trace          one seed, with one line per event
   fluxpg-sim replay --seed 17 --report r.html  one seed as a timeline for a browser
+  fluxpg-sim lives                             100 lives of an app on Flux, without an operator
   fluxpg-sim compare --seeds 1-500             compare fluxpg with other policies (see list-policies)
 
 Exit codes:
@@ -63,6 +64,20 @@ void add_replay_options(CLI::App& command, Wanted& wanted) {
   command.add_option("--seed", wanted.seed, "The seed")->required();
   command.add_option("--report", wanted.report_file, "Write an HTML page with a timeline of the run to this file");
   command.add_flag("--trace", wanted.trace, "Print one line per event");
+}
+
+CLI::App* add_lives(CLI::App& app, Wanted& wanted) {
+  CLI::App* command =
+      app.add_subcommand("lives", "Play lives of an app on Flux without an operator; exit 1 if fluxpg is to blame for an end");
+  command->add_option("--seeds", wanted.seeds, "Seeds such as 1-20, or one number; default: 1-100");
+  command->add_option("--events", wanted.life.events, "Events in each life")->check(CLI::Range(1, 1000))->capture_default_str();
+  command->add_option("--instances", wanted.life.instances, "Instances; 0: from 1 to 7, and the number changes")->check(CLI::Range(0, 100));
+  command->add_flag("--lies", wanted.life.backends_lie, "Two of the API's ten backends hide rows, and tell wrong ages and instances");
+  command->add_option("--mutant", wanted.mutant, "Disable this safety rule of the daemon (see list-mutants)");
+  command->add_option("--jobs", wanted.jobs, "Lives to play at the same time; 0: one per core")->check(CLI::Range(0, 1000));
+  CLI::Option* json = command->add_flag("--json", wanted.as_json, "Print JSON");
+  command->add_flag("--trace", wanted.trace, "Print one line per event")->excludes(json);
+  return command;
 }
 
 int list_scenarios(const Wanted& wanted) {
@@ -132,6 +147,7 @@ int main(int argc, char** argv) {
   run_command->add_option("--policy", wanted.policy, "Policy that removes dead members (see list-policies)");
   compare_command->add_option("--policy", wanted.policy, "Only this policy (see list-policies)");
   add_replay_options(*replay_command, wanted);
+  const CLI::App* lives_command = add_lives(app, wanted);
   const auto lists = add_lists(app, wanted);
   try {
     app.parse(argc, argv);
@@ -149,6 +165,7 @@ int main(int argc, char** argv) {
     return 64;
   }
   if (const auto guard = find_mutant(wanted.mutant)) fluxpg::disabled_guard = *guard;
+  if (lives_command->parsed()) return lives(wanted);
   if (!read_scenario(wanted)) return 64;
   if (replay_command->parsed()) return replay(wanted);
   return compares ? compare(wanted) : run(wanted);

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "simulation/faults/chaos.hpp"
+#include "simulation/life/life.hpp"
 #include "simulation/report/timeline.hpp"
 #include "simulation/scenario/scenario.hpp"
 #include "simulation/sim/simulation.hpp"
@@ -32,6 +33,7 @@ struct Wanted {
   std::string policy;               // empty: fluxpg's own, or all for 'compare'
   unsigned jobs = 0;                // 0: one per core
   bool as_json = false;
+  LifePlan life;
   bool trace = false;
   std::string report_file;  // HTML page about the run; empty: none
   std::string name;         // entry of a list to show; empty: all

@@ -103,6 +103,8 @@ std::vector<Observation> all() {
       of_node("keeps_its_data", "still has the etcd data from the start", &World::keeps_its_data),
       of_node("keeps_its_database", "still has the database from the start", &World::keeps_its_database),
       of_node("runs_postgres", "Patroni runs", &World::runs_postgres),
+      of_node("confirms", "is a synchronous standby", &World::confirms),
+      of_node("forgotten", "no member, key, replication slot or host name is left of it", &World::forgotten),
       is_the("postgres_leader", "its PostgreSQL was the first primary of this etcd cluster", &World::postgres_leader),
       is_the("primary", "its PostgreSQL accepts writes", &World::primary),
       is_the("remover", "holds the remover key", &World::remover),

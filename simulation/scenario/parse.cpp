@@ -342,6 +342,8 @@ class Reader {
     if (word.with) fault.with = text(table.must("with"));
     if (word.on_nodes) fault.on = nodes(table.must("on"));
     if (table["to"]) fault.to = nodes(table["to"]);
+    if (fault.name == "instances-set") fault.with = std::to_string(number(table["with"], 1, 100));
+    if (fault.name == "twin-starts" && fault.to.size() != 1) bad(at, "'twin-starts' needs one node in 'to'");
     if (table["for"]) fault.lasts = duration(table["for"]);
     if (table["backend"]) fault.backend = number(table["backend"], 0, out_.backends - 1);
   }

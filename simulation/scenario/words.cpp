@@ -54,6 +54,7 @@ const std::set<Need> kProcess{Need::kProcessControl};
 const std::set<Need> kFilter{Need::kPacketFilter};
 const std::set<Need> kRelay{Need::kPacketRelay};
 const std::set<Need> kMock{Need::kFluxMock};
+const std::set<Need> kOnFlux{Need::kProcessControl, Need::kDisk, Need::kFluxMock};
 const std::set<Need> kVirtual{Need::kVirtualTime};
 const std::set<Need> kReal{Need::kContainers};
 const std::set<Need> kRealDisk{Need::kContainers, Need::kOwnDisk};
@@ -111,6 +112,19 @@ const std::vector<FaultWord> kWords = {
     at_once("app-redeployed", "the hosts replace their containers 500 ms apart, and keep the volumes", kReal),
     at_once("app-updated", "the hosts replace their containers at the same time, and restart them right away", kReal),
     of_nodes("app-wiped", "the hosts stop their containers and delete the volumes; then they start empty ones", kReal),
+    at_once("app-installed", "Flux installs the app on a spare host: it starts empty, and has the newest row", kOnFlux),
+    at_once("app-removed", "the host stops the container, and deletes its volumes and its row for good", kOnFlux),
+    at_once("app-killed", "the host kills the container, and deletes its volumes and its row for good", kOnFlux),
+    with_text({"instances-set", "the app's specification has the number of instances in `with`", kMock, false, false, false}),
+    of_nodes("router-stops", "the node can call out, but nobody reaches its five ports", kFilter),
+    of_nodes("postgres-port-closed", "the node can call out, but nobody reaches its PostgreSQL", kFilter),
+    {"twin-starts",
+     "the spare runs behind the address of the node in `to`, and gets no connection; then it is deleted",
+     {Need::kProcessControl, Need::kFluxHosts},
+     true,
+     true},
+    {"leader-key-deleted", "Patroni's leader key is deleted in etcd", {Need::kEtcdClient}, false, false, false},
+    at_once("switchover-asked", "an operator asks for a switchover to the node, which may be refused", {Need::kStatusSocket}),
     of_nodes("router-rewrites", "all connections from outside seem to come from a private address", {Need::kContainers, Need::kFluxHosts}),
     of_nodes("pgbench", "two clients of pgbench write through port 5433 of each of these nodes", kReal),
     with_text(of_nodes("query", "a session sends the SQL in `with` to the node's PostgreSQL; then it closes", kReal)),

@@ -52,6 +52,8 @@ class World {
   virtual bool keeps_its_data(Node node) const = 0;      // it still has the etcd data from the start
   virtual bool keeps_its_database(Node node) const = 0;  // it still has the database from the start
   virtual bool runs_postgres(Node node) const = 0;
+  virtual bool confirms(Node node) const = 0;   // Patroni's /sync names it as a standby
+  virtual bool forgotten(Node node) const = 0;  // neither etcd nor a running node has anything of it
   // The first primary of this etcd cluster.
   virtual std::optional<Node> postgres_leader() const = 0;
   virtual std::optional<Node> primary() const = 0;  // accepts writes

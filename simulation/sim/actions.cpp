@@ -24,13 +24,14 @@ bool decides_upgrade(const etcd::Call& call) {
 
 std::size_t Simulation::host_at(const std::string& address) const {
   for (std::size_t i = 0; i < hosts_.size(); ++i) {
-    if (hosts_[i].address == address) return i;
+    if (hosts_[i].address == address && !hosts_[i].is_twin) return i;
   }
   return hosts_.size();
 }
 
 std::size_t Simulation::host_called(const std::string& name) const {
-  return static_cast<std::size_t>(std::ranges::find(hosts_, name, &Host::name) - hosts_.begin());
+  const auto is_called = [&name](const Host& host) { return host.name == name && !host.is_twin; };
+  return static_cast<std::size_t>(std::ranges::find_if(hosts_, is_called) - hosts_.begin());
 }
 
 void Simulation::perform(std::size_t index, supervisor::Actions actions) {
@@ -77,7 +78,8 @@ void Simulation::perform(std::size_t index, supervisor::Send& action) {
   if (const auto* vote = std::get_if<verdict::Vote>(&action.message)) states_.voted(*vote);
   if (const auto* endpoint = std::get_if<Endpoint>(&action.to)) {
     const std::size_t to = host_at(endpoint->address);
-    if (to < hosts_.size() && to != index) send(index, to, 0, *endpoint, std::move(action.message));
+    const bool is_open = to < hosts_.size() && to != index && !network_.is_closed(to, Service::kGossip);
+    if (is_open) send(index, to, 0, *endpoint, std::move(action.message));
     return;
   }
   const std::uint64_t route = std::get<gossip::Route>(action.to).value;

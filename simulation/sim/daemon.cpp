@@ -7,7 +7,8 @@ namespace fluxpg::simulation {
 namespace {
 constexpr std::size_t kInboxBound = 2000;
 constexpr Duration kLateTimer = milliseconds(100);  // a timer that ended while the process was stopped runs so soon after it continues
-constexpr std::uint64_t kTicksASecond = 500;        // more than this is a busy loop
+constexpr Duration kPortsAreTriedEvery = seconds(5);
+constexpr std::uint64_t kTicksASecond = 500;  // more than this is a busy loop
 }  // namespace
 
 supervisor::AgentConfig Simulation::config(std::size_t index) const {
@@ -38,6 +39,7 @@ void Simulation::boot_daemon(std::size_t index) {
   const std::uint64_t life = ++host.life;
   queue_.in(random_.below(milliseconds(50)), [this, index, life] { feed(index, life, supervisor::Tick{}); });
   queue_.in(random_.below(seconds(1)), [this, index, life] { see_processes(index, life); });
+  queue_.in(kPortsAreTriedEvery, [this, index, life] { try_ports(index, life); });
   has_own_list() ? open_lookup(index, life) : plan_poll(index, life);
 }
 
@@ -124,6 +126,29 @@ void Simulation::see_processes(std::size_t index, std::uint64_t life) {
   queue_.in(stopped ? kLateTimer : seconds(1), [this, index, life] { see_processes(index, life); });
 }
 
+// Like the daemon's service: a voter reports the live nodes whose ports have failed twice in a row.
+void Simulation::try_ports(std::size_t index, std::uint64_t life) {
+  if (!lives(index, life)) return;
+  queue_.in(kPortsAreTriedEvery, [this, index, life] { try_ports(index, life); });
+  Daemon& daemon = *hosts_[index].daemon;
+  const supervisor::PortsSeen before = std::exchange(daemon.failed_ports, {});
+  supervisor::PortsSeen seen;
+  for (std::size_t other = 0; other < hosts_.size() && is_voter(index); ++other) {
+    if (other == index || !hosts_[other].daemon || hosts_[other].is_twin || !network_.passes(other, index, Service::kGossip)) continue;
+    const NodeId& node = hosts_[other].signing->id();
+    const auto fails = [&](Service service) { return !network_.connects(index, other, service); };
+    if (fails(Service::kGossip) || fails(Service::kPatroni) || fails(Service::kPostgres)) {
+      daemon.failed_ports.closed.insert(node);
+      if (before.closed.contains(node)) seen.closed.insert(node);
+    }
+    if (is_member(other) && (fails(Service::kEtcd) || !etcd_.running(other))) {
+      daemon.failed_ports.etcd_closed.insert(node);
+      if (before.etcd_closed.contains(node)) seen.etcd_closed.insert(node);
+    }
+  }
+  if (std::exchange(daemon.closed_ports, seen) != seen) feed(index, life, seen);
+}
+
 void Simulation::plan_poll(std::size_t index, std::uint64_t life) {
   if (hosts_[index].daemon->policy) {  // every 60 seconds, like the shell updater, and at the start
     const bool first = !std::exchange(hosts_[index].daemon->policy_polled, true);
@@ -155,7 +180,8 @@ void Simulation::poll(std::size_t index, std::uint64_t life) {
     if (!hosts_[index].daemon->policy) hosts_[index].daemon->poll.answered(answer);
     plan_poll(index, life);
     feed(index, life, supervisor::ListingAnswered{answer});
-    if (const auto instances = flux_.instances(options_.instances)) feed(index, life, supervisor::InstancesKnown{*instances});
+    const std::string backend = std::visit([](const auto& each) { return each.backend; }, answer);
+    if (const auto instances = flux_.instances(options_.instances, backend)) feed(index, life, supervisor::InstancesKnown{*instances});
   });
 }
 

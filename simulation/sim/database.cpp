@@ -17,6 +17,7 @@ auto place(const Host& host) { return std::tuple(host.timeline, host.lsn); }
 }  // namespace
 
 void Simulation::perform(std::size_t index, const supervisor::RunPatroni& action) {
+  if (hosts_[index].is_twin) return violate("one-patroni-per-name", "a second node starts Patroni as " + hosts_[index].name);
   const std::string& on_disk = hosts_[index].system_id;
   if (!action.system_id_expected.empty() && !on_disk.empty() && on_disk != action.system_id_expected) {
     return trace(index, "does not start Patroni: its data belongs to another database");
@@ -35,7 +36,8 @@ void Simulation::perform(std::size_t index, const supervisor::StopPatroni&) {
 }
 
 void Simulation::perform(std::size_t index, const supervisor::WriteHosts& action) {
-  if (replication_) replication_->write_hosts(index, action.hosts);
+  hosts_[index].hosts_file = action.hosts;
+  if (replication_) replication_->write_hosts(index, action);
 }
 
 void Simulation::open_database(std::size_t index, std::uint64_t run) {

@@ -76,8 +76,11 @@ discovery::Answer Flux::as_text(Lie lie, const std::string& backend, const std::
   return discovery::parse_locations(app_, backend, status, body, {});
 }
 
-std::optional<std::uint32_t> Flux::instances(std::uint32_t really) const {
+std::optional<std::uint32_t> Flux::instances(std::uint32_t really, const std::string& backend) const {
   if (fault_) return std::nullopt;
+  for (std::size_t i = 0; i < backends_.size(); ++i) {
+    if (backends_[i].wrong_instances && backend == "server" + std::to_string(i)) return backends_[i].wrong_instances;
+  }
   if (!lie_) return really;
   const bool answers = *lie_ == Lie::kDuplicates || *lie_ == Lie::kForeignRow || *lie_ == Lie::kBadRow || *lie_ == Lie::kTooMany;
   const std::string good = R"({"status":"success","data":{"name":")" + app_ + R"(","instances":)" + std::to_string(really) + "}}";

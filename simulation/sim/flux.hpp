@@ -37,13 +37,23 @@ class Flux {
   }
   void unlist(const std::string& address) {
     for (std::size_t i = 0; i < backends_.size(); ++i) unlist_on(i, address);
+    running_since_.erase(address);
   }
   void list_on(std::size_t backend, const std::string& address) {
+    // Unless it is told otherwise, a row is old, but younger than all before it.
+    running_since_.try_emplace(address, WallPoint(seconds(++listings_)));
     if (!backends_.at(backend).stale) backends_[backend].rows.insert(address);
   }
   void unlist_on(std::size_t backend, const std::string& address) {
     if (!backends_.at(backend).stale) backends_[backend].rows.erase(address);
   }
+  void set_running_since(const std::string& address, WallPoint since) { running_since_[address] = since; }
+  // This backend tells another number of instances, and takes the oldest rows for the newest. nullopt: it tells the truth again.
+  void mislead_on(std::size_t backend, std::optional<std::uint32_t> instances) {
+    backends_.at(backend).wrong_instances = instances;
+    most_claimed_ = std::max(most_claimed_, instances.value_or(0));
+  }
+  std::uint32_t most_instances_claimed() const { return most_claimed_; }
   // This backend never lists the address.
   void hide_on(std::size_t backend, const std::string& address) { backends_.at(backend).hidden.insert(address); }
   void unhide_on(std::size_t backend, const std::string& address) { backends_.at(backend).hidden.erase(address); }
@@ -81,7 +91,7 @@ class Flux {
     if (fault) return discovery::Bad{name, *fault, "injected"};
     std::vector<discovery::Row> rows;
     for (const std::string& address : backend.rows) {
-      if (backend.hidden.count(address) == 0) rows.push_back({address, 16127});
+      if (backend.hidden.count(address) == 0) rows.push_back({address, 16127, running_since(address, backend)});
     }
     while (truncate_ && rows.size() > *truncate_) rows.erase(rows.begin() + static_cast<std::ptrdiff_t>(random.below(rows.size())));
     if (lie_) {  // keep the result, so that a thousand equal rows are parsed only once
@@ -93,7 +103,7 @@ class Flux {
     return discovery::Good{name, std::move(rows)};
   }
   // The number of instances in the specification; nullopt: no answer.
-  std::optional<std::uint32_t> instances(std::uint32_t really) const;
+  std::optional<std::uint32_t> instances(std::uint32_t really, const std::string& backend) const;
 
  private:
   struct Backend {
@@ -101,11 +111,21 @@ class Flux {
     std::set<std::string> hidden;
     bool stale = false;
     std::optional<discovery::Fault> fault;
+    std::optional<std::uint32_t> wrong_instances;
   };
+  // A misleading backend mirrors the dates at the start of the simulation.
+  WallPoint running_since(const std::string& address, const Backend& backend) const {
+    const auto known = running_since_.find(address);
+    const Duration since = known == running_since_.end() ? Duration{} : known->second.time_since_epoch();
+    return WallPoint(backend.wrong_instances ? seconds(3'600'000'000) - since : since);
+  }
   discovery::Answer as_text(Lie lie, const std::string& backend, const std::vector<discovery::Row>& rows) const;
 
   std::string app_;
   std::vector<Backend> backends_;
+  std::map<std::string, WallPoint> running_since_;
+  std::int64_t listings_ = 0;
+  std::uint32_t most_claimed_ = 0;
   std::optional<discovery::Fault> fault_;
   std::optional<Lie> lie_;
   mutable std::map<std::pair<std::string, std::vector<discovery::Row>>, discovery::Answer> told_;

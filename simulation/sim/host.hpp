@@ -34,6 +34,8 @@ struct Daemon {
   bool has_run = false;  // false while its machine has been stopped ever since its start
   std::optional<supervisor::Work> announced;
   supervisor::UpgradeReport upgrade;
+  supervisor::PortsSeen failed_ports;  // at the last try
+  supervisor::PortsSeen closed_ports;  // as the agent was told
   bool policy_polled = false;
   bool writes = false;  // the daemon waits for its disk, and later actions wait, too
 };
@@ -41,6 +43,8 @@ struct Daemon {
 struct Host {
   std::string address;
   std::string name;
+  bool is_twin = false;  // it has the address and the name of another host
+  std::vector<supervisor::Host> hosts_file;
   std::vector<std::string> nodes;  // NODES, if it differs from what Options::list says
   TimePoint dns_down_until{};
   TimePoint dns_alone_until{};  // DNS shows it no other node

@@ -47,6 +47,7 @@ inline constexpr InvariantText kInvariants[] = {
     {"patroni-after-founding",
      "Before the bootstrap is committed, another plan may replace it. A database created in that time would be a second one."},
     {"one-database", "A new database next to an existing one would be empty, and would accept writes in its place."},
+    {"one-patroni-per-name", "An empty Patroni with the primary's name deletes the leader key, and elections count votes by name."},
     {"furthest-copy-leads", "If the first primary lacks data that another copy has, acknowledged writes are lost."},
     {"acknowledged-commits-survive", "A client was told that its commit is kept, so every later primary must have it."},
     {"waits-for-standbys",

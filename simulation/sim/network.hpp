@@ -21,6 +21,7 @@ struct LinkQuality {
 constexpr LinkQuality kFarApart{milliseconds(25), milliseconds(10)};
 
 enum class Service : std::uint8_t { kGossip, kEtcd, kPatroni, kPostgres };
+inline constexpr std::array<Service, 4> kServices{Service::kGossip, Service::kEtcd, Service::kPatroni, Service::kPostgres};
 
 class Network {
  public:
@@ -35,12 +36,19 @@ class Network {
   // Cuts one service. The others still pass.
   void cut(Host from, Host to, Service service) { cuts_of(service).set(at(from, to)); }
   void heal(Host from, Host to, Service service) { cuts_of(service).reset(at(from, to)); }
-  void heal_all() { cuts_.reset(), service_cuts_ = {}, qualities_.clear(), one_way_.clear(); }
+  // Nobody can connect to a closed port. Its host still calls out, and gets the answers.
+  void close(Host host, Service service) { closed_[static_cast<std::size_t>(service)].set(host); }
+  void open(Host host, Service service) { closed_[static_cast<std::size_t>(service)].reset(host); }
+  bool is_closed(Host host, Service service) const { return closed_[static_cast<std::size_t>(service)][host]; }
+  void heal_all() { cuts_.reset(), service_cuts_ = {}, closed_ = {}, qualities_.clear(), one_way_.clear(); }
   bool passes(Host from, Host to) const { return from == to || !cuts_[at(from, to)]; }
   bool passes(Host from, Host to, Service service) const {
     return passes(from, to) && !service_cuts_[static_cast<std::size_t>(service)][at(from, to)];
   }
-  bool connects(Host a, Host b, Service service) const { return passes(a, b, service) && passes(b, a, service); }
+  // True if `a` can open a connection to `b`.
+  bool connects(Host a, Host b, Service service) const {
+    return passes(a, b, service) && passes(b, a, service) && (a == b || !is_closed(b, service));
+  }
 
   // Sets the quality of all links of this host.
   void set(Host host, const LinkQuality& quality) { qualities_[host] = quality; }
@@ -59,6 +67,7 @@ class Network {
   // True if the link is fast and loses nothing, so that a missing answer has another reason.
   bool is_good(Host a, Host b) const {
     const auto good = [](const LinkQuality& q) { return q.loss_per_mille == 0 && q.delay + q.jitter <= milliseconds(200); };
+    if (is_closed(a, Service::kGossip) || is_closed(b, Service::kGossip)) return false;
     return passes(a, b) && passes(b, a) && good(quality(a, b)) && good(quality(b, a));
   }
 
@@ -76,6 +85,7 @@ class Network {
   Cuts& cuts_of(Service service) { return service_cuts_[static_cast<std::size_t>(service)]; }
   Cuts cuts_;
   std::array<Cuts, 4> service_cuts_;
+  std::array<std::bitset<kMostHosts>, 4> closed_;
   std::map<Host, LinkQuality> qualities_;
   std::map<std::pair<Host, Host>, LinkQuality> one_way_;
   LinkQuality common_;

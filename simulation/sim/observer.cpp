@@ -246,7 +246,7 @@ void Invariants::check_promotion(const MembershipChange& change) {
     sim_.excuse("learner-just-died");
   }
   std::size_t most =
-      std::min<std::size_t>(seen_.options().rules.target_voters, seen_.has_own_list() ? seen_.hosts() : seen_.options().instances);
+      std::min<std::size_t>(seen_.options().rules.target_voters, seen_.has_own_list() ? seen_.hosts() : seen_.recent_instances().second);
   if (most % 2 == 0) --most;
   if (change.voters_before.size() + 1 > most) {
     sim_.violate("no-surplus-voter", std::to_string(change.voters_before.size() + 1) + " voters, wanted are " + std::to_string(most));

@@ -44,7 +44,7 @@ const PatroniKeys& PatroniStore::read() {
     out.sync_revision = sync->mod_revision;
   }
   for (std::size_t i = 0; i < sim_.hosts(); ++i) {
-    if (find(member(i)) != nullptr) out.members.insert(i);
+    if (!sim_.host(i).is_twin && find(member(i)) != nullptr) out.members.insert(i);
   }
   if (const auto* database = find("initialize")) out.database = database->value;
   if (const auto* history = find("history")) out.timeline = static_cast<std::uint32_t>(std::stoul(history->value));
@@ -75,10 +75,9 @@ SyncKey PatroniStore::parse_sync(const std::string& value) const {
 }
 
 std::size_t PatroniStore::index_of(std::string_view name) const {
-  for (std::size_t i = 0; i <= sim_.hosts(); ++i) {
-    if (name_of(i) == name) return i;
-  }
-  CHECK(false);
+  const std::size_t host = sim_.host_called(std::string(name));
+  CHECK(name_of(host) == name);
+  return host;
 }
 
 }  // namespace fluxpg::simulation

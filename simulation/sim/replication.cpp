@@ -85,8 +85,9 @@ bool Replication::reaches_primary(std::size_t host, std::size_t primary) const {
   return known != nodes_[host].addresses.end() && known->second != kFenced;
 }
 
-void Replication::write_hosts(std::size_t host, const std::vector<supervisor::Host>& hosts) {
-  for (const supervisor::Host& each : hosts) nodes_[host].addresses[each.name] = each.address;
+void Replication::write_hosts(std::size_t host, const supervisor::WriteHosts& file) {
+  if (!file.keep_nodes) nodes_[host].addresses.clear();
+  for (const supervisor::Host& each : file.hosts) nodes_[host].addresses[each.name] = each.address;
 }
 
 void Replication::later(std::size_t host, Duration wait, std::function<void()> then) {

@@ -37,7 +37,7 @@ class Replication {
   void start(std::size_t host);  // Patroni
   void stop(std::size_t host);   // Patroni and PostgreSQL; what is flushed stays
   void lose_disk(std::size_t host);
-  void write_hosts(std::size_t host, const std::vector<supervisor::Host>& hosts);
+  void write_hosts(std::size_t host, const supervisor::WriteHosts& file);
   void end_wal_receiver(std::size_t host);
 
   // Faults.

@@ -124,7 +124,7 @@ void Simulation::kill_daemon(std::size_t index) {
   host.crash_at_persist = false;
   host.daemon_hangs = false;
   std::erase_if(asked_, [index](const auto& entry) { return entry.second.host == index; });
-  if (!host.there) return;
+  if (!host.there || network_.is_closed(index, Service::kGossip)) return;
   for (std::size_t peer = 0; peer < hosts_.size(); ++peer) {
     if (peer != index && network_.passes(index, peer)) refuse(peer, {host.address, 7946}, milliseconds(1));
   }
@@ -255,7 +255,10 @@ void Simulation::isolate(std::size_t index) {
   }
 }
 
-bool Simulation::linked(std::size_t a, std::size_t b) const { return answers(a) && answers(b) && network_.connects(a, b, Service::kEtcd); }
+// Raft's messages flow in both directions if one of the two members can call the other.
+bool Simulation::linked(std::size_t a, std::size_t b) const {
+  return answers(a) && answers(b) && (network_.connects(a, b, Service::kEtcd) || network_.connects(b, a, Service::kEtcd));
+}
 
 const etcd_model::Cluster* Simulation::cluster() const {
   // A bootstrap is never undone, and the map keeps its clusters in place.

@@ -100,6 +100,18 @@ class Simulation : private etcd_model::Surroundings {
   void change_address(std::size_t host);
   // Restarts a running container with this NODES; empty: the usual one.
   void set_nodes(std::size_t host, std::vector<std::string> entries);
+  // installations.cpp: what Flux does to hosts.
+  // Makes an unused host the machine with this number, which has a name and an address of its own.
+  void rent(std::size_t host, std::size_t number);
+  void uninstall(std::size_t host);  // kills the container, and deletes its volumes
+  // Starts an unused host behind the address of another one, whose router forwards nothing to it.
+  void start_twin(std::size_t host, std::size_t original);
+  void set_instances(std::uint32_t instances);
+  // The nodes learn of a change late, so these are the bounds of what they may still believe.
+  std::pair<std::uint32_t, std::uint32_t> recent_instances() const;
+  // True if no member, key of a node or line in a running node's /etc/hosts names this host.
+  bool has_forgotten(std::size_t host) const;
+
   // A copy of the disk. restore_disk() returns false if the host has a new id since then.
   struct DiskCopy {
     std::uint64_t identities = 0;
@@ -210,6 +222,7 @@ class Simulation : private etcd_model::Surroundings {
   void plan_tick(std::size_t host);
   void tick(std::size_t host);
   void see_processes(std::size_t host, std::uint64_t life);
+  void try_ports(std::size_t host, std::uint64_t life);
   void plan_poll(std::size_t host, std::uint64_t life);
   void poll(std::size_t host, std::uint64_t life);
   bool lives(std::size_t host, std::uint64_t life) const { return hosts_[host].daemon != nullptr && hosts_[host].life == life; }
@@ -306,6 +319,7 @@ class Simulation : private etcd_model::Surroundings {
   std::map<ClusterId, std::size_t> given_up_;
   mutable std::uint64_t looked_at_ = 0;
   std::vector<Trap> traps_;
+  std::map<std::uint32_t, TimePoint> former_instances_;  // and until when each number held
   States states_;
   Scores scores_;
   std::uint64_t hash_ = 14695981039346656037ULL;

@@ -126,6 +126,8 @@ void Replication::acknowledge(std::size_t primary) {
   if (node.answered == before) return;
   check_version_of_commit(primary);
   check_.acknowledged(primary, node.wal, node.answered);
+  // The node of an app that has just grown from one instance has never had a standby to wait for.
+  if (node.needed == 0 && seen_.options().instances == 1) node.had_standby_at = {};
   if (node.needed == 0) check_.acknowledged_alone(primary, sim_.now() - node.had_standby_at);
 }
 

@@ -43,6 +43,7 @@ void Replication::tell_others(std::size_t host, const supervisor::Input& input, 
     if (i == host || !seen_.host(i).daemon || !seen_.network().passes(host, i, service) || seen_.network().loses(host, i, sim_.random()))
       continue;
     sim_.at(seen_.network().delay(host, i, sim_.random()), [this, i, copy = input]() mutable {
+      if (seen_.network().is_closed(i, Service::kGossip)) return;
       if (auto* heard = std::get_if<supervisor::VitalsHeard>(&copy)) heard->at = sim_.now() + seen_.host(i).boot_offset;
       if (auto* heard = std::get_if<supervisor::PlacementHeard>(&copy)) heard->at = sim_.now() + seen_.host(i).boot_offset;
       if (auto* heard = std::get_if<supervisor::UpgradeHeard>(&copy)) heard->at = sim_.now() + seen_.host(i).boot_offset;
@@ -69,6 +70,7 @@ void Replication::look_around(std::size_t host) {
   report.streams = node.receives;
   if (sim_.now() < node.starts_from) report.marks["recovery"] = ticks_;
   report_room(host, report);
+  if (!machine.daemon) return;  // each input may be the one at which a fault lets the daemon crash
   report_pages(host, report);
   if (node.is_frozen && node.role != Role::kDown) report.stopped = "backend process";
   if (node.refuses_setting) report.refused_settings = "an error";

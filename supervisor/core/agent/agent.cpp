@@ -43,6 +43,7 @@ class Agent::Impl {
   bool take(const Now&, const InstancesKnown& input) { return observer_.take(input); }
   bool take(const Now& now, const EtcdReplied& input);
   bool take(const Now&, const HostStatus& input) { return observer_.take(input, out_); }
+  bool take(const Now&, const PortsSeen&) { return false; }
   bool take(const Now&, const PostgresSeen& input) { return observer_.take(input); }
   bool take(const Now& now, const PostgresReplied& input) {
     recovery_.take(input), database_.take(now, input);

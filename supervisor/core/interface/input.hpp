@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <variant>
 
@@ -115,10 +116,17 @@ struct OpinionHeard {
   NodeId node;
   runtime::vitals::SecondOpinion opinion;
 };
+// The live nodes at which this node has failed several times in a row to open a port. Each input replaces the one before.
+struct PortsSeen {
+  std::set<NodeId> closed;       // the port of gossip, PostgreSQL or Patroni
+  std::set<NodeId> etcd_closed;  // a port of etcd, which may simply not run
+  bool operator==(const PortsSeen&) const = default;
+};
+
 using Input = std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown, EtcdReplied, HostStatus, PostgresSeen,
                            PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, PatroniAnswered, WalReceiverEnded, SetupStepEnded,
                            SetupSeen, ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked, VitalsHeard, OpinionHeard,
                            WorkOrdered, WorkWanted, DiskSeen, WalFreed, PlacementHeard, SessionsSeen, UpgradeDiskSeen, UpgradeHeard,
-                           UpgradeStepEnded, UpgradeOrdered>;
+                           UpgradeStepEnded, UpgradeOrdered, PortsSeen>;
 
 }  // namespace fluxpg::supervisor

@@ -27,6 +27,8 @@ class ToyWorld : public World {
   bool keeps_its_data(Node) const override { return true; }
   bool keeps_its_database(Node) const override { return true; }
   bool runs_postgres(Node) const override { return true; }
+  bool confirms(Node) const override { return true; }
+  bool forgotten(Node) const override { return false; }
   std::optional<Node> postgres_leader() const override { return 0; }
   std::optional<Node> primary() const override { return 2; }
   std::optional<Node> remover() const override { return boss; }

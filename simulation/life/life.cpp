@@ -1,0 +1,211 @@
+#include "simulation/life/life.hpp"
+
+#include <algorithm>
+
+#include "base/names.hpp"
+#include "simulation/life/events.hpp"
+#include "simulation/sim/replication.hpp"
+#include "supervisor/core/interface/quorum.hpp"
+
+namespace fluxpg::simulation {
+
+namespace {
+
+constexpr Duration kLookEvery = seconds(1);
+// Time is skipped after Flux has done nothing for so long: if all is well, and otherwise. The second is longer than each wait of a node.
+constexpr Duration kQuiet = seconds(20);
+constexpr Duration kPatience = minutes(17);
+// A poll, backends that disagree, and the changes themselves. A cluster that has not moved its roles by then is to blame for what follows.
+constexpr Duration kRolesMoveWithin = minutes(5);
+
+class Biographer {
+ public:
+  Biographer(Simulation& sim, const LifePlan& plan) : sim_(sim), seen_(sim), database_(*sim.replication()), app_(sim), plan_(plan) {}
+
+  Life play() {
+    life_.seed = seen_.options().seed;
+    while (!has_ended()) {
+      app_.act();
+      sim_.run_for(kLookEvery);
+      pass(kLookEvery);
+      if (is_quiet() && app_.open_steps() > 0) skip();
+    }
+    life_.instances = seen_.options().instances;
+    life_.length = app_.now();
+    life_.counts = seen_.counts();
+    if (is_our_fault(life_.end)) trace_status();
+    return life_;
+  }
+
+ private:
+  // One of five events follows the last one so soon that they overlap.
+  void plan_event() {
+    if (life_.events == plan_.events) return;
+    const Duration gap = app_.between({}, app_.one_of(5) ? minutes(30) : minutes(60 * 24 * 60));
+    app_.after(gap, [this] {
+      ++life_.events;
+      if (plan_.backends_lie) let_backends_lie(app_, app_.between(minutes(1), minutes(180)));
+      play_random_event(app_, plan_.instances == 0);
+      plan_event();
+    });
+  }
+
+  bool writes() const { return database_.primary().has_value(); }
+
+  // True if the host runs, can be reached, and is one that Flux will keep.
+  bool will_stay(std::size_t index) const {
+    const Host& host = seen_.host(index);
+    return host.daemon && !seen_.network().is_closed(index, Service::kGossip) && app_.wants(host.address);
+  }
+
+  template <class Predicate>
+  std::size_t hosts_where(Predicate matches) const {
+    std::size_t count = 0;
+    for (std::size_t host = 0; host < seen_.hosts(); ++host) count += matches(host) ? 1U : 0U;
+    return count;
+  }
+
+  std::size_t live_voters() const {
+    return hosts_where([this](std::size_t host) { return seen_.is_voter(host) && seen_.works(host); });
+  }
+
+  // True if the cluster works, and depends on a node although a better one has the data.
+  bool could_move_roles() const {
+    if (!writes()) return false;
+    const std::size_t primary = *database_.primary();
+    const auto is_ready = [&](std::size_t host) { return will_stay(host) && (host == primary || database_.streams(host)); };
+    const std::size_t ready = hosts_where(is_ready);
+    const std::size_t seated = hosts_where([&](std::size_t host) { return is_ready(host) && seen_.is_voter(host); });
+    const std::size_t wanted = supervisor::wanted_voters(seen_.options().rules.target_voters, seen_.options().instances);
+    if (ready > 0 && !will_stay(primary)) return true;
+    // A voter that is down and still listed may return, and etcd adds no member beside it.
+    if (waits_for_listed_voter()) return false;
+    return seated < std::min(ready, wanted) || seen_.voters() > wanted || live_voters() < seen_.voters();
+  }
+
+  bool waits_for_listed_voter() const {
+    return std::ranges::any_of(seen_.cluster()->members, [this](const etcd::Member& member) {
+      const std::size_t host = seen_.host_called(member.name);
+      return !member.learner && host < seen_.hosts() && !seen_.host(host).daemon && app_.lists(seen_.host(host).address);
+    });
+  }
+
+  bool is_settled() const {
+    if (!writes() || could_move_roles()) return false;
+    const auto lags = [this](std::size_t host) {
+      return seen_.host(host).daemon && database_.primary() != host && !database_.streams(host);
+    };
+    return hosts_where(lags) == 0 && (live_voters() == seen_.voters() || seen_.voters() <= 3);
+  }
+
+  // A node notices a change of the list only with its next poll.
+  bool is_quiet() const {
+    const bool all_stay = hosts_where([this](std::size_t host) { return seen_.host(host).daemon && !will_stay(host); }) == 0;
+    const Duration needed = all_stay ? kQuiet : minutes(3);
+    return app_.idle_for() >= kPatience || (app_.idle_for() >= needed && settled_for_ >= kQuiet);
+  }
+
+  void skip() {
+    if (could_move_roles()) {
+      sim_.count("roles stayed where they were");
+      sim_.trace(seen_.hosts(), "the roles have not moved");
+      trace_status();
+    }
+    const Duration gap = app_.skip();
+    sim_.trace(seen_.hosts(), "SKIPS " + whole_seconds(gap));
+    pass(gap);
+  }
+
+  void pass(Duration time) {
+    settled_for_ = is_settled() ? settled_for_ + time : Duration{};
+    if (!has_begun_ && !writes()) return;
+    if (!std::exchange(has_begun_, true)) plan_event();
+    if (supervisor::failures_survivable(seen_.voters(), live_voters()) < 1) life_.without_spare_voter += time;
+    if (!writes()) {
+      stopped_for_ += time;
+      return;
+    }
+    // A stop shows only after two seconds without a commit.
+    if (stopped_for_ > Duration{}) life_.write_stops.push_back(std::exchange(stopped_for_, {}) + seconds(2));
+    overdue_for_ = could_move_roles() ? overdue_for_ + time : Duration{};
+  }
+
+  // What Flux has destroyed beyond repair. A host that is only down still has its disk.
+  std::optional<LifeEnd> loss() const {
+    if (!has_begun_) return std::nullopt;
+    if (hosts_where([this](std::size_t host) { return database_.missing_on(host) == 0; }) == 0) return LifeEnd::kCopiesDeleted;
+    const std::size_t kept = hosts_where([this](std::size_t host) { return seen_.is_voter(host); });
+    // The run is over if Flux has replaced all nodes while they were down.
+    if (kept < etcd_model::majority(seen_.voters()) || seen_.over()) return LifeEnd::kVotersTaken;
+    return std::nullopt;
+  }
+
+  bool end_as(LifeEnd end, std::string detail = "") {
+    life_.end = end;
+    life_.detail = std::move(detail);
+    return true;
+  }
+
+  bool has_ended() {
+    if (!seen_.violations().empty()) {
+      const Violation& first = seen_.violations().front();
+      return end_as(LifeEnd::kInvariantBroken, first.invariant + ": " + first.what);
+    }
+    if (const auto lost = loss()) {
+      if (overdue_for_ < kRolesMoveWithin) return end_as(*lost);
+      return end_as(LifeEnd::kRolesMovedTooLate, "it had " + whole_seconds(overdue_for_));
+    }
+    const bool has_next_event = has_begun_ && life_.events < plan_.events;
+    const bool flux_rests = app_.open_steps() == (has_next_event ? 1U : 0U);
+    if (flux_rests && !writes() && app_.idle_for() >= kPatience - kLookEvery) return end_as(LifeEnd::kWritesStayStopped);
+    return has_begun_ && app_.open_steps() == 0 && is_quiet();
+  }
+
+  void trace_status() {
+    for (std::size_t host = 0; host < seen_.hosts(); ++host) {
+      if (!seen_.host(host).daemon) continue;
+      const supervisor::NodeStatus status = seen_.snapshot(host);
+      for (const supervisor::Problem& problem : status.problems) sim_.trace(host, "has a problem: " + problem.text);
+      for (const supervisor::Activity& doing : status.doing) sim_.trace(host, doing.what + " waits for " + doing.waits_for);
+    }
+  }
+
+  Simulation& sim_;
+  const Simulation& seen_;  // const, so that reading does not raise the version
+  const Replication& database_;
+  FluxApp app_;
+  LifePlan plan_;
+  Life life_;
+  bool has_begun_ = false;  // the first commit was acknowledged
+  Duration settled_for_{};
+  Duration stopped_for_{};
+  Duration overdue_for_{};  // how long the roles could have moved
+};
+
+}  // namespace
+
+const char* to_text(LifeEnd end) {
+  return name_of(end, {"lived", "copies-deleted", "voters-taken", "roles-moved-too-late", "writes-stay-stopped", "invariant-broken"});
+}
+
+const char* cause_of(LifeEnd end) {
+  return name_of(end,
+                 {"needed no person", "Flux deleted every complete copy", "Flux took most voters before a replacement could vote",
+                  "the cluster did not move its roles before Flux took their nodes", "writes did not return", "an invariant was broken"});
+}
+
+Life play_life(std::uint64_t seed, const LifePlan& plan, std::function<void(const std::string&)> trace) {
+  Random random(seed);
+  Options options;
+  options.seed = seed;
+  options.instances = plan.instances != 0 ? plan.instances : random_instances(random);
+  // When all rows expire, each instance gets a replacement beside it.
+  options.hosts = std::min<std::size_t>(Network::kMostHosts, 2 * (plan.instances != 0 ? plan.instances : 7) + 6);
+  options.backends = 10;
+  options.replication = true;
+  options.trace = std::move(trace);
+  Simulation sim(std::move(options));
+  return Biographer(sim, plan).play();
+}
+
+}  // namespace fluxpg::simulation
