@@ -35,6 +35,7 @@ class Picker final : public json::json_sax_t {
     if (Fields* fields = current()) {
       if (key() == "name") set(fields->name, value);
       if (key() == "ip") set(fields->ip, value);
+      if (key() == "runningSince") fields->running_since = value;
       if (key() == "message") set(fields->message, value);
     }
     return true;

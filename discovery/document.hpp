@@ -13,7 +13,7 @@
 namespace fluxpg::discovery {
 
 struct Fields {  // a field of another type counts as missing
-  std::optional<std::string> name, ip, message;
+  std::optional<std::string> name, ip, message, running_since;
   std::optional<std::uint64_t> instances;
 };
 

@@ -40,9 +40,11 @@ void Listing::handle(const Now& now, const Answer& answer) {
   last_good_ = now.boot;
   last_fault_.clear();
   const Mark mark{now.boot, good_answers_, points_};
-  for (const std::string& address : rows) {
-    addresses_[address].last_seen = mark;
-    addresses_[address].named = true;
+  for (const Row& row : good.rows) {
+    Address& known = addresses_[row.address];
+    known.last_seen = mark;
+    known.named = true;
+    known.running_since = std::max(known.running_since, row.running_since);
   }
   for (auto& [address, known] : addresses_) {
     if (rows.count(address) > 0) {
@@ -105,7 +107,7 @@ std::size_t Listing::listed_by(const Now& now, const std::string& address) const
   return static_cast<std::size_t>(std::count_if(backends_.begin(), backends_.end(), names_it));
 }
 
-Listing::Absence Listing::absence(const Now& now, const std::string& address) const {
+Listing::Absence Listing::absence(const Now& now, const std::string& address, Duration window) const {
   const auto known = addresses_.find(address);
   const Address& address_known = known == addresses_.end() ? strangers_ : known->second;
   const bool before_silence = address_known.last_seen.answers <= heard_since_.answers;
@@ -121,22 +123,22 @@ Listing::Absence Listing::absence(const Now& now, const std::string& address) co
   const auto heard = [&](const auto& entry) { return is_fresh(now, entry.second.last_answer.at); };
   result.backends_needed = std::min<std::ptrdiff_t>(2, std::count_if(backends_.begin(), backends_.end(), heard)) == 2 ? 2 : 1;
   // Counted up to the latest valid answer. After that, nothing is known.
-  const bool long_enough = last_good_ - result.since >= config_.absence_window || !holds(Guard::kAbsenceWindow);
+  const bool long_enough = last_good_ - result.since >= window || !holds(Guard::kAbsenceWindow);
   result.enough = long_enough && result.points >= 2 * config_.min_absences &&
                   (result.backends >= result.backends_needed || !holds(Guard::kTwoBackends));
   return result;
 }
 
-Presence Listing::presence(const Now& now, const std::string& address) const {
+Presence Listing::presence(const Now& now, const std::string& address, Duration window) const {
   if (!has_good_answer() || !is_fresh(now, last_good_)) return Presence::kUnknown;
   // An older answer of one backend does not outweigh a complete absence.
-  if (absence(now, address).enough) return Presence::kUnlisted;
+  if (absence(now, address, window).enough) return Presence::kUnlisted;
   return listed_by(now, address) > 0 ? Presence::kListed : Presence::kUnknown;
 }
 
 std::optional<TimePoint> Listing::absent_since(const Now& now, const std::string& address) const {
   if (!has_good_answer() || presence(now, address) == Presence::kListed) return std::nullopt;
-  return absence(now, address).since;
+  return absence(now, address, config_.absence_window).since;
 }
 
 std::optional<TimePoint> Listing::listed_since(const std::string& address) const {
@@ -144,25 +146,30 @@ std::optional<TimePoint> Listing::listed_since(const std::string& address) const
   return known == addresses_.end() ? std::nullopt : known->second.listed_since;
 }
 
-std::string Listing::describe(const Now& now, const std::string& address) const {
+std::optional<WallPoint> Listing::running_since(const std::string& address) const {
+  const auto known = addresses_.find(address);
+  return known == addresses_.end() ? std::nullopt : known->second.running_since;
+}
+
+std::string Listing::describe(const Now& now, const std::string& address, Duration window) const {
   const std::string fault = last_fault_.empty() ? "" : " (" + last_fault_ + ")";
   if (!has_good_answer()) return "unknown: no good answer yet" + fault;
   if (!is_fresh(now, last_good_)) return "unknown: the last good answer is " + whole_seconds(now.boot - last_good_) + " old" + fault;
-  const Absence seen = absence(now, address);
+  const Absence seen = absence(now, address, window);
   if (config_.from_nodes) {
     if (listed_by(now, address) > 0) return "listed in NODES";
     if (!unresolved_.empty()) return "perhaps listed in NODES, where " + unresolved_.front() + " does not resolve";
     return "missing in NODES for " + whole_seconds(now.boot - seen.since);
   }
-  if (const std::size_t count = listed_by(now, address); count > 0 && !seen.enough) {
+  if (const std::size_t count = listed_by(now, address); count > 0 && seen.answers < config_.min_absences) {
     const auto since = listed_since(address);
     return "listed by " + counted(count, "backend") + " for " + whole_seconds(now.boot - since.value_or(now.boot));
   }
   std::string text = "missing in " + counted(seen.answers, "answer") + " of " + counted(seen.backends, "backend") + " for " +
                      whole_seconds(now.boot - seen.since);
   if (seen.enough) return text;
-  text += "; counts as unlisted after " + whole_seconds(config_.absence_window) + " and " + counted(config_.min_absences, "answer") +
-          " of " + counted(seen.backends_needed, "backend");
+  text += "; counts as unlisted after " + whole_seconds(window) + " and " + counted(config_.min_absences, "answer") + " of " +
+          counted(seen.backends_needed, "backend");
   if (seen.points < 2 * seen.answers) text += "; an answer that lacks more than half of the list counts half";
   return text;
 }

@@ -5,10 +5,9 @@
 namespace fluxpg::discovery {
 namespace {
 
-// Asks for the specification with every tenth poll, and with every poll until it is known.
-// It is also asked for when more rows are listed than before, because the app may have been scaled
-// up. The extra request also shifts this node's turn when two backends answer in turn.
-constexpr std::uint64_t kPollsPerSpecification = 10;
+// Each poll also asks for the specification, because Flux may remove an instance soon after their number was lowered. Quick polls do so
+// only now and then, which also shifts this node's turn when two backends answer in turn.
+constexpr Duration kBetweenSpecifications = seconds(5);
 
 Bad fault_of(const http::Error& error, const std::string& base_url) {
   Fault fault = Fault::kUnreachable;  // also if TLS fails
@@ -82,23 +81,12 @@ void Poll::tick(TimePoint now) {
     Poll& poll = **alive;
     const Answer answer = answer_of(result, poll.config_.app, base_url, poll.config_.limits);
     poll.schedule_.answered(answer);
-    if (const auto* good = std::get_if<Good>(&answer)) poll.compare_with_instances(good->rows.size(), base_url);
     poll.on_answer_(answer);
   };
   fetch_(question(config_, base_url, "location"), done);
-  if (polls_until_instances_ == 0) {
-    ask_instances(base_url);
-  } else {
-    --polls_until_instances_;
-  }
-}
-
-void Poll::compare_with_instances(std::size_t rows, const std::string& base_url) {
-  if (rows <= instances_ || rows <= most_rows_) return;
-  most_rows_ = rows;
-  // The specification is asked for anyway, now or with the next poll.
-  const bool comes_anyway = polls_until_instances_ == 0;
-  if (!comes_anyway) ask_instances(base_url);
+  if (now < next_specification_) return;
+  next_specification_ = now + std::min(kBetweenSpecifications, config_.schedule.period / 2);
+  ask_instances(base_url);
 }
 
 void Poll::ask_instances(const std::string& base_url) {
@@ -107,11 +95,7 @@ void Poll::ask_instances(const std::string& base_url) {
     if (!alive) return;
     Poll& poll = **alive;
     const auto instances = instances_of(result, poll.config_.app, base_url);
-    if (instances) {
-      if (poll.instances_ != *instances) poll.most_rows_ = 0;
-      poll.instances_ = *instances;
-      poll.polls_until_instances_ = kPollsPerSpecification - 1;
-    }
+    poll.specification_backend_ = result ? backend_of(*result, base_url) : base_url;
     poll.on_instances_(instances);
   };
   fetch_(question(config_, base_url, "appspecifications"), done);

@@ -40,9 +40,10 @@ class Poll final : public Source {
   void tick(TimePoint now) override;
   TimePoint next_deadline() const override { return schedule_.next(); }
   void set_urgent(bool urgent) override { schedule_.set_urgent(urgent); }
+  // The backend that gave the latest answer about the instances.
+  const std::string& specification_backend() const { return specification_backend_; }
 
  private:
-  void compare_with_instances(std::size_t rows, const std::string& base_url);
   void ask_instances(const std::string& base_url);
 
   PollConfig config_;
@@ -50,11 +51,8 @@ class Poll final : public Source {
   Fetch fetch_;
   OnAnswer on_answer_;
   OnInstances on_instances_;
-  std::uint64_t polls_until_instances_ = 0;
-  std::uint32_t instances_ = 0;  // from the last valid specification
-  // Most rows seen since the specification changed. So an outdated row causes only one extra
-  // request.
-  std::size_t most_rows_ = 0;
+  TimePoint next_specification_{};
+  std::string specification_backend_;
   std::shared_ptr<Poll*> self_;  // callbacks hold a weak pointer
 };
 

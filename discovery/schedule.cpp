@@ -40,6 +40,8 @@ void Schedule::answered(const Answer& answer) {
     wait = config_.retry;
     for (std::size_t i = 0; i < faults_in_a_row_ && wait < config_.period; ++i) wait *= 2;
     wait = std::min(wait, config_.period);
+    // The list is also empty when all rows have expired. Then replacements start, and this node must call them in time.
+    if (urgent_ && std::get<Bad>(answer).fault == Fault::kEmpty) wait = config_.retry;
     ++faults_in_a_row_;
   }
   next_ = started_ + wait - random_.below(std::max(wait / spread, Duration(1)));

@@ -18,7 +18,7 @@ struct ScheduleConfig {
   Duration retry = seconds(10);
   Duration hurry = seconds(4);       // between polls that check whether an address is really gone
   Duration hurry_for = seconds(75);  // how long these polls continue: the absence window + 15 s
-  // While a voter is silent, because its eviction may depend on the list.
+  // While a decision waits for the list, such as the eviction of a silent voter.
   Duration urgent = seconds(4);
   // Limits the fast polls if backends keep contradicting each other. Each fast poll costs one, each
   // normal poll gives one back.
@@ -34,7 +34,7 @@ class Schedule {
   std::size_t start(TimePoint now);
   // Marks the end of a poll. Waits count from its start, so a poll must end within `retry`.
   void answered(const Answer& answer);
-  // Set while a voter is silent. The next poll then starts at most `urgent` after the last one.
+  // Set while a decision waits for the list. The next poll then starts at most `urgent` after the last one.
   void set_urgent(bool urgent);
 
  private:

@@ -1,5 +1,8 @@
 #include "discovery/types.hpp"
 
+#include <algorithm>
+#include <tuple>
+
 #include "base/endpoint.hpp"
 #include "base/ids.hpp"
 #include "base/names.hpp"
@@ -23,6 +26,14 @@ std::optional<Row> row_from_ip(std::string_view ip) {
 std::string_view to_text(Fault fault) {
   return name_of(fault, {"unreachable", "cut_off", "timeout", "http_status", "redirect", "too_large", "not_text", "not_json",
                          "status_error", "shape", "too_many_rows", "bad_row", "foreign_app", "empty"});
+}
+
+std::size_t rows_before(const std::vector<Row>& rows, const std::string& address) {
+  const auto own = std::ranges::find(rows, address, &Row::address);
+  if (own == rows.end()) return rows.size();
+  // As in FluxOS, a row without a date is the oldest, and the address as text decides between equal dates.
+  const auto age = [](const Row& row) { return std::tie(row.running_since, row.address); };
+  return static_cast<std::size_t>(std::ranges::count_if(rows, [&](const Row& row) { return age(row) < age(*own); }));
 }
 
 }  // namespace fluxpg::discovery

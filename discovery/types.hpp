@@ -57,4 +57,7 @@ struct Bad {
 };
 using Answer = std::variant<Good, Bad>;
 
+// How many rows Flux would keep before that of this address. It removes the newest first, and a missing row returns as the newest.
+std::size_t rows_before(const std::vector<Row>& rows, const std::string& address);
+
 }  // namespace fluxpg::discovery

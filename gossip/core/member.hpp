@@ -45,6 +45,16 @@ struct Predecessor {
   bool operator==(const Predecessor&) const = default;
 };
 
+// Which roles a node may have, and its evidence about the others.
+struct Roles {
+  static constexpr std::size_t kMaxUnreached = 32;  // older nodes pass on only 512 bytes of fields that they do not know
+
+  std::uint32_t standing = 0;                 // a supervisor::Standing. It is a number here, so that later releases can add values
+  bool steps_down = false;                    // it consents to the loss of its vote, and stays in the cluster
+  std::vector<std::uint64_t> unreached = {};  // the first bytes of the ids of live nodes whose ports it cannot open
+  bool operator==(const Roles&) const = default;
+};
+
 // What a node announces about itself. Each change raises its incarnation.
 struct NodeInfo {
   NodeId id;
@@ -71,6 +81,7 @@ struct NodeInfo {
   // versions do not send it.
   std::optional<std::uint64_t> postgres_settings;
   std::optional<Predecessor> predecessor;  // of `system_id`
+  std::optional<Roles> roles;              // nullopt: a node of 0.5.0 or older
   // Kept so that a newer node recognises its own announcement when an older node repeats it.
   // Otherwise it would refute that announcement for ever.
   UnknownFields unknown;

@@ -12,6 +12,7 @@ Judgement judge_leave(const Ballot& ballot, const Findings& findings) {
   if (!findings.own_list) return {Choice::kAbstain, "my own etcd does not answer"};
   if (*findings.own_list != ballot.electorate) return {Choice::kAbstain, "my own etcd shows other voters"};
   if (!findings.leaves) return {Choice::kAbstain, "I have not received its announcement that it leaves"};
+  if (ballot.why == kStepDownRule) return {Choice::kDead, "it announced that it gives up its vote"};
   return {Choice::kDead, "it announced that it leaves for good"};
 }
 

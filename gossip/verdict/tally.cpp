@@ -26,6 +26,8 @@ Tally tally(const Certificate& certificate, const Bindings& bindings, const Sign
     const Vote*& slot = counted[vote.voter];
     if (slot == nullptr || slot->choice != Choice::kAlive) slot = &vote;
   }
+  // Two voters have no majority without the one that goes, so only then does its consent count as a vote.
+  const bool consent_is_no_vote = ballot.of_leave() && ballot.electorate.voters.size() != 2 && holds(Guard::kConsentIsNoVote);
   Tally result;
   result.needed = ballot.electorate.majority() - (holds(Guard::kMajority) ? 0 : 1);
   for (const MemberId voter : ballot.electorate.voters) {
@@ -43,7 +45,7 @@ Tally tally(const Certificate& certificate, const Bindings& bindings, const Sign
         break;
       case Choice::kDead:
         if (voter == ballot.victim.member) result.consented = true;
-        if (voter == ballot.victim.member && ballot.of_leave() && holds(Guard::kConsentIsNoVote)) break;
+        if (voter == ballot.victim.member && consent_is_no_vote) break;
         ++result.dead;
         if (found->second->listing == Listing::kUnlisted) ++result.unlisted;
         break;

@@ -22,9 +22,14 @@ struct Electorate {
   bool contains(MemberId id) const;
 };
 
+// How many of the other voters must sign that a live one may go. That is a majority without it. Two voters have none, so both sign.
+constexpr std::size_t cosigners_needed(std::size_t voters) { return voters == 2 ? 1 : voters / 2 + 1; }
+
 // The `why` of a ballot about a living member that wants to leave. The leaving member signs its
 // consent to this ballot. The other voters sign that they are alive and received its announcement.
 inline constexpr const char* kLeaveRule = "leave";
+// The same for a member that only gives up its vote.
+inline constexpr const char* kStepDownRule = "step-down";
 
 // The member that a ballot is about.
 struct Victim {
@@ -43,7 +48,7 @@ struct Ballot {
   Epoch revision;       // of the decision record, when the ballot was opened
   std::string why;      // the rule that requires this ballot
   WallPoint opened_at;  // only for people; no rule reads it
-  bool of_leave() const { return why == kLeaveRule; }
+  bool of_leave() const { return why == kLeaveRule || why == kStepDownRule; }
   bool operator==(const Ballot&) const = default;
 };
 

@@ -60,9 +60,10 @@ void layout(auto& a, Is<gossip::NodeInfo> auto& v) {
   a(v.id, v.incarnation, Text{v.name, kMaxName}, Ipv4{v.address}, v.ports, Text{v.version, kMaxName},
     Choice{v.data, gossip::DataState::kOnlyPostgres}, v.cluster, v.member, Text{v.system_id, kMaxName}, v.timeline, v.lsn,
     Text{v.postgres_role, kMaxName}, v.shadow, v.stopping, v.leaving, v.founding_round, Text{v.founding_token, kMaxToken},
-    v.postgres_settings, v.predecessor, v.unknown);
+    v.postgres_settings, v.predecessor, v.roles, v.unknown);
 }
 
+void layout(auto& a, Is<gossip::Roles> auto& v) { a(v.standing, v.steps_down, List{v.unreached, gossip::Roles::kMaxUnreached}); }
 void layout(auto& a, Is<gossip::Predecessor> auto& v) { a(Text{v.system_id, kMaxName}, v.timeline); }
 
 void layout(auto& a, Is<gossip::Rumor> auto& v) { a(v.id, v.incarnation, Choice{v.state, gossip::State::kLeft}, v.accuser, v.info); }

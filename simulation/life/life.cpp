@@ -202,6 +202,7 @@ Life play_life(std::uint64_t seed, const LifePlan& plan, std::function<void(cons
   // When all rows expire, each instance gets a replacement beside it.
   options.hosts = std::min<std::size_t>(Network::kMostHosts, 2 * (plan.instances != 0 ? plan.instances : 7) + 6);
   options.backends = 10;
+  options.on_flux_hosts = true;
   options.replication = true;
   options.trace = std::move(trace);
   Simulation sim(std::move(options));

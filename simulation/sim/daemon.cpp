@@ -21,6 +21,8 @@ supervisor::AgentConfig Simulation::config(std::size_t index) const {
   config.local_address = host.address;
   config.shadow = host.shadow;
   config.runs_patroni = options_.runs_patroni;
+  config.on_flux_host = options_.on_flux_hosts;
+  config.expected_database = options_.expected_database;
   config.rules = options_.rules;
   config.placement = options_.placement;
   if (replication_) config.upgrade = replication_->upgrade_settings(index);
@@ -72,7 +74,7 @@ void Simulation::handle(std::size_t index, const supervisor::Input& input) {
   perform(index, std::move(actions));
   if (!lives(index, life)) return;
   plan_tick(index);
-  if (daemon.policy || daemon.lookup || daemon.urgent == daemon.agent.has_silent_voter()) return;
+  if (daemon.policy || daemon.lookup || daemon.urgent == daemon.agent.awaits_list()) return;
   daemon.urgent = !daemon.urgent;
   daemon.poll.set_urgent(daemon.urgent);
   if (daemon.poll.next() != kNever) plan_poll(index, life);
@@ -181,7 +183,8 @@ void Simulation::poll(std::size_t index, std::uint64_t life) {
     plan_poll(index, life);
     feed(index, life, supervisor::ListingAnswered{answer});
     const std::string backend = std::visit([](const auto& each) { return each.backend; }, answer);
-    if (const auto instances = flux_.instances(options_.instances, backend)) feed(index, life, supervisor::InstancesKnown{*instances});
+    if (const auto instances = flux_.instances(options_.instances, backend))
+      feed(index, life, supervisor::InstancesKnown{*instances, backend});
   });
 }
 

@@ -22,7 +22,7 @@ void Simulation::perform(std::size_t index, const supervisor::RunPatroni& action
   if (!action.system_id_expected.empty() && !on_disk.empty() && on_disk != action.system_id_expected) {
     return trace(index, "does not start Patroni: its data belongs to another database");
   }
-  if (replication_) replication_->keep_data(index, action.keeps_data);
+  if (replication_) replication_->configure(index, action);
   if (std::exchange(hosts_[index].patroni, true)) return;
   if (replication_) return replication_->start(index);
   const std::uint64_t run = ++hosts_[index].patroni_runs;

@@ -15,7 +15,8 @@ constexpr Duration kAbsenceLasts = seconds(10);
 bool Replication::switch_over(std::size_t candidate) {
   if (sim_.cluster() == nullptr) return false;
   const auto leader = store_.read().leader;
-  if (!leader || store_.read().sync.standbys.count(candidate) == 0 || !nodes_[*leader].patroni || !answers(*leader, candidate)) {
+  const bool is_known = store_.read().sync.standbys.contains(candidate) || !nodes_[candidate].standing.empty();
+  if (!leader || !is_known || !nodes_[*leader].patroni || !answers(*leader, candidate)) {
     return false;
   }
   const std::string request = R"({"leader":")" + seen_.host(*leader).name + R"(","member":")" + seen_.host(candidate).name + "\"}";
@@ -69,13 +70,17 @@ Replication::Position Replication::position(std::size_t host) const {
 // Asks the voters, and takes the leader key if enough of them have no more than this node (_is_healthiest_node in ha.py).
 void Replication::race(std::size_t host, const PatroniKeys& keys) {
   if (obeys(PatroniRule::kVoterIsDetached)) set_upstream(host, std::nullopt);
+  nodes_[host].voted_under = keys.sync_revision;
   if (keys.candidate == host && (keys.forced || !obeys(PatroniRule::kCandidateNeedsVotes))) return acquire(host, keys);
+  if (must_yield(host, keys)) return;
   if (keys.candidate && keys.candidate != host && keys.members.count(*keys.candidate) > 0 && answers(host, *keys.candidate)) return;
   HostSet asked = keys.sync.leader ? keys.sync.voters() : keys.members;
   Node& node = nodes_[host];
   if (std::exchange(node.raced_under, keys.sync_revision) != keys.sync_revision) node.races_since = sim_.now();
   if (sim_.now() - node.races_since < kAbsenceLasts) {
     if (keys.sync.absent.count(host) > 0) return;
+    const bool is_in_reserve = !node.standing.empty() && keys.sync.leader && !keys.sync.voters().contains(host);
+    if (is_in_reserve && keys.candidate != host) return;
     for (const std::size_t absent : keys.sync.absent) asked.erase(absent);
   }
   // Patroni also remembers members whose key has expired. It has forgotten a primary that fluxpg replaces.
@@ -87,7 +92,10 @@ void Replication::race(std::size_t host, const PatroniKeys& keys) {
   nodes_[host].busy = true;
   for (const std::size_t voter : asked) {
     later(host, connects(host, voter, Service::kPatroni) ? soon() : kNoAnswer, [this, host, voter, contest] {
-      if (answers(host, voter)) count_vote(voter, *contest);
+      // A voter that cannot be asked may have left its vote in its member key.
+      const bool has_left_vote = nodes_[voter].voted_under == contest->keys.sync_revision && nodes_[voter].role == Role::kStandby &&
+                                 contest->keys.members.contains(voter) && position(voter) <= contest->position;
+      if (answers(host, voter) || has_left_vote) count_vote(voter, *contest);
       if (--contest->open == 0) decide(host, *contest);
     });
   }

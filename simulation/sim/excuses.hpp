@@ -25,7 +25,8 @@ inline constexpr ExcuseText kExcuses[] = {
     {"no-etcd-copy-left", "Every voter lost its disk. The run ends there.", "run: no copy left"},
     {"recovered-by-hand", "Most voters were lost, so the operator ran `fluxpgctl recover`."},
     {"rejoined-by-hand", "A node asked for `fluxpgctl recover --rejoin`, and the operator ran it."},
-    {"unlisted-survivor", "Every node with data was silent and unlisted, so empty nodes made a second cluster. The run ends there.",
+    {"unlisted-survivor",
+     "Every node with data was unlisted, and down, cut off or misled by the API. So empty nodes made a second cluster. The run ends there.",
      "limit: second cluster, because all nodes of the first one were unlisted"},
     {"founding-not-heard", "A founder gave up its plan within 10 s after the others had committed it."},
     // Calls to etcd

@@ -70,6 +70,7 @@ struct Host {
   bool etcd_hangs = false;
   TimePoint stopped_at{};
   bool shadow = false;
+  bool was_surplus = false;  // its daemon has announced that at some time
   std::unique_ptr<Daemon> daemon;
   std::uint64_t life = 0;
   bool patroni = false;

@@ -13,6 +13,7 @@ void Simulation::rent(std::size_t index, std::size_t number) {
   machine.name = "node-" + std::to_string(number);
   machine.address = "198.19." + std::to_string(number / kPerNetwork) + "." + std::to_string(1 + number % kPerNetwork);
   machine.is_twin = false;
+  machine.was_surplus = false;
   for (const Service service : kServices) network_.open(index, service);
 }
 

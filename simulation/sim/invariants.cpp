@@ -78,7 +78,7 @@ void Invariants::check_clusters() {
   if (founded > 1) sim_.violate("one-cluster", std::to_string(founded) + " clusters were created");
 }
 
-// True if every node with data of the first cluster was unlisted.
+// True if every node with data of the first cluster was unlisted, and could not have called the founders.
 // A silent node blocks the bootstrap only while at least one backend lists it. An isolated,
 // unlisted node with data can therefore be left behind. The rules allow this, so the run is not
 // checked any further. A row that returned after the founders' last poll does not count as listed.
@@ -87,6 +87,7 @@ bool Invariants::every_survivor_is_unlisted() const {
     const auto identity = seen_.etcd().identity(i);
     if (!identity || seen_.cluster() == nullptr || identity->first != seen_.cluster()->id) continue;
     if (seen_.has_own_list()) return false;  // NODES has no such excuse
+    if (!observed_.empty() && observed_[i].can_call.length(seen_.now()) >= kPolledWithin) return false;
     for (std::size_t backend = 0; backend < seen_.flux().backends(); ++backend) {
       if (!seen_.flux().lists(backend, seen_.host(i).address)) continue;
       if (observed_.empty() || backend >= observed_[i].rows.size()) return false;
@@ -116,8 +117,8 @@ void Invariants::check_record() {
     last_open_ = record_revision_;
     const auto host = seen_.etcd().host_of(cluster->id, parsed->change.member);
     const bool removal = parsed->change.kind == record::Kind::kRemove && !parsed->certificate.votes.empty();
-    const bool leave = parsed->change.rule == record::Rule::kLeave;
-    if (leave && host && !wishes_to_leave(*host, kWholeBallot)) {
+    const bool leave = parsed->change.is_voluntary();
+    if (parsed->change.rule == record::Rule::kLeave && host && !wishes_to_leave(*host, kWholeBallot)) {
       sim_.violate("leaves-on-its-own-wish", seen_.host(*host).name + " does not leave, but its removal as a leaving node was decided");
     }
     if (removal && !leave && host && seen_.host(*host).well_since != kNever && seen_.now() - seen_.host(*host).well_since >= kWholeBallot &&
@@ -210,7 +211,8 @@ void Invariants::check_certificate(const MembershipChange& change, const record:
     if (counts && vote.choice == verdict::Choice::kDead && vote.voter != change.member.id) dead.insert(vote.voter);
     if (counts && vote.choice == verdict::Choice::kDead && vote.voter == change.member.id) consented = true;
   }
-  const std::size_t needed = etcd_model::majority(change.voters_before.size());
+  const bool both_sign = ballot.of_leave() && change.voters_before.size() == 2;
+  const std::size_t needed = both_sign ? 1 : etcd_model::majority(change.voters_before.size());
   const bool right = ballot.victim.member == change.member.id && ballot.electorate == electorate && record.electorate == electorate;
   if (right && !vetoed && consented && dead.size() >= needed) return;
   sim_.violate("certified-removal", "removal of " + change.member.name + ": " +

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/spell.hpp"
 #include "simulation/sim/simulation.hpp"
 
 namespace fluxpg::simulation {
@@ -60,7 +61,7 @@ inline constexpr InvariantText kInvariants[] = {
     {"writes-come-first", "WAL that is held for an absent standby must give way before a disk counts as full."},
     {"wal-stays", "WAL is discarded only beside a sound copy or for a write that needs its room, step by step, and never under a commit."},
     {"set-aside-only-if-removed", "If a node moves its etcd data aside while it is still a member, the cluster loses a copy."},
-    {"leaves-on-its-own-wish", "A live member may be removed only if its operator ordered the leave and has not cancelled it."},
+    {"leaves-on-its-own-wish", "A live member leaves for good only if its operator ordered the leave and has not cancelled it."},
     {"no-amnesia",
      "An etcd that has voted must never start with an empty disk, because it has forgotten its votes. It ends with exit code 2."},
 };
@@ -104,6 +105,7 @@ class Invariants {
     TimePoint last_well{};
     TimePoint well_before{};                // end of the previous period in which it was healthy
     TimePoint daemon_heard_since = kNever;  // the daemon runs, and reaches a majority of the voters
+    Spell can_call;                         // its daemon runs, gets true answers from the API, and reaches all other hosts
     TimePoint etcd_up{};
     bool leaves = false;             // its operator ordered a leave; a lost disk forgets it
     TimePoint stays_since = kNever;  // since when the leave is cancelled
@@ -141,6 +143,7 @@ class Invariants {
   void note_pause();
   void note_listed();
   void note_unlinked(std::size_t host);
+  bool can_call_all(std::size_t host) const;
   bool daemon_is_heard(std::size_t host) const;
   Observed& observed(std::size_t host);
   bool well(std::size_t host) const;

@@ -8,6 +8,29 @@ namespace fluxpg::simulation {
 namespace {
 
 constexpr Mutant kMutants[] = {
+    // Eligibility and departures
+    {"waits-for-deleted-node", Guard::kDroppedRowEndsStop, "waits 15 minutes for a stopped node that Flux has deleted"},
+    {"trusts-unreachable-node", Guard::kUnreachableIsIneligible, "lets a node that nobody reaches vote, confirm commits and lead"},
+    {"one-voter-blames", Guard::kMostVotersBlame, "counts as unreachable on the word of a single voter"},
+    {"cut-link-blames", Guard::kCutBlamesNobody, "counts as unreachable because of a link that is cut in both directions"},
+    {"standing-flaps", Guard::kStandingChangesSlowly,
+     "gives up its roles as soon as a port closes, and takes them back as soon as it opens"},
+    {"keeps-unreachable-primary", Guard::kUnreachablePrimaryGoes, "waits for a primary that no standby can reach"},
+    {"trusts-surplus-node", Guard::kSurplusIsIneligible, "depends on nodes that Flux is about to remove"},
+    {"believes-one-answer", Guard::kAnswersAgree, "shrinks, or gives up its roles, after one answer of one backend"},
+    {"twin-starts-patroni", Guard::kTwinWaits, "starts Patroni under the name of a live node at the same address"},
+    {"ineligible-primary-stays", Guard::kIneligibleHandsOver, "keeps the primary on a node that Flux is about to remove"},
+    {"switches-to-surplus", Guard::kSuccessorIsEligible, "moves the primary to a node that Flux is about to remove"},
+    {"seat-goes-to-empty-node", Guard::kSuccessorHasDatabase, "gives a working voter's seat to a node that has no database yet"},
+    {"steps-down-beside-dead-voter", Guard::kStepDownNeedsAllVoters, "gives up its vote while another voter is down"},
+    {"steps-down-beside-old-release", Guard::kStepDownNeedsNewRelease, "moves seats although a node does not know how"},
+    {"primary-steps-down", Guard::kPrimaryKeepsSeat, "gives up its vote while it is the primary"},
+    {"founds-before-old-nodes-call", Guard::kOldNodesMayCall, "makes an empty database before unlisted nodes can have seen the new ones"},
+    {"ignores-expected-database", Guard::kExpectedDatabase, "makes an empty database although EXPECTED_POSTGRES_SYSTEM_ID is set"},
+    {"surplus-nodes-found", Guard::kFoundersWillStay, "makes voters of nodes that Flux removes a minute later"},
+    {"forgets-listed-node", Guard::kDepartedIsUnlisted, "drops the slot and the keys of a silent node that is still listed"},
+    {"forgets-fence", Guard::kDepartedKeepsFence, "deletes a promise whose fenced primary may still run"},
+    {"unfences-before-following", Guard::kFenceEndsWhenFollowing, "ends the fence of a departed primary before it follows another one"},
     // Votes
     {"veto-ignored", Guard::kVeto, "removes a member although a voter got an answer from its etcd"},
     {"majority-off-by-one", Guard::kMajority, "accepts one vote less than a majority"},

@@ -65,7 +65,7 @@ void Simulation::open_lookup(std::size_t index, std::uint64_t life) {
 void Simulation::look_up(std::size_t index, std::uint64_t life) {
   if (!lives(index, life)) return;
   Daemon& daemon = *hosts_[index].daemon;
-  daemon.lookup->set_urgent(daemon.agent.has_silent_voter());
+  daemon.lookup->set_urgent(daemon.agent.awaits_list());
   if (!daemon_stands_still(index)) daemon.lookup->tick(clocks(index).boot);
   queue_.in(seconds(1), [this, index, life] { look_up(index, life); });
 }

@@ -105,6 +105,12 @@ void Invariants::saw_signed(std::size_t host, const supervisor::Actions& actions
 void Invariants::saw(std::size_t host, const supervisor::Action& action) {
   if (const auto* ask = std::get_if<supervisor::AskEtcd>(&action)) {
     if (const auto* removal = std::get_if<etcd::RemoveMember>(&ask->call)) check_call(host, removal->id);
+  } else if (const auto* send = std::get_if<supervisor::Send>(&action)) {
+    const auto* news = std::get_if<gossip::Sync>(&send->message);
+    const auto is_surplus = [news](const gossip::Rumor& rumor) {
+      return rumor.id == news->from && rumor.info && supervisor::standing_of(*rumor.info) == supervisor::Standing::kSurplus;
+    };
+    if (news != nullptr && std::ranges::any_of(news->members, is_surplus)) sim_.host(host).was_surplus = true;
   } else if (std::holds_alternative<supervisor::RunPatroni>(action)) {
     if (seen_.cluster() == nullptr)
       sim_.violate("patroni-after-founding", seen_.host(host).name + " runs Patroni before the bootstrap is committed");
@@ -172,6 +178,8 @@ void Invariants::check_call(std::size_t host, MemberId victim) {
     if (!seen_.network().is_good(host, *where)) return sim_.excuse("leave-just-cancelled");
     return sim_.violate("leaves-on-its-own-wish", member->name + " does not leave, but is being removed as a leaving node");
   }
+  // check_certificate() looks for its signed consent.
+  if (record_ && record_->open() && record_->change.rule == record::Rule::kStepDown) return;
   if (!where || !well_now(*where)) return;
   if (!seen_.network().is_good(host, *where)) return sim_.excuse("cut-from-remover");
   const TimePoint well_since = seen_.host(*where).well_since;
@@ -198,14 +206,16 @@ void Invariants::check_decision(const record::Record& record) {
     sim_.excuse("pause-just-set");
   }
   const auto host = seen_.etcd().host_of(seen_.cluster()->id, record.change.member);
-  if (host && record.change.rule != record::Rule::kLeave) check_patience(*host, record);
+  if (host && !record.change.is_voluntary()) check_patience(*host, record);
 }
 
 void Invariants::check_patience(std::size_t host, const record::Record& record) {
   const Observed& seen = observed(host);
   const TimePoint now = seen_.now();
+  const discovery::ListingConfig& listing = seen_.options().listing;
+  const Duration absence = (seen_.has_own_list() ? listing.absence_window : listing.eviction_window()) - seconds(5);
   const auto unlisted_by = [&](const auto& last_listed) {
-    const auto lacking = std::ranges::count_if(seen.rows, [&](const Observed::Row& row) { return now - last_listed(row) > seconds(55); });
+    const auto lacking = std::ranges::count_if(seen.rows, [&](const Observed::Row& row) { return now - last_listed(row) > absence; });
     return static_cast<std::size_t>(lacking) >= std::min<std::size_t>(2, seen_.flux().backends());
   };
   const bool daemon_lives = seen.daemon_heard_since != kNever && now - seen.daemon_heard_since >= kRecently;
@@ -248,6 +258,12 @@ void Invariants::check_promotion(const MembershipChange& change) {
   std::size_t most =
       std::min<std::size_t>(seen_.options().rules.target_voters, seen_.has_own_list() ? seen_.hosts() : seen_.recent_instances().second);
   if (most % 2 == 0) --most;
+  // The successor of a surplus voter gets its vote first. An open decision can outlast that standing.
+  const auto was_surplus = [&](MemberId voter) {
+    const auto where = seen_.etcd().host_of(change.cluster, voter);
+    return !where || seen_.host(*where).was_surplus;
+  };
+  if (std::ranges::any_of(change.voters_before, was_surplus)) ++most;
   if (change.voters_before.size() + 1 > most) {
     sim_.violate("no-surplus-voter", std::to_string(change.voters_before.size() + 1) + " voters, wanted are " + std::to_string(most));
   }
@@ -304,6 +320,15 @@ bool Invariants::daemon_is_heard(std::size_t index) const {
   return static_cast<std::size_t>(std::count_if(voters.begin(), voters.end(), hears)) >= etcd_model::majority(voters.size());
 }
 
+bool Invariants::can_call_all(std::size_t index) const {
+  const Host& host = seen_.host(index);
+  if (!host.daemon || host.stopped || host.daemon_hangs || seen_.flux().misleads()) return false;
+  for (std::size_t other = 0; other < seen_.hosts(); ++other) {
+    if (seen_.host(other).daemon && !seen_.network().connects(index, other, Service::kGossip)) return false;
+  }
+  return true;
+}
+
 void Invariants::note_pause() {
   std::int64_t pause = 0;
   if (seen_.cluster() != nullptr) {
@@ -319,6 +344,7 @@ void Invariants::note_listed() {
   if (seen_.flux().misleads()) misled_at_ = seen_.now();
   note_pause();
   for (std::size_t i = 0; i < seen_.hosts(); ++i) {
+    observed(i).can_call.set(can_call_all(i), seen_.now());
     std::vector<Observed::Row>& rows = observed(i).rows;
     rows.resize(seen_.flux().backends());
     for (std::size_t backend = 0; backend < rows.size(); ++backend) {

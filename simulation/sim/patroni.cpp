@@ -109,6 +109,7 @@ void Replication::announce(std::size_t host, const PatroniKeys& keys) {
   const char* role = primary ? "primary" : node.role == Role::kStandby ? "replica" : node.data ? "demoted" : "uninitialized";
   const std::string value = R"({"conn_url":"postgres://)" + seen_.host(host).name + R"(:5432/postgres","knows_absent":true,"role":")" +
                             role + R"(","api_url":"https://)" + seen_.host(host).address + ":8008\"" +
+                            (node.standing.empty() ? "" : R"(,"tags":{"standing":")" + node.standing + "\"}") +
                             (node.needs_restart ? R"(,"pending_restart":true)" : "") +
                             (node.refuses_setting ? R"(,"refuses_settings":true})" : "}");
   const etcd::KeyValue* known = store_.find(store_.member(host));
@@ -212,7 +213,7 @@ void Replication::follow(std::size_t host, std::size_t primary) {
 bool Replication::may_go_on_alone(std::size_t host) {
   Node& node = nodes_[host];
   node.alone_since = node.senders.empty() ? std::min(node.alone_since, sim_.now()) : kNever;
-  if (!node.senders.empty() || seen_.options().strict) return false;
+  if (!node.senders.empty() || seen_.options().strict || must_yield(host, store_.read())) return false;
   return sim_.now() - node.alone_since >= kStandbyPatience || !obeys(PatroniRule::kWaitsForStandbys);
 }
 
@@ -222,8 +223,7 @@ void Replication::adjust(std::size_t host, const SyncKey& sync, std::int64_t rev
   Node& node = nodes_[host];
   if (!may_go_on_alone(host) && node.senders.empty()) return;
   const HostSet& listed = sync.standbys;
-  HostSet wanted;
-  for (const auto& [standby, sender] : node.senders) wanted.insert(standby);
+  HostSet wanted = wanted_standbys(host, sync);
   const auto fits = [&] { return listed.empty() || (within(wanted, listed) && within(wanted, node.names)); };
   if (!fits()) wanted = shared(wanted, joined(listed, node.names));
   if (!fits()) wanted = shared(shared(wanted, listed), node.names);

@@ -115,7 +115,7 @@ void Replication::restart_programs(std::size_t host) {
 
 // It never comes back, so no other node waits for that.
 void Replication::stop_after_leave(std::size_t host) {
-  check_work(host, true);
+  check_work(host, seen_.voters() > 1);  // the second of two nodes may leave
   nodes_[host].taken_down_at = {};
 }
 

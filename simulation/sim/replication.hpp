@@ -87,7 +87,7 @@ class Replication {
   void restart_programs(std::size_t host);
   void stop_after_leave(std::size_t host);
   void set_aside(std::size_t host, bool for_good);
-  void keep_data(std::size_t host, bool keeps) { nodes_[host].keeps_data = keeps; }
+  void configure(std::size_t host, const supervisor::RunPatroni& run);
   std::map<std::string, bool> standbys_of(std::size_t host) const;
   // All nodes get a setting that needs a restart, or a new secret.
   void change_setting();
@@ -202,7 +202,9 @@ class Replication {
     std::uint64_t life = 0;  // changes when Patroni ends
     std::uint64_t turn = 0;  // its next loop
     TimePoint loops_from{};
-    bool busy = false;  // starts, copies, rewinds, races or promotes
+    bool busy = false;             // starts, copies, rewinds, races or promotes
+    std::string standing;          // its tag
+    std::int64_t voted_under = 0;  // the revision of /sync for which its member key has its vote
     bool crashed_as_primary = false;
     bool promotes = false;
     std::int64_t raced_under = 0;  // revision of /sync
@@ -313,6 +315,10 @@ class Replication {
   std::size_t wanted_confirmations() const { return seen_.options().instances < 5 ? 1 : 2; }
   bool may_go_on_alone(std::size_t host);
   void adjust(std::size_t host, const SyncKey& sync, std::int64_t revision);
+
+  // standings.cpp: what Patroni makes of the tag `standing`.
+  HostSet wanted_standbys(std::size_t host, const SyncKey& sync) const;
+  bool must_yield(std::size_t host, const PatroniKeys& keys) const;
 
   // election.cpp: how a node becomes the primary.
   void hand_over(std::size_t host, const PatroniKeys& keys);

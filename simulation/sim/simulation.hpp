@@ -32,6 +32,8 @@ struct Options {
   std::size_t backends = 3;     // of the Flux API
   std::string list = "flux";    // or NODES: "names" has one for each node, "one-name" one for all
   bool runs_patroni = true;
+  bool on_flux_hosts = false;
+  std::string expected_database = {};  // EXPECTED_POSTGRES_SYSTEM_ID
   // PostgreSQL's replication is simulated too, with clients that write, and Patroni's elections. Otherwise the first primary stays.
   bool replication = false;
   bool strict = false;  // SYNCHRONOUS=strict

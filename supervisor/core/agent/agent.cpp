@@ -8,6 +8,8 @@
 #include "supervisor/core/agent/peer_cache.hpp"
 #include "supervisor/core/agent/status.hpp"
 #include "supervisor/core/etcd/member/etcd_maintenance.hpp"
+#include "supervisor/core/etcd/membership/step_down.hpp"
+#include "supervisor/core/observation/eligibility.hpp"
 #include "supervisor/core/postgres/repair/room_keeper.hpp"
 
 namespace fluxpg::supervisor {
@@ -15,6 +17,18 @@ namespace fluxpg::supervisor {
 namespace {
 constexpr Duration kHeartbeat = milliseconds(500);
 constexpr Duration kCalmHeartbeat = seconds(1);
+
+constexpr Duration kNewRowAppearsWithin = seconds(30);
+
+// A new node means a new row, and perhaps more instances. The voters should not wait a minute for either.
+bool has_new_node(const Now& now, const Observation& observed) {
+  const auto is_new = [&now](const auto& other) {
+    const gossip::MemberView& node = other.second;
+    return node.state == gossip::State::kAlive && now.boot - node.since < kNewRowAppearsWithin && !node.info.member &&
+           standing_of(node.info) == Standing::kEligible;
+  };
+  return observed.view.own_is_voter() && std::ranges::any_of(observed.gossip.members(), is_new);
+}
 
 template <class Tag, class... Tags>
 concept OneOf = (std::same_as<Tag, Tags> || ...);
@@ -28,7 +42,7 @@ class Agent::Impl {
   TimePoint next_deadline() const { return std::min(step_due(), observer_.next_tick()); }
   NodeStatus snapshot(const Now& now) const;
   const runtime::vitals::ClusterView& vitals() const { return judge_.view(); }
-  bool has_silent_voter() const { return observer_.has_silent_voter(); }
+  bool awaits_list() const { return awaits_list_; }
   bool stopped() const { return announcement_.says_that_it_stops(); }
 
  private:
@@ -40,10 +54,10 @@ class Agent::Impl {
     return observer_.take(now, gossip::ConnectionLost{input.endpoint, input.refused}, out_), true;
   }
   bool take(const Now& now, const ListingAnswered& input);
-  bool take(const Now&, const InstancesKnown& input) { return observer_.take(input); }
+  bool take(const Now& now, const InstancesKnown& input) { return observer_.take(now, input); }
   bool take(const Now& now, const EtcdReplied& input);
   bool take(const Now&, const HostStatus& input) { return observer_.take(input, out_); }
-  bool take(const Now&, const PortsSeen&) { return false; }
+  bool take(const Now&, const PortsSeen& input) { return eligibility_.take(input), true; }
   bool take(const Now&, const PostgresSeen& input) { return observer_.take(input); }
   bool take(const Now& now, const PostgresReplied& input) {
     recovery_.take(input), database_.take(now, input);
@@ -96,6 +110,7 @@ class Agent::Impl {
   bool only_watches() const { return !config_.damage.empty() && holds(Guard::kForgetfulOnlyWatches); }
   bool judge(const Now& now);
   void step(const Now& now);
+  void tend_standing(const Now& now, const Observation& observed);
   void tend_upgrade(const Now& now, const Observation& observed);
   TimePoint step_due() const;
   Duration heartbeat(const Observation& observed) const;
@@ -108,12 +123,14 @@ class Agent::Impl {
   Effects out_;
   Observer observer_;
   Announcement announcement_;
+  Eligibility eligibility_;
   PeerCache peers_;
   Bootstrap bootstrap_;
   Recovery recovery_;
   Reconciler members_;
   EvictionPause pause_;
   Leave leave_;
+  StepDown step_down_;
   EtcdMember etcd_;
   EtcdMaintenance maintenance_;
   Judge judge_;
@@ -122,6 +139,7 @@ class Agent::Impl {
   Maintenance work_{judge_, sound_};
   Database database_;
   Upgrade upgrade_{config_.upgrade, judge_.view()};
+  bool awaits_list_ = false;
   TimePoint next_step_{};
   TimePoint due_ = kNever;  // when the runtime calls at the latest
 };
@@ -166,6 +184,7 @@ bool Agent::Impl::take(const Now& now, const MessageReceived& input) {
 
 bool Agent::Impl::take(const Now& now, const ListingAnswered& input) {
   observer_.take(now, input);
+  eligibility_.take(now, observer_.observed(now), input.answer);
   observer_.take(now, PeerCache::seeds(now, observer_.observed(now)), out_);
   return true;
 }
@@ -238,6 +257,9 @@ void Agent::Impl::step(const Now& now) {
   observer_.look(now, out_);
 
   const Observation observed = observer_.observed(now);
+  if (observed.host_known && !only_watches()) tend_standing(now, observed);
+  awaits_list_ = observer_.has_silent_voter() || has_new_node(now, observed) || eligibility_.awaits_list(now, observed) ||
+                 database_.failover().departures().awaits_list();
   if (observed.host_known && !only_watches()) leave_.tick(now, observed, work_.answer_to_leave(), out_);
   if (!only_watches()) tend_upgrade(now, observed);
   work_.look_after_node(now, observed, database_.patroni_is_silent(observed), out_);
@@ -261,6 +283,17 @@ void Agent::Impl::step(const Now& now) {
   pause_.tick(now, observed, out_);
   maintenance_.run(now, observed, members_.lease().held(), out_);
   database_.tick(now, observed, members_.lease().held(), out_);
+}
+
+void Agent::Impl::tend_standing(const Now& now, const Observation& observed) {
+  eligibility_.tick(now, observed);
+  const Standing standing = eligibility_.standing();
+  if (standing != observed.standing(observed.self())) out_.info(std::string("this node's standing is now: ") + to_text(standing));
+  step_down_.tick(now, observed, members_, eligibility_.must_hand_over(now), out_);
+  announcement_.set_roles({static_cast<std::uint32_t>(standing), step_down_.consents(), eligibility_.unreached()});
+  work_.follow_standing(eligibility_.must_hand_over(now));
+  const runtime::vitals::Report* own = judge_.view().report_of(observed.self());
+  database_.note_streaming(own != nullptr && own->streams);
 }
 
 // Comes before the other parts that care for PostgreSQL, because it tells them what is down on purpose.
@@ -322,7 +355,7 @@ Actions Agent::handle(const Now& now, const Input& input) { return impl_->handle
 TimePoint Agent::next_deadline() const { return impl_->next_deadline(); }
 NodeStatus Agent::snapshot(const Now& now) const { return impl_->snapshot(now); }
 const runtime::vitals::ClusterView& Agent::vitals() const { return impl_->vitals(); }
-bool Agent::has_silent_voter() const { return impl_->has_silent_voter(); }
+bool Agent::awaits_list() const { return impl_->awaits_list(); }
 bool Agent::stopped() const { return impl_->stopped(); }
 
 }  // namespace fluxpg::supervisor

@@ -24,8 +24,8 @@ class Agent {
   TimePoint next_deadline() const;
   NodeStatus snapshot(const Now& now) const;
   const runtime::vitals::ClusterView& vitals() const;
-  bool has_silent_voter() const;  // then the Flux API is asked more often
-  bool stopped() const;           // the stop was announced, so the runtime may exit
+  bool awaits_list() const;  // a decision depends on the Flux API, so that is asked more often
+  bool stopped() const;      // the stop was announced, so the runtime may exit
 
  private:
   class Impl;

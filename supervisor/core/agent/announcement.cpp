@@ -46,6 +46,7 @@ gossip::NodeInfo Announcement::first(const AgentConfig& config, const NodeId& se
   info.member = announced_member(state, false, false);
   info.postgres_role = to_text(PostgresRole::kUnknown);
   info.leaving = state.consents();
+  info.roles = gossip::Roles{};
   return info;
 }
 
@@ -81,6 +82,7 @@ const gossip::NodeInfo* Announcement::update(const Now& now, const Observation& 
   if (observed.settings && observed.settings->error.empty())
     tell(said_->postgres_settings, std::optional(fingerprint(observed.config.postgres_settings)));
   tell(said_->leaving, state.consents());
+  tell(said_->roles, roles_);
   tell(said_->founding_round, plan == nullptr ? 0 : plan->round);
   const auto& founded = observed.view.founded();
   tell(said_->founding_token, state.cluster() && founded ? founded->token : plan == nullptr ? std::string() : plan->token);

@@ -14,11 +14,13 @@ class Announcement {
   // `must_ask`: this founder must ask other nodes before its etcd starts. nullptr: there is nothing new to say.
   const gossip::NodeInfo* update(const Now& now, const Observation& observed, bool must_ask);
 
+  void set_roles(gossip::Roles roles) { roles_ = std::move(roles); }
   bool was_made() const { return said_.has_value(); }
   bool says_that_it_stops() const { return said_ && said_->stopping; }
 
  private:
   std::optional<gossip::NodeInfo> said_;
+  gossip::Roles roles_;
   MemberId removed_;  // this etcd member ended because it had learned of its removal
   TimePoint removal_seen_at_{};
   bool ended_ = false;  // this was so at the last update, too

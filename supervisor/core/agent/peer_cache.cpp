@@ -50,6 +50,7 @@ void PeerCache::tick(const Now& now, const Observation& observed, Effects& out) 
   bool heard = false;
   for (const auto& [id, member] : members) {
     heard = heard || member.state == gossip::State::kAlive;
+    if (members.size() > kMaxPeers && gossip::is_gone(member.state) && !is_voter_or_founder(observed.state, id)) continue;
     if (peers.size() < kMaxPeers) peers.push_back({id, member.info.address, member.info.ports.gossip});
   }
   for (const Peer& peer : observed.state.peers) {

@@ -13,7 +13,8 @@ namespace {
 // True if no remover holds the key in etcd: another client wrote it.
 bool remover_key_is_foreign(const Now& now, const Observation& facts, const RemoverLease& lease) {
   const auto& key = facts.view.remover();
-  if (!key || lease.held() || !facts.view.has_list()) return false;
+  // Without a majority, the key that was read last cannot even expire.
+  if (!key || lease.held() || !facts.view.list_is_current(now) || Recovery::majority_is_lost(now, facts)) return false;
   const bool names_this_node = key->node == facts.self() && now.boot - facts.started > seconds(15);
   return names_this_node || (key->member && facts.view.find(key->member) == nullptr);
 }
@@ -23,7 +24,7 @@ void tell_ballot(const Now& now, const Observation& facts, const BallotCollector
   const bool agreed = ballots.state() != BallotCollector::State::kNotEnough && ballots.state() != BallotCollector::State::kVetoed;
   if (agreed || now.boot - ballots.closed_at() >= minutes(1)) return;
   const record::Change& asked = ballots.change();
-  const bool of_live = asked.rule == record::Rule::kConsent || asked.rule == record::Rule::kLeave;
+  const bool of_live = asked.rule == record::Rule::kConsent || asked.is_voluntary();
   if (facts.view.find(asked.member) == nullptr || (facts.alive(asked.node) && !of_live)) return;
   out.add({"ballot-failed", asked.name,
            "the ballot about " + asked.name + " did not agree: " + verdict::describe(ballots.tally(), facts.names())});
@@ -114,6 +115,15 @@ void tell_database(const Now& now, const Observation& facts, const Database& dat
              "the PostgreSQL data here has the system identifier " + facts.postgres.system_id + ", the cluster's is " +
                  facts.view.database() + ": Patroni is not started, and nothing is changed"});
   }
+  const std::string& expected = facts.config.expected_database;
+  if (!expected.empty() && !out.system_id.empty() && out.system_id != expected) {
+    out.warn("unexpected-database", "",
+             "the database has the system identifier " + out.system_id + ", but EXPECTED_POSTGRES_SYSTEM_ID is " + expected);
+  }
+  if (facts.view.founded() && out.system_id.empty() && !facts.config.may_create_database())
+    out.add({"unexpected-database", "", "the cluster has no database, and EXPECTED_POSTGRES_SYSTEM_ID forbids an empty one"});
+  if (facts.standing(facts.self()) == Standing::kTwin)
+    out.add({"name-in-use", out.self_name, "Patroni does not start here, because another node runs behind this address"});
   using Runs = Process::State;
   const bool patroni_asked_for = facts.config.runs_patroni && database.patroni().is_configured() && !facts.state.left() && !facts.stopping;
   if (const std::string other = name_is_used_at(facts, cluster); !other.empty() && facts.host.patroni.is_down())
@@ -155,6 +165,9 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
   const std::size_t wanted = wanted_voters(facts.config.rules.target_voters, facts.instances);
   if (Recovery::majority_is_lost(now, facts)) {
     parts.recovery.describe_loss(now, facts, out);
+    const Duration waited = now.boot - std::min(now.boot, facts.leaderless_since);
+    for (const LostVoter& voter : out.loss->lost)
+      out.doing.push_back(wait_about(voter.name, "regaining the majority", voter.name + " to come back, or a recovery", waited));
   } else if (out.voters == 0) {
     const ClusterId cluster = facts.state.cluster();
     out.add({"no-cluster", "",

@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <set>
 
+#include "base/search.hpp"
 #include "supervisor/core/agent/problems.hpp"
 #include "supervisor/core/etcd/member/etcd_maintenance.hpp"
 #include "supervisor/core/etcd/membership/planner_input.hpp"
+#include "supervisor/core/etcd/membership/seats.hpp"
 #include "supervisor/core/interface/node_name.hpp"
 #include "supervisor/core/interface/quorum.hpp"
 #include "supervisor/core/postgres/database/commits.hpp"
@@ -24,6 +26,7 @@ MemberRow row(const Now& now, const Observation& facts, const NodeId& node, cons
     out.endpoint = to_text(info->gossip_endpoint());
     out.incarnation = info->incarnation;
     out.version = info->version;
+    out.standing = standing_of(*info);
     out.gossip = State::kAlive;
     out.postgres = postgres_role_from_text(info->postgres_role);
     out.gossip_for_seconds = to_seconds(now.boot - facts.started);
@@ -46,8 +49,9 @@ MemberRow row(const Now& now, const Observation& facts, const NodeId& node, cons
   if (const std::string at = facts.address_of(node); out.note.empty() && !at.empty() && has_moved(out.name, at))
     out.note = "has moved to " + at;
   if (member == nullptr && alive_and_leaving(node, facts)) out.note = "has left the cluster";
-  if (node) out.listed = facts.presence(now, node);
   const bool alive = node && facts.alive(node);
+  if (node) out.listed = alive ? facts.presence(now, node) : facts.presence_of_dead(now, node);
+  if (alive && out.note.empty() && out.standing != Standing::kEligible) out.note = to_text(out.standing);
   if (alive && out.listed == discovery::Presence::kUnlisted) {
     out.note = "live but unlisted: " + facts.listing.describe(now, facts.address_of(node)) + "; a live member is never removed";
   }
@@ -103,10 +107,11 @@ void tell_links(const Observation& facts, NodeStatus& out) {
 void tell_seat(const Now& now, const Observation& facts, const Reconciler& members, NodeStatus& out) {
   if (!facts.view.has_list() || !facts.view.founded() || facts.state.started_plan() != nullptr) return;
   const etcd::Member* seat = facts.view.find_by_peer_url(facts.peer_url(facts.gossip.self()));
-  if (seat != nullptr && !seat->learner) return;
+  if ((seat != nullptr && !seat->learner) || facts.standing(facts.self()) >= Standing::kUnreachable) return;
   const PlanInput input = gather(now, facts, members.learner(), members.collector());
   const std::size_t wanted = wanted_voters(facts.config.rules.target_voters, input.instances);
   Activity own{seat == nullptr ? "joining the cluster" : "becoming a voter", "the remover"};
+  own.node = facts.config.name;
   const auto& history = facts.view.history();
   const auto last = std::ranges::find_if(history, [&facts](const auto& entry) { return entry.change.node == facts.self(); });
   const Plan seen = plan(input, facts.config.rules);
@@ -125,20 +130,50 @@ void tell_seat(const Now& now, const Observation& facts, const Reconciler& membe
   out.doing.push_back(std::move(own));
 }
 
+void tell_standings(NodeStatus& out) {
+  for (const MemberRow& member : out.members) {
+    if (!contains(out.nodes, member.node)) continue;
+    const auto tell = [&](const std::string& what, const char* waits_for) {
+      out.doing.push_back(wait_about(member.name, what + ", so it leaves the roles to other nodes", waits_for));
+    };
+    switch (member.standing) {
+      case Standing::kEligible:
+        break;
+      case Standing::kSurplus:
+        tell(member.name + " is surplus", "Flux to remove it or an older instance; it removes one every 22 minutes");
+        break;
+      case Standing::kUnreachable:
+        tell("most voters cannot reach " + member.name, "its ports to be open for 30 s");
+        break;
+      case Standing::kTwin:
+        tell("a second node has the address and the name of " + member.name, "its removal, which takes Flux about a minute");
+        break;
+    }
+  }
+}
+
+// Only the remover acts on its plan. Each other node makes one from what it knows itself, to tell what the cluster waits for.
 void tell_next_change(const Now& now, const Observation& facts, const Reconciler& members, NodeStatus& out) {
   const bool open = facts.view.record() && facts.view.record()->open();
   if (open) out.doing.push_back({"carrying out: " + facts.view.record()->command, members.change().waits_for()});
-  if (!members.lease().held()) {
+  const bool is_remover = members.lease().held();
+  if (!is_remover) {
     const std::string bar = RemoverLease::ineligible(now, facts, members.responder().under_ballot(now));
     if (facts.view.own_has_leader(now) && !bar.empty()) out.doing.push_back({"not a candidate for remover", bar});
-    return;
+    if (!facts.view.list_is_current(now) || !facts.view.keys_are_current(now) || !facts.view.founded()) return;
   }
-  const Plan& plan = members.last_plan();
-  for (const Activity& doing : plan.waiting) out.doing.push_back(doing);
-  if (!plan.change || members.change().busy() || open) return;
-  const bool voting = members.collector().busy() && members.collector().decides();
-  out.doing.push_back({std::string(record::to_text(plan.change->kind)) + " " + plan.change->name + " (" + plan.change->reason + ")",
-                       voting ? "the votes of the other voters" : members.retries_after()});
+  const PlanInput input = gather(now, facts, members.learner(), members.collector());
+  const Plan next = plan(input, facts.config.rules);
+  for (const Activity& doing : next.waiting) {
+    if (doing.newcomer != facts.self()) out.doing.push_back(doing);  // tell_seat() has that one
+  }
+  if (input.voters.size() < seats(input, facts.config.rules) && input.newcomers.empty() && input.learners.empty())
+    out.doing.push_back({"filling a voter's seat", input.from_nodes ? "another node to start" : "Flux to start another instance"});
+  if (!next.change || members.change().busy() || open) return;
+  std::string waits_for = is_remover ? members.retries_after() : "the remover";
+  if (members.collector().busy() && members.collector().decides()) waits_for = "the votes of the other voters";
+  const record::Change& change = *next.change;
+  out.doing.push_back(wait_about(change.name, record::to_text(change.kind) + (" " + change.name) + " (" + change.reason + ")", waits_for));
 }
 
 void tell_doing(const Now& now, const Observation& facts, const Parts& parts, NodeStatus& out) {
@@ -166,6 +201,8 @@ void tell_doing(const Now& now, const Observation& facts, const Parts& parts, No
   parts.work.describe(out);
   if (auto pause = parts.pause.doing()) out.doing.push_back(std::move(*pause));
   tell_next_change(now, facts, parts.members, out);
+  tell_standings(out);
+  if (facts.view.list_is_current(now)) Departures::describe(now, facts, parts.database.failover().keys(), out);
 }
 
 void tell_counters(const Observation& facts, const Reconciler& members, NodeStatus& out) {
@@ -216,6 +253,7 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   out.replaced = facts.view.replaced();
   out.failures_survivable = out.voters == 0 ? 0 : std::max(0, failures_survivable(out.voters, out.voters_live));
   out.commits = commits(now, parts.database.cluster(), facts);
+  out.system_id = facts.view.database().empty() ? facts.postgres.system_id : facts.view.database();
   out.own_etcd_answers = facts.view.own_answers(now);
   tell_doing(now, facts, parts, out);
   tell_counters(facts, parts.members, out);

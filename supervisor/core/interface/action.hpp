@@ -74,6 +74,8 @@ struct RunPatroni {
   std::map<std::string, std::string> parameters = {};  // of a new database
   bool strict_commit = false;                          // of a new database
   bool keeps_data = false;                             // Patroni must not rewind or delete it
+  std::string standing = {};                           // its tag; empty: an eligible voter
+  std::vector<std::string> departed = {};              // nodes whose replication slots may go
   bool operator==(const RunPatroni&) const = default;
 };
 // Saves this name for the node, and restarts the daemon with it.

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "base/guard.hpp"
 #include "discovery/listing.hpp"
 #include "gossip/core/config.hpp"
 #include "gossip/core/member.hpp"
@@ -33,6 +34,9 @@ struct AgentConfig {
   std::vector<SetupStep> setup;                          // as they were when the daemon started
   std::map<std::string, std::string> postgres_settings;  // POSTGRES_SETTINGS
   bool automatic_recovery = true;                        // RECOVERY=automatic
+  bool on_flux_host = false;
+  std::string expected_database;    // EXPECTED_POSTGRES_SYSTEM_ID
+  bool fills_new_database = false;  // from a backup or another server
   // What is wrong with this node's key or state; empty: nothing. Otherwise its id is temporary, and it only waits for its repair.
   std::string damage;
   MembershipSettings rules;
@@ -41,6 +45,8 @@ struct AgentConfig {
   gossip::Config gossip;
   discovery::ListingConfig listing;
   std::uint64_t seed = 1;
+
+  bool may_create_database() const { return expected_database.empty() || fills_new_database || !holds(Guard::kExpectedDatabase); }
 };
 
 }  // namespace fluxpg::supervisor

@@ -41,6 +41,7 @@ struct ListingAnswered {
 // `instances` of the app's specification; from the Flux API or EXPECTED_NODES.
 struct InstancesKnown {
   std::uint32_t instances = 0;
+  std::string backend = {};  // of the Flux API; empty: an operator has set the number, so it needs no confirmation
 };
 struct EtcdReplied {
   RequestId id;

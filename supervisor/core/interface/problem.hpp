@@ -163,6 +163,8 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"weak-secret", "Change that secret, and keep it out of the app's specification."},
     // An entry of `NODES` is wrong, or its node does not answer. Behind NAT, a node learns its address only when a second node runs.
     {"list-flaw", "Correct NODES, or start that node."},
+    // The database has another system identifier than `EXPECTED_POSTGRES_SYSTEM_ID`, for example after a major upgrade. It is used anyway.
+    {"unexpected-database", "Check that this is the right database, and correct the variable."},
     // Other nodes cannot reach a port of that node. It takes up to six minutes to notice a port that closes.
     {"port-closed", "Open that port, or correct the host's port mapping."},
     // That node's [port](health.md#the-ports) leads to no server, or to the wrong server. Check that the node reaches the primary's port

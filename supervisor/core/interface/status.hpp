@@ -13,6 +13,7 @@
 #include "supervisor/core/interface/majority_loss.hpp"
 #include "supervisor/core/interface/placement.hpp"
 #include "supervisor/core/interface/problem.hpp"
+#include "supervisor/core/interface/standing.hpp"
 #include "supervisor/core/interface/upgrade.hpp"
 #include "supervisor/core/interface/vitals.hpp"
 #include "supervisor/core/interface/work.hpp"
@@ -53,6 +54,7 @@ struct MemberRow {
   bool goes_on_purpose = false;                     // it has announced a stop, or leaves
   std::optional<std::uint32_t> round_trip_ms = {};  // to the primary
   std::optional<LocalReads> reads = {};             // nullopt: LOCAL_READS is off there
+  Standing standing = Standing::kEligible;
 };
 
 struct MatrixLink {
@@ -81,9 +83,14 @@ struct Activity {
   NodeId newcomer = {};   // the joining node, if there is one
   // For the parts of the daemon that react to an activity.
   enum class Kind : std::uint8_t { kOther, kFounding, kRepair, kCopy, kRestart, kHold, kMove } kind = Kind::kOther;
-  std::string node = {};   // that is repaired, gets its copy, or will stop; empty: this one
-  std::string brief = {};  // of a copy: `what` without its progress; of a move: its reason
+  std::string node = {};                // that it is about; empty: this one, or the cluster
+  std::string brief = {};               // of a copy: `what` without its progress; of a move: its reason
+  std::optional<Duration> waited = {};  // so far
 };
+
+inline Activity wait_about(std::string node, std::string what, std::string waits_for, std::optional<Duration> waited = {}) {
+  return {.what = std::move(what), .waits_for = std::move(waits_for), .node = std::move(node), .waited = waited};
+}
 
 // How the cluster could be faster or safer. Unlike a problem or a warning, it changes no health and causes no alert.
 struct Suggestion {
@@ -142,6 +149,7 @@ struct NodeStatus {
   std::optional<BallotView> ballot;
   std::optional<LeaveView> leave;
   std::uint32_t postgres_major = 0;  // of the cluster's database; 0: unknown
+  std::string system_id;             // of the cluster's database; empty: unknown
   std::optional<UpgradeView> upgrade;
   std::optional<OrderView> order;         // the last switchover or restart that an operator asked this node for
   std::optional<std::string> leader_key;  // the node that holds Patroni's; empty: none; nullopt: it cannot be read

@@ -12,10 +12,22 @@
 namespace fluxpg::supervisor {
 
 // The most urgent first.
-enum class Work : std::uint8_t { kRepair, kFullDisk, kDamagedPages, kSwitchover, kLeave, kRestart, kSecret, kUpgrade, kPlacement };
+enum class Work : std::uint8_t {
+  kRepair,
+  kFullDisk,
+  kDamagedPages,
+  kSwitchover,
+  kLeave,
+  kIneligible,
+  kRestart,
+  kSecret,
+  kUpgrade,
+  kPlacement
+};
 // The turn in etcd has these names.
 inline const char* to_text(Work work) {
-  return name_of(work, {"repair", "full-disk", "damaged-pages", "switchover", "leave", "restart", "secret", "upgrade", "placement"});
+  return name_of(
+      work, {"repair", "full-disk", "damaged-pages", "switchover", "leave", "ineligible", "restart", "secret", "upgrade", "placement"});
 }
 
 constexpr Duration kWishLasts = seconds(3);  // without a repetition

@@ -17,7 +17,7 @@
 namespace fluxpg::supervisor {
 
 // True if the change removes a voter that did not ask for it.
-inline bool is_eviction(const record::Change& change) { return change.removes_voter() && change.rule != record::Rule::kLeave; }
+inline bool is_eviction(const record::Change& change) { return change.removes_voter() && !change.is_voluntary(); }
 
 class EvictionCount {
  public:

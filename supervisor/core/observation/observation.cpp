@@ -36,6 +36,16 @@ bool Observation::alive(const NodeId& node) const {
   return other != nullptr && (other->state == State::kAlive || other->state == State::kSuspect);
 }
 
+Standing Observation::standing(const NodeId& node) const {
+  const gossip::NodeInfo* known = info(node);
+  return known == nullptr ? Standing::kEligible : standing_of(*known);
+}
+
+bool Observation::votes(const NodeId& node) const {
+  const auto is_its_seat = [&](const etcd::Member& member) { return !member.learner && node_of(member.id) == node; };
+  return view.has_list() && std::ranges::any_of(view.list().members, is_its_seat);
+}
+
 bool Observation::another_is_primary() const {
   return std::ranges::any_of(gossip.members(), [this](const auto& other) {
     return alive(other.first) && other.second.info.postgres_role == to_text(PostgresRole::kPrimary);
@@ -102,12 +112,19 @@ discovery::Presence Observation::presence(const Now& now, const NodeId& node) co
   return node_at_same_address(now, node) != nullptr ? discovery::Presence::kUnlisted : listing.presence(now, address);
 }
 
+discovery::Presence Observation::presence_of_dead(const Now& now, const NodeId& node) const {
+  const std::string address = address_of(node);
+  const discovery::Presence usual = presence(now, node);
+  if (address.empty() || usual == discovery::Presence::kUnlisted) return usual;
+  return listing.presence(now, address, config.listing.eviction_window());
+}
+
 std::string Observation::describe_presence(const Now& now, const NodeId& node) const {
   const std::string address = address_of(node);
   if (address.empty()) return "its address is unknown";
   if (const auto* other = node_at_same_address(now, node))
     return "another node (" + short_text(other->id) + ") lives at its address " + address + " now";
-  return listing.describe(now, address);
+  return listing.describe(now, address, config.listing.eviction_window());
 }
 
 const gossip::NodeInfo* Observation::node_at_same_address(const Now& now, const NodeId& node) const {

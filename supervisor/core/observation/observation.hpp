@@ -11,6 +11,7 @@
 #include "discovery/listing.hpp"
 #include "gossip/core/node.hpp"
 #include "supervisor/core/interface/agent_config.hpp"
+#include "supervisor/core/interface/standing.hpp"
 #include "supervisor/core/observation/etcd_view.hpp"
 
 namespace fluxpg::supervisor {
@@ -87,6 +88,7 @@ struct Observation {
   bool host_known = false;  // false: `host` was not read yet
   const PostgresSeen& postgres;
   const std::optional<PostgresSettingsChecked>& settings;
+  bool instances_are_sure = true;  // false: the latest answers of the Flux API do not agree on them yet
 
   const NodeId& self() const { return gossip.self().id; }
   // True if this node has no etcd data, or only that of a bootstrap plan that was never committed.
@@ -96,6 +98,8 @@ struct Observation {
   const gossip::NodeInfo* info(const NodeId& node) const;  // this node included
   bool alive(const NodeId& node) const;                    // alive or only suspected; this node itself: always
   bool another_is_primary() const;                         // a node other than this one says that its PostgreSQL is the primary
+  Standing standing(const NodeId& node) const;             // as it announces it
+  bool votes(const NodeId& node) const;                    // etcd lists it as a voter
   // True if the node's daemon answers, and its etcd has not for a while.
   bool etcd_fails(const Now& now, const NodeId& node) const { return alive(node) && liveness.etcd_fails(node, now.boot); }
   // True if gossip reports the node dead, and its etcd has answered since. Then only its daemon is gone or unreachable.
@@ -113,6 +117,8 @@ struct Observation {
   std::string name_of(const NodeId& node) const;
   std::string address_of(const NodeId& node) const;  // from gossip, or else from etcd; empty: unknown
   discovery::Presence presence(const Now& now, const NodeId& node) const;
+  // For the eviction of a dead node, a shorter absence is enough. describe_presence() is about this one.
+  discovery::Presence presence_of_dead(const Now& now, const NodeId& node) const;
   std::string describe_presence(const Now& now, const NodeId& node) const;
   // A new node that answers at a dead node's address. If that address is listed, the list means the new node. nullptr: there is none.
   const gossip::NodeInfo* node_at_same_address(const Now& now, const NodeId& node) const;

@@ -44,7 +44,8 @@ Observation Observer::observed(const Now& now) const {
           host_,
           host_known_,
           postgres_,
-          settings_};
+          settings_,
+          instances_are_sure_};
 }
 
 // ---- inputs ----
@@ -52,6 +53,13 @@ Observation Observer::observed(const Now& now) const {
 bool Observer::take(const Now& now, const MessageReceived& input, Effects& out) {
   if (const auto* ping = std::get_if<gossip::Ping>(&input.message)) links_.pinged(now.boot, ping->from);
   return note(now, gossip_.receive(now, input.route, input.message), out);
+}
+
+// A node that has no cluster yet has nothing to lose by a wrong number. Any other waits until the backends agree on a new one.
+bool Observer::take(const Now& now, const InstancesKnown& input) {
+  instances_are_sure_ = input.backend.empty() || instances_answers_.confirms(now.boot, input.backend, input.instances);
+  if (!instances_are_sure_ && instances_ != 0 && cluster_.view.has_list()) return false;
+  return std::exchange(instances_, input.instances) != input.instances;
 }
 
 bool Observer::take(const HostStatus& input, Effects& out) {

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "discovery/agreement.hpp"
 #include "gossip/core/asymmetric_links.hpp"
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/observation/duplicate_ids.hpp"
@@ -33,7 +34,7 @@ class Observer {
   bool take(const Now& now, const MessageReceived& input, Effects& out);
   void take(const Now& now, const gossip::NodeInfo& announcement, Effects& out) { note(now, gossip_.announce(now, announcement), out); }
   void take(const Now& now, const ListingAnswered& input) { listing_.handle(now, input.answer); }
-  bool take(const InstancesKnown& input) { return std::exchange(instances_, input.instances) != input.instances; }
+  bool take(const Now& now, const InstancesKnown& input);
   bool take(const HostStatus& input, Effects& out);
   bool take(const PostgresSeen& input) { return std::exchange(postgres_, input) != input; }
   void take(const PostgresSettingsChecked& input, Effects& out);
@@ -96,6 +97,8 @@ class Observer {
   discovery::Listing listing_;
   Cluster cluster_;
   std::uint32_t instances_ = 0;
+  discovery::Agreement<std::uint32_t> instances_answers_;
+  bool instances_are_sure_ = true;
   std::uint32_t running_ = 0;  // only with NODES
   HostStatus host_;
   bool host_known_ = false;

@@ -8,7 +8,7 @@ const char* to_text(Kind kind) { return name_of(kind, {"remove", "add-learner", 
 
 const char* to_text(Rule rule) {
   return name_of(rule, {"", "unlisted", "listed-replacement", "tolerance", "listed-grace", "consent", "leave", "ghost-learner", "join",
-                        "spare", "seat-empty", "survey"});
+                        "spare", "seat-empty", "step-down", "survey"});
 }
 
 Rule rule_from_text(std::string_view text) {

@@ -79,6 +79,7 @@ PatroniCluster::Member member_from(const Json& json) {
   const Json tags = json.value("tags", Json::object());
   member.may_lead = !is_on(tags, "nofailover");
   member.may_confirm = !is_on(tags, "nosync");
+  member.standing = text_at(tags, "standing");
   member.needs_restart = is_on(json, "pending_restart");
   member.refuses_settings = is_on(json, "refuses_settings");
   member.address = host_of(text_at(json, "api_url"));
@@ -115,6 +116,18 @@ void PatroniCluster::take(std::string_view name, const std::string& value, std::
       members[std::string(name.substr(kMembers.size()))] = member_from(json);
     }
   }
+}
+
+bool PatroniCluster::is_in_reserve(const std::string& name) const {
+  const auto member = members.find(name);
+  if (member == members.end() || member->second.standing.empty() || std::ranges::binary_search(standbys, name)) return false;
+  return member->second.standing != kNoVoteTag || standbys.size() >= 2;
+}
+
+std::vector<std::string> PatroniCluster::slot_holders() const {
+  std::vector<std::string> names = texts_at(Json::parse(status, nullptr, false), "retain_slots");
+  for (std::string& name : names) std::ranges::replace(name, '_', '-');  // a slot's name cannot have a hyphen
+  return names;
 }
 
 std::string to_json(const Promise& promise) {

@@ -17,6 +17,9 @@ struct TimePart {
   bool operator==(const TimePart&) const = default;
 };
 
+// The tag `standing` of an eligible node that is no voter of etcd.
+constexpr const char* kNoVoteTag = "no-vote";
+
 struct PatroniCluster {
   struct Member {
     std::string host;  // name or address of PostgreSQL
@@ -30,6 +33,7 @@ struct PatroniCluster {
     bool needs_restart = false;
     bool refuses_settings = false;  // PostgreSQL did not start with the present ones, and runs with the last that worked
     std::string address = {};       // of its Patroni
+    std::string standing = {};      // its tag; empty: an eligible voter
     bool operator==(const Member&) const = default;
   };
   std::string primary;  // holder of the leader key; empty: none
@@ -48,6 +52,11 @@ struct PatroniCluster {
   std::map<std::string, Member> members;
   std::int64_t database_revision = 0;  // of the key `initialize`
   bool operator==(const PatroniCluster&) const = default;
+
+  // True if the primary has better standbys, so that this one may stream without confirming commits.
+  bool is_in_reserve(const std::string& name) const;
+  // The nodes for which Patroni keeps replication slots, also while they are away.
+  std::vector<std::string> slot_holders() const;
 
   // Reads one key. `name` is the key without its prefix, such as "leader" or
   // "members/node-198-18-0-11". A malformed value counts as missing.

@@ -31,6 +31,7 @@ enum class Rule : std::uint8_t {
   kJoin,          // a new node becomes a learner
   kSpare,         // the same, to keep a second copy of etcd's data next to a single voter
   kSeatEmpty,     // a learner becomes a voter
+  kStepDown,      // alive, and it gives up its vote: there are too many voters, or a better node for its seat
   kSurvey,        // an advisory ballot: no change follows. Stays last: keys.cpp goes from the first rule to this one
 };
 
@@ -52,6 +53,7 @@ struct Change {
   Rule rule = Rule::kNone;
   std::string reason;  // one sentence with the facts
   bool removes_voter() const { return kind == Kind::kRemove && rule != Rule::kGhostLearner; }
+  bool is_voluntary() const { return rule == Rule::kLeave || rule == Rule::kStepDown; }
   bool operator==(const Change&) const = default;
 };
 

@@ -136,6 +136,7 @@ std::string Reader::read_entry(const YAML::Node& key, const YAML::Node& value, c
 }
 
 std::string Reader::read_environment(const Environment& environment) {
+  loaded_.settings.restores = !read_variable("RESTORE", environment).value_or("").empty();
   for (const Row& row : table()) {
     std::istringstream names(row.env);
     for (std::string name; std::getline(names, name, '|');) {
@@ -186,6 +187,7 @@ std::string Reader::check_and_complete() {
   if (s.superuser_password.empty() && (s.user.empty() || s.user == "postgres")) s.superuser_password = s.user_password;
   if (s.superuser_password.empty() && s.patroni_manage) return missing(row_named("postgres.superuser_password"));
   s.listing.from_nodes = !s.nodes.empty();
+  if (loaded_.sources.count("listing.absence_window") != 0) s.listing.dead_absence_window = s.listing.absence_window;
   s.secret_is_password = s.secrets.empty();
   if (s.secrets.empty()) s.secrets = {s.replication_password};
   if (s.postgres_bin_dir.empty()) s.postgres_bin_dir = "/usr/lib/postgresql/" + std::to_string(s.postgres_major) + "/bin";

@@ -95,6 +95,8 @@ struct Settings {
   std::string initdb_args;
   std::string import_from;
   bool import_follow = false;
+  bool restores = false;  // RESTORE is set. Only the backup program reads its value
+  std::string expected_system_id;
   std::string postgres_settings;
   std::string postgres_check_program = "/usr/local/bin/check-settings";
   std::string setup_dir = "/docker-entrypoint-initdb.d";

@@ -69,6 +69,8 @@ void add_postgres(Rows& t) {
   t.push_back(text("postgres.password", "POSTGRES_PASSWORD", Kind::kPassword, AT(user_password),
                    "of postgres.user; without that role the default of postgres.superuser_password"));
   t.push_back(text("postgres.initdb_args", "POSTGRES_INITDB_ARGS", Kind::kText, AT(initdb_args), "encoding and locales of a new cluster"));
+  t.push_back(text("postgres.expected_system_id", "EXPECTED_POSTGRES_SYSTEM_ID", Kind::kText, AT(expected_system_id),
+                   "if set, no empty database is ever made"));
   t.push_back(text("postgres.import_from", "IMPORT_FROM", Kind::kPassword, AT(import_from), "URL of a database that a new cluster copies"));
   t.push_back(
       text("postgres.import_follow", "IMPORT_FOLLOW", Kind::kFlag, AT(import_follow), "replicate from it until `fluxpgctl import finish`"));
@@ -132,7 +134,7 @@ void add_programs(Rows& t) {
   t.push_back(text("flux.node_host_ip", "FLUX_NODE_HOST_IP", Kind::kText, AT(flux_node_host_ip), "set by Flux; may be out of date"));
   t.push_back(text("flux.hostinfo_url", "", Kind::kUrl, AT(hostinfo_url), "where a Flux host tells its own address"));
   t.push_back(time("listing.absence_window", "ABSENCE_WINDOW", AT(listing.absence_window), 10 * kS, 24 * kHour,
-                   "absent this long = unlisted. Longer = slower eviction, more patience with a lying API"));
+                   "absent this long = unlisted; unless it is set, 20 s suffice for a dead node on Flux"));
   t.push_back(number("listing.min_absences", "", AT(listing.min_absences), 2, 100, "and absent from this many good answers"));
   t.push_back(
       time("listing.fresh", "", AT(listing.fresh), 30 * kS, 24 * kHour, "an older answer says nothing any more; several polls long"));

@@ -23,7 +23,7 @@ constexpr std::pair<const char*, const char*> kOfOtherImages[] = {
     {"PATRONI_", "use patronictl edit-config"},
     {"PROXY_ENABLED PROXY_LISTEN_PORT PROXY_HEALTH_", "PRIMARY_PORT always leads to the primary"},
     {"HOST_PROXY_PORT", "applications reach PRIMARY_PORT and POOL_PORT inside the app, so these need no port of the host"},
-    {"ALLOW_PG_DATA_WIPE EXPECTED_POSTGRES_SYSTEM_ID", "a node never overwrites the data of another database"},
+    {"ALLOW_PG_DATA_WIPE", "a node never overwrites the data of another database"},
     {"BOOTSTRAP_PEER_ CLUSTER_SEED_IPS RETIRED_CLUSTER_IPS", "the nodes find each other through the Flux API, or through NODES"},
     {"ALLOW_NEW_CLUSTER_ ALLOW_ANY_NODE_ AUTO_BOOTSTRAP_ DEAD_CLUSTER_ DESIRED_STATE_ UPDATE_INTERVAL_SECONDS ETCD_",
      "fluxpgd forms and repairs the cluster by its own rules"},

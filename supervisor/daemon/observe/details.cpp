@@ -68,7 +68,7 @@ timeline::Event decision_event(const record::Record& decision, const supervisor:
   const bool done = decision.outcome == record::Outcome::kDone;
   timeline::Event event;
   event.kind = !done ? "decision" : removal ? "removal" : "join";
-  event.level = removal && change.rule != record::Rule::kLeave ? "warning" : "info";
+  event.level = removal && !change.is_voluntary() ? "warning" : "info";
   event.node = change.name;
   event.text = report::subject(change) + " " + report::what_happened(decision) + ": " + (done ? change.reason : decision.detail);
   event.key = "decision " + to_text(decision.electorate.cluster) + " " + std::to_string(decision.epoch.value);

@@ -54,6 +54,8 @@ Expected<bool, std::string> write_patroni_config(const Settings& settings, const
   // pg_rewind deletes each file that the primary lacks.
   in.keeps_data = run.keeps_data || !own_commits_kept(settings.postgres_data_dir).empty();
   in.parameters = run.parameters;
+  in.standing = run.standing;
+  in.departed = run.departed;
   in.data_dir = settings.postgres_data_dir;
   in.creation = creation_settings(settings);
   if (!setup_steps(settings).empty()) in.after_creation = settings.setup_program + " --close";

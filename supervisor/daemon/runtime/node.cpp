@@ -24,7 +24,7 @@ void Node::drive(Inbox& inbox, bool gossiped) {
   if (failed_) return;
   const TimePoint now = context_.now().boot;
   if (gossiped || transport_due_ <= now) drive_transport();
-  source_->set_urgent(agent_->has_silent_voter());
+  source_->set_urgent(agent_->awaits_list());
   source_->tick(now);
   do {
     for (; !inbox.empty() && !failed_; inbox.pop_front()) handle(inbox.front());

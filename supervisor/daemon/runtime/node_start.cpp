@@ -125,6 +125,9 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   config.etcd_quota = std::int64_t{s.etcd_quota_mb} << 20;
   config.setup = setup_steps(s);
   config.postgres_settings = postgres_settings(s.postgres_settings).value_or(PostgresSettings{});
+  config.on_flux_host = !s.flux_node_host_ip.empty();
+  config.expected_database = s.expected_system_id;
+  config.fills_new_database = s.restores || !s.import_from.empty();
   config.damage = parts_.damage;
   config.rules = s.rules;
   config.placement = {s.primary_on, s.move_after, s.move_rest};
@@ -164,7 +167,7 @@ void Node::open_poll(std::uint64_t seed) {
       },
       [this](const discovery::Answer& answer) { context_.feed(supervisor::ListingAnswered{answer}); },
       [this, expected](const Expected<std::uint32_t, discovery::Bad>& instances) {
-        if (instances && expected == 0) context_.feed(supervisor::InstancesKnown{*instances});
+        if (instances && expected == 0) context_.feed(supervisor::InstancesKnown{*instances, poll_->specification_backend()});
       });
 }
 

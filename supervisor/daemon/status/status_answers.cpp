@@ -21,8 +21,9 @@ StatusReply explain(const StatusRequest& request, const NodeStatus& snapshot, co
   if (request.args.size() != 1) return usage("explain needs one member: a node name, a node id, or an etcd member id.");
   const std::string& member = request.args.front();
   const auto decisions = report::select(report::all_decisions(snapshot), member);
-  std::string text;
-  if (report::is_called(snapshot, member, snapshot.replaced.name)) text = report::explain_text(snapshot.replaced, options);
+  const bool was_replaced = report::is_called(snapshot, member, snapshot.replaced.name);
+  std::string text = report::waits_text(snapshot, member, options);
+  if (was_replaced) text += (text.empty() ? "" : "\n") + report::explain_text(snapshot.replaced, options);
   if (decisions.empty() && text.empty() && !report::knows(snapshot, member)) {
     return {kExitUnknownMember,
             "No member is called \"" + member + "\": `fluxpgctl members` shows the present ones, `fluxpgctl decisions` the past."};
@@ -31,7 +32,7 @@ StatusReply explain(const StatusRequest& request, const NodeStatus& snapshot, co
   if (decisions.empty() && !text.empty()) return {0, text};
   if (decisions.empty()) return {0, "No decision was ever made about " + member + "."};
   if (request.json)
-    return {0, report::explain_json(decisions.front(), verifier, text.empty() ? record::ReplacedPrimary{} : snapshot.replaced)};
+    return {0, report::explain_json(decisions.front(), verifier, was_replaced ? snapshot.replaced : record::ReplacedPrimary{})};
   for (std::size_t i = 0; i < decisions.size() && i < kExplainedAtMost; ++i) {
     if (!text.empty()) text += '\n';
     text += report::explain_text(decisions[i], verifier, report::names(snapshot), options);

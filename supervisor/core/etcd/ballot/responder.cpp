@@ -17,6 +17,13 @@ verdict::Listing listing_of(discovery::Presence presence) {
   return presence == discovery::Presence::kListed ? verdict::Listing::kListed : verdict::Listing::kUnlisted;
 }
 
+// True if the member under ballot has announced the very change that the ballot is about.
+bool has_announced(const verdict::Ballot& ballot, const Observation& observed) {
+  const gossip::NodeInfo* member = observed.info(ballot.victim.node);
+  if (member == nullptr) return false;
+  return ballot.why == verdict::kStepDownRule ? steps_down(*member) : member->leaving;
+}
+
 // True if this node signed "dead" and was stopped since. The member may have returned unheard, so the vote is not repeated.
 bool is_stale(const verdict::Vote& vote, const Observation& observed) {
   return vote.choice == verdict::Choice::kDead && !observed.unwell.empty() && holds(Guard::kUnwellAbstains);
@@ -106,8 +113,7 @@ verdict::Vote BallotResponder::vote(const Now& now, const Observation& observed,
   verdict::Findings findings = pending.findings;
   findings.unwell = observed.unwell;
   findings.vouched_ago = now.boot - observed.liveness.etcd_silent_since(pending.ballot.victim.node, observed.started);
-  const gossip::NodeInfo* victim = observed.info(pending.ballot.victim.node);
-  findings.leaves = victim != nullptr && victim->leaving;
+  findings.leaves = has_announced(pending.ballot, observed);
   findings.consent_after = observed.config.rules.silent_etcd_consent;
   verdict::Judgement judgement = verdict::judge(pending.ballot, findings);
   verdict::Vote vote;
@@ -124,10 +130,11 @@ verdict::Vote BallotResponder::vote(const Now& now, const Observation& observed,
     vote.choice = verdict::Choice::kAbstain;
     vote.reason = "it is me, and my own etcd does not answer";
   }
-  vote.listing = listing_of(observed.presence(now, pending.ballot.victim.node));
+  vote.listing = listing_of(observed.presence_of_dead(now, pending.ballot.victim.node));
   vote.evidence = pending.evidence;
   if (pending.ballot.of_leave()) {
-    vote.evidence = {{"announcement", findings.leaves ? "leaves for good" : "none", to_ms(now.boot - pending.since)}};
+    const char* announced = pending.ballot.why == verdict::kStepDownRule ? "gives up its vote" : "leaves for good";
+    vote.evidence = {{"announcement", findings.leaves ? announced : "none", to_ms(now.boot - pending.since)}};
   } else if (!findings.daemon_answered)
     vote.evidence.push_back({"gossip-probe", "no answer", to_ms(now.boot - pending.since)});
   vote.signature = observed.signing.sign(verdict::signed_bytes(pending.ballot, vote));
@@ -138,9 +145,8 @@ std::vector<BallotResponder::Answer> BallotResponder::tick(const Now& now, const
   std::vector<Answer> ready;
   for (auto it = open_ballots_.begin(); it != open_ballots_.end();) {
     const OpenBallot& pending = it->second;
-    const gossip::NodeInfo* victim = observed.info(pending.ballot.victim.node);
     const bool life = pending.findings.etcd_answered_as_victim || pending.findings.victim_vouched;
-    const bool agrees = pending.own_list_answered && victim != nullptr && victim->leaving;
+    const bool agrees = pending.own_list_answered && has_announced(pending.ballot, observed);
     if (!(pending.ballot.of_leave() ? agrees : life) && now.boot < pending.since + wait_) {
       ++it;
       continue;

@@ -25,10 +25,13 @@ constexpr Duration kResendPlan = seconds(1);
 constexpr Duration kRecently = minutes(10);
 constexpr Duration kStopAgain = seconds(30);
 constexpr Duration kClusterCallsWithin = seconds(8);  // two attempts to connect
+// A node that has lost its row sees the new ones at its next poll, which takes up to a minute, and then calls them.
+constexpr Duration kUnlistedCallsWithin = seconds(90);
+constexpr Duration kClocksDifferBy = minutes(10);  // at most, on hosts that Flux accepts
 
 bool has_no_etcd(const gossip::NodeInfo& info) { return info.data == DataState::kFresh || info.data == DataState::kOnlyPostgres; }
 
-// Live nodes without etcd data, in order of their ids, this node included. A node whose database an operator gave up is left out.
+// Live nodes without etcd data, this node included, by standing and id. A node whose database an operator gave up is left out.
 std::vector<const gossip::NodeInfo*> bootstrap_candidates(const Observation& observed, const std::set<std::string>& without) {
   std::map<NodeId, const gossip::NodeInfo*> nodes{{observed.self(), &observed.gossip.self()}};
   for (const auto& [id, member] : observed.gossip.members()) {
@@ -36,7 +39,10 @@ std::vector<const gossip::NodeInfo*> bootstrap_candidates(const Observation& obs
     if (member.state == State::kAlive && has_no_etcd(member.info) && !member.info.cluster && !given_up) nodes[id] = &member.info;
   }
   std::vector<const gossip::NodeInfo*> result;
-  for (const auto& [id, info] : nodes) result.push_back(info);
+  for (const auto& [id, info] : nodes) {
+    if (standing_of(*info) != Standing::kTwin || id == observed.self()) result.push_back(info);
+  }
+  std::ranges::stable_sort(result, {}, [](const gossip::NodeInfo* info) { return standing_of(*info); });
   return result;
 }
 
@@ -82,6 +88,32 @@ std::string gap_in_nodes(const Now& now, const Observation& observed, std::set<s
   return early ? "a few seconds, in which an existing cluster can reach this node" : "";
 }
 
+// New nodes cannot know of old ones whose rows have expired. But those see the new rows, so they get the time to call one of the new nodes.
+Duration time_left_for_calls(const Now& now, const Observation& observed, const std::vector<const gossip::NodeInfo*>& candidates) {
+  Duration left = kUnlistedCallsWithin;
+  for (const gossip::NodeInfo* node : candidates) {
+    const auto listed_since = observed.listing.listed_since(node->address);
+    const auto running_since = observed.listing.running_since(node->address);
+    if (!listed_since) continue;
+    const bool is_long_known = running_since && now.wall - *running_since > kClocksDifferBy;
+    left = std::min(left, is_long_known ? Duration{} : kUnlistedCallsWithin - (now.boot - *listed_since));
+  }
+  // A redeploy can wipe a node and keep its row. The old nodes know that address, and only have to connect again.
+  if (observed.config.on_flux_host) left = std::max(left, kClusterCallsWithin - (now.boot - observed.started));
+  return left;
+}
+
+// What a cluster with a new database waits for; empty: nothing.
+std::string obstacle_to_new_database(const Now& now, const Observation& observed, const std::vector<const gossip::NodeInfo*>& candidates) {
+  if (!observed.config.may_create_database()) {
+    return "a node with the database " + observed.config.expected_database +
+           ": EXPECTED_POSTGRES_SYSTEM_ID forbids an empty one. If the data is lost, restore a backup, or remove the variable";
+  }
+  if (observed.config.listing.from_nodes || !observed.listing.has_good_answer() || !holds(Guard::kOldNodesMayCall)) return "";
+  const Duration left = time_left_for_calls(now, observed, candidates);
+  return left > Duration{} ? "another " + whole_seconds(left) + ", in which older nodes that Flux no longer lists can call" : "";
+}
+
 bool has_promised(const NodeState& state, std::uint64_t round, const std::string& token) {
   return state.plan() != nullptr && state.plan()->round == round && state.plan()->token == token;
 }
@@ -100,8 +132,13 @@ std::uint32_t Bootstrap::count(const Now& now, const Observation& observed, cons
 
 std::vector<Activity> Bootstrap::obstacles(const Now& now, const Observation& observed, const std::set<std::string>& without) {
   std::vector<Activity> result = absences(now, observed, without);
-  for (std::string& obstacle : copies_among(bootstrap_candidates(observed, without)).obstacles)
-    result.push_back({kWhat, std::move(obstacle)});
+  const auto candidates = bootstrap_candidates(observed, without);
+  PostgresCopies copies = copies_among(candidates);
+  if (!copies.furthest && copies.obstacles.empty()) copies.obstacles = {obstacle_to_new_database(now, observed, candidates)};
+  if (observed.standing(observed.self()) == Standing::kTwin) copies.obstacles.emplace_back("an address of its own");
+  for (std::string& obstacle : copies.obstacles) {
+    if (!obstacle.empty()) result.push_back({kWhat, std::move(obstacle)});
+  }
   return result;
 }
 
@@ -199,6 +236,8 @@ void Bootstrap::tick(const Now& now, const Observation& observed, Effects& out) 
     doing_.push_back({"bootstrap round " + std::to_string(state.plan()->round), "its proposer to start it", {}, Activity::Kind::kFounding});
   } else if (furthest && furthest->node != observed.self()) {
     doing_.push_back({kWhat, "a proposal of " + observed.name_of(furthest->node) + ", whose copy of the database goes furthest"});
+  } else if (!furthest && observed.standing(observed.self()) > standing_of(*candidates.front()) && holds(Guard::kFoundersWillStay)) {
+    doing_.push_back({kWhat, "a proposal of a node that is not surplus"});
   } else if (furthest || now.boot >= ready_since_ + observed.config.rules.founding_step * rank) {
     propose(now, observed, out);
   } else {
@@ -225,7 +264,8 @@ void Bootstrap::propose(const Now& now, const Observation& observed, Effects& ou
   plan.token = to_text(out.random().nonce());
   plan.counted = count(now, observed, without_);
   plan.database = copies_among(candidates).furthest;
-  const std::size_t wanted = wanted_voters(observed.config.rules.target_voters, plan.counted);
+  const bool all_stay = observed.config.listing.from_nodes || !holds(Guard::kFoundersWillStay);
+  const std::size_t wanted = wanted_voters(observed.config.rules.target_voters, all_stay ? plan.counted : observed.instances);
   std::size_t founders = std::min(wanted, candidates.size());
   if (founders % 2 == 0) --founders;
   // The proposer is always a founder of its own plan.

@@ -34,11 +34,20 @@ std::vector<MemberId> who_could_lead(const Observation& observed, MemberId own) 
   return able;
 }
 
-bool too_few(const Observation& observed) { return observed.view.has_list() && observed.view.electorate().voters.size() <= 2; }
+// An older release does not count the consent of one of two voters.
+bool too_few(const Observation& observed) {
+  if (!observed.view.has_list()) return false;
+  const std::vector<MemberId> voters = observed.view.electorate().voters;
+  const auto is_older = [&observed](MemberId voter) {
+    const gossip::MemberView* other = observed.heard(observed.node_of(voter));
+    return other != nullptr && !other->info.roles;
+  };
+  return voters.size() < 2 || (voters.size() == 2 && std::ranges::any_of(voters, is_older));
+}
 
 std::string too_few_text(const Observation& observed) {
-  return "the cluster has only " + std::to_string(observed.view.electorate().voters.size()) +
-         " voters, and a majority of the others must be left: add a node first";
+  if (observed.view.electorate().voters.size() < 2) return "this node is the only voter: add a node first";
+  return "the cluster has only 2 voters, and the other one runs an older release: update it, or add a node first";
 }
 
 // Why no member could be removed now. Empty: one could.
@@ -46,7 +55,7 @@ std::string obstacle(const Now& now, const Observation& observed, const etcd::Me
   const EtcdView& view = observed.view;
   if (!view.list_is_current(now)) return "etcd to answer: without a quorum no member can be removed";
   if (seat != nullptr && !seat->learner) {
-    const std::size_t needed = view.electorate().majority();
+    const std::size_t needed = verdict::cosigners_needed(view.electorate().voters.size());
     const std::size_t living = living_others(observed, seat->id).size();
     if (living < needed) {
       return std::to_string(needed - living) + " more of the other voters to live: " + std::to_string(needed) + " have to sign, and " +

@@ -97,10 +97,14 @@ const Record* ChangeExecutor::current(const Observation& observed) const {
 bool ChangeExecutor::leave_still_valid(const Observation& observed, const Record& record) {
   if (!holds(Guard::kConsentWithdrawn)) return true;
   const gossip::MemberView* heard = observed.heard(record.change.node);
-  if (heard == nullptr || heard->state != gossip::State::kAlive || !heard->info.leaving) return false;
+  if (heard == nullptr) return false;
+  // An unreachable node is a suspect most of the time, because it answers no ping.
+  const bool still_steps_down = observed.alive(record.change.node) && steps_down(heard->info);
+  const bool still_leaves = heard->state == gossip::State::kAlive && heard->info.leaving;
+  if (!(record.change.rule == record::Rule::kStepDown ? still_steps_down : still_leaves)) return false;
   const auto living = std::ranges::count_if(
       record.electorate.voters, [&](MemberId voter) { return voter != record.change.member && observed.alive(observed.node_of(voter)); });
-  return static_cast<std::size_t>(living) >= record.electorate.majority();
+  return static_cast<std::size_t>(living) >= verdict::cosigners_needed(record.electorate.voters.size());
 }
 
 // With the rule `consent` the daemon may live while its etcd is dead. Then only a new answer of the etcd counts as a sign of life.
@@ -108,7 +112,7 @@ bool ChangeExecutor::victim_lives(const Observation& observed, const Record& rec
   if (!holds(Guard::kLastLook)) return false;
   if (record.change.node == observed.self()) return true;
   const gossip::MemberView* heard = observed.heard(record.change.node);
-  if (record.change.rule == record::Rule::kLeave) return !leave_still_valid(observed, record);
+  if (record.change.is_voluntary()) return !leave_still_valid(observed, record);
   if (observed.liveness.last(record.change.node, TimePoint{}) > attempt_.since) return true;
   // The member was dead at the decision. If it is only a suspect now, it has answered since then.
   return record.change.rule != record::Rule::kConsent && heard != nullptr && observed.alive(record.change.node);
@@ -118,8 +122,7 @@ bool ChangeExecutor::victim_lives(const Observation& observed, const Record& rec
 std::string ChangeExecutor::flaw_of(const Observation& observed, const Record& record) {
   if (record.change.rule == record::Rule::kNone) return "its rule is one that only a newer version of fluxpg knows";
   if (!record.change.removes_voter() || !holds(Guard::kCertificateChecked)) return "";
-  if ((record.change.rule == record::Rule::kLeave) != record.certificate.ballot.of_leave())
-    return "its certificate answers another question";
+  if (record.change.is_voluntary() != record.certificate.ballot.of_leave()) return "its certificate answers another question";
   return verdict::certificate_flaw(record.certificate, record.change.member, record.electorate, observed.view.keys(), observed.signing);
 }
 
@@ -149,7 +152,7 @@ void ChangeExecutor::tick(const Now& now, const Observation& observed, const Rem
     return close(now, observed, lease, record::Outcome::kDone, "", observed.view.list().members, out);
   }
   const bool lives = record->change.removes_voter() && victim_lives(observed, *record);
-  const bool of_leave = record->change.rule == record::Rule::kLeave;
+  const bool of_leave = record->change.is_voluntary();
   const bool uncalled = attempt_.last_call == TimePoint{} || !holds(Guard::kRefuteBeforeCall);
   const bool opener = opened_under_current_key(lease) && uncalled;
   if (lives && (opener || !holds(Guard::kOpenerRefutes))) {
@@ -183,7 +186,7 @@ void ChangeExecutor::check_remaining_etcds(const Now& now, const Observation& ob
   const std::size_t needed = (record.electorate.voters.size() - 1) / 2 + 1;
   if (answered_ >= needed) {
     attempt_.silent = false;
-    return record.change.rule == record::Rule::kLeave ? read_back(now, observed, out) : ask_subject(now, observed, record, out);
+    return record.change.is_voluntary() ? read_back(now, observed, out) : ask_subject(now, observed, record, out);
   }
   while (!remaining_.empty()) {
     asked_ = remaining_.back();
@@ -209,7 +212,7 @@ void ChangeExecutor::look(const Now& now, const Observation& observed, const Rec
 // Asks the etcd of the member that is to be removed or promoted. The etcd of a dead member can return before its daemon does, and then
 // counts for the quorum. A learner's etcd can have died since another remover decided to promote it.
 void ChangeExecutor::ask_subject(const Now& now, const Observation& observed, const Record& record, Effects& out) {
-  const bool removal = record.change.removes_voter() && record.change.rule != record::Rule::kLeave && holds(Guard::kEtcdLastLook);
+  const bool removal = record.change.removes_voter() && !record.change.is_voluntary() && holds(Guard::kEtcdLastLook);
   const bool promotion = record.change.kind == Kind::kPromote && holds(Guard::kLearnerLastLook);
   const auto etcd = observed.etcd_of(record.change.member, record.change.node);
   if (!(removal || promotion) || !etcd) return read_back(now, observed, out);

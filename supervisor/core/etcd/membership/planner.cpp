@@ -3,6 +3,8 @@
 #include <algorithm>
 
 #include "base/guard.hpp"
+#include "base/search.hpp"
+#include "supervisor/core/etcd/membership/seats.hpp"
 #include "supervisor/core/interface/quorum.hpp"
 
 namespace fluxpg::supervisor {
@@ -19,10 +21,11 @@ std::string unknown_size(const PlanInput& input) {
                           : "the number of instances to be known: the Flux API has not told it since this daemon started";
 }
 
-// True if an operator started a new machine after this voter had stopped. Then the stop was no reboot.
-bool is_succeeded(const MemberFacts& voter, const PlanInput& input) {
-  const auto came_later = [&voter](const NewcomerFacts& n) { return n.fresh && n.alive_for < voter.silent_for; };
-  return input.from_nodes && std::ranges::any_of(input.newcomers, came_later);
+// True if the voter's planned stop was no restart. Flux keeps the row of an app that restarts. NODES tells nothing, because DNS may hide
+// a stopped node, so there the sign is a machine that an operator has started since.
+bool has_stopped_for_good(const MemberFacts& voter, const PlanInput& input) {
+  if (!input.from_nodes) return voter.presence == Presence::kUnlisted && holds(Guard::kDroppedRowEndsStop);
+  return std::ranges::any_of(input.newcomers, [&voter](const NewcomerFacts& n) { return n.fresh && n.alive_for < voter.silent_for; });
 }
 
 bool replacement_waits(const PlanInput& input, const MembershipSettings& rules) {
@@ -42,8 +45,9 @@ struct Ruling {
 Ruling ruling(const MemberFacts& voter, const PlanInput& input, const MembershipSettings& rules, std::size_t dead_voters) {
   const std::string dead = "dead for " + whole_seconds(voter.silent_for);
   if (holds(Guard::kPlannedStop) && voter.stopping && !voter.leaving && voter.silent_for < rules.listed_grace &&
-      !is_succeeded(voter, input)) {
-    return {Rule::kNone, dead + ", announced a planned stop: waited for " + whole_seconds(rules.listed_grace)};
+      !has_stopped_for_good(voter, input)) {
+    const std::string sooner = input.from_nodes ? "" : ", unless Flux drops it (" + voter.presence_text + ")";
+    return {Rule::kNone, dead + ", announced a planned stop: waited for " + whole_seconds(rules.listed_grace) + sooner};
   }
   if (voter.presence == Presence::kUnlisted) {
     const Duration wait = input.voters.size() > kManyVoters ? rules.dead_for_unlisted_of_many : rules.dead_for_unlisted;
@@ -58,6 +62,9 @@ Ruling ruling(const MemberFacts& voter, const PlanInput& input, const Membership
     return {Rule::kListedReplacement, dead + ", and a replacement waits that etcd refuses because of it"};
   if (eviction_raises_tolerance(input.voters.size(), dead_voters)) {
     return {Rule::kTolerance, dead + ", and without the dead the cluster survives more failures"};
+  }
+  if (input.voters.size() > seats(input, rules) && !input.from_nodes) {
+    return {Rule::kTolerance, dead + ", and the cluster has to shrink before Flux removes more nodes"};
   }
   if (input.voters.size() > 3) {
     if (voter.silent_for >= rules.listed_grace) return {Rule::kListedGrace, dead + ", " + voter.presence_text};
@@ -98,21 +105,26 @@ std::optional<Change> plan_eviction(const PlanInput& input, const MembershipSett
   }
   std::ranges::stable_sort(silent, [](const MemberFacts* a, const MemberFacts* b) { return a->silent_for > b->silent_for; });
   for (const MemberFacts* voter : silent) {
-    const std::string what = "eviction of " + voter->name;
+    const auto wait = [&](std::string why) {
+      const Duration waited = voter->alive ? voter->etcd_silent_for : voter->silent_for;
+      out.waiting.push_back(wait_about(voter->name, "eviction of " + voter->name, std::move(why), waited));
+    };
     Ruling verdict =
         voter->alive
             ? Ruling{Rule::kConsent, "its daemon has not been able to vouch for its etcd for " + whole_seconds(voter->etcd_silent_for)}
             : ruling(*voter, input, rules, dead);
+    // Flux has given an unlisted voter up, so any newcomer is its replacement.
+    const bool is_replaced =
+        replacement_waits(input, rules) || (verdict.rule == Rule::kUnlisted && std::ranges::any_of(input.newcomers, may_join));
     if (verdict.rule == Rule::kNone) {
-      out.waiting.push_back({what, verdict.reason});
+      wait(verdict.reason);
     } else if (voter->contested) {  // other changes are not blocked by it
-      out.waiting.push_back({what, "another ballot: the last one did not agree (" + verdict.reason + ")"});
+      wait("another ballot: the last one did not agree (" + verdict.reason + ")");
     } else if (holds(Guard::kPause) && input.paused) {
-      out.waiting.push_back({what, "evictions are paused (" + verdict.reason + ")"});
-    } else if (holds(Guard::kBudget) && used_budget(input) >= rules.budget && !replacement_waits(input, rules)) {
-      out.waiting.push_back({what, "a new voter: " + std::to_string(used_budget(input)) +
-                                       " removed voters have no replacement yet, and no more than " + std::to_string(rules.budget) +
-                                       " may"});
+      wait("evictions are paused (" + verdict.reason + ")");
+    } else if (holds(Guard::kBudget) && used_budget(input) >= rules.budget && !is_replaced) {
+      wait("a new voter: " + std::to_string(used_budget(input)) + " removed voters have no replacement yet, and no more than " +
+           std::to_string(rules.budget) + " may");
     } else {
       return removal(*voter, verdict.rule, verdict.reason);
     }
@@ -120,20 +132,21 @@ std::optional<Change> plan_eviction(const PlanInput& input, const MembershipSett
   return std::nullopt;
 }
 
-// Removes a live voter that leaves. It signs its consent, and a majority of the voters must live without it.
+// Removes a live voter that leaves. It signs its consent, and enough of the others must live to sign, too.
 std::optional<Change> plan_leave(const PlanInput& input, Plan& out) {
-  const std::size_t needed = input.voters.size() / 2 + 1;
+  const std::size_t needed = verdict::cosigners_needed(input.voters.size());
   for (const MemberFacts& voter : input.voters) {
     if (!voter.alive || !voter.leaving) continue;
     const auto living = static_cast<std::size_t>(
         std::ranges::count_if(input.voters, [&voter](const MemberFacts& other) { return other.alive && other.member != voter.member; }));
     const std::string what = "leave of " + voter.name;
     if (living < needed && holds(Guard::kConsentIsNoVote)) {
-      out.waiting.push_back({what, std::to_string(needed) + " of the other voters have to sign, and " + std::to_string(living) + " live"});
+      out.waiting.push_back(wait_about(
+          voter.name, what, std::to_string(needed) + " of the other voters have to sign, and " + std::to_string(living) + " live"));
     } else if (voter.contested) {
-      out.waiting.push_back({what, "another ballot: the last one did not agree"});
+      out.waiting.push_back(wait_about(voter.name, what, "another ballot: the last one did not agree"));
     } else if (holds(Guard::kPause) && input.paused) {
-      out.waiting.push_back({what, "evictions are paused"});
+      out.waiting.push_back(wait_about(voter.name, what, "evictions are paused"));
     } else {
       return removal(voter, Rule::kLeave, "it leaves on its own wish");
     }
@@ -141,68 +154,101 @@ std::optional<Change> plan_leave(const PlanInput& input, Plan& out) {
   return std::nullopt;
 }
 
+std::optional<Change> plan_step_down(const PlanInput& input, const MembershipSettings& rules, Plan& out) {
+  const auto due = due_step_down(input, rules);
+  if (!due) return std::nullopt;
+  const MemberFacts& voter = *due->voter;
+  std::string waits_for = due->waits_for;
+  if (waits_for.empty() && !voter.steps_down) waits_for = "its consent, which takes up to two minutes";
+  if (waits_for.empty() && voter.contested) waits_for = "another ballot: the last one did not agree";
+  if (waits_for.empty()) return removal(voter, Rule::kStepDown, due->reason);
+  out.waiting.push_back(wait_about(voter.name, voter.name + " gives up its vote, because " + due->reason, waits_for));
+  return std::nullopt;
+}
+
 // How long a dead learner keeps the only learner slot. It has more time if no other node needs the slot.
-Duration learner_slot_timeout(const MemberFacts& learner, const PlanInput& input, const MembershipSettings& rules, bool table_full) {
-  const auto joins = [](const NewcomerFacts& n) { return n.fresh && n.listed_for > Duration::zero(); };
-  const bool needed = !table_full || std::ranges::any_of(input.newcomers, joins);
+Duration learner_slot_timeout(const MemberFacts& learner, const PlanInput& input, const MembershipSettings& rules) {
+  const bool needed = input.voters.size() < seats(input, rules) || std::ranges::any_of(input.newcomers, may_join);
   return needed || learner.presence != Presence::kListed ? rules.ghost_after : rules.listed_grace;
 }
 
-std::optional<Change> plan_learner(const PlanInput& input, const MembershipSettings& rules, std::size_t wanted, Plan& out) {
-  const bool table_full = input.voters.size() >= wanted;
+bool blocks_better_node(const MemberFacts& learner, const PlanInput& input) {
+  const auto is_better = [&learner](const NewcomerFacts& newcomer) { return may_join(newcomer) && newcomer.standing < learner.standing; };
+  return std::ranges::any_of(input.newcomers, is_better);
+}
+
+std::string lack_of_seat(const MemberFacts& learner, const PlanInput& input, std::size_t wanted) {
+  if (input.instances == 0) return unknown_size(input);
+  if (input.voters.size() < wanted) return std::string("it is ") + to_text(learner.standing);
+  return "all " + std::to_string(wanted) + " voter slots are taken";
+}
+
+std::optional<Change> plan_learner(const PlanInput& input, const MembershipSettings& rules, Plan& out) {
+  const std::size_t wanted = seats(input, rules);
   for (const MemberFacts& learner : input.learners) {
+    const auto wait = [&](const char* what, std::string why) {
+      out.waiting.push_back(wait_about(learner.name, what + learner.name, std::move(why)));
+    };
     if (learner.alive && learner.leaving) return removal(learner, Rule::kGhostLearner, "this learner leaves on its own wish");
     if (!learner.alive && (holds(Guard::kLearnerInSync) || !learner.node)) {
-      const Duration patience = learner_slot_timeout(learner, input, rules, table_full);
+      const Duration patience = learner_slot_timeout(learner, input, rules);
       if (learner.silent_for >= patience && holds(Guard::kGhostLearner)) {
         return removal(learner, Rule::kGhostLearner, "this learner has been silent for " + whole_seconds(learner.silent_for));
       }
-      out.waiting.push_back(
-          {"learner " + learner.name, "silent for " + whole_seconds(learner.silent_for) + ", removed after " + whole_seconds(patience)});
+      wait("learner ", "silent for " + whole_seconds(learner.silent_for) + ", removed after " + whole_seconds(patience));
     } else if (learner.stuck_for >= rules.learner_patience && holds(Guard::kStuckLearner)) {
       return removal(learner, Rule::kGhostLearner,
                      "this learner has made no progress for " + whole_seconds(learner.stuck_for) + ", and there is one slot for learners");
-    } else if (table_full) {
-      out.waiting.push_back({"learner " + learner.name,
-                             input.instances == 0 ? unknown_size(input) : "all " + std::to_string(wanted) + " voter slots are taken"});
+    } else if (blocks_better_node(learner, input)) {
+      return removal(learner, Rule::kGhostLearner,
+                     std::string("this learner is ") + to_text(learner.standing) + ", and a better node waits");
+    } else if (!has_seat_for(learner.standing, learner.has_database, input, rules)) {
+      wait("learner ", lack_of_seat(learner, input, wanted));
     } else if (!learner.in_sync && holds(Guard::kLearnerInSync)) {
-      out.waiting.push_back({"promotion of " + learner.name, learner.stuck_for < seconds(5)
-                                                                 ? "it has not caught up, or has not answered within 2 s"
-                                                                 : "it has made no progress for " + whole_seconds(learner.stuck_for)});
-    } else {
+      wait("promotion of ", learner.stuck_for < seconds(5) ? "it has not caught up, or has not answered within 2 s"
+                                                           : "it has made no progress for " + whole_seconds(learner.stuck_for));
+    } else if (input.voters.size() < wanted) {
       return change_of(learner, Kind::kPromote, Rule::kSeatEmpty,
                        std::to_string(input.voters.size()) + " of " + std::to_string(wanted) + " voters, and it has caught up");
+    } else {
+      return change_of(learner, Kind::kPromote, Rule::kSeatEmpty, "it has caught up, and takes over from a surplus voter");
     }
   }
   return std::nullopt;
 }
 
-std::optional<Change> plan_join(const PlanInput& input, std::size_t wanted, Plan& out) {
-  const bool table_full = input.voters.size() >= wanted;
+Change addition(const NewcomerFacts& newcomer, Rule rule, const std::string& why) {
+  return {
+      Kind::kAddLearner, MemberId{}, newcomer.node, newcomer.name, newcomer.peer_url, rule, "it is listed, alive and fresh, and " + why};
+}
+
+std::optional<Change> plan_join(const PlanInput& input, const MembershipSettings& rules, Plan& out) {
+  const std::size_t wanted = seats(input, rules);
+  const auto wait = [&out](const NewcomerFacts& newcomer, std::string why) {
+    out.waiting.push_back(wait_about(newcomer.name, "joining of " + newcomer.name, std::move(why), newcomer.alive_for));
+    out.waiting.back().newcomer = newcomer.node;
+  };
   if (input.instances == 0) {
-    for (const NewcomerFacts& newcomer : input.newcomers)
-      out.waiting.push_back({"joining of " + newcomer.name, unknown_size(input), newcomer.node});
+    for (const NewcomerFacts& newcomer : input.newcomers) wait(newcomer, unknown_size(input));
   }
-  if (!input.learners.empty() || (table_full && !wants_standby_learner(wanted, input.instances))) return std::nullopt;
-  const MemberFacts* dead = nullptr;
-  for (const MemberFacts& voter : input.voters) {
-    if (is_dead(voter)) dead = &voter;
-  }
+  if (!input.learners.empty()) return std::nullopt;
+  const MemberFacts* dead = find_where(input.voters, is_dead);
   for (const NewcomerFacts& newcomer : input.newcomers) {
-    const std::string what = "joining of " + newcomer.name;
+    const bool has_seat = has_seat_for(newcomer.standing, newcomer.has_database, input, rules);
+    if (!has_seat && !wants_standby_learner(input.voters.size(), input.instances)) continue;
     if (!newcomer.fresh && holds(Guard::kFreshJoins)) {
-      out.waiting.push_back({what, "it holds other data, and fluxpg deletes no data", newcomer.node});
+      wait(newcomer, "it holds other data, and fluxpg deletes no data");
     } else if (newcomer.listed_for == Duration::zero() && holds(Guard::kListedJoins)) {
-      out.waiting.push_back({what, "it is not listed by the Flux API", newcomer.node});
+      wait(newcomer, "it is not listed by the Flux API");
     } else if (dead != nullptr) {
-      out.waiting.push_back({what, "etcd refuses every addition while voter " + dead->name + " is down", newcomer.node});
+      wait(newcomer, "etcd refuses every addition while voter " + dead->name + " is down");
+    } else if (!has_seat) {
+      return addition(newcomer, Rule::kSpare, "a single voter would hold the only copy of etcd's data");
+    } else if (input.voters.size() < wanted) {
+      return addition(newcomer, Rule::kJoin,
+                      std::to_string(input.voters.size()) + " of " + std::to_string(wanted) + " voter slots are taken");
     } else {
-      Change join{Kind::kAddLearner, MemberId{}, newcomer.node, newcomer.name, newcomer.peer_url, Rule::kJoin, ""};
-      if (table_full) join.rule = Rule::kSpare;
-      join.reason = "it is listed, alive and fresh, and " +
-                    (table_full ? "a single voter would hold the only copy of etcd's data"
-                                : std::to_string(input.voters.size()) + " of " + std::to_string(wanted) + " voter slots are taken");
-      return join;
+      return addition(newcomer, Rule::kJoin, "a voter is surplus");
     }
   }
   return std::nullopt;
@@ -212,12 +258,11 @@ std::optional<Change> plan_join(const PlanInput& input, std::size_t wanted, Plan
 
 Plan plan(const PlanInput& input, const MembershipSettings& rules) {
   Plan out;
-  // Without the number of instances no voter is added. One too many would stay, and an even number of voters survives no more failures.
-  const std::size_t wanted = input.instances == 0 ? input.voters.size() : wanted_voters(rules.target_voters, input.instances);
   if (holds(Guard::kEvicts)) out.change = plan_eviction(input, rules, out);
   if (!out.change) out.change = plan_leave(input, out);
-  if (!out.change && holds(Guard::kPromotes)) out.change = plan_learner(input, rules, wanted, out);
-  if (!out.change) out.change = plan_join(input, wanted, out);
+  if (!out.change) out.change = plan_step_down(input, rules, out);
+  if (!out.change && holds(Guard::kPromotes)) out.change = plan_learner(input, rules, out);
+  if (!out.change) out.change = plan_join(input, rules, out);
   return out;
 }
 

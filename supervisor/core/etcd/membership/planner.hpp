@@ -31,6 +31,10 @@ struct MemberFacts {
   bool contested = false;                                        // voters: a ballot about it has just failed
   Duration stuck_for{};                                          // learners: time without progress
   bool in_sync = false;                                          // learners: it has caught up, and answered in the last 2 s
+  Standing standing = Standing::kEligible;
+  bool steps_down = false;  // consents to the loss of its vote
+  bool is_primary = false;
+  bool has_database = false;  // its PostgreSQL runs
 };
 
 // A live node that is no member of etcd.
@@ -41,6 +45,8 @@ struct NewcomerFacts {
   Duration alive_for{};
   Duration listed_for{};  // zero: not listed
   bool fresh = false;     // no data, or only data of this cluster
+  Standing standing = Standing::kEligible;
+  bool has_database = false;  // its PostgreSQL runs
 };
 
 struct PlanInput {
@@ -50,7 +56,8 @@ struct PlanInput {
   std::uint32_t instances = 0;             // wanted by the specification; 0: unknown
   std::uint32_t unreplaced_evictions = 0;  // evicted voters without a replacement
   bool paused = false;
-  bool from_nodes = false;  // an operator starts the nodes, and not Flux
+  bool from_nodes = false;         // an operator starts the nodes, and not Flux
+  bool has_older_release = false;  // a live node knows nothing of standings
 };
 
 struct Plan {

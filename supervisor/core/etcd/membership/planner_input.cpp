@@ -11,6 +11,14 @@ namespace fluxpg::supervisor {
 
 using gossip::State;
 
+namespace {
+
+bool runs_database(const Observation& observed, const gossip::NodeInfo& node) {
+  return !observed.config.runs_patroni || postgres_role_from_text(node.postgres_role) != PostgresRole::kUnknown;
+}
+
+}  // namespace
+
 MemberFacts member_facts(const Now& now, const Observation& observed, const etcd::Member& member) {
   MemberFacts facts;
   facts.member = member.id;
@@ -37,8 +45,15 @@ MemberFacts member_facts(const Now& now, const Observation& observed, const etcd
   } else if (facts.alive) {
     facts.etcd_silent_for = observed.view.own() ? now.boot - observed.view.own_at() : now.boot - observed.started;
   }
-  if (facts.alive) return facts;
-  facts.presence = observed.presence(now, facts.node);
+  if (facts.alive) {
+    const gossip::NodeInfo& info = *observed.info(facts.node);
+    facts.standing = standing_of(info);
+    facts.steps_down = steps_down(info);
+    facts.is_primary = postgres_role_from_text(info.postgres_role) == PostgresRole::kPrimary;
+    facts.has_database = runs_database(observed, info);
+    return facts;
+  }
+  facts.presence = observed.presence_of_dead(now, facts.node);
   facts.presence_text = observed.describe_presence(now, facts.node);
   return facts;
 }
@@ -60,6 +75,8 @@ NewcomerFacts newcomer_facts(const Now& now, const Observation& observed, const 
   newcomer.node = info.id;
   newcomer.name = info.name;
   newcomer.peer_url = observed.peer_url(info);
+  newcomer.standing = standing_of(info);
+  newcomer.has_database = runs_database(observed, info);
   newcomer.alive_for = now.boot - since;
   const auto listed = observed.listing.listed_since(info.address);
   const bool is_listed = observed.listing.presence(now, info.address) == discovery::Presence::kListed;
@@ -109,6 +126,10 @@ PlanInput gather(const Now& now, const Observation& observed, const LearnerProgr
     return last != history.end() && last->change.rule == record::Rule::kGhostLearner;
   };
   std::stable_partition(input.newcomers.begin(), input.newcomers.end(), std::not_fn(failed));
+  std::ranges::stable_sort(input.newcomers, {}, &NewcomerFacts::standing);
+  std::erase_if(input.newcomers, [](const NewcomerFacts& newcomer) { return newcomer.standing >= Standing::kUnreachable; });
+  input.has_older_release = std::ranges::any_of(
+      observed.gossip.members(), [](const auto& other) { return !other.second.info.roles && !gossip::is_gone(other.second.state); });
   input.from_nodes = observed.config.listing.from_nodes;
   input.instances = observed.instances;
   input.unreplaced_evictions = unreplaced_evictions(observed.view.history());

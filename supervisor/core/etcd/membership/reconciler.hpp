@@ -44,7 +44,6 @@ class Reconciler {
   const EtcdRelay& relay() const { return relay_; }
   const LearnerProgress& learner() const { return learner_; }
   const EvictionCount& evictions() const { return evictions_; }
-  const Plan& last_plan() const { return plan_; }
   // What the planned change waits for while no ballot and no call is under way.
   const std::string& retries_after() const { return retries_after_; }
 

@@ -24,6 +24,7 @@ std::string RemoverLease::ineligible(const Now& now, const Observation& observed
   if (holds(Guard::kShadowHoldsNoKey) && observed.config.shadow) return "it runs in shadow mode";
   if (observed.stopping) return "it is stopping";
   if (observed.state.leave) return "it leaves the cluster";
+  if (steps_down(observed.gossip.self())) return "it gives up its vote";
   if (under_ballot) return "it is under ballot itself";
   if (!observed.unwell.empty()) return observed.unwell;
   if (!observed.view.own_has_leader(now)) return "its own etcd does not answer or has no leader";

@@ -58,14 +58,21 @@ std::string missing_primary(const record::PatroniCluster& cluster, const Observa
   if (cluster.members.empty() || !cluster.primary.empty()) return "";
   // Gossip tells of a new primary before this node reads Patroni's keys again.
   const bool known = observed.postgres.role == PostgresRole::kPrimary || observed.another_is_primary();
-  return known ? "" : "PostgreSQL has no primary, so nothing can be written";
+  if (known) return "";
+  const std::string text = "PostgreSQL has no primary, so nothing can be written";
+  const auto* blocker = find_where(cluster.members, [&cluster](const auto& member) {
+    return member.second.standing == to_text(Standing::kUnreachable) && contains(cluster.standbys, member.first);
+  });
+  if (blocker == nullptr) return text;
+  return text + ". The latest commits may be only on " + blocker->first + ", which the others cannot reach: open its ports";
 }
 
 std::vector<std::string> nodes_that_confirm_nothing(const record::PatroniCluster& cluster, const Observation& observed) {
   std::vector<std::string> names;
   if (cluster.primary.empty() || !cluster.quorum_commit || cluster.paused) return names;
   const auto check = [&](const std::string& name) {
-    if (name != cluster.primary && !confirms(cluster, name)) names.push_back(name);
+    const bool streams_in_reserve = cluster.is_in_reserve(name) && cluster.members.at(name).streams.value_or(true);
+    if (name != cluster.primary && !confirms(cluster, name) && !streams_in_reserve) names.push_back(name);
   };
   if (!observed.state.leave) check(observed.config.name);
   for (const auto& [id, member] : observed.gossip.members()) {

@@ -8,7 +8,7 @@ namespace fluxpg::supervisor {
 
 // A Patroni that runs is told its new address.
 bool Database::may_run_patroni(const Observation& observed, Effects& out) {
-  if (patroni_is_held_) return false;
+  if (patroni_is_held_ || observed.standing(observed.self()) == Standing::kTwin) return false;
   if (!observed.host_known) return true;
   const std::string name = next_name(observed, cluster());
   if (!name.empty() && !std::exchange(takes_name_, true)) out.push(TakeName{name});
@@ -28,8 +28,10 @@ void Database::tick(const Now& now, const Observation& observed, bool is_remover
   }
   c.setup.tick(now, observed, out);
   c.failover.tick(now, observed, out);
+  c.failover.clean_up(now, observed, is_remover, out);
+  c.patroni.release_slots(c.failover.departures().slot_holders());
   if (c.failover.ready() && may_run_patroni(observed, out)) c.patroni.tick(now, observed, c.failover.keys().all_use_names(), out);
-  routes_.tick(now, observed, out);
+  routes_.tick(now, observed, c.failover.departures().nodes(), out);
 }
 
 }  // namespace fluxpg::supervisor

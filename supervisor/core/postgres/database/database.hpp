@@ -26,7 +26,8 @@ class Database {
   void take(const SetupSeen& input) { of_cluster_.setup.handle(input); }
   void take(const Now& now, const SetupStepEnded& input) { of_cluster_.setup.handle(now, input); }
 
-  // Call it before tick().
+  // Call these before tick().
+  void note_streaming(bool streams) { of_cluster_.failover.note_streaming(streams); }
   void hold_patroni(bool is_held) { patroni_is_held_ = is_held; }
   void tick(const Now& now, const Observation& observed, bool is_remover, Effects& out);
   TimePoint next_deadline() const { return of_cluster_.failover.next_deadline(); }

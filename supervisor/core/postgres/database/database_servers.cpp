@@ -33,7 +33,8 @@ std::vector<DatabaseServer> remembered_servers(const AgentConfig& config, const 
   return servers;
 }
 
-std::vector<DatabaseServer> database_servers(const Now& now, const Observation& observed, const std::vector<DatabaseServer>& before) {
+std::vector<DatabaseServer> database_servers(const Now& now, const Observation& observed, const std::vector<DatabaseServer>& before,
+                                             const std::set<NodeId>& departed) {
   const auto& members = observed.gossip.members();
   std::vector<DatabaseServer> servers;
   servers.reserve(members.size());
@@ -41,6 +42,7 @@ std::vector<DatabaseServer> database_servers(const Now& now, const Observation& 
     for (const auto& [id, member] : members) {
       const gossip::NodeInfo& info = member.info;
       if (gossip::is_gone(member.state) != gone || info.address == observed.config.address || !may_serve(now, observed, member)) continue;
+      if (gone && departed.contains(id)) continue;
       add(servers, {{info.address, info.ports.postgres}, {info.address, info.ports.patroni}});
     }
   }
@@ -61,9 +63,9 @@ std::vector<DatabaseServer> database_servers(const Now& now, const Observation& 
   return servers;
 }
 
-void ClientRoutes::tick(const Now& now, const Observation& observed, Effects& out) {
+void ClientRoutes::tick(const Now& now, const Observation& observed, const std::set<NodeId>& departed, Effects& out) {
   if (!observed.config.runs_patroni) return;
-  auto servers = database_servers(now, observed, told_ ? *told_ : remembered_servers(observed.config, observed.state));
+  auto servers = database_servers(now, observed, told_ ? *told_ : remembered_servers(observed.config, observed.state), departed);
   if (told_ == servers) return;
   told_ = servers;
   out.push(RouteClients{std::move(servers)});

@@ -14,12 +14,13 @@ constexpr std::size_t kMaxDatabaseServers = 31;
 // The nodes that were saved before the last restart, until gossip has found them again.
 std::vector<DatabaseServer> remembered_servers(const AgentConfig& config, const NodeState& state);
 // `before`: the result of the last call, or the remembered ones.
-std::vector<DatabaseServer> database_servers(const Now& now, const Observation& observed, const std::vector<DatabaseServer>& before);
+std::vector<DatabaseServer> database_servers(const Now& now, const Observation& observed, const std::vector<DatabaseServer>& before,
+                                             const std::set<NodeId>& departed = {});
 
 // Passes each change to HAProxy.
 class ClientRoutes {
  public:
-  void tick(const Now& now, const Observation& observed, Effects& out);
+  void tick(const Now& now, const Observation& observed, const std::set<NodeId>& departed, Effects& out);
 
  private:
   std::optional<std::vector<DatabaseServer>> told_;

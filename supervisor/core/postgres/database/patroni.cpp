@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "base/guard.hpp"
+#include "supervisor/core/record/patroni_cluster.hpp"
 #include "supervisor/core/record/patroni_config.hpp"
 
 namespace fluxpg::supervisor {
@@ -18,6 +19,13 @@ constexpr Duration kStartAgain = seconds(5);
 bool is_guest(const Observation& observed) {
   const bool joins = observed.state.is<life::Unattached>() || observed.state.is<life::Promised>();
   return joins && !observed.host.etcd_data && observed.view.founded() && holds(Guard::kGuests);
+}
+
+std::string standing_tag(const Observation& observed) {
+  const Standing standing = observed.standing(observed.self());
+  if (standing != Standing::kEligible) return to_text(standing);
+  const etcd::Member* seat = observed.view.find(observed.state.member());
+  return seat != nullptr && !seat->learner ? "" : record::kNoVoteTag;
 }
 
 auto wal_place(const gossip::NodeInfo& info) { return std::tuple(info.timeline, info.lsn); }
@@ -59,6 +67,10 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
   RunPatroni wanted{
       patroni_hosts(observed), kept && view.database().empty() ? view.founded()->database->system_id : view.database(), by_name, {}};
   if (wanted.etcd_hosts.empty()) return;
+  const bool would_create = wanted.system_id_expected.empty() && !observed.host.postgres_data;
+  if (would_create && !observed.config.may_create_database()) return;
+  wanted.standing = standing_tag(observed);
+  wanted.departed = departed_;
   // A new database must start with its settings, because the first set-up may need a library or wal_level.
   if (!view.patroni_initialized() && !observed.settings && !observed.config.postgres_settings.empty()) return;
   const bool settings_work = observed.settings && observed.settings->error.empty();
@@ -67,7 +79,10 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
   wanted.strict_commit =
       view.patroni_initialized() ? wanted_.strict_commit : record::is_strict(observed.config.strict_commit, observed.instances);
   wanted.keeps_data = observed.state.clones_postgres && holds(Guard::kOwnCommitsAreNotRewound);
-  if (wanted == wanted_ && (!down || now.boot < retry_at_)) return;
+  const bool runs = observed.host.patroni.state == Process::State::kRunning;
+  const bool repeats = down ? now.boot >= retry_at_ : runs && may_be_unread_;
+  if (wanted == wanted_ && !repeats) return;
+  may_be_unread_ = !runs && (may_be_unread_ || (is_configured() && wanted != wanted_));
   wanted_ = wanted;
   retry_at_ = now.boot + kStartAgain;
   out.push(std::move(wanted));

@@ -10,11 +10,15 @@ class Patroni {
  public:
   // `by_name`: the other nodes reach PostgreSQL here by the name of this node, not by its address.
   void tick(const Now& now, const Observation& observed, bool by_name, Effects& out);
+  // Call it before tick(), with the departed nodes.
+  void release_slots(const std::vector<std::string>& nodes) { departed_ = nodes; }
   // True if it was configured, and should run since then.
   bool is_configured() const { return !wanted_.etcd_hosts.empty(); }
 
  private:
   RunPatroni wanted_;
+  std::vector<std::string> departed_;
+  bool may_be_unread_ = false;       // the configuration has changed while Patroni started, when it cannot reload
   TimePoint member_since_ = kNever;  // when this node, as a member, first could start Patroni
   TimePoint retry_at_{};
 };

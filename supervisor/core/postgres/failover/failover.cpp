@@ -25,12 +25,13 @@ constexpr Duration kFenceAgain = seconds(3);
 }  // namespace
 
 void Failover::tick(const Now& now, const Observation& observed, Effects& out) {
-  if (observed.config.runs_patroni && observed.view.has_list()) {
+  // A twin would write the promises of the node whose name it has.
+  if (observed.config.runs_patroni && observed.view.has_list() && observed.standing(observed.self()) != Standing::kTwin) {
     look(now, observed, out);
   } else {
     read_at_ = observed.config.runs_patroni ? now.boot + kUrgent : kNever;
   }
-  hosts_.tick(observed, ready(), fenced_, out);
+  hosts_.tick(observed, ready(), fenced_, departures_.nodes(), out);
 }
 
 void Failover::look(const Now& now, const Observation& observed, Effects& out) {
@@ -48,9 +49,16 @@ void Failover::look(const Now& now, const Observation& observed, Effects& out) {
   if (!waits() && stopwatch_.awaits_result(now.boot)) record_times(observed, out);
 }
 
+// A primary behind a closed router still gossips, so it is never dead. While old connections serve its standbys, it hands over by itself.
+std::string Failover::sickness(const Now& now, const Observation& observed) const {
+  const bool is_out_of_reach = !streams_ && PrimaryWatch::is_unreachable(observed, primary());
+  if (is_out_of_reach && holds(Guard::kUnreachablePrimaryGoes)) return "most voters cannot reach it";
+  return watch_.sickness(now, observed, primary());
+}
+
 void Failover::judge(const Now& now, const Observation& observed, Effects& out) {
   watch_.tick(now, observed, primary(), out);
-  sickness_ = watch_.sickness(now, observed, primary());
+  sickness_ = sickness(now, observed);
   brake_.tick(now.boot, observed.view.replaced(), !sickness_.empty());
   if (sickness_.empty()) return;
   // A fence that leads to no failover would only keep the primary from getting well.
@@ -96,7 +104,7 @@ std::string Failover::obstacle_if_sick(const Now& now, const Observation& observ
 }
 
 std::string Failover::problem(const Now& now, const Observation& observed) const {
-  const std::string why = watch_.sickness(now, observed, primary()).empty() ? "" : obstacle_if_sick(now, observed);
+  const std::string why = sickness(now, observed).empty() ? "" : obstacle_if_sick(now, observed);
   return why.empty() ? "" : "the sick primary " + primary() + " is not replaced: " + why;
 }
 
@@ -150,13 +158,15 @@ void Failover::took_keys(Step step, const EtcdReply& reply, const etcd::RangeRes
     return read(reply.now, reply.observed, Step::kPromises, out);
   }
   keys_.take_promises(app, range);
-  if (!ready()) renew(reply.now, reply.observed, out);
+  departures_.take_keys(reply.now, reply.observed, keys_);
+  // The key is missing if this node was taken for departed.
+  if (!ready() || !keys_.has_key(reply.observed.config.name)) renew(reply.now, reply.observed, out);
 }
 
 void Failover::wrote(Step step, Effects& out) {
   switch (step) {
     case Step::kRenew:
-      phase_ = finish_start(phase_);
+      if (!ready()) phase_ = finish_start(phase_);
       return;
     case Step::kPromise:
     case Step::kTimes:
@@ -185,7 +195,7 @@ record::Promise Failover::own_key(const Now& now, std::int64_t leader_revision) 
 // write that is still on its way to etcd then finds another revision and changes nothing.
 void Failover::renew(const Now& now, const Observation& observed, Effects& out) {
   const record::Promise own = keys_.promise_of(observed.config.name);
-  if (holds(Guard::kFenceSurvivesRestart)) fenced_ = {own.fenced.begin(), own.fenced.end()};
+  if (holds(Guard::kFenceSurvivesRestart)) fenced_.insert(own.fenced.begin(), own.fenced.end());
   ask(observed, Step::kRenew, keys_.put_promise(observed.config, own_key(now, 0), false), out);
 }
 
@@ -201,7 +211,7 @@ void Failover::fence(const Now& now, const Observation& observed, Effects& out) 
   }
   fenced_.insert(primary());
   // The name goes first, so that the next WAL receiver cannot reach the primary.
-  hosts_.tick(observed, ready(), fenced_, out);
+  hosts_.tick(observed, ready(), fenced_, departures_.nodes(), out);
   out.push(EndWalReceiver{primary()});
 }
 
@@ -251,6 +261,9 @@ void Failover::record_times(const Observation& observed, Effects& out) {
 bool Failover::may_end_fence(const Now& now, const Observation& observed, const std::string& node) const {
   if (primary().empty()) return false;
   if (primary() == node) return sickness_.empty() && watch_.answers(now, observed, node);
+  // Behind its fence, PostgreSQL can only stream from another primary. Once it does, it no longer looks for the old one.
+  const bool has_moved_on = streams_ || (holds_leader_key(observed) && observed.postgres.role == PostgresRole::kPrimary);
+  if (keys_.has_departed(node) && (has_moved_on || !holds(Guard::kFenceEndsWhenFollowing))) return true;
   const auto& members = keys_.cluster().members;
   const auto old = members.find(node);
   return (old != members.end() && old->second.replica) || !holds(Guard::kFenceIsKept);

@@ -7,7 +7,7 @@
 // 3. Promise: the standby writes to etcd that it is fenced.
 // 4. Hand over: once enough have promised, one of them deletes Patroni's leader key. Patroni elects
 //    the next primary.
-// 5. The fence ends when the old primary is a standby, or still leads and answers again.
+// 5. The fence ends when the old primary is a standby, still leads and answers again, or has departed.
 //
 // If anything is missing, nothing is deleted, and Patroni waits for its leader key to expire.
 #pragma once
@@ -19,6 +19,7 @@
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/observation/observation.hpp"
 #include "supervisor/core/postgres/failover/circle_brake.hpp"
+#include "supervisor/core/postgres/failover/departures.hpp"
 #include "supervisor/core/postgres/failover/failover_keys.hpp"
 #include "supervisor/core/postgres/failover/hosts_file.hpp"
 #include "supervisor/core/postgres/failover/phase.hpp"
@@ -36,6 +37,12 @@ class Failover {
   void handle(const Now& now, const PostgresReplied& reply) { watch_.handle(now, reply); }
   void handle(const Now& now, const WalReceiverEnded& ended, Effects& out);
   bool handle(const Now& now, const PrimarySick& sick) { return watch_.handle(now, sick); }
+  // Call it before tick(). `streams`: PostgreSQL on this node receives WAL.
+  void note_streaming(bool streams) { streams_ = streams; }
+  void clean_up(const Now& now, const Observation& observed, bool is_remover, Effects& out) {
+    departures_.tick(now, observed, keys_, is_remover, out);
+  }
+  const Departures& departures() const { return departures_; }
   TimePoint next_deadline() const { return waits() ? kNever : read_at_; }
 
   // True once this node knows its promises from before its last restart. PostgreSQL may learn the
@@ -58,6 +65,7 @@ class Failover {
   bool waits() const { return asked_ || phase::is<phase::Fencing>(phase_); }
   bool doubts() const { return watch_.suspects() || !sickness_.empty(); }
   std::string verdict() const { return "the primary " + primary() + (sickness_.empty() ? " is dead" : " is sick"); }
+  std::string sickness(const Now& now, const Observation& observed) const;
   std::string obstacle_if_sick(const Now& now, const Observation& observed) const;
   Duration pause_between_reads(const Now& now) const;
   void read(const Now& now, const Observation& observed, Step step, Effects& out);
@@ -84,6 +92,8 @@ class Failover {
   CircleBrake brake_;
   FailoverStopwatch stopwatch_;
   HostsFile hosts_;
+  Departures departures_;
+  bool streams_ = false;
   std::optional<Step> asked_;  // the one open request to etcd
   bool may_be_stale_ = false;  // the last read asked no majority
   TimePoint read_at_{};

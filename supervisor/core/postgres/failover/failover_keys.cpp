@@ -63,6 +63,23 @@ bool FailoverKeys::all_use_names() const {
   return std::ranges::all_of(cluster_.members, [this](const auto& member) { return promises_.count(member.first) > 0; });
 }
 
+std::vector<std::string> FailoverKeys::names() const {
+  std::vector<std::string> result;
+  for (const auto& [name, written] : promises_) result.push_back(name);
+  return result;
+}
+
+bool FailoverKeys::patroni_knows(const std::string& name) const {
+  return cluster_.members.contains(name) || name == cluster_.sync_primary || std::ranges::binary_search(cluster_.standbys, name);
+}
+
+// It changes nothing if the node's daemon or Patroni has come back meanwhile.
+etcd::Txn FailoverKeys::delete_promise(const std::string& app, const std::string& name) const {
+  const std::string key = record::promise_key(app, name);
+  return {{{kModRevision, key, written_by(name).revision}, {kModRevision, record::patroni_prefix(app) + "members/" + name, 0}},
+          {etcd::Delete{key}}};
+}
+
 etcd::Txn FailoverKeys::put_promise(const AgentConfig& config, const record::Promise& promise, bool same_leader) const {
   const std::string key = record::promise_key(config.app, config.name);
   std::vector<etcd::Compare> compares{{kModRevision, key, written_by(config.name).revision}};

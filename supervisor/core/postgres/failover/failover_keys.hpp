@@ -30,9 +30,14 @@ class FailoverKeys {
   bool has_older_patroni() const;
   // True once every node has written the names of the nodes into /etc/hosts.
   bool all_use_names() const;
+  std::vector<std::string> names() const;  // of the nodes that have a key for promises
+  bool has_key(const std::string& name) const { return promises_.contains(name); }
+  bool patroni_knows(const std::string& name) const;  // as a member, or in /sync
+  bool has_departed(const std::string& name) const { return !has_key(name) && !patroni_knows(name); }
 
   // Writes this node's own key. `same_leader`: only while the leader key is as it was read.
   etcd::Txn put_promise(const AgentConfig& config, const record::Promise& promise, bool same_leader) const;
+  etcd::Txn delete_promise(const std::string& app, const std::string& name) const;
   etcd::Txn delete_leader(const Now& now, const std::string& app, const std::string& sickness, std::int64_t sick_in_a_row) const;
   etcd::Txn put_replaced(const std::string& app, const record::ReplacedPrimary& replaced) const;
 

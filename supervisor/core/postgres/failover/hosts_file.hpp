@@ -16,7 +16,7 @@ class HostsFile {
  public:
   // `ready`: it is known which nodes are fenced. Before that, the names for PostgreSQL stay as they are.
   // `fenced`: nodes that PostgreSQL on this node must not reach.
-  void tick(const Observation& observed, bool ready, const std::set<std::string>& fenced, Effects& out);
+  void tick(const Observation& observed, bool ready, const std::set<std::string>& fenced, const std::set<NodeId>& departed, Effects& out);
 
  private:
   std::vector<Host> written_;

@@ -1,5 +1,6 @@
 #include "supervisor/core/postgres/failover/primary_watch.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/guard.hpp"
@@ -15,6 +16,7 @@ constexpr Duration kReportLasts = seconds(5);
 // same address.
 const gossip::MemberView* find(const Observation& observed, const std::string& name, bool alive) {
   for (const auto& [id, member] : observed.gossip.members()) {
+    if (standing_of(member.info) == Standing::kTwin) continue;
     if (member.info.name == name && (member.state == gossip::State::kAlive) == alive && member.state != gossip::State::kLeft)
       return &member;
   }
@@ -83,5 +85,12 @@ bool PrimaryWatch::gossip_has_news(const Observation& observed, const std::strin
 }
 
 bool PrimaryWatch::is_heard(const Observation& observed, const std::string& name) { return find(observed, name, true) != nullptr; }
+
+bool PrimaryWatch::is_unreachable(const Observation& observed, const std::string& name) {
+  return std::ranges::any_of(observed.gossip.members(), [&name](const auto& other) {
+    const gossip::MemberView& node = other.second;
+    return standing_of(node.info) == Standing::kUnreachable && node.info.name == name && !gossip::is_gone(node.state);
+  });
+}
 
 }  // namespace fluxpg::supervisor

@@ -31,6 +31,7 @@ class PrimaryWatch {
   // True once after a node has fallen silent, or has begun to call itself the primary. Then Patroni's keys may have changed.
   bool gossip_has_news(const Observation& observed, const std::string& primary);
   static bool is_heard(const Observation& observed, const std::string& name);
+  static bool is_unreachable(const Observation& observed, const std::string& name);
 
  private:
   struct Suspicion {

@@ -15,11 +15,19 @@ constexpr Duration kWorkRests = seconds(10);  // two loops of Patroni, so that i
 constexpr Duration kFlightRests = minutes(1);
 constexpr int kMostRestartAttempts = 3;
 
+bool has_better_standby(const Observation& observed) {
+  return std::ranges::any_of(observed.gossip.members(), [&observed](const auto& other) {
+    const gossip::NodeInfo& node = other.second.info;
+    const bool is_standby = observed.alive(node.id) && postgres_role_from_text(node.postgres_role) == PostgresRole::kReplica;
+    return is_standby && standing_of(node) < observed.standing(observed.self());
+  });
+}
+
 const char* activity_of(Work work) {
-  return name_of(work,
-                 {"replacing this node's unusable data", "a switchover away from the full disk", "a switchover away from the damaged pages",
-                  "a planned switchover", "handing over before the leave", "a planned restart", "a restart for the new cluster secret",
-                  "stopping the primary for the upgrade", "moving the primary"});
+  return name_of(
+      work, {"replacing this node's unusable data", "a switchover away from the full disk", "a switchover away from the damaged pages",
+             "a planned switchover", "handing over before the leave", "a switchover to a node with a better standing", "a planned restart",
+             "a restart for the new cluster secret", "stopping the primary for the upgrade", "moving the primary"});
 }
 
 }  // namespace
@@ -102,6 +110,8 @@ void Maintenance::tick(const Now& now, const Observation& observed, bool leaves,
   const runtime::vitals::Report* own = judge_->view().report_of(observed.self());
   want(now, Work::kDamagedPages, own != nullptr && own->primary && own->damage_id != 0);
   want(now, Work::kLeave, leaves);
+  const bool leads_against_rule = must_hand_over_ && observed.postgres.role == PostgresRole::kPrimary && has_better_standby(observed);
+  want(now, Work::kIneligible, leads_against_rule && holds(Guard::kIneligibleHandsOver));
   want(now, Work::kUpgrade, upgrade_ == UpgradeStage::kChecked);
   want_restart(now, own);
   want_move(now);

@@ -42,6 +42,8 @@ class Maintenance {
   LeaveAnswer answer_to_leave();
   // Call it before tick(), with the stage of this node's own attempt.
   void follow_upgrade(UpgradeStage stage) { upgrade_ = stage; }
+  // Call it before tick(). `must_hand_over`: this node has been ineligible for long enough.
+  void follow_standing(bool must_hand_over) { must_hand_over_ = must_hand_over; }
   // It is given once.
   std::optional<UpgradeTurn> turn_for_upgrade() { return std::exchange(upgrade_turn_, std::nullopt); }
   Repair& repair() { return repair_; }
@@ -90,6 +92,7 @@ class Maintenance {
   int restart_attempts_ = 0;  // for changed settings
   bool restarted_for_module_ = false;
   std::optional<OrderView> order_;
+  bool must_hand_over_ = false;
   LeaveAnswer leave_;
   UpgradeStage upgrade_ = UpgradeStage::kNone;
   std::optional<UpgradeTurn> upgrade_turn_;

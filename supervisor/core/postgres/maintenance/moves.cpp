@@ -23,6 +23,20 @@ record::PatroniCluster::Member member_called(const Situation& s, const std::stri
   return found == s.patroni.members.end() ? record::PatroniCluster::Member{} : found->second;
 }
 
+Standing standing_called(const Situation& s, const std::string& name) {
+  const gossip::NodeInfo* node = node_called(s.observed, name);
+  return node == nullptr ? Standing::kEligible : standing_of(*node);
+}
+
+// A surplus node may follow a better primary only if that one cannot stay.
+bool may_follow(const Situation& s, const std::string& name, Work work) {
+  const Standing next = standing_called(s, name);
+  const Standing present = standing_called(s, s.patroni.primary);
+  if (!holds(Guard::kSuccessorIsEligible)) return true;
+  if (work == Work::kIneligible) return next < present;
+  return next < Standing::kUnreachable && (next <= present || flees(work) || work == Work::kLeave);
+}
+
 // A WAL sender outlives a vanished standby by seconds, so gossip and the standby's own report must agree.
 bool is_dependable(const Situation& s, const std::string& name) {
   const gossip::NodeInfo* node = node_called(s.observed, name);
@@ -38,9 +52,10 @@ std::string missing_standby(const Situation& s, const std::string& name) {
   const bool of_two = s.observed.instances != 0 && s.observed.instances <= 2;
   if (!c.quorum_commit || name == c.primary || !holds(Guard::kLastStandbyStays)) return "";
   if (!s.primary_runs()) return name == c.sync_primary || contains(c.standbys, name) ? "a primary" : "";
-  if (of_two || !s.primary.standbys.contains(name)) return "";
-  const auto others =
-      std::ranges::count_if(s.primary.standbys, [&](const auto& each) { return each.first != name && is_dependable(s, each.first); });
+  if (of_two || !s.primary.standbys.contains(name) || c.is_in_reserve(name)) return "";
+  const auto others = std::ranges::count_if(s.primary.standbys, [&](const auto& each) {
+    return each.first != name && !c.is_in_reserve(each.first) && is_dependable(s, each.first);
+  });
   return others >= std::max<std::int64_t>(1, std::ssize(c.standbys) - c.quorum) ? "" : "another standby, because commits need " + name;
 }
 
@@ -65,6 +80,8 @@ Move hand_over(const Job& job, const Situation& s) {
   if (primary == job.successor || (job.successor.empty() && job.begun())) return {MoveKind::kDone, primary + " is the primary"};
   if (job.begun()) return {MoveKind::kFail, primary + " became the primary instead of " + job.successor};
   if (job.ordered && s.patroni.members.size() == 1) return {MoveKind::kFail, "there is no standby"};
+  if (!job.successor.empty() && !may_follow(s, job.successor, job.work))
+    return {MoveKind::kFail, job.successor + " is " + to_text(standing_called(s, job.successor)) + ", so it must not become the primary"};
   if (std::string next = successor(s, job.successor, job.work); !next.empty()) return {MoveKind::kSwitchOver, std::move(next), primary};
   const char* lacks = job.work == Work::kFullDisk       ? " with free space"
                       : job.work == Work::kDamagedPages ? " whose pages are all verified"
@@ -140,7 +157,10 @@ Move stop_for_upgrade(const Situation& s) {
 Move let_go(const Situation& s) {
   const std::string& self = s.observed.config.name;
   if (s.observed.postgres.role == PostgresRole::kPrimary) return {MoveKind::kWait, "this node to become a standby"};
-  std::string missing = missing_standby(s, self);
+  // Whoever tells the second of two nodes to leave wants a cluster of one.
+  const std::size_t other_voters = s.observed.view.electorate().voters.size() - (s.observed.votes(s.observed.self()) ? 1 : 0);
+  const bool leaves_one = other_voters == 1 && s.patroni.members.size() <= 2 && s.primary_runs() && !s.patroni.strict_commit;
+  std::string missing = leaves_one ? "" : missing_standby(s, self);
   return missing.empty() ? Move{MoveKind::kLetGo, "", self} : Move{MoveKind::kWait, std::move(missing)};
 }
 
@@ -159,12 +179,14 @@ bool Situation::is_ready(const std::string& name) const {
   if (!primary_runs() || name == patroni.primary) return primary_runs();
   const auto found = primary.standbys.find(name);
   if (found == primary.standbys.end()) return false;
+  if (patroni.is_in_reserve(name)) return true;
   return !patroni.quorum_commit || !member_called(*this, name).may_confirm || (found->second && contains(patroni.standbys, name));
 }
 
 const gossip::NodeInfo* node_called(const Observation& observed, const std::string& name) {
   const gossip::NodeInfo* found = name == observed.config.name ? &observed.gossip.self() : nullptr;
   for (const auto& [id, member] : observed.gossip.members()) {
+    if (standing_of(member.info) == Standing::kTwin) continue;
     if (member.info.name == name && (found == nullptr || !observed.alive(found->id))) found = &member.info;
   }
   return found;
@@ -172,9 +194,10 @@ const gossip::NodeInfo* node_called(const Observation& observed, const std::stri
 
 std::string successor(const Situation& s, const std::string& wanted, Work work) {
   std::string best;
-  std::tuple<bool, bool, bool, std::size_t, std::uint64_t> least;
+  std::tuple<bool, bool, Standing, bool, std::size_t, bool, std::uint64_t> least;
   for (const auto& [name, confirms] : s.primary.standbys) {
     if (!is_dependable(s, name) || !member_called(s, name).may_lead || (!wanted.empty() && name != wanted)) continue;
+    if (!may_follow(s, name, work)) continue;
     const gossip::NodeInfo& node = *node_called(s.observed, name);
     const Vitals vitals = s.vitals.vitals_of(node.id).value_or(Vitals{});
     const runtime::vitals::Report* report = s.vitals.report_of(node.id);
@@ -184,8 +207,8 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
     const bool damaged = report != nullptr && report->damage_id != 0;
     const bool unproved = work == Work::kDamagedPages && (vitals.disk_full || !s.vitals.is_verified(node.id, s.observed.self()));
     if (unproved && holds(Guard::kSuccessorIsSound)) continue;
-    const std::tuple rank(damaged && holds(Guard::kSuccessorIsSound), vitals.disk_full, lag > kReplayedAtOnce,
-                          preference_of(s.preferences, name), lag);
+    const std::tuple rank(damaged && holds(Guard::kSuccessorIsSound), vitals.disk_full, standing_of(node), lag > kReplayedAtOnce,
+                          preference_of(s.preferences, name), !s.observed.votes(node.id), lag);
     if (best.empty() || rank < least) best = name, least = rank;
   }
   return best;

@@ -33,8 +33,8 @@ const gossip::NodeInfo* node_called(const Observation& observed, const std::stri
 std::string successor(const Situation& situation, const std::string& wanted, Work work);
 // What this standby waits for before a repair takes it down although it works; empty: nothing. `for_pages`: it replaces its database.
 std::string missing_for_repair(const Situation& situation, bool for_pages);
-// True if the primary itself asks to go, because of its disk.
-constexpr bool flees(Work work) { return work == Work::kFullDisk || work == Work::kDamagedPages; }
+// True if the primary itself asks to go, because of its disk or its standing.
+constexpr bool flees(Work work) { return work == Work::kFullDisk || work == Work::kDamagedPages || work == Work::kIneligible; }
 
 struct Job {
   Work work = Work::kRepair;

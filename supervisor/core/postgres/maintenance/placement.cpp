@@ -76,7 +76,7 @@ void Placement::survey(const Now& now, const Observation& observed, const record
   std::set<std::string> confirming;
   for (const auto& [id, name] : live) {
     const auto member = patroni.members.find(name);
-    if (member != patroni.members.end() && member->second.may_confirm) confirming.insert(name);
+    if (member != patroni.members.end() && member->second.may_confirm && !patroni.is_in_reserve(name)) confirming.insert(name);
     const auto heard = heard_.find(id);
     if (heard == heard_.end()) {
       if (holds(Guard::kAllNodesKnowMoves)) disagreement_ = "the update of " + name + ", which reports no round trips";
@@ -117,6 +117,7 @@ bool Placement::is_fit(const Observation& observed, const record::PatroniCluster
   const runtime::vitals::Report* report = vitals_->report_of(node.id);
   const auto member = patroni.members.find(name);
   if (report == nullptr || member == patroni.members.end() || !runs_undisturbed(observed, node.id) || node.leaving) return false;
+  if (standing_of(node) != Standing::kEligible) return false;
   const bool serves = report->fit && report->streams && report->roomy && report->damage_id == 0 && !report->lacks_module;
   return serves && member->second.may_lead && member->second.may_confirm && !is_late(vitals_->vitals_of(node.id).value_or(Vitals{}));
 }

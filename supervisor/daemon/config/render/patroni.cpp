@@ -182,6 +182,11 @@ std::string patroni_yml(const PatroniInputs& in) {
   etcd(out, in);
   bootstrap(out, in);
   postgresql(out, in);
+  if (!in.standing.empty()) {
+    const Map section(out, "tags");
+    text(out, "standing", in.standing);
+  }
+  if (!in.departed.empty()) list(out, "departed", in.departed);
   if (!in.creation.empty()) {
     const Map section(out, "fluxpg");
     for (const auto& [name, value] : in.creation) text(out, name.c_str(), value);

@@ -38,6 +38,8 @@ struct PatroniInputs {
   std::map<std::string, std::string> parameters = {};  // PostgreSQL's settings in a new cluster
   std::string data_dir = FLUXPG_DATA_VOLUME;
   std::map<std::string, std::string> creation = {};  // for make-database; empty: plain initdb is enough
+  std::string standing = {};                         // empty: an eligible voter
+  std::vector<std::string> departed = {};            // nodes whose replication slots may go
   std::string after_creation = {};  // a command that Patroni runs in a new database, before any client or standby can reach it
 };
 

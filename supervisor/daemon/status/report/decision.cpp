@@ -72,7 +72,7 @@ std::string what_happened(const record::Record& record) {
   const Words words = [&]() -> Words {
     switch (record.change.kind) {
       case record::Kind::kRemove:
-        return {"removed from etcd", record.change.rule == record::Rule::kLeave ? "it did not leave after all" : "it proved to be alive"};
+        return {"removed from etcd", record.change.is_voluntary() ? "it did not leave after all" : "it proved to be alive"};
       case record::Kind::kAddLearner:
         return {"added to etcd as a learner", "it is no longer wanted"};
       case record::Kind::kPromote:

@@ -66,6 +66,7 @@ Json member(const supervisor::MemberRow& row) {
           {"postgres", to_text(row.postgres)},
           {"listed", row.listed == Presence::kUnknown ? Json(nullptr) : Json(row.listed == Presence::kListed)},
           {"version", row.version},
+          {"standing", to_text(row.standing)},
           {"note", row.note}};
 }
 
@@ -123,6 +124,7 @@ Json overview(const NodeStatus& s) {
           {"slow_failover", s.slow_failover},
           {"replaced_primary", replaced_json(s.replaced)},
           {"cluster_id", id(s.cluster)},
+          {"system_id", s.system_id.empty() ? Json(nullptr) : Json(s.system_id)},
           {"self", id(s.self)},
           {"remover", s.remover ? id(*s.remover) : Json(nullptr)},
           {"epoch", s.epoch.value},
@@ -175,7 +177,10 @@ std::string status_json(const NodeStatus& s) {
   for (const auto& [name, value] : s.backup_figures) json["backup_figures"][name] = std::llround(value);
   json["doing"] = Json::array();
   for (const supervisor::Activity& doing : s.doing) {
-    json["doing"].push_back({{"what", doing.what}, {"waits_for", doing.waits_for.empty() ? Json(nullptr) : Json(doing.waits_for)}});
+    json["doing"].push_back({{"what", doing.what},
+                             {"waits_for", doing.waits_for.empty() ? Json(nullptr) : Json(doing.waits_for)},
+                             {"node", doing.node.empty() ? Json(nullptr) : Json(doing.node)},
+                             {"waited_seconds", doing.waited ? Json(to_ms(*doing.waited) / 1000) : Json(nullptr)}});
   }
   if (s.loss) json["majority_loss"] = Json::parse(loss_json(*s.loss));
   json["ballot"] = s.ballot ? ballot(*s.ballot) : Json(nullptr);

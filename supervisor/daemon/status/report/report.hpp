@@ -64,4 +64,7 @@ std::string metrics(const NodeStatus& snapshot);
 // 0 healthy, 1 degraded, 2 majority lost.
 int exit_code(const NodeStatus& snapshot);
 
+// What the cluster waits for about this member; empty: nothing.
+std::string waits_text(const NodeStatus& snapshot, const std::string& member, const TextOptions& options);
+
 }  // namespace fluxpg::report

@@ -56,6 +56,13 @@ std::string failover(const NodeStatus& s) {
 
 std::string heading(const std::string& text, const TextOptions& options) { return paint(text, Color::kStrong, options) + "\n"; }
 
+std::string activity(const supervisor::Activity& doing, const TextOptions& options) {
+  std::string text = doing.what;
+  if (!doing.waits_for.empty()) text += " (waits for: " + doing.waits_for + ")";
+  if (doing.waited) text += ", " + span(to_seconds(*doing.waited)) + " so far";
+  return item(text, options);
+}
+
 std::string now(const NodeStatus& s, const TextOptions& options) {
   std::string text = heading("\nNow", options);
   if (s.open_decision) {
@@ -64,9 +71,7 @@ std::string now(const NodeStatus& s, const TextOptions& options) {
                      " " + what_happened(open),
                  options);
   }
-  for (const supervisor::Activity& doing : s.doing) {
-    text += item(doing.waits_for.empty() ? doing.what : doing.what + " (waits for: " + doing.waits_for + ")", options);
-  }
+  for (const supervisor::Activity& doing : s.doing) text += activity(doing, options);
   if (s.doing.empty() && !s.open_decision) text += item("nothing is under way", options);
   return text;
 }
@@ -129,7 +134,8 @@ std::string database(const NodeStatus& s, const TextOptions& options) {
     table.add({row.name, service(v), lag, amount(v.free_bytes) + (v.disk_full ? ", FULL" : ""), round_trip, local_reads(row)});
   }
   const std::string major = s.postgres_major == 0 ? "" : " (PostgreSQL " + std::to_string(s.postgres_major) + ")";
-  return measured ? heading("\nDatabase" + major, options) + table.text(options) : "";
+  const std::string id = s.system_id.empty() ? "" : "  system identifier " + printable(s.system_id) + "\n";
+  return measured ? heading("\nDatabase" + major, options) + table.text(options) + id : "";
 }
 
 // Empty unless the running nodes differ.
@@ -192,6 +198,14 @@ std::string status_text(const NodeStatus& s, const TextOptions& options) {
   if (s.ballot) text += ballot(*s.ballot, names(s), options);
   if (!s.history.empty()) text += last_decision(s.history.front(), options);
   return text;
+}
+
+std::string waits_text(const NodeStatus& s, const std::string& member, const TextOptions& options) {
+  std::string text;
+  for (const supervisor::Activity& doing : s.doing) {
+    if (!doing.node.empty() && (doing.node == member || is_called(s, member, doing.node))) text += activity(doing, options);
+  }
+  return text.empty() ? "" : heading("Now", options) + text;
 }
 
 std::string leave_text(const NodeStatus& s) {

@@ -61,8 +61,7 @@ TEST(BackupUrl, FaultIsOneSentenceWithoutTheSecret) {
 }
 
 TEST(OtherImages, EachVariableOfTheFluxImageGetsAWarning) {
-  for (const char* name : {"HOST_PROXY_PORT", "ALLOW_PG_DATA_WIPE", "BOOTSTRAP_PEER_TIMEOUT", "EXPECTED_POSTGRES_SYSTEM_ID",
-                           "CLUSTER_SEED_IPS", "RETIRED_CLUSTER_IPS"}) {
+  for (const char* name : {"HOST_PROXY_PORT", "ALLOW_PG_DATA_WIPE", "BOOTSTRAP_PEER_TIMEOUT", "CLUSTER_SEED_IPS", "RETIRED_CLUSTER_IPS"}) {
     EXPECT_THAT(variable_warnings({{name, "1"}}), ::testing::ElementsAre(HasSubstr(std::string(name) + " is not used")));
   }
 }

@@ -1,0 +1,86 @@
+#include "supervisor/core/etcd/membership/seats.hpp"
+
+#include <algorithm>
+
+#include "base/guard.hpp"
+#include "supervisor/core/interface/quorum.hpp"
+
+namespace fluxpg::supervisor {
+
+namespace {
+
+std::size_t candidates_for_seats(const PlanInput& input) {
+  const auto learners = std::ranges::count_if(input.learners, &MemberFacts::alive);
+  return static_cast<std::size_t>(learners + std::ranges::count_if(input.newcomers, may_join));
+}
+
+// Only such a node takes the seat of a voter that still works.
+bool can_succeed(Standing standing, bool has_database) {
+  return standing == Standing::kEligible && (has_database || !holds(Guard::kSuccessorHasDatabase));
+}
+
+bool successor_waits(const PlanInput& input) {
+  const auto learner_can = [](const MemberFacts& each) { return each.alive && can_succeed(each.standing, each.has_database); };
+  const auto newcomer_can = [](const NewcomerFacts& each) { return may_join(each) && can_succeed(each.standing, each.has_database); };
+  return std::ranges::any_of(input.learners, learner_can) || std::ranges::any_of(input.newcomers, newcomer_can);
+}
+
+// Empty if the voter keeps its seat.
+std::string reason_to_step_down(const MemberFacts& voter, const PlanInput& input, std::size_t wanted) {
+  const std::size_t voters = input.voters.size();
+  const std::string too_many = "there are " + std::to_string(voters) + " voters instead of " + std::to_string(wanted);
+  // With NODES, an operator shrinks the cluster with `leave`.
+  if (voter.standing == Standing::kEligible) return voters > wanted && !input.from_nodes ? too_many : "";
+  const std::string it_is = std::string("it is ") + to_text(voter.standing) + ", and ";
+  if (voters > wanted) return it_is + too_many;
+  // etcd adds no member while it cannot reach a voter, so here the seat is freed first.
+  const bool has_better = std::ranges::any_of(input.voters, [&](const MemberFacts& other) { return other.standing < voter.standing; });
+  if (voter.standing == Standing::kUnreachable && has_better && successor_waits(input)) return it_is + "an eligible node waits for a seat";
+  if (voters == 2 && has_better && candidates_for_seats(input) == 0) return it_is + "the only other voter could not go on without it";
+  return "";
+}
+
+std::string obstacle_to_step_down(const MemberFacts& voter, const PlanInput& input) {
+  if (input.has_older_release && holds(Guard::kStepDownNeedsNewRelease)) return "the update of all nodes";
+  if (input.paused && holds(Guard::kPause)) return "evictions to be resumed";
+  if (voter.is_primary && holds(Guard::kPrimaryKeepsSeat)) return "another node to become the primary";
+  for (const MemberFacts& other : input.voters) {
+    if (&other == &voter) continue;
+    const bool stays = other.alive && !other.stopping && !other.leaving;
+    if (!stays && holds(Guard::kStepDownNeedsAllVoters)) return other.name + " to come back, or to be removed";
+    const bool is_last = input.voters.size() == 2;
+    if (is_last && !other.has_database && holds(Guard::kSuccessorHasDatabase)) return "PostgreSQL to run on " + other.name;
+  }
+  return "";
+}
+
+}  // namespace
+
+std::size_t seats(const PlanInput& input, const MembershipSettings& rules) {
+  return input.instances == 0 ? input.voters.size() : wanted_voters(rules.target_voters, input.instances);
+}
+
+bool may_join(const NewcomerFacts& newcomer) { return newcomer.fresh && newcomer.listed_for > Duration::zero(); }
+
+bool has_seat_for(Standing standing, bool has_database, const PlanInput& input, const MembershipSettings& rules) {
+  const std::size_t voters = input.voters.size();
+  const std::size_t wanted = seats(input, rules);
+  if (standing >= Standing::kUnreachable) return false;
+  // A surplus node is better than an empty seat. But as the second of two voters, it would take the majority with it.
+  if (voters < wanted) return standing == Standing::kEligible || voters > 1 || candidates_for_seats(input) > 1;
+  // The successor of a surplus voter gets its vote first, so that the cluster survives a failure in between.
+  const bool could_step_down = !input.paused && (!input.has_older_release || !holds(Guard::kStepDownNeedsNewRelease));
+  const bool has_surplus_voter = std::ranges::count(input.voters, Standing::kSurplus, &MemberFacts::standing) > 0;
+  return input.instances != 0 && voters == wanted && has_surplus_voter && could_step_down && can_succeed(standing, has_database);
+}
+
+std::optional<DueStepDown> due_step_down(const PlanInput& input, const MembershipSettings& rules) {
+  const auto dispensability = [](const MemberFacts& each) { return std::tuple(each.alive, each.standing, !each.is_primary, each.member); };
+  if (input.voters.size() < 2) return std::nullopt;
+  const MemberFacts& voter = *std::ranges::max_element(input.voters, {}, dispensability);
+  std::string reason = reason_to_step_down(voter, input, seats(input, rules));
+  if (reason.empty()) return std::nullopt;
+  return DueStepDown{&voter, std::move(reason), obstacle_to_step_down(voter, input)};
+}
+
+}  // namespace fluxpg::supervisor
