@@ -109,15 +109,15 @@ struct LifeEvent {
 };
 
 constexpr std::array<LifeEvent, 9> kLifeEvents{{
-    {"a host gives the app up", 5, host_gives_up},
-    {"a host crashes", 3, host_crashes},
-    {"a host reboots", 4, host_reboots},
-    {"a router stops forwarding", 2, router_stops},
-    {"an address changes", 2, address_changes},
-    {"FluxOS hangs", 1, fluxos_hangs},
+    {"a host gives the app up", 10, host_gives_up},
+    {"a host crashes", 6, host_crashes},
+    {"a host reboots", 10, host_reboots},
+    {"a router stops forwarding", 3, router_stops},
+    {"an address changes", 4, address_changes},
+    {"FluxOS hangs", 2, fluxos_hangs},
     {"the application crashes", 1, application_crashes},
     {"residential hosts are emptied", 1, residential_hosts_are_emptied},
-    {"instances change", 3, instances_change},
+    {"instances change", 5, instances_change},
 }};
 
 }  // namespace

@@ -12,9 +12,11 @@ namespace fluxpg::simulation {
 namespace {
 
 constexpr Duration kLookEvery = seconds(1);
-// Time is skipped after Flux has done nothing for so long: if all is well, and otherwise. The second is longer than each wait of a node.
-constexpr Duration kQuiet = seconds(20);
-constexpr Duration kPatience = minutes(17);
+// Time is skipped once Flux has done nothing for so long. The nodes' clocks do not skip, so they get less time than on Flux, never more.
+constexpr Duration kQuiet = seconds(5);              // if all is well
+constexpr Duration kQuietBesideDead = seconds(80);   // if the cluster may evict a dead voter that is still listed
+constexpr Duration kQuietInTrouble = minutes(6);     // otherwise
+constexpr Duration kPersonIsCalledAfter = minutes(17);  // without writes. That is longer than each wait of a node
 // A poll, backends that disagree, and the changes themselves. A cluster that has not moved its roles by then is to blame for what follows.
 constexpr Duration kRolesMoveWithin = minutes(5);
 
@@ -28,6 +30,7 @@ class Biographer {
       app_.act();
       sim_.run_for(kLookEvery);
       pass(kLookEvery);
+      dead_voter_for_ = may_evict_listed_voter() ? dead_voter_for_ + kLookEvery : Duration{};
       if (is_quiet() && app_.open_steps() > 0) skip();
     }
     life_.instances = seen_.options().instances;
@@ -90,19 +93,33 @@ class Biographer {
     });
   }
 
-  bool is_settled() const {
-    if (!writes() || could_move_roles()) return false;
-    const auto lags = [this](std::size_t host) {
-      return seen_.host(host).daemon && database_.primary() != host && !database_.streams(host);
-    };
-    return hosts_where(lags) == 0 && (live_voters() == seen_.voters() || seen_.voters() <= 3);
+  bool may_evict_listed_voter() const {
+    const auto could_replace = [this](std::size_t host) { return will_stay(host) && !seen_.is_voter(host); };
+    const std::size_t dead = seen_.voters() - live_voters();
+    const bool is_too_many = seen_.voters() > seen_.options().instances;
+    return dead > 0 && (is_too_many || supervisor::eviction_raises_tolerance(seen_.voters(), dead) || hosts_where(could_replace) > 0);
   }
 
-  // A node notices a change of the list only with its next poll.
+  bool is_settled() {
+    if (!writes() || could_move_roles()) return false;
+    const auto lags = [this](std::size_t host) { return seen_.host(host).daemon && database_.primary() != host && !database_.streams(host); };
+    const auto should_confirm = [this](std::size_t host) { return will_stay(host) && database_.streams(host); };
+    const HostSet& confirming = patroni_.read().sync.standbys;
+    const auto is_surplus_or_lost = [&](std::size_t host) { return !should_confirm(host) && app_.lists(seen_.host(host).address); };
+    const bool has_wrong_standbys = confirming.empty() || std::ranges::any_of(confirming, is_surplus_or_lost);
+    const bool all_confirming_stream = std::ranges::all_of(confirming, [this](std::size_t host) { return database_.streams(host); });
+    return hosts_where(lags) == 0 && all_confirming_stream && !(has_wrong_standbys && hosts_where(should_confirm) > 0);
+  }
+
+  bool flux_rests() const {
+    const bool has_next_event = has_begun_ && life_.events < plan_.events;
+    return app_.open_steps() == (has_next_event ? 1U : 0U);
+  }
+
   bool is_quiet() const {
-    const bool all_stay = hosts_where([this](std::size_t host) { return seen_.host(host).daemon && !will_stay(host); }) == 0;
-    const Duration needed = all_stay ? kQuiet : minutes(3);
-    return app_.idle_for() >= kPatience || (app_.idle_for() >= needed && settled_for_ >= kQuiet);
+    if (hosts_where([this](std::size_t host) { return seen_.host(host).daemon != nullptr; }) == 0 && !flux_rests()) return true;
+    if (settled_for_ < kQuiet) return app_.idle_for() >= kQuietInTrouble && (writes() || !flux_rests());
+    return app_.idle_for() >= kQuiet && (dead_voter_for_ == Duration{} || dead_voter_for_ >= kQuietBesideDead);
   }
 
   void skip() {
@@ -155,9 +172,7 @@ class Biographer {
       if (overdue_for_ < kRolesMoveWithin) return end_as(*lost);
       return end_as(LifeEnd::kRolesMovedTooLate, "it had " + whole_seconds(overdue_for_));
     }
-    const bool has_next_event = has_begun_ && life_.events < plan_.events;
-    const bool flux_rests = app_.open_steps() == (has_next_event ? 1U : 0U);
-    if (flux_rests && !writes() && app_.idle_for() >= kPatience - kLookEvery) return end_as(LifeEnd::kWritesStayStopped);
+    if (flux_rests() && !writes() && app_.idle_for() >= kPersonIsCalledAfter) return end_as(LifeEnd::kWritesStayStopped);
     return has_begun_ && app_.open_steps() == 0 && is_quiet();
   }
 
@@ -173,11 +188,13 @@ class Biographer {
   Simulation& sim_;
   const Simulation& seen_;  // const, so that reading does not raise the version
   const Replication& database_;
+  PatroniStore patroni_{seen_};
   FluxApp app_;
   LifePlan plan_;
   Life life_;
   bool has_begun_ = false;  // the first commit was acknowledged
   Duration settled_for_{};
+  Duration dead_voter_for_{};  // on the clocks of the nodes
   Duration stopped_for_{};
   Duration overdue_for_{};  // how long the roles could have moved
 };
@@ -203,6 +220,7 @@ Life play_life(std::uint64_t seed, const LifePlan& plan, std::function<void(cons
   options.hosts = std::min<std::size_t>(Network::kMostHosts, 2 * (plan.instances != 0 ? plan.instances : 7) + 6);
   options.backends = 10;
   options.on_flux_hosts = true;
+  options.gossip.forget_after = minutes(16);  // its three days would pass in the skipped time
   options.replication = true;
   options.trace = std::move(trace);
   Simulation sim(std::move(options));

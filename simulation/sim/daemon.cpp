@@ -26,6 +26,7 @@ supervisor::AgentConfig Simulation::config(std::size_t index) const {
   config.rules = options_.rules;
   config.placement = options_.placement;
   if (replication_) config.upgrade = replication_->upgrade_settings(index);
+  config.gossip = options_.gossip;
   config.listing = options_.listing;
   config.listing.from_nodes = has_own_list();
   return config;

@@ -43,6 +43,7 @@ struct Options {
   std::string policy = "ours";
   supervisor::MembershipSettings rules = {};
   supervisor::PlacementSettings placement = {};
+  gossip::Config gossip = {};
   discovery::ListingConfig listing = {};
   // Called with one line per event; empty: no trace.
   std::function<void(const std::string&)> trace = {};

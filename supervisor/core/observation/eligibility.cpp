@@ -67,7 +67,9 @@ void Eligibility::tick(const Now& now, const Observation& observed) {
 // Nothing removes the nodes beyond an operator's own number.
 bool Eligibility::last_answer_says_surplus(const Observation& observed) const {
   const bool flux_decides = !observed.config.listing.from_nodes && observed.config.rules.expected_nodes == 0;
-  return flux_decides && observed.instances != 0 && rows_before_ >= observed.instances;
+  // While rows expire one after the other, the list is short for a while, but Flux fills it with others.
+  const bool stays_replaced = is_surplus_ && !is_listed_;
+  return flux_decides && observed.instances != 0 && (rows_before_ >= observed.instances || stays_replaced);
 }
 
 void Eligibility::take(const Now& now, const Observation& observed, const discovery::Answer& answer) {

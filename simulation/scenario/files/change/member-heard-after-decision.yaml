@@ -9,7 +9,7 @@ let: {boss: remover, victim-to-be: other}
 faults:
   - {at: 10s, fault: victim-returns-at-decision, on: victim-to-be, for: 3m}
 expect:
-  - {from: 1m, within: 4m, that: refuted}
+  - {from: 30s, within: 4m, that: refuted}
   - {from: 6m, within: 6m, that: [{works: all}, {voters: 5}]}
 never:
   - that: {removals: "> 0"}

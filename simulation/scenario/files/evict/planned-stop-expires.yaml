@@ -1,5 +1,5 @@
-# A node announces a planned stop and never returns. It is evicted only after the time for planned
-# stops has passed.
+# A node announces a planned stop and never returns, but stays listed. It is evicted only after the
+# time for planned stops has passed.
 runs: [sim]
 spares: 1
 lasts: 40m
@@ -7,7 +7,6 @@ kills: [planned-stop-ignored]
 let: {leaving: other}
 faults:
   - {name: stop, at: 10s, fault: planned-stop, on: leaving}
-  - {after: stop, at: 3s, fault: row-removed, on: leaving}
   - {at: 5m, fault: node-starts, on: node-3}
 never:
   - {until: 15m, that: {removals: "> 0"}}

@@ -3,6 +3,7 @@
 runs: [sim]
 nodes: 3
 spares: 2
+instances: 4
 lasts: 25m
 kills: [stuck-learner-stays]
 let: {dead: other}

@@ -8,8 +8,8 @@ let: {boss: remover, dead: other, a: other, b: other, c: other}
 faults:
   - {at: 10s, fault: host-vanishes, on: dead}
   - {at: 10s, fault: row-removed, on: dead}
-  - {at: 60s, fault: daemon-killed, on: [a, b, c], for: 1s}
+  - {at: 29s, fault: daemon-killed, on: [a, b, c], for: 1s}
 expect:
-  - {from: 100s, within: 4m, that: {evicted: dead}}
+  - {from: 45s, within: 4m, that: {evicted: dead}}
 never:
-  - {until: 110s, that: {removals: "> 0"}}
+  - {until: 50s, that: {removals: "> 0"}}

@@ -5,7 +5,7 @@ lasts: 15m
 seeds: 8
 let: {sleeper: other}
 faults:
-  - {at: 1s, fault: processes-stopped, on: sleeper, for: 50s}
+  - {at: 1s, fault: processes-stopped, on: sleeper, for: 20s}
   - {at: 1s, fault: row-removed, on: sleeper, for: 10m}
 never:
   - that: {removals: "> 0"}

@@ -206,6 +206,11 @@ void Bootstrap::tick(const Now& now, const Observation& observed, Effects& out) 
     if (!may_abandon(now, observed)) return;
     if (plan_is_replaced(observed)) return give_up(now, observed, "a cluster was founded by another plan, or recovered", out);
   }
+  // A node without a vote comes here for as long as it runs, and the cluster that it reads is obstacle enough.
+  if (observed.view.founded() && observed.view.list_is_current(now) && !observed.with_etcd().empty() && holds(Guard::kClusterIsJoined)) {
+    ready_since_ = kNever;
+    return;
+  }
   doing_ = obstacles(now, observed, without_);
   if (!doing_.empty()) {
     ready_since_ = kNever;
