@@ -29,3 +29,5 @@ endforeach()
 # The simulator has the list of mutants already.
 target_sources(upgrade_test PRIVATE support/disabled_guard.cpp)
 add_dependencies(tests-proof upgrade_test)
+target_sources(life_test PRIVATE support/disabled_guard.cpp)
+add_dependencies(tests-proof life_test)

@@ -1,6 +1,10 @@
 fluxpg_test(sim_test sim TIMEOUT 600 LINK fluxpg_faults SOURCES founding_test.cpp eviction_test.cpp decision_test.cpp joining_test.cpp recovery_test.cpp remover_test.cpp chaos_test.cpp
   commit_check_test.cpp fault_test.cpp moved_volumes_test.cpp policy_test.cpp ${PROJECT_SOURCE_DIR}/simulation/program/poisson.cpp)
 fluxpg_test(upgrade_test sim TIMEOUT 600 LINK fluxpg_faults SOURCES upgrade_test.cpp)
+fluxpg_test(life_test sim TIMEOUT 900 LINK fluxpg_life SOURCES life_test.cpp)
+add_test(NAME Sim.LivesNeedNoPerson COMMAND fluxpg-sim lives --seeds 1-6)
+add_test(NAME Sim.LivesOutlastLyingBackends COMMAND fluxpg-sim lives --lies --seeds 7-10)
+set_tests_properties(Sim.LivesNeedNoPerson Sim.LivesOutlastLyingBackends PROPERTIES LABELS proof TIMEOUT 900)
 
 add_test(NAME sim.default_run COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/default_run.py $<TARGET_FILE:fluxpg-sim>)
 set_tests_properties(sim.default_run PROPERTIES LABELS proof TIMEOUT 900)

@@ -25,6 +25,18 @@ PATIENCE = 600  # seconds, in case the program hangs
 CORE, GOSSIP, VERDICT, DISCOVERY = "supervisor_test", "gossip_core_test", "verdict_test", "discovery_test"
 ROUTER, UPGRADE = "router_test", "upgrade_test"
 UNIT_TESTS = {
+    "one-voter-blames": (CORE, "EligibilityTest.OneOfTwoWitnessesIsNotEnough"),
+    "cut-link-blames": (CORE, "EligibilityTest.CutLinksBlameNobody"),
+    "standing-flaps": (CORE, "EligibilityTest.ClosedPortCostsRolesSlowly"),
+    "believes-one-answer": (CORE, "EligibilityTest.OneBackendMakesNoSurplus"),
+    "seat-goes-to-empty-node": (CORE, "Seats.SuccessorNeedsTheDatabase"),
+    "steps-down-beside-dead-voter": (CORE, "Seats.NobodyStepsDownBesideADeadVoter"),
+    "steps-down-beside-old-release": (CORE, "Seats.NothingMovesBesideAnOlderRelease"),
+    "primary-steps-down": (CORE, "Seats.PrimaryHandsOverFirst"),
+    "forgets-listed-node": (CORE, "DeparturesTest.ListedNodeKeepsItsKey"),
+    "forgets-fence": (CORE, "DeparturesTest.KeyStaysWhileItsFenceIsNeeded"),
+    "unfences-before-following": (CORE, "DeparturesTest.FenceEndsOnceThisNodeFollowsAnotherPrimary"),
+    "ignores-expected-database": ("life_test", "Life.ExpectedDatabaseForbidsAnEmptyOne"),
     "upgrades-unasked-node": (UPGRADE, "Upgrade.WaitsForTheLastVariable"),
     "upgrades-old-image": (UPGRADE, "Upgrade.WaitsForTheLastImage"),
     "upgrades-at-once": (UPGRADE, "Upgrade.WaitsOutTheSecondRestart"),

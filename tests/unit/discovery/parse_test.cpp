@@ -108,5 +108,19 @@ TEST(Text, RecognisesUtf8) {
   }
 }
 
+TEST(RunningSince, OrdersRowsAsFluxDoes) {
+  const std::string body = R"({"status":"success","data":[
+    {"name":"a","ip":"198.18.0.1","runningSince":"2026-06-20T08:00:00.001Z"},
+    {"name":"a","ip":"198.18.0.2","runningSince":"2026-07-01T00:00:00.000Z"},
+    {"name":"a","ip":"198.18.0.2:16137","runningSince":"2026-06-20T08:00:00Z"},
+    {"name":"a","ip":"198.18.0.3","runningSince":null},
+    {"name":"a","ip":"198.18.0.4","runningSince":"9999-13-40T08:00:00.000Z"}]})";
+  const std::vector<Row> rows = std::get<Good>(parse_locations("a", "", 200, body, {})).rows;
+  EXPECT_EQ(rows.front().running_since, wall_from_unix_ms(1'781'942'400'001));
+  std::vector<std::size_t> places;
+  for (int host = 1; host <= 5; ++host) places.push_back(rows_before(rows, "198.18.0." + std::to_string(host)));
+  EXPECT_EQ(places, (std::vector<std::size_t>{3, 2, 0, 1, 4}));
+}
+
 }  // namespace
 }  // namespace fluxpg::discovery

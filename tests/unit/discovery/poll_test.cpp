@@ -73,7 +73,7 @@ TEST(Poll, FirstPollAsksForListAndSpecification) {
   EXPECT_EQ(*s.instances[0], 3U);
 }
 
-TEST(Poll, EveryTenthPollAsksForSpecification) {
+TEST(Poll, EveryPollAsksForSpecification) {
   Stage s({"http://one", "http://two"});
   std::size_t specifications = 0;
   for (int i = 0; i < 21; ++i) {
@@ -83,28 +83,18 @@ TEST(Poll, EveryTenthPollAsksForSpecification) {
     specifications += s.asked.size() - 1;
     s.answer_all();
   }
-  EXPECT_EQ(specifications, 3U);
+  EXPECT_EQ(specifications, 21U);
+  EXPECT_EQ(s.poll->specification_backend(), "server7_1.2.3.4");
 }
 
-TEST(Poll, SurplusRowsAskForSpecificationAtOnce) {
+TEST(Poll, QuickPollsAskForSpecificationInTurn) {
   Stage s({"http://one"});
-  const auto polled = [&s] {
+  s.poll->set_urgent(true);
+  for (int i = 0; i < 10; ++i) {
     s.poll->tick(s.now);
     s.answer_all();
-    return s.urls();
-  };
-  s.rows = 3;
-  EXPECT_THAT(polled(), ElementsAre()) << "it was asked with the first poll";
-  EXPECT_THAT(polled(), ElementsAre());
-  s.rows = s.told = 7;  // it was scaled up
-  EXPECT_THAT(polled(), ElementsAre("http://one/apps/appspecifications/orders-db"));
-  s.answer_all();
-  EXPECT_EQ(*s.instances.back(), 7U);
-  EXPECT_THAT(polled(), ElementsAre());
-  s.rows = 8;  // a replacement next to the dead node
-  EXPECT_THAT(polled(), ElementsAre("http://one/apps/appspecifications/orders-db"));
-  s.answer_all();
-  EXPECT_THAT(polled(), ElementsAre()) << "only once";
+  }
+  EXPECT_EQ(s.instances.size(), 5U);
 }
 
 TEST(Poll, UnknownSpecificationIsAskedForAgain) {

@@ -2,6 +2,7 @@
 # and its replacement gets the vote.
 runs: [sim, real]
 spares: 2
+kills: [waits-for-deleted-node]
 lasts: 4m
 let: {second: primary, first: other}
 faults:

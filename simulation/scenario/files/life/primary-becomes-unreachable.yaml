@@ -2,6 +2,7 @@
 runs: [sim, real]
 instances: 4
 spares: 1
+kills: [keeps-unreachable-primary]
 lasts: 6m
 let: {old: primary}
 faults:

@@ -1,5 +1,6 @@
 # The app shrinks to one instance. Flux removes the newest node at once, and the next one later.
 runs: [sim, real]
+kills: [ineligible-primary-stays]
 lasts: 6m
 faults:
   - {at: 1s, fault: switchover-asked, on: node-1}

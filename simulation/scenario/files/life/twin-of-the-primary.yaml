@@ -2,6 +2,7 @@
 runs: [sim, real]
 hosts: flux
 spares: 1
+kills: [twin-starts-patroni]
 lasts: 100s
 let: {first: primary}
 faults:

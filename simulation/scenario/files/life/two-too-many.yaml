@@ -2,6 +2,7 @@
 # The cluster does not depend on them when Flux removes both.
 runs: [sim, real]
 spares: 2
+kills: [trusts-surplus-node, switches-to-surplus]
 lasts: 3m
 let: {first: primary}
 faults:

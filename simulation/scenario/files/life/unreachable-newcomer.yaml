@@ -3,6 +3,7 @@
 runs: [sim, real]
 instances: 4
 spares: 1
+kills: [trusts-unreachable-node]
 lasts: 3m
 let: {old: primary}
 faults:

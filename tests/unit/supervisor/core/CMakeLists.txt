@@ -8,7 +8,7 @@ fluxpg_test(supervisor_test unit LINK fluxpg_agent SOURCES agent/agent_test.cpp 
   fixture.cpp observation/last_known_voters_test.cpp observation/learner_progress_test.cpp etcd/member/leave_test.cpp
   postgres/database/database_setup_test.cpp interface/life_cycle_test.cpp postgres/database/patroni_defaults_test.cpp etcd/membership/planner_test.cpp etcd/recovery/recovery_test.cpp etcd/recovery/rejoin_test.cpp
   etcd/membership/remover_lease_test.cpp postgres/repair/repair_test.cpp postgres/repair/first_aid_test.cpp
-  postgres/repair/ladder_test.cpp
+  postgres/repair/ladder_test.cpp observation/eligibility_test.cpp etcd/membership/seats_test.cpp postgres/failover/departures_test.cpp
   postgres/repair/room_keeper_test.cpp postgres/health/ports_test.cpp
   postgres/health/dumps_test.cpp
   postgres/health/budget_test.cpp postgres/database/own_name_test.cpp postgres/maintenance/maintenance_test.cpp

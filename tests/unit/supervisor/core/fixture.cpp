@@ -175,7 +175,7 @@ void CoreFixture::answers_a_probe(std::uint8_t node) {
 
 void CoreFixture::lists(const std::vector<std::uint8_t>& nodes, const std::string& backend) {
   discovery::Good good{backend, {}};
-  for (const std::uint8_t node : nodes) good.rows.push_back({address_of(node)});
+  for (const std::uint8_t node : nodes) good.rows.push_back({address_of(node), 16127, WallPoint(seconds(node))});
   std::sort(good.rows.begin(), good.rows.end());
   listing.handle(now, good);
 }

@@ -52,6 +52,15 @@ TEST(StatusAnswers, ExplainShowsWhoReplacedPrimary) {
   EXPECT_NE(reply.body.find("node-2, node-3"), std::string::npos) << reply.body;
 }
 
+TEST(StatusAnswers, ExplainTellsWhatAMemberWaitsFor) {
+  supervisor::NodeStatus snapshot;
+  snapshot.doing = {supervisor::wait_about("node-1", "eviction of node-1", "the list", seconds(12)),
+                    supervisor::wait_about("node-2", "joining of node-2", "a seat")};
+  const StatusReply reply = answer({"explain", {"node-1"}}, snapshot, NoSigning(), [](const OperatorCommand&) {});
+  EXPECT_NE(reply.body.find("eviction of node-1 (waits for: the list), 12 s so far"), std::string::npos) << reply.body;
+  EXPECT_EQ(reply.body.find("node-2"), std::string::npos) << reply.body;
+}
+
 TEST(StatusAnswers, InvalidCommandIsNotPassedOn) {
   const auto paused = ask("evictions", {"pause"});
   ASSERT_EQ(paused.said.size(), 1u);
