@@ -315,8 +315,6 @@ class Replication {
   std::size_t wanted_confirmations() const { return seen_.options().instances < 5 ? 1 : 2; }
   bool may_go_on_alone(std::size_t host);
   void adjust(std::size_t host, const SyncKey& sync, std::int64_t revision);
-
-  // standings.cpp: what Patroni makes of the tag `standing`.
   HostSet wanted_standbys(std::size_t host, const SyncKey& sync) const;
   bool must_yield(std::size_t host, const PatroniKeys& keys) const;
 
