@@ -2,7 +2,7 @@
 
 # Pure modules use no clock, no I/O, no log and only ordered containers. Of "discovery", only these files are pure.
 DISCOVERY_PURE = ["discovery/types", "discovery/listing", "discovery/parse", "discovery/schedule", "discovery/source",
-                  "discovery/node_list", "discovery/node_lookup", "discovery/own_entry"]
+                  "discovery/agreement", "discovery/node_list", "discovery/node_lookup", "discovery/own_entry"]
 # The parts of the agent. Each may include those before it. `bootstrap` and `recovery` stand side by side.
 AGENT = ["supervisor/core/" + name for name in ("interface", "observation", "etcd/ballot", "etcd/membership", "etcd/bootstrap", "etcd/recovery",
                                                 "etcd/member", "postgres/health", "postgres/failover", "postgres/database", "postgres/repair",
