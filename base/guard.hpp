@@ -290,6 +290,7 @@ enum class Guard : std::uint16_t {
   kSurplusIsIneligible,
   kAnswersAgree,
   kTwinWaits,
+  kNewcomerWasReached,
   kIneligibleHandsOver,
   kSuccessorIsEligible,
   kSuccessorHasDatabase,

@@ -38,6 +38,7 @@ class FluxApp {
   Duration skip();
 
   std::map<Number, Instance>& instances() { return instances_; }
+  std::size_t missing() const;  // rows
   bool lists(const std::string& address) const { return rows_.contains(address); }
   // True if the address is listed, and not among the newest beyond `instances`.
   bool wants(const std::string& address) const;
@@ -55,7 +56,6 @@ class FluxApp {
   bool one_of(std::uint64_t cases) { return random_.below(cases) == 0; }
 
  private:
-  std::size_t missing() const;
   std::optional<std::size_t> unused_host();
   void spawn();
   void install();

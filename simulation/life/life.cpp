@@ -74,7 +74,9 @@ class Biographer {
 
   // True if the cluster works, and depends on a node although a better one has the data.
   bool could_move_roles() const {
-    if (!writes()) return false;
+    // An unlisted node is not surplus before Flux has replaced it.
+    const auto runs_unlisted = [this](std::size_t host) { return seen_.host(host).daemon && !app_.lists(seen_.host(host).address); };
+    if (!writes() || (app_.missing() > 0 && hosts_where(runs_unlisted) > 0)) return false;
     const std::size_t primary = *database_.primary();
     const auto is_ready = [&](std::size_t host) { return will_stay(host) && (host == primary || database_.streams(host)); };
     const std::size_t ready = hosts_where(is_ready);

@@ -18,6 +18,7 @@ constexpr Mutant kMutants[] = {
     {"keeps-unreachable-primary", Guard::kUnreachablePrimaryGoes, "waits for a primary that no standby can reach"},
     {"trusts-surplus-node", Guard::kSurplusIsIneligible, "depends on nodes that Flux is about to remove"},
     {"believes-one-answer", Guard::kAnswersAgree, "shrinks, or gives up its roles, after one answer of one backend"},
+    {"adds-unreached-node", Guard::kNewcomerWasReached, "adds a learner that has only called out, and never answered"},
     {"twin-starts-patroni", Guard::kTwinWaits, "starts Patroni under the name of a live node at the same address"},
     {"ineligible-primary-stays", Guard::kIneligibleHandsOver, "keeps the primary on a node that Flux is about to remove"},
     {"switches-to-surplus", Guard::kSuccessorIsEligible, "moves the primary to a node that Flux is about to remove"},

@@ -113,6 +113,9 @@ PlanInput gather(const Now& now, const Observation& observed, const LearnerProgr
   const auto is_seated = [&seated](const NodeId& id) { return contains(seated, id); };
   for (const auto& [id, member] : observed.gossip.members()) {
     if (member.state != State::kAlive || member.info.member || member.info.leaving || member.info.stopping || is_seated(id)) continue;
+    // A twin or an unreachable node needs a moment to learn its standing. But it never answers a ping.
+    const bool was_reached = std::max(member.last_answer, member.last_indirect) != TimePoint{};
+    if (!was_reached && holds(Guard::kNewcomerWasReached)) continue;
     input.newcomers.push_back(newcomer_facts(now, observed, member.info, member.since));
   }
   if (!is_seated(observed.self()) && !observed.gossip.self().member) {

@@ -1,0 +1,17 @@
+# A seat is empty, and the only new nodes are a twin and one that nobody reaches. Neither becomes a member.
+runs: [sim]
+hosts: flux
+replication: true
+spares: 2
+kills: [adds-unreached-node]
+lasts: 3m
+let: {first: primary, gone: other}
+faults:
+  - {at: 1s, fault: app-killed, on: gone}
+  - {at: 1s, fault: router-stops, on: node-4}
+  - {at: 1m, fault: twin-starts, on: node-3, to: first, for: 60s}
+  - {at: 1m, fault: app-installed, on: node-4}
+expect:
+  - {from: 150s, within: 10s, that: {primary: first}}
+never:
+  - {from: 1m, that: {members: "> 2"}}
