@@ -8,6 +8,8 @@ from typing import Any, Callable, Iterator
 
 import urllib3
 
+from . import standing
+
 logger = logging.getLogger(__name__)
 
 ABSENCE_LASTS = 10  # seconds. If the others have elected no leader by then, they may need the absent nodes.
@@ -33,6 +35,7 @@ class Election:
     def __init__(self, ha: Any) -> None:
         self._ha = ha
         self._sync, self._undecided = Since(), Since()
+        self._race = Since()
         self._has_raced = False
         self._followed: object = None
 
@@ -40,6 +43,30 @@ class Election:
         """The nodes that neither vote nor stand now."""
         sync = self._ha.cluster.sync
         return tuple(sync.absent) if self._sync.age(sync.version) < ABSENCE_LASTS else ()
+
+    def gives_way(self) -> bool:
+        """True while nodes with a better standing go first. The candidate of a switchover never waits for them."""
+        ha = self._ha
+        last_leader = ha.old_cluster.leader
+        # Without synchronous replication, only the last leader key tells one race from the next.
+        age = self._race.age((ha.cluster.sync.version, last_leader and last_leader.version))
+        is_named = ha.cluster.failover and ha.cluster.failover.candidate == ha.state_handler.name
+        return age < standing.OTHERS_GO_FIRST and not is_named
+
+    def stands_back(self) -> bool:
+        """True if its standing keeps this node out of the race for now. It still votes."""
+        ha = self._ha
+        name = ha.state_handler.name
+        if self.gives_way() and standing.lets_others_go_first(name, ha.patroni.tags, ha.cluster.sync):
+            logger.info("The synchronous standbys go first in this election")
+            return True
+        if standing.must_not_lead(name, ha.patroni.tags, ha.cluster):
+            logger.info("This node does not stand, because the other nodes cannot reach it")
+            return True
+        return False
+
+    def loses_tie(self, rival_tags: dict[str, Any]) -> bool:
+        return standing.of(rival_tags) < standing.of(self._ha.patroni.tags) and self.gives_way()
 
     def hurries(self) -> bool:
         """True if this standby could win a race, or has won and must try its promotion again."""

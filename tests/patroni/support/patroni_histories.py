@@ -26,6 +26,7 @@ class Primary:
         self.standbys = ["a", "b", "c", "d"][:self.random.choice([2, 4])]
         self.required = self.random.choice([1, 2])
         self.streaming = set(self.standbys)
+        self.tags = {name: {} for name in [self.name, *self.standbys]}
         self.flushed = dict.fromkeys(self.standbys, 0)
         self.written = self.acknowledged = 0
         self.setting = ""  # synchronous_standby_names
@@ -91,10 +92,10 @@ class Primary:
 def patroni_of(primary, **config):
     """Returns a function that runs one loop of the primary's Patroni."""
     global_config.update(None, {"synchronous_mode": "quorum", "synchronous_node_count": primary.required, **config})
-    node = ha.Ha(Mock(dcs=primary))
+    node = ha.Ha(Mock(dcs=primary, tags=primary.tags[primary.name]))
     node.state_handler = Fake(name=primary.name, sync_handler=sync.SyncHandler(primary), reset_cluster_info_state=primary.query)
     node._maybe_enable_synchronous_mode = lambda: primary.key
-    members = [Member(1, name, None, {"state": "running", "role": "replica"}) for name in primary.standbys]
+    members = [Member(1, name, None, {"state": "running", "role": "replica", "tags": primary.tags[name]}) for name in primary.standbys]
 
     def loop():
         node.cluster = Fake(members=members, sync=primary.key)

@@ -6,8 +6,10 @@ import shutil
 import socket
 import subprocess
 import tempfile
+import threading
 import time
 import unittest
+from unittest import mock
 
 import psycopg2
 import yaml
@@ -46,10 +48,17 @@ def until(condition, *nodes):
         time.sleep(0.05)
 
 
+def within(seconds, condition):
+    """True if the condition becomes true in time."""
+    end = time.monotonic() + seconds
+    until(lambda: condition() or time.monotonic() > end)
+    return bool(condition())
+
+
 class Node:
     def __init__(self, folder, name, etcd):
         self.name, self.address, api = name, free_address(), free_address()
-        file = folder / f"{name}.yml"
+        self.file = file = folder / f"{name}.yml"
         file.write_text(yaml.safe_dump({
             "scope": "test", "name": name, "etcd3": {"hosts": [etcd]}, "restapi": {"listen": api, "connect_address": api},
             "log": {"dir": str(folder)}, "watchdog": {"mode": "off"},
@@ -67,6 +76,28 @@ class Node:
     def loop(self):
         self.ha._promote_timestamp = 0  # as if `loop_wait` had passed
         return self.ha.run_cycle()
+
+    def run_freely(self, test):
+        """Starts Patroni's own loop and its sentinels, until the test ends."""
+        def stop():
+            self.patroni.api_sigterm()
+            self.ha.wakeup()
+            thread.join(30)
+
+        self.patroni.api.start = mock.Mock()  # it runs already
+        self.patroni.logger.start = mock.Mock()  # its thread would keep the process from ending
+        thread = threading.Thread(target=self.patroni.run, daemon=True)
+        thread.start()
+        test.addCleanup(stop)
+
+    def rewrite(self, **sections):
+        """Changes patroni.yml. None removes a section."""
+        config = {**yaml.safe_load(self.file.read_text()), **sections}
+        self.file.write_text(yaml.safe_dump({name: value for name, value in config.items() if value is not None}))
+
+    def reload(self, **sections):
+        self.rewrite(**sections)
+        self.patroni.reload_config(True, self.patroni.config.reload_local_configuration())
 
     def sql(self, statement):
         connection = psycopg2.connect(f"postgresql://postgres@{self.address}/postgres")
@@ -126,6 +157,23 @@ class Stage(unittest.TestCase):
 
     def keys(self):
         return self.p.dcs.get_cluster()
+
+    def set_standing(self, node, standing):
+        """Returns when all nodes can see the tag. Runs no loop."""
+        node.reload(tags=standing and {"standing": standing})
+        node.ha.touch_member()
+        until(lambda: all(each.dcs.get_cluster().get_member(node.name).tags.get("standing") == standing for each in self.nodes))
+
+    def stop_primary(self):
+        """Both standbys get all its WAL. They stop receiving, but do not race yet."""
+        self.p.postgresql.stop("fast", checkpoint=False)
+        self.expire_leader_key()
+        self.a.disconnect()
+        self.b.disconnect()
+
+    def would_win(self, node):
+        node.ha.load_cluster_from_dcs()
+        return node.ha.is_healthiest_node()
 
     def expire_leader_key(self):
         self.p.dcs._client.deleterange(self.p.dcs.leader_path)
