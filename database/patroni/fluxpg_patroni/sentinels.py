@@ -83,6 +83,12 @@ def notice_crash(patroni: Any) -> None:
         patroni.ha.wakeup()
 
 
+def notice_reload(patroni: Any) -> None:
+    """The signal's handler cannot wake the loop itself, because it may interrupt the loop while that holds the event's lock."""
+    if patroni._received_sighup:
+        patroni.ha.wakeup()
+
+
 def end_orphans(data_dir: str) -> None:
     """A busy session outlives its postmaster, and PostgreSQL does not start beside it."""
     end_postgres(Path(data_dir), patience=0)
