@@ -9,6 +9,8 @@
  *         has died or was evicted.
  * faults  CRASH voters die for good. CUT voters vanish and may return. A majority of the voters is
  *         always up, and one of the two possible removers survives. A vote may be lost.
+ * consent A live voter may sign its own removal. That takes a majority of the voters without it.
+ *         Only with exactly two voters does its consent count as a vote.
  * time    QUIET stands for 60 s with one remover: no older call can arrive after that.
  */
 #ifndef N
@@ -31,6 +33,9 @@
 #ifndef BLIND
 #define BLIND 0           /* set of voters that never reach voter N-1 (one-way cuts) */
 #endif
+#ifndef WILLING
+#define WILLING 0         /* set of voters that consent to their removal */
+#endif
 #ifndef HUNG
 #define HUNG 99           /* a voter whose daemon answers but whose etcd never applies anything */
 #endif
@@ -51,8 +56,8 @@ byte ncrash, ncut;
 byte since[2];                          /* only for checks: nodes that were down during r's ballot */
 bool joined;
 
-#define GOAL      (((mem & dead) == 0 && d == 0) || (mem & up & 3) == 0)   /* all dead are removed, or no possible remover is left */
-#define WORK      ((mem & ~up) != 0 || d != 0 || BLIND != 0)
+#define GOAL      (((mem & (dead|WILLING)) == 0 && d == 0) || (mem & up & 3) == 0)   /* all are removed, or no remover is left */
+#define WORK      ((mem & ~up) != 0 || d != 0 || BLIND != 0 || (mem & WILLING) != 0)
 #define OK(r)     (IN(up,r) && IN(mem,r))   /* a node uses only its own etcd member */
 #define PASSES(r) IN(mem,r)                 /* calls through an evicted member are lost */
 #ifdef NOLOCK                           /* mutant: no remover key; the first write wins */
@@ -81,6 +86,13 @@ bool joined;
 #define ENOUGH(y,m) (POP(y) >= Q(POP(m)))
 #endif
 #endif
+#if defined(CONSENT_COUNTS)             /* mutant: a consent always counts as a vote */
+#define VOTES     yes
+#elif defined(CONSENT_NEVER_COUNTS)     /* mutant: not even with two voters */
+#define VOTES     (yes & ~BIT(v))
+#else
+#define VOTES     (POP(m) == 2 -> yes : yes & ~BIT(v))
+#endif
 #ifdef NOVETO
 #define VETO      false
 #else
@@ -104,7 +116,7 @@ bool joined;
 #ifdef NOLIVES                          /* mutant: no check whether the member is alive */
 #define LIVES(v)  false
 #else
-#define LIVES(v)  IN(up,v)
+#define LIVES(v)  (IN(up,v) && !IN(cert,v))   /* no objection if it has consented */
 #endif
 /* MOVES: voter w can apply the next change. CUR: it is not v, and has applied all changes. */
 #define MOVES(w)  (IN(mem,w) && IN(up,w) && napp[w] != nchg && (w) != HUNG)
@@ -234,10 +246,11 @@ end1:
 }
 
 /* ---------- ballot/responder.cpp and verdict/answer.cpp: each voter looks for signs of life, and checks its own member list ---------- */
+#define OBJECTS(w) (SEES(w,v) && !IN(yes,v))   /* the member's own bit is its consent */
 inline answer(w) {
-  if :: (SEES(w,v)) -> veto = 1
-     :: (!SEES(w,v) && SHOWS(w,m)) -> yes = yes | BIT(w)
-     :: (!SEES(w,v) && !SHOWS(w,m)) -> skip
+  if :: OBJECTS(w) -> veto = 1
+     :: (!OBJECTS(w) && SHOWS(w,m)) -> yes = yes | BIT(w)
+     :: (!OBJECTS(w) && !SHOWS(w,m)) -> skip
   fi
 }
 inline vote(w) {
@@ -257,20 +270,21 @@ inline vote(w) {
 #else
 #define BALLOT vote(0); vote(1); vote(2); vote(3); vote(4);
 #endif
-inline suspect() {                      /* picks a voter that r cannot reach; v = NB: none */
-  if :: (IN(m,0) && r != 0 && !SEES(r,0)) -> v = 0
-     :: (IN(m,1) && r != 1 && !SEES(r,1)) -> v = 1
-     :: (IN(m,2) && !SEES(r,2)) -> v = 2
+#define GOES(x) (!SEES(r,x) || IN(WILLING,x))
+inline suspect() {                      /* picks a voter that r cannot reach, or a willing one; v = NB: none */
+  if :: (IN(m,0) && r != 0 && GOES(0)) -> v = 0
+     :: (IN(m,1) && r != 1 && GOES(1)) -> v = 1
+     :: (IN(m,2) && GOES(2)) -> v = 2
 #if NB > 3
-     :: (IN(m,3) && !SEES(r,3)) -> v = 3
+     :: (IN(m,3) && GOES(3)) -> v = 3
 #endif
 #if NB > 4
-     :: (IN(m,4) && !SEES(r,4)) -> v = 4
+     :: (IN(m,4) && GOES(4)) -> v = 4
 #endif
      :: else -> v = NB
   fi
 }
-#define SUSPECTS(r) ((mem & ~up & ~BIT(r)) != 0 || (IN(BLIND,r) && IN(mem,N-1)))
+#define SUSPECTS(r) ((mem & (~up|WILLING) & ~BIT(r)) != 0 || (IN(BLIND,r) && IN(mem,N-1)))
 
 /* ---------- membership/change_executor.cpp ----------
  * FRESH     This remover has opened the decision itself, and not called etcd for it yet. Only then may it refute the decision.
@@ -311,11 +325,17 @@ inline suspect() {                      /* picks a voter that r cannot reach; v 
 #define FLAWED    (LIVES(v) || !LISTED)
 #define CLOSE     d--; seq++; FORGET
 
+#ifdef LIVE                             /* no remover removes itself, so a willing voter must leave the key to others */
+#define APPLIES(r) (!IN(WILLING,r))
+#else
+#define APPLIES(r) true
+#endif
+
 proctype Remover(byte r) {
   byte my, e, m, v, yes, opened; bool veto;
 end0:
 L0:                                     /* membership/remover_lease.cpp: take the key if it is free */
-  atomic { (OK(r) && WORK && !TAKEN) ->
+  atomic { (OK(r) && WORK && !TAKEN && APPLIES(r)) ->
 #ifndef NOLOCK
     holder = r+1; lrev++; my = lrev;
 #endif
@@ -341,10 +361,11 @@ L1:                                     /* the record and the member list are re
     if :: (v == NB) -> FORGET; goto L1
        :: else -> skip
     fi;
+    yes = WILLING & up & BIT(v);        /* the ballot carries the consent */
     since[r] = (BIT(NB)-1) & ~up }
   BALLOT
   atomic { OK(r) ->                     /* ballot/collector.cpp, verdict/tally.cpp */
-    if :: (VETO || !ENOUGH(yes,m)) -> FORGET; goto L1
+    if :: (VETO || !ENOUGH(VOTES,m)) -> FORGET; goto L1
        :: else -> skip
     fi }
 DECIDE:
@@ -356,7 +377,7 @@ DECIDE:
     :: (MINE(r,my) && SAME(e)) ->
           seq++; d++;
           assert(d == 1);               /* S1: one open decision */
-          assert(IN(since[r],v));       /* S5: the member was down during the ballot */
+          assert(IN(since[r]|yes,v));   /* S5: the member was down during the ballot, or consents */
           dv = v; cert = yes; elec = m; yes = 0; m = 0; e = seq;
           if :: OPENED
              :: skip                    /* the answer is lost: continue later */

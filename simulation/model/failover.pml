@@ -20,6 +20,8 @@
  * ABSENT   quorum + 1 promises are enough. The deletion names the old primary and the standbys
  *          without a promise as absent. They neither vote nor stand; with HANGS only for a while.
  * SICK     Liveness: the old primary never stops, and tells each candidate that it is the primary.
+ * KEY_VOTE A standby also writes its vote into its member key, with the revision of /sync.
+ * CLOSED   Liveness: standby 1 accepts no connections, and does not stand.
  */
 #ifndef NS
 #define NS 2              /* standbys: 2 or 4 */
@@ -32,6 +34,9 @@
 #endif
 #ifndef REIGNS
 #define REIGNS 2          /* it may take a deleted leader key back REIGNS-1 times */
+#endif
+#ifndef LISTED
+#define LISTED ALL        /* set of the standbys in /sync at the start; the others only stream */
 #endif
 #ifndef DEAF
 #define DEAF 0            /* liveness: 1 if the daemon of the last standby is dead */
@@ -50,15 +55,16 @@
 byte written, acked;                    /* last commit of the old primary; last one acknowledged */
 byte flushed[NS];                       /* last commit that each standby has on disk */
 bool runs = 1, dead;                    /* the old primary takes writes; its machine is gone */
-byte names = ALL, num = K;              /* synchronous_standby_names: ANY num (names) */
+byte names = LISTED, num = K;           /* synchronous_standby_names: ANY num (names) */
 byte promoted = 255;                    /* last commit that the new primary had at its promotion */
 /* Keys in etcd. */
 byte leader = OLD, reign = 1;           /* leader key: its holder; its revision under OLD */
-byte list = ALL, quorum = NS-K;         /* /sync: sync_standby and quorum */
+byte list = LISTED;                     /* /sync: sync_standby */
+byte quorum = SIZE(LISTED)-K;           /* /sync: quorum */
 byte promises;                          /* standbys whose promise key names the present reign */
 bool ousted; byte absent;               /* /sync names as absent: the old primary; these standbys */
 /* What nodes remember. */
-byte known = ALL; bool current = 1;     /* the old primary's copy of `list`; it has the revision */
+byte known = LISTED; bool current = 1;  /* the old primary's copy of `list`; it has the revision */
 byte fenced;                            /* standbys that cannot receive from the old primary */
 /* Each standby's race for the leader key: the nodes that it has asked (0: no race), the votes that
  * it got, its last commit, the nodes that may vote, and how many votes it needs. */
@@ -90,10 +96,16 @@ byte outdated;                          /* HANGS: racing standbys whose /sync wa
 #else
 #define MAY_VOTE(j) CAN_TELL(j)
 #endif
-#if defined(HANGS) && !defined(OLD_VOTES)       /* mutant: taking the key does not compare /sync */
-#define SYNC_WRITTEN outdated = ALL
+byte cast, cast_at[NS];                 /* KEY_VOTE: votes with the present revision; their positions */
+#if defined(KEY_VOTE) && !defined(ANY_REVISION) /* mutant: a vote counts whatever its revision */
+#define VOTES_END  cast = 0
 #else
-#define SYNC_WRITTEN skip
+#define VOTES_END  skip
+#endif
+#if defined(HANGS) && !defined(OLD_VOTES)       /* mutant: taking the key does not compare /sync */
+#define SYNC_WRITTEN outdated = ALL; VOTES_END
+#else
+#define SYNC_WRITTEN VOTES_END
 #endif
 
 bool alone, waited;                     /* WAIT: no standby streams; that has lasted for 30 s */
@@ -231,6 +243,10 @@ end:
   :: atomic { (leader == OLD) -> detached = detached & ~BIT(i) }
 #endif
   :: atomic { (leader == OLD && !IN(fenced,i) && !(DEAF && i == NS-1)) -> fenced = fenced | BIT(i) }
+#ifdef KEY_VOTE
+  :: atomic { (leader == NONE && MAY_VOTE(i) && IN(list,i) && !IN(cast,i)) ->
+       cast = cast | BIT(i); cast_at[i] = POSITION(i) }
+#endif
 #ifdef PROMISE_FIRST                    /* mutant: it promises before it is fenced */
   :: atomic { (leader == OLD && !IN(promises,i) && SETTLED) -> promises = promises | BIT(i) }
 #else
@@ -293,11 +309,22 @@ end:
 #else
 #define SILENT     true                 /* any standby may fail to answer */
 #endif
+#ifdef CLOSED
+#define OPEN(j)    (j != 1)
+#else
+#define OPEN(j)    true
+#endif
+#ifdef OUTSIDER_VOTES                   /* mutant: a candidate outside /sync counts its own vote */
+#define OWN_VOTE   1
+#else
+#define OWN_VOTE   IN(list,i)
+#endif
 #define ASK(j) atomic { (asked[i] != 0 && IN(voters[i],j) && !IN(asked[i],j)) -> \
                  asked[i] = asked[i] | BIT(j); \
                  if :: SILENT -> skip \
-                    :: (CAN_TELL(j) && POSITION(j) > pos[i]) -> OVER \
-                    :: (MAY_VOTE(j) && POSITION(j) <= pos[i]) -> votes[i]++ \
+                    :: (IN(cast,j) && cast_at[j] <= pos[i]) -> votes[i]++ \
+                    :: (OPEN(j) && CAN_TELL(j) && POSITION(j) > pos[i]) -> OVER \
+                    :: (OPEN(j) && MAY_VOTE(j) && POSITION(j) <= pos[i]) -> votes[i]++ \
                  fi }
 #define ASKED_OLD  6                    /* bit of `asked` for the old primary */
 #ifdef SICK_VETO                        /* mutant: candidates believe an absent primary */
@@ -312,7 +339,7 @@ end:
   do
   :: atomic { (leader == NONE && asked[i] == 0 && MAY_VOTE(i) && !IN(absent,i) && NO_VETO) ->
        outdated = outdated & ~BIT(i); asked[i] = BIT(i); pos[i] = POSITION(i);
-       voters[i] = list & ~absent; need[i] = quorum+1-IN(list,i) }
+       voters[i] = list & ~absent; need[i] = quorum+1-OWN_VOTE }
 #ifdef NAMED_CANDIDATE                  /* mutant: the candidate of a switchover needs no votes */
   :: atomic { (asked[i] != 0 && IN(voters[i],i)) -> need[i] = 0 }
 #endif
@@ -343,7 +370,7 @@ init { atomic {
 #if NS == 4
   run Standby(2); run Standby(3);
 #endif
-#ifdef LIVE
+#if defined(LIVE) && !defined(CLOSED)
   run Race(1);
 #if NS == 4
   run Race(2); run Race(3);
@@ -356,6 +383,8 @@ active proctype Tick() { do :: tick = 0 od }
 /* With an empty list the old primary had continued alone, so only it may lead. */
 #ifdef SICK
 #define GOAL (leader >= NEW(0))
+#elif defined(CLOSED)                   /* standby 0 must not win if it may lack a commit */
+#define GOAL (!dead || leader >= NEW(0) || flushed[1] > flushed[0])
 #else
 #define GOAL (!dead || leader >= NEW(0) || list == 0)
 #endif
