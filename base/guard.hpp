@@ -331,6 +331,10 @@ enum class Guard : std::uint16_t {
   kFutureDumpsCountLast,
   kDumpsExpireBesideServer,
   kStandbyMakesDumps,
+  kOlderReaderGetsFullRate,
+  kNewsIsRepeatedSoon,
+  kGraceNeedsLiveAuthor,
+  kEndOfWalIsNews,
   kCount,
 };
 

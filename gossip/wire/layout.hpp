@@ -90,7 +90,7 @@ void layout(auto& a, Is<gossip::Sync> auto& v) { a(v.from, v.wants_reply, List{v
 
 void layout(auto& a, Is<gossip::StatusLine> auto& v) { a(v.question, v.following, Text{v.text, kMaxStatusLine}); }
 
-void layout(auto& a, Is<gossip::Bulletin> auto& v) { a(v.from, Text{v.topic, kMaxName}, Text{v.text, kMaxBulletin}); }
+void layout(auto& a, Is<gossip::Bulletin> auto& v) { a(v.from, Text{v.topic, kMaxName}, Text{v.text, kMaxBulletin}, v.grace_ms); }
 
 void layout(auto& a, Is<verdict::Electorate> auto& v) { a(v.cluster, List{v.voters, kMaxVoters}); }
 

@@ -36,6 +36,12 @@ struct Daemon {
   supervisor::UpgradeReport upgrade;
   supervisor::PortsSeen failed_ports;  // at the last try
   supervisor::PortsSeen closed_ports;  // as the agent was told
+  struct ToldVitals {
+    runtime::vitals::Report report;
+    TimePoint at{}, news_at{}, due_at{};
+    std::uint64_t life = 0;  // of the reader
+  };
+  std::map<std::size_t, ToldVitals> told_vitals;  // by host, of those that do not get the full rate
   bool policy_polled = false;
   bool writes = false;  // the daemon waits for its disk, and later actions wait, too
 };

@@ -255,6 +255,7 @@ class Replication {
   // vitals.cpp: what the daemon's services measure and ask for.
   void look_around(std::size_t host);
   void examine(std::size_t host);
+  void ration(std::size_t host, std::size_t reader, std::int64_t nodes, supervisor::VitalsHeard& heard);
   void tell_others(std::size_t host, const supervisor::Input& input, Service service);
   void ask_for_work(std::size_t host);
 

@@ -1,5 +1,6 @@
 // What the daemon's services do beside the simulated replication. They only measure: the judgement is the real code.
 #include "simulation/sim/replication.hpp"
+#include "supervisor/core/interface/bulletin_pace.hpp"
 
 namespace fluxpg::simulation {
 
@@ -38,11 +39,40 @@ void Replication::examine(std::size_t host) {
   found.take(now, std::move(sample));
 }
 
+// Until a reader's turn has come, its bulletin board gives the agent the last report again.
+void Replication::ration(std::size_t host, std::size_t reader, std::int64_t nodes, supervisor::VitalsHeard& heard) {
+  if (!seen_.host(host).daemon) return;  // a fault has just let it crash
+  const auto decides = [&](std::size_t each) {
+    const auto& voters = seen_.host(host).persistent.voters();
+    const bool votes = std::ranges::count(voters, seen_.host(each).signing->id(), &supervisor::KnownVoter::node) != 0;
+    return votes || nodes_[each].role == Role::kPrimary;
+  };
+  const TimePoint now = sim_.now();
+  const auto turn = static_cast<std::int64_t>((reader + nodes_.size() - host) % nodes_.size());
+  supervisor::PaceFacts facts{nodes, turn, decides(host) && decides(reader)};
+  auto& all_told = seen_.host(host).daemon->told_vitals;
+  if (supervisor::bulletin_pace(now, facts).is_full()) {
+    all_told.erase(reader);
+    return;
+  }
+  Daemon::ToldVitals& told = all_told[reader];
+  const std::uint64_t life = seen_.host(reader).life;
+  if (told.life != life || gist_of(told.report) != gist_of(heard.report)) told.news_at = told.due_at = now;
+  facts.calm_for = now - told.news_at;
+  if (now >= told.due_at) told = {heard.report, now, told.news_at, now + supervisor::bulletin_pace(now, facts).pause, life};
+  heard.report = told.report;
+  heard.age = now - told.at;
+}
+
 void Replication::tell_others(std::size_t host, const supervisor::Input& input, Service service) {
+  std::int64_t nodes = 0;
+  for (std::size_t i = 0; i < nodes_.size(); ++i) nodes += seen_.host(i).daemon ? 1 : 0;
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     if (i == host || !seen_.host(i).daemon || !seen_.network().passes(host, i, service) || seen_.network().loses(host, i, sim_.random()))
       continue;
-    sim_.at(seen_.network().delay(host, i, sim_.random()), [this, i, copy = input]() mutable {
+    supervisor::Input told = input;
+    if (auto* heard = std::get_if<supervisor::VitalsHeard>(&told)) ration(host, i, nodes, *heard);
+    sim_.at(seen_.network().delay(host, i, sim_.random()), [this, i, copy = std::move(told)]() mutable {
       if (seen_.network().is_closed(i, Service::kGossip)) return;
       if (auto* heard = std::get_if<supervisor::VitalsHeard>(&copy)) heard->at = sim_.now() + seen_.host(i).boot_offset;
       if (auto* heard = std::get_if<supervisor::PlacementHeard>(&copy)) heard->at = sim_.now() + seen_.host(i).boot_offset;

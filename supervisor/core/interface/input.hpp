@@ -112,6 +112,7 @@ struct VitalsHeard {
   NodeId node;
   TimePoint at;
   runtime::vitals::Report report;
+  Duration age = {};  // of its figures at that time. In a large cluster, most reports are repeated rarely
 };
 struct OpinionHeard {
   NodeId node;

@@ -13,6 +13,7 @@ namespace fluxpg::supervisor {
 
 constexpr const char* kOnClients = "clients";
 constexpr const char* kOnAnyNode = "off";
+constexpr Duration kLongTransaction = seconds(5);  // holds a move up, as in the query for the primary's own obstacles
 
 struct PlacementSettings {
   // kOnClients, kOnAnyNode, or names and addresses with commas between them. Empty: see Traffic::moves_by_default.

@@ -1,4 +1,5 @@
 // Measures whether the database works, and tells the agent and the other nodes.
+#include <bit>
 #include <set>
 #include <utility>
 
@@ -61,7 +62,7 @@ class VitalsService : public Service {
 
   void heard(const Posting& posting) const {
     if (auto report = report_from(posting.text))
-      around_.context.feed(supervisor::VitalsHeard{posting.node, posting.heard, std::move(*report)});
+      around_.context.feed(supervisor::VitalsHeard{posting.node, posting.heard, std::move(*report), posting.age});
   }
 
   void publish() {
@@ -83,7 +84,17 @@ class VitalsService : public Service {
       around_.context.log.write(Level::kInfo, report.fault.empty() ? "A new session can commit on this node."
                                                                    : "A new session cannot commit on this node: " + report.fault + ".");
     }
-    if (std::exchange(own_, report) != report) around_.board.post(kTopic, to_text(report));
+    const int level = lag_level();
+    const bool has_new_lag = std::exchange(lag_level_, level) != level;
+    if (std::exchange(own_, report) != report || has_new_lag)
+      around_.board.post(kTopic, to_text(report), to_text(gist_of(report)) + std::to_string(level));
+  }
+
+  // Grows by one with each doubling of this standby's lag. That is news, because others choose their reader and a successor by it.
+  int lag_level() const {
+    const double lag = around_.vitals().vitals_of(self_).value_or(supervisor::Vitals{}).lag_seconds.value_or(0);
+    const double first_step = std::max(1.0, to_seconds(around_.context.settings.replica_max_lag) / 2);
+    return static_cast<int>(std::bit_width(static_cast<std::uint64_t>(lag / first_step)));
   }
 
   // A daemon that must save its state hangs with its disk. Only an answer counts as evidence, because silence may be a slow link.
@@ -106,6 +117,7 @@ class VitalsService : public Service {
   std::uint64_t wants_sound_copy_ = 0;
   NodeId self_;
   Report own_;
+  int lag_level_ = 0;
   std::set<NodeId> asked_;
 };
 

@@ -52,7 +52,7 @@ void RouterProcess::miss() {
   if (++misses_ % kMostMisses != 0) return;
   around_.control.signal(kRouterProgram, "KILL", ignore);
   // The board repeats the last posting, in which a transaction that has ended with the router would hold up the primary's move for ever.
-  around_.board.post(placement::kReadSharesTopic, placement::to_bulletin(counts_.without_router()));
+  placement::post(around_.board, counts_.without_router());
   if (misses_ > kMostMisses)
     trouble_.set("The router of local reads does not answer, so all reads go to the primary. See " FLUXPG_LOGS "/router.out.log.");
 }
@@ -61,7 +61,7 @@ void RouterProcess::take(const std::string& answer) {
   answered_ = true;
   misses_ = 0;
   trouble_.set("");
-  if (const auto reads = counts_.take(now(), answer)) around_.board.post(placement::kReadSharesTopic, placement::to_bulletin(*reads));
+  if (const auto reads = counts_.take(now(), answer)) placement::post(around_.board, *reads);
 }
 
 }  // namespace fluxpg::runtime

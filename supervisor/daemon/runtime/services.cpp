@@ -1,16 +1,34 @@
 #include "supervisor/daemon/runtime/services.hpp"
 
+#include <set>
 #include <utility>
 
 namespace fluxpg::runtime {
 
+namespace {
+
+std::vector<BulletinBoard::Member> members_of_board(const supervisor::NodeStatus& status) {
+  std::set<NodeId> cut;
+  for (const supervisor::MatrixLink& link : status.links) {
+    const bool is_cut = link.state == gossip::LinkState::kCut || link.state == gossip::LinkState::kRefused;
+    if (is_cut && link.from == status.self) cut.insert(link.to);
+  }
+  std::vector<BulletinBoard::Member> members;
+  for (const supervisor::MemberRow& row : status.members) {
+    const bool may_listen = row.gossip == gossip::State::kAlive || row.gossip == gossip::State::kSuspect;
+    const bool decides = row.role == supervisor::EtcdRole::kVoter || row.postgres == supervisor::PostgresRole::kPrimary;
+    const auto endpoint = endpoint_from_text(row.endpoint);
+    if (may_listen && endpoint) members.push_back({row.node, *endpoint, row.incarnation, decides, cut.contains(row.node)});
+  }
+  return members;
+}
+
+}  // namespace
+
 Services::Services(const Context& context, ProcessControl& control, const Self& self, Host host)
     : host_(std::move(host)),
       board_(
-          host_.id, [&context] { return context.now().boot; },
-          [this](const gossip::Bulletin& bulletin) {
-            for (const Endpoint& peer : peers_) host_.send(peer, bulletin);
-          }),
+          host_.id, [&context] { return context.now().boot; }, host_.send),
       server_(context),
       surroundings_{context,
                     control,
@@ -49,12 +67,7 @@ void Services::start() {
 
 void Services::look() {
   supervisor::NodeStatus seen = status();
-  peers_.clear();
-  for (const supervisor::MemberRow& member : seen.members) {
-    const bool may_listen = member.gossip == gossip::State::kAlive || member.gossip == gossip::State::kSuspect;
-    const auto endpoint = endpoint_from_text(member.endpoint);
-    if (may_listen && endpoint && member.node != seen.self) peers_.push_back(*endpoint);
-  }
+  board_.meet(members_of_board(seen));
   for (const auto& service : services_) service->look(seen);
   const supervisor::NodeStatus whole = host_.completed(std::move(seen));
   for (const auto& service : services_) service->review(whole);

@@ -43,7 +43,6 @@ class Services {
   void look();
 
   Host host_;
-  std::vector<Endpoint> peers_;
   BulletinBoard board_;
   OwnServer server_;
   Surroundings surroundings_;

@@ -77,13 +77,38 @@ void describe_member(const std::string& name, const Report& report, const Report
 
 }  // namespace
 
-void ClusterView::take(const NodeId& node, TimePoint heard, const Report& report) {
+Report gist_of(Report report) {
+  // An upgrade compares where the WAL of the standbys ends once they have lost their stream.
+  const bool wal_grows = report.primary || report.streams;
+  if (wal_grows || !holds(Guard::kEndOfWalIsNews)) report.received = report.replayed = 0;
+  report.free_mb = report.done_mb = 0;
+  report.fills.clear();
+  report.marks.clear();
+  return report;
+}
+
+void ClusterView::take(const NodeId& node, TimePoint heard, const Report& report, Duration age) {
   Heard& known = heard_[node];
   if (heard > known.at) doubts_.erase(node);
-  known = {report, heard, report.received == known.report.received ? known.received_at : heard};
-  if (node != primary()) return;
-  flushed_.erase(flushed_.upper_bound(report.received), flushed_.end());  // of an earlier primary
-  flushed_.try_emplace(report.received, heard);
+  const bool has_same_figures = age > Duration::zero() && report.received == known.report.received;
+  known = {report, heard, report.received == known.report.received ? known.received_at : heard, heard - age};
+  if (has_same_figures) return;
+  const auto leader = heard_.find(primary());
+  if (leader == heard_.end()) return;
+  // Between the rare reports of the primary, those of its standbys show how far it has come.
+  const bool is_witness = leader->second.has_old_figures() && report.streams && report.received > flushed_by(kNever);
+  if (node == leader->first || is_witness) note_flushed(report.received, known.figures_at);
+}
+
+// 0: not known.
+std::uint64_t ClusterView::flushed_by(TimePoint time) const {
+  const auto found = std::find_if(flushed_.rbegin(), flushed_.rend(), [time](const auto& each) { return each.second <= time; });
+  return found == flushed_.rend() ? 0 : found->first;
+}
+
+void ClusterView::note_flushed(std::uint64_t end, TimePoint at) {
+  flushed_.erase(flushed_.upper_bound(end), flushed_.end());  // of an earlier primary
+  flushed_.try_emplace(end, at);
   if (flushed_.size() <= kMaxPositions) return;
   // Thins out the older half, so that a long lag gets less exact, and a short one does not.
   auto position = flushed_.begin();
@@ -207,10 +232,13 @@ supervisor::Vitals ClusterView::vitals_of(const Heard& heard) const {
   out.disk_full = report.lacks_mb != 0;
   for (const auto& [port, fault] : report.ports) out.ports[port] = fault.empty();
   if (report.primary || report.replayed == 0 || leader == nullptr) return out;
-  const std::uint64_t end = std::min(replayable_end(report), leader->received);
+  // Only positions of the same moment can be compared.
+  const bool are_apart = heard.has_old_figures() || heard_.at(primary()).has_old_figures();
+  const std::uint64_t flushed = are_apart ? flushed_by(heard.figures_at) : leader->received;
+  const std::uint64_t end = std::min(replayable_end(report), flushed);
   const auto missing = flushed_.upper_bound(end);
-  out.lag_bytes = leader->received - end;
-  out.lag_seconds = missing == flushed_.end() ? 0 : std::max(0.0, to_seconds(heard.at - missing->second));
+  out.lag_bytes = flushed - end;
+  out.lag_seconds = missing == flushed_.end() ? 0 : std::max(0.0, to_seconds(heard.figures_at - missing->second));
   return out;
 }
 

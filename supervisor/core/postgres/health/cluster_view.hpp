@@ -13,9 +13,13 @@ namespace fluxpg::runtime::vitals {
 
 constexpr Duration kFresh = seconds(6);  // an older report says nothing; it is repeated every 2 s
 
+// The report without the figures that change all the time on a sound node. A change of the rest is news.
+Report gist_of(Report report);
+
 class ClusterView {
  public:
-  void take(const NodeId& node, TimePoint heard, const Report& report);
+  // `age`: see VitalsHeard.
+  void take(const NodeId& node, TimePoint heard, const Report& report, Duration age = {});
   void take(const NodeId& node, TimePoint now, const SecondOpinion& opinion);
   // The functions below speak of this moment.
   void advance(TimePoint now);
@@ -44,6 +48,9 @@ class ClusterView {
     Report report;
     TimePoint at;
     TimePoint received_at;  // when its WAL last grew
+    TimePoint figures_at;
+
+    bool has_old_figures() const { return figures_at < at; }
   };
   struct Doubt {
     std::string why;
@@ -51,6 +58,8 @@ class ClusterView {
     TimePoint at;
   };
 
+  void note_flushed(std::uint64_t end, TimePoint at);
+  std::uint64_t flushed_by(TimePoint time) const;
   supervisor::Vitals vitals_of(const Heard& heard) const;
   void describe_writes(supervisor::NodeStatus& status) const;
   void describe_silent_primary(supervisor::NodeStatus& status) const;

@@ -10,7 +10,7 @@ namespace fluxpg::supervisor {
 
 class Judge {
  public:
-  void take(const VitalsHeard& heard) { view_.take(heard.node, heard.at, heard.report), has_heard_ = true; }
+  void take(const VitalsHeard& heard) { view_.take(heard.node, heard.at, heard.report, heard.age), has_heard_ = true; }
   void take(const Now& now, const OpinionHeard& heard) { view_.take(heard.node, now.boot, heard.opinion); }
 
   // While that is set, no primary is sick.

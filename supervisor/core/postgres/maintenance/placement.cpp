@@ -14,8 +14,7 @@ constexpr Duration kPlacementLooksEvery = seconds(1);
 constexpr Duration kPlacementReportLasts = seconds(10);
 constexpr Duration kSessionsAreFresh = seconds(3);
 constexpr Duration kObstacleOfAJob = seconds(30);
-constexpr Duration kLongTransaction = seconds(5);  // as in the query for the primary's own obstacles
-constexpr double kCostStepMs = 5;                  // between successors whose costs differ less, the lag decides
+constexpr double kCostStepMs = 5;  // between successors whose costs differ less, the lag decides
 
 std::string in_ms(double ms) { return std::to_string(std::llround(ms)) + " ms"; }
 

@@ -90,6 +90,17 @@ std::optional<supervisor::LocalReads> reads_from_bulletin(const std::string& tex
   return std::nullopt;
 }
 
+// This text grows with the cluster, and a move rests on minutes of its figures. So even the voters get them in turn.
+void post(BulletinBoard& board, const supervisor::PlacementReport& report) {
+  const json gist = json::array({report.primary_on, report.reads_locally, report.traffic.has_value()});
+  board.post(kPlacementTopic, to_bulletin(report), ascii_json(gist), BulletinBoard::Figures::kCanWait);
+}
+
+void post(BulletinBoard& board, const supervisor::LocalReads& reads) {
+  const json gist = json::array({reads.why, reads.oldest_local_transaction > supervisor::kLongTransaction});
+  board.post(kReadSharesTopic, to_bulletin(reads), ascii_json(gist), BulletinBoard::Figures::kCanWait);
+}
+
 vitals::TrafficMeter::Counts counts_from(const std::string& counters, const std::string& origins, const std::string& self,
                                          const std::map<std::string, std::string>& addresses) {
   std::map<std::uint64_t, std::string> nodes{{kOwnOrigin, self}};

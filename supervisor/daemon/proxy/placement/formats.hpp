@@ -2,6 +2,7 @@
 #pragma once
 
 #include "supervisor/core/postgres/health/traffic_meter.hpp"
+#include "supervisor/daemon/os/bulletin_board.hpp"
 
 namespace fluxpg::runtime::placement {
 
@@ -12,6 +13,8 @@ std::string to_bulletin(const supervisor::PlacementReport& report);
 std::optional<supervisor::PlacementReport> report_from_bulletin(const std::string& text);
 std::string to_bulletin(const supervisor::LocalReads& reads);
 std::optional<supervisor::LocalReads> reads_from_bulletin(const std::string& text);
+void post(BulletinBoard& board, const supervisor::PlacementReport& report);
+void post(BulletinBoard& board, const supervisor::LocalReads& reads);
 
 // `counters` is the setting fluxpg.traffic, and `origins` the answer of route.lua's command of that name. `addresses` are by name.
 // Of the round trips of `self`, only those count that would remain if the primary were on another node.

@@ -38,7 +38,7 @@ class PlacementService final : public Service {
     if (now() >= next_count_) {
       next_count_ = now() + kCountEvery;
       if (leads && !counting_) count(status.addresses);
-      around_.board.post(kPlacementTopic, to_bulletin(own_report(status, leads)));
+      post(around_.board, own_report(status, leads));
     }
     for (const Posting& posting : around_.board.read(kPlacementTopic, kHeardWithin)) {
       if (auto report = report_from_bulletin(posting.text))

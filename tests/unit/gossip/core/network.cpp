@@ -89,6 +89,7 @@ void Network::transmit(std::size_t from, const SendTo& sent) {
   const std::string frame = hosts_[from].newer ? wire::test::encode_as_newer(sent.message) : wire::encode(sent.message);
   for (const char c : frame) mix(static_cast<unsigned char>(c));
   bytes_ += frame.size();
+  hosts_[from].bytes += frame.size();
   ++messages_;
   std::size_t to = hosts_.size();
   if (const auto* route = std::get_if<Route>(&sent.to)) to = route->value - 1;

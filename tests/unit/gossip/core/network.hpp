@@ -64,6 +64,7 @@ class Network {
   // How often a node was marked dead or left although it ran and was not stalled.
   std::size_t false_deaths() const { return false_deaths_; }
   std::uint64_t bytes_sent() const { return bytes_; }
+  std::uint64_t bytes_sent_by(std::size_t index) const { return hosts_[index].bytes; }
   std::uint64_t messages_sent() const { return messages_; }
   std::uint64_t trace() const { return trace_; }
 
@@ -75,6 +76,7 @@ class Network {
     bool up = true;
     Duration stalled_until{};
     bool newer = false;
+    std::uint64_t bytes = 0;
   };
   struct Happening {
     Duration when{};

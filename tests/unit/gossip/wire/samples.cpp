@@ -215,7 +215,7 @@ std::vector<std::pair<std::string, Message>> fixed_messages() {
       {"founding-promise", verdict::FoundingPromise{3, "f00d", b, false, "counts 5 nodes"}},
       {"founding-start", verdict::FoundingStart{plan}},
       {"status-line", StatusLine{nonce, 2, R"({"verb":"status"})"}},
-      {"bulletin", Bulletin{a, "vitals", "{}"}},
+      {"bulletin", Bulletin{a, "vitals", "{}", 6000}},
   };
 }
 

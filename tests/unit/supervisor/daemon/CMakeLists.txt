@@ -4,7 +4,7 @@ include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
 fluxpg_test(health_test unit LINK fluxpg_checks fluxpg_proxy fluxpg_certificates
   SOURCES health/diagnosis_test.cpp health/disk_test.cpp health/pages_test.cpp ../core/postgres/health/cluster_view_test.cpp
           postgres/sample_test.cpp postgres/slots_test.cpp proxy/certificate_pair_test.cpp proxy/rules_test.cpp
-          proxy/placement_formats_test.cpp proxy/vanished_clients_test.cpp)
+          proxy/placement_formats_test.cpp proxy/vanished_clients_test.cpp os/many_bulletins_test.cpp)
 fluxpg_test(observe_test unit LINK fluxpg_observe fluxpg_ctl fluxpg_http_server
   SOURCES observe/alerter_test.cpp observe/chronicler_test.cpp observe/journal_test.cpp observe/webhook_test.cpp observe/relay_test.cpp
           observe/rules_test.cpp observe/server_test.cpp)
@@ -23,6 +23,8 @@ fluxpg_test(runtime_test unit LINK fluxpg_checks fluxpg_proxy fluxpg_render yaml
           status/status_socket_test.cpp os/supervisord_test.cpp postgres/patroni_client_test.cpp postgres/wal_end_test.cpp
           postgres/wal_receiver_test.cpp os/bulletin_board_test.cpp os/tool_report_test.cpp postgres/changes_test.cpp
           config/typed_test.cpp config/backup_url_test.cpp)
+fluxpg_test(gossip_traffic_test sim TIMEOUT 300 LINK fluxpg_checks fluxpg_proxy fluxpg_gossip_wire fluxpg_msgpack
+  SOURCES os/traffic_test.cpp ../../gossip/core/network.cpp ../../gossip/wire/newer_version.cpp)
 
 # Three real etcd members with the rendered files.
 fluxpg_test(etcd_accepts_test native TIMEOUT 120 LINK fluxpg_render fluxpg_certificates SOURCES config/etcd_accepts_test.cpp)

@@ -13,6 +13,7 @@ NodeId id(std::uint8_t first) {
 
 class Bulletins : public testing::Test {
  protected:
+  Bulletins() { board_.meet({{id(1), {}}, {id(2), {}}}); }
   void pass(Duration time) {
     now_ += time;
     board_.tick();
@@ -20,7 +21,8 @@ class Bulletins : public testing::Test {
 
   TimePoint now_{};
   std::vector<std::string> sent_;
-  BulletinBoard board_{id(1), [this] { return now_; }, [this](const gossip::Bulletin& bulletin) { sent_.push_back(bulletin.text); }};
+  BulletinBoard board_{id(1), [this] { return now_; },
+                       [this](const Endpoint&, const gossip::Bulletin& bulletin) { sent_.push_back(bulletin.text); }};
 };
 
 TEST_F(Bulletins, OwnTextIsRepeatedUntilItIsWithdrawn) {

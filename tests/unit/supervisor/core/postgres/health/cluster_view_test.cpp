@@ -183,5 +183,35 @@ TEST(VitalsReport, MalformedTextIsNoReport) {
   EXPECT_TRUE(report_from(R"({"primary":true,"later":1})").value().primary);
 }
 
+TEST_F(ThreeNodes, PositionIsNewsOnlyWithoutAStream) {
+  Report later = reports[3];
+  later.received += 100;
+  EXPECT_TRUE(gist_of(later) == gist_of(reports[3]));
+  later.streams = reports[3].streams = false;
+  EXPECT_FALSE(gist_of(later) == gist_of(reports[3]));
+}
+
+TEST_F(ThreeNodes, RareReportOfAStandbyIsNoLag) {
+  const Report rare = reports.extract(3).mapped();
+  for (int age = 1; age <= 60; ++age) {
+    reports[1].received += 1000;
+    pass(1);
+    view.take(id(3), now, rare, seconds(age));
+  }
+  EXPECT_EQ(view.vitals_of(id(3))->lag_seconds, 0);
+  EXPECT_EQ(view.vitals_of(id(3))->lag_bytes, 0U);
+}
+
+TEST_F(ThreeNodes, LagShowsBetweenRareReportsOfThePrimary) {
+  const Report rare = reports.extract(1).mapped();
+  for (int age = 1; age <= 60; ++age) {
+    view.take(id(1), now + seconds(1), rare, seconds(age));
+    reports[3].received += 1000;
+    pass(1);
+  }
+  EXPECT_EQ(view.vitals_of(id(2))->lag_seconds, 59);
+  EXPECT_EQ(view.vitals_of(id(2))->lag_bytes, 60'000U);
+}
+
 }  // namespace
 }  // namespace fluxpg::runtime::vitals
