@@ -30,9 +30,9 @@ RECORD = re.compile(rb"^rmgr: .*?, lsn: (\w+/\w+), prev \S+ desc: (\w*)", re.MUL
 COMMITS = (b"COMMIT", b"COMMIT_PREPARED")
 # A link may carry a login, and yet lose each large packet.
 LARGE_ANSWER = "SELECT repeat('x', 65536)"
-# Patroni makes a standby's slot only when that has announced itself, so a missing one alone says nothing. A clone needs a slot, too.
+# Patroni makes a standby's slot only when that has announced itself, so a missing one alone says nothing. A clone needs a second slot.
 LACKS_SLOT = """SELECT count(*) >= current_setting('max_replication_slots')::int
-  AND bool_or(slot_name = translate(%s, '-.', '__')) IS NOT TRUE FROM pg_get_replication_slots()"""
+  AND (%s OR bool_or(slot_name = translate(%s, '-.', '__')) IS NOT TRUE) FROM pg_get_replication_slots()"""
 
 
 class Record(NamedTuple):
@@ -165,7 +165,8 @@ def ask_primary(data: Path) -> dict[str, str]:
     own = OwnWal(data / "pg_wal", majors.programs_for(data) / "pg_waldump")
     with Session(**primary_login("rewind")) as session:
         session.rows(LARGE_ANSWER)
-        if session.value(LACKS_SLOT, cluster.patroni()["name"]):
+        must_clone = not (data / "global/pg_control").exists()
+        if session.value(LACKS_SLOT, must_clone, cluster.patroni()["name"]):
             raise Failed("it has no free replication slot for this node. Drop one, or raise max_replication_slots")
         return compare(own, PrimarysWal(session))
 

@@ -222,6 +222,7 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   NodeStatus out;
   out.app = facts.config.app;
   out.version = facts.config.version;
+  out.instances = facts.instances;
   out.self = facts.self();
   out.self_name = facts.config.name;
   out.epoch = facts.view.record_revision();

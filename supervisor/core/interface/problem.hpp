@@ -222,6 +222,9 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"variable-unused", "Correct or remove that variable."},
     // A variable differs between the nodes.
     {"variable-differs", "Give all nodes the same value."},
+    // A setting of PostgreSQL is too low for the [number of nodes](postgresql.md#large-clusters). The message names the value that is
+    // needed.
+    {"setting-too-low", "Raise the setting in POSTGRES_SETTINGS, unless a restart for it is pending."},
     // A changed setting needs a restart of PostgreSQL. *Now* on the primary says what the restart waits for.
     {"restart-pending", "Wait, or remove the obstacle that the message names."},
     // `ALTER SYSTEM` or Patroni's configuration has a value that differs from `POSTGRES_SETTINGS`.

@@ -130,6 +130,7 @@ struct NodeStatus {
   bool awaits_calm = false;  // this primary is about to move, and needs SessionsSeen
   Commits commits = Commits::kUnknown;
   std::optional<bool> writable;  // a new session can commit on the primary; nullopt: not measured
+  std::size_t instances = 0;     // that the cluster should have; 0: not known
   std::size_t voters = 0;
   std::size_t voters_live = 0;
   int failures_survivable = 0;

@@ -48,7 +48,8 @@ OrderedJson object_at(const OrderedJson& json, const char* name) {
 
 // What a new cluster starts with; null: nothing. Patroni's own defaults for these are too small.
 OrderedJson first_value(const std::string& parameter) {
-  if (parameter == "max_connections" || parameter == "max_wal_senders") return "300";
+  if (parameter == "max_connections") return "300";
+  if (std::ranges::count(kReplicationLimits, parameter) != 0) return kAmpleReplication;
   return parameter == "wal_level" ? OrderedJson("replica") : OrderedJson();
 }
 
@@ -75,6 +76,17 @@ void update_parameters(OrderedJson& config, OrderedJson& written, const std::map
   if (now != last) written["parameters"] = now;
 }
 
+// The limits stay when the cluster shrinks, because PostgreSQL does not start with more slots than it may have.
+void add_missing_limits(OrderedJson& config) {
+  OrderedJson postgresql = object_at(config, "postgresql");
+  OrderedJson parameters = object_at(postgresql, "parameters");
+  for (const char* name : kReplicationLimits) {
+    if (parameters[name].is_null()) parameters[name] = kAmpleReplication;
+  }
+  postgresql["parameters"] = parameters;
+  config["postgresql"] = postgresql;
+}
+
 std::string text(const OrderedJson& json) { return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace); }
 
 }  // namespace
@@ -89,6 +101,7 @@ std::optional<PatroniUpdate> update_patroni_config(std::string_view config, std:
     if (is_ours(setting, before, written_before)) after[setting.name] = written_after[setting.name] = setting.wanted;
   }
   if (wish.parameters) update_parameters(after, written_after, *wish.parameters);
+  if (outgrows_patronis_limits(wish.nodes)) add_missing_limits(after);
   if (after == before && written_after == written_before) return std::nullopt;
   return PatroniUpdate{text(after), text(written_after)};
 }

@@ -1,6 +1,7 @@
 // Sets some values in Patroni's dynamic configuration, and keeps those that an operator changed.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -18,6 +19,14 @@ constexpr std::int64_t maximum_lag_on_failover(bool quorum) { return quorum ? st
 
 // A cluster of one node has no standby to wait for. `nodes`: that it should have; 0: not known.
 constexpr bool is_strict(bool wanted, std::uint32_t nodes) { return wanted && nodes != 1; }
+
+// A new cluster has so many of each. That is enough for 100 nodes that clone at once, and for 100 slots of users or former nodes.
+constexpr std::array<const char*, 2> kReplicationLimits{"max_replication_slots", "max_wal_senders"};
+constexpr const char* kAmpleReplication = "300";
+// A node takes one slot and one sender, and a second of each while it clones, or while it is replaced.
+constexpr std::uint64_t replication_needed(std::uint64_t nodes) { return 2 * nodes; }
+// Older releases have left these limits at Patroni's 10. Raising them takes a restart, which small clusters are spared.
+constexpr bool outgrows_patronis_limits(std::uint64_t nodes) { return replication_needed(nodes) > 10; }
 
 struct PatroniWish {
   bool quorum = true;       // SYNCHRONOUS=quorum or strict

@@ -34,7 +34,8 @@ SELECT CASE WHEN NOT standby THEN left(pg_walfile_name(pg_current_wal_flush_lsn(
    WHERE state = 'streaming' AND sync_priority > 0),
   replay_is_held,
   computing,
-  replay_awaits_wal
+  replay_awaits_wal,
+  current_setting('max_replication_slots'), current_setting('max_wal_senders')
 FROM (SELECT pg_is_in_recovery() AS standby,
         current_setting('wal_sender_timeout')::interval AS sender_timeout,
         current_setting('wal_receiver_timeout')::interval AS receiver_timeout,
@@ -50,7 +51,7 @@ FROM (SELECT pg_is_in_recovery() AS standby,
 }
 
 std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& rows) {
-  if (rows.size() != 1 || rows.front().size() != 22) return std::nullopt;
+  if (rows.size() != 1 || rows.front().size() != 24) return std::nullopt;
   auto field = rows.front().begin();
   const auto number = [&field] { return number_from_decimal(*field++).value_or(0); };
   const auto flag = [&field] { return *field++ == "t"; };
@@ -79,6 +80,8 @@ std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& r
   sample.replay_is_held = flag();
   sample.computing = number();
   sample.replay_awaits_wal = flag();
+  sample.max_replication_slots = number();
+  sample.max_wal_senders = number();
   return sample;
 }
 

@@ -17,6 +17,7 @@ void Pool::describe(const std::vector<RouteNode>& nodes, supervisor::NodeStatus&
   status.add({"pool-fails", status.self_name, process.trouble()});
   status.add({"pool-fails", "router", router.trouble()});
   status.add({"pool-fails", "", server.trouble()});
+  for (supervisor::Problem& warning : settings_too_low(around_.server.sample(), status.instances)) status.add(std::move(warning));
   for (const RouteNode& node : nodes) {
     if (!node.current || node.report.pinned == 0) continue;
     status.warn("pool-pinned", node.report.name,

@@ -2,9 +2,14 @@
 
 #include <algorithm>
 
+#include "supervisor/core/record/patroni_config.hpp"
+
 namespace fluxpg::runtime {
 
 namespace {
+
+constexpr std::uint64_t kLeastReserve = 18;  // superuser_reserved_connections, and the sessions of Patroni and fluxpgd
+constexpr std::uint64_t kUsablePool = 6;     // sessions. With fewer, one pinned client and a few slow statements stop a node's clients
 
 // Always returns a secret: without a row PgBouncer 1.24 accepts an empty password, and for NULL a fixed one. A role that cannot log in
 // gets one that no password matches, with a salt that does not give this away. The module checks the rest: see
@@ -74,9 +79,24 @@ std::map<std::string, std::string> pool_files(const PoolInputs& in) {
 }
 
 std::uint64_t pool_budget(std::uint64_t max_connections, std::uint64_t nodes) {
-  constexpr std::uint64_t kLeastReserve = 18;  // superuser_reserved_connections, and the sessions of Patroni and fluxpgd
   const std::uint64_t reserve = std::min(max_connections, std::max(max_connections / 5, kLeastReserve));
   return std::clamp<std::uint64_t>((max_connections - reserve) / std::max<std::uint64_t>(nodes, 1), 1, 2000);
+}
+
+std::vector<supervisor::Problem> settings_too_low(const vitals::Sample& server, std::uint64_t nodes) {
+  std::vector<supervisor::Problem> found;
+  if (server.max_connections == 0 || nodes < 2) return found;
+  const auto check = [&](const std::string& name, std::uint64_t value, std::uint64_t needed, const std::string& harm) {
+    if (value >= needed) return;
+    const std::string lack = name + " is " + std::to_string(value) + ", but " + std::to_string(nodes) + " nodes need at least ";
+    found.push_back({"setting-too-low", "", lack + std::to_string(needed) + ". " + harm, supervisor::Severity::kWarning, name});
+  };
+  check("max_replication_slots", server.max_replication_slots, record::replication_needed(nodes), "A new node may fail to clone");
+  check("max_wal_senders", server.max_wal_senders, record::replication_needed(nodes), "A new node may fail to clone");
+  const std::uint64_t pooled = kUsablePool * nodes;
+  check("max_connections", server.max_connections, pooled + std::max(pooled / 4, kLeastReserve),
+        "The sessions of each node's pool are limited to " + std::to_string(pool_budget(server.max_connections, nodes)));
+  return found;
 }
 
 }  // namespace fluxpg::runtime

@@ -6,6 +6,7 @@ import time
 
 import pytest
 
+from cluster import QUICK_REPAIRS
 from symptoms import conditions, lose_wal_of, narrow_link, wait_for_condition, was_set_aside
 from waiting import run, wait_until
 
@@ -103,6 +104,18 @@ def test_primary_without_a_free_slot_is_a_cause_outside(quickly_repaired):
         assert "max_replication_slots" in wait_for_condition(primary, "standby-stuck", f"PostgreSQL on {node}")
     wait_until_it_replays(node, primary)
     assert not was_set_aside(node)
+
+
+def test_clone_without_a_second_slot_names_the_setting(make_cluster):
+    cluster = make_cluster(1, env={"POSTGRES_SETTINGS": "max_replication_slots=4"}, settings=QUICK_REPAIRS)
+    primary, node = cluster.wait_healthy(), cluster.add()
+    with primary.connect() as hog:
+        hog.sql("SELECT count(pg_create_physical_replication_slot(name, false, true)) FROM unnest(%s) name",
+                [["a", "b", "c", node.name.replace("-", "_")]])
+        cluster.list(cluster.nodes, instances=2)
+        node.start()
+        assert "max_replication_slots" in wait_for_condition(primary, "standby-stuck", f"PostgreSQL on {node}")
+    wait_until_it_replays(node, primary)
 
 
 def test_rewind_brings_a_promoted_standby_back(cluster):

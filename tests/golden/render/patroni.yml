@@ -36,6 +36,7 @@ bootstrap:
         hot_standby: "on"
         wal_log_hints: "on"
         max_connections: "300"
+        max_replication_slots: "300"
         max_wal_senders: "300"
         work_mem: "8MB"
   initdb:

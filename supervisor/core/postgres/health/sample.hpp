@@ -28,6 +28,8 @@ struct Sample {
   std::uint64_t clone_bytes = 0;  // size of a running base backup
   std::size_t late_standbys = 0;  // those that confirm WAL only after 5 s
   std::uint64_t max_connections = 0;
+  std::uint64_t max_replication_slots = 0;
+  std::uint64_t max_wal_senders = 0;
   std::uint64_t changes = 0;  // see RouteReport
   bool lacks_module = false;
   std::string settings_read;    // when they were read

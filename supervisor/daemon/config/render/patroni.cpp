@@ -87,7 +87,7 @@ void bootstrap(YAML::Emitter& out, const PatroniInputs& in) {
     text(out, "wal_log_hints", "on");
     // A client occupies a connection even before it has proved its password. HAProxy keeps some of them free (database/proxy/node.cfg).
     text(out, "max_connections", std::to_string(kMaxConnections));
-    text(out, "max_wal_senders", std::to_string(kMaxConnections));
+    for (const char* name : record::kReplicationLimits) text(out, name, record::kAmpleReplication);
     for (const auto& [name, value] : in.parameters) text(out, name.c_str(), value);
   }
   if (!in.after_creation.empty()) text(out, "post_bootstrap", in.after_creation);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "supervisor/core/record/patroni_config.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
 
@@ -20,6 +21,11 @@ constexpr const char* kInFiles =
     "ORDER BY 1, seqno DESC";
 
 std::string names_path(const Settings& settings) { return settings.data_dir + "/settings-names"; }
+
+bool is_raised_limit(const std::string& name, const SqlRows& in_files) {
+  const auto is_ample = [&name](const auto& row) { return row[0] == name && row[1] == record::kAmpleReplication; };
+  return std::ranges::count(record::kReplicationLimits, name) != 0 && std::ranges::any_of(in_files, is_ample);
+}
 
 }  // namespace
 
@@ -57,7 +63,8 @@ void SettingsWatch::keep_names(const std::set<std::string>& names) {
 }
 
 void SettingsWatch::look(const Census& census, const supervisor::NodeStatus& status) {
-  if (names_.empty()) return;
+  is_large_ = record::outgrows_patronis_limits(status.instances);
+  if (names_.empty() && pending_.empty() && !is_large_) return;
   const TimePoint now = around_.context.now().boot;
   const bool agreed = census.agreed(kSettings) && census.self.serves() && !status.has("settings-refused");
   settled_ = agreed_.holds_for(agreed, now, kSettlesWithin);
@@ -82,7 +89,8 @@ void SettingsWatch::take(const SqlRows& in_files, const std::set<std::string>& p
   pending_.clear();
   // An operator who changes a setting by hand also chooses the time of the restart.
   for (const std::string& name : pending_restarts) {
-    if (names_.contains(name) && !overridden_.contains(name)) pending_ += (pending_.empty() ? "" : ", ") + name;
+    const bool is_ours = names_.contains(name) || (is_large_ && is_raised_limit(name, in_files));
+    if (is_ours && !overridden_.contains(name)) pending_ += (pending_.empty() ? "" : ", ") + name;
   }
   if (pending_.empty()) around_.context.feed(supervisor::WorkWanted{.work = supervisor::Work::kRestart, .is_over = true});
   if (settled_ && pending_.empty()) keep_names({});

@@ -32,7 +32,8 @@ class SettingsWatch {
   std::map<std::string, std::string> overridden_;
   std::string pending_;  // names, with commas
   Spell agreed_, restart_due_;
-  bool settled_ = false;  // Patroni has had the time to write the wanted values
+  bool is_large_ = false;  // the remover raises the limits of replication that an older release has left low
+  bool settled_ = false;   // Patroni has had the time to write the wanted values
   TimePoint next_read_{};
 };
 

@@ -109,5 +109,17 @@ TEST(PatroniNodeCount, FiveNodesNeedTwoStandbys) {
   }
 }
 
+TEST(PatroniParameters, OlderClusterGetsMoreSlotsFromSixNodesOn) {
+  using Wishes = std::vector<std::map<std::string, std::string>>;
+  const std::string older = R"({"postgresql":{"parameters":{"max_wal_senders":20}}})";
+  const std::string raised = R"({"max_wal_senders":20,"max_replication_slots":"300"})";
+  EXPECT_EQ(update_patroni_config(older, "", {true, 5})->config.find("max_replication_slots"), std::string::npos);
+  const PatroniUpdate grown = update_patroni_config(older, "", {true, 6}).value();
+  EXPECT_FALSE(update_patroni_config(grown.config, grown.written, {true, 6}));
+  EXPECT_EQ(parameters_after(grown.config, Wishes(1)), raised) << "also after it has shrunk again";
+  EXPECT_EQ(parameters_after(grown.config, Wishes{{{"max_replication_slots", "40"}}}),
+            R"({"max_wal_senders":20,"max_replication_slots":"40"})");
+}
+
 }  // namespace
 }  // namespace fluxpg::record

@@ -174,5 +174,20 @@ TEST(Pools, OnFluxOnlyTheAppIsTrusted) {
   EXPECT_FALSE(trust.admits("192.168.1.1"));
 }
 
+TEST(SettingsTooLow, NameTheValueThatIsNeeded) {
+  vitals::Sample server;
+  EXPECT_TRUE(settings_too_low(server, 100).empty()) << "PostgreSQL has not answered yet";
+  server.max_connections = server.max_wal_senders = 300;
+  server.max_replication_slots = 10;
+  EXPECT_TRUE(settings_too_low(server, 5).empty());
+  EXPECT_EQ(settings_too_low(server, 10).at(0).text,
+            "max_replication_slots is 10, but 10 nodes need at least 20. A new node may fail to clone");
+  server.max_replication_slots = 300;
+  EXPECT_TRUE(settings_too_low(server, 40).empty());
+  EXPECT_EQ(settings_too_low(server, 100).at(0).text,
+            "max_connections is 300, but 100 nodes need at least 750. The sessions of each node's pool are limited to 2");
+  EXPECT_EQ(pool_budget(750, 100), 6U);
+}
+
 }  // namespace
 }  // namespace fluxpg::runtime
