@@ -77,9 +77,12 @@ end
 
 -- Each check costs both sides a TLS handshake, so they only run while they are needed.
 -- An unused server is left alone: if its checks were off when it leaves maintenance, HAProxy would never run them again.
-local function set_checking(wanted)
-  checking = wanted
+local function set_checking(is_on)
+  checking = is_on
+  -- If the holder of the leader key is known, no other server could be chosen.
+  local leader = is_on and route and name_at(route.primary)
   for name, server in pairs(servers.is_primary) do
+    local wanted = is_on and (not leader or name == leader)
     if wanted and unchecked[name] then
       unchecked[name] = nil
       server:check_force_down()
@@ -215,13 +218,21 @@ core.register_cli({ "route" }, "route MODE PRIMARY READER : say where clients go
   applet:send(open .. "\n")
 end)
 
+-- While all servers are in use, a live node may be missing among them.
+local function knows_all_nodes()
+  for _, name in ipairs(names) do
+    if servers.primary[name]:get_stats().status == "MAINT" then return true end
+  end
+end
+
 -- Once all numbers are taken, that of a former node is used again.
 core.register_converters("origin", function(address)
   for number, known in ipairs(origins) do
     if known == address then return number end
   end
+  local reuses = #origins == @ORIGIN_UNKNOWN@ - 1 and knows_all_nodes()
   for number = 1, @ORIGIN_UNKNOWN@ - 1 do
-    if not origins[number] or #origins == @ORIGIN_UNKNOWN@ - 1 and not name_at(origins[number]) then
+    if not origins[number] or reuses and not name_at(origins[number]) then
       origins[number] = address
       return number
     end

@@ -29,10 +29,14 @@ void HaproxyProcess::handle(const supervisor::RouteClients& route) {
   wanted_.clear();
   for (const auto& server : route.servers) wanted_.push_back(server.patroni);
   changed_ = true;
-  if (!std::exchange(looks_, true)) look();
+  // If not all nodes have a slot, clients may be waiting for the new server, which is then the primary.
+  const bool hurries = rests_ && wanted_.size() >= render::kProxySlots;
+  if (!std::exchange(looks_, true) || hurries) look();
 }
 
 void HaproxyProcess::look() {
+  rests_ = false;
+  ++round_;
   control_.programs([this](const Expected<Programs, RpcError>& programs) {
     if (!programs) return finish();  // the probes report this
     const auto haproxy = programs->find(kHaproxyProgram);
@@ -49,7 +53,10 @@ void HaproxyProcess::look() {
 
 void HaproxyProcess::finish(const std::string& trouble) {
   trouble_.set(trouble);
-  context_.later(kHaproxyPeriod, [this] { look(); });
+  rests_ = true;
+  context_.later(kHaproxyPeriod, [this, round = round_] {
+    if (round == round_) look();
+  });
 }
 
 Expected<bool, std::string> HaproxyProcess::write(const render::ProxySlots& slots) {

@@ -42,7 +42,9 @@ class HaproxyProcess {
   std::vector<render::ProxyServer> wanted_;
   std::deque<std::string> commands_;
   bool looks_ = false;
-  bool changed_ = false;  // since the last comparison with HAProxy
+  bool rests_ = false;
+  std::uint64_t round_ = 0;  // counts the looks, so that a rest that was cut short starts no second one
+  bool changed_ = false;     // since the last comparison with HAProxy
   Trouble trouble_;
 };
 

@@ -31,7 +31,7 @@ void Database::tick(const Now& now, const Observation& observed, bool is_remover
   c.failover.clean_up(now, observed, is_remover, out);
   c.patroni.release_slots(c.failover.departures().slot_holders());
   if (c.failover.ready() && may_run_patroni(observed, out)) c.patroni.tick(now, observed, c.failover.keys().all_use_names(), out);
-  routes_.tick(now, observed, c.failover.departures().nodes(), out);
+  routes_.tick(now, observed, cluster(), c.failover.departures().nodes(), out);
 }
 
 }  // namespace fluxpg::supervisor

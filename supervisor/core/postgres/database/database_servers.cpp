@@ -18,6 +18,17 @@ bool may_serve(const Now& now, const Observation& observed, const gossip::Member
   return std::ranges::any_of(observed.view.bindings(), [&](const auto& bound) { return bound.second.node == member.info.id; });
 }
 
+enum class ServerRank : std::uint8_t { kLeads, kMayLead, kLives, kIsGone };
+
+// Patroni's keys also name a primary whose daemon is down. Gossip names one while the keys cannot be read.
+ServerRank rank_of(const gossip::MemberView& member, const record::PatroniCluster& patroni) {
+  const bool lives = !gossip::is_gone(member.state);
+  const bool says_it_leads = lives && member.info.postgres_role == to_text(PostgresRole::kPrimary);
+  if (says_it_leads || member.info.name == patroni.primary) return ServerRank::kLeads;
+  if (contains(patroni.standbys, member.info.name)) return ServerRank::kMayLead;
+  return lives ? ServerRank::kLives : ServerRank::kIsGone;
+}
+
 void add(std::vector<DatabaseServer>& servers, DatabaseServer server) {
   if (servers.size() < kMaxDatabaseServers && !contains(servers, server)) servers.push_back(std::move(server));
 }
@@ -33,16 +44,16 @@ std::vector<DatabaseServer> remembered_servers(const AgentConfig& config, const 
   return servers;
 }
 
-std::vector<DatabaseServer> database_servers(const Now& now, const Observation& observed, const std::vector<DatabaseServer>& before,
-                                             const std::set<NodeId>& departed) {
+std::vector<DatabaseServer> database_servers(const Now& now, const Observation& observed, const record::PatroniCluster& patroni,
+                                             const std::vector<DatabaseServer>& before, const std::set<NodeId>& departed) {
   const auto& members = observed.gossip.members();
   std::vector<DatabaseServer> servers;
   servers.reserve(members.size());
-  for (const bool gone : {false, true}) {  // live nodes first, because the number is limited
+  for (const ServerRank rank : {ServerRank::kLeads, ServerRank::kMayLead, ServerRank::kLives, ServerRank::kIsGone}) {
     for (const auto& [id, member] : members) {
       const gossip::NodeInfo& info = member.info;
-      if (gossip::is_gone(member.state) != gone || info.address == observed.config.address || !may_serve(now, observed, member)) continue;
-      if (gone && departed.contains(id)) continue;
+      if (rank_of(member, patroni) != rank || info.address == observed.config.address || !may_serve(now, observed, member)) continue;
+      if (gossip::is_gone(member.state) && departed.contains(id)) continue;
       add(servers, {{info.address, info.ports.postgres}, {info.address, info.ports.patroni}});
     }
   }
@@ -63,10 +74,11 @@ std::vector<DatabaseServer> database_servers(const Now& now, const Observation& 
   return servers;
 }
 
-void ClientRoutes::tick(const Now& now, const Observation& observed, const std::set<NodeId>& departed, Effects& out) {
+void ClientRoutes::tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni,
+                        const std::set<NodeId>& departed, Effects& out) {
   if (!observed.config.runs_patroni) return;
-  auto servers = database_servers(now, observed, told_ ? *told_ : remembered_servers(observed.config, observed.state), departed);
-  if (told_ == servers) return;
+  auto servers = database_servers(now, observed, patroni, told_ ? *told_ : remembered_servers(observed.config, observed.state), departed);
+  if (told_ && std::ranges::is_permutation(*told_, servers)) return;
   told_ = servers;
   out.push(RouteClients{std::move(servers)});
 }

@@ -14,7 +14,7 @@ class DatabaseServersTest : public ::testing::Test {
   // The last numbers of the addresses.
   std::string servers(const std::vector<DatabaseServer>& before = {}) const {
     std::string text;
-    for (const DatabaseServer& server : database_servers(core.now, core.observed(), before)) {
+    for (const DatabaseServer& server : database_servers(core.now, core.observed(), patroni, before)) {
       text += server.postgres.address.substr(server.postgres.address.rfind('.') + 1) + " ";
     }
     return text;
@@ -22,6 +22,7 @@ class DatabaseServersTest : public ::testing::Test {
   static DatabaseServer at(std::uint8_t node) { return {{address_of(node), 5432}, {address_of(node), 8008}}; }
 
   CoreFixture core;
+  record::PatroniCluster patroni;
 };
 
 TEST_F(DatabaseServersTest, AreAllOtherNodes) {
@@ -30,7 +31,7 @@ TEST_F(DatabaseServersTest, AreAllOtherNodes) {
   info.ports.patroni = 31001;
   core.hears(info);
   EXPECT_EQ(servers(), "2 3 ");
-  const DatabaseServer third = database_servers(core.now, core.observed(), {}).back();
+  const DatabaseServer third = database_servers(core.now, core.observed(), patroni, {}).back();
   EXPECT_EQ(third.postgres.port, 31000);
   EXPECT_EQ(third.patroni.port, 31001);
 }
@@ -80,6 +81,17 @@ TEST_F(DatabaseServersTest, SavedNodesGetOwnPorts) {
   const auto remembered = remembered_servers(core.config, core.persistent);
   ASSERT_EQ(remembered.size(), 1U);
   EXPECT_EQ(remembered.front().postgres, (Endpoint{address_of(2), 31000}));
+}
+
+TEST_F(DatabaseServersTest, LargeClusterHasThePrimaryAndItsSuccessors) {
+  for (std::uint8_t node = 4; node <= 120; ++node) core.hears(info_of(node));
+  core.hears(info_of(110), gossip::State::kDead, minutes(1));
+  patroni.primary = info_of(110).name;
+  patroni.standbys = {info_of(100).name};
+  gossip::NodeInfo promoted = info_of(120);
+  promoted.postgres_role = to_text(PostgresRole::kPrimary);
+  core.hears(promoted);
+  EXPECT_TRUE(servers().starts_with("110 120 100 2 ")) << servers();
 }
 
 }  // namespace
