@@ -14,7 +14,8 @@
 // A standby that takes this long to flush a record is too slow for a lease.
 #define LATE_AFTER (400 * MILLISECOND)
 
-#define MOST_HOLDERS 32
+// More than the 100 instances of Flux. A standby without a place sends its reads to the primary.
+#define MOST_HOLDERS 104
 
 // A lease holds for one stream of WAL, and so for one WAL receiver and one WAL sender.
 typedef struct {
