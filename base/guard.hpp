@@ -331,6 +331,8 @@ enum class Guard : std::uint16_t {
   kFutureDumpsCountLast,
   kDumpsExpireBesideServer,
   kStandbyMakesDumps,
+  kPrimaryKeepsDumps,
+  kOldDumpsAwaitCopies,
   kOlderReaderGetsFullRate,
   kNewsIsRepeatedSoon,
   kGraceNeedsLiveAuthor,

@@ -339,6 +339,8 @@ constexpr Mutant kMutants[] = {
     {"trusts-dump-dates", Guard::kFutureDumpsCountLast, "lets dumps with a date in the future hold back new ones"},
     {"clone-expires-dumps", Guard::kDumpsExpireBesideServer, "lets dumps expire while the node has no database"},
     {"primary-dumps", Guard::kStandbyMakesDumps, "lets the primary make a dump although it has a standby"},
+    {"primary-lacks-dumps", Guard::kPrimaryKeepsDumps, "leaves all dumps of a large cluster to standbys"},
+    {"expires-beside-one-copy", Guard::kOldDumpsAwaitCopies, "deletes old dumps for newer ones that few other nodes have"},
     {"rations-older-reader", Guard::kOlderReaderGetsFullRate, "repeats bulletins rarely to a node that takes that for silence"},
     {"tells-news-once", Guard::kNewsIsRepeatedSoon, "repeats lost news only in the reader's turn"},
     {"trusts-dead-author", Guard::kGraceNeedsLiveAuthor, "keeps the bulletins of a dead or unreachable node fresh"},

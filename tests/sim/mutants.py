@@ -204,6 +204,8 @@ UNIT_TESTS = {
     "trusts-dump-dates": (CORE, "NightlyDumps.GoOnAfterAClockWasAhead"),
     "clone-expires-dumps": (CORE, "NightlyDumps.ExpireAfterAWeekWhenOffButNotDuringAClone"),
     "primary-dumps": (CORE, "NightlyDumps.OneStandbyMakesThemAndAllKeepAWeek"),
+    "primary-lacks-dumps": (CORE, "NightlyDumps.LargeClusterKeepsSixCopies"),
+    "expires-beside-one-copy": (CORE, "NightlyDumps.StayOnANodeThatCannotCopyNewerOnes"),
     "rations-older-reader": ("health_test", "ManyBulletins.OlderNodeGetsTheFullRate"),
     "tells-news-once": ("health_test", "ManyBulletins.LostNewsIsRepeatedSoon"),
     "trusts-dead-author": ("health_test", "ManyBulletins.GraceEndsWithTheAuthorOrItsLink"),

@@ -17,6 +17,7 @@ constexpr Duration kFailedCopyRests = seconds(10);
 constexpr int kDumpRestGrowsBy = 4;
 constexpr std::chrono::hours kDumpIsLateAfter{12};
 constexpr DumpTime kUnwantedDumpsStay = DumpTime{7} * 86400;  // seconds
+constexpr std::ptrdiff_t kDumpCopies = 5;                     // each takes room, and is read from another node
 
 // Less than may stay, so that a dump is not copied and deleted in turn while the free space wavers.
 std::uint64_t room_for_new_dump(const DumpFacts& facts) {
@@ -34,10 +35,16 @@ bool copy_fits(DumpTime time, std::uint64_t size, const Dumps& own, const DumpPl
   return needed <= plan.room;
 }
 
-std::vector<DumpTime> expired_dumps(const DumpFacts& facts, DumpTime now) {
+std::vector<DumpTime> expired_dumps(const DumpFacts& facts, const Dumps& all, DumpTime now) {
   // A node that clones does not know yet whether dumps are on, and pg_rewind fails if a file vanishes.
   if (facts.server == DumpServer::kDown && holds(Guard::kDumpsExpireBesideServer)) return {};
-  const Dumps kept = worth_keeping(facts.shelf.whole, now);
+  // A node that leaves the copies to others gets no newer dumps, so those of the others must make its old ones expire.
+  Dumps safe = facts.shelf.whole;
+  for (const auto& dump : all) {
+    const auto copies = std::ranges::count_if(facts.others, [&dump](const auto& other) { return other.second.dumps.contains(dump.first); });
+    if (copies >= kDumpCopies || !holds(Guard::kOldDumpsAwaitCopies)) safe.insert(dump);
+  }
+  const Dumps kept = worth_keeping(safe, now);
   std::vector<DumpTime> expired;
   for (const auto& [time, size] : facts.shelf.whole) {
     if (!kept.contains(time) || (!facts.is_on && now - time > kUnwantedDumpsStay)) expired.push_back(time);
@@ -53,7 +60,7 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
   Dumps all = facts.shelf.whole;
   for (const auto& [node, report] : facts.others) all.insert(report.dumps.begin(), report.dumps.end());
   DumpPlan plan;
-  plan.expired = expired_dumps(facts, time);
+  plan.expired = expired_dumps(facts, all, time);
   plan.room = room_for_new_dump(facts);
   plan.expendable = expendable_dumps(facts.shelf.whole, time);
   if (!all.empty()) plan.newest = oldest_first(all, time).back();
@@ -104,11 +111,23 @@ bool DumpKeeper::has_turn(const DumpFacts& facts) const {
   });
 }
 
+// The standbys step in by their ids, so that not all copy at once. The primary has each dump, because a cluster shrinks towards it.
+bool DumpKeeper::needs_copy(const DumpFacts& facts, DumpTime time) const {
+  if (facts.shelf.whole.contains(time)) return false;
+  if (facts.server == DumpServer::kPrimary && holds(Guard::kPrimaryKeepsDumps)) return true;
+  const auto keeps_it = [&](const auto& entry) {
+    const DumpReport& other = entry.second;
+    const bool steps_in = other.is_standby && other.trouble.empty() && entry.first < self_;
+    return steps_in || other.dumps.contains(time);
+  };
+  return std::ranges::count_if(facts.others, keeps_it) < kDumpCopies;
+}
+
 // The newest one that this node lacks.
 std::optional<DumpTime> DumpKeeper::to_copy(const Now& now, const DumpFacts& facts, const Dumps& all, const DumpPlan& plan) const {
   std::optional<DumpTime> found;
   for (const auto& [time, size] : worth_keeping(all, dump_time(now.wall))) {
-    const bool is_wanted = !facts.shelf.whole.contains(time) && !is_dated_ahead(time, dump_time(now.wall));
+    const bool is_wanted = needs_copy(facts, time) && !is_dated_ahead(time, dump_time(now.wall));
     if (is_wanted && !rests(now, time) && copy_fits(time, size, facts.shelf.whole, plan)) found = time;
   }
   return found;
@@ -120,7 +139,7 @@ std::string DumpKeeper::trouble(const Now& now, const DumpFacts& facts, const Du
   if (due_.length(now.boot) >= kDumpIsLateAfter && facts.server == DumpServer::kPrimary)
     return "has waited " + std::to_string(kDumpIsLateAfter.count()) + " hours or more for the nightly dump";
   if (flaw_ && flaw_->time == plan.newest) return "had trouble with the nightly dump: " + flaw_->error;
-  if (all.empty() || facts.shelf.whole.contains(plan.newest)) return "";
+  if (all.empty() || !needs_copy(facts, plan.newest)) return "";
   if (!copy_fits(plan.newest, all.at(plan.newest), facts.shelf.whole, plan)) return "has no room for a copy of the newest dump";
   return error_of(plan.newest).empty() ? "" : "could not copy the newest dump: " + error_of(plan.newest);
 }

@@ -57,6 +57,7 @@ class NightlyDumps : public ::testing::Test {
         for (const DumpTime gone : dumps_in_the_way(host.facts.shelf, space_of(host), dump_time(now.wall)))
           host.facts.shelf.whole.erase(gone);
         host.facts.space = space_of(host);
+        host.facts.others.clear();
         for (const Host& other : hosts) host.facts.others[other.id] = other.plan.report;
         host.facts.others.erase(host.id);
         host.plan = host.keeper.look(now, host.facts);
@@ -66,6 +67,16 @@ class NightlyDumps : public ::testing::Test {
     }
   }
 
+  void add_standbys(std::uint8_t first, std::uint8_t last) {
+    for (std::uint8_t n = first; n <= last; ++n) {
+      hosts.push_back({testing::node_id(n)});
+      hosts.back().facts.is_on = true;
+      hosts.back().facts.server = Server::kStandby;
+    }
+  }
+  std::ptrdiff_t holders() const {
+    return std::ranges::count_if(hosts, [](const Host& host) { return !host.facts.shelf.whole.empty(); });
+  }
   Dumps& of(std::size_t host) { return hosts.at(host).facts.shelf.whole; }
 
   Now now;
@@ -186,6 +197,43 @@ TEST_F(NightlyDumps, CopiesComeToRestAfterRandomFaults) {
     EXPECT_EQ(hosts[0].copied + hosts[1].copied + hosts[2].copied, copied) << day;
     EXPECT_LT(dump_time(now.wall) - of(2).rbegin()->first, 10 * 3600) << day;
   }
+}
+
+TEST_F(NightlyDumps, LargeClusterKeepsSixCopies) {
+  add_standbys(4, 12);
+  std::swap(hosts.front().facts.server, hosts.back().facts.server);
+  run(hours(1));
+  EXPECT_EQ(holders(), 6);
+  EXPECT_EQ(of(11).size(), 1U) << "the primary";
+  for (const Host& host : hosts) EXPECT_EQ(host.plan.report.trouble, "");
+}
+
+TEST_F(NightlyDumps, CopiesAreRestoredWhileTheClusterShrinksToOne) {
+  add_standbys(4, 12);
+  hosts[7].fault = "its disk fails";
+  run(hours(1));
+  while (hosts.size() > 1) {
+    hosts.erase(hosts.begin());
+    run(minutes(10));
+    EXPECT_GE(holders(), std::min<std::ptrdiff_t>(5, std::ssize(hosts) - 1));
+  }
+  EXPECT_EQ(of(0), sizes);
+}
+
+TEST_F(NightlyDumps, ExpireOnANodeThatNoLongerCopies) {
+  add_standbys(9, 9);
+  run(hours(1));
+  ASSERT_EQ(of(3).size(), 1U);
+  add_standbys(4, 6);
+  run(hours(24 * 7));
+  EXPECT_TRUE(of(3).empty());
+}
+
+TEST_F(NightlyDumps, StayOnANodeThatCannotCopyNewerOnes) {
+  run(hours(1));
+  hosts[2].fault = "no node that has it answers";
+  run(hours(24 * 7));
+  EXPECT_EQ(of(2).size(), 1U);
 }
 
 }  // namespace
