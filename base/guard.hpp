@@ -333,6 +333,7 @@ enum class Guard : std::uint16_t {
   kStandbyMakesDumps,
   kPrimaryKeepsDumps,
   kOldDumpsAwaitCopies,
+  // Bulletins
   kOlderReaderGetsFullRate,
   kNewsIsRepeatedSoon,
   kGraceNeedsLiveAuthor,
