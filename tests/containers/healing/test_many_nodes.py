@@ -32,9 +32,9 @@ def wait_until_all_are_healthy(cluster):
     return primary
 
 
-def add_node(cluster):
+def add_node(cluster, instances=NODES):
     node = cluster.add()
-    cluster.list([*cluster.running(), node], instances=NODES)
+    cluster.list([*cluster.running(), node], instances)
     node.start()
     wait_until_all_stream(cluster)
 
@@ -81,5 +81,6 @@ def test_cluster_with_the_slots_of_an_older_release_gets_more(make_cluster):
     assert all_have("10")
     cluster.list(cluster.nodes, instances=6)
     wait_until("status warns", lambda: "need at least 12" in "".join(conditions(primary, "setting-too-low")))
+    add_node(cluster, instances=6)  # commits now need two standbys, so none could restart without a third
     wait_until("all have restarted with more slots", lambda: all_have("300"))
     wait_until("the warning has ended", lambda: not conditions(primary, "setting-too-low"))
