@@ -87,6 +87,7 @@ endforeach()
 foreach(scenario
     clients_reach_the_primary
     client_learns_that_its_server_is_gone
-    gateway_of_public_host_is_a_stranger)
+    gateway_of_public_host_is_a_stranger
+                 only_the_leader_is_checked)
   fluxpg_script_test(Haproxy.${scenario} native 120 ${CMAKE_CURRENT_SOURCE_DIR}/test_haproxy.py ${scenario})
 endforeach()

@@ -19,10 +19,13 @@ from native import PROXY
 
 NODES = {"127.0.0.2": "node 1", "127.0.0.3": "node 2"}
 primaries = {"127.0.0.2"}
+asked_for_primary = []  # the address of each such check
 
 
 class Patroni(BaseHTTPRequestHandler):
     def do_OPTIONS(self):
+        if self.path == "/primary":
+            asked_for_primary.append(self.server.server_address[0])
         if self.server.server_address[0] == "127.0.0.2":
             time.sleep(0.2)  # so that clients also arrive during a check
         is_primary = self.server.server_address[0] in primaries
@@ -153,6 +156,32 @@ def client_learns_that_its_server_is_gone():
         silent.close()
 
 
+def only_the_leader_is_checked():
+    """While the daemon names a silent leader, the other nodes are spared the checks. A new leader is checked at once."""
+    postgres, to_primary, control = free_port(), free_port(), free_port()
+    for address, name in NODES.items():
+        serve((address, postgres), lambda _, name=name: name)
+
+    def name_leader(leader, checks):
+        asked_for_primary.clear()
+        while asked_for_primary.count(leader) < checks:
+            with socket.create_connection(("127.0.0.1", control), timeout=20) as daemon:
+                daemon.sendall(f"route check {leader} -\n".encode())
+                daemon.recv(100)
+            time.sleep(0.2)
+
+    with haproxy(gateway_settings(postgres, to_primary) + f"global\n\tstats socket ipv4@127.0.0.1:{control}\n", "primary: 127.0.0.2"):
+        for leader in NODES:
+            primaries.clear()
+            primaries.add(leader)
+            name_leader(leader, checks=2)  # earlier checks may still arrive
+            name_leader(leader, checks=3)
+            if set(asked_for_primary) != {leader}:
+                sys.exit(f"the leader is {leader}, but HAProxy has checked {asked_for_primary}")
+            if ask(("127.0.0.1", to_primary)) != NODES[leader]:
+                sys.exit(f"clients do not reach {leader}")
+
+
 def gateway_of_public_host_is_a_stranger():
     """database/proxy/node.cfg tells PostgreSQL who connects by the address from which HAProxy itself connects: 127.0.0.3 means a stranger."""
     gateway, listen = "127.0.0.9", "127.0.0.2"
@@ -178,5 +207,6 @@ if __name__ == "__main__":
     if shutil.which("haproxy") is None:
         print("skipped: needs haproxy")
         sys.exit(77)
-    scenarios = (clients_reach_the_primary, client_learns_that_its_server_is_gone, gateway_of_public_host_is_a_stranger)
+    scenarios = (clients_reach_the_primary, client_learns_that_its_server_is_gone, only_the_leader_is_checked,
+                 gateway_of_public_host_is_a_stranger)
     {scenario.__name__: scenario for scenario in scenarios}[sys.argv[1]]()
