@@ -1,13 +1,24 @@
 #include "simulation/flux-api/model.hpp"
 
+#include <algorithm>
 #include <cmath>
 #include <cstdio>
+#include <set>
 
 #include "base/check.hpp"
 #include "base/ids.hpp"
 
 namespace fluxpg::flux_api {
 namespace {
+
+// Nodes wait before they found a database if all rows are young. Demos and tests should not wait.
+constexpr std::chrono::hours kAgeOfFirstRows{240};
+
+// A row names the same host with and without Flux's default port.
+std::string host_of(const Row& row) {
+  const std::string& quoted = row.at("ip");
+  return quoted.substr(0, std::min(quoted.find(":16127"), quoted.size() - 1));
+}
 
 // Formats a date such as "2026-07-01T10:00:00.000Z".
 std::string date(WallPoint at) {
@@ -107,6 +118,35 @@ Reply Model::reply(Backend& backend, std::string good_body) {
   return result;
 }
 
+std::vector<std::string> Model::listed_hosts(const std::string& app) const {
+  std::vector<std::string> hosts;
+  for (const Backend& backend : backends_) {
+    if (!backend.apps.contains(app)) continue;
+    for (const Row& row : backend.apps.at(app).rows) hosts.push_back(host_of(row));
+  }
+  return hosts;
+}
+
+Model::Ages& Model::date_new_rows(const std::string& app, WallPoint now) {
+  Ages& ages = ages_[app];
+  const WallPoint appeared = ages.answered ? now : now - kAgeOfFirstRows;
+  for (const std::string& host : listed_hosts(app)) {
+    if (ages.since.contains(host)) continue;
+    // No two rows are equally old, so it is clear which is the newest.
+    ages.newest = std::max<WallPoint>(appeared, ages.newest + milliseconds(1));
+    ages.since[host] = ages.newest;
+  }
+  return ages;
+}
+
+void Model::forget_lost_rows() {
+  for (auto& [app, ages] : ages_) {
+    const std::vector<std::string> hosts = listed_hosts(app);
+    const std::set<std::string> listed(hosts.begin(), hosts.end());
+    std::erase_if(ages.since, [&listed](const auto& entry) { return !listed.contains(entry.first); });
+  }
+}
+
 Reply Model::location(std::string_view app, WallPoint now) {
   Backend& backend = next_backend();
   const auto found = backend.apps.find(lower_case(app));
@@ -117,15 +157,18 @@ Reply Model::location(std::string_view app, WallPoint now) {
                   {"hash", hash_of(found->second.name)},
                   {"broadcastedAt", date(renewed)},
                   {"expireAt", date(renewed + minutes(125))},
-                  {"runningSince", date(renewed - std::chrono::hours(240))},
                   {"osUptime", "864000.5"},
                   {"staticIp", "true"}};
+  Ages& ages = date_new_rows(found->first, now);
   const auto write = [&](const Row& row) {
     Row fields = row;
     fields.insert(defaults.begin(), defaults.end());
+    fields.emplace("runningSince", date(ages.since.at(host_of(row))));
     return object_of(fields);
   };
-  return reply(backend, success(list('[', found->second.rows, write, ']')));
+  Reply result = reply(backend, success(list('[', found->second.rows, write, ']')));
+  if (result.mode == Mode::kOk && !found->second.rows.empty()) ages.answered = true;
+  return result;
 }
 
 Reply Model::specification(std::string_view app) {
@@ -150,6 +193,7 @@ std::optional<std::string> Model::put_state(std::optional<std::size_t> backend, 
   for (std::size_t i = 0; i < backends_.size(); ++i) {
     if (!backend || *backend == i) backends_[i].apps = *apps;
   }
+  forget_lost_rows();
   return std::nullopt;
 }
 

@@ -50,11 +50,22 @@ class Model {
     std::uint64_t requests = 0;
   };
 
+  // The default of `runningSince` for the rows of one app, which all backends share.
+  struct Ages {
+    std::map<std::string, WallPoint> since;  // by host
+    WallPoint newest;
+    bool answered = false;  // an answer has had rows
+  };
+
+  std::vector<std::string> listed_hosts(const std::string& app) const;
+  Ages& date_new_rows(const std::string& app, WallPoint now);
+  void forget_lost_rows();
   Backend& next_backend();
   static Mode mode_of_next_request(Fault& fault);
   static Reply reply(Backend& backend, std::string good_body);
 
   std::vector<Backend> backends_;
+  std::map<std::string, Ages> ages_;  // with the keys of Apps
   std::size_t next_ = 0;
 };
 

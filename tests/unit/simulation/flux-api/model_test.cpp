@@ -42,10 +42,37 @@ TEST(Model, MissingFieldsGetDefaults) {
   const std::string body = model.location("a", kNow).body;
   EXPECT_THAT(body, HasSubstr(R"("broadcastedAt":"2026-07-01T10:00:00.000Z")"));
   EXPECT_THAT(body, HasSubstr(R"("expireAt":"2026-07-01T12:05:00.000Z")"));
-  EXPECT_THAT(body, HasSubstr(R"("runningSince":"2026-06-21T10:00:00.000Z")"));
+  EXPECT_THAT(body, HasSubstr(R"("runningSince":"2026-06-21T10:00:00.123Z")"));
   EXPECT_THAT(body, HasSubstr(R"("staticIp":null)")) << "given fields stay";
   EXPECT_THAT(body, HasSubstr(R"("name":"liar")"));
   EXPECT_THAT(model.specification("a").body, HasSubstr(R"("instances":3)"));
+}
+
+TEST(Model, RowKeepsItsDateUntilAllBackendsHaveLostIt) {
+  const char* const one = R"({"apps":{"a":{"rows":[{"ip":"198.18.0.11:16127"}]}}})";
+  const char* const three = R"({"apps":{"a":{"rows":[{"ip":"198.18.0.11"},{"ip":"198.18.0.13"},{"ip":"198.18.0.12"}]}}})";
+  Model model = with(R"({"apps":{"a":{}}})", 2);
+  const auto expect_dates = [&model](int minute, const char* dates) {
+    for (std::size_t i = 0; i < model.backends(); ++i) {
+      EXPECT_THAT(model.location("a", kNow + minutes(minute)).body, testing::ContainsRegex(dates));
+    }
+  };
+  model.location("a", kNow);  // an empty answer makes no later row young
+  model.put_state(std::nullopt, one);
+  expect_dates(0, "06-21T10:00:00.123");
+  model.put_state(std::nullopt, three);
+  expect_dates(1, "06-21T10:00:00.123.*07-01T10:01:00.123.*07-01T10:01:00.124");
+  model.put_state(0, one);
+  model.put_state(0, three);
+  expect_dates(90, "06-21T10:00:00.123.*07-01T10:01:00.123.*07-01T10:01:00.124");
+  model.put_state(std::nullopt, one);
+  model.put_state(std::nullopt, three);
+  expect_dates(91, "06-21T10:00:00.123.*07-01T11:31:00.123.*07-01T11:31:00.124");
+}
+
+TEST(Model, GivenDatesStay) {
+  Model model = with(R"({"apps":{"a":{"rows":[{"ip":"198.18.0.11","runningSince":null},{"ip":"198.18.0.12","runningSince":"then"}]}}})");
+  EXPECT_THAT(model.location("a", kNow).body, testing::ContainsRegex(R"("runningSince":null.*"runningSince":"then")"));
 }
 
 TEST(Model, UnknownAppHasNoRows) {
