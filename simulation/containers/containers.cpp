@@ -71,7 +71,7 @@ std::string Containers::keep_logs() {
 }
 
 const Router& Containers::router(std::size_t node) {
-  if (!hosts_[node].router) hosts_[node].router.emplace(sandbox_, machines_[node], options_.image);
+  if (!hosts_[node].router) hosts_[node].router.emplace(sandbox_, machines_[node], options_.image, public_address(node));
   return *hosts_[node].router;
 }
 
@@ -100,7 +100,7 @@ Words Containers::make_volumes(std::size_t node) const {
 
 // Of two values for one name, the later one counts.
 Words Containers::variables(std::size_t node) const {
-  const std::string address = machines_[node].address();
+  const std::string address = public_address(node);
   Words all = {"APP_NAME=" + std::string(kApp), "ADVERTISE_ADDRESS=" + address};
   if (options_.hosts.flux) {
     all = flux_app().environment;
@@ -190,11 +190,21 @@ void Containers::remove(std::size_t node) {
 
 void Containers::lose_volume(std::size_t node, const std::string& path) {
   remove(node);
-  must_run(options_.hosts.disk > 0 ? Words{"rm", "-rf", volume(node, path)} : Words{"docker", "volume", "rm", volume(node, path)});
+  must_run(options_.hosts.disk > 0 ? Words{"rm", "-rf", volume(node, path)} : Words{"docker", "volume", "rm", "-f", volume(node, path)});
 }
 
 void Containers::lose_etcd_volume(std::size_t node) { lose_volume(node, kEtcdVolume); }
 void Containers::lose_postgres_volume(std::size_t node) { lose_volume(node, kPostgresVolume); }
+
+void Containers::uninstall(std::size_t node) {
+  lose_etcd_volume(node);
+  lose_postgres_volume(node);
+}
+
+void Containers::put_behind(std::size_t node, std::optional<std::size_t> other) {
+  if (const auto old = std::exchange(hosts_[node].router, std::nullopt)) old->remove();
+  hosts_[node].behind = other;
+}
 
 void Containers::move(std::size_t node) {
   remove(node);

@@ -50,6 +50,9 @@ class Containers {
   void remove(std::size_t node);
   void lose_etcd_volume(std::size_t node);
   void lose_postgres_volume(std::size_t node);
+  void uninstall(std::size_t node);  // removes the container and both volumes, if they exist
+  // On Flux hosts, the next container runs behind the public address of `other`; without one, behind its own.
+  void put_behind(std::size_t node, std::optional<std::size_t> other);
   void move(std::size_t node);  // the next start uses a new address
   // How much of a processor the node's processes get. 0: no limit.
   void limit_processor(const Nodes& nodes, double share);
@@ -71,9 +74,11 @@ class Containers {
     bool made = false;   // the node's container exists
     int containers = 0;  // how many were made
     std::optional<Router> router;
+    std::optional<std::size_t> behind;
   };
 
   void create(std::size_t node);
+  std::string public_address(std::size_t node) const { return machines_[hosts_[node].behind.value_or(node)].address(); }
   Words variables(std::size_t node) const;
   Words make_volumes(std::size_t node) const;
   std::string volume(std::size_t node, const std::string& path) const;

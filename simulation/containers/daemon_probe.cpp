@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
+#include <sstream>
 
 namespace fluxpg::harness {
 
@@ -17,7 +18,7 @@ using Json = nlohmann::json;
 
 constexpr int kPatienceMs = 900;  // a stopped daemon accepts connections and answers nothing
 
-std::string exchange_line(const std::string& path, const std::string& question) {
+std::string exchange_line(const std::string& path, const std::string& question, const char* end = "\n") {
   std::string answer;
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
@@ -28,7 +29,7 @@ std::string exchange_line(const std::string& path, const std::string& question) 
       ::send(descriptor, question.data(), question.size(), MSG_NOSIGNAL) == static_cast<ssize_t>(question.size())) {
     std::array<char, 65536> buffer{};
     pollfd wait{descriptor, POLLIN, 0};
-    while ((answer.empty() || answer.back() != '\n') && ::poll(&wait, 1, kPatienceMs) == 1) {
+    while (!answer.ends_with(end) && ::poll(&wait, 1, kPatienceMs) == 1) {
       const ssize_t count = ::read(descriptor, buffer.data(), buffer.size());
       if (count <= 0) break;
       answer.append(buffer.data(), static_cast<std::size_t>(count));
@@ -53,8 +54,10 @@ DaemonAnswer answer_from(const Json& said, std::chrono::steady_clock::time_point
     out.status.sentences.push_back(doing.value("what", "") + (waits_for.empty() ? "" : " waits for: " + waits_for));
   }
   out.leaves = said.contains("leave") && said["leave"].is_object();
+  out.node_id = text_of(said.value("self", Json()));
   for (const Json& member : said.value("members", Json::array())) {
     const std::string address = member.value("address", "");
+    if (text_of(member.value("node_id", Json())) == out.node_id) out.name = member.value("name", "");
     out.gossip[address.substr(0, address.find(':'))] = member.value("gossip", "");
   }
   return out;
@@ -73,6 +76,24 @@ std::optional<DaemonAnswer> ask_daemon(pid_t init) {
   } catch (const Json::exception&) {  // a field has another type than expected
     return std::nullopt;
   }
+}
+
+std::optional<std::string> ask_haproxy(pid_t init) {
+  constexpr unsigned kInMaintenance = 1;
+  const std::string answer =
+      exchange_line("/proc/" + std::to_string(init) + "/root/run/fluxpg/haproxy.sock", "show servers state\n", "\n\n");
+  if (!answer.ends_with("\n\n")) return std::nullopt;
+  std::string addresses;
+  std::istringstream lines(answer);
+  for (std::string line; std::getline(lines, line);) {
+    std::istringstream fields(line);  // "4 primary 2 node1 198.18.0.12 2 0 ..."
+    std::string skipped;
+    std::string address;
+    unsigned state = 0;
+    fields >> skipped >> skipped >> skipped >> skipped >> address >> skipped >> state;
+    if (fields && (state & kInMaintenance) == 0) addresses += address + "\n";
+  }
+  return addresses;
 }
 
 }  // namespace fluxpg::harness

@@ -4,6 +4,7 @@
 #include <array>
 #include <cstdio>
 #include <nlohmann/json.hpp>
+#include <sstream>
 
 #include "base/ids.hpp"
 
@@ -64,6 +65,7 @@ Decision decision_from(const Json& json) {
 }
 
 void read_key(const std::string& key, const Json& value, EtcdAnswer& out) {
+  if (key.starts_with("nodes/") || key.starts_with("promises/")) out.about_nodes[key] = value.dump();
   if (key == "founded") out.founded = true;
   if (key == "remover") out.remover = value.value("member", "");
   if (key == "record") out.record = decision_from(value);
@@ -88,12 +90,21 @@ EtcdAnswer answer_from(const Json& status, const Json& list, const Json& keys, c
 }
 
 // The key lists the names of the standbys with commas between them.
-std::optional<std::size_t> standbys_in(const Json& range) {
-  if (range.value("kvs", Json::array()).empty()) return std::nullopt;
-  const Json sync = Json::parse(from_base64(range["kvs"][0].value("value", "")), nullptr, false);
-  if (!sync.is_object() || !sync.contains("sync_standby") || !sync["sync_standby"].is_string()) return 0;
-  const auto names = sync["sync_standby"].get<std::string>();
-  return names.empty() ? 0 : std::count(names.begin(), names.end(), ',') + 1;
+std::set<std::string> standbys_in(const std::string& value) {
+  const Json sync = Json::parse(value, nullptr, false);
+  if (!sync.is_object() || !sync.contains("sync_standby") || !sync["sync_standby"].is_string()) return {};
+  std::set<std::string> standbys;
+  std::istringstream names(sync["sync_standby"].get<std::string>());
+  for (std::string name; std::getline(names, name, ',');) standbys.insert(name);
+  return standbys;
+}
+
+void read_keys_of_patroni(const Json& range, const std::string& prefix, EtcdAnswer& out) {
+  for (const Json& entry : range.value("kvs", Json::array())) {
+    const std::string key = from_base64(entry.value("key", "")).substr(prefix.size());
+    out.about_nodes[key] = from_base64(entry.value("value", ""));
+    if (key == "sync") out.synchronous = standbys_in(out.about_nodes[key]);
+  }
 }
 
 }  // namespace
@@ -106,24 +117,26 @@ const EtcdMember* EtcdAnswer::find(std::uint64_t id) const {
 std::optional<EtcdAnswer> ask_etcd(http::Client& client, const std::string& app) {
   const std::string prefix = "/fluxpg/" + app + "/";
   const std::string end = "/fluxpg/" + app + "0";  // '0' is the next character after '/'
+  const std::string service = "/service/" + app + "/";
   Json range = {{"key", to_base64(prefix)}, {"range_end", to_base64(end)}};
   Json status;
   Json list;
   Json confirmed;
   Json local;
-  Json sync = Json::object();
+  Json patroni = Json::object();
   fetch(client, "/v3/maintenance/status", Json::object(), status);
   fetch(client, "/v3/cluster/member/list", {{"linearizable", false}}, list);
   fetch(client, "/v3/kv/range", range, confirmed);
-  fetch(client, "/v3/kv/range", {{"key", to_base64("/service/" + app + "/sync")}}, sync);
+  // This range has members/, status and sync.
+  fetch(client, "/v3/kv/range", {{"key", to_base64(service + "members/")}, {"range_end", to_base64(service + "t")}}, patroni);
   range["serializable"] = true;
   fetch(client, "/v3/kv/range", range, local);
   client.run_until_idle();
   if (!status.contains("header") || !list.contains("members")) return std::nullopt;
   try {
     EtcdAnswer out = answer_from(status, list, confirmed.contains("header") ? confirmed : local, prefix);
-    out.by_quorum = confirmed.contains("header");
-    out.synchronous = standbys_in(sync);
+    out.by_quorum = confirmed.contains("header") && patroni.contains("header");
+    read_keys_of_patroni(patroni, service, out);
     return out;
   } catch (const Json::exception&) {  // a field has another type than expected
     return std::nullopt;

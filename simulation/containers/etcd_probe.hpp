@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -37,7 +39,9 @@ struct EtcdAnswer {
   std::optional<Decision> record;
   std::vector<Decision> history;
   // Standbys in Patroni's sync key. nullopt: there is no such key, so commits wait for no standby.
-  std::optional<std::size_t> synchronous;
+  std::optional<std::set<std::string>> synchronous;
+  // The keys of fluxpg and Patroni that tell of the present nodes, without their prefixes.
+  std::map<std::string, std::string> about_nodes;
   const EtcdMember* find(std::uint64_t id) const;
 };
 

@@ -1,5 +1,6 @@
 #include "simulation/containers/flux_api.hpp"
 
+#include <algorithm>
 #include <thread>
 
 #include "base/http/client.hpp"
@@ -72,6 +73,20 @@ void FluxApi::unlist(const std::string& address, std::optional<std::size_t> back
     if (!backend || *backend == i) rows_[i].erase(address);
   }
   publish();
+}
+
+bool FluxApi::lists(const std::string& address) const {
+  return std::ranges::any_of(rows_, [&address](const auto& rows) { return rows.contains(address); });
+}
+
+void FluxApi::set_instances(std::size_t instances) {
+  instances_ = instances;
+  publish();
+}
+
+bool FluxApi::specifies(std::size_t instances) const {
+  const auto said = exchange("GET", "/apps/appspecifications/" + std::string(kApp), "", seconds(1));
+  return said && said->find("\"instances\":" + std::to_string(instances) + ",") != std::string::npos;
 }
 
 void FluxApi::show_halves(bool halves) {

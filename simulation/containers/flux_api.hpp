@@ -17,6 +17,10 @@ class FluxApi {
   // On one backend, or on all of them.
   void list(const std::string& address, std::optional<std::size_t> backend = {});
   void unlist(const std::string& address, std::optional<std::size_t> backend = {});
+  bool lists(const std::string& address) const;  // on any backend, apart from faults
+  void set_instances(std::size_t instances);
+  std::size_t instances() const { return instances_; }
+  bool specifies(std::size_t instances) const;  // asks the next backend
   // Each backend then lists only every second address, and the next backend lists the others.
   void show_halves(bool halves);
   // Sets a mode of the mock's PUT /_mock/fault; "ok" ends it.

@@ -81,6 +81,9 @@ void Observer::watch(std::size_t node) {
       seen.identity = seen.etcd && seen.etcd->self != 0 ? std::make_optional(std::make_pair(seen.etcd->cluster, seen.etcd->self))
                                                         : views_[node].identity;
       seen.system_id = seen.postgres && !seen.postgres->system_id.empty() ? seen.postgres->system_id : views_[node].system_id;
+      const bool named = seen.says && !seen.says->name.empty();
+      seen.node_id = named ? seen.says->node_id : views_[node].node_id;
+      seen.name = named ? seen.says->name : views_[node].name;
       if (seen.etcd) look_at_cluster(*seen.etcd);
       unanswered_by_etcd = seen.etcd || !seen.etcd_runs ? 0 : unanswered_by_etcd + 1;
       if (unanswered_by_etcd > 0 && unanswered_by_etcd < kLateAnswers) seen.etcd = views_[node].etcd;
@@ -133,6 +136,8 @@ NodeView Observer::view(std::size_t node) const {
   NodeView unseen;  // the container has ended or started since the last look
   unseen.identity = views_[node].identity;
   unseen.system_id = views_[node].system_id;
+  unseen.node_id = views_[node].node_id;
+  unseen.name = views_[node].name;
   return unseen;
 }
 

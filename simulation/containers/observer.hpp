@@ -32,6 +32,8 @@ struct NodeView {
   // etcd's cluster id and member id.
   std::optional<std::pair<std::uint64_t, std::uint64_t>> identity;
   std::string system_id;
+  std::string node_id;
+  std::string name;  // such as node-198-18-64-11
 };
 
 // Where the time of one failover went, as the new primary has logged it: names and seconds.

@@ -24,9 +24,9 @@ Words rule_of(const Cut& cut, const Machine& from) {
     std::string ports;
     for (const int port : cut.ports) {
       ports += (ports.empty() ? "" : ",") + std::to_string(port);
-      if (from.port(port) != port) ports += "," + std::to_string(from.port(port));
+      if (!cut.incoming && from.port(port) != port) ports += "," + std::to_string(from.port(port));
     }
-    words.insert(words.end(), {"-p", "tcp", "-m", "multiport", "--ports", ports});
+    words.insert(words.end(), {"-p", "tcp", "-m", "multiport", cut.incoming ? "--dports" : "--ports", ports});
   }
   if (cut.percent < 100) {
     const std::string share = "0." + std::string(cut.percent < 10 ? "0" : "") + std::to_string(cut.percent);

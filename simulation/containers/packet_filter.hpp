@@ -20,6 +20,7 @@ struct Cut {
   std::vector<int> ports;  // of one service; empty: all ports
   int percent = 100;       // percentage of packets
   bool delays = false;     // send the packets to a PacketDelay instead of dropping them
+  bool incoming = false;   // only connections to the ports of `to`, which can still call out
   bool operator==(const Cut&) const = default;
 };
 

@@ -26,8 +26,8 @@ std::string forwarding_rules(const Machine& machine) {
   std::string rules = "*nat\n:rewrite -\n";
   for (const auto& [inside, outside] : machine.mapped) {
     for (const std::string protocol : {"tcp", "udp"}) {
-      rules += "-A PREROUTING -i eth0 -p " + protocol + " --dport " + std::to_string(outside) + " -j DNAT --to " + kInside + ":" +
-               std::to_string(inside) + "\n";
+      rules += "-A PREROUTING -i eth0 -d " + machine.address() + " -p " + protocol + " --dport " + std::to_string(outside) +
+               " -j DNAT --to " + kInside + ":" + std::to_string(inside) + "\n";
     }
   }
   const std::string application = machine.subnet + "0/29";
@@ -38,10 +38,20 @@ std::string forwarding_rules(const Machine& machine) {
          " -j DROP\n-A FORWARD -m conntrack --ctstate INVALID -j DROP\nCOMMIT\n";
 }
 
+void route_through(pid_t router, const std::string& subnet, const std::string& other) {
+  // The two halves are more specific than the sandbox's own route. Applications keep the direct way.
+  in_network(router, "ip route add " + subnet + "0/25 via " + other);
+  in_network(router, "ip route add " + subnet + "128/25 via " + other);
+  in_network(router, "ip route add " + subnet + "0/29 dev eth0");
+  in_network(router, "echo 0 > /proc/sys/net/ipv4/conf/eth0/accept_redirects");
+  in_network(router, "iptables -w -A FORWARD -d " + other + " -j DROP");  // no hairpin
+}
+
 }  // namespace
 
-Router::Router(const Sandbox& sandbox, const Machine& machine, const std::string& image) : name_(machine.container + "-router") {
-  const std::string answer = R"({"status":"success","data":{"appName":")" + std::string(kApp) + R"(","ip":")" + machine.address() + "\"}}";
+Router::Router(const Sandbox& sandbox, const Machine& machine, const std::string& image, const std::string& public_address)
+    : name_(machine.container + "-router") {
+  const std::string answer = R"({"status":"success","data":{"appName":")" + std::string(kApp) + R"(","ip":")" + public_address + "\"}}";
   Words command = {"docker", "run", "-d", "--name", name_, "--network", sandbox.network(), "--ip", machine.address()};
   append(command, Sandbox::label());
   append(command, {"--no-healthcheck", "--dns=127.0.0.1", "--sysctl=net.ipv4.ip_forward=1", image, "sh", "-c", kHostService, answer});
@@ -52,6 +62,7 @@ Router::Router(const Sandbox& sandbox, const Machine& machine, const std::string
   in_network(init_, "ip route flush exact 0/0; ip route add local " + kAppNetwork +
                         " dev lo table main metric 1000; echo 1 > /proc/sys/net/netfilter/nf_conntrack_tcp_be_liberal; printf %s '" +
                         forwarding_rules(machine) + "' | iptables-restore --noflush");
+  if (public_address != machine.address()) route_through(init_, machine.subnet, public_address);
 }
 
 void Router::remove() const { must_run({"docker", "rm", "-f", "-v", name_}); }

@@ -11,7 +11,8 @@ namespace fluxpg::harness {
 // application on the same host: they reach all ports of the node under their own numbers.
 class Router {
  public:
-  Router(const Sandbox& sandbox, const Machine& machine, const std::string& image);
+  // If `public_address` is that of another router, the node calls the other nodes through that one.
+  Router(const Sandbox& sandbox, const Machine& machine, const std::string& image, const std::string& public_address);
   void remove() const;
 
   static constexpr const char* kApplication = "198.19.255.3";  // as the node sees it

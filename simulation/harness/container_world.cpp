@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "simulation/containers/failure.hpp"
+#include "simulation/harness/traces.hpp"
 
 namespace fluxpg::harness {
 
@@ -61,6 +62,21 @@ bool ContainerWorld::is_voter(Node node) const {
 bool ContainerWorld::evicted(Node node) const {
   const auto cluster = site_.observer.cluster();
   return was_voter_[node] && cluster && cluster->find(*was_voter_[node]) == nullptr;
+}
+
+bool ContainerWorld::confirms(Node node) const {
+  const auto cluster = site_.observer.cluster();
+  return cluster && cluster->synchronous && cluster->synchronous->contains(site_.observer.view(node).name);
+}
+
+// The search visits every node, so its result holds for a second.
+bool ContainerWorld::forgotten(Node node) const {
+  Traces& traces = traces_[node];
+  if (now() < traces.valid_until) return traces.places.empty();
+  const std::string places = traces_of(site_.machines, site_.observer, node);
+  if (places != traces.places) site_.tell(name(node) + (places.empty() ? " is forgotten" : " is still in " + places));
+  traces = {places, now() + seconds(1)};
+  return places.empty();
 }
 
 std::optional<scenario::Node> ContainerWorld::node_of(const std::string& member) const {

@@ -34,6 +34,8 @@ class ContainerWorld : public scenario::World {
   bool is_voter(Node node) const override;
   bool is_member(Node node) const override;
   bool evicted(Node node) const override;
+  bool confirms(Node node) const override;
+  bool forgotten(Node node) const override;
   bool keeps_its_data(Node node) const override { return site_.observer.view(node).identity == data_.at(node); }
   bool keeps_its_database(Node node) const override { return site_.observer.view(node).system_id == databases_.at(node); }
   bool runs_postgres(Node node) const override { return site_.observer.view(node).patroni; }
@@ -49,6 +51,11 @@ class ContainerWorld : public scenario::World {
   void carry_out(const scenario::ResolvedFault& fault) override;
 
  private:
+  struct Traces {
+    std::string places;
+    Duration valid_until{};
+  };
+
   // `member` is an etcd member id in hex.
   std::optional<Node> node_of(const std::string& member) const;
   std::string names(const std::vector<Node>& nodes) const;
@@ -63,6 +70,7 @@ class ContainerWorld : public scenario::World {
   std::vector<std::string> databases_;
   std::vector<std::optional<std::uint64_t>> was_voter_;
   std::optional<Node> first_primary_;
+  mutable std::map<Node, Traces> traces_;
 };
 
 }  // namespace fluxpg::harness

@@ -1,4 +1,6 @@
 // Commands that an operator runs on a node.
+#include <future>
+
 #include "simulation/harness/effects.hpp"
 
 namespace fluxpg::harness {
@@ -86,17 +88,48 @@ Effect move_leader(Site& site, const ResolvedFault& fault) {
   return effect;
 }
 
+// After an earlier deletion the key may not be back yet, so the check itself deletes, until it has hit a key.
+Effect delete_leader_key(Site& site, const ResolvedFault&) {
+  const auto attempt = [&site]() -> Problem {
+    for (std::size_t node = 0; node < site.machines.size(); ++node) {
+      const auto etcd = site.observer.view(node).etcd;
+      if (!etcd || etcd->leader != etcd->self) continue;
+      const Output deleted = site.containers.exec(node, {"etcdctl", "del", "/service/" + std::string(kApp) + "/leader"});
+      return deleted.out == "1\n" ? Problem() : "there is no leader key. " + deleted.err;
+    }
+    return "etcd has no leader";
+  };
+  return {[] {}, attempt, nullptr};
+}
+
+// Runs in the background, so that the scenario is judged meanwhile. A refusal is an answer, too.
+Effect ask_for_switchover(Site& site, const ResolvedFault& fault) {
+  constexpr int kNotCompleted = 1;
+  constexpr Duration kUntilDaemonAnswers = seconds(3);  // fluxpgctl gives up sooner
+  const std::size_t node = fault.on.front();
+  const std::string name = site.observer.view(node).name;
+  if (name.empty() || site.machines[node].init == 0) return {[] {}, [] { return Problem("the node does not run"); }, nullptr};
+  const auto ask = [&site, node, name] {
+    const Output output = site.containers.exec(node, {"fluxpgctl", "--yes", "switchover", name}, minutes(2));
+    for (const std::string& line : lines_of(output.out + output.err)) site.tell("switchover: " + line);
+    return output.exit_code;
+  };
+  auto code = std::make_shared<std::shared_future<int>>();
+  return {[code, ask] { *code = std::async(std::launch::async, ask); },
+          [=]() -> Problem {
+            if (code->wait_for(kUntilDaemonAnswers) != std::future_status::ready) return std::nullopt;
+            return code->get() <= kNotCompleted ? Problem() : "fluxpgctl has ended with code " + std::to_string(code->get());
+          },
+          [code] { code->wait(); }};
+}
+
 }  // namespace
 
 const Effects& effects_of_operators() {
   static const Effects kAll = {
-      {"evictions-paused", pause_evictions},
-      {"patroni-paused", pause_patroni},
-      {"node-leaves", leave},
-      {"leave-cancelled", cancel_leave},
-      {"removed-by-hand", remove_by_hand},
-      {"etcd-leads", move_leader},
-      {"command", type_command},
+      {"evictions-paused", pause_evictions},     {"patroni-paused", pause_patroni},        {"node-leaves", leave},
+      {"leave-cancelled", cancel_leave},         {"removed-by-hand", remove_by_hand},      {"etcd-leads", move_leader},
+      {"leader-key-deleted", delete_leader_key}, {"switchover-asked", ask_for_switchover}, {"command", type_command},
   };
   return kAll;
 }

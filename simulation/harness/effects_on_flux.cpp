@@ -1,4 +1,5 @@
 // Wrong or missing answers of the Flux API.
+#include "base/ids.hpp"
 #include "simulation/containers/processes.hpp"
 #include "simulation/harness/effects.hpp"
 
@@ -61,6 +62,13 @@ Effect change_row(Site& site, const ResolvedFault& fault, bool there) {
           [put, there] { put(!there); }};
 }
 
+Effect set_instances(Site& site, const ResolvedFault& fault) {
+  const auto instances = number_from_decimal(fault.with);
+  if (!instances) return {[] {}, [] { return Problem("this is not a number"); }, nullptr};
+  return {[&site, instances] { site.flux.set_instances(*instances); },
+          [&site, instances] { return site.flux.specifies(*instances) ? Problem() : "the specification has another number"; }, nullptr};
+}
+
 }  // namespace
 
 const Effects& effects_on_flux() {
@@ -81,6 +89,7 @@ const Effects& effects_on_flux() {
          return lie(site, "truncated", [](const Said& said) { return !said || said->empty() || said->back() != '}'; });
        }},
       {"api-half", halve},
+      {"instances-set", set_instances},
       {"row-removed", [](Site& site, const ResolvedFault& fault) { return change_row(site, fault, false); }},
       {"row-appears", [](Site& site, const ResolvedFault& fault) { return change_row(site, fault, true); }},
   };

@@ -18,6 +18,7 @@ const std::vector<int> kGossip = {Ports::kGossip};
 const std::vector<int> kEtcd = {Ports::kEtcdClient, Ports::kEtcdPeer};
 const std::vector<int> kPostgres = {Ports::kPostgres};
 const std::vector<int> kAllButPostgres = {Ports::kGossip, Ports::kEtcdClient, Ports::kEtcdPeer, Ports::kPatroni};
+const std::vector<int> kAllPorts = {Ports::kGossip, Ports::kEtcdClient, Ports::kEtcdPeer, Ports::kPatroni, Ports::kPostgres};
 
 Nodes everybody(const Site& site) {
   Nodes all;
@@ -55,6 +56,15 @@ Effect cut_group(Site& site, const ResolvedFault& fault) {
 Effect make_deaf(Site& site, const ResolvedFault& fault) {
   Cuts cuts = between(site, fault, {}, false);
   for (Cut& each : cuts) std::swap(each.from, each.to);
+  return cut(site, cuts);
+}
+
+Effect close_ports(Site& site, const ResolvedFault& fault, const std::vector<int>& ports) {
+  Cuts cuts = between(site, fault, ports, false);
+  for (Cut& each : cuts) {
+    std::swap(each.from, each.to);
+    each.incoming = true;
+  }
   return cut(site, cuts);
 }
 
@@ -112,6 +122,8 @@ const Effects& effects_on_links() {
       {"postgres-cut-off", [](Site& site, const ResolvedFault& fault) { return cut(site, between(site, fault, kPostgres, true)); }},
       {"all-but-postgres-cut-off",
        [](Site& site, const ResolvedFault& fault) { return cut(site, between(site, fault, kAllButPostgres, true)); }},
+      {"router-stops", [](Site& site, const ResolvedFault& fault) { return close_ports(site, fault, kAllPorts); }},
+      {"postgres-port-closed", [](Site& site, const ResolvedFault& fault) { return close_ports(site, fault, kPostgres); }},
       {"deaf", make_deaf},
       {"mute", [](Site& site, const ResolvedFault& fault) { return cut(site, between(site, fault, {}, false)); }},
       {"chain", make_chain},

@@ -15,6 +15,7 @@
 #include "simulation/harness/cross_readers.hpp"
 #include "simulation/harness/final_check.hpp"
 #include "simulation/harness/health_oracle.hpp"
+#include "simulation/harness/missing_roles.hpp"
 #include "simulation/harness/readers.hpp"
 #include "simulation/harness/sabotage.hpp"
 #include "simulation/harness/timeline_recorder.hpp"
@@ -191,27 +192,9 @@ class Stage {
     options_.tell("[" + std::to_string(tenths / 10) + "." + std::to_string(tenths % 10) + " s] " + line);
   }
 
-  // What the cluster still lacks; empty if all voters work, PostgreSQL accepts writes, and each
-  // node has a running copy that may confirm commits.
+  // What the cluster still lacks; empty if all roles are filled and PostgreSQL accepts writes.
   std::string missing() const {
-    const auto cluster = observer_->cluster();
-    const std::size_t seats = std::min({first_.nodes, first_.instances, std::size_t{5}});
-    const std::size_t wanted = seats % 2 == 0 ? seats - 1 : seats;
-    std::size_t voters = 0;
-    for (std::size_t node = 0; node < machines_.size(); ++node) {
-      const auto etcd = observer_->view(node).etcd;
-      const EtcdMember* const member = cluster && etcd && etcd->leader != 0 ? cluster->find(etcd->self) : nullptr;
-      voters += member != nullptr && !member->learner ? 1U : 0U;
-    }
-    if (voters != wanted) return std::to_string(wanted) + " working etcd voters; there are " + std::to_string(voters);
-    for (std::size_t node = 0; node < first_.nodes; ++node) {
-      const NodeView view = observer_->view(node);
-      if (view.patroni && view.postgres_runs && !view.postgres) return "a prompt answer from Patroni on " + machines_[node].name;
-      if (!view.postgres || !view.postgres->running) return "PostgreSQL on " + machines_[node].name;
-    }
-    const std::size_t standbys = first_.nodes - 1;
-    if (const std::size_t listed = cluster->synchronous.value_or(standbys); listed < standbys)
-      return std::to_string(standbys) + " standbys in Patroni's sync key; there are " + std::to_string(listed);
+    if (std::string lacks = missing_roles(machines_, *observer_, flux_); !lacks.empty()) return lacks;
     if (!applications_->primary()) return "a row through port 5433";
     return writers_->primary() ? "" : "a row to be acknowledged";
   }
@@ -381,6 +364,11 @@ Rounds::Rounds(const RunOptions& options, bool whole) : options_(options), whole
 Rounds::~Rounds() = default;
 
 bool Rounds::can_share(const Scenario& scenario) {
+  // The end of a round does not undo these.
+  const std::set<std::string> lasting = {"app-installed", "app-removed", "app-killed", "instances-set"};
+  for (const scenario::Step& step : scenario.steps) {
+    if (lasting.contains(step.fault.name)) return false;
+  }
   return scenario.founded && std::any_of(scenario.nevers.begin(), scenario.nevers.end(), [](const scenario::Never& never) {
            return never.since.step.empty() && to_text(never.that) == "removals > 0";
          });

@@ -46,7 +46,7 @@ class Rounds {
   // Starts a new cluster for the first round, after a failed one, and if the scenario needs other
   // nodes or settings. A scenario that may replace nodes always gets a cluster of its own.
   Result play(const scenario::Scenario& scenario);
-  // True if the file says `never: {removals: "> 0"}`, and starts with a cluster.
+  // True if the file says `never: {removals: "> 0"}`, starts with a cluster, and keeps its nodes and `instances`.
   static bool can_share(const scenario::Scenario& scenario);
 
  private:
