@@ -165,7 +165,7 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"list-flaw", "Correct NODES, or start that node."},
     // The database has another system identifier than `EXPECTED_POSTGRES_SYSTEM_ID`, for example after a major upgrade. It is used anyway.
     {"unexpected-database", "Check that this is the right database, and correct the variable."},
-    // Other nodes cannot reach a port of that node. It takes up to six minutes to notice a port that closes.
+    // Other nodes cannot reach a port of that node. Noticing it takes up to a minute, or six for a port of etcd.
     {"port-closed", "Open that port, or correct the host's port mapping."},
     // That node's [port](health.md#the-ports) leads to no server, or to the wrong server. Check that the node reaches the primary's port
     // 8008.

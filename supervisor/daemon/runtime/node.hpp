@@ -25,7 +25,6 @@
 #include "supervisor/daemon/postgres/wal_receiver.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 #include "supervisor/daemon/runtime/list_watch.hpp"
-#include "supervisor/daemon/runtime/reach.hpp"
 #include "supervisor/daemon/runtime/services.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
 
@@ -126,7 +125,6 @@ class Node {
   PatroniClient patroni_api_{context_};
   WalReceiver wal_receiver_;
   DatabaseAside aside_{context_};
-  Reach reach_;
   Services services_;
   Trouble hosts_trouble_;
   supervisor::WriteHosts hosts_;  // what /etc/hosts should say

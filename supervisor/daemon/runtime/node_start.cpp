@@ -56,8 +56,6 @@ Node::Node(const Context& context, ProcessControl& control, Parts parts)
       haproxy_(context, control, self_, haproxy_socket(context)),
       probes_(context, control, self_.listen),
       wal_receiver_(context),
-      reach_(
-          context, [this] { return agent_->snapshot(context_.now()); }, parts_.list != nullptr && context.settings.patroni_manage),
       services_(context, control, self_,
                 {parts_.identity->id(), [this] { return agent_->snapshot(context_.now()); },
                  [this](const Endpoint& to, const gossip::Bulletin& bulletin) {
@@ -100,7 +98,6 @@ std::string Node::open_all() {
   agent_.emplace(agent_config(random_seed()), *parts_.identity, parts_.state, now);
   parts_.list == nullptr ? open_poll(random_seed()) : open_list();
   probes_.start();
-  reach_.start();
   if (context_.settings.patroni_manage) check_postgres_settings(context_);
   services_.start();
   return "";

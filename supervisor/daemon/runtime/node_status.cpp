@@ -30,7 +30,6 @@ supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
   if (!published_secret_.empty())
     snapshot.add({"weak-secret", "", published_secret_sentence(published_secret_), supervisor::Severity::kError, "published"});
   if (list_watch_) list_watch_->describe(snapshot);
-  reach_.describe(snapshot);
   const std::string etcd_volume = context_.settings.etcd_data_dir.substr(0, context_.settings.etcd_data_dir.rfind('/'));
   for (const std::string& directory : {context_.settings.postgres_data_dir, etcd_volume}) {
     if (auto volume = volume_of(directory)) snapshot.volumes.push_back(std::move(*volume));

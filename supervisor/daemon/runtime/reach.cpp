@@ -1,101 +1,132 @@
-#include "supervisor/daemon/runtime/reach.hpp"
+// Tries the ports of the other nodes, and tells the agent which are closed. PortSchedule says when.
+#include <arpa/inet.h>
+#include <poll.h>
+#include <sys/socket.h>
 
-#include <algorithm>
+#include <array>
+#include <cerrno>
 
-#include "supervisor/daemon/health/host_checks.hpp"
-#include "supervisor/daemon/os/node_files.hpp"
+#include "supervisor/daemon/health/port_schedule.hpp"
+#include "supervisor/daemon/os/descriptor.hpp"
+#include "supervisor/daemon/os/service.hpp"
 
 namespace fluxpg::runtime {
 
 namespace {
-constexpr Duration kFirstRound = seconds(30);
-// Each check is a TLS handshake. With one in half a minute, they would be a sixth of an idle daemon's work.
-constexpr Duration kOpenPortAgain = minutes(5);
-constexpr Duration kRoundEvery = seconds(5);
-constexpr Duration kReachDeadline = seconds(3);
-constexpr int kUnreachableAfter = 3;  // in a row, because a restart takes a few seconds
-}  // namespace
 
-void Reach::start() {
-  context_.later(kFirstRound, [this] { round(); });
-}
+class Reach : public Service {
+ public:
+  explicit Reach(const Context& context) : context_(context), schedule_(context.settings.patroni_manage) {}
 
-std::map<Endpoint, Reach::Port> Reach::wanted() const {
-  const supervisor::NodeStatus status = status_();
-  const auto& ports = context_.settings.host_ports;  // all instances of an app use the same ports
-  // With a closed peer port, a founding never gets so far that there are voters.
-  const bool founds =
-      status.voters == 0 && std::ranges::count(status.doing, supervisor::Activity::Kind::kFounding, &supervisor::Activity::kind) != 0;
-  std::map<Endpoint, Port> all;
-  for (const supervisor::MemberRow& member : status.members) {
-    const auto gossip = endpoint_from_text(member.endpoint);
-    if (!gossip || member.gossip != gossip::State::kAlive || !member.node || member.node == status.self) continue;
-    const auto add = [&](std::uint16_t port, const char* what, const std::string& path = "") {
-      all[{gossip->address, port}] = {member.name, what,
-                                      path.empty() ? "" : "https://" + host_name(member.node) + ":" + std::to_string(port) + path};
+  void look(const supervisor::NodeStatus& status) override {
+    for (const Target& target : schedule_.look(context_.now().boot, status)) {
+      if (PortSchedule::is_etcd(target.port)) {
+        ask_etcd(target);
+      } else {
+        connect(target);
+      }
+    }
+    tell_agent();
+  }
+
+  void describe(supervisor::NodeStatus& status) const override {
+    for (const Target& target : schedule_.closed()) {
+      if (target.port == Port::kGossip) continue;  // the agent reports it as gossip-port-closed
+      const std::string what = name_of(target.port, {"gossip", "PostgreSQL", "Patroni", "etcd client", "etcd peer"});
+      status.add({"port-closed", target.name,
+                  "the " + what + " port of " + target.name + " (" + to_text(Endpoint{target.address, number_of(target.port)}) +
+                      ") cannot be reached from this node, although its daemon answers: " +
+                      (target.last == Outcome::kRefused ? "refused" : "no answer") +
+                      ". Check that the program runs there and that the port is open from outside.",
+                  supervisor::Severity::kError, what});
+    }
+  }
+
+ private:
+  using Outcome = PortSchedule::Outcome;
+  using Port = PortSchedule::Port;
+  using Target = PortSchedule::Target;
+
+  std::uint16_t number_of(Port port) const {
+    const auto& ports = context_.settings.host_ports;  // all instances of an app use the same ports
+    const std::array numbers = {ports.gossip, ports.postgres, ports.patroni, ports.etcd_client, ports.etcd_peer};
+    return numbers.at(static_cast<std::size_t>(port));
+  }
+
+  // Sends nothing, so HAProxy neither logs the connection nor passes it on.
+  void connect(const Target& target) {
+    const auto socket = std::make_shared<Descriptor>(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    if (!*socket) return;  // says nothing about the other node
+    sockaddr_in address{};
+    address.sin_family = AF_INET;
+    address.sin_port = htons(number_of(target.port));
+    if (::inet_pton(AF_INET, target.address.c_str(), &address.sin_addr) != 1) return;
+    const bool begun = ::connect(socket->get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 || errno == EINPROGRESS;
+    if (!begun) return schedule_.take(target, errno == ECONNREFUSED ? Outcome::kRefused : Outcome::kSilent);
+
+    const auto finish = [this, socket, target] {
+      if (!*socket) return;
+      schedule_.take(target, outcome_of(*socket));
+      context_.timers.forget(socket->get());
+      *socket = Descriptor();
     };
-    const bool votes = member.role == supervisor::EtcdRole::kVoter;
-    if (votes && !founds) add(ports.etcd_client, "etcd client", "/health");
-    if (votes || founds) add(ports.etcd_peer, "etcd peer", "/version");
-    // A closed port of a standby does no harm until that node is the primary.
-    if (tries_databases_ && member.postgres != supervisor::PostgresRole::kUnknown)
-      add(ports.postgres, "PostgreSQL"), add(ports.patroni, "Patroni");
+    // The first call may come too early. Then the deadline ends the attempt.
+    context_.timers.when_ready(socket->get(), POLLOUT, [socket, finish] {
+      if (has_ended(*socket)) finish();
+    });
+    context_.later(PortSchedule::kDeadline, finish);
   }
-  return all;
-}
 
-void Reach::round() {
-  std::map<Endpoint, const char*> knocks;
-  const auto before = std::exchange(ports_, wanted());
-  for (auto& [at, port] : ports_) {
-    if (before.contains(at) && before.at(at).url == port.url) port = before.at(at);
-    if (context_.now().boot >= port.ask_at) port.url.empty() ? void(knocks[at]) : ask(at, port.url);
+  static bool has_ended(const Descriptor& socket) {
+    pollfd wait{socket.get(), POLLOUT, 0};
+    return ::poll(&wait, 1, 0) == 1;
   }
-  const auto knock = [knocks] {
-    auto tried = knocks;
-    for (auto& [at, error] : tried) error = vitals::knock(at.address, at.port) ? "" : "no answer";
-    return tried;
-  };
-  if (!knocks.empty()) {
-    knocking_.run(knock, [this](const auto& tried) {
-      for (const auto& [at, error] : tried) took(at, error);
+
+  static Outcome outcome_of(const Descriptor& socket) {
+    if (!has_ended(socket)) return Outcome::kSilent;
+    int error = 0;
+    socklen_t size = sizeof error;
+    ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size);
+    if (error == ECONNREFUSED) return Outcome::kRefused;
+    // A proxy that turns the connection away was reached, too.
+    const bool reached = error == 0 || error == ECONNRESET || error == EPIPE;
+    return reached ? Outcome::kOpen : Outcome::kSilent;
+  }
+
+  // etcd would log a connection without a handshake. Any HTTP answer shows that the port is open, and so does an error about our
+  // certificate.
+  void ask_etcd(const Target& target) {
+    const render::TlsFiles tls = etcd_tls(context_.settings);
+    http::Request request;
+    request.url = "https://" + host_name(target.node) + ":" + std::to_string(number_of(target.port)) + "/version";
+    request.resolve_to = target.address;
+    request.tls = http::Tls{tls.ca, tls.client_certificate, tls.client_key};
+    request.deadline = PortSchedule::kDeadline;
+    request.max_body = 64 * 1024;
+    context_.http.start(std::move(request), [this, target](const http::Result& result) {
+      const auto is = [&result](http::ErrorKind kind) { return !result && result.error().kind == kind; };
+      if (is(http::ErrorKind::kTimeout)) return schedule_.take(target, Outcome::kSilent);
+      schedule_.take(target, is(http::ErrorKind::kUnreachable) ? Outcome::kRefused : Outcome::kOpen);
     });
   }
-  context_.later(kRoundEvery, [this] { round(); });
-}
 
-// Any HTTP answer shows that the port is open. So does an error about our certificate.
-void Reach::ask(const Endpoint& at, const std::string& url) {
-  const render::TlsFiles tls = etcd_tls(context_.settings);
-  http::Request request;
-  request.url = url;
-  request.resolve_to = at.address;
-  request.tls = http::Tls{tls.ca, tls.client_certificate, tls.client_key};
-  request.deadline = kReachDeadline;
-  request.max_body = 64 * 1024;
-  context_.http.start(std::move(request), [this, at](const http::Result& result) {
-    const auto is = [&result](http::ErrorKind kind) { return !result && result.error().kind == kind; };
-    took(at, is(http::ErrorKind::kTimeout) ? "no answer" : is(http::ErrorKind::kUnreachable) ? "refused" : "");
-  });
-}
-
-void Reach::took(const Endpoint& at, const char* error) {
-  if (!ports_.contains(at)) return;
-  Port& port = ports_.at(at);
-  port.error = error;
-  port.failures = *error == '\0' ? 0 : port.failures + 1;
-  port.ask_at = port.failures == 0 ? context_.now().boot + kOpenPortAgain : TimePoint{};
-}
-
-void Reach::describe(supervisor::NodeStatus& status) const {
-  for (const auto& [at, port] : ports_) {
-    if (port.failures < kUnreachableAfter) continue;
-    status.add({"port-closed", port.node,
-                "the " + port.what + " port of " + port.node + " (" + to_text(at) +
-                    ") cannot be reached from this node, although its daemon answers: " + port.error +
-                    ". Check that the program runs there and that the port is open from outside.",
-                supervisor::Severity::kError, port.what});
+  void tell_agent() {
+    supervisor::PortsSeen seen;
+    for (const Target& target : schedule_.closed()) {
+      (PortSchedule::is_etcd(target.port) ? seen.etcd_closed : seen.closed).insert(target.node);
+    }
+    if (seen == told_) return;
+    told_ = seen;
+    context_.feed(std::move(seen));
   }
-}
+
+  const Context& context_;
+  PortSchedule schedule_;
+  supervisor::PortsSeen told_;
+};
+
+}  // namespace
+
+std::unique_ptr<Service> make_reach(const Surroundings& surroundings) { return std::make_unique<Reach>(surroundings.context); }
 
 }  // namespace fluxpg::runtime
