@@ -18,7 +18,7 @@ namespace {
 using nlohmann::json;
 using Names = std::set<std::string>;
 
-constexpr const char* kLastRelease = "d7314ccc";
+constexpr const char* kLastRelease = "fabb2044";
 
 std::map<std::string, std::uint64_t> counters_of_last_release() {
   for (const Sample& sample : samples_of("json")) {
@@ -36,6 +36,7 @@ supervisor::NodeStatus full_status() {
   s.volumes = {{"/var/lib/etcd", 1, 2}};
   s.counters = counters_of_last_release();
   s.writable = true;
+  s.postgres_major = 17;
   s.backups = "a sentence";
   for (const char* figure :
        {"problems", "newest", "bytes", "verified", "interval", "wal_waiting", "age", "at_risk", "intact", "oldest", "timeline"})

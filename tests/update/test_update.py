@@ -7,7 +7,7 @@ import textwrap
 import pytest
 
 from cluster import ROOT
-from releases import LAST_RELEASE, RELEASE_0_3, needs, released_image
+from releases import LAST_RELEASE, RELEASE_0_3, RELEASE_0_4, needs, released_image
 from stores import archive, backups, folder_store, lose_all_nodes
 from symptoms import wait_for_condition
 from waiting import wait_until
@@ -73,8 +73,8 @@ def update_all_at_once(cluster, image):
     return cluster.wait_healthy()
 
 
-@pytest.mark.parametrize("release", [LAST_RELEASE,
-                                     *(pytest.param(each, marks=needs(each)) for each in (RELEASE_0_3, "e92f632", "ec1d2b7"))])
+@pytest.mark.parametrize("release", [LAST_RELEASE, *(pytest.param(each, marks=needs(each))
+                                                     for each in (RELEASE_0_4, RELEASE_0_3, "e92f632", "ec1d2b7"))])
 def test_update_keeps_rows_and_backups(make_cluster, image, release):
     """Only the last release is replaced node by node."""
     saved = {"postgres": {"backup_status_file": "/var/lib/postgresql/backup-status"}}  # as in a file made with --print-effective
@@ -143,7 +143,7 @@ def test_mixed_versions_fail_over_and_go_back(make_cluster, image):
         assert_whole(cluster, writer)
 
 
-@needs(RELEASE_0_3)
+@needs(RELEASE_0_3, RELEASE_0_4)
 def test_node_beside_an_earlier_release_names_the_way_and_waits(make_cluster, image):
     """Neither pool serves a client at the primary of the other release, because clients would get each other's state."""
     def assert_refused(node):
@@ -161,7 +161,7 @@ def test_node_beside_an_earlier_release_names_the_way_and_waits(make_cluster, im
     assert cluster.switch_over(early) is early
     cluster.wait_streaming()
     assert_refused(other)
-    update(early, released_image(LAST_RELEASE))
+    update(early, released_image(RELEASE_0_4))
     assert_whole(cluster, writer)
 
 
