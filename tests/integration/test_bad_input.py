@@ -99,7 +99,7 @@ def data_of_old_cluster_is_reported_and_not_started():
         old.kill()
         c.list_only(now)
         c.start(now)
-        c.wait_healthy(3, nodes=now)
+        c.wait_healthy(3, 180, nodes=now)  # nodes with young rows wait for old nodes to call
         members = set(now[0].members())
         c.list_only(c.nodes)
         started = len(old.log("etcd"))

@@ -99,6 +99,7 @@ def stuck_learner_is_replaced():
         stuck.etcd = "/bin/sh -c 'sleep 1000'"  # its daemon works, its etcd never starts
         stuck.start()
         wait_until("it is added", lambda: len(learners(witness)) == 1, 90)
+        c.instances = 4  # or else the joiner would be surplus
         c.list_only([*first[:2], stuck, joiner])
         joiner.start()
         wait_until("the next joiner is a voter", lambda: joiner.name in voters(witness), 90)
