@@ -4,16 +4,18 @@
 the C code is linted, like all other code: containers/ports/test_c_code.py::test_clang_tidy_finds_nothing[extension]
 and so is the pool's: containers/ports/test_c_code.py::test_clang_tidy_finds_nothing[pool]
 docker/up: containers/test_quick_start.py::test_quick_start_and_standard_commands_work
+a gossip query, and the signed votes of an eviction: containers/manual/test_short_tasks.py::test_manual_asks_the_gossip_layer
 local reads:
   - containers/ports/test_local_reads.py::test_postgresql_decides_what_is_a_read
   - containers/ports/test_local_reads.py::test_read_sees_each_earlier_commit[{}]
   - containers/ports/test_local_transactions.py::test_transaction_moves_with_its_savepoints_settings_and_time
 local reads are never stale: harness/Harness.late-standby
-a failover keeps all commits: harness/Harness.Killed
+a failover keeps all commits, also in a partition: harness/Harness.Killed
 the harness notices a lost row: harness/Harness.RowsAreLostWithoutQuorumCommit
 Flux replaces a host: harness/Harness.host-replaced
 a dead member is removed: native/Native.dead_unlisted_voter_is_evicted_once
 a live member stays: native/Native.wrong_api_answers_evict_no_live_voter
+one remover: native/Native.killed_remover_causes_no_second_removal
 sessions that outlast a failover: containers/ports/test_kept_sessions.py::test_state_outlasts_its_server_unless_it_is_pinned
 a hanging primary, own hosts and alerts: containers/test_alerts.py::test_sick_primary_on_own_hosts_is_replaced_and_reported
 a primary without standbys: containers/test_commits.py::test_new_primary_waits_for_standbys_then_says_that_it_is_alone

@@ -374,6 +374,7 @@ membership:
     - supervisor/daemon/config/render/etcd.*
     - supervisor/daemon/config/render/hosts.*
     - supervisor/daemon/etcd
+    - supervisor/daemon/health/port_schedule.*
     - "!*.md"
   tests:
     - native
@@ -381,6 +382,7 @@ membership:
     - "!native/Postgres.*"
     - containers/test_distant_app.py
     - containers/test_membership.py
+    - containers/manual/test_short_tasks.py::test_manual_asks_*
     - containers/test_recovery.py
     - containers/test_stops.py
     - containers/test_wiped.py
@@ -506,7 +508,7 @@ harness:
     - simulation/scenario
     - "!simulation/scenario/files"
     - tests/harness
-  tests: [harness, containers/ports/test_placement.py, long/*::test_applications_*]
+  tests: [harness, containers/ports/test_placement.py, long/*::test_applications_*, containers/manual/test_short_tasks.py::test_manual_tests_*]
 
 native:
   code: [tests/integration/CMakeLists.txt]
@@ -609,6 +611,9 @@ start/example:
 start/getting-started:
   code: [docs/start/getting-started.md]
   tests: [containers/manual/test_short_tasks.py::test_manual_gets_*]
+tasks/ask-gossip:
+  code: [docs/tasks/ask-gossip.md]
+  tests: [containers/manual/test_short_tasks.py::test_manual_asks_*]
 tasks/change-data-capture:
   code: [docs/tasks/change-data-capture.md]
   tests: [containers/manual/test_short_tasks.py::test_manual_captures_*]
@@ -655,6 +660,9 @@ tasks/recover:
 tasks/restore-everything:
   code: [docs/tasks/restore-everything.md]
   tests: [containers/manual/test_own_hosts.py::test_manual_connects_*]
+tasks/test-a-partition:
+  code: [docs/tasks/test-a-partition.md]
+  tests: [containers/manual/test_short_tasks.py::test_manual_tests_*]
 tasks/update:
   code: [docs/tasks/update.md]
   tests:

@@ -1,4 +1,5 @@
 """The commands of the manual's short pages. Other tests cover the features, so a single node is enough for most pages."""
+import os
 import re
 import shlex
 import shutil
@@ -7,7 +8,7 @@ import threading
 import psycopg2
 import pytest
 
-from cluster import ROOT
+from cluster import QUICK, ROOT
 from reader import Reader, blocks, section, variables, with_docker_in
 from sources import APP, AS_APP
 from stores import configure, copy_beside, folder_store, start_with_backup, wait_for_status
@@ -46,6 +47,33 @@ def test_manual_gets_started(site):  # noqa: F811
     wait_until("the fourth node has the row", lambda: ask(5444, "TABLE kept") == "1", step=2)
     assert "3 of 3 voters" in wait_until("the killed node is back", lambda: ctl("status"), step=3)
     site.reader.finish()
+
+
+def test_manual_asks_the_gossip_layer(make_cluster):
+    page, reader = "tasks/ask-gossip", Reader()
+    cluster = make_cluster(prepared=True, settings=QUICK)
+    node, dead = cluster.wait_healthy(), cluster.standbys()[0]
+    wait_until("all links are measured", lambda: node.ctl("matrix").stdout.count(" ms") == 6)
+    reader.in_node(node, *blocks(page, "Which nodes hear each other"))
+    dead.kill()
+    wait_until("the node is dead", lambda: " dead " in node.ctl("members").stdout)
+    reader.in_node(node, *blocks(page, "Who is alive"), check=False)  # the exit code tells the cluster's health
+    cluster.list(cluster.running(), instances=3)
+    wait_until("the node is evicted", lambda: "was removed" in node.ctl("decisions").stdout, step=2)
+    for block in blocks(page, "Why a node was evicted", {"node-198-18-0-13": dead.name}):
+        reader.in_node(node, block)
+    reader.finish()
+
+
+@pytest.mark.alone
+def test_manual_tests_a_partition(image, tmp_path):
+    page, reader = "tasks/test-a-partition", Reader()
+    (tmp_path / "build").symlink_to(ROOT / os.environ.get("FLUXPG_BUILD", "build"))
+    own = {"harness run": f"harness run --image {image} --patience 180"}
+    for heading in ("Cut the primary off", "Write a scenario"):
+        reader.here(tmp_path, *blocks(page, heading, own), timeout=900)
+    assert (tmp_path / "pages/primary-isolated.html").exists()
+    reader.finish()
 
 
 def test_manual_changes_secrets(site):  # noqa: F811
