@@ -17,12 +17,13 @@ set(FrozenPostgres postmaster-frozen wal-senders-frozen control-file-emptied cli
 set(FluxRestarts renewal global-restart redeploy update late-host)
 set(FluxRouters own-patronictl router-rewrites)
 set(patient Killed host-replaced late-standby)
+set(long_lives all-rows-expire grows-shrinks-and-moves hosts-leave-for-good only-row-expires three-become-one)
 
 function(harness_test name)  # harness_test(NAME FILE...)
   if(name IN_LIST patient)
     set(patience --patience 180)
   endif()
-  if(ARGN MATCHES "/files/(sick|flux)/")  # their `lasts` is only a deadline
+  if(ARGN MATCHES "/files/(sick|flux)/" OR name IN_LIST long_lives)  # their `lasts` is only a deadline
     list(APPEND patience --brief)
   endif()
   add_test(NAME Harness.${name} COMMAND fluxpg-harness run --report ${PROJECT_BINARY_DIR}/logs/Harness.${name} ${patience} ${ARGN})
@@ -55,7 +56,8 @@ foreach(test ${patient})
   set_tests_properties(Harness.On18.${test} PROPERTIES LABELS harness TIMEOUT 2400)
 endforeach()
 # Five nodes with their clients need both cores.
-set_tests_properties(Harness.holder-cut-off-with-primary PROPERTIES RUN_SERIAL TRUE)
+set_tests_properties(Harness.holder-cut-off-with-primary Harness.all-rows-expire Harness.grows-shrinks-and-moves Harness.two-too-many
+  PROPERTIES RUN_SERIAL TRUE)
 add_test(NAME Harness.Storm COMMAND fluxpg-harness storm --seed 1 --rounds 6 --report ${PROJECT_BINARY_DIR}/logs/Harness.Storm)
 set_tests_properties(Harness.Storm PROPERTIES LABELS harness TIMEOUT 1200)
 # The scenarios in reads/ have local reads by themselves. These get them from the option.
