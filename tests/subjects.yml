@@ -382,6 +382,7 @@ membership:
     - "!native/Postgres.*"
     - containers/test_distant_app.py
     - containers/test_membership.py
+    - containers/healing/test_many_nodes.py
     - containers/manual/test_short_tasks.py::test_manual_asks_*
     - containers/test_recovery.py
     - containers/test_stops.py

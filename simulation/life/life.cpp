@@ -13,9 +13,9 @@ namespace {
 
 constexpr Duration kLookEvery = seconds(1);
 // Time is skipped once Flux has done nothing for so long. The nodes' clocks do not skip, so they get less time than on Flux, never more.
-constexpr Duration kQuiet = seconds(5);              // if all is well
-constexpr Duration kQuietBesideDead = seconds(80);   // if the cluster may evict a dead voter that is still listed
-constexpr Duration kQuietInTrouble = minutes(6);     // otherwise
+constexpr Duration kQuiet = seconds(5);                 // if all is well
+constexpr Duration kQuietBesideDead = seconds(80);      // if the cluster may evict a dead voter that is still listed
+constexpr Duration kQuietInTrouble = minutes(6);        // otherwise
 constexpr Duration kPersonIsCalledAfter = minutes(17);  // without writes. That is longer than each wait of a node
 // A poll, backends that disagree, and the changes themselves. A cluster that has not moved its roles by then is to blame for what follows.
 constexpr Duration kRolesMoveWithin = minutes(5);
@@ -104,7 +104,9 @@ class Biographer {
 
   bool is_settled() {
     if (!writes() || could_move_roles()) return false;
-    const auto lags = [this](std::size_t host) { return seen_.host(host).daemon && database_.primary() != host && !database_.streams(host); };
+    const auto lags = [this](std::size_t host) {
+      return seen_.host(host).daemon && database_.primary() != host && !database_.streams(host);
+    };
     const auto should_confirm = [this](std::size_t host) { return will_stay(host) && database_.streams(host); };
     const HostSet& confirming = patroni_.read().sync.standbys;
     const auto is_surplus_or_lost = [&](std::size_t host) { return !should_confirm(host) && app_.lists(seen_.host(host).address); };

@@ -2,7 +2,7 @@
 runs: [sim, real]
 hosts: flux
 spares: 5
-lasts: 20m
+lasts: 15m
 faults:
   - {at: 1s, fault: instances-set, with: 5}
   - {at: 2s, fault: app-installed, on: node-3}

@@ -59,9 +59,15 @@ std::string missing_standby(const Situation& s, const std::string& name) {
   return others >= std::max<std::int64_t>(1, std::ssize(c.standbys) - c.quorum) ? "" : "another standby, because commits need " + name;
 }
 
+// Nothing depends on such a node yet. It may itself wait for a restart, which brings more replication slots.
+bool awaits_first_clone(const record::PatroniCluster& cluster, const std::string& name) {
+  return name != cluster.primary && cluster.is_in_reserve(name) && !cluster.members.at(name).replica;
+}
+
 // What a restart waits for; empty: nothing. Unlike a switchover it is never urgent.
 std::string late_node(const Situation& s) {
   for (const auto& [name, member] : s.patroni.members) {
+    if (awaits_first_clone(s.patroni, name)) continue;
     if (!s.is_ready(name) && holds(Guard::kRestartNeedsAll)) return name + " to catch up with the primary";
   }
   return "";
@@ -94,7 +100,7 @@ std::deque<Job::Restart> all_restarts(const record::PatroniCluster& cluster, boo
   std::deque<Job::Restart> all;
   for (const auto& [leads, if_pending] : {std::pair(false, only_pending), std::pair(true, only_pending), std::pair(false, true)}) {
     for (const auto& [name, member] : cluster.members) {
-      if ((name == cluster.primary) == leads) all.push_back({name, if_pending});
+      if ((name == cluster.primary) == leads && !awaits_first_clone(cluster, name)) all.push_back({name, if_pending});
     }
   }
   return all;

@@ -72,7 +72,7 @@ TEST(DuplicateNode, OriginalKeepsItsNameIfGossipFollowsCopy) {
   copy.name = "copy";
   core.hears(copy);
   HostsFile file;
-  file.tick(core.observed(), true, {}, core.out);
+  file.tick(core.observed(), true, {}, {}, core.out);
   const auto written = core.done<WriteHosts>();
   ASSERT_EQ(written.size(), 1U);
   EXPECT_TRUE(contains(written[0].hosts, Host{core.view.bindings().at(MemberId{3}).name, address_of(3)}));
