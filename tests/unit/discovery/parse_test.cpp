@@ -26,7 +26,7 @@ TEST(Parse, ReadsDocumentedAnswer) {
                                       {});
   const auto& good = std::get<Good>(answer);
   EXPECT_EQ(good.backend, "server7_1.2.3.4");
-  EXPECT_THAT(good.rows, ElementsAre(Row{"203.0.113.7", 16137}));
+  EXPECT_THAT(good.rows, ElementsAre(Row{"203.0.113.7", 16137, wall_from_unix_ms(1'781'942'400'000)}));
 }
 
 TEST(Parse, BareIpMeansDefaultPort) {

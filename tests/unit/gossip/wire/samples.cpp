@@ -95,6 +95,7 @@ struct Maker {
     v.founding_token = text(128);
     if (coin()) v.postgres_settings = number();
     if (coin()) v.predecessor = {"7300000000000000001", 7};
+    if (coin()) v.roles = {2, coin(), {number()}};
     if (coin()) v.unknown = newer_announcement();
     return v;
   }

@@ -50,7 +50,8 @@ TEST_F(StuckFounder, AbandonedEtcdIsArchivedAndNotRestarted) {
   gossip::Sync sync{node_id(2), false, {}, {}};
   for (std::uint8_t i = 2; i <= 3; ++i) sync.members.push_back({node_id(i), Incarnation{1}, gossip::State::kAlive, {}, info_of(i)});
   handle(MessageReceived{kRoute, sync});
-  Actions actions = handle(ListingAnswered{discovery::Good{"server1", {{address_of(1)}, {address_of(2)}, {address_of(3)}}}});
+  const discovery::Row old_row{address_of(1), 16127, WallPoint{}};
+  Actions actions = handle(ListingAnswered{discovery::Good{"server1", {old_row, {address_of(2)}, {address_of(3)}}}});
   ASSERT_EQ(count<StopEtcd>(actions), 1U) << "all listed nodes are alive, and the founding patience is over";
   seen.etcd.state = Process::State::kStopped;
   core.pass(seconds(2));

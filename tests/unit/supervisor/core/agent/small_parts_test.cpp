@@ -142,12 +142,20 @@ TEST(PlannerInput, CrashLoopDoesNotRestartEtcdSilence) {
   EXPECT_EQ(gather(core.now, core.observed(), {}, {}).voters[2].etcd_silent_for, minutes(9));
 }
 
+// The input after each live node without a seat has answered a ping.
+PlanInput after_pings(CoreFixture& core) {
+  for (std::uint8_t node = 9; node <= 12; ++node) {
+    if (core.observed().alive(node_id(node))) core.answers_a_probe(node);
+  }
+  return gather(core.now, core.observed(), {}, {});
+}
+
 TEST(PlannerInput, LiveNonMemberIsJoiningNode) {
   CoreFixture core;
   core.lists({1, 2, 3, 9});
   core.pass(minutes(1));
   core.hears(info_of(9), gossip::State::kAlive, minutes(2));
-  const PlanInput input = gather(core.now, core.observed(), {}, {});
+  const PlanInput input = after_pings(core);
   ASSERT_EQ(input.newcomers.size(), 1U);
   EXPECT_EQ(input.newcomers[0].node, node_id(9));
   EXPECT_EQ(input.newcomers[0].alive_for, minutes(2));
@@ -164,16 +172,16 @@ TEST(PlannerInput, DeadStoppingOrLeavingNodeDoesNotJoin) {
   gossip::NodeInfo left = info_of(12);
   left.leaving = true;
   core.hears(left);
-  EXPECT_TRUE(gather(core.now, core.observed(), {}, {}).newcomers.empty());
+  EXPECT_TRUE(after_pings(core).newcomers.empty());
   core.hears(info_of(11));
-  EXPECT_EQ(gather(core.now, core.observed(), {}, {}).newcomers.at(0).listed_for, Duration::zero());
+  EXPECT_EQ(after_pings(core).newcomers.at(0).listed_for, Duration::zero());
 }
 
 TEST(PlannerInput, NodeThatWasRemovedAsLearnerJoinsLast) {
   CoreFixture core;
   core.hears(info_of(9));
   core.hears(info_of(10));
-  const auto first = [&core] { return gather(core.now, core.observed(), {}, {}).newcomers.at(0).node; };
+  const auto first = [&core] { return after_pings(core).newcomers.at(0).node; };
   ASSERT_EQ(first(), node_id(9));
   record::Record removal;
   removal.change = {record::Kind::kRemove, MemberId{9}, node_id(9), "n9", "", record::Rule::kGhostLearner, "silent"};
@@ -191,20 +199,20 @@ TEST(PlannerInput, PostgresDataOfSameClusterDoesNotPreventJoining) {
   returned.data = gossip::DataState::kOnlyPostgres;
   returned.cluster = kCluster;
   core.hears(returned);
-  EXPECT_TRUE(gather(core.now, core.observed(), {}, {}).newcomers.at(0).fresh);
+  EXPECT_TRUE(after_pings(core).newcomers.at(0).fresh);
   returned.cluster = ClusterId{0xbad};
   core.hears(returned);
-  EXPECT_FALSE(gather(core.now, core.observed(), {}, {}).newcomers.at(0).fresh) << "data of another cluster must not be overwritten";
+  EXPECT_FALSE(after_pings(core).newcomers.at(0).fresh) << "data of another cluster must not be overwritten";
   returned.cluster = {};
   core.hears(returned);
-  EXPECT_FALSE(gather(core.now, core.observed(), {}, {}).newcomers.at(0).fresh);
+  EXPECT_FALSE(after_pings(core).newcomers.at(0).fresh);
   core.etcd.put(record::patroni_config_key("app"), "{}");
   core.etcd.put(record::patroni_initialize_key("app"), "7001");
   core.read();
   for (const char* const database : {"7001", "7002"}) {  // it lost etcd's volume, but not PostgreSQL's
     returned.system_id = database;
     core.hears(returned);
-    EXPECT_EQ(gather(core.now, core.observed(), {}, {}).newcomers.at(0).fresh, database == std::string("7001")) << database;
+    EXPECT_EQ(after_pings(core).newcomers.at(0).fresh, database == std::string("7001")) << database;
   }
 }
 

@@ -186,10 +186,12 @@ TEST(Plan, FailedBallotDoesNotBlockOtherEvictions) {
   EXPECT_EQ(rule(input), "");
 }
 
-TEST(Plan, PlannedStopDelaysEvictionFor15Minutes) {
+TEST(Plan, PlannedStopDelaysEvictionUnlessFluxDropsTheNode) {
   PlanInput input = cluster(3);
   input.voters[2] = dead_member(3, minutes(15) - milliseconds(1), Presence::kUnlisted);
   input.voters[2].stopping = true;
+  EXPECT_EQ(rule(input), "unlisted");
+  input.from_nodes = true;  // DNS hides a stopped node
   EXPECT_EQ(rule(input), "");
   EXPECT_NE(first_wait(input).find("planned stop"), std::string::npos);
   input.voters[2].silent_for = minutes(15);
@@ -214,7 +216,7 @@ TEST(Plan, LeaveNeedsLiveMajorityWithoutThatVoter) {
   EXPECT_EQ(rule(input), "");
   PlanInput two = cluster(2);
   two.voters[1].leaving = true;
-  EXPECT_EQ(rule(two), "") << "two voters never become one";
+  EXPECT_EQ(rule(two), "leave") << "of two voters, both sign";
   PlanInput five = cluster(5);
   five.voters[4].leaving = true;
   five.voters[0] = dead_member(1, seconds(1));
