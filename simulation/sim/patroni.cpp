@@ -12,6 +12,7 @@ namespace {
 constexpr Duration kLoopWait = seconds(5);
 constexpr Duration kRetryTimeout = seconds(5);
 constexpr Duration kStandbyPatience = seconds(30);
+constexpr Duration kUnreachablePatience = minutes(2);
 
 using supervisor::Standing;
 
@@ -242,7 +243,7 @@ HostSet Replication::wanted_standbys(std::size_t host, const SyncKey& sync) cons
   return wanted;
 }
 
-// True if this node is unreachable, and /sync names a better one. It then neither stands nor commits alone.
+// True if this node is unreachable, and /sync names a better one. It then does not stand, and waits longer before it commits alone.
 bool Replication::must_yield(std::size_t host, const PatroniKeys& keys) const {
   const auto is_unreachable = [this](std::size_t i) { return standing_in(nodes_[i].standing) == Standing::kUnreachable; };
   const auto is_better = [&](std::size_t i) { return keys.members.contains(i) && !is_unreachable(i); };
@@ -252,8 +253,9 @@ bool Replication::must_yield(std::size_t host, const PatroniKeys& keys) const {
 bool Replication::may_go_on_alone(std::size_t host) {
   Node& node = nodes_[host];
   node.alone_since = node.senders.empty() ? std::min(node.alone_since, sim_.now()) : kNever;
-  if (!node.senders.empty() || seen_.options().strict || must_yield(host, store_.read())) return false;
-  return sim_.now() - node.alone_since >= kStandbyPatience || !obeys(PatroniRule::kWaitsForStandbys);
+  if (!node.senders.empty() || seen_.options().strict) return false;
+  const Duration patience = must_yield(host, store_.read()) ? kUnreachablePatience : kStandbyPatience;
+  return sim_.now() - node.alone_since >= patience || !obeys(PatroniRule::kWaitsForStandbys);
 }
 
 // Changes synchronous_standby_names and /sync in turn, as long as any `needed` standbys that acknowledge a commit and any quorum + 1 that

@@ -260,6 +260,9 @@ class Cluster:
                 return None
             rows = primary.rows("SELECT application_name, sync_state FROM pg_stat_replication WHERE state = 'streaming'", timeout=10)
             names = {name for name, state in rows if state != "async" or primary.env.get("SYNCHRONOUS") == "off"}
+            if len(names) >= 2:  # further standbys confirm commits only if they are eligible voters
+                reserve = {member["name"] for member in primary.patroni("/cluster")["members"] if "standing" in member.get("tags", {})}
+                names |= reserve & {name for name, _ in rows}
             return names >= {node.name for node in nodes if node is not primary} and primary
         return wait_until("all standbys stream", streaming)
 

@@ -16,10 +16,11 @@ def send(node, signal, process):
 
 
 def replication_into(node, works):
-    """Changes the packet filter in the node's own network namespace."""
+    """Changes the packet filter in the node's own network namespace. Only PostgreSQL is hit, so no node counts as unreachable."""
+    postgres = node.exec("id", "-u", "postgres").stdout.strip()
     process = run("docker", "inspect", "-f", "{{.State.Pid}}", node.container).stdout.strip()
     run("nsenter", "-t", process, "-n", "iptables", "-D" if works else "-A", "OUTPUT", "!", "-o", "lo", "-p", "tcp", "--dport", "5432",
-        "-j", "REJECT", "--reject-with", "tcp-reset")
+        "-m", "owner", "--uid-owner", postgres, "-j", "REJECT", "--reject-with", "tcp-reset")
 
 
 def first_lines(node):

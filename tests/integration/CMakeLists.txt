@@ -49,7 +49,7 @@ foreach(scenario
 endforeach()
 foreach(scenario
     leader_and_remover_leave_and_one_returns
-    leave_waits_for_dead_voter_and_two_voters_stay
+    leave_waits_for_dead_voter_and_the_last_voter_stays
     killed_daemon_keeps_etcd_running)
   beside_others(Native 600 test_leave.py)
 endforeach()

@@ -67,7 +67,7 @@ def leader_and_remover_leave_and_one_returns():
         check(len(removals(witness)) == 2, "a voter was evicted")
 
 
-def leave_waits_for_dead_voter_and_two_voters_stay():
+def leave_waits_for_dead_voter_and_the_last_voter_stays():
     with Cluster(3) as c:
         c.start()
         c.wait_healthy(3)
@@ -84,9 +84,12 @@ def leave_waits_for_dead_voter_and_two_voters_stay():
         dead.signal(signal.SIGCONT, ("etcd", "fluxpgd"))
         wait_until("it has left", lambda: member not in witness.members(), 60)
         wait_until("it reports that it has left", lambda: node.json("status")["leave"]["state"] == "left", 30)
+        check(leaves(dead).returncode == 0, "one of two voters could not leave")
+        wait_until("one voter is left", lambda: witness.json("status")["voters"] == 1, 20)
+        check("INVALID" not in witness.ctl("explain").stdout, "the certificate of two voters is called invalid")
         refused = leaves(witness)
-        check(refused.returncode == 1 and "refused" in refused.stderr and "only 2 voters" in refused.stderr, "not refused to one of two")
-        check(len(witness.members()) == 2, "a voter of two was removed")
+        check(refused.returncode == 1 and "refused" in refused.stderr, "not refused to the last voter")
+        check(len(witness.members()) == 1, "the last voter was removed")
 
 
 def status_of(node):
@@ -117,7 +120,7 @@ def killed_daemon_keeps_etcd_running():
         check(set(node.members()) == members and removals(node) == [], "a member was removed")
 
 
-SCENARIOS = [leader_and_remover_leave_and_one_returns, leave_waits_for_dead_voter_and_two_voters_stay,
+SCENARIOS = [leader_and_remover_leave_and_one_returns, leave_waits_for_dead_voter_and_the_last_voter_stays,
              killed_daemon_keeps_etcd_running]
 
 if __name__ == "__main__":

@@ -6,6 +6,7 @@ import enum
 from typing import Any, Collection, Iterable, Mapping
 
 OTHERS_GO_FIRST = 10  # seconds. If the better nodes have elected no leader by then, they may be unable to.
+REPLACED_WITHIN = 120  # seconds. Too few standbys cannot replace a primary, and a pause forbids it.
 
 
 class Standing(enum.IntEnum):
@@ -72,6 +73,11 @@ def must_not_lead(name: str, tags: Mapping[str, Any], cluster: Any) -> bool:
     if of(tags) != Standing.UNREACHABLE:
         return False
     return any(standing < Standing.UNREACHABLE for other, standing in rivals(cluster).items() if other != name)
+
+
+def awaits_replacement(name: str, tags: Mapping[str, Any], cluster: Any, seconds_alone: float) -> bool:
+    """True while a primary without standbys should not commit alone. After such a commit, no other node could follow it."""
+    return seconds_alone < REPLACED_WITHIN and must_not_lead(name, tags, cluster)
 
 
 def lets_others_go_first(name: str, tags: Mapping[str, Any], sync: Any) -> bool:

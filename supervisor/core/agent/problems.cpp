@@ -15,6 +15,7 @@ bool remover_key_is_foreign(const Now& now, const Observation& facts, const Remo
   const auto& key = facts.view.remover();
   // Without a majority, the key that was read last cannot even expire.
   if (!key || lease.held() || !facts.view.list_is_current(now) || Recovery::majority_is_lost(now, facts)) return false;
+  if (facts.view.remover_revision() == lease.former_revision()) return false;
   const bool names_this_node = key->node == facts.self() && now.boot - facts.started > seconds(15);
   return names_this_node || (key->member && facts.view.find(key->member) == nullptr);
 }

@@ -11,6 +11,7 @@ namespace {
 
 // If a link is cut, both ends have said so by then. A primary must know its standing before its 30 s without a standby are over.
 constexpr Duration kBlameLasts = seconds(8);
+constexpr Duration kOthersAreHeardWithin = seconds(3);
 constexpr Duration kBlameCostsRolesAfter = minutes(2);
 constexpr Duration kBlameIsForgottenAfter = seconds(30);
 constexpr Duration kEtcdWasConfirmed = seconds(12);   // each daemon is asked every 10 s
@@ -21,6 +22,9 @@ std::uint64_t first_bytes(const NodeId& node) {
   for (std::size_t i = 0; i < sizeof(number); ++i) number = number << 8U | node.bytes[i];
   return number;
 }
+
+// Nothing removes the nodes beyond an operator's own number.
+bool flux_decides(const Observation& observed) { return !observed.config.listing.from_nodes && observed.config.rules.expected_nodes == 0; }
 
 // Such a node has no role to lose, and Flux may delete it before the backends could agree.
 bool has_just_arrived(const Now& now, const Observation& observed) {
@@ -64,12 +68,10 @@ void Eligibility::tick(const Now& now, const Observation& observed) {
 
 // ---- surplus ----
 
-// Nothing removes the nodes beyond an operator's own number.
 bool Eligibility::last_answer_says_surplus(const Observation& observed) const {
-  const bool flux_decides = !observed.config.listing.from_nodes && observed.config.rules.expected_nodes == 0;
   // While rows expire one after the other, the list is short for a while, but Flux fills it with others.
   const bool stays_replaced = is_surplus_ && !is_listed_;
-  return flux_decides && observed.instances != 0 && (rows_before_ >= observed.instances || stays_replaced);
+  return flux_decides(observed) && observed.instances != 0 && (rows_before_ >= observed.instances || stays_replaced);
 }
 
 void Eligibility::take(const Now& now, const Observation& observed, const discovery::Answer& answer) {
@@ -123,10 +125,15 @@ bool Eligibility::most_voters_blame(const Observation& observed) const {
 
 void Eligibility::judge_reach(const Now& now, const Observation& observed) {
   const bool is_blamed = most_voters_blame(observed);
-  // A node without a seat has yet to earn one, so it gets no time.
-  if (blamed_.holds_for(is_blamed, now.boot, observed.state.member() ? kBlameLasts : Duration{})) is_unreachable_ = true;
+  // A node without a seat has yet to earn one, so it gets no time. A standby whose daemon has restarted has had its time before.
+  const bool was_blamed_before = observed.postgres.role == PostgresRole::kReplica && now.boot - observed.started < kOthersAreHeardWithin;
+  const bool gets_time = observed.state.member() && !was_blamed_before;
+  if (blamed_.holds_for(is_blamed, now.boot, gets_time ? kBlameLasts : Duration{})) is_unreachable_ = true;
   if (unblamed_.holds_for(!is_blamed, now.boot, kBlameIsForgottenAfter)) is_unreachable_ = false;
   if (!holds(Guard::kStandingChangesSlowly)) is_unreachable_ = is_blamed;
+  // The only node that Flux keeps needs no open port, and must not leave its vote to nodes that Flux removes.
+  const bool will_be_alone = flux_decides(observed) && observed.instances == 1 && is_listed_ && rows_before_ == 0 && !is_surplus_;
+  if (will_be_alone && observed.votes(observed.self())) is_unreachable_ = false;
 }
 
 }  // namespace fluxpg::supervisor

@@ -72,6 +72,14 @@ class SynchronousSet(unittest.TestCase):
         loop()
         self.assertEqual(primary.setting, "")
 
+    def test_unreachable_primary_that_nobody_replaces_commits_alone(self):
+        primary, loop = calm_primary(1, a=None)
+        tag(primary, primary="unreachable")
+        primary.streaming.clear()
+        for _ in range(3):
+            settle(primary, loop)
+        self.assertEqual(primary.setting, "")
+
     def test_random_standings_lose_no_commit(self):
         for seed in range(100):
             with self.subTest(seed=seed):

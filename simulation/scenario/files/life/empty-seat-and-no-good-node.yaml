@@ -1,7 +1,6 @@
 # A seat is empty, and the only new nodes are a twin and one that nobody reaches. Neither becomes a member.
-runs: [sim]
+runs: [sim, real]
 hosts: flux
-replication: true
 spares: 2
 kills: [adds-unreached-node]
 lasts: 3m

@@ -1,4 +1,4 @@
-# A synchronous standby becomes unreachable, and the primary is deleted before it has noticed.
+# A synchronous standby becomes unreachable, and the primary is deleted soon afterwards.
 # The other standby ends up as the primary.
 runs: [sim]
 replication: true
@@ -6,6 +6,6 @@ lasts: 4m
 let: {old: primary, hidden: other, last: other}
 faults:
   - {at: 1s, fault: router-stops, on: hidden}
-  - {at: 8s, fault: app-killed, on: old}
+  - {at: 25s, fault: app-killed, on: old}
 expect:
   - {from: 2m, within: 1m, that: {primary: last}}

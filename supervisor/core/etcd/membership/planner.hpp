@@ -35,6 +35,7 @@ struct MemberFacts {
   bool steps_down = false;  // consents to the loss of its vote
   bool is_primary = false;
   bool has_database = false;  // its PostgreSQL runs
+  WallPoint running_since{};  // of its row in the Flux API; Flux removes the newest first
 };
 
 // A live node that is no member of etcd.

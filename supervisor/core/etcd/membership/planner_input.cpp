@@ -51,6 +51,7 @@ MemberFacts member_facts(const Now& now, const Observation& observed, const etcd
     facts.steps_down = steps_down(info);
     facts.is_primary = postgres_role_from_text(info.postgres_role) == PostgresRole::kPrimary;
     facts.has_database = runs_database(observed, info);
+    facts.running_since = observed.listing.running_since(info.address).value_or(WallPoint::max());
     return facts;
   }
   facts.presence = observed.presence_of_dead(now, facts.node);

@@ -128,6 +128,7 @@ void RemoverLease::handle(const Now& now, const Observation& observed, LeaseStep
 void RemoverLease::lost(Say::Event event, const std::string& why, Effects& out) {
   if (phase_ == Phase::kHeld) out.warn(why, event);
   phase_ = Phase::kIdle;
+  former_revision_ = revision_;
   revision_ = 0;
   next_renewal_ = kNever;
   renewing_ = false;

@@ -26,6 +26,8 @@ class RemoverLease {
   std::optional<HeldLease> held_lease(const std::string& app) const {
     return held() ? std::optional(HeldLease{lease_, is_ours(app)}) : std::nullopt;
   }
+  // The revision of the key that this node held last. That key stays in etcd until its lease ends.
+  std::int64_t former_revision() const { return former_revision_; }
   TimePoint held_since() const { return held_since_; }
   // The key is no longer this node's.
   void lost(Say::Event event, const std::string& why, Effects& out);
@@ -42,6 +44,7 @@ class RemoverLease {
   Phase phase_ = Phase::kIdle;
   etcd::LeaseId lease_;
   std::int64_t revision_ = 0;
+  std::int64_t former_revision_ = 0;
   TimePoint held_since_{};
   TimePoint renewed_{};  // when the last successful renewal was sent; the lease lives at least ttl_ longer
   TimePoint renew_sent_{};

@@ -25,12 +25,21 @@ bool successor_waits(const PlanInput& input) {
   return std::ranges::any_of(input.learners, learner_can) || std::ranges::any_of(input.newcomers, newcomer_can);
 }
 
+// Surplus voters go in the order in which Flux removes them. Otherwise the next removal could take one of the last two voters.
+// The remover may never have seen the rows of old nodes, so it follows the voter that consents.
+auto dispensability(const MemberFacts& voter) {
+  const WallPoint turn = voter.standing == Standing::kSurplus ? voter.running_since : WallPoint{};
+  return std::tuple(voter.alive, voter.standing, voter.steps_down, turn, !voter.is_primary, voter.member);
+}
+
 // Empty if the voter keeps its seat.
-std::string reason_to_step_down(const MemberFacts& voter, const PlanInput& input, std::size_t wanted) {
+std::string reason_to_step_down(const MemberFacts& voter, const PlanInput& input, const MembershipSettings& rules) {
   const std::size_t voters = input.voters.size();
+  const std::size_t wanted = seats(input, rules);
   const std::string too_many = "there are " + std::to_string(voters) + " voters instead of " + std::to_string(wanted);
-  // With NODES, an operator shrinks the cluster with `leave`.
-  if (voter.standing == Standing::kEligible) return voters > wanted && !input.from_nodes ? too_many : "";
+  // Only the operator knows which nodes will stay, and shrinks such a cluster with `leave`.
+  const bool operator_decides = input.from_nodes || rules.expected_nodes != 0;
+  if (voter.standing == Standing::kEligible) return voters > wanted && !operator_decides ? too_many : "";
   const std::string it_is = std::string("it is ") + to_text(voter.standing) + ", and ";
   if (voters > wanted) return it_is + too_many;
   // etcd adds no member while it cannot reach a voter, so here the seat is freed first.
@@ -75,10 +84,9 @@ bool has_seat_for(Standing standing, bool has_database, const PlanInput& input, 
 }
 
 std::optional<DueStepDown> due_step_down(const PlanInput& input, const MembershipSettings& rules) {
-  const auto dispensability = [](const MemberFacts& each) { return std::tuple(each.alive, each.standing, !each.is_primary, each.member); };
   if (input.voters.size() < 2) return std::nullopt;
   const MemberFacts& voter = *std::ranges::max_element(input.voters, {}, dispensability);
-  std::string reason = reason_to_step_down(voter, input, seats(input, rules));
+  std::string reason = reason_to_step_down(voter, input, rules);
   if (reason.empty()) return std::nullopt;
   return DueStepDown{&voter, std::move(reason), obstacle_to_step_down(voter, input)};
 }

@@ -19,7 +19,7 @@ bool has_better_standby(const Observation& observed) {
   return std::ranges::any_of(observed.gossip.members(), [&observed](const auto& other) {
     const gossip::NodeInfo& node = other.second.info;
     const bool is_standby = observed.alive(node.id) && postgres_role_from_text(node.postgres_role) == PostgresRole::kReplica;
-    return is_standby && standing_of(node) < observed.standing(observed.self());
+    return is_standby && is_better_primary(observed, node, observed.gossip.self());
   });
 }
 

@@ -33,7 +33,10 @@ bool may_follow(const Situation& s, const std::string& name, Work work) {
   const Standing next = standing_called(s, name);
   const Standing present = standing_called(s, s.patroni.primary);
   if (!holds(Guard::kSuccessorIsEligible)) return true;
-  if (work == Work::kIneligible) return next < present;
+  if (work == Work::kIneligible) {
+    const gossip::NodeInfo* node = node_called(s.observed, name);
+    return node != nullptr && is_better_primary(s.observed, *node, s.observed.gossip.self());
+  }
   return next < Standing::kUnreachable && (next <= present || flees(work) || work == Work::kLeave);
 }
 
@@ -165,7 +168,12 @@ Move let_go(const Situation& s) {
   if (s.observed.postgres.role == PostgresRole::kPrimary) return {MoveKind::kWait, "this node to become a standby"};
   // Whoever tells the second of two nodes to leave wants a cluster of one.
   const std::size_t other_voters = s.observed.view.electorate().voters.size() - (s.observed.votes(s.observed.self()) ? 1 : 0);
-  const bool leaves_one = other_voters == 1 && s.patroni.members.size() <= 2 && s.primary_runs() && !s.patroni.strict_commit;
+  // The key of a node that has just left outlives it.
+  const auto staying = std::ranges::count_if(s.patroni.members, [&](const auto& member) {
+    const gossip::NodeInfo* node = node_called(s.observed, member.first);
+    return member.first != self && (node == nullptr || !node->leaving);
+  });
+  const bool leaves_one = other_voters == 1 && staying <= 1 && s.primary_runs() && !s.patroni.strict_commit;
   std::string missing = leaves_one ? "" : missing_standby(s, self);
   return missing.empty() ? Move{MoveKind::kLetGo, "", self} : Move{MoveKind::kWait, std::move(missing)};
 }
@@ -198,9 +206,16 @@ const gossip::NodeInfo* node_called(const Observation& observed, const std::stri
   return found;
 }
 
+bool is_better_primary(const Observation& observed, const gossip::NodeInfo& node, const gossip::NodeInfo& other) {
+  if (standing_of(node) != Standing::kSurplus || standing_of(other) != Standing::kSurplus) return standing_of(node) < standing_of(other);
+  const auto since = observed.listing.running_since(node.address);
+  const auto other_since = observed.listing.running_since(other.address);
+  return since && other_since && *since < *other_since;
+}
+
 std::string successor(const Situation& s, const std::string& wanted, Work work) {
   std::string best;
-  std::tuple<bool, bool, Standing, bool, std::size_t, bool, std::uint64_t> least;
+  std::tuple<bool, bool, Standing, bool, std::size_t, bool, WallPoint, std::uint64_t> least;
   for (const auto& [name, confirms] : s.primary.standbys) {
     if (!is_dependable(s, name) || !member_called(s, name).may_lead || (!wanted.empty() && name != wanted)) continue;
     if (!may_follow(s, name, work)) continue;
@@ -213,8 +228,10 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
     const bool damaged = report != nullptr && report->damage_id != 0;
     const bool unproved = work == Work::kDamagedPages && (vitals.disk_full || !s.vitals.is_verified(node.id, s.observed.self()));
     if (unproved && holds(Guard::kSuccessorIsSound)) continue;
+    // A newer node may be surplus, too, and not know it yet.
+    const auto since = work == Work::kIneligible ? s.observed.listing.running_since(node.address) : std::nullopt;
     const std::tuple rank(damaged && holds(Guard::kSuccessorIsSound), vitals.disk_full, standing_of(node), lag > kReplayedAtOnce,
-                          preference_of(s.preferences, name), !s.observed.votes(node.id), lag);
+                          preference_of(s.preferences, name), !s.observed.votes(node.id), since.value_or(WallPoint::max()), lag);
     if (best.empty() || rank < least) best = name, least = rank;
   }
   return best;

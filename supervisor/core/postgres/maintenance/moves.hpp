@@ -29,6 +29,8 @@ struct Situation {
 
 // After a lost disk two nodes have one name, so a live one comes first. nullptr: gossip knows none.
 const gossip::NodeInfo* node_called(const Observation& observed, const std::string& name);
+// True if `node` has a better standing than `other`, or if both are surplus and Flux removes `other` first.
+bool is_better_primary(const Observation& observed, const gossip::NodeInfo& node, const gossip::NodeInfo& other);
 // The ready standby that is preferred or has the least to replay, or `wanted` if that one is fit. Empty: there is none.
 std::string successor(const Situation& situation, const std::string& wanted, Work work);
 // What this standby waits for before a repair takes it down although it works; empty: nothing. `for_pages`: it replaces its database.

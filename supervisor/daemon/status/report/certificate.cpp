@@ -28,7 +28,7 @@ CertificateCheck check(const record::Record& record, const Signing& verifier) {
   const verdict::Certificate& certificate = record.certificate;
   const std::vector<MemberId>& voters = record.electorate.voters;
   CertificateCheck result;
-  result.needed = record.electorate.majority();
+  result.needed = certificate.ballot.of_leave() ? verdict::cosigners_needed(voters.size()) : record.electorate.majority();
   std::set<MemberId> dead;
   std::set<MemberId> alive;
   bool consented = false;

@@ -51,6 +51,14 @@ TEST_F(EligibilityTest, ClosedPortCostsRolesSlowly) {
   EXPECT_EQ(after(seconds(20)), Standing::kEligible);
 }
 
+TEST_F(EligibilityTest, RestartOfTheDaemonGivesNoNewTime) {
+  core.postgres.role = PostgresRole::kReplica;
+  core.started = core.now.boot;
+  blames(2);
+  blames(3);
+  EXPECT_EQ(after(seconds(1)), Standing::kUnreachable);
+}
+
 TEST_F(EligibilityTest, OneOfTwoWitnessesIsNotEnough) {
   blames(2);
   EXPECT_EQ(after(minutes(1)), Standing::kEligible);

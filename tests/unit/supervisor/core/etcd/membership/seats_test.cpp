@@ -42,6 +42,20 @@ TEST(Seats, SurplusNodeIsNeverOneOfTwoVoters) {
   EXPECT_TRUE(has_seat_for(kExtra, true, seated(3, {kGood, kGood}), {}));
 }
 
+TEST(Seats, NewestSurplusVoterGoesFirst) {
+  PlanInput input = seated(1, {kGood, kExtra, kExtra});
+  input.voters[1].running_since += seconds(1);
+  EXPECT_EQ(who_steps_down(input), "2");
+  input.voters[1].is_primary = true;
+  EXPECT_EQ(who_steps_down(input), "nobody");
+}
+
+TEST(Seats, OperatorsNumberRemovesNoVoter) {
+  MembershipSettings rules;
+  rules.expected_nodes = 1;
+  EXPECT_FALSE(due_step_down(seated(1, {kGood, kGood, kGood}), rules));
+}
+
 TEST(Seats, RemovalNeedsConsent) {
   PlanInput input = seated(1, {kGood, kExtra});
   EXPECT_FALSE(plan(input, {}).change);
