@@ -493,6 +493,10 @@ scenarios:
   code: [simulation/scenario/files]
   tests: [sim/Sim.EveryMutantIsDetected, sim/Sim.SameHash*, sim/Sim.Transcripts*, fuzz/Sim.*, harness/Harness.Storm*, long]
 
+gossip-traffic:
+  uses: [supervisor/daemon, tests/unit/supervisor/daemon/os, "!*.md"]
+  tests: [sim/GossipTraffic.*]
+
 mutants:
   uses: [database/messages.h, database/router, supervisor/daemon/health, tests/support, tests/unit, "!*.md"]
   tests: [sim/Sim.EveryMutantIsDetected]
