@@ -107,9 +107,11 @@ void tell_links(const Observation& facts, NodeStatus& out) {
 void tell_seat(const Now& now, const Observation& facts, const Reconciler& members, NodeStatus& out) {
   if (!facts.view.has_list() || !facts.view.founded() || facts.state.started_plan() != nullptr) return;
   const etcd::Member* seat = facts.view.find_by_peer_url(facts.peer_url(facts.gossip.self()));
-  if (seat != nullptr ? !seat->learner : facts.standing(facts.self()) != Standing::kEligible) return;
+  const Standing standing = facts.standing(facts.self());
+  if ((seat != nullptr && !seat->learner) || standing >= Standing::kUnreachable) return;
   const PlanInput input = gather(now, facts, members.learner(), members.collector());
   const std::size_t wanted = wanted_voters(facts.config.rules.target_voters, input.instances);
+  if (standing == Standing::kSurplus && input.voters.size() >= wanted) return;
   Activity own{seat == nullptr ? "joining the cluster" : "becoming a voter", "the remover"};
   own.node = facts.config.name;
   const auto& history = facts.view.history();

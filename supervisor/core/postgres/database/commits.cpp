@@ -59,7 +59,7 @@ std::string missing_primary(const record::PatroniCluster& cluster, const Observa
   // Gossip tells of a new primary before this node reads Patroni's keys again.
   const bool known = observed.postgres.role == PostgresRole::kPrimary || observed.another_is_primary();
   if (known) return "";
-  const std::string text = "PostgreSQL has no primary, so nothing can be written";
+  std::string text = "PostgreSQL has no primary, so nothing can be written";
   const auto* blocker = find_where(cluster.members, [&cluster](const auto& member) {
     return member.second.standing == to_text(Standing::kUnreachable) && contains(cluster.standbys, member.first);
   });
