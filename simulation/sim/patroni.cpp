@@ -270,7 +270,9 @@ void Replication::adjust(std::size_t host, const SyncKey& sync, std::int64_t rev
   if (!fits()) wanted = shared(shared(wanted, listed), node.names);
 
   const auto set_names = [&](const HostSet& names) {
-    const std::size_t needed = std::min(names.size(), wanted_confirmations());
+    // Fewer standbys may confirm a commit only once /sync allows it.
+    const bool keeps_count = node.needed > wanted_confirmations() && listed.size() > sync.quorum + wanted_confirmations();
+    const std::size_t needed = std::min(names.size(), keeps_count ? node.needed : wanted_confirmations());
     if (!listed.empty() && (needed == 0 || joined(listed, names).size() > sync.quorum + needed || !within(listed, names))) return false;
     if (needed == 0 && node.needed > 0) sim_.count("happened: a primary went on alone");
     node.names = names;

@@ -72,6 +72,13 @@ class SynchronousSet(unittest.TestCase):
         loop()
         self.assertEqual(primary.setting, "")
 
+    def test_set_and_count_shrink_at_once(self):
+        primary, _ = calm_primary(2, a=None, b=None, c=None, d=None)
+        primary.required = 1
+        tag(primary, c="surplus", d="surplus")
+        settle(primary, patroni_of(primary))
+        self.assertEqual((primary.setting, primary.key.voters, primary.key.quorum), ("ANY 1 (a,b)", ["a", "b"], 1))
+
     def test_unreachable_primary_that_nobody_replaces_commits_alone(self):
         primary, loop = calm_primary(1, a=None)
         tag(primary, primary="unreachable")
