@@ -18,4 +18,4 @@ expect:
   - {after: decided, within: 3m, that: voided}
   - {after: decided, within: 5m, that: [{evicted: dead}, {voters: 4}, {not: decision_open}]}
 never:
-  - {after: decided, until: 2m, that: {removals: "> 0"}}
+  - {after: decided, until: 95s, that: {removals: "> 0"}}

@@ -214,9 +214,6 @@ TEST(Plan, LeaveNeedsLiveMajorityWithoutThatVoter) {
   EXPECT_EQ(rule(input), "leave");
   input.voters[1] = dead_member(2, seconds(1));
   EXPECT_EQ(rule(input), "");
-  PlanInput two = cluster(2);
-  two.voters[1].leaving = true;
-  EXPECT_EQ(rule(two), "leave") << "of two voters, both sign";
   PlanInput five = cluster(5);
   five.voters[4].leaving = true;
   five.voters[0] = dead_member(1, seconds(1));

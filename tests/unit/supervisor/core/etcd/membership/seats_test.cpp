@@ -63,6 +63,12 @@ TEST(Seats, RemovalNeedsConsent) {
   EXPECT_EQ(plan(input, {}).change.value_or(record::Change{}).rule, record::Rule::kStepDown);
 }
 
+TEST(Seats, OneOfTwoVotersMayLeave) {
+  PlanInput input = seated(3, {kGood, kGood});
+  input.voters[1].leaving = true;
+  EXPECT_EQ(plan(input, {}).change.value_or(record::Change{}).rule, record::Rule::kLeave);
+}
+
 TEST(Seats, SuccessorNeedsTheDatabase) {
   EXPECT_TRUE(has_seat_for(kGood, true, seated(1, {kExtra}), {}));
   EXPECT_FALSE(has_seat_for(kGood, false, seated(1, {kExtra}), {}));
