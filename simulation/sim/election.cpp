@@ -10,6 +10,7 @@ namespace {
 constexpr Duration kNoAnswer = seconds(2);
 constexpr Duration kRaceAgain = milliseconds(500);
 constexpr Duration kAbsenceLasts = seconds(10);
+constexpr Duration kStandingIsKnownWithin = seconds(60);
 }  // namespace
 
 bool Replication::switch_over(std::size_t candidate) {
@@ -96,6 +97,8 @@ void Replication::race(std::size_t host, const PatroniKeys& keys) {
       const bool has_left_vote = nodes_[voter].voted_under == contest->keys.sync_revision && nodes_[voter].role == Role::kStandby &&
                                  contest->keys.members.contains(voter) && position(voter) <= contest->position;
       if (answers(host, voter) || has_left_vote) count_vote(voter, *contest);
+      if (answers(host, voter) && connects(voter, host, Service::kPostgres)) contest->called_back = true;
+      if (answers(host, voter) && connects(host, voter, Service::kPostgres)) contest->reaches_voter = true;
       if (--contest->open == 0) decide(host, *contest);
     });
   }
@@ -116,6 +119,8 @@ void Replication::count_vote(std::size_t voter, Race& race) const {
 
 void Replication::decide(std::size_t host, const Race& race) {
   nodes_[host].busy = false;
+  const bool awaits_callback = race.reaches_voter && !race.called_back && sim_.now() - nodes_[host].races_since < kStandingIsKnownWithin;
+  if (awaits_callback && obeys(PatroniRule::kVoterCallsBack)) return plan_loop(host, milliseconds(200));
   const SyncKey& sync = race.keys.sync;
   const std::size_t needed = sync.quorum + 1 - sync.voters().count(host);
   const bool led_before = sync.leader == host && race.ahead == 0;

@@ -14,6 +14,7 @@ enum class PatroniRule : std::uint8_t {
   kTimelineIsClaimed,
   kVoterIsDetached,
   kAnswersAreFresh,
+  kVoterCallsBack,
 };
 
 struct PatroniMutant {
@@ -29,6 +30,7 @@ inline constexpr PatroniMutant kPatroniMutants[] = {
     {"uses-a-timeline-twice", PatroniRule::kTimelineIsClaimed, "Patroni gives a new primary a timeline number that another one has used"},
     {"votes-while-following", PatroniRule::kVoterIsDetached, "Patroni counts the vote of a standby that can still confirm commits"},
     {"wins-with-old-votes", PatroniRule::kAnswersAreFresh, "Patroni promotes a node with votes from before the last primary"},
+    {"wins-without-callback", PatroniRule::kVoterCallsBack, "Patroni promotes a node to whose PostgreSQL no voter can connect"},
 };
 
 constexpr std::optional<PatroniRule> find_patroni_mutant(std::string_view name) {

@@ -218,7 +218,9 @@ class Replication {
     Position position;
     std::size_t votes = 0;
     std::size_t ahead = 0;
-    std::size_t open = 0;  // nodes that have not answered yet
+    std::size_t open = 0;      // nodes that have not answered yet
+    bool called_back = false;  // a voter reaches the PostgreSQL of the candidate
+    bool reaches_voter = false;
     bool lost = false;
     bool early = false;  // a voter still followed the old primary
   };

@@ -4,11 +4,12 @@ import contextlib
 import logging
 import threading
 import time
+import urllib.parse
 from typing import Any, Callable, Iterator
 
 import urllib3
 
-from . import standing
+from . import callbacks, standing
 
 logger = logging.getLogger(__name__)
 
@@ -38,20 +39,23 @@ class Election:
         self._race = Since()
         self._has_raced = False
         self._followed: object = None
+        self.callbacks = callbacks.Callbacks()
 
     def left_out(self) -> tuple[str, ...]:
         """The nodes that neither vote nor stand now."""
         sync = self._ha.cluster.sync
         return tuple(sync.absent) if self._sync.age(sync.version) < ABSENCE_LASTS else ()
 
+    def _age(self) -> float:
+        last_leader = self._ha.old_cluster.leader
+        # Without synchronous replication, only the last leader key tells one race from the next.
+        return self._race.age((self._ha.cluster.sync.version, last_leader and last_leader.version))
+
     def gives_way(self) -> bool:
         """True while nodes with a better standing go first. The candidate of a switchover never waits for them."""
         ha = self._ha
-        last_leader = ha.old_cluster.leader
-        # Without synchronous replication, only the last leader key tells one race from the next.
-        age = self._race.age((ha.cluster.sync.version, last_leader and last_leader.version))
         is_named = ha.cluster.failover and ha.cluster.failover.candidate == ha.state_handler.name
-        return age < standing.OTHERS_GO_FIRST and not is_named
+        return self._age() < standing.OTHERS_GO_FIRST and not is_named
 
     def stands_back(self) -> bool:
         """True if its standing keeps this node out of the race for now. It still votes."""
@@ -64,6 +68,16 @@ class Election:
             logger.info("This node does not stand, because the other nodes cannot reach it")
             return True
         return False
+
+    def question(self) -> str | None:
+        """The endpoint at which this node asks others for their status. In a race it asks for a callback, too."""
+        if not self._ha.cluster.is_unlocked():
+            return None
+        return "patroni?" + urllib.parse.urlencode({"candidate": self._ha.state_handler.name})
+
+    def awaits_callback(self, statuses: list[Any]) -> bool:
+        """True while no voter could follow this node. Later its standing decides, which rests on more evidence."""
+        return self._age() < standing.IS_KNOWN_WITHIN and self.callbacks.blame_this_node(statuses)
 
     def loses_tie(self, rival_tags: dict[str, Any]) -> bool:
         return standing.of(rival_tags) < standing.of(self._ha.patroni.tags) and self.gives_way()

@@ -6,6 +6,7 @@ import enum
 from typing import Any, Collection, Iterable, Mapping
 
 OTHERS_GO_FIRST = 10  # seconds. If the better nodes have elected no leader by then, they may be unable to.
+IS_KNOWN_WITHIN = 60  # seconds after a port has closed, or after all nodes have restarted
 REPLACED_WITHIN = 120  # seconds. Too few standbys cannot replace a primary, and a pause forbids it.
 
 

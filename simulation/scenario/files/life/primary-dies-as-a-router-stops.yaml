@@ -1,11 +1,14 @@
-# A synchronous standby becomes unreachable, and the primary is deleted soon afterwards.
-# The other standby ends up as the primary.
-runs: [sim]
+# A synchronous standby becomes unreachable, and the primary is deleted before that standby knows it.
+# The other standby becomes the primary.
+runs: [sim, real]
 replication: true
-lasts: 4m
+kills: [wins-without-callback]
+lasts: 3m
 let: {old: primary, hidden: other, last: other}
 faults:
   - {at: 1s, fault: router-stops, on: hidden}
-  - {at: 25s, fault: app-killed, on: old}
+  - {name: killed, at: 8s, fault: app-killed, on: old}
 expect:
-  - {from: 2m, within: 1m, that: {primary: last}}
+  - {after: killed, within: 90s, that: {primary: last}}
+never:
+  - that: {primary: hidden}
