@@ -90,9 +90,15 @@ Expected<std::vector<Row>, Bad> rows(std::string_view app, int http_status, std:
   }
   // Of two instances behind one address, the older one stays.
   std::ranges::sort(result, {}, [](const Row& each) { return std::tie(each.address, each.running_since, each.api_port); });
-  const auto same = [](const Row& a, const Row& b) { return a.address == b.address; };
-  result.erase(std::unique(result.begin(), result.end(), same), result.end());
-  return result;
+  std::vector<Row> merged;
+  for (Row& each : result) {
+    if (merged.empty() || merged.back().address != each.address) {
+      merged.push_back(std::move(each));
+    } else if (merged.back().api_port != each.api_port) {
+      merged.back().twins_since.push_back(each.running_since);
+    }
+  }
+  return merged;
 }
 
 }  // namespace

@@ -30,10 +30,16 @@ std::string_view to_text(Fault fault) {
 
 std::size_t rows_before(const std::vector<Row>& rows, const std::string& address) {
   const auto own = std::ranges::find(rows, address, &Row::address);
-  if (own == rows.end()) return rows.size();
-  // As in FluxOS, a row without a date is the oldest, and the address as text decides between equal dates.
-  const auto age = [](const Row& row) { return std::tie(row.running_since, row.address); };
-  return static_cast<std::size_t>(std::ranges::count_if(rows, [&](const Row& row) { return age(row) < age(*own); }));
+  std::size_t older = 0;
+  for (const Row& row : rows) {
+    // As in FluxOS, a row without a date is the oldest, and the address as text decides between equal dates.
+    const auto is_older = [&](const std::optional<WallPoint>& since) {
+      return own == rows.end() || std::tie(since, row.address) < std::tie(own->running_since, own->address);
+    };
+    if (is_older(row.running_since)) ++older;
+    older += static_cast<std::size_t>(std::ranges::count_if(row.twins_since, is_older));
+  }
+  return older;
 }
 
 }  // namespace fluxpg::discovery

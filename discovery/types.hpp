@@ -18,7 +18,8 @@ namespace fluxpg::discovery {
 struct Row {
   std::string address;  // IPv4
   std::uint16_t api_port = 16127;
-  std::optional<WallPoint> running_since = {};  // by its host's clock. It begins anew when the row was lost
+  std::optional<WallPoint> running_since = {};             // by its host's clock. It begins anew when the row was lost
+  std::vector<std::optional<WallPoint>> twins_since = {};  // of the newer instances behind this address
   auto operator<=>(const Row&) const = default;
 };
 // Reads "1.2.3.4" (port 16127) or "1.2.3.4:PORT". Refuses addresses that no host can have (0.x,

@@ -37,7 +37,7 @@ TEST(Parse, BareIpMeansDefaultPort) {
 TEST(Parse, DuplicatesAreMerged) {
   EXPECT_THAT(good_rows(R"([{"name":"orders-db","ip":"198.18.0.11"},{"name":"orders-db","ip":"198.18.0.11:16127"},
                             {"name":"orders-db","ip":"198.18.0.11"},{"name":"orders-db","ip":"198.18.0.11:16137"}])"),
-              ElementsAre(Row{"198.18.0.11", 16127}));
+              ElementsAre(Row{.address = "198.18.0.11", .api_port = 16127, .twins_since = {std::nullopt}}));
 }
 
 TEST(Parse, UnknownFieldsAreIgnored) {
@@ -113,13 +113,14 @@ TEST(RunningSince, OrdersRowsAsFluxDoes) {
     {"name":"a","ip":"198.18.0.1","runningSince":"2026-06-20T08:00:00.001Z"},
     {"name":"a","ip":"198.18.0.2","runningSince":"2026-07-01T00:00:00.000Z"},
     {"name":"a","ip":"198.18.0.2:16137","runningSince":"2026-06-20T08:00:00Z"},
+    {"name":"a","ip":"198.18.0.5","runningSince":"2026-07-02T00:00:00.000Z"},
     {"name":"a","ip":"198.18.0.3","runningSince":null},
     {"name":"a","ip":"198.18.0.4","runningSince":"9999-13-40T08:00:00.000Z"}]})";
   const std::vector<Row> rows = std::get<Good>(parse_locations("a", "", 200, body, {})).rows;
   EXPECT_EQ(rows.front().running_since, wall_from_unix_ms(1'781'942'400'001));
   std::vector<std::size_t> places;
-  for (int host = 1; host <= 5; ++host) places.push_back(rows_before(rows, "198.18.0." + std::to_string(host)));
-  EXPECT_EQ(places, (std::vector<std::size_t>{3, 2, 0, 1, 4}));
+  for (int host = 1; host <= 6; ++host) places.push_back(rows_before(rows, "198.18.0." + std::to_string(host)));
+  EXPECT_EQ(places, (std::vector<std::size_t>{3, 2, 0, 1, 5, 6})) << "Flux counts both instances behind one address";
 }
 
 }  // namespace
