@@ -29,3 +29,13 @@ class Switchover(Stage):
         until(lambda: self.keys().sync.voters == ["a", "p"] and self.keys().sync.quorum == 1, *self.nodes)
         b.sql("INSERT INTO t VALUES (2)")
         self.assertEqual(b.rows(), 2)
+
+    def test_primary_stays_if_no_standby_would_stand(self):
+        for node in (self.a, self.b):
+            self.set_standing(node, "unreachable")
+        self.p.dcs.manual_failover("p", None)
+        self.assertIn("no action", self.p.loop())
+
+        self.set_standing(self.a, None)
+        self.p.dcs.manual_failover("p", None)
+        self.assertIn("demoting myself", self.p.loop())
