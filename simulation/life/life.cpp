@@ -121,7 +121,9 @@ class Biographer {
   }
 
   bool is_quiet() const {
-    if (hosts_where([this](std::size_t host) { return seen_.host(host).daemon != nullptr; }) == 0 && !flux_rests()) return true;
+    const bool all_are_down = hosts_where([this](std::size_t host) { return seen_.host(host).daemon != nullptr; }) == 0;
+    // The stop has to show first, or the skipped time would count as time with writes.
+    if (all_are_down && !flux_rests()) return !writes();
     if (settled_for_ < kQuiet) return app_.idle_for() >= kQuietInTrouble && (writes() || !flux_rests());
     return app_.idle_for() >= kQuiet && (dead_voter_for_ == Duration{} || dead_voter_for_ >= kQuietBesideDead);
   }
@@ -173,7 +175,9 @@ class Biographer {
       return end_as(LifeEnd::kInvariantBroken, first.invariant + ": " + first.what);
     }
     if (const auto lost = loss()) {
-      if (overdue_for_ < kRolesMoveWithin) return end_as(*lost);
+      const bool was_replaced = seen_.counts().contains("excuse: unlisted-survivor");
+      const char* detail = was_replaced ? "all were silent and unlisted, so an empty node made a second database" : "";
+      if (overdue_for_ < kRolesMoveWithin) return end_as(*lost, detail);
       return end_as(LifeEnd::kRolesMovedTooLate, "it had " + whole_seconds(overdue_for_));
     }
     if (flux_rests() && !writes() && app_.idle_for() >= kPersonIsCalledAfter) return end_as(LifeEnd::kWritesStayStopped);

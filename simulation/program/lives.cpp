@@ -35,6 +35,7 @@ void add_life(Lives& all, const Life& life) {
   all.each.push_back({{"seed", life.seed},
                       {"end", to_text(life.end)},
                       {"detail", life.detail},
+                      {"counts", life.counts},
                       {"events", life.events},
                       {"instances", life.instances},
                       {"seconds", to_seconds(life.length)},
