@@ -40,6 +40,19 @@ TEST(Life, DaemonMayCrashWhileItsDiskIsMeasured) {
   EXPECT_TRUE(scene.writable());
 }
 
+TEST(Life, UnreachableNodeDoesNotFillTheLog) {
+  std::size_t lines = 0;
+  Simulation scene({.trace = [&lines](const std::string& line) { lines += line.find(" is suspect") == std::string::npos ? 0U : 1U; }});
+  for (std::size_t host = 0; host < 3; ++host) scene.start(host);
+  scene.run_for(minutes(2));
+  for (const Service service : kServices) scene.network().close(2, service);
+  scene.run_for(minutes(1));
+  const std::size_t at_first = lines;
+  scene.run_for(minutes(1));
+  EXPECT_GT(at_first, 0U);
+  EXPECT_EQ(lines, at_first);
+}
+
 TEST(Life, SameSeedGivesTheSameLife) {
   const LifePlan plan{.events = 4, .instances = 3};
   const Life first = play_life(1, plan);

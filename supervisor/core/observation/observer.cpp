@@ -106,7 +106,10 @@ bool Observer::note(const Now& now, gossip::Effects effects, Effects& out) {
       out.become(std::move(next));
     } else if (auto* changed = std::get_if<gossip::StateChanged>(&effect)) {
       news = true;
-      out.info(observed(now).name_of(changed->id) + " is " + to_text(changed->to) + ": " + changed->why);
+      // An unreachable node answers no ping, and refutes the suspicion each time. That would be three lines a second.
+      const bool stays_live = !gossip::is_gone(changed->from) && !gossip::is_gone(changed->to);
+      const bool is_expected = stays_live && observed(now).standing(changed->id) == Standing::kUnreachable;
+      if (!is_expected) out.info(observed(now).name_of(changed->id) + " is " + to_text(changed->to) + ": " + changed->why);
       if (gossip::is_gone(changed->to)) cluster_.liveness.died(changed->id, now.boot);
       if (!gossip::is_gone(changed->to) && (gossip::is_gone(changed->from) || changed->from == changed->to))
         cluster_.liveness.returned(changed->id, now.boot);
