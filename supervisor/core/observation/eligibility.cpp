@@ -127,13 +127,13 @@ void Eligibility::judge_reach(const Now& now, const Observation& observed) {
   const bool is_blamed = most_voters_blame(observed);
   // A node without a seat has yet to earn one, so it gets no time. A standby whose daemon has restarted has had its time before.
   const bool was_blamed_before = observed.postgres.role == PostgresRole::kReplica && now.boot - observed.started < kOthersAreHeardWithin;
-  const bool gets_time = observed.state.member() && !was_blamed_before;
+  const bool gets_time = observed.state.member() && !(was_blamed_before && holds(Guard::kBlameOutlivesDaemon));
   if (blamed_.holds_for(is_blamed, now.boot, gets_time ? kBlameLasts : Duration{})) is_unreachable_ = true;
   if (unblamed_.holds_for(!is_blamed, now.boot, kBlameIsForgottenAfter)) is_unreachable_ = false;
   if (!holds(Guard::kStandingChangesSlowly)) is_unreachable_ = is_blamed;
   // The only node that Flux keeps needs no open port, and must not leave its vote to nodes that Flux removes.
   const bool will_be_alone = flux_decides(observed) && observed.instances == 1 && is_listed_ && rows_before_ == 0 && !is_surplus_;
-  if (will_be_alone && observed.votes(observed.self())) is_unreachable_ = false;
+  if (will_be_alone && observed.votes(observed.self()) && holds(Guard::kLastInstanceKeepsSeat)) is_unreachable_ = false;
 }
 
 }  // namespace fluxpg::supervisor

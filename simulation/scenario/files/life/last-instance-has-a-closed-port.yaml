@@ -1,6 +1,7 @@
 # The only node that Flux keeps has a closed port. It still gets the only vote, and the primary role.
 runs: [sim]
 replication: true
+kills: [last-instance-steps-down]
 lasts: 10m
 faults:
   - {at: 1s, fault: postgres-port-closed, on: node-0}

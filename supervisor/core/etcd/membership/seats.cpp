@@ -28,7 +28,8 @@ bool successor_waits(const PlanInput& input) {
 // Surplus voters go in the order in which Flux removes them. Otherwise the next removal could take one of the last two voters.
 // The remover may never have seen the rows of old nodes, so it follows the voter that consents.
 auto dispensability(const MemberFacts& voter) {
-  const WallPoint turn = voter.standing == Standing::kSurplus ? voter.running_since : WallPoint{};
+  const bool has_turn = voter.standing == Standing::kSurplus && holds(Guard::kNewestStepsDownFirst);
+  const WallPoint turn = has_turn ? voter.running_since : WallPoint{};
   return std::tuple(voter.alive, voter.standing, voter.steps_down, turn, !voter.is_primary, voter.member);
 }
 
@@ -38,7 +39,7 @@ std::string reason_to_step_down(const MemberFacts& voter, const PlanInput& input
   const std::size_t wanted = seats(input, rules);
   const std::string too_many = "there are " + std::to_string(voters) + " voters instead of " + std::to_string(wanted);
   // Only the operator knows which nodes will stay, and shrinks such a cluster with `leave`.
-  const bool operator_decides = input.from_nodes || rules.expected_nodes != 0;
+  const bool operator_decides = (input.from_nodes || rules.expected_nodes != 0) && holds(Guard::kOperatorShrinks);
   if (voter.standing == Standing::kEligible) return voters > wanted && !operator_decides ? too_many : "";
   const std::string it_is = std::string("it is ") + to_text(voter.standing) + ", and ";
   if (voters > wanted) return it_is + too_many;

@@ -55,6 +55,11 @@ TEST(Config, EnvironmentOverridesFile) {
   EXPECT_EQ(loaded->settings.rules.lease_ttl, seconds(2));
 }
 
+TEST(Config, UsersAbsenceWindowHoldsForEvictions) {
+  EXPECT_EQ(load({})->settings.listing.eviction_window(), seconds(20));
+  EXPECT_EQ(load({{"ABSENCE_WINDOW", "60s"}})->settings.listing.eviction_window(), seconds(60));
+}
+
 TEST(Config, FluxAppNameIsDefault) {
   EXPECT_EQ(load({{"FLUX_APP_NAME", "orders"}})->settings.app, "orders");
   EXPECT_EQ(load({{"FLUX_APP_NAME", "orders"}, {"APP_NAME", "bills"}})->settings.app, "bills");

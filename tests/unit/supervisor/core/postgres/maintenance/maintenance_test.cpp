@@ -182,6 +182,12 @@ TEST_F(PlannedWork, RestartWaitsForEveryNode) {
   EXPECT_THAT(progress(), HasSubstr("n4 to catch up"));
 }
 
+TEST_F(PlannedWork, RestartSkipsANewcomerThatHasNoCopyYet) {
+  core.etcd.put("/service/app/members/n0", R"({"role":"uninitialized","tags":{"standing":"no-vote"}})");
+  order(Work::kRestart);
+  EXPECT_EQ(moves(), "restart n1 ");
+}
+
 TEST_F(PlannedWork, FirstStepOfASecretNeedNotWaitForEver) {
   standbys.erase("n3");
   wish(Work::kSecret);
@@ -271,6 +277,19 @@ TEST_F(PlannedWork, DamagedStandbyNeedsAVerifiedPrimaryAndAnotherStandby) {
   EXPECT_FALSE(is_replaced(true));
   standbys["n3"] = true;
   EXPECT_TRUE(is_replaced(true));
+}
+
+TEST_F(PlannedWork, SecondLeaveIgnoresTheKeyOfTheFirst) {
+  core.etcd.members.pop_back();
+  standbys.erase("n3");
+  leaves = true;
+  run(seconds(5));
+  EXPECT_FALSE(work.answer_to_leave().granted) << "n3 has no vote, but stays";
+  gossip::NodeInfo first = test::info_of(3);
+  first.leaving = true;
+  core.hears(first);
+  run(seconds(5));
+  EXPECT_TRUE(work.answer_to_leave().granted);
 }
 
 TEST_F(PlannedWork, LeaveOfAPrimaryWithoutSuccessorIsRefused) {
