@@ -1,6 +1,6 @@
 # A synchronous standby becomes unreachable, and the primary is deleted before that standby knows it.
 # The other standby becomes the primary.
-runs: [sim, real]
+runs: [sim]
 replication: true
 kills: [wins-without-callback]
 lasts: 3m

@@ -10,12 +10,20 @@ constexpr Duration kAskVotersEvery = seconds(2);
 constexpr Duration kReachLasts = seconds(5);
 }  // namespace
 
+void HealedCut::forget_outage() {
+  leaderless_since_ = kNever;
+  reached_since_ = kNever;
+  was_cut_ = false;
+}
+
 bool HealedCut::needs_restart(const Now& now, const Observation& observed, Effects& out) {
   const EtcdView& view = observed.view;
+  const bool ports_are_closed = observed.standing(observed.self()) == Standing::kUnreachable;
+  if (!ports_are_closed) has_restarted_behind_closed_ports_ = false;
   // Without a leader, reads time out, and the own etcd is asked only every few seconds.
   const bool runs = observed.host.etcd.state == Process::State::kRunning && view.own() && now.boot - view.own_at() < 2 * kReachLasts;
   if (!runs || view.own_has_leader(now) || !view.has_list() || !observed.state.is<life::Member>()) {
-    *this = {};
+    forget_outage();
     return false;
   }
   if (leaderless_since_ == kNever) leaderless_since_ = now.boot, ask_at_ = now.boot + kTimeToElect;
@@ -36,9 +44,11 @@ bool HealedCut::needs_restart(const Now& now, const Observation& observed, Effec
     reached_since_ = kNever;
     return false;
   }
+  if (ports_are_closed && !has_restarted_behind_closed_ports_) was_cut_ = true;
   if (reached_since_ == kNever) reached_since_ = now.boot;
   if (now.boot - reached_since_ < kTimeToElect || (!was_cut_ && holds(Guard::kRestartNeedsCut))) return false;
-  *this = {};
+  forget_outage();
+  has_restarted_behind_closed_ports_ = ports_are_closed;
   return true;
 }
 

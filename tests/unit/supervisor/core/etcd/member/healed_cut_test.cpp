@@ -33,6 +33,18 @@ TEST_F(LeaderlessEtcd, RestartsOnceAfterACut) {
   EXPECT_EQ(stops_within(300, true), 0U);
 }
 
+TEST_F(LeaderlessEtcd, RestartsOnceEachTimeItsPortsClose) {
+  const auto stops_as = [this](Standing standing) {
+    gossip::NodeInfo own = core.member_info(1);
+    own.roles = gossip::Roles{static_cast<std::uint32_t>(standing), false, {}};
+    core.announces(own);
+    return stops_within(100, true);
+  };
+  EXPECT_EQ(stops_as(Standing::kUnreachable), 1U);
+  EXPECT_EQ(stops_as(Standing::kEligible), 0U);
+  EXPECT_EQ(stops_as(Standing::kUnreachable), 1U);
+}
+
 TEST_F(LeaderlessEtcd, StaysIfItFindsALeaderByItself) {
   EXPECT_EQ(stops_within(30, false) + stops_within(3, true), 0U);
   core.etcd.leader = MemberId{2};
