@@ -287,6 +287,7 @@ enum class Guard : std::uint16_t {
   kCutBlamesNobody,
   kStandingChangesSlowly,
   kUnreachablePrimaryGoes,
+  kEtcdLeaderIsReachable,
   kSurplusIsIneligible,
   kAnswersAgree,
   kTwinWaits,

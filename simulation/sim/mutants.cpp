@@ -115,6 +115,7 @@ constexpr Mutant kMutants[] = {
     {"all-start-at-once", Guard::kFirstStartsAlone, "starts PostgreSQL before the newest copy is the primary"},
     // This node's own etcd.
     {"copy-starts-etcd", Guard::kCopyStaysDown, "starts etcd although another node uses the same id"},
+    {"unreachable-leads-etcd", Guard::kEtcdLeaderIsReachable, "stays the leader of etcd although no other node can renew a lease there"},
     {"restarts-electing-etcd", Guard::kRestartNeedsCut, "restarts an etcd without a leader again and again, although no link was cut"},
     {"unreadable-is-fresh", Guard::kUnreadableIsNotFresh, "treats unreadable data as no data"},
     {"starts-beside-a-serving-cluster", Guard::kOutnumberedStaysDown, "starts etcd with data of an old cluster next to the current one"},

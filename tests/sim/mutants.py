@@ -80,6 +80,7 @@ UNIT_TESTS = {
     "cancel-ends-transaction": (ROUTER, "Transactions.FailAtThePrimaryAfterACancel"),
     "never-times-out": (ROUTER, "Transactions.MoveWhenTheyTimeOut"),
     "alters-beside-reader": (ROUTER, "Transactions.MoveAheadOfADefinition"),
+    "unreachable-leads-etcd": (CORE, "EtcdLeader.HandsOverWhileItIsUnreachable"),
     "restarts-electing-etcd": (CORE, "LeaderlessEtcd.StaysWithoutACut"),
     "founds-beside-etcd-data": (CORE, "MissingThirdNode.BlocksIfItIsUnlistedAndHasEtcdData"),
     "gives-up-as-founders-return": (CORE, "StartedPlan.ReturningFounderRestartsPatience"),

@@ -8,6 +8,7 @@
 #include "supervisor/core/agent/peer_cache.hpp"
 #include "supervisor/core/agent/status.hpp"
 #include "supervisor/core/etcd/member/etcd_maintenance.hpp"
+#include "supervisor/core/etcd/member/unreachable_leader.hpp"
 #include "supervisor/core/etcd/membership/step_down.hpp"
 #include "supervisor/core/observation/eligibility.hpp"
 #include "supervisor/core/postgres/repair/room_keeper.hpp"
@@ -131,6 +132,7 @@ class Agent::Impl {
   EvictionPause pause_;
   Leave leave_;
   StepDown step_down_;
+  UnreachableLeader unreachable_leader_;
   EtcdMember etcd_;
   EtcdMaintenance maintenance_;
   Judge judge_;
@@ -289,6 +291,7 @@ void Agent::Impl::tend_standing(const Now& now, const Observation& observed) {
   eligibility_.tick(now, observed);
   const Standing standing = eligibility_.standing();
   if (standing != observed.standing(observed.self())) out_.info(std::string("this node's standing is now: ") + to_text(standing));
+  unreachable_leader_.tick(now, observed, out_);
   step_down_.tick(now, observed, members_, eligibility_.must_hand_over(now), out_);
   announcement_.set_roles({static_cast<std::uint32_t>(standing), step_down_.consents(), eligibility_.unreached()});
   work_.follow_standing(eligibility_.must_hand_over(now));
