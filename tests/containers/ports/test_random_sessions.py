@@ -1,4 +1,5 @@
 """More clients than sessions play at the pool and at a plain PostgreSQL, with switchovers in between. FLUXPG_SEEDS=A-B selects seeds."""
+import collections
 import contextlib
 import os
 import random
@@ -6,8 +7,10 @@ import random
 import pytest
 
 import random_messages
+import random_migrations
 import random_transactions
 from applications import LOCAL_READS
+from clocks import Clocks
 from doors import SUPERUSER, start_plain
 from local_reads import OFF_AND_ON, local_reads_of, reads_locally
 from random_sessions import SET_UP, Player, query
@@ -159,3 +162,30 @@ def test_transactions_move_at_any_point(make_cluster, seeds):
             fail_over(cluster, places, readers)
     print("steps within transactions:", seen := random_transactions.Reader.seen)
     assert seen["standby"] > 200 and seen["primary"] > 200
+
+
+@pytest.mark.parametrize("seeds", [os.environ.get("FLUXPG_SEEDS", "1-4")])
+@pytest.mark.parametrize("variables", OFF_AND_ON)
+def test_no_cache_or_clock_changes_an_answer(make_cluster, tmp_path, seeds, variables):
+    clocks = Clocks(tmp_path)
+    cluster = make_cluster(env={"POSTGRES_SETTINGS": SETTINGS, **variables}, args=clocks.args)
+    plain, primary = (start_plain(cluster), 5432), (cluster.wait_healthy().address, 5432)
+    node = cluster.standbys()[0]
+    places = [plain, (node.address, 6432)]
+    on_both(places, random_migrations.SET_UP)
+    first, last = map(int, seeds.split("-"))
+    seen = collections.Counter()
+    for seed in range(first, last + 1):
+        print("seed", seed)
+        clocks.shift(node, [15, -15][seed % 2])
+        with contextlib.ExitStack() as at_end:
+            owners = [at_end.enter_context(Wire(*place, SUPERUSER, user="postgres")) for place in (*places, primary)]
+            # Four clients keep their sessions.
+            application = random_migrations.Application(places, owners, random.Random(seed), clients=[4, CLIENTS][seed // 2 % 2])
+            at_end.enter_context(contextlib.closing(application)).play(STEPS)
+            seen += application.seen
+    cluster.assert_nothing_has_crashed()
+    print(dict(seen))
+    if variables:
+        print("local reads:", local := local_reads_of(node))
+        assert local > 200 and seen["overtaken transactions"] > 0
