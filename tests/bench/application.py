@@ -201,7 +201,6 @@ def start_cluster(image, variables, at_end):
     cluster.open()
     cluster.list([cluster.add() for _ in range(3)])
     cluster.start()
-    start_gateway(cluster)
     make_table(cluster)
     return cluster
 
@@ -212,6 +211,8 @@ def measure(images, options):
     variables = {**APP_VARIABLES, **(LOCAL_READS if options.local_reads else {})}
     with contextlib.ExitStack() as at_end:
         clusters = [start_cluster(image, variables, at_end) for image in images]
+        for cluster in clusters:
+            start_gateway(cluster)
         for part in options.parts:
             for turn in zip(*(PARTS[part](cluster, options) for cluster in clusters)):
                 for image, of_image, (name, value) in zip(images, samples, turn):
