@@ -279,7 +279,9 @@ enum class Guard : std::uint16_t {
   kSpentStandbyIsClosed,
   kCancelFailsTransaction,
   kIdleTransactionTimesOut,
-  kDefinitionAwaitsHolders,
+  kDiscardReachesBoth,
+  kStandbyForgetsCaches,
+  kClockFollowsAnswers,
   // Eligibility and departures
   kDroppedRowEndsStop,
   kUnreachableIsIneligible,

@@ -79,7 +79,8 @@ typedef enum {
   HANDOVER_ADOPT = 'a',  // only from 0.4.0: a login that fires no triggers
 
   // From the router to the standby, before each unit: the number of the lease's WAL receiver (8),
-  // the position to replay (8), the microseconds to wait for it (4), the primary's digests of this
+  // the position to replay (8), the microseconds to wait for it (4), a time of the primary's clock
+  // (8) and of CLOCK_BOOTTIME by which it had reached that (8), the primary's digests of this
   // client's settings (8) and of its own defaults (8), ReadFlags (1), and an update. A digest that
   // is not known is 0. Both programs are of one release, so this message may change.
   HANDOVER_READ = 'r',
@@ -91,18 +92,29 @@ typedef enum {
 
 // An "update" gives one server what the client has done at the other: the size of the record of its
 // open transaction (4), which is 0 for none, that record, and the entries that differ.
+//
+// This number is part of the digest of the defaults. Between servers with different numbers, only
+// single queries are local, so no update passes.
+#define PROTOCOL_OF_STATE 1
+
+// Times of day are microseconds since 1970. The estimate of the primary's clock runs slower than
+// the node's own, by as much as NTP lets the speeds of two clocks differ.
+#define CLOCK_LOSES_ONE_IN 1000
 
 typedef enum {
-  READ_FORGETS_STATE = 1,  // the entries are all that the router has
-  READ_LOGS_IN = 2,        // they are those of HANDOVER_LOGIN, and the client gets the answer
-  READ_LACKS_ENTRIES = 4,  // the client may have entries that the router does not know
+  READ_FORGETS_STATE = 1,    // the entries are all that the router has
+  READ_LOGS_IN = 2,          // they are those of HANDOVER_LOGIN, and the client gets the answer
+  READ_LACKS_ENTRIES = 4,    // the client may have entries that the router does not know
+  READ_FORGETS_CACHES = 8,   // another client has moved to this session
+  READ_DISCARDS_PLANS = 16,  // the client has done so at the primary
 } ReadFlags;
 
 typedef enum {
-  CATCH_UP_FOR_UNIT = 'u',    // the client's next message follows
-  CATCH_UP_FOR_CANCEL = 'x',  // the same, but the client has cancelled that unit on the standby
-  CATCH_UP_FOR_IDLE = 'i',    // only its transaction moves
-  CATCH_UP_FOR_LOGIN = 'l',   // a new client has logged in at the standby
+  CATCH_UP_FOR_UNIT = 'u',     // the client's next message follows
+  CATCH_UP_FOR_CANCEL = 'x',   // the same, but the client has cancelled that unit on the standby
+  CATCH_UP_FOR_IDLE = 'i',     // only its transaction moves
+  CATCH_UP_FOR_LOGIN = 'l',    // a new client has logged in at the standby
+  CATCH_UP_FOR_DISCARD = 'd',  // the client has discarded its plans there
 } CatchUpCause;
 
 // The router gives a server the unnamed statement that the other server has parsed. A Parse of this
@@ -143,17 +155,19 @@ typedef enum {
   // At its start: the session takes HANDOVER_PARTIAL_MOVE. One of 0.4.0 does not.
   REPORT_TAKES_PARTIAL = 'a',
   REPORT_NEED = 'n',  // the key of a statement, or none for all that the session lacks
+  // The next client needs a handover even if it has the same state, so that caches are dropped.
+  REPORT_CACHES = 'c',
 
   // For the router.
   REPORT_TICKET = 't',  // the ticket
   // The reason for a refusal, as "code: sentence". Then a ReadVerdict (1), a position that covers
   // what the session has shown (8), the digest of its settings (8), whether it knows
-  // HANDOVER_CATCH_UP (1), and whether it has all of its client's statements (1).
+  // HANDOVER_CATCH_UP (1), whether it has all of its client's statements (1), and the time (8).
   REPORT_READ = 'r',
   // From the standby, if a unit leaves a transaction open: the milliseconds until a timeout ends
-  // it, or 0 (4), whether it has locked a table (1), and its record.
+  // it, or 0 (4), and its record.
   REPORT_TRANSACTION = 'o',
-  REPORT_MOVED = 'm',  // the primary has that transaction now, with its locks
+  REPORT_DISCARD = 'i',  // the client has discarded its plans
   // A LeaseVerdict (1), the number of the standby's WAL receiver (8), the primary's position (8),
   // its time of day in microseconds since 1970 (8), a number that changes with each reload of its
   // settings (8), and the digest of its defaults (8). After a reload that digest is 0, until the
@@ -163,6 +177,7 @@ typedef enum {
 
 // What the pool may do with a session.
 #define STATUS_CLEAN "clean"    // give it to any client
+#define STATUS_AGED "aged"      // give it only to a client that has logged in before
 #define STATUS_SPENT "spent"    // close it instead, when its client leaves or moves
 #define STATUS_WORN "worn"      // close it as soon as possible
 #define STATUS_PINNED "pinned"  // leave it with its client, whose state cannot move

@@ -31,6 +31,7 @@
 #include "database/extension/pool/logins.h"
 #include "database/extension/pool/slots.h"
 #include "database/extension/pool/volatile_data.h"
+#include "database/extension/reads/alterations.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/streams.h"
 #include "database/extension/reads/waits.h"
@@ -40,6 +41,7 @@ static void start_parts(void) {
   process_log_start_server();
   leases_start_server();
   streams_start_server();
+  alterations_start_server();
   waits_start_server();
   commits_start_server();
   slots_start_server();
@@ -64,6 +66,7 @@ static void start_server(void) {
   volatile_data_begin_run();
   if (has_started) {
     leases_reset_after_crash();
+    alterations_reset_after_crash();
     slots_reset_after_crash();
     return;
   }

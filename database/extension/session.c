@@ -26,6 +26,7 @@
 #include "database/extension/commits.h"
 #include "database/extension/common/connection.h"
 #include "database/extension/parts.h"
+#include "database/extension/pool/caches.h"
 #include "database/extension/pool/cursors.h"
 #include "database/extension/pool/defaults.h"
 #include "database/extension/pool/deliveries.h"
@@ -46,6 +47,7 @@
 #include "database/extension/reads/forecast.h"
 #include "database/extension/reads/grants.h"
 #include "database/extension/reads/primary.h"
+#include "database/extension/reads/read_tables.h"
 #include "database/extension/reads/refusals.h"
 #include "database/extension/reads/settings_digest.h"
 #include "database/extension/reads/standby.h"
@@ -127,7 +129,9 @@ static const char* present_status(void) {
     return STATUS_PINNED;
   if (has_hidden_too_many())
     return STATUS_WORN;
-  return is_spent() ? STATUS_SPENT : STATUS_CLEAN;
+  if (is_spent())
+    return STATUS_SPENT;
+  return is_aged() ? STATUS_AGED : STATUS_CLEAN;
 }
 
 static void report_state(const void* unused) {
@@ -150,6 +154,7 @@ static void report_state(const void* unused) {
     const bool has_sequences = sequences_report();
     volatile_data_report();
     cursors_report();
+    caches_report();
     if (!has_settings)
       pins_review(UNREPORTED_TOO_LARGE);
     else
@@ -173,7 +178,7 @@ static bool before_ready(char status) {
   if (status == IDLE && !is_silent())
     between_transactions(report_state);
   if (status == IN_TRANSACTION && kind == SESSION_ROUTED)
-    primary_report_locks();
+    primary_report_statement();
   if (muted == 0)
     return true;
   muted--;
@@ -250,6 +255,8 @@ static int put_message(char type, const char* data, size_t size) {
     statements_take_delivery();
     return 0;
   }
+  if (type == PqMsg_ErrorResponse && !is_fatal(data, size))
+    explain_overtaking(&data, &size);
   reports_follow_message(type);
   settings_follow_message(type);
   statements_follow_message(type);
@@ -324,14 +331,17 @@ static void begin_pooled_session(void) {
   volatile_data_begin_session();
   sequences_begin_session();
   pins_begin_session();
+  caches_begin_session();
   reuse_begin_session();
   statements_begin_session();
   settings_begin_session();
   logins_begin_pooled_session();
   if (kind == SESSION_LOCAL)
     standby_begin_session();
-  if (kind == SESSION_ROUTED)
+  if (kind == SESSION_ROUTED) {
     forecast_begin_session();
+    read_tables_begin_session();
+  }
 }
 
 void session_begin(Port* port) {

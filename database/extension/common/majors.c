@@ -2,6 +2,7 @@
 // docs/internals/postgres-internals.md, so it does not compile until it has its own set.
 #include <postgres.h>
 
+#include "plpgsql.h"
 #include "postmaster/postmaster.h"
 #include "storage/proc.h"
 #include "tcop/backend_startup.h"
@@ -21,6 +22,15 @@ void mark_as_regular_session(bool is_regular) {
 }
 
 void finish_column(TupleDesc columns, int index) {}
+
+void mark_as_replaced(PLpgSQL_function* function) {
+  Assert(function->use_count == 0);
+  function->fn_xmin = InvalidTransactionId;
+}
+
+bool sql_functions_stay_parsed(void) {
+  return false;
+}
 
 bool session_logs_logins(void) {
   return Log_connections;
@@ -44,6 +54,15 @@ void mark_as_regular_session(bool is_regular) {
 // Rows are taken apart by a second, compact copy of each column.
 void finish_column(TupleDesc columns, int index) {
   populate_compact_attribute(columns, index);
+}
+
+void mark_as_replaced(PLpgSQL_function* function) {
+  Assert(function->cfunc.use_count == 0);
+  function->cfunc.fn_xmin = InvalidTransactionId;
+}
+
+bool sql_functions_stay_parsed(void) {
+  return true;
 }
 
 // The setting is a list of the steps of a login.

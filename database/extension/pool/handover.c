@@ -15,6 +15,7 @@
 #include "utils/acl.h"
 #include "utils/syscache.h"
 
+#include "database/extension/pool/caches.h"
 #include "database/extension/pool/cursors.h"
 #include "database/extension/pool/defaults.h"
 #include "database/extension/pool/entries.h"
@@ -25,6 +26,7 @@
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/pins.h"
 #include "database/extension/pool/reports.h"
+#include "database/extension/pool/reuse.h"
 #include "database/extension/pool/sequences.h"
 #include "database/extension/pool/settings.h"
 #include "database/extension/pool/statements.h"
@@ -61,6 +63,9 @@ static void check_names(void) {
 // What PostgreSQL does at a login, after the password.
 static void log_in(StringInfo startup) {
   check_names();
+  // It may have aged while it was free.
+  if (has_served_before && is_aged())
+    end_session_quietly();
   check_client();
   apply_login(startup);
 }
@@ -126,6 +131,7 @@ void take_newer_entries(StringInfo message) {
 // ---- Handovers ----
 
 void clear_state(void) {
+  forget_caches();
   statements_clear();
   sequences_clear();
   cursors_restore(NULL);
@@ -141,6 +147,7 @@ static void name_move(void* unused) {
 static void take_move(StringInfo message) {
   ErrorContextCallback context = {.previous = error_context_stack, .callback = name_move};
   error_context_stack = &context;
+  forget_caches();
   take_entries(message);
   error_context_stack = context.previous;
 }

@@ -6,6 +6,9 @@
 // run anything else is "spent": the pool closes it instead of giving it to the next client.
 //
 // That costs the next client a new session, and never an error. So when in doubt, leave it out.
+//
+// A session is "aged" if it differs from a new one only as any old connection may. It can still
+// take a client that moves, but no new one.
 #include <postgres.h>
 
 #include "access/htup_details.h"
@@ -15,11 +18,16 @@
 #include "catalog/pg_proc.h"
 #include "commands/proclang.h"
 #include "fmgr.h"
+#include "parser/parser.h"
+#include "tcop/pquery.h"
 #include "utils/builtins.h"
+#include "utils/inval.h"
 #include "utils/syscache.h"
 
 #include "database/extension/common/hooks.h"
+#include "database/extension/common/majors.h"
 #include "database/extension/common/patterns.h"
+#include "database/extension/pool/caches.h"
 #include "database/extension/pool/libraries.h"
 #include "database/extension/pool/reuse.h"
 #include "database/guards.h"
@@ -59,6 +67,7 @@ static const char* const harmless_builtins[] = {
 // clang-format on
 
 static bool has_run_unknown_code;
+static bool has_aged;
 
 // ---- Libraries ----
 
@@ -128,14 +137,26 @@ static bool is_harmless_function(HeapTuple row) {
   }
 }
 
+// What a backslash means depends on standard_conforming_strings.
+static bool keeps_meaning_of_backslash(HeapTuple row) {
+  const bool is_sql = ((Form_pg_proc)GETSTRUCT(row))->prolang == SQLlanguageId;
+  return is_sql && sql_functions_stay_parsed() &&
+         strchr(text_in(row, Anum_pg_proc_prosrc), '\\') != NULL;
+}
+
 static void check_added_function(Oid function) {
-  if (function < FirstNormalObjectId || has_run_unknown_code)
+  if (function < FirstNormalObjectId)
     return;
   HeapTuple row = SearchSysCache1(PROCOID, ObjectIdGetDatum(function));
   if (!HeapTupleIsValid(row))
     return;
-  if (!is_harmless_function(row))
+  caches_note_function((Form_pg_proc)GETSTRUCT(row));
+  if (!has_run_unknown_code && !is_harmless_function(row))
     has_run_unknown_code = true;
+  if (keeps_meaning_of_backslash(row)) {
+    has_aged = true;
+    has_run_unknown_code |= !standard_conforming_strings;
+  }
   ReleaseSysCache(row);
 }
 
@@ -197,8 +218,30 @@ static void around_utility(Utility* utility) {
   run_utility(utility);
 }
 
+// ---- Age ----
+
+// A session numbers the cursors of its functions, and some applications expect the first number.
+static void note_numbered_cursor(const PlannedStmt* plan) {
+  static const char prefix[] = "<unnamed portal";
+  if (ActivePortal != NULL && strncmp(ActivePortal->name, prefix, strlen(prefix)) == 0)
+    has_aged = true;
+}
+
+// A session never looks again at the functions of an operator class or a foreign key.
+static void note_changed_catalog(Datum unused, int cache, uint32 hash) {
+  has_aged = true;
+}
+
+bool is_aged(void) {
+  return has_aged && holds("aged-session-takes-no-login");
+}
+
+// ---- The result ----
+
 bool is_spent(void) {
   check_libraries();
+  if (!can_forget_caches())
+    return true;
   // current_schema() can make one, and the session then keeps it.
   Oid temporary_schema;
   Oid toast_schema;
@@ -211,5 +254,11 @@ void reuse_begin_session(void) {
   needs_fmgr_hook = see_function;
   next_call_hook = fmgr_hook;
   fmgr_hook = see_call;
-  add_hooks((Hooks){.before_function = check_builtin, .around_utility = around_utility});
+  CacheRegisterSyscacheCallback(AMPROCNUM, note_changed_catalog, 0);
+  CacheRegisterSyscacheCallback(CASTSOURCETARGET, note_changed_catalog, 0);
+  add_hooks((Hooks){
+      .before_query = note_numbered_cursor,
+      .before_function = check_builtin,
+      .around_utility = around_utility,
+  });
 }

@@ -2,20 +2,19 @@
 // fails, the session ends: see own_work.c. So a write never runs outside its transaction.
 //
 // Two kinds come without a message. A login is told at once, so that the primary logs it and no
-// longer takes the session for free. An idle transaction moves when it is due to time out, or when
-// another client must wait for its locks.
+// longer takes the session for free. An idle transaction moves when it is due to time out.
 #include <postgres.h>
 
 #include <signal.h>
 
 #include "miscadmin.h"
 #include "storage/proc.h"
+#include "utils/plancache.h"
 #include "utils/timeout.h"
 #include "utils/timestamp.h"
 
 #include "database/extension/pool/entries.h"
 #include "database/extension/pool/handover.h"
-#include "database/extension/pool/reports.h"
 #include "database/extension/pool/settings.h"
 #include "database/extension/reads/catch_up.h"
 #include "database/extension/reads/primary.h"
@@ -72,15 +71,17 @@ void take_catch_up(HandoverKind kind, StringInfo message) {
     take_finished_login(message);
     return;
   }
+  if (cause == CATCH_UP_FOR_DISCARD) {
+    ResetPlanCache();
+    return;
+  }
   take_newer_entries(message);
   idle_since = resume_transaction(transaction);
-  if (transaction->len > 0)
-    report(REPORT_MOVED, "", NULL);
   settings_tell_client();
 }
 
 bool is_silent(void) {
-  return cause == CATCH_UP_FOR_LOGIN;
+  return cause == CATCH_UP_FOR_LOGIN || cause == CATCH_UP_FOR_DISCARD;
 }
 
 // PostgreSQL has just started that timeout anew.

@@ -23,6 +23,7 @@
 #include "database/extension/common/shared_memory.h"
 #include "database/extension/common/standbys.h"
 #include "database/extension/pool/reports.h"
+#include "database/extension/reads/clock.h"
 #include "database/extension/reads/grants.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/settings_digest.h"
@@ -163,7 +164,6 @@ static LeaseVerdict grant(const char* name, Lease* lease) {
 }
 
 static void answer(const char* name) {
-  const int64 epochs_apart = (POSTGRES_EPOCH_JDATE - UNIX_EPOCH_JDATE) * USECS_PER_DAY;
   Lease lease = {0};
   const LeaseVerdict verdict = grant(name, &lease);
   StringInfoData value;
@@ -171,7 +171,7 @@ static void answer(const char* name) {
   pq_sendbyte(&value, verdict);
   pq_sendint64(&value, lease.receiver);
   pq_sendint64(&value, verdict == LEASE_GRANTED ? GetFlushRecPtr(NULL) : InvalidXLogRecPtr);
-  pq_sendint64(&value, GetCurrentTimestamp() + epochs_apart);
+  pq_sendint64(&value, time_for_router());
   pq_sendint64(&value, PgReloadTime);
   pq_sendint64(&value, digest_of_defaults());
   report(REPORT_LEASE, "", &value);

@@ -9,18 +9,15 @@
 // none for RESET.
 #include <postgres.h>
 
-#include "access/transam.h"
 #include "access/xact.h"
 #include "libpq/pqformat.h"
-#include "storage/lmgr.h"
 
 #include "database/extension/common/connection.h"
 #include "database/extension/pool/defaults.h"
 #include "database/extension/pool/formats/setting_entry.h"
-#include "database/extension/pool/locks.h"
 #include "database/extension/pool/settings.h"
 #include "database/extension/reads/levels.h"
-#include "database/guards.h"
+#include "database/extension/reads/read_tables.h"
 
 static void put_change(StringInfo record, const Setting* setting, GucAction action, Layer value) {
   put_text(record, setting->name);
@@ -46,7 +43,7 @@ static void put_changes(StringInfo record, Setting* setting) {
   put_change(record, setting, top->state == GUC_SET ? GUC_ACTION_SET : GUC_ACTION_LOCAL, present);
 }
 
-bool put_level(StringInfo record, bool may_have_settings) {
+void put_level(StringInfo record, bool may_have_settings) {
   if (may_have_settings) {
     int count;
     Setting** all = get_guc_variables(&count);
@@ -55,15 +52,7 @@ bool put_level(StringInfo record, bool may_have_settings) {
   }
   put_text(record, "");
 
-  const int size_before = record->len;
-  const List* locked = append_locked_relations(NIL, LOCKBIT_ON(AccessShareLock));
-  foreach_oid (relation, locked) {
-    if (relation >= FirstNormalObjectId)
-      pq_sendint32(record, relation);
-  }
-  const bool has_locks = record->len > size_before;
-  pq_sendint32(record, InvalidOid);
-  return has_locks;
+  put_read_tables(record);
 }
 
 // Each value is checked with the rights of the role that has set it.
@@ -86,11 +75,5 @@ void take_level(StringInfo record) {
   while ((name = pq_getmsgrawstring(record))[0] != '\0')
     take_change(name, record);
 
-  // A table that another session has locked meanwhile may have changed already. Waiting for it
-  // would not help, and no cancel could end that wait.
-  Oid relation;
-  while ((relation = pq_getmsgint(record, 4)) != InvalidOid) {
-    if (holds("locks-move"))
-      (void)ConditionalLockRelationOid(relation, AccessShareLock);
-  }
+  take_read_tables(record);
 }

@@ -3,13 +3,16 @@
 #include <postgres.h>
 
 #include "jit/jit.h"
+#include "storage/proc.h"
 #include "tcop/tcopprot.h"
 #include "utils/guc_tables.h"
+#include "utils/memutils.h"
 #include "utils/snapmgr.h"
 
 #include "database/extension/common/hooks.h"
 #include "database/extension/reads/overrides.h"
 #include "database/extension/reads/refusals.h"
+#include "database/guards.h"
 
 #define LOOK_FOR_ROUTER_MS 40
 
@@ -75,6 +78,37 @@ static void override_read_only(void) {
   add_hooks((Hooks){.before_function = before_function, .around_utility = around_utility});
 }
 
+// ---- Timeouts ----
+//
+// The primary runs a statement again that has timed out here, with all the time that the client
+// allows. So a try gets only a share of that, by which the client's error comes later.
+
+#define SHARES_OF_TIMEOUT 10
+#define SHORTEST_TRY_MS 5
+
+static int share_of(int timeout) {
+  const int share = Max(timeout / SHARES_OF_TIMEOUT, SHORTEST_TRY_MS);
+  return holds("try-gets-share-of-timeout") ? Min(timeout, share) : timeout;
+}
+
+static void assign_statement_timeout(int timeout, void* unused) {
+  StatementTimeout = share_of(timeout);
+}
+
+static void assign_lock_timeout(int timeout, void* unused) {
+  LockTimeout = share_of(timeout);
+}
+
+static void override_timeout(const char* name, GucIntAssignHook assign) {
+  struct config_int* setting = find_setting(name, PGC_INT);
+  Assert(setting->assign_hook == NULL);
+  int* of_client = MemoryContextAlloc(TopMemoryContext, sizeof(int));
+  *of_client = *setting->variable;
+  setting->variable = of_client;
+  setting->assign_hook = assign;
+  assign(*of_client, NULL);
+}
+
 // ---- The others ----
 
 static const char* show_off(void) {
@@ -107,6 +141,8 @@ static void override_check_interval(void) {
 
 void overrides_begin_session(void) {
   override_read_only();
+  override_timeout("statement_timeout", assign_statement_timeout);
+  override_timeout("lock_timeout", assign_lock_timeout);
   override_in_hot_standby();
   override_jit();
   override_check_interval();

@@ -12,6 +12,7 @@
 
 #include "database/extension/pool/reports.h"
 #include "database/extension/pool/statements.h"
+#include "database/extension/reads/clock.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/primary.h"
 #include "database/extension/reads/rules.h"
@@ -28,6 +29,7 @@ void report_read(ReadVerdict verdict, const char* reason, XLogRecPtr shown, uint
   pq_sendint64(&value, digest);
   pq_sendbyte(&value, knows_catch_up);
   pq_sendbyte(&value, has_all_statements());
+  pq_sendint64(&value, time_for_router());
   report(REPORT_READ, reason == NULL ? "" : reason, &value);
   pfree(value.data);
 }
@@ -67,11 +69,14 @@ void primary_report_position(char type) {
 
 // Nothing flushes the WAL record of an exclusive lock before the commit. With this position, the
 // node's reads wait for that record, and so for the lock. A lock on a temporary table has none.
-void primary_report_locks(void) {
+// Any other statement needs the report for the time that it may have shown.
+void primary_report_statement(void) {
+  if (!has_readers())
+    return;
   const bool has_exclusive_lock = (MyXactFlags & XACT_FLAGS_ACQUIREDACCESSEXCLUSIVELOCK) != 0;
   const bool may_be_temporary = (MyXactFlags & XACT_FLAGS_ACCESSEDTEMPNAMESPACE) != 0;
-  if (gives_leases && has_exclusive_lock && !may_be_temporary)
-    report_read(READ_REFUSED, NULL, GetXLogInsertEndRecPtr(), 0);
+  const bool blocks_reads = has_exclusive_lock && !may_be_temporary;
+  report_read(READ_REFUSED, NULL, blocks_reads ? GetXLogInsertEndRecPtr() : reported_position, 0);
 }
 
 // After an asynchronous commit, the node's reads would be late until the WAL writer's next round.

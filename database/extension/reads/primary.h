@@ -12,7 +12,7 @@ void primary_report(void);
 void primary_report_position(char type);
 
 // After each statement in a transaction.
-void primary_report_locks(void);
+void primary_report_statement(void);
 
 // After the answer to a transaction, if its node reads locally.
 void primary_flush_reported(void);

@@ -160,9 +160,10 @@ static void follow_subtransaction(SubXactEvent event, SubTransactionId id, SubTr
 
 static emit_log_hook_type next_log_hook;
 
-// PostgreSQL refuses these two before any hook runs. Their code alone would tell an operator
-// little.
+// PostgreSQL raises these by itself. Their code alone would tell an operator little.
 static void name_reason(const ErrorData* error) {
+  if (error->sqlerrcode == ERRCODE_QUERY_CANCELED)
+    note_refusal("slow: it takes longer than a tenth of its statement_timeout");
   if (error->sqlerrcode != ERRCODE_FEATURE_NOT_SUPPORTED || error->message_id == NULL)
     return;
   if (strstr(error->message_id, "unlogged") != NULL)

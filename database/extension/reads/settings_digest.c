@@ -17,6 +17,7 @@
 #include "database/extension/common/patterns.h"
 #include "database/extension/pool/settings.h"
 #include "database/extension/reads/settings_digest.h"
+#include "database/messages.h"
 
 // The other groups only tune the server, and differ with the size of its host.
 bool is_compared(const Setting* setting) {
@@ -81,7 +82,7 @@ bool is_default_compared(const Setting* setting) {
 
 void note_digest_of_defaults(void) {
   const char* version = TextDatumGetCString(OidFunctionCall0(F_VERSION));
-  of_defaults = add(0, version, strlen(version));
+  of_defaults = add(PROTOCOL_OF_STATE, version, strlen(version));
   int count;
   Setting** all = get_guc_variables(&count);
   for (int i = 0; i < count; i++) {

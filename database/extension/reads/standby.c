@@ -14,10 +14,12 @@
 #include "miscadmin.h"
 #include "replication/walreceiver.h"
 #include "utils/backend_status.h"
+#include "utils/plancache.h"
 #include "utils/ps_status.h"
 #include "utils/timeout.h"
 
 #include "database/extension/common/hooks.h"
+#include "database/extension/pool/caches.h"
 #include "database/extension/pool/cursors.h"
 #include "database/extension/pool/entries.h"
 #include "database/extension/pool/handover.h"
@@ -29,6 +31,7 @@
 #include "database/extension/pool/sequences.h"
 #include "database/extension/pool/settings.h"
 #include "database/extension/pool/statements.h"
+#include "database/extension/reads/clock.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/overrides.h"
 #include "database/extension/reads/primary.h"
@@ -76,12 +79,26 @@ static bool await_replay(uint64 receiver, XLogRecPtr shown, int64 deadline) {
   return true;
 }
 
+// A commit of another node's client may have come faster than the router's news of the time.
+static bool await_time_of_last_commit(int64 deadline) {
+  const int64 ahead = GetLatestXTime() - GetCurrentTimestamp();
+  if (ahead <= 0)
+    return true;
+  if (boot_time() + ahead > deadline)
+    return false;
+  pg_usleep(ahead + ahead / (CLOCK_LOSES_ONE_IN - 1) + 1);
+  return true;
+}
+
 // Returns false if the standby is late.
 static bool take_permit(StringInfo message) {
   const uint64 receiver = pq_getmsgint64(message);
   const XLogRecPtr shown = pq_getmsgint64(message);
   const int64 deadline = boot_time() + pq_getmsgint(message, 4);
-  return await_replay(receiver, shown, deadline);
+  const int64 time = pq_getmsgint64(message);
+  const int64 heard_at = pq_getmsgint64(message);
+  return follow_primary_clock(time, heard_at) && await_replay(receiver, shown, deadline) &&
+         await_time_of_last_commit(deadline);
 }
 
 void standby_take_lookup(StringInfo message) {
@@ -127,6 +144,10 @@ void standby_take_read(StringInfo message) {
   set_scope(scope_for(defaults, flags));
   if ((flags & READ_FORGETS_STATE) != 0)
     clear_state();
+  if ((flags & READ_FORGETS_CACHES) != 0)
+    forget_caches();
+  if ((flags & READ_DISCARDS_PLANS) != 0)
+    ResetPlanCache();
   take_entries(message);
   if (!has_same_settings(digest, transaction->len > 0))
     note_refusal(REASON_OTHER_DEFAULTS);
@@ -172,6 +193,10 @@ void standby_report_state(void) {
   const bool has_sequences = sequences_report();
   report_cursors();
   note_refusal(why_not_client());
+  // A function may have handled the refusal, and a plan may have kept what it then returned.
+  if (present_refusal() != NULL && holds("refusal-leaves-no-plan"))
+    forget_caches();
+  caches_report();
 
   // No handover can undo what was not reported.
   if (!has_settings || !has_sequences || has_lasting_pin()) {
@@ -179,6 +204,8 @@ void standby_report_state(void) {
     report_status(STATUS_WORN);
   } else if (is_spent() || has_hidden_too_many()) {
     report_status(STATUS_SPENT);
+  } else if (is_aged()) {
+    report_status(STATUS_AGED);
   }
 }
 

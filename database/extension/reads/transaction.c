@@ -7,12 +7,13 @@
 //
 // The record has:
 //
-//   when it began (8), when its last statement ended (8), and the end of its transaction_timeout
-//   (8) whether it is READ UNCOMMITTED (1), READ ONLY (1) and DEFERRABLE (1), and has had a
-//   snapshot (1) the number of its savepoints (4), and for each the level before it and its name
-//   the innermost level: see levels.c
-//   the unnamed portal: see portals.c
-//   a seal
+// - when it began (8), when its last statement ended (8), and when it times out (8)
+// - whether it is READ UNCOMMITTED (1), READ ONLY (1), DEFERRABLE (1), and has had a snapshot (1)
+// - the standby's position: see read_tables.c
+// - the number of its savepoints (4), and for each the level before it and its name
+// - the innermost level: see levels.c
+// - the unnamed portal: see portals.c
+// - a seal
 #include <postgres.h>
 
 #include "access/parallel.h"
@@ -34,6 +35,7 @@
 #include "database/extension/reads/levels.h"
 #include "database/extension/reads/overrides.h"
 #include "database/extension/reads/portals.h"
+#include "database/extension/reads/read_tables.h"
 #include "database/extension/reads/refusals.h"
 #include "database/extension/reads/rules.h"
 #include "database/extension/reads/transaction.h"
@@ -100,8 +102,7 @@ static const char* why_not_transaction(void) {
   return NULL;
 }
 
-// Returns true if the transaction has locked a table.
-static bool put_record(StringInfo record, TimestampTz now) {
+static void put_record(StringInfo record, TimestampTz now) {
   pq_sendint64(record, GetCurrentTransactionStartTimestamp());
   pq_sendint64(record, now);
   pq_sendint64(record, get_timeout_finish_time(TRANSACTION_TIMEOUT));
@@ -109,13 +110,13 @@ static bool put_record(StringInfo record, TimestampTz now) {
   pq_sendbyte(record, would_be_read_only());
   pq_sendbyte(record, XactDeferrable);
   pq_sendbyte(record, FirstSnapshotSet);
+  put_read_position(record);
   pq_sendint32(record, count_savepoints());
   for (int i = 0; i < count_savepoints(); i++)
     appendBinaryStringInfo(record, savepoints[i].data, savepoints[i].len);
-  const bool has_locks = put_level(record, version_before != settings_version());
+  put_level(record, version_before != settings_version());
   put_finished_portal(record);
   append_seal(SEAL_OF_TRANSACTION, record);
-  return has_locks;
 }
 
 // 0: it has no timeout.
@@ -135,14 +136,13 @@ void report_transaction(void) {
     return;
   const TimestampTz now = GetCurrentTimestamp();
   StringInfo record = makeStringInfo();
-  const bool has_locks = put_record(record, now);
+  put_record(record, now);
   if (record->len > LARGEST_RECORD) {
     note_refusal(TOO_LARGE);
     return;
   }
   StringInfo value = makeStringInfo();
   pq_sendint32(value, milliseconds_left(now));
-  pq_sendbyte(value, has_locks);
   appendBinaryStringInfo(value, record->data, record->len);
   report(REPORT_TRANSACTION, "", value);
 }
@@ -212,6 +212,7 @@ TimestampTz resume_transaction(StringInfo record) {
   CommitTransactionCommand();
   set_start(start);
   take_characteristics(record);
+  take_read_position(record);
   for (uint32 left = pq_getmsgint(record, 4); left > 0; left--)
     take_savepoint(record);
   take_level(record);

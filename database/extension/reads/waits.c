@@ -21,8 +21,7 @@
 #include <postgres.h>
 
 #include "access/xlog.h"
-#include "catalog/pg_authid.h"
-#include "catalog/pg_database.h"
+#include "catalog/catalog.h"
 #include "miscadmin.h"
 #include "replication/syncrep.h"
 #include "replication/walsender.h"
@@ -33,6 +32,7 @@
 
 #include "database/extension/commits.h"
 #include "database/extension/common/hooks.h"
+#include "database/extension/pool/locks.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/waits.h"
 #include "database/guards.h"
@@ -178,19 +178,26 @@ void await_visible(XLogRecPtr shown) {
 // A standby checks logins, so it must know of a new password whatever synchronous_commit says.
 static bool changes_logins;
 
-// A statement since the last commit may have taken the privilege CONNECT away.
-static bool has_changed_privileges;
+// A statement since the last commit may have taken CONNECT away, or added a login trigger.
+static bool has_changed_access;
 
-static bool changes_privileges(const Node* statement) {
+static bool changes_access(const Node* statement) {
   return IsA(statement, GrantStmt) || IsA(statement, GrantRoleStmt) ||
-         IsA(statement, DropOwnedStmt) || IsA(statement, ReassignOwnedStmt);
+         IsA(statement, DropOwnedStmt) || IsA(statement, ReassignOwnedStmt) ||
+         IsA(statement, CreateEventTrigStmt) || IsA(statement, AlterEventTrigStmt);
 }
 
-// Unlike those statements, the ones that change a role or a database keep their lock.
+// All else that a login reads is in the shared catalogs: roles, databases and their settings.
+// Unlike those statements, the ones that change these keep their lock.
 static bool has_changed_logins(void) {
-  return has_changed_privileges ||
-         CheckRelationOidLockedByMe(AuthIdRelationId, RowExclusiveLock, false) ||
-         CheckRelationOidLockedByMe(DatabaseRelationId, RowExclusiveLock, false);
+  if (has_changed_access)
+    return true;
+  const List* changed = append_locked_relations(NIL, LOCKBIT_ON(RowExclusiveLock));
+  foreach_oid (relation, changed) {
+    if (IsSharedRelation(relation))
+      return true;
+  }
+  return false;
 }
 
 static void begin_commit(void) {
@@ -200,7 +207,7 @@ static void begin_commit(void) {
   if (!gives_leases)
     return;
   changes_logins = has_changed_logins() && holds("new-password-awaits-holders");
-  has_changed_privileges = false;
+  has_changed_access = false;
   if (changes_logins)
     ForceSyncCommit();
   running_commit = synchronous_commit == SYNCHRONOUS_COMMIT_OFF ? COMMIT_UNFLUSHED : COMMIT_FLUSHED;
@@ -226,8 +233,8 @@ static void end_commit(XLogRecPtr end) {
 }
 
 static void around_utility(Utility* utility) {
-  if (changes_privileges(utility->statement))
-    has_changed_privileges = true;
+  if (changes_access(utility->statement))
+    has_changed_access = true;
   // VACUUM changes a table's size in pg_class without a commit, and so without a flush.
   const bool vacuums = IsA(utility->statement, VacuumStmt);
   run_utility(utility);

@@ -36,6 +36,7 @@ static void begin_handover(PktBuf* to, PgSocket* server, HandoverKind kind) {
   pktbuf_put_uint32(to, most_pinned());
   // Each query drops it.
   server->session.has_unnamed = false;
+  server->session.has_caches = false;
 }
 
 void write_entry(PktBuf* to, const char* key, const void* value, size_t size) {
@@ -100,7 +101,7 @@ static void take_others_away(PktBuf* to, PgSocket* client, struct StateEntry* ta
   }
 }
 
-// Writes only what differs, and nothing at all between clients with the same state. A partial move
+// Writes only what differs, and usually nothing between clients with the same state. A partial move
 // takes no longer for a client with many statements.
 void write_move(PktBuf* to, PgSocket* client) {
   PgSocket* server = client->link;
@@ -112,7 +113,8 @@ void write_move(PktBuf* to, PgSocket* client) {
   const size_t missing_bytes = wanted->statement_bytes - statements.same_bytes;
   const bool has_same_others = HASH_COUNT(there->others) == HASH_COUNT(wanted->others) &&
                                !overlap_of(there->others, client).has_others;
-  if (has_same_others && !statements.has_others && missing_bytes == 0)
+  const bool has_caches = server->session.has_caches && holds("caches-need-handover");
+  if (has_same_others && !statements.has_others && missing_bytes == 0 && !has_caches)
     return;
 
   const bool is_partial =

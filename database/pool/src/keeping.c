@@ -51,16 +51,17 @@ bool session_is_pinned(const PgSocket* server) {
   return server->link != NULL && has_unkept_state(server->link);
 }
 
-bool session_is_shareable(const PgSocket* server) {
+bool session_is_shareable(const PgSocket* server, bool for_login) {
   const struct Session* own = &server->session;
-  return own->status == SESSION_CLEAN && !own->is_named && !own->may_owe_answer;
+  const bool is_fit = own->status == SESSION_CLEAN || (own->status == SESSION_AGED && !for_login);
+  return is_fit && !own->is_named && !own->may_owe_answer;
 }
 
 // Its process id is free for the next login, because no driver remembers it any more.
 void session_client_left(PgSocket* server, PgSocket* client) {
   server->session.is_named = false;
   const bool has_unkept = server->session.state.unkept > 0;
-  if (!session_is_shareable(server) || has_unkept || session_is_sending(client))
+  if (!session_is_shareable(server, true) || has_unkept || session_is_sending(client))
     server->close_needed = true;
 }
 
@@ -101,9 +102,7 @@ bool session_unlinked(PgSocket* server, PgSocket* client) {
   const bool was_busy =
       !session_is_quiet(server) || session_is_sending(client) || client->wait_for_welcome;
   if (was_busy) {
-    if (!server->query_failed)
-      return false;
-    disconnect_client(client, false, "the server has told why it ends the session");
+    end_client_of_lost_session(server, client);
   } else if (server->session.status == SESSION_PINNED || has_unkept_state(client)) {
     disconnect_client_sqlstate(
         client, true, "57P01",

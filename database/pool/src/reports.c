@@ -15,6 +15,8 @@ static void take_status(PgSocket* server, const char* status) {
   server->session.keeps = true;
   if (strcmp(status, STATUS_CLEAN) == 0)
     server->session.status = SESSION_CLEAN;
+  else if (strcmp(status, STATUS_AGED) == 0)
+    server->session.status = SESSION_AGED;
   else if (strcmp(status, STATUS_PINNED) == 0)
     server->session.status = SESSION_PINNED;
   else
@@ -108,6 +110,9 @@ bool session_take_report(PgSocket* server, PktHdr* pkt) {
       break;
     case REPORT_TAKES_PARTIAL:
       server->session.takes_partial = true;
+      break;
+    case REPORT_CACHES:
+      server->session.has_caches = true;
       break;
     case REPORT_NEED:
       note_need(server, text);

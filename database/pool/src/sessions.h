@@ -29,6 +29,7 @@ enum LoginStep {
 // What a session has reported of itself.
 enum SessionStatus {
   SESSION_CLEAN,   // it may serve any client
+  SESSION_AGED,    // it may serve any client that has logged in before
   SESSION_SPENT,   // it serves no other client
   SESSION_PINNED,  // the same, and its client's state cannot move
 };
@@ -59,6 +60,7 @@ struct Session {
   // Only of a server.
   enum SessionStatus status;
   bool takes_partial;   // it knows HANDOVER_PARTIAL_MOVE
+  bool has_caches;      // it has sent REPORT_CACHES since its last handover
   bool is_named;        // its present client was told its process id
   bool may_owe_answer;  // a COPY has failed: see copy.c
   bool has_pool_pin;    // its client's state is too large to be kept, and a pin was left for that
@@ -118,8 +120,8 @@ bool session_take_client(PgSocket* server, PgSocket* client);
 bool session_is_sending(PgSocket* client);
 // True if the session's client has state that cannot move.
 bool session_is_pinned(const PgSocket* server);
-// True if nothing of its present client would reach the next one.
-bool session_is_shareable(const PgSocket* server);
+// True if nothing of its present client would reach the next one, which may be a new one.
+bool session_is_shareable(const PgSocket* server, bool for_login);
 // Before a session is released whose client has left.
 void session_client_left(PgSocket* server, PgSocket* client);
 // True between two transactions, once the client has got all its answers.
@@ -129,6 +131,13 @@ void session_after_answer(PgSocket* server);
 bool session_unlinked(PgSocket* server, PgSocket* client);
 // A request to cancel has come for a client without a session.
 void session_cancel_wait(PgSocket* client);
+
+// ---- errors.c ----
+
+// Ends a client whose session has ended while it was not quiet.
+void end_client_of_lost_session(PgSocket* server, PgSocket* client);
+// Gives one of PgBouncer's own errors its SQLSTATE, and a sentence.
+void explain_pool_error(const char** sqlstate, const char** text);
 
 // ---- sharing.c ----
 

@@ -318,7 +318,8 @@ static void take_back(PgPool* pool) {
     PgSocket* spare = spare_of(pool);
     if (spare == NULL)
       return;
-    if (first_waiting(pool)->replication || !session_is_shareable(spare)) {
+    const PgSocket* next = first_waiting(pool);
+    if (next->replication || !session_is_shareable(spare, next->session.login != LOGIN_COMPLETE)) {
       disconnect_server(spare, true, "the next client needs a new session");
       return;
     }

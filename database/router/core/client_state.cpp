@@ -64,6 +64,11 @@ void ClientState::primary_changed(const Entry& entry) {
   put(entry, outdated_at_standby_);
 }
 
+void ClientState::primary_discarded_plans() {
+  if (holds(Guard::kDiscardReachesBoth))
+    caches_at_standby_ |= READ_DISCARDS_PLANS;
+}
+
 void ClientState::lose(Bytes key) {
   primary_changed({key, std::nullopt});
   has_lost_ = true;
@@ -71,6 +76,8 @@ void ClientState::lose(Bytes key) {
 
 void ClientState::take_handover(const Message& message) {
   const PoolHandover handover(message);
+  if (holds(Guard::kStandbyForgetsCaches))
+    caches_at_standby_ |= READ_FORGETS_CACHES;
   is_partial_ = handover.kind == HANDOVER_PARTIAL_MOVE;
   const bool has_only_differences = handover.kind == HANDOVER_MOVE || is_partial_;
   if (!has_only_differences || !message.is_whole()) {
@@ -102,6 +109,7 @@ void ClientState::standby_lacks_all() {
 void ClientState::standby_is_updated() {
   outdated_at_standby_.clear();
   standby_lacks_all_ = false;
+  caches_at_standby_ = 0;
 }
 
 // ---- Updates ----
@@ -115,7 +123,7 @@ void ClientState::write_entries(Writer& handover, const Outdated& outdated) cons
 void ClientState::write_for_standby(Writer& handover) const {
   const std::uint64_t forgets = standby_lacks_all_ ? READ_FORGETS_STATE : 0;
   const std::uint64_t lacks = is_complete() ? 0 : READ_LACKS_ENTRIES;
-  handover.number(forgets | lacks, 1);
+  handover.number(forgets | lacks | caches_at_standby_, 1);
   handover.number(transaction.size(), 4).bytes(transaction);
   if (!standby_lacks_all_) {
     write_entries(handover, outdated_at_standby_);

@@ -19,6 +19,7 @@ class ClientState {
   // The entry was too large to be read.
   void lose(Bytes key);
   void primary_has_all_statements() { is_partial_ = false; }
+  void primary_discarded_plans();
 
   // ---- What the standby has done ----
   bool has_room_for(std::size_t entries, std::size_t bytes) const;
@@ -66,6 +67,7 @@ class ClientState {
   Outdated outdated_at_primary_;
   Outdated outdated_at_standby_;
   bool standby_lacks_all_ = true;
+  std::uint64_t caches_at_standby_ = 0;  // the ReadFlags for those that are outdated
 };
 
 // What a message of the client does with a prepared statement.

@@ -23,9 +23,6 @@ namespace {
 
 constexpr Duration kSyncComesWithin = milliseconds(50);
 constexpr Duration kPrimaryAnswersWithin = seconds(1);
-// A holder may first have to end its present read.
-constexpr Duration kHoldersMoveWithin = seconds(2);
-
 // A client loses at most a hundredth of its time with tries of a unit that is always refused.
 constexpr int kRestsForEachTry = 100;
 constexpr Duration kLongestRest = minutes(1);
@@ -135,28 +132,14 @@ Bytes Dispatcher::try_standby(const Now& now, Bytes input) {
   return {};
 }
 
-bool Dispatcher::awaits_lock_holders(TimePoint now, Bytes input) {
-  if (node_.lock_holders.is_empty() || !holds(Guard::kDefinitionAwaitsHolders))
-    return false;
-  if (held_until_ == kNever) {
-    const auto message = first_message(input);
-    if (!message || verb_of(text_for(*message, state).value_or("")) != Verb::kLock)
-      return false;
-    locks_.ask_others(database);
-    held_until_ = now + kHoldersMoveWithin;
-  }
-  return now < held_until_ && locks_.waits_for_others(database);
-}
-
 bool Dispatcher::holds_back(const Now& now, Bytes input) {
   assert(!standby.is_running());
-  if (!is_for_primary_) {
-    const Bytes why = try_standby(now, input);
-    if (why.empty())
-      return true;
+  if (is_for_primary_)
+    return false;
+  const Bytes why = try_standby(now, input);
+  if (!why.empty())
     choose_primary(why);
-  }
-  return awaits_lock_holders(now.boot, input);
+  return why.empty();
 }
 
 void Dispatcher::choose_primary(Bytes why) {
@@ -172,7 +155,7 @@ void Dispatcher::choose_primary(Bytes why) {
 void Dispatcher::change_client(const Message& handover) {
   is_daemon_ = is_login_of_daemon(handover);
   refusals_ = Refusals(kOwnRefusals);
-  standby.before_next_client();
+  standby.before_next_client(PoolHandover(handover).kind == HANDOVER_LOGIN);
 }
 
 void Dispatcher::count(TimePoint now, const Message& message, Bytes input) {
@@ -225,13 +208,6 @@ void Dispatcher::send_to_primary(const Now& now, const Message& message, Bytes i
   held_until_ = kNever;
 }
 
-// A transaction that has moved has its locks once the primary has said anything since.
-bool Dispatcher::take_from_primary(const Message& message) {
-  if (state.transaction.empty())
-    locks_.leave();
-  return primary.received(message);
-}
-
 // ---- After a unit on the standby ----
 
 // A query can change the state without its text telling.
@@ -248,10 +224,6 @@ void Dispatcher::take_transaction(TimePoint now, Outcome& outcome) {
     began_ = sent_at_;
   state.transaction = std::move(outcome.transaction);
   times_out_at_ = outcome.times_out_after > Duration{} ? now + outcome.times_out_after : kNever;
-  if (outcome.has_locks)
-    locks_.enter(database);
-  else
-    locks_.leave();
 }
 
 void Dispatcher::accept(const Now& now, Outcome& outcome, Bytes messages) {
@@ -269,6 +241,8 @@ void Dispatcher::accept(const Now& now, Outcome& outcome, Bytes messages) {
   take_transaction(now.boot, outcome);
   node_.lease.standby_showed(permit_, outcome.shown);
   primary.missed_unit(outcome.changes.contains(KEY_SETTINGS));
+  if (outcome.has_discarded_plans)
+    primary.missed_discard();
 
   if (logs_in) {
     primary.missed_login();
@@ -308,6 +282,9 @@ void Dispatcher::remember(TimePoint now, const Outcome& outcome, Bytes messages)
 std::size_t Dispatcher::finish(const Now& now, Outcome outcome, Bytes input, std::string& to_pool) {
   assert(unit_.size > 0 && unit_.size <= input.size());
   const Bytes messages = input.substr(0, unit_.size);
+  // Without a handover, the router would not learn of a next client with the same state.
+  if (outcome.needs_handover && holds(Guard::kStandbyForgetsCaches))
+    Writer(to_pool, MESSAGE_REPORT).letter(REPORT_CACHES).text("");
   if (outcome.kind != Outcome::Kind::kAnswered) {
     remember(now.boot, outcome, messages);
     choose_primary(outcome.reason);
@@ -367,7 +344,7 @@ bool Dispatcher::tick(const Now& now) {
   if (node_.lease.has_lapsed(now.boot) && holds(Guard::kReadNeedsLease))
     standby.close();
   const bool times_out = now.boot >= times_out_at_ && holds(Guard::kIdleTransactionTimesOut);
-  if (!state.transaction.empty() && (times_out || locks_.is_asked_to_move()))
+  if (!state.transaction.empty() && times_out)
     primary.catch_up(CATCH_UP_FOR_IDLE);
   return held_until_ != kNever;
 }

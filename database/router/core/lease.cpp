@@ -43,11 +43,6 @@ Bytes sentence_for(char verdict) {
   }
 }
 
-// A wrong number must not overflow.
-WallPoint time_of_day(std::uint64_t microseconds) {
-  return WallPoint(std::chrono::microseconds(microseconds % (std::uint64_t{1} << 53)));
-}
-
 }  // namespace
 
 void Lease::follow(const std::string& name, const std::string& primary) {
@@ -164,7 +159,7 @@ void Lease::take_answer(const Now& now, Reader answer) {
   const char verdict = answer.letter();
   const std::uint64_t receiver = answer.number(8);
   const std::uint64_t position = answer.number(8);
-  const WallPoint answered = time_of_day(answer.number(8));
+  const WallPoint answered = PrimaryClock::time_of_day(answer.number(8));
   const std::uint64_t reload = answer.number(8);
   if (std::exchange(last_reload_, reload) != reload)
     ++reloads_;
@@ -176,7 +171,7 @@ void Lease::take_answer(const Now& now, Reader answer) {
     return;
   }
 
-  // Only now() needs the time of day.
+  // The standby's sessions take the primary's time, and its other processes keep their own.
   const bool is_behind = answered < question.asked.wall - kClocksAgreeWithin;
   const bool is_ahead = answered > now.wall + kClocksAgreeWithin;
   if ((is_behind || is_ahead) && holds(Guard::kClocksMustAgree)) {
@@ -184,6 +179,7 @@ void Lease::take_answer(const Now& now, Reader answer) {
     return;
   }
 
+  held_.clock.hear(now.boot, answered, question.asked.boot);
   held_.receiver = receiver;
   // What was shown before the question is covered by the answer, or was lost with its primary.
   held_.position = std::max(holds(Guard::kReadAwaitsGrant) ? position : 0, question.shown_since);
@@ -205,6 +201,11 @@ void Lease::primary_showed(std::uint64_t position) {
   held_.position = std::max(held_.position, position);
   for (Question& question : questions_)
     question.shown_since = std::max(question.shown_since, position);
+}
+
+void Lease::primary_told_time(TimePoint now, WallPoint time) {
+  if (holds(Guard::kClockFollowsAnswers))
+    held_.clock.hear(now, time);
 }
 
 // Positions of another stream may be from a timeline that has ended.

@@ -6,6 +6,7 @@
 #include <deque>
 
 #include "base/time.hpp"
+#include "database/router/core/primary_clock.hpp"
 #include "database/router/core/wire.hpp"
 
 namespace fluxpg::router {
@@ -16,6 +17,7 @@ struct Permit {
   std::uint64_t position = 0;  // that it must have replayed
   Duration patience{};         // how long it may wait for that
   std::uint64_t defaults = 0;  // the digest of the primary's; 0: it is not known
+  PrimaryClock clock;
 };
 
 class Lease {
@@ -47,6 +49,7 @@ class Lease {
   std::uint64_t reloads() const { return reloads_; }
 
   void primary_showed(std::uint64_t position);
+  void primary_told_time(TimePoint now, WallPoint time);
   void standby_showed(const Permit& permit, std::uint64_t position);
   void standby_was_late(TimePoint now) { rests_until_ = now + 4 * held_.patience; }
   // What the primary must show from now on.

@@ -43,6 +43,11 @@ void PrimarySession::catch_up(CatchUpCause cause) {
   awaited_ = lease_.shown_here();
   reloads_when_sent_ = lease_.reloads();
   unnamed_ = state_.unnamed.empty() ? Unnamed::kOfClient : Unnamed::kMissing;
+  if (std::exchange(has_missed_discard_, false) && holds(Guard::kDiscardReachesBoth)) {
+    constexpr std::uint64_t kNoRecord = 0;
+    Writer discard = begin_handover(link.out, HANDOVER_CATCH_UP);
+    discard.number(0, 8).letter(CATCH_UP_FOR_DISCARD).number(kNoRecord, 4);
+  }
   const bool is_behind = state_.primary_is_behind() && holds(Guard::kPrimaryCatchesUp);
   if (cause == CATCH_UP_FOR_UNIT && !is_behind) {
     begin_handover(link.out, HANDOVER_AWAIT).number(*awaited_, 8);
@@ -153,6 +158,7 @@ void PrimarySession::missed_unit(bool has_changed_settings) {
 }
 
 void PrimarySession::missed_login() {
+  has_missed_discard_ = false;
   keeps_client_.clear();
   reloads_followed_ = lease_.reloads();
   state_.send_to_primary_again(KEY_LOGIN);
@@ -198,9 +204,9 @@ void PrimarySession::follow_unnamed(const Message& answer) {
   }
 }
 
-bool PrimarySession::received(const Message& message) {
+bool PrimarySession::received(TimePoint now, const Message& message) {
   if (message.type == MESSAGE_REPORT)
-    return take_report(message);
+    return take_report(now, message);
   has_answered_ = true;
   if (message.type == kBackendKeyData)
     cancel_key_ = message.body().substr(0, kKeySize);
@@ -212,7 +218,7 @@ bool PrimarySession::received(const Message& message) {
   return false;
 }
 
-void PrimarySession::take_verdict(Bytes why, Reader parts) {
+void PrimarySession::take_verdict(TimePoint now, Bytes why, Reader parts) {
   has_reported_ = true;
   keeps_client_.clear();
   // A primary of 0.4.0 names no reason.
@@ -225,9 +231,11 @@ void PrimarySession::take_verdict(Bytes why, Reader parts) {
     knows_catch_up_ = true;
   if (parts.number(1) != 0)
     state_.primary_has_all_statements();
+  // A primary of 0.5.0 names none, which counts as long ago.
+  lease_.primary_told_time(now, PrimaryClock::time_of_day(parts.number(8)));
 }
 
-bool PrimarySession::take_report(const Message& message) {
+bool PrimarySession::take_report(TimePoint now, const Message& message) {
   Reader parts(message.body());
   const char kind = parts.letter();
   const Bytes text = parts.text();
@@ -246,14 +254,17 @@ bool PrimarySession::take_report(const Message& message) {
       ticket_ = text.substr(0, kLongestText);
       return true;
     case REPORT_READ:
-      take_verdict(text, parts);
+      take_verdict(now, text, parts);
       return true;
     case REPORT_NEED:
       // The pool's answer takes a further round trip.
       has_answered_ = true;
       return false;
+    case REPORT_DISCARD:
+      state_.primary_discarded_plans();
+      return true;
     default:
-      return kind == REPORT_MOVED;
+      return false;
   }
 }
 

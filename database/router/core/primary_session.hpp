@@ -16,11 +16,12 @@ class PrimarySession {
   // Sends what it has missed. The session must be idle.
   void catch_up(CatchUpCause cause);
   // Each message of the primary must be named, in its order. True if it is for the router alone.
-  bool received(const Message& message);
+  bool received(TimePoint now, const Message& message);
 
   // What the standby has done for this session's client.
   void missed_unit(bool has_changed_settings);
   void missed_login();
+  void missed_discard() { has_missed_discard_ = true; }
 
   // True between two transactions, once everything is answered.
   bool is_idle() const { return owed_ == 0 && !awaits_sync_ && status_ == kNoTransaction; }
@@ -56,8 +57,8 @@ class PrimarySession {
   void note_sent(const Message& message);
   void follow_unnamed(const Message& answer);
   void note_ready(char status);
-  bool take_report(const Message& message);
-  void take_verdict(Bytes why, Reader parts);
+  bool take_report(TimePoint now, const Message& message);
+  void take_verdict(TimePoint now, Bytes why, Reader parts);
 
   Lease& lease_;
   ClientState& state_;
@@ -92,6 +93,7 @@ class PrimarySession {
   std::uint64_t reloads_followed_ = 0;
   // The Lease::shown_here() that it has waited for; nullopt: it has missed a unit since.
   std::optional<std::uint64_t> awaited_ = 0;
+  bool has_missed_discard_ = false;
 };
 
 }  // namespace fluxpg::router

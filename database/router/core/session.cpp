@@ -55,7 +55,7 @@ void Session::advance(const Now& now) {
   if (dispatcher_.standby.is_running())
     return;
   std::size_t done = 0;
-  while (const std::size_t used = take_from_primary(Bytes(primary_input_).substr(done)))
+  while (const std::size_t used = take_from_primary(now, Bytes(primary_input_).substr(done)))
     done += used;
   drop_front(primary_input_, done);
 
@@ -151,13 +151,13 @@ std::size_t Session::take_from_pool(const Now& now, Bytes input) {
 
 // ---- From the primary ----
 
-std::size_t Session::take_from_primary(Bytes input) {
+std::size_t Session::take_from_primary(const Now& now, Bytes input) {
   if (rest_from_primary_ > 0)
     return pass(input, rest_from_primary_, to_pool);
   const auto message = first_message(input);
   if (!message || (needs_body(message->type) && !message->can_be_read()))
     return 0;
-  if (dispatcher_.take_from_primary(*message))
+  if (dispatcher_.primary.received(now.boot, *message))
     return message->size;
   rest_from_primary_ = message->size;
   return pass(input, rest_from_primary_, to_pool);

@@ -50,7 +50,7 @@ class Session {
   // Each returns how many bytes it has used.
   std::size_t take_startup(Bytes input);
   std::size_t take_from_pool(const Now& now, Bytes input);
-  std::size_t take_from_primary(Bytes input);
+  std::size_t take_from_primary(const Now& now, Bytes input);
 
   void advance(const Now& now);
   void finish_unit(const Now& now, std::optional<Outcome> outcome);

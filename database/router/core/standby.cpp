@@ -20,6 +20,10 @@ namespace {
 constexpr Duration kAfterFailure = seconds(2);
 constexpr std::size_t kLongestReason = 256;
 
+std::uint64_t microseconds_in(Duration time) {
+  return static_cast<std::uint64_t>(time / std::chrono::microseconds(1));
+}
+
 Bytes code_of(Bytes error) {
   constexpr std::size_t kCodeSize = 5;
   for (Reader fields(error); !fields.rest().empty();) {
@@ -56,9 +60,10 @@ void Standby::close() {
   outcome_ = {};
 }
 
-void Standby::before_next_client() {
+void Standby::before_next_client(bool is_new) {
   assert(!is_running());
-  if (status_ == Status::kSpent && holds(Guard::kSpentStandbyIsClosed))
+  const bool is_unfit = status_ == Status::kSpent || (status_ == Status::kAged && is_new);
+  if (is_unfit && holds(Guard::kSpentStandbyIsClosed))
     close();
 }
 
@@ -71,8 +76,10 @@ void Standby::run(TimePoint now, const Unit& unit, Bytes messages, const Permit&
 
   Writer handover = begin_handover(link.out, HANDOVER_READ, logs_in);
   handover.number(permit.receiver, 8).number(permit.position, 8);
-  const auto patience = static_cast<std::uint64_t>(permit.patience / std::chrono::microseconds(1));
-  handover.number(patience, 4).number(logs_in ? 0 : digest, 8).number(permit.defaults, 8);
+  handover.number(microseconds_in(permit.patience), 4);
+  handover.number(microseconds_in(permit.clock.time.time_since_epoch()), 8);
+  handover.number(microseconds_in(permit.clock.heard_at.time_since_epoch()), 8);
+  handover.number(logs_in ? 0 : digest, 8).number(permit.defaults, 8);
   if (logs_in) {
     constexpr std::uint64_t kNoRecord = 0;
     handover.number(READ_FORGETS_STATE | READ_LOGS_IN, 1).number(kNoRecord, 4);
@@ -118,11 +125,20 @@ void Standby::take_report(const Message& message) {
       break;
     case REPORT_TRANSACTION:
       outcome_.times_out_after = milliseconds(parts.number(4));
-      outcome_.has_locks = parts.number(1) != 0;
       outcome_.transaction = parts.rest();
       break;
     case REPORT_STATUS:
-      status_ = text == STATUS_SPENT ? Status::kSpent : Status::kWorn;
+      if (text == STATUS_AGED)
+        status_ = Status::kAged;
+      else
+        status_ = text == STATUS_SPENT ? Status::kSpent : Status::kWorn;
+      outcome_.needs_handover |= status_ == Status::kSpent;
+      break;
+    case REPORT_CACHES:
+      outcome_.needs_handover = true;
+      break;
+    case REPORT_DISCARD:
+      outcome_.has_discarded_plans = true;
       break;
     case REPORT_END:
       status_ = Status::kEnding;

@@ -25,11 +25,13 @@ struct Outcome {
   // The entries that the session has changed, whatever the kind.
   std::map<std::string, std::optional<std::string>, std::less<>> changes = {};
   std::size_t changed_bytes = 0;
+  bool has_discarded_plans = false;
+  // Whatever the kind: the session now has something that the next client must not meet.
+  bool needs_handover = false;
 
   // Of the transaction that it has left open.
   std::string transaction = {};
   Duration times_out_after{};  // 0: never
-  bool has_locks = false;
 };
 
 class Standby {
@@ -49,7 +51,7 @@ class Standby {
   bool is_running() const { return deadline_ != kNever; }
   void close();
   // Closes a session that may have kept something of the last client.
-  void before_next_client();
+  void before_next_client(bool is_new);
 
   // Each gives the outcome of the unit, once that has ended.
   std::optional<Outcome> take(Bytes bytes);
@@ -63,6 +65,7 @@ class Standby {
   enum class Status : std::uint8_t {
     kLoggingIn,
     kClean,
+    kAged,    // it serves no new client
     kSpent,   // it serves no other client
     kWorn,    // it serves no other unit
     kEnding,  // a new one will work

@@ -115,25 +115,6 @@ def test_timeout_counts_from_the_start_of_the_transaction(door):
     assert outcome(session.sql, "SELECT pg_sleep(3)") == "25P04"
 
 
-def test_idle_transaction_holds_up_no_replay_and_stays_local(door):
-    def read():
-        session.sql("BEGIN; TABLE t")
-        if session.sql(f"SELECT {SERVER}") == "standby":
-            door.admin("TRUNCATE t", door.database)
-        session.sql("TABLE t; COMMIT")
-
-    session = reads_locally(door.connect())
-    stays_local(door.node, read)
-
-
-def test_definition_waits_for_a_reader_of_its_pool(door):
-    migration = door.connect(lock_timeout="100ms")
-    session = begin_locally(door.connect(), "BEGIN", "SAVEPOINT a", "TABLE t", "SAVEPOINT b")
-    for savepoint, error in (("b", "55P03"), ("a", None)):
-        session.sql(f"ROLLBACK TO {savepoint}")
-        assert outcome(migration.sql, "ALTER TABLE t ADD m int") == error
-
-
 def test_transaction_outlasts_its_session_on_the_standby(door):
     session = begin_locally(door.connect(), "BEGIN", "SET LOCAL app.x = a")
     assert door.node.sql("SELECT bool_and(pg_terminate_backend(pid, 9999)) FROM pg_stat_activity WHERE usename = %s", [door.role])

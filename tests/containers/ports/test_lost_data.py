@@ -1,9 +1,9 @@
 """A client does not outlast data that it has relied on, and is not ended for data that is still there."""
 import pytest
 
-from doors import outcome
+from doors import SUPERUSER, outcome
 from waiting import wait_until
-from wire import Wire
+from wire import Refused, Wire
 
 UNLOGGED = """
 CREATE UNLOGGED TABLE IF NOT EXISTS feed (n int); CREATE UNLOGGED SEQUENCE IF NOT EXISTS counter;
@@ -74,3 +74,18 @@ def test_switchover_ends_only_users_of_unlogged_data(make_cluster):
             assert successor.ctl("switchover", successor.name).returncode == 0 and cluster.wait_healthy() is successor
         assert outcome(job.sql, "DELETE FROM notes WHERE 1 NOT IN (TABLE feed)") == "57P01"
         assert writer.sql("SELECT count(*) FROM notes") == "2"
+
+
+def test_client_learns_what_became_of_its_work_when_the_primary_dies(cluster):
+    primary, node = cluster.primary(), cluster.standbys()[0]
+    running, idle = (Wire(node.address, 6432, SUPERUSER, user="postgres") for _ in range(2))
+    with running, idle:
+        idle.sql("BEGIN; SELECT")
+        running.begin("SELECT pg_sleep(100)")
+        wait_until("it runs", lambda: primary.sql("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"))
+        primary.exec("pkill", "-STOP", "haproxy")  # so that PostgreSQL's own last words reach nobody
+        primary.kill()
+        with pytest.raises(Refused, match="^08006 .* is unknown"):
+            running.result()
+        with pytest.raises(Refused, match="^08006 .* is rolled back"):
+            idle.result()

@@ -29,7 +29,7 @@ struct Server {
     const char kind = parts.letter();
     if (kind == HANDOVER_AWAIT) return;
     is_standby = kind == HANDOVER_READ;
-    parts.bytes(is_standby ? 41 : 13);
+    parts.bytes(is_standby ? 57 : 13);
     status = parts.bytes(parts.number(4)).empty() ? 'I' : 'T';
     while (!parts.rest().empty()) {
       if (const Entry next = read_entry(parts); next.key == "settings") setting = reported = *next.value;
