@@ -31,6 +31,7 @@
 #include "database/extension/pool/logins.h"
 #include "database/extension/pool/slots.h"
 #include "database/extension/pool/volatile_data.h"
+#include "database/extension/pool_certificate.h"
 #include "database/extension/reads/alterations.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/streams.h"
@@ -79,6 +80,7 @@ static void start_server(void) {
 }
 
 static void begin_session(Port* port, int status) {
+  pool_certificate_begin_session(port);
   creation_begin_session(port);
   if (status != STATUS_OK)
     return;

@@ -11,7 +11,11 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
+#include "miscadmin.h"
+
+#include "database/extension/common/connection.h"
 #include "database/extension/parts.h"
+#include "database/extension/pool_certificate.h"
 
 // After the name: other nodes use this node's address, and so ask for no name.
 #define BY_ADDRESS " by-address"
@@ -42,8 +46,10 @@ static void use_certificate(SSL* connection, FILE* file) {
   ERR_clear_error();
 }
 
-// Returns 1, which lets the handshake go on.
+// Returns 1 to let the handshake go on.
 static int choose_certificate(SSL* connection, void* unused) {
+  if (is_from_pool(MyProcPort))
+    return demand_pool_certificate(connection);
   FILE* file = fopen(FLUXPG_OWN_CERTIFICATE, "re");
   if (file == NULL)
     return 1;

@@ -11,7 +11,6 @@
 // No client waits for the answers to the pool's own requests, so they are left out.
 #include <postgres.h>
 
-#include <arpa/inet.h>
 #include <fluxpg/contract.h>
 
 #include "access/xact.h"
@@ -295,12 +294,6 @@ static int put_message_of_lookup(char type, const char* data, size_t size) {
 
 // ---- The start ----
 
-// HAProxy connects from this address for the pools, and for nobody else.
-static bool is_from_pool(const Port* port) {
-  const struct sockaddr_in* peer = (const struct sockaddr_in*)&port->raddr.addr;
-  return peer->sin_family == AF_INET && peer->sin_addr.s_addr == inet_addr(FLUXPG_FROM_POOLS);
-}
-
 static SessionKind kind_of_session(Port* port) {
   if (admit_with_ticket(port))
     return SESSION_LOCAL;
@@ -338,10 +331,10 @@ static void begin_pooled_session(void) {
   logins_begin_pooled_session();
   if (kind == SESSION_LOCAL)
     standby_begin_session();
-  if (kind == SESSION_ROUTED) {
+  else
     forecast_begin_session();
+  if (kind == SESSION_ROUTED)
     read_tables_begin_session();
-  }
 }
 
 void session_begin(Port* port) {

@@ -15,7 +15,7 @@ local CANCEL_REQUEST = 80877102
 local SHORTEST_CANCEL, LONGEST_CANCEL = 16, 268 -- bytes. With protocol 3.2, the key has up to 256
 local LOGIN = string.pack(">I4I4", 27, 3 << 16) .. "user\0fluxpg_probe\0\0"
 local ROLES = { -- by backend
-  primary = "primary", primary_for_strangers = "primary", pooled = "primary", logins = "primary",
+  primary = "primary", primary_for_strangers = "primary", pooled = "primary", logins = "primary", direct = "primary",
   replica = "reader", replica_for_strangers = "reader", pool = "reader",
 }
 
@@ -179,6 +179,16 @@ core.register_action("await_open", { "tcp-req" }, function(_, port)
 end, 1)
 core.register_action("deny_unless_open", { "tcp-req" }, function(_, port) return is_open(port) and act.CONTINUE or act.DENY end, 1)
 
+-- HAProxy picks the server right after this, so the choice cannot change in between.
+core.register_action("name_primary", { "tcp-req" }, function(txn)
+  if not chosen.primary then return act.DENY end
+  local way = chosen.primary == "own" and "@FROM_POOLS@" or "tls"
+  txn.res:send(("%s %s\n"):format(servers.pooled[chosen.primary]:get_addr(), way))
+end)
+core.register_service("park", "tcp", function(applet)
+  repeat until applet:getline() == ""
+end)
+
 local function sessions(name, ...)
   local sum = 0
   for _, backend in ipairs({ ... }) do sum = sum + (servers[backend] and servers[backend][name]:get_stats().scur or 0) end
@@ -214,7 +224,7 @@ core.register_cli({ "route" }, "route MODE PRIMARY READER : say where clients go
   route = { mode = mode, primary = primary, reader = reader, at = now() }
   choose()
   local open = 0
-  for name in pairs(deposed) do open = open + sessions(name, "pooled", "logins") end
+  for name in pairs(deposed) do open = open + sessions(name, "pooled", "logins", "direct") end
   applet:send(open .. "\n")
 end)
 

@@ -27,10 +27,16 @@ from wire import Wire, message, string  # noqa: E402
 
 POOL_LOADS = {"8_clients": ["-c8"], "1000_clients": ["-c1000"], "1000_prepared": ["-c1000", "-Mprepared"], "new_connections": ["-c8", "-C"]}
 OWN_STATEMENT = "SELECT abalance FROM pgbench_accounts WHERE aid = {} /* " + "x" * 600 + " */"  # as long as one of Rails
+# A session that has run the loop serves no further login.
+FUNCTIONS = {"plain": "DECLARE balance pgbench_accounts.abalance%TYPE; BEGIN SELECT abalance INTO balance FROM pgbench_accounts "
+                      "WHERE aid = 1; RETURN balance; END",
+             "loop": "DECLARE each record; BEGIN FOR each IN SELECT 1 AS n LOOP END LOOP; RETURN each.n; END"}
+CALLERS = {"logins": ["-C", "-t100"], "200_clients": ["-c200", "-t50"]}
 RESULTS = {"idle_processor_of_3": ("% of a core", {"p50": 5}), "idle_processor_of_5": ("% of a core", {"p50": 5}),
            "selects_on_plain_postgresql": ("transactions a second", None), "selects_at_the_primary": ("of plain PostgreSQL", None),
            "selects_through_another_node": ("of plain PostgreSQL", None), "selects_through_a_pool": ("of plain PostgreSQL", None),
            **{f"pool_with_{name}": ("transactions a second", None) for name in POOL_LOADS},
+           **{f"{name}_function_with_{callers}": ("calls a second", None) for name in FUNCTIONS for callers in CALLERS},
            "pool_with_60_preparing_clients": ("transactions a second", None),
            "pool_with_200_preparing_clients": ("of the rate with 60", {"least_p50": 0.5}),
            "unserved_of_1000_clients": ("clients", {"p99": 0}),
@@ -102,6 +108,17 @@ def pool(cluster, options):
             output = run("pgbench", "-nS", *POOL_LOADS[name], length, "-p6432", "-h", cluster.standbys()[0].address,
                          env=APP_ENVIRONMENT, timeout=600).stdout
             yield f"pool_with_{name}", float(re.search(r"tps = ([\d.]+)", output)[1])
+
+
+def functions(cluster, options):
+    """Calls of PL/pgSQL at a standby's pool, each of which gets a session that another client has used."""
+    run("pgbench", "-i", "-h", cluster.primary().address, env=APP_ENVIRONMENT)
+    for name, body in FUNCTIONS.items():
+        cluster.primary().sql(f"CREATE FUNCTION {name}() RETURNS int LANGUAGE plpgsql AS '{body}'", **APP)
+        for callers in list(CALLERS) * options.select_rounds:
+            output = run("pgbench", "-n", "-f-", *CALLERS[callers], "-p6432", "-h", cluster.standbys()[0].address,
+                         input=f"SELECT {name}()", env=APP_ENVIRONMENT).stdout
+            yield f"{name}_function_with_{callers}", float(re.search(r"tps = ([\d.]+)", output)[1])
 
 
 def use_of(number):
@@ -193,7 +210,7 @@ def five(cluster, options):
     yield from idle(cluster, options)
 
 
-PARTS = {part.__name__: part for part in (idle, selects, pool, statements, crowd, kills, switchovers, five)}
+PARTS = {part.__name__: part for part in (idle, selects, pool, functions, statements, crowd, kills, switchovers, five)}
 
 
 def start_cluster(image, variables, at_end):

@@ -16,8 +16,9 @@ from measure import percentile, write_result
 from usual_stack import UsualStack
 from waiting import run
 
-LOADS = {f"{name}_of_{clients}_clients": [script, f"-c{clients}"]
-         for name, script in (("reads", "-S"), ("writes", "-N")) for clients in (8, 200)}
+# Each sample is a number of transactions, because pgbench's limit of time would include the logins.
+LOADS = {f"{name}_of_{clients}_clients": [script, f"-c{clients}", f"-t{count // clients}"]
+         for name, script, count in (("reads", "-S", 30000), ("writes", "-N", 4000)) for clients in (8, 200)}
 PEER = "Patroni, HAProxy and PgBouncer"
 LEAST_SHARE_OF_RATE = 0.95
 MOST_TIMES_IDLE_COST = 1.5
@@ -27,10 +28,10 @@ def used_by(stack):
     return sum(map(processor_seconds, stack.nodes), collections.Counter())
 
 
-def rate(stack, load, seconds):
+def rate(stack, load):
     """Also prints where the processor time of a transaction goes."""
     address, before = stack.standbys()[0].address, used_by(stack)
-    output = run("pgbench", "-n", *LOADS[load], f"-T{seconds}", "-p6432", "-h", address, env=APP_ENVIRONMENT).stdout
+    output = run("pgbench", "-n", *LOADS[load], "-p6432", "-h", address, env=APP_ENVIRONMENT).stdout
     count, found = int(re.search(r"actually processed: (\d+)", output)[1]), float(re.search(r"tps = ([\d.]+)", output)[1])
     parts = {name: round(1e6 * spent / count) for name, spent in (used_by(stack) - before).most_common(4)}
     print(f"{type(stack).__name__} {load}: {found:.0f} a second; microseconds of each: {parts}", flush=True)
@@ -41,7 +42,7 @@ def rates(stacks, options):
     for stack in stacks:
         run("pgbench", "-i", "-s5", "-h", stack.wait_healthy().address, env=APP_ENVIRONMENT)
     for load in options.loads:
-        ours, usual = zip(*([rate(stack, load, options.seconds) for stack in stacks] for _ in range(options.rounds)))
+        ours, usual = zip(*([rate(stack, load) for stack in stacks] for _ in range(options.rounds)))
         write_result(load, "transactions a second", ours, PEER, usual, {"least_p50": round(LEAST_SHARE_OF_RATE * percentile(usual, 0.5))})
 
 
@@ -80,7 +81,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--parts", nargs="+", choices=PARTS, default=list(PARTS))
     parser.add_argument("--loads", nargs="+", choices=LOADS, default=list(LOADS))
-    for name, default in (("rounds", 5), ("seconds", 10), ("idle-seconds", 60), ("kills", 3)):
+    for name, default in (("rounds", 5), ("idle-seconds", 60), ("kills", 3)):
         parser.add_argument("--" + name, type=int, default=default)
     options = parser.parse_args()
     with contextlib.ExitStack() as at_end:

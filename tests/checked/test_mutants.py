@@ -64,6 +64,10 @@ KILLERS = {
     "failed-copy-spends": "test_one_session.py::test_sync_within_a_failed_copy_shifts_no_answer",
     "unnamed-is-not-inherited": "test_one_session.py::test_unnamed_statement_is_not_inherited",
     "failed-parse-is-forgotten": "test_one_session.py::test_unnamed_statement_that_was_never_parsed_runs_nowhere[skipped]",
+    # A pool's own connections
+    "pool-shows-certificate": "test_direct_sessions.py::test_primary_admits_only_a_pool_of_its_cluster",
+    "primary-shows-certificate": "test_direct_sessions.py::test_pool_trusts_only_a_primary_of_its_cluster",
+    "haproxy-ends-direct-session": "test_direct_sessions.py::test_session_on_a_frozen_primary_ends_when_that_is_replaced",
     # Moves
     "move-is-partial": "test_moved_statements.py::test_move_costs_what_the_next_statement_needs[protocol]",
     "dropped-stays-dropped": "test_moved_statements.py::test_dropped_statement_does_not_come_back",

@@ -1,6 +1,9 @@
 // Lets the parts of the module see what a session sends, and what its client has asked for.
 #include <postgres.h>
 
+#include <arpa/inet.h>
+#include <fluxpg/contract.h>
+
 #include "utils/memutils.h"
 
 #include "database/extension/common/connection.h"
@@ -11,6 +14,11 @@ PQcommMethods* wrap_socket(const PQcommMethods** below) {
   *below = PqCommMethods;
   PqCommMethods = copy;
   return copy;
+}
+
+bool is_from_pool(const Port* port) {
+  const struct sockaddr_in* peer = (const struct sockaddr_in*)&port->raddr.addr;
+  return peer->sin_family == AF_INET && peer->sin_addr.s_addr == inet_addr(FLUXPG_FROM_POOLS);
 }
 
 const char* take_startup_parameter(Port* port, const char* name) {

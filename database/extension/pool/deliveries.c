@@ -5,6 +5,9 @@
 // disturb it.
 #include <postgres.h>
 
+#include <dlfcn.h>
+#include <openssl/ssl.h>
+
 #include "commands/prepare.h"
 #include "libpq/libpq.h"
 #include "libpq/pqformat.h"
@@ -63,10 +66,10 @@ static void take_unread(StringInfo to) {
                            (int)port->raw_buf_remaining);
 }
 
+static bool has_put_back;
+
 static void put_back(StringInfo messages) {
   Port* port = MyProcPort;
-  // With TLS, that buffer would hold encrypted bytes. The pools' TLS ends at HAProxy.
-  Assert(!port->ssl_in_use);
   take_unread(messages);
   if (port->raw_buf != NULL)
     pfree(port->raw_buf);
@@ -74,6 +77,18 @@ static void put_back(StringInfo messages) {
   memcpy(port->raw_buf, messages->data, messages->len);
   port->raw_buf_consumed = 0;
   port->raw_buf_remaining = messages->len;
+  has_put_back = true;
+}
+
+// With TLS, PostgreSQL would give that buffer to OpenSSL, as if its bytes were encrypted. The
+// module is loaded ahead of that library, and so can empty the buffer first.
+PGDLLEXPORT int SSL_read(SSL* connection, void* bytes, int size) {
+  static int (*of_library)(SSL*, void*, int);
+  if (has_put_back && connection == MyProcPort->ssl && MyProcPort->raw_buf_remaining > 0)
+    return (int)secure_raw_read(MyProcPort, bytes, size);
+  if (of_library == NULL)
+    of_library = dlsym(RTLD_NEXT, "SSL_read");
+  return of_library(connection, bytes, size);
 }
 
 StringInfo ask_for_statements(const char* key) {

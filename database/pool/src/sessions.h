@@ -58,6 +58,7 @@ struct Session {
   bool was_parsed_again;
 
   // Only of a server.
+  struct Direct* direct;  // NULL if HAProxy or the router carries it
   enum SessionStatus status;
   bool takes_partial;   // it knows HANDOVER_PARTIAL_MOVE
   bool has_caches;      // it has sent REPORT_CACHES since its last handover
@@ -69,6 +70,7 @@ struct Session {
 
 extern int cf_keep_sessions;
 extern int cf_max_sessions;
+extern char* cf_control_socket;
 
 // True if a session may have to be closed. sharing.c then looks at all of them.
 extern bool sessions_are_outdated;
@@ -131,6 +133,11 @@ void session_after_answer(PgSocket* server);
 bool session_unlinked(PgSocket* server, PgSocket* client);
 // A request to cancel has come for a client without a session.
 void session_cancel_wait(PgSocket* client);
+
+// ---- direct.c ----
+
+// Returns false if PgBouncer shall connect, as it always does.
+bool session_connects_directly(PgSocket* server);
 
 // ---- errors.c ----
 

@@ -183,6 +183,7 @@ size_t share_of_state(const PgSocket* client) {
 }
 
 void session_free(PgSocket* socket) {
+  free(socket->session.direct);
   state_clear(socket);
   state_reserve(socket, 0);
   mbuf_free(&socket->session.startup);

@@ -92,6 +92,7 @@ STATUS_SOCKET = f"{DAEMON_RUN}/status.sock"
 HAPROXY_SOCKET = f"{DAEMON_RUN}/haproxy.sock"
 POOL_RUN = "/run/fluxpg-pool"
 POOL_CONSOLE = f"{POOL_RUN}/console"
+POOL_CONTROL = f"{POOL_RUN}/control"  # where HAProxy tells the pool the way to the primary
 HOLD_SOCKET = f"{POOL_RUN}/hold"
 ROUTER_RUN = f"{POOL_RUN}/router"
 ROUTER_CONSOLE = f"{ROUTER_RUN}/console"

@@ -9,7 +9,8 @@ void Pool::look(const supervisor::NodeStatus& status, const std::vector<RouteNod
   if (sessions != 0) budget_ = pool_budget(sessions, count);
   server.look(around_.server.version());
   router.look();
-  if (haproxy_ran && router.is_decided()) process.look({budget_, router.is_used()});
+  if (!primary.empty()) is_beside_primary_ = primary == around_.self.name;
+  if (haproxy_ran && router.is_decided()) process.look({budget_, router.is_used() && !is_beside_primary_});
   clients_.look(status);
 }
 

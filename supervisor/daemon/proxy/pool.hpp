@@ -21,7 +21,8 @@ class Pool {
  private:
   const Surroundings& around_;
   ClientWatch clients_{around_.context, process};
-  std::uint64_t budget_ = 10;  // until max_connections is known
+  std::uint64_t budget_ = 10;       // until max_connections is known
+  bool is_beside_primary_ = false;  // where the router would only cost time
 };
 
 }  // namespace fluxpg::runtime

@@ -38,9 +38,12 @@ bool PoolProcess::write_files() {
   Trust trust = trust_of(s, around_.self.address, read_file("/proc/net/route").value_or(""));
   trust.nodes = nodes_;
   auto files = pool_files({s.pool_port, trust.rules(), mode_});
+  files["ca.crt"] = read_file(postgres_tls(s).ca).value_or("");
+  files["node.crt"] = read_file(postgres_tls(s).certificate).value_or("");
+  files["node.key"] = read_file(postgres_tls(s).key).value_or("");
   const auto own = read_file(kOwnCertificateFile);
-  files["server.crt"] = own ? *own : read_file(postgres_tls(s).certificate).value_or("");
-  files["server.key"] = own ? *own : read_file(postgres_tls(s).key).value_or("");
+  files["server.crt"] = own.value_or(files["node.crt"]);
+  files["server.key"] = own.value_or(files["node.key"]);
   if (files == files_) return true;
   for (const auto& [name, text] : files) {
     if (files_[name] == text) continue;

@@ -74,6 +74,9 @@ std::map<std::string, std::string> pool_files(const PoolInputs& in) {
   ini += "[pgbouncer]\nlisten_port = " + std::to_string(in.port) + "\nunix_socket_dir = " FLUXPG_POOL_CONSOLE "\n" + kFixedPoolSettings;
   ini += "auth_file = " + directory + "/users.txt\nauth_hba_file = " + directory + "/hba.conf\nauth_query = " + kAuthQuery + "\n";
   ini += "client_tls_cert_file = " + directory + "/server.crt\nclient_tls_key_file = " + directory + "/server.key\n";
+  ini += "server_tls_cert_file = " + directory + "/node.crt\nserver_tls_key_file = " + directory + "/node.key\n";
+  ini += "server_tls_ca_file = " + directory + "/ca.crt\n";
+  ini += in.mode.is_routed ? "control_socket =\n" : "control_socket = " FLUXPG_POOL_CONTROL "\n";
   ini += "max_sessions = " + std::to_string(in.mode.sessions) + "\n";
   return {{"hba.conf", pool_access(in)}, {"users.txt", "\"fluxpgd\" \"\"\n"}, {"pgbouncer.ini", ini}};
 }

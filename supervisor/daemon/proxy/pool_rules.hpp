@@ -27,7 +27,7 @@ struct PoolInputs {
   std::vector<Trust::Rule> superuser;
   PoolMode mode = {};
 };
-// The contents, by file name. They name the files server.crt and server.key, too.
+// The contents, by file name. They name the certificates, too: server.* for clients, and node.* and ca.crt for the primary.
 std::map<std::string, std::string> pool_files(const PoolInputs& in);
 
 // The sessions that one node's PgBouncer may open. A fifth of `max_connections` is left for other clients and the cluster.

@@ -249,3 +249,22 @@ def test_stranger_guesses_ten_passwords_a_second_at_each_port(make_cluster):
         assert 0 < answers.count("28P01") <= 110 * windows, port
     for _ in range(150):
         wait_until("right passwords do not count at the pool", lambda: admits(6432), quiet=True)
+
+
+def test_untrusted_clients_share_a_tenth_of_the_sessions_only_at_the_published_port(make_cluster):
+    def admitted_at(port):
+        clients = []
+        with contextlib.suppress(OSError):
+            while len(clients) < 12:
+                clients.append(Wire(node.address, port, APP["password"], user="app", database="appdb"))
+                clients[-1].sql("BEGIN")
+        for client in clients:
+            client.close()
+        return len(clients)
+
+    cluster = make_cluster(1, start=False, env={**APP_VARIABLES, "POSTGRES_SETTINGS": "max_connections=80"})
+    node, = cluster.nodes
+    node.env["TRUSTED_NETWORKS"] = f"{cluster.subnet}.3"
+    cluster.start()
+    wait_until("the pool answers", lambda: node.sql("SELECT true", port=6432, **APP))
+    assert [admitted_at(port) for port in (5432, 6432, 5433)] == [8, 12, 12]

@@ -7,6 +7,7 @@ from test_local_reads import test_read_sees_each_earlier_commit  # noqa: F401
 from test_local_state import test_held_cursor_moves_with_its_rows_and_position, test_login_is_local_and_that_of_the_primary  # noqa: F401
 from test_local_transactions import (test_transaction_counts_for_a_connection_limit,  # noqa: F401
                                      test_transaction_moves_with_its_savepoints_settings_and_time)
+from test_overtaken_transactions import test_next_statement_fails  # noqa: F401
 from waiting import wait_until
 from wire import Wire
 
@@ -77,6 +78,16 @@ def test_cached_plan_of_an_sql_function_passes_the_hooks_again(door):
     session.sql("CREATE FUNCTION pid() RETURNS int LANGUAGE sql AS 'SELECT 1; SELECT pg_backend_pid()'")
     for turn in range(10):  # another text each time, because the router remembers a refusal
         assert reads_locally(session).sql(f"SELECT {SERVER}, pid() AS turn_{'x' * turn}") == "primary"
+
+
+def test_new_client_parses_and_compiles_functions_again(door):
+    door.admin(r"CREATE FUNCTION escaped() RETURNS int LANGUAGE sql AS $$ SELECT; SELECT length('\n') $$; CREATE FUNCTION anchored() "
+               "RETURNS text LANGUAGE plpgsql AS 'DECLARE n t.n%TYPE; BEGIN RETURN pg_typeof(n); END'", door.database)
+    reads_locally(door.connect()).close()
+    assert [door.sql("SELECT escaped()", standard_conforming_strings=each) for each in ("on", "off", "on")] == ["2", "1", "2"]
+    for name in ("bigint", "numeric", "text"):
+        door.admin(f"ALTER TABLE t ALTER n TYPE {name}", door.database)
+        assert door.sql("SELECT anchored()") == name
 
 
 @pytest.mark.parametrize("steps, lines", [("receipt, authorization", 3), ("receipt", 0)])

@@ -2,7 +2,10 @@
 import collections
 import re
 
+import pytest
+
 from doors import SUPERUSER, start_plain
+from local_reads import OFF_AND_ON
 from waiting import run, wait_until
 from wire import Wire
 
@@ -40,13 +43,19 @@ def results(cluster, suite, host, port):
     return found, texts
 
 
-def test_psycopg2_has_the_same_results(make_cluster, image, tmp_path):
+@pytest.mark.parametrize("variables", OFF_AND_ON)
+def test_psycopg2_has_the_same_results(make_cluster, image, tmp_path, variables):
     run("docker", "run", "--rm", f"--volume={tmp_path}:/suite", image, "sh", "-c", FETCH)
-    cluster = make_cluster(env={"POSTGRES_SETTINGS": "max_prepared_transactions=5"})
+    cluster = make_cluster(env={"POSTGRES_SETTINGS": "max_prepared_transactions=5", **variables})
     plain, _ = results(cluster, tmp_path, start_plain(cluster), 5432)
     assert list(plain.values()).count("passed") > 600
     cluster.wait_healthy()
     standby = cluster.standbys()[0].address
-    assert results(cluster, tmp_path, standby, 5433)[0] == plain
+    if not variables:
+        assert results(cluster, tmp_path, standby, 5433)[0] == plain
     pooled, texts = results(cluster, tmp_path, standby, 6432)
-    assert [texts[name] for name in plain if pooled[name] != plain[name]] == []
+    different = [name for name in plain if pooled[name] != plain[name]]
+    # The guarantees say that a client whose session was terminated may still read locally, until its node hears of that.
+    excused = [name for name in different if variables and ".test_external_close_" in name]
+    print("excused:", excused)
+    assert [texts[name] for name in different if name not in excused] == []

@@ -5,7 +5,7 @@
 namespace fluxpg::supervisor {
 
 namespace {
-constexpr Duration kTransferEvery = seconds(3);
+constexpr Duration kHandOverEvery = seconds(3);
 }  // namespace
 
 void UnreachableLeader::tick(const Now& now, const Observation& observed, Effects& out) {
@@ -20,9 +20,9 @@ void UnreachableLeader::tick(const Now& now, const Observation& observed, Effect
     return !observed.alive(node) || observed.standing(node) >= Standing::kUnreachable;
   });
   if (successors.empty()) return;
-  next_transfer_ = now.boot + kTransferEvery;
+  next_transfer_ = now.boot + kHandOverEvery;
   // They take turns, because a live node's etcd may be down.
-  out.ask_own(ViewChange{}, etcd::TransferLeadership{successors[transfers_++ % successors.size()]}, kTransferEvery);
+  out.ask_own(ViewChange{}, etcd::TransferLeadership{successors[transfers_++ % successors.size()]}, kHandOverEvery);
 }
 
 }  // namespace fluxpg::supervisor

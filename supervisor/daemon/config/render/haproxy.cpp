@@ -152,6 +152,7 @@ std::vector<std::string> haproxy_commands(const ProxySlots& present, const Proxy
       const std::string set = "set server " + name + " ";
       std::string line = set + "state maint;shutdown sessions server ";
       line += name;
+      if (name.starts_with("pooled/")) line += ";shutdown sessions server direct/" + server(i);  // see database/proxy/pool.cfg
       if (const auto& to = wanted[i]) {
         line += ";" + set + "addr " + to->address + " port " + std::to_string(to->port);
         line += ";" + set + "state ready";

@@ -146,6 +146,12 @@ TEST(Pools, PasswordsAreLookedUpThroughTheRouterWhileItIsUsed) {
   EXPECT_NE(ini(false).find("fluxpg_logins = host=" FLUXPG_POOL_RUN " port=2 "), std::string::npos);
 }
 
+TEST(Pools, ConnectDirectlyOnlyWithoutTheRouter) {
+  const auto ini = [](bool is_routed) { return pool_files({6432, {}, {1, is_routed}})["pgbouncer.ini"]; };
+  EXPECT_NE(ini(true).find("control_socket =\n"), std::string::npos);
+  EXPECT_NE(ini(false).find("control_socket = " FLUXPG_POOL_CONTROL "\n"), std::string::npos);
+}
+
 TEST(Pools, GatewayOfPublicHostIsRejectedBeforeItsNetwork) {
   const Trust trust{{"172.16.0.0/12", "203.0.113.9"}, "172.17.0.1", true, {"172.20.0.1", "203.0.113.7"}};
   EXPECT_TRUE(pool_files({6432, trust.rules()})["hba.conf"].ends_with(R"(
