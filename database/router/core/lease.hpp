@@ -17,7 +17,7 @@ struct Permit {
   std::uint64_t position = 0;  // that it must have replayed
   Duration patience{};         // how long it may wait for that
   std::uint64_t defaults = 0;  // the digest of the primary's; 0: it is not known
-  PrimaryClock clock;
+  PrimaryClock clock = {};
 };
 
 class Lease {

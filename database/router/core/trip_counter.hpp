@@ -1,6 +1,8 @@
 // Counts the round trips of one session's clients.
 #pragma once
 
+#include <utility>
+
 #include "database/router/core/node.hpp"
 #include "database/router/core/reasons.hpp"
 

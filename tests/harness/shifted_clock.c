@@ -1,4 +1,4 @@
-// Shifts the time of day in one container. clocks.py loads it into each program of a cluster.
+// Shifts the time of day in one container. tests/containers/ports/clocks.py loads it into each program of a cluster.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <fcntl.h>

@@ -1,7 +1,7 @@
 """Lets the clock of one node differ from all others."""
-import pathlib
 import struct
 
+from cluster import ROOT
 from waiting import run
 
 SHIFT = struct.Struct("q64s")
@@ -14,7 +14,7 @@ class Clocks:
         self.file = folder / "shift"
         self.file.write_bytes(bytes(SHIFT.size))
         folder.chmod(0o755)
-        run("cc", "-shared", "-fPIC", "-O2", "-o", folder / "shifted_clock.so", pathlib.Path(__file__).with_name("shifted_clock.c"))
+        run("cc", "-shared", "-fPIC", "-O2", "-o", folder / "shifted_clock.so", ROOT / "tests/harness/shifted_clock.c")
         (folder / "preload").write_text("/clocks/shifted_clock.so\n")
         self.args = [f"--volume={folder}:/clocks:ro", f"--volume={folder}/preload:/etc/ld.so.preload:ro"]
 
