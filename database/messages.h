@@ -191,11 +191,12 @@ typedef enum {
   READ_LATE = 'l',
 } ReadVerdict;
 
-// The reasons for a refusal that both the module and the router can find.
+// The reasons for a refusal that both the module and the router know.
 #define REASON_PINNED "pinned: its client is pinned to a session"
 #define REASON_WRITE "write: it writes or locks rows"
 #define REASON_STATEMENT "statement: only the primary runs such a statement"
 #define REASON_LACKS_ENTRIES "many-statements: its client has too many prepared statements"
+#define REASON_ALTERED "altered: a table that its transaction has read may have been altered"
 #define REASON_OTHER_DEFAULTS "other-settings: the primary has other settings, or another version"
 
 typedef enum {

@@ -186,6 +186,7 @@ pool:
     - database/messages.h
     - database/pool
     - database/extension/pool
+    - database/extension/pool_certificate.*
     - database/extension/session.c
     - database/proxy/pool.cfg
     - supervisor/daemon/proxy/pool*
@@ -209,6 +210,7 @@ local-reads:
     - supervisor/daemon/proxy/router_*
     - supervisor/cli/round_trips.*
     - supervisor/daemon/status/round_trips.*
+    - tests/harness/shifted_clock.c
     - tests/support/without_leases.cpp
   uses:
     - database/messages.h
@@ -221,6 +223,7 @@ local-reads:
     - "!*.md"
   tests:
     - containers/ports/test_local_*.py
+    - containers/ports/test_overtaken_transactions.py
     - containers/ports/test_ports_of_18.py
     - containers/ports/test_random_sessions.py::test_transactions_*
     - containers/ports/test_round_trips.py

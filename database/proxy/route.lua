@@ -185,9 +185,6 @@ core.register_action("name_primary", { "tcp-req" }, function(txn)
   local way = chosen.primary == "own" and "@FROM_POOLS@" or "tls"
   txn.res:send(("%s %s\n"):format(servers.pooled[chosen.primary]:get_addr(), way))
 end)
-core.register_service("park", "tcp", function(applet)
-  repeat until applet:getline() == ""
-end)
 
 local function sessions(name, ...)
   local sum = 0

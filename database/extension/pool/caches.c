@@ -67,7 +67,8 @@ void caches_note_function(const FormData_pg_proc* function) {
   if (function->prolang == ClanguageId || function->prolang == INTERNALlanguageId)
     return;
   has_met_function = true;
-  if (function->provolatile == PROVOLATILE_IMMUTABLE)
+  // PostgreSQL judges a function in SQL by its body, if it can inline that.
+  if (function->provolatile == PROVOLATILE_IMMUTABLE || function->prolang == SQLlanguageId)
     has_met_immutable = true;
 }
 

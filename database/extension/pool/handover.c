@@ -6,6 +6,7 @@
 #include <postgres.h>
 
 #include "access/htup_details.h"
+#include "access/xlog.h"
 #include "catalog/pg_database.h"
 #include "commands/dbcommands.h"
 #include "commands/event_trigger.h"
@@ -63,8 +64,8 @@ static void check_names(void) {
 // What PostgreSQL does at a login, after the password.
 static void log_in(StringInfo startup) {
   check_names();
-  // It may have aged while it was free.
-  if (has_served_before && is_aged())
+  // It may have aged while it was free. A standby then leaves the login to the primary.
+  if ((has_served_before || RecoveryInProgress()) && is_aged())
     end_session_quietly();
   check_client();
   apply_login(startup);

@@ -25,6 +25,7 @@
 #include "database/extension/reads/read_tables.h"
 #include "database/extension/reads/refusals.h"
 #include "database/guards.h"
+#include "database/messages.h"
 
 #define OVERTAKEN \
   "could not serialize access, because a table that this transaction has read was altered"
@@ -114,7 +115,7 @@ void take_read_tables(StringInfo record) {
     if (overtaken_level != 0 || is_as_it_was_read(table) || !holds("overtaken-transaction-fails"))
       continue;
     if (RecoveryInProgress())
-      note_refusal("altered: a table that its transaction has read may have been altered");
+      note_refusal(REASON_ALTERED);
     else
       overtaken_level = GetCurrentTransactionNestLevel();
   }

@@ -14,8 +14,9 @@
 #define MOST_TRIES 20
 #define PAUSE_MS 200
 #define HANDSHAKE_WITHIN_MS 10000
-// HAProxy ends a connection that is silent for weeks.
-#define SIGN_OF_LIFE_EVERY_MS (3600 * 1000)
+// HAProxy ends a connection that is silent for weeks. The answer means nothing.
+#define SIGN_OF_LIFE "GET / HTTP/1.1\r\nHost: pool\r\n\r\n"
+#define SIGN_OF_LIFE_EVERY_MS 60000
 
 struct Direct {
   int tries;
@@ -24,7 +25,6 @@ struct Direct {
   struct event on_control;
   struct event on_step;
   char line[64];
-  size_t line_size;
   bool needs_tls;
   SSL* tls;
   bool is_open;  // PgBouncer has taken over
@@ -152,24 +152,27 @@ static void take_end_of_control(PgSocket* server) {
     event_del(&server->session.direct->on_control);
 }
 
+static bool has_line(const struct Direct* direct) {
+  return strchr(direct->line, '\n') != NULL;
+}
+
 static void read_control(evutil_socket_t control, short events, void* argument) {
   PgSocket* server = argument;
   struct Direct* direct = server->session.direct;
   if (events == EV_TIMEOUT) {
-    (void)send(control, "\n", 1, MSG_NOSIGNAL);
+    (void)send(control, SIGN_OF_LIFE, strlen(SIGN_OF_LIFE), MSG_NOSIGNAL);
     return;
   }
-  const bool had_line = strchr(direct->line, '\n') != NULL;
-  const size_t room = sizeof(direct->line) - 1 - direct->line_size;
-  const ssize_t size = recv(control, direct->line + direct->line_size, room, 0);
-  if (size < 0 && errno == EAGAIN)
-    return;
-  if (size <= 0 || had_line) {
+  char bytes[sizeof(direct->line)] = {0};
+  const ssize_t size = recv(control, bytes, sizeof(bytes) - 1, 0);
+  if (size == 0 || (size < 0 && errno != EAGAIN)) {
     take_end_of_control(server);
     return;
   }
-  direct->line_size += size;
-  if (strchr(direct->line, '\n') == NULL)
+  if (has_line(direct))
+    return;
+  strlcat(direct->line, bytes, sizeof(direct->line));
+  if (!has_line(direct))
     return;
   if (begin_connecting(server))
     await_event(server, &direct->on_step, server->sbuf.sock, EV_WRITE, CONNECTS_WITHIN_MS,

@@ -265,7 +265,8 @@ void Dispatcher::remember(TimePoint now, const Outcome& outcome, Bytes messages)
   if (outcome.kind == Kind::kLate)
     node_.lease.standby_was_late(now);
   const bool is_about_servers = outcome.kind == Kind::kLate || outcome.kind == Kind::kFailed ||
-                                outcome.reason == REASON_OTHER_DEFAULTS;
+                                outcome.reason == REASON_OTHER_DEFAULTS ||
+                                outcome.reason == REASON_ALTERED;
   if (is_about_servers || unit_.kind == Unit::Kind::kLogin)
     return;
   node_.refused.add(unit_.shape, now + kStartsNoLeaseFor, outcome.reason);

@@ -9,7 +9,7 @@ CREATE TABLE north.orders AS SELECT 100 AS net, 19 AS tax; CREATE TABLE south.or
 GRANT USAGE ON SCHEMA north, south TO PUBLIC; GRANT SELECT ON north.orders, south.orders TO PUBLIC; SET LOCAL check_function_bodies = off;
 CREATE OR REPLACE FUNCTION net() RETURNS int LANGUAGE plpgsql AS
   'DECLARE found orders%ROWTYPE; BEGIN SELECT * INTO found FROM orders; RETURN found.net; END'"""
-RATE = "CREATE OR REPLACE FUNCTION rate() RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT {}';"
+RATE = "CREATE OR REPLACE FUNCTION rate() RETURNS int LANGUAGE sql AS 'SELECT {}';"
 # The set-up, the migration, and a statement with its outcome afterwards.
 MIGRATIONS = {
     "variable": ("CREATE TABLE prices (price numeric(10, 2)); CREATE FUNCTION exact() RETURNS numeric LANGUAGE plpgsql AS "

@@ -1,7 +1,10 @@
 """A pool connects to the primary's node by itself. Both show the cluster's certificate, and HAProxy can still end the session."""
+import time
+
 import pytest
 
 from doors import SUPERUSER, outcome
+from random_messages import SYNC, bind, execute, parse
 from waiting import run, wait_until
 from wire import Wire
 
@@ -50,6 +53,33 @@ def test_messages_of_any_size_pass(share_cluster):
         assert client.sql("SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()") == "t"
         for size in [*(edge - less for edge in (4096, 8192, 16384) for less in range(80)), 5_000_000]:
             assert client.sql(f"SELECT '{'x' * size}'") == "x" * size
+
+
+@together
+def test_packet_that_the_pool_reads_may_cross_the_end_of_its_buffer(share_cluster):
+    """The pool needs all of a report, and all of a client's Parse."""
+    with client_of(share_cluster().standbys()[0], tls=True, timeout=20) as client:
+        for size in range(3000, 4200, 50):
+            assert len(client.sql(f"SELECT repeat('x', {size}), set_config('app.x', '{size}', false)")) == size
+            client.socket.sendall(b"".join(parse("", "SELECT 1".ljust(each)) + bind("", "") + execute("") for each in (size, 900)) + SYNC)
+            assert client.result() == [["1"], ["1"]]
+
+
+@together
+def test_control_connection_lasts_as_long_as_its_session(share_cluster):
+    def parked():
+        return node.exec("cat", "/proc/net/unix").stdout.count("/parked")
+
+    node = share_cluster().standbys()[0]
+    with client_of(node) as pinned:
+        pinned.sql("LISTEN news")
+        before = parked()
+        for _ in range(20):
+            with client_of(node) as client:
+                client.sql("LISTEN news")
+        time.sleep(65)  # for a sign of life
+        assert 1 < parked() <= before + 1  # the listener, and perhaps a probe of the daemon
+        assert pinned.sql("SELECT pg_listening_channels()") == "news"
 
 
 def test_session_on_a_frozen_primary_ends_when_that_is_replaced(cluster):

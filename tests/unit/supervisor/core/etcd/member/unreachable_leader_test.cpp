@@ -14,7 +14,7 @@ struct EtcdLeader : ::testing::Test {
   void become_unreachable(std::uint8_t node) {
     gossip::NodeInfo info = core.member_info(node);
     info.roles = gossip::Roles{static_cast<std::uint32_t>(Standing::kUnreachable), false, {}};
-    core.announces(info);
+    node == 1 ? core.announces(info) : core.hears(info);
   }
   MemberId next_successor() {
     core.pass(seconds(3));
