@@ -279,6 +279,7 @@ enum class Guard : std::uint16_t {
   kSpentStandbyIsClosed,
   kCancelFailsTransaction,
   kIdleTransactionTimesOut,
+  kDefinitionAwaitsHolders,
   kDiscardReachesBoth,
   kStandbyForgetsCaches,
   kClockFollowsAnswers,

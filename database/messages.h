@@ -165,8 +165,9 @@ typedef enum {
   // HANDOVER_CATCH_UP (1), whether it has all of its client's statements (1), and the time (8).
   REPORT_READ = 'r',
   // From the standby, if a unit leaves a transaction open: the milliseconds until a timeout ends
-  // it, or 0 (4), and its record.
+  // it, or 0 (4), whether it has locked a table (1), and its record.
   REPORT_TRANSACTION = 'o',
+  REPORT_MOVED = 'm',    // the primary has that transaction now, with its locks
   REPORT_DISCARD = 'i',  // the client has discarded its plans
   // A LeaseVerdict (1), the number of the standby's WAL receiver (8), the primary's position (8),
   // its time of day in microseconds since 1970 (8), a number that changes with each reload of its

@@ -1,4 +1,4 @@
-set(core core/client_state.cpp core/dispatcher.cpp core/lease.cpp core/primary_session.cpp core/round_trips.cpp
+set(core core/client_state.cpp core/dispatcher.cpp core/lease.cpp core/lock_holders.cpp core/primary_session.cpp core/round_trips.cpp
          core/session.cpp core/standby.cpp core/statement.cpp core/tokens.cpp core/unit.cpp core/wire.cpp)
 if(PG_MAJOR)  # for the image
   add_executable(fluxpg-router main.cpp socket.cpp ${core})

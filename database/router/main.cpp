@@ -94,6 +94,8 @@ class Router {
     for (const std::uint64_t id : std::exchange(busy_, {}))
       serve(id);
     serve_lease();
+    if (node_.lock_holders.take_news())
+      tick(read_clocks());
   }
 
  private:

@@ -304,6 +304,7 @@ constexpr Mutant kMutants[] = {
     {"shares-spent-standby", Guard::kSpentStandbyIsClosed, "gives the next client a session of the standby that has run unknown code"},
     {"cancel-ends-transaction", Guard::kCancelFailsTransaction, "tells a client that has cancelled that it has no transaction"},
     {"never-times-out", Guard::kIdleTransactionTimesOut, "lets an idle local transaction outlast its timeout"},
+    {"alters-beside-reader", Guard::kDefinitionAwaitsHolders, "lets DDL overtake a local transaction of its own node"},
     {"discards-at-one-server", Guard::kDiscardReachesBoth, "lets a server keep the plans that the client has discarded at the other"},
     {"standby-keeps-caches", Guard::kStandbyForgetsCaches, "lets a client that moves meet the caches of another on the standby"},
     {"clock-lags-answers", Guard::kClockFollowsAnswers, "lets a local read show an earlier time than the primary has shown"},

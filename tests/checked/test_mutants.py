@@ -41,7 +41,7 @@ KILLERS = {
     "cursor-does-not-move": "test_local_transactions.py::test_suspended_portal_goes_on",
     "limited-transaction-needs-primary": "test_local_transactions.py::test_transaction_counts_for_a_connection_limit",
     "timeout-moves": "test_local_transactions.py::test_timeout_counts_from_the_start_of_the_transaction",
-    "locks-move": "test_overtaken_transactions.py::test_migration_waits_for_a_transaction_that_has_moved",
+    "locks-move": "test_overtaken_transactions.py::test_migration_waits_for_a_reader_of_its_pool",
     "overtaken-transaction-fails": "test_overtaken_transactions.py::test_next_statement_fails[write]",
     "refusal-leaves-no-plan": "test_local_answers.py::test_refusal_that_a_function_handles_stays_in_no_plan",
     "try-gets-share-of-timeout": "test_local_answers.py::test_try_takes_only_a_share_of_the_timeout",

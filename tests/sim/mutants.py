@@ -79,6 +79,7 @@ UNIT_TESTS = {
     "shares-spent-standby": (ROUTER, "Logins.GetANewSessionAfterUnknownCode"),
     "cancel-ends-transaction": (ROUTER, "Transactions.FailAtThePrimaryAfterACancel"),
     "never-times-out": (ROUTER, "Transactions.MoveWhenTheyTimeOut"),
+    "alters-beside-reader": (ROUTER, "Transactions.MoveAheadOfADefinition"),
     "discards-at-one-server": (ROUTER, "Caches.AreDiscardedAtBothServers"),
     "standby-keeps-caches": (ROUTER, "Caches.OfTheStandbyEndWithAMove"),
     "clock-lags-answers": (ROUTER, "Clocks.FollowEachAnswerOfThePrimary"),

@@ -2,7 +2,8 @@
 // fails, the session ends: see own_work.c. So a write never runs outside its transaction.
 //
 // Two kinds come without a message. A login is told at once, so that the primary logs it and no
-// longer takes the session for free. An idle transaction moves when it is due to time out.
+// longer takes the session for free. An idle transaction moves when it is due to time out, or when
+// another client must wait for its locks.
 #include <postgres.h>
 
 #include <signal.h>
@@ -15,6 +16,7 @@
 
 #include "database/extension/pool/entries.h"
 #include "database/extension/pool/handover.h"
+#include "database/extension/pool/reports.h"
 #include "database/extension/pool/settings.h"
 #include "database/extension/reads/catch_up.h"
 #include "database/extension/reads/primary.h"
@@ -77,6 +79,8 @@ void take_catch_up(HandoverKind kind, StringInfo message) {
   }
   take_newer_entries(message);
   idle_since = resume_transaction(transaction);
+  if (transaction->len > 0)
+    report(REPORT_MOVED, "", NULL);
   settings_tell_client();
 }
 

@@ -43,7 +43,7 @@ static void put_changes(StringInfo record, Setting* setting) {
   put_change(record, setting, top->state == GUC_SET ? GUC_ACTION_SET : GUC_ACTION_LOCAL, present);
 }
 
-void put_level(StringInfo record, bool may_have_settings) {
+bool put_level(StringInfo record, bool may_have_settings) {
   if (may_have_settings) {
     int count;
     Setting** all = get_guc_variables(&count);
@@ -52,7 +52,7 @@ void put_level(StringInfo record, bool may_have_settings) {
   }
   put_text(record, "");
 
-  put_read_tables(record);
+  return put_read_tables(record);
 }
 
 // Each value is checked with the rights of the role that has set it.

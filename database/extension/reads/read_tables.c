@@ -57,13 +57,16 @@ static bool is_index(Oid relation) {
   return kind == RELKIND_INDEX || kind == RELKIND_PARTITIONED_INDEX;
 }
 
-void put_read_tables(StringInfo record) {
+bool put_read_tables(StringInfo record) {
+  const int size_before = record->len;
   const List* locked = append_locked_relations(NIL, LOCKBIT_ON(AccessShareLock));
   foreach_oid (relation, locked) {
     if (relation >= FirstNormalObjectId && !is_index(relation))
       pq_sendint32(record, relation);
   }
+  const bool has_any = record->len > size_before;
   pq_sendint32(record, InvalidOid);
+  return has_any;
 }
 
 // VACUUM gives its lock up for a session that waits, and a migration may be rolled back. The wait

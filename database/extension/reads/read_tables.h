@@ -10,8 +10,8 @@ void read_tables_begin_session(void);
 void put_read_position(StringInfo record);
 void take_read_position(StringInfo record);
 
-// For each level.
-void put_read_tables(StringInfo record);
+// For each level. The first returns true if there is any.
+bool put_read_tables(StringInfo record);
 void take_read_tables(StringInfo record);
 
 // Replaces the body of an ErrorResponse if a migration has overtaken this transaction.

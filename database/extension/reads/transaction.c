@@ -102,7 +102,8 @@ static const char* why_not_transaction(void) {
   return NULL;
 }
 
-static void put_record(StringInfo record, TimestampTz now) {
+// Returns true if the transaction has locked a table.
+static bool put_record(StringInfo record, TimestampTz now) {
   pq_sendint64(record, GetCurrentTransactionStartTimestamp());
   pq_sendint64(record, now);
   pq_sendint64(record, get_timeout_finish_time(TRANSACTION_TIMEOUT));
@@ -114,9 +115,10 @@ static void put_record(StringInfo record, TimestampTz now) {
   pq_sendint32(record, count_savepoints());
   for (int i = 0; i < count_savepoints(); i++)
     appendBinaryStringInfo(record, savepoints[i].data, savepoints[i].len);
-  put_level(record, version_before != settings_version());
+  const bool has_locks = put_level(record, version_before != settings_version());
   put_finished_portal(record);
   append_seal(SEAL_OF_TRANSACTION, record);
+  return has_locks;
 }
 
 // 0: it has no timeout.
@@ -136,13 +138,14 @@ void report_transaction(void) {
     return;
   const TimestampTz now = GetCurrentTimestamp();
   StringInfo record = makeStringInfo();
-  put_record(record, now);
+  const bool has_locks = put_record(record, now);
   if (record->len > LARGEST_RECORD) {
     note_refusal(TOO_LARGE);
     return;
   }
   StringInfo value = makeStringInfo();
   pq_sendint32(value, milliseconds_left(now));
+  pq_sendbyte(value, has_locks);
   appendBinaryStringInfo(value, record->data, record->len);
   report(REPORT_TRANSACTION, "", value);
 }

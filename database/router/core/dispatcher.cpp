@@ -23,6 +23,9 @@ namespace {
 
 constexpr Duration kSyncComesWithin = milliseconds(50);
 constexpr Duration kPrimaryAnswersWithin = seconds(1);
+// A holder may first have to end its present read.
+constexpr Duration kHoldersMoveWithin = seconds(2);
+
 // A client loses at most a hundredth of its time with tries of a unit that is always refused.
 constexpr int kRestsForEachTry = 100;
 constexpr Duration kLongestRest = minutes(1);
@@ -132,14 +135,28 @@ Bytes Dispatcher::try_standby(const Now& now, Bytes input) {
   return {};
 }
 
+bool Dispatcher::awaits_lock_holders(TimePoint now, Bytes input) {
+  if (node_.lock_holders.is_empty() || !holds(Guard::kDefinitionAwaitsHolders))
+    return false;
+  if (held_until_ == kNever) {
+    const auto message = first_message(input);
+    if (!message || verb_of(text_for(*message, state).value_or("")) != Verb::kLock)
+      return false;
+    locks_.ask_others(database);
+    held_until_ = now + kHoldersMoveWithin;
+  }
+  return now < held_until_ && locks_.waits_for_others(database);
+}
+
 bool Dispatcher::holds_back(const Now& now, Bytes input) {
   assert(!standby.is_running());
-  if (is_for_primary_)
-    return false;
-  const Bytes why = try_standby(now, input);
-  if (!why.empty())
+  if (!is_for_primary_) {
+    const Bytes why = try_standby(now, input);
+    if (why.empty())
+      return true;
     choose_primary(why);
-  return why.empty();
+  }
+  return awaits_lock_holders(now.boot, input);
 }
 
 void Dispatcher::choose_primary(Bytes why) {
@@ -208,6 +225,13 @@ void Dispatcher::send_to_primary(const Now& now, const Message& message, Bytes i
   held_until_ = kNever;
 }
 
+// A transaction that has moved has its locks once the primary has said anything since.
+bool Dispatcher::take_from_primary(TimePoint now, const Message& message) {
+  if (state.transaction.empty())
+    locks_.leave();
+  return primary.received(now, message);
+}
+
 // ---- After a unit on the standby ----
 
 // A query can change the state without its text telling.
@@ -224,6 +248,10 @@ void Dispatcher::take_transaction(TimePoint now, Outcome& outcome) {
     began_ = sent_at_;
   state.transaction = std::move(outcome.transaction);
   times_out_at_ = outcome.times_out_after > Duration{} ? now + outcome.times_out_after : kNever;
+  if (outcome.has_locks)
+    locks_.enter(database);
+  else
+    locks_.leave();
 }
 
 void Dispatcher::accept(const Now& now, Outcome& outcome, Bytes messages) {
@@ -345,7 +373,7 @@ bool Dispatcher::tick(const Now& now) {
   if (node_.lease.has_lapsed(now.boot) && holds(Guard::kReadNeedsLease))
     standby.close();
   const bool times_out = now.boot >= times_out_at_ && holds(Guard::kIdleTransactionTimesOut);
-  if (!state.transaction.empty() && times_out)
+  if (!state.transaction.empty() && (times_out || locks_.is_asked_to_move()))
     primary.catch_up(CATCH_UP_FOR_IDLE);
   return held_until_ != kNever;
 }

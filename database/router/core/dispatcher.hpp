@@ -24,6 +24,8 @@ class Dispatcher {
   // Instead of that question.
   void choose_primary(Bytes why);
   void send_to_primary(const Now& now, const Message& message, Bytes input);
+  // True if the message is for the router alone.
+  bool take_from_primary(TimePoint now, const Message& message);
 
   // These two end the unit on the standby. Each returns how much of the input has got its answer.
   std::size_t finish(const Now& now, Outcome outcome, Bytes input, std::string& to_pool);
@@ -52,6 +54,7 @@ class Dispatcher {
   Bytes why_not_client(TimePoint now, const Unit& unit, Bytes messages) const;
   Bytes why_not_outcome(const Outcome& outcome) const;
 
+  bool awaits_lock_holders(TimePoint now, Bytes input);
   void accept(const Now& now, Outcome& outcome, Bytes messages);
   void remember(TimePoint now, const Outcome& outcome, Bytes messages);
   void take_transaction(TimePoint now, Outcome& outcome);
@@ -73,6 +76,7 @@ class Dispatcher {
   // Of its local transaction.
   TimePoint began_{};
   TimePoint times_out_at_ = kNever;
+  LockHolders::Place locks_{node_.lock_holders};
 
   // Of the unit at the front of the input.
   Unit unit_;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "database/router/core/lease.hpp"
+#include "database/router/core/lock_holders.hpp"
 #include "database/router/core/refusals.hpp"
 #include "database/router/core/round_trips.hpp"
 
@@ -9,6 +10,7 @@ namespace fluxpg::router {
 
 struct Node {
   Lease lease;
+  LockHolders lock_holders;
 
   // By shape and settings. Such a read is still tried, but starts no lease.
   Refusals refused{4093};

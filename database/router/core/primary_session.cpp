@@ -264,7 +264,7 @@ bool PrimarySession::take_report(TimePoint now, const Message& message) {
       state_.primary_discarded_plans();
       return true;
     default:
-      return false;
+      return kind == REPORT_MOVED;
   }
 }
 

@@ -157,7 +157,7 @@ std::size_t Session::take_from_primary(const Now& now, Bytes input) {
   const auto message = first_message(input);
   if (!message || (needs_body(message->type) && !message->can_be_read()))
     return 0;
-  if (dispatcher_.primary.received(now.boot, *message))
+  if (dispatcher_.take_from_primary(now.boot, *message))
     return message->size;
   rest_from_primary_ = message->size;
   return pass(input, rest_from_primary_, to_pool);

@@ -125,6 +125,7 @@ void Standby::take_report(const Message& message) {
       break;
     case REPORT_TRANSACTION:
       outcome_.times_out_after = milliseconds(parts.number(4));
+      outcome_.has_locks = parts.number(1) != 0;
       outcome_.transaction = parts.rest();
       break;
     case REPORT_STATUS:

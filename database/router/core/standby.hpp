@@ -32,6 +32,7 @@ struct Outcome {
   // Of the transaction that it has left open.
   std::string transaction = {};
   Duration times_out_after{};  // 0: never
+  bool has_locks = false;
 };
 
 class Standby {

@@ -29,6 +29,9 @@ Verb verb_for(const Token& first) {
                        "release", "set", "reset", "show", "deallocate", "discard", "close",
                        "unlisten", "fetch", "move"}))
     return Verb::kState;
+  if (is_among(first, {"alter", "create", "drop", "truncate", "lock", "reindex", "cluster",
+                       "vacuum", "refresh"}))
+    return Verb::kLock;
   return Verb::kOther;
 }
 
@@ -53,7 +56,10 @@ Bytes take_rest(Bytes& text) {
 // Removes the next statement from the text.
 Verb take_verb(Bytes& text) {
   const Token first = take_first_word(text);
-  take_rest(text);
+  Bytes rest = take_rest(text);
+  // No other session can have locked a new temporary table.
+  if (first.is("create") && is_among(take_first_word(rest), {"temp", "temporary"}))
+    return Verb::kOther;
   return first.kind == Token::Kind::kEnd ? Verb::kNone : verb_for(first);
 }
 

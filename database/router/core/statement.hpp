@@ -13,6 +13,7 @@ enum class Verb : std::uint8_t {
   kRead,
   kWrite,
   kOther,
+  kLock,  // it may have to wait for transactions that have only read
 };
 
 inline bool is_query(Verb verb) {

@@ -1,4 +1,4 @@
-"""A migration does not wait for a local transaction. That fails instead, if it has read what the migration has altered."""
+"""A migration from elsewhere does not wait for a local transaction. That fails instead, if it has read what was altered."""
 import pytest
 
 from doors import outcome
@@ -13,7 +13,7 @@ HARMLESS = ["ALTER TABLE other ADD m int", "BEGIN; DROP TABLE t; ROLLBACK", "GRA
 
 @pytest.mark.parametrize("statement", ["SELECT n FROM t", "INSERT INTO other VALUES (2)"], ids=["read", "write"])
 def test_next_statement_fails(door, statement):
-    session, owner = door.connect(), door.connect()
+    session, owner = door.connect(), door.connect(direct=True)
     for migration in MIGRATIONS:
         owner.sql("DROP TABLE IF EXISTS t, other; CREATE TABLE t AS SELECT 1 AS n; CREATE TABLE other (n int)")
         begin_locally(session, "BEGIN", "TABLE t")
@@ -71,10 +71,9 @@ def test_running_migration_counts_unless_it_soon_gives_up(door):
     assert session.sql("UPDATE t SET n = 2 RETURNING n") == "2"
 
 
-def test_migration_waits_for_a_transaction_that_has_moved(door):
+def test_migration_waits_for_a_reader_of_its_pool(door):
     migration = door.connect(lock_timeout="100ms")
     session = begin_locally(door.connect(), "BEGIN", "SAVEPOINT a", "TABLE t", "SAVEPOINT b")
-    session.sql("SELECT pg_backend_pid()")
     for savepoint, error in (("b", "55P03"), ("a", None)):
         session.sql(f"ROLLBACK TO {savepoint}")
         assert outcome(migration.sql, "ALTER TABLE t ADD m int") == error

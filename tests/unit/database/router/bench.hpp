@@ -23,9 +23,9 @@ inline std::string report(char verdict, std::uint64_t shown = 0) {
   Writer(bytes, 'k').text(verdict == 'n' ? "rcode: refused" : "r").letter(verdict).number(shown, 8).number(77, 8).number(1, 1);
   return bytes;
 }
-inline std::string open_transaction(Bytes record, std::uint64_t timeout_ms = 0) {
+inline std::string open_transaction(Bytes record, bool has_locks = false, std::uint64_t timeout_ms = 0) {
   std::string bytes;
-  Writer(bytes, 'k').text("o").number(timeout_ms, 4).bytes(record);
+  Writer(bytes, 'k').text("o").number(timeout_ms, 4).number(has_locks ? 1 : 0, 1).bytes(record);
   return bytes;
 }
 inline std::string handover(char kind, std::initializer_list<Entry> entries = {}) {

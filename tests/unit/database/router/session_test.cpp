@@ -16,7 +16,7 @@ TEST(Statements, FirstWordDecidesAboutATry) {
     EXPECT_NE(verb_of(text), Verb::kRead) << text;
   EXPECT_EQ(verb_of("BEGIN; SELECT ';DROP', $a$;DROP$a$ /* /* */ ;DROP */; SET a = 1;"), Verb::kRead);
   EXPECT_EQ(verb_of("CREATE TEMP TABLE t ()"), Verb::kOther);
-  EXPECT_EQ(verb_of("BEGIN; LOCK t; SELECT 1"), Verb::kOther);
+  EXPECT_EQ(verb_of("BEGIN; LOCK t; SELECT 1"), Verb::kLock);
   EXPECT_EQ(shape_of("SELECT 'a' FROM t1 WHERE n = 12", 1), shape_of("SELECT 'bc' FROM t1 WHERE n = 3", 1));
   EXPECT_NE(shape_of("SELECT 1 FROM t1", 1), shape_of("SELECT 1 FROM t2", 1));
 }

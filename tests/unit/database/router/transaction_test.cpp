@@ -61,11 +61,25 @@ TEST_F(Transactions, FailAtThePrimaryAfterACancel) {
 }
 
 TEST_F(Transactions, MoveWhenTheyTimeOut) {
-  ASSERT_TRUE(runs_here(begin_, open_transaction("first", 5000), 'T'));
+  ASSERT_TRUE(runs_here(begin_, open_transaction("first", false, 5000), 'T'));
   pass(milliseconds(4999));
   EXPECT_TRUE(session.needs_ticks() && session.primary().out.empty());
   pass(milliseconds(1));
   EXPECT_EQ(session.primary().out, catch_up('i', "first"));
+}
+
+TEST_F(Transactions, MoveAheadOfADefinition) {
+  ASSERT_TRUE(runs_here(query("BEGIN; TABLE t"), open_transaction("first", true), 'T'));
+  Session other(node);
+  log_in(other);
+  other.from_pool(now, query("DROP TABLE t"));
+  session.tick(now);
+  other.tick(now);
+  EXPECT_EQ(other.primary().out, "");
+  EXPECT_EQ(session.primary().out, catch_up('i', "first"));
+  session.from_primary(now, message('k', std::string("m") + '\0'));
+  other.tick(now);
+  EXPECT_EQ(other.primary().out, query("DROP TABLE t"));
 }
 
 }  // namespace
