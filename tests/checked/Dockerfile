@@ -40,6 +40,8 @@ ARG PG_MAJOR
 COPY base base/
 COPY database database/
 COPY docker/image docker/image/
+# PL/pgSQL stays that of the image, so its header was not installed above.
+COPY --from=module /headers/plpgsql.h /usr/local/include/
 RUN cmake -S docker/image -B /files -G Ninja -DPG_MAJOR=${PG_MAJOR} -DPOSTGRES_HEADERS="$(find /checked -type d -name server)" \
     && cmake --build /files --target fluxpg
 
