@@ -64,7 +64,8 @@ def failovers(stacks, options):
     def pause(stack):
         old, address = stack.wait_healthy(), stack.standbys()[0].address
         time.sleep(10)  # for the node that has just returned
-        with steady(Steady(stacks[0].nodes[0], 6432, address)) as (client,):
+        # In the usual stack, a login that begins just after the kill can hang.
+        with steady(Steady(stacks[0].nodes[0], 6432, address, login_timeout=5)) as (client,):
             old.kill()
         old.start()
         stack.wait_healthy()

@@ -57,7 +57,8 @@ def make_table(cluster):
 class Steady:
     """One session that writes every 50 ms, and connects again after an error."""
 
-    def __init__(self, node, port, host=None):
+    def __init__(self, node, port, host=None, login_timeout=60):
+        self._login_timeout = login_timeout
         self.errors, self.times, self.error_times = [], [], []
         self._where = {"host": host or node.address, "port": port}
         self._stopped = threading.Event()
@@ -78,7 +79,7 @@ class Steady:
     def _write(self, node):
         while not self._stopped.wait(0.05):
             try:
-                with node.connect(timeout=60, **self._where, **APP) as session:
+                with node.connect(timeout=self._login_timeout, **self._where, **APP) as session:
                     while not self._stopped.is_set():
                         session.sql("INSERT INTO t VALUES (1)", timeout=60)
                         self.times.append(time.monotonic())
