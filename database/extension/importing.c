@@ -10,6 +10,7 @@
 #include <fluxpg/contract.h>
 
 #include "access/xlog.h"
+#include "fmgr.h"
 #include "miscadmin.h"
 #include "replication/walreceiver.h"
 #include "replication/worker_internal.h"
@@ -102,6 +103,8 @@ static void follow_transaction(XactEvent event, void* unused) {
     return;
   if (strcmp(MySubscription->name, FLUXPG_IMPORT_SUBSCRIPTION) != 0)
     return;
+  // It applies the changes as a superuser, so that no policy or missing privilege stops it.
+  load_file(FLUXPG_OWNERS_LIBRARY, false);
   send_unchanged = WalReceiverFunctions->walrcv_send;
   WalReceiverFunctions->walrcv_send = send_held_back;
 }

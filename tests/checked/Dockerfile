@@ -8,10 +8,10 @@ FROM ${POOL} AS pool
 RUN cd /pgbouncer && make --quiet clean && make --quiet -j "$(nproc)" pgbouncer CPPFLAGS='-DCASSERT -DFLUXPG_MUTANTS'
 
 FROM ${MODULE} AS module
-RUN cmake -DCMAKE_C_FLAGS=-DFLUXPG_MUTANTS /files && cmake --build /files --target fluxpg
+RUN cmake -DCMAKE_C_FLAGS=-DFLUXPG_MUTANTS /files && cmake --build /files --target fluxpg fluxpg_owners
 
 FROM ${IMAGE} AS mutants
-COPY --from=module /files/database/fluxpg.so /usr/lib/postgresql/${PG_MAJOR}/lib/
+COPY --from=module /files/database/fluxpg*.so /usr/lib/postgresql/${PG_MAJOR}/lib/
 COPY --from=pool /pgbouncer/pgbouncer /usr/sbin/
 # The programs get none of the container's variables otherwise.
 RUN sed -i 's/exec env -i/& FLUXPG_MUTANT=$FLUXPG_MUTANT/' /etc/supervisor/supervisord.conf
@@ -43,9 +43,9 @@ COPY docker/image docker/image/
 # PL/pgSQL stays that of the image, so its header was not installed above.
 COPY --from=module /headers/plpgsql.h /usr/local/include/
 RUN cmake -S docker/image -B /files -G Ninja -DPG_MAJOR=${PG_MAJOR} -DPOSTGRES_HEADERS="$(find /checked -type d -name server)" \
-    && cmake --build /files --target fluxpg
+    && cmake --build /files --target fluxpg fluxpg_owners
 
 FROM ${IMAGE} AS assertions
 COPY --from=checked-module /checked/postgres /usr/lib/postgresql/${PG_MAJOR}/bin/
-COPY --from=checked-module /files/database/fluxpg.so /usr/lib/postgresql/${PG_MAJOR}/lib/
+COPY --from=checked-module /files/database/fluxpg*.so /usr/lib/postgresql/${PG_MAJOR}/lib/
 COPY --from=pool /pgbouncer/pgbouncer /usr/sbin/

@@ -75,6 +75,7 @@ UPGRADED = "upgraded.json"  # `system_id`, `timeline` and `major` of the databas
 KEEPS_DUMPS = "keeps-dumps"  # made with the database. Without DUMPS, there are dumps only if this file exists
 DUMPS = f"{SET_ASIDE}/pgsql_tmp.dumps"  # each is a file UNIX_TIME.zip
 UNFINISHED_DUMP = "unfinished"
+DUMP_NOTE = ".json"  # follows the name of its dump: see backup/dumps/verifying.py
 DUMP_AHEAD_SECONDS = 3600  # the clocks of the nodes may differ by so much. A dump that is dated further ahead is not the newest
 
 DAEMON_CONFIG = "/etc/fluxpg/fluxpg.yml"
@@ -115,4 +116,5 @@ DUMPS_PERMIT = f"{REPORTS}/dumps-permit.json"  # from fluxpgd: see backup/dumps/
 REFUSED_SETTINGS = "refused-settings"
 REFUSED_ALTER_SYSTEM = "refused-alter-system"
 
+OWNERS_LIBRARY = "$libdir/fluxpg_owners"  # database/extension/owners_rights.c
 IMPORT_SUBSCRIPTION = "fluxpg_import"

@@ -80,6 +80,9 @@ def prepare(path: Path) -> None:
         (path / "lost+found").rmdir()
     if (path / "lost+found").exists():
         subprocess.run(["chown", "-hR", "postgres:", path / "lost+found"])
+    # Releases up to 0.5.0 have left their links as they were.
+    if kept := list(path.glob(f"{contract.SET_ASIDE}/own-commits/*")):
+        subprocess.run(["/usr/sbin/runuser", "-u", "postgres", "--", "/usr/local/bin/relink-tablespaces", *kept])
 
 
 def main(_: list[str]) -> None:

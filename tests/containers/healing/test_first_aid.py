@@ -86,7 +86,7 @@ def test_scratch_folders_without_a_database_are_removed(shell):
 def test_tablespace_is_set_aside_if_it_fits(image, megabytes, into, kept):
     script = f"""cd /data; mkdir -p base global pg_tblspc aside /space/PG_17; touch PG_VERSION; ln -s /space pg_tblspc/16500
         head -c {megabytes}M /dev/zero > /space/PG_17/rows; set-database-aside /data /data/aside /data/{into}
-        echo $(ls /space) $(ls /data) $(find /data -name rows | wc -l)"""
+        cp -a /data/{into}/2* /tmp/copy; echo $(ls /space) $(ls /data) $(find -L /tmp/copy/pg_tblspc -path '*/16500/PG_17/rows' | wc -l)"""
     done = run("docker", "run", "--rm", "--no-healthcheck", "--network=none", "--user=postgres", "--tmpfs=/data:size=20m,mode=1777",
                "--tmpfs=/space:size=40m,mode=1777", image, "sh", "-ec", script)
     assert done.stdout.split() == ["aside", kept]
