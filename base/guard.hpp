@@ -341,6 +341,15 @@ enum class Guard : std::uint16_t {
   kStandbyMakesDumps,
   kPrimaryKeepsDumps,
   kOldDumpsAwaitCopies,
+  kOnlyGoodDumpsDisplace,
+  kDumpsAreVerified,
+  // The last way back
+  kWayBackMustHelp,
+  kWayBackGoesLast,
+  kWaysBackGoInTurn,
+  kWayBackIsMeasuredTwice,
+  kOldVersionAwaitsNew,
+  kArchiveMustHelp,
   // Bulletins
   kOlderReaderGetsFullRate,
   kNewsIsRepeatedSoon,

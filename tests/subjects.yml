@@ -16,6 +16,7 @@ backups:
     - database/tools/fluxpg/backup
     - "!database/tools/fluxpg/backup/dumps"
     - database/extension/drops.c
+    - database/extension/owners_rights.c
     - database/patroni/fluxpg_patroni/restored.py
     - database/patroni/patches/13-restore.patch
     - supervisor/daemon/config/backup_url.*
@@ -39,9 +40,10 @@ backups:
     - update/test_update.py::test_update_keeps_*
 
 dumps:
-  code: [database/tools/fluxpg/backup/dumps, supervisor/core/postgres/health/dump_*, supervisor/daemon/health/dumps]
+  code: [database/tools/fluxpg/backup/dumps, supervisor/core/postgres/health/dump_*, supervisor/daemon/health/dumps,
+         supervisor/core/postgres/repair/way_back.*]
   uses: [supervisor/core/postgres/health/room.*, supervisor/daemon/health/disk_*]
-  tests: [containers/backups/test_dumps.py]
+  tests: [containers/backups/test_dumps.py, containers/backups/test_code_in_database.py, update/test_dump_of_release.py]
 
 upgrade:
   code:
@@ -100,6 +102,7 @@ repair:
     - database/patroni/patches/15-useless-rewind.patch
     - database/tools/bin/set-database-aside
     - database/tools/fluxpg/first_aid.py
+    - database/tools/fluxpg/tablespaces_aside.py
     - database/tools/fluxpg/wal_comparison.py
     - supervisor/core/postgres/repair
     - "!supervisor/core/postgres/repair/room_keeper.*"
@@ -247,6 +250,7 @@ module:
     - "!database/extension/drops.c"
     - "!database/extension/importing.c"
     - "!database/extension/own_certificate.c"
+    - "!database/extension/owners_rights.c"
     - "!database/extension/precedence.c"
     - "!database/extension/process_log.c"
     - "!database/extension/session.c"

@@ -51,6 +51,17 @@ void move_clients(Simulation& sim, std::size_t nodes, TimePoint until) {
   sim.at(stay, [&sim, nodes, until] { move_clients(sim, nodes, until); });
 }
 
+// Faults would keep most upgrades from beginning, so they start at a random moment of the attempt.
+void begin_upgrade(Simulation& sim, const Chaos& chaos) {
+  using runtime::vitals::kMb;
+  for (std::size_t i = 0; i < chaos.nodes; ++i) sim.replication()->upgrading(i).wish = kNewMajor;
+  sim.run_until([&sim] { return sim.counts().contains("happened: a primary stopped for an upgrade"); }, minutes(10));
+  sim.run_for(sim.random().below(seconds(30)));
+  const std::uint64_t dump = kMb << sim.random().below(10);
+  const std::uint64_t growth = sim.random().below(2000) * kMb;
+  sim.at(chaos.faults / 3, [&sim, dump, growth] { sim.replication()->dump_and_grow(dump, growth); });
+}
+
 void inject_faults(Simulation& sim, const Chaos& chaos) {
   const TimePoint end = sim.now() + chaos.faults;
   for (std::uint64_t fault = 1; sim.now() < end; ++fault) {
@@ -126,8 +137,9 @@ void run_chaos(Simulation& sim, const Chaos& chaos) {
     sim.network().set_all(kFarApart);
     move_clients(sim, chaos.nodes, sim.now() + chaos.faults + chaos.last_ones);
   }
+  if (chaos.upgrade) begin_upgrade(sim, chaos);
   // In one run of four, faults also hit the bootstrap.
-  if (sim.random().below(4) != 0) sim.run_for(seconds(60));
+  if (!chaos.upgrade && sim.random().below(4) != 0) sim.run_for(seconds(60));
   inject_faults(sim, chaos);
   end_faults(sim, chaos);
   if (sim.over()) return sim.count("run: not judged to its end");

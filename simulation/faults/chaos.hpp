@@ -18,6 +18,7 @@ struct Chaos {
   std::vector<std::string> only;     // kinds of fault to use; empty: all
   std::vector<std::string> without;  // kinds of fault to leave out
   bool clients = false;              // the hosts are far apart, and the clients change hosts until the faults end
+  bool upgrade = false;              // all nodes ask for the next major, and later a mistake fills their disks
 };
 
 // Runs everything. If the cluster does not become healthy, that is a violation of "liveness".

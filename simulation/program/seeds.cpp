@@ -21,6 +21,7 @@ constexpr std::int64_t kMostly = 3;       // minutes; many short runs find more 
 constexpr std::int64_t kNowAndThen = 25;  // minutes; some rules act only after 10 or 15 minutes
 constexpr std::uint64_t kOneOf = 50;
 constexpr std::uint64_t kStrictOneOf = 7;
+constexpr std::uint64_t kUpgradeOneOf = 11;
 
 Duration faults_last(const Wanted& wanted, std::uint64_t seed) {
   if (wanted.hours_of_faults > 0) return Duration(static_cast<std::int64_t>(wanted.hours_of_faults * 3.6e12));
@@ -66,6 +67,7 @@ Run run_seed(std::uint64_t seed, const Wanted& wanted, Tell trace, timeline::Tim
   options.replication = wanted.replication;
   options.list = wanted.list;
   chaos.clients = wanted.clients;
+  chaos.upgrade = wanted.replication && !wanted.clients && wanted.faults.empty() && seed % kUpgradeOneOf == 0;
   if (chaos.clients) options.placement = {"", seconds(20), minutes(1)};  // with the real times, the faults would end before a move
   options.strict = seed % kStrictOneOf == 0;
   options.without_rule = find_patroni_mutant(wanted.mutant);

@@ -118,7 +118,8 @@ void Replication::tell_of_data(std::size_t host) {
   seen.database.never_worked = node.on_trial;
   seen.old_copy = node.old_copy;
   seen.old_version = node.upgrading.old_version;
-  seen.short_of_room = (seen.old_copy || seen.old_version) && sim_.now() < node.full_until;
+  seen.short_of_room = seen.old_copy && sim_.now() < node.full_until;
+  seen.ran_out_of_room = seen.old_version && !node.data && sim_.now() < node.full_until;
   sim_.input(host, seen);
 }
 

@@ -59,6 +59,7 @@ inline constexpr InvariantText kInvariants[] = {
     {"only-copy-stays", "A database that is deleted or rewound after a recovery may hold the only copy of a commit."},
     {"remedy-once", "A new copy that has never worked shows that the fault is elsewhere. Another one would only load the primary."},
     {"writes-come-first", "WAL that is held for an absent standby must give way before a disk counts as full."},
+    {"way-back-stays", "The last dump or the old version is given up only on a nearly full disk, and only if that makes room for writes."},
     {"wal-stays", "WAL is discarded only beside a sound copy or for a write that needs its room, step by step, and never under a commit."},
     {"set-aside-only-if-removed", "If a node moves its etcd data aside while it is still a member, the cluster loses a copy."},
     {"leaves-on-its-own-wish", "A live member leaves for good only if its operator ordered the leave and has not cancelled it."},

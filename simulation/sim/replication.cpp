@@ -128,6 +128,7 @@ void Replication::end_faults() {
   setting_is_bad_ = false;
   for (Node& node : nodes_) {
     node.replays_from = node.loops_from = node.sick_until = node.doubted_until = node.full_until = node.starts_from = sim_.now();
+    node.room.grows_to = 0;
     node.hindrance = Hindrance::kNone;
     node.damage_id = 0;
     node.refuses_setting = node.lacks_wal = node.room.query_runs = false;

@@ -75,6 +75,9 @@ class Replication {
   void run_large_query(std::size_t host) { nodes_[host].room.query_runs = true; }
   void end_query(std::size_t host) { nodes_[host].room.query_runs = false; }
   void free_wal(std::size_t host, const supervisor::FreeWal& step);
+  void give_up(std::size_t host, supervisor::WayBack way);
+  // All nodes get a dump of one size, and then their data grows by the other until the faults end.
+  void dump_and_grow(std::uint64_t dump, std::uint64_t growth);
 
   // clients.cpp
   void run_clients(std::size_t host, Duration lasts);
@@ -125,6 +128,8 @@ class Replication {
   struct Room {
     std::map<std::size_t, std::uint64_t> slots;  // by host. This node's own stands for a node that is gone
     std::uint64_t unarchived = 0, temporary = 0;
+    std::uint64_t dump = 0;
+    std::uint64_t grown = 0, grows_to = 0;  // the data
     TimePoint wal_piles_until{}, archive_stops_until{};
     bool query_runs = false;
     runtime::vitals::Budget budget;
@@ -274,6 +279,7 @@ class Replication {
   // room.cpp
   void use_room(std::size_t host);
   void report_room(std::size_t host, runtime::vitals::Report& report);
+  supervisor::WaysBackSeen ways_back(std::size_t host) const;
   void check_discard(std::size_t host, const supervisor::FreeWal& step);
 
   // planned_work.cpp

@@ -1,4 +1,4 @@
-// What fills a simulated volume, and the invariants about the WAL that is discarded for room.
+// What fills a simulated volume, and the invariants about what is discarded for room.
 #include "simulation/sim/replication.hpp"
 
 namespace fluxpg::simulation {
@@ -13,6 +13,8 @@ constexpr std::uint64_t kRoom = kVolume / 4;          // that the data leaves
 constexpr std::uint64_t kWalOfASecond = 50 * kMb;     // while it piles up
 constexpr std::uint64_t kMostUnarchived = 600 * kMb;  // unless WAL piles up, too
 constexpr std::uint64_t kSortOfASecond = 200 * kMb;
+constexpr std::uint64_t kGrowthOfASecond = 40 * kMb;
+constexpr std::uint64_t kOldVersion = 600 * kMb;
 constexpr Duration kCheckpointEnds = milliseconds(1500);
 
 template <class Room>
@@ -38,6 +40,47 @@ void Replication::use_room(std::size_t host) {
   const bool archives = sim_.now() >= room.archive_stops_until || node.role != Role::kPrimary;
   room.unarchived = archives ? 0 : room.unarchived + (piles || room.unarchived < kMostUnarchived ? written : 0);
   room.temporary = room.query_runs && node.role != Role::kDown ? std::min(room.temporary + kSortOfASecond, kRoom) : 0;
+  room.grown = std::min(room.grows_to, room.grown + (node.report.refuses ? 0 : kGrowthOfASecond));
+}
+
+void Replication::dump_and_grow(std::uint64_t dump, std::uint64_t growth) {
+  for (Node& node : nodes_) {
+    node.room.dump = dump;
+    node.room.grows_to = growth;
+  }
+}
+
+supervisor::WaysBackSeen Replication::ways_back(std::size_t host) const {
+  const Node& node = nodes_[host];
+  const runtime::vitals::Holdings held{wal_in(node.room), 0, node.room.temporary};
+  supervisor::WaysBackSeen seen{{}, kVolume, 0, held.yields()};
+  if (node.room.dump != 0) seen.ways[supervisor::WayBack::kDump] = node.room.dump;
+  if (node.upgrading.old_version) seen.ways[supervisor::WayBack::kOldVersion] = kOldVersion;
+  std::uint64_t used = held.wal + held.temporary + node.room.grown;
+  for (const auto& [way, bytes] : seen.ways) used += bytes;
+  if (sim_.now() >= node.full_until) seen.unused = kRoom - std::min(kRoom, used);
+  return seen;
+}
+
+void Simulation::perform(std::size_t index, const supervisor::GiveUpWayBack& action) {
+  CHECK(replication_);
+  replication_->give_up(index, action.way);
+}
+
+// The files go a moment later, so two that go together are judged by the same disk.
+void Replication::give_up(std::size_t host, supervisor::WayBack way) {
+  const supervisor::WaysBackSeen seen = ways_back(host);
+  std::uint64_t freed = 0;
+  for (const auto& [each, bytes] : seen.ways) freed += bytes;
+  const bool is_short = runtime::vitals::budget_of({kVolume, seen.unused}, {}, {}).shortfall != 0;
+  const bool helps = freed >= 100 * kMb && runtime::vitals::lacking({kVolume, seen.unused + seen.yields + freed}, false) == 0;
+  const bool is_for_clone = way == supervisor::WayBack::kOldVersion && !nodes_[host].receives && nodes_[host].role != Role::kPrimary;
+  if (!is_for_clone && !(is_short && helps)) sim_.violate("way-back-stays", seen_.host(host).name + " gives up a way back in vain");
+  sim_.count("happened: a way back was given up");
+  sim_.at(milliseconds(10), [this, host, way] {
+    if (way == supervisor::WayBack::kDump) nodes_[host].room.dump = 0;
+    if (way == supervisor::WayBack::kOldVersion) nodes_[host].upgrading.old_version.reset();
+  });
 }
 
 void Replication::report_room(std::size_t host, runtime::vitals::Report& report) {
@@ -46,7 +89,8 @@ void Replication::report_room(std::size_t host, runtime::vitals::Report& report)
   Room& room = node.room;
   const bool is_full = sim_.now() < node.full_until;
   const std::uint64_t wal = wal_in(room);
-  const runtime::vitals::Space space{kVolume, is_full ? 0 : kRoom - std::min(kRoom, wal + room.temporary), 0};
+  const supervisor::WaysBackSeen kept = ways_back(host);
+  const runtime::vitals::Space space{kVolume, kept.unused, 0};
   const std::uint64_t lacked = room.budget.lacks;
   room.budget = runtime::vitals::budget_of(space, {wal, 0, room.temporary}, room.budget);
   if (room.budget.shortfall > room.temporary) room.was_short_at = sim_.now();
@@ -62,6 +106,7 @@ void Replication::report_room(std::size_t host, runtime::vitals::Report& report)
   report.lacks_mb = room.budget.lacks / kMb;
   report.has_margin = runtime::vitals::has_margin(space);
   report.roomy = runtime::vitals::is_roomy(space);
+  if (!kept.ways.empty()) sim_.input(host, kept);
   if (node.role == Role::kDown) return;
 
   supervisor::DiskSeen seen{sim_.now() + seen_.host(host).boot_offset, wal, room.budget.wal, room.budget.shortfall, {}, {}, node.needed};

@@ -269,6 +269,7 @@ class Simulation : private etcd_model::Surroundings {
   void perform(std::size_t host, const supervisor::AskForSoundCopy& action);
   void perform(std::size_t host, const supervisor::EndQuery& action);
   void perform(std::size_t host, const supervisor::FreeWal& action);
+  void perform(std::size_t host, const supervisor::GiveUpWayBack& action);
   void perform(std::size_t host, const supervisor::RunUpgradeStep& action);
   void perform(std::size_t host, const supervisor::SaveUpgradeAttempts& action);
   void perform(std::size_t host, const supervisor::AnnounceUpgrade& action);

@@ -68,6 +68,10 @@ KILLERS = {
     "pool-shows-certificate": "test_direct_sessions.py::test_primary_admits_only_a_pool_of_its_cluster",
     "primary-shows-certificate": "test_direct_sessions.py::test_pool_trusts_only_a_primary_of_its_cluster",
     "haproxy-ends-direct-session": "test_direct_sessions.py::test_session_on_a_frozen_primary_ends_when_that_is_replaced",
+    # The rights of code that a tool makes run
+    "function-runs-as-owner": "../backups/test_code_in_database.py::test_code_runs_as_its_owner",
+    "statement-runs-as-owner": "../backups/test_code_in_database.py::test_code_runs_as_its_owner",
+    "expression-borrows-nothing": "../backups/test_code_in_database.py::test_check_gets_no_rights_of_a_superuser",
     # Moves
     "move-is-partial": "test_moved_statements.py::test_move_costs_what_the_next_statement_needs[protocol]",
     "dropped-stays-dropped": "test_moved_statements.py::test_dropped_statement_does_not_come_back",

@@ -4,7 +4,7 @@
 usage: coverage.py [--at-least PERCENT] [--missed] [-- OPTIONS OF fluxpg-sim run]
 
 Without options it plays the default run, a tenth as many seeds with NODES and with clients, and the major upgrades of
-upgrade_test, because no random run asks for one.
+upgrade_test, which also fail each step on purpose.
 
 Builds both programs with instrumentation in build/coverage. Exits with 1 if the total is below PERCENT.
 The parsers of the Flux API are tested in tests/unit/discovery.

@@ -23,6 +23,8 @@ faults = [name for name, count in result["faults"].items() if count == 0 and nam
 assert done.returncode == 0 and result["seeds_with_violations"] == 0, [run for run in result["runs"] if run["violations"]]
 assert len(result["faults"]) >= 40 and not faults, f"never injected: {faults}"
 assert result["never_reached"] == [], f"never reached: {result['never_reached']}"
+for event in ("an upgrade was decided", "a way back was given up"):
+    assert result["counts"].get(f"happened: {event}", 0) >= 5, result["counts"]
 
 few = ["run", "--seeds", "1-6", "--json"]
 one, many = (json.loads(subprocess.run([sim, *few, "--jobs", jobs], capture_output=True, text=True).stdout) for jobs in ("1", "4"))

@@ -324,7 +324,11 @@ TEST(Upgrade, OldVersionStaysAWeekIfThereIsRoom) {
   run.sim.jump_wall_clock((leader + 1) % 3, std::chrono::hours(8 * 24));
   run.database().fill_disk((leader + 2) % 3, minutes(3));
   run.sim.run_for(minutes(3));
-  run.on_all([&](std::size_t i) { EXPECT_EQ(run.node(i).old_version.has_value(), i == leader) << i; });
+  run.on_all([&](std::size_t i) { EXPECT_EQ(run.node(i).old_version.has_value(), i != (leader + 1) % 3) << i; });
+
+  run.database().dump_and_grow(0, 1000 * runtime::vitals::kMb);
+  run.sim.run_for(minutes(2));
+  run.on_all([&](std::size_t i) { EXPECT_EQ(run.node(i).old_version.has_value(), i == (leader + 2) % 3) << i; });
 }
 
 // ---- Faults at each stage ----

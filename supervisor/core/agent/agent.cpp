@@ -12,6 +12,7 @@
 #include "supervisor/core/etcd/membership/step_down.hpp"
 #include "supervisor/core/observation/eligibility.hpp"
 #include "supervisor/core/postgres/repair/room_keeper.hpp"
+#include "supervisor/core/postgres/repair/way_back.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -79,6 +80,12 @@ class Agent::Impl {
   bool take(const Now&, const DatabaseSetAside&);
   bool take(const Now& now, const DiskSeen& input) { return room_.take(now, observer_.observed(now).self(), input, out_), false; }
   bool take(const Now& now, const WalFreed& input) { return room_.take(now, input), false; }
+  bool take(const Now& now, const WaysBackSeen& input) {
+    // No write waits for room then, and an attempt that fills the disk frees it again.
+    if (upgrade_.pauses_cluster()) return false;
+    for (const WayBack way : ways_back_.take(now.boot, observer_.observed(now).self(), input)) out_.push(GiveUpWayBack{way});
+    return false;
+  }
   bool take(const Now&, const OneOf<PlacementHeard, SessionsSeen> auto& input) { return work_.placement().take(input), false; }
   bool take(const Now&, const PostgresSettingsChecked& input) { return observer_.take(input, out_), true; }
   bool take(const Now&, const OneOf<UpgradeDiskSeen, UpgradeHeard> auto& input) { return upgrade_.take(input); }
@@ -138,6 +145,7 @@ class Agent::Impl {
   Judge judge_;
   SoundCopy sound_{judge_.view()};
   RoomKeeper room_{judge_.view(), sound_};
+  WayBackKeeper ways_back_{judge_.view()};
   Maintenance work_{judge_, sound_};
   Database database_;
   Upgrade upgrade_{config_.upgrade, judge_.view()};

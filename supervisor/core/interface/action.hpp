@@ -139,10 +139,11 @@ struct Say {
     kFoundingPromised,
   } event = Event::kNone;
 };
-using Action = std::variant<Send, AskEtcd, Persist, RunEtcd, StopEtcd, ArchiveEtcdData, RestoreEtcd, AskPostgres, RunPatroni, StopPatroni,
-                            WriteHosts, EndWalReceiver, RouteClients, Say, SwitchOver, RunSetupStep, SetMembershipAside, SetDatabaseAside,
-                            DeleteOldCopy, CompareWal, RestartPostgres, RestartPrograms, AnnounceWork, GiveFirstAid, TakeName,
-                            AskForSoundCopy, EndQuery, FreeWal, RunUpgradeStep, SaveUpgradeAttempts, AnnounceUpgrade, EndPooledSessions>;
+using Action =
+    std::variant<Send, AskEtcd, Persist, RunEtcd, StopEtcd, ArchiveEtcdData, RestoreEtcd, AskPostgres, RunPatroni, StopPatroni, WriteHosts,
+                 EndWalReceiver, RouteClients, Say, SwitchOver, RunSetupStep, SetMembershipAside, SetDatabaseAside, DeleteOldCopy,
+                 CompareWal, RestartPostgres, RestartPrograms, AnnounceWork, GiveFirstAid, TakeName, AskForSoundCopy, EndQuery, FreeWal,
+                 RunUpgradeStep, SaveUpgradeAttempts, AnnounceUpgrade, EndPooledSessions, GiveUpWayBack>;
 using Actions = std::vector<Action>;
 
 }  // namespace fluxpg::supervisor

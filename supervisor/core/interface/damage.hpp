@@ -30,6 +30,7 @@ struct DataSeen {
   bool short_of_room = false;         // for a clone or for the application
   // When a major upgrade set the old version's data aside; nullopt: there is none.
   std::optional<WallPoint> old_version = {};
+  bool ran_out_of_room = false;  // a clone or a start has failed for that reason
   bool operator==(const DataSeen&) const = default;
 };
 

@@ -28,6 +28,7 @@ struct DiskSeen {
   std::map<int, std::uint64_t> temporary;  // the files of queries, by process
   std::vector<Holder> holders;             // measured only while WAL is over its budget
   std::size_t needed = 0;                  // so many standbys must confirm a commit
+  std::uint64_t lacks = 0;                 // so much WAL must go for writes to go on, if all else that is no data has gone
 };
 
 // Ends the query of this process, so that it deletes its temporary files.
@@ -41,5 +42,19 @@ struct FreeWal {
   bool ends_stream = false;  // the slot's standby is disconnected. Without this, a slot that has come into use is left alone
 };
 struct WalFreed {};
+
+// What brings data back after a mistake: the newest good dump, or the data from before an upgrade.
+enum class WayBack : std::uint8_t { kDump, kOldVersion };
+
+// One measurement of the volume, also while PostgreSQL is down. Sizes are in bytes.
+struct WaysBackSeen {
+  std::map<WayBack, std::uint64_t> ways;
+  std::uint64_t size = 0;    // of the volume; 0: unknown
+  std::uint64_t unused = 0;  // free, or in the reserve
+  std::uint64_t yields = 0;  // WAL and temporary files, which give way first
+};
+struct GiveUpWayBack {
+  WayBack way = WayBack::kDump;
+};
 
 }  // namespace fluxpg::supervisor

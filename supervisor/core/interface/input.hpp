@@ -128,7 +128,7 @@ struct PortsSeen {
 using Input = std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown, EtcdReplied, HostStatus, PostgresSeen,
                            PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, PatroniAnswered, WalReceiverEnded, SetupStepEnded,
                            SetupSeen, ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked, VitalsHeard, OpinionHeard,
-                           WorkOrdered, WorkWanted, DiskSeen, WalFreed, PlacementHeard, SessionsSeen, UpgradeDiskSeen, UpgradeHeard,
-                           UpgradeStepEnded, UpgradeOrdered, PortsSeen>;
+                           WorkOrdered, WorkWanted, DiskSeen, WalFreed, WaysBackSeen, PlacementHeard, SessionsSeen, UpgradeDiskSeen,
+                           UpgradeHeard, UpgradeStepEnded, UpgradeOrdered, PortsSeen>;
 
 }  // namespace fluxpg::supervisor

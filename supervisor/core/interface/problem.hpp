@@ -188,8 +188,10 @@ inline constexpr ProblemKind kProblemKinds[] = {
     {"upgrade-failed", "Remove the cause that the message names, then run `fluxpgctl upgrade retry`."},
     // The [rehearsal](../tasks/major-upgrade.md#rehearse) of the major upgrade has failed, and nothing was stopped.
     {"upgrade-refused", "Remove the causes that `fluxpgctl upgrade check` names. The primary rehearses again within ten minutes."},
-    // A [nightly dump](dumps.md) has failed, does not fit, or is overdue.
+    // A [nightly dump](dumps.md) has failed, does not fit, is damaged, or is overdue.
     {"dumps-fail", "Remove the cause that the message names. The nodes try again, and keep their older dumps."},
+    // Within the last day, a node has given up [its last way back](health.md#the-last-way-back) for the sake of writes.
+    {"way-back-lost", "If you need earlier data, extract it now on a node that still has it. Then free space, or enlarge the disks."},
     // [Your certificate](../tasks/connect.md#your-own-certificate) does not work, or expires within 14 days.
     {"own-certificate", "Give this node a valid certificate with its key."},
     // Subscriptions, jobs and alerts are off in a [restored cluster](../tasks/restore-everything.md#a-second-cluster-beside-the-first). If

@@ -69,7 +69,9 @@ class Diagnosis final : public Service {
     seen_.database_starts = !seen_.database_works && cause <= Cause::kPatroni;
     seen_.blames_machine = postgres && blames_machine(postgres->symptom);
     if (!seen_.database_works || seen_.old_copy || seen_.old_version || now >= look_for_kept_at_) look_for_kept(now);
-    seen_.short_of_room = (seen_.old_copy || seen_.old_version) && is_short_of_room(postgres);
+    // A clone that fills the disk between two looks frees its room again.
+    seen_.ran_out_of_room = postgres && postgres->symptom.text.find("No space left") != std::string::npos;
+    seen_.short_of_room = seen_.old_copy && (seen_.ran_out_of_room || is_short_of_room());
     context_.feed(seen_);
     publish(status, etcd, postgres);
   }
@@ -141,9 +143,7 @@ class Diagnosis final : public Service {
     look_for_kept_at_ = now + seconds(10);
   }
 
-  bool is_short_of_room(const std::optional<Finding>& postgres) const {
-    // A clone that fills the disk between two looks frees its room again.
-    if (postgres && postgres->symptom.text.find("No space left") != std::string::npos) return true;
+  bool is_short_of_room() const {
     const auto volume = volume_of(settings_.postgres_data_dir);
     return volume && vitals::needs_room_of_old_copy({volume->bytes, volume->free_bytes});
   }

@@ -8,6 +8,7 @@
 #include "supervisor/daemon/config/render/postgresql.hpp"
 #include "supervisor/daemon/health/disk_usage.hpp"
 #include "supervisor/daemon/health/dumps/dump_files.hpp"
+#include "supervisor/daemon/health/dumps/losses.hpp"
 #include "supervisor/daemon/health/reserve.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
@@ -38,6 +39,11 @@ Done switch_writes(const std::string& file, const std::string& data_dir, bool re
   if (auto written = write_in_place(file, wanted); !written) return written;
   if (const auto postmaster = postmaster_of(data_dir)) ::kill(*postmaster, SIGHUP);
   return {};
+}
+
+void give_up(const std::string& data_dir, supervisor::WayBack way) {
+  if (way == supervisor::WayBack::kDump) delete_dumps(data_dir, oldest_first(read_dump_shelf(data_dir).whole, 0));
+  note_loss(data_dir, way);
 }
 
 }  // namespace
@@ -76,11 +82,19 @@ void DiskKeeper::fill(Report& report) const {
   report.refuses = last_.refuses;
 }
 
+void DiskKeeper::perform(const supervisor::GiveUpWayBack& order) {
+  if (!last_.kept.ways.contains(order.way) || !going_.insert(order.way).second) return;
+  around_.context.log.write(Level::kWarning, "This node " + sentence_of_loss(order.way) + ".");
+  around_.losses->push_back(sentence_of_loss(order.way));
+}
+
 void DiskKeeper::look() {
   const Settings& settings = around_.context.settings;
   const std::string file = std::filesystem::path(settings.patroni_config_file).replace_filename(render::kFullDiskFile);
   const auto work = [file, postgres = postgres_reserve(settings), etcd = etcd_reserve(settings), now = situation_, before = last_.budget,
-                     users_wal = giving_way_.users_wal(), time = dump_time(around_.context.now().wall)] {
+                     users_wal = giving_way_.users_wal(), going = std::exchange(going_, {}), old_version = last_.old_version,
+                     time = dump_time(around_.context.now().wall)] {
+    for (const supervisor::WayBack way : going) give_up(postgres.volume, way);
     Outcome out;
     out.postgres = postgres.measure();
     const DumpShelf dumps = read_dump_shelf(postgres.volume);
@@ -88,8 +102,14 @@ void DiskKeeper::look() {
     out.postgres.free += out.deleted_dumps;
     out.wal = wal_bytes(postgres.volume);
     out.temporary = temporary_bytes(postgres.volume);
-    Holdings held{out.wal, users_wal, 0, dumps.bytes() - std::min(dumps.bytes(), out.deleted_dumps)};
+    const std::uint64_t last_dump = DumpShelf{last_dumps(dumps, time)}.bytes();
+    Holdings held{out.wal, users_wal, 0, dumps.bytes() - std::min(dumps.bytes(), out.deleted_dumps + last_dump)};
     for (const auto& [pid, bytes] : out.temporary) held.temporary += bytes;
+    out.old_version = old_version_bytes(postgres.volume, old_version);
+    out.kept = {{}, out.postgres.size, out.postgres.free + out.postgres.reserve, held.yields()};
+    if (last_dump != 0) out.kept.ways[supervisor::WayBack::kDump] = last_dump;
+    if (out.old_version != 0) out.kept.ways[supervisor::WayBack::kOldVersion] = out.old_version;
+    out.lacks_beside_wal = lacking({out.kept.size, out.kept.unused + held.temporary + last_dump + out.old_version}, false);
     out.budget = budget_of(out.postgres, held, before);
     const bool refuse = out.budget.lacks != 0 || now.others_are_full;
     const Done switched = switch_writes(file, postgres.volume, refuse, out.budget.wal_limit);
@@ -108,12 +128,18 @@ void DiskKeeper::looked(TimePoint began, const Outcome& outcome) {
   const Outcome before = std::exchange(last_, outcome);
   refusal_.set(outcome.refuses ? "A disk is full, so PostgreSQL refuses writes. `fluxpgctl status` says how to free space."
                                : outcome.error);
-  if (outcome.deleted_dumps != 0)
-    around_.context.log.write(Level::kWarning, "Nightly dumps were deleted, because the disk needs their space.");
+  if (outcome.deleted_dumps != 0) around_.context.log.write(Level::kWarning, "Dumps were deleted to free space. The last good one stays.");
   const bool is_full = outcome.budget.lacks != 0;
   if (situation_.postgres_is_up)
-    giving_way_.complete(
-        {began, outcome.wal, outcome.budget.wal, outcome.budget.shortfall, outcome.temporary, {}, around_.server.sample().needed});
+    giving_way_.complete({began,
+                          outcome.wal,
+                          outcome.budget.wal,
+                          outcome.budget.shortfall,
+                          outcome.temporary,
+                          {},
+                          around_.server.sample().needed,
+                          outcome.lacks_beside_wal});
+  around_.context.feed(outcome.kept);
   // The user's settings come back, until WAL is over its budget again.
   if (within_budget_.holds_for(!outcome.budget.wal_gives_way, around_.context.now().boot, minutes(10))) last_.budget.wal_limit = 0;
   survey();

@@ -1,6 +1,8 @@
 // Keeps this node's disk from running out: it measures, frees the room that the agent names, refuses writes, and spends the reserves.
 #pragma once
 
+#include <set>
+
 #include "base/spell.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/postgres/health/room.hpp"
@@ -24,11 +26,16 @@ class DiskKeeper {
   void take(bool postgres_is_up, bool others_are_full);
   void fill(Report& report) const;
   GivingWay& giving_way() { return giving_way_; }
+  // Deletes the dumps with the next measurement, and tells of each loss. DatabaseAside deletes an old version.
+  void perform(const supervisor::GiveUpWayBack& order);
 
  private:
   struct Outcome {
     Space postgres, etcd;
     Budget budget;
+    supervisor::WaysBackSeen kept;
+    std::uint64_t old_version = 0;       // bytes
+    std::uint64_t lacks_beside_wal = 0;  // see DiskSeen::lacks
     std::uint64_t wal = 0;
     std::uint64_t deleted_dumps = 0;         // bytes
     std::map<int, std::uint64_t> temporary;  // by process
@@ -50,6 +57,7 @@ class DiskKeeper {
   Situation situation_;
   Outcome last_;
   Overdraft overdraft_;
+  std::set<supervisor::WayBack> going_;
   Spell within_budget_;
   std::string fills_;
   TimePoint survey_at_{};

@@ -42,6 +42,15 @@ std::uint64_t wal_bytes(const std::string& data_dir) {
   return count * size;
 }
 
+std::uint64_t old_version_bytes(const std::string& data_dir, std::uint64_t known) {
+  const std::string folder = data_dir + "/" FLUXPG_BEFORE_UPGRADE;
+  std::error_code error;
+  // That file arrives last, and is deleted first.
+  const bool is_whole = std::filesystem::exists(folder + "/global/pg_control", error);
+  if (!is_whole) return 0;
+  return known != 0 ? known : bytes_under(folder);
+}
+
 // A file is called pgsql_tmpPID.N, and the folder of a parallel query pgsql_tmpPID.N.fileset.
 std::map<int, std::uint64_t> temporary_bytes(const std::string& data_dir) {
   std::map<int, std::uint64_t> bytes;

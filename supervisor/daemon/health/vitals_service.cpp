@@ -55,6 +55,7 @@ class VitalsService : public Service {
     if (const auto* ask = std::get_if<supervisor::AskForSoundCopy>(&action)) wants_sound_copy_ = ask->id;
     if (const auto* end = std::get_if<supervisor::EndQuery>(&action)) keeper_.giving_way().perform(*end);
     if (const auto* step = std::get_if<supervisor::FreeWal>(&action)) keeper_.giving_way().perform(*step);
+    if (const auto* order = std::get_if<supervisor::GiveUpWayBack>(&action)) keeper_.perform(*order);
   }
 
  private:

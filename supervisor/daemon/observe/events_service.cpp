@@ -61,6 +61,10 @@ class EventsService final : public Service {
     }
     look_at_backups(status);
     look_at_cancels();
+    for (const std::string& loss : std::exchange(*around_.losses, {})) {
+      const std::string text = around_.self.name + " " + loss;
+      add({unix_ms(last_.wall), "backup", "warning", around_.self.name, text, text});
+    }
     file_.tick();
   }
 

@@ -30,6 +30,8 @@ struct Surroundings {
   std::function<supervisor::NodeStatus()> whole_status = {};
   // A sentence for each query or session that a service has ended. The journal takes them out.
   std::shared_ptr<std::vector<std::string>> cancels = std::make_shared<std::vector<std::string>>();
+  // The same for each way back that was given up.
+  std::shared_ptr<std::vector<std::string>> losses = std::make_shared<std::vector<std::string>>();
 };
 
 class Service {

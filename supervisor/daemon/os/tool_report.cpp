@@ -31,7 +31,7 @@ void ToolReport::add_conditions(supervisor::NodeStatus& status, const std::strin
 ToolReport tool_report_from(const std::string& text) {
   auto said = nlohmann::json::parse(text, nullptr, false);
   if (!said.is_object()) return {};
-  ToolReport report{{}, text_at(said, "summary"), text_at(said, "progress"), {}};
+  ToolReport report{{}, text_at(said, "summary"), text_at(said, "progress"), {}, text_at(said, "database")};
   for (const OlderField& older : kOlderFields) {
     const std::string sentence = said.contains("conditions") ? "" : text_at(said, older.name);
     if (!sentence.empty()) report.conditions.push_back({older.code, "", sentence, older.severity});

@@ -13,6 +13,7 @@ struct ToolReport {
   std::string summary;
   std::string progress;
   supervisor::Figures figures;
+  std::string database = {};  // the system identifier of the one that it is about; empty: it does not say
 
   // `node`: the one that they are about; empty: the cluster.
   void add_conditions(supervisor::NodeStatus& status, const std::string& node = "") const;

@@ -109,6 +109,10 @@ class Node {
   void perform(const supervisor::AskForSoundCopy& ask) { services_.perform(ask); }
   void perform(const supervisor::EndQuery& end) { services_.perform(end); }
   void perform(const supervisor::FreeWal& step) { services_.perform(step); }
+  void perform(const supervisor::GiveUpWayBack& order) {
+    services_.perform(order);
+    if (order.way == supervisor::WayBack::kOldVersion) aside_.delete_old_version();
+  }
   void perform(const supervisor::WriteHosts& hosts);
   void perform(const supervisor::EndWalReceiver& end);
   void perform(const supervisor::RouteClients& route) { haproxy_.handle(route); }

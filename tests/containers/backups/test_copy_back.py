@@ -73,8 +73,9 @@ def test_large_objects_must_match(node):
 def test_result_names_rows_with_other_values(node):
     node.sql("UPDATE orders SET note = 'changed' WHERE id = 1;"
              + TRIGGER.format("IF NEW.id = 99 THEN NEW.price = (SELECT max(n) FROM first); END IF"), dbname="live")
-    said = success(node)
-    assert "copied 60 rows. The table now has 98 of its 100 earlier rows with the same values. Values differ in 2 rows" in said
+    assert "would change 1 row of public.orders" in refusal(node)
+    said = success(node, "--no-triggers")
+    assert "copied 60 rows. The table now has 99 of its 100 earlier rows with the same values. Values differ in 1 row" in said
     assert "2 found with the same contents" in said and "orders: copied 0 rows" in success(node)
 
 

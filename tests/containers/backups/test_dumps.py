@@ -122,7 +122,7 @@ def test_dump_gives_way_to_a_migration_and_to_a_failover(make_cluster, meanwhile
     wait_for_locks(standby)
     primary.kill()
     assert "has lost its primary" in dumping.result()
-    assert standby.exec("ls", f"{PGDATA}/{FOLDER}").stdout.split() == [files(standby)[0].name]
+    assert standby.exec("ls", f"{PGDATA}/{FOLDER}").stdout.split() == [files(standby)[0].name + ending for ending in ("", ".json")]
     cluster.primary()
     primary.wipe("postgres")
     primary.start()
@@ -267,13 +267,37 @@ def test_all_comes_back_as_it_was(make_cluster):
     assert "restore-" not in node.exec("ls", "/tmp", "/var/lib/postgresql").stdout
 
 
-def test_they_take_a_tenth_and_go_first(make_cluster):
+def pad(file, size):
+    """It stays a good dump, because a ZIP file is read from its end."""
+    new = file.with_name("padded")
+    new.write_bytes(file.read_bytes().rjust(size, b"x"))
+    shutil.chown(new, file.stat().st_uid)
+    return new
+
+
+def test_damaged_copy_is_replaced_or_no_longer_promised(make_cluster):
+    cluster, primary = started(make_cluster, 2)
+    backup(primary, "now")
+    wait_until("both have it", lambda: primary.status()["dumps"]["copies"] == 2)
+    whole = files(primary)[0].read_bytes()
+    rotten = whole[:200] + b"rot" + whole[203:]
+    files(primary)[0].write_bytes(rotten)
+    wait_until("it is replaced", lambda: [file.read_bytes() for file in files(primary)] == [whole] and not warning(primary))
+
+    for node in cluster.nodes:
+        files(node)[0].write_bytes(rotten)
+    wait_until("both warn", lambda: warning(primary).count("has a damaged dump") == 2)
+    assert primary.status()["dumps"] == {"newest": 0, "copies": 0}
+    assert "on none; damaged on" in backup(primary, "list") and "is damaged on this node" in refusal(primary, "check")
+
+
+def test_they_take_a_tenth_and_the_last_goes_only_for_writes(make_cluster):
     _, node = started(make_cluster, 1, disk="1500M")
     backup(node, "now")
     first, = files(node)
     # An older dump that leaves room for one more of 3.5 MB, but not for two.
     large = first.with_stem("1000000000")
-    run("fallocate", "-l", shutil.disk_usage(node.folder).total // 10 - (6 << 20), large)
+    pad(first, shutil.disk_usage(node.folder).total // 10 - (6 << 20)).rename(large)
     node.sql(NOISE, [50000], **APP)
     backup(node, "now")
     assert large.exists()
@@ -282,16 +306,23 @@ def test_they_take_a_tenth_and_go_first(make_cluster):
     assert not large.exists() and len(files(node)) == 3
 
     newest = files(node)[-1]
-    run("fallocate", "-l", shutil.disk_usage(node.folder).total // 10 - (2 << 20), newest)
+    pad(newest, shutil.disk_usage(node.folder).total // 10 - (2 << 20)).rename(newest)
     restart(node, DUMPS_EVERY="10s")
     assert "does not fit" in wait_until("it warns", lambda: warning(node))
     assert files(node) == [newest] and node.status()["health"] == "healthy"
 
-    run("fallocate", "-l", shutil.disk_usage(node.folder).free - (60 << 20), node.folder / "filler")
-    wait_until("the dump has gone", lambda: not files(node))
+    restart(node, DUMPS_EVERY="1d")
+    free = shutil.disk_usage(node.folder).free
+    run("fallocate", "-l", free - (200 << 20), node.folder / "filler")
+    time.sleep(5)
+    assert files(node) == [newest]
+    run("fallocate", "-l", free - (110 << 20), node.folder / "filler")
+    wait_until("it warns", lambda: "way-back-lost" in node.ctl("status").stdout)
+    assert not files(node) and "has deleted its last dump" in node.ctl("events").stdout
     node.sql("INSERT INTO t VALUES (1)", **APP)
     (node.folder / "filler").unlink()
-    wait_until("there is a new one", lambda: files(node) and not warning(node))
+    backup(node, "now")
+    wait_until("the warning ends", lambda: not node.status()["conditions"])
     assert "refuses writes" not in node.log()
 
 

@@ -72,6 +72,19 @@ def test_following_survives_a_failover_and_finishes(make_cluster):
     wait_until("status no longer says that it follows", lambda: "import-follows" not in status_text(new))
 
 
+def test_code_of_the_source_runs_as_its_owner(make_cluster):
+    cluster = make_cluster(1, start=False, env=FOLLOW)
+    with followable(cluster) as source:
+        source.sql("CREATE ROLE plain; CREATE FUNCTION public.who(int) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT current_user';"
+                   "CREATE TABLE public.seen (n int PRIMARY KEY, name text GENERATED ALWAYS AS (public.who(n)) STORED);"
+                   "ALTER FUNCTION public.who OWNER TO plain; INSERT INTO public.seen VALUES (1)")
+        cluster.start()
+        node = cluster.wait_healthy()
+        source.sql("INSERT INTO public.seen VALUES (2)")
+        wait_until("it has both", lambda: node.sql("SELECT count(*) FROM public.seen", dbname="appdb") == 2)
+        assert node.rows("SELECT name FROM public.seen", dbname="appdb") == [("plain",)] * 2
+
+
 def test_source_that_is_away_or_changes_its_schema(make_cluster):
     cluster = make_cluster(1, start=False, env=FOLLOW)
     node, = cluster.nodes

@@ -7,12 +7,13 @@ As `fluxpgctl backup ...`, for people:
   backup extract --at TIME [--database NAME] [--table NAME]... [--scratch FOLDER] [--into NAME]
                             writes what pg_dump would have at that time: '2026-12-24 18:00:00' in UTC, with a zone, '10m ago' or latest
                             --into makes a new database instead, and prints the command that copies missing rows back
-  backup copy-back --from NAME --to NAME --table NAME... [--large-objects]
+                            --column NAME... writes only these values of one table, as COPY does
+  backup copy-back --from NAME --to NAME --table NAME... [--large-objects] [--no-triggers]
                             that command: compares the tables of both databases, and inserts the rows that --to lacks
   backup check [--restore]  tests the archive; with --restore also RESTORE=latest, in a scratch directory
   backup activate           in a restored cluster: turns on subscriptions, scheduled jobs and alerts
   backup take-over          the same, and it gets the repository of a cluster that is gone
-Without a repository, or with --dumps, the commands now, list and extract work with the nightly dumps, on any node.
+Without a repository, or with --dumps, the commands now, list, extract and check work with the nightly dumps, on any node.
 
 For supervisord and Patroni:
   backup run                on every node: the primary starts each backup when it is due
@@ -24,6 +25,7 @@ For fluxpgd:
   backup give-up-wal        discards the WAL that the repository does not take, because the disk needs the space
   backup make-dump          makes a nightly dump
   backup copy-dump TIME     copies one from another node
+  backup verify-dump TIME   reads its checksums
 """
 import contextlib
 import functools
@@ -54,9 +56,9 @@ ON_A_NODE = Path(SUPERVISOR_SOCKET)
 
 def _wish(arguments: list[str]) -> extract.Wish:
     try:
-        options, rest = getopt.gnu_getopt(arguments, "d:t:", ["at=", "database=", "table=", "scratch=", "into="])
+        options, rest = getopt.gnu_getopt(arguments, "d:t:", ["at=", "database=", "table=", "scratch=", "into=", "column="])
     except getopt.GetoptError as error:
-        sys.exit(f"backup extract: {error}. It takes --at, --database, --table, --scratch and --into")
+        sys.exit(f"backup extract: {error}. It takes --at, --database, --table, --column, --scratch and --into")
     given = {{"-d": "--database", "-t": "--table"}.get(name, name): value for name, value in options}
     if "--into" in given:
         try:
@@ -67,20 +69,24 @@ def _wish(arguments: list[str]) -> extract.Wish:
             sys.exit("--into makes a database in a running cluster, so run this in the container of a node")
     if rest or not all(value for _, value in options) or "--at" not in given:
         sys.exit("backup extract needs --at TIME, and a value for each option. Put a value with blanks in quotes: --at '10m ago'")
-    return extract.Wish(given["--at"], given.get("--database", ""), [value for name, value in options if name in ("-t", "--table")],
-                        Path(given.get("--scratch", settings.HOME)).absolute(), given.get("--into", ""))
+    tables = [value for name, value in options if name in ("-t", "--table")]
+    columns = [value for name, value in options if name == "--column"]
+    if columns and (len(tables) != 1 or "--into" in given):
+        sys.exit("--column needs exactly one --table, and does not work with --into")
+    return extract.Wish(given["--at"], given.get("--database", ""), tables, Path(given.get("--scratch", settings.HOME)).absolute(),
+                        given.get("--into", ""), columns)
 
 
 def _copy_back(arguments: list[str]) -> Verb:
     try:
-        options, rest = getopt.gnu_getopt(arguments, "t:", ["from=", "to=", "table=", "large-objects"])
+        options, rest = getopt.gnu_getopt(arguments, "t:", ["from=", "to=", "table=", "large-objects", "no-triggers"])
     except getopt.GetoptError as error:
-        sys.exit(f"backup copy-back: {error}. It takes --from, --to, --table and --large-objects")
+        sys.exit(f"backup copy-back: {error}. It takes --from, --to, --table, --large-objects and --no-triggers")
     given, typed = dict(options), [value for name, value in options if name in ("-t", "--table")]
     if rest or not typed or not all([*typed, given.get("--from"), given.get("--to")]) or given["--from"] == given["--to"]:
         sys.exit("backup copy-back needs --from DATABASE, --to with another database, and --table NAME for each table")
     return functools.partial(copy_back.copy_back, new=given["--from"], old=given["--to"], typed=typed,
-                             with_large_objects="--large-objects" in given)
+                             with_large_objects="--large-objects" in given, with_triggers="--no-triggers" not in given)
 
 
 def _reader(arguments: list[str], conf: str) -> Verb | None:
@@ -98,6 +104,12 @@ def _of_dumps(arguments: list[str]) -> Verb:
             return making.make
         case ["copy-dump", time] if time.isdecimal():
             return functools.partial(copies.fetch, time=int(time))
+        case ["verify-dump", time] if time.isdecimal():
+            return functools.partial(dump_commands.verify, times=[int(time)])
+        case ["check"]:
+            return functools.partial(dump_commands.verify, times=sorted(shelf.sizes()))
+        case ["check", "--restore"]:
+            return dump_commands.check_restore
         case ["list"]:
             return dump_commands.show_list
         case ["extract", *options]:
@@ -131,7 +143,7 @@ def main(given: list[str]) -> None:
     os.chdir("/")
     if verb == "run" and not settings.OWN.exists():
         return
-    is_for_dumps = "--dumps" in given or arguments[:1] in (["make-dump"], ["copy-dump"]) or not settings.OWN.exists()
+    is_for_dumps = "--dumps" in given or arguments[:1] in (["make-dump"], ["copy-dump"], ["verify-dump"]) or not settings.OWN.exists()
     own = _settings_for_dumps() if is_for_dumps else settings.load()
     work: Verb | None
     if arguments[:1] == ["copy-back"]:  # it reads neither a repository nor a dump

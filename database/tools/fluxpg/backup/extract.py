@@ -3,16 +3,20 @@ import contextlib
 import difflib
 import os
 import signal
+import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import NamedTuple
 
-from ..common import child, majors
-from ..common.loading import own_encoding
-from ..common.text import printable, some, span, utc
+from ..common import child, majors, owners
+from ..common.loading import EMPTIES_PATH, SCHEMAS_OF_OPERATORS, own_encoding
+from ..common.refusals import Refusal
+from ..common.session import Session, identifier
+from ..common.text import counted, printable, some, span, utc
 from ..contract import PRIORITY_OF_CLIENTS
+from ..importing import pinning
 from . import moments, postgres, reach, scratch, store, writer
 from .errors import Failed, NoRoom
 from .into import copy_back, loading
@@ -46,6 +50,7 @@ class Wish(NamedTuple):
     typed: list[str]  # the names of tables
     parent: Path  # of the scratch folder
     into: str
+    columns: list[str] = []
 
 
 class Choice(NamedTuple):
@@ -138,8 +143,14 @@ def _await_wal(stanza: Stanza, moment: float, progress: Progress) -> None:
         raise Failed(f"the repository has no commit after {utc(last)}, and may lack some. Choose an earlier time, or latest")
 
 
-def print_output(command: list[str], environment: dict[str, str], progress: Progress) -> None:
-    with child.started(command, env=environment, stdout=None) as dump:
+def print_output(command: list[str], environment: dict[str, str], progress: Progress, sets_path: bytes = b"") -> None:
+    """`sets_path` follows the statement with which a dump empties the search path."""
+    with child.started(command, env=environment, stdout=subprocess.PIPE if sets_path else None) as dump:
+        while dump.process.stdout and (piece := dump.process.stdout.read(1 << 16)):
+            sys.stdout.buffer.write(piece.replace(EMPTIES_PATH, EMPTIES_PATH + sets_path, 1))
+            sys.stdout.buffer.flush()
+            sets_path = b""
+            progress.beat()
         if code := dump.wait(progress.beat):
             why = "its reader has ended" if code == -signal.SIGPIPE else f"{Path(command[0]).name} {child.ending(code)}"
             raise Failed("the dump is incomplete: " + (" ".join(dump.log()[:600].split()) or why))
@@ -180,21 +191,53 @@ def begin(own: Settings, wish: Wish) -> float:
     return moment
 
 
-def write(server: Server, major: int, wish: Wish, choice: Choice, progress: Progress, beat: Callable[[], None]) -> None:
+def _path_for_loading(session: Session) -> bytes:
+    """Empty unless the functions and operators of the live database may need one."""
+    paths = [path for _, path in pinning.of_database(session).values()] + session.column(SCHEMAS_OF_OPERATORS + " AND oid >= 16384")
+    if not any(paths):
+        return b""
+    return bytes(session.value("SELECT convert_to(%s, getdatabaseencoding())",
+                               f"SET search_path = {', '.join(dict.fromkeys(filter(None, paths)))};\n"))
+
+
+def _print_columns(server: Server, major: int, wish: Wish, choice: Choice, progress: Progress) -> None:
+    table, = choice.chosen
+    with server.session(choice.database) as session:
+        names = session.column("SELECT attname FROM pg_attribute WHERE attrelid = %s::regclass AND attnum > 0 AND NOT attisdropped",
+                               table.quoted())
+    if unknown := [name for name in wish.columns if name not in names]:
+        raise Failed(f"{table} had no column {some(unknown)} at that time. It had: {some(names)}")
+    environment = {**server.environment(choice.database), "PGCLIENTENCODING": "UTF8"}
+    environment["PGOPTIONS"] += f" {copy_back.OPTIONS} {owners.OPTION}"
+    statement = f"COPY (SELECT {', '.join(map(identifier, wish.columns))} FROM {table.quoted()}) TO STDOUT"
+    print_output([f"{majors.programs(major)}/psql", "-X", f"--command={statement}"], environment, progress)
+
+
+def write(server: Server, major: int, wish: Wish, choice: Choice, progress: Progress, beat: Callable[[], None]) -> list[Refusal]:
     progress.doing = lambda: f"loading {wish.into}" if wish.into else "writing the dump"
     part = some(list(map(str, choice.chosen))) + " of " if choice.chosen else ""
     progress.say(f"Writing {part}the database {printable(choice.database)}" + (wish.into and f" into {wish.into}"))
     if wish.into:
-        for remark in loading.Loading(server, major, wish.into, beat).run(choice.database, choice.quoted()):
+        work = loading.Loading(server, major, wish.into, beat)
+        for remark in work.run(choice.database, choice.quoted()):
             progress.say(remark)
-    else:
-        with server.session(choice.database) as session:
-            options = [own_encoding(session), *(f"--table-and-children={table}" for table in choice.quoted())]
-        command = [f"{majors.programs(major)}/pg_dump", "--lock-wait-timeout=10s", "--strict-names", *options]
-        print_output(command, server.environment(choice.database), progress)
+        return work.refused
+    if wish.columns:
+        _print_columns(server, major, wish, choice, progress)
+        return []
+    with server.session(choice.database) as session:
+        options = [own_encoding(session), *(f"--table-and-children={table}" for table in choice.quoted())]
+        sets_path = _path_for_loading(session) if choice.chosen else b""
+    command = [f"{majors.programs(major)}/pg_dump", "--lock-wait-timeout=10s", "--strict-names", *options]
+    print_output(command, server.environment(choice.database), progress, sets_path)
+    return []
 
 
-def end(own: Settings, wish: Wish, choice: Choice, progress: Progress, reached: str) -> None:
+def end(own: Settings, wish: Wish, choice: Choice, progress: Progress, reached: str, refused: list[Refusal]) -> None:
+    for each in refused:
+        progress.say(each.sentence())
+    if refused and not choice.chosen:
+        raise Failed(f"{wish.into} was made, but it lacks the {counted(len(refused), 'object')} above")
     if empty := [str(table) for table in choice.tables if table.unlogged and not wish.typed]:
         progress.say(f"Unlogged tables are empty, because no backup has their rows: {some(empty)}.")
     progress.say(f"Done in {span(time.monotonic() - progress.begun)}. {reached}.")
@@ -222,7 +265,7 @@ def extract(own: Settings, conf: str, wish: Wish) -> None:
             raise Failed(f"later writes are missing: {outcome.missing}. The repository reaches {outcome.end}. Choose that time")
         with recovery.opened() as server:
             choice = choose(own, wish, list(server.databases().values()), lambda name: _tables(server, name))
-            write(server, source.inventory.major, wish, choice, progress, recovery.beat)
+            refused = write(server, source.inventory.major, wish, choice, progress, recovery.beat)
     if outcome.passed_over:
         progress.say(f"An older backup was used, because {outcome.passed_over}.")
-    end(own, wish, choice, progress, f"The last transaction is from {outcome.end}")
+    end(own, wish, choice, progress, f"The last transaction is from {outcome.end}", refused)

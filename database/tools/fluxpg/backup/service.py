@@ -121,7 +121,7 @@ class Primary:
         if self.proof.passed_at:
             figures["verified"] = self.proof.passed_at
         summary = ". ".join(filter(None, (said.summary, "A backup is being made" if self.backup else "", remark)))
-        return Report([*said.conditions, *problems], summary, figures=figures)
+        return Report([*said.conditions, *problems], summary, figures=figures, database=str(self.term[0]))
 
     def sleep(self) -> None:
         jobs: list[futures.Future[Any]] = [job for job in (self.look, self.backup) if job]

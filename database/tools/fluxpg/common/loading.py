@@ -1,17 +1,33 @@
 """Loads a database with pg_dump and pg_restore, for the import and for `backup extract`."""
 import contextlib
+import itertools
 import re
 import subprocess
 from collections.abc import Callable, Collection, Mapping, Sequence
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from . import checks, child
+from . import checks, child, habits, refusals
 from .errors import Failed
+from .refusals import Refusal
 from .session import Session
 
 HAS_MONEY = ("SELECT EXISTS (SELECT FROM pg_attribute WHERE atttypid IN ('money'::regtype, 'money[]'::regtype) "
              "UNION ALL SELECT FROM pg_type WHERE typbasetype = 'money'::regtype)")
+# pg_dump writes IS DISTINCT FROM, NULLIF and USING without the schema of their operator, and then empties the search path.
+EMPTIES_PATH = b"SELECT pg_catalog.set_config('search_path', '', false);\n"
+SCHEMAS_OF_OPERATORS = "SELECT string_agg(DISTINCT oprnamespace::regnamespace::text, ', ') FROM pg_operator WHERE oprname = '='"
+# Dumps do not have the values of generated columns. One whose function reads a table may have been computed before that had its rows.
+# PostgreSQL computes it again only if one of its arguments is assigned.
+COMPUTE_AGAIN = """
+SELECT format('UPDATE ONLY %s SET %I = %2$I WHERE %I::text IS DISTINCT FROM (%s)::%s::text', adrelid::regclass, argument, attname,
+              pg_get_expr(adbin, adrelid), format_type(atttypid, atttypmod))
+FROM pg_attrdef a JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum), LATERAL (
+  SELECT attname AS argument FROM pg_depend JOIN pg_attribute ON (attrelid, attnum) = (refobjid, refobjsubid)
+  WHERE (classid, objid) = (a.tableoid, a.oid) AND attrelid = adrelid AND attgenerated = '' AND attidentity <> 'a' LIMIT 1) first
+WHERE attgenerated = 's' AND (a.tableoid, a.oid) IN (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass)"""
+# Only a superuser can be given these.
+OF_SUPERUSERS = re.compile(rb"\d+; \d+ \d+ (EVENT TRIGGER|FOREIGN DATA WRAPPER|PUBLICATION -) ")
 
 
 def own_encoding(source: Session) -> str:
@@ -19,20 +35,37 @@ def own_encoding(source: Session) -> str:
     return f"--encoding={source.value('SHOW server_encoding')}"
 
 
+def compute_again(target: Session) -> None:
+    """After the rows, and before the triggers."""
+    habits.adopt(target)
+    for statement in target.column(COMPUTE_AGAIN):
+        target.attempt(statement)
+
+
+def analyze(session: Session) -> None:
+    """Statistics on an expression can fail on a single row, which must not cost the other tables theirs."""
+    for table in session.column("SELECT oid::regclass::text FROM pg_class WHERE relkind IN ('r', 'p', 'm')"):
+        session.attempt(f"ANALYZE {table}")
+
+
 class Side(NamedTuple):
     """How pg_dump reaches the source, or pg_restore the target."""
     options: Sequence[str]
     environment: Mapping[str, str]
 
+    def with_settings(self, *more: str) -> "Side":
+        options = " ".join([self.environment.get("PGOPTIONS", ""), *more]).strip()
+        return self._replace(environment={**self.environment, "PGOPTIONS": options})
+
     def with_plain_money(self) -> "Side":
         """The two databases may write money in different ways."""
-        options = f"{self.environment.get('PGOPTIONS', '')} -c lc_monetary=C".strip()
-        return self._replace(environment={**self.environment, "PGOPTIONS": options})
+        return self.with_settings("-c lc_monetary=C")
 
 
 class Loader(NamedTuple):
     """Call `before_rows`, `rows` and `after_rows`. They leave the materialized views empty, because one that fails must not end a load.
 
+    An object that the target refuses does not end it either: these functions return it, and the caller decides.
     Only one pg_dump runs at a time, because each locks all tables.
     """
     programs: Path
@@ -41,6 +74,7 @@ class Loader(NamedTuple):
     target: Side
     watch: Callable[[], None]  # called many times a second. It ends the load by raising an error
     explain: Callable[[str], Failed]  # gets what a program has said when it failed
+    lent_power: Callable[[], contextlib.AbstractContextManager[None]] = contextlib.nullcontext  # for the owners of OF_SUPERUSERS
 
     def dump_definitions(self) -> None:
         """Writes the archive, unless the caller does so itself."""
@@ -51,18 +85,21 @@ class Loader(NamedTuple):
     def database(self, beside: Side) -> None:
         """Creates the empty database with its locale, owner, grants and settings. `beside` reaches another database of the target."""
         inside = set(self._listed())
-        self._restore_listed([entry for entry in self._listed("--create") if entry not in inside], beside, "--create")
+        if log := self._restore([entry for entry in self._listed("--create") if entry not in inside], beside, "--create", "-e"):
+            raise self.explain(log)
 
-    def before_rows(self, target: Session, pins: Mapping[int, tuple[str, str]]) -> None:
+    def before_rows(self, target: Session, pins: Mapping[int, tuple[str, str]]) -> list[Refusal]:
         """`pins` are functions that get a search path as soon as they exist."""
         entries, start = self._listed("--section=pre-data"), 0
+        refused = []
         for end, entry in enumerate(entries, 1):
             function = re.match(rb"\d+; 1255 (\d+) ", entry)
             if (pin := function and pins.get(int(function[1]))) or end == len(entries):
-                self._restore_listed(entries[start:end], self.target, *self._batches())
+                refused += self._define(entries[start:end])
                 start = end
             if pin:
-                target.rows("ALTER ROUTINE {} SET search_path = {}".format(*pin))
+                target.attempt("ALTER ROUTINE {} SET search_path = {}".format(*pin))
+        return refused
 
     def rows(self, origin: Session, target: Session) -> None:
         there, here = self.source, self.target
@@ -79,18 +116,46 @@ class Loader(NamedTuple):
             if dump.process.returncode is None:
                 raise self.explain("pg_dump has not ended after the last row, perhaps because its connection hangs")
 
-    def rows_of_archive(self, target: Session, tables: Collection[int] | None) -> None:
+    def rows_of_archive(self, target: Session, tables: Collection[int] | None) -> list[Refusal]:
         """Instead of `rows`, if the archive has them. `tables` are numbers in the source; None: all."""
         def is_wanted(entry: bytes) -> bool:
             table = re.match(rb"\d+; 0 (\d+) TABLE DATA ", entry)
             return tables is None or (int(table[1]) in tables if table else bool(tables))
 
         with checks.suspended(target):
-            self._restore_listed(list(filter(is_wanted, self._listed("--section=data"))), self.target, *self._batches())
+            refused = self._load(list(filter(is_wanted, self._listed("--section=data"))))
+            # A generated column may read a table that came later.
+            return self._load([each.entry for each in refused])
 
-    def after_rows(self) -> None:
-        entries = [entry for entry in self._listed("--section=post-data") if not re.match(rb"\d+; 0 \d+ MATERIALIZED VIEW DATA ", entry)]
-        self._restore_listed(entries, self.target, *self._batches())
+    def after_rows(self) -> list[Refusal]:
+        entries = self._listed("--section=post-data")
+        return self._define([entry for entry in entries if not re.match(rb"\d+; 0 \d+ MATERIALIZED VIEW DATA ", entry)])
+
+    def _define(self, entries: list[bytes]) -> list[Refusal]:
+        refused = []
+        for needs_power, run in itertools.groupby(entries, lambda entry: bool(OF_SUPERUSERS.match(entry))):
+            with self.lent_power() if needs_power else contextlib.nullcontext():
+                refused += self._load(list(run))
+        return [each for each in refused if not self._define_with_operators(each.entry)]
+
+    def _define_with_operators(self, entry: bytes) -> bool:
+        script = self.archive.with_name("script")
+        place = [option for option in self.target.options if option.startswith("--dbname=")]
+        if log := self._restore([entry], Side([each for each in self.target.options if each not in place], {}), f"--file={script}"):
+            raise self.explain(log)
+        wider = f"SELECT set_config('search_path', ({SCHEMAS_OF_OPERATORS}), false);\n".encode()
+        script.write_bytes(script.read_bytes().replace(EMPTIES_PATH, EMPTIES_PATH + wider, 1))
+        with self._started("psql", self.target._replace(options=place), "-X1", "--set=ON_ERROR_STOP=1", f"--file={script}") as psql:
+            return psql.wait(self.watch) == 0
+
+    def _load(self, entries: list[bytes]) -> list[Refusal]:
+        """Each object has a transaction of its own, which need not wait for the disk."""
+        side = self.target.with_settings("-c synchronous_commit=off -c lc_messages=C")
+        log = self._restore(entries, side, "--verbose") if entries else ""
+        refused = refusals.in_log(log, entries)
+        if log and not refused:
+            raise self.explain(log[max(log.find("pg_restore: error:"), 0):])
+        return refused
 
     def _batches(self) -> list[str]:
         """A single transaction could run out of locks, and one for each object is slow."""
@@ -109,9 +174,12 @@ class Loader(NamedTuple):
             self._require_success("pg_restore", listing)
         return [line for line in lines if line[:1].isdigit()]
 
-    def _restore_listed(self, entries: list[bytes], side: Side, *options: str) -> None:
+    def _restore(self, entries: list[bytes], side: Side, *options: str) -> str:
+        """Returns what pg_restore has said, if it fails."""
         chosen = self.archive.with_name("list")
         chosen.write_bytes(b"\n".join([*entries, b""]))
-        with self._started("pg_restore", side, "--exit-on-error", *options, f"--use-list={chosen}", str(self.archive)) as restore:
-            restore.wait(self.watch)
-            self._require_success("pg_restore", restore)
+        with self._started("pg_restore", side, *options, f"--use-list={chosen}", str(self.archive)) as restore:
+            code = restore.wait(self.watch)
+            if code == 0:
+                return ""
+            return restore.log() if code > 0 and restore.log() else f"pg_restore {child.ending(code)} without a message"

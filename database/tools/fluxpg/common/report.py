@@ -19,6 +19,7 @@ class Report(NamedTuple):
     summary: str = ""
     progress: str = ""  # of the work that is under way
     figures: Mapping[str, float] = {}
+    database: str = ""  # the system identifier of the one that it is about
 
     def fields(self) -> dict[str, Any]:
         return {**self._asdict(), "conditions": [condition._asdict() for condition in self.conditions]}
@@ -27,7 +28,7 @@ class Report(NamedTuple):
 def parse(fields: Mapping[str, Any]) -> Report:
     conditions = [Condition(*(str(each[name]) for name in Condition._fields)) for each in fields.get("conditions", ())]
     figures = {name: float(value) for name, value in dict(fields.get("figures") or {}).items()}
-    return Report(conditions, str(fields.get("summary", "")), str(fields.get("progress", "")), figures)
+    return Report(conditions, str(fields.get("summary", "")), str(fields.get("progress", "")), figures, str(fields.get("database", "")))
 
 
 def read(file: str | Path) -> Report:

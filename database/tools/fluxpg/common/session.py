@@ -9,7 +9,8 @@ import psycopg2
 import psycopg2.extensions
 
 # A host that vanishes must not keep its locks in the source.
-SETTINGS = {"search_path": "pg_catalog", "statement_timeout": "0", "idle_in_transaction_session_timeout": "0", "idle_session_timeout": "0",
+SETTINGS = {"search_path": "pg_catalog, pg_temp",
+            "statement_timeout": "0", "idle_in_transaction_session_timeout": "0", "idle_session_timeout": "0",
             "transaction_timeout": "0", "lock_timeout": "60s", "row_security": "off", "datestyle": "ISO, MDY", "intervalstyle": "postgres",
             "extra_float_digits": "3", "standard_conforming_strings": "on", "default_transaction_read_only": "off",
             "default_transaction_isolation": "read committed", "synchronous_commit": "local", "tcp_keepalives_idle": "10",

@@ -9,6 +9,7 @@ from typing import NamedTuple
 import psycopg2
 
 from ..common.errors import Failed
+from ..common.loading import analyze
 from ..common.session import Session, identifier, literal
 from . import arrival, catalog, comparison, incomplete, leftovers, lookups, pinning, publisher, record, samples, schema, source, views
 from .arguments import Address
@@ -148,13 +149,13 @@ def _copy(server: Server, origin: Session, found: source.Source, wish: Wish, tel
     pins = pinning.needed(origin, settings.search_path())
     notes += [f"The function {name} now has SET search_path = {path}, because a table or index calls it." for name, path in pins.values()]
     with server.session(database, roles.bootstrap) as target:
-        transfer = Transfer(server, origin, target, wish.address, lambda size: tell(f"{megabytes(size)} of about {megabytes(found.size)}"))
-        with roles.lent_power(target):
-            transfer.before_rows(pins)
-            if not is_rehearsal:
-                transfer.rows()
-                lookups.create(target, origin.column(catalog.KEYLESS) if wish.follows else [])
-            transfer.after_rows()
+        transfer = Transfer(server, origin, target, wish.address, roles,
+                            lambda size: tell(f"{megabytes(size)} of about {megabytes(found.size)}"))
+        transfer.before_rows(pins)
+        if not is_rehearsal:
+            transfer.rows()
+            lookups.create(target, origin.column(catalog.KEYLESS) if wish.follows else [])
+        transfer.after_rows()
         publisher.remove(target, publisher.PREFIX)
         if not origin.value("SELECT to_regnamespace('public')"):
             target.rows("DROP SCHEMA IF EXISTS public")
@@ -182,7 +183,7 @@ def _compute(target: Session, filled: set[str], is_rehearsal: bool) -> list[str]
     if is_rehearsal:
         target.rows("SET statement_timeout = '5s'")
     else:
-        target.rows("ANALYZE")
+        analyze(target)
     errors = views.refresh(target, filled)
     for name in () if is_rehearsal else filled:
         target.rows(f"ANALYZE {name}")

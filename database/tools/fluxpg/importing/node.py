@@ -6,7 +6,7 @@ import psycopg2
 import psycopg2.extensions
 
 from .. import contract
-from ..common import cluster, majors
+from ..common import cluster, majors, owners
 from ..common.errors import Failed
 from ..common.session import Session
 from . import pool, record
@@ -51,7 +51,7 @@ class Node:
     def session(self, database: str) -> Session:
         """Only the superuser at the socket may write while the source is followed."""
         return prepared(Session(host=contract.POSTGRES_RUN, port=self.port, user="postgres", dbname=database, connect_timeout=10,
-                                options="-c role=none"))
+                                options=f"-c role=none {owners.OPTION}"))
 
     def parameters(self) -> dict[str, str]:
         return dict(self.patroni["bootstrap"]["dcs"]["postgresql"]["parameters"])

@@ -9,6 +9,7 @@ from typing import Any, NamedTuple
 
 from psycopg2.extensions import encrypt_password
 
+from ..common import owners
 from ..common.session import Session, identifier, literal
 from . import catalog
 from .errors import some
@@ -142,8 +143,8 @@ class Roles:
         for right, name, grantee in self.source.rows(parameters) if self.source.major >= 15 else ():
             target.rows(f"GRANT {right} ON PARAMETER {identifier(name)} TO {grantee}")
         # An owner may restore its own dump. The extension's objects stay the superuser's.
-        for name, owner in self.source.rows("SELECT extname, extowner::regrole::text FROM pg_extension WHERE extname <> 'plpgsql'"):
-            target.rows("UPDATE pg_extension SET extowner = %s::regrole WHERE extname = %s", owner, name)
+        owners.give_extensions(target, self.source.pairs("SELECT extname, pg_get_userbyid(extowner) FROM pg_extension "
+                                                         "WHERE extname <> 'plpgsql'"))
 
     def rename(self, target: Session) -> None:
         for role in self.names.dropped:

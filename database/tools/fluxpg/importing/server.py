@@ -5,7 +5,7 @@ import subprocess
 from pathlib import Path
 from typing import Any, Iterator
 
-from ..common import child
+from ..common import child, owners
 from ..common.errors import Failed
 from ..common.private_server import PORT, PrivateServer
 from ..common.session import Session
@@ -44,4 +44,4 @@ class Server:
         return PrivateServer(self.programs, self.data, self.folder).running("the new database", {**settings, **SETTINGS})
 
     def session(self, database: str, user: str = "postgres") -> Session:
-        return prepared(Session(host=str(self.folder), port=PORT, user=user, dbname=database, options="-c role=none"))
+        return prepared(Session(host=str(self.folder), port=PORT, user=user, dbname=database, options=f"-c role=none {owners.OPTION}"))

@@ -16,35 +16,64 @@ constexpr Duration kFailedDumpRests = minutes(5);
 constexpr Duration kFailedCopyRests = seconds(10);
 constexpr int kDumpRestGrowsBy = 4;
 constexpr std::chrono::hours kDumpIsLateAfter{12};
+constexpr Duration kDumpsAreVerifiedEvery = std::chrono::hours(24);
 constexpr DumpTime kUnwantedDumpsStay = DumpTime{7} * 86400;  // seconds
 constexpr std::ptrdiff_t kDumpCopies = 5;                     // each takes room, and is read from another node
 
 // Less than may stay, so that a dump is not copied and deleted in turn while the free space wavers.
-std::uint64_t room_for_new_dump(const DumpFacts& facts) {
+void allot_room(const DumpFacts& facts, DumpPlan& plan) {
   Space space = facts.space;
+  if (lacking(space, false) != 0) return;
   space.free -= std::min(space.free, full_mark(space.size) / 2);
-  return room_for_dumps(space, facts.shelf.bytes()) / kMb * kMb;
+  plan.room = room_for_dumps(space, facts.shelf.bytes()) / kMb * kMb;
+  plan.spare = std::min(spare_for_dumps(space, facts.shelf.bytes()) / kMb * kMb, 2 * plan.room);
+}
+
+Dumps intact_dumps(const DumpShelf& shelf) {
+  Dumps intact = shelf.of_grade(DumpGrade::kGood);
+  intact.merge(shelf.of_grade(DumpGrade::kFlawed));
+  return intact;
+}
+
+bool is_flawed(const DumpFacts& facts, DumpTime time) {
+  const auto says_so = [time](const auto& other) { return other.second.flawed.contains(time); };
+  return facts.shelf.grade(time) == DumpGrade::kFlawed || std::ranges::any_of(facts.others, says_so);
+}
+
+// A good dump expires only for good ones.
+Dumps dumps_to_keep(const DumpFacts& facts, const Dumps& intact, DumpTime now) {
+  Dumps good = intact;
+  std::erase_if(good, [&facts](const auto& dump) { return is_flawed(facts, dump.first); });
+  Dumps kept = worth_keeping(good, now);
+  kept.merge(worth_keeping(intact, now));
+  return kept;
 }
 
 // A copy displaces only older dumps. Otherwise two would displace each other for ever.
-bool copy_fits(DumpTime time, std::uint64_t size, const Dumps& own, const DumpPlan& plan) {
-  std::uint64_t needed = size + DumpShelf{own}.bytes();
+bool copy_fits(DumpTime time, std::uint64_t size, const DumpFacts& facts, const DumpPlan& plan) {
+  Dumps after = facts.shelf.whole;
+  after[time] = size;
   for (const DumpTime other : plan.expendable) {
-    if (other < time) needed -= own.at(other);
+    const bool is_better = is_flawed(facts, time) && facts.shelf.grade(other) > DumpGrade::kFlawed;
+    if (other < time && !is_better) after.erase(other);
   }
-  return needed <= plan.room;
+  return DumpShelf{after}.bytes() <= plan.room;
 }
 
 std::vector<DumpTime> expired_dumps(const DumpFacts& facts, const Dumps& all, DumpTime now) {
   // A node that clones does not know yet whether dumps are on, and pg_rewind fails if a file vanishes.
   if (facts.server == DumpServer::kDown && holds(Guard::kDumpsExpireBesideServer)) return {};
   // A node that leaves the copies to others gets no newer dumps, so those of the others must make its old ones expire.
-  Dumps safe = facts.shelf.whole;
+  Dumps safe = intact_dumps(facts.shelf);
   for (const auto& dump : all) {
     const auto copies = std::ranges::count_if(facts.others, [&dump](const auto& other) { return other.second.dumps.contains(dump.first); });
     if (copies >= kDumpCopies || !holds(Guard::kOldDumpsAwaitCopies)) safe.insert(dump);
   }
-  const Dumps kept = worth_keeping(safe, now);
+  Dumps kept = dumps_to_keep(facts, safe, now);
+  kept.merge(facts.shelf.of_grade(DumpGrade::kUnverified));
+  // A damaged file stays for the usual time, because most of it can still be read.
+  safe.merge(facts.shelf.of_grade(DumpGrade::kDamaged));
+  kept.merge(worth_keeping(safe, now));
   std::vector<DumpTime> expired;
   for (const auto& [time, size] : facts.shelf.whole) {
     if (!kept.contains(time) || (!facts.is_on && now - time > kUnwantedDumpsStay)) expired.push_back(time);
@@ -57,28 +86,34 @@ std::vector<DumpTime> expired_dumps(const DumpFacts& facts, const Dumps& all, Du
 
 DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
   const DumpTime time = dump_time(now.wall);
-  Dumps all = facts.shelf.whole;
+  Dumps all = intact_dumps(facts.shelf);
   for (const auto& [node, report] : facts.others) all.insert(report.dumps.begin(), report.dumps.end());
   DumpPlan plan;
   plan.expired = expired_dumps(facts, all, time);
-  plan.room = room_for_new_dump(facts);
-  plan.expendable = expendable_dumps(facts.shelf.whole, time);
+  allot_room(facts, plan);
+  plan.expendable = expendable_dumps(facts.shelf, time);
   if (!all.empty()) plan.newest = oldest_first(all, time).back();
 
   const bool is_due = all.empty() || is_dated_ahead(plan.newest, time) || dump_period(plan.newest, every_) < dump_period(time, every_);
   due_.set(facts.is_on && is_due, now.boot);
-  if (!fresh_error_.empty() && !is_due && facts.shelf.whole.contains(plan.newest)) flaw_ = Flaw{plan.newest, fresh_error_};
-  fresh_error_.clear();
-  std::erase_if(setbacks_, [&](const auto& entry) { return entry.first == kUnfinishedDump ? !is_due : !all.contains(entry.first); });
+  std::erase_if(setbacks_, [&](const auto& entry) {
+    const DumpTime task = entry.first;
+    if (task == kUnfinishedDump) return !is_due;
+    const bool has_succeeded = entry.second.error.empty() && facts.shelf.grade(task) == DumpGrade::kGood;
+    return has_succeeded || (!all.contains(task) && !facts.shelf.whole.contains(task));
+  });
   const bool is_calm = works_.holds_for(facts.server != DumpServer::kDown, now.boot, std::min(every_, kCalmBeforeDump));
   const bool is_able = facts.is_on && facts.server >= DumpServer::kStandby && !facts.is_upgraded && !running_;
   plan.report.is_ready = is_able && is_calm && !rests(now, kUnfinishedDump);
   if (is_able) {
-    plan.task = is_due && plan.report.is_ready && has_turn(facts) ? kUnfinishedDump : to_copy(now, facts, all, plan);
+    plan.task = to_verify(now, facts.shelf);
+    plan.verifies = plan.task.has_value();
+    if (!plan.task) plan.task = is_due && plan.report.is_ready && has_turn(facts) ? kUnfinishedDump : to_copy(now, facts, all, plan);
     running_ = plan.task;
   }
 
-  if (facts.server != DumpServer::kDown) plan.report.dumps = facts.shelf.whole;
+  if (facts.server != DumpServer::kDown) plan.report.dumps = intact_dumps(facts.shelf);
+  for (const auto& dump : facts.shelf.of_grade(DumpGrade::kFlawed)) plan.report.flawed.insert(dump.first);
   plan.report.is_standby = facts.is_on && facts.server == DumpServer::kStandby;
   plan.report.makes = running_ == kUnfinishedDump;
   if (facts.is_on) plan.report.trouble = trouble(now, facts, all, plan);
@@ -87,7 +122,6 @@ DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
 
 void DumpKeeper::ended(const Now& now, const std::string& error) {
   if (!running_) return;
-  if (running_ == kUnfinishedDump) fresh_error_ = error;
   // A success rests, too, in case it has left no dump.
   Setback& setback = setbacks_[*running_];
   const Duration shortest = running_ == kUnfinishedDump ? kFailedDumpRests : kFailedCopyRests;
@@ -113,7 +147,7 @@ bool DumpKeeper::has_turn(const DumpFacts& facts) const {
 
 // The standbys step in by their ids, so that not all copy at once. The primary has each dump, because a cluster shrinks towards it.
 bool DumpKeeper::needs_copy(const DumpFacts& facts, DumpTime time) const {
-  if (facts.shelf.whole.contains(time)) return false;
+  if (facts.shelf.whole.contains(time)) return facts.shelf.grade(time) == DumpGrade::kDamaged;
   if (facts.server == DumpServer::kPrimary && holds(Guard::kPrimaryKeepsDumps)) return true;
   const auto keeps_it = [&](const auto& entry) {
     const DumpReport& other = entry.second;
@@ -123,12 +157,23 @@ bool DumpKeeper::needs_copy(const DumpFacts& facts, DumpTime time) const {
   return std::ranges::count_if(facts.others, keeps_it) < kDumpCopies;
 }
 
+// The newest one that is due. A damaged file is read again, too, because the fault may have been the reader's.
+std::optional<DumpTime> DumpKeeper::to_verify(const Now& now, const DumpShelf& shelf) const {
+  std::optional<DumpTime> found;
+  for (const auto& [time, size] : shelf.whole) {
+    const DumpTime age = dump_time(now.wall) - (shelf.notes.contains(time) ? shelf.notes.at(time).verified_at : 0);
+    const bool is_due = age < 0 || age >= kDumpsAreVerifiedEvery / seconds(1);
+    if (is_due && !rests(now, time) && holds(Guard::kDumpsAreVerified)) found = time;
+  }
+  return found;
+}
+
 // The newest one that this node lacks.
 std::optional<DumpTime> DumpKeeper::to_copy(const Now& now, const DumpFacts& facts, const Dumps& all, const DumpPlan& plan) const {
   std::optional<DumpTime> found;
-  for (const auto& [time, size] : worth_keeping(all, dump_time(now.wall))) {
+  for (const auto& [time, size] : dumps_to_keep(facts, all, dump_time(now.wall))) {
     const bool is_wanted = needs_copy(facts, time) && !is_dated_ahead(time, dump_time(now.wall));
-    if (is_wanted && !rests(now, time) && copy_fits(time, size, facts.shelf.whole, plan)) found = time;
+    if (is_wanted && !rests(now, time) && copy_fits(time, size, facts, plan)) found = time;
   }
   return found;
 }
@@ -138,9 +183,15 @@ std::string DumpKeeper::trouble(const Now& now, const DumpFacts& facts, const Du
   if (!error_of(kUnfinishedDump).empty()) return "could not make the nightly dump: " + error_of(kUnfinishedDump);
   if (due_.length(now.boot) >= kDumpIsLateAfter && facts.server == DumpServer::kPrimary)
     return "has waited " + std::to_string(kDumpIsLateAfter.count()) + " hours or more for the nightly dump";
-  if (flaw_ && flaw_->time == plan.newest) return "had trouble with the nightly dump: " + flaw_->error;
+  if (facts.shelf.grade(plan.newest) == DumpGrade::kFlawed)
+    return "had trouble with the nightly dump: " + facts.shelf.notes.at(plan.newest).flaw;
+  for (const auto& [time, size] : facts.shelf.whole) {
+    const DumpGrade grade = facts.shelf.grade(time);
+    if (grade == DumpGrade::kDamaged) return "has a damaged dump: see `fluxpgctl backup list --dumps`";
+    if (grade == DumpGrade::kUnverified && !error_of(time).empty()) return "could not verify a dump: " + error_of(time);
+  }
   if (all.empty() || !needs_copy(facts, plan.newest)) return "";
-  if (!copy_fits(plan.newest, all.at(plan.newest), facts.shelf.whole, plan)) return "has no room for a copy of the newest dump";
+  if (!copy_fits(plan.newest, all.at(plan.newest), facts, plan)) return "has no room for a copy of the newest dump";
   return error_of(plan.newest).empty() ? "" : "could not copy the newest dump: " + error_of(plan.newest);
 }
 

@@ -1,9 +1,10 @@
-// Decides when this node makes a nightly dump, copies one from another node, or deletes one. No I/O.
+// Decides when this node makes a nightly dump, copies one from another node, verifies one, or deletes one. No I/O.
 //
 // The nodes only tell each other what they have and do. If they do not hear each other, the worst result is a second dump.
 #pragma once
 
 #include <optional>
+#include <set>
 #include <string>
 
 #include "base/ids.hpp"
@@ -14,11 +15,13 @@ namespace fluxpg::runtime::vitals {
 
 // What a node tells the others.
 struct DumpReport {
-  Dumps dumps;              // only while its PostgreSQL runs, through which they are copied
-  bool is_standby = false;  // and its dumps are on
-  bool is_ready = false;    // to make one
+  Dumps dumps;                // verified ones, and only while its PostgreSQL runs, through which they are copied
+  std::set<DumpTime> flawed;  // among them
+  bool is_standby = false;    // and its dumps are on
+  bool is_ready = false;      // to make one
   bool makes = false;
   std::string trouble;  // follows the node's name
+  std::string loss;     // the same, about a way back that it has given up
 };
 
 struct DumpFacts {
@@ -32,11 +35,13 @@ struct DumpFacts {
 
 struct DumpPlan {
   std::optional<DumpTime> task;  // the dump to copy; kUnfinishedDump: make one. The answer is DumpKeeper::ended()
+  bool verifies = false;         // the task is to read the checksums of this node's file instead
   std::vector<DumpTime> expired;
   // For any dump that is written, also at an operator's command.
-  std::uint64_t room = 0;  // for all dumps together
+  std::uint64_t room = 0;   // for all dumps together
+  std::uint64_t spare = 0;  // the same, while the new one is unfinished
   std::vector<DumpTime> expendable;
-  DumpTime newest = 0;  // of all nodes; 0: there is none
+  DumpTime newest = 0;  // of all nodes, and verified; 0: there is none
   DumpReport report;
 };
 
@@ -52,14 +57,10 @@ class DumpKeeper {
     Duration rest{};
     TimePoint until{};
   };
-  // A dump that its task has kept in spite of an error.
-  struct Flaw {
-    DumpTime time = 0;
-    std::string error;
-  };
   bool rests(const Now& now, DumpTime task) const;
   bool needs_copy(const DumpFacts& facts, DumpTime time) const;
   bool has_turn(const DumpFacts& facts) const;
+  std::optional<DumpTime> to_verify(const Now& now, const DumpShelf& shelf) const;
   std::optional<DumpTime> to_copy(const Now& now, const DumpFacts& facts, const Dumps& all, const DumpPlan& plan) const;
   std::string trouble(const Now& now, const DumpFacts& facts, const Dumps& all, const DumpPlan& plan) const;
 
@@ -67,8 +68,6 @@ class DumpKeeper {
   Duration every_;
   Spell works_, due_;
   std::optional<DumpTime> running_;
-  std::string fresh_error_;  // of making a dump, until the next look
-  std::optional<Flaw> flaw_;
   std::map<DumpTime, Setback> setbacks_;  // by task
 };
 

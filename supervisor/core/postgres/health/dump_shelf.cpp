@@ -23,6 +23,19 @@ std::uint64_t DumpShelf::bytes() const {
   return sum;
 }
 
+DumpGrade DumpShelf::grade(DumpTime time) const {
+  const auto note = notes.find(time);
+  if (note == notes.end()) return DumpGrade::kUnverified;
+  if (note->second.is_damaged) return DumpGrade::kDamaged;
+  return note->second.flaw.empty() || !holds(Guard::kOnlyGoodDumpsDisplace) ? DumpGrade::kGood : DumpGrade::kFlawed;
+}
+
+Dumps DumpShelf::of_grade(DumpGrade wanted) const {
+  Dumps found = whole;
+  std::erase_if(found, [&](const auto& dump) { return grade(dump.first) != wanted; });
+  return found;
+}
+
 std::int64_t dump_period(DumpTime time, Duration length) { return (time - kDumpDayBegins / seconds(1)) / (length / seconds(1)); }
 
 bool is_dated_ahead(DumpTime time, DumpTime now) { return time > now + FLUXPG_DUMP_AHEAD_SECONDS && holds(Guard::kFutureDumpsCountLast); }
@@ -48,22 +61,39 @@ Dumps worth_keeping(const Dumps& dumps, DumpTime now) {
   return kept;
 }
 
-std::vector<DumpTime> expendable_dumps(const Dumps& dumps, DumpTime now) {
-  std::vector<DumpTime> times = oldest_first(dumps, now);
-  if (!times.empty() && holds(Guard::kNewestDumpAwaitsNext)) times.pop_back();
+Dumps last_dumps(const DumpShelf& shelf, DumpTime now) {
+  Dumps last;
+  if (!holds(Guard::kNewestDumpAwaitsNext)) return last;
+  DumpGrade best = DumpGrade::kDamaged;
+  for (const DumpTime time : oldest_first(shelf.whole, now)) {
+    const DumpGrade grade = shelf.grade(time);
+    if (grade != DumpGrade::kUnverified) {
+      if (grade < best) continue;
+      best = grade;
+      std::erase_if(last, [&](const auto& older) { return shelf.grade(older.first) <= grade; });
+    }
+    last[time] = shelf.whole.at(time);
+  }
+  return last;
+}
+
+std::vector<DumpTime> expendable_dumps(const DumpShelf& shelf, DumpTime now) {
+  std::vector<DumpTime> times = oldest_first(shelf.whole, now);
+  std::erase_if(times, [last = last_dumps(shelf, now)](DumpTime time) { return last.contains(time); });
+  std::ranges::stable_partition(times, [&shelf](DumpTime time) { return shelf.grade(time) <= DumpGrade::kFlawed; });
   return times;
 }
 
 std::vector<DumpTime> dumps_in_the_way(const DumpShelf& shelf, const Space& space, DumpTime now) {
   if (space.size == 0 && holds(Guard::kUnmeasuredDiskKeepsDumps)) return {};
-  std::vector<DumpTime> order = oldest_first(shelf.whole, now);
-  if (shelf.unfinished != 0) order.insert(order.begin() + std::ssize(expendable_dumps(shelf.whole, now)), kUnfinishedDump);
-  std::uint64_t held = shelf.bytes();
-  const std::uint64_t room = room_for_dumps(space, held);
   std::vector<DumpTime> in_the_way;
-  for (const DumpTime time : order) {
+  // An unfinished dump displaces no other. It may exceed the dumps' share, but not what the disk can spare.
+  if (shelf.unfinished != 0 && shelf.bytes() > spare_for_dumps(space, shelf.bytes())) in_the_way.push_back(kUnfinishedDump);
+  const std::uint64_t room = room_for_dumps(space, shelf.bytes());
+  std::uint64_t held = shelf.bytes() - shelf.unfinished;
+  for (const DumpTime time : expendable_dumps(shelf, now)) {
     if (held <= room) break;
-    held -= time == kUnfinishedDump ? shelf.unfinished : shelf.whole.at(time);
+    held -= shelf.whole.at(time);
     in_the_way.push_back(time);
   }
   return in_the_way;

@@ -43,8 +43,10 @@ std::uint64_t wanted_etcd_reserve(const Space& space, bool etcd_runs) {
   return unused(space) >= whole + kept_unused(space) ? whole : space.reserve;
 }
 
+std::uint64_t least_gain(std::uint64_t size) { return full_mark(size) / 4; }
+
 std::uint64_t lacking(const Space& space, bool was_full) {
-  const std::uint64_t enough = kept_unused(space) + full_mark(space.size) / 4;
+  const std::uint64_t enough = kept_unused(space) + least_gain(space.size);
   return unused(space) < (was_full ? enough : kept_unused(space)) ? enough - unused(space) : 0;
 }
 
@@ -53,13 +55,18 @@ bool is_roomy(const Space& space) { return unused(space) > roomy_mark(space); }
 
 bool needs_room_of_old_copy(const Space& space) { return space.free < space.size / 10 + std::min(space.size / 5, 5 * 1024 * kMb); }
 
-std::uint64_t room_for_dumps(const Space& space, std::uint64_t held) {
+std::uint64_t spare_for_dumps(const Space& space, std::uint64_t held) {
   const std::uint64_t without = unused(space) + held;
-  const std::uint64_t spare = without - std::min(without, roomy_mark(space));
-  return holds(Guard::kDumpsGoFirst) ? std::min(space.size / 10, spare) : space.size / 10;
+  return std::max(without - std::min(without, roomy_mark(space)), least_gain(space.size));
+}
+
+std::uint64_t room_for_dumps(const Space& space, std::uint64_t held) {
+  return holds(Guard::kDumpsGoFirst) ? std::min(space.size / 10, spare_for_dumps(space, held)) : space.size / 10;
 }
 
 bool has_margin(const Space& space) { return space.free >= std::max(2 * kExhausted, full_mark(space.size) / 3); }
+
+std::uint64_t Holdings::yields() const { return temporary + wal - std::min(wal, std::max(kLeastWal, users_wal)); }
 
 Budget budget_of(const Space& space, const Holdings& held, const Budget& before) {
   Budget out;
@@ -73,8 +80,7 @@ Budget budget_of(const Space& space, const Holdings& held, const Budget& before)
   out.wal_limit = out.wal < 4 * before.wal_limit ? before.wal_limit : 0;
   if (out.wal_gives_way && (out.wal_limit == 0 || out.wal < out.wal_limit)) out.wal_limit = std::bit_floor(out.wal);
   // What is about to be given up counts as room, but only while the disk outlasts the wait for it.
-  const std::uint64_t yields = held.temporary + held.wal - std::min(held.wal, std::max(kLeastWal, held.users_wal));
-  if (before.lacks == 0 && has_margin(space) && lacking({space.size, space.free + yields, space.reserve}, false) == 0) out.lacks = 0;
+  if (before.lacks == 0 && has_margin(space) && lacking({space.size, space.free + held.yields(), space.reserve}, false) == 0) out.lacks = 0;
   return out;
 }
 

@@ -24,12 +24,16 @@ std::uint64_t wanted_reserve(const Space& space, bool postgres_is_up);
 std::uint64_t wanted_etcd_reserve(const Space& space, bool etcd_runs);
 // How much must be freed before writes return; 0: the disk is not full.
 std::uint64_t lacking(const Space& space, bool was_full);
+// Freeing less than this makes no difference to writes.
+std::uint64_t least_gain(std::uint64_t size);
 // True early enough for a person to act.
 bool is_low(const Space& space);
 bool is_roomy(const Space& space);
 // True early enough that neither a clone nor the application runs out of room because of an old copy.
 bool needs_room_of_old_copy(const Space& space);
-// How much the nightly dumps may take, which now take `held`. They are gone before anything else gives way.
+// What the disk can spare for dumps, which now take `held`, before anything else has to give way.
+std::uint64_t spare_for_dumps(const Space& space, std::uint64_t held);
+// How much of that they may keep. Beyond that, all but the last good one go at once.
 std::uint64_t room_for_dumps(const Space& space, std::uint64_t held);
 // True if a standby can go on receiving, even though its disk is full.
 bool has_margin(const Space& space);
@@ -41,7 +45,10 @@ struct Holdings {
   std::uint64_t wal = 0;
   std::uint64_t users_wal = 0;  // the part of it that the slots of applications hold
   std::uint64_t temporary = 0;  // files of queries
-  std::uint64_t dumps = 0;
+  std::uint64_t dumps = 0;      // without the last good one
+
+  // What is given up before a write is refused, apart from the dumps.
+  std::uint64_t yields() const;
 };
 
 struct Budget {

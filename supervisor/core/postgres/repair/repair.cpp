@@ -72,7 +72,8 @@ void Repair::look(const Now& now, const Observation& observed, bool patroni_is_s
   const bool is_old = seen_.old_copy && seen_.database_works && now.wall - *seen_.old_copy > kRepairsCountFor;
   old_copy_must_go_ = is_old || (seen_.old_copy && seen_.short_of_room);
   const Duration stays = holds(Guard::kOldVersionStaysAWeek) ? kOldVersionStays : kRepairsCountFor;
-  old_version_must_go_ = seen_.old_version && (seen_.short_of_room || (seen_.database_works && now.wall - *seen_.old_version > stays));
+  old_version_must_go_ = seen_.old_version && ((seen_.ran_out_of_room && !seen_.database_works) ||
+                                               (seen_.database_works && now.wall - *seen_.old_version > stays));
   // What PostgreSQL says of itself is one fact. The second is that two other programs get no session.
   const bool is_unusable = own != nullptr && !own->fit && observed.postgres.role == PostgresRole::kUnknown;
   if (is_unusable || !holds(Guard::kFailureIsSeen)) failure_counts_until_ = now.boot + kFailureCountsFor;
@@ -204,8 +205,11 @@ bool Repair::goes_on(const Now& now, const Observation& observed) const {
 }
 
 void Repair::delete_old_copy(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) const {
-  if (old_copy_must_go() && obstacle(Job::kOldCopy, now, observed).empty() && missing_source(Job::kOldCopy, observed, patroni).empty())
-    out.push(DeleteOldCopy{.of_old_version = !old_copy_must_go_});
+  if (!old_copy_must_go() || !obstacle(Job::kOldCopy, now, observed).empty()) return;
+  if (!missing_source(Job::kOldCopy, observed, patroni).empty()) return;
+  const bool is_for_clone = !old_copy_must_go_ && !seen_.database_works;
+  if (is_for_clone) return out.push(GiveUpWayBack{WayBack::kOldVersion});
+  out.push(DeleteOldCopy{.of_old_version = !old_copy_must_go_});
 }
 
 }  // namespace fluxpg::supervisor

@@ -108,6 +108,9 @@ std::optional<FreeWal> RoomKeeper::discard(const NodeId& self, const DiskSeen& s
   const Holder& holder = holdings.could_go.front();
   if (holder.held <= seen.wal_budget / 2) return std::nullopt;
   if (holder.held < holdings.stays + kWorthDiscarding && holds(Guard::kDiscardMustFree)) return std::nullopt;
+  // This WAL is a way back, too.
+  const bool keeps_writes_going = seen.wal >= holdings.stays + seen.lacks || seen.lacks == 0;
+  if (holder.kind == Holder::Kind::kArchive && !keeps_writes_going && holds(Guard::kArchiveMustHelp)) return std::nullopt;
   needs_sound_copy_ = !last_resort;
   if (!last_resort && !sound_->is_beside(self) && holds(Guard::kDiscardNeedsSoundCopy)) return std::nullopt;
   const std::string why =

@@ -5,8 +5,14 @@
 
 #include <cstdlib>
 #include <filesystem>
+#include <nlohmann/json.hpp>
+
+#include "supervisor/daemon/os/files.hpp"
+#include "supervisor/daemon/os/json.hpp"
 
 namespace fluxpg::runtime::vitals {
+
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DumpNote, verified_at, is_damaged, flaw)
 
 namespace {
 
@@ -20,6 +26,15 @@ std::uint64_t dump_bytes(const std::string& file) {
   return error ? 0 : bytes;
 }
 
+// A note is written after its dump. If the dump is newer, it has changed since.
+std::optional<DumpNote> note_about(const std::string& dump) {
+  const std::string note = dump + FLUXPG_DUMP_NOTE;
+  std::error_code error;
+  if (std::filesystem::last_write_time(note, error) < std::filesystem::last_write_time(dump, error)) return std::nullopt;
+  const auto text = read_file(note);
+  return text ? value_from_json<nlohmann::json, DumpNote>(*text) : std::nullopt;
+}
+
 }  // namespace
 
 DumpShelf read_dump_shelf(const std::string& data_dir) {
@@ -27,8 +42,10 @@ DumpShelf read_dump_shelf(const std::string& data_dir) {
   std::error_code error;
   for (std::filesystem::directory_iterator it(data_dir + "/" FLUXPG_DUMPS, error), end; !error && it != end; it.increment(error)) {
     const DumpTime time = std::strtoll(it->path().filename().c_str(), nullptr, 10);
-    const std::uint64_t bytes = time > 0 ? dump_bytes(dump_file(data_dir, time)) : 0;
-    if (bytes != 0) shelf.whole[time] = bytes;
+    const std::uint64_t bytes = time > 0 && !shelf.whole.contains(time) ? dump_bytes(dump_file(data_dir, time)) : 0;
+    if (bytes == 0) continue;
+    shelf.whole[time] = bytes;
+    if (auto note = note_about(dump_file(data_dir, time))) shelf.notes[time] = std::move(*note);
   }
   // Last, so that a dump which gets its name meanwhile does not count twice.
   shelf.unfinished = dump_bytes(dump_file(data_dir, kUnfinishedDump));
@@ -41,6 +58,7 @@ std::uint64_t delete_dumps(const std::string& data_dir, const std::vector<DumpTi
     const std::string file = dump_file(data_dir, time);
     const std::uint64_t bytes = dump_bytes(file);
     if (::unlink(file.c_str()) == 0) freed += bytes;
+    ::unlink((file + FLUXPG_DUMP_NOTE).c_str());
   }
   return freed;
 }

@@ -7,6 +7,7 @@
 #include "supervisor/core/postgres/health/dump_keeper.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/health/dumps/dump_files.hpp"
+#include "supervisor/daemon/health/dumps/losses.hpp"
 #include "supervisor/daemon/health/reserve.hpp"
 #include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/os/errand.hpp"
@@ -16,7 +17,7 @@
 #include "supervisor/daemon/status/event.hpp"
 
 namespace fluxpg::runtime::vitals {
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DumpReport, dumps, is_standby, is_ready, makes, trouble)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DumpReport, dumps, flawed, is_standby, is_ready, makes, trouble, loss)
 }  // namespace fluxpg::runtime::vitals
 
 namespace fluxpg::runtime {
@@ -46,7 +47,8 @@ class DumpsService final : public Service {
     facts_.is_upgraded = status.upgrade && status.upgrade->stage != supervisor::UpgradeStage::kNone;
     const auto work = [disk = postgres_reserve(context_.settings), expired = std::exchange(plan_.expired, {})] {
       delete_dumps(disk.volume, expired);
-      return Seen{disk.measure(), read_dump_shelf(disk.volume), !is_absent(disk.volume + "/" FLUXPG_KEEPS_DUMPS)};
+      const DumpShelf shelf = read_dump_shelf(disk.volume);
+      return Seen{disk.measure(), shelf, !is_absent(disk.volume + "/" FLUXPG_KEEPS_DUMPS), recent_loss(disk.volume, !shelf.whole.empty())};
     };
     // The keeper learns of a task's end together with files that were listed after it.
     errand_.run(work, [this, error = task_error_](const Seen& seen) { decide(seen, error); });
@@ -64,7 +66,9 @@ class DumpsService final : public Service {
     for (const supervisor::MemberRow& row : status.members) {
       if (row.node != self_ && !facts_.others.contains(row.node)) continue;
       const DumpReport& report = row.node == self_ ? plan_.report : facts_.others.at(row.node);
-      view.copies += (row.node == self_ ? facts_.shelf.whole : report.dumps).count(plan_.newest);
+      const bool is_good_here = row.node == self_ && facts_.shelf.grade(plan_.newest) == DumpGrade::kGood;
+      if (is_good_here || report.dumps.contains(plan_.newest)) ++view.copies;
+      if (!report.loss.empty()) status.warn("way-back-lost", row.name, row.name + " " + report.loss);
       if (report.makes) status.doing.push_back({row.name + " makes the nightly dump", ""});
       if (!report.trouble.empty()) status.warn("dumps-fail", row.name, row.name + " " + report.trouble);
     }
@@ -76,6 +80,7 @@ class DumpsService final : public Service {
     Space space;
     DumpShelf shelf;
     bool is_marked = false;
+    std::string loss;
   };
 
   DumpFacts::Server server() const {
@@ -96,7 +101,9 @@ class DumpsService final : public Service {
         facts_.others[posting.node] = value_from_json<nlohmann::json, DumpReport>(posting.text).value_or(DumpReport{});
     }
     plan_ = keeper_->look(context_.now(), facts_);
-    around_.board.post(kDumpsTopic, facts_.is_on ? json_without_defaults<nlohmann::json>(plan_.report) : "");
+    plan_.report.loss = seen.loss;
+    if (!facts_.is_on) plan_.report.dumps.clear();
+    around_.board.post(kDumpsTopic, facts_.is_on || !seen.loss.empty() ? json_without_defaults<nlohmann::json>(plan_.report) : "");
     permit_and_run(plan_.task);
   }
 
@@ -118,19 +125,22 @@ class DumpsService final : public Service {
                                   {"port", std::to_string(s.ports.postgres)},
                                   {"database", s.database.empty() ? s.user : s.database},
                                   {"on_flux", s.nodes.empty()}};
-    return ascii_json(nlohmann::json{
-        {"is_on", facts_.is_on}, {"room", facts_.is_on ? plan_.room : 0}, {"expendable", plan_.expendable}, {"settings", settings}});
+    return ascii_json(nlohmann::json{{"is_on", facts_.is_on},
+                                     {"room", facts_.is_on ? plan_.room : 0},
+                                     {"spare", plan_.spare},
+                                     {"expendable", plan_.expendable},
+                                     {"settings", settings}});
   }
 
   void run(DumpTime task) {
     std::vector<std::string> command{"backup", "make-dump"};
-    if (task != kUnfinishedDump) command = {"backup", "copy-dump", std::to_string(task)};
+    if (task != kUnfinishedDump) command = {"backup", plan_.verifies ? "verify-dump" : "copy-dump", std::to_string(task)};
     ::unlink(kDumpOutput);
     run_child(context_, {std::move(command), kDumpOutput, kDumpDeadline}, [this](const Done& done) {
       const std::vector<std::string> lines = spelling::words(read_file(kDumpOutput).value_or(""), "\n");
       std::string said = lines.empty() ? "" : timeline::plain(lines.back(), kMostDumpError);
       if (!done && said.empty()) said = done.error();
-      context_.log.write(done ? Level::kInfo : Level::kWarning, done ? said : "A dump was not written: " + said);
+      context_.log.write(done ? Level::kInfo : Level::kWarning, done ? said : "The work on a dump has failed: " + said);
       task_error_ = done ? "" : said;
     });
   }

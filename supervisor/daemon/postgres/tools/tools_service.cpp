@@ -28,6 +28,13 @@ class ToolsService : public Service {
     backups_.add_conditions(status);
     status.backups = backups_.summary;
     status.backup_figures = backups_.figures;
+    // The report is seconds old, and the repository stops giving out the latest state as soon as an upgrade begins.
+    const bool is_upgraded = status.upgrade && status.upgrade->stage >= supervisor::UpgradeStage::kNotes;
+    const bool is_of_other = !backups_.database.empty() && !status.system_id.empty() && backups_.database != status.system_id;
+    if (!status.backups.empty() && (is_upgraded || is_of_other)) {
+      status.backups = "the backups reach only the time before the upgrade, until the first one after it is complete";
+      status.backup_figures.erase("at_risk");
+    }
     const auto errors = std::ranges::count(backups_.conditions, supervisor::Severity::kError, &supervisor::Problem::severity);
     if (!status.backups.empty()) status.backup_figures["problems"] = static_cast<double>(errors);
   }

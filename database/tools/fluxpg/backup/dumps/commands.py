@@ -1,19 +1,24 @@
-"""`backup list` and `backup extract` for the nightly dumps."""
+"""`backup list`, `extract` and `check` for the nightly dumps."""
+import contextlib
+import math
+import os
+import shutil
 import time
 import zipfile
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from ... import contract
 from ...common import majors
-from ...common.text import amount, printable, some, span, utc
+from ...common.refusals import Refusal
+from ...common.text import amount, counted, printable, some, span, utc
 from .. import extract as backups
 from .. import scratch
 from ..errors import Failed, NoRoom
-from ..extract import Progress, Table, Wish
-from ..settings import Settings
-from . import contents, copies
-from .reviving import Reviving
+from ..extract import Choice, Progress, Table, Wish
+from ..settings import HOME, Settings
+from . import contents, copies, shelf, verifying
+from .reviving import Reviving, Unloadable
 
 NONE_YET = "There is no dump yet. The first begins within 15 minutes of PostgreSQL's start, or with `fluxpgctl backup now --dumps`"
 
@@ -22,10 +27,20 @@ def _unasked(found: copies.Survey) -> str:
     return f"There may be further dumps, because {some(found.silent)} did not answer." if found.silent else ""
 
 
+def _line(its: list[copies.Copy]) -> str:
+    line = f"{utc(its[0].time)}  dump  {amount(its[0].size)}, on {some(sorted(copy.node for copy in its if not copy.note.is_damaged))}"
+    if damaged := sorted(copy.node for copy in its if copy.note.is_damaged):
+        line += f"; damaged on {some(damaged)}"
+    if flaw := max(copy.note.flaw for copy in its):
+        return f"{line}. {printable(flaw)}"
+    if loaded_at := max(copy.note.loaded_at for copy in its):
+        line += f"; loaded in a test {span(time.time() - loaded_at)} ago"
+    return line
+
+
 def show_list(_: Settings) -> None:
     found = copies.survey()
-    said = [f"{utc(moment)}  dump  {amount(its[0].size)}, on {some(sorted(copy.node for copy in its))}"
-            for moment, its in sorted(found.copies.items())]
+    said = [_line(its) for _, its in sorted(found.copies.items())]
     said.append("Only these moments can be extracted. Dumps do not survive the loss of all hosts." if said else NONE_YET + ".")
     print(*filter(None, [*said, _unasked(found)]), sep="\n")
 
@@ -49,7 +64,12 @@ def _unpack(its: list[copies.Copy], folder: Path, beat: Callable[[], None]) -> c
             for piece in copy.pieces():
                 beat()
                 file.write(piece)
-        copies.require_intact(str(path))
+        try:
+            copies.require_intact(path)
+        except copies.Unreadable:
+            if not copy.login:  # fluxpgd then verifies it at once
+                verifying.file_of_note(shelf.file_of(copy.time)).unlink(missing_ok=True)
+            raise
 
     path = folder / "dump.zip"
     copies.from_any(its, take)
@@ -60,31 +80,87 @@ def _unpack(its: list[copies.Copy], folder: Path, beat: Callable[[], None]) -> c
     return found
 
 
+@contextlib.contextmanager
+def _unpacked(own: Settings, its: list[copies.Copy], parent: Path, progress: Progress) -> Iterator[dict[str, Reviving]]:
+    """By the name of each database."""
+    progress.say(f"Reading the dump of {utc(its[0].time)} into a scratch folder in {parent}")
+    progress.doing = lambda: "reading the dump"
+    scratch.require_room_for(own, parent, 2 * its[0].size)
+    with scratch.watched_folder(own, parent, progress.beat) as (folder, beat):
+        found = _unpack(its, folder, beat)
+        # The programs of each later major can read it, too.
+        major = min((each for each in majors.carried() if each >= found.major), default=0)
+        if not major:
+            raise Failed(f"that dump needs PostgreSQL {found.major}, which this image lacks")
+        progress.doing = lambda: "loading the dump into a scratch server"
+        yield {each.name: Reviving(major, folder, each, beat) for each in found.databases}
+
+
+def _print_archive(dump: Reviving, choice: Choice, progress: Progress) -> None:
+    progress.doing = lambda: "writing the dump"
+    for only in [[f"--schema={table.schema}", f"--table={table.name}"] for table in choice.chosen] or [[]]:
+        backups.print_output([f"{dump.programs}/pg_restore", "--file=-", *only, str(dump.folder / dump.database.file)], {}, progress)
+
+
+def _load_and_write(own: Settings, wish: Wish, dump: Reviving, choice: Choice, progress: Progress) -> list[Refusal]:
+    scratch.require_room_for(own, wish.parent, 0 if wish.typed else dump.database.size)
+    try:
+        with dump.opened(own, choice.quoted()) as server:
+            return dump.refused + backups.write(server, dump.major, wish, choice, progress, dump.beat)
+    except Unloadable as error:
+        if wish.into or wish.columns:
+            raise Failed(f"{error}. Without --into and --column, extract writes it as it is") from None
+        _print_archive(dump, choice, progress)
+        raise Failed(f"the tables were written with their own rows, but without partitions, keys and indexes, because {error}") from None
+
+
 def extract(own: Settings, wish: Wish) -> None:
     progress = Progress()
     its = _choose(backups.begin(own, wish), progress)
-    progress.say(f"Reading the dump of {utc(its[0].time)} into a scratch folder in {wish.parent}")
-    progress.doing = lambda: "reading the dump"
-    with backups.advising(NoRoom):
-        scratch.require_room_for(own, wish.parent, 2 * its[0].size)
-        with scratch.watched_folder(own, wish.parent, progress.beat) as (folder, beat):
-            found = _unpack(its, folder, beat)
-            # The programs of each later major can read it, too.
-            major = min((each for each in majors.carried() if each >= found.major), default=0)
-            if not major:
-                raise Failed(f"that dump needs PostgreSQL {found.major}, which this image lacks")
-            databases = {each.name: each for each in found.databases}
-            choice = backups.choose(own, wish, list(databases), lambda name: [Table(*row) for row in databases[name].tables])
-            database = databases[choice.database]
-            if database.doubtful:
-                progress.say(database.doubts())
-            if wish.typed or wish.into:
-                scratch.require_room_for(own, wish.parent, 0 if wish.typed else database.size)
-                progress.doing = lambda: "loading the dump into a scratch server"
-                with Reviving(majors.programs(major), folder, database, beat).opened(own, choice.quoted()) as server:
-                    backups.write(server, major, wish, choice, progress, beat)
-            else:
-                progress.say(f"Writing the database {printable(database.name)}")
-                progress.doing = lambda: "writing the dump"
-                backups.print_output([f"{majors.programs(major)}/pg_restore", "--file=-", str(folder / database.file)], {}, progress)
-    backups.end(own, wish, choice, progress, f"The dump is {span(time.time() - its[0].time)} old, so later changes are not included")
+    refused = []
+    with backups.advising(NoRoom), _unpacked(own, its, wish.parent, progress) as dumps:
+        choice = backups.choose(own, wish, list(dumps), lambda name: [Table(*row) for row in dumps[name].database.tables])
+        dump = dumps[choice.database]
+        if dump.database.doubtful:
+            progress.say(dump.database.doubts())
+        if wish.typed or wish.into:
+            refused = _load_and_write(own, wish, dump, choice, progress)
+        else:
+            progress.say(f"Writing the database {printable(choice.database)}")
+            _print_archive(dump, choice, progress)
+    reached = f"The dump is {span(time.time() - its[0].time)} old, so later changes are not included"
+    backups.end(own, wish, choice, progress, reached, refused)
+
+
+def verify(_: Settings, times: list[int]) -> None:
+    if not times:
+        raise Failed("this node has no dump: see `fluxpgctl backup list --dumps`")
+    os.nice(contract.PRIORITY_OF_CLIENTS)
+    with shelf.turn():
+        damaged = [utc(each) for each in times if shelf.verify(each).is_damaged]
+    if damaged:
+        raise Failed(f"the dump of {some(damaged)} is damaged on this node. It is replaced if another node has a good copy")
+    print(f"The checksums of {counted(len(times), 'dump')} on this node are right.")
+
+
+def check_restore(own: Settings) -> None:
+    """Loads each database of the newest dump. Only missing rows count as its flaw, because older dumps would then be preferred."""
+    os.nice(contract.PRIORITY_OF_CLIENTS)
+    progress = Progress()
+    its = _choose(math.inf, progress)
+    flaws: list[str] = []
+    others: list[str] = []
+    with _unpacked(own, its, HOME, progress) as dumps:
+        for name, dump in dumps.items():
+            scratch.require_room_for(own, HOME, dump.database.size)
+            with dump.opened(own, []):
+                flaws += [dump.database.doubts()] * bool(dump.database.doubtful)
+            for each in dump.refused:
+                (others if each.table is None else flaws).append(f"In {printable(name)}: {each.sentence()}")
+            shutil.rmtree(dump.folder / "data")
+    with shelf.turn(), contextlib.suppress(FileNotFoundError):  # another node's copy may have served
+        note = shelf.verify(its[0].time)._replace(flaw=" ".join(flaws), loaded_at=0 if others else int(time.time()))
+        verifying.write(shelf.file_of(its[0].time), note)
+    if flaws or others:
+        raise Failed("\n".join([f"the dump of {utc(its[0].time)} does not load whole:", *flaws, *others]))
+    print(f"The dump of {utc(its[0].time)} was loaded in {span(time.monotonic() - progress.begun)}: {counted(len(dumps), 'database')}.")

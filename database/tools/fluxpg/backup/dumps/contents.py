@@ -7,12 +7,12 @@ from typing import Any, NamedTuple
 
 import psycopg2
 
+from ...common import habits, owners
 from ...common.session import Session
 from ...common.text import printable, some
 from ...importing import catalog, pinning
 from ..errors import Failed
 from ..extract import TABLES
-from ..into.loading import SEARCH_PATH
 
 FORMAT = 1
 LIST = "contents.json"
@@ -34,6 +34,7 @@ class Database(NamedTuple):
     pins: list[tuple[int, str, str]]  # see importing/pinning.py
     filled_views: list[str]
     doubtful: list[str]  # tables that were changed between the snapshot and their lock
+    extensions: dict[str, str] = {}  # their owners. A dump of 0.5.0 has none
 
     def doubts(self) -> str:
         return (f"These tables of {printable(self.name)} may lack rows, because they were truncated or altered as the dump began: "
@@ -57,22 +58,21 @@ def _if_readable(session: Session, read: Callable[[], list[Any]]) -> list[Any]:
 
 def describe(session: Session, name: str, file: str) -> Database:
     """Reads only catalogs, so it waits for no lock of the application."""
-    def pins() -> list[tuple[int, str, str]]:
-        return [(number, *pin) for number, pin in pinning.needed(session, session.value(SEARCH_PATH) or "public").items()]
-
     return Database(name, file,
                     size=session.value("SELECT pg_database_size(current_database())"),
-                    settings=session.pairs("SELECT name, setting FROM pg_settings WHERE name = ANY (%s)", SETTINGS),
+                    settings=session.pairs(habits.DEFAULTS, SETTINGS + habits.NAMES),
                     roles=_if_readable(session, lambda: session.column("SELECT rolname FROM pg_roles")),
                     tables=_if_readable(session, lambda: session.column(TABLES)),
                     numbers=dict(_if_readable(session, lambda: session.rows(NUMBERS))),
-                    pins=_if_readable(session, pins),
+                    pins=[(number, *pin) for number, pin in pinning.of_database(session).items()],
                     filled_views=_if_readable(session, lambda: session.column(catalog.FILLED_VIEWS)),
-                    doubtful=[])
+                    doubtful=[],
+                    extensions=dict(_if_readable(session, lambda: session.rows(owners.OF_EXTENSIONS))))
 
 
 def read(archive: zipfile.ZipFile) -> Contents:
     given = json.loads(archive.read(LIST))
     if given["format"] != FORMAT:
         raise Failed("a newer release has made that dump, so use that release")
-    return Contents(given["major"], [Database(*(each[name] for name in Database._fields)) for each in given["databases"]])
+    return Contents(given["major"], [Database(**{name: each[name] for name in Database._fields if name in each})
+                                     for each in given["databases"]])

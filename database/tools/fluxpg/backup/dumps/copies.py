@@ -3,10 +3,9 @@ import contextlib
 import io
 import json
 import os
-import zipfile
-import zlib
 from collections.abc import Callable, Iterator
 from concurrent import futures
+from pathlib import Path
 from typing import Any, NamedTuple, TypeVar
 
 import psycopg2
@@ -19,16 +18,16 @@ from ...common.text import amount, printable, utc
 from .. import postgres
 from ..errors import Failed
 from ..settings import Settings
-from . import contents, shelf
+from . import shelf, verifying
+from .verifying import Note
 
 Result = TypeVar("Result")
 PIECE = 1 << 20  # one for each round trip, so that a copy leaves room for the WAL on a distant link
 PATIENCE = {"connect_timeout": 5, "keepalives_idle": 10, "keepalives_interval": 3, "tcp_user_timeout": 20000}
-SIZES = """SELECT split_part(name, '.', 1)::bigint, size FROM pg_ls_dir(%s, true, false) name, pg_stat_file(%s || '/' || name, true)
-           WHERE name ~ %s AND size > 0"""
+FILES = f"""SELECT split_part(name, '.', 1)::bigint, size, pg_read_binary_file(path || '{contract.DUMP_NOTE}', 0, 10000, true)
+FROM pg_ls_dir('{contract.DUMPS}', true, false) name, concat('{contract.DUMPS}/', name) path, pg_stat_file(path, true)
+WHERE name ~ %s AND size > 0"""
 BEFORE_VALUE, AFTER_VALUE = 25, 2  # bytes of a binary COPY with one value
-# What zipfile raises for damaged bytes.
-DAMAGE = (zipfile.BadZipFile, zlib.error, EOFError, KeyError, ValueError, RuntimeError)
 
 
 class Unreadable(Failed):
@@ -40,6 +39,7 @@ class Copy(NamedTuple):
     size: int
     node: str
     login: dict[str, Any] | None  # None: it is on this node
+    note: Note
 
     def pieces(self) -> Iterator[bytes]:
         try:
@@ -71,7 +71,8 @@ def _of_peer(node: str, member: str, login: dict[str, Any]) -> list[Copy] | None
     with contextlib.suppress(psycopg2.Error, KeyError, ValueError):
         login = {**psycopg2.extensions.parse_dsn(json.loads(member)["conn_url"]), **login}
         with Session(**login) as session:
-            return [Copy(time, size, node, login) for time, size in session.rows(SIZES, contract.DUMPS, contract.DUMPS, shelf.NAME)]
+            return [Copy(time, size, node, login, verifying.parse(bytes(note or b"")))
+                    for time, size, note in session.rows(FILES, shelf.NAME)]
     return None
 
 
@@ -79,7 +80,7 @@ def survey() -> Survey:
     """This node's dumps are found without etcd and without PostgreSQL."""
     patroni = cluster.patroni()
     own = patroni.get("name", "this node")
-    found = Survey({time: [Copy(time, size, own, None)] for time, size in shelf.sizes().items()}, [])
+    found = Survey({time: [Copy(time, size, own, None, verifying.read(shelf.file_of(time)))] for time, size in shelf.sizes().items()}, [])
     members = cluster.below(f"/service/{patroni.get('scope')}/members/")
     if members is None:
         return found._replace(silent=["etcd"])
@@ -94,18 +95,16 @@ def survey() -> Survey:
     return found
 
 
-def require_intact(path: str) -> None:
-    try:
-        with zipfile.ZipFile(path) as archive:
-            if not {contents.LIST, contents.ROLES} <= set(archive.namelist()) or archive.testzip():
-                raise Unreadable("it is damaged")
-    except (*DAMAGE, OSError):
-        raise Unreadable("it is damaged") from None
+def require_intact(path: Path) -> Note:
+    note = verifying.examine(path)
+    if note.is_damaged:
+        raise Unreadable("it is damaged")
+    return note
 
 
 def from_any(copies: list[Copy], take: Callable[[Copy], Result]) -> Result:
     reasons = []
-    for copy in copies:
+    for copy in sorted(copies, key=lambda copy: copy.note.is_damaged):
         try:
             return take(copy)
         except Unreadable as error:
@@ -116,18 +115,26 @@ def from_any(copies: list[Copy], take: Callable[[Copy], Result]) -> Result:
 def fetch(own: Settings, time: int) -> None:
     """Ends when this node's server does, because pg_rewind may then delete the folder."""
     def take(copy: Copy) -> Copy:
-        with postgres.live(own).session() as session, shelf.unfinished(displaces_before=time) as out:
+        # Without the room for both, the other node's last verification must do.
+        if copy.size > shelf.free_room():
+            shelf.make_way(copy.size, time, copy.note.is_bad())
+            shelf.remove(time)
+        with postgres.live(own).session() as session, shelf.unfinished(time) as out:
             for piece in copy.pieces():
                 session.rows("SELECT")
                 out.write(piece)
+            if not out.is_stored:
+                raise shelf.OutOfRoom("the disk has filled meanwhile")
             out.flush()
-            require_intact(out.file.name)
-            out.keep_as(time)
+            note = require_intact(Path(out.file.name))
+            note = note._replace(flaw=note.flaw or copy.note.flaw)
+            shelf.make_way(copy.size, time, note.is_bad())
+            out.keep_as(time, note)
         return copy
 
     os.nice(contract.PRIORITY_OF_CLIENTS)
     with shelf.turn():
-        copies = survey().copies.get(time)
+        copies = [copy for copy in survey().copies.get(time, ()) if copy.login and not copy.note.is_damaged]
         if not copies:
             raise Failed("no node that has it answers")
         taken = from_any(copies, take)

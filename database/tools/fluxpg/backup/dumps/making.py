@@ -7,6 +7,7 @@ import subprocess
 import time
 import zipfile
 from collections.abc import Callable
+from pathlib import Path
 from typing import BinaryIO, cast
 
 import psycopg2
@@ -24,6 +25,7 @@ RESTS = (2, 10, 30, 60)  # seconds between the attempts for one database
 # Afterwards a standby lets its replay wait, as for any long read. Otherwise a frequent TRUNCATE would prevent every dump.
 POLITE_ATTEMPTS = 3
 MOST_BACKLOG = 32 << 20  # bytes of WAL, which a failover to this standby would have to replay first
+RUNS = 3
 CATCH_UP_SECONDS = 60
 # All by which pg_dump finds a table's rows. Functions such as the cast to regclass would ignore the snapshot.
 SHAPES = """
@@ -90,7 +92,7 @@ class _Making:
         if member := self.archive.NameToInfo.pop(file, None):
             self.archive.filelist.remove(member)
             self.archive.start_dir = self.out.seek(member.header_offset)
-            self.out.file.truncate()
+            self.out.truncate()
 
     def database(self, number: str) -> contents.Database | None:
         """None if it has been dropped. Migrations can fail an attempt in many ways, so each failure of the database is tried again."""
@@ -144,6 +146,24 @@ def _catch_up(watch: courtesy.Watch) -> None:
         watch.sleep(0.1)
 
 
+def _write(live: postgres.Server, watch: courtesy.Watch) -> tuple[int, int, list[contents.Database]]:
+    """Returns its time and its size, too. On a tight disk, the first run only proves that older dumps do not go in vain."""
+    for _ in range(RUNS):
+        with shelf.unfinished() as out:
+            making = _Making(live, watch, out)
+            databases = making.write()
+            size = out.tell()
+            note = copies.require_intact(Path(out.file.name)) if out.is_stored else None
+            shelf.make_way(size, math.inf, is_bad=any(each.doubtful for each in databases))
+            if note:
+                # So the dump has nothing that is later than its time, and all that follows this command is later.
+                moment = math.ceil(making.last_snapshot)
+                time.sleep(min(max(moment - time.time(), 0), 1))
+                out.keep_as(moment, note)
+                return moment, size, databases
+    raise shelf.OutOfRoom("the dump does not fit, because it grows faster than older ones make way")
+
+
 def make(own: Settings) -> None:
     if not shelf.permit().is_on:
         raise Failed("nightly dumps are off on this node: set DUMPS=on")
@@ -153,15 +173,7 @@ def make(own: Settings) -> None:
         watch = courtesy.Watch(session)
         if watch.role != "primary":
             _catch_up(watch)
-        with shelf.unfinished() as out:
-            making = _Making(live, watch, out)
-            databases = making.write()
-            copies.require_intact(out.file.name)
-            size = out.tell()
-            # So the dump has nothing that is later than its time, and all that follows this command is later.
-            moment = math.ceil(making.last_snapshot)
-            time.sleep(min(max(moment - time.time(), 0), 1))
-            out.keep_as(moment)
+        moment, size, databases = _write(live, watch)
     if doubts := [each.doubts() for each in databases if each.doubtful]:
         raise Failed(f"the dump of {utc(moment)} is kept, but it may not be whole. {' '.join(doubts)}")
     print(f"The dump of {utc(moment)} has the roles and {counted(len(databases), 'database')}: {amount(size)} in "

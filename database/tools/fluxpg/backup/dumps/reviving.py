@@ -3,12 +3,14 @@ import contextlib
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from ...common import child, temporary
-from ...common.loading import Loader, Side
+from ...common import child, habits, majors, owners, temporary
+from ...common.loading import Loader, Side, compute_again
 from ...common.private_server import PORT, PrivateServer
+from ...common.refusals import Refusal
 from ...common.session import identifier
 from ...common.text import printable
-from .. import recovery
+from ...importing import pinning
+from .. import postgres, recovery
 from ..errors import Failed
 from ..into import pruning
 from ..postgres import Server
@@ -19,21 +21,28 @@ SETTINGS = {**recovery.SCRATCH_SETTINGS, "max_worker_processes": "0", "wal_level
             "full_page_writes": "off", "max_connections": "300", "dynamic_shared_memory_type": "sysv"}
 # The name of the database is in the environment, because pg_restore would take one with = for an address.
 OPTIONS = ["--dbname=application_name=extract", "--no-tablespaces"]
+FAMILY = """WITH RECURSIVE family (id) AS (SELECT to_regclass(unnest(%s::text[]))::oid
+  UNION SELECT inhrelid FROM family JOIN pg_inherits ON inhparent = id) SELECT id::regclass::text FROM family"""
+
+
+class Unloadable(Failed):
+    """pg_restore can still write the archive as it is."""
 
 
 def _failure(log: str) -> Failed:
-    return Failed(f"the dump cannot be loaded: {printable(' '.join(log[:600].split()))}. Without --table and --into, extract writes it "
-                  "without loading it")
+    return Unloadable(f"the dump cannot be loaded: {printable(' '.join(log[:600].split()))}")
 
 
 class Reviving:
     """`folder` has the files of the roles and of the database."""
 
-    def __init__(self, programs: Path, folder: Path, database: contents.Database, beat: Callable[[], None]) -> None:
-        self.programs = programs
+    def __init__(self, major: int, folder: Path, database: contents.Database, beat: Callable[[], None]) -> None:
+        self.major = major
+        self.programs = majors.programs(major)
         self.folder = folder
         self.database = database
         self.beat = beat
+        self.refused: list[Refusal] = []
 
     def _run(self, program: str, *words: str, environment: dict[str, str] | None = None) -> None:
         with child.started([str(self.programs / program), *words], env=environment) as running:
@@ -58,13 +67,35 @@ class Reviving:
         loader = Loader(self.programs, self.folder / self.database.file, side, side, self.beat, _failure)
         loader.database(Side(OPTIONS, server.environment(beside)))
         with server.session(name) as target:
-            loader.before_rows(target, {number: (function, path) for number, function, path in self.database.pins})
-            loader.rows_of_archive(target, tables)
-            loader.after_rows()
+            loader = loader._replace(target=side.with_settings(owners.protect(target), habits.as_options(target, target)))
+            self.refused = loader.before_rows(target, {number: (function, path) for number, function, path in self.database.pins})
+            with pinning.temporarily(target):  # a dump of 0.5.0 names fewer
+                self.refused += loader.rows_of_archive(target, tables)
+                compute_again(target)
+                self.refused += loader.after_rows()
             for _, function, _ in self.database.pins:
-                target.rows(f"ALTER ROUTINE {function} RESET search_path")
+                target.attempt(f"ALTER ROUTINE {function} RESET search_path")
+            owners.give_extensions(target, self.database.extensions)
             # No dump reads the rows of a materialized view, so they need not be computed here.
-            target.rows("UPDATE pg_class SET relispopulated = true WHERE oid = ANY (%s::text[]::regclass[])", self.database.filled_views)
+            target.rows("UPDATE pg_class SET relispopulated = true WHERE oid IN (SELECT to_regclass(unnest(%s::text[])))",
+                        self.database.filled_views)
+
+    def _require_rows(self, server: Server, tables: list[str]) -> None:
+        """Of these tables and their partitions. Any other object may be missing."""
+        with server.session(self.database.name) as session:
+            exist = session.value("SELECT bool_and(to_regclass(name) IS NOT NULL) FROM unnest(%s::text[]) name", tables)
+            family = session.column(FAMILY, tables)
+        numbers = {self.database.numbers.get(name) for name in family}
+        for each in self.refused:
+            if not exist or (each.table is not None and (each.table in numbers or any(map(each.is_child_of, family)))):
+                raise _failure(each.log)
+
+    def _settings(self, own: Settings) -> dict[str, str]:
+        """A dump of 0.5.0 lacks some, for which the present ones are the best guess."""
+        present = {}
+        with contextlib.suppress(Failed), postgres.live(own).session() as session:
+            present = session.pairs(habits.DEFAULTS, habits.NAMES)
+        return present | self.database.settings | SETTINGS
 
     def _needed(self, server: Server, tables: list[str]) -> set[int]:
         """A load without rows shows which other tables these need."""
@@ -79,10 +110,14 @@ class Reviving:
         # With another encoding, the names of the database and the roles would be converted.
         self._run("initdb", f"--pgdata={data}", "--username=postgres", "--encoding=SQL_ASCII", "--locale=C", "--auth=reject", "--no-sync")
         with temporary.folder() as sockets:
-            with PrivateServer(self.programs, data, sockets).running("the scratch server", self.database.settings | SETTINGS, self.beat):
+            with PrivateServer(self.programs, data, sockets).running("the scratch server", self._settings(own), self.beat):
                 server = Server(own, str(sockets), PORT)
                 self._make_roles(server)
                 if tables:
                     self._load(server, set())
-                self._load(server, self._needed(server, tables) if tables else None)
+                    self._require_rows(server, tables)
+                    self._load(server, self._needed(server, tables))
+                    self._require_rows(server, tables)
+                else:
+                    self._load(server, None)
                 yield server

@@ -2,6 +2,7 @@
 import contextlib
 import fcntl
 import json
+import math
 import os
 import re
 import sys
@@ -14,6 +15,8 @@ from ...common import files
 from ...common.text import amount
 from ..errors import Failed
 from ..settings import DATA
+from . import verifying
+from .verifying import Note
 
 FOLDER = DATA / contract.DUMPS
 PERMIT = Path(contract.DUMPS_PERMIT)
@@ -31,6 +34,7 @@ class Permit(NamedTuple):
     room: int = 0  # for all dumps together
     expendable: list[int] = []  # in the order in which they may be deleted
     settings: dict[str, Any] = {}  # for a node without a repository
+    spare: int = 0  # for all dumps together, while the new one is unfinished
 
 
 def permit() -> Permit:
@@ -57,39 +61,86 @@ def require_present(file: BinaryIO) -> None:
         raise OutOfRoom("the dump was deleted meanwhile, because it has expired or the disk needs its space")
 
 
-class Unfinished:
-    """The file of a new dump. Older dumps make way as it grows."""
+def verify(time: int) -> Note:
+    """The caller has the turn. What a restore test has found stays."""
+    path = file_of(time)
+    with open(path, "rb") as file:
+        os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)  # or it would only read the kernel's cache
+        found = verifying.examine(file)
+    before = verifying.read(path)
+    found = found._replace(flaw=found.flaw or before.flaw, loaded_at=before.loaded_at)
+    verifying.write(path, found)
+    return found
 
-    def __init__(self, file: BinaryIO, allowed: Permit) -> None:
+
+def _making_way(size: int, time: float, is_bad: bool) -> list[int]:
+    """The dumps that must go for such a one. It displaces neither a better nor a newer one."""
+    allowed = permit()
+    others = {other: its for other, its in sizes().items() if other != time}
+    damaged = [other for other in others if verifying.read(file_of(other)).is_damaged]
+    candidates = [other for other in dict.fromkeys(damaged + allowed.expendable)
+                  if other in others and other < time and (not is_bad or verifying.read(file_of(other)).is_bad())]
+    going = []
+    while sum(others.values()) + size > allowed.room:
+        if not candidates:
+            older = f", of which earlier ones take {amount(sum(others.values()))}" if others else ""
+            raise OutOfRoom(f"the dump does not fit: this disk can spare {amount(allowed.room)} for dumps{older}. Free some space, "
+                            "enlarge the disks, or name a bucket in BACKUP_URL")
+        going.append(candidates.pop(0))
+        del others[going[-1]]
+    return going
+
+
+def make_way(size: int, time: float, is_bad: bool) -> None:
+    """Only for a dump that has been seen whole. It deletes nothing unless that one then fits."""
+    for other in _making_way(size, time, is_bad):
+        remove(other)
+
+
+def remove(time: int) -> None:
+    file_of(time).unlink(missing_ok=True)
+    verifying.file_of_note(file_of(time)).unlink(missing_ok=True)
+
+
+def free_room() -> int:
+    return permit().spare - sum(sizes().values())
+
+
+class Unfinished:
+    """The file of a new dump. If it outgrows the free room, it is only measured from then on, because it may not displace others yet."""
+
+    def __init__(self, file: BinaryIO, time: float) -> None:
         self.file = file
-        self.room = allowed.room
-        self.others = sizes()
-        self.expendable = [time for time in allowed.expendable if time in self.others]
+        self.time = time
+        self.room = free_room()
+        self.is_stored = True
         self.unsynced = 0
+        self.look_at = 0  # a size
 
     def write(self, data: bytes) -> int:
         require_present(self.file)
-        while sum(self.others.values()) + self.tell() + len(data) > self.room:
-            if not self.expendable:
-                raise OutOfRoom(self._why_too_large())
-            oldest = self.expendable.pop(0)
-            file_of(oldest).unlink(missing_ok=True)
-            del self.others[oldest]
+        end = self.tell() + len(data)
+        if end >= self.look_at:
+            _making_way(end, self.time, is_bad=False)  # ends one that can never fit
+            self.look_at = end + (1 << 20)
+        self.is_stored = self.is_stored and end <= self.room
+        if not self.is_stored:
+            self.seek(end)
+            return len(data)
         self.unsynced += len(data)
         if self.unsynced >= SYNC_EVERY:
             self.flush()
         return self.file.write(data)
-
-    def _why_too_large(self) -> str:
-        older = f", of which the last dump takes {amount(sum(self.others.values()))}" if self.others else ""
-        return (f"the dump does not fit: this disk can spare {amount(self.room)} for dumps{older}. Free some space, enlarge the disks, "
-                "or name a bucket in BACKUP_URL")
 
     def tell(self) -> int:
         return self.file.tell()
 
     def seek(self, offset: int) -> int:
         return self.file.seek(offset)
+
+    def truncate(self) -> None:
+        if self.is_stored:
+            self.file.truncate()
 
     def flush(self) -> None:
         self.file.flush()
@@ -99,9 +150,13 @@ class Unfinished:
     def close(self) -> None:
         self.file.close()
 
-    def keep_as(self, time: int) -> None:
+    def keep_as(self, time: int, note: Note) -> None:
+        """The note comes first, so that fluxpgd never sees the dump without it."""
+        assert self.is_stored and not note.is_damaged
         self.flush()
         require_present(self.file)
+        remove(time)
+        verifying.write(file_of(time), note)
         os.rename(self.file.name, file_of(time))
         files.sync(FOLDER)
 
@@ -118,14 +173,13 @@ def turn() -> Iterator[None]:
 
 
 @contextlib.contextmanager
-def unfinished(displaces_before: float = float("inf")) -> Iterator[Unfinished]:
+def unfinished(time: float = math.inf) -> Iterator[Unfinished]:
     """The caller has the turn. The file replaces what a killed run has left."""
-    allowed = permit()
     os.umask(0o077)
     FOLDER.mkdir(parents=True, exist_ok=True)
     path = FOLDER / contract.UNFINISHED_DUMP
     try:
         with open(path, "w+b") as file:
-            yield Unfinished(file, allowed._replace(expendable=[time for time in allowed.expendable if time < displaces_before]))
+            yield Unfinished(file, time)
     finally:
         path.unlink(missing_ok=True)

@@ -12,18 +12,23 @@ from concurrent.futures import ThreadPoolExecutor
 import psycopg2
 from psycopg2.errorcodes import FOREIGN_KEY_VIOLATION
 
+from ...common import owners
 from ...common.session import Session
 from ...common.text import counted, printable, some
 from .. import postgres
 from ..errors import Failed
 from ..postgres import Server
 from ..settings import NO_TIMEOUTS, Settings
-from . import large_objects, matching
+from . import large_objects, matching, triggers
 from .matching import Shape
 
 # Values must be printed exactly. All other settings are those of the database, because its triggers and constraints rely on them.
 OPTIONS = ("-c datestyle=ISO -c intervalstyle=postgres -c extra_float_digits=3 -c role=none -c idle_in_transaction_session_timeout=0 "
-           "-c standard_conforming_strings=on")
+           "-c standard_conforming_strings=on -c track_counts=on -c row_security=off")
+# The database's path, behind PostgreSQL's own names.
+PATH = ("SET LOCAL search_path TO DEFAULT; SELECT pg_catalog.set_config('search_path', "
+        "pg_catalog.concat('pg_catalog, ', pg_catalog.current_setting('search_path'), ', pg_temp'), true)")
+LEAVE_OUT = "To leave the triggers and rules out, add --no-triggers to the command"
 # Two runs do not see each other's rows, so both would fill a table without a key. The commit of a killed run may still wait for a standby.
 RUNS_ALONE = "SELECT pg_catalog.pg_try_advisory_xact_lock(pg_catalog.hashtextextended('fluxpg copy-back', 0))"
 # The other tables that a DELETE in these has changed, too.
@@ -58,6 +63,8 @@ class Table:
 
     def __init__(self, number: int, earlier: Shape, present: Shape) -> None:
         self.earlier, self.present, self.staged = earlier, present, f"pg_temp.fluxpg_earlier_{number}"
+        self.lost = f"pg_temp.fluxpg_missing_{number}"
+        self.count = 0  # of those
         self.stored = ", ".join(column.name for column in present.columns if not column.is_generated)
         self.columns = [column for column in present.columns if present.key or not column.is_generated]  # a key may be generated
         self.listed = ", ".join(column.name for column in self.columns)
@@ -88,42 +95,85 @@ class Table:
         same_key = " AND ".join(f"t.{name} = e.{name}" for name in self.present.key)
         return f"{self.staged} e WHERE NOT EXISTS (SELECT FROM {self.present.own_rows} t WHERE {same_key})"
 
-    def insert(self, target: Session) -> int:
-        target.rows(f"CREATE TABLE pg_temp.fluxpg_missing AS SELECT {self.stored} FROM {self.missing()}")
-        wanted, cursor = int(target.value("SELECT count(*) FROM pg_temp.fluxpg_missing")), target.connection.cursor()
-        cursor.execute(f"INSERT INTO {self.present.name} ({self.stored}) OVERRIDING SYSTEM VALUE TABLE pg_temp.fluxpg_missing")
-        if cursor.rowcount != wanted:
-            raise Failed(f"a trigger or rule of {printable(self.present.name)} has let only {cursor.rowcount} of {wanted} rows in. "
-                         "Disable it, and run the command again")
-        target.rows("DROP TABLE pg_temp.fluxpg_missing")
-        return wanted
+    def find_missing(self, target: Session) -> None:
+        target.rows(f"CREATE TABLE {self.lost} AS SELECT {self.stored} FROM {self.missing()}")
+        self.count = target.value(f"SELECT count(*) FROM {self.lost}")
 
-    def result(self, target: Session, copied: int) -> str:
+    def insert(self, target: Session) -> None:
+        if not self.count:
+            return
+        cursor = target.connection.cursor()
+        cursor.execute(f"INSERT INTO {self.present.name} ({self.stored}) OVERRIDING SYSTEM VALUE TABLE {self.lost}")
+        if cursor.rowcount != self.count:
+            raise Failed(f"a trigger or rule of {printable(self.present.name)} has let only {cursor.rowcount} of {self.count} rows in. "
+                         + LEAVE_OUT)
+
+    def require_as_it_was(self, target: Session, written_here: str) -> None:
+        """Each missing row is back. A trigger may have changed another one only to its earlier values, as for a counter."""
+        def lacking(these: str, among: str) -> int:
+            return int(target.value(f"SELECT count(*) FROM (SELECT ROW({self.stored})::text FROM {these} "
+                                    f"EXCEPT ALL SELECT ROW({self.stored})::text FROM {among}) lines"))
+
+        written = f"{self.present.own_rows} WHERE {written_here}"
+        inserted, deleted = target.rows(triggers.WRITES, [self.present.name])[0]
+        if wrong := max(lacking(self.lost, written), lacking(written, self.staged), inserted - self.count, deleted):
+            raise Failed(f"triggers or rules would change {counted(wrong, 'row')} of {printable(self.present.name)}. {LEAVE_OUT}")
+
+    def result(self, target: Session) -> str:
         (total, unequal), = target.rows(f"SELECT (SELECT count(*) FROM {self.staged}), (SELECT count(*) FROM {self._unequal()})")
-        said = (f"{printable(self.present.name)}: copied {counted(copied, 'row')}. "
+        said = (f"{printable(self.present.name)}: copied {counted(self.count, 'row')}. "
                 f"The table now has {total - unequal} of its {counted(total, 'earlier row')} with the same values.")
-        return said + f" Values differ in {counted(unequal, 'row')}, for example after an update or because of a trigger." * bool(unequal)
+        return said + f" Values differ in {counted(unequal, 'row')} that it already had, for example after an update." * bool(unequal)
 
 
 class Copy:
     def __init__(self, source: Session, target: Session, new: str, old: str) -> None:
         self.source, self.target, self.new, self.old = source, target, printable(new), printable(old)
 
-    def run(self, typed: list[str], with_large_objects: bool) -> list[str]:
+    def run(self, typed: list[str], with_large_objects: bool, with_triggers: bool) -> list[str]:
         """Leaves the commit to the caller. Returns what to say after it."""
         if not self.target.value(RUNS_ALONE):
             raise Failed(f"another copy-back into {self.old} has not ended. Run the command again later")
         tables = self._compare(typed)
-        others = self.target.column(CASCADES, [table.present.name for table in tables])
+        names = [table.present.name for table in tables]
+        others = self.target.column(CASCADES, names)
         of_others = [f"A DELETE here also changes these tables, which were not copied: {some(others)}. Extract them, too."] * bool(others)
-        self.target.rows("SET LOCAL search_path TO DEFAULT; SET CONSTRAINTS ALL DEFERRED")
+        switches = triggers.switches(self.target, names)
+        self.target.rows(PATH)
+        # All before the first insert, because a trigger's row must not count as present.
         for table in tables:
             table.stage(self.source, self.target)
+            table.find_missing(self.target)
         of_objects = self._settle_large_objects(tables, with_large_objects)
-        copied = [table.insert(self.target) for table in tables]
-        self.target.rows("SET CONSTRAINTS ALL IMMEDIATE")
+        if with_triggers and switches:
+            self._insert_with_triggers(tables)
+        else:
+            self._insert(tables, switches)
+        written_here = triggers.written_here(self.target)
+        for table in tables:
+            table.require_as_it_was(self.target, written_here)
+        if changed := self.target.column(triggers.ELSEWHERE, names):
+            of_others.append(f"Triggers have also written to: {some(changed)}.")
         return [f"The columns have the same names and types in {self.new} and {self.old}.",
-                *(table.result(self.target, count) for table, count in zip(tables, copied)), *of_objects, *of_others, NOT_COMPARED]
+                *(table.result(self.target) for table in tables), *of_objects, *of_others, NOT_COMPARED]
+
+    def _insert(self, tables: list[Table], left_out: list[triggers.Switch]) -> None:
+        for switch in left_out:
+            self.target.rows(switch.off)
+        self.target.rows("SET LOCAL search_path TO DEFAULT; SET CONSTRAINTS ALL DEFERRED")
+        for table in tables:
+            table.insert(self.target)
+        self.target.rows("SET CONSTRAINTS ALL IMMEDIATE; SET LOCAL search_path = pg_catalog, pg_temp")
+        for switch in left_out:
+            self.target.rows(switch.on)
+
+    def _insert_with_triggers(self, tables: list[Table]) -> None:
+        try:
+            self._insert(tables, [])
+        except psycopg2.Error as error:
+            if error.pgcode == FOREIGN_KEY_VIOLATION and not error.diag.context:
+                raise
+            raise Failed(f"{_reason(error)}. {LEAVE_OUT}") from None
 
     def _resolve(self, typed: str) -> str:
         self.source.rows("SET LOCAL search_path = public")
@@ -173,6 +223,7 @@ def _transaction(live: Server, database: str) -> Iterator[Session]:
     options = f"{NO_TIMEOUTS} {OPTIONS} -c event_triggers=off"
     with Session(host=live.host, port=live.port, user="postgres", password=live.password, dbname=database, connect_timeout=20,
                  options=options) as session:
+        owners.protect(session)
         session.rows("RESET ALL")
         session.rows("BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '60s'")
         yield session
@@ -182,13 +233,13 @@ def _reason(error: Exception) -> str:
     return printable(" ".join(str(error)[:600].split())).rstrip(".")
 
 
-def copy_back(own: Settings, new: str, old: str, typed: list[str], with_large_objects: bool) -> None:
+def copy_back(own: Settings, new: str, old: str, typed: list[str], with_large_objects: bool, with_triggers: bool) -> None:
     live = postgres.primary(own)
     for name in {new, old} - set(live.databases().values()):
         raise Failed(f"no row was copied: there is no database {printable(name)} that takes connections")
     try:
         with _transaction(live, new) as source, _transaction(live, old) as target:
-            said = Copy(source, target, new, old).run(typed, with_large_objects)
+            said = Copy(source, target, new, old).run(typed, with_large_objects, with_triggers)
             try:
                 target.rows("COMMIT")
             except psycopg2.Error as error:

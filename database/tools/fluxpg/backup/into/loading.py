@@ -9,9 +9,10 @@ from typing import TypeVar
 
 import psycopg2
 
-from ...common import majors
+from ...common import habits, majors, owners
 from ...common import temporary as folders
-from ...common.loading import Loader, Side, own_encoding
+from ...common.loading import Loader, Side, analyze, compute_again, own_encoding
+from ...common.refusals import Refusal
 from ...common.session import Session, identifier
 from ...common.text import amount, counted, printable, some
 from ...importing import catalog, pinning, views
@@ -33,9 +34,6 @@ DUMP = ["--format=custom", "--compress=0", *LEFT_OUT]
 # The name records whose they are. A CREATE DATABASE of a killed run may still be under way.
 LEFT_BEHIND = ("SELECT name FROM (SELECT datname::text FROM pg_database UNION SELECT application_name FROM pg_stat_activity) found (name) "
                "WHERE name ~ %s")
-SEARCH_PATH = """SELECT substr(setting, 13) FROM pg_db_role_setting, unnest(setconfig) setting, pg_database d
-WHERE datname = current_database() AND setdatabase IN (0, d.oid) AND setrole IN (0, datdba) AND starts_with(setting, 'search_path=')
-ORDER BY setrole DESC, setdatabase DESC"""
 
 
 def require_name(name: str) -> None:
@@ -91,6 +89,7 @@ class Loading:
     def __init__(self, scratch: Server, major: int, name: str, beat: Callable[[], None]) -> None:
         self.scratch, self.live, self.name, self.beat = scratch, postgres.primary(scratch.own), name, beat
         self.temporary = PREFIX + secrets.token_hex(8)
+        self.refused: list[Refusal] = []
         # pg_dump reads no server that is newer than itself, and writes for its own major.
         self.programs = majors.programs(max(major, majors.of_data(DATA) or major))
 
@@ -109,7 +108,8 @@ class Loading:
             loader.dump_definitions()
             loader.database(self._side("postgres"))
             with self._session(self.live, self.temporary) as target:
-                remarks += self._load(loader, source, target)
+                side = loader.target.with_settings(owners.protect(target), habits.as_options(source, target))
+                remarks += self._load(loader._replace(target=side), source, target)
                 remarks.append(self._compare(source, target))
         return remarks
 
@@ -128,15 +128,19 @@ class Loading:
         return remarks
 
     def _load(self, loader: Loader, source: Session, target: Session) -> list[str]:
-        pins, filled = pinning.needed(source, source.value(SEARCH_PATH) or "public"), source.column(catalog.FILLED_VIEWS)
-        loader.before_rows(target, pins)
+        pins, filled = pinning.of_database(source), source.column(catalog.FILLED_VIEWS)
+        self.refused = loader.before_rows(target, pins)
+        if tables := [each for each in self.refused if each.table]:
+            raise self._failure(tables[0].log)
         loader.rows(source, target)
-        loader.after_rows()
-        self._watched(target, lambda: target.rows("ANALYZE"))
+        self._watched(target, lambda: compute_again(target))
+        self.refused += loader.after_rows()
+        owners.give_extensions(target, source.pairs(owners.OF_EXTENSIONS))
+        self._watched(target, lambda: analyze(target))
         errors = self._watched(target, lambda: views.refresh(target, filled))
-        self._watched(target, lambda: [target.rows(f"ANALYZE {name}") for name in filled])
+        self._watched(target, lambda: [target.attempt(f"ANALYZE {name}") for name in filled])
         for function, _ in pins.values():
-            target.rows(f"ALTER ROUTINE {function} RESET search_path")
+            target.attempt(f"ALTER ROUTINE {function} RESET search_path")
         return list(map(printable, views.notes(errors)))
 
     def _compare(self, source: Session, target: Session) -> str:
@@ -163,6 +167,8 @@ class Loading:
     def _session(self, server: Server, database: str) -> Iterator[Session]:
         with server.session(database) as session:
             try:
+                if server is self.scratch:  # even planning a count can call a function
+                    owners.protect(session)
                 yield session
             except psycopg2.Error as error:
                 raise self._failure(str(error)) from None

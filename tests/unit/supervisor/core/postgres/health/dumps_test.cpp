@@ -21,6 +21,7 @@ class NightlyDumps : public ::testing::Test {
     std::uint64_t data = 5000 * kMb;
     std::string fault = {};
     std::string flaw = {};
+    DumpTime rotten = 0;
     int made = 0, copied = 0;  // attempts
   };
 
@@ -37,16 +38,26 @@ class NightlyDumps : public ::testing::Test {
 
   // As database/tools/fluxpg/backup/dumps/shelf.py does.
   std::string write(Host& host, DumpTime task) {
+    DumpShelf& shelf = host.facts.shelf;
+    if (host.plan.verifies) {
+      shelf.notes[task] = {dump_time(now.wall), task == host.rotten, flaws[task]};
+      return "";
+    }
     ++(task == kUnfinishedDump ? host.made : host.copied);
     if (!host.fault.empty()) return host.fault;
     const DumpTime time = task == kUnfinishedDump ? dump_time(now.wall) : task;
     const std::uint64_t bytes = sizes.try_emplace(time, size).first->second;
-    const auto fits = [&] { return host.facts.shelf.bytes() + bytes <= host.plan.room; };
+    const std::string& flaw = flaws.try_emplace(time, host.flaw).first->second;
+    DumpShelf after = shelf;
+    after.whole[time] = bytes;
+    after.notes[time] = {dump_time(now.wall), false, flaw};
     for (const DumpTime other : host.plan.expendable) {
-      if (!fits() && (task == kUnfinishedDump || other < task)) host.facts.shelf.whole.erase(other);
+      const bool may_go = (task == kUnfinishedDump || other < task) && shelf.grade(other) <= after.grade(time);
+      if (after.bytes() > host.plan.room && may_go) after.whole.erase(other);
     }
-    if (!fits()) return "it does not fit";
-    host.facts.shelf.whole[time] = bytes;
+    if (after.bytes() > host.plan.room) return "it does not fit";
+    shelf = after;
+    if (host.rotten == time) host.rotten = 0;
     return host.flaw;
   }
 
@@ -83,6 +94,7 @@ class NightlyDumps : public ::testing::Test {
   std::vector<Host> hosts;
   std::uint64_t size = 100 * kMb;  // of the next dump
   Dumps sizes;
+  std::map<DumpTime, std::string> flaws;
 };
 
 TEST_F(NightlyDumps, OneStandbyMakesThemAndAllKeepAWeek) {
@@ -132,9 +144,45 @@ TEST_F(NightlyDumps, NewestStaysUntilTheNextIsWhole) {
   size = 3000 * kMb;
   run(hours(24 * 30));
   EXPECT_EQ(hosts[1].plan.report.trouble, "could not make the nightly dump: it does not fit");
-  EXPECT_TRUE(of(1).contains(newest));
-  const DumpShelf shelf{{{1, 900 * kMb}, {2, 900 * kMb}}, 1500 * kMb};
-  EXPECT_EQ(dumps_in_the_way(shelf, space_of(hosts[0]), 3), (std::vector<DumpTime>{1, kUnfinishedDump}));
+  EXPECT_EQ(of(1).size(), 3U);
+  DumpShelf shelf = hosts[1].facts.shelf;
+  shelf.unfinished = 1900 * kMb;
+  EXPECT_TRUE(dumps_in_the_way(shelf, space_of(hosts[1]), newest).empty());
+  EXPECT_EQ(dumps_in_the_way(shelf, {20'000 * kMb, 3000 * kMb}, newest), std::vector{kUnfinishedDump});
+  shelf.whole[newest] = 1000 * kMb;
+  EXPECT_EQ(std::ranges::count(dumps_in_the_way(shelf, {20'000 * kMb, 0}, newest), newest), 0);
+}
+
+TEST_F(NightlyDumps, BadOnesDisplaceNoGoodOne) {
+  run(hours(48));
+  const Dumps good = of(0);
+  hosts[1].flaw = hosts[2].flaw = "a table may lack rows";
+  run(hours(24 * 10));
+  EXPECT_TRUE(std::ranges::includes(of(0), good));
+  EXPECT_EQ(of(0).size(), 10U);
+  hosts[0].data = 18'500 * kMb;
+  run(minutes(5));
+  EXPECT_TRUE(of(0).contains(good.rbegin()->first));
+}
+
+TEST_F(NightlyDumps, DamagedCopyIsFoundAndReplaced) {
+  run(hours(1));
+  hosts[0].rotten = hosts[0].plan.newest;
+  run(hours(24));
+  EXPECT_EQ(hosts[0].rotten, 0);
+  EXPECT_EQ(hosts[0].plan.report.trouble, "");
+}
+
+TEST_F(NightlyDumps, DamagedOneIsNotPromised) {
+  hosts.erase(hosts.begin() + 1, hosts.end());
+  run(hours(1));
+  hosts[0].rotten = hosts[0].plan.newest;
+  hosts[0].facts.shelf.notes.clear();
+  run(minutes(2));
+  EXPECT_EQ(hosts[0].plan.newest, 0);
+  run(minutes(2));
+  EXPECT_GT(hosts[0].plan.newest, hosts[0].rotten);
+  EXPECT_TRUE(hosts[0].plan.report.trouble.starts_with("has a damaged dump"));
 }
 
 TEST_F(NightlyDumps, ManyOfTodayDoNotDisplaceYesterdays) {
@@ -148,21 +196,26 @@ TEST_F(NightlyDumps, ManyOfTodayDoNotDisplaceYesterdays) {
   EXPECT_EQ(of(2).size(), 10U);
 }
 
-TEST_F(NightlyDumps, GoBeforeAnythingElseGivesWay) {
+TEST_F(NightlyDumps, OlderOnesGoBeforeAnythingElseGivesWay) {
+  size = 280 * kMb;
   run(hours(24 * 7));
   for (Host& host = hosts[0]; host.data < 18'000 * kMb; host.data += 50 * kMb) {
     run(minutes(1));
-    EXPECT_TRUE(of(0).empty() || budget_of(space_of(host), {}, {}).shortfall == 0);
+    EXPECT_TRUE(of(0).size() == 1 || budget_of(space_of(host), {}, {}).shortfall == 0);
     EXPECT_EQ(budget_of(space_of(host), {.dumps = host.facts.shelf.bytes()}, {}).wal,
               budget_of({20'000 * kMb, 20'000 * kMb - host.data, 0}, {}, {}).wal);
   }
+  run(hours(24));
   EXPECT_EQ(hosts[0].plan.report.trouble, "has no room for a copy of the newest dump");
   hosts[0].data = 0;
   run(hours(1));
   EXPECT_EQ(of(0), of(1));
 }
 
-TEST_F(NightlyDumps, StayOnADiskThatCannotBeMeasured) { EXPECT_TRUE(dumps_in_the_way({{{1, kMb}}}, {}, 2).empty()); }
+TEST_F(NightlyDumps, StayOnADiskThatCannotBeMeasured) {
+  run(hours(48));
+  EXPECT_TRUE(dumps_in_the_way(hosts[0].facts.shelf, {}, dump_time(now.wall)).empty());
+}
 
 TEST_F(NightlyDumps, GoOnAfterAClockWasAhead) {
   now.wall += hours(24 * 365);

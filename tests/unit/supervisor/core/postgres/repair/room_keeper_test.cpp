@@ -78,6 +78,14 @@ TEST_F(RoomKeeperTest, ArchiveLosesWalOnlyForAWrite) {
   EXPECT_EQ(steps(1), "archive ");
 }
 
+TEST_F(RoomKeeperTest, ArchiveKeepsWalIfWritesStayRefused) {
+  seen.holders = {{Holds::kArchive, "", 400 * kMb, false, true}};
+  seen.shortfall = seen.lacks = 500 * kMb;
+  EXPECT_EQ(steps(50), "");
+  seen.lacks = 300 * kMb;
+  EXPECT_EQ(steps(1), "archive ");
+}
+
 TEST_F(RoomKeeperTest, QueryEndsAndWalStays) {
   seen.holders = {{Holds::kArchive, "", 400 * kMb, false, true}};
   seen.temporary = {{7, 100 * kMb}, {8, kMb}};

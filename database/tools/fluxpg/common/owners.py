@@ -1,0 +1,34 @@
+"""Lets the code in a database run with its owner's rights, although a superuser loads the rows: see database/extension/owners_rights.c."""
+import sys
+from collections.abc import Mapping
+
+from psycopg2.errorcodes import UNDEFINED_FILE
+
+from ..contract import OWNERS_LIBRARY
+from .session import Session
+
+OPTION = f"-c session_preload_libraries={OWNERS_LIBRARY}"
+OF_EXTENSIONS = "SELECT extname, pg_get_userbyid(extowner) FROM pg_extension WHERE extowner <> 10"
+# PostgreSQL has no statement for this. It records no dependency on its first superuser.
+GIVE_EXTENSION = """
+WITH given AS (UPDATE pg_extension e SET extowner = r.oid FROM pg_roles r WHERE extname = %s AND rolname = %s AND extowner = 10
+               RETURNING e.oid AS extension, extowner)
+INSERT INTO pg_shdepend SELECT d.oid, 'pg_extension'::regclass, extension, 0, 'pg_authid'::regclass, extowner, 'o'
+FROM given, pg_database d WHERE datname = current_database() AND extowner >= 16384"""
+
+
+def protect(session: Session) -> str:
+    """Returns what does the same in PGOPTIONS. That is nothing for a primary that still runs 0.5.0."""
+    error = session.attempt(f"LOAD '{OWNERS_LIBRARY}'")
+    if not error:
+        return OPTION
+    if error.pgcode != UNDEFINED_FILE:
+        raise error
+    print("warning: the primary has an older release, so the database's functions run as a superuser", file=sys.stderr)
+    return ""
+
+
+def give_extensions(session: Session, owners: Mapping[str, str]) -> None:
+    """Neither pg_dump nor pg_upgrade keeps their owners, who could then not restore their own dumps."""
+    for extension, owner in owners.items():
+        session.rows(GIVE_EXTENSION, extension, owner)

@@ -1,0 +1,45 @@
+"""Reads from pg_restore's log which objects the server has refused."""
+import re
+from typing import NamedTuple
+
+from .text import printable
+
+# These are no fault of an object, so the load must not go on without it.
+OF_SERVER = re.compile(r"FATAL:|PANIC:|No space left|quota exceeded|out of (shared )?memory|read-only transaction|canceling statement"
+                       r"|deadlock detected|could not (read|write|extend|fsync)")
+
+
+class Refusal(NamedTuple):
+    entry: bytes  # its line in the archive's list
+    log: str
+
+    @property
+    def table(self) -> int | None:
+        """Its number in the source, if this is a table or its rows."""
+        found = re.match(rb"\d+; \d+ (\d+) TABLE ", self.entry)
+        return int(found[1]) if found else None
+
+    @property
+    def name(self) -> str:
+        """Such as `INDEX public orders_day`. The list's last word is the owner."""
+        return printable(self.entry.decode(errors="replace").split(" ", 3)[3].rpartition(" ")[0].replace(" - ", " ", 1))
+
+    def is_child_of(self, table: str) -> bool:
+        """The log has the statement that has failed."""
+        name = re.escape(table)
+        return bool(re.search(rf"ALTER TABLE ONLY {name} ATTACH PARTITION |^INHERITS \((.*, )?{name}[,)]", self.log, re.M))
+
+    def sentence(self) -> str:
+        reason = self.log.partition("ERROR:")[2].partition("\n")[0].strip()
+        return f"Left out, because it cannot be loaded: {self.name} ({printable(reason[:300])})."
+
+
+def in_log(log: str, entries: list[bytes]) -> list[Refusal]:
+    """Of `pg_restore --verbose`. Empty if anything else has gone wrong, too."""
+    by_number = {entry.partition(b";")[0].decode(): entry for entry in entries}
+    head, *parts = re.split(r"^pg_restore: from TOC entry (\d+); .*\n", log, flags=re.M)
+    errors = re.findall(r"^pg_restore: error: .*", log, re.M)
+    is_of_objects = all("ERROR:" in error and not OF_SERVER.search(error) for error in errors) and "pg_restore: error:" not in head
+    if not is_of_objects or not re.search(r"errors ignored on restore: \d+\s*\Z", log) or not by_number.keys() >= set(parts[::2]):
+        return []
+    return [Refusal(by_number[number], said) for number, said in zip(parts[::2], parts[1::2])]

@@ -1,0 +1,32 @@
+// Decides when this node gives up a last way back for the sake of writes. No I/O.
+//
+// The mistake that fills the disks is often the one to undo, and it fills all of them alike. So a way back goes after all else, only if
+// that keeps writes going, and at another mark on each node. No node waits for another, because a disk can fill within seconds.
+#pragma once
+
+#include "base/spell.hpp"
+#include "supervisor/core/interface/disk.hpp"
+#include "supervisor/core/postgres/health/cluster_view.hpp"
+
+namespace fluxpg::supervisor {
+
+class WayBackKeeper {
+ public:
+  // `view` must outlive this object.
+  explicit WayBackKeeper(const runtime::vitals::ClusterView& view) : view_(&view) {}
+
+  // Returns those that must go now.
+  std::vector<WayBack> take(TimePoint now, const NodeId& self, const WaysBackSeen& seen);
+
+ private:
+  std::uint64_t mark_of(const NodeId& self, std::uint64_t size) const;
+  bool is_short(TimePoint now, std::uint64_t mark, const WaysBackSeen& seen);
+
+  const runtime::vitals::ClusterView* view_;
+  Spell full_;
+  bool was_short_ = false;
+  std::map<TimePoint, std::uint64_t> recent_yields_;
+  TimePoint rests_until_{};
+};
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,17 @@
+// Remembers for a day that this node has given up a way back. Each call may hang with the disk.
+#pragma once
+
+#include <string>
+
+#include "supervisor/core/interface/disk.hpp"
+
+namespace fluxpg::runtime::vitals {
+
+// It follows the node's name.
+std::string sentence_of_loss(supervisor::WayBack way);
+// Does nothing if the disk is too full for an empty file.
+void note_loss(const std::string& data_dir, supervisor::WayBack way);
+// The same sentence; empty: there is none. The loss of a dump ends with the next one.
+std::string recent_loss(const std::string& data_dir, bool has_dump);
+
+}  // namespace fluxpg::runtime::vitals

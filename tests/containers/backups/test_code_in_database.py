@@ -1,0 +1,126 @@
+"""The functions, triggers and checks of a database neither block nor change the rows that come back, and gain no rights by it."""
+import pytest
+
+from applications import APP, APP_VARIABLES
+from manual.reader import Reader, blocks
+from test_dumps import backup, refusal
+from test_extract_into import dump
+from waiting import wait_until
+
+pytestmark = pytest.mark.together("code-in-database")
+LIVE = {**APP, "dbname": "live"}
+AWKWARD = """
+CREATE EXTENSION vector; CREATE EXTENSION unaccent;
+CREATE TABLE orders AS SELECT generate_series(1, 5) AS id;
+CREATE TABLE places (v vector(2));
+CREATE TRIGGER moved BEFORE UPDATE ON places FOR EACH ROW WHEN (old.v IS DISTINCT FROM new.v)
+  EXECUTE FUNCTION suppress_redundant_updates_trigger();
+CREATE FUNCTION bare(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT unaccent($1)';
+CREATE FUNCTION key(text) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT lower(public.bare($1))';
+CREATE TABLE people (name text, short text GENERATED ALWAYS AS (key(name)) STORED); INSERT INTO people VALUES ('Zoë');
+CREATE FUNCTION day_of(timestamptz) RETURNS date IMMUTABLE LANGUAGE sql AS 'SELECT $1::date';
+CREATE TABLE days (at timestamptz); CREATE UNIQUE INDEX ON days (day_of(at));
+INSERT INTO days VALUES ('2026-01-01 12:00Z'), ('2026-01-01 23:30Z');
+CREATE FUNCTION plus(days int) RETURNS int LANGUAGE sql AS 'SELECT days + 1';
+CREATE FUNCTION next(int) RETURNS int LANGUAGE sql AS 'SELECT public.plus($1)'; CREATE INDEX ON orders (next(id));
+CREATE FUNCTION last(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT max(id) FROM orders';
+CREATE TABLE early (n int, last int GENERATED ALWAYS AS (last(n)) STORED); INSERT INTO early VALUES (1)"""
+BROKEN = """
+CREATE TABLE orders AS SELECT generate_series(1, 5) AS id;
+CREATE FUNCTION f(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1'; CREATE INDEX failing ON orders (f(id));
+CREATE TABLE other (n int, m int GENERATED ALWAYS AS (f(n)) STORED); INSERT INTO other VALUES (4711);
+CREATE TABLE parent (n int); CREATE TABLE child (m int GENERATED ALWAYS AS (f(1)) STORED) INHERITS (parent);
+CREATE TABLE parts (n int) PARTITION BY LIST (n); CREATE TABLE part PARTITION OF parts DEFAULT; INSERT INTO parts VALUES (42);
+CREATE OR REPLACE FUNCTION f(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 / 0'"""
+COUNTED = """
+CREATE TABLE items (id int PRIMARY KEY); CREATE TABLE counters (id int PRIMARY KEY REFERENCES items ON DELETE CASCADE, n int);
+CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO counters VALUES (new.id, 0); RETURN NULL; END';
+CREATE TRIGGER f AFTER INSERT ON items FOR EACH ROW EXECUTE FUNCTION f();
+INSERT INTO items SELECT generate_series(1, 40); UPDATE counters SET n = 1000"""
+WHO = """
+CREATE FUNCTION after_reset() RETURNS text LANGUAGE plpgsql AS 'BEGIN RESET ROLE; RESET SESSION AUTHORIZATION; RETURN current_user; END';
+CREATE FUNCTION who(int) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT public.after_reset()';
+CREATE TABLE seen (name text); CREATE TABLE t (n int, name text GENERATED ALWAYS AS (who(n)) STORED); INSERT INTO t VALUES (1);
+CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO seen VALUES (after_reset()); RETURN NULL; END';
+CREATE TRIGGER early AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION f();
+CREATE CONSTRAINT TRIGGER late AFTER INSERT ON t INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION f();
+CREATE TABLE ruled () INHERITS (seen); CREATE RULE also AS ON INSERT TO t DO ALSO INSERT INTO ruled VALUES (current_user);
+CREATE FUNCTION is_app() RETURNS int IMMUTABLE LANGUAGE sql AS $$SELECT 1 / (user = 'app')::int$$;
+CREATE INDEX ON t (n) WHERE n > is_app();
+REVOKE INSERT ON t FROM app; ALTER TABLE seen ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY"""
+COPY_BACK = ["copy-back", "--from=earlier", "--to=live"]
+EXTRACT = ["extract", "--at=latest", "--database=live"]
+
+
+@pytest.fixture
+def node(share_cluster):
+    node, = share_cluster(1, env={**APP_VARIABLES, "POSTGRES_SETTINGS": "timezone=Europe/Berlin"}).nodes
+    wait_until("dumps are on", lambda: "dumps" in node.status())
+    for name in ("earlier", "live", "whole"):
+        node.sql(f"DROP DATABASE IF EXISTS {name} WITH (FORCE)")
+    node.sql("CREATE DATABASE live OWNER app")
+    return node
+
+
+def test_objects_that_need_a_search_path_or_a_time_zone_come_back(node):
+    node.sql(AWKWARD, **LIVE)
+    before = dump(node, "live")
+    backup(node, "now")
+    backup(node, *EXTRACT, "--into=whole")
+    assert dump(node, "whole") == before and node.sql("SELECT last FROM early", dbname="whole") == 5
+    node.sql("DROP EXTENSION vector CASCADE", **{**APP, "dbname": "whole"})
+
+    node.sql("DROP TABLE people, places", **LIVE)
+    own = {"'2026-12-24 17:59:30.123456'": "latest", "--table orders": "--table people --table places --database live", "appdb": "live"}
+    Reader().in_node(node, blocks("tasks/get-rows-back", "After a DROP TABLE", own)[1])
+    assert dump(node, "live") == before and node.sql("SELECT short FROM people", **LIVE) == "zoe"
+    assert "was loaded" in backup(node, "check", "--restore")
+
+
+def test_object_that_cannot_be_loaded_is_named_and_blocks_no_other(node):
+    node.sql(BROKEN, **LIVE)
+    backup(node, "now")
+    assert "INDEX public failing" in node.exec("fluxpgctl", "backup", *EXTRACT, "--table=orders", "--into=earlier").stderr
+    assert "TABLE DATA public other" in refusal(node, *EXTRACT, "--into=whole")
+    assert [node.sql("SELECT count(*) FROM orders", dbname=name) for name in ("earlier", "whole")] == [5, 5]
+    assert "public.child" in refusal(node, *EXTRACT, "--table=parent") and "\n42\n" in backup(node, *EXTRACT, "--table=parts")
+    as_it_is = node.ctl("backup", *EXTRACT, "--table=other")
+    assert as_it_is.returncode == 1 and "\n4711\n" in as_it_is.stdout
+    assert "INDEX public failing" in refusal(node, "check", "--restore")
+    wait_until("status tells it", lambda: "cannot be loaded" in str(node.status()["conditions"]))
+
+
+def test_rows_come_back_as_they_were_or_not_at_all(node):
+    node.sql(COUNTED, **LIVE)
+    node.sql("CREATE DATABASE earlier TEMPLATE live")
+    node.sql("DELETE FROM items WHERE id > 10", **LIVE)
+    both = [*COPY_BACK, "--table=items", "--table=counters"]
+    assert "--no-triggers" in refusal(node, *both)
+    assert "violates foreign key" in refusal(node, *COPY_BACK, "--table=counters", "--no-triggers")
+    assert node.sql("SELECT count(*) FROM items", **LIVE) == 10
+    backup(node, *both, "--no-triggers")
+    assert dump(node, "live") == dump(node, "earlier")
+
+    node.sql("DELETE FROM items WHERE id > 10; CREATE OR REPLACE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS "
+             "'BEGIN UPDATE counters SET n = n + 1 WHERE id = 1; RETURN NULL; EXCEPTION WHEN others THEN END'", **LIVE)
+    assert "would change 1 row of public.counters" in refusal(node, *both)
+    node.sql("UPDATE counters SET n = n - 30 WHERE id = 1", **LIVE)
+    backup(node, *both)
+    assert node.sql("SELECT sum(n) FROM counters", **LIVE) == 40000
+
+
+def test_code_runs_as_its_owner(node):
+    node.sql(WHO, **LIVE)
+    backup(node, "now")
+    backup(node, *EXTRACT, "--into=earlier")
+    assert node.sql("SELECT name FROM t", **{**APP, "dbname": "earlier"}) == "app"
+    node.sql("DELETE FROM t", **LIVE)
+    assert "Triggers have also written to: public.ruled, public.seen." in backup(node, *COPY_BACK, "--table=t")
+    assert node.rows("TABLE seen", dbname="live") == [("app",)] * 3
+
+
+def test_check_gets_no_rights_of_a_superuser(node):
+    node.sql("CREATE DOMAIN d AS int; CREATE TABLE t AS SELECT 1::d AS n", **LIVE)
+    node.sql("CREATE DATABASE earlier TEMPLATE live")
+    node.sql("ALTER DOMAIN d ADD CHECK (pg_read_file('PG_VERSION') > '') NOT VALID", **LIVE)
+    assert "would call pg_read_file()" in refusal(node, *COPY_BACK, "--table=t")

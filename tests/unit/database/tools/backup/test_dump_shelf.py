@@ -1,0 +1,33 @@
+"""A new dump displaces others only when it is known to be good, and to fit."""
+import math
+
+import pytest
+
+from fluxpg.backup.dumps import shelf
+
+MB = 1 << 20
+
+
+@pytest.fixture(autouse=True)
+def three_dumps(tmp_path, monkeypatch):
+    monkeypatch.setattr(shelf, "FOLDER", tmp_path)
+    monkeypatch.setattr(shelf.os, "umask", int)
+    monkeypatch.setattr(shelf, "permit", lambda: shelf.Permit(True, 4 * MB, [1, 2], spare=4 * MB))
+    for time in (1, 2, 3):
+        shelf.file_of(time).write_bytes(bytes(MB))
+
+
+def test_one_that_is_too_large_displaces_none():
+    with pytest.raises(shelf.OutOfRoom), shelf.unfinished() as out:
+        for _ in range(4):
+            out.write(bytes(MB))
+            assert sum(file.stat().st_size for file in shelf.FOLDER.iterdir()) <= 4 * MB
+    assert sorted(shelf.sizes()) == [1, 2, 3]
+
+
+def test_only_a_good_one_displaces_good_ones():
+    with pytest.raises(shelf.OutOfRoom):
+        shelf.make_way(2 * MB, math.inf, is_bad=True)
+    assert sorted(shelf.sizes()) == [1, 2, 3]
+    shelf.make_way(2 * MB, math.inf, is_bad=False)
+    assert sorted(shelf.sizes()) == [2, 3]
