@@ -3,7 +3,7 @@ import re
 
 from stores import (archive, backups, copy_beside, folder_store, in_lone_container, lose_all_nodes, moment, numbers, restored,
                     start_with_backup, wait_for_status)
-from upgrading import RAISED, major_of, upgrade
+from upgrading import RAISED, Gates, major_of, replace_all, upgrade
 from waiting import wait_until
 
 TESTED = "Backups were restored in a test"
@@ -130,3 +130,17 @@ def test_upgraded_copy_stays_held_back(make_cluster, both_majors):
     assert not copy.sql("SELECT subenabled FROM pg_subscription")
     backup(copy, "activate")
     assert copy.sql("SELECT subenabled FROM pg_subscription")
+
+
+def test_status_promises_no_latest_writes_until_the_next_backup(make_cluster, both_majors):
+    cluster = make_cluster(1, start=False, image=both_majors)
+    folder_store(cluster)
+    gates = Gates(cluster)
+    node = start_with_backup(cluster)
+    gates.close("build")
+    replace_all(cluster, env=RAISED)
+    gates.reached("build")
+    assert "would lose the last" not in str(node.status())
+    gates.open("build")
+    wait_until("it promises them again", lambda: "would lose the last" in str(node.status()), step=0.1)
+    assert extracted(node, "latest")[0] == 18

@@ -21,6 +21,11 @@ OBSTACLES = [
      ["DROP EXTENSION pg_stat_statements CASCADE"]),
     (["CREATE EXTENSION hstore", "UPDATE pg_extension SET extversion = '0.1' WHERE extname = 'hstore'"], '"hstore"',
      ["DROP EXTENSION hstore"]),
+    (["CREATE FUNCTION f(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1'; CREATE TABLE one (n) AS VALUES (1), (2)",
+      "CREATE UNIQUE INDEX failing ON one (f(n)); CREATE OR REPLACE FUNCTION f(int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT $1 * 0'"],
+     'public.failing in the database "postgres"', ["DROP TABLE one"]),
+    (["CREATE EXTENSION vector; CREATE VIEW same AS SELECT nullif('[1]'::vector, '[2]')"], 'VIEW same in the database "postgres"',
+     ["DROP EXTENSION vector CASCADE"]),
     (["ALTER SYSTEM SET ssl_ecdh_curve = 'none'"], "ssl_groups", ["ALTER SYSTEM RESET ssl_ecdh_curve"]),
 ]
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from .. import contract
 from ..common import cluster, majors, private_server
 from ..common.errors import Failed
-from . import column_versions, finishing, new_data, processes, programs, progress, servers, work
+from . import column_versions, finishing, new_data, processes, programs, progress, servers, statistics, work
 from .layout import SOCKETS, Layout, major_of, system_id
 
 # Only `fetch` shows a certificate. The old standbys know the password, too, and would take the other system identifier for a fault of
@@ -26,10 +26,10 @@ def _note_origin(layout: Layout, at: int) -> None:
     (layout.new / contract.UPGRADED).write_text(json.dumps(origin))
 
 
-def _upgrade(layout: Layout, major: int, fixed: dict[str, str]) -> None:
+def _upgrade(layout: Layout, major: int, fixed: dict[str, str], before: finishing.Before) -> None:
     old = fixed | servers.SMALL | servers.private(layout.data, SOCKETS)
     new = fixed | servers.SMALL | servers.private(layout.new, SOCKETS) | {"archive_mode": "off"}
-    options = ["-o", programs.server_options(old), "-O", programs.server_options(new)]
+    options = ["-o", programs.server_options(old), "-O", programs.server_options(new), *statistics.options(before.keeps_statistics)]
     programs.pg_upgrade(layout.data, layout.new, SOCKETS, options, progress.of_copy(layout, major))
     work.require_old_at_rest(layout)
     work.restore_options(layout)
@@ -69,6 +69,7 @@ def build(layout: Layout, major: int) -> None:
     if not layout.noted.exists() or not programs.is_shut_down(layout.data):
         raise Failed("the primary has not stopped for this upgrade; try again")
     noted = json.loads(layout.noted.read_text())
+    before = finishing.Before(**noted["before"])
     layout.noted.unlink()  # pg_upgrade cannot run twice on the same folder
     SOCKETS.mkdir(exist_ok=True)
     (SOCKETS / "hba").write_text(servers.ONLY_LOCAL)
@@ -77,13 +78,13 @@ def build(layout: Layout, major: int) -> None:
         new_data.keep_room_for_subscriptions(layout.data, layout.new, noted["settings"])
         _note_origin(layout, noted["at"])
         programs.require_known_settings(major, layout.new)
-        _upgrade(layout, major, noted["settings"])
-        progress.tell("updating extensions and statistics")
+        _upgrade(layout, major, noted["settings"], before)
+        progress.tell("updating extensions, indexes and statistics")
         _start(layout, major, noted["settings"] | {"port": noted["port"]})
         _begin_sync(layout, major)
         server = servers.Server(str(SOCKETS), noted["port"])
         column_versions.require_none_needed(server, major_of(layout.data), major)  # the schema may have changed since the check
-        finishing.finish(server, major)
+        finishing.finish(server, major, before)
         layout.built.touch()
     except BaseException:
         processes.end_marked(layout.work)

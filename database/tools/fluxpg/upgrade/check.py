@@ -14,7 +14,7 @@ from .. import contract
 from ..common import majors
 from ..common.errors import Failed
 from ..common.report import Condition, Report
-from . import column_versions, estimate, obstacles, processes, rehearsal, room, sentences, servers
+from . import column_versions, estimate, indexes, losses, obstacles, processes, rehearsal, room, sentences, servers
 from .layout import major_of
 
 STATUS_ATTEMPTS = 5  # a busy daemon may need longer than fluxpgctl waits
@@ -27,6 +27,7 @@ class Verdict:
     refusals: list[Condition] = dataclasses.field(default_factory=list)
     rooms: list[room.Room] = dataclasses.field(default_factory=list)
     pause: dict[str, float] = dataclasses.field(default_factory=dict)
+    losses: list[str] = dataclasses.field(default_factory=list)
 
     def refuse(self, found: Iterable[tuple[str, str]]) -> None:
         for subject, sentence in found:
@@ -42,7 +43,7 @@ class Verdict:
         return Report(summary=summary, figures={"pause_seconds": self.pause_seconds()})
 
     def as_json(self) -> str:
-        return json.dumps({"from": self.old, "to": self.new, "possible": not self.refusals,
+        return json.dumps({"from": self.old, "to": self.new, "possible": not self.refusals, "losses": self.losses,
                            "refusals": [{"subject": each.subject, "text": each.text} for each in self.refusals],
                            "room": [each._asdict() for each in self.rooms], "pause_seconds": self.pause_seconds() or None,
                            "pause": [{"seconds": math.ceil(seconds), "text": why} for why, seconds in self.pause.items()]}, indent=1)
@@ -53,6 +54,7 @@ class Verdict:
         lines = [f"{self.report().summary}:"]
         lines += [f"{math.ceil(seconds):6,} s {why}" for why, seconds in self.pause.items()]
         lines += [f"{sentences.printable(each.numbers())}." for each in self.rooms]
+        lines += [f"The upgrade loses {each}." for each in self.losses]
         return "\n".join([*lines, f"To upgrade, set POSTGRES_VERSION={self.new} on all nodes."])
 
 
@@ -85,7 +87,9 @@ def _examine(verdict: Verdict, data: Path, tell: Callable[[str], None]) -> None:
     failures = [each["text"] for each in status["conditions"] if each["code"] == "backups-fail" and each["severity"] != "warning"]
     verdict.refuse(("backups", f"the backups fail ({text}); mend them first") for text in failures[:1])
     members = [member for member in status["members"] if member["listed"] or member.get("vitals")]
-    size, verdict.rooms = room.measure(data, members)
+    verdict.losses = list(map(sentences.printable, losses.of(servers.primary(), [member["name"] for member in status["members"]])))
+    rebuilt = max((index.size for _, session in own.databases() for index in indexes.stale(session)), default=0)
+    size, verdict.rooms = room.measure(data, members, rebuilt)
     verdict.refuse((f"room {each.place}", each.refusal()) for each in verdict.rooms if not each.suffices())
     column_versions.require_none_needed(own, major_of(data), verdict.new)
     # The rehearsal would fail for the same reasons, and it needs room itself.

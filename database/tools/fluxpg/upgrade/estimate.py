@@ -4,7 +4,8 @@ import tempfile
 import time
 from pathlib import Path
 
-from . import finishing
+from ..common.text import some
+from . import indexes, statistics
 from .servers import Server
 
 SAMPLE_MB = 32
@@ -12,6 +13,7 @@ SAMPLE_MB = 32
 STOP_AND_START_SECONDS = 10
 NETWORK_MB_PER_SECOND = 25
 INDEX_MB_PER_SECOND = 5
+SCAN_MB_PER_SECOND = 100
 LARGE_OBJECTS_PER_SECOND = 5000
 
 
@@ -36,14 +38,21 @@ def parts(own: Server, data: Path, size: int, nodes: int, rehearsed: float) -> d
     if nodes > 1:
         speed = min(disk, NETWORK_MB_PER_SECOND)
         found[f"to send the copy to a standby (assuming {speed:.0f} MB/s)"] = megabytes / speed
-    indexes = []
+    stale = []
     objects = 0
     for _, session in own.databases():
-        indexes += [(its or 0) / (1 << 20) for _, its in session.rows(finishing.STALE_INDEXES)]
+        stale += indexes.stale(session)
         objects += session.value("SELECT count(*) FROM pg_largeobject_metadata")
-    if indexes:
-        stale = sum(indexes)
-        found[f"to rebuild {stale:,.1f} MB of text indexes (assuming {INDEX_MB_PER_SECOND} MB/s)"] = stale / INDEX_MB_PER_SECOND
+    if stale:
+        built = sum(index.size for index in stale) / (1 << 20)
+        read = sum(index.size_of_table for index in stale) / (1 << 20)
+        names = some([index.name for index in sorted(stale, key=lambda index: -index.size)])
+        why = f"to rebuild {built:,.1f} MB of indexes (assuming {INDEX_MB_PER_SECOND} MB/s): {names}"
+        found[why] = built / INDEX_MB_PER_SECOND + read / SCAN_MB_PER_SECOND
+    if not statistics.can_be_kept(own):
+        sampled = sum(session.value(statistics.SAMPLED) for _, session in own.databases()) / (1 << 20)
+        why = f"for new statistics, because a domain's check calls a function (assuming {SCAN_MB_PER_SECOND} MB/s)"
+        found[why] = sampled / SCAN_MB_PER_SECOND
     if objects >= LARGE_OBJECTS_PER_SECOND:
         found[f"for {objects:,} large objects (assuming {LARGE_OBJECTS_PER_SECOND:,} a second)"] = objects / LARGE_OBJECTS_PER_SECOND
     return found

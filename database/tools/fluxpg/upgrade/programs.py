@@ -7,13 +7,14 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
-from ..common import child, majors
+from ..common import child, majors, owners
 from ..common.errors import Failed
 from .layout import major_of
 
 # These win over the settings of a role or a database.
 SESSION = ("-c statement_timeout=0 -c transaction_timeout=0 -c idle_session_timeout=0 -c idle_in_transaction_session_timeout=0 "
-           "-c default_transaction_read_only=off -c event_triggers=off -c role=none -c lock_timeout=5s")
+           "-c default_transaction_read_only=off -c event_triggers=off -c role=none -c lock_timeout=5s "
+           rf"-c default_transaction_isolation=read\ committed {owners.OPTION}")
 FULL = "No space left|quota exceeded"
 LONGEST = 600  # letters that a sentence quotes
 
@@ -91,7 +92,7 @@ def upgrade_failure(log: str, read: Callable[[str], str]) -> str:
             return "this image's new major version was released before its old one, and cannot take over its tables; use a later image"
         said = reason(details)
         entry = re.search(r"from TOC entry \d+; \d+ \d+ (.*) \S*\n", details)  # its owner stands last
-        database = re.search(r'creating DATABASE (".*")', details)
+        database = re.search(r'(?:creating DATABASE|connecting to new database) (".*")', details)
         is_refused = "ERROR:" in details and not re.search(FULL, said)
         if entry and database and is_refused:
             return f"the new version refuses {entry[1]} in the database {database[1]} ({said}); change or drop it"

@@ -1,14 +1,20 @@
 """Upgrades a copy of the schema, with the node's real settings, in a scratch folder."""
+import os
+import re
 import shutil
+import subprocess
 import time
 from collections.abc import Callable
 from pathlib import Path
 
-from ..common import majors, private_server
+from psycopg2.errorcodes import INSUFFICIENT_PRIVILEGE
+
+from ..common import habits, majors, private_server
 from ..common.errors import Failed
 from ..common.private_server import PrivateServer
 from ..common.session import identifier
-from . import finishing, new_data, processes, programs, servers
+from ..importing import pinning
+from . import finishing, indexes, new_data, processes, programs, servers, statistics
 from .layout import major_of
 from .servers import Server
 
@@ -31,6 +37,7 @@ class _Rehearsal:
         self.old = PrivateServer(majors.programs(major_of(data)), folder / "old", folder)
         self.new = PrivateServer(majors.programs(major), folder / "new", folder)
         self.scratch = Server(str(folder), private_server.PORT)
+        self.before = finishing.ask(own)
         with own.session() as session:
             self.fixed = servers.fixed_by_patroni(session)
 
@@ -88,13 +95,54 @@ class _Rehearsal:
         _without_own_role(dump, script)
         self._create(self.old, major)
         with self.old.running("the copy of the schema", self._settings(self.old)):
-            words = ["psql", *self.scratch.arguments(), "-Xq", "--dbname=postgres", "--set=ON_ERROR_STOP=1", f"--file={script}"]
-            programs.require("a dump of the schema cannot be loaded", programs.run(major, words))
+            self._load(major, script, "postgres")
 
-    def upgrade(self) -> None:
-        programs.pg_upgrade(self.old.data, self.new.data, self.folder, ["-o", self._options(self.old), "-O", self._options(self.new)])
+    def _load(self, major: int, script: Path, database: str, may_be_newer: bool = False) -> None:
+        words = ["psql", *self.scratch.arguments(), "-Xq", "--set=ON_ERROR_STOP=1", f"--file={script}"]
+        log = programs.run(major, words, stdout=subprocess.DEVNULL, env=os.environ | {"PGDATABASE": database})
+        if log and not (may_be_newer and "does not exist" in programs.reason(log)):
+            programs.require(f"{_failed_object(script, log, database)} cannot be loaded", log)
+
+    def upgrade(self) -> float:
+        """Returns the seconds that clients would have waited."""
+        began = time.monotonic()
+        options = ["-o", self._options(self.old), "-O", self._options(self.new), *statistics.options(self.before.keeps_statistics)]
+        programs.pg_upgrade(self.old.data, self.new.data, self.folder, options)
         with self.new.running(f"PostgreSQL {self.major}", self._settings(self.new)):
-            finishing.finish(self.scratch, self.major)
+            if self.before.keeps_statistics:
+                self._copy_statistics()
+            finishing.finish(self.scratch, self.major, self.before)
+        return time.monotonic() - began
+
+    def _copy_statistics(self) -> None:
+        script = self.folder / "statistics.sql"
+        words = ["pg_dump", *self.own.arguments(), "--statistics-only", "--lock-wait-timeout=5s", f"--file={script}"]
+        for database, _ in self.scratch.databases():
+            log = programs.run(self.major, words, env=os.environ | {"PGDATABASE": database})
+            programs.require(f"the statistics of the database {identifier(database)} cannot be read", log)
+            self._load(self.major, script, database, may_be_newer=True)  # than the copy of the schema
+
+    def compute_indexes(self) -> None:
+        """The copy has no rows, and a function may have been replaced by one that fails on some of them."""
+        for database, session in self.own.databases():
+            habits.adopt(session)
+            path = ", ".join(["pg_catalog", *dict.fromkeys(path for _, path in pinning.of_database(session).values())])
+            for index in indexes.stale(session):
+                query = index.calls_users_code and session.value(indexes.COMPUTES, index.name)
+                error = query and session.attempt(f"SET TRANSACTION READ ONLY; SET LOCAL search_path = {path}; {query}; ROLLBACK")
+                # Here the function has the rights of its own owner, and in a rebuild those of the table's.
+                if error and error.pgcode != INSUFFICIENT_PRIVILEGE:
+                    raise Failed(f"the index {index.name} in the database {identifier(database)} cannot be rebuilt "
+                                 f"({programs.reason(error.pgerror or '')}); correct its function, or drop it")
+
+
+def _failed_object(script: Path, log: str, first_database: str) -> str:
+    """psql tells only the line. The comments above that name the object."""
+    line = re.search(r":(\d+): ERROR:", log)
+    above = "\n".join(script.read_bytes().decode(errors="replace").split("\n")[:int(line[1])]) if line else ""
+    databases = [identifier(first_database)] + re.findall(r'^-- Database (".*") dump$', above, re.M)
+    objects = re.findall(r"^-- .*?Name: (.*); Type: (.*); Schema: ", above, re.M)
+    return f"{objects[-1][1]} {objects[-1][0]} in the database {databases[-1]}" if objects else "a dump of the schema"
 
 
 def _without_own_role(dump: Path, script: Path) -> None:
@@ -117,7 +165,7 @@ def rehearse(own: Server, data: Path, major: int, tell: Callable[[str], None]) -
         rehearsal.check_real_catalogs()
         tell("copying the schema")
         rehearsal.copy_schema()
+        tell("computing the expressions of indexes")
+        rehearsal.compute_indexes()
         tell("upgrading the copy of the schema")
-        began = time.monotonic()
-        rehearsal.upgrade()
-        return time.monotonic() - began
+        return rehearsal.upgrade()

@@ -31,13 +31,14 @@ def _reserve(folder: Path) -> int:
     return shutil.disk_usage(folder).free - host.spare_room(folder)
 
 
-def measure(data: Path, members: list[dict[str, Any]]) -> tuple[int, list[Room]]:
+def measure(data: Path, members: list[dict[str, Any]], largest_rebuilt: int) -> tuple[int, list[Room]]:
     """Also returns the size of the data. Other nodes tell only what is free on their data volume, so the rest is taken from this one."""
     by_device: dict[int, list[Path]] = {}
     for folder in [*progress.table_folders(data, major_of(data)), data / "pg_xact", data / "pg_multixact"]:
         by_device.setdefault(folder.stat().st_dev, []).append(folder)
     total = files.size(*by_device.pop(data.stat().st_dev))
-    needed = total + FOR_WAL + _reserve(data)
+    # A rebuild needs room for the new index, its sort and its WAL.
+    needed = total + 3 * largest_rebuilt + FOR_WAL + _reserve(data)
     rooms = [Room(member["name"], (member.get("vitals") or {}).get("free_bytes"), needed) for member in members]
     for folders in by_device.values():
         size = files.size(*folders)

@@ -4,9 +4,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 from .. import contract
-from ..common import cluster
+from ..common import cluster, owners
 from ..common.errors import Failed
 from ..common.session import Session
+from . import programs
 
 # With an empty command, the old server keeps its WAL for the archive. `archive_mode = off` would let it delete that WAL.
 QUIET = {"archive_command": "", "archive_library": "", "synchronous_standby_names": "", "synchronized_standby_slots": "",
@@ -23,7 +24,9 @@ class Server(NamedTuple):
     password: str | None = None
 
     def session(self, database: str = "postgres") -> Session:
-        session = Session(host=self.host, port=self.port, password=self.password, dbname=database, connect_timeout=10)
+        # Another node may run an older release, which lacks that library. Only catalogs are read there.
+        options = programs.SESSION.replace(owners.OPTION, "") if self.password else programs.SESSION
+        session = Session(host=self.host, port=self.port, password=self.password, dbname=database, connect_timeout=10, options=options)
         session.configure({"lock_timeout": "5s"})
         return session
 

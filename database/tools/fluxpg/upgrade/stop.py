@@ -6,7 +6,7 @@ from pathlib import Path
 from ..common import files
 from ..common.errors import Failed
 from ..common.session import Session
-from . import new_data, obstacles, processes, programs, progress, servers, supervised, work
+from . import finishing, new_data, obstacles, processes, programs, progress, servers, supervised, work
 from .layout import Layout
 
 CATCH_UP_SECONDS = 90  # for the archive, and again for the consumers of slots. Some of those confirm only once a minute
@@ -57,6 +57,7 @@ def stop(layout: Layout, major: int) -> None:
         session.rows("CHECKPOINT")
     for _, sentence in (*obstacles.of_node(own, layout.data), *obstacles.of_primary(own)):
         raise Failed(sentence)
+    before = finishing.ask(own)
 
     progress.tell("stopping the primary")
     supervised.stop_with_leader_key()
@@ -64,4 +65,4 @@ def stop(layout: Layout, major: int) -> None:
         raise Failed("PostgreSQL has not shut down cleanly; see why in Patroni's log, and try again")
     if archives:
         _require_archived(_unarchived(layout.data))
-    files.write(layout.noted, json.dumps({**noted, "at": int(time.time())}))
+    files.write(layout.noted, json.dumps({**noted, "before": before._asdict(), "at": int(time.time())}))
