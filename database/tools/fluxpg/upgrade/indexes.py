@@ -23,7 +23,7 @@ WITH RECURSIVE known (id) AS (SELECT oid FROM pg_type WHERE typtype = 'e' OR typ
   UNION SELECT oid FROM pg_type JOIN known ON id = greatest(typelem, typbasetype)) TABLE known"""
 # Comparisons, functions that get no text, and some that only pass text on.
 FUNCTIONS = f"""
-SELECT oid FROM pg_proc WHERE oid IN ({_known('pg_proc')}) AND (proleakproof OR oid >= 16384
+SELECT oid FROM pg_proc WHERE oid = ANY (%s::oid[]) AND oid IN ({_known('pg_proc')}) AND (proleakproof OR oid >= 16384
   OR proname ~ '^(jsonb?_(object_field|array_element|extract_path)(_text)?|jsonb_exists|textcat|left|right|enum_(eq|ne))$'
   OR NOT EXISTS (SELECT FROM pg_type t WHERE t.oid = ANY (proargtypes) AND typcategory NOT IN ('B', 'D', 'N', 'T')))"""
 CASE_FUNCTIONS = "SELECT unnest('{lower(text), upper(text)}'::regprocedure[])::oid"
@@ -61,11 +61,15 @@ def stale(session: Session) -> list[Index]:
     def numbers(field: str) -> set[int]:
         return set(map(int, re.findall(rf"{field} (\d+)", tree)))
 
-    classes, types, functions, case_functions, own_collations = (
-        set(session.column(query)) for query in (_known("pg_opclass"), TYPES, FUNCTIONS, CASE_FUNCTIONS, OWN_COLLATIONS))
+    rows = session.rows(INDEXES)
+    if not rows:
+        return []
+    classes, types, case_functions, own_collations = (
+        set(session.column(query)) for query in (_known("pg_opclass"), TYPES, CASE_FUNCTIONS, OWN_COLLATIONS))
     found = []
-    for name, size, size_of_table, its_classes, its_types, tree in session.rows(INDEXES):
-        called = numbers("funcid") - functions - {0}
+    for name, size, size_of_table, its_classes, its_types, tree in rows:
+        if called := numbers("funcid") - {0}:
+            called -= set(session.column(FUNCTIONS, list(called)))
         if not numbers("inputcollid") & own_collations:
             called -= case_functions
         has_known_values = {*its_types, *numbers("(?:var|const|result)type")} <= types

@@ -80,7 +80,7 @@ Dumps last_dumps(const DumpShelf& shelf, DumpTime now) {
 std::vector<DumpTime> expendable_dumps(const DumpShelf& shelf, DumpTime now) {
   std::vector<DumpTime> times = oldest_first(shelf.whole, now);
   std::erase_if(times, [last = last_dumps(shelf, now)](DumpTime time) { return last.contains(time); });
-  std::ranges::stable_partition(times, [&shelf](DumpTime time) { return shelf.grade(time) <= DumpGrade::kFlawed; });
+  std::stable_partition(times.begin(), times.end(), [&shelf](DumpTime time) { return shelf.grade(time) <= DumpGrade::kFlawed; });
   return times;
 }
 
