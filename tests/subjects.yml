@@ -653,10 +653,16 @@ tasks/enlarge-disks:
   tests: [containers/manual/test_short_tasks.py::test_manual_enlarges_*]
 tasks/get-rows-back:
   code: [docs/tasks/get-rows-back.md, docs/tasks/set-up-backups.md]
-  tests: [containers/manual/test_tasks.py::test_manual_sets_up_backups_*, containers/backups/test_dumps.py::test_standby_*]
+  tests:
+    - containers/manual/test_tasks.py::test_manual_sets_up_backups_*
+    - containers/backups/test_dumps.py::test_standby_*
+    - containers/backups/test_code_in_database.py::test_objects_that_need_*
+    - containers/upgrade/test_same_answers_after.py::test_wrong_update_*
 tasks/major-upgrade:
   code: [docs/tasks/major-upgrade.md]
-  tests: [containers/upgrade/test_in_place.py::test_one_node_as_the_manual_*]
+  tests:
+    - containers/upgrade/test_in_place.py::test_one_node_as_the_manual_*
+    - containers/upgrade/test_same_answers_after.py::test_wrong_update_*
 tasks/monitor:
   code: [docs/tasks/monitor.md]
   tests: [containers/manual/test_short_tasks.py::test_manual_monitors]

@@ -1,5 +1,6 @@
 """A full disk refuses writes, and nothing else."""
 import concurrent.futures
+import time
 
 import psycopg2
 import psycopg2.errors
@@ -35,14 +36,27 @@ def wait_for_writes(session):
     wait_until("writes return", lambda: session.sql("UPDATE kept SET n = n RETURNING n"))
 
 
+def fill(session):
+    """A fast writer can be refused for a moment while WAL is freed, so this goes on until the refusal lasts."""
+    refusals = 0
+    for _ in range(400):
+        try:
+            session.sql(insert(5))
+            refusals = 0
+        except psycopg2.errors.ReadOnlySqlTransaction:
+            refusals += 1
+            if refusals == 15:
+                return
+            time.sleep(1)
+    pytest.fail("writes were never refused for long")
+
+
 def test_application_fills_all_disks_and_makes_room(make_cluster):
     cluster, primary = start(make_cluster, 3)
     standby = cluster.standbys()[0]
     with primary.connect(**APP) as session, standby.connect(**{**APP, "port": 6432}) as pooled:
         wait_for_writes(pooled)
-        with pytest.raises(psycopg2.errors.ReadOnlySqlTransaction):
-            for _ in range(300):
-                session.sql(insert(5))
+        fill(session)
         wait_for_problem(standby, "BEGIN READ WRITE; DROP TABLE")
         print(standby.ctl("status").stdout)
         with pytest.raises(psycopg2.errors.ReadOnlySqlTransaction):

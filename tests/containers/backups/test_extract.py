@@ -10,8 +10,8 @@ ODD = 'Order "It*ems"; é'
 
 
 def same(dump):
-    """Each dump has a random key."""
-    return re.sub(r"(?m)^\\(un)?restrict .*", "", dump)
+    """Each dump has a random key. Ours also has a search path, for the operators of pgvector."""
+    return re.sub(r"(?m)^\\(un)?restrict .*", "", dump).replace("SET search_path = public;\n", "")
 
 
 def dropped_at(listed, words):
