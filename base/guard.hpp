@@ -30,6 +30,7 @@ enum class Guard : std::uint16_t {
   kLastLook,
   kEtcdLastLook,
   kRemainingAnswer,
+  kAnsweringVoteIsFresh,
   kLearnerLastLook,
   kOpenerRefutes,
   kRefuteBeforeCall,

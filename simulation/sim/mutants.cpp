@@ -57,6 +57,7 @@ constexpr Mutant kMutants[] = {
     {"opens-without-compare", Guard::kCompareAndSwap, "writes a decision without comparing the record and the remover key"},
     {"no-last-look", Guard::kLastLook, "removes a member that has returned"},
     {"leaves-too-few", Guard::kRemainingAnswer, "removes a voter without checking that the remaining etcds answer"},
+    {"old-vote-answers", Guard::kAnsweringVoteIsFresh, "takes an old vote of an unreachable voter for an answer of its etcd"},
     {"last-look-asks-no-etcd", Guard::kEtcdLastLook, "removes a member whose etcd has returned without its daemon"},
     {"successor-refutes", Guard::kOpenerRefutes, "closes another node's decision as refuted, although its call may still arrive"},
     {"refutes-after-its-call", Guard::kRefuteBeforeCall, "closes its own decision as refuted after it has sent the call"},

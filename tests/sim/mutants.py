@@ -116,6 +116,7 @@ UNIT_TESTS = {
     "starts-early-beside-running-nodes": (CORE, "RestartOfAllNodes.NodeBesideRunningOnesWaitsInFull"),
     "starts-early-without-a-list": (CORE, "RestartOfAllNodes.NodeWithoutAListWaitsInFull"),
     "leaves-too-few": (CORE, "LeaveChangeTest.TooFewRemainingEtcdsVoidLeave"),
+    "old-vote-answers": (CORE, "LeaveChangeTest.OldVoteOfUnreachableVoterIsNoAnswer"),
     "last-look-asks-no-etcd": (CORE, "ChangeExecutorTest.AnswerOfVictimsEtcdStopsRemovalDespiteDeadDaemon"),
     "counts-from-its-own-isolation": (CORE, "PlannerInput.SilenceCountsOnlyWhileMajorityIsHeard"),
     "takes-its-seat-with-an-empty-disk": (CORE, "EtcdMemberTest.VoterWithoutDataDoesNotStart"),

@@ -19,6 +19,7 @@ constexpr Event kCalled[] = {Event::kRemovalCalled, Event::kAdditionCalled, Even
 constexpr Event kClosed[] = {Event::kNone, Event::kClosedAsDone, Event::kClosedAsRefuted, Event::kClosedAsVoid, Event::kNone};
 
 constexpr Duration kRetry = seconds(5);
+constexpr Duration kVoteIsFresh = seconds(10);  // after the decision
 constexpr const char* kLeaveIsOff = "it took its leave back, fell silent, or too few of the others live";
 
 // The member that a change is about. A new one is found by its URL. nullptr: the list lacks it.
@@ -201,11 +202,22 @@ void ChangeExecutor::check_remaining_etcds(const Now& now, const Observation& ob
   not_before_ = now.boot + kRetry;
 }
 
+// Nobody can ask the etcd of an unreachable voter. But a voter signs only after its own etcd has answered, so a fresh vote says as much.
+// Without this, no member could be removed beside such a voter, and etcd would then add none either.
+bool ChangeExecutor::has_answered_by_vote(const Now& now, const Observation& observed, const Record& record, MemberId voter) const {
+  if (observed.standing(observed.node_of(voter)) != Standing::kUnreachable) return false;
+  const bool is_fresh = attempt_.opened_under != 0 && now.boot - attempt_.since < kVoteIsFresh;
+  if (!is_fresh && holds(Guard::kAnsweringVoteIsFresh)) return false;
+  return std::ranges::any_of(record.certificate.votes,
+                             [voter](const verdict::Vote& vote) { return vote.voter == voter && vote.choice == verdict::Choice::kDead; });
+}
+
 void ChangeExecutor::look(const Now& now, const Observation& observed, const Record& record, Effects& out) {
   if (!record.change.removes_voter() || !holds(Guard::kRemainingAnswer)) return ask_subject(now, observed, record, out);
   remaining_ = record.electorate.voters;
   std::erase_if(remaining_, [&](MemberId voter) { return voter == record.change.member || voter == observed.own_member(); });
   answered_ = 1;  // this node's own etcd, which all further reads use
+  answered_ += std::erase_if(remaining_, [&](MemberId voter) { return has_answered_by_vote(now, observed, record, voter); });
   check_remaining_etcds(now, observed, record, out);
 }
 

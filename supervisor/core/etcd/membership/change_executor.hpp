@@ -42,6 +42,7 @@ class ChangeExecutor {
   bool opened_under_current_key(const RemoverLease& lease) const;
   const record::Record* current(const Observation& observed) const;
   void ask(Step step, etcd::Call call, Duration deadline, Effects& out);
+  bool has_answered_by_vote(const Now& now, const Observation& observed, const record::Record& record, MemberId voter) const;
   void look(const Now& now, const Observation& observed, const record::Record& record, Effects& out);
   void check_remaining_etcds(const Now& now, const Observation& observed, const record::Record& record, Effects& out);
   void ask_subject(const Now& now, const Observation& observed, const record::Record& record, Effects& out);

@@ -12,6 +12,11 @@ struct LeaveChangeTest : ChangeExecutorTest {
     info.leaving = leaves;
     core.hears(info);
   }
+  void make_voter_2_unreachable() {
+    gossip::NodeInfo info = core.member_info(2);
+    info.roles = gossip::Roles{.standing = static_cast<std::uint32_t>(Standing::kUnreachable)};
+    core.hears(info);
+  }
   // The daemon of voter 2 stays alive. Its etcd answers or not.
   void run_while_voter_2(bool answers, MemberId as = MemberId{2}) {
     etcd::Status status;
@@ -62,6 +67,24 @@ TEST_F(LeaveChangeTest, TooFewRemainingEtcdsVoidLeave) {
   EXPECT_EQ(removals_called, 0);
   EXPECT_EQ(stored().outcome, record::Outcome::kVoid);
   EXPECT_EQ(stored().detail, "too few of the etcds that remain answer");
+}
+
+TEST_F(LeaveChangeTest, FreshVoteOfUnreachableVoterIsAnAnswer) {
+  make_voter_2_unreachable();
+  be_remover();
+  open(leave({1, 2, 3}));
+  run_while_voter_2(false);
+  EXPECT_EQ(removals_called, 1);
+}
+
+// Another remover has written this decision, at any time.
+TEST_F(LeaveChangeTest, OldVoteOfUnreachableVoterIsNoAnswer) {
+  make_voter_2_unreachable();
+  be_remover();
+  core.open_record(leave({1, 2, 3}));
+  run_while_voter_2(false);
+  EXPECT_EQ(removals_called, 0);
+  EXPECT_EQ(stored().outcome, record::Outcome::kVoid);
 }
 
 TEST_F(LeaveChangeTest, OtherEtcdAtRemainingVotersAddressIsNoAnswer) {
