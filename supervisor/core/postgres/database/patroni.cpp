@@ -50,12 +50,23 @@ bool leads_database(const Observation& observed, const verdict::DatabaseCopy& fi
 
 }  // namespace
 
+// When this node's ports close, its etcd answers no read for about 50 s. A primary must know its standing sooner, or it would fall back
+// to asynchronous commits that no other node can fetch.
+void Patroni::update_standing(const Observation& observed, Effects& out) {
+  const bool runs = is_configured() && observed.host.patroni.state == Process::State::kRunning;
+  const bool is_unreachable = observed.standing(observed.self()) == Standing::kUnreachable;
+  if (!runs || !is_unreachable || wanted_.standing == standing_tag(observed)) return;
+  wanted_.standing = standing_tag(observed);
+  out.push(wanted_);
+}
+
 void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Effects& out) {
   const EtcdView& view = observed.view;
   const bool down = observed.host.patroni.is_down();
   if (!observed.config.runs_patroni || !observed.host_known || observed.stopping || observed.state.left()) return;
   const bool guest = is_guest(observed);
-  if (!observed.host.unreadable.empty() || !(observed.state.cluster() || guest) || !view.list_is_current(now)) return;
+  if (!observed.host.unreadable.empty() || !(observed.state.cluster() || guest)) return;
+  if (!view.list_is_current(now)) return update_standing(observed, out);
   // Patroni prefers this node's own etcd. If that one still starts, Patroni would choose another and stay there.
   const bool leaderless = observed.leaderless_since != kNever && now.boot - observed.leaderless_since < kEtcdStarts;
   if (down && observed.host.etcd_data && leaderless) return;

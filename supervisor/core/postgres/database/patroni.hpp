@@ -16,6 +16,8 @@ class Patroni {
   bool is_configured() const { return !wanted_.etcd_hosts.empty(); }
 
  private:
+  void update_standing(const Observation& observed, Effects& out);
+
   RunPatroni wanted_;
   std::vector<std::string> departed_;
   bool may_be_unread_ = false;       // the configuration has changed while Patroni started, when it cannot reload
