@@ -11,6 +11,7 @@ constexpr Duration kNoAnswer = seconds(2);
 constexpr Duration kRaceAgain = milliseconds(500);
 constexpr Duration kAbsenceLasts = seconds(10);
 constexpr Duration kStandingIsKnownWithin = seconds(60);
+constexpr Duration kBetterNodeStartsWithin = seconds(60);
 }  // namespace
 
 bool Replication::switch_over(std::size_t candidate) {
@@ -73,11 +74,11 @@ void Replication::race(std::size_t host, const PatroniKeys& keys) {
   if (obeys(PatroniRule::kVoterIsDetached)) set_upstream(host, std::nullopt);
   nodes_[host].voted_under = keys.sync_revision;
   if (keys.candidate == host && (keys.forced || !obeys(PatroniRule::kCandidateNeedsVotes))) return acquire(host, keys);
-  if (must_yield(host, keys)) return;
-  if (keys.candidate && keys.candidate != host && keys.members.count(*keys.candidate) > 0 && answers(host, *keys.candidate)) return;
-  HostSet asked = keys.sync.leader ? keys.sync.voters() : keys.members;
   Node& node = nodes_[host];
   if (std::exchange(node.raced_under, keys.sync_revision) != keys.sync_revision) node.races_since = sim_.now();
+  if (must_yield(host, keys, sim_.now() - node.races_since < kBetterNodeStartsWithin)) return;
+  if (keys.candidate && keys.candidate != host && keys.members.count(*keys.candidate) > 0 && answers(host, *keys.candidate)) return;
+  HostSet asked = keys.sync.leader ? keys.sync.voters() : keys.members;
   if (sim_.now() - node.races_since < kAbsenceLasts) {
     if (keys.sync.absent.count(host) > 0) return;
     const bool is_in_reserve = !node.standing.empty() && keys.sync.leader && !keys.sync.voters().contains(host);

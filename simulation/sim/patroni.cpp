@@ -244,9 +244,10 @@ HostSet Replication::wanted_standbys(std::size_t host, const SyncKey& sync) cons
 }
 
 // True if this node is unreachable, and /sync names a better one. It then does not stand, and waits longer before it commits alone.
-bool Replication::must_yield(std::size_t host, const PatroniKeys& keys) const {
+bool Replication::must_yield(std::size_t host, const PatroniKeys& keys, bool may_still_start) const {
   const auto is_unreachable = [this](std::size_t i) { return standing_in(nodes_[i].standing) == Standing::kUnreachable; };
-  const auto is_better = [&](std::size_t i) { return keys.members.contains(i) && !is_unreachable(i); };
+  const auto could_lead = [&](std::size_t i) { return keys.members.contains(i) && (may_still_start || nodes_[i].role != Role::kDown); };
+  const auto is_better = [&](std::size_t i) { return could_lead(i) && !is_unreachable(i); };
   return is_unreachable(host) && std::ranges::any_of(keys.sync.voters(), is_better);
 }
 
@@ -254,7 +255,7 @@ bool Replication::may_go_on_alone(std::size_t host) {
   Node& node = nodes_[host];
   node.alone_since = node.senders.empty() ? std::min(node.alone_since, sim_.now()) : kNever;
   if (!node.senders.empty() || seen_.options().strict) return false;
-  const Duration patience = must_yield(host, store_.read()) ? kUnreachablePatience : kStandbyPatience;
+  const Duration patience = must_yield(host, store_.read(), true) ? kUnreachablePatience : kStandbyPatience;
   return sim_.now() - node.alone_since >= patience || !obeys(PatroniRule::kWaitsForStandbys);
 }
 

@@ -325,7 +325,7 @@ class Replication {
   bool may_go_on_alone(std::size_t host);
   void adjust(std::size_t host, const SyncKey& sync, std::int64_t revision);
   HostSet wanted_standbys(std::size_t host, const SyncKey& sync) const;
-  bool must_yield(std::size_t host, const PatroniKeys& keys) const;
+  bool must_yield(std::size_t host, const PatroniKeys& keys, bool may_still_start) const;
 
   // election.cpp: how a node becomes the primary.
   void hand_over(std::size_t host, const PatroniKeys& keys);

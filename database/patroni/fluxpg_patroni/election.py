@@ -64,7 +64,7 @@ class Election:
         if self.gives_way() and standing.lets_others_go_first(name, ha.patroni.tags, ha.cluster.sync):
             logger.info("The synchronous standbys go first in this election")
             return True
-        if standing.must_not_lead(name, ha.patroni.tags, ha.cluster):
+        if standing.must_not_lead(name, ha.patroni.tags, ha.cluster, may_still_start=self._age() < standing.STARTS_WITHIN):
             logger.info("This node does not stand, because the other nodes cannot reach it")
             return True
         return False

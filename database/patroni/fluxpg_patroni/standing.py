@@ -7,6 +7,7 @@ from typing import Any, Collection, Iterable, Mapping
 
 OTHERS_GO_FIRST = 10  # seconds. If the better nodes have elected no leader by then, they may be unable to.
 IS_KNOWN_WITHIN = 60  # seconds after a port has closed, or after all nodes have restarted
+STARTS_WITHIN = 60  # seconds of an election, for a better node whose PostgreSQL is down
 REPLACED_WITHIN = 120  # seconds. Too few standbys cannot replace a primary, and a pause forbids it.
 
 
@@ -62,23 +63,25 @@ def next_standbys(streaming: Standings, listed: Collection[str], confirming: Col
     return best | {name for name in streaming if name in listed or name in confirming}
 
 
-def rivals(cluster: Any) -> Standings:
-    """The nodes that could lead: those that /sync names, or without synchronous replication all whose PostgreSQL runs."""
+def rivals(cluster: Any, may_still_start: bool) -> Standings:
+    """The nodes that could lead. A node that has lost its database stays in /sync, so one that is down counts only for a while."""
+    running = [member for member in cluster.members if member.is_running]
     if cluster.sync.is_empty:
-        return of_members(member for member in cluster.members if member.is_running)
-    return of_members(member for member in cluster.members if cluster.sync.matches(member.name, check_leader=True))
+        return of_members(running)
+    members = cluster.members if may_still_start else running
+    return of_members(member for member in members if cluster.sync.matches(member.name, check_leader=True))
 
 
-def must_not_lead(name: str, tags: Mapping[str, Any], cluster: Any) -> bool:
-    """True for an unreachable node while a better one exists."""
+def must_not_lead(name: str, tags: Mapping[str, Any], cluster: Any, may_still_start: bool = False) -> bool:
+    """True for an unreachable node while a better one exists. With `may_still_start`, PostgreSQL need not run on that one."""
     if of(tags) != Standing.UNREACHABLE:
         return False
-    return any(standing < Standing.UNREACHABLE for other, standing in rivals(cluster).items() if other != name)
+    return any(standing < Standing.UNREACHABLE for other, standing in rivals(cluster, may_still_start).items() if other != name)
 
 
 def awaits_replacement(name: str, tags: Mapping[str, Any], cluster: Any, seconds_alone: float) -> bool:
     """True while a primary without standbys should not commit alone. After such a commit, no other node could follow it."""
-    return seconds_alone < REPLACED_WITHIN and must_not_lead(name, tags, cluster)
+    return seconds_alone < REPLACED_WITHIN and must_not_lead(name, tags, cluster, may_still_start=True)
 
 
 def lets_others_go_first(name: str, tags: Mapping[str, Any], sync: Any) -> bool:
@@ -97,11 +100,12 @@ def is_reserve(member: Any) -> bool:
 
 
 def switchover_refusal(candidate: str | None, cluster: Any) -> str | None:
-    """The primary counts as a better node, too, because it can stay."""
+    """A surplus node may be the only way out of a primary that has a full disk, or that leaves. So only a better standby forbids it."""
     own = of_members(cluster.members).get(candidate or "", Standing.VOTER)
     if own < Standing.SURPLUS:
         return None
-    working = of_members(member for member in cluster.members if streams(member) or member.name == cluster.leader_name)
+    could_stay = cluster.leader_name if own == Standing.UNREACHABLE else None
+    working = of_members(member for member in cluster.members if streams(member) or member.name == could_stay)
     better = [name for name in working if working[name] < own]
     if not better:
         return None

@@ -5,6 +5,7 @@ from fluxpg_patroni import standing
 from stage import DYNAMIC, Stage, until
 
 standing.OTHERS_GO_FIRST = 600
+standing.STARTS_WITHIN = 600
 
 
 def later():
@@ -53,6 +54,17 @@ class Candidates(Stage):
         self.assertEqual((self.would_win(a), self.would_win(b)), (False, False), "only b has the commit")
         self.list_standbys(["a", "b"], 0)
         self.assertTrue(self.would_win(a), "b does not stop a candidate that has enough votes")
+
+    def test_better_node_that_is_down_counts_only_for_a_while(self):
+        p, a, b = self.nodes
+        self.list_standbys(["b"], 0)
+        self.set_standing(b, "unreachable")
+        self.stop_primary()
+        p.ha.touch_member()
+        until(lambda: not b.dcs.get_cluster().get_member("p").is_running)
+        self.assertFalse(self.would_win(b), "p may only restart")
+        with patch.object(standing, "STARTS_WITHIN", 0):
+            self.assertTrue(self.would_win(b))
 
     def test_without_synchronous_replication(self):
         p, a, b = self.nodes

@@ -30,6 +30,12 @@ class Switchover(Stage):
         b.sql("INSERT INTO t VALUES (2)")
         self.assertEqual(b.rows(), 2)
 
+    def test_surplus_node_follows_if_no_standby_is_better(self):
+        for node in (self.a, self.b):
+            self.set_standing(node, "surplus")
+        self.p.dcs.manual_failover("p", "b")
+        self.assertIn("demoting myself", self.p.loop())
+
     def test_primary_stays_if_no_standby_would_stand(self):
         for node in (self.a, self.b):
             self.set_standing(node, "unreachable")
