@@ -59,6 +59,7 @@ void host_reboots(FluxApp& app, Number number) {
 void router_stops(FluxApp& app, Number number) {
   for (const Service service : kServices) app.sim().network().close(app.instances().at(number).host, service);
   if (app.one_of(2)) return app.after(minutes(30), number, [&app, number](const Instance&) { app.remove(number, seconds(1)); });
+  if (app.one_of(3)) return;  // nobody mends the router
   const Duration lasts = app.between(seconds(20), app.one_of(2) ? minutes(5) : minutes(360));
   app.after(lasts, number, [&app](const Instance& instance) {
     for (const Service service : kServices) app.sim().network().open(instance.host, service);
