@@ -34,12 +34,13 @@ std::vector<WayBack> fewest_that_help(const WaysBackSeen& seen) {
 }  // namespace
 
 std::vector<WayBack> WayBackKeeper::take(TimePoint now, const NodeId& self, const WaysBackSeen& seen) {
-  const bool is_short_now = is_short(now, mark_of(self, seen.size), seen);
+  WaysBackSeen offered = seen;
+  offered.yields = expected_yields(now, seen);
+  const bool is_short_now = offered.unused + offered.yields < mark_of(self, seen.size);
   const bool was_short = std::exchange(was_short_, is_short_now) || !holds(Guard::kWayBackIsMeasuredTwice);
   if (!is_short_now || !was_short || now < rests_until_) return {};
 
   // Until the new version works here, the old one is this node's only copy. Repair decides about such a copy.
-  WaysBackSeen offered = seen;
   const runtime::vitals::Report* own = view_->report_of(self);
   const bool works = own != nullptr && (own->primary || own->streams);
   if (!works && holds(Guard::kOldVersionAwaitsNew)) offered.ways.erase(WayBack::kOldVersion);
@@ -66,15 +67,15 @@ std::uint64_t WayBackKeeper::mark_of(const NodeId& self, std::uint64_t size) con
 }
 
 // What yields counts as room, unless the disk stays full all the same.
-bool WayBackKeeper::is_short(TimePoint now, std::uint64_t mark, const WaysBackSeen& seen) {
+std::uint64_t WayBackKeeper::expected_yields(TimePoint now, const WaysBackSeen& seen) {
   recent_yields_[now] = seen.yields;
   recent_yields_.erase(recent_yields_.begin(), recent_yields_.lower_bound(now - kBlocksAreFreedWithin));
   std::uint64_t yields = 0;
   for (const auto& [time, bytes] : recent_yields_) yields = std::max(yields, bytes);
 
   const bool is_full = runtime::vitals::lacking({seen.size, seen.unused}, false) != 0;
-  if (full_.holds_for(is_full, now, kWalYieldsWithin) || !holds(Guard::kWayBackGoesLast)) yields = 0;
-  return seen.unused + yields < mark;
+  if (full_.holds_for(is_full, now, kWalYieldsWithin) || !holds(Guard::kWayBackGoesLast)) return 0;
+  return yields;
 }
 
 }  // namespace fluxpg::supervisor

@@ -20,7 +20,7 @@ class WayBackKeeper {
 
  private:
   std::uint64_t mark_of(const NodeId& self, std::uint64_t size) const;
-  bool is_short(TimePoint now, std::uint64_t mark, const WaysBackSeen& seen);
+  std::uint64_t expected_yields(TimePoint now, const WaysBackSeen& seen);
 
   const runtime::vitals::ClusterView* view_;
   Spell full_;

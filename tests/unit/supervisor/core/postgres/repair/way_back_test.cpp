@@ -66,6 +66,11 @@ TEST_F(WaysBack, OutlastWhatYields) {
   EXPECT_EQ(look(700), Ways{WayBack::kDump}) << "it does not yield after all";
 }
 
+TEST_F(WaysBack, StayIfOnlyWalThatNeverYieldsWouldHelp) {
+  yields = 3000 * kMb;
+  EXPECT_EQ(look(200, 100), Ways{});
+}
+
 TEST_F(WaysBack, GoAtAnotherMarkOnEachNode) {
   std::vector<std::uint64_t> marks;
   for (self = 1; self <= 3; ++self) {
