@@ -1,8 +1,8 @@
 """Finds functions that work only with a search path, and that a table or an index calls. No restore and no replication has one."""
 import contextlib
 import re
-from collections import defaultdict
-from collections.abc import Iterator
+from collections import defaultdict, deque
+from collections.abc import Iterable, Iterator
 
 import psycopg2
 
@@ -10,8 +10,10 @@ from ..common import habits
 from ..common.session import Session, identifier
 from . import catalog
 
+Pins = dict[int, tuple[str, str]]
+
 FUNCTIONS = f"""
-SELECT p.oid, p.oid::regprocedure::text, prosrc FROM {catalog.ROUTINES}
+SELECT p.oid, p.oid::regprocedure::text, nspname::text, prosrc FROM {catalog.ROUTINES}
 AND prolang IN (SELECT oid FROM pg_language WHERE lanpltrusted) AND coalesce(proconfig::text, '') !~ 'search_path='"""
 # The words by which a body can call a function.
 CALLS = """SELECT proname::text, oid FROM pg_proc WHERE oid >= 16384
@@ -44,38 +46,61 @@ def unqualified(body: str) -> set[str]:
     return {quoted.replace('""', '"') or word.lower() for quoted, word in words} | set(re.findall(r"[-+*/<>=~!@#%^&|`?]+", body))
 
 
-def _reached(source: Session) -> list[tuple[int, str, str]]:
-    """Those without a search path that a table calls, also by way of each other."""
-    waiting = source.rows(CALLED)
-    if not waiting:
-        return []
-    functions = {oid: (oid, function, body) for oid, function, body in source.rows(FUNCTIONS)}
-    calls: dict[str | int, list[int]] = defaultdict(list)
-    for caller, oid in source.rows(CALLS) + source.rows(PARSED_CALLS):
-        calls[caller].append(oid)
-    judged_by_body = set(source.column(JUDGED_BY_BODY))
-    seen = set()
-    while waiting:
-        oid, must_be_immutable = waiting.pop()
-        is_inlined = must_be_immutable and oid in judged_by_body
-        if oid in functions and (oid, is_inlined) not in seen:
-            seen.add((oid, is_inlined))
-            words = unqualified(functions[oid][2].replace(".", " "))
-            waiting += [(each, is_inlined) for caller in (oid, *words) for each in calls[caller]]
-    return sorted(functions[oid] for oid, _ in seen if (oid, True) not in seen)
+class Functions:
+    """Those that need a search path. It reads the catalogs once, and then answers for any path."""
+
+    def __init__(self, source: Session) -> None:
+        called = [(oid, must_be_immutable) for oid, must_be_immutable in source.rows(CALLED)]
+        self._functions = {oid: (name, schema, body) for oid, name, schema, body in source.rows(FUNCTIONS)} if called else {}
+        self._calls: dict[str | int, list[int]] = defaultdict(list)
+        for caller, oid in source.rows(CALLS) + source.rows(PARSED_CALLS) if self._functions else []:
+            self._calls[caller].append(oid)
+        self._callees: dict[int, list[int]] = {}
+        self._judged_by_body = set(source.column(JUDGED_BY_BODY)) if self._functions else set()
+        reached = self._reached(called)
+        schemas_of: dict[str, set[str]] = defaultdict(set)
+        for name, schema in source.rows(NAMES) if reached else []:
+            schemas_of[name].add(schema)
+        # For each function, the schemas that have one of the bare names in its body.
+        self._schemas = {oid: schemas for oid in sorted(reached)
+                         if (schemas := {schema for word in unqualified(self._functions[oid][2]) for schema in schemas_of[word]})}
+
+    def _called_by(self, oid: int) -> list[int]:
+        if oid not in self._callees:
+            words = unqualified(self._functions[oid][2].replace(".", " "))
+            self._callees[oid] = self._calls[oid] + [each for word in sorted(words) for each in self._calls[word]]
+        return self._callees[oid]
+
+    def _reached(self, called: Iterable[tuple[int, bool]]) -> list[int]:
+        """Those without a search path, also if they are called by way of each other. A caller stands before what it calls."""
+        waiting = deque(called)
+        seen: dict[tuple[int, bool], None] = {}
+        while waiting:
+            oid, must_be_immutable = waiting.popleft()
+            is_inlined = must_be_immutable and oid in self._judged_by_body
+            if oid in self._functions and (oid, is_inlined) not in seen:
+                seen[oid, is_inlined] = None
+                waiting += [(each, is_inlined) for each in self._called_by(oid)]
+        return [oid for oid, _ in seen if (oid, True) not in seen]
+
+    def pins(self, search_path: str, called: Iterable[int] | None = None) -> Pins:
+        """With `called`, only for these functions and for what they call."""
+        listed = [quoted.replace('""', '"') or word.lower() for quoted, word in re.findall(r'"((?:[^"]|"")+)"|([^,\s]+)', search_path)]
+        listed = [name for name in listed if name != "$user"]
+        found = {}
+        for oid in self._schemas if called is None else self._reached((each, False) for each in called):
+            if oid in self._schemas:
+                function, home, _ = self._functions[oid]
+                others = self._schemas[oid] - {*listed}
+                # With one schema for each tenant, all have the same names, and each client sets the path to its tenant's schema.
+                first = [home] if home in others else []
+                found[oid] = function, ", ".join(map(identifier, [*first, *listed, *sorted(others - {home})]))
+        return found
 
 
 def needed(source: Session, search_path: str) -> dict[int, tuple[str, str]]:
     """By the function's number: its name, and the search path that it gets."""
-    functions = _reached(source)
-    names = source.rows(NAMES) if functions else []
-    listed = [quoted.replace('""', '"') or word.lower() for quoted, word in re.findall(r'"((?:[^"]|"")+)"|([^,\s]+)', search_path)]
-    found = {}
-    for oid, function, body in functions:
-        words = unqualified(body)
-        if schemas := {schema for name, schema in names if name in words}:
-            found[oid] = function, ", ".join(map(identifier, [*(name for name in listed if name != "$user"), *sorted(schemas - {*listed})]))
-    return found
+    return Functions(source).pins(search_path)
 
 
 def of_database(session: Session) -> dict[int, tuple[str, str]]:
