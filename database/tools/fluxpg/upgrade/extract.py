@@ -19,6 +19,9 @@ from .layout import Layout, major_of, system_id, tablespace_links
 MOMENT = "fluxpg-moment"  # noted before the first start, which changes the control file
 # Without its signal, a standby's copy replays all WAL that it has, as after a crash.
 OF_ITS_LAST_RUN = ("postmaster.pid", "standby.signal", "recovery.signal")
+# A dump in one piece grants privileges last, but a generated column needs those of its table's owner while the rows are loaded.
+# The sections fit together, because nobody else connects to the old copy.
+SECTIONS = ("pre-data", "data", "post-data")
 
 
 def _complete_at(layout: Layout, control: dict[str, str]) -> int | None:
@@ -73,8 +76,9 @@ def _dump(server: servers.Server, major: int, database: str | None) -> None:
         if database not in names:
             raise Failed(f"the old copy has no database {identifier(database)}; it has {', '.join(map(identifier, names))}")
         os.environ["PGDATABASE"] = database  # as an argument, a name with = would count as a connection string
-    words = ["pg_dumpall" if database is None else "pg_dump", *server.arguments()]
-    programs.require("the dump is incomplete", programs.run(major, words, stdout=sys.stdout))
+    commands = [["pg_dumpall"]] if database is None else [["pg_dump", f"--section={section}"] for section in SECTIONS]
+    for words in commands:
+        programs.require("the dump is incomplete", programs.run(major, [*words, *server.arguments()], stdout=sys.stdout))
 
 
 def extract(layout: Layout, database: str | None) -> None:
