@@ -8,6 +8,7 @@ from ..common.session import Session, identifier
 from ..importing import pinning
 from . import indexes, programs, statistics
 from .servers import Server
+from .writers import Writers
 
 OUTDATED = """SELECT extname FROM pg_extension JOIN pg_available_extensions ON name = extname
               WHERE extversion <> default_version ORDER BY pg_extension.oid"""
@@ -29,16 +30,30 @@ def _require(session: Session, statement: str, database: str, cure: str) -> None
                      f"({programs.reason(error.pgerror or '')}); {cure}")
 
 
+def _rebuild(session: Session, database: str, index: indexes.Index, writers: Writers) -> None:
+    """If the writers have different settings, the rehearsal has found that all give the same entries."""
+    writer = writers.of(index)[0]
+    own_pins = {oid: pin for oid, pin in writer.pins.items() if pin != writers.usual_pins[oid]}
+    for function, path in own_pins.values():
+        session.rows(f"ALTER ROUTINE {function} SET search_path = {path}")
+    session.configure(writer.settings)
+    session.rows("DISCARD PLANS")  # PL/pgSQL keeps the constants that it has read with the previous settings
+    _require(session, f"REINDEX INDEX {index.name}", database, "drop the index, and create it again after the upgrade")
+    for function, path in (writers.usual_pins[oid] for oid in own_pins):
+        session.rows(f"ALTER ROUTINE {function} SET search_path = {path}")
+
+
 def finish(server: Server, major: int, before: Before) -> None:
     for database, session in server.databases():
         for name in session.column(OUTDATED):
             _require(session, f"ALTER EXTENSION {identifier(name)} UPDATE", database, "drop what is in its way, or the extension")
         owners.give_extensions(session, before.extensions.get(database, {}))
-        habits.adopt(session)
+        writers = Writers(session)
         with pinning.temporarily(session):
             for index in indexes.stale(session):
-                _require(session, f"REINDEX INDEX {index.name}", database, "drop the index, and create it again after the upgrade")
+                _rebuild(session, database, index, writers)
             if not before.keeps_statistics:
+                habits.adopt(session)
                 analyze(session)
     # Statistics on an expression can fail on a single row. They did so before, too, so that is no reason to go back.
     words = ["vacuumdb", *server.arguments(), "--all", "--analyze-only", "--missing-stats-only", programs.jobs()]

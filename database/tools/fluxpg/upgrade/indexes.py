@@ -25,7 +25,7 @@ WITH RECURSIVE known (id) AS (SELECT oid FROM pg_type WHERE typtype = 'e' OR typ
 FUNCTIONS = f"""
 SELECT oid FROM pg_proc WHERE oid = ANY (%s::oid[]) AND oid IN ({_known('pg_proc')}) AND (proleakproof OR oid >= 16384
   OR proname ~ '^(jsonb?_(object_field|array_element|extract_path)(_text)?|jsonb_exists|textcat|left|right|enum_(eq|ne))$'
-  OR NOT EXISTS (SELECT FROM pg_type t WHERE t.oid = ANY (proargtypes) AND typcategory NOT IN ('B', 'D', 'N', 'T')))"""
+  OR NOT EXISTS (SELECT FROM pg_type t WHERE t.oid = ANY (proargtypes) AND typcategory NOT IN ('B', 'D', 'N', 'T', 'V')))"""
 CASE_FUNCTIONS = "SELECT unnest('{lower(text), upper(text)}'::regprocedure[])::oid"
 # They fold case by PostgreSQL's own tables.
 OWN_COLLATIONS = """SELECT c.oid FROM pg_collation c, pg_database WHERE datname = current_database()
@@ -36,43 +36,53 @@ NODES = {"VAR", "CONST", "FUNCEXPR", "OPEXPR", "SCALARARRAYOPEXPR", "BOOLEXPR", 
 INDEXES = """
 SELECT indexrelid::regclass::text, coalesce(pg_relation_size(indexrelid), 0), coalesce(pg_relation_size(indrelid), 0), indclass::oid[],
        ARRAY(SELECT atttypid FROM pg_attribute WHERE attrelid = indrelid AND attnum = ANY (indkey[:indnkeyatts - 1])),
-       concat(indexprs, indpred)
-FROM pg_index JOIN pg_class c ON c.oid = indexrelid
+       concat(indexprs, indpred), indrelid, amname
+FROM pg_index JOIN pg_class c ON c.oid = indexrelid JOIN pg_am a ON a.oid = relam
 WHERE indexrelid >= 16384 AND relkind = 'i' AND relpersistence <> 't' AND indisvalid ORDER BY indexrelid"""
-# Gives a statement that fails if a rebuild would.
-COMPUTES = """
-SELECT format('DO %%L', '#variable_conflict use_column ' || format(CASE WHEN indisunique
-    THEN $$BEGIN PERFORM FROM ONLY %%2$s WHERE %%3$s AND num_nulls(%%1$s) = 0 GROUP BY %%1$s HAVING count(*) > 1;
-           IF FOUND THEN RAISE 'two rows have the same key'; END IF; END$$
-    ELSE 'BEGIN PERFORM sum(num_nulls(%%s)) FROM ONLY %%s WHERE %%s; END' END,
-  (SELECT string_agg(pg_get_indexdef(indexrelid, n, false), ', ') FROM generate_series(1, indnkeyatts) n),
-  indrelid::regclass, coalesce(pg_get_expr(indpred, indrelid), 'true')))
-FROM pg_index JOIN pg_class t ON t.oid = indrelid WHERE indexrelid = %s::regclass AND relpersistence = 'p' AND relispopulated"""
 
 
 class Index(NamedTuple):
     name: str
     size: int
     size_of_table: int
-    calls_users_code: bool
+    table: int
+    method: str
+    users_functions: list[int]
+
+
+def _numbers(field: str, tree: str) -> set[int]:
+    return set(map(int, re.findall(rf"{field} (\d+)", tree)))
+
+
+class Known:
+    """What a new major computes as the old one does. A tree is an expression as the catalogs store it."""
+
+    def __init__(self, session: Session) -> None:
+        self.session = session
+        self.types = set(session.column(TYPES))
+        self.case_functions = set(session.column(CASE_FUNCTIONS))
+        self.own_collations = set(session.column(OWN_COLLATIONS))
+
+    def other_functions(self, tree: str) -> set[int]:
+        if called := _numbers("funcid", tree) - {0}:
+            called -= set(self.session.column(FUNCTIONS, list(called)))
+        if not _numbers("inputcollid", tree) & self.own_collations:
+            called -= self.case_functions
+        return called
+
+    def has_types_and_nodes(self, tree: str) -> bool:
+        return _numbers("(?:var|const|result)type", tree) <= self.types and set(re.findall(r"{(\w+)", tree)) <= NODES
 
 
 def stale(session: Session) -> list[Index]:
-    def numbers(field: str) -> set[int]:
-        return set(map(int, re.findall(rf"{field} (\d+)", tree)))
-
     rows = session.rows(INDEXES)
     if not rows:
         return []
-    classes, types, case_functions, own_collations = (
-        set(session.column(query)) for query in (_known("pg_opclass"), TYPES, CASE_FUNCTIONS, OWN_COLLATIONS))
+    known = Known(session)
+    classes = set(session.column(_known("pg_opclass")))
     found = []
-    for name, size, size_of_table, its_classes, its_types, tree in rows:
-        if called := numbers("funcid") - {0}:
-            called -= set(session.column(FUNCTIONS, list(called)))
-        if not numbers("inputcollid") & own_collations:
-            called -= case_functions
-        has_known_values = {*its_types, *numbers("(?:var|const|result)type")} <= types
-        if called or not has_known_values or not set(its_classes) <= classes or not set(re.findall(r"{(\w+)", tree)) <= NODES:
-            found.append(Index(name, size, size_of_table, max(called, default=0) >= 16384))
+    for name, size, size_of_table, its_classes, its_types, tree, table, method in rows:
+        called = known.other_functions(tree)
+        if called or not known.has_types_and_nodes(tree) or not set(its_types) <= known.types or not set(its_classes) <= classes:
+            found.append(Index(name, size, size_of_table, table, method, sorted(oid for oid in called if oid >= 16384)))
     return found

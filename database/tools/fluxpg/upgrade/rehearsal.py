@@ -7,14 +7,11 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from psycopg2.errorcodes import INSUFFICIENT_PRIVILEGE
-
-from ..common import habits, majors, private_server
+from ..common import majors, private_server
 from ..common.errors import Failed
 from ..common.private_server import PrivateServer
 from ..common.session import identifier
-from ..importing import pinning
-from . import finishing, indexes, new_data, processes, programs, servers, statistics
+from . import expressions, finishing, new_data, processes, programs, servers, statistics
 from .layout import major_of
 from .servers import Server
 
@@ -122,19 +119,6 @@ class _Rehearsal:
             programs.require(f"the statistics of the database {identifier(database)} cannot be read", log)
             self._load(self.major, script, database, may_be_newer=True)  # than the copy of the schema
 
-    def compute_indexes(self) -> None:
-        """The copy has no rows, and a function may have been replaced by one that fails on some of them."""
-        for database, session in self.own.databases():
-            habits.adopt(session)
-            path = ", ".join(["pg_catalog", *dict.fromkeys(path for _, path in pinning.of_database(session).values())])
-            for index in indexes.stale(session):
-                query = index.calls_users_code and session.value(indexes.COMPUTES, index.name)
-                error = query and session.attempt(f"SET TRANSACTION READ ONLY; SET LOCAL search_path = {path}; {query}; ROLLBACK")
-                # Here the function has the rights of its own owner, and in a rebuild those of the table's.
-                if error and error.pgcode != INSUFFICIENT_PRIVILEGE:
-                    raise Failed(f"the index {index.name} in the database {identifier(database)} cannot be rebuilt "
-                                 f"({programs.reason(error.pgerror or '')}); correct its function, or drop it")
-
 
 def _failed_object(script: Path, log: str, first_database: str) -> str:
     """psql tells only the line. The comments above that name the object."""
@@ -166,6 +150,6 @@ def rehearse(own: Server, data: Path, major: int, tell: Callable[[str], None]) -
         tell("copying the schema")
         rehearsal.copy_schema()
         tell("computing the expressions of indexes")
-        rehearsal.compute_indexes()
+        expressions.require_computable(servers.primary())
         tell("upgrading the copy of the schema")
         return rehearsal.upgrade()

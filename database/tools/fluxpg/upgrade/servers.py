@@ -24,7 +24,7 @@ class Server(NamedTuple):
     password: str | None = None
 
     def session(self, database: str = "postgres") -> Session:
-        # Another node may run an older release, which lacks that library. Only catalogs are read there.
+        # Another node may run an older release, which lacks that library. Load it before any of the database's code runs there.
         options = programs.SESSION.replace(owners.OPTION, "") if self.password else programs.SESSION
         session = Session(host=self.host, port=self.port, password=self.password, dbname=database, connect_timeout=10, options=options)
         session.configure({"lock_timeout": "5s"})
