@@ -13,6 +13,7 @@ SAMPLE_MB = 32
 STOP_AND_START_SECONDS = 10
 NETWORK_MB_PER_SECOND = 25
 INDEX_MB_PER_SECOND = 5
+HNSW_MB_PER_SECOND = 0.3  # each row is a search in the graph, and the new server has no parallel workers yet
 SCAN_MB_PER_SECOND = 100
 LARGE_OBJECTS_PER_SECOND = 5000
 
@@ -43,12 +44,12 @@ def parts(own: Server, data: Path, size: int, nodes: int, rehearsed: float) -> d
     for _, session in own.databases():
         stale += indexes.stale(session)
         objects += session.value("SELECT count(*) FROM pg_largeobject_metadata")
-    if stale:
-        built = sum(index.size for index in stale) / (1 << 20)
-        read = sum(index.size_of_table for index in stale) / (1 << 20)
-        names = some([index.name for index in sorted(stale, key=lambda index: -index.size)])
-        why = f"to rebuild {built:,.1f} MB of indexes (assuming {INDEX_MB_PER_SECOND} MB/s): {names}"
-        found[why] = built / INDEX_MB_PER_SECOND + read / SCAN_MB_PER_SECOND
+    for is_hnsw, kind, rate in ((False, "indexes", INDEX_MB_PER_SECOND), (True, "HNSW indexes", HNSW_MB_PER_SECOND)):
+        if alike := [index for index in stale if (index.method == "hnsw") == is_hnsw]:
+            built = sum(index.size for index in alike) / (1 << 20)
+            read = sum(index.size_of_table for index in alike) / (1 << 20)
+            names = some([index.name for index in sorted(alike, key=lambda index: -index.size)])
+            found[f"to rebuild {built:,.1f} MB of {kind} (assuming {rate} MB/s): {names}"] = built / rate + read / SCAN_MB_PER_SECOND
     if not statistics.can_be_kept(own):
         sampled = sum(session.value(statistics.SAMPLED) for _, session in own.databases()) / (1 << 20)
         why = f"for new statistics, because a domain's check calls a function (assuming {SCAN_MB_PER_SECOND} MB/s)"
