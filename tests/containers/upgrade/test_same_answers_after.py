@@ -38,6 +38,43 @@ CREATE FUNCTION day_of(text) RETURNS date IMMUTABLE LANGUAGE sql AS 'SELECT $1::
 CREATE TABLE days AS SELECT '01/02/2020' AS typed; CREATE UNIQUE INDEX ON days (day_of(typed));
 ALTER DATABASE appdb SET default_transaction_isolation = serializable"""
 FILES = "SELECT relname, relfilenode FROM pg_class WHERE relname IN ('stays', 'stays_too', 'rebuilt')"
+TENANTS = "".join(f"""
+CREATE SCHEMA {tenant}; SET search_path = {tenant};
+CREATE FUNCTION prefix() RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT '{tenant}-'$$;
+CREATE FUNCTION number(n int) RETURNS text IMMUTABLE LANGUAGE plpgsql AS $$BEGIN RETURN prefix() || n; END$$;
+CREATE TABLE orders (id int); CREATE INDEX ON orders (number(id)); INSERT INTO orders VALUES (7);""" for tenant in ("acme", "zeta"))
+# Neither writer owns the database. The role `clerk` writes only through the parent of a partition, and with a search path of its own.
+WRITERS = """
+CREATE ROLE clerk LOGIN; ALTER ROLE clerk SET timezone = 'Asia/Tokyo'; ALTER ROLE clerk SET search_path = late, public;
+ALTER ROLE app IN DATABASE other SET timezone = 'Europe/Berlin'; SET timezone = 'Europe/Berlin';
+CREATE FUNCTION day_of(timestamptz) RETURNS date IMMUTABLE LANGUAGE sql AS 'SELECT $1::date';
+CREATE FUNCTION is_new(timestamptz) RETURNS bool IMMUTABLE LANGUAGE plpgsql AS $$BEGIN RETURN $1 >= '2026-01-02'; END$$;
+CREATE FUNCTION same(timestamptz) RETURNS timestamptz IMMUTABLE LANGUAGE sql AS 'SELECT $1';
+CREATE TABLE visits AS SELECT timestamptz '2026-01-01 23:30Z' AS at; CREATE INDEX ON visits (day_of(at)); GRANT ALL ON visits TO app;
+CREATE TABLE shared AS SELECT timestamptz '2026-01-01 20:00Z' AS at; GRANT ALL ON shared TO app, clerk;
+CREATE INDEX agreed ON shared (same(at)); CREATE INDEX disputed ON shared (at) WHERE is_new(at);
+CREATE SCHEMA early; CREATE FUNCTION early.shift() RETURNS int IMMUTABLE RETURN 1;
+CREATE SCHEMA late; CREATE FUNCTION late.shift() RETURNS int IMMUTABLE RETURN 2; SET search_path = late, public;
+CREATE FUNCTION public.shifted(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1 + shift(); END';
+CREATE TABLE public.hours (n int) PARTITION BY LIST (n); CREATE TABLE public.all_hours PARTITION OF hours DEFAULT;
+CREATE INDEX ON hours (shifted(n)); INSERT INTO hours VALUES (0); GRANT INSERT ON hours TO clerk;
+CREATE TABLE public.alerts (query tsquery, many tsvector[], w text, small text GENERATED ALWAYS AS (lower(w)) STORED,
+                            n int, twice int GENERATED ALWAYS AS (2 * n) STORED)"""
+# A rebuild needs no privilege for `direct`, whose function is stored by its number, and it ignores row security.
+PRIVILEGES = """
+CREATE ROLE keeper; CREATE SCHEMA extensions; CREATE EXTENSION unaccent SCHEMA extensions; GRANT USAGE ON SCHEMA extensions TO app;
+CREATE FUNCTION bare(text) RETURNS text IMMUTABLE LANGUAGE plpgsql AS $$BEGIN RETURN extensions.unaccent('extensions.unaccent', $1); END$$;
+CREATE SCHEMA closed; CREATE FUNCTION closed.same(text) RETURNS text IMMUTABLE LANGUAGE plpgsql
+  AS $$BEGIN ASSERT user = 'keeper'; RETURN $1; END$$;
+CREATE TABLE people AS SELECT 'Zoë' AS name; CREATE INDEX short ON people (bare(name));
+ALTER TABLE people OWNER TO keeper, ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+CREATE INDEX direct ON people (closed.same(name))"""
+STORED = """
+CREATE TABLE names (name text, short text GENERATED ALWAYS AS (bare(name)) STORED); INSERT INTO names VALUES ('Zoë');
+CREATE TABLE points AS SELECT '[1,-1]'::vector(2) AS v;
+CREATE INDEX stays ON points USING hnsw ((binary_quantize(v)::bit(2)) bit_hamming_ops);
+CREATE FUNCTION same(vector) RETURNS vector IMMUTABLE RETURN $1;
+CREATE INDEX rebuilt ON points USING hnsw ((same(v)::vector(2)) vector_l2_ops)"""
 
 
 def make_indexes(session):
@@ -107,6 +144,53 @@ def test_code_and_owners_outlast_it_and_check_names_the_losses(make_cluster, bot
     assert node.sql("SELECT proconfig FROM pg_proc WHERE proname = 'f'", **APP) is None
     assert node.sql("SET enable_seqscan = off; SELECT count(*) FROM days WHERE day_of(typed) = '2020-02-01'", **APP) == 1
     node.sql("DROP EXTENSION vector CASCADE", **APP)
+
+
+def test_indexes_are_rebuilt_with_the_settings_of_writers_and_the_rights_of_owners(make_cluster, both_majors):
+    def check():
+        return json.loads(node.exec("fluxpgctl", "upgrade", "check", "--json", check=False, timeout=200).stdout)
+
+    def by_index(query, database):
+        return node.sql(f"SET enable_seqscan = off; {query}", **APP | {"dbname": database})
+
+    cluster = make_cluster(1, image=both_majors, env=APP_VARIABLES)
+    node = cluster.wait_healthy()
+    node.sql("CREATE DATABASE tenants OWNER app")
+    node.sql(TENANTS, **APP | {"dbname": "tenants"})
+    node.sql("CREATE DATABASE other TEMPLATE template0 LOCALE_PROVIDER builtin BUILTIN_LOCALE 'C.UTF-8'")
+    node.sql(WRITERS, dbname="other")
+    node.sql(PRIVILEGES, dbname="appdb")
+    node.sql(STORED, **APP)
+    files = set(node.rows(FILES, **APP))
+
+    refusal, = check()["refusals"]
+    assert all(words in refusal["text"] for words in ('public.short in the database "appdb"', "schema extensions", "GRANT", '"keeper"'))
+    node.sql("GRANT USAGE ON SCHEMA extensions TO keeper", dbname="appdb")
+    refusal, = check()["refusals"]
+    assert all(words in refusal["text"] for words in ("public.disputed", '"other"', "ALTER FUNCTION public.is_new", "TimeZone"))
+    node.sql("ALTER FUNCTION is_new SET timezone = 'Asia/Tokyo'", dbname="other")
+    verdict = check()
+    assert verdict["refusals"] == []
+    assert [loss.rpartition(": ")[2] for loss in verdict["losses"]] == [
+        "public.names.short", "public.alerts.many, public.alerts.query", "public.alerts.small"]
+    assert "HNSW indexes (assuming 0.3 MB/s): public.rebuilt" in str(verdict["pause"])
+
+    node = upgrade(cluster)
+    assert [name for name, _ in files - set(node.rows(FILES, **APP))] == ["rebuilt"]
+    for tenant in ("acme", "zeta"):
+        assert by_index(f"SET search_path = {tenant}; SELECT count(*) FROM orders WHERE number(id) = '{tenant}-7'", "tenants") == 1
+    assert by_index("SELECT count(*) FROM visits WHERE day_of(at) = '2026-01-02'", "other") == 1
+    assert by_index("SELECT count(*) FROM shared WHERE is_new(at)", "other") == 1
+    assert node.sql("SET enable_seqscan = off; SET search_path = late, public; SELECT count(*) FROM hours WHERE shifted(n) = 2",
+                    dbname="other") == 1
+    assert node.sql("SELECT proconfig FROM pg_proc WHERE proname = 'shifted'", dbname="other") is None
+
+    node.sql("CREATE DATABASE back OWNER app")
+    reader = Reader()
+    for block in blocks("tasks/major-upgrade", "Go back afterwards", {"-d appdb": "-d back"}):
+        reader.in_node(node, block, timeout=200)
+    assert node.sql("SELECT short FROM names", **APP | {"dbname": "back"}) == "Zoe"
+    reader.finish()
 
 
 @pytest.mark.parametrize("rows, disk", [(235_000, "2000M"), (750_000, "5000M")], ids=["tight", "recommended"])
