@@ -43,6 +43,11 @@ CREATE SCHEMA {tenant}; SET search_path = {tenant};
 CREATE FUNCTION prefix() RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT '{tenant}-'$$;
 CREATE FUNCTION number(n int) RETURNS text IMMUTABLE LANGUAGE plpgsql AS $$BEGIN RETURN prefix() || n; END$$;
 CREATE TABLE orders (id int); CREATE INDEX ON orders (number(id)); INSERT INTO orders VALUES (7);""" for tenant in ("acme", "zeta"))
+# This function is no tenant's, so it finds the `base` on the application's path.
+LIBRARY = """
+CREATE SCHEMA util; CREATE FUNCTION util.base() RETURNS int IMMUTABLE RETURN 1; CREATE FUNCTION base() RETURNS int IMMUTABLE RETURN 2;
+CREATE FUNCTION util.plus(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1 + base(); END';
+CREATE TABLE sums AS SELECT 0 AS n; CREATE INDEX ON sums (util.plus(n))"""
 # Neither writer owns the database. The role `clerk` writes only through the parent of a partition, and with a search path of its own.
 WRITERS = """
 CREATE ROLE clerk LOGIN; ALTER ROLE clerk SET timezone = 'Asia/Tokyo'; ALTER ROLE clerk SET search_path = late, public;
@@ -157,6 +162,7 @@ def test_indexes_are_rebuilt_with_the_settings_of_writers_and_the_rights_of_owne
     node = cluster.wait_healthy()
     node.sql("CREATE DATABASE tenants OWNER app")
     node.sql(TENANTS, **APP | {"dbname": "tenants"})
+    node.sql(LIBRARY, **APP | {"dbname": "tenants"})
     node.sql("CREATE DATABASE other TEMPLATE template0 LOCALE_PROVIDER builtin BUILTIN_LOCALE 'C.UTF-8'")
     node.sql(WRITERS, dbname="other")
     node.sql(PRIVILEGES, dbname="appdb")
@@ -179,6 +185,7 @@ def test_indexes_are_rebuilt_with_the_settings_of_writers_and_the_rights_of_owne
     assert [name for name, _ in files - set(node.rows(FILES, **APP))] == ["rebuilt"]
     for tenant in ("acme", "zeta"):
         assert by_index(f"SET search_path = {tenant}; SELECT count(*) FROM orders WHERE number(id) = '{tenant}-7'", "tenants") == 1
+    assert by_index("SELECT count(*) FROM sums WHERE util.plus(n) = 2", "tenants") == 1
     assert by_index("SELECT count(*) FROM visits WHERE day_of(at) = '2026-01-02'", "other") == 1
     assert by_index("SELECT count(*) FROM shared WHERE is_new(at)", "other") == 1
     assert node.sql("SET enable_seqscan = off; SET search_path = late, public; SELECT count(*) FROM hours WHERE shifted(n) = 2",

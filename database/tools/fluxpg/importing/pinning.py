@@ -15,6 +15,8 @@ Pins = dict[int, tuple[str, str]]
 FUNCTIONS = f"""
 SELECT p.oid, p.oid::regprocedure::text, nspname::text, prosrc FROM {catalog.ROUTINES}
 AND prolang IN (SELECT oid FROM pg_language WHERE lanpltrusted) AND coalesce(proconfig::text, '') !~ 'search_path='"""
+WITH_NAMESAKES = """SELECT oid FROM pg_proc p WHERE oid >= 16384 AND EXISTS (SELECT FROM pg_proc other
+  WHERE (other.proname, other.proargtypes) = (p.proname, p.proargtypes) AND other.oid <> p.oid)"""
 # The words by which a body can call a function.
 CALLS = """SELECT proname::text, oid FROM pg_proc WHERE oid >= 16384
 UNION SELECT oprname::text, oprcode::oid FROM pg_operator WHERE oid >= 16384"""
@@ -57,6 +59,7 @@ class Functions:
             self._calls[caller].append(oid)
         self._callees: dict[int, list[int]] = {}
         self._judged_by_body = set(source.column(JUDGED_BY_BODY)) if self._functions else set()
+        self._with_namesakes = set(source.column(WITH_NAMESAKES)) if self._functions else set()
         reached = self._reached(called)
         schemas_of: dict[str, set[str]] = defaultdict(set)
         for name, schema in source.rows(NAMES) if reached else []:
@@ -92,9 +95,10 @@ class Functions:
             if oid in self._schemas:
                 function, home, _ = self._functions[oid]
                 others = self._schemas[oid] - {*listed}
+                own = [home] if home in others else []
                 # With one schema for each tenant, all have the same names, and each client sets the path to its tenant's schema.
-                first = [home] if home in others else []
-                found[oid] = function, ", ".join(map(identifier, [*first, *listed, *sorted(others - {home})]))
+                likely = own + listed if oid in self._with_namesakes else listed + own
+                found[oid] = function, ", ".join(map(identifier, [*likely, *sorted(others - {home})]))
         return found
 
 
