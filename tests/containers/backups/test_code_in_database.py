@@ -48,6 +48,11 @@ CREATE TABLE ruled () INHERITS (seen); CREATE RULE also AS ON INSERT TO t DO ALS
 CREATE FUNCTION is_app() RETURNS int IMMUTABLE LANGUAGE sql AS $$SELECT 1 / (user = 'app')::int$$;
 CREATE INDEX ON t (n) WHERE n > is_app();
 REVOKE INSERT ON t FROM app; ALTER TABLE seen ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY"""
+VISITS = """
+CREATE FUNCTION day_of(timestamptz) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT $1::date::text';
+CREATE TABLE visits (id int PRIMARY KEY, at timestamptz, day text GENERATED ALWAYS AS (day_of(at)) STORED);
+CREATE INDEX ON visits (day_of(at)); INSERT INTO visits VALUES (1, '2026-01-01 20:30Z');
+CREATE TABLE keyless (LIKE visits INCLUDING GENERATED); INSERT INTO keyless SELECT id, at FROM visits, generate_series(1, 2)"""
 COPY_BACK = ["copy-back", "--from=earlier", "--to=live"]
 EXTRACT = ["extract", "--at=latest", "--database=live"]
 
@@ -124,3 +129,19 @@ def test_check_gets_no_rights_of_a_superuser(node):
     node.sql("CREATE DATABASE earlier TEMPLATE live")
     node.sql("ALTER DOMAIN d ADD CHECK (pg_read_file('PG_VERSION') > '') NOT VALID", **LIVE)
     assert "would call pg_read_file()" in refusal(node, *COPY_BACK, "--table=t")
+
+
+def test_generated_columns_come_back_as_they_were_or_not_at_all(node):
+    node.sql("ALTER ROLE app IN DATABASE live SET timezone = 'Asia/Tokyo'; ALTER DATABASE live SET datestyle = 'SQL, DMY'")
+    node.sql("SET datestyle = 'SQL, DMY';" + VISITS, **LIVE)  # psycopg2 sets ISO when it connects
+    node.sql("CREATE DATABASE earlier TEMPLATE live")
+    lose = "DELETE FROM visits; DELETE FROM keyless WHERE ctid = (SELECT min(ctid) FROM keyless)"
+    node.sql(lose, **LIVE)
+    backup(node, *COPY_BACK, "--table=visits", "--table=keyless")
+    assert node.rows("SELECT day FROM visits UNION ALL SELECT day FROM keyless", **LIVE) == [("02/01/2026",)] * 3
+    assert node.sql("SET enable_seqscan = off; SELECT count(*) FROM visits WHERE day_of(at) = '02/01/2026'", **LIVE) == 1
+
+    node.sql(f"{lose}; ALTER ROLE app IN DATABASE live RESET timezone", **LIVE)
+    for table in ("visits", "keyless"):
+        assert f"public.{table}.day would get another value in 1 row" in refusal(node, *COPY_BACK, f"--table={table}")
+    assert node.rows("SELECT day FROM visits UNION ALL SELECT day FROM keyless", **LIVE) == [("02/01/2026",)]

@@ -208,7 +208,7 @@ def _print_columns(server: Server, major: int, wish: Wish, choice: Choice, progr
     if unknown := [name for name in wish.columns if name not in names]:
         raise Failed(f"{table} had no column {some(unknown)} at that time. It had: {some(names)}")
     environment = {**server.environment(choice.database), "PGCLIENTENCODING": "UTF8"}
-    environment["PGOPTIONS"] += f" {copy_back.OPTIONS} {owners.OPTION}"
+    environment["PGOPTIONS"] += f" -c datestyle=ISO -c intervalstyle=postgres {copy_back.OPTIONS} {owners.OPTION}"
     statement = f"COPY (SELECT {', '.join(map(identifier, wish.columns))} FROM {table.quoted()}) TO STDOUT"
     print_output([f"{majors.programs(major)}/psql", "-X", f"--command={statement}"], environment, progress)
 

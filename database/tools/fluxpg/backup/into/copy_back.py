@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 import psycopg2
 from psycopg2.errorcodes import FOREIGN_KEY_VIOLATION
 
-from ...common import owners
+from ...common import habits, owners
 from ...common.session import Session
 from ...common.text import counted, printable, some
 from .. import postgres
@@ -23,8 +23,10 @@ from . import large_objects, matching, triggers
 from .matching import Shape
 
 # Values must be printed exactly. All other settings are those of the database, because its triggers and constraints rely on them.
-OPTIONS = ("-c datestyle=ISO -c intervalstyle=postgres -c extra_float_digits=3 -c role=none -c idle_in_transaction_session_timeout=0 "
-           "-c standard_conforming_strings=on -c track_counts=on -c row_security=off")
+OPTIONS = ("-c extra_float_digits=3 -c role=none -c idle_in_transaction_session_timeout=0 -c standard_conforming_strings=on "
+           "-c track_counts=on -c row_security=off")
+# As options of the connection, these would hide the cluster's own styles, which the inserts need.
+SETS_STYLES = "SET datestyle = ISO; SET intervalstyle = postgres"
 # The database's path, behind PostgreSQL's own names.
 PATH = ("SET LOCAL search_path TO DEFAULT; SELECT pg_catalog.set_config('search_path', "
         "pg_catalog.concat('pg_catalog, ', pg_catalog.current_setting('search_path'), ', pg_temp'), true)")
@@ -67,7 +69,7 @@ class Table:
         self.count = 0  # of those
         self.stored = ", ".join(column.name for column in present.columns if not column.is_generated)
         self.columns = [column for column in present.columns if present.key or not column.is_generated]  # a key may be generated
-        self.listed = ", ".join(column.name for column in self.columns)
+        self.listed = ", ".join(column.name for column in present.columns)
 
     def stage(self, source: Session, target: Session) -> None:
         target.rows(f"CREATE TABLE {self.staged} AS SELECT {self.listed} FROM {self.present.name} LIMIT 0")
@@ -83,20 +85,21 @@ class Table:
             sent.result()  # for the receiver, a sender that fails looks like the end of the rows
         target.rows(f"ANALYZE {self.staged}")
 
-    def _unequal(self) -> str:
+    def _unequal(self, columns: str) -> str:
         """The earlier rows for which the live table has no row with the same values. Equal rows are counted."""
-        return (f"(SELECT ROW({self.stored})::text FROM {self.staged} "
-                f"EXCEPT ALL SELECT ROW({self.stored})::text FROM {self.present.own_rows}) lines (line)")
+        return (f"(SELECT ROW({columns})::text FROM {self.staged} "
+                f"EXCEPT ALL SELECT ROW({columns})::text FROM {self.present.own_rows}) lines (line)")
 
     def missing(self) -> str:
         """For a FROM clause."""
-        if not self.present.key:
-            return f"(SELECT (line::{self.staged}).* FROM {self._unequal()}) e"
+        if not self.present.key:  # a row that differs only in a generated column must not come back as a second row
+            return f"(SELECT (line::{self.lost}).* FROM {self._unequal(self.stored)}) e"
         same_key = " AND ".join(f"t.{name} = e.{name}" for name in self.present.key)
         return f"{self.staged} e WHERE NOT EXISTS (SELECT FROM {self.present.own_rows} t WHERE {same_key})"
 
     def find_missing(self, target: Session) -> None:
-        target.rows(f"CREATE TABLE {self.lost} AS SELECT {self.stored} FROM {self.missing()}")
+        target.rows(f"CREATE TABLE {self.lost} AS SELECT {self.stored} FROM {self.staged} LIMIT 0")
+        target.rows(f"INSERT INTO {self.lost} SELECT {self.stored} FROM {self.missing()}")
         self.count = target.value(f"SELECT count(*) FROM {self.lost}")
 
     def insert(self, target: Session) -> None:
@@ -110,17 +113,23 @@ class Table:
 
     def require_as_it_was(self, target: Session, written_here: str) -> None:
         """Each missing row is back. A trigger may have changed another one only to its earlier values, as for a counter."""
-        def lacking(these: str, among: str) -> int:
-            return int(target.value(f"SELECT count(*) FROM (SELECT ROW({self.stored})::text FROM {these} "
-                                    f"EXCEPT ALL SELECT ROW({self.stored})::text FROM {among}) lines"))
+        def lacking(these: str, among: str, columns: str = self.stored) -> int:
+            return int(target.value(f"SELECT count(*) FROM (SELECT ROW({columns})::text FROM {these} "
+                                    f"EXCEPT ALL SELECT ROW({columns})::text FROM {among}) lines"))
 
         written = f"{self.present.own_rows} WHERE {written_here}"
         inserted, deleted = target.rows(triggers.WRITES, [self.present.name])[0]
         if wrong := max(lacking(self.lost, written), lacking(written, self.staged), inserted - self.count, deleted):
             raise Failed(f"triggers or rules would change {counted(wrong, 'row')} of {printable(self.present.name)}. {LEAVE_OUT}")
+        for column in self.present.columns:
+            if column.is_generated and (wrong := lacking(written, self.staged, f"{self.stored}, {column.name}")):
+                raise Failed(f"the generated column {printable(f'{self.present.name}.{column.name}')} would get another value in "
+                             f"{counted(wrong, 'row')}. Make its expression, and the settings and tables that it reads, the same in both "
+                             "databases: docs/tasks/get-rows-back.md")
 
     def result(self, target: Session) -> str:
-        (total, unequal), = target.rows(f"SELECT (SELECT count(*) FROM {self.staged}), (SELECT count(*) FROM {self._unequal()})")
+        total = target.value(f"SELECT count(*) FROM {self.staged}")
+        unequal = target.value(f"SELECT count(*) FROM {self._unequal(self.listed)}")
         said = (f"{printable(self.present.name)}: copied {counted(self.count, 'row')}. "
                 f"The table now has {total - unequal} of its {counted(total, 'earlier row')} with the same values.")
         return said + f" Values differ in {counted(unequal, 'row')} that it already had, for example after an update." * bool(unequal)
@@ -160,10 +169,13 @@ class Copy:
     def _insert(self, tables: list[Table], left_out: list[triggers.Switch]) -> None:
         for switch in left_out:
             self.target.rows(switch.off)
+        self.target.rows("SET LOCAL search_path = pg_catalog, pg_temp")
+        habits.adopt(self.target)  # generated columns and indexes must get the values that the application would give them
         self.target.rows("SET LOCAL search_path TO DEFAULT; SET CONSTRAINTS ALL DEFERRED")
         for table in tables:
             table.insert(self.target)
         self.target.rows("SET CONSTRAINTS ALL IMMEDIATE; SET LOCAL search_path = pg_catalog, pg_temp")
+        self.target.rows(SETS_STYLES)
         for switch in left_out:
             self.target.rows(switch.on)
 
@@ -224,7 +236,7 @@ def _transaction(live: Server, database: str) -> Iterator[Session]:
     with Session(host=live.host, port=live.port, user="postgres", password=live.password, dbname=database, connect_timeout=20,
                  options=options) as session:
         owners.protect(session)
-        session.rows("RESET ALL")
+        session.rows(f"RESET ALL; {SETS_STYLES}")
         session.rows("BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL lock_timeout = '60s'")
         yield session
 
