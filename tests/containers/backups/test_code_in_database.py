@@ -53,6 +53,12 @@ CREATE FUNCTION day_of(timestamptz) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELE
 CREATE TABLE visits (id int PRIMARY KEY, at timestamptz, day text GENERATED ALWAYS AS (day_of(at)) STORED);
 CREATE INDEX ON visits (day_of(at)); INSERT INTO visits VALUES (1, '2026-01-01 20:30Z');
 CREATE TABLE keyless (LIKE visits INCLUDING GENERATED); INSERT INTO keyless SELECT id, at FROM visits, generate_series(1, 2)"""
+TENANT = """
+CREATE SCHEMA {0}; SET search_path = {0};
+CREATE FUNCTION prefix() RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT '{0}-'$$;
+CREATE FUNCTION number(n int) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN prefix() || n; END';
+CREATE TABLE invoices (id int, number text GENERATED ALWAYS AS (number(id)) STORED); INSERT INTO invoices VALUES (1);
+CREATE TABLE plain (id int);"""
 COPY_BACK = ["copy-back", "--from=earlier", "--to=live"]
 EXTRACT = ["extract", "--at=latest", "--database=live"]
 
@@ -145,3 +151,14 @@ def test_generated_columns_come_back_as_they_were_or_not_at_all(node):
     for table in ("visits", "keyless"):
         assert f"public.{table}.day would get another value in 1 row" in refusal(node, *COPY_BACK, f"--table={table}")
     assert node.rows("SELECT day FROM visits UNION ALL SELECT day FROM keyless", **LIVE) == [("02/01/2026",)]
+
+
+def test_dropped_table_comes_back_with_the_functions_of_its_own_schema(node):
+    node.sql(TENANT.format("acme") + TENANT.format("zeta"), **LIVE)
+    backup(node, "now")
+    node.sql("DROP TABLE acme.plain, zeta.invoices", **LIVE)
+    tables = "--table acme.plain --table zeta.invoices --database live"
+    own = {"'2026-12-24 17:59:30.123456'": "latest", "--table orders": tables, "appdb": "live"}
+    Reader().in_node(node, blocks("tasks/get-rows-back", "After a DROP TABLE", own)[1])
+    assert node.sql("SELECT number FROM zeta.invoices", **LIVE) == "zeta-1"
+    assert "extract these tables separately" in refusal(node, *EXTRACT, "--table=acme.invoices", "--table=zeta.invoices")

@@ -11,15 +11,14 @@ from pathlib import Path
 from typing import NamedTuple
 
 from ..common import child, majors, owners
-from ..common.loading import EMPTIES_PATH, SCHEMAS_OF_OPERATORS, own_encoding
+from ..common.loading import EMPTIES_PATH, own_encoding
 from ..common.refusals import Refusal
-from ..common.session import Session, identifier
+from ..common.session import identifier
 from ..common.text import counted, printable, some, span, utc
 from ..contract import PRIORITY_OF_CLIENTS
-from ..importing import pinning
 from . import moments, postgres, reach, scratch, store, writer
 from .errors import Failed, NoRoom
-from .into import copy_back, loading
+from .into import copy_back, loading, search_path
 from .pgbackrest import Stanza
 from .plan import LATEST
 from .postgres import Server
@@ -191,15 +190,6 @@ def begin(own: Settings, wish: Wish) -> float:
     return moment
 
 
-def _path_for_loading(session: Session) -> bytes:
-    """Empty unless the functions and operators of the live database may need one."""
-    paths = [path for _, path in pinning.of_database(session).values()] + session.column(SCHEMAS_OF_OPERATORS + " AND oid >= 16384")
-    if not any(paths):
-        return b""
-    return bytes(session.value("SELECT convert_to(%s, getdatabaseencoding())",
-                               f"SET search_path = {', '.join(dict.fromkeys(filter(None, paths)))};\n"))
-
-
 def _print_columns(server: Server, major: int, wish: Wish, choice: Choice, progress: Progress) -> None:
     table, = choice.chosen
     with server.session(choice.database) as session:
@@ -227,7 +217,7 @@ def write(server: Server, major: int, wish: Wish, choice: Choice, progress: Prog
         return []
     with server.session(choice.database) as session:
         options = [own_encoding(session), *(f"--table-and-children={table}" for table in choice.quoted())]
-        sets_path = _path_for_loading(session) if choice.chosen else b""
+        sets_path = search_path.statement(session, [table[:2] for table in choice.chosen]) if choice.chosen else b""
     command = [f"{majors.programs(major)}/pg_dump", "--lock-wait-timeout=10s", "--strict-names", *options]
     print_output(command, server.environment(choice.database), progress, sets_path)
     return []
