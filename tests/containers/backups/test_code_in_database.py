@@ -59,6 +59,14 @@ CREATE FUNCTION prefix() RETURNS text IMMUTABLE LANGUAGE sql AS $$SELECT '{0}-'$
 CREATE FUNCTION number(n int) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN prefix() || n; END';
 CREATE TABLE invoices (id int, number text GENERATED ALWAYS AS (number(id)) STORED); INSERT INTO invoices VALUES (1);
 CREATE TABLE plain (id int);"""
+READS_LATER = """
+CREATE TABLE words AS SELECT 1 AS id, 'one' AS word;
+CREATE FUNCTION word_of(int) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT word FROM public.words WHERE id = $1';
+CREATE TABLE counted (id int GENERATED ALWAYS AS IDENTITY, word text GENERATED ALWAYS AS (word_of(id)) STORED);
+CREATE TABLE fixed (word text GENERATED ALWAYS AS (word_of(1)) STORED);
+CREATE FUNCTION only_word(int) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT (SELECT word FROM public.words WHERE id >= $1)';
+CREATE TABLE failing (id int, word text GENERATED ALWAYS AS (only_word(id)) STORED);
+INSERT INTO counted DEFAULT VALUES; INSERT INTO fixed DEFAULT VALUES; INSERT INTO failing VALUES (1); INSERT INTO words VALUES (2, 'two')"""
 COPY_BACK = ["copy-back", "--from=earlier", "--to=live"]
 EXTRACT = ["extract", "--at=latest", "--database=live"]
 
@@ -162,3 +170,12 @@ def test_dropped_table_comes_back_with_the_functions_of_its_own_schema(node):
     Reader().in_node(node, blocks("tasks/get-rows-back", "After a DROP TABLE", own)[1])
     assert node.sql("SELECT number FROM zeta.invoices", **LIVE) == "zeta-1"
     assert "extract these tables separately" in refusal(node, *EXTRACT, "--table=acme.invoices", "--table=zeta.invoices")
+
+
+def test_generated_column_that_reads_a_later_table_is_computed_or_named(node):
+    node.sql(READS_LATER, **LIVE)
+    backup(node, "now")
+    assert "generated column public.failing.word" in refusal(node, *EXTRACT, "--table=counted", "--table=fixed", "--table=failing",
+                                                             "--into=earlier")
+    assert node.rows("SELECT counted.word, fixed.word FROM counted, fixed", dbname="earlier") == [("one", "one")]
+    assert node.sql("SELECT count(*) FROM pg_trigger", dbname="earlier") == 0

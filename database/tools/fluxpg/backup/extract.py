@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from ..common import child, majors, owners
 from ..common.loading import EMPTIES_PATH, own_encoding
-from ..common.refusals import Refusal
+from ..common.refusals import Defect, Uncomputed
 from ..common.session import identifier
 from ..common.text import counted, printable, some, span, utc
 from ..contract import PRIORITY_OF_CLIENTS
@@ -203,7 +203,7 @@ def _print_columns(server: Server, major: int, wish: Wish, choice: Choice, progr
     print_output([f"{majors.programs(major)}/psql", "-X", f"--command={statement}"], environment, progress)
 
 
-def write(server: Server, major: int, wish: Wish, choice: Choice, progress: Progress, beat: Callable[[], None]) -> list[Refusal]:
+def write(server: Server, major: int, wish: Wish, choice: Choice, progress: Progress, beat: Callable[[], None]) -> list[Defect]:
     progress.doing = lambda: f"loading {wish.into}" if wish.into else "writing the dump"
     part = some(list(map(str, choice.chosen))) + " of " if choice.chosen else ""
     progress.say(f"Writing {part}the database {printable(choice.database)}" + (wish.into and f" into {wish.into}"))
@@ -211,7 +211,7 @@ def write(server: Server, major: int, wish: Wish, choice: Choice, progress: Prog
         work = loading.Loading(server, major, wish.into, beat)
         for remark in work.run(choice.database, choice.quoted()):
             progress.say(remark)
-        return work.refused
+        return [*work.refused, *work.uncomputed]
     if wish.columns:
         _print_columns(server, major, wish, choice, progress)
         return []
@@ -223,9 +223,11 @@ def write(server: Server, major: int, wish: Wish, choice: Choice, progress: Prog
     return []
 
 
-def end(own: Settings, wish: Wish, choice: Choice, progress: Progress, reached: str, refused: list[Refusal]) -> None:
+def end(own: Settings, wish: Wish, choice: Choice, progress: Progress, reached: str, refused: list[Defect]) -> None:
     for each in refused:
         progress.say(each.sentence())
+    if columns := [printable(each.column) for each in refused if isinstance(each, Uncomputed) and each.is_asked_for]:
+        raise Failed(f"{wish.into or 'the output'} was made, but check these generated columns before you use it: {some(columns)}")
     if refused and not choice.chosen:
         raise Failed(f"{wish.into} was made, but it lacks the {counted(len(refused), 'object')} above")
     if empty := [str(table) for table in choice.tables if table.unlogged and not wish.typed]:

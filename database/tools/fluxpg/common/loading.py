@@ -9,7 +9,7 @@ from typing import Any, NamedTuple
 
 from . import checks, child, habits, refusals
 from .errors import Failed
-from .refusals import Refusal
+from .refusals import Refusal, Uncomputed
 from .session import Session
 
 HAS_MONEY = ("SELECT EXISTS (SELECT FROM pg_attribute WHERE atttypid IN ('money'::regtype, 'money[]'::regtype) "
@@ -18,14 +18,20 @@ HAS_MONEY = ("SELECT EXISTS (SELECT FROM pg_attribute WHERE atttypid IN ('money'
 EMPTIES_PATH = b"SELECT pg_catalog.set_config('search_path', '', false);\n"
 SCHEMAS_OF_OPERATORS = "SELECT string_agg(DISTINCT oprnamespace::regnamespace::text, ', ') FROM pg_operator WHERE oprname = '='"
 # Dumps do not have the values of generated columns. One whose function reads a table may have been computed before that had its rows.
-# PostgreSQL computes it again only if one of its arguments is assigned.
+GENERATED = """
+SELECT adrelid, adrelid::regclass::text AS name, quote_ident(attname),
+       format('%I::text IS DISTINCT FROM (%s)::%s::text', attname, pg_get_expr(adbin, adrelid), format_type(atttypid, atttypmod))
+FROM pg_attrdef a JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum) JOIN pg_class c ON c.oid = adrelid
+WHERE attgenerated = 's' AND relkind = 'r'
+  AND (a.tableoid, a.oid) IN (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass) ORDER BY adrelid, adnum"""
+# PostgreSQL computes it again only if one of its arguments is assigned, or if the table has such a trigger. It may have no argument,
+# or only an identity column, which cannot be assigned.
 COMPUTE_AGAIN = """
-SELECT format('UPDATE ONLY %s SET %I = %2$I WHERE %I::text IS DISTINCT FROM (%s)::%s::text', adrelid::regclass, argument, attname,
-              pg_get_expr(adbin, adrelid), format_type(atttypid, atttypmod))
-FROM pg_attrdef a JOIN pg_attribute ON (attrelid, attnum) = (adrelid, adnum), LATERAL (
-  SELECT attname AS argument FROM pg_depend JOIN pg_attribute ON (attrelid, attnum) = (refobjid, refobjsubid)
-  WHERE (classid, objid) = (a.tableoid, a.oid) AND attrelid = adrelid AND attgenerated = '' AND attidentity <> 'a' LIMIT 1) first
-WHERE attgenerated = 's' AND (a.tableoid, a.oid) IN (SELECT classid, objid FROM pg_depend WHERE refclassid = 'pg_proc'::regclass)"""
+CREATE TRIGGER fluxpg_compute BEFORE UPDATE ON {table} FOR EACH ROW WHEN (false) EXECUTE FUNCTION suppress_redundant_updates_trigger();
+UPDATE ONLY {table} SET {column} = DEFAULT WHERE {differs}; DROP TRIGGER fluxpg_compute ON {table}"""
+# These tables, with their partitions and the tables that inherit from them.
+FAMILY = """WITH RECURSIVE family (id) AS (SELECT to_regclass(unnest(%s::text[]))::oid
+  UNION SELECT inhrelid FROM family JOIN pg_inherits ON inhparent = id) SELECT id FROM family"""
 # Only a superuser can be given these.
 OF_SUPERUSERS = re.compile(rb"\d+; \d+ \d+ (EVENT TRIGGER|FOREIGN DATA WRAPPER|PUBLICATION -) ")
 
@@ -35,11 +41,19 @@ def own_encoding(source: Session) -> str:
     return f"--encoding={source.value('SHOW server_encoding')}"
 
 
-def compute_again(target: Session) -> None:
-    """After the rows, and before the triggers."""
+def compute_again(target: Session, chosen: list[str]) -> list[Uncomputed]:
+    """After the rows, and before the triggers. `chosen` are the tables that were asked for; without any, all were."""
     habits.adopt(target)
-    for statement in target.column(COMPUTE_AGAIN):
-        target.attempt(statement)
+    columns = [row for row in target.rows(GENERATED) if target.value(f"SELECT EXISTS (SELECT FROM ONLY {row[1]})")]
+    if not columns:
+        return []
+    family = target.column(FAMILY, chosen)
+    failed = []
+    with checks.suspended(target):
+        for number, table, column, differs in columns:
+            if error := target.attempt(COMPUTE_AGAIN.format(table=table, column=column, differs=differs)):
+                failed.append(Uncomputed(f"{table}.{column}", error.diag.message_primary or str(error), not chosen or number in family))
+    return failed
 
 
 def analyze(session: Session) -> None:

@@ -34,6 +34,19 @@ class Refusal(NamedTuple):
         return f"Left out, because it cannot be loaded: {self.name} ({printable(reason[:300])})."
 
 
+class Uncomputed(NamedTuple):
+    """A generated column that still has the values which it got while other tables were empty."""
+    column: str  # with its table
+    reason: str
+    is_asked_for: bool
+
+    def sentence(self) -> str:
+        return printable(f"The generated column {self.column} may have wrong values, because it cannot be computed ({self.reason[:300]}).")
+
+
+Defect = Refusal | Uncomputed
+
+
 def in_log(log: str, entries: list[bytes]) -> list[Refusal]:
     """Of `pg_restore --verbose`. Empty if anything else has gone wrong, too."""
     by_number = {entry.partition(b";")[0].decode(): entry for entry in entries}

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ... import contract
 from ...common import majors
-from ...common.refusals import Refusal
+from ...common.refusals import Defect
 from ...common.text import amount, counted, printable, some, span, utc
 from .. import extract as backups
 from .. import scratch
@@ -102,11 +102,12 @@ def _print_archive(dump: Reviving, choice: Choice, progress: Progress) -> None:
         backups.print_output([f"{dump.programs}/pg_restore", "--file=-", *only, str(dump.folder / dump.database.file)], {}, progress)
 
 
-def _load_and_write(own: Settings, wish: Wish, dump: Reviving, choice: Choice, progress: Progress) -> list[Refusal]:
+def _load_and_write(own: Settings, wish: Wish, dump: Reviving, choice: Choice, progress: Progress) -> list[Defect]:
     scratch.require_room_for(own, wish.parent, 0 if wish.typed else dump.database.size)
     try:
         with dump.opened(own, choice.quoted()) as server:
-            return dump.refused + backups.write(server, dump.major, wish, choice, progress, dump.beat)
+            uncomputed = [] if wish.into else dump.uncomputed  # the new database computes its own values
+            return [*dump.refused, *uncomputed, *backups.write(server, dump.major, wish, choice, progress, dump.beat)]
     except Unloadable as error:
         if wish.into or wish.columns:
             raise Failed(f"{error}. Without --into and --column, extract writes it as it is") from None
@@ -157,6 +158,7 @@ def check_restore(own: Settings) -> None:
                 flaws += [dump.database.doubts()] * bool(dump.database.doubtful)
             for each in dump.refused:
                 (others if each.table is None else flaws).append(f"In {printable(name)}: {each.sentence()}")
+            others += [f"In {printable(name)}: {each.sentence()}" for each in dump.uncomputed]
             shutil.rmtree(dump.folder / "data")
     with shelf.turn(), contextlib.suppress(FileNotFoundError):  # another node's copy may have served
         note = shelf.verify(its[0].time)._replace(flaw=" ".join(flaws), loaded_at=0 if others else int(time.time()))

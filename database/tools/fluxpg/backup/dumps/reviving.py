@@ -4,9 +4,9 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from ...common import child, habits, majors, owners, temporary
-from ...common.loading import Loader, Side, compute_again
+from ...common.loading import FAMILY, Loader, Side, compute_again
 from ...common.private_server import PORT, PrivateServer
-from ...common.refusals import Refusal
+from ...common.refusals import Refusal, Uncomputed
 from ...common.session import identifier
 from ...common.text import printable
 from ...importing import pinning
@@ -21,8 +21,6 @@ SETTINGS = {**recovery.SCRATCH_SETTINGS, "max_worker_processes": "0", "wal_level
             "full_page_writes": "off", "max_connections": "300", "dynamic_shared_memory_type": "sysv"}
 # The name of the database is in the environment, because pg_restore would take one with = for an address.
 OPTIONS = ["--dbname=application_name=extract", "--no-tablespaces"]
-FAMILY = """WITH RECURSIVE family (id) AS (SELECT to_regclass(unnest(%s::text[]))::oid
-  UNION SELECT inhrelid FROM family JOIN pg_inherits ON inhparent = id) SELECT id::regclass::text FROM family"""
 
 
 class Unloadable(Failed):
@@ -43,6 +41,7 @@ class Reviving:
         self.database = database
         self.beat = beat
         self.refused: list[Refusal] = []
+        self.uncomputed: list[Uncomputed] = []
 
     def _run(self, program: str, *words: str, environment: dict[str, str] | None = None) -> None:
         with child.started([str(self.programs / program), *words], env=environment) as running:
@@ -56,8 +55,8 @@ class Reviving:
             for role in set(self.database.roles) - set(session.column("SELECT rolname FROM pg_roles")):
                 session.rows(f"CREATE ROLE {identifier(role)}")
 
-    def _load(self, server: Server, tables: set[int] | None) -> None:
-        """Replaces the database. Only these tables get their rows; None: all do."""
+    def _load(self, server: Server, chosen: list[str], tables: set[int] | None) -> None:
+        """Replaces the database. Only `tables` get their rows; None: all do."""
         name = self.database.name
         beside = "template1" if name == "postgres" else "postgres"
         with server.session(beside) as session:
@@ -71,7 +70,7 @@ class Reviving:
             self.refused = loader.before_rows(target, {number: (function, path) for number, function, path in self.database.pins})
             with pinning.temporarily(target):  # a dump of 0.5.0 names fewer
                 self.refused += loader.rows_of_archive(target, tables)
-                compute_again(target)
+                self.uncomputed = compute_again(target, chosen)
                 self.refused += loader.after_rows()
             for _, function, _ in self.database.pins:
                 target.attempt(f"ALTER ROUTINE {function} RESET search_path")
@@ -84,7 +83,7 @@ class Reviving:
         """Of these tables and their partitions. Any other object may be missing."""
         with server.session(self.database.name) as session:
             exist = session.value("SELECT bool_and(to_regclass(name) IS NOT NULL) FROM unnest(%s::text[]) name", tables)
-            family = session.column(FAMILY, tables)
+            family = session.column(f"SELECT id::regclass::text FROM ({FAMILY}) members", tables)
         numbers = {self.database.numbers.get(name) for name in family}
         for each in self.refused:
             if not exist or (each.table is not None and (each.table in numbers or any(map(each.is_child_of, family)))):
@@ -114,10 +113,10 @@ class Reviving:
                 server = Server(own, str(sockets), PORT)
                 self._make_roles(server)
                 if tables:
-                    self._load(server, set())
+                    self._load(server, tables, set())
                     self._require_rows(server, tables)
-                    self._load(server, self._needed(server, tables))
+                    self._load(server, tables, self._needed(server, tables))
                     self._require_rows(server, tables)
                 else:
-                    self._load(server, None)
+                    self._load(server, [], None)
                 yield server

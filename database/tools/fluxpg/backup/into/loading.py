@@ -12,7 +12,7 @@ import psycopg2
 from ...common import habits, majors, owners
 from ...common import temporary as folders
 from ...common.loading import Loader, Side, analyze, compute_again, own_encoding
-from ...common.refusals import Refusal
+from ...common.refusals import Refusal, Uncomputed
 from ...common.session import Session, identifier
 from ...common.text import amount, counted, printable, some
 from ...importing import catalog, pinning, views
@@ -90,6 +90,7 @@ class Loading:
         self.scratch, self.live, self.name, self.beat = scratch, postgres.primary(scratch.own), name, beat
         self.temporary = PREFIX + secrets.token_hex(8)
         self.refused: list[Refusal] = []
+        self.uncomputed: list[Uncomputed] = []
         # pg_dump reads no server that is newer than itself, and writes for its own major.
         self.programs = majors.programs(max(major, majors.of_data(DATA) or major))
 
@@ -109,7 +110,7 @@ class Loading:
             loader.database(self._side("postgres"))
             with self._session(self.live, self.temporary) as target:
                 side = loader.target.with_settings(owners.protect(target), habits.as_options(source, target))
-                remarks += self._load(loader._replace(target=side), source, target)
+                remarks += self._load(loader._replace(target=side), source, target, tables)
                 remarks.append(self._compare(source, target))
         return remarks
 
@@ -127,13 +128,13 @@ class Loading:
         source.rows("UPDATE pg_database SET datname = %s, datistemplate = false WHERE datname = current_database()", self.temporary)
         return remarks
 
-    def _load(self, loader: Loader, source: Session, target: Session) -> list[str]:
+    def _load(self, loader: Loader, source: Session, target: Session, chosen: list[str]) -> list[str]:
         pins, filled = pinning.of_database(source), source.column(catalog.FILLED_VIEWS)
         self.refused = loader.before_rows(target, pins)
         if tables := [each for each in self.refused if each.table]:
             raise self._failure(tables[0].log)
         loader.rows(source, target)
-        self._watched(target, lambda: compute_again(target))
+        self.uncomputed = self._watched(target, lambda: compute_again(target, chosen))
         self.refused += loader.after_rows()
         owners.give_extensions(target, source.pairs(owners.OF_EXTENSIONS))
         self._watched(target, lambda: analyze(target))
