@@ -67,6 +67,15 @@ CREATE TABLE fixed (word text GENERATED ALWAYS AS (word_of(1)) STORED);
 CREATE FUNCTION only_word(int) RETURNS text IMMUTABLE LANGUAGE sql AS 'SELECT (SELECT word FROM public.words WHERE id >= $1)';
 CREATE TABLE failing (id int, word text GENERATED ALWAYS AS (only_word(id)) STORED);
 INSERT INTO counted DEFAULT VALUES; INSERT INTO fixed DEFAULT VALUES; INSERT INTO failing VALUES (1); INSERT INTO words VALUES (2, 'two')"""
+# The rows of `agents` are refused only by the new database, as if they came from a repository, whose restore computes nothing.
+REFERRED_TO = """
+CREATE TABLE rates AS SELECT 1 AS id, 2 AS rate;
+CREATE FUNCTION rate_of(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS
+  'DECLARE one int; BEGIN SELECT rate INTO STRICT one FROM public.rates WHERE id = n; RETURN one; END';
+CREATE FUNCTION here(int) RETURNS int IMMUTABLE LANGUAGE sql AS $$SELECT $1 / (current_database() = 'live')::int$$;
+CREATE TABLE customers (id int PRIMARY KEY, rate int GENERATED ALWAYS AS (rate_of(id)) STORED); INSERT INTO customers VALUES (1);
+CREATE TABLE agents (id int PRIMARY KEY, n int GENERATED ALWAYS AS (here(id)) STORED); INSERT INTO agents VALUES (1);
+CREATE TABLE orders (customer int REFERENCES customers, agent int REFERENCES agents); INSERT INTO orders VALUES (1, 1)"""
 COPY_BACK = ["copy-back", "--from=earlier", "--to=live"]
 EXTRACT = ["extract", "--at=latest", "--database=live"]
 
@@ -179,3 +188,12 @@ def test_generated_column_that_reads_a_later_table_is_computed_or_named(node):
                                                              "--into=earlier")
     assert node.rows("SELECT counted.word, fixed.word FROM counted, fixed", dbname="earlier") == [("one", "one")]
     assert node.sql("SELECT count(*) FROM pg_trigger", dbname="earlier") == 0
+
+
+def test_rows_of_a_table_that_was_not_asked_for_block_no_others(node):
+    node.sql(REFERRED_TO, **LIVE)
+    backup(node, "now")
+    said = node.exec("fluxpgctl", "backup", *EXTRACT, "--table=orders", "--into=earlier").stderr
+    assert "TABLE DATA public agents (division by zero)" in said and "customers" not in said
+    assert node.rows("SELECT agent, rate FROM orders, customers", dbname="earlier") == [(1, 2)]
+    assert "whole was not made" in refusal(node, *EXTRACT, "--table=agents", "--into=whole")

@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 from . import checks, child, habits, refusals
 from .errors import Failed
 from .refusals import Refusal, Uncomputed
-from .session import Session
+from .session import Session, identifier
 
 HAS_MONEY = ("SELECT EXISTS (SELECT FROM pg_attribute WHERE atttypid IN ('money'::regtype, 'money[]'::regtype) "
              "UNION ALL SELECT FROM pg_type WHERE typbasetype = 'money'::regtype)")
@@ -32,6 +32,10 @@ UPDATE ONLY {table} SET {column} = DEFAULT WHERE {differs}; DROP TRIGGER fluxpg_
 # These tables, with their partitions and the tables that inherit from them.
 FAMILY = """WITH RECURSIVE family (id) AS (SELECT to_regclass(unnest(%s::text[]))::oid
   UNION SELECT inhrelid FROM family JOIN pg_inherits ON inhparent = id) SELECT id FROM family"""
+NAME_OF_TABLE = """SELECT nspname, relname, pg_get_userbyid(relowner) FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+WHERE c.oid = %s::oid"""
+# Each object has a transaction of its own, which need not wait for the disk.
+FOR_EACH_OBJECT = "-c synchronous_commit=off -c lc_messages=C"
 # Only a superuser can be given these.
 OF_SUPERUSERS = re.compile(rb"\d+; \d+ \d+ (EVENT TRIGGER|FOREIGN DATA WRAPPER|PUBLICATION -) ")
 
@@ -116,19 +120,46 @@ class Loader(NamedTuple):
         return refused
 
     def rows(self, origin: Session, target: Session) -> None:
-        there, here = self.source, self.target
+        """Ends at the first error."""
+        with checks.suspended(target):
+            if log := self._pipe(origin, [], self.target, "--exit-on-error", *self._batches()):
+                raise self.explain(log)
+
+    def rows_that_load(self, origin: Session, target: Session) -> list[Refusal]:
+        """Instead of `rows`. A table whose rows are refused stays empty."""
+        with checks.suspended(target):
+            refused = self._pipe_tables(origin, [])
+            if not refused:
+                return []
+            # A generated column may read a table that came later.
+            names = [origin.rows(NAME_OF_TABLE, each.table)[0] for each in refused]
+            return self._pipe_tables(origin, [f"--table={identifier(schema)}.{identifier(name)}" for schema, name, _ in names])
+
+    def _pipe_tables(self, origin: Session, only: list[str]) -> list[Refusal]:
+        log = self._pipe(origin, only, self.target.with_settings(FOR_EACH_OBJECT), "--verbose")
+        # A pipe has no list, and the log names no schemas.
+        entries = [" ".join([start, *origin.rows(NAME_OF_TABLE, table)[0]]).encode() for start, table in refusals.tables_in_log(log)]
+        return self._refusals(log, entries)
+
+    def _pipe(self, origin: Session, only: list[str], here: Side, *options: str) -> str:
+        """From pg_dump, which gets `only`, to pg_restore. Returns what pg_restore has said, if it fails."""
+        there = self.source
         if origin.value(HAS_MONEY):  # only then, because a pool may refuse PGOPTIONS
-            there, here = there.with_plain_money(), here.with_plain_money()
-        with checks.suspended(target), self._started("pg_dump", there, "--section=data", stdout=subprocess.PIPE) as dump:
-            with self._started("pg_restore", here, "--exit-on-error", *self._batches(), stdin=dump.process.stdout) as restore:
-                has_failed = restore.wait(self.watch) != 0
+            there = there.with_plain_money()
+            here = here.with_plain_money()
+        with self._started("pg_dump", there, "--section=data", *only, stdout=subprocess.PIPE) as dump:
+            with self._started("pg_restore", here, *options, stdin=dump.process.stdout) as restore:
+                code = restore.wait(self.watch)
                 # This process keeps the pipe open. So pg_dump fails only for a reason of its own, and not because pg_restore has.
                 with contextlib.suppress(subprocess.TimeoutExpired):
-                    dump.process.wait(2 if has_failed else 120)
+                    dump.process.wait(2 if code else 120)
                 self._require_success("pg_dump", dump)
-                self._require_success("pg_restore", restore)
+                if code:
+                    said = restore.log().strip() if code > 0 or "--verbose" not in options else ""
+                    return said or f"pg_restore {child.ending(code)} without a message"
             if dump.process.returncode is None:
                 raise self.explain("pg_dump has not ended after the last row, perhaps because its connection hangs")
+        return ""
 
     def rows_of_archive(self, target: Session, tables: Collection[int] | None) -> list[Refusal]:
         """Instead of `rows`, if the archive has them. `tables` are numbers in the source; None: all."""
@@ -163,9 +194,10 @@ class Loader(NamedTuple):
             return psql.wait(self.watch) == 0
 
     def _load(self, entries: list[bytes]) -> list[Refusal]:
-        """Each object has a transaction of its own, which need not wait for the disk."""
-        side = self.target.with_settings("-c synchronous_commit=off -c lc_messages=C")
-        log = self._restore(entries, side, "--verbose") if entries else ""
+        log = self._restore(entries, self.target.with_settings(FOR_EACH_OBJECT), "--verbose") if entries else ""
+        return self._refusals(log, entries)
+
+    def _refusals(self, log: str, entries: list[bytes]) -> list[Refusal]:
         refused = refusals.in_log(log, entries)
         if log and not refused:
             raise self.explain(log[max(log.find("pg_restore: error:"), 0):])

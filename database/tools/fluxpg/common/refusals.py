@@ -47,6 +47,11 @@ class Uncomputed(NamedTuple):
 Defect = Refusal | Uncomputed
 
 
+def tables_in_log(log: str) -> list[tuple[str, int]]:
+    """Those whose rows have failed: how the line in the archive's list begins, and the table's number in the source."""
+    return [(start, int(table)) for start, table in re.findall(r"^pg_restore: from TOC entry (\d+; 0 (\d+) TABLE DATA) ", log, re.M)]
+
+
 def in_log(log: str, entries: list[bytes]) -> list[Refusal]:
     """Of `pg_restore --verbose`. Empty if anything else has gone wrong, too."""
     by_number = {entry.partition(b";")[0].decode(): entry for entry in entries}

@@ -11,7 +11,7 @@ import psycopg2
 
 from ...common import habits, majors, owners
 from ...common import temporary as folders
-from ...common.loading import Loader, Side, analyze, compute_again, own_encoding
+from ...common.loading import FAMILY, Loader, Side, analyze, compute_again, own_encoding
 from ...common.refusals import Refusal, Uncomputed
 from ...common.session import Session, identifier
 from ...common.text import amount, counted, printable, some
@@ -130,10 +130,13 @@ class Loading:
 
     def _load(self, loader: Loader, source: Session, target: Session, chosen: list[str]) -> list[str]:
         pins, filled = pinning.of_database(source), source.column(catalog.FILLED_VIEWS)
+        family = source.column(FAMILY, chosen)
         self.refused = loader.before_rows(target, pins)
-        if tables := [each for each in self.refused if each.table]:
+        if tables := [each for each in self.refused if each.table and (each.table in family or not chosen)]:
             raise self._failure(tables[0].log)
-        loader.rows(source, target)
+        self.refused += loader.rows_that_load(source, target)
+        if tables := [each for each in self.refused if each.table in family]:
+            raise self._failure(tables[0].log)
         self.uncomputed = self._watched(target, lambda: compute_again(target, chosen))
         self.refused += loader.after_rows()
         owners.give_extensions(target, source.pairs(owners.OF_EXTENSIONS))
@@ -146,6 +149,9 @@ class Loading:
 
     def _compare(self, source: Session, target: Session) -> str:
         there, here = self._watched(source, lambda: _counts(source)), self._watched(target, lambda: _counts(target))
+        left_out = [each.table for each in self.refused if each.table]
+        for name in source.column("SELECT name FROM unnest(%s::text[]) name WHERE name::regclass = ANY (%s::oid[])", list(there), left_out):
+            del there[name]
         if unequal := [f"{name} has {here.get(name, 'none')} of {count} rows" for name, count in there.items() if here.get(name) != count]:
             raise self._failure(f"it differs from the restored database: {some(unequal)}")
         objects = there.pop("pg_largeobject_metadata")
