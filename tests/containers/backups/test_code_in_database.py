@@ -197,3 +197,12 @@ def test_rows_of_a_table_that_was_not_asked_for_block_no_others(node):
     assert "TABLE DATA public agents (division by zero)" in said and "customers" not in said
     assert node.rows("SELECT agent, rate FROM orders, customers", dbname="earlier") == [(1, 2)]
     assert "whole was not made" in refusal(node, *EXTRACT, "--table=agents", "--into=whole")
+
+
+def test_partition_that_is_named_beside_its_table_is_copied_once(node):
+    node.sql("CREATE TABLE parts (n int PRIMARY KEY) PARTITION BY RANGE (n); CREATE TABLE part PARTITION OF parts DEFAULT; "
+             "CREATE TABLE notes (n int REFERENCES part); INSERT INTO parts VALUES (1), (2); INSERT INTO notes VALUES (2)", **LIVE)
+    node.sql("CREATE DATABASE earlier TEMPLATE live")
+    node.sql("DELETE FROM notes; DELETE FROM parts WHERE n = 2", **LIVE)
+    assert "public.parts: copied 1 row" in backup(node, *COPY_BACK, "--table=notes", "--table=part", "--table=parts")
+    assert dump(node, "live") == dump(node, "earlier")

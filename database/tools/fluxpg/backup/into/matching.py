@@ -4,13 +4,17 @@ from typing import NamedTuple
 from ...common.session import Session
 from ...common.text import printable
 
-# The rows of a partition come with its parent, but those of a table that inherits do not.
+# The rows of a partition come with its parent, but those of a table that inherits do not. So a partition is left out beside
+# one of its ancestors, which then stands for it in foreign keys.
 FAMILY = """
 WITH RECURSIVE family (id) AS (
   SELECT unnest(%s::text[])::regclass::oid
   UNION SELECT inhrelid FROM family JOIN pg_inherits ON inhparent = id JOIN pg_class c ON c.oid = inhrelid WHERE NOT relispartition)
-SELECT oid::regclass::text, ARRAY(SELECT confrelid::regclass::text FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f')
-FROM family JOIN pg_class c ON c.oid = id WHERE relkind IN ('r', 'p') ORDER BY 1"""
+SELECT oid::regclass::text, ARRAY(
+  SELECT unnest(confrelid::regclass || ARRAY(SELECT relid FROM pg_partition_ancestors(confrelid)))::text FROM pg_constraint
+  WHERE contype = 'f' AND conrelid = ANY (c.oid || ARRAY(SELECT relid::oid FROM pg_partition_tree(c.oid))))
+FROM family JOIN pg_class c ON c.oid = id WHERE relkind IN ('r', 'p')
+  AND NOT EXISTS (SELECT FROM pg_partition_ancestors(c.oid) WHERE relid <> c.oid AND relid::oid IN (TABLE family)) ORDER BY 1"""
 # The types that can refer to a large object: oid, and all domains and arrays of it.
 OID_TYPES = """
 WITH RECURSIVE found (id) AS (SELECT 'oid'::regtype::oid UNION SELECT oid FROM pg_type JOIN found ON id IN (typbasetype, typelem))
