@@ -206,3 +206,15 @@ def test_partition_that_is_named_beside_its_table_is_copied_once(node):
     node.sql("DELETE FROM notes; DELETE FROM parts WHERE n = 2", **LIVE)
     assert "public.parts: copied 1 row" in backup(node, *COPY_BACK, "--table=notes", "--table=part", "--table=parts")
     assert dump(node, "live") == dump(node, "earlier")
+
+
+def test_database_with_a_default_tablespace_is_loaded(node):
+    node.exec("install", "-d", "-o", "postgres", "-m", "700", "/var/lib/postgresql/fast")
+    node.sql("""CREATE TABLESPACE "Fast one" LOCATION '/var/lib/postgresql/fast'""")
+    node.sql('ALTER DATABASE live SET TABLESPACE "Fast one"')
+    node.sql("CREATE TABLE orders AS SELECT 1 AS id", **LIVE)
+    backup(node, "now")
+    node.sql("DROP DATABASE live WITH (FORCE)")
+    node.sql('DROP TABLESPACE "Fast one"')
+    backup(node, *EXTRACT, "--table=orders", "--into=earlier")
+    assert node.sql("TABLE orders", dbname="earlier") == 1

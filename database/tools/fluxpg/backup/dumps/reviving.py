@@ -1,5 +1,7 @@
 """Loads one database of a dump into a private server, which `extract` then treats like a restored backup."""
 import contextlib
+import os
+import re
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
@@ -18,9 +20,11 @@ from ..settings import Settings
 from . import contents
 
 SETTINGS = {**recovery.SCRATCH_SETTINGS, "max_worker_processes": "0", "wal_level": "minimal", "max_wal_senders": "0",
-            "full_page_writes": "off", "max_connections": "300", "dynamic_shared_memory_type": "sysv"}
+            "full_page_writes": "off", "max_connections": "300", "dynamic_shared_memory_type": "sysv",
+            "allow_in_place_tablespaces": "on"}
 # The name of the database is in the environment, because pg_restore would take one with = for an address.
 OPTIONS = ["--dbname=application_name=extract", "--no-tablespaces"]
+DEFAULT_TABLESPACE = re.compile(rb'^CREATE DATABASE .* TABLESPACE = ("(?:[^"]|"")+"|\w+);$', re.M)
 
 
 class Unloadable(Failed):
@@ -54,6 +58,14 @@ class Reviving:
         with server.session() as session:
             for role in set(self.database.roles) - set(session.column("SELECT rolname FROM pg_roles")):
                 session.rows(f"CREATE ROLE {identifier(role)}")
+
+    def _make_tablespace(self, server: Server) -> None:
+        """pg_restore's --no-tablespaces does not affect CREATE DATABASE. With an empty list, it writes only the database itself."""
+        script = self.folder / "creation"
+        self._run("pg_restore", "--create", f"--use-list={os.devnull}", f"--file={script}", str(self.folder / self.database.file))
+        if found := DEFAULT_TABLESPACE.search(script.read_bytes()):
+            script.write_bytes(b"CREATE TABLESPACE " + found[1] + b" LOCATION ''")  # inside the scratch folder
+            self._run("psql", "-Xq", "--set=ON_ERROR_STOP=1", f"--file={script}", environment=server.environment("postgres"))
 
     def _load(self, server: Server, chosen: list[str], tables: set[int] | None) -> None:
         """Replaces the database. Only `tables` get their rows; None: all do."""
@@ -112,6 +124,7 @@ class Reviving:
             with PrivateServer(self.programs, data, sockets).running("the scratch server", self._settings(own), self.beat):
                 server = Server(own, str(sockets), PORT)
                 self._make_roles(server)
+                self._make_tablespace(server)
                 if tables:
                     self._load(server, tables, set())
                     self._require_rows(server, tables)
