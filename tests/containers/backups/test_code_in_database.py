@@ -218,3 +218,13 @@ def test_database_with_a_default_tablespace_is_loaded(node):
     node.sql('DROP TABLESPACE "Fast one"')
     backup(node, *EXTRACT, "--table=orders", "--into=earlier")
     assert node.sql("TABLE orders", dbname="earlier") == 1
+
+
+def test_restore_test_records_a_database_that_does_not_load_and_goes_on(node):
+    for name in ("earlier", "whole"):
+        node.sql(f"CREATE DATABASE {name}")
+        node.sql("INSERT INTO pg_db_role_setting SELECT oid, 0, '{no_such_setting=1}' FROM pg_database WHERE datname = " + f"'{name}'")
+    backup(node, "now")
+    said = refusal(node, "check", "--restore")
+    assert "In earlier: the dump cannot be loaded" in said and "In whole: the dump cannot be loaded" in said
+    wait_until("status tells it", lambda: "no_such_setting" in str(node.status()["conditions"]))

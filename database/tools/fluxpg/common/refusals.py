@@ -7,6 +7,8 @@ from .text import printable
 # These are no fault of an object, so the load must not go on without it.
 OF_SERVER = re.compile(r"FATAL:|PANIC:|No space left|quota exceeded|out of (shared )?memory|read-only transaction|canceling statement"
                        r"|deadlock detected|could not (read|write|extend|fsync)")
+# These say nothing about a dump, so they must not mark it as bad.
+OF_MACHINE = re.compile(r"No space left|quota exceeded|out of (shared )?memory|by signal")
 
 
 class Refusal(NamedTuple):

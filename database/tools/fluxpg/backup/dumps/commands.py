@@ -10,7 +10,7 @@ from pathlib import Path
 
 from ... import contract
 from ...common import majors
-from ...common.refusals import Defect
+from ...common.refusals import OF_MACHINE, Defect
 from ...common.text import amount, counted, printable, some, span, utc
 from .. import extract as backups
 from .. import scratch
@@ -154,12 +154,18 @@ def check_restore(own: Settings) -> None:
     with _unpacked(own, its, HOME, progress) as dumps:
         for name, dump in dumps.items():
             scratch.require_room_for(own, HOME, dump.database.size)
-            with dump.opened(own, []):
-                flaws += [dump.database.doubts()] * bool(dump.database.doubtful)
+            flaws += [dump.database.doubts()] * bool(dump.database.doubtful)
+            try:
+                with dump.opened(own, []):
+                    pass
+            except Unloadable as error:
+                if OF_MACHINE.search(str(error)):
+                    raise
+                flaws.append(f"In {printable(name)}: {str(error).rstrip('.')}.")
             for each in dump.refused:
                 (others if each.table is None else flaws).append(f"In {printable(name)}: {each.sentence()}")
             others += [f"In {printable(name)}: {each.sentence()}" for each in dump.uncomputed]
-            shutil.rmtree(dump.folder / "data")
+            shutil.rmtree(dump.folder / "data", ignore_errors=True)  # initdb removes it if it fails
     with shelf.turn(), contextlib.suppress(FileNotFoundError):  # another node's copy may have served
         note = shelf.verify(its[0].time)._replace(flaw=" ".join(flaws), loaded_at=0 if others else int(time.time()))
         verifying.write(shelf.file_of(its[0].time), note)
