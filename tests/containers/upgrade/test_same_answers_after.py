@@ -47,7 +47,7 @@ CREATE TABLE orders (id int); CREATE INDEX ON orders (number(id)); INSERT INTO o
 LIBRARY = """
 CREATE SCHEMA util; CREATE FUNCTION util.base() RETURNS int IMMUTABLE RETURN 1; CREATE FUNCTION base() RETURNS int IMMUTABLE RETURN 2;
 CREATE FUNCTION util.plus(int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1 + base(); END';
-CREATE TABLE sums AS SELECT 0 AS n; CREATE INDEX ON sums (util.plus(n))"""
+CREATE TABLE sums (n int); CREATE INDEX ON sums (util.plus(n)); INSERT INTO sums VALUES (0)"""
 # Neither writer owns the database. The role `clerk` writes only through the parent of a partition, and with a search path of its own.
 WRITERS = """
 CREATE ROLE clerk LOGIN; ALTER ROLE clerk SET timezone = 'Asia/Tokyo'; ALTER ROLE clerk SET search_path = late, public;
