@@ -292,6 +292,7 @@ enum class Guard : std::uint16_t {
   kStandingChangesSlowly,
   kUnreachablePrimaryGoes,
   kEtcdLeaderIsReachable,
+  kStandingNeedsNoEtcd,
   kSurplusIsIneligible,
   kAnswersAgree,
   kTwinWaits,

@@ -15,6 +15,7 @@ constexpr Mutant kMutants[] = {
     {"cut-link-blames", Guard::kCutBlamesNobody, "counts as unreachable because of a link that is cut in both directions"},
     {"standing-flaps", Guard::kStandingChangesSlowly,
      "gives up its roles as soon as a port closes, and takes them back as soon as it opens"},
+    {"tells-standing-late", Guard::kStandingNeedsNoEtcd, "tells Patroni that it is unreachable only when etcd answers again"},
     {"keeps-unreachable-primary", Guard::kUnreachablePrimaryGoes, "waits for a primary that no standby can reach"},
     {"trusts-surplus-node", Guard::kSurplusIsIneligible, "depends on nodes that Flux is about to remove"},
     {"believes-one-answer", Guard::kAnswersAgree, "shrinks, or gives up its roles, after one answer of one backend"},

@@ -83,6 +83,7 @@ UNIT_TESTS = {
     "discards-at-one-server": (ROUTER, "Caches.AreDiscardedAtBothServers"),
     "standby-keeps-caches": (ROUTER, "Caches.OfTheStandbyEndWithAMove"),
     "clock-lags-answers": (ROUTER, "Clocks.FollowEachAnswerOfThePrimary"),
+    "tells-standing-late": (CORE, "PatroniStanding.ClosedPortsAreToldWhileEtcdAnswersNoRead"),
     "unreachable-leads-etcd": (CORE, "EtcdLeader.HandsOverWhileItIsUnreachable"),
     "restarts-electing-etcd": (CORE, "LeaderlessEtcd.StaysWithoutACut"),
     "founds-beside-etcd-data": (CORE, "MissingThirdNode.BlocksIfItIsUnlistedAndHasEtcdData"),

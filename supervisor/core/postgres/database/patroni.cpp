@@ -54,7 +54,7 @@ bool leads_database(const Observation& observed, const verdict::DatabaseCopy& fi
 // to asynchronous commits that no other node can fetch.
 void Patroni::update_standing(const Observation& observed, Effects& out) {
   const bool runs = is_configured() && observed.host.patroni.state == Process::State::kRunning;
-  const bool is_unreachable = observed.standing(observed.self()) == Standing::kUnreachable;
+  const bool is_unreachable = observed.standing(observed.self()) == Standing::kUnreachable && holds(Guard::kStandingNeedsNoEtcd);
   if (!runs || !is_unreachable || wanted_.standing == standing_tag(observed)) return;
   wanted_.standing = standing_tag(observed);
   out.push(wanted_);
