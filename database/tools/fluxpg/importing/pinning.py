@@ -66,7 +66,7 @@ class Functions:
             schemas_of[name].add(schema)
         # For each function, the schemas that have one of the bare names in its body.
         self._schemas = {oid: schemas for oid in sorted(reached)
-                         if (schemas := {schema for word in unqualified(self._functions[oid][2]) for schema in schemas_of[word]})}
+                         if (schemas := {schema for word in self.bare_names(oid) for schema in schemas_of[word]})}
 
     def _called_by(self, oid: int) -> list[int]:
         if oid not in self._callees:
@@ -85,6 +85,9 @@ class Functions:
                 seen[oid, is_inlined] = None
                 waiting += [(each, is_inlined) for each in self._called_by(oid)]
         return [oid for oid, _ in seen if (oid, True) not in seen]
+
+    def bare_names(self, oid: int) -> set[str]:
+        return unqualified(self._functions[oid][2])
 
     def pins(self, search_path: str, called: Iterable[int] | None = None) -> Pins:
         """With `called`, only for these functions and for what they call."""
@@ -107,11 +110,21 @@ def needed(source: Session, search_path: str) -> dict[int, tuple[str, str]]:
     return Functions(source).pins(search_path)
 
 
-def of_database(session: Session) -> dict[int, tuple[str, str]]:
-    """The same, with the search path of its owner. In SQL_ASCII, a function may be no text."""
+def readable_functions(session: Session) -> Functions | None:
+    """In SQL_ASCII, a function may be no text."""
     with contextlib.suppress(psycopg2.DataError, UnicodeError), session.transaction():
-        return needed(session, session.value(habits.OF_OWNER, "search_path") or "public")
-    return {}
+        return Functions(session)
+    return None
+
+
+def path_of_owner(session: Session) -> str:
+    return session.value(habits.OF_OWNER, "search_path") or "public"
+
+
+def of_database(session: Session) -> Pins:
+    """What `needed` gives for the search path of the database's owner."""
+    functions = readable_functions(session)
+    return functions.pins(path_of_owner(session)) if functions else {}
 
 
 @contextlib.contextmanager

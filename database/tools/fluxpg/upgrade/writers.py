@@ -36,7 +36,7 @@ class Writers:
     def __init__(self, session: Session) -> None:
         self.session = session
         self.usual_settings = habits.of_owner(session)
-        self.usual_path: str = session.value(habits.OF_OWNER, "search_path") or "public"
+        self.usual_path = pinning.path_of_owner(session)
         self.functions: pinning.Functions | None = None
         with contextlib.suppress(psycopg2.DataError, UnicodeError):  # in SQL_ASCII, a function may be no text
             self.functions = pinning.Functions(session)

@@ -29,23 +29,16 @@ class Need(NamedTuple):
 
 def _needs(session: Session, tables: list[tuple[str, str]]) -> list[Need]:
     """Of those tables that need a path."""
-    pins = pinning.of_database(session)
-    if not pins:
+    functions = pinning.readable_functions(session)
+    usual_path = pinning.path_of_owner(session)
+    if not functions or not functions.pins(usual_path):
         return []
-    bodies = {oid: body for oid, *_, body in session.rows(pinning.FUNCTIONS)}
-    calls: dict[str | int, list[int]] = defaultdict(list)
-    for caller, oid in session.rows(pinning.CALLS) + session.rows(pinning.PARSED_CALLS):
-        calls[caller].append(oid)
     needs = []
     for schema, name in tables:
-        reached = session.column(CALLED, f"{identifier(schema)}.{identifier(name)}")
-        # The list grows at its end, so the namesakes in other schemas follow the functions that the table calls itself.
-        for oid in reached:
-            callers = [oid, *sorted(pinning.unqualified(bodies.get(oid, "").replace(".", " ")))]
-            reached += [each for caller in callers for each in calls[caller] if each not in reached]
-        if pinned := [oid for oid in reached if oid in pins]:
-            path = [each for oid in pinned for each in re.findall(r'"(?:[^"]|"")+"|[^,\s]+', pins[oid][1])]
-            words = {word for oid in pinned for word in pinning.unqualified(bodies[oid])}
+        called = session.column(CALLED, f"{identifier(schema)}.{identifier(name)}")
+        if pins := functions.pins(usual_path, called):
+            path = [each for _, pinned in pins.values() for each in re.findall(r'"(?:[^"]|"")+"|[^,\s]+', pinned)]
+            words = {word for oid in pins for word in functions.bare_names(oid)}
             needs.append(Need(f"{schema}.{name}", [identifier(schema), *path], words))
     return needs
 
