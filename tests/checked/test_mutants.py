@@ -64,6 +64,7 @@ KILLERS = {
     "failed-copy-spends": "test_one_session.py::test_sync_within_a_failed_copy_shifts_no_answer",
     "unnamed-is-not-inherited": "test_one_session.py::test_unnamed_statement_is_not_inherited",
     "failed-parse-is-forgotten": "test_one_session.py::test_unnamed_statement_that_was_never_parsed_runs_nowhere[skipped]",
+    "own-parse-may-fail": "test_one_session.py::test_unnamed_statement_outlasts_an_error_in_a_pipeline",
     # A pool's own connections
     "pool-shows-certificate": "test_direct_sessions.py::test_primary_admits_only_a_pool_of_its_cluster",
     "primary-shows-certificate": "test_direct_sessions.py::test_pool_trusts_only_a_primary_of_its_cluster",

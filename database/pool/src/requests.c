@@ -133,6 +133,7 @@ static bool write_unnamed(PktBuf* to, PgSocket* client) {
   client->link->session.has_unnamed = true;
   client->session.parses_since = 1;
   client->session.was_parsed_again = true;
+  client->session.parsed_again_in = client->session.unit;
   return add_outstanding_request(client, PqMsg_Parse, RA_SKIP);
 }
 
@@ -189,9 +190,26 @@ static bool write_arrival(PktBuf* to, PgSocket* client) {
   return add_outstanding_request(client, PqMsg_Close, RA_SKIP);
 }
 
-static bool lacks_unnamed(const struct Session* own, struct Use use) {
+// In a pipeline, an error of an earlier unit may yet skip the Parse that the pool has put there.
+static bool may_skip_own_parse(PgSocket* client) {
+  const struct Session* own = &client->session;
+  if (!own->was_parsed_again || own->parsed_again_in == own->unit || !holds("own-parse-may-fail"))
+    return false;
+  uint64_t unanswered = 0;
+  struct List* item;
+  statlist_for_each (item, &client->link->outstanding_requests) {
+    if (container_of(item, OutstandingRequest, node)->type == PqMsg_Parse)
+      unanswered++;
+  }
+  return own->parses_since <= unanswered;
+}
+
+static bool lacks_unnamed(PgSocket* client, struct Use use) {
+  const struct Session* own = &client->session;
   const bool may_need = use.kind == USE_NEEDS && (use.name == NULL || is_of_unnamed(use));
-  return may_need && !own->has_unnamed && mbuf_written(&own->unnamed) > 0;
+  if (!may_need || mbuf_written(&own->unnamed) == 0)
+    return false;
+  return !own->has_unnamed || may_skip_own_parse(client);
 }
 
 static bool lacks_named(PgSocket* client, struct Use use) {
@@ -201,7 +219,7 @@ static bool lacks_named(PgSocket* client, struct Use use) {
 static bool must_send_ahead(PgSocket* client, struct Use use) {
   if (client->session.is_arriving || client->link->session.needed != NULL)
     return true;
-  return lacks_unnamed(&client->session, use) || lacks_named(client, use);
+  return lacks_unnamed(client, use) || lacks_named(client, use);
 }
 
 // Returns false if there is no memory.
@@ -211,7 +229,7 @@ static bool queue_ahead(PgSocket* client, struct Use use) {
     write_needed(ahead, client);
   if (client->session.is_arriving && !write_arrival(ahead, client))
     return false;
-  if (lacks_unnamed(&client->session, use) && !write_unnamed(ahead, client))
+  if (lacks_unnamed(client, use) && !write_unnamed(ahead, client))
     return false;
   if (lacks_named(client, use))
     write_delivery(ahead, client, use.name);

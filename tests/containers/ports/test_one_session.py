@@ -76,6 +76,17 @@ def test_unnamed_statement_that_was_never_parsed_runs_nowhere(node, log_in, befo
     node.sql("DROP TABLE later")
 
 
+def test_unnamed_statement_outlasts_an_error_in_a_pipeline(log_in):
+    """The error also skips the Parse by which the pool gives the statement to the session."""
+    first, second = log_in(), log_in()
+    first.prepare("", "SELECT 7")
+    second.sql("SELECT")
+    unit = message(b"B", bytes(8)) + message(b"E", bytes(5)) + SYNC
+    failing = message(b"B", b"\0nothing\0" + bytes(6)) + unit
+    first.socket.sendall(failing + failing + unit + unit)
+    assert [outcome(first.result) for _ in range(4)] == ["26000", "26000", [["7"]], [["7"]]]
+
+
 def test_used_temp_buffers_refuse_no_other_size(log_in):
     first, second = log_in(), log_in()
     second.sql("SET temp_buffers = '32MB'")
