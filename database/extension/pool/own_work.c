@@ -53,12 +53,15 @@ void end_transaction(void) {
 static void work_and_commit(const void* pointer) {
   void (*const* work)(const void*) = pointer;
   is_between_transactions = true;
+  // PostgreSQL 18.6 calls itself idle without a commit if a query has come between an Execute and
+  // its Sync. Its next statement would fail, and that may be another client's.
+  end_transaction();
   (*work)(NULL);
   end_transaction();
   is_between_transactions = false;
 }
 
 void between_transactions(void (*work)(const void* unused)) {
-  Assert(depth == 0 && !IsTransactionOrTransactionBlock());
+  Assert(depth == 0 && !IsTransactionBlock());
   run_or_end_session(work_and_commit, &work);
 }

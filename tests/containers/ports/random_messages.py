@@ -46,6 +46,8 @@ def execute(portal, rows=0):
 MARKER = message(b"P", string("marker") + string("") + struct.pack("!HI", 1, LAST_TYPE)) + message(b"D", b"Smarker\0") \
     + message(b"C", b"Smarker\0") + SYNC
 END_OF_MARKER = [(b"1", b""), (b"t", struct.pack("!HI", 1, LAST_TYPE)), (b"n", b""), (b"3", b"")]
+# PostgreSQL 18.6 misses the commit if a query comes between an Execute and its Sync, and then fails the next message.
+OWN_FAULT = (b"E", "XX000 StartTransactionCommand: unexpected state STARTED")
 
 
 def text_of(error):
@@ -72,11 +74,13 @@ def read_with_marker(session):
         session.socket.sendall(MARKER)
     except OSError:
         pass
-    seen = read_until(session, lambda seen: seen[-5:-1] == END_OF_MARKER)
+    seen = read_until(session, lambda seen: seen[-5:-1] == END_OF_MARKER or OWN_FAULT in seen)
     return seen[:-5] if seen[-5:-1] == END_OF_MARKER else seen
 
 
 class Talker:
+    faults_of_plain = 0  # steps that were not compared
+
     def __init__(self, places, random):
         self.places, self.random, self.sessions = places, random, []
         self.log_in()
@@ -100,6 +104,9 @@ class Talker:
         plain.socket.sendall(b"".join(messages))
         expected = read_with_marker(plain)
         ours.socket.sendall(b"".join(messages))
+        if OWN_FAULT in expected:
+            Talker.faults_of_plain += 1
+            return self.log_in()
         try:
             found = read_until(ours, lambda seen: len(seen) >= len(expected))
             has_ended = bool(expected) and expected[-1][0] == "ended"

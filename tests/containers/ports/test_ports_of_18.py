@@ -9,7 +9,7 @@ from test_local_transactions import (test_transaction_counts_for_a_connection_li
                                      test_transaction_moves_with_its_savepoints_settings_and_time)
 from test_overtaken_transactions import test_next_statement_fails  # noqa: F401
 from waiting import wait_until
-from wire import Wire
+from wire import Wire, message, string
 
 pytestmark = pytest.mark.together("ports_of_18")
 CANCELLED = "57014"
@@ -110,3 +110,12 @@ def test_logins_are_logged_if_that_step_is_listed(shared, door, steps, lines):
     finally:
         primary.sql("ALTER SYSTEM RESET log_connections")
         primary.sql("SELECT pg_reload_conf()")
+
+
+def test_query_between_execute_and_sync_is_committed(door):
+    session = door.enter_context(Wire(door.host, 6432, PASSWORD, user=door.role, database=door.database))
+    pipeline = message(b"P", b"\0" + string("SELECT") + bytes(2)) + message(b"B", bytes(8)) + message(b"E", bytes(5))
+    session.socket.sendall(pipeline + message(b"Q", string("SET work_mem = '7MB'")) + message(b"S"))
+    session.result()
+    session.result()
+    assert session.sql("SHOW work_mem") == "7MB"

@@ -119,6 +119,7 @@ def test_any_sequence_of_messages_gets_the_answer_of_postgresql(make_cluster, se
                 talker.close()
             wait_until("no session works for a client that has left", timeout=60, condition=lambda: primary.sql(
                 "SELECT count(*) = 0 FROM pg_stat_activity WHERE usename ~ '^talker' AND state <> 'idle'"))
+    print("steps in which the plain server broke itself:", random_messages.Talker.faults_of_plain)
     cluster.assert_nothing_has_crashed()
     if variables:
         print("local reads:", local := local_reads_of(cluster.standbys()[0]))
