@@ -18,6 +18,7 @@ RUN sed -i 's/exec env -i/& FLUXPG_MUTANT=$FLUXPG_MUTANT/' /etc/supervisor/super
 
 # Only the server's program is replaced. Debian's patches and these folders make it find the package's other files, and
 # these accept it only with the package's version.
+# One assertion of 18.6 is too strict, and fails without our module, too: if a deferred trigger handles an error during COMMIT.
 FROM ${TOOLS} AS server
 ARG PG_MAJOR
 ARG VERSION
@@ -27,6 +28,8 @@ RUN add-packages bison bzip2 dpkg-dev flex libicu-dev liblz4-dev libxml2-dev lib
     && apt-get update -qq -o Acquire::Languages=none && mkdir /server && cd /server \
     && source=postgresql-${PG_MAJOR}=${VERSION%+b*} \
     && { apt-get source -qq -o APT::Sandbox::User=root $source || fetch-source $source /server/postgresql-next; } && cd postgresql-*/ \
+    && sed -i '/^RollbackAndReleaseCurrentSubTransaction/,/^}/s/== TBLOCK_STARTED);/== TBLOCK_END || s->blockState &/' \
+      src/backend/access/transam/xact.c \
     && ./configure --quiet --enable-cassert --with-openssl --with-libxml --with-lz4 --with-zstd --without-readline \
       --with-system-tzdata=/usr/share/zoneinfo --prefix=/usr --sysconfdir=/etc/postgresql-common --includedir=/usr/include/postgresql \
       --bindir=/usr/lib/postgresql/${PG_MAJOR}/bin --datadir=/usr/share/postgresql/${PG_MAJOR} \
