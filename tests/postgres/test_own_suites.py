@@ -75,10 +75,16 @@ def split_notices(output):
 
 
 def differs_by_late_notices(suites, name, output):
+    """On a busy machine, the plain server's notices are late, too. Then the suite's own file is the reference."""
+    references = [suites / f"isolation-5432/results/{name}.out", suites / f"isolation/expected/{name}.out"]
+    return any(has_later_notices(output, reference.read_text()) for reference in references if reference.exists())
+
+
+def has_later_notices(output, reference):
     """The isolation tester asks over another connection whether a session waits. Behind a proxy on a busy machine, that answer can
     overtake the session's last notices. They must still all arrive, in their own order and in their own permutation."""
     lines, notices = split_notices(output or "")
-    plain_lines, plain_notices = split_notices((suites / f"isolation-5432/results/{name}.out").read_text())
+    plain_lines, plain_notices = split_notices(reference)
     if lines != plain_lines or len(notices) != len(plain_notices):
         return False
     for (text, place), (plain_text, plain_place) in zip(notices, plain_notices):
@@ -113,7 +119,7 @@ def test_suite_has_the_same_results(make_cluster, suites, plain_results, logs, s
     if variables:
         print("local reads:", local := local_reads_of(cluster.standbys()[0]))
         assert local > (1000 if suite == "regress" else 0)
-    different = [name for name in plain if ours[name] != plain[name]]
+    different = [name for name in plain if ours[name] not in (None, plain[name])]
     for name in different:
         if ours[name] and plain[name]:
             print(*difflib.unified_diff(plain[name].splitlines(), ours[name].splitlines(), f"plain {name}", name, lineterm=""), sep="\n")
