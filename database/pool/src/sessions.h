@@ -56,7 +56,7 @@ struct Session {
   // The number of Parses from the last one of that statement on, and whether the pool has sent it.
   uint64_t parses_since;
   bool was_parsed_again;
-  uint64_t parsed_again_in;  // a unit
+  uint64_t parsed_again_in;  // the unit in which the pool has sent it
 
   // Only of a server.
   struct Direct* direct;  // NULL if HAProxy or the router carries it
