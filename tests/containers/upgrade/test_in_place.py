@@ -32,7 +32,9 @@ def pages(cluster):
 
 def test_redmine_and_all_contents_outlast_it(make_cluster, both_majors, image):
     redmine = build_image("fluxpg-test:upgraded-redmine", image, REDMINE)
-    cluster = make_cluster(image=both_majors, env={**APP_VARIABLES, **LOCAL_READS, "POSTGRES_SETTINGS": "wal_level=logical,work_mem=7MB"})
+    # An automatic ANALYZE is a transaction. The slot below has no consumer to read it, so pg_upgrade would refuse the slot.
+    settings = "wal_level=logical,work_mem=7MB,autovacuum_naptime=1h"
+    cluster = make_cluster(image=both_majors, env={**APP_VARIABLES, **LOCAL_READS, "POSTGRES_SETTINGS": settings})
     make_table(cluster)
     primary = cluster.primary()
     primary.sql('CREATE DATABASE "the second"')
