@@ -84,6 +84,7 @@ static void begin_session(Port* port, int status) {
   creation_begin_session(port);
   if (status != STATUS_OK)
     return;
+  reserve_begin_session(port);
   commits_begin_session();
   ddl_counter_begin_session();
   held_cursors_begin_session(port);

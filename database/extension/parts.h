@@ -21,5 +21,6 @@ void unsafe_ddl_start_server(void);
 void creation_begin_session(const Port* port);
 void ddl_counter_begin_session(void);
 void held_cursors_begin_session(const Port* port);
+void reserve_begin_session(const Port* port);
 void session_begin(Port* port);
 void traffic_begin_session(const Port* port);

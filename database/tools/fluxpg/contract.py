@@ -20,6 +20,7 @@ AS_POOL_LOGIN = "fluxpg-pool"
 ORIGIN_UNKNOWN = 62
 ORIGIN_NOT_COUNTED = 63
 DAEMON_SESSION = "fluxpgd"  # the application_name of the daemon's sessions, which are not counted either
+COMMAND_SESSION = "fluxpgctl"  # that of the commands, for which some sessions remain: see database/extension/reserve.c
 
 # The modes of a route, and the longest wait for running transactions before a planned stop.
 ROUTE_USE = "use"
@@ -79,6 +80,7 @@ DUMP_NOTE = ".json"  # follows the name of its dump: see backup/dumps/verifying.
 DUMP_AHEAD_SECONDS = 3600  # the clocks of the nodes may differ by so much. A dump that is dated further ahead is not the newest
 
 DAEMON_CONFIG = "/etc/fluxpg/fluxpg.yml"
+DATA_DIRECTORY_IN_USE = "/etc/fluxpg/pgdata"  # has its path, for programs that do not get the environment
 ETCD_CONFIG = "/etc/etcd/etcd.yml"
 PATRONI_FOLDER = "/etc/patroni"
 PATRONI_CONFIG = f"{PATRONI_FOLDER}/patroni.yml"
@@ -101,6 +103,7 @@ LOCAL_READS_MARK = f"{POOL_RUN}/local-reads"  # tells the module that LOCAL_READ
 OWN_CERTIFICATE = f"{POOL_RUN}/own-certificate.pem"
 CORES = "/run/fluxpg-cores"  # the numbers of the clients' cores: see cores.py
 POSTGRES_RUN = "/var/run/postgresql"
+POSTGRES_LOG_PIPE = f"{POSTGRES_RUN}/log-pipe"  # leads to postgres.out.log: see database/extension/postgres-with-module
 TESTIMONY = f"{POSTGRES_RUN}/testimony.jsonl"
 UPGRADE_STOP = f"{POSTGRES_RUN}/upgrade-stop"  # while this file is locked, a Patroni that stops keeps the leader key
 

@@ -9,7 +9,7 @@ import psycopg2
 from ..common import cluster
 from ..common.session import Session
 from ..common.wal import Segment
-from ..contract import POSTGRES_RUN
+from ..contract import COMMAND_SESSION, POSTGRES_RUN
 from .errors import Failed
 from .settings import NO_TIMEOUTS, Settings
 
@@ -27,13 +27,13 @@ class Server(NamedTuple):
         options = ("-c search_path=pg_catalog -c default_transaction_read_only=off -c synchronous_commit=local -c lock_timeout=10s "
                    f"-c role=none -c event_triggers=off {READ_COMMITTED}")
         return {"PGHOST": self.host, "PGPORT": self.port, "PGUSER": "postgres", "PGDATABASE": database, "PGCONNECT_TIMEOUT": "20",
-                "PGPASSWORD": self.password, "PGOPTIONS": f"{NO_TIMEOUTS} {options}"}
+                "PGPASSWORD": self.password, "PGOPTIONS": f"{NO_TIMEOUTS} {options}", "PGAPPNAME": COMMAND_SESSION}
 
     @contextlib.contextmanager
     def session(self, database: str = "postgres") -> Iterator[Session]:
         try:
             with Session(host=self.host, port=self.port, user="postgres", password=self.password, dbname=database, connect_timeout=20,
-                         options=self.environment(database)["PGOPTIONS"]) as session:
+                         options=self.environment(database)["PGOPTIONS"], application_name=COMMAND_SESSION) as session:
                 session.rows("SET lock_timeout = '10s'")
                 yield session
         except (psycopg2.Error, UnicodeError) as error:
