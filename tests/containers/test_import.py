@@ -69,7 +69,7 @@ def test_bad_source_is_named_and_a_corrected_one_is_imported_once(make_cluster):
                               (source.url(database="large"), "too large for the disk")):
             node.replace(env={"IMPORT_FROM": url})
             wait_for_sentence(node, sentence)
-            assert not re.search("s0urce|w:rd", json.dumps(node.status()) + node.log() + node.log("patroni"))
+            assert not re.search("s0urce|w:rd", json.dumps(node.status()) + node.log() + node.log("patroni") + node.log("postgres"))
             assert not list(node.folder.glob("postgres/**/PG_VERSION"))
             node.stop()
         node.replace(env={"IMPORT_FROM": source.url()})

@@ -128,7 +128,7 @@ def test_container_log_has_the_errors_of_all_programs(make_cluster):
         node.sql("SET client_min_messages = error; DO $$ BEGIN FOR i IN 1..12000 LOOP RAISE WARNING '% %', i, repeat('x', 900); END LOOP; "
                  "RAISE 'after the flood'; END $$")
     shows("ERROR: after the flood")
-    node.exec("test", "-s", "/var/log/supervisor/patroni.out.log.1")
+    node.exec("test", "-s", "/var/log/supervisor/postgres.out.log.1")
 
     store.chmod(0)
     close_segment(node)

@@ -1,6 +1,6 @@
 """Copies the messages of Patroni and its tools into the file by which fluxpgd judges a database.
 
-Patroni shares its log with PostgreSQL, and any client can write to that. See database/extension/process_log.c.
+A log is no evidence, because clients can put text into it. See database/extension/process_log.c.
 """
 import contextlib
 import json

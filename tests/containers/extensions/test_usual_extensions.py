@@ -61,7 +61,7 @@ class Round:
     def use_pgaudit(self):
         def wait_for_entry(node, kind):
             pattern = f"AUDIT: SESSION,.*,{kind},.*{table}"
-            wait_until(f"{node} logs {kind}", lambda: node.exec("grep", pattern, "/var/log/supervisor/patroni.out.log"), timeout=30)
+            wait_until(f"{node} logs {kind}", lambda: node.exec("grep", pattern, "/var/log/supervisor/postgres.out.log"), timeout=30)
 
         table = f"audited_{self.number}"
         self.session.sql(f"CREATE TABLE {table} (n int)")

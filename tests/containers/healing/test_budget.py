@@ -20,7 +20,7 @@ def write_wal(primary, segments):
 
 
 def has_refused(node):
-    return "refuses writes" in node.log() or "No space left" in node.log("patroni")
+    return "refuses writes" in node.log() or "No space left" in node.log("postgres")
 
 
 def test_wal_for_a_stopped_standby_and_temporary_files_give_way(make_cluster):
@@ -96,8 +96,8 @@ def test_nearly_full_standby_orders_few_checkpoints(make_cluster):
     primary, (a, _) = cluster.wait_healthy(), cluster.standbys()
     wait_until("the reserve exists", lambda: (a.folder / "postgres/pg_stat_tmp/fluxpg-reserve").stat().st_size)
     leave_free(a, 500)
-    before = primary.log("patroni").count("checkpoint starting: immediate")
+    before = primary.log("postgres").count("checkpoint starting: immediate")
     for _ in range(12):
         write_wal(primary, 2)
         time.sleep(1.5)
-    assert primary.log("patroni").count("checkpoint starting: immediate") - before <= 2 and not has_refused(primary)
+    assert primary.log("postgres").count("checkpoint starting: immediate") - before <= 2 and not has_refused(primary)

@@ -92,8 +92,8 @@ def test_no_client_makes_evidence(make_cluster):
                 send_without_password(node, phrases[rounds % 4::4])
             rounds += 1
             assert conditions(primary, "data-damaged") == []
-        assert "FATAL:  new timeline 9 forked off" in waits.log("patroni")
-        assert "new timeline 9 forked off" in recovers.log("patroni")
+        assert "FATAL:  new timeline 9 forked off" in waits.log("postgres")
+        assert "new timeline 9 forked off" in recovers.log("postgres")
     assert [node.exec("head", "-1", f"{PGDATA}/postmaster.pid").stdout for node in cluster.nodes] == postmasters
     for node in cluster.nodes:
         assert not was_set_aside(node) and "this node clears" not in node.log() and "this node restarts" not in node.log()

@@ -136,9 +136,9 @@ def test_change_that_cannot_be_applied_is_not_decoded_again_and_again(make_clust
         source.sql("ALTER TABLE t ADD more int; INSERT INTO t VALUES (1, 2)")
         print(wait_for_status(node, "import retry --accept-schema"))
         wait_until("no sender is left", lambda: not source.sql("SELECT active FROM pg_replication_slots"))
-        senders = node.log("patroni").count("has started")
+        senders = node.log("postgres").count("has started")
         time.sleep(20)
-        assert node.log("patroni").count("has started") == senders > 0
+        assert node.log("postgres").count("has started") == senders > 0
         assert "has resumed" in import_says(node, "retry", "--accept-schema")
         source.sql("INSERT INTO t VALUES (2, 3)")
         wait_until("it follows", lambda: node.sql("SELECT sum(more) = 5 FROM t", dbname="appdb"))

@@ -213,7 +213,7 @@ def test_login_packet_has_a_limit(node):
 @few_sessions
 def test_each_login_is_logged(node, connect):
     def logged():
-        return node.log("patroni").count("application_name=audited")
+        return node.log("postgres").count("application_name=audited")
 
     connect().close()  # this session is older than the reload
     node.sql("ALTER SYSTEM SET log_connections = on")

@@ -49,7 +49,7 @@ def test_postgresql_decides_what_is_a_read(door):
     assert [each for each in HERE if server_of(session, each)[0] != "standby"] == []
     assert [each for each in THERE if server_of(session, each)[0] != "primary"] == []
     assert session.sql("SELECT swallows()") == "1" and outcome(session.sql, "SELECT 1 / 0") == "22012"
-    assert "only the primary" not in door.node.log("patroni")
+    assert "only the primary" not in door.node.log("postgres")
     for tenant in "ab":
         session.sql(f"SET app.tenant = {tenant}; SET timezone = 'Asia/Tokyo'")
         assert server_of(session, "(SELECT max(tenant) FROM secrets) || to_timestamp(0)") == ["standby", tenant + "1970-01-01 09:00:00+09"]

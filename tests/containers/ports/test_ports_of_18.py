@@ -93,7 +93,7 @@ def test_new_client_parses_and_compiles_functions_again(door):
 @pytest.mark.parametrize("steps, lines", [("receipt, authorization", 3), ("receipt", 0)])
 def test_logins_are_logged_if_that_step_is_listed(shared, door, steps, lines):
     def logged():
-        return primary.log("patroni").count(f"application_name={door.role} (by the pool)")
+        return primary.log("postgres").count(f"application_name={door.role} (by the pool)")
 
     primary = shared.primary()
     door.host = primary.address
@@ -105,7 +105,7 @@ def test_logins_are_logged_if_that_step_is_listed(shared, door, steps, lines):
         for _ in range(3):
             door.sql("SELECT 1", application_name=door.role)
         primary.sql(f"DO $$ BEGIN RAISE LOG 'after {door.role}'; END $$")
-        wait_until("the log is complete", lambda: f"after {door.role}" in primary.log("patroni"))
+        wait_until("the log is complete", lambda: f"after {door.role}" in primary.log("postgres"))
         assert logged() == lines
     finally:
         primary.sql("ALTER SYSTEM RESET log_connections")

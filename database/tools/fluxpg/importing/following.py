@@ -18,7 +18,7 @@ from .errors import first_error, may_pass, megabytes, some
 from .node import Node, conninfo, open_source
 from .record import SUBSCRIPTION, Progress, Record
 
-LOG = Path(LOGS, "patroni.out.log")
+LOG = Path(LOGS, "postgres.out.log")
 OWN = f"subname = '{SUBSCRIPTION}'"
 RECEIVED = f"SELECT received_lsn::text FROM pg_stat_subscription WHERE {OWN} AND relid IS NULL AND pid IS NOT NULL"
 APPLIED = f"SELECT pg_replication_origin_progress('pg_' || oid, false)::text FROM pg_subscription WHERE {OWN}"

@@ -24,6 +24,8 @@ std::string postgresql_conf(const PostgresqlInputs& in) {
          "timezone = 'Etc/UTC'\n"
          "log_timezone = 'Etc/UTC'\n"
          "default_text_search_config = 'pg_catalog.english'\n"
+         // The error's code comes before all that a client can choose, so that `fluxpgctl doctor --report` finds it.
+         "log_line_prefix = '%m [%p] %e %q%u@%d (%a) '\n"
       << "include_if_exists = '" << in.data_dir
       << "/postgresql.base.conf'\n"
       // Containers have 64 MB of /dev/shm, too little for parallel queries.
