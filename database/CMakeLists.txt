@@ -7,7 +7,8 @@ set(image COMPONENT image EXCLUDE_FROM_ALL)
 install(DIRECTORY tools/fluxpg patroni/fluxpg_patroni DESTINATION /usr/lib/python3/dist-packages ${image})
 foreach(tool backup=backup.cli compare-wal=wal_comparison data-directory=data_directory database-import=importing.cli
              first-aid=first_aid make-database=importing.creation pgbackrest-push=backup.push set-up-backups=backup.set_up
-             relink-tablespaces=tablespaces_aside share-cores=cores upgrade-database=upgrade.cli)
+             psql-at-primary=psql relink-tablespaces=tablespaces_aside share-cores=cores show-sessions=top.cli
+             upgrade-database=upgrade.cli)
   string(REGEX MATCH "(.*)=(.*)" tool ${tool})
   set(file ${CMAKE_CURRENT_BINARY_DIR}/tools/bin/${CMAKE_MATCH_1})
   file(WRITE ${file} "#!/usr/bin/python3\nimport sys\n\nfrom fluxpg.${CMAKE_MATCH_2} import main\n\nsys.exit(main(sys.argv[1:]))\n")

@@ -13,7 +13,7 @@ from .common import report
 from .common.report import Condition, Report
 
 VOLUME = Path(contract.DATA_VOLUME)
-IN_USE = Path("/etc/fluxpg/pgdata")  # for programs that do not get the environment
+IN_USE = Path(contract.DATA_DIRECTORY_IN_USE)
 LAST_USED = Path(contract.ETCD_VOLUME, "pgdata-path")  # outlives the container, so that data on a third volume is found without PGDATA
 # Damaged or incomplete data has only some.
 SIGNS = ("PG_VERSION", "global/pg_control", "pg_wal", "backup_label", contract.UNFINISHED, contract.UPGRADE_SWITCHING)

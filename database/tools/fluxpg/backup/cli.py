@@ -93,6 +93,8 @@ def _reader(arguments: list[str], conf: str) -> Verb | None:
     """These only read the store, so they also run in a container that is no node."""
     if arguments[:1] == ["extract"]:
         return functools.partial(extract.extract, conf=conf, wish=_wish(arguments[1:]))
+    if arguments == ["reach"]:
+        return functools.partial(commands.reach_repository, conf=conf)
     if arguments in (["list"], ["list", "--drops"]):
         return functools.partial(commands.show_list, conf=conf, of_drops=len(arguments) == 2)
     return None

@@ -11,7 +11,7 @@ from . import claim, drops, eras, listing, notes, origin, outside, peers, pgback
 from .claim import Role, Watch
 from .errors import OTHER_CHANGES, BadBackup, Busy, Failed, NotWriter
 from .plan import Plan
-from .settings import Settings
+from .settings import SOURCE, Settings
 
 NOT_READ = "The files were not read back: `fluxpgctl backup check --restore` does that."
 
@@ -125,6 +125,14 @@ def check(own: Settings) -> None:
         raise Failed(f"a restore would be incomplete: {found.missing}")
     if not found.backups:
         _remark("There is no backup yet, so nothing can be restored: `fluxpgctl backup now` makes one.")
+
+
+def reach_repository(own: Settings, conf: str) -> None:
+    """For `fluxpgctl doctor`. It needs no database and writes nothing, but shows a wrong address, login or key."""
+    if own.restore_problem:
+        raise Failed(own.restore_problem)
+    for each in {conf, SOURCE if own.restore else conf}:
+        store.databases(each)
 
 
 def check_restore(own: Settings) -> None:

@@ -5,6 +5,7 @@ import http.client
 import json
 import re
 import ssl
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -21,8 +22,19 @@ def patroni() -> dict[str, Any]:
     return dict(yaml.safe_load(file.read_text())) if file.exists() else {}
 
 
+def require_patroni(command: str) -> dict[str, Any]:
+    """For a command of fluxpgctl, which ends if it cannot have that configuration."""
+    try:
+        config = patroni()
+    except PermissionError:
+        sys.exit(f"Run `fluxpgctl {command}` as root or as postgres.")
+    if not config:
+        sys.exit("This node has not started PostgreSQL yet. `fluxpgctl doctor` says what it waits for.")
+    return config
+
+
 def login(role: str) -> dict[str, Any]:
-    """The arguments of libpq with which Patroni logs in. `role` is "replication" or "rewind"."""
+    """The arguments of libpq with which Patroni logs in. `role` is "superuser", "replication" or "rewind"."""
     arguments = dict(patroni()["postgresql"]["authentication"][role])
     arguments["user"] = arguments.pop("username")
     return arguments

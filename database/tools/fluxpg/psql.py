@@ -1,0 +1,49 @@
+"""`fluxpgctl psql`: runs psql as the superuser at the primary, from any node."""
+import contextlib
+import os
+import sys
+
+import psycopg2
+
+from .common import cluster
+from .common.session import Session
+from .contract import COMMAND_SESSION, POSTGRES_RUN
+
+# These would lead to another server, or keep psql from this one.
+OTHER_WAYS = ("PGHOSTADDR", "PGSERVICE", "PGSSLMODE", "PGCHANNELBINDING", "PGREQUIRESSL")
+
+
+def _is_primary(port: str) -> bool:
+    with contextlib.suppress(psycopg2.Error), Session(host=POSTGRES_RUN, port=port, user="postgres", dbname="postgres",
+                                                      connect_timeout=5) as session:
+        return not session.value("SELECT pg_is_in_recovery()")
+    return False
+
+
+def _password_file(host: str, port: str, password: str) -> str:
+    """Lies in memory. Unlike PGPASSWORD, it is not sent to another host or for another role that the arguments may name."""
+    escaped = password.replace("\\", "\\\\").replace(":", "\\:")
+    file = os.memfd_create("password", 0)
+    os.fchmod(file, 0o600)
+    os.write(file, f"{host}:{port}:*:postgres:{escaped}\n".encode())
+    return f"/proc/self/fd/{file}"
+
+
+def _way_to_primary() -> dict[str, str]:
+    config = cluster.require_patroni("psql")
+    own_port = config["postgresql"]["listen"].rpartition(":")[2]
+    if _is_primary(own_port):
+        return {"PGHOST": POSTGRES_RUN, "PGPORT": own_port}
+    # The port waits for a primary, so a failover is only a pause.
+    host, port, password = cluster.way_to_primary()
+    if not cluster.get(f"/service/{config['scope']}/leader"):
+        print("This node knows no primary, so psql waits for up to 30 s. `fluxpgctl status` says why.", file=sys.stderr, flush=True)
+    return {"PGHOST": host, "PGPORT": port, "PGPASSFILE": _password_file(host, port, password)}
+
+
+def main(arguments: list[str]) -> None:
+    for name in OTHER_WAYS:
+        os.environ.pop(name, None)
+    if not {"--help", "-?", "--version", "-V"} & set(arguments[:1]):
+        os.environ.update(_way_to_primary(), PGUSER="postgres", PGAPPNAME=COMMAND_SESSION)
+    os.execvp("psql", ["psql", *arguments])

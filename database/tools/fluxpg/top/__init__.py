@@ -1,0 +1,1 @@
+"""`fluxpgctl top`: what runs on all nodes, who blocks whom, and who holds the sessions."""
