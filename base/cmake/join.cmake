@@ -27,7 +27,7 @@ fluxpg_join(fluxpg_cores verdict gossip_core observation ballot membership boots
             repair maintenance upgrade agent)
 fluxpg_join(fluxpg_daemon os status etcd_process postgres proxy observe symptoms checks)
 fluxpg_join(fluxpg_simulator policy simulation faults)
-fluxpg_join(fluxpg_commands ctl init ui)
+fluxpg_join(fluxpg_commands ctl doctor init local_port ui)
 
 # The simulator spends its time in these. All others wait for the kernel or for libraries, and -Og compiles a third faster than -O1.
 foreach(library base cores discovery etcd_model etcd_types gossip_wire interface record scenario simulator)

@@ -6,7 +6,8 @@
 // fluxpgd sends a line to the console each second: PostgreSQL's port, and this node's name and the
 // primary's while it may hold a lease. The answer is the number of reads here and at the primary,
 // the same for round trips, the milliseconds of the oldest local transaction, and why there is no
-// lease. The line "round-trips" gets RoundTrips::list() instead.
+// lease. The line "round-trips" gets RoundTrips::total() and list() instead. The line "mark" gets a
+// number. If that follows "round-trips", the answer counts from then on.
 #include <fluxpg/contract.h>
 #include <sys/epoll.h>
 
@@ -163,11 +164,25 @@ class Router {
     return line.str();
   }
 
+  std::string round_trips(TimePoint now, Bytes line) const {
+    std::istringstream words{std::string(line)};
+    std::string verb;
+    Duration::rep mark = 0;
+    words >> verb >> mark;
+    const TimePoint since{Duration(mark)};
+    return std::to_string(node_.trips.total(now, since)) + "\n" + node_.trips.list(now, since);
+  }
+
   std::string answer_to(Bytes line) {
+    const TimePoint now = read_clocks().boot;
     if (line.starts_with("round-trips"))
-      return node_.trips.list(read_clocks().boot);
+      return round_trips(now, line);
+    if (line.starts_with("mark\n")) {
+      node_.trips.mark(now);
+      return std::to_string(now.time_since_epoch().count());
+    }
     take_console_line(line);
-    return counts(read_clocks().boot);
+    return counts(now);
   }
 
   // Returns false while its line has not come.

@@ -29,6 +29,7 @@ constexpr const char* kFooter =
 Faults: ok error empty html502 truncated hang slow huge redirect. "backend": null or absent means all, "share" is the fraction of requests hit.
 Further fields of a row override its defaults, so {"ip":"…","name":"other-app"} is a lie too.
 "runningSince" defaults to the time at which the row was first listed. The rows of an app's first answer are 240 hours old.
+An app may have "ports", such as {"5432":35432}, which its specification then publishes.
 Also: GET /apps/appspecifications/APP, GET /_mock/state, GET /_mock/health.
 Exit codes: 0 stopped by SIGTERM or SIGINT, 1 cannot listen, 64 usage, 78 bad state file.)";
 

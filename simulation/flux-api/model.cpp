@@ -175,9 +175,16 @@ Reply Model::specification(std::string_view app) {
   Backend& backend = next_backend();
   const auto found = backend.apps.find(lower_case(app));
   if (found == backend.apps.end()) return reply(backend, error("Application not found"));
-  const std::string component = object_of({{"environmentParameters", list('[', found->second.environment, json_text, ']')}});
+  const App& specified = found->second;
+  Row component = {{"environmentParameters", list('[', specified.environment, json_text, ']')}};
+  if (!specified.ports.empty()) {
+    component["containerPorts"] = list(
+        '[', specified.ports, [](const auto& port) { return json_text(port.first); }, ']');
+    component["ports"] = list(
+        '[', specified.ports, [](const auto& port) { return port.second; }, ']');
+  }
   const Row fields = {{"name", json_text(found->second.name)},
-                      {"compose", "[" + component + "]"},
+                      {"compose", "[" + object_of(component) + "]"},
                       {"hash", hash_of(found->second.name)},
                       {"instances", std::to_string(found->second.instances)},
                       {"version", "8"}};

@@ -73,7 +73,7 @@ App app(const std::string& name, const json& item) {
   const std::string where = "app " + json_text(name);
   check(!name.empty() && name.size() <= 64, "An app's name has 1 to 64 characters.");
   check(item.is_object(), where + " must be an object with \"instances\" and \"rows\".");
-  only(item, {"instances", "environment", "rows"}, where);
+  only(item, {"instances", "environment", "ports", "rows"}, where);
   App result;
   result.name = name;
   if (item.contains("instances")) {
@@ -87,6 +87,9 @@ App app(const std::string& name, const json& item) {
     check(variable.is_string(), where + ": \"environment\" must have texts such as \"NAME=VALUE\".");
     result.environment.push_back(variable);
   }
+  const json ports = item.value("ports", json::object());
+  check(ports.is_object(), where + ": \"ports\" must be an object such as {\"5432\": 35432}.");
+  for (const auto& [inside, outside] : ports.items()) result.ports[inside] = outside.dump();
   const json rows = item.value("rows", json::array());
   check(rows.is_array(), where + ": \"rows\" must be a list.");
   check(rows.size() <= Limits{}.rows, where + ": at most " + std::to_string(Limits{}.rows) + " rows.");

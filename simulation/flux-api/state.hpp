@@ -30,7 +30,8 @@ using Row = std::map<std::string, std::string>;
 struct App {
   std::string name;
   std::uint64_t instances = 3;
-  std::vector<std::string> environment;  // NAME=VALUE, as the specification shows it
+  std::vector<std::string> environment;      // NAME=VALUE, as the specification shows it
+  std::map<std::string, std::string> ports;  // the hosts' by the container's
   std::vector<Row> rows;
 };
 using Apps = std::map<std::string, App>;  // key: lower_case(name), because Flux ignores case

@@ -2,12 +2,12 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <vector>
 
 #include "base/endpoint.hpp"
 #include "base/expected.hpp"
+#include "base/http/client.hpp"
 
 namespace fluxpg::ctl {
 
@@ -15,7 +15,10 @@ namespace fluxpg::ctl {
 // specification. The error is one sentence.
 Expected<std::vector<Endpoint>, std::string> find_nodes(const std::string& app, const std::string& api_url, std::uint16_t port);
 
-// Finds the host's port that leads to `container_port`. `specification` is the answer of /apps/appspecifications.
-std::optional<std::uint16_t> host_port(const std::string& specification, std::uint16_t container_port);
+// The answer of /apps/appspecifications; empty if there is no intact one.
+std::string ask_specification(const std::string& app, const std::string& api_url);
+
+// Waits for the answer. Of its headers, the result has only the date.
+http::Result http_get(const std::string& url, Duration deadline);
 
 }  // namespace fluxpg::ctl

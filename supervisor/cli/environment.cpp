@@ -4,7 +4,9 @@
 #include <unistd.h>
 
 #include "supervisor/daemon/config/kept_secrets.hpp"
+#include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/variables.hpp"
+#include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::ctl {
 
@@ -38,6 +40,12 @@ std::vector<std::string> secrets_of_password(const std::string& password) {
   if (!loaded) return {password};
   continue_with(read_kept_secrets(loaded->settings), loaded->settings);
   return loaded->settings.secrets;
+}
+
+// database/tools/fluxpg/data_directory.py writes that file. PGDATA is only a wish.
+std::string data_directory_in_use() {
+  const std::string noted = runtime::spelling::trimmed(runtime::read_file(FLUXPG_DATA_DIRECTORY_IN_USE).value_or(""));
+  return noted.empty() ? FLUXPG_DATA_VOLUME : noted;
 }
 
 }  // namespace fluxpg::ctl

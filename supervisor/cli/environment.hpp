@@ -14,5 +14,7 @@ std::string credential_fault();
 std::string settings_fault();
 // The cluster secrets without CLUSTER_SECRET. In a node they include the former password, while the cluster still accepts it.
 std::vector<std::string> secrets_of_password(const std::string& password);
+// The folder of this node's database.
+std::string data_directory_in_use();
 
 }  // namespace fluxpg::ctl

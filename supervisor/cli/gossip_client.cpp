@@ -94,7 +94,9 @@ bool GossipClient::progress(Daemon& daemon, const Endpoint& at) {
   }
   const std::string why = fault(daemon, at, news);
   if (why.empty()) return true;
-  for (const auto& [nonce, question] : daemon.open) ended_.push_back({at, std::nullopt, why, question.request});
+  const bool is_of_other_secret = daemon.counters.handshake_failed >= config_.keys.size();
+  for (const auto& [nonce, question] : daemon.open)
+    ended_.push_back({at, std::nullopt, why, question.request, boot_now(), is_of_other_secret});
   return false;
 }
 

@@ -24,6 +24,7 @@ struct Answer {
   std::string why;
   runtime::StatusRequest request = {};  // what was asked
   TimePoint arrived = boot_now();
+  bool is_of_other_secret = false;  // the handshake has failed with each key
 };
 
 // With a silent node, fluxpgctl must end within 2 s, and deriving the keys takes a part of that.

@@ -13,10 +13,13 @@
 #include "base/version.hpp"
 #include "supervisor/cli/all_nodes.hpp"
 #include "supervisor/cli/connection.hpp"
+#include "supervisor/cli/doctor/doctor.hpp"
 #include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/events.hpp"
 #include "supervisor/cli/exporter.hpp"
 #include "supervisor/cli/init/init.hpp"
+#include "supervisor/cli/logs.hpp"
+#include "supervisor/cli/proxy/proxy.hpp"
 #include "supervisor/cli/round_trips.hpp"
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/cli/ui/ui.hpp"
@@ -28,11 +31,15 @@ namespace {
 using runtime::StatusRequest;
 
 constexpr const char* kFooter = R"(Exit codes of status and members: 0 healthy, 1 degraded, 2 majority lost. Of leave: 0 left, 1 refused.
-Of switchover, restart and alert test: 0 done, 1 not done.
+Of switchover, restart and alert test: 0 done, 1 not done. Of doctor and top: 1 if a check or a node has failed.
 Of every verb: 3 fluxpgd cannot be reached, 4 unknown member, 64 usage.
 
 Examples:
   fluxpgctl status                      is the cluster healthy, and how many more failures does it survive?
+  fluxpgctl doctor                      why does this node not start? With --report: a text for a bug report
+  fluxpgctl psql -d appdb               psql at the primary, from any node
+  fluxpgctl logs postgres --since 10m   one program's log; without its name, those of all
+  fluxpgctl top                         what runs, who blocks whom, and who holds the sessions
   fluxpgctl members                     every node: gossip, etcd vote, PostgreSQL, listing
   fluxpgctl explain 8e9e05c52164694d    why that member was (or was not) removed, and by whose votes;
                                         MEMBER is a node name, a node id, or a member id as etcdctl prints it
@@ -57,6 +64,9 @@ From any machine, with CLUSTER_SECRET in the environment or typed when it is ask
   fluxpgctl --app orders-db status --all            what each node sees, and which of them have the majority
   fluxpgctl --app orders-db watch                   every change as it happens
   fluxpgctl --app orders-db ui                      the cluster in a browser, on http://127.0.0.1:8432
+
+From any machine, without a secret:
+  fluxpgctl --app orders-db proxy --ca ca.crt       127.0.0.1:15432 leads to the primary, also after a failover
 )";
 
 void look_at_terminal(StatusRequest& request) {
@@ -83,6 +93,9 @@ struct Options {
   std::vector<std::string> recover_although;
   StatusRequest request;
   init::Request new_cluster;
+  bool reports = false;
+  LogsRequest logs;
+  proxy::Request local_port;
 
   bool is_remote() const { return !connect.empty() || !app.empty(); }
   std::string app_name() const {
@@ -97,7 +110,9 @@ void define_verbs(CLI::App& app, Options& o) {
       ->add_flag("--all", o.all, "ask every node, and show where their views differ");
   app.add_subcommand("members", "one line per node");
   app.add_subcommand("matrix", "which nodes hear each other, with round-trip times");
-  app.add_subcommand("round-trips", "with LOCAL_READS: what this node sent to the primary in the last five minutes, and why");
+  app.add_subcommand("round-trips", "with LOCAL_READS: what this node sent to the primary in the last five minutes, and why")
+      ->add_option("--from-now", o.argument, "count from now on instead: until Ctrl-C, or for a time such as 30s")
+      ->expected(0, 1);
   app.add_subcommand("decisions", "changes of membership, the newest first");
   app.add_subcommand("metrics", "counters in Prometheus' text format")
       ->add_option("--listen", o.metrics_at, "[ADDRESS:]PORT: serve those of all nodes there, until Ctrl-C; default address: 127.0.0.1");
@@ -135,6 +150,23 @@ void define_verbs(CLI::App& app, Options& o) {
   app.add_subcommand("import", "check URL, report, acknowledge, finish, retry, open or cancel: docs/tasks/move-in.md")
       ->fallthrough(false)
       ->prefix_command();
+}
+
+void define_daily_work(CLI::App& app, Options& o) {
+  app.add_subcommand("doctor", "try all that this node needs, and name the cause and the cure of each failure")
+      ->add_flag("--report", o.reports, "add versions, status, events and logs, without secrets, statements or rows");
+  app.add_subcommand("psql", "run psql as postgres at the primary; all further arguments are psql's")->fallthrough(false)->prefix_command();
+  app.add_subcommand("top", "what runs on all nodes, who blocks whom, who holds the sessions, and the costliest statements");
+  CLI::App* logs = app.add_subcommand("logs", "the last 200 lines in the logs of this node's programs");
+  logs->add_option("PROGRAM", o.logs.program, "postgres, patroni, fluxpgd, etcd, pgbouncer, haproxy, router, backup or supervisord");
+  logs->add_option("--since", o.logs.since, "all lines of that time instead, such as 30m, 12h or 7d");
+  logs->add_flag("-f,--follow", o.logs.follows, "go on with new lines, until Ctrl-C");
+  proxy::Request& port = o.local_port;
+  CLI::App* proxy = app.add_subcommand("proxy", "with --app, from any machine: a local port that follows the primary, until Ctrl-C");
+  proxy->add_option("--ca", port.authority, "the file with what `fluxpgctl ca` prints")->type_name("FILE")->required();
+  proxy->add_option("--listen", port.listen, "[ADDRESS:]PORT; default: " + port.listen);
+  proxy->add_option("--postgres-port", port.postgres_port, "on the hosts, if the specification is encrypted")->check(CLI::Range(1, 65535));
+  proxy->add_option("--patroni-port", port.patroni_port, "the same for Patroni's port")->check(CLI::Range(1, 65535));
 }
 
 void define_upgrade(CLI::App& app, Options& o) {
@@ -217,6 +249,20 @@ int run_upgrade_tool(const CLI::App& verb, const Options& o) {
   return run_in_image("/usr/local/bin/upgrade-database", std::move(arguments));
 }
 
+// These need the files or the passwords of a node.
+int run_on_node(const CLI::App& verb, Options& o) {
+  const std::string& name = verb.get_name();
+  if (o.is_remote()) return fail({kExitUsage, "Run `fluxpgctl " + name + "` in a container of the cluster, without --app or --connect."});
+  if (name == "psql") return fail({kExitUsage, "`psql` must be the first word, because all others are psql's own."});
+  if (name == "top") return run_in_image("/usr/local/bin/show-sessions", {o.request.json ? "--json" : ""});
+  if (name == "doctor") {
+    look_at_terminal(o.request);
+    fluxpg::doctor::run({o.socket, o.reports, o.request.json, std::max<std::size_t>(o.request.width, 60)});
+  }
+  o.logs.json = o.request.json;
+  return show_logs(o.logs);
+}
+
 bool is_planned_change(const StatusRequest& request) { return request.verb == "switchover" || request.verb == "restart"; }
 
 int show_round_trips(const Ask& ask, const StatusRequest& request) {
@@ -286,10 +332,13 @@ int compare_all_from_here(const Ask& ask, const Options& o) {
 int main(int argc, char** argv) {
   using namespace fluxpg::ctl;
   clean_environment();
+  // The parser would take psql's -h for its own.
+  if (argc > 1 && std::string_view(argv[1]) == "psql") return run_in_image("/usr/local/bin/psql-at-primary", {argv + 2, argv + argc});
   CLI::App app{"fluxpgctl asks fluxpgd about the PostgreSQL cluster: the one of this container, or any other with --app or --connect."};
   Options options;
   define_options(app, options);
   define_verbs(app, options);
+  define_daily_work(app, options);
   define_news(app, options);
   define_upgrade(app, options);
   define_init(app, options);
@@ -302,9 +351,14 @@ int main(int argc, char** argv) {
   if (app.got_subcommand("import")) return run_in_image("/usr/local/bin/database-import", app.get_subcommands().front()->remaining());
   if (app.got_subcommand("upgrade") && options.argument.empty())
     return run_upgrade_tool(*app.get_subcommand("upgrade")->get_subcommands().front(), options);
+  for (const char* name : {"doctor", "logs", "psql", "top"}) {
+    if (app.got_subcommand(name)) return run_on_node(*app.get_subcommand(name), options);
+  }
+  if (app.got_subcommand("proxy")) return fail(fluxpg::proxy::serve(options.target(), options.local_port));
   if (app.got_subcommand("init")) return fluxpg::init::run(options.new_cluster);
   if (app.got_subcommand("ui")) return fail(ui::serve_page(options.target(), options.ui_listen));
   complete(options.request, app.get_subcommands().front()->get_name(), options);
+  if (app.get_subcommand("round-trips")->count("--from-now") != 0) options.request.args = {options.argument};
   if (options.request.verb == "reader-key") return print_reader_key(options);
   if (options.metrics_at) return fail(export_metrics(options.target(), *options.metrics_at));
   if (options.request.verb == "events") return show_events(options.target(), options.argument, options.request.json);

@@ -35,7 +35,7 @@ std::vector<std::string> split(const std::string& text) {
 
 std::vector<Endpoint> ipv4_of(const std::string& host, std::uint16_t port) {
   if (is_ipv4(host)) return {Endpoint{host, port}};
-  ::setenv("RES_OPTIONS", "timeout:1 attempts:1", 0);  // a silent name server must not take longer than a silent node
+  shorten_name_lookups();
   addrinfo wanted{};
   wanted.ai_family = AF_INET;
   wanted.ai_socktype = SOCK_STREAM;
@@ -99,6 +99,13 @@ int fail(const Failure& failure) {
   return failure.exit;
 }
 
+void shorten_name_lookups() { ::setenv("RES_OPTIONS", "timeout:1 attempts:1", 0); }
+
+std::string flux_api_url() {
+  const auto urls = split(variable("FLUX_API_URL"));
+  return urls.empty() ? discovery::PollConfig{}.base_urls.front() : urls.front();
+}
+
 std::string app_from_environment() {
   for (const char* name : {"APP_NAME", "FLUX_APP_NAME"}) {
     if (std::string app = variable(name); !app.empty()) return app;
@@ -123,8 +130,7 @@ Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host, c
     return found;
   }
   if (const std::string nodes = variable("NODES"); !nodes.empty()) return daemons_in_nodes(nodes, gossip_port);
-  const auto urls = split(variable("FLUX_API_URL"));
-  auto nodes = find_nodes(app, urls.empty() ? discovery::PollConfig{}.base_urls.front() : urls.front(), gossip_port);
+  auto nodes = find_nodes(app, flux_api_url(), gossip_port);
   if (!nodes) return unexpected(Failure{kExitUnreachable, nodes.error()});
   return std::move(*nodes);
 }

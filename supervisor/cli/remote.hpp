@@ -20,6 +20,10 @@ struct Failure {
 // Prints the sentence, and returns the exit code.
 int fail(const Failure& failure);
 
+// A silent name server must not take longer than a silent node. This sets a variable, so a program with threads calls it before those.
+void shorten_name_lookups();
+// The first one of FLUX_API_URL, or the default.
+std::string flux_api_url();
 // APP_NAME, else FLUX_APP_NAME, else the default name, as in fluxpgd.
 std::string app_from_environment();
 // The keys of CLUSTER_READER_KEY, else of CLUSTER_SECRET, else of POSTGRES_REPLICATION_PASSWORD. If all are missing, the person types the

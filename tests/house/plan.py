@@ -2,7 +2,8 @@
 
 # Pure modules use no clock, no I/O, no log and only ordered containers. Of "discovery", only these files are pure.
 DISCOVERY_PURE = ["discovery/types", "discovery/listing", "discovery/parse", "discovery/schedule", "discovery/source",
-                  "discovery/agreement", "discovery/node_list", "discovery/node_lookup", "discovery/own_entry"]
+                  "discovery/agreement", "discovery/node_list", "discovery/node_lookup", "discovery/own_entry",
+                  "discovery/specification"]
 # The parts of the agent. Each may include those before it. `bootstrap` and `recovery` stand side by side.
 AGENT = ["supervisor/core/" + name for name in ("interface", "observation", "etcd/ballot", "etcd/membership", "etcd/bootstrap", "etcd/recovery",
                                                 "etcd/member", "postgres/health", "postgres/failover", "postgres/database", "postgres/repair",
@@ -51,11 +52,13 @@ ARROWS = {
     "supervisor/core/agent": [*FACTS, *AGENT],
     "supervisor/daemon/config/render": ["supervisor/core/record"],
     "supervisor/daemon/status/report": [*FACTS, "supervisor/core/interface"],
-    "supervisor/daemon/config": [*FACTS, "supervisor/core/interface"],
+    "supervisor/daemon/config": [*FACTS, "supervisor/core/interface", "supervisor/daemon/os/files.hpp"],
     "supervisor/daemon/runtime": [*DAEMON_BASE, *AGENT, *DAEMON, "gossip/wire", "discovery", "etcdctl-adapter"],
     "supervisor/cli": [*(f"supervisor/daemon/status/{name}.hpp"
                          for name in ("status_protocol", "status_messages", "event", "timeline", "round_trips")),
-                       *GOSSIP, "gossip/net", "gossip/wire", "discovery", "base/http", "supervisor/daemon/config"],
+                       *GOSSIP, "gossip/net", "gossip/wire", "discovery", "base/http", "supervisor/daemon/config",
+                       "supervisor/daemon/status/report/text.hpp",
+                       *(f"supervisor/daemon/os/{name}.hpp" for name in ("descriptor", "files", "json", "log_tail"))],
     "simulation": [*FACTS, *AGENT, "supervisor/daemon/status/report"],
     "simulation/containers": ["simulation", "base/http"],
     "simulation/harness": ["simulation", "simulation/containers"],
@@ -66,7 +69,7 @@ PRODUCT = ["base", "gossip", "discovery", "etcdctl-adapter", "supervisor", "data
 # The files that search the sentences of other programs, and whose these are.
 TOOLS = "database/tools/fluxpg/"
 READERS = {
-    **dict.fromkeys(["supervisor/daemon/health/symptom.cpp", "supervisor/daemon/observe/formats.cpp", "supervisor/daemon/observe/wording.cpp",
+    **dict.fromkeys(["supervisor/daemon/health/symptom.cpp", "supervisor/daemon/observe/logs/formats.cpp", "supervisor/daemon/observe/logs/wording.cpp",
                      "database/extension/pool/statements.c", "database/extension/process_log.c", TOOLS + "common/private_server.py",
                      *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "planned_stop", "scratch_server", "wal_end")),
                      *(TOOLS + name + ".py" for name in ("backup/proof", "backup/records", "backup/recovery", "importing/errors",
@@ -74,7 +77,7 @@ READERS = {
                                                          "upgrade/rehearsal", "common/refusals"))], "PostgreSQL and its programs"),
     **dict.fromkeys([TOOLS + "backup/pgbackrest.py", TOOLS + "backup/upkeep.py"], "pgBackRest"),
     **dict.fromkeys(["supervisor/daemon/health/diagnosis.cpp", TOOLS + "backup/scratch.py"], "the C library"),
-    "supervisor/daemon/observe/assembler.cpp": "Python",
+    "supervisor/daemon/observe/logs/assembler.cpp": "Python",
     "supervisor/daemon/observe/webhook.cpp": "curl",
     "supervisor/daemon/postgres/patroni_client.cpp": "Patroni",
 }

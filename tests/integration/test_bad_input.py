@@ -189,7 +189,7 @@ def invalid_state_file_is_refused_and_kept():
         good = {"format": 2, "app": "native-test", "incarnation_limit": 5, "life": {"state": "unattached", "preferred": "0"},
                 "abandoned_token": "", "recovered_from": "0", "peers": [], "leave": None}
         for text, sentence in [(json.dumps({**good, "format": 99}), "newer fluxpg"),
-                               (json.dumps({**good, "app": "another"}), 'belongs to the app "another"')]:
+                               (json.dumps({**good, "app": "another", "abandoned_token": "t"}), 'belongs to the app "another"')]:
             with open(path, "w") as file:
                 file.write(text)
             done = run(f"{BIN}/fluxpgd", "--config", f"{node.home}/fluxpg.yml", check=False, timeout=20)

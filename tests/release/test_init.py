@@ -44,8 +44,8 @@ class Init(unittest.TestCase):
         self.assertEqual((self.folder / "docker-compose.yml").read_text(), (ROOT / "docker/host/docker-compose.yml").read_text())
         self.assertEqual((self.folder / ".env").stat().st_mode & 0o777, 0o600)
         self.assertNotRegex(said, "[0-9a-f]{48}")
-        self.assertIn("postgresql://app:PASSWORD@127.0.0.1:6432/appdb?sslmode=require", said)
-        self.assertIn("postgresql://app:PASSWORD@pg:6432/appdb?sslmode=require", self.init("--flux").stderr)
+        self.assertIn("postgresql://app:PASSWORD@127.0.0.1:6432/appdb\n", said)
+        self.assertIn("postgresql://app:PASSWORD@pg:6432/appdb\n", self.init("--flux").stderr)
 
     def test_each_secret_is_new(self):
         made = [self.env("--nodes", NODES), variables(json.loads(self.init("--flux").stdout)["environmentParameters"])]
@@ -158,7 +158,20 @@ class InitFromOldApp(unittest.TestCase):
         self.assertFalse({"POSTGRES_USER", "POSTGRES_PASSWORD", "SSL_ENABLED"} & env.keys())
         self.assertIn("imports the database n8n, as named in DB_POSTGRESDB_DATABASE of the component web0.", said)
         self.assertIn("The role postgres keeps its password", said)
-        self.assertNotRegex(said, "NOT|Change the host")
+        self.assertIn("In the component web0, set DB_POSTGRESDB_HOST=pgcluster and DB_POSTGRESDB_PORT=6432.", said)
+        self.assertNotRegex(said, "NOT|5433")
+
+    def test_port_of_the_pool_is_advised_if_there_is_one(self):
+        self.assertIn("set PGHOST=pgcluster and PGPORT=6432.", self.made(old_app(["PGHOST=pgcluster", "PGDATABASE=shop"]))[1])
+        self.assertNotRegex(self.made(old_app([f"URL={OLD_URL}pgcluster:6432/shop"]))[1], "Change the host")
+        self.assertNotRegex(self.made(old_app(N8N), "--set", "POOL_PORT=5433")[1], "6432|In the component")
+
+    def test_numbers_are_read_as_flux_reads_them(self):
+        for port in (15432.0, "15432", " 15432.0 ", "1.5432e4"):
+            made, _ = self.init(old_app(N8N, cpu="2.5", ram=4000.0, hdd="120", containerPorts=[5432.0], ports=[port]))
+            self.assertEqual([json.loads(made)[name] for name in ("cpu", "ram", "hdd")], [2.5, 4000, 120])
+            self.assertIn(":15432/n8n", made)
+        self.assert_refused(old_app(N8N, hdd="120 GB"), "`hdd` of the component")
 
     def test_layout_of_deploy_with_git(self):
         env, said = self.made(old_app([f"DATABASE_URL={OLD_URL}pg:5433/appdb?sslmode=require"], name="pg"))
@@ -185,7 +198,7 @@ class InitFromOldApp(unittest.TestCase):
                 self.assertIn(":15432/my%20shop?", env["IMPORT_FROM"])
                 self.assertRegex(env["POSTGRES_SUPERUSER_PASSWORD"], "^[0-9a-f]{48}$")
                 self.assertIn("The role web keeps its password", said)
-                self.assertEqual("Change the host" in said, "pgcluster:5433" not in client[0])
+                self.assertRegex(said, r"Change the host .* to pgcluster:6432|=pgcluster and \w+=6432")
 
     def test_weak_password_is_replaced(self):
         for user, variable in (("postgres", "POSTGRES_SUPERUSER_PASSWORD"), ("web", "POSTGRES_PASSWORD")):
@@ -198,7 +211,7 @@ class InitFromOldApp(unittest.TestCase):
         env, said = self.made(old_app(N8N), "--set", f"POSTGRES_SUPERUSER_PASSWORD={OWN_PASSWORD}", "POSTGRES_DB=flows")
         self.assertIn("/n8n?", env["IMPORT_FROM"])
         self.assertIn("The role postgres gets a NEW password.", said)
-        self.assertIn("connect to the database flows at pgcluster:5433", said)
+        self.assertIn("connect to the database flows at pgcluster:6432", said)
 
     def test_what_stays_behind_is_named(self):
         clients = [[f"URL=postgres://{user}:{OWN_PASSWORD}@pgcluster:5433/{database}"]

@@ -48,16 +48,32 @@ void RoundTrips::count_to_primary(TimePoint now, const Trip& trip, std::uint64_t
   counts[has_room ? line : line_of(kOtherTrips)] += count;
 }
 
-std::string RoundTrips::list(TimePoint now) const {
-  std::map<Bytes, std::uint64_t> sums;
+void RoundTrips::mark(TimePoint now) {
+  minutes_.push_back({now});
+}
+
+std::map<Bytes, std::uint64_t> RoundTrips::sums(TimePoint now, TimePoint since) const {
+  std::map<Bytes, std::uint64_t> found;
   for (const Minute& minute : minutes_) {
-    if (now - minute.began >= kListedFor)
+    if (minute.began < since || now - minute.began >= kListedFor)
       continue;
     for (const auto& [line, count] : minute.counts)
-      sums[line] += count;
+      found[line] += count;
   }
+  return found;
+}
+
+std::uint64_t RoundTrips::total(TimePoint now, TimePoint since) const {
+  std::uint64_t sum = 0;
+  for (const auto& [line, count] : sums(now, since))
+    sum += count;
+  return sum;
+}
+
+std::string RoundTrips::list(TimePoint now, TimePoint since) const {
+  const std::map<Bytes, std::uint64_t> all = sums(now, since);
   using Row = std::pair<Bytes, std::uint64_t>;
-  std::vector<Row> rows(sums.begin(), sums.end());
+  std::vector<Row> rows(all.begin(), all.end());
   std::ranges::stable_sort(rows, std::greater(), &Row::second);
   rows.resize(std::min(rows.size(), kMostListed));
 

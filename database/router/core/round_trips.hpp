@@ -27,13 +27,20 @@ class RoundTrips {
 
   // The most frequent ones of the last five minutes. Each line has the count, the reason's code and
   // sentence, the database and the statement, with tabs between them.
-  std::string list(TimePoint now) const;
+  std::string list(TimePoint now, TimePoint since = {}) const;
+  // The sum of all counts, also of those that the list has no room for.
+  std::uint64_t total(TimePoint now, TimePoint since = {}) const;
+  // Begins a new table. With this time as `since`, the two functions above count only what follows.
+  void mark(TimePoint now);
 
  private:
   struct Minute {
     TimePoint began;
     std::map<std::string, std::uint64_t> counts = {};  // by the rest of their line
   };
+  // By the rest of their line.
+  std::map<Bytes, std::uint64_t> sums(TimePoint now, TimePoint since) const;
+
   std::deque<Minute> minutes_;
   std::uint64_t local_ = 0;
   std::uint64_t to_primary_ = 0;

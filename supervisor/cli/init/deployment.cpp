@@ -34,12 +34,13 @@ bool is_word(const std::string& text, std::string_view signs) {
 
 std::string shown_name(const std::string& name, const char* placeholder) { return is_word(name, "_-.") ? name : placeholder; }
 
+// No value of sslmode means the same to libpq and to Node's pg. The node is on the application's own host, and encrypts from there on.
 std::string how_to_connect(const runtime::Settings& settings, const std::string& host) {
   const bool has_role = !settings.user.empty();
   const char* unnamed = settings.import_from.empty() ? "postgres" : "DATABASE";  // an imported database keeps its name
   return "Applications connect to postgresql://" + shown_name(has_role ? settings.user : "postgres", "USER") + ":PASSWORD@" + host + ":" +
          std::to_string(settings.pool_port) + "/" + shown_name(settings.database.empty() ? unnamed : settings.database, "DATABASE") +
-         "?sslmode=require\nPASSWORD is the value of " + (has_role ? "POSTGRES_PASSWORD." : "POSTGRES_SUPERUSER_PASSWORD.");
+         "\nPASSWORD is the value of " + (has_role ? "POSTGRES_PASSWORD." : "POSTGRES_SUPERUSER_PASSWORD.");
 }
 
 Expected<Deployment, std::string> make_deployment(runtime::Variables defaults, const Request& request) {

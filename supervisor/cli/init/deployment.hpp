@@ -33,6 +33,8 @@ Expected<Output, std::string> env_file(const Request& request);
 // Writes .env and the compose file, or neither. Never replaces a file.
 Expected<void, std::string> write_host_files(const std::string& folder, const std::string& env);
 
+// The hosts' ports in a component that has not changed them.
+gossip::Ports usual_ports_on_flux();
 // The component as JSON, if it is within Flux's limits.
 Expected<Output, std::string> flux_component(const Request& request);
 

@@ -3,8 +3,10 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
+#include "discovery/specification.hpp"
 #include "supervisor/cli/init/deployment.hpp"
 #include "supervisor/cli/init/successor.hpp"
+#include "supervisor/daemon/config/advice.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::embedded {
@@ -110,6 +112,14 @@ Expected<Output, std::string> successor_component(nlohmann::json& component, Req
 }
 
 }  // namespace
+
+gossip::Ports usual_ports_on_flux() {
+  const std::string answer = R"({"data": {"compose": [)" + std::string(embedded::kFluxComponent) + "]}}";
+  gossip::Ports ports;
+  for (const runtime::PublishedPort& port : runtime::kPublishedPorts)
+    ports.*port.field = discovery::host_port(answer, ports.*port.field).value();
+  return ports;
+}
 
 Expected<Output, std::string> flux_component(const Request& request) {
   auto component = nlohmann::json::parse(std::string(embedded::kFluxComponent));

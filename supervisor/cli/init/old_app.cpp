@@ -7,6 +7,7 @@
 #include <cstring>
 #include <nlohmann/json.hpp>
 
+#include "discovery/specification.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::init {
@@ -56,7 +57,6 @@ const nlohmann::json& specified(const nlohmann::json& object, const char* field)
   return found == object.end() ? kAbsent : *found;
 }
 
-// Flux accepts a port as a number or as a string.
 std::string specified_text(const nlohmann::json& value) {
   if (value.is_number_unsigned()) return std::to_string(value.get<std::uint64_t>());
   return value.is_string() ? value.get<std::string>() : "";
@@ -65,6 +65,16 @@ std::string specified_text(const nlohmann::json& value) {
 std::vector<std::string> specified_list(const nlohmann::json& object, const char* field) {
   std::vector<std::string> list;
   for (const nlohmann::json& each : specified(object, field)) list.push_back(specified_text(each));
+  return list;
+}
+
+// An entry that is no port stays empty, so that the later ones keep their places.
+std::vector<std::string> specified_ports(const nlohmann::json& object, const char* field) {
+  std::vector<std::string> list;
+  for (const nlohmann::json& each : specified(object, field)) {
+    const auto port = discovery::specified_port(each);
+    list.push_back(port ? std::to_string(*port) : "");
+  }
   return list;
 }
 
@@ -77,11 +87,11 @@ OldComponent specified_component(const nlohmann::json& object) {
       if (equals != std::string::npos) component.variables[each.substr(0, equals)] = each.substr(equals + 1);
     }
   }
-  const auto inside = specified_list(object, "containerPorts");
-  const auto outside = specified_list(object, "ports");
+  const auto inside = specified_ports(object, "containerPorts");
+  const auto outside = specified_ports(object, "ports");
   for (std::size_t i = 0; i < std::min(inside.size(), outside.size()); ++i) component.published.emplace(inside[i], outside[i]);
   for (const char* field : {"cpu", "ram", "hdd"}) {
-    if (const nlohmann::json& amount = specified(object, field); amount.is_number()) component.resources[field] = amount.get<double>();
+    if (const auto amount = discovery::specified_number(specified(object, field))) component.resources[field] = *amount;
   }
   return component;
 }
@@ -115,6 +125,11 @@ Expected<OldApp, std::string> specified_app(const nlohmann::json& specification)
   for (const nlohmann::json& each : compose) {
     OldComponent& component = runs_image_of_flux(each) ? app.server : app.clients.emplace_back();
     component = specified_component(each);
+  }
+  for (const char* field : {"cpu", "ram", "hdd"}) {
+    const nlohmann::json& amount = specified(*std::find_if(compose.begin(), compose.end(), runs_image_of_flux), field);
+    if (!amount.is_null() && !app.server.resources.contains(field))
+      return unexpected(std::string("`") + field + "` of the component of flux-pg-cluster is no number: correct it in the file of --from.");
   }
   if (app.server.name.empty())
     return unexpected(std::string("The component of flux-pg-cluster has no name: add it to the file of --from."));

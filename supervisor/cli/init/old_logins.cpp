@@ -100,6 +100,10 @@ std::vector<OldLogin> old_logins_in_group(const OldComponent& client, const std:
   OldLogin login{host_variable, runtime::spelling::lower(runtime::spelling::unquoted(client.value(host_variable))), "",
                  first("user username"), first("password pass passwd pwd")};
   if (const std::string port = first("port"); !port.empty()) login.place += ":" + port;
+  const auto ports = members_of_group(client, prefix, "port");
+  login.host_variable = host_variable;
+  login.port_variable = host_variable.substr(0, prefix.size()) + (lower == host_variable ? "port" : "PORT");
+  if (!ports.empty()) login.port_variable = ports.begin()->first;
   const auto databases = members_of_group(client, prefix, "database db dbname db_name database_name name");
   if (databases.empty()) return {login};
   std::vector<OldLogin> logins;
@@ -136,6 +140,7 @@ std::vector<OldLogin> find_old_logins(const OldApp& app, const std::vector<std::
   for (const OldComponent& client : app.clients) {
     for (OldLogin& login : old_logins_of_client(client, names)) {
       login.origin += " of the component " + client.name;
+      login.component = client.name;
       // The application fills in a value such as ${DB_NAME}, so the specification does not show it.
       for (std::string* value : {&login.database, &login.user, &login.password}) {
         if (value->find("${") != std::string::npos) value->clear();

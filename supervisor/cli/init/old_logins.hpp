@@ -15,6 +15,10 @@ struct OldLogin {
   std::string database;
   std::string user;
   std::string password;
+  // Only for a group of variables. The application may not have set the second one.
+  std::string host_variable = {};
+  std::string port_variable = {};
+  std::string component = {};
 };
 
 // Reads connection URLs, and groups of variables with a common prefix, such as DB_HOST, DB_NAME and DB_USER.

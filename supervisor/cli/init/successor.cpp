@@ -44,6 +44,12 @@ std::string advice_on_old_password(const OldSource& source, const OldLogin& logi
   return role + " gets a NEW password" + reason + ". Give your application the value of " + variable + ".";
 }
 
+std::string advice_on_place(const OldLogin& login, const std::string& host, const std::string& port) {
+  if (login.host_variable.empty()) return "Change the host and port that belong to " + login.origin + " to " + host + ":" + port + ".";
+  return "In the component " + login.component + ", set " + login.host_variable + "=" + host + " and " + login.port_variable + "=" + port +
+         ".";
+}
+
 }  // namespace
 
 Expected<std::vector<std::string>, std::string> assignments_of_successor(const OldSource& source, const std::vector<std::string>& own) {
@@ -78,14 +84,16 @@ std::string advice_for_successor(const OldSource& source, const runtime::Setting
     if (std::ranges::count(lines, as_one_line(line)) == 0) lines.push_back(as_one_line(line));
   };
   std::ranges::for_each(source.notes, say);
-  // This port leads to the primary in both images. The name of a container has the old app's name in it.
-  const std::string place = source.server.name + ":" + std::to_string(settings.primary_port);
+  // The old image's port works too, but only the pool's clients outlast a switchover.
+  const bool has_pool = !runtime::is_port_of_cluster(settings, settings.pool_port);
+  const std::string port = std::to_string(has_pool ? settings.pool_port : settings.primary_port);
+  // The name of a container has the old app's name in it.
+  const std::string place = source.server.name + ":" + port;
   const std::string unknown = "If your application logs in as postgres, give it the value of POSTGRES_SUPERUSER_PASSWORD.";
   if (source.logins.empty()) say(unknown);
   for (const OldLogin& login : source.logins) {
     say(login.user.empty() ? unknown : advice_on_old_password(source, login, settings));
-    if (login.place != runtime::spelling::lower(place))
-      say("Change the host and port that belong to " + login.origin + " to " + place + ".");
+    if (login.place != runtime::spelling::lower(place)) say(advice_on_place(login, source.server.name, port));
   }
   say("Applications connect to the database " + shown_name(settings.database.empty() ? source.database : settings.database, "DATABASE") +
       " at " + place + ".");

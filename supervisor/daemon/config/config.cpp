@@ -67,7 +67,8 @@ std::string Reader::given_as(const Row& row) const {
 
 std::string Reader::bad(const Row& row, const std::string& text, const std::string& what) const {
   const auto source = loaded_.sources.find(row.name);
-  return given_as(row) + (is_secret(row) ? "" : " = \"" + text.substr(0, 80) + "\"") + " (" +
+  const bool may_have_secret = is_secret(row) || (row.kind == Kind::kUrl && text.find('@') != std::string::npos);
+  return given_as(row) + (may_have_secret ? "" : " = \"" + text.substr(0, 80) + "\"") + " (" +
          (source == loaded_.sources.end() ? "default" : source->second) + ") is not allowed: " + what + ".";
 }
 

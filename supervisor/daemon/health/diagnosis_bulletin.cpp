@@ -42,7 +42,8 @@ void tell_diagnosis(const MemberRow& row, const nlohmann::json& said, NodeStatus
 void post_diagnosis(BulletinBoard& board, const OwnDiagnosis& own, const NodeStatus& status) {
   auto said = nlohmann::json::object();
   for (const auto& [program, symptom] : own.failing) {
-    said[program] = std::string(to_text(symptom.cause)) + ": " + symptom.text;
+    const std::string source = symptom.cause == Cause::kSource && status.leader_key ? " " + *status.leader_key : "";
+    said[program] = to_text(symptom.cause) + source + ": " + symptom.text;
     if (symptom.cause == Cause::kDamage) said["repairs " + program] = true;
   }
   if (!own.start.empty()) said["start"] = own.start;

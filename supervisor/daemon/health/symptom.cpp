@@ -5,7 +5,7 @@
 
 #include "base/guard.hpp"
 #include "base/names.hpp"
-#include "supervisor/daemon/observe/entry.hpp"
+#include "supervisor/daemon/observe/logs/entry.hpp"
 #include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/os/log.hpp"
 
@@ -38,6 +38,12 @@ bool is_about_client(std::string_view message) {
 // These errors quote the primary, whose disk and settings are not those of this node.
 Cause cause_of_transfer(std::string_view message) {
   return mentions(message, {"password authentication failed", "no password supplied"}) ? Cause::kPassword : Cause::kNoPrimary;
+}
+
+// Such a tool quotes the primary's error with its severity. The same words are about this node's machine only if they are the tool's own.
+Cause cause_of_copy(std::string_view message) {
+  if (mentions(message, {"ERROR:  "})) return Cause::kSource;
+  return blames_host(message) && !mentions(message, {"FATAL:  "}) ? Cause::kHost : cause_of_transfer(message);
 }
 
 std::optional<Cause> cause_of_fatal(std::string_view state, std::string_view message, bool panic) {
@@ -76,7 +82,7 @@ std::optional<Cause> cause_of_patroni(std::string_view severity, std::string_vie
 
 std::optional<Cause> cause_of(std::string_view process, std::string_view severity, std::string_view state, std::string_view message) {
   if (process == "patroni") return cause_of_patroni(severity, message);
-  if (process == "pg_rewind" || process == "pg_basebackup") return blames_host(message) ? Cause::kHost : cause_of_transfer(message);
+  if (process == "pg_rewind" || process == "pg_basebackup") return cause_of_copy(message);
   const bool ends = severity == "FATAL" || severity == "PANIC";
   const auto cause = ends ? cause_of_fatal(state, message, severity == "PANIC") : cause_of_notice(message);
   if (process == "checkpointer") return cause == Cause::kHost ? cause : std::nullopt;  // it explains a start that fails on a full disk
@@ -134,8 +140,9 @@ bool may_pass(Cause cause) {
 }
 
 const char* to_text(Cause cause) {
-  return name_of(cause, {"starts", "does not work, and Patroni reports", "does not work, and reports", "does not work, and reports",
-                         "refuses a setting", "has damaged data", "has a password that the primary refuses", "has data of another version",
+  return name_of(cause, {"starts", "does not work, and Patroni reports", "does not work, and reports",
+                         "cannot copy the database, because of an error on the primary", "does not work, and reports", "refuses a setting",
+                         "has damaged data", "has a password that the primary refuses", "has data of another version",
                          "has a problem with its machine"});
 }
 

@@ -19,6 +19,7 @@ enum class Cause : std::uint8_t {
   kProgress,  // no error: a recovery, a rewind or a clone runs
   kPatroni,   // an error of Patroni, mostly the result of another one
   kNoPrimary,
+  kSource,  // the primary has answered a clone or a rewind with an error of its own
   kUnknown,
   kSetting,
   kDamage,

@@ -1,13 +1,33 @@
 #include "supervisor/daemon/os/node_files.hpp"
 
+#include <unistd.h>
+
+#include <array>
+#include <climits>
+#include <set>
+
 #include "supervisor/daemon/config/render/certificates.hpp"
 #include "supervisor/daemon/config/render/hosts.hpp"
+#include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::runtime {
 
 namespace {
 
 constexpr mode_t kPrivate = 0600;
+
+// The names under which applications reach this node. Port 5433 shows the certificate of another node, so each has all of NODES.
+std::set<std::string> names_for_applications(const Settings& settings) {
+  std::set<std::string> names = {"pg", "fluxpg"};  // the service and the container in our Compose files
+  std::array<char, HOST_NAME_MAX + 1> own{};
+  if (::gethostname(own.data(), own.size() - 1) == 0) {
+    // Flux calls the host after its component, and the container after its component and its app.
+    names.emplace(own.data());
+    if (!settings.flux_node_host_ip.empty()) names.insert("flux" + std::string(own.data()) + "_" + settings.app);
+  }
+  for (const std::string& entry : spelling::words(settings.nodes, ", ")) names.insert(entry);
+  return names;
+}
 
 std::string digest_of_pairs(const Settings& settings) {
   std::string all;
@@ -59,7 +79,10 @@ Done write_certificates(const Settings& settings, const ClusterKeys& keys, const
   }
   // Identifies the certificates: purpose, name and addresses.
   std::string made_for = "etcd postgres " + self.host_name;
+  std::set<std::string> reached_at = names_for_applications(settings);
+  reached_at.insert(addresses.begin(), addresses.end());
   for (const auto& address : addresses) made_for.append(" ").append(address);
+  for (const auto& name : reached_at) made_for.append(" ").append(name);
   made_for.append("\n").append(render::ca_certificate(keys.ca_seeds.front(), settings.app));
 
   auto done = make_directories(settings.etcd_tls_dir, 0755);
@@ -79,7 +102,8 @@ Done write_certificates(const Settings& settings, const ClusterKeys& keys, const
   if (done) done = write_atomically(files.client_key, pairs.client.key, kPrivate, settings.etcd_user);
   if (done) done = write_atomically(patroni_crt, pairs.client.certificate, 0644);
   if (done) done = write_atomically(patroni_key, pairs.client.key, kPrivate, settings.patroni_user);
-  const render::Pair postgres = render::mint_postgres(keys.postgres_ca_seeds.front(), settings.app, self.host_name, addresses, serial);
+  const render::Pair postgres =
+      render::mint_postgres(keys.postgres_ca_seeds.front(), settings.app, self.host_name, {reached_at.begin(), reached_at.end()}, serial);
   if (done) done = write_atomically(postgres_tls(settings).certificate, postgres.certificate, 0644);
   if (done) done = write_atomically(postgres_tls(settings).key, postgres.key, kPrivate, settings.patroni_user);
   // Written last, so that a crash before this creates them again.

@@ -206,6 +206,13 @@ struct StateRefusal {
   bool damaged = false;
 };
 
+bool has_met_nobody(const supervisor::NodeState& state) {
+  supervisor::NodeState fresh;
+  fresh.app = state.app;
+  fresh.incarnation_limit = state.incarnation_limit;
+  return state == fresh;
+}
+
 Expected<supervisor::NodeState, StateRefusal> parse_state(const std::string& text, const std::string& app) {
   const auto refuse = [](const std::string& why) { return unexpected(StateRefusal{as_one_line(why), false}); };
   const auto damaged = [](const std::string& why) { return unexpected(StateRefusal{as_one_line(why), true}); };
@@ -226,7 +233,6 @@ Expected<supervisor::NodeState, StateRefusal> parse_state(const std::string& tex
     }
     supervisor::NodeState state;
     state.app = value.at("app").get<std::string>();
-    if (state.app != app) return refuse("belongs to the app \"" + state.app + "\", not to \"" + app + "\"");
     state.incarnation_limit.value = whole_number<std::uint64_t>(value, "incarnation_limit");
     state.life = life_from(value.at("life"));
     state.abandoned_token = value.at("abandoned_token").get<std::string>();
@@ -240,6 +246,9 @@ Expected<supervisor::NodeState, StateRefusal> parse_state(const std::string& tex
       state.leave = supervisor::LeaveState{stage_from(leave.at("stage").get<std::string>()), whole_number<std::int64_t>(leave, "since_ms")};
     }
     state.clones_postgres = value.value("clones_postgres", false);  // the first files of format 2 lack it
+    // A first start with a wrong APP_NAME finds no other node, and its user must be able to correct the name.
+    if (has_met_nobody(state)) state.app = app;
+    if (state.app != app) return refuse("belongs to the app \"" + state.app + "\", not to \"" + app + "\", which APP_NAME names");
     return state;
   } catch (const json::parse_error&) {
     return damaged("is not complete JSON");

@@ -3,8 +3,8 @@
 
 #include <string>
 
+#include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/os/context.hpp"
-#include "supervisor/daemon/postgres/postgres_settings.hpp"
 
 namespace fluxpg::runtime {
 

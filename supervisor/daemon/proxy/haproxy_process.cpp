@@ -2,10 +2,10 @@
 
 #include <fluxpg/contract.h>
 
+#include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/interfaces.hpp"
-#include "supervisor/daemon/postgres/postgres_settings.hpp"
 #include "supervisor/daemon/proxy/trust.hpp"
 
 namespace fluxpg::runtime {

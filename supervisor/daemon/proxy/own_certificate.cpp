@@ -3,10 +3,10 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/os/errand.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/patroni_config.hpp"
-#include "supervisor/daemon/postgres/postgres_settings.hpp"
 #include "supervisor/daemon/proxy/certificate_pair.hpp"
 
 namespace fluxpg::runtime {

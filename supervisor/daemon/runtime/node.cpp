@@ -108,6 +108,10 @@ void Node::perform(const supervisor::TakeName& take) {
   parts_.restart("Another node has the name " + self_.name + ", so that of this one is now " + take.name);
 }
 
-void Node::perform(const supervisor::Say& say) { context_.log.write(level_of(say.level), say.text); }
+void Node::perform(const supervisor::Say& say) {
+  const Level level = level_of(say.level);
+  const bool is_repeated = level == Level::kInfo && !repeats_.admits(context_.now().boot, say.text);
+  context_.log.write(is_repeated ? Level::kDebug : level, say.text);
+}
 
 }  // namespace fluxpg::runtime

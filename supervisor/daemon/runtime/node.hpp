@@ -14,6 +14,7 @@
 #include "supervisor/core/agent/agent.hpp"
 #include "supervisor/daemon/etcd/etcd_process.hpp"
 #include "supervisor/daemon/health/probes.hpp"
+#include "supervisor/daemon/observe/logs/wait_log.hpp"
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/inbox.hpp"
 #include "supervisor/daemon/os/node_files.hpp"
@@ -24,6 +25,7 @@
 #include "supervisor/daemon/postgres/settings_check.hpp"
 #include "supervisor/daemon/postgres/wal_receiver.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
+#include "supervisor/daemon/runtime/flux_watch.hpp"
 #include "supervisor/daemon/runtime/list_watch.hpp"
 #include "supervisor/daemon/runtime/services.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
@@ -118,6 +120,7 @@ class Node {
   void perform(const supervisor::RouteClients& route) { haproxy_.handle(route); }
   void perform(const supervisor::Say& say);
   void write_hosts_file();
+  void tell_waits(const supervisor::NodeStatus& status);
 
   const Context& context_;
   Parts parts_;
@@ -138,7 +141,10 @@ class Node {
   std::optional<supervisor::Agent> agent_;
   std::unique_ptr<net::Transport> transport_;
   std::optional<discovery::Poll> poll_;
+  std::optional<FluxWatch> flux_watch_;
   std::optional<ListWatch> list_watch_;
+  logs::WaitLog wait_log_;
+  logs::RepeatFilter repeats_;
   discovery::Source* source_ = nullptr;
   TimePoint transport_due_{};  // drive it then, even if no descriptor was readable
   QuestionLimit question_limit_;

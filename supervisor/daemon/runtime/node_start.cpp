@@ -63,7 +63,8 @@ Node::Node(const Context& context, ProcessControl& control, Parts parts)
                  },
                  parts_.keys, [this](const std::string& password) { patroni_.replicate_with(password); },
                  [this](supervisor::NodeStatus status) { return completed(std::move(status)); },
-                 [this]() -> const vitals::ClusterView& { return agent_->vitals(); }}),
+                 [this]() -> const vitals::ClusterView& { return agent_->vitals(); },
+                 [this](const supervisor::NodeStatus& status) { tell_waits(status); }}),
       hosts_trouble_(context.log, context.settings.hosts_file + " can be written again.") {}
 
 std::string Node::open_all() {
@@ -153,16 +154,23 @@ discovery::PollConfig Node::poll_config() const {
 void Node::open_poll(std::uint64_t seed) {
   const std::uint32_t expected = context_.settings.rules.expected_nodes;
   if (expected != 0) context_.feed(supervisor::InstancesKnown{expected});
+  flux_watch_.emplace(context_.settings, self_.address);
   source_ = &poll_.emplace(
       poll_config(), seed,
       [this](http::Request request, http::Callback done) {
         const bool of_specification = request.url.find("/appspecifications/") != std::string::npos;
         context_.http.start(std::move(request), [this, of_specification, done = std::move(done)](const http::Result& result) {
-          if (of_specification && result && result->status == 200) published_secret_ = published_secret(result->body);
+          if (of_specification && result && result->status == 200) {
+            published_secret_ = published_secret(result->body);
+            flux_watch_->take_specification(result->body);
+          }
           done(result);
         });
       },
-      [this](const discovery::Answer& answer) { context_.feed(supervisor::ListingAnswered{answer}); },
+      [this](const discovery::Answer& answer) {
+        flux_watch_->take(answer);
+        context_.feed(supervisor::ListingAnswered{answer});
+      },
       [this, expected](const Expected<std::uint32_t, discovery::Bad>& instances) {
         if (instances && expected == 0) context_.feed(supervisor::InstancesKnown{*instances, poll_->specification_backend()});
       });

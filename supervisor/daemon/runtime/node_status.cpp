@@ -2,6 +2,7 @@
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/runtime/node.hpp"
+#include "supervisor/daemon/status/report/text.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 
 namespace fluxpg::runtime {
@@ -17,6 +18,16 @@ void Node::answer(gossip::Route route, const gossip::StatusLine& question) {
               : parts_.answer_status(*request);
   for (auto& part : to_messages(question.question, reply)) transport_->send(route, std::move(part));
   sent_ = true;
+}
+
+// Flux's page shows the container's log, so that is where its user looks first.
+void Node::tell_waits(const supervisor::NodeStatus& status) {
+  const auto contact_of = [this](const Endpoint& peer) { return transport_->contact(peer); };
+  const bool needs_causes = flux_watch_ && status.health() != supervisor::Health::kHealthy;
+  const std::vector<Advice> causes = needs_causes ? flux_watch_->advice(status, contact_of) : std::vector<Advice>();
+  for (const std::string& line : wait_log_.take(context_.now().boot, status, causes))
+    context_.log.write(Level::kWarning, report::printable(line));
+  if (wait_log_.has_ended()) context_.log.write(Level::kInfo, "The cluster is healthy.");
 }
 
 supervisor::NodeStatus Node::snapshot() const { return completed(services_.status()); }

@@ -3,9 +3,9 @@
 #include <poll.h>
 #include <sys/socket.h>
 
-#include <array>
 #include <cerrno>
 
+#include "supervisor/daemon/config/advice.hpp"
 #include "supervisor/daemon/health/port_schedule.hpp"
 #include "supervisor/daemon/os/descriptor.hpp"
 #include "supervisor/daemon/os/service.hpp"
@@ -32,12 +32,14 @@ class Reach : public Service {
   void describe(supervisor::NodeStatus& status) const override {
     for (const Target& target : schedule_.closed()) {
       if (target.port == Port::kGossip) continue;  // the agent reports it as gossip-port-closed
-      const std::string what = name_of(target.port, {"gossip", "PostgreSQL", "Patroni", "etcd client", "etcd peer"});
+      const PublishedPort& port = published(target.port);
+      const std::string what = port.name;
       status.add({"port-closed", target.name,
                   "the " + what + " port of " + target.name + " (" + to_text(Endpoint{target.address, number_of(target.port)}) +
                       ") cannot be reached from this node, although its daemon answers: " +
                       (target.last == Outcome::kRefused ? "refused" : "no answer") +
-                      ". Check that the program runs there and that the port is open from outside.",
+                      ". Check that the program runs there, that the port is open from outside, and that it is the one in HOST_" +
+                      port.variable + ".",
                   supervisor::Severity::kError, what});
     }
   }
@@ -47,11 +49,10 @@ class Reach : public Service {
   using Port = PortSchedule::Port;
   using Target = PortSchedule::Target;
 
-  std::uint16_t number_of(Port port) const {
-    const auto& ports = context_.settings.host_ports;  // all instances of an app use the same ports
-    const std::array numbers = {ports.gossip, ports.postgres, ports.patroni, ports.etcd_client, ports.etcd_peer};
-    return numbers.at(static_cast<std::size_t>(port));
-  }
+  // Both have the same order.
+  static const PublishedPort& published(Port port) { return kPublishedPorts.at(static_cast<std::size_t>(port)); }
+  // All instances of an app use the same ports.
+  std::uint16_t number_of(Port port) const { return context_.settings.host_ports.*published(port).field; }
 
   // Sends nothing, so HAProxy neither logs the connection nor passes it on.
   void connect(const Target& target) {

@@ -72,6 +72,7 @@ void Services::look() {
   for (const auto& service : services_) service->look(seen);
   const supervisor::NodeStatus whole = host_.completed(std::move(seen));
   for (const auto& service : services_) service->review(whole);
+  host_.reviewed(whole);
   board_.tick();
   surroundings_.context.later(seconds(1), [this] { look(); });
 }

@@ -21,6 +21,7 @@ class Services {
     std::function<void(const std::string& password)> replicate_with;
     std::function<supervisor::NodeStatus(supervisor::NodeStatus)> completed;
     std::function<const vitals::ClusterView&()> reports;
+    std::function<void(const supervisor::NodeStatus&)> reviewed;  // once a second, with the whole status
   };
   Services(const Context& context, ProcessControl& control, const Self& self, Host host);
   Services(const Services&) = delete;

@@ -18,11 +18,14 @@ struct Crossing {
 struct Crossings {
   std::string node;
   std::vector<Crossing> rows;
-  std::string note;  // why there are no rows
+  std::string note;         // why there are no rows
+  std::uint64_t total = 0;  // also of the statements that the rows leave out
+  std::string period = "the last five minutes";
 };
 
-// Each line of `answer` has the fields of a Crossing, with tabs between them. nullopt: a line is malformed or cut off.
-std::optional<Crossings> crossings_from(const std::string& node, const std::string& answer);
+// The first line of `answer` has the total. Each further one has the fields of a Crossing, with tabs between them. nullopt: a line is
+// malformed or cut off.
+std::optional<Crossings> crossings_from(const std::string& node, const std::string& answer, const std::string& period);
 std::string render_crossings(const Crossings& crossings, const StatusRequest& request);
 
 }  // namespace fluxpg::runtime

@@ -7,10 +7,12 @@
 #include <openssl/x509v3.h>
 
 #include <algorithm>
+#include <cctype>
 #include <ctime>
 #include <memory>
 
 #include "base/check.hpp"
+#include "base/endpoint.hpp"
 
 namespace fluxpg::render {
 namespace {
@@ -138,9 +140,20 @@ Pair issue(const Authority& ca, const Subject& subject, std::uint64_t serial) {
   return {pem(c), pem([&](BIO* bio) { return PEM_write_bio_PrivateKey(bio, key.get(), nullptr, nullptr, 0, nullptr, nullptr); })};
 }
 
+bool fits_certificate(const std::string& name) {
+  const auto is_allowed = [](unsigned char c) { return std::isalnum(c) != 0 || c == '.' || c == '-' || c == '_'; };
+  return !name.empty() && std::ranges::all_of(name, is_allowed);
+}
+
 std::string server_names(const std::string& host_name, const std::vector<std::string>& addresses) {
   std::string names = "DNS:" + host_name + ",DNS:localhost,IP:127.0.0.1";
-  for (const std::string& address : addresses) names += ",IP:" + address;
+  for (const std::string& address : addresses) {
+    if (is_ipv4(address)) {
+      names += ",IP:" + address;
+    } else if (fits_certificate(address)) {
+      names += ",DNS:" + address;
+    }
+  }
   return names;
 }
 

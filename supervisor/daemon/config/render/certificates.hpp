@@ -37,7 +37,8 @@ NodePairs mint(const CaSeed& seed, const std::string& app, const std::string& ho
 // ECDSA signatures are random, so the bytes differ on each node. The key is the same, so a client that
 // trusts one of them trusts every node.
 std::string postgres_ca_certificate(const CaSeed& seed, const std::string& app);
-// Creates PostgreSQL's pair, for the same names as etcd's server. HAProxy and Patroni use it too, also as clients of other nodes.
+// Creates PostgreSQL's pair. HAProxy and Patroni use it too, also as clients of other nodes. Besides the names of etcd's server, it has
+// those under which applications reach the node, so `addresses` may also have host names. One that no certificate can have is left out.
 Pair mint_postgres(const CaSeed& seed, const std::string& app, const std::string& host_name, const std::vector<std::string>& addresses,
                    std::uint64_t serial);
 

@@ -65,11 +65,11 @@ class Creation : public Service {
     const Context& context = around_.context;
     if (!error_.empty() && error_ != logged_error_) {
       logged_error_ = error_;
-      context.log.write(Level::kError, error_);
+      context.log.write(Level::kError, "The first start has failed: " + error_);
     }
     if (!progress_.empty() && context.now().boot >= log_progress_at_) {
       log_progress_at_ = context.now().boot + kLogProgressEvery;
-      context.log.write(Level::kInfo, progress_);
+      context.log.write(Level::kInfo, "The first start goes on: " + progress_);
     }
   }
 

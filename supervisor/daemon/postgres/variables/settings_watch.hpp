@@ -3,8 +3,8 @@
 
 #include <set>
 
+#include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/os/service.hpp"
-#include "supervisor/daemon/postgres/postgres_settings.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 #include "supervisor/daemon/postgres/variables/agreement.hpp"
 

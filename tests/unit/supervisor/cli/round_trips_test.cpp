@@ -19,6 +19,7 @@ namespace {
 using ::testing::HasSubstr;
 
 constexpr const char* kRoutersList =
+    "1520\n"
     "1204\twrites\tit writes or locks rows\twiki\tUPDATE page SET page_touched = ?, page_links_updated = ?, page_latest = ? "
     "WHERE page_id = ? AND page_latest = ?\n"
     "310\tmoved\tits transaction has moved to the primary\twiki\tCOMMIT\n"
@@ -69,7 +70,7 @@ TEST_F(RoundTripList, EqualsGoldenFiles) {
 
 TEST_F(RoundTripList, OneSentenceSaysWhyThereIsNone) {
   EXPECT_THAT(printed(), HasSubstr("exit 3: The router of local reads does not answer"));
-  EXPECT_THAT(printed_for(""), HasSubstr("No client at the pool of node-198-18-0-12 has waited"));
+  EXPECT_THAT(printed_for("0\n"), HasSubstr("No client at the pool of node-198-18-0-12 has waited"));
   role = "primary";
   EXPECT_THAT(printed(), HasSubstr("node-198-18-0-12 runs the primary"));
   std::filesystem::remove(paths.mark);
@@ -79,14 +80,14 @@ TEST_F(RoundTripList, OneSentenceSaysWhyThereIsNone) {
 
 TEST_F(RoundTripList, BadBytesAreReplaced) {
   for (const bool json : {false, true}) {
-    const std::string text = printed_for("1\tc\tr\td\033b\tTABLE \xE4 \xC2\x9B\n1\tc\tr\t\t\n", json);
+    const std::string text = printed_for("2\n1\tc\tr\td\033b\tTABLE \xE4 \xC2\x9B\n1\tc\tr\t\t\n", json);
     EXPECT_THAT(text, HasSubstr("TABLE \xEF\xBF\xBD ?"));
     EXPECT_THAT(text, HasSubstr("d?b"));
   }
 }
 
 TEST_F(RoundTripList, MalformedAnswerIsAnError) {
-  for (const char* answer : {"1\tc\tr\td\tSELE", "1\tc\tr\td\n", "10 2 \n", "many\tc\tr\td\ts\n"})
+  for (const char* answer : {"", "1\n1\tc\tr\td\tSELE", "1\n1\tc\tr\td\n", "10 2 \n", "1\nmany\tc\tr\td\ts\n"})
     EXPECT_THAT(printed_for(answer), HasSubstr("exit 3: The router's answer")) << answer;
 }
 

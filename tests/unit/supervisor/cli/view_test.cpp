@@ -6,7 +6,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "supervisor/cli/app_lookup.hpp"
+#include "discovery/specification.hpp"
 #include "tests/support/paths.hpp"
 
 namespace fluxpg::ctl {
@@ -105,10 +105,10 @@ TEST(Compare, PartitionShowsBothSidesAndMajority) {
 
 TEST(HostPort, IsReadFromSpecification) {
   const std::string specification = R"({"status":"success","data":{"name":"a","compose":[)" + read("docker/flux-app.json") + "]}}";
-  EXPECT_EQ(host_port(specification, 7946), 37946);
-  EXPECT_EQ(host_port(specification, 1), std::nullopt);
-  EXPECT_EQ(host_port(R"({"status":"success","data":{"name":"a","instances":3}})", 7946), std::nullopt);
-  EXPECT_EQ(host_port("<html>", 7946), std::nullopt);
+  EXPECT_EQ(discovery::host_port(specification, 7946), 37946);
+  EXPECT_EQ(discovery::host_port(specification, 1), std::nullopt);
+  EXPECT_EQ(discovery::host_port(R"({"status":"success","data":{"name":"a","instances":3}})", 7946), std::nullopt);
+  EXPECT_EQ(discovery::host_port("<html>", 7946), std::nullopt);
 }
 
 }  // namespace

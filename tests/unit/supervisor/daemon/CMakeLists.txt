@@ -7,7 +7,7 @@ fluxpg_test(health_test unit LINK fluxpg_checks fluxpg_proxy fluxpg_certificates
           proxy/placement_formats_test.cpp proxy/vanished_clients_test.cpp os/many_bulletins_test.cpp health/port_schedule_test.cpp)
 fluxpg_test(observe_test unit LINK fluxpg_observe fluxpg_ctl fluxpg_http_server
   SOURCES observe/alerter_test.cpp observe/chronicler_test.cpp observe/journal_test.cpp observe/webhook_test.cpp observe/relay_test.cpp
-          observe/rules_test.cpp observe/server_test.cpp)
+          observe/rules_test.cpp observe/server_test.cpp observe/wait_log_test.cpp)
 fluxpg_script_test(Metrics.AlertRules unit 300 /usr/bin/python3 -m pytest tests/unit/supervisor/daemon/observe)
 fluxpg_test(render_test unit LINK fluxpg_render fluxpg_certificates yaml-cpp::yaml-cpp OpenSSL::Crypto
   SOURCES config/etcd_test.cpp config/haproxy_test.cpp config/hosts_test.cpp config/patroni_test.cpp config/postgresql_test.cpp

@@ -4,10 +4,10 @@
 #include <random>
 
 #include "supervisor/daemon/config/kept_secrets.hpp"
+#include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/config/render/patroni.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/variables.hpp"
-#include "supervisor/daemon/postgres/postgres_settings.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
 namespace fluxpg::runtime {

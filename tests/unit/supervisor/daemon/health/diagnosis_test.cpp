@@ -76,6 +76,12 @@ TEST(Symptom, ErrorsOfThePrimaryAreToldApart) {
   const std::string refused = "connection to server at \"p\" failed: FATAL:  password authentication failed for user \"replicator\"";
   EXPECT_EQ(of_postgres("FATAL:  could not connect to the primary server: " + refused), Cause::kPassword);
   EXPECT_EQ(cause_in(testified("error:  " + refused, "pg_basebackup")), Cause::kPassword);
+  for (const char* tool : {"pg_basebackup", "pg_rewind"}) {
+    const std::string denied = "could not open file a.bak: Permission denied";
+    EXPECT_EQ(cause_in(testified("error:  could not get COPY data stream: ERROR:  " + denied, tool)), Cause::kSource);
+    EXPECT_EQ(cause_in(testified("error:  connection failed: FATAL:  out of memory", tool)), Cause::kNoPrimary);
+    EXPECT_EQ(cause_in(testified("error:  " + denied, tool)), Cause::kHost);
+  }
   const std::string stream = "FATAL:  could not receive data from WAL stream: ERROR:  ";
   EXPECT_EQ(of_postgres(stream + "requested WAL segment 000000010000000000000003 has already been removed"), Cause::kNoPrimary);
   EXPECT_EQ(of_postgres(stream + "could not read from WAL segment"), Cause::kNoPrimary);

@@ -149,6 +149,15 @@ TEST(StateFile, Format1DuringRecoverIsRefused) {
   EXPECT_NE(refusal(recovering.dump()).find("during `fluxpgctl recover`"), std::string::npos);
 }
 
+TEST(StateFile, NodeThatHasMetNobodyTakesACorrectedName) {
+  supervisor::NodeState state;
+  state.app = "ordres";
+  state.incarnation_limit.value = 1025;
+  EXPECT_EQ(state_from_json(state_to_json(state), "/d/state.json", "orders").value().app, "orders");
+  state.peers = example().peers;
+  EXPECT_FALSE(state_from_json(state_to_json(state), "/d/state.json", "orders"));
+}
+
 TEST(StateFile, OtherAppIsRefused) {
   const auto state = state_from_json(state_to_json(example()), "/d/state.json", "bills");
   ASSERT_FALSE(state);

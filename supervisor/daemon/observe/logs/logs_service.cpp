@@ -3,7 +3,7 @@
 
 #include <filesystem>
 
-#include "supervisor/daemon/observe/log_relay.hpp"
+#include "supervisor/daemon/observe/logs/log_relay.hpp"
 #include "supervisor/daemon/os/errand.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
@@ -44,7 +44,7 @@ class LogsService : public Service {
  public:
   explicit LogsService(const Context& context) : context_(context) {
     const std::filesystem::path folder = std::filesystem::path(context.settings.log_file).parent_path();
-    for (const std::string program : {"etcd", "patroni", "haproxy", "pgbouncer", "backup"})
+    for (const std::string program : {"etcd", "patroni", "postgres", "haproxy", "pgbouncer", "backup"})
       files_[program] = folder / (program + ".out.log");
     files_["supervisord"] = folder / "supervisord.log";
   }

@@ -1,4 +1,4 @@
-#include "supervisor/daemon/observe/log_relay.hpp"
+#include "supervisor/daemon/observe/logs/log_relay.hpp"
 
 #include <fstream>
 

@@ -3,8 +3,8 @@
 
 #include <map>
 
-#include "supervisor/daemon/observe/assembler.hpp"
-#include "supervisor/daemon/observe/throttle.hpp"
+#include "supervisor/daemon/observe/logs/assembler.hpp"
+#include "supervisor/daemon/observe/logs/throttle.hpp"
 #include "supervisor/daemon/os/log_tail.hpp"
 
 namespace fluxpg::runtime::logs {

@@ -4,7 +4,7 @@
 #include <map>
 
 #include "base/time.hpp"
-#include "supervisor/daemon/observe/entry.hpp"
+#include "supervisor/daemon/observe/logs/entry.hpp"
 
 namespace fluxpg::runtime::logs {
 

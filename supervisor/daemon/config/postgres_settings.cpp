@@ -1,4 +1,4 @@
-#include "supervisor/daemon/postgres/postgres_settings.hpp"
+#include "supervisor/daemon/config/postgres_settings.hpp"
 
 #include <algorithm>
 #include <array>

@@ -1,5 +1,5 @@
 // The warnings that a cluster without faults writes, too. A message that is not named here is shown.
-#include "supervisor/daemon/observe/entry.hpp"
+#include "supervisor/daemon/observe/logs/entry.hpp"
 
 namespace fluxpg::runtime::logs {
 

@@ -2,7 +2,7 @@
 #include <cctype>
 
 #include "supervisor/daemon/config/spelling.hpp"
-#include "supervisor/daemon/observe/entry.hpp"
+#include "supervisor/daemon/observe/logs/entry.hpp"
 
 namespace fluxpg::runtime::logs {
 

@@ -1,4 +1,4 @@
-#include "supervisor/daemon/observe/throttle.hpp"
+#include "supervisor/daemon/observe/logs/throttle.hpp"
 
 #include <fluxpg/contract.h>
 

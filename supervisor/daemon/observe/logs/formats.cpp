@@ -2,7 +2,7 @@
 #include <cctype>
 #include <nlohmann/json.hpp>
 
-#include "supervisor/daemon/observe/entry.hpp"
+#include "supervisor/daemon/observe/logs/entry.hpp"
 
 namespace fluxpg::runtime::logs {
 

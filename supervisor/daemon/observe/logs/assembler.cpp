@@ -1,4 +1,4 @@
-#include "supervisor/daemon/observe/assembler.hpp"
+#include "supervisor/daemon/observe/logs/assembler.hpp"
 
 namespace fluxpg::runtime::logs {
 

@@ -1,0 +1,152 @@
+#include "supervisor/cli/proxy/proxy.hpp"
+
+#include <arpa/inet.h>
+#include <sys/socket.h>
+
+#include <atomic>
+#include <csignal>
+#include <cstring>
+#include <thread>
+
+#include "base/http/server.hpp"
+#include "discovery/specification.hpp"
+#include "supervisor/cli/app_lookup.hpp"
+#include "supervisor/cli/init/deployment.hpp"
+#include "supervisor/cli/proxy/session.hpp"
+#include "supervisor/cli/terminal.hpp"
+#include "supervisor/daemon/config/spelling.hpp"
+
+namespace fluxpg::proxy {
+
+namespace {
+
+constexpr Duration kListIsRenewedEvery = seconds(30);
+constexpr Duration kListIsRenewedWithoutPrimary = seconds(3);
+constexpr int kMostClients = 400;  // each has two descriptors, of which a process usually gets 1,024
+
+// Finds the nodes, and remembers their ports in case the Flux API does not tell them the next time.
+class Directory {
+ public:
+  Directory(ctl::Target target, Request request) : target_(std::move(target)), request_(std::move(request)) {
+    if (is_on_flux()) ports_ = init::usual_ports_on_flux();
+  }
+
+  Expected<std::vector<NodePorts>, ctl::Failure> look_up() {
+    const auto addresses = find_addresses();
+    if (!addresses) return unexpected(addresses.error());
+    if (is_on_flux() && (request_.postgres_port == 0 || request_.patroni_port == 0)) {
+      const std::string specification = ctl::ask_specification(target_.app, ctl::flux_api_url());
+      ports_.postgres = discovery::host_port(specification, gossip::Ports{}.postgres).value_or(ports_.postgres);
+      ports_.patroni = discovery::host_port(specification, gossip::Ports{}.patroni).value_or(ports_.patroni);
+    }
+    std::vector<NodePorts> nodes;
+    for (const Endpoint& each : *addresses) {
+      nodes.push_back({each.address, request_.postgres_port != 0 ? request_.postgres_port : ports_.postgres,
+                       request_.patroni_port != 0 ? request_.patroni_port : ports_.patroni});
+    }
+    return nodes;
+  }
+
+ private:
+  bool is_on_flux() const {
+    const char* nodes = std::getenv("NODES");
+    return target_.connect.empty() && (nodes == nullptr || *nodes == '\0');
+  }
+
+  // The ports of the result mean nothing.
+  Expected<std::vector<Endpoint>, ctl::Failure> find_addresses() const {
+    if (target_.connect.empty()) return ctl::find_daemons("", target_.app, gossip::Ports{}.gossip);
+    std::vector<Endpoint> all;
+    ctl::Failure failure{ctl::kExitUsage, "--connect needs a host."};
+    for (const std::string& host : runtime::spelling::words(target_.connect, ", ")) {
+      const auto found = ctl::find_host(host);
+      if (!found) failure = found.error();
+      if (found) all.insert(all.end(), found->begin(), found->end());
+    }
+    if (all.empty()) return unexpected(failure);
+    return all;
+  }
+
+  ctl::Target target_;
+  Request request_;
+  gossip::Ports ports_;
+};
+
+Expected<runtime::Descriptor, std::string> listen_at(Endpoint& where) {
+  runtime::Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  const int yes = 1;
+  ::setsockopt(listener.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
+  sockaddr_in address{AF_INET, htons(where.port), {::inet_addr(where.address.c_str())}, {}};
+  socklen_t size = sizeof address;
+  auto* const any = reinterpret_cast<sockaddr*>(&address);
+  if (::bind(listener.get(), any, size) != 0 || ::listen(listener.get(), SOMAXCONN) != 0 || ::getsockname(listener.get(), any, &size) != 0)
+    return unexpected("fluxpgctl cannot listen on " + to_text(where) + " (" + std::strerror(errno) +
+                      "): choose another port with --listen.");
+  where.port = ntohs(address.sin_port);
+  return listener;
+}
+
+[[noreturn]] void keep_list(Directory& directory, PrimaryFinder& finder) {
+  for (TimePoint looked = ctl::boot_now();; std::this_thread::sleep_for(seconds(1))) {
+    if (ctl::boot_now() - looked < (finder.primary() ? kListIsRenewedEvery : kListIsRenewedWithoutPrimary)) continue;
+    if (const auto nodes = directory.look_up()) finder.list(*nodes);
+    looked = ctl::boot_now();
+  }
+}
+
+[[noreturn]] void tell_changes(const PrimaryFinder& finder) {
+  for (std::string told;; std::this_thread::sleep_for(milliseconds(250))) {
+    const auto primary = finder.primary();
+    const std::string state = primary ? "The primary is at " + to_text(primary->postgres) + "." : finder.why_none();
+    if (std::exchange(told, state) != state) ctl::print(stderr, state);
+  }
+}
+
+[[noreturn]] void accept_clients(const runtime::Descriptor& listener, const PrimaryFinder& finder) {
+  std::atomic<int> clients = 0;
+  while (true) {
+    // Further clients wait in the kernel's queue.
+    runtime::Descriptor socket(clients < kMostClients ? ::accept4(listener.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC) : -1);
+    if (!socket) {
+      std::this_thread::sleep_for(milliseconds(50));
+      continue;
+    }
+    ++clients;
+    std::thread([&clients, &finder, client = Stream(std::move(socket))]() mutable {
+      serve_client(std::move(client), finder);
+      --clients;
+    }).detach();
+  }
+}
+
+}  // namespace
+
+ctl::Failure serve(const ctl::Target& target, const Request& request) {
+  std::signal(SIGPIPE, SIG_IGN);
+  for (const int signal : {SIGINT, SIGTERM}) std::signal(signal, [](int) { std::_Exit(0); });  // PID 1 has no default action
+  auto where = http::listen_endpoint(request.listen);
+  if (!where) return {ctl::kExitUsage, where.error()};
+  const auto authority = load_authority(request.authority);
+  if (!authority) return {ctl::kExitUsage, authority.error()};
+  const auto listener = listen_at(*where);
+  if (!listener) return {ctl::kExitUsage, listener.error()};
+  Directory directory(target, request);
+  const auto nodes = directory.look_up();
+  if (!nodes) return nodes.error();
+
+  // From here on, threads use these variables. So the program ends without returning.
+  PrimaryFinder finder(*authority);
+  finder.list(*nodes);
+  finder.await_first_answers();
+  if (finder.has_only_strangers()) std::_Exit(ctl::fail({ctl::kExitUnreachable, finder.why_none()}));
+  const bool is_local = where->address.starts_with("127.");
+  const Endpoint shown{where->address == "0.0.0.0" ? "127.0.0.1" : where->address, where->port};
+  ctl::print(stdout, "Until Ctrl-C, connect to postgresql://USER:PASSWORD@" + to_text(shown) + "/DATABASE, without TLS.");
+  if (!is_local) ctl::print(stdout, "Only the way from here to the nodes is encrypted, so keep other machines away from this port.");
+  std::fflush(stdout);
+  std::thread([&] { keep_list(directory, finder); }).detach();
+  std::thread([&] { tell_changes(finder); }).detach();
+  accept_clients(*listener, finder);
+}
+
+}  // namespace fluxpg::proxy

@@ -1,0 +1,21 @@
+// `fluxpgctl proxy`: one local port that follows the primary, from outside the app and without a secret.
+#pragma once
+
+#include <string>
+
+#include "supervisor/cli/all_nodes.hpp"
+
+namespace fluxpg::proxy {
+
+struct Request {
+  std::string authority;  // the file with the cluster's public certificate
+  std::string listen = "127.0.0.1:15432";
+  // On the hosts; 0: from the app's specification, or else the usual one.
+  std::uint16_t postgres_port = 0;
+  std::uint16_t patroni_port = 0;
+};
+
+// Returns only if it cannot begin.
+ctl::Failure serve(const ctl::Target& target, const Request& request);
+
+}  // namespace fluxpg::proxy
