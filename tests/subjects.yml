@@ -409,7 +409,7 @@ settings:
     - database/patroni/patches/12-wrong-evidence.patch
     - database/patroni/patches/16-change-during-start.patch
     - database/tools/bin/check-settings
-    - supervisor/daemon/postgres/postgres_settings.*
+    - supervisor/daemon/config/postgres_settings.*
     - supervisor/daemon/postgres/settings_check.*
     - supervisor/daemon/postgres/variables
   tests:
@@ -439,6 +439,19 @@ monitoring:
     - containers/backups/test_one_writer.py::test_copy_pages_nobody
     - containers/manual/test_short_tasks.py::test_manual_monitors
     - containers/manual/test_tasks.py::test_manual_connects_*
+
+operating:
+  code:
+    - database/extension/reserve.c
+    - database/tools/fluxpg/psql.py
+    - database/tools/fluxpg/top
+    - supervisor/cli/doctor
+    - supervisor/cli/log*
+    - supervisor/cli/proxy
+    - supervisor/daemon/config/advice.*
+    - supervisor/daemon/runtime/flux_watch.*
+  uses: [supervisor/daemon/observe/logs/wait_log.*, supervisor/daemon/health/symptom.*, supervisor/cli/init, database/proxy/node.cfg]
+  tests: [containers/operating, long/test_n8n.py]
 
 page:
   code: [supervisor/cli/ui]
@@ -639,7 +652,7 @@ tasks/connect:
   code: [docs/tasks/connect.md, docs/tasks/when-paged.md]
   tests: [containers/manual/test_tasks.py::test_manual_connects_*]
 tasks/deploy-on-flux:
-  code: [docs/tasks/deploy-on-flux.md]
+  code: [docs/tasks/deploy-on-flux.md, docs/tasks/diagnose.md]
   tests: [containers/manual/test_on_flux.py::test_manual_deploys_*]
 tasks/deploy-on-servers:
   code: [docs/tasks/deploy-on-servers.md]

@@ -80,6 +80,8 @@ KILLERS = {
     "unlogged-data-ends-client": "test_lost_data.py::test_user_of_unlogged_data_moves_but_ends_with_a_crash",
     "lost-commit-ends-client": "test_lost_data.py::test_client_ends_only_if_its_commit_is_lost",
     # Limits
+    "clients-leave-reserve": "../operating/test_psql.py::test_leaked_sessions_leave_room_for_the_cluster",
+    "own-roles-use-reserve": "../operating/test_psql.py::test_leaked_sessions_leave_room_for_the_cluster",
     "pins-have-a-limit": "test_kept_sessions.py::test_pinned_clients_leave_sessions_to_the_others",
     "late-pins-have-a-limit": "test_limits.py::test_each_way_to_pin_has_the_limit[seed]",
     "large-state-counts-as-pin": "test_limits.py::test_each_way_to_pin_has_the_limit[statements]",

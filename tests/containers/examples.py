@@ -80,14 +80,14 @@ def running(folder, host, port, attempts):
     if not (MODULES / "node_modules/pg").exists():
         run("npm", "install", "--no-audit", "--no-fund", "--prefix", MODULES, "pg@8.16.3")
     folder.mkdir()
-    url = f"postgresql://app:{urllib.parse.quote(APP['password'])}@{host}:{port}/appdb?sslmode=require"
+    url = f"postgresql://app:{urllib.parse.quote(APP['password'])}@{host}:{port}/appdb"
     processes = {}
     with contextlib.ExitStack() as at_end:
         for number, (name, (command, source)) in enumerate(programs().items()):
             source, count = re.subn(r"(attempts? ?=+ ?)60", rf"\g<1>{attempts}", source)
             assert count == 1
             (folder / name).write_text(source.replace("FIRST", str((port * 10 + number) * 10000)))
-            env = {**os.environ, "DATABASE_URL": url + "&uselibpqcompat=true" * name.endswith(".js"), "HOST": host, "PORT": str(port),
+            env = {**os.environ, "DATABASE_URL": url, "HOST": host, "PORT": str(port),
                    "POSTGRES_PASSWORD": APP["password"], "NODE_PATH": str(MODULES / "node_modules")}
             with open(folder / f"{name}.out", "w") as output:
                 processes[name] = at_end.enter_context(subprocess.Popen([*command, name], cwd=folder, env=env, stdout=output))

@@ -3,8 +3,8 @@
 #include <gtest/gtest.h>
 
 #include "supervisor/daemon/config/config.hpp"
+#include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/os/state_file.hpp"
-#include "supervisor/daemon/postgres/postgres_settings.hpp"
 #include "supervisor/daemon/status/status_protocol.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 

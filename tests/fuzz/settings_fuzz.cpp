@@ -4,7 +4,7 @@
 
 #include "base/check.hpp"
 #include "supervisor/daemon/config/config.hpp"
-#include "supervisor/daemon/postgres/postgres_settings.hpp"
+#include "supervisor/daemon/config/postgres_settings.hpp"
 #include "tests/fuzz/checks.hpp"
 
 using namespace fluxpg;

@@ -42,6 +42,8 @@ def test_manual_deploys_on_flux(make_cluster, tmp_path):
     primary = cluster.wait_healthy()
     wait_for_status(primary, "would lose the last")
     reader.in_node(primary, *blocks("tasks/deploy-on-flux", "3. Check the cluster"))
+    for heading in ("Try all that the node needs", "Report a fault"):
+        reader.in_node(primary, *blocks("tasks/diagnose", heading))
     reader.finish()
 
 
@@ -117,6 +119,9 @@ def test_manual_moves_from_the_image_of_flux(make_cluster, tmp_path, database, u
         # Nothing listens at this port in a container itself, so the first and the last host are down.
         own = {" fluxpg:0.5.0": f" {cluster.image}", "HOST1,HOST2,HOST3": f"127.0.0.1,{source.host},127.0.0.2"}
         shown = {"component n8n": f"component {client}", "n8n": database, "pgcluster": server, "DB_POSTGRESDB_DATABASE": variable}
+        if client == "web":
+            for_n8n = "In the component n8n, set DB_POSTGRESDB_HOST=pgcluster and DB_POSTGRESDB_PORT=6432."
+            shown = {for_n8n: "Change the host and port that belong to DATABASE_URL", **shown}
         if user != "postgres":
             shown |= {"role postgres": f"role {user}", "POSTGRES_SUPERUSER_PASSWORD": "POSTGRES_PASSWORD"}
         shell = with_docker_in(cluster)

@@ -118,10 +118,12 @@ def test_manual_configures_and_maintains(make_cluster):
     primary = cluster.wait_healthy()
     for heading in ("Change a setting", "Add a database", "Find slow queries"):
         for block in blocks("tasks/configure", heading):
-            reader.in_node(primary, block)
+            reader.in_node(cluster.standbys()[0], block)
+    reader.in_node(primary, *blocks("tasks/when-paged", "See what runs"))
+    primary = cluster.wait_healthy()
     assert primary.sql("SHOW work_mem", user="blog", password="PASSWORD", dbname="blog", port=6432) == "16MB"
     primary.sql("SELECT pg_sleep(0.6)")
-    assert re.search(r"duration: .*pg_sleep", primary.log("patroni"))
+    assert re.search(r"duration: .*pg_sleep", primary.log("postgres"))
     cluster.wait_healthy()
     for heading in ("Switch over", "Restart PostgreSQL"):
         reader.in_node(primary, *blocks("tasks/maintain", heading))

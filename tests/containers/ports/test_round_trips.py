@@ -1,5 +1,7 @@
 """With LOCAL_READS=on, the user sees how often a node's clients wait for the primary, and why."""
+import json
 import re
+import subprocess
 
 import pytest
 
@@ -36,6 +38,22 @@ def test_primary_hears_of_a_long_local_transaction(shared, door):
     wait_until("its age is known", lambda: local_reads(door.node, primary)["oldest_transaction_ms"] > 5000)
     session.sql("COMMIT")
     wait_until("its end is known", lambda: local_reads(door.node, primary)["oldest_transaction_ms"] == 0)
+
+
+def test_command_counts_from_now_on(door):
+    session = reads_locally(door.connect())
+    session.sql("INSERT INTO t SELECT 1 AS before_the_count")
+    command = ["docker", "exec", door.node.container, "sh", "-c", "echo $$; exec fluxpgctl --json round-trips --from-now"]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True) as counter:
+        pid = counter.stdout.readline().strip()
+        assert "Counting" in counter.stderr.readline()
+        for number in range(60):
+            session.sql(f"INSERT INTO t SELECT 1 AS column_{number}")
+        door.node.exec("sh", "-c", f"kill -INT {pid}")
+        counted = json.load(counter.stdout)
+    assert len(counted["round_trips"]) == 50 and 60 <= counted["total"] < 70
+    assert "before_the_count" not in json.dumps(counted)
+    assert "in the last 1 s" in door.node.ctl("round-trips", "--from-now", "1s").stdout
 
 
 def test_command_lists_statements_with_reasons_and_without_values(shared, door):
