@@ -3,7 +3,9 @@
 
 #include <cmath>
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <set>
 #include <string>
 
 namespace fluxpg::discovery {
@@ -24,8 +26,8 @@ std::optional<std::uint16_t> specified_port(const Json& value) {
   return static_cast<std::uint16_t>(*number);
 }
 
-// The host's port that leads to this one of a container. `answer` is that of /apps/appspecifications. nullopt: it is encrypted, or no
-// component publishes that port.
-std::optional<std::uint16_t> host_port(const std::string& answer, std::uint16_t container_port);
+// The hosts' ports by those of our container, which has the `wanted` ones. `answer` is that of /apps/appspecifications. Another component
+// may have one of these ports too, so ours is the one with the most of them. Empty if the specification is encrypted.
+std::map<std::uint16_t, std::uint16_t> host_ports(const std::string& answer, const std::set<std::uint16_t>& wanted);
 
 }  // namespace fluxpg::discovery

@@ -442,6 +442,7 @@ monitoring:
 
 operating:
   code:
+    - database/extension/log_names.c
     - database/extension/reserve.c
     - database/tools/fluxpg/psql.py
     - database/tools/fluxpg/top

@@ -39,6 +39,7 @@
 
 // The hooks of a later part run first.
 static void start_parts(void) {
+  log_names_start_server();
   process_log_start_server();
   leases_start_server();
   streams_start_server();

@@ -1,6 +1,7 @@
 // Shows the user's own certificate to clients, and the cluster's to other nodes.
 //
 // Other nodes ask for this node by its name, so the name in the TLS handshake tells them apart.
+// `fluxpgctl proxy` does not know that name, and asks for a fixed one.
 //
 // fluxpgd writes the file (supervisor/daemon/proxy/own_certificate.cpp). It has a line with the
 // node's name, and then the key and the chain. Each connection reads it, so a renewal needs no
@@ -27,7 +28,7 @@ static bool is_from_node(const SSL* connection, char* first_line) {
   if (asked_for == NULL)
     return strstr(first_line, BY_ADDRESS) != NULL;
   first_line[strcspn(first_line, " \n")] = '\0';
-  return strcmp(asked_for, first_line) == 0;
+  return strcmp(asked_for, first_line) == 0 || strcmp(asked_for, FLUXPG_ANY_NODE) == 0;
 }
 
 // The session's process ends with what this allocates.

@@ -12,6 +12,7 @@ void drops_start_server(void);
 void following_start_server(void);
 void held_cursors_start_server(void);
 void importing_start_server(void);
+void log_names_start_server(void);
 void precedence_start_server(void);
 void process_log_start_server(void);
 void tablespaces_start_server(void);

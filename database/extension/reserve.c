@@ -15,10 +15,6 @@
 #include "database/extension/parts.h"
 #include "database/guards.h"
 
-// The default of superuser_reserved_connections is 10, so an application's superuser still has
-// three more sessions than its other roles.
-#define KEPT_SESSIONS 7
-
 static int reserved_for_superusers;
 static int reserved_for_roles;
 
@@ -64,7 +60,7 @@ void reserve_begin_session(const Port* port) {
     return;
   }
   int free_sessions;
-  if (!HaveNFreeProcs(KEPT_SESSIONS, &free_sessions) && holds("clients-leave-reserve"))
+  if (!HaveNFreeProcs(FLUXPG_KEPT_SESSIONS, &free_sessions) && holds("clients-leave-reserve"))
     ereport(FATAL, errcode(ERRCODE_TOO_MANY_CONNECTIONS),
             errmsg("remaining connection slots are reserved for the cluster's own programs"),
             errhint("fluxpgctl top shows who holds the sessions, and fluxpgctl psql gets in."));

@@ -5,8 +5,7 @@
 #include <memory>
 
 #include "discovery/poll.hpp"
-#include "discovery/specification.hpp"
-#include "gossip/core/member.hpp"
+#include "supervisor/daemon/config/advice.hpp"
 
 namespace fluxpg::ctl {
 
@@ -68,8 +67,8 @@ Expected<std::vector<Endpoint>, std::string> find_nodes(const std::string& app, 
     if (bad->fault == discovery::Fault::kEmpty) return unexpected("The Flux API lists no node of the app " + app + ".");
     return unexpected("The Flux API does not tell where the app " + app + " runs: " + bad->detail + ".");
   }
-  const std::uint16_t inside = gossip::Ports{}.gossip;
-  if (port == 0) port = discovery::host_port(ask_specification(app, api_url), inside).value_or(inside);
+  if (port == 0) port = runtime::specified_ports(ask_specification(app, api_url)).gossip;
+  if (port == 0) port = gossip::Ports{}.gossip;
   std::vector<Endpoint> nodes;
   for (const discovery::Row& row : std::get<discovery::Good>(answer).rows) nodes.push_back({row.address, port});
   return nodes;

@@ -82,6 +82,7 @@ KILLERS = {
     # Limits
     "clients-leave-reserve": "../operating/test_psql.py::test_leaked_sessions_leave_room_for_the_cluster",
     "own-roles-use-reserve": "../operating/test_psql.py::test_leaked_sessions_leave_room_for_the_cluster",
+    "names-forge-no-line": "../operating/test_logs.py::test_names_of_a_client_forge_no_line",
     "pins-have-a-limit": "test_kept_sessions.py::test_pinned_clients_leave_sessions_to_the_others",
     "late-pins-have-a-limit": "test_limits.py::test_each_way_to_pin_has_the_limit[seed]",
     "large-state-counts-as-pin": "test_limits.py::test_each_way_to_pin_has_the_limit[statements]",

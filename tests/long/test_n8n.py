@@ -16,7 +16,8 @@ PROGRAM = FOLDER / "node_modules/n8n/bin/n8n"
 # Without these, n8n calls its makers.
 QUIET = dict.fromkeys(["N8N_DIAGNOSTICS_ENABLED", "N8N_VERSION_NOTIFICATIONS_ENABLED", "N8N_TEMPLATES_ENABLED",
                        "N8N_LICENSE_AUTO_RENEW_ENABLED", "N8N_COMMUNITY_PACKAGES_ENABLED", "N8N_VERIFIED_PACKAGES_ENABLED",
-                       "N8N_DYNAMIC_BANNERS_ENABLED", "N8N_VERSION_NOTIFICATIONS_WHATS_NEW_ENABLED", "N8N_PERSONALIZATION_ENABLED"], "false")
+                       "N8N_DYNAMIC_BANNERS_ENABLED", "N8N_VERSION_NOTIFICATIONS_WHATS_NEW_ENABLED",
+                       "N8N_PERSONALIZATION_ENABLED"], "false")
 # It answers only after its execution has been saved.
 WORKFLOW = {"id": "order", "name": "order", "active": False, "connections": {}, "settings": {},
             "nodes": [{"id": "1", "name": "Webhook", "type": "n8n-nodes-base.webhook", "typeVersion": 2, "position": [0, 0],

@@ -14,6 +14,8 @@ AS_NODE = "fluxpg"
 AS_STRANGER = "fluxpg-stranger"
 AS_POOL = "fluxpg-pooled"
 AS_POOL_LOGIN = "fluxpg-pool"
+# A client that asks for this server name gets the cluster's certificate, and not the user's own: see database/extension/own_certificate.c.
+ANY_NODE = "any-node.fluxpg.invalid"
 
 # HAProxy tells the module whose client a connection carries, by a number in the upper six bits of its TOS byte. This node's own clients
 # have 0, and the numbers below ORIGIN_UNKNOWN stand for the addresses of other nodes.
@@ -21,6 +23,8 @@ ORIGIN_UNKNOWN = 62
 ORIGIN_NOT_COUNTED = 63
 DAEMON_SESSION = "fluxpgd"  # the application_name of the daemon's sessions, which are not counted either
 COMMAND_SESSION = "fluxpgctl"  # that of the commands, for which some sessions remain: see database/extension/reserve.c
+# So many. superuser_reserved_connections is 10, so an application's superuser still gets three more sessions than its other roles.
+KEPT_SESSIONS = 7
 
 # The modes of a route, and the longest wait for running transactions before a planned stop.
 ROUTE_USE = "use"

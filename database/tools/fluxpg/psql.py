@@ -1,6 +1,7 @@
 """`fluxpgctl psql`: runs psql as the superuser at the primary, from any node."""
 import contextlib
 import os
+import signal
 import sys
 
 import psycopg2
@@ -22,10 +23,15 @@ def _is_primary(port: str) -> bool:
 
 def _password_file(host: str, port: str, password: str) -> str:
     """Lies in memory. Unlike PGPASSWORD, it is not sent to another host or for another role that the arguments may name."""
-    escaped = password.replace("\\", "\\\\").replace(":", "\\:")
+    passwords = {f"{host}:{port}:*:postgres": password}
+    # The user's own variable would win over the file, although it is mostly meant for another role.
+    if "PGPASSWORD" in os.environ:
+        passwords["*:*:*:*"] = os.environ.pop("PGPASSWORD")
     file = os.memfd_create("password", 0)
     os.fchmod(file, 0o600)
-    os.write(file, f"{host}:{port}:*:postgres:{escaped}\n".encode())
+    for place, each in passwords.items():
+        escaped = each.replace("\\", "\\\\").replace(":", "\\:")
+        os.write(file, os.fsencode(f"{place}:{escaped}\n"))
     return f"/proc/self/fd/{file}"
 
 
@@ -46,4 +52,5 @@ def main(arguments: list[str]) -> None:
         os.environ.pop(name, None)
     if not {"--help", "-?", "--version", "-V"} & set(arguments[:1]):
         os.environ.update(_way_to_primary(), PGUSER="postgres", PGAPPNAME=COMMAND_SESSION)
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # Python ignores it, and psql would inherit that
     os.execvp("psql", ["psql", *arguments])

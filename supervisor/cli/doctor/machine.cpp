@@ -148,7 +148,8 @@ void check_daemon(const std::string& socket, const Tell& tell) {
   if (!status.is_object()) return tell(silence_of_daemon(why));
   tell({Check::kDaemon, Outcome::kOk, "fluxpgd answers"});
 
-  if (runtime::text_at(status, "health") == "healthy") tell({Check::kCluster, Outcome::kOk, "The cluster is healthy"});
+  const bool is_healthy = runtime::text_at(status, "health") == "healthy";
+  if (is_healthy) tell({Check::kCluster, Outcome::kOk, "The cluster is healthy"});
   for (const nlohmann::json& condition : status.value("conditions", nlohmann::json::array())) {
     const std::string code = runtime::text_at(condition, "code");
     if (code == "variable-unused") continue;  // check_variables() tells it
@@ -158,6 +159,8 @@ void check_daemon(const std::string& socket, const Tell& tell) {
     tell({Check::kCluster, outcome, text + " [" + code + "]", runtime::text_at(condition, "remedy"),
           quotes_nothing(code) ? "" : runtime::spelling::trimmed(without_text)});
   }
+  // A healthy node has lasting activities too, such as that of a spare one.
+  if (is_healthy) return;
   for (const nlohmann::json& doing : status.value("doing", nlohmann::json::array())) {
     const std::string waits_for = runtime::text_at(doing, "waits_for");
     if (waits_for.empty()) continue;

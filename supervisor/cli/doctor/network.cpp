@@ -11,7 +11,7 @@
 #include "supervisor/cli/remote.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/weak_secret.hpp"
-#include "supervisor/daemon/status/report/text.hpp"
+#include "supervisor/daemon/os/files.hpp"
 
 namespace fluxpg::doctor {
 
@@ -32,6 +32,10 @@ std::string address_in_nodes(const runtime::Settings& settings, const Tell& tell
     if (member.name != view->self || !endpoint) continue;
     tell({Check::kAddress, Outcome::kOk, "This node is " + endpoint->address});
     return endpoint->address;
+  }
+  if (!reply) {
+    tell({Check::kAddress, Outcome::kSkipped, "With NODES, this needs the daemon"});
+    return "";
   }
   tell({Check::kAddress, Outcome::kFailed, "This node has not found itself in NODES",
         "Add this host to NODES, and start the other nodes. Behind a router, you can also set ADVERTISE_ADDRESS"});
@@ -116,6 +120,12 @@ Addresses addresses_on_flux(const runtime::Settings& settings, const std::shared
 void check_network(const runtime::Settings& settings, const Tell& tell) {
   const std::shared_future<std::string> own = std::async(std::launch::async, [&] { return find_own_address(settings, tell); });
   Addresses peers = settings.nodes.empty() ? addresses_on_flux(settings, own, tell) : addresses_in_nodes(settings, tell);
+  if (!settings.nodes.empty() && !settings.advertise_address.empty() && !peers.contains(own.get()))
+    tell(
+        {Check::kList, Outcome::kWarning, "NODES lacks this node's address " + own.get(), "Add it to NODES, or correct ADVERTISE_ADDRESS"});
+  // With NODES and without the daemon, any of them may be this node, whose ports are then closed.
+  if (!settings.nodes.empty() && own.get().empty() && !runtime::is_there(settings.status_socket))
+    return tell({Check::kPorts, Outcome::kSkipped, "With NODES, this needs the daemon"});
   // Behind a home router, a host often cannot reach its own public address.
   peers.erase(own.get());
   if (const std::string weak = runtime::weak_secret(settings); !weak.empty() && runtime::is_public(own.get())) {

@@ -15,6 +15,7 @@ namespace {
 
 constexpr std::size_t kShortestSecret = 4;
 constexpr std::size_t kShortestPart = 6;
+constexpr std::size_t kLongestPlainWord = 10;
 constexpr std::size_t kLongestOwnWords = 200;
 constexpr const char* kBetweenParts = " \t\r\n:/@?&=,;#'\"\\";
 
@@ -40,6 +41,11 @@ std::string percent_encoded(const std::string& text) {
     encoded += stays ? std::string{each} : std::string{'%', kDigits[byte >> 4], kDigits[byte & 15]};
   }
   return encoded;
+}
+
+// Such as "password" or "postgres".
+bool is_plain_word(const std::string& text) {
+  return text.size() <= kLongestPlainWord && text.find_first_not_of("abcdefghijklmnopqrstuvwxyz") == std::string::npos;
 }
 
 // Each image has these.
@@ -82,13 +88,18 @@ bool is_harmless_variable(const std::string& name) {
 }
 
 SecretFilter::SecretFilter(const runtime::Variables& variables, bool are_valid, const std::vector<std::string>& more) {
+  std::string shown;
   for (const auto& [name, value] : variables) {
-    if (!is_of_image(name) && !(are_valid && is_harmless_variable(name))) add(value);
+    if (are_valid && is_harmless_variable(name)) {
+      shown += runtime::spelling::lower(value) + "\n";
+    } else if (!is_of_image(name)) {
+      add(value);
+    }
   }
   for (const std::string& secret : more) add(secret);
-  // Stars in their place would hide the names of programs, and the addresses of nodes that a URL also has.
-  std::erase_if(secrets_, [](const std::string& secret) {
-    return secret.size() < kShortestSecret || is_ipv4(secret) || is_among(secret, "postgres postgresql primary backup backups");
+  // Stars in the place of a text that the report has anyway would hide that text, and betray the secret.
+  std::erase_if(secrets_, [&shown](const std::string& secret) {
+    return secret.size() < kShortestSecret || is_ipv4(secret) || is_plain_word(secret) || shown.find(secret) != std::string::npos;
   });
   std::ranges::sort(secrets_, std::greater(), &std::string::size);
 }
@@ -125,7 +136,12 @@ std::string outline_of_postgres_line(const std::string& line) {
            word.find_first_of("0123456789") != std::string::npos;
   };
   const bool has_code = words.size() > kCode && words[kProcess].starts_with('[') && is_code(words[kCode]);
-  const std::string severity = severity_in(line);
+  // A name in the prefix may have a severity, too, but not one with a colon: see database/extension/log_names.c.
+  std::string severity;
+  for (std::size_t end = line.find(":  "); severity.empty() && end != std::string::npos; end = line.find(":  ", end + 1)) {
+    const std::size_t from = line.find_last_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ", end - 1) + 1;
+    severity = severity_in(line.substr(from, end - from));
+  }
   if (is_among(severity, "DETAIL HINT CONTEXT STATEMENT QUERY")) return "";
   return report::iso_date(*time) + " " + severity + (has_code ? " " + words[kCode] : "");
 }

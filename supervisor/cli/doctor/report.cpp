@@ -56,7 +56,8 @@ Section names_of_variables(const runtime::Variables& variables, bool are_valid) 
   Section section{"Variables", {}};
   for (const auto& [name, value] : variables) {
     const bool is_ours = std::ranges::count(runtime::variable_names(), name) != 0 || name.starts_with("BACKUP_");
-    if (is_ours && !value.empty()) section.lines.push_back(name + (are_valid && is_harmless_variable(name) ? "=" + value : " is set"));
+    if (!is_ours || value.empty()) continue;
+    section.lines.push_back(runtime::shown_variable(name) + (are_valid && is_harmless_variable(name) ? "=" + value : " is set"));
   }
   return section;
 }

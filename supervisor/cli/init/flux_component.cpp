@@ -3,7 +3,6 @@
 #include <cmath>
 #include <nlohmann/json.hpp>
 
-#include "discovery/specification.hpp"
 #include "supervisor/cli/init/deployment.hpp"
 #include "supervisor/cli/init/successor.hpp"
 #include "supervisor/daemon/config/advice.hpp"
@@ -114,11 +113,7 @@ Expected<Output, std::string> successor_component(nlohmann::json& component, Req
 }  // namespace
 
 gossip::Ports usual_ports_on_flux() {
-  const std::string answer = R"({"data": {"compose": [)" + std::string(embedded::kFluxComponent) + "]}}";
-  gossip::Ports ports;
-  for (const runtime::PublishedPort& port : runtime::kPublishedPorts)
-    ports.*port.field = discovery::host_port(answer, ports.*port.field).value();
-  return ports;
+  return runtime::specified_ports(R"({"data": {"compose": [)" + std::string(embedded::kFluxComponent) + "]}}");
 }
 
 Expected<Output, std::string> flux_component(const Request& request) {

@@ -13,19 +13,14 @@ constexpr Duration kAskEvery = seconds(1);
 constexpr Duration kQuestionTakes = seconds(4);  // three round trips, on a link that loses packets
 constexpr Duration kUnlistedNodeStays = minutes(1);
 
-struct Role {
-  std::string name;
-  bool is_primary = false;
-};
-
-Expected<Role, ConnectError> ask_role(const NodePorts& node, const Authority& authority) {
+Expected<bool, ConnectError> ask_if_primary(const NodePorts& node, const Authority& authority) {
   constexpr std::string_view kYes = "HTTP/1.x 200";
   const TimePoint deadline = ctl::boot_now() + kQuestionTakes;
   auto stream = Stream::connect({node.address, node.patroni}, authority, {}, deadline);
   if (!stream) return unexpected(stream.error());
   const auto answer = stream->write("OPTIONS /primary HTTP/1.0\r\n\r\n", deadline) ? stream->read(kYes.size(), deadline) : std::nullopt;
   // A node whose Patroni is down closes the connection.
-  return Role{stream->server_name(), answer && answer->ends_with(" 200")};
+  return answer && answer->ends_with(" 200");
 }
 
 }  // namespace
@@ -41,19 +36,18 @@ void PrimaryFinder::list(const std::vector<NodePorts>& nodes) {
 void PrimaryFinder::watch(const NodePorts& node) {
   while (true) {
     const TimePoint began = ctl::boot_now();
-    const auto role = ask_role(node, authority_);
+    const auto answer = ask_if_primary(node, authority_);
     {
       const std::lock_guard lock(mutex_);
       Watched& watched = nodes_.at(node);
       watched.was_asked = true;
-      watched.error = role ? std::nullopt : std::optional(role.error());
-      if (role) {
-        watched.name = role->name;
+      watched.error = answer ? std::nullopt : std::optional(answer.error());
+      if (answer) {
         watched.answered_at = began;
-        watched.primary_since = role->is_primary ? std::optional(watched.primary_since.value_or(began)) : std::nullopt;
+        watched.primary_since = *answer ? std::optional(watched.primary_since.value_or(began)) : std::nullopt;
       }
       changed_.notify_all();
-      if (!watched.is_listed && !role && began - watched.answered_at > kUnlistedNodeStays) {
+      if (!watched.is_listed && !answer && began - watched.answered_at > kUnlistedNodeStays) {
         nodes_.erase(node);
         return;
       }
@@ -72,14 +66,13 @@ const PrimaryFinder::Nodes::value_type* PrimaryFinder::newest_primary() const {
   return found;
 }
 
-std::optional<Primary> PrimaryFinder::primary() const { return await({}, {}); }
+std::optional<Endpoint> PrimaryFinder::primary() const { return await({}, {}); }
 
-std::optional<Primary> PrimaryFinder::await(TimePoint confirmed_after, TimePoint deadline) const {
+std::optional<Endpoint> PrimaryFinder::await(TimePoint confirmed_after, TimePoint deadline) const {
   std::unique_lock lock(mutex_);
   while (true) {
     const auto* found = newest_primary();
-    if (found != nullptr && found->second.answered_at >= confirmed_after)
-      return Primary{{found->first.address, found->first.postgres}, found->second.name};
+    if (found != nullptr && found->second.answered_at >= confirmed_after) return Endpoint{found->first.address, found->first.postgres};
     if (ctl::boot_now() >= deadline) return std::nullopt;
     changed_.wait_for(lock, kAskEvery);
   }

@@ -17,12 +17,6 @@ struct NodePorts {
   auto operator<=>(const NodePorts&) const = default;
 };
 
-struct Primary {
-  Endpoint postgres;
-  std::string name;  // in its certificate
-  bool operator==(const Primary&) const = default;
-};
-
 // Any thread may use it. It has a thread for each node, and so must live until the program ends.
 class PrimaryFinder {
  public:
@@ -31,9 +25,10 @@ class PrimaryFinder {
   // A node that is no longer listed is asked for as long as it answers, because the list may be wrong.
   void list(const std::vector<NodePorts>& nodes);
 
-  std::optional<Primary> primary() const;
+  // The port of its PostgreSQL.
+  std::optional<Endpoint> primary() const;
   // Waits for a primary that has said so after `confirmed_after`.
-  std::optional<Primary> await(TimePoint confirmed_after, TimePoint deadline) const;
+  std::optional<Endpoint> await(TimePoint confirmed_after, TimePoint deadline) const;
   // Waits until there is a primary, or each node has been asked.
   void await_first_answers() const;
   // True if nodes answer, but none with a certificate of the cluster.
@@ -48,7 +43,6 @@ class PrimaryFinder {
     bool is_listed = true;
     bool was_asked = false;
     std::optional<ConnectError> error;  // of the last question
-    std::string name;
     TimePoint answered_at{};
     // Outlasts an error, so that a bad link does not make a former primary look like the newest one.
     std::optional<TimePoint> primary_since;

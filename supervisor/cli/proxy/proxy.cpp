@@ -9,11 +9,11 @@
 #include <thread>
 
 #include "base/http/server.hpp"
-#include "discovery/specification.hpp"
 #include "supervisor/cli/app_lookup.hpp"
 #include "supervisor/cli/init/deployment.hpp"
 #include "supervisor/cli/proxy/session.hpp"
 #include "supervisor/cli/terminal.hpp"
+#include "supervisor/daemon/config/advice.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
 namespace fluxpg::proxy {
@@ -35,9 +35,9 @@ class Directory {
     const auto addresses = find_addresses();
     if (!addresses) return unexpected(addresses.error());
     if (is_on_flux() && (request_.postgres_port == 0 || request_.patroni_port == 0)) {
-      const std::string specification = ctl::ask_specification(target_.app, ctl::flux_api_url());
-      ports_.postgres = discovery::host_port(specification, gossip::Ports{}.postgres).value_or(ports_.postgres);
-      ports_.patroni = discovery::host_port(specification, gossip::Ports{}.patroni).value_or(ports_.patroni);
+      const gossip::Ports specified = runtime::specified_ports(ctl::ask_specification(target_.app, ctl::flux_api_url()));
+      if (specified.postgres != 0) ports_.postgres = specified.postgres;
+      if (specified.patroni != 0) ports_.patroni = specified.patroni;
     }
     std::vector<NodePorts> nodes;
     for (const Endpoint& each : *addresses) {
@@ -97,7 +97,7 @@ Expected<runtime::Descriptor, std::string> listen_at(Endpoint& where) {
 [[noreturn]] void tell_changes(const PrimaryFinder& finder) {
   for (std::string told;; std::this_thread::sleep_for(milliseconds(250))) {
     const auto primary = finder.primary();
-    const std::string state = primary ? "The primary is at " + to_text(primary->postgres) + "." : finder.why_none();
+    const std::string state = primary ? "The primary is at " + to_text(*primary) + "." : finder.why_none();
     if (std::exchange(told, state) != state) ctl::print(stderr, state);
   }
 }

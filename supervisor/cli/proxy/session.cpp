@@ -2,6 +2,7 @@
 
 #include <fluxpg/contract.h>
 #include <poll.h>
+#include <sys/socket.h>
 
 #include <array>
 
@@ -12,7 +13,9 @@ namespace fluxpg::proxy {
 namespace {
 
 constexpr Duration kLoginStepTakes = seconds(10);
+constexpr Duration kConnectingTakes = seconds(7);  // a node lets an untrusted client wait 5 s for a session
 constexpr Duration kClientWaitsForPrimary = seconds(30);
+constexpr Duration kClientLeavesWithin = seconds(2);
 constexpr Duration kFailureIsNoticedWithin = seconds(2);
 constexpr std::size_t kLongestLoginMessage = 10'000;  // PostgreSQL's own limit for the first one
 constexpr std::size_t kBytesInTransit = 64 << 10;
@@ -63,10 +66,13 @@ void refuse_client(Stream& client, const std::string& sentence) {
   client.write(message_of('E', fields + '\0'), ctl::boot_now() + kLoginStepTakes);
 }
 
+// While no primary is known, the last one counts: perhaps only the questions get lost.
+bool is_replaced(const Endpoint& primary, const PrimaryFinder& finder) { return finder.primary().value_or(primary) != primary; }
+
 // PostgreSQL takes TLS at once from a client that names its protocol. The second name makes the node treat the client as untrusted.
-// With the node's own name, it shows the cluster's certificate, also if applications get another one.
-Handshake handshake_with(const Primary& primary) {
-  Handshake handshake{primary.name};
+Handshake handshake_with(const Endpoint& primary, const PrimaryFinder& finder) {
+  Handshake handshake{FLUXPG_ANY_NODE};
+  handshake.is_given_up = [&finder, primary] { return is_replaced(primary, finder); };
   for (const std::string protocol : {"postgresql", FLUXPG_AS_STRANGER})
     handshake.protocols += static_cast<char>(protocol.size()) + protocol;
   return handshake;
@@ -74,22 +80,23 @@ Handshake handshake_with(const Primary& primary) {
 
 struct Upstream {
   Stream stream;
-  Primary primary;
+  Endpoint primary;
 };
 
 // A primary that fails twice, and calls itself the primary in between, has turned this client away.
 Expected<Upstream, std::string> connect_to_primary(const PrimaryFinder& finder) {
   const TimePoint deadline = ctl::boot_now() + kClientWaitsForPrimary;
   TimePoint confirmed_after{};
-  std::optional<Primary> failed;
+  std::optional<Endpoint> failed;
   while (const auto primary = finder.await(confirmed_after, deadline)) {
-    const auto is_replaced = [&] { return finder.primary().value_or(*primary) != *primary; };
-    auto stream = Stream::connect(primary->postgres, finder.authority(), handshake_with(*primary), ctl::boot_now() + seconds(4));
+    auto stream = Stream::connect(*primary, finder.authority(), handshake_with(*primary, finder), ctl::boot_now() + kConnectingTakes);
     if (stream) return Upstream{std::move(*stream), *primary};
-    if (is_replaced()) continue;
+    if (is_replaced(*primary, finder)) continue;
+    if (stream.error().is_unverified)
+      return unexpected("The server at " + to_text(*primary) + " has no certificate of this cluster: check --postgres-port.");
     if (failed == primary) {
-      return unexpected("The primary does not accept a connection at " + to_text(primary->postgres) + " (" + stream.error().reason +
-                        "): untrusted clients may have used up their sessions, or --postgres-port is wrong.");
+      return unexpected("The primary does not accept a connection at " + to_text(*primary) + " (" + stream.error().reason +
+                        "): untrusted clients may have used up their sessions or their tries, or --postgres-port is wrong.");
     }
     failed = primary;
     confirmed_after = ctl::boot_now() + kFailureIsNoticedWithin;
@@ -126,6 +133,29 @@ struct Flow {
   pollfd awaited() const { return bytes.empty() ? pollfd{from.descriptor(), POLLIN, 0} : pollfd{to.descriptor(), POLLOUT, 0}; }
 };
 
+// Only the server ends a session. It still answers what a client has sent before its own end, and says why it ends one.
+void relay(Stream& client, Upstream& upstream, const PrimaryFinder& finder) {
+  Flow down{upstream.stream, client};
+  Flow up{client, upstream.stream};
+  while (!is_replaced(upstream.primary, finder)) {
+    const bool has_received = down.move();
+    if (down.has_ended) return;
+    const bool was_open = !up.has_ended;
+    const bool has_sent = was_open && up.move();
+    if (was_open && up.has_ended) ::shutdown(upstream.stream.descriptor(), SHUT_WR);
+    if (has_received || has_sent) continue;
+    std::array waits = {down.awaited(), up.awaited()};
+    ::poll(waits.data(), up.has_ended ? 1 : 2, kLookAtPrimaryEveryMs);
+  }
+}
+
+// Closing a socket with unread bytes resets the connection, and the client may then lose the server's last message.
+void part_from(Stream& client) {
+  ::shutdown(client.descriptor(), SHUT_WR);
+  const TimePoint deadline = ctl::boot_now() + kClientLeavesWithin;
+  while (ctl::boot_now() < deadline && client.read(kBytesInTransit, deadline)) continue;
+}
+
 }  // namespace
 
 std::string without_channel_binding(const std::string& message) {
@@ -146,18 +176,8 @@ void serve_client(Stream client, const PrimaryFinder& finder) {
   // After a request to cancel, the server only closes the connection.
   if (!server.write(*opening, ctl::boot_now() + kLoginStepTakes) || !begin_login(client, server)) return;
 
-  Flow down{server, client};
-  Flow up{client, server};
-  // While no primary is known, the session stays: perhaps only the questions get lost.
-  while (finder.primary().value_or(upstream->primary) == upstream->primary) {
-    const bool has_received = down.move();
-    const bool has_sent = !up.has_ended && up.move();
-    // A server that ends a session says why, and that must still reach the client.
-    if (down.has_ended || (up.has_ended && !has_received && down.bytes.empty())) return;
-    if (has_received || has_sent) continue;
-    std::array waits = {down.awaited(), up.awaited()};
-    ::poll(waits.data(), up.has_ended ? 1 : 2, kLookAtPrimaryEveryMs);
-  }
+  relay(client, *upstream, finder);
+  part_from(client);
 }
 
 }  // namespace fluxpg::proxy

@@ -58,7 +58,13 @@ Expected<Stream, ConnectError> Stream::connect(const Endpoint& to, const Authori
   sockaddr_in address{AF_INET, htons(to.port), {::inet_addr(to.address.c_str())}, {}};
   if (::connect(stream.descriptor(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 && errno != EINPROGRESS)
     return failure(std::strerror(errno));
-  if (!stream.wait(POLLOUT, deadline)) return failure("no answer");
+  const auto answers = [&](short events) {
+    while (ctl::boot_now() < deadline && !handshake.is_given_up()) {
+      if (stream.wait(events, ctl::boot_now() + milliseconds(200))) return true;
+    }
+    return false;
+  };
+  if (!answers(POLLOUT)) return failure("no answer");
   int error = 0;
   socklen_t size = sizeof error;
   ::getsockopt(stream.descriptor(), SOL_SOCKET, SO_ERROR, &error, &size);
@@ -67,10 +73,8 @@ Expected<Stream, ConnectError> Stream::connect(const Endpoint& to, const Authori
   stream.tls_.reset(SSL_new(authority.get()), &SSL_free);
   SSL* const tls = stream.tls_.get();
   CHECK(tls != nullptr && SSL_set_fd(tls, stream.descriptor()) == 1);
-  if (std::string name = handshake.server_name; !name.empty()) {
+  if (std::string name = handshake.server_name; !name.empty())
     SSL_ctrl(tls, SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data());
-    CHECK(SSL_set1_host(tls, name.c_str()) == 1);
-  }
   const auto* protocols = reinterpret_cast<const unsigned char*>(handshake.protocols.data());
   CHECK(SSL_set_alpn_protos(tls, protocols, static_cast<unsigned>(handshake.protocols.size())) == 0);
   while (true) {
@@ -80,7 +84,7 @@ Expected<Stream, ConnectError> Stream::connect(const Endpoint& to, const Authori
     if (const long verdict = SSL_get_verify_result(tls); verdict != X509_V_OK)
       return unexpected(ConnectError{X509_verify_cert_error_string(verdict), true});
     if (need != SSL_ERROR_WANT_READ && need != SSL_ERROR_WANT_WRITE) return failure("the connection was closed");
-    if (!stream.wait(need == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT, deadline)) return failure("no answer");
+    if (!answers(need == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT)) return failure("no answer");
   }
 }
 
@@ -128,13 +132,6 @@ bool Stream::wait(short events, TimePoint deadline) const {
   pollfd waited{descriptor(), events, 0};
   const std::int64_t left = to_ms(deadline - ctl::boot_now());
   return left > 0 && ::poll(&waited, 1, static_cast<int>(left)) != 0;
-}
-
-std::string Stream::server_name() const {
-  CHECK(tls_ != nullptr);
-  std::array<char, 256> name{};
-  X509_NAME_get_text_by_NID(X509_get_subject_name(SSL_get0_peer_certificate(tls_.get())), NID_commonName, name.data(), name.size());
-  return name.data();
 }
 
 }  // namespace fluxpg::proxy

@@ -1,6 +1,7 @@
 // A TCP connection that never blocks, with or without TLS.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -21,8 +22,9 @@ using Authority = std::shared_ptr<ssl_ctx_st>;
 Expected<Authority, std::string> load_authority(const std::string& file);
 
 struct Handshake {
-  std::string server_name = {};  // empty: any node's certificate is accepted
-  std::string protocols = {};    // for ALPN, each after a byte with its length
+  std::string server_name = {};                              // only chooses the certificate: that of any node is accepted
+  std::string protocols = {};                                // for ALPN, each after a byte with its length
+  std::function<bool()> is_given_up = [] { return false; };  // is asked a few times a second while the server is silent
 };
 
 struct ConnectError {
@@ -45,8 +47,6 @@ class Stream {
   bool write(std::string_view bytes, TimePoint deadline);
 
   int descriptor() const { return socket_.get(); }
-  // The common name in the server's certificate.
-  std::string server_name() const;
 
  private:
   std::optional<std::size_t> outcome_of_tls(int result) const;

@@ -38,6 +38,15 @@ Advice advice_on_fault(const Settings& settings, const discovery::Bad& bad) {
 
 }  // namespace
 
+gossip::Ports specified_ports(const std::string& answer, const gossip::Ports& inside) {
+  std::set<std::uint16_t> wanted;
+  for (const PublishedPort& port : kPublishedPorts) wanted.insert(inside.*port.field);
+  auto found = discovery::host_ports(answer, wanted);
+  gossip::Ports outside;
+  for (const PublishedPort& port : kPublishedPorts) outside.*port.field = found[inside.*port.field];
+  return outside;
+}
+
 std::optional<Advice> advice_on_list(const Settings& settings, const discovery::Answer& answer, const std::string& address) {
   if (const auto* bad = std::get_if<discovery::Bad>(&answer)) return advice_on_fault(settings, *bad);
   const std::vector<discovery::Row>& rows = std::get<discovery::Good>(answer).rows;
@@ -52,22 +61,22 @@ std::optional<Advice> advice_on_list(const Settings& settings, const discovery::
 
 std::vector<Advice> advice_on_specification(const Settings& settings, const std::string& answer) {
   // Without any of our ports, the specification is encrypted, or describes another app.
-  const auto published = [&](const PublishedPort& port) { return discovery::host_port(answer, settings.ports.*port.field); };
-  if (std::ranges::none_of(kPublishedPorts, [&](const PublishedPort& port) { return published(port).has_value(); })) return {};
+  const gossip::Ports published = specified_ports(answer, settings.ports);
+  if (std::ranges::all_of(kPublishedPorts, [&](const PublishedPort& port) { return published.*port.field == 0; })) return {};
 
   std::vector<Advice> found;
   for (const PublishedPort& port : kPublishedPorts) {
     const std::string inside = std::to_string(settings.ports.*port.field);
     const std::string outside = std::to_string(settings.host_ports.*port.field);
     const std::string variable = std::string("HOST_") + port.variable;
-    const auto specified = published(port);
-    if (!specified) {
+    const std::uint16_t specified = published.*port.field;
+    if (specified == 0) {
       found.push_back({"The app's specification does not publish the " + std::string(port.name) + " port " + inside,
                        "Add " + inside + " to its containerPorts, and " + outside + " to its ports"});
-    } else if (*specified != settings.host_ports.*port.field) {
+    } else if (specified != settings.host_ports.*port.field) {
       found.push_back({variable + " is " + outside + ", but the app's specification publishes the container's port " + inside + " at " +
-                           std::to_string(*specified),
-                       "Set " + variable + "=" + std::to_string(*specified)});
+                           std::to_string(specified),
+                       "Set " + variable + "=" + std::to_string(specified)});
     }
   }
   return found;

@@ -30,6 +30,9 @@ inline constexpr std::array<PublishedPort, 5> kPublishedPorts = {{{"gossip", "GO
                                                                   {"etcd peer", "ETCD_PEER_PORT", &gossip::Ports::etcd_peer}}};
 inline constexpr const PublishedPort& kGossipPort = kPublishedPorts.front();
 
+// The hosts' ports for those of a container, by the Flux API's answer about the specification. One that it does not show is 0.
+gossip::Ports specified_ports(const std::string& answer, const gossip::Ports& inside = {});
+
 // nullopt: the Flux API has answered well, and lists this address.
 std::optional<Advice> advice_on_list(const Settings& settings, const discovery::Answer& answer, const std::string& address);
 // For each port that the Flux API's answer about the specification publishes at another number than its variable says.

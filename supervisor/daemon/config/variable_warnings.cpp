@@ -69,6 +69,12 @@ std::string advice(const std::string& name, const std::vector<std::string>& know
 
 }  // namespace
 
+std::string shown_variable(const std::string& name) {
+  const std::size_t end = name.find_first_of(" \t:", name.find_first_not_of(" \t"));
+  const bool goes_on = end != std::string::npos && name.find_first_not_of(" \t:", end) != std::string::npos;
+  return as_one_line(goes_on ? name.substr(0, end) + " ..." : name);
+}
+
 std::vector<std::string> variable_warnings(const Variables& variables) {
   std::vector<std::string> known = variable_names();
   for (const std::string& name : variable_names()) {
@@ -78,7 +84,7 @@ std::vector<std::string> variable_warnings(const Variables& variables) {
   for (const auto& [name, value] : variables) {
     if (value.empty()) continue;
     if (std::ranges::count(known, name) == 0) {
-      if (const std::string text = advice(name, known); !text.empty()) warnings.push_back(as_one_line(name) + " is not used: " + text);
+      if (const std::string text = advice(name, known); !text.empty()) warnings.push_back(shown_variable(name) + " is not used: " + text);
     } else if (is_verbatim_variable(name) && spelling::unquoted(value) != value) {
       warnings.push_back(name + " has quotes or blanks around it. fluxpg takes them as a part of the value.");
     } else if (name == "CLUSTER_SECRET" && (value.find(", ") != std::string::npos || value.find(" ,") != std::string::npos)) {

@@ -19,6 +19,8 @@ Variables clean_variables(const Variables& typed);
 Variables clean_own_environment();
 Environment environment_of(Variables variables);
 
+// For a message. If "NAME: value" was typed, all up to an equals sign in the value counts as the name, and may be a secret.
+std::string shown_variable(const std::string& name);
 // One sentence for each variable that probably does not do what was meant.
 std::vector<std::string> variable_warnings(const Variables& variables);
 

@@ -1,5 +1,7 @@
 #include "supervisor/daemon/postgres/sample.hpp"
 
+#include <fluxpg/contract.h>
+
 #include <sstream>
 
 #include "base/ids.hpp"
@@ -16,8 +18,9 @@ SELECT CASE WHEN NOT standby THEN left(pg_walfile_name(pg_current_wal_flush_lsn(
    FROM pg_stat_get_wal_receiver()),
   current_setting('default_transaction_read_only')::bool,
   (SELECT max(age(datfrozenxid)) >= 2147483647 - 3000000 FROM pg_database WHERE datconnlimit <> -2),
-  sessions >= current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int
-    - coalesce(current_setting('reserved_connections', true)::int, 0),
+  sessions >= current_setting('max_connections')::int - greatest()" +
+         std::to_string(FLUXPG_KEPT_SESSIONS) + R"(,
+    current_setting('superuser_reserved_connections')::int + coalesce(current_setting('reserved_connections', true)::int, 0)),
   waits_for_wal,
   unconfirmed,
   current_setting('synchronous_standby_names'),

@@ -1,5 +1,7 @@
 #include "supervisor/daemon/status/gauges.hpp"
 
+#include <fluxpg/contract.h>
+
 #include <algorithm>
 #include <cmath>
 #include <cstdlib>
@@ -17,12 +19,14 @@ struct Figure {
 
 constexpr const char* kSessionsHelp = "Sessions of this node's PostgreSQL, with those of the pools and of the cluster itself.";
 
+static_assert(FLUXPG_KEPT_SESSIONS == 7, "the query of fluxpg_sessions_max has this number");
+
 constexpr Figure kPostgresFigures[] = {
     {"fluxpg_sessions", kSessionsHelp, "count(*) FILTER (WHERE coalesce(state, '') NOT LIKE 'idle%')", "active"},
     {"fluxpg_sessions", kSessionsHelp, "count(*) FILTER (WHERE state = 'idle')", "idle"},
     {"fluxpg_sessions", kSessionsHelp, "count(*) FILTER (WHERE state LIKE 'idle in%')", "idle_in_transaction"},
     {"fluxpg_sessions_max", "max_connections, without those reserved for superusers.",
-     "current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int"},
+     "current_setting('max_connections')::int - greatest(7, current_setting('superuser_reserved_connections')::int)"},
     {"fluxpg_sessions_blocked", "Sessions that wait for a lock.", "count(*) FILTER (WHERE wait_event_type = 'Lock')"},
     {"fluxpg_oldest_transaction_seconds", "Age of the oldest open transaction.",
      "greatest(extract(epoch FROM now() - min(xact_start)), 0)"},

@@ -28,7 +28,7 @@ class FluxApp:
             self._adopt(node)
 
     def _adopt(self, node):
-        node.env |= dict(each.split("=") for each in COMPONENT["environmentParameters"] if each.startswith("HOST_"))
+        node.env = dict(each.split("=") for each in COMPONENT["environmentParameters"] if each.startswith("HOST_")) | node.env
         node.env |= {"ADVERTISE_ADDRESS": None, "FLUX_NODE_HOST_IP": node.address, "FLUX_APP_NAME": self.name}
         node.args += ["--hostname=pg", f"--add-host=fluxnode.service:{self.cluster.subnet}.9"]
 

@@ -93,7 +93,7 @@ def read_only_volume(app, nodes):
     nodes[0].volumes["etcd"] = nodes[0].volumes["etcd"].removesuffix(":ro")
 
 
-@case("repository", "backups: The backup repository cannot be read.*BACKUP_")
+@case("RESTORE=latest failed.*Permission denied", "backups: The backup repository cannot be read.*BACKUP_")
 def unreadable_repository(app, nodes):
     store = folder_store(app.cluster)
     store.chmod(0)

@@ -8,6 +8,7 @@ import psycopg2
 import pytest
 
 from applications import APP, APP_VARIABLES, make_table
+from cluster import PGDATA
 from waiting import wait_until
 
 
@@ -62,3 +63,25 @@ def test_log_outlives_patroni_and_names_the_client(make_cluster):
     for wrong, sentence in (("nginx", "knows these programs"), ("--since=yesterday", "a whole number with a unit")):
         refused = node.ctl("logs", wrong)
         assert refused.returncode == 64 and sentence in refused.stderr
+
+
+def test_names_of_a_client_forge_no_line(make_cluster):
+    cluster = make_cluster(1, env=APP_VARIABLES)
+    make_table(cluster)
+    node, = cluster.nodes
+    with pytest.raises(psycopg2.OperationalError, match="password authentication failed"):
+        node.sql("SELECT 1", user="x\n2027-01-01 00:00:00.000 UTC [1] XX001 PANIC:  forged", dbname="PANIC: ")
+    for port in (5432, 6432):
+        with node.connect(port=port, application_name="LOG:  a PANIC b", **APP) as session:
+            with pytest.raises(psycopg2.errors.InvalidTextRepresentation):
+                session.sql(f"SELECT 'hidden at {port}'::int")
+            assert session.sql("SHOW application_name") == "LOG:  a PANIC b"
+    wait_until("the errors are logged", lambda: "hidden at 6432" in node.log("postgres"), timeout=30)
+    assert node.log("postgres").count('integer: "hidden at 5432"') == 1
+    assert not re.search("^2027-01-01", node.log("postgres"), re.M)
+    wait_until("the error is relayed", lambda: re.search("error postgres: ERROR: .*hidden at 5432", node.log()), timeout=30)
+    assert "postgres: PANIC" not in node.log() and "PANIC" not in node.ctl("doctor", "--report").stdout
+
+    node.exec("sh", "-c", f"pg_ctl restart -D {PGDATA} -m fast > /dev/null 2>&1", user="postgres")
+    fail(node, "after pg_ctl")
+    wait_until("the log goes on", lambda: "after pg_ctl" in node.log("postgres"), timeout=30)

@@ -1,5 +1,8 @@
 """`fluxpgctl proxy` on a machine outside the app, which has no secret."""
 import contextlib
+import os
+import socket
+import struct
 import threading
 import time
 
@@ -14,6 +17,7 @@ from stores import configure
 from waiting import run, wait_until
 
 OUTSIDE = 5
+CANCEL_REQUEST = 80877102
 
 
 def proxy_command(*more):
@@ -64,13 +68,15 @@ def test_port_follows_the_primary_and_all_hosts(make_cluster):
 
     # The host vanishes, so that nothing closes the connection of this client.
     with connect() as idle:
+        vanished = time.monotonic()
         firewall(primary, "-I INPUT -j DROP", "-I OUTPUT -j DROP")
         others = [node for node in nodes if node is not primary]
         wait_until("a standby is the primary", lambda: any(node.patroni()["role"] == "primary" for node in others), step=0.2)
         promoted = time.monotonic()
         wait_until("the client writes again", lambda: write(connect), step=0.2)
-        print(f"writes again {time.monotonic() - promoted:.1f} s after the promotion")
-        assert time.monotonic() - promoted < 10
+        written = time.monotonic()
+        print(f"writes again {written - promoted:.1f} s after the promotion, and {written - vanished:.1f} s after the loss")
+        assert written - promoted < 10
         with pytest.raises(psycopg2.OperationalError, match="closed the connection"):
             idle.sql("SELECT 1", timeout=5)
 
@@ -114,6 +120,21 @@ def test_clients_are_untrusted_and_nodes_are_verified(make_cluster):
         threading.Timer(1, plain.cancel).start()
         with pytest.raises(psycopg2.errors.QueryCanceled):
             plain.cursor().execute("SELECT pg_sleep(60)")
+    with connect() as ended:
+        ended.sql("CREATE TABLE copied (n int)")
+    ends_it = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE query ~ '^COPY'"
+    copy = "yes 1 | psql -c 'COPY copied FROM STDIN'"
+    outside = {"PATH": os.environ["PATH"], "PGHOST": f"{cluster.subnet}.{OUTSIDE}", "PGPORT": "15432", "PGUSER": "app",
+               "PGPASSWORD": APP["password"], "PGDATABASE": "appdb"}
+    threading.Timer(2, node.ctl, ["psql", "-c", ends_it]).start()
+    assert "due to administrator command" in run("sh", "-c", copy, env=outside, check=False, timeout=60).stderr
+
+    # Each connection counts as a guess of a password, and these are quicker than real ones.
+    for _ in range(150):
+        with socket.create_connection((f"{cluster.subnet}.{OUTSIDE}", 15432)) as hasty:
+            hasty.sendall(struct.pack("!IIII", 16, CANCEL_REQUEST, 0, 0))
+    with pytest.raises(psycopg2.OperationalError, match="does not accept a connection"):
+        connect(timeout=40)
 
     for authority, code, sentence in ((other_authority, 3, "do not belong to the file of --ca"), ("hello", 64, "no certificate in PEM")):
         (cluster.folder / "files/ca.crt").write_text(authority)

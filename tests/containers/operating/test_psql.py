@@ -18,6 +18,9 @@ def test_psql_opens_the_primary_and_passes_its_arguments(make_cluster):
         assert node.ctl("psql", "-At", input="SELECT 'from ' || 'input'").stdout == "from input\n"
         assert node.ctl("psql", "-v", "ON_ERROR_STOP=1", input="SELECT 1 / 0").returncode == 3
         assert node.exec("fluxpgctl", "psql", "-Atc", "SELECT 1", user="postgres").stdout == "1\n"
+        with_variable = f'export PGPASSWORD="$POSTGRES_PASSWORD"; fluxpgctl psql -Atc "{question}"; fluxpgctl psql -Atc "{question}"'
+        assert node.exec("sh", "-c", with_variable + " -U app appdb").stdout == "postgres|postgres|f\napp|appdb|f\n"
+        assert node.exec("sh", "-c", "fluxpgctl psql -Atc 'SELECT generate_series(1, 100000)' | head -n 1").stderr == ""
         assert "no password supplied" in node.ctl("psql", "-U", "app", "-w").stderr
         assert "Connection refused" in node.ctl("psql", "-h", "127.0.0.1", "-p", "1").stderr
     refused = node.exec("fluxpgctl", "psql", user="nobody", check=False)

@@ -33,6 +33,7 @@ def test_report_has_no_secret_statement_or_row(make_cluster):
     passwords = ("POSTGRES_SUPERUSER_PASSWORD", "POSTGRES_REPLICATION_PASSWORD", "POSTGRES_PASSWORD", "CLUSTER_SECRET",
                  "BACKUP_CIPHER_PASS", "POSTGRES_PASWORD", "JWT_OF_THE_APPLICATION")
     configure(cluster, {**{name: secret(name) for name in passwords}, "POSTGRES_USER": "app", "POSTGRES_DB": "appdb",
+                        f"POSTGRES_PASSWORD: {MARK}base64": "=", "WEAK_PASSWORD": "password", "NAMED_AFTER_THE_APP": "shop",
                         "FLUX_API_URL": f"{cluster.api},{cluster.api.replace('16127', '16128')}/{MARK}path",
                         "ALERT_WEBHOOK": f"{cluster.api}/hooks/{MARK}hook?token={quote(secret('token'), safe='')}",
                         "POSTGRES_SETTINGS": f"app.key='{MARK}setting',log_statement=all,log_min_duration_statement=0"})
@@ -51,8 +52,8 @@ def test_report_has_no_secret_statement_or_row(make_cluster):
     assert MARK in node.log("postgres")
 
     text = assert_clean(node)
-    for part in ("PostgreSQL) 1", "patroni 4", "health=healthy", "APP_NAME=shop", "CLUSTER_SECRET is set", "ERROR 23505", "ERROR 22P02",
-                 "Log of patroni", "Log of pgbouncer", "Events of this node", "The primary is now " + node.name):
+    for part in ("PostgreSQL) 1", "patroni 4", "health=healthy", "APP_NAME=shop", "POSTGRES_PASSWORD is set", "ERROR 23505",
+                 "ERROR 22P02", "Log of patroni", "Log of pgbouncer", "Events of this node", "The primary is now " + node.name):
         assert part in text
     assert re.search(r"^ok +backups", text, re.M)
 

@@ -2,6 +2,7 @@
 import contextlib
 import json
 import os
+import signal
 import sys
 import threading
 import time
@@ -44,6 +45,7 @@ def _ask_all(logins: dict[str, dict[str, Any]]) -> list[survey.Survey]:
 
 
 def main(arguments: list[str]) -> int:
+    signal.signal(signal.SIGPIPE, signal.SIG_DFL)  # for `top | head`
     for name in [name for name in os.environ if name.startswith("PG")]:
         del os.environ[name]
     surveys = _ask_all(_logins(cluster.require_patroni("top")))

@@ -33,7 +33,9 @@ std::vector<std::string> reasons_of(const supervisor::NodeStatus& status, const 
   }
   for (const supervisor::Problem& problem : status.problems) {
     if (problem.severity == supervisor::Severity::kWarning) continue;
-    reasons.push_back("Problem " + std::string(problem.code.text()) + ": " + with_full_stop(problem.text) + " " + problem.code.remedy());
+    const std::string text = with_full_stop(problem.text);
+    const std::string remedy = text.ends_with(problem.code.remedy()) ? "" : " " + std::string(problem.code.remedy());
+    reasons.push_back(std::string("Problem ").append(problem.code.text()).append(": ").append(text).append(remedy));
   }
   return reasons;
 }
@@ -45,8 +47,13 @@ std::vector<std::string> WaitLog::take(TimePoint now, const supervisor::NodeStat
   const std::vector<std::string> reasons = is_healthy_ ? std::vector<std::string>() : reasons_of(status, causes);
   std::set<std::string> keys;
   for (const std::string& reason : reasons) keys.insert(without_amounts(reason));
+  for (const supervisor::Problem& problem : status.problems) keys.insert(problem.id());
   lasting_.take(now, keys, kToldAfter);
   std::erase_if(told_at_, [&](const auto& told) { return !lasting_.lasts(told.first) || now - told.second >= kToldAgainAfter; });
+
+  // While one problem follows another, the node gets on. An activity that lasts meanwhile, such as that of a spare node, is no reason.
+  const auto is_lasting_problem = [this](const supervisor::Problem& problem) { return lasting_.lasts(problem.id()); };
+  if (std::ranges::none_of(status.problems, is_lasting_problem)) return {};
 
   std::vector<std::string> lines;
   for (const std::string& reason : reasons) {

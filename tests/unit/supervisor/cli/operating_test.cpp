@@ -46,6 +46,8 @@ TEST(Report, StrikesEachFormOfAValue) {
   EXPECT_EQ(filter("p%40ss%2fword, top secret/1, Top%20secret%2F1, a kept one"), "***, ***, ***, ***");
   EXPECT_EQ(filter("the password p@ss/word"), "the password ***");
   EXPECT_EQ(filter("postgres of my-shop at 198.18.0.9"), "postgres of my-shop at 198.18.0.9");
+  EXPECT_EQ(SecretFilter({{"A", "password"}, {"B", "my-shop"}, {"APP_NAME", "my-shop"}}, true)("PASSWORD of my-shop"),
+            "PASSWORD of my-shop");
   EXPECT_EQ(SecretFilter(variables, false)("my-shop"), "***");
 }
 

@@ -6,7 +6,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "discovery/specification.hpp"
+#include "supervisor/daemon/config/advice.hpp"
 #include "tests/support/paths.hpp"
 
 namespace fluxpg::ctl {
@@ -104,11 +104,12 @@ TEST(Compare, PartitionShowsBothSidesAndMajority) {
 }
 
 TEST(HostPort, IsReadFromSpecification) {
-  const std::string specification = R"({"status":"success","data":{"name":"a","compose":[)" + read("docker/flux-app.json") + "]}}";
-  EXPECT_EQ(discovery::host_port(specification, 7946), 37946);
-  EXPECT_EQ(discovery::host_port(specification, 1), std::nullopt);
-  EXPECT_EQ(discovery::host_port(R"({"status":"success","data":{"name":"a","instances":3}})", 7946), std::nullopt);
-  EXPECT_EQ(discovery::host_port("<html>", 7946), std::nullopt);
+  const std::string other = R"({"containerPorts": [8008], "ports": [31111]},)";
+  const std::string specification = R"({"status":"success","data":{"name":"a","compose":[)" + other + read("docker/flux-app.json") + "]}}";
+  EXPECT_EQ(runtime::specified_ports(specification).gossip, 37946);
+  EXPECT_EQ(runtime::specified_ports(specification).patroni, 38008);
+  EXPECT_EQ(runtime::specified_ports(R"({"status":"success","data":{"name":"a","instances":3}})").gossip, 0);
+  EXPECT_EQ(runtime::specified_ports("<html>").gossip, 0);
 }
 
 }  // namespace
