@@ -92,7 +92,7 @@ def test_awkward_values_work_everywhere(make_cluster):
         names = wait_until(f"port {port} works", lambda: primary.rows("SELECT current_user, current_database()", port=port, **app))
         assert names == [(app["user"], app["dbname"])]
     assert "Reload request received" in primary.exec("patronictl", "reload", "shop", "--force").stdout
-    logs = "".join(primary.log(program) for program in (None, "patroni", "backup"))
+    logs = "".join(primary.log(program) for program in (None, "patroni", "postgres", "backup"))
     assert [name for name, secret in secrets.items() if secret in logs] == []
 
 

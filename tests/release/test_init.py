@@ -170,7 +170,7 @@ class InitFromOldApp(unittest.TestCase):
         for port in (15432.0, "15432", " 15432.0 ", "1.5432e4"):
             made, _ = self.init(old_app(N8N, cpu="2.5", ram=4000.0, hdd="120", containerPorts=[5432.0], ports=[port]))
             self.assertEqual([json.loads(made)[name] for name in ("cpu", "ram", "hdd")], [2.5, 4000, 120])
-            self.assertIn(":15432/n8n", made)
+            self.assertIn(b":15432/n8n", made)
         self.assert_refused(old_app(N8N, hdd="120 GB"), "`hdd` of the component")
 
     def test_layout_of_deploy_with_git(self):

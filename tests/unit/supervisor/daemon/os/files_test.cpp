@@ -154,7 +154,7 @@ TEST(StateFile, NodeThatHasMetNobodyTakesACorrectedName) {
   state.app = "ordres";
   state.incarnation_limit.value = 1025;
   EXPECT_EQ(state_from_json(state_to_json(state), "/d/state.json", "orders").value().app, "orders");
-  state.peers = example().peers;
+  state.peers.push_back({{}, "198.18.0.12", 7946});
   EXPECT_FALSE(state_from_json(state_to_json(state), "/d/state.json", "orders"));
 }
 
