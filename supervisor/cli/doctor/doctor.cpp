@@ -113,6 +113,18 @@ void complete(std::vector<Finding>& findings, bool has_variables) {
   std::ranges::stable_sort(findings, {}, &Finding::check);
 }
 
+// The daemon's remedies assume sound variables. With one address for all nodes, for example, it would advise to remove a node.
+void withhold_remedies_of_consequences(std::vector<Finding>& findings) {
+  const auto is_cause = [](const Finding& each) { return each.check <= Check::kSecret && each.outcome == Outcome::kFailed; };
+  if (std::ranges::none_of(findings, is_cause)) return;
+  std::erase_if(findings,
+                [](const Finding& each) { return each.check == Check::kCluster && each.cure.empty() && each.outcome != Outcome::kOk; });
+  for (Finding& finding : findings) {
+    if (finding.check == Check::kCluster && finding.outcome == Outcome::kFailed)
+      finding.cure = "Mend the failures above first. If this lasts, `fluxpgctl status` says more";
+  }
+}
+
 // Other hosts and programs choose parts of these texts.
 std::string as_sentence(const std::string& text) {
   const std::string plain = timeline::plain(text, kLongestSentence);
@@ -180,6 +192,7 @@ void run(const Request& request) {
 
   Results results = all.finish();
   complete(results.findings, settings.has_value());
+  withhold_remedies_of_consequences(results.findings);
   if (request.reports) redact(results, SecretFilter(variables, settings.has_value(), results.kept_secrets));
   const auto failures = static_cast<std::size_t>(std::ranges::count(results.findings, Outcome::kFailed, &Finding::outcome));
   ctl::print(stdout, request.json ? results_as_json(results, failures) : results_as_text(results, request, failures));

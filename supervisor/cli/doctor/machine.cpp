@@ -65,7 +65,8 @@ Finding examine_volume(const std::string& folder) {
   if (const int error = ::statvfs(folder.c_str(), &space) != 0 ? errno : error_of_writing(folder); error != 0) {
     const bool is_full = error == ENOSPC || error == EDQUOT;
     return found(Outcome::kFailed, folder + " cannot be written (" + std::strerror(error) + ")",
-                 is_full ? "Free space there, or enlarge the disk, which is hdd on Flux" : "Mount a sound volume there, and not read-only");
+                 is_full ? "Free space there, or enlarge the disk, which is hdd on Flux"
+                         : "Mount that volume for writing. If it is, check its disk");
   }
   const Duration took = ctl::boot_now() - began;
   const std::uint64_t free = std::uint64_t{space.f_bavail} * space.f_frsize;
@@ -82,6 +83,14 @@ Finding examine_volume(const std::string& folder) {
   return found(Outcome::kOk, folder + " can be written, and has " + report::gigabytes(free) + " free", "");
 }
 
+std::string cure_of_variable(const std::string& name) {
+  std::string cure = "Correct that variable, and start the container again";
+  for (const runtime::Row& row : runtime::table()) {
+    if (row.env == name) cure.append(". Its meaning: ").append(row.help);
+  }
+  return cure;
+}
+
 // A daemon that cannot start says why each time, and then that it stops.
 Finding silence_of_daemon(const std::string& why) {
   constexpr std::string_view kError = " error ";
@@ -91,7 +100,7 @@ Finding silence_of_daemon(const std::string& why) {
     const std::size_t at = lines[i].text.find(kError);
     if (at == std::string::npos) continue;
     return {Check::kDaemon, Outcome::kFailed, cause + ", and has last said: " + lines[i].text.substr(at + kError.size()),
-            "Remove that cause, and fluxpgd starts by itself", cause};
+            "Remove that cause. fluxpgd tries to start again and again", cause};
   }
   return {Check::kDaemon, Outcome::kFailed, why, "Mend the failures above. If there are none, restart the container", cause};
 }
@@ -109,8 +118,7 @@ Output output_of(const char* command) {
 std::optional<runtime::Settings> check_variables(const runtime::Variables& variables, const Tell& tell) {
   // Such a sentence begins with the variable's name, and may go on with its value.
   const auto found = [&tell](Outcome outcome, const std::string& sentence) {
-    const std::string cure = "Correct that variable, and start the container again";
-    tell({Check::kVariables, outcome, sentence, cure, own_words(sentence)});
+    tell({Check::kVariables, outcome, sentence, cure_of_variable(sentence.substr(0, sentence.find(' '))), own_words(sentence)});
   };
   const std::vector<std::string> warnings = runtime::variable_warnings(variables);
   for (const std::string& warning : warnings) found(Outcome::kWarning, warning);
@@ -137,7 +145,7 @@ void check_backups(const Tell& tell) {
   if (output.succeeded) return tell({Check::kBackups, Outcome::kOk, "The backup repository can be read"});
   const std::string cause = "The backup repository cannot be read";
   tell({Check::kBackups, Outcome::kFailed, cause + ": " + (output.text.empty() ? "it does not answer within 20 s" : output.text),
-        "Correct BACKUP_URL or the other BACKUP_ variables, and let this host reach the repository", cause});
+        "Remove that cause. BACKUP_URL, or else the other BACKUP_ variables, say where the repository is", cause});
 }
 
 void check_daemon(const std::string& socket, const Tell& tell) {

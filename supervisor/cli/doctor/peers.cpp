@@ -107,12 +107,15 @@ void judge_ports(const runtime::Settings& settings, const std::string& address, 
   const PortState of_gossip = state_of(runtime::kGossipPort);
   const auto is_like_gossip = [&](const runtime::PublishedPort& port) { return state_of(port) == of_gossip; };
   if (of_gossip != PortState::kOpen && std::ranges::all_of(runtime::kPublishedPorts, is_like_gossip)) {
-    const bool is_refused = of_gossip == PortState::kRefused;
-    return tell({Check::kPorts, Outcome::kFailed,
-                 address + (is_refused ? " refuses connections at all" : " does not answer at any of the") + " five ports",
-                 is_refused
-                     ? "Start the node there. If it runs, run `fluxpgctl doctor` there, and check the five HOST_ variables of the ports"
-                     : "Check that the host is up, and open the ports in its firewall"});
+    std::vector<std::string> numbers;
+    for (const runtime::PublishedPort& port : runtime::kPublishedPorts) numbers.push_back(std::to_string(settings.host_ports.*port.field));
+    const std::string ports = runtime::spelling::joined(numbers, ", ");
+    if (of_gossip == PortState::kSilent) {
+      return tell({Check::kPorts, Outcome::kFailed, address + " does not answer at any of the ports " + ports,
+                   "If that host is up, open these ports in its firewall. If it is down, start it, or wait until Flux replaces it"});
+    }
+    return tell({Check::kPorts, Outcome::kFailed, address + " refuses connections at all of the ports " + ports,
+                 "Run `fluxpgctl doctor` there. If its daemon answers, correct the variables HOST_GOSSIP_PORT and so on"});
   }
   std::vector<std::string> open;
   bool lacks_etcd = false;

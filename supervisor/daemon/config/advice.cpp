@@ -83,17 +83,23 @@ std::vector<Advice> advice_on_specification(const Settings& settings, const std:
 }
 
 Advice advice_on_closed_port(const Settings& settings, const std::string& address, const PublishedPort& port, bool is_refused) {
-  const std::string place = "the " + std::string(port.name) + " port " + std::to_string(settings.host_ports.*port.field);
-  const std::string number = std::string("HOST_") + port.variable + " must be the host's port that leads to the container's port " +
-                             std::to_string(settings.ports.*port.field);
-  if (is_refused) return {address + " refuses connections to " + place, "Check that the node runs there. If it does, " + number};
-  return {address + " does not answer at " + place, "Check that the host is up, and open that port in its firewall. Also, " + number};
+  const std::string outside = std::to_string(settings.host_ports.*port.field);
+  const std::string inside = std::to_string(settings.ports.*port.field);
+  const std::string place = "the " + std::string(port.name) + " port " + outside;
+  const std::string wanted = settings.flux_node_host_ip.empty()
+                                 ? "the host's port that leads to the container's port " + inside
+                                 : "the entry of `ports` in the app's specification that belongs to " + inside + " in `containerPorts`";
+  const std::string number = std::string("set HOST_") + port.variable + ", which is " + outside + " now, to " + wanted;
+  if (is_refused) return {address + " refuses connections to " + place, "If the node runs there, " + number};
+  return {address + " does not answer at " + place,
+          "If that host is up, open the port in its firewall. If no node answers at that port, " + number};
 }
 
 Advice advice_on_other_secret(const Settings& settings, const std::string& address) {
-  const std::string secret = settings.secret_is_password ? "POSTGRES_REPLICATION_PASSWORD, CLUSTER_SECRET" : "CLUSTER_SECRET";
-  return {address + " does not accept this node's secret at the gossip port " + std::to_string(settings.host_ports.gossip),
-          "Give all nodes the same " + secret + " and APP_NAME. If they have, HOST_GOSSIP_PORT leads to another program"};
+  const std::string own = settings.secret_is_password ? ". This node has none, so POSTGRES_REPLICATION_PASSWORD stands in for it" : "";
+  return {address + " has another secret than this node",
+          "Give all nodes the same CLUSTER_SECRET" + own + ". APP_NAME must be equal too. On Flux, a host gets changed variables up to " +
+              "half an hour after the others"};
 }
 
 }  // namespace fluxpg::runtime

@@ -67,19 +67,19 @@ def wrong_own_address(app, nodes):
     set_variables(nodes, ADVERTISE_ADDRESS=None)
 
 
-@case("Give all nodes the same .*CLUSTER_SECRET", "secret: .*does not accept this node's secret")
+@case("Give all nodes the same .*CLUSTER_SECRET", "secret: .*has another secret than this node")
 def other_secret(app, nodes):
     set_variables(nodes[1:], CLUSTER_SECRET="a secret that the first node lacks")
     yield
     set_variables(nodes, CLUSTER_SECRET="a secret that the first node lacks")
 
 
-@case(r"\.12 does not answer at .*open .* in its firewall", r"ports: \S+\.12 does not answer at .*firewall")
+@case(r"\.12 does not answer at .*open the port in its firewall", r"ports: \S+\.12 does not answer at .*firewall")
 def closed_firewall(app, nodes):
     yield lambda: firewall(nodes[1], *(f"-I INPUT -s {node.address} -j DROP" for node in nodes if node is not nodes[1]))
 
 
-@case('SYNCHRONOUS = "always"', "variables: SYNCHRONOUS = .*quorum")
+@case('SYNCHRONOUS = "always"', "variables: SYNCHRONOUS = .*quorum: a commit waits")
 def wrong_value(app, nodes):
     set_variables(nodes, SYNCHRONOUS="always")
     yield
@@ -93,7 +93,7 @@ def read_only_volume(app, nodes):
     nodes[0].volumes["etcd"] = nodes[0].volumes["etcd"].removesuffix(":ro")
 
 
-@case("RESTORE=latest failed.*Permission denied", "backups: The backup repository cannot be read.*BACKUP_")
+@case("RESTORE=latest failed.*Permission denied", "backups: The backup repository cannot be read.*Let the user postgres")
 def unreadable_repository(app, nodes):
     store = folder_store(app.cluster)
     store.chmod(0)

@@ -55,6 +55,8 @@ def failure(text: str, conf: str = CONF) -> Failed:
             return Failed(f"{variable(option)} is not allowed: {url[1]!r} is no host, HOST:PORT or URL")
     if "CryptoError" in text or "[095]" in text or "outside of section" in text:
         return Undecodable(_wrong_key(conf))
+    if "[13] Permission denied" in text:
+        return Failed(f"{sentence(text)}. Let the user postgres, whose id is 999, read and write that folder")
     if REFUSAL in text:
         return Failed(OTHER_CHANGES)
     if re.search(r"(system-id \d+|exist but|info file|history lists) do not match", text):

@@ -28,6 +28,9 @@ std::string with_full_stop(const std::string& text) { return text.ends_with('.')
 std::vector<std::string> reasons_of(const supervisor::NodeStatus& status, const std::vector<Advice>& causes) {
   std::vector<std::string> reasons;
   for (const Advice& advice : causes) reasons.push_back(advice.cause + ". " + advice.cure + ".");
+  // Before there is a cluster, all else follows from them, and its remedies would mislead.
+  const bool is_first_start = std::ranges::count(status.problems, supervisor::Code("no-cluster"), &supervisor::Problem::code) != 0;
+  if (is_first_start && !causes.empty()) return reasons;
   for (const supervisor::Activity& doing : status.doing) {
     if (!doing.waits_for.empty()) reasons.push_back("Under way: " + doing.what + ". It waits for: " + with_full_stop(doing.waits_for));
   }

@@ -32,7 +32,7 @@ class WaitLog {
 // Keeps a line that comes many times a minute from burying the reasons, as those about a node that is half reachable do.
 class RepeatFilter {
  public:
-  static constexpr std::size_t kMostInAMinute = 4;
+  static constexpr std::size_t kMostInAMinute = 10;
 
   bool admits(TimePoint now, const std::string& line);
 

@@ -31,8 +31,8 @@ class WaitingNode : public ::testing::Test {
 
 TEST_F(WaitingNode, SaysWhyWithinHalfAMinuteAndWhenTheReasonChanges) {
   EXPECT_THAT(waits(20, "198.18.0.12 is silent", {{"It refuses", "Set HOST_GOSSIP_PORT=1"}}),
-              ElementsAre("It refuses. Set HOST_GOSSIP_PORT=1.", HasSubstr("198.18.0.12 is silent"), HasSubstr("Problem no-cluster"),
-                          HasSubstr("fluxpgctl doctor")));
+              ElementsAre("It refuses. Set HOST_GOSSIP_PORT=1.", HasSubstr("fluxpgctl doctor")));
+  EXPECT_THAT(waits(20, "198.18.0.12 is silent"), ElementsAre(HasSubstr("198.18.0.12 is silent"), HasSubstr("Problem no-cluster")));
   EXPECT_THAT(waits(300, "198.18.0.12 is silent"), IsEmpty());
   EXPECT_THAT(waits(20, "198.18.0.13 is silent"), ElementsAre(HasSubstr("198.18.0.13 is silent")));
   EXPECT_FALSE(log.has_ended());
@@ -52,7 +52,7 @@ TEST(RepeatedLines, AreLeftOutOnlyWhileTheyAreFrequent) {
   TimePoint now = TimePoint(seconds(100));
   int admitted = 0;
   for (int i = 0; i < 300; ++i, now += seconds(1)) admitted += filter.admits(now, "a is suspect") ? 1 : 0;
-  EXPECT_EQ(admitted, 4);
+  EXPECT_EQ(admitted, 10);
   EXPECT_TRUE(filter.admits(now, "b is suspect"));
   EXPECT_TRUE(filter.admits(now + minutes(1), "a is suspect"));
 }
