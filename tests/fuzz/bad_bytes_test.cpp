@@ -22,6 +22,7 @@ std::string error_of(const Result& result) {
 std::string state_error(const std::string& field, const std::string& value) {
   supervisor::NodeState state;
   state.app = "orders";
+  state.abandoned_token = "t";  // a node without any past would accept the name of another app
   std::string text = state_to_json(state);
   text.insert(text.rfind('}'), ",\"" + field + "\":" + value);
   return error_of(state_from_json(text, "state.json", "orders"));
