@@ -294,7 +294,7 @@ class Cluster:
     def assert_nothing_has_crashed(self):
         """A client may not notice it, for example if a local read falls back to the primary."""
         for node in self.running():
-            assert not re.findall(r".*(?:TRAP:|was terminated by signal).*", node.log("postgres"))
+            assert not re.findall(r".*(?:TRAP:|was terminated by signal).*", node.log("postgres") + node.log("patroni"))
             assert not re.findall(r".*exited: (?:pgbouncer|router).*", node.log())
 
     def keep_logs(self, folder):

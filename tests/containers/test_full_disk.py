@@ -66,7 +66,7 @@ def test_application_fills_all_disks_and_makes_room(make_cluster):
         wait_for_writes(session)
         wait_for_writes(pooled)
     assert cluster.wait_healthy() is primary
-    assert not any("No space left" in node.log("postgres") for node in cluster.nodes)
+    assert not any("No space left" in node.log("postgres") + node.log("patroni") for node in cluster.nodes)
 
 
 def test_full_primary_hands_over(make_cluster):
@@ -85,7 +85,7 @@ def test_endless_statement_is_ended_before_the_disk_is(make_cluster):
     leave_free(node, 200)
     with pytest.raises(psycopg2.OperationalError, match="terminating connection"):
         node.sql(insert(2000), **APP)
-    assert "No space left" not in node.log("postgres")
+    assert "No space left" not in node.log("postgres") + node.log("patroni")
     # The client gets the error first, and VACUUM keeps the rows of a transaction that has not ended yet.
     wait_until("it has rolled back", lambda: transactions_with_id(node) == 0)
     with node.connect(**APP) as session:

@@ -159,7 +159,7 @@ class InitFromOldApp(unittest.TestCase):
         self.assertIn("imports the database n8n, as named in DB_POSTGRESDB_DATABASE of the component web0.", said)
         self.assertIn("The role postgres keeps its password", said)
         self.assertIn("In the component web0, set DB_POSTGRESDB_HOST=pgcluster and DB_POSTGRESDB_PORT=6432.", said)
-        self.assertNotRegex(said, "NOT|5433")
+        self.assertNotRegex(said, "NOT|Change the host|5433")
 
     def test_port_of_the_pool_is_advised_if_there_is_one(self):
         self.assertIn("set PGHOST=pgcluster and PGPORT=6432.", self.made(old_app(["PGHOST=pgcluster", "PGDATABASE=shop"]))[1])

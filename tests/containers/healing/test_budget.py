@@ -20,7 +20,7 @@ def write_wal(primary, segments):
 
 
 def has_refused(node):
-    return "refuses writes" in node.log() or "No space left" in node.log("postgres")
+    return "refuses writes" in node.log() or "No space left" in node.log("postgres") + node.log("patroni")
 
 
 def test_wal_for_a_stopped_standby_and_temporary_files_give_way(make_cluster):

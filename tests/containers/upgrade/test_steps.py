@@ -104,7 +104,7 @@ def test_steps_upgrade_three_nodes(make_cluster, both_majors):
     step(primary, "seal")
     for node in (second, third):
         assert writer.missing(node) == []
-        assert "identifier differs" not in node.log("postgres")
+        assert "identifier differs" not in node.log("postgres") + node.log("patroni")
     decide(primary)
     for node in (primary, second):
         step(node, "switch")
