@@ -3,40 +3,39 @@
 
 #include <optional>
 #include <string>
+#include <utility>
 
-#include "base/guard.hpp"
 #include "base/time.hpp"
 
 namespace fluxpg::discovery {
 
+// The latest answers in a row that have had the same value.
+class EqualAnswers {
+ public:
+  // `is_same`: the answer has the value of the one before it.
+  void add(TimePoint now, const std::string& backend, bool is_same);
+  // True if they cover the last 15 s, and are at least three. They come from two backends, if two answer.
+  bool are_enough(TimePoint now) const;
+
+ private:
+  TimePoint since_{};
+  std::size_t answers_ = 0;
+  std::string last_backend_;
+  std::optional<TimePoint> backend_changed_at_;
+};
+
 template <class Value>
 class Agreement {
  public:
-  // True if all answers of the last 15 s, and at least three, have had this value. They come from two backends, if two answer.
+  // Takes an answer. True if enough answers in a row have had its value.
   bool confirms(TimePoint now, const std::string& backend, const Value& value) {
-    if (answers_ > 0 && backend != last_backend_) backend_changed_at_ = now;
-    last_backend_ = backend;
-    if (answers_ == 0 || value != value_) {
-      value_ = value;
-      since_ = now;
-      answers_ = 0;
-    }
-    ++answers_;
-    const bool only_one_answers = !backend_changed_at_ || now - *backend_changed_at_ > kBackendIsAwaited;
-    const bool has_enough_backends = only_one_answers || *backend_changed_at_ > since_;
-    return (now - since_ >= kLasts && answers_ >= kAnswers && has_enough_backends) || !holds(Guard::kAnswersAgree);
+    answers_.add(now, backend, std::exchange(value_, value) == value);
+    return answers_.are_enough(now);
   }
 
  private:
-  static constexpr Duration kLasts = seconds(15);
-  static constexpr std::size_t kAnswers = 3;
-  static constexpr Duration kBackendIsAwaited = minutes(5);
-
   Value value_{};
-  TimePoint since_{};        // the first of the answers in a row with this value
-  std::size_t answers_ = 0;  // their number
-  std::string last_backend_;
-  std::optional<TimePoint> backend_changed_at_;
+  EqualAnswers answers_;
 };
 
 }  // namespace fluxpg::discovery

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "base/names.hpp"
 
 namespace fluxpg::discovery {
@@ -30,7 +29,7 @@ void Listing::handle(const Now& now, const Answer& answer) {
   for (const Row& row : good.rows) rows.insert(row.address);
 
   // A name that does not resolve could mean any address, so absences count only from the next complete answer.
-  const bool in_doubt = (!unresolved_.empty() || !good.unresolved.empty()) && holds(Guard::kFailedLookupIsNoAbsence);
+  const bool in_doubt = !unresolved_.empty() || !good.unresolved.empty();
   unresolved_ = good.unresolved;
   // Marks the start before counting this answer, so that it already counts against addresses that
   // it lacks.
@@ -123,9 +122,8 @@ Listing::Absence Listing::absence(const Now& now, const std::string& address, Du
   const auto heard = [&](const auto& entry) { return is_fresh(now, entry.second.last_answer.at); };
   result.backends_needed = std::min<std::ptrdiff_t>(2, std::count_if(backends_.begin(), backends_.end(), heard)) == 2 ? 2 : 1;
   // Counted up to the latest valid answer. After that, nothing is known.
-  const bool long_enough = last_good_ - result.since >= window || !holds(Guard::kAbsenceWindow);
-  result.enough = long_enough && result.points >= 2 * config_.min_absences &&
-                  (result.backends >= result.backends_needed || !holds(Guard::kTwoBackends));
+  const bool long_enough = last_good_ - result.since >= window;
+  result.enough = long_enough && result.points >= 2 * config_.min_absences && result.backends >= result.backends_needed;
   return result;
 }
 

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/endpoint.hpp"
-#include "base/guard.hpp"
 #include "discovery/node_list.hpp"
 
 namespace fluxpg::discovery {
@@ -97,7 +96,7 @@ std::uint32_t NodeLookup::size() const {
   const std::size_t found = answer().rows.size();
   const bool untold = entries_.size() == 1 && expected_ == 0;
   if (untold && found == 0) return 0;
-  const std::size_t least = untold && holds(Guard::kOneEntryIsNoCluster) ? kBehindOneEntry : expected_;
+  const std::size_t least = untold ? kBehindOneEntry : expected_;
   return static_cast<std::uint32_t>(std::max({least, entries_.size(), found}));
 }
 

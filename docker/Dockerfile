@@ -20,7 +20,7 @@ WORKDIR /source
 FROM tools AS pool
 # Another PgBouncer than the usual one: see database/pool/README.md.
 ARG PGBOUNCER_SOURCE=
-COPY database/guards.h database/messages.h /usr/local/src/database/
+COPY database/messages.h /usr/local/src/database/
 COPY database/pool /usr/local/src/database/pool/
 RUN /usr/local/src/database/pool/build "$PGBOUNCER_SOURCE"
 

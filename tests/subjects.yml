@@ -278,9 +278,9 @@ extensions:
 
 # These run tests of containers/ports and postgres on other builds of the module and the pool.
 checked-builds:
-  code: [database/guards.h, tests/checked/Dockerfile]
+  code: [tests/checked/Dockerfile, tests/mutants/Dockerfile, tests/mutants/module.yaml, tests/mutants/pool.yaml]
   uses: [database/extension, database/messages.h, database/pool, database/router, tests/containers/healing, tests/containers/ports,
-         tests/postgres, "!*.md"]
+         tests/mutants/mutate.py, tests/postgres, "!*.md"]
   tests: [checked]
 
 c-lint:
@@ -519,8 +519,9 @@ gossip-traffic:
   tests: [sim/GossipTraffic.*]
 
 mutants:
+  code: [tests/mutants, "!tests/mutants/Dockerfile", "!tests/mutants/module.yaml", "!tests/mutants/pool.yaml", "!*.md"]
   uses: [database/messages.h, database/router, supervisor/daemon/health, tests/support, tests/unit, "!*.md"]
-  tests: [sim/Sim.EveryMutantIsDetected]
+  tests: [sim/Sim.EveryMutantIsDetected, sim/Sim.SameHashWithoutMutants]
 
 models:
   code: [simulation/model, tests/model, "!*.md"]

@@ -36,7 +36,6 @@
 #include "database/extension/commits.h"
 #include "database/extension/common/hooks.h"
 #include "database/extension/common/shared_memory.h"
-#include "database/guards.h"
 
 #define LOOK_EVERY_MS 5
 #define MOST_PARTS 4
@@ -75,7 +74,7 @@ static void take_termination(int number, siginfo_t* sender, void* context) {
 }
 
 static void hold_signals(void) {
-  holds_signals = holds("commit-holds-signals");
+  holds_signals = true;
   // A signal that came before would end the wait, too.
   CHECK_FOR_INTERRUPTS();
 }
@@ -101,7 +100,7 @@ bool server_is_stopping(void) {
 // WAL senders outlast the sessions of a server that stops.
 static void refuse_after_stop(void) {
   const bool is_of_client = is_session && !am_walsender && !proc_exit_inprogress;
-  if (is_of_client && server_is_stopping() && holds("no-commit-after-stop"))
+  if (is_of_client && server_is_stopping())
     ereport(FATAL, errcode(ERRCODE_ADMIN_SHUTDOWN),
             errmsg("terminating connection because the server stops"));
 }
@@ -125,7 +124,7 @@ static void await_inherited_commits(void) {
   // After a clean stop, nothing is replayed, and the last checkpoint is the end of the WAL.
   const XLogRecPtr replayed = GetXLogReplayRecPtr(NULL);
   const XLogRecPtr inherited = Max(checkpoint_at_start, replayed);
-  while (!standbys_have(inherited) && holds("inherited-commits-wait")) {
+  while (!standbys_have(inherited)) {
     WaitLatch(MyLatch, WL_LATCH_SET | WL_TIMEOUT | WL_EXIT_ON_PM_DEATH, LOOK_EVERY_MS,
               WAIT_EVENT_SYNC_REP);
     ResetLatch(MyLatch);
@@ -199,7 +198,7 @@ static bool awaits_release;
 static void follow_transaction(XactEvent event, void* unused) {
   if (is_before_commit(event))
     before_commit(event);
-  else if (event == XACT_EVENT_COMMIT && holds("commit-appears-whole"))
+  else if (event == XACT_EVENT_COMMIT)
     awaits_release = true;
   else
     end_transaction(event == XACT_EVENT_COMMIT);

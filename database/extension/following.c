@@ -23,7 +23,6 @@
 #include "utils/timestamp.h"
 
 #include "database/extension/parts.h"
-#include "database/guards.h"
 
 // The type of the replication protocol's message with WAL.
 #define XLOG_DATA 'w'
@@ -86,7 +85,7 @@ static XLogRecPtr fork_point(TimeLineID older, TimeLineID newer) {
 static Begun read_begun(XLogRecPtr start, TimeLineID wanted, TimeLineID* own) {
   Begun begun = {start, GetXLogReplayRecPtr(own), NULL};
   const XLogRecPtr fork = fork_point(*own, *own == wanted ? server_timeline : wanted);
-  if ((*own != wanted || fork != InvalidXLogRecPtr) && holds("own-wal-ends-at-fork"))
+  if (*own != wanted || fork != InvalidXLogRecPtr)
     begun.end = Min(begun.end, fork);
   if (begun.end <= start || begun.end >= start + wal_segment_size)
     return (Begun){start, start, NULL};
@@ -100,7 +99,7 @@ static Begun read_begun(XLogRecPtr start, TimeLineID wanted, TimeLineID* own) {
     close(file);
   if (!is_read)
     begun.end = start;
-  else if (holds("own-wal-is-checked"))
+  else
     begun.end = end_of_valid_records(&begun);
   return begun;
 }
@@ -181,8 +180,6 @@ static char* identify(WalReceiverConn* connection, TimeLineID* timeline) {
 // A WAL receiver loads this library just before it connects, and nothing can step in between. So
 // the postmaster loads it for all.
 void following_start_server(void) {
-  if (!holds("begun-segment-is-not-sent"))
-    return;
   load_file("$libdir/libpqwalreceiver", false);
   unchanged = *WalReceiverFunctions;
   WalReceiverFunctions->walrcv_identify_system = identify;

@@ -11,7 +11,6 @@
 #include "utils/guc.h"
 
 #include "database/extension/parts.h"
-#include "database/guards.h"
 
 #define NAMES 3
 
@@ -48,7 +47,7 @@ static void write_with_harmless_names(ErrorData* error) {
   bool differs = false;
   for (int i = 0; i < NAMES; i++)
     differs |= copy_harmlessly(copies[i], *places[i]);
-  if (!differs || !holds("names-forge-no-line")) {
+  if (!differs) {
     if (next_hook != NULL)
       next_hook(error);
     return;

@@ -29,8 +29,6 @@
 #include "utils/memutils.h"
 #include "utils/syscache.h"
 
-#include "database/guards.h"
-
 PG_MODULE_MAGIC;
 
 // ---- Who acts ----
@@ -142,7 +140,7 @@ static void around_call(FmgrHookEventType event, FmgrInfo* call, Datum* of_other
   // The table's owner is preferred, because its own INSERT would have these rights.
   const bool has_table = work == WORK_ROWS && OidIsValid(owner_of_rows) && has_rights_of_session();
   const Oid owner = has_table ? owner_of_rows : function_of(call->fn_oid).row.proowner;
-  const bool borrows = superuser() && !superuser_arg(owner) && holds("function-runs-as-owner");
+  const bool borrows = superuser() && !superuser_arg(owner);
   enter(borrows ? owner : InvalidOid, WORK_QUERY);
 }
 
@@ -163,8 +161,7 @@ static void before_access(ObjectAccessType access, Oid catalog, Oid object, int 
   if (access != OAT_FUNCTION_EXECUTE)
     return;
   about_to_run = object;
-  if (work != WORK_QUERY && has_rights_of_session() && could_misuse_rights(object) &&
-      holds("expression-borrows-nothing"))
+  if (work != WORK_QUERY && has_rights_of_session() && could_misuse_rights(object))
     ereport(ERROR, errcode(ERRCODE_INSUFFICIENT_PRIVILEGE),
             errmsg("an expression in the schema would call %s() with a superuser's rights",
                    get_func_name(object)));
@@ -188,7 +185,7 @@ static Oid owner_of_table(Oid table) {
 // InvalidOid if the user can stay. A rule's query also lists the table of that rule.
 static Oid owner_of_query(const QueryDesc* query) {
   const PlannedStmt* plan = query->plannedstmt;
-  if (!has_rights_of_session() || !holds("statement-runs-as-owner"))
+  if (!has_rights_of_session())
     return InvalidOid;
   foreach_node (RTEPermissionInfo, used, plan->permInfos) {
     const bool is_written = (used->requiredPerms & (ACL_INSERT | ACL_UPDATE | ACL_DELETE)) != 0;

@@ -8,7 +8,6 @@
 
 #include "database/extension/common/connection.h"
 #include "database/extension/pool_certificate.h"
-#include "database/guards.h"
 
 // fluxpgd writes it beside the server's certificate.
 #define AUTHORITY "postgres-ca.crt"
@@ -23,8 +22,7 @@ bool demand_pool_certificate(SSL* connection) {
   if (trusted == NULL || X509_STORE_load_file(trusted, psprintf("%s/" AUTHORITY, folder)) != 1)
     return false;
   SSL_set0_verify_cert_store(connection, trusted);
-  if (holds("pool-shows-certificate"))
-    SSL_set_verify(connection, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
+  SSL_set_verify(connection, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
   has_demanded = true;
   return true;
 }

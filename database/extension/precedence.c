@@ -20,7 +20,6 @@
 #include "replication/walsender.h"
 
 #include "database/extension/parts.h"
-#include "database/guards.h"
 
 static bool name_begins_with(const Port* port, const char* text) {
   return port->application_name != NULL && strncmp(port->application_name, text, strlen(text)) == 0;
@@ -72,10 +71,8 @@ static void yield_once(XactEvent event, void* unused) {
   has_decided = true;
   if (!works_for_clients())
     return;
-  if (holds("clients-yield"))
-    (void)setpriority(PRIO_PROCESS, 0, FLUXPG_PRIORITY_OF_CLIENTS);
-  if (holds("clients-have-own-cores"))
-    move_to_cores_of_clients();
+  (void)setpriority(PRIO_PROCESS, 0, FLUXPG_PRIORITY_OF_CLIENTS);
+  move_to_cores_of_clients();
 }
 
 void precedence_start_server(void) {

@@ -13,7 +13,6 @@
 #include "storage/proc.h"
 
 #include "database/extension/parts.h"
-#include "database/guards.h"
 
 static int reserved_for_superusers;
 static int reserved_for_roles;
@@ -55,12 +54,11 @@ void reserve_begin_session(const Port* port) {
   if (am_walsender || is_own_superuser(port))
     return;
   if (is_own_role(port)) {
-    if (holds("own-roles-use-reserve"))
-      open_reserve();
+    open_reserve();
     return;
   }
   int free_sessions;
-  if (!HaveNFreeProcs(FLUXPG_KEPT_SESSIONS, &free_sessions) && holds("clients-leave-reserve"))
+  if (!HaveNFreeProcs(FLUXPG_KEPT_SESSIONS, &free_sessions))
     ereport(FATAL, errcode(ERRCODE_TOO_MANY_CONNECTIONS),
             errmsg("remaining connection slots are reserved for the cluster's own programs"),
             errhint("fluxpgctl top shows who holds the sessions, and fluxpgctl psql gets in."));

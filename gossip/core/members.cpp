@@ -1,7 +1,6 @@
 // Keeps the state of each member: applies news, handles suspicions, marks members dead.
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "base/names.hpp"
 #include "base/search.hpp"
 #include "gossip/core/impl.hpp"
@@ -60,8 +59,7 @@ bool Node::Impl::apply(const Rumor& rumor) {
     return rumor.info.has_value();
   }
   const News news = compare(member->info.incarnation, member->state, rumor.incarnation, rumor.state);
-  const bool refuted_by_other = !holds(Guard::kOnlySubjectRefutes) && rumor.state == State::kAlive && rumor.info;
-  if (rumor.incarnation > member->info.incarnation || refuted_by_other) {
+  if (rumor.incarnation > member->info.incarnation) {
     if (!rumor.info) return false;
     renew(*member, rumor);
   } else if (rumor.incarnation == member->info.incarnation && rumor.info && !member->info.listens_at(rumor.info->gossip_endpoint())) {
@@ -75,7 +73,7 @@ bool Node::Impl::apply(const Rumor& rumor) {
 // Refutes news about this node with a higher incarnation. News with a higher incarnation than its
 // own comes from an earlier run of this node, and is refuted too.
 void Node::Impl::refute_if_needed(const Rumor& rumor) {
-  if (rumor.incarnation < self_.incarnation || !holds(Guard::kSelfDefence)) return;
+  if (rumor.incarnation < self_.incarnation) return;
   const bool same_life = rumor.incarnation == self_.incarnation && rumor.state == State::kAlive;
   if (same_life && (!rumor.info || *rumor.info == self_)) return;
   if (same_life && rumor.info->gossip_endpoint() != self_.gossip_endpoint()) {

@@ -1,7 +1,5 @@
 #include "gossip/verdict/answer.hpp"
 
-#include "base/guard.hpp"
-
 namespace fluxpg::verdict {
 
 namespace {
@@ -22,13 +20,11 @@ Judgement judge(const Ballot& ballot, const Findings& findings) {
   if (ballot.of_leave()) return judge_leave(ballot, findings);
   if (findings.etcd_answered_as_victim) return {Choice::kAlive, "its etcd answered me"};
   if (findings.victim_vouched) return {Choice::kAlive, "its daemon signed that its etcd answered"};
-  if (holds(Guard::kUnwellAbstains) && !findings.unwell.empty()) return {Choice::kAbstain, findings.unwell};
-  if (!holds(Guard::kDeadEtcdIsNoLife) && findings.daemon_answered) return {Choice::kAlive, "its daemon answered me"};
-  if (!holds(Guard::kSilenceIsNoIllness) && !findings.daemon_answered) return {Choice::kAbstain, "I miss answers"};
-  if (holds(Guard::kOwnList) && !findings.own_list) return {Choice::kAbstain, "my own etcd does not answer"};
+  if (!findings.unwell.empty()) return {Choice::kAbstain, findings.unwell};
+  if (!findings.own_list) return {Choice::kAbstain, "my own etcd does not answer"};
   // A voter that has not applied the previous change must not sign the next one.
-  if (holds(Guard::kOwnList) && *findings.own_list != ballot.electorate) return {Choice::kAbstain, "my own etcd shows other voters"};
-  if (holds(Guard::kSilentEtcdPatience) && findings.daemon_answered && findings.vouched_ago < findings.consent_after) {
+  if (*findings.own_list != ballot.electorate) return {Choice::kAbstain, "my own etcd shows other voters"};
+  if (findings.daemon_answered && findings.vouched_ago < findings.consent_after) {
     return {Choice::kAbstain, "its daemon answers, but has not confirmed its etcd for " + whole_seconds(findings.vouched_ago)};
   }
   if (findings.daemon_answered) return {Choice::kDead, "its daemon answers, but its etcd has been silent for too long"};

@@ -1,7 +1,5 @@
 #include "gossip/verdict/tally.hpp"
 
-#include "base/guard.hpp"
-
 namespace fluxpg::verdict {
 
 std::string flaw(const Ballot& ballot, const Vote& vote, const Bindings& bindings, const Signing& signing) {
@@ -11,10 +9,10 @@ std::string flaw(const Ballot& ballot, const Vote& vote, const Bindings& binding
   if (bound == bindings.end()) return "no node key is registered for member " + to_text(vote.voter);
   if (bound->second != vote.node) return "node " + short_text(vote.node) + " is not registered for member " + to_text(vote.voter);
   const bool consent = ballot.of_leave() && vote.choice == Choice::kDead;
-  if (holds(Guard::kVictimsVote) && vote.voter == ballot.victim.member && vote.choice != Choice::kAlive && !consent) {
+  if (vote.voter == ballot.victim.member && vote.choice != Choice::kAlive && !consent) {
     return "the member under ballot may only veto";
   }
-  if (holds(Guard::kSignature) && !signing.verify(vote.node, signed_bytes(ballot, vote), vote.signature)) return "the signature is wrong";
+  if (!signing.verify(vote.node, signed_bytes(ballot, vote), vote.signature)) return "the signature is wrong";
   return "";
 }
 
@@ -27,9 +25,9 @@ Tally tally(const Certificate& certificate, const Bindings& bindings, const Sign
     if (slot == nullptr || slot->choice != Choice::kAlive) slot = &vote;
   }
   // Two voters have no majority without the one that goes, so only then does its consent count as a vote.
-  const bool consent_is_no_vote = ballot.of_leave() && ballot.electorate.voters.size() != 2 && holds(Guard::kConsentIsNoVote);
+  const bool consent_is_no_vote = ballot.of_leave() && ballot.electorate.voters.size() != 2;
   Tally result;
-  result.needed = ballot.electorate.majority() - (holds(Guard::kMajority) ? 0 : 1);
+  result.needed = ballot.electorate.majority();
   for (const MemberId voter : ballot.electorate.voters) {
     const auto found = counted.find(voter);
     if (found == counted.end()) {
@@ -51,9 +49,9 @@ Tally tally(const Certificate& certificate, const Bindings& bindings, const Sign
         break;
     }
   }
-  if (holds(Guard::kVeto) && !result.vetoes.empty()) {
+  if (!result.vetoes.empty()) {
     result.standing = Standing::kVetoed;
-  } else if (result.dead >= result.needed && (!ballot.of_leave() || result.consented || !holds(Guard::kConsentIsSigned))) {
+  } else if (result.dead >= result.needed && (!ballot.of_leave() || result.consented)) {
     result.standing = Standing::kDead;
   }
   return result;

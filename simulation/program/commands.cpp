@@ -68,10 +68,10 @@ std::string excused(const Counts& counts, bool with_zeros) {
   return text;
 }
 
-// Those of the agent, and those of Patroni's model, which need no guard.
+// Those of the agent, and those of Patroni's model, which the run's options select.
 std::vector<Mutant> all_mutants() {
   std::vector<Mutant> all = mutants();
-  for (const PatroniMutant& mutant : kPatroniMutants) all.push_back({mutant.name, Guard::kNone, mutant.what});
+  for (const PatroniMutant& mutant : kPatroniMutants) all.push_back({mutant.name, mutant.what});
   return all;
 }
 

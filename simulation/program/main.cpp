@@ -164,7 +164,7 @@ int main(int argc, char** argv) {
     std::cerr << "fluxpg-sim: " << what << "\n";
     return 64;
   }
-  if (const auto guard = find_mutant(wanted.mutant)) fluxpg::disabled_guard = *guard;
+  enable_mutant(wanted.mutant);
   if (lives_command->parsed()) return lives(wanted);
   if (!read_scenario(wanted)) return 64;
   if (replay_command->parsed()) return replay(wanted);

@@ -1,21 +1,18 @@
-// Names each safety rule by what happens without it. `fluxpg-sim --mutant` can disable one.
+// Lists the mutants: fluxpg without one of its safety rules. Their tables and code are in tests/mutants.
 #pragma once
 
-#include <optional>
-#include <string>
+#include <string_view>
 #include <vector>
-
-#include "base/guard.hpp"
 
 namespace fluxpg::simulation {
 
 struct Mutant {
   const char* name;
-  Guard guard;
   const char* what;  // what a node does without the rule
 };
 
-const std::vector<Mutant>& mutants();
-std::optional<Guard> find_mutant(const std::string& name);
+std::vector<Mutant> mutants();
+// Makes this process that mutant, and must come before its first thread. False if there is none of this name.
+bool enable_mutant(std::string_view name);
 
 }  // namespace fluxpg::simulation

@@ -13,7 +13,7 @@ sys.path[:0] = [str(pathlib.Path(__file__).resolve().parents[1] / folder) for fo
 from applications import APP_VARIABLES, Steady, make_table, steady  # noqa: E402
 from cluster import Cluster  # noqa: E402
 from distances import apart  # noqa: E402
-from images import variant  # noqa: E402
+from images import with_mutants  # noqa: E402
 from measure import write_result  # noqa: E402
 from symptoms import narrow_link  # noqa: E402
 from waiting import wait_until  # noqa: E402
@@ -49,7 +49,7 @@ def main():
     parser.add_argument("--rate", default="50mbit", help="what each node can send, in the words of tc (50mbit)")
     parser.add_argument("--times", type=int, default=5, help="rounds with and without (5)")
     options = parser.parse_args()
-    image = variant(os.environ.get("FLUXPG_IMAGE", "fluxpg:latest"), "mutants")
+    image = with_mutants(os.environ.get("FLUXPG_IMAGE", "fluxpg:latest"))
     ours, without = (outages(image, mutant, options) for mutant in (None, "begun-segment-is-not-sent"))
     write_result("failover_on_narrow_links", "s", ours, "without following.c", without)
 

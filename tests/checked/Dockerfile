@@ -1,20 +1,13 @@
-# The variants of the image that images.py builds. It passes the image, and three stages of docker/Dockerfile.
+# The image in which all programs check their assertions. images.py passes the image, and three stages of docker/Dockerfile.
 ARG IMAGE
 ARG TOOLS
 ARG POOL
 ARG MODULE
 
 FROM ${POOL} AS pool
-RUN cd /pgbouncer && make --quiet clean && make --quiet -j "$(nproc)" pgbouncer CPPFLAGS='-DCASSERT -DFLUXPG_MUTANTS'
+RUN cd /pgbouncer && make --quiet clean && make --quiet -j "$(nproc)" pgbouncer CPPFLAGS=-DCASSERT
 
 FROM ${MODULE} AS module
-RUN cmake -DCMAKE_C_FLAGS=-DFLUXPG_MUTANTS /files && cmake --build /files --target fluxpg fluxpg_owners
-
-FROM ${IMAGE} AS mutants
-COPY --from=module /files/database/fluxpg*.so /usr/lib/postgresql/${PG_MAJOR}/lib/
-COPY --from=pool /pgbouncer/pgbouncer /usr/sbin/
-# The programs get none of the container's variables otherwise.
-RUN sed -i 's/exec env -i/& FLUXPG_MUTANT=$FLUXPG_MUTANT/' /etc/supervisor/supervisord.conf
 
 # Only the server's program is replaced. Debian's patches and these folders make it find the package's other files, and
 # these accept it only with the package's version.

@@ -1,28 +1,42 @@
-"""Variants of the image: one whose guards can be turned off, and one in which all programs check their assertions."""
+"""Variants of the image: one with the mutants of the module and the pool, and one in which all programs check their assertions."""
 import fcntl
 import os
 import pathlib
+import shutil
 import signal
 import subprocess
 import sys
+import tempfile
 
 from applications import major_of, stage
 from cluster import ROOT
 from waiting import run
 
 HERE = pathlib.Path(__file__).resolve().parent
+MUTANTS = ROOT / "tests/mutants"
 
 
-def variant(image, target):
-    """`target` is a stage of the Dockerfile in this folder. Returns the id of its image."""
+def _build(target, dockerfile, context, image, **arguments):
+    """Returns the id of the new image."""
     with open(__file__) as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        major = major_of(image)
-        version = run("docker", "run", "--rm", image, "cat", f"/usr/local/src/module/{major}").stdout  # 17.12 (Debian 17.12-1)
-        arguments = {"IMAGE": image, "TOOLS": stage("tools"), "POOL": stage("pool"), "MODULE": stage("module", major),
-                     "VERSION": version.split()[-1].rstrip(")"), "PG_MAJOR": major}
-        return run("docker", "build", "-q", "-t", f"fluxpg-test:{target}", f"--target={target}", "-f", HERE / "Dockerfile",
-                   *(f"--build-arg={name}={value}" for name, value in arguments.items()), ".", cwd=ROOT, timeout=3600).stdout.strip()
+        arguments |= {"IMAGE": image, "POOL": stage("pool"), "MODULE": stage("module", major_of(image))}
+        options = [f"--build-arg={name}={value}" for name, value in arguments.items()]
+        return run("docker", "build", "-q", "-t", f"fluxpg-test:{target}", f"--target={target}", "-f", dockerfile, *options, context,
+                   timeout=3600).stdout.strip()
+
+
+def with_assertions(image):
+    major = major_of(image)
+    version = run("docker", "run", "--rm", image, "cat", f"/usr/local/src/module/{major}").stdout  # 17.12 (Debian 17.12-1)
+    return _build("assertions", HERE / "Dockerfile", ROOT, image, TOOLS=stage("tools"), VERSION=version.split()[-1].rstrip(")"),
+                  PG_MAJOR=major)
+
+
+def with_mutants(image):
+    with tempfile.TemporaryDirectory() as copies:
+        run(MUTANTS / "mutate.py", copies)
+        return _build("mutants", shutil.copy(MUTANTS / "Dockerfile", copies), copies, image)
 
 
 def play(image, test, **variables):

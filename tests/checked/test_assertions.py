@@ -1,7 +1,7 @@
 """PostgreSQL, the module and PgBouncer check their assertions, while the tests run that send them the most unusual input."""
 import pytest
 
-from images import play, variant
+from images import play, with_assertions
 from waiting import run
 
 pytestmark = pytest.mark.alone  # the first one compiles PostgreSQL
@@ -20,7 +20,7 @@ ASK = "cd /tmp && PATH=/usr/lib/postgresql/$PG_MAJOR/bin:$PATH && initdb -N data
 
 @pytest.mark.parametrize("name", TESTS)
 def test_no_assertion_fails(image, name):
-    checked = variant(image, "assertions")
+    checked = with_assertions(image)
     assert run("docker", "run", "--rm", "--user=postgres", checked, "sh", "-c", ASK).stdout == "on\n"
     summary = play(checked, TESTS[name]).splitlines()[-1]
     assert "passed" in summary and "failed" not in summary and "error" not in summary

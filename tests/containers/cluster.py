@@ -175,7 +175,7 @@ class Node:
 class Cluster:
     def __init__(self, image, env=None, args=(), disk=None, settings=None):
         self.image, self.env, self.args, self.disk = image, {**VARIABLES, **(env or {})}, list(args), disk
-        self.env["FLUXPG_MUTANT"] = os.environ.get("FLUXPG_MUTANT")  # see database/guards.h
+        self.env["FLUXPG_MUTANT"] = os.environ.get("FLUXPG_MUTANT")  # see tests/mutants/README.md
         self.name = f"{LABEL}-{secrets.token_hex(4)}"  # also of the network
         self.folder = pathlib.Path(tempfile.mkdtemp(prefix=self.name + "-", dir="/var/tmp"))
         self.nodes, self._writers, self._apps = [], [], {}

@@ -232,8 +232,9 @@ def symbols(root, build):
             yield module, 1, f"no static library in {build}/{module}: build it first"
         for library in libraries:
             yield from banned_symbols(module, library)
-    for library in build.glob("libfluxpg_cores.a") if build else []:  # in a release, it has the code of most of those libraries
-        yield from banned_symbols("base/cmake/join.cmake", library)
+    for unit in plan.PURE_UNITS if build else []:  # in a release, they have the code of most of those libraries
+        for library in build.glob(f"libfluxpg_{unit}.a"):
+            yield from banned_symbols("base/cmake/units.cmake", library)
 
 
 CHECKS = {check.__name__: check

@@ -10,6 +10,7 @@ AGENT = ["supervisor/core/" + name for name in ("interface", "observation", "etc
                                                 "postgres/maintenance", "postgres/upgrade", "agent")]
 CORES = ["gossip/core", "gossip/verdict", *AGENT]  # may not even include a third-party header
 PURE = CORES + ["database/router/core", "supervisor/core/record", "supervisor/daemon/config/render", "supervisor/daemon/status/report"] + DISCOVERY_PURE
+PURE_UNITS = ["cores", "formats", "texts"]  # of base/cmake/units.cmake
 
 # Module -> modules or headers that it may include, besides itself and base. Only tests include tests and
 # simulation.

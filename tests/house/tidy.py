@@ -24,7 +24,7 @@ BATCH = 6  # unity files; a larger batch would keep one core busy alone, and cos
 def sources(pattern):
     """The compiled files of the product, without tests."""
     commands = json.loads((BUILD / "compile_commands.json").read_text())
-    files = {command["file"] for command in commands if not command["file"].endswith("/empty.c")}
+    files = {command["file"] for command in commands if not re.search(r"/empty\.c$|mutant", command["command"])}
     relative = {file: os.path.relpath(file, BUILD) for file in files}
     return sorted(file for file in files if not re.match(r"(\.\./)?tests/", relative[file]) and re.search(pattern, relative[file]))
 

@@ -12,6 +12,8 @@ set_tests_properties(sim.default_run PROPERTIES LABELS proof TIMEOUT 900)
 include(${PROJECT_SOURCE_DIR}/tests/cmake/script_test.cmake)
 fluxpg_script_test(Sim.EveryMutantIsDetected proof 1200 ${CMAKE_CURRENT_SOURCE_DIR}/mutants.py)
 fluxpg_script_test(Sim.SameHashAtOtherAddresses sim 120 ${CMAKE_CURRENT_SOURCE_DIR}/same_hash.py --seeds 1-20 --variants=)
+fluxpg_script_test(Sim.SameHashWithoutMutants sim 900 ${CMAKE_CURRENT_SOURCE_DIR}/same_hash.py --seeds 1-10
+                   --against $<TARGET_FILE:fluxpg-sim-of-sources>)
 fluxpg_script_test(Sim.TranscriptsAreCurrent sim 60 ${CMAKE_CURRENT_SOURCE_DIR}/transcripts.py)
 fluxpg_script_test(Sim.ExcusesAreCountedAndDocumented sim 60 ${CMAKE_CURRENT_SOURCE_DIR}/excuses.py)
 # Builds fluxpg-sim four more times, which can take more than 40 minutes on two slow cores.

@@ -52,13 +52,13 @@ def counts():
     """Returns {file: {line: number of executions}} over all objects."""
     found = collections.defaultdict(lambda: collections.defaultdict(int))
     for data in BUILD.rglob("*.gcda"):
-        if module_of(str(data.relative_to(BUILD))) is None:
+        if module_of(str(data.relative_to(BUILD))) is None and "_mutants.dir" not in str(data):
             continue
         with tempfile.TemporaryDirectory() as where:
             must(["gcov", "--json-format", data], cwd=where)
             for report in pathlib.Path(where).glob("*.gcov.json.gz"):
                 for source in json.loads(gzip.decompress(report.read_bytes()))["files"]:
-                    path = pathlib.Path(os.path.abspath(os.path.join(BUILD, source["file"])))
+                    path = pathlib.Path(os.path.abspath(os.path.join(ROOT, source["file"])))
                     if not path.is_relative_to(ROOT) or module_of(str(path.relative_to(ROOT))) is None:
                         continue
                     for line in source["lines"]:

@@ -11,7 +11,6 @@
 #include "tcop/utility.h"
 
 #include "database/extension/common/definitions.h"
-#include "database/guards.h"
 
 // Far more than any application needs, and few enough for the stack of EXPLAIN.
 #define LONGEST_CHAIN 1000
@@ -56,7 +55,6 @@ static void refuse_endless_chain(const Node* statement) {
 }
 
 bool is_definition(Node* statement) {
-  if (holds("endless-chain-is-refused"))
-    refuse_endless_chain(statement);
+  refuse_endless_chain(statement);
   return GetCommandLogLevel(statement) == LOGSTMT_DDL;
 }

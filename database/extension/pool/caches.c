@@ -23,7 +23,6 @@
 #include "database/extension/pool/caches.h"
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/reports.h"
-#include "database/guards.h"
 
 // Since the caches were last dropped.
 static bool has_met_function;
@@ -79,13 +78,11 @@ bool can_forget_caches(void) {
 void forget_caches(void) {
   if (!has_met_function)
     return;
-  if (holds("functions-are-compiled-again"))
-    outdate_compiled();
+  outdate_compiled();
   ResetPlanCache();
-  if (holds("domains-are-read-again"))
-    CallSyscacheCallbacks(CONSTROID, 0);
+  CallSyscacheCallbacks(CONSTROID, 0);
   // This takes longest, and only an immutable function can stand in an index or a partition key.
-  if (has_met_immutable && holds("indexes-are-read-again")) {
+  if (has_met_immutable) {
     need_transaction();
     RelationCacheInvalidate(false);
     end_transaction();

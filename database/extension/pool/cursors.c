@@ -29,7 +29,6 @@
 #include "database/extension/pool/formats/seal.h"
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/reports.h"
-#include "database/guards.h"
 
 #define LARGEST_ENTRY (256 * 1024)
 
@@ -124,7 +123,7 @@ static bool put_rows(StringInfo part, Portal portal, int64 room) {
 static bool adopt(Portal portal) {
   // PostgreSQL may not have stored the rows that were fetched before the commit.
   const bool has_all_rows = portal->status == PORTAL_READY && portal->atStart;
-  if (!has_all_rows || (!has_lasting_types(portal->tupDesc) && holds("records-do-not-move")))
+  if (!has_all_rows || !has_lasting_types(portal->tupDesc))
     return false;
   Assert(portal->holdStore != NULL);
   int64 room = LARGEST_ENTRY;

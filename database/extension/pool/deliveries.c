@@ -17,7 +17,6 @@
 
 #include "database/extension/pool/deliveries.h"
 #include "database/extension/pool/reports.h"
-#include "database/guards.h"
 
 // Returns the message's type.
 static int read_message(StringInfo body) {
@@ -39,7 +38,7 @@ bool announces_delivery(void) {
 StringInfo read_delivery(uint32 pool) {
   StringInfo message = makeStringInfo();
   const bool has_id = read_message(message) == PqMsg_CopyData && message->len >= 4;
-  if (!has_id || (pq_getmsgint(message, 4) != pool && holds("delivery-needs-id")))
+  if (!has_id || pq_getmsgint(message, 4) != pool)
     ereport(FATAL, errcode(ERRCODE_PROTOCOL_VIOLATION),
             errmsg("only the pool can deliver prepared statements"));
   DropPreparedStatement(DELIVERY_NAME, false);

@@ -20,7 +20,6 @@
 #include "database/extension/common/shared_memory.h"
 #include "database/extension/pool/free_sessions.h"
 #include "database/extension/pool/slots.h"
-#include "database/guards.h"
 
 // A little longer than such a statement waits.
 #define NEEDED_FOR_S 6
@@ -116,8 +115,7 @@ static void end_need(void) {
 static void around_utility(Utility* utility) {
   const char* name = utility->defines ? database_needed_by(utility->statement) : NULL;
   const Oid database = name == NULL ? InvalidOid : get_database_oid(name, true);
-  const bool needs_it = OidIsValid(database) && (is_permitted(utility->statement, database) ||
-                                                 !holds("only-owners-end-sessions"));
+  const bool needs_it = OidIsValid(database) && is_permitted(utility->statement, database);
   if (!needs_it) {
     run_utility(utility);
     return;

@@ -34,7 +34,6 @@
 #include "database/extension/common/majors.h"
 #include "database/extension/pool/logins.h"
 #include "database/extension/pool/slots.h"
-#include "database/guards.h"
 #include "database/messages.h"
 
 #define LOOK_EVERY_MS 10
@@ -161,7 +160,7 @@ static void count_as_connection(bool counts) {
 }
 
 static bool counts_as_pinned(void) {
-  return own_slot()->pinned_by != 0 && holds("pins-count-as-connections");
+  return own_slot()->pinned_by != 0;
 }
 
 void count_if_pinned(void) {
@@ -210,9 +209,9 @@ void check_client(void) {
   if (!HeapTupleIsValid(role_row) || !HeapTupleIsValid(database_row))
     ereport(FATAL, errcode(ERRCODE_INVALID_AUTHORIZATION_SPECIFICATION),
             errmsg("the role of this session was dropped"));
-  if (!is_own_change(role_row) && holds("role-is-checked-again"))
+  if (!is_own_change(role_row))
     check_role(role_row);
-  if (!is_own_change(database_row) && holds("database-is-checked-again"))
+  if (!is_own_change(database_row))
     check_database(database_row, role);
   const bool is_superuser = ((Form_pg_authid)GETSTRUCT(role_row))->rolsuper;
   const int role_limit = ((Form_pg_authid)GETSTRUCT(role_row))->rolconnlimit;

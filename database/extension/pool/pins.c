@@ -34,7 +34,6 @@
 #include "database/extension/pool/pins.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/pool/slots.h"
-#include "database/guards.h"
 
 static uint32 pool_id;
 static int32 most_pinned;
@@ -101,7 +100,7 @@ static void refuse_pin(int level, const char* what) {
 static void claim_pin(const char* what) {
   if (is_pinned())
     return;
-  if (!take_pin(most_pinned) && holds("pins-have-a-limit")) {
+  if (!take_pin(most_pinned)) {
     own_slot()->pinned_by = 0;
     refuse_pin(ERROR, what);
   }
@@ -288,7 +287,7 @@ void pins_review(Unreported unreported) {
   } else if (!is_pinned()) {
     // A client that is pinned through no fault of its own may go a quarter beyond the limit.
     const int limit = has_own_reason ? most_pinned : most_pinned + most_pinned / 4;
-    is_beyond_limit = !take_pin(limit) && holds("late-pins-have-a-limit");
+    is_beyond_limit = !take_pin(limit);
   }
 }
 

@@ -30,7 +30,6 @@
 #include "database/extension/pool/caches.h"
 #include "database/extension/pool/libraries.h"
 #include "database/extension/pool/reuse.h"
-#include "database/guards.h"
 
 // clang-format off
 
@@ -233,7 +232,7 @@ static void note_changed_catalog(Datum unused, int cache, uint32 hash) {
 }
 
 bool is_aged(void) {
-  return has_aged && holds("aged-session-takes-no-login");
+  return has_aged;
 }
 
 // ---- The result ----
@@ -246,7 +245,7 @@ bool is_spent(void) {
   Oid temporary_schema;
   Oid toast_schema;
   GetTempNamespaceState(&temporary_schema, &toast_schema);
-  return OidIsValid(temporary_schema) || (has_run_unknown_code && holds("unknown-code-spends"));
+  return OidIsValid(temporary_schema) || has_run_unknown_code;
 }
 
 void reuse_begin_session(void) {

@@ -31,7 +31,6 @@
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/pool/sequences.h"
-#include "database/guards.h"
 
 #define VALUES_PER_PAGE 64
 
@@ -112,7 +111,7 @@ static Page* page_with_room(void) {
   foreach_ptr (Page, page, pages)
     forget_dropped(page);
   int number = 0;
-  while (list_length(page_at(number)->values) >= VALUES_PER_PAGE && holds("sequences-in-pages"))
+  while (list_length(page_at(number)->values) >= VALUES_PER_PAGE)
     number++;
   return page_at(number);
 }

@@ -36,7 +36,6 @@
 #include "database/extension/pool/own_work.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/pool/settings.h"
-#include "database/guards.h"
 
 // The whole entry travels with each change and each move.
 #define LARGEST_ENTRY (64 * 1024)
@@ -166,7 +165,7 @@ bool settings_report(void) {
   if (compared_version != settings_version()) {
     compared_version = settings_version();
     StringInfo state = make_entry();
-    is_too_large = state->len > LARGEST_ENTRY && holds("settings-have-a-limit");
+    is_too_large = state->len > LARGEST_ENTRY;
     if (!is_too_large)
       report_if_new(state);
   }
@@ -302,7 +301,7 @@ static void reset_unless_set(const Contents* contents, const Setting* setting) {
 void settings_update(StringInfo state) {
   const Contents contents = open_entry(state);
   // Both names are then looked up again, even if they have stayed.
-  if (!is_among(contents.names, present_roles()) && holds("role-is-known-by-id"))
+  if (!is_among(contents.names, present_roles()))
     reset_setting("session_authorization", GUC_ACTION_SET);
   int count;
   Setting** all = get_guc_variables(&count);

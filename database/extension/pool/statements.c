@@ -28,7 +28,6 @@
 #include "database/extension/pool/pins.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/pool/statements.h"
-#include "database/guards.h"
 
 typedef enum {
   KNOWN_REPORTED,   // the pool has it from this session, or has given it with a handover
@@ -91,7 +90,7 @@ bool has_all_statements(void) {
 static bool is_settled(const char* name) {
   if (has_all || FetchPreparedStatement(name, false) != NULL)
     return true;
-  return hash_search(known, name, HASH_FIND, NULL) != NULL && holds("dropped-stays-dropped");
+  return hash_search(known, name, HASH_FIND, NULL) != NULL;
 }
 
 static void take_statements(StringInfo message) {

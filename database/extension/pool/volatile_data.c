@@ -28,7 +28,6 @@
 #include "database/extension/pool/locks.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/pool/volatile_data.h"
-#include "database/guards.h"
 
 // The record of a commit. After a crash, another one may come to lie at the same place, and even
 // have the same transaction id. But it has another time.
@@ -183,10 +182,9 @@ void volatile_data_restore(StringInfo entry) {
   last_commit.time = pq_getmsgint64(entry);
   if (run == this_run)
     return;
-  if (has_used_unlogged && holds("unlogged-data-ends-client"))
+  if (has_used_unlogged)
     end_client("the unlogged tables that this client has used may be empty now");
-  if (last_commit.end != InvalidXLogRecPtr && holds("lost-commit-ends-client") &&
-      !has_survived(&last_commit))
+  if (last_commit.end != InvalidXLogRecPtr && !has_survived(&last_commit))
     end_client("the last commits of this client may be lost");
   // The entry must name this run from now on.
   is_reported = false;

@@ -13,7 +13,6 @@
 
 #include "database/extension/reads/clock.h"
 #include "database/extension/reads/leases.h"
-#include "database/guards.h"
 #include "database/messages.h"
 
 // What follow_primary_clock() adds to the slowed boot_time(); 0 in all other sessions. It is one
@@ -45,8 +44,6 @@ int64 time_for_router(void) {
 }
 
 bool follow_primary_clock(int64 time, int64 heard_at) {
-  if (!holds("clock-is-the-primarys"))
-    return true;
   distance = time - slowed(heard_at);
   const int64 earliest = estimate();
   const int64 of_server = time_for_router();

@@ -12,7 +12,6 @@
 #include "database/extension/common/hooks.h"
 #include "database/extension/reads/overrides.h"
 #include "database/extension/reads/refusals.h"
-#include "database/guards.h"
 
 #define LOOK_FOR_ROUTER_MS 40
 
@@ -88,7 +87,7 @@ static void override_read_only(void) {
 
 static int share_of(int timeout) {
   const int share = Max(timeout / SHARES_OF_TIMEOUT, SHORTEST_TRY_MS);
-  return holds("try-gets-share-of-timeout") ? Min(timeout, share) : timeout;
+  return Min(timeout, share);
 }
 
 static void assign_statement_timeout(int timeout, void* unused) {

@@ -18,7 +18,6 @@
 #include "database/extension/reads/rules.h"
 #include "database/extension/reads/settings_digest.h"
 #include "database/extension/reads/tickets.h"
-#include "database/guards.h"
 
 void report_read(ReadVerdict verdict, const char* reason, XLogRecPtr shown, uint64 digest) {
   const bool knows_catch_up = true;
@@ -57,7 +56,7 @@ void primary_report_position(char type) {
   const bool is_further_row =
       type == last_type && (type == PqMsg_DataRow || type == PqMsg_CopyData);
   last_type = type;
-  if (is_further_row || !has_readers() || !holds("each-answer-has-its-position"))
+  if (is_further_row || !has_readers())
     return;
   const XLogRecPtr position = shown_position();
   if (position <= reported_position)

@@ -24,7 +24,6 @@
 #include "database/extension/reads/alterations.h"
 #include "database/extension/reads/read_tables.h"
 #include "database/extension/reads/refusals.h"
-#include "database/guards.h"
 #include "database/messages.h"
 
 #define OVERTAKEN \
@@ -101,7 +100,7 @@ static bool await_lock(Oid table) {
 }
 
 static bool lock_again(Oid table) {
-  if (!holds("locks-move") || ConditionalLockRelationOid(table, AccessShareLock))
+  if (ConditionalLockRelationOid(table, AccessShareLock))
     return true;
   return !RecoveryInProgress() && await_lock(table);
 }
@@ -115,7 +114,7 @@ static bool is_as_it_was_read(Oid table) {
 void take_read_tables(StringInfo record) {
   Oid table;
   while ((table = pq_getmsgint(record, 4)) != InvalidOid) {
-    if (overtaken_level != 0 || is_as_it_was_read(table) || !holds("overtaken-transaction-fails"))
+    if (overtaken_level != 0 || is_as_it_was_read(table))
       continue;
     if (RecoveryInProgress())
       note_refusal(REASON_ALTERED);

@@ -14,7 +14,6 @@
 #include "database/extension/reads/refusals.h"
 #include "database/extension/reads/rules.h"
 #include "database/extension/reads/settings_digest.h"
-#include "database/guards.h"
 
 static Scope scope;
 static char refusal[200];
@@ -70,7 +69,7 @@ static bool is_same_on_primary(const Setting* setting) {
 
 static void check_shown(const char* name) {
   const Setting* setting = find_option(name, false, true, ERROR);
-  if (!is_same_on_primary(setting) && holds("only-same-settings-are-shown"))
+  if (!is_same_on_primary(setting))
     refuse_for(setting == NULL ? REASON_OTHER_DEFAULTS
                                : psprintf("setting: it reads the setting %s", setting->name));
 }
@@ -110,7 +109,7 @@ static void before_query(const PlannedStmt* plan) {
 
 static void before_function(Oid function) {
   need_scope(function == F_VERSION ? SCOPE_SETTINGS : SCOPE_QUERIES);
-  if (!may_run_on_standby(function) && holds("only-listed-functions"))
+  if (!may_run_on_standby(function))
     refuse_for(psprintf("function: it calls %s()", get_func_name(function)));
 }
 
@@ -136,7 +135,7 @@ static void around_utility(Utility* utility) {
   if (IsA(statement, VariableShowStmt))
     check_show((const VariableShowStmt*)statement);
   const bool drops_entries = IsA(statement, DeallocateStmt) || IsA(statement, DiscardStmt);
-  if (drops_entries && holds("reset-needs-all-entries"))
+  if (drops_entries)
     need_scope(SCOPE_ALL);
   rolls_back = IsA(statement, TransactionStmt);
   run_utility(utility);

@@ -40,7 +40,6 @@
 #include "database/extension/reads/settings_digest.h"
 #include "database/extension/reads/standby.h"
 #include "database/extension/reads/transaction.h"
-#include "database/guards.h"
 
 #define FIRST_NAP_US 50
 #define LONGEST_NAP_US 2000
@@ -70,7 +69,7 @@ static bool await_replay(uint64 receiver, XLogRecPtr shown, int64 deadline) {
 
   const XLogRecPtr needed = Max(shown, flushed);
   long nap = FIRST_NAP_US;
-  while (GetXLogReplayRecPtr(NULL) < needed && holds("read-awaits-replay")) {
+  while (GetXLogReplayRecPtr(NULL) < needed) {
     if (boot_time() >= deadline)
       return false;
     pg_usleep(nap);
@@ -108,16 +107,16 @@ void standby_take_lookup(StringInfo message) {
 // The entries have made PostgreSQL's other checks.
 static void end_login(void) {
   need_transaction();
-  if (has_login_triggers() && holds("login-trigger-needs-primary"))
+  if (has_login_triggers())
     note_refusal("login-trigger: the database has a login trigger");
-  if (has_connection_limit() && holds("connection-limit-needs-primary"))
+  if (has_connection_limit())
     note_refusal(REASON_LIMIT);
   end_transaction();
   settings_tell_client();
 }
 
 static Scope scope_for(uint64 defaults, int flags) {
-  if (defaults != digest_of_defaults() && holds("same-defaults"))
+  if (defaults != digest_of_defaults())
     return SCOPE_QUERIES;
   return (flags & READ_LACKS_ENTRIES) != 0 ? SCOPE_SETTINGS : SCOPE_ALL;
 }
@@ -125,7 +124,7 @@ static Scope scope_for(uint64 defaults, int flags) {
 static bool has_same_settings(uint64 digest, bool has_transaction) {
   if (present_scope() == SCOPE_QUERIES && (digest == 0 || has_transaction))
     return false;
-  return digest == 0 || digest == digest_of_settings() || !holds("same-settings");
+  return digest == 0 || digest == digest_of_settings();
 }
 
 void standby_take_read(StringInfo message) {
@@ -194,7 +193,7 @@ void standby_report_state(void) {
   report_cursors();
   note_refusal(why_not_client());
   // A function may have handled the refusal, and a plan may have kept what it then returned.
-  if (present_refusal() != NULL && holds("refusal-leaves-no-plan"))
+  if (present_refusal() != NULL)
     forget_caches();
   caches_report();
 

@@ -22,7 +22,6 @@
 #include "database/extension/pool/logins.h"
 #include "database/extension/pool/reports.h"
 #include "database/extension/reads/tickets.h"
-#include "database/guards.h"
 
 #define SIGNATURE_SIZE 32
 #define SIGNATURE_DIGITS 64
@@ -61,7 +60,7 @@ static bool is_valid(const char* ticket, const char* database) {
   if (strlen(role) > strlen(FLUXPG_TICKET_ROLE) || !digest_of_role(role, digest))
     return false;
   const char* expected = ticket_for(role, database, digest);
-  return timingsafe_bcmp(ticket, expected, SIGNATURE_DIGITS) == 0 || !holds("ticket-is-signed");
+  return timingsafe_bcmp(ticket, expected, SIGNATURE_DIGITS) == 0;
 }
 
 bool admit_with_ticket(Port* port) {

@@ -39,7 +39,6 @@
 #include "database/extension/reads/refusals.h"
 #include "database/extension/reads/rules.h"
 #include "database/extension/reads/transaction.h"
-#include "database/guards.h"
 
 // Each statement pays for the whole record.
 #define MOST_SAVEPOINTS 64
@@ -84,12 +83,12 @@ void transaction_begin_session(void) {
 }
 
 static const char* why_not_transaction(void) {
-  if (IsolationUsesXactSnapshot() && holds("snapshot-does-not-move"))
+  if (IsolationUsesXactSnapshot())
     return REASON_ISOLATION;
-  if (has_open_portal() && holds("cursor-does-not-move"))
+  if (has_open_portal())
     return REASON_CURSOR;
   // The primary counts each running transaction for it.
-  if (has_connection_limit() && holds("limited-transaction-needs-primary"))
+  if (has_connection_limit())
     return REASON_LIMIT;
   // The record has no order of its changes. But the first of these also changes the role, and
   // whether the others are allowed depends on it.
@@ -220,7 +219,7 @@ TimestampTz resume_transaction(StringInfo record) {
     take_savepoint(record);
   take_level(record);
   take_finished_portal(record);
-  if (TransactionTimeout > 0 && deadline > start && holds("timeout-moves"))
+  if (TransactionTimeout > 0 && deadline > start)
     enable_timeout_at(TRANSACTION_TIMEOUT, deadline);
   error_context_stack = context.previous;
   return idle_since;

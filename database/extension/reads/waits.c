@@ -35,7 +35,6 @@
 #include "database/extension/pool/locks.h"
 #include "database/extension/reads/leases.h"
 #include "database/extension/reads/waits.h"
-#include "database/guards.h"
 
 // A holder that delays a commit gets no new lease for a time, which doubles if it happens again.
 #define FIRST_BAR (5000 * MILLISECOND)
@@ -150,7 +149,7 @@ static bool has_commit_within(int index, XLogRecPtr shown) {
   const volatile PGPROC* process = &ProcGlobal->allProcs[index];
   const bool has_no_record_yet = process->waitLock != NULL;
   const bool has_later_record = process->waitLSN > shown;
-  return !(has_no_record_yet || has_later_record) || !holds("later-commits-are-not-awaited");
+  return !has_no_record_yet && !has_later_record;
 }
 
 // All sessions are looked at in each round. Otherwise one that queues now could reach the front
@@ -202,11 +201,10 @@ static bool has_changed_logins(void) {
 
 static void begin_commit(void) {
   Assert(running_commit == COMMIT_NONE);
-  if (holds("old-leases-are-waited-out"))
-    await_old_leases();
+  await_old_leases();
   if (!gives_leases)
     return;
-  changes_logins = has_changed_logins() && holds("new-password-awaits-holders");
+  changes_logins = has_changed_logins();
   has_changed_access = false;
   if (changes_logins)
     ForceSyncCommit();
@@ -228,7 +226,7 @@ static void end_commit(XLogRecPtr end) {
 
   // A commit that has changed only temporary tables is not flushed, and concerns no standby.
   const bool is_flushed = end != InvalidXLogRecPtr && end <= GetFlushRecPtr(NULL);
-  if (is_flushed && (SyncRepRequested() || changes_logins) && holds("commit-awaits-holders"))
+  if (is_flushed && (SyncRepRequested() || changes_logins))
     await_holders(end);
 }
 

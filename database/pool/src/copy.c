@@ -4,8 +4,6 @@
 // would never be quiet again. With one too few, the next client would get this one's answer.
 #include "bouncer.h"
 
-#include "guards.h"
-
 static bool gets_no_answer_when_idle(unsigned type) {
   switch (type) {
     case PqMsg_Flush:
@@ -38,7 +36,7 @@ bool session_ignores(PgSocket* client, PktHdr* pkt) {
 // the next request.
 bool session_end_copy(PgSocket* server, const char types[]) {
   const bool has_failed = strchr(types, PqMsg_CopyFail) != NULL;
-  if (has_failed && server->session.keeps && holds("failed-copy-spends"))
+  if (has_failed && server->session.keeps)
     server->session.may_owe_answer = true;
 
   struct StatList* requests = &server->outstanding_requests;
@@ -58,7 +56,7 @@ bool session_end_copy(PgSocket* server, const char types[]) {
 // would keep each later answer from finding its request.
 void session_forget_copy(PgSocket* server) {
   const char ends[] = {PqMsg_CopyDone, PqMsg_CopyFail, '\0'};
-  bool has_more = server->session.keeps && holds("stray-end-of-copy-is-forgotten");
+  bool has_more = server->session.keeps;
   while (has_more)
     has_more = pop_outstanding_request(server, ends, NULL);
 }

@@ -7,7 +7,6 @@
 #include "bouncer.h"
 
 #include "direct_tls.h"
-#include "guards.h"
 
 // As HAProxy's own connections have it.
 #define CONNECTS_WITHIN_MS 1400
@@ -146,10 +145,7 @@ static bool begin_connecting(PgSocket* server) {
 // ---- The control connection ----
 
 static void take_end_of_control(PgSocket* server) {
-  if (holds("haproxy-ends-direct-session"))
-    fail(server, "server conn crashed?");
-  else
-    event_del(&server->session.direct->on_control);
+  fail(server, "server conn crashed?");
 }
 
 static bool has_line(const struct Direct* direct) {

@@ -5,7 +5,6 @@
 #include <openssl/err.h>
 
 #include "direct_tls.h"
-#include "guards.h"
 
 // AS_NODE and AS_POOL of the contract, each behind its length. With the last one, that HAProxy
 // leaves the handshake to PostgreSQL. One of 0.5.0 answers it itself.
@@ -25,8 +24,7 @@ static bool begin_tls(SSL** made, int socket) {
   if (tls == NULL)
     return false;
   *made = tls;
-  if (holds("primary-shows-certificate"))
-    SSL_set_verify(tls, SSL_VERIFY_PEER, NULL);
+  SSL_set_verify(tls, SSL_VERIFY_PEER, NULL);
   SSL_set_mode(tls, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   // One call of the kernel for each answer, instead of two.
   SSL_set_read_ahead(tls, 1);

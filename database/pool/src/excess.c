@@ -9,7 +9,6 @@
 
 #include "each.h"
 #include "excess.h"
-#include "guards.h"
 #include "handover.h"
 #include "state.h"
 
@@ -51,7 +50,7 @@ static bool needs_pool_pin(PgSocket* server) {
 static bool may_be_pinned(const PgSocket* server) {
   if (server->session.has_pool_pin)
     return count_pinned() <= most_pinned() + most_pinned() / 4;
-  return count_pinned() < most_pinned() || !holds("large-state-counts-as-pin");
+  return count_pinned() < most_pinned();
 }
 
 void end_excess_pins(void) {
@@ -76,8 +75,7 @@ void end_excess_pins(void) {
 // of them without one.
 bool may_add_request(PgSocket* client) {
   const bool has_many = statlist_count(&client->link->outstanding_requests) > REQUESTS_OF_EACH;
-  if (!has_many || slab_active_count(outstanding_request_cache) <= MOST_REQUESTS ||
-      !holds("requests-have-a-limit"))
+  if (!has_many || slab_active_count(outstanding_request_cache) <= MOST_REQUESTS)
     return true;
   disconnect_client_sqlstate(client, true, "53400",
                              "too many messages of this client are waiting for a Sync");
@@ -106,7 +104,7 @@ static void add_clients(struct Usage* usage, struct StatList* clients) {
 // The role and database that hold most lose their largest client. So many small clients of one role
 // cannot push out those of another.
 void end_excess_state(void) {
-  if (all_state_bytes() <= MOST_BYTES_OF_ALL || !holds("all-state-has-a-limit"))
+  if (all_state_bytes() <= MOST_BYTES_OF_ALL)
     return;
   struct Usage most = {0};
   FOR_EACH (PgPool, pool, &pool_list) {

@@ -8,7 +8,6 @@
 // then it can still get another session, if this one ends.
 #include "bouncer.h"
 
-#include "guards.h"
 #include "handover.h"
 #include "process_ids.h"
 
@@ -16,7 +15,7 @@
 #define LARGEST_LOGIN_PACKET 10004
 
 bool session_takes_login_packet(PgSocket* client, const PktHdr* pkt) {
-  if (!cf_keep_sessions || pkt->len <= LARGEST_LOGIN_PACKET || !holds("login-has-a-limit"))
+  if (!cf_keep_sessions || pkt->len <= LARGEST_LOGIN_PACKET)
     return true;
   disconnect_client(client, true, "invalid length of a packet of the login");
   return false;

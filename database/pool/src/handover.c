@@ -4,7 +4,6 @@
 // trip. If the session cannot restore the state, it ends before it reads that packet.
 #include "bouncer.h"
 
-#include "guards.h"
 #include "handover.h"
 #include "state.h"
 
@@ -113,12 +112,11 @@ void write_move(PktBuf* to, PgSocket* client) {
   const size_t missing_bytes = wanted->statement_bytes - statements.same_bytes;
   const bool has_same_others = HASH_COUNT(there->others) == HASH_COUNT(wanted->others) &&
                                !overlap_of(there->others, client).has_others;
-  const bool has_caches = server->session.has_caches && holds("caches-need-handover");
-  if (has_same_others && !statements.has_others && missing_bytes == 0 && !has_caches)
+  const bool has_same_state = has_same_others && !statements.has_others && missing_bytes == 0;
+  if (has_same_state && !server->session.has_caches)
     return;
 
-  const bool is_partial =
-      server->session.takes_partial && missing_bytes > MOST_BYTES_AHEAD && holds("move-is-partial");
+  const bool is_partial = server->session.takes_partial && missing_bytes > MOST_BYTES_AHEAD;
   begin_handover(to, server, is_partial ? HANDOVER_PARTIAL_MOVE : HANDOVER_MOVE);
   give_missing(to, server, wanted->others);
   take_others_away(to, client, there->others);

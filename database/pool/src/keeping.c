@@ -4,8 +4,6 @@
 // it be taken or closed without the client noticing. Its next packet gets it another one.
 #include "bouncer.h"
 
-#include "guards.h"
-
 int cf_keep_sessions;
 
 bool session_take_client(PgSocket* server, PgSocket* client) {
@@ -36,7 +34,7 @@ static bool has_pending_bytes(const SBuf* buffer) {
 // that packet must not reach another session.
 bool session_is_sending(PgSocket* client) {
   const SBuf* buffer = &client->sbuf;
-  const bool is_in_packet = buffer->pkt_remain > buffer->skip_remain && holds("packet-stays-whole");
+  const bool is_in_packet = buffer->pkt_remain > buffer->skip_remain;
   const bool has_own_packets = mbuf_avail_for_read(&buffer->extra_packets) > 0;
   return is_in_packet || has_own_packets || has_pending_bytes(buffer);
 }

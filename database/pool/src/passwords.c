@@ -5,8 +5,6 @@
 // its password is proved.
 #include "bouncer.h"
 
-#include "guards.h"
-
 // As HAProxy allows at the other ports: see database/proxy/node.cfg.
 #define MOST_GUESSES 100
 #define GUESSES_COUNT_FOR (10 * USEC)
@@ -43,7 +41,7 @@ static struct Guesses* guesses_of(PgSocket* client) {
 // The right password is refused, too. Otherwise the answer would still tell it from the others.
 bool may_try_password(PgSocket* client) {
   const struct Guesses* guesses = guesses_of(client);
-  if (guesses == NULL || guesses->count < MOST_GUESSES || !holds("guesses-have-a-limit"))
+  if (guesses == NULL || guesses->count < MOST_GUESSES)
     return true;
   disconnect_client_sqlstate(
       client, true, "08004",
@@ -100,8 +98,7 @@ bool prove_credentials(PgSocket* client) {
     return false;
   }
   // PgBouncer opens no more sessions for the role than this, and sharing.c lets its clients share.
-  if (holds("role-has-a-limit"))
-    shared->global_user->max_user_connections = own->connection_limit;
+  shared->global_user->max_user_connections = own->connection_limit;
   free(own);
   client->login_user_credentials = shared;
   client->pool = pool;

@@ -10,7 +10,6 @@
 #include "bouncer.h"
 
 #include "each.h"
-#include "guards.h"
 #include "process_ids.h"
 
 // A key is the id, in network byte order, and then a secret.
@@ -32,7 +31,7 @@ void choose_cancel_key(PgSocket* client) {
   // One session looks up the passwords.
   if (count_clients() < cf_max_sessions || cf_max_sessions == 0) {
     memcpy(client->cancel_key, server->cancel_key, ID_SIZE);
-    server->session.is_named = holds("named-session-is-not-shared");
+    server->session.is_named = true;
     return;
   }
   // Linux gives no process an id above 2^22. This one lies between 2^30 and 2^31.
@@ -49,8 +48,6 @@ static bool list_has_id(struct StatList* clients, const uint8_t* id) {
 
 // Each primary has its own process ids, and uses them again after a while.
 bool has_id_of_a_client(const PgSocket* server) {
-  if (!holds("old-id-is-not-used-again"))
-    return false;
   FOR_EACH (PgPool, pool, &pool_list) {
     if (list_has_id(&pool->active_client_list, server->cancel_key) ||
         list_has_id(&pool->waiting_client_list, server->cancel_key))

@@ -9,7 +9,6 @@
 
 #include "deliveries.h"
 #include "excess.h"
-#include "guards.h"
 #include "handover.h"
 #include "state.h"
 
@@ -78,7 +77,7 @@ static bool reserve_for_parse(PgSocket* client, unsigned size) {
   state_reserve(client, 0);
   if (size <= SMALL_PARSE)
     return true;
-  if ((size > LARGEST_PARSE && holds("unnamed-has-a-limit")) || !state_has_room(client, size))
+  if (size > LARGEST_PARSE || !state_has_room(client, size))
     return false;
   state_reserve(client, size);
   return true;
@@ -164,7 +163,7 @@ static bool has_parse_failed(PgSocket* server) {
 void session_after_unit(PgSocket* server) {
   if (!server->session.keeps || server->link == NULL || !server->query_failed)
     return;
-  if (!has_parse_failed(server) || !holds("failed-parse-is-forgotten"))
+  if (!has_parse_failed(server))
     return;
   struct Session* own = &server->link->session;
   if (own->was_parsed_again)
@@ -183,7 +182,7 @@ static bool write_arrival(PktBuf* to, PgSocket* client) {
 
   // Without a handover, the last client's unnamed statement is still there.
   struct Session* of_server = &client->link->session;
-  if (!of_server->has_unnamed || !holds("unnamed-is-not-inherited"))
+  if (!of_server->has_unnamed)
     return true;
   of_server->has_unnamed = false;
   pktbuf_write_generic(to, PqMsg_Close, "cs", TARGET_STATEMENT, "");
@@ -193,7 +192,7 @@ static bool write_arrival(PktBuf* to, PgSocket* client) {
 // In a pipeline, an error of an earlier unit may yet skip the Parse that the pool has put there.
 static bool may_skip_own_parse(PgSocket* client) {
   const struct Session* own = &client->session;
-  if (!own->was_parsed_again || own->parsed_again_in == own->unit || !holds("own-parse-may-fail"))
+  if (!own->was_parsed_again || own->parsed_again_in == own->unit)
     return false;
   uint64_t unanswered = 0;
   struct List* item;

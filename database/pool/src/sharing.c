@@ -17,7 +17,6 @@
 #include "deliveries.h"
 #include "each.h"
 #include "excess.h"
-#include "guards.h"
 #include "handover.h"
 
 // At once, because each takes several round trips to the primary.
@@ -64,7 +63,7 @@ static int shared_of(PgPool* pool) {
 static int excess_pins;
 
 static void count_excess_pins(void) {
-  const int excess = holds("pins-leave-sessions") ? count_pinned() - most_pinned() : 0;
+  const int excess = count_pinned() - most_pinned();
   excess_pins = excess > 0 ? excess : 0;
 }
 

@@ -10,7 +10,6 @@
 
 #include <usual/err.h>
 
-#include "guards.h"
 #include "state.h"
 
 #define MOST_BYTES_OF_CLIENT ((size_t)4 << 20)
@@ -160,7 +159,7 @@ void state_clear(PgSocket* socket) {
 // ---- The limit ----
 
 bool state_has_room(const PgSocket* client, size_t size) {
-  return client->session.state.bytes + size <= MOST_BYTES_OF_CLIENT || !holds("state-has-a-limit");
+  return client->session.state.bytes + size <= MOST_BYTES_OF_CLIENT;
 }
 
 void state_reserve(PgSocket* client, size_t size) {

@@ -9,8 +9,6 @@
 
 #include <cassert>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::router {
 
 namespace {
@@ -65,8 +63,7 @@ void ClientState::primary_changed(const Entry& entry) {
 }
 
 void ClientState::primary_discarded_plans() {
-  if (holds(Guard::kDiscardReachesBoth))
-    caches_at_standby_ |= READ_DISCARDS_PLANS;
+  caches_at_standby_ |= READ_DISCARDS_PLANS;
 }
 
 void ClientState::lose(Bytes key) {
@@ -76,8 +73,7 @@ void ClientState::lose(Bytes key) {
 
 void ClientState::take_handover(const Message& message) {
   const PoolHandover handover(message);
-  if (holds(Guard::kStandbyForgetsCaches))
-    caches_at_standby_ |= READ_FORGETS_CACHES;
+  caches_at_standby_ |= READ_FORGETS_CACHES;
   is_partial_ = handover.kind == HANDOVER_PARTIAL_MOVE;
   const bool has_only_differences = handover.kind == HANDOVER_MOVE || is_partial_;
   if (!has_only_differences || !message.is_whole()) {
@@ -149,7 +145,7 @@ void ClientState::give_entries_to_primary(Writer& handover) {
 void ClientState::fix_types_of_unnamed(Bytes types) {
   constexpr std::size_t kLargestList = 2 + 4 * 0xffff;
   const auto text = text_of("");
-  if (!text || types.size() > kLargestList || !holds(Guard::kUnnamedKeepsTypes))
+  if (!text || types.size() > kLargestList)
     return;
   std::string parse;
   Writer(parse, kParse).text("").text(*text).bytes(types);

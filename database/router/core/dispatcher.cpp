@@ -13,7 +13,6 @@
 #include <cassert>
 #include <utility>
 
-#include "base/guard.hpp"
 #include "database/router/core/reasons.hpp"
 #include "database/router/core/statement.hpp"
 
@@ -102,7 +101,7 @@ Bytes Dispatcher::hold(TimePoint now, Duration longest, Bytes why) {
 }
 
 Bytes Dispatcher::try_standby(const Now& now, Bytes input) {
-  if (!primary.is_idle() && holds(Guard::kNothingOvertakes))
+  if (!primary.is_idle())
     return primary.is_in_transaction() ? reason::kInTransaction : reason::kPipeline;
   if (!node_.lease.is_beside_standby())
     return reason::kNoLease;
@@ -136,7 +135,7 @@ Bytes Dispatcher::try_standby(const Now& now, Bytes input) {
 }
 
 bool Dispatcher::awaits_lock_holders(TimePoint now, Bytes input) {
-  if (node_.lock_holders.is_empty() || !holds(Guard::kDefinitionAwaitsHolders))
+  if (node_.lock_holders.is_empty())
     return false;
   if (held_until_ == kNever) {
     const auto message = first_message(input);
@@ -240,7 +239,7 @@ Bytes Dispatcher::why_not_outcome(const Outcome& outcome) const {
   if ((has_changed || unit_.changes_state) && !primary.knows_catch_up())
     return REASON_OTHER_DEFAULTS;
   const bool fits = state.has_room_for(outcome.changes.size(), outcome.changed_bytes);
-  return fits || !holds(Guard::kLocalEntriesAreKept) ? Bytes() : REASON_LACKS_ENTRIES;
+  return fits ? Bytes() : REASON_LACKS_ENTRIES;
 }
 
 void Dispatcher::take_transaction(TimePoint now, Outcome& outcome) {
@@ -312,7 +311,7 @@ std::size_t Dispatcher::finish(const Now& now, Outcome outcome, Bytes input, std
   assert(unit_.size > 0 && unit_.size <= input.size());
   const Bytes messages = input.substr(0, unit_.size);
   // Without a handover, the router would not learn of a next client with the same state.
-  if (outcome.needs_handover && holds(Guard::kStandbyForgetsCaches))
+  if (outcome.needs_handover)
     Writer(to_pool, MESSAGE_REPORT).letter(REPORT_CACHES).text("");
   if (outcome.kind != Outcome::Kind::kAnswered) {
     remember(now.boot, outcome, messages);
@@ -325,8 +324,7 @@ std::size_t Dispatcher::finish(const Now& now, Outcome outcome, Bytes input, std
     return std::exchange(unit_, {}).size;
   }
   for (const auto& [key, value] : outcome.changes) {
-    if (holds(Guard::kRefusedUnitIsUndone))
-      state.standby_must_undo(key);
+    state.standby_must_undo(key);
   }
   unit_ = {};
   return 0;
@@ -349,7 +347,7 @@ std::optional<std::size_t> Dispatcher::cancel(std::string& to_pool) {
     return std::nullopt;
   }
   const bool has_effect = unit.changes_state || !state.transaction.empty();
-  if (has_effect && primary.knows_catch_up() && holds(Guard::kCancelFailsTransaction)) {
+  if (has_effect && primary.knows_catch_up()) {
     primary.catch_up(CATCH_UP_FOR_CANCEL);
     choose_primary(reason::kCancelled);
     return 0;
@@ -370,9 +368,9 @@ bool Dispatcher::tick(const Now& now) {
   if (standby.is_running())
     return false;
   // A standby that is promoted needs its sessions for others.
-  if (node_.lease.has_lapsed(now.boot) && holds(Guard::kReadNeedsLease))
+  if (node_.lease.has_lapsed(now.boot))
     standby.close();
-  const bool times_out = now.boot >= times_out_at_ && holds(Guard::kIdleTransactionTimesOut);
+  const bool times_out = now.boot >= times_out_at_;
   if (!state.transaction.empty() && (times_out || locks_.is_asked_to_move()))
     primary.catch_up(CATCH_UP_FOR_IDLE);
   return held_until_ != kNever;

@@ -9,8 +9,6 @@
 #include <cassert>
 #include <utility>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::router {
 
 namespace {
@@ -101,10 +99,9 @@ void Lease::tick(const Now& now) {
     link_ended(now);
   if (now.boot < next_question_)
     return;
-  const bool renews = holds(Guard::kReadNeedsLease) || until_ == TimePoint{};
   if (!link.is_open())
     log_in(now);
-  else if (is_logged_in_ && questions_.size() < kMostQuestions && renews)
+  else if (is_logged_in_ && questions_.size() < kMostQuestions)
     ask(now);
 }
 
@@ -174,7 +171,7 @@ void Lease::take_answer(const Now& now, Reader answer) {
   // The standby's sessions take the primary's time, and its other processes keep their own.
   const bool is_behind = answered < question.asked.wall - kClocksAgreeWithin;
   const bool is_ahead = answered > now.wall + kClocksAgreeWithin;
-  if ((is_behind || is_ahead) && holds(Guard::kClocksMustAgree)) {
+  if (is_behind || is_ahead) {
     refuse(now, "its clock differs from the primary's by more than 20 ms", kAfterWrongClock);
     return;
   }
@@ -182,30 +179,27 @@ void Lease::take_answer(const Now& now, Reader answer) {
   held_.clock.hear(now.boot, answered, question.asked.boot);
   held_.receiver = receiver;
   // What was shown before the question is covered by the answer, or was lost with its primary.
-  held_.position = std::max(holds(Guard::kReadAwaitsGrant) ? position : 0, question.shown_since);
+  held_.position = std::max(position, question.shown_since);
   // A longer wait would save little against the way to the primary.
   const Duration round_trip = now.boot - question.asked.boot;
   held_.patience = std::clamp(round_trip / 4, kLeastPatience, kMostPatience);
-  until_ = (holds(Guard::kLeaseCountsFromAsking) ? question.asked.boot : now.boot) + kLasts;
+  until_ = question.asked.boot + kLasts;
   why_not_ = {};
 }
 
 std::optional<Permit> Lease::permit(TimePoint now) const {
-  const bool is_valid = holds(Guard::kReadNeedsLease) ? now < until_ : until_ != TimePoint{};
+  const bool is_valid = now < until_;
   return is_valid && !rests(now) ? std::optional(held_) : std::nullopt;
 }
 
 void Lease::primary_showed(std::uint64_t position) {
-  if (!holds(Guard::kReadAwaitsAnswers))
-    return;
   held_.position = std::max(held_.position, position);
   for (Question& question : questions_)
     question.shown_since = std::max(question.shown_since, position);
 }
 
 void Lease::primary_told_time(TimePoint now, WallPoint time) {
-  if (holds(Guard::kClockFollowsAnswers))
-    held_.clock.hear(now, time);
+  held_.clock.hear(now, time);
 }
 
 // Positions of another stream may be from a timeline that has ended.

@@ -10,7 +10,6 @@
 #include <cassert>
 #include <utility>
 
-#include "base/guard.hpp"
 #include "database/router/core/reasons.hpp"
 
 namespace fluxpg::router {
@@ -36,20 +35,19 @@ bool PrimarySession::must_catch_up(const Message& message) const {
     return false;
   if (!awaited_ || state_.primary_is_behind())
     return true;
-  return *awaited_ != lease_.shown_here() && holds(Guard::kPrimaryAwaitsReads);
+  return *awaited_ != lease_.shown_here();
 }
 
 void PrimarySession::catch_up(CatchUpCause cause) {
   awaited_ = lease_.shown_here();
   reloads_when_sent_ = lease_.reloads();
   unnamed_ = state_.unnamed.empty() ? Unnamed::kOfClient : Unnamed::kMissing;
-  if (std::exchange(has_missed_discard_, false) && holds(Guard::kDiscardReachesBoth)) {
+  if (std::exchange(has_missed_discard_, false)) {
     constexpr std::uint64_t kNoRecord = 0;
     Writer discard = begin_handover(link.out, HANDOVER_CATCH_UP);
     discard.number(0, 8).letter(CATCH_UP_FOR_DISCARD).number(kNoRecord, 4);
   }
-  const bool is_behind = state_.primary_is_behind() && holds(Guard::kPrimaryCatchesUp);
-  if (cause == CATCH_UP_FOR_UNIT && !is_behind) {
+  if (cause == CATCH_UP_FOR_UNIT && !state_.primary_is_behind()) {
     begin_handover(link.out, HANDOVER_AWAIT).number(*awaited_, 8);
     return;
   }
@@ -71,8 +69,7 @@ void PrimarySession::send_handover(const Message& message) {
   if (!message.is_whole())
     state_.give_entries_to_primary(handover);
   state_.take_handover(message);
-  if (holds(Guard::kMoveBringsMissedEntries))
-    state_.give_entries_to_primary(handover);
+  state_.give_entries_to_primary(handover);
   handover.bytes(of_pool.entries);
   handover.leave_open(message.size - message.bytes.size());
 
@@ -80,7 +77,7 @@ void PrimarySession::send_handover(const Message& message) {
   owed_ = 1 - of_pool.muted;
   // The handover's reports must reach the pool before the next answer. Otherwise the pool would
   // take them for another client's.
-  if (has_reported_ && holds(Guard::kPrimaryKeepsClient))
+  if (has_reported_)
     keeps_client_ = reason::kMoved;
 }
 
@@ -173,7 +170,7 @@ Bytes PrimarySession::why_not_now() const {
   if (unnamed_ == Unnamed::kUnknown)
     return reason::kUnknownStatement;
   // The session follows a reload only with its next statement.
-  if (reloads_followed_ != lease_.reloads() && holds(Guard::kReloadIsFollowed))
+  if (reloads_followed_ != lease_.reloads())
     return reason::kReload;
   return keeps_client_;
 }
@@ -222,7 +219,7 @@ void PrimarySession::take_verdict(TimePoint now, Bytes why, Reader parts) {
   has_reported_ = true;
   keeps_client_.clear();
   // A primary of 0.4.0 names no reason.
-  if (parts.letter() != READ_ALLOWED && holds(Guard::kPrimaryKeepsClient))
+  if (parts.letter() != READ_ALLOWED)
     keeps_client_ = why.empty() ? REASON_PINNED : why.substr(0, kLongestText);
   lease_.primary_showed(parts.number(8));
   digest_ = parts.number(8);

@@ -10,7 +10,6 @@
 #include <cassert>
 #include <utility>
 
-#include "base/guard.hpp"
 #include "database/router/core/reasons.hpp"
 
 namespace fluxpg::router {
@@ -63,7 +62,7 @@ void Standby::close() {
 void Standby::before_next_client(bool is_new) {
   assert(!is_running());
   const bool is_unfit = status_ == Status::kSpent || (status_ == Status::kAged && is_new);
-  if (is_unfit && holds(Guard::kSpentStandbyIsClosed))
+  if (is_unfit)
     close();
 }
 
@@ -99,7 +98,7 @@ void Standby::run(TimePoint now, const Unit& unit, Bytes messages, const Permit&
 void Standby::take_verdict(Bytes why, Reader parts) {
   const char verdict = parts.letter();
   outcome_.shown = parts.number(8);
-  if (verdict == READ_ALLOWED || !holds(Guard::kRefusalIsFinal)) {
+  if (verdict == READ_ALLOWED) {
     if (outcome_.kind != Outcome::Kind::kError)
       outcome_.kind = Outcome::Kind::kAnswered;
   } else if (verdict == READ_LATE) {

@@ -7,7 +7,6 @@
 
 #include <cassert>
 
-#include "base/guard.hpp"
 #include "database/router/core/reasons.hpp"
 #include "database/router/core/statement.hpp"
 
@@ -72,7 +71,7 @@ class UnitReader {
     }
     unit.changes_state = true;
     // The client may have a statement of that name which the standby would not get.
-    const bool knows_name = state_.is_complete() || !holds(Guard::kNameNeedsAllStatements);
+    const bool knows_name = state_.is_complete();
     return knows_name ? Bytes() : REASON_LACKS_ENTRIES;
   }
 

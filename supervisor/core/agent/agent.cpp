@@ -115,7 +115,7 @@ class Agent::Impl {
   }
 
   // Without its key or its state, a node does not know what it promised. So it starts no program, and takes part in no decision.
-  bool only_watches() const { return !config_.damage.empty() && holds(Guard::kForgetfulOnlyWatches); }
+  bool only_watches() const { return !config_.damage.empty(); }
   bool judge(const Now& now);
   void step(const Now& now);
   void tend_standing(const Now& now, const Observation& observed);
@@ -314,7 +314,7 @@ void Agent::Impl::tend_upgrade(const Now& now, const Observation& observed) {
   const bool database_has_changed = database_.cluster().database_revision > observed.view.database_revision();
   if (upgrade_.doubts_database() || database_has_changed) observer_.view().doubt_database();
   work_.follow_upgrade(upgrade_.own_stage());
-  judge_.excuse_primary(upgrade_.pauses_cluster() && holds(Guard::kUpgradeIsNoSickness));
+  judge_.excuse_primary(upgrade_.pauses_cluster());
   database_.hold_patroni(upgrade_.holds_patroni(observed));
   if (upgrade_.pauses_cluster() || upgrade_.holds_patroni(observed)) work_.repair().rest(now);
 }

@@ -6,7 +6,6 @@
 #include <string>
 #include <vector>
 
-#include "base/guard.hpp"
 #include "discovery/listing.hpp"
 #include "gossip/core/config.hpp"
 #include "gossip/core/member.hpp"
@@ -46,7 +45,7 @@ struct AgentConfig {
   discovery::ListingConfig listing;
   std::uint64_t seed = 1;
 
-  bool may_create_database() const { return expected_database.empty() || fills_new_database || !holds(Guard::kExpectedDatabase); }
+  bool may_create_database() const;
 };
 
 }  // namespace fluxpg::supervisor

@@ -1,10 +1,8 @@
 // Decides how often a node repeats a bulletin to one reader, so that its traffic hardly grows with the cluster.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 
-#include "base/guard.hpp"
 #include "base/time.hpp"
 
 namespace fluxpg::supervisor {
@@ -29,15 +27,6 @@ struct Pace {
 };
 
 // The readers without the full rate take turns, and together cost as much as one with it.
-inline Pace bulletin_pace(TimePoint now, const PaceFacts& facts) {
-  if (facts.nodes <= kFullRateUpTo || facts.both_decide) return {};
-  if (!facts.reader_waits && holds(Guard::kOlderReaderGetsFullRate)) return {};
-  const Duration round = facts.nodes * kBulletinRepeat;
-  const Duration until_turn = round - (now.time_since_epoch() + facts.turn * kBulletinRepeat) % round;
-  // News can be lost, so the pauses after it begin short, and double.
-  const Duration longest = holds(Guard::kNewsIsRepeatedSoon) ? std::clamp(facts.calm_for, kBulletinRepeat, round) : round;
-  // The grace outlasts one lost repetition.
-  return {std::clamp(until_turn, kBulletinRepeat, longest), longest + std::min(2 * longest, round)};
-}
+Pace bulletin_pace(TimePoint now, const PaceFacts& facts);
 
 }  // namespace fluxpg::supervisor

@@ -7,7 +7,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/guard.hpp"
 #include "base/random.hpp"
 #include "supervisor/core/interface/action.hpp"
 #include "supervisor/core/interface/purpose.hpp"
@@ -22,10 +21,7 @@ class Effects {
   Effects& operator=(const Effects&) = delete;
 
   // The only way to change what the node remembers. Every action after this one waits until `next` is on disk.
-  void become(NodeState next) {
-    state_ = std::move(next);
-    if (holds(Guard::kPromiseDurable)) push(Persist{state_});
-  }
+  void become(NodeState next);
   template <class Each>
   void push(Each&& action) {
     if (actions_.empty()) actions_.reserve(kMostly);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "base/guard.hpp"
 #include "base/names.hpp"
 #include "base/search.hpp"
 
@@ -59,8 +58,8 @@ std::string recover_obstacle(const std::optional<MajorityLoss>& loss, const std:
            "back "
            "first (`fluxpgctl leave --cancel`).";
   }
-  if (holds(Guard::kRecoverLostOnly) && loss->has_leader) return "Refused: etcd has a leader, so the majority lives.";
-  if (holds(Guard::kRecoverLostOnly) && loss->live >= loss->needed) {
+  if (loss->has_leader) return "Refused: etcd has a leader, so the majority lives.";
+  if (loss->live >= loss->needed) {
     return "Refused: " + std::to_string(loss->live) + " of " + std::to_string(loss->voters) +
            " voters answer, which is a majority: repair what keeps their etcd apart, or wait until they have elected a leader.";
   }
@@ -74,7 +73,7 @@ std::string recover_obstacle(const std::optional<MajorityLoss>& loss, const std:
     flags += " --although-they-may-live " + argument_for(voter);
   }
   const bool suffice = may_live.size() >= loss->majority_with || certain >= loss->majority_without;
-  if (holds(Guard::kRecoverUnlessTheyLive) && suffice) {
+  if (suffice) {
     return "Refused: " + enumerated(may_live) + " are not known to be dead, and would be a majority of " + std::to_string(loss->voters) +
            " that goes on without this node. Bring them back; or, if you know that they are gone for good, answer for them:" + flags;
   }
@@ -87,19 +86,19 @@ std::string recover_obstacle(const std::optional<MajorityLoss>& loss, const std:
     return "Refused: this node was only a learner, so its copy may be incomplete; run it on the voter " + best->name + " (" +
            best->address + ").";
   }
-  if (const Survivor* unknown = of_unknown_progress(*loss, best->copy); unknown != nullptr && holds(Guard::kRecoverMostAdvanced)) {
+  if (const Survivor* unknown = of_unknown_progress(*loss, best->copy); unknown != nullptr) {
     return "Refused: PostgreSQL on " + unknown->name + " (" + unknown->address +
            ") does not say where its WAL ends, and may have the newest commits. Wait, or run `supervisorctl stop patroni` there, "
            "so that its disk is read. To give that copy up, stop that node.";
   }
-  if (!best->self && holds(Guard::kRecoverMostAdvanced)) {
+  if (!best->self) {
     return "Refused: " + best->name + " (" + best->address + ") has newer data than this node; run it there.";
   }
   return "";
 }
 
 std::string recover_refusal(const std::optional<MajorityLoss>& loss, const std::string& app, const RecoverOrder& order) {
-  if (holds(Guard::kRecoverAppNamed) && order.app != app) {
+  if (order.app != app) {
     return "Refused: the name of the app is not \"" + order.app + "\": run `--app` and the name as `fluxpgctl status` shows it.";
   }
   return recover_obstacle(loss, order.although);

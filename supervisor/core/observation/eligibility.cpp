@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 
 namespace fluxpg::supervisor {
@@ -48,15 +47,15 @@ bool has_address_of_another(const Observation& observed) {
 }  // namespace
 
 Standing Eligibility::standing() const {
-  if (is_twin_ && holds(Guard::kTwinWaits)) return Standing::kTwin;
-  if (is_unreachable_ && holds(Guard::kUnreachableIsIneligible)) return Standing::kUnreachable;
-  if (is_surplus_ && holds(Guard::kSurplusIsIneligible)) return Standing::kSurplus;
+  if (is_twin_) return Standing::kTwin;
+  if (is_unreachable_) return Standing::kUnreachable;
+  if (is_surplus_) return Standing::kSurplus;
   return Standing::kEligible;
 }
 
 bool Eligibility::must_hand_over(const Now& now) const {
   if (standing() == Standing::kEligible) return false;
-  return is_surplus_ || blamed_.length(now.boot) >= kBlameCostsRolesAfter || !holds(Guard::kStandingChangesSlowly);
+  return is_surplus_ || blamed_.length(now.boot) >= kBlameCostsRolesAfter;
 }
 
 void Eligibility::tick(const Now& now, const Observation& observed) {
@@ -116,24 +115,23 @@ bool Eligibility::most_voters_blame(const Observation& observed) const {
     const gossip::MemberView* voter = member.learner ? nullptr : observed.heard(observed.node_of(member.id));
     if (voter == nullptr || gossip::is_gone(voter->state)) continue;
     const bool blames = voter->info.roles && contains(voter->info.roles->unreached, first_bytes(observed.self()));
-    if (blames && contains(unreached_, first_bytes(voter->info.id)) && holds(Guard::kCutBlamesNobody)) continue;
+    if (blames && contains(unreached_, first_bytes(voter->info.id))) continue;
     ++witnesses;
     if (blames) ++blaming;
   }
-  return holds(Guard::kMostVotersBlame) ? 2 * blaming > witnesses : blaming > 0;
+  return 2 * blaming > witnesses;
 }
 
 void Eligibility::judge_reach(const Now& now, const Observation& observed) {
   const bool is_blamed = most_voters_blame(observed);
   // A node without a seat has yet to earn one, so it gets no time. A standby whose daemon has restarted has had its time before.
   const bool was_blamed_before = observed.postgres.role == PostgresRole::kReplica && now.boot - observed.started < kOthersAreHeardWithin;
-  const bool gets_time = observed.state.member() && !(was_blamed_before && holds(Guard::kBlameOutlivesDaemon));
+  const bool gets_time = observed.state.member() && !was_blamed_before;
   if (blamed_.holds_for(is_blamed, now.boot, gets_time ? kBlameLasts : Duration{})) is_unreachable_ = true;
   if (unblamed_.holds_for(!is_blamed, now.boot, kBlameIsForgottenAfter)) is_unreachable_ = false;
-  if (!holds(Guard::kStandingChangesSlowly)) is_unreachable_ = is_blamed;
   // The only node that Flux keeps needs no open port, and must not leave its vote to nodes that Flux removes.
   const bool will_be_alone = flux_decides(observed) && observed.instances == 1 && is_listed_ && rows_before_ == 0 && !is_surplus_;
-  if (will_be_alone && observed.votes(observed.self()) && holds(Guard::kLastInstanceKeepsSeat)) is_unreachable_ = false;
+  if (will_be_alone && observed.votes(observed.self())) is_unreachable_ = false;
 }
 
 }  // namespace fluxpg::supervisor

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 
 namespace fluxpg::supervisor {
@@ -127,7 +126,7 @@ void EtcdView::take(const Now& now, Step step, const etcd::Result& result, Effec
 
 // True if another cluster answered than the one of this node's data. Such an answer changes nothing.
 bool EtcdView::foreign(const etcd::Header& header) {
-  if (!cluster_ || header.cluster == cluster_ || !holds(Guard::kForeignCluster)) return false;
+  if (!cluster_ || header.cluster == cluster_) return false;
   problem_ =
       "etcd cluster " + to_text(header.cluster) + " answers where cluster " + to_text(cluster_) + " was expected: nothing is changed";
   return true;

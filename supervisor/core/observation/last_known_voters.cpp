@@ -1,6 +1,5 @@
 #include "supervisor/core/observation/last_known_voters.hpp"
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 
 namespace fluxpg::supervisor {
@@ -31,7 +30,7 @@ bool of_our_cluster(const Observation& observed) {
 // The last decided change, if the member list does not show its result yet. nullptr: there is none.
 const record::Change* unseen_change(const Observation& observed) {
   const auto& record = observed.view.record();
-  if (!record || !of_our_cluster(observed) || !holds(Guard::kChangeRemembered)) return nullptr;
+  if (!record || !of_our_cluster(observed)) return nullptr;
   const bool unseen = record->open() || (record->outcome == record::Outcome::kDone && !observed.view.list_follows_record());
   return unseen ? &record->change : nullptr;
 }

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 using gossip::State;
@@ -15,7 +13,7 @@ constexpr Duration kEtcdAnswersNow = seconds(12);  // asked every 2 s, and some 
 
 bool Observation::has_no_etcd_data() const {
   if (!host_known || state.member() || state.restore_order() != nullptr) return false;
-  if (!host.unreadable.empty() && holds(Guard::kUnreadableIsNotFresh)) return false;
+  if (!host.unreadable.empty()) return false;
   return !host.etcd_data || state.started_plan() != nullptr;
 }
 
@@ -53,7 +51,7 @@ bool Observation::another_is_primary() const {
 }
 
 bool Observation::reachable_only_through_etcd(const Now& now, const NodeId& node) const {
-  if (alive(node) || !holds(Guard::kEtcdAnswersForItself)) return false;
+  if (alive(node)) return false;
   const gossip::MemberView* other = heard(node);
   const TimePoint answered = liveness.last_answer(node);
   return answered != TimePoint{} && now.boot - answered < kEtcdAnswersNow && (other == nullptr || answered > other->since);
@@ -188,6 +186,11 @@ std::optional<EtcdTarget> Observation::etcd_of(MemberId member, const NodeId& no
   const etcd::Member* listed = view.find(member);
   const auto url = listed == nullptr || listed->client_urls.empty() ? std::nullopt : endpoint_of_url(listed->client_urls.front());
   return EtcdTarget{false, {address, url ? url->port : config.ports.etcd_client}, host_name(node)};
+}
+
+bool succeeds(const gossip::NodeInfo& node, const std::string& system_id, std::uint32_t timeline) {
+  if (!node.predecessor || node.predecessor->system_id != system_id || node.system_id == system_id) return false;
+  return timeline <= node.predecessor->timeline;
 }
 
 }  // namespace fluxpg::supervisor

@@ -131,10 +131,7 @@ struct Observation {
 
 // True if a major upgrade has made that node's database from this copy's, and so has all its commits. A copy on a later timeline has
 // gone on without that node, so neither replaces the other.
-inline bool succeeds(const gossip::NodeInfo& node, const std::string& system_id, std::uint32_t timeline) {
-  if (!node.predecessor || node.predecessor->system_id != system_id || node.system_id == system_id) return false;
-  return (timeline <= node.predecessor->timeline || !holds(Guard::kPredecessorStoodStill)) && holds(Guard::kSuccessorReplacesOld);
-}
+bool succeeds(const gossip::NodeInfo& node, const std::string& system_id, std::uint32_t timeline);
 
 // An answer of etcd on its way to the part that asked.
 struct EtcdReply {

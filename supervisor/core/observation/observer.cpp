@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "supervisor/core/observation/attestation.hpp"
 
 namespace fluxpg::supervisor {
@@ -102,7 +101,7 @@ bool Observer::note(const Now& now, gossip::Effects effects, Effects& out) {
       out.push(std::move(*send));
     } else if (auto* reserve = std::get_if<gossip::ReserveIncarnations>(&effect)) {
       NodeState next = state_;
-      if (holds(Guard::kIncarnationDurable)) next.incarnation_limit = reserve->limit;
+      next.incarnation_limit = reserve->limit;
       out.become(std::move(next));
     } else if (auto* changed = std::get_if<gossip::StateChanged>(&effect)) {
       news = true;
@@ -116,7 +115,7 @@ bool Observer::note(const Now& now, gossip::Effects effects, Effects& out) {
     } else if (auto* conflict = std::get_if<gossip::IdentityConflict>(&effect)) {
       const bool own = conflict->id == signing_.id();
       const gossip::NodeInfo* known = observed(now).info(conflict->id);
-      if (!own && holds(Guard::kCopyIsNoSilence)) cluster_.liveness.has_copy(conflict->id, now.boot);
+      if (!own) cluster_.liveness.has_copy(conflict->id, now.boot);
       if (duplicate_ids_.heard(now.boot, conflict->id, conflict->other, own, known == nullptr ? Endpoint{} : known->gossip_endpoint())) {
         out.say(Say::Level::kError,
                 to_text(conflict->other) + " speaks with the identity of " + (own ? "this node" : observed(now).name_of(conflict->id)));

@@ -4,7 +4,6 @@
 
 #include <cstring>
 
-#include "base/guard.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
@@ -41,7 +40,7 @@ DataDirectory inspect_data_directory(const std::string& path, std::uint32_t majo
   if (valid) found.system_id = postgres_system_id(path);
   const std::string version = postgres_version(path);
   if (!version.empty() && version != std::to_string(major_version)) {
-    found.symptom = Symptom{holds(Guard::kFormatIsNoDamage) ? Cause::kFormat : Cause::kDamage, "PG_VERSION says " + version};
+    found.symptom = Symptom{Cause::kFormat, "PG_VERSION says " + version};
   } else if (!control) {
     found.symptom = Symptom{Cause::kHost, control.error()};
   } else if (!valid) {

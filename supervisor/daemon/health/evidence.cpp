@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::runtime {
 
 namespace {
@@ -16,7 +14,7 @@ constexpr std::size_t kMaxErrors = 64;
 
 void Evidence::note(TimePoint now, const Symptom& symptom) {
   if (symptom.cause == Cause::kProgress) {
-    for (auto& [text, error] : errors_) error.overtaken = holds(Guard::kProgressIsNoDamage);
+    for (auto& [text, error] : errors_) error.overtaken = true;
     return;
   }
   std::erase_if(errors_, [&](const auto& entry) { return now - entry.second.last > memory_; });
@@ -39,7 +37,7 @@ std::optional<Finding> Evidence::finding(TimePoint now) const {
     const bool vague = error.cause <= Cause::kUnknown;  // each failover brings some of these
     if (now - error.last > kErrorIsRecent || (vague && error.times == 1)) continue;
     const bool lasts = error.times >= kDamageReturns && error.last - error.first >= kDamageLasts / speedup_;
-    const bool unusable = error.cause == Cause::kDamage && !error.overtaken && (lasts || !holds(Guard::kDamageReturns));
+    const bool unusable = error.cause == Cause::kDamage && !error.overtaken && lasts;
     // Of the errors of one attempt, the first is the reason for the others.
     const auto rank = std::tuple(error.cause, unusable, error.last, lines_ - error.order);
     if (best && rank < best_rank) continue;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "base/guard.hpp"
 #include "base/names.hpp"
 #include "supervisor/daemon/observe/logs/entry.hpp"
 #include "supervisor/daemon/os/json.hpp"
@@ -20,8 +19,7 @@ constexpr std::size_t kNotThere = std::string_view::npos;
 
 // C and Go differ in the case of the first letter.
 bool blames_host(std::string_view text) {
-  return holds(Guard::kHostIsNoDamage) &&
-         mentions(text,
+  return mentions(text,
                   {"o space left on device", "isk quota exceeded", "ead-only file system", ": Permission denied", ": permission denied",
                    "peration not permitted", "oo many open files", "out of memory", "annot allocate memory", "ddress already in use",
                    "esource temporarily unavailable", "failed to create new OS thread", "file already locked"});
@@ -55,8 +53,8 @@ std::optional<Cause> cause_of_fatal(std::string_view state, std::string_view mes
     return cause_of_transfer(message);
   if (opens_with(message, {"invalid value for parameter", "unrecognized configuration parameter", "configuration file", "could not load ",
                            "could not access file", "recovery aborted because of insufficient", "could not map anonymous shared memory"}))
-    return holds(Guard::kSettingIsNoDamage) ? Cause::kSetting : Cause::kDamage;
-  if (blames_host(message) || (state.starts_with("53") && holds(Guard::kHostIsNoDamage))) return Cause::kHost;  // insufficient resources
+    return Cause::kSetting;
+  if (blames_host(message) || state.starts_with("53")) return Cause::kHost;  // insufficient resources
   if (opens_with(message, {"database files are incompatible"})) return Cause::kFormat;
   if (opens_with(message, {"could not write", "could not fsync", "could not fdatasync"})) return Cause::kHost;
   const bool is_corrupted = state == "XX001" || state == "XX002";
@@ -87,7 +85,7 @@ std::optional<Cause> cause_of(std::string_view process, std::string_view severit
   const auto cause = ends ? cause_of_fatal(state, message, severity == "PANIC") : cause_of_notice(message);
   if (process == "checkpointer") return cause == Cause::kHost ? cause : std::nullopt;  // it explains a start that fails on a full disk
   const bool is_witness = process == "postmaster" || process == "startup" || process == "walreceiver" || process == "single-user";
-  return is_witness || !holds(Guard::kClientsAreNoWitnesses) ? cause : std::nullopt;
+  return is_witness ? cause : std::nullopt;
 }
 
 std::optional<Symptom> symptom_of(std::optional<Cause> cause, std::string_view message) {
@@ -123,7 +121,7 @@ std::optional<Symptom> etcd_symptom(std::string_view line) {
     text = entry->message;
   }
   if (blames_host(text)) return Symptom{Cause::kHost, text};
-  if (mentions(text, {"downgrade", " version"}) && holds(Guard::kFormatIsNoDamage)) return Symptom{Cause::kFormat, text};
+  if (mentions(text, {"downgrade", " version"})) return Symptom{Cause::kFormat, text};
   if (mentions(text, {"listen ", "tls:", "x509", "--"})) return Symptom{Cause::kSetting, text};
   const bool of_data =
       mentions(text, {"WAL", "wal:", "walpb", "snap", "crc", "backend", "database", "bucket", "corrupt", "unmarshal", "proto:"});

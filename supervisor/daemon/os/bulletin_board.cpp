@@ -32,7 +32,7 @@ std::vector<Posting> BulletinBoard::read(const std::string& topic, Duration at_m
     const NodeId& author = key.second;
     const TimePoint arrived = author == self_ ? now : said.at;
     // Silence means that there is no news, but only from an author that could have sent some.
-    const bool has_grace = reaches(author) || !holds(Guard::kGraceNeedsLiveAuthor);
+    const bool has_grace = reaches(author);
     const Duration age = has_grace ? std::min(said.grace, now - arrived) : Duration::zero();
     if (now - arrived <= at_most + age) found.push_back({author, said.text, arrived + age, age});
   }

@@ -8,7 +8,6 @@
 #include "miscadmin.h"
 
 #include "database/extension/pool/formats/seal.h"
-#include "database/guards.h"
 
 #define SEAL_SIZE 32
 
@@ -39,7 +38,7 @@ void remove_seal(SealKind kind, StringInfo state) {
     uint8 expected[SEAL_SIZE];
     make_seal(kind, state, expected);
     const char* given = state->data + state->len;
-    if (timingsafe_bcmp(expected, given, SEAL_SIZE) == 0 || !holds("settings-are-sealed"))
+    if (timingsafe_bcmp(expected, given, SEAL_SIZE) == 0)
       return;
   }
   ereport(ERROR, errcode(ERRCODE_PROTOCOL_VIOLATION),

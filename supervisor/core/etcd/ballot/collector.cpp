@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -52,7 +50,7 @@ void BallotCollector::send(const Observation& observed, Effects& out) const {
 
 void BallotCollector::take(const Now& now, const Observation& observed, const verdict::Vote& vote) {
   if (state_ != State::kCollecting || vote.ballot != certificate_.ballot.id || certificate_.votes.size() >= kMaxVotes) return;
-  if (now.boot >= opened_at_ + bound_ && holds(Guard::kBallotBound)) return;  // this node's timer is late, and the vote is too old
+  if (now.boot >= opened_at_ + bound_) return;  // this node's timer is late, and the vote is too old
   const std::string flaw = verdict::flaw(certificate_.ballot, vote, observed.view.keys(), observed.signing);
   if (!flaw.empty()) {
     ++counters_["verdict.invalid_votes"];
@@ -68,8 +66,8 @@ void BallotCollector::take(const Now& now, const Observation& observed, const ve
 }
 
 TimePoint BallotCollector::tries_etcd_at(const Observation& observed) const {
-  if (state_ != State::kCollecting || tally_.standing != verdict::Standing::kOpen || !holds(Guard::kVotesByEtcd)) return kNever;
-  return holds(Guard::kGossipFirst) ? opened_at_ + observed.config.rules.evidence_wait + kGossipTakes : opened_at_;
+  if (state_ != State::kCollecting || tally_.standing != verdict::Standing::kOpen) return kNever;
+  return opened_at_ + observed.config.rules.evidence_wait + kGossipTakes;
 }
 
 void BallotCollector::tick(const Now& now, const Observation& observed, Effects& out) {

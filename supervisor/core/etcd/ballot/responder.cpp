@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 #include "supervisor/core/observation/attestation.hpp"
 
@@ -26,7 +25,7 @@ bool has_announced(const verdict::Ballot& ballot, const Observation& observed) {
 
 // True if this node signed "dead" and was stopped since. The member may have returned unheard, so the vote is not repeated.
 bool is_stale(const verdict::Vote& vote, const Observation& observed) {
-  return vote.choice == verdict::Choice::kDead && !observed.unwell.empty() && holds(Guard::kUnwellAbstains);
+  return vote.choice == verdict::Choice::kDead && !observed.unwell.empty();
 }
 }  // namespace
 
@@ -126,7 +125,7 @@ verdict::Vote BallotResponder::vote(const Now& now, const Observation& observed,
   if (about_me && pending.ballot.of_leave()) {
     if (!findings.leaves) vote.choice = verdict::Choice::kAlive;
     vote.reason = findings.leaves ? "I leave: " + vote.reason : "I do not leave";
-  } else if (holds(Guard::kVictimsVote) && about_me && vote.choice != verdict::Choice::kAlive) {
+  } else if (about_me && vote.choice != verdict::Choice::kAlive) {
     vote.choice = verdict::Choice::kAbstain;
     vote.reason = "it is me, and my own etcd does not answer";
   }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/guard.hpp"
 #include "supervisor/core/etcd/bootstrap/postgres_copies.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
 #include "supervisor/core/interface/quorum.hpp"
@@ -57,8 +56,8 @@ bool is_replaced(const Now& now, const Observation& observed, const NodeId& id, 
 // True if a silent member will not return: an operator says so, or Flux has dropped it and all instances run elsewhere.
 bool is_gone(const Now& now, const Observation& observed, const gossip::MemberView& member, const std::set<std::string>& without) {
   if (observed.alive(member.info.id)) return false;
-  if (without.contains(member.info.address) || !holds(Guard::kGoneIsReplaced)) return true;
-  if (observed.config.listing.from_nodes && holds(Guard::kHiddenIsNotGone)) return false;  // DNS may hide a stopped node
+  if (without.contains(member.info.address)) return true;
+  if (observed.config.listing.from_nodes) return false;  // DNS may hide a stopped node
   return now.boot - member.since >= observed.config.listing.absence_window &&
          observed.listing.presence(now, member.info.address) == Presence::kUnlisted &&
          bootstrap_candidates(observed, without).size() >= observed.instances;
@@ -76,15 +75,15 @@ std::set<std::string> known_addresses(const Now& now, const Observation& observe
 
 // Flux deletes what it no longer lists. NODES proves no such thing, so only the whole list may found a cluster. Empty if it is there.
 std::string gap_in_nodes(const Now& now, const Observation& observed, std::set<std::string> known) {
-  if (holds(Guard::kWholeListFounds) && !observed.listing.unresolved().empty())
+  if (!observed.listing.unresolved().empty())
     return observed.listing.unresolved().front() + " to resolve, or to be removed from NODES: it may hold the only copy of the data";
   if (!observed.listing.has_good_answer() || observed.instances == 0) return "the addresses of NODES";
   known.merge(observed.listing.listed(now));
-  if (known.size() < observed.instances && holds(Guard::kWholeListFounds)) {
+  if (known.size() < observed.instances) {
     return std::to_string(observed.instances) + " nodes, but NODES leads to " + std::to_string(known.size()) +
            ": start the others, or correct NODES or EXPECTED_NODES";
   }
-  const bool early = now.boot - observed.started < kClusterCallsWithin && holds(Guard::kClusterMayCall);
+  const bool early = now.boot - observed.started < kClusterCallsWithin;
   return early ? "a few seconds, in which an existing cluster can reach this node" : "";
 }
 
@@ -109,7 +108,7 @@ std::string obstacle_to_new_database(const Now& now, const Observation& observed
     return "a node with the database " + observed.config.expected_database +
            ": EXPECTED_POSTGRES_SYSTEM_ID forbids an empty one. If the data is lost, restore a backup, or remove the variable";
   }
-  if (observed.config.listing.from_nodes || !observed.listing.has_good_answer() || !holds(Guard::kOldNodesMayCall)) return "";
+  if (observed.config.listing.from_nodes || !observed.listing.has_good_answer()) return "";
   const Duration left = time_left_for_calls(now, observed, candidates);
   return left > Duration{} ? "another " + whole_seconds(left) + ", in which older nodes that Flux no longer lists can call" : "";
 }
@@ -158,19 +157,17 @@ std::vector<Activity> Bootstrap::absences(const Now& now, const Observation& obs
   for (const auto& [id, member] : observed.gossip.members()) {
     const auto [slot, added] = by_address.emplace(member.info.address, &member);
     if (!added && member.state == State::kAlive) slot->second = &member;
-    if (member.info.cluster && !is_replaced(now, observed, id, member) && !is_gone(now, observed, member, without) &&
-        holds(Guard::kClusterIsJoined)) {
+    if (member.info.cluster && !is_replaced(now, observed, id, member) && !is_gone(now, observed, member, without)) {
       const std::string way_out = ". If it is gone for good, run `fluxpgctl found --without " + member.info.address + "` on each node";
       result.push_back({what, member.info.name + " knows a cluster: it is joined instead" + (observed.alive(id) ? "" : way_out)});
-    } else if (member.state == State::kAlive && !has_no_etcd(member.info) && without.count(member.info.address) == 0 &&
-               holds(Guard::kLivingDataBlocks)) {  // also if it is unlisted: an operator may be recovering it
+    } else if (member.state == State::kAlive && !has_no_etcd(member.info) &&
+               without.count(member.info.address) == 0) {  // also if it is unlisted: an operator may be recovering it
       result.push_back({what, member.info.address + " does not say that it holds no etcd data"});
     }
   }
   for (const std::string& address : observed.listing.listed(now)) {
     if (address == observed.config.address || without.count(address) > 0) continue;
     const auto found = by_address.find(address);
-    if (!holds(Guard::kSilentListedBlocks)) continue;
     if (found == by_address.end() || found->second->state != State::kAlive) {
       result.push_back({what, address + " is listed and silent: it may hold the only copy of the data"});
     }
@@ -179,7 +176,7 @@ std::vector<Activity> Bootstrap::absences(const Now& now, const Observation& obs
   const std::size_t here = bootstrap_candidates(observed, without).size();
   // One answer of one backend may lack the row of the node that holds the only copy.
   const std::size_t known = known_addresses(now, observed, without).size();
-  if (on_flux && known < observed.instances && !observed.listing.can_detect_absence(now) && holds(Guard::kListSeenLongEnough)) {
+  if (on_flux && known < observed.instances && !observed.listing.can_detect_absence(now)) {
     result.push_back({what, "more answers of the Flux API: " + std::to_string(known) + " of " + std::to_string(observed.instances) +
                                 " nodes are known, and one answer may lack a row"});
   }
@@ -193,7 +190,7 @@ void Bootstrap::tick(const Now& now, const Observation& observed, Effects& out) 
   const NodeState& state = observed.state;
   doing_.clear();
   if (state.cluster()) return start_late_founders(now, observed, out);
-  if (!observed.has_no_etcd_data() || !holds(Guard::kFounds)) return;
+  if (!observed.has_no_etcd_data()) return;
   // The timer of the plan starts again after a restart, and after a time in which this process was stopped, perhaps together with its etcd.
   const bool slept = now.boot - std::exchange(last_tick_, now.boot) > kSlept;
   if (state.plan() != nullptr && (promised_at_ == TimePoint{} || slept)) promised_at_ = now.boot;
@@ -207,7 +204,7 @@ void Bootstrap::tick(const Now& now, const Observation& observed, Effects& out) 
     if (plan_is_replaced(observed)) return give_up(now, observed, "a cluster was founded by another plan, or recovered", out);
   }
   // A node without a vote comes here for as long as it runs, and the cluster that it reads is obstacle enough.
-  if (observed.view.founded() && observed.view.list_is_current(now) && !observed.with_etcd().empty() && holds(Guard::kClusterIsJoined)) {
+  if (observed.view.founded() && observed.view.list_is_current(now) && !observed.with_etcd().empty()) {
     ready_since_ = kNever;
     return;
   }
@@ -241,7 +238,7 @@ void Bootstrap::tick(const Now& now, const Observation& observed, Effects& out) 
     doing_.push_back({"bootstrap round " + std::to_string(state.plan()->round), "its proposer to start it", {}, Activity::Kind::kFounding});
   } else if (furthest && furthest->node != observed.self()) {
     doing_.push_back({kWhat, "a proposal of " + observed.name_of(furthest->node) + ", whose copy of the database goes furthest"});
-  } else if (!furthest && observed.standing(observed.self()) > standing_of(*candidates.front()) && holds(Guard::kFoundersWillStay)) {
+  } else if (!furthest && observed.standing(observed.self()) > standing_of(*candidates.front())) {
     doing_.push_back({kWhat, "a proposal of a node that is not surplus"});
   } else if (furthest || now.boot >= ready_since_ + observed.config.rules.founding_step * rank) {
     propose(now, observed, out);
@@ -269,7 +266,7 @@ void Bootstrap::propose(const Now& now, const Observation& observed, Effects& ou
   plan.token = to_text(out.random().nonce());
   plan.counted = count(now, observed, without_);
   plan.database = copies_among(candidates).furthest;
-  const bool all_stay = observed.config.listing.from_nodes || !holds(Guard::kFoundersWillStay);
+  const bool all_stay = observed.config.listing.from_nodes;
   const std::size_t wanted = wanted_voters(observed.config.rules.target_voters, all_stay ? plan.counted : observed.instances);
   std::size_t founders = std::min(wanted, candidates.size());
   if (founders % 2 == 0) --founders;
@@ -300,7 +297,7 @@ bool Bootstrap::enough_promises(const Observation& observed) const {
   const auto candidates = bootstrap_candidates(observed, without_);
   return promises_.size() * 2 > plan.counted &&
          std::ranges::all_of(plan.founders, [&](const Founder& founder) { return promised(founder.node); }) &&
-         (!holds(Guard::kEverybodyPromises) || std::ranges::all_of(candidates, [&](const auto* info) { return promised(info->id); }));
+         std::ranges::all_of(candidates, [&](const auto* info) { return promised(info->id); });
 }
 
 // Sends the plan until all nodes have promised it. Then sends the start until the plan is committed.
@@ -323,20 +320,19 @@ std::string Bootstrap::refusal(const Now& now, const Observation& observed, cons
   const NodeState& state = observed.state;
   if (!observed.has_no_etcd_data() || state.cluster()) return "it holds data";
   const PostgresCopies copies = copies_among(bootstrap_candidates(observed, without));
-  if (holds(Guard::kPromiseKeepsDatabase) && copies.furthest != plan.database) {
+  if (copies.furthest != plan.database) {
     if (!copies.obstacles.empty()) return "it waits for " + copies.obstacles.front();
     return copies.furthest ? observed.name_of(copies.furthest->node) + " holds database " + copies.furthest->system_id +
                                  ", and the plan names another, or a copy that is not as this node finds it"
                            : "it knows of no PostgreSQL data, and the plan keeps database " + plan.database->system_id;
   }
-  if (plan.token == state.abandoned_token && holds(Guard::kGivenUpForGood)) return "it has given that plan up, with its etcd's data";
+  if (plan.token == state.abandoned_token) return "it has given that plan up, with its etcd's data";
   if (has_promised(state, plan.round, plan.token)) return "";
-  if (holds(Guard::kPromiseKept) && state.plan() != nullptr && state.plan()->round >= plan.round) {
+  if (state.plan() != nullptr && state.plan()->round >= plan.round) {
     return "it has promised round " + std::to_string(state.plan()->round);
   }
   const std::uint32_t counted = count(now, observed, without);
-  if (holds(Guard::kCountsAgree) && counted > plan.counted)
-    return "it counts " + std::to_string(counted) + " nodes, the plan only " + std::to_string(plan.counted);
+  if (counted > plan.counted) return "it counts " + std::to_string(counted) + " nodes, the plan only " + std::to_string(plan.counted);
   const auto blocked = obstacles(now, observed, without);
   return blocked.empty() ? "" : "it waits for " + blocked.front().waits_for;
 }
@@ -345,7 +341,7 @@ void Bootstrap::take(const Now& now, const Observation& observed, const Founding
   highest_round_ = std::max(highest_round_, plan.round);
   std::string why = refusal(now, observed, plan, without_);
   const bool known = has_promised(observed.state, plan.round, plan.token);
-  if (why.empty() && !known && observed.state.started_plan() != nullptr && holds(Guard::kStopBeforeHigherRound)) {
+  if (why.empty() && !known && observed.state.started_plan() != nullptr) {
     why = "the etcd of its earlier plan has not been given up yet";
     if (observed.state.is<life::Bootstrapping>() && may_abandon(now, observed)) {
       give_up(now, observed, "a higher bootstrap round replaces its plan, which was not committed", out);

@@ -1,7 +1,6 @@
 // A bootstrap plan from the start of its etcd until it is committed or abandoned.
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "supervisor/core/etcd/bootstrap/bootstrap.hpp"
 #include "supervisor/core/etcd/bootstrap/postgres_copies.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
@@ -21,7 +20,7 @@ constexpr Duration kFoundersHeardWithin = seconds(6);  // after the start of thi
 bool is_committed(const Observation& observed) {
   const auto others = observed.with_etcd();
   const auto is_ours = [&](const gossip::NodeInfo* info) { return info->founding_token == observed.state.plan()->token; };
-  return std::ranges::any_of(others, is_ours) && holds(Guard::kOwnPlanIsWaitedFor);
+  return std::ranges::any_of(others, is_ours);
 }
 }  // namespace
 
@@ -47,11 +46,11 @@ void Bootstrap::take(const Now& now, const Observation& observed, const Founding
   if (!observed.has_no_etcd_data() || promised == nullptr || promised->plan.round != start.plan.round ||
       promised->plan.token != start.plan.token)
     return;
-  if (start.plan.token == observed.state.abandoned_token && holds(Guard::kGivenUpForGood)) return;
+  if (start.plan.token == observed.state.abandoned_token) return;
   const auto mine = [&observed](const Founder& founder) { return founder.node == observed.self(); };
   if (std::ranges::none_of(start.plan.founders, mine)) return;
   const gossip::NodeInfo* leader = promised->plan.database ? observed.info(promised->plan.database->node) : nullptr;
-  if (!agrees(observed.gossip.self(), promised->plan, leader) && holds(Guard::kUnchangedSincePromise)) {
+  if (!agrees(observed.gossip.self(), promised->plan, leader)) {
     return out.warn("bootstrap round " + std::to_string(start.plan.round) +
                     " is not started here: the PostgreSQL data on this node's disk is not as it was promised");
   }
@@ -78,7 +77,7 @@ void Bootstrap::commit(const Now& now, const Observation& observed, Effects& out
     txn.writes.push_back(etcd::Put{record::node_key(app, member->id), record::to_json(binding), {}});
   }
   // This key must exist before any Patroni starts. Without it Patroni would write its own, or create a new database.
-  if (plan.database && holds(Guard::kDatabaseIsNamed)) {
+  if (plan.database) {
     txn.writes.push_back(etcd::Put{record::patroni_initialize_key(app), plan.database->system_id, {}});
   }
   // A kept database is not set up again. It still gets the key, because a missing key would mean that an operator has ended the set-up.
@@ -104,7 +103,7 @@ void Bootstrap::start_late_founders(const Now& now, const Observation& observed,
 
 // True if another founder came back recently. Its etcd may complete the quorum and commit the plan.
 bool Bootstrap::founder_is_back(const Now& now, const Observation& observed) {
-  if (observed.state.plan() == nullptr || !holds(Guard::kReturningFounders)) return false;
+  if (observed.state.plan() == nullptr) return false;
   return std::ranges::any_of(observed.state.plan()->founders, [&](const Founder& founder) {
     const gossip::MemberView* heard = observed.heard(founder.node);
     return heard != nullptr && observed.alive(founder.node) && now.boot - heard->since < observed.config.rules.founding_patience;

@@ -4,8 +4,6 @@
 #include <map>
 #include <tuple>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 using gossip::DataState;
@@ -28,7 +26,7 @@ PostgresCopies copies_among(const std::vector<const NodeInfo*>& nodes) {
   std::map<std::string, std::vector<std::string>> holders;  // by the system identifier
   for (const NodeInfo* info : nodes) {
     if (info->data != DataState::kOnlyPostgres) continue;
-    if (!is_known(*info) && holds(Guard::kCopyIsKnown)) {
+    if (!is_known(*info)) {
       result.obstacles.push_back(described(*info) + " to say how far its PostgreSQL data goes: it cannot be read, or PostgreSQL runs");
       continue;
     }
@@ -37,10 +35,10 @@ PostgresCopies copies_among(const std::vector<const NodeInfo*>& nodes) {
     };
     if (std::ranges::any_of(nodes, replaces_it)) continue;
     holders[info->system_id].push_back(described(*info));
-    const bool further = !result.furthest || (place(*info) > place(*result.furthest) && holds(Guard::kFurthestLeads));
+    const bool further = !result.furthest || place(*info) > place(*result.furthest);
     if (further) result.furthest = DatabaseCopy{info->system_id, info->id, info->timeline, info->lsn};
   }
-  if (holders.size() > 1 && holds(Guard::kOneDatabaseKept)) {
+  if (holders.size() > 1) {
     std::string text = "one database:";
     for (const auto& [system_id, names] : holders) {
       text += (text.back() == ':' ? " " : ", ") + enumerated(names) + (names.size() == 1 ? " holds " : " hold ") + system_id;

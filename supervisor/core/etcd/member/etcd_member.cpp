@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "supervisor/core/etcd/bootstrap/bootstrap.hpp"
 #include "supervisor/core/etcd/recovery/foreign_cluster.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
@@ -28,12 +27,12 @@ bool is_at_first_address(const Observation& observed) {
 // True if a majority of the voters is starting, too, and this node knows whom to ping. A copy of this volume has another address, so it
 // waits in full and hears this node. A copy that took this node's place earlier would have running nodes beside it.
 bool all_nodes_restart(const Now& now, const Observation& observed) {
-  if (!is_at_first_address(observed) && holds(Guard::kMovedVolumeWaits)) return false;
+  if (!is_at_first_address(observed)) return false;
   const auto runs_postgres = [](const auto& entry) {
     return postgres_role_from_text(entry.second.info.postgres_role) != PostgresRole::kUnknown;
   };
-  if (std::ranges::any_of(observed.gossip.members(), runs_postgres) && holds(Guard::kWaitsBesideRunningNodes)) return false;
-  if (observed.listing.listed(now).empty() && holds(Guard::kWaitsWithoutList)) return false;
+  if (std::ranges::any_of(observed.gossip.members(), runs_postgres)) return false;
+  if (observed.listing.listed(now).empty()) return false;
   const std::vector<KnownVoter>& voters = observed.state.voters();
   const auto heard = std::ranges::count_if(voters, [&](const KnownVoter& voter) { return observed.alive(voter.node); });
   return heard > 1 && 2 * heard > std::ssize(voters);
@@ -53,7 +52,7 @@ void EtcdMember::note_cluster(const Now& now, const Observation& observed, Effec
   const etcd::Header& own = observed.view.own()->header;
   const auto* founder = state.as<life::Bootstrapping>();
   const bool committed = founder != nullptr && observed.view.founded() && observed.view.founded()->token == founder->plan.token;
-  if (founder != nullptr && !committed && holds(Guard::kChosenIsCommitted)) return;
+  if (founder != nullptr && !committed) return;
   if (state.is<life::Restored>()) return;  // this node is a member once the keys of the new cluster are written
   if (state.cluster() && (state.cluster() != own.cluster || state.member() == own.member)) return;
   out.become(join_cluster(state, own.cluster, own.member));
@@ -66,7 +65,7 @@ void EtcdMember::run(const Now& now, const Observation& observed, bool kept_down
     *this = {};
     return;
   }
-  tick(now, observed, is_copy && holds(Guard::kCopyStaysDown), out);
+  tick(now, observed, is_copy, out);
 }
 
 void EtcdMember::tick(const Now& now, const Observation& observed, bool conflict, Effects& out) {
@@ -91,7 +90,7 @@ void EtcdMember::tick(const Now& now, const Observation& observed, bool conflict
         "If this node is the copy, remove it. Otherwise remove the other one, then restart this node";
     return;
   }
-  if (!observed.host.unreadable.empty() && holds(Guard::kUnreadableIsNotFresh)) return;  // `status` shows why
+  if (!observed.host.unreadable.empty()) return;  // `status` shows why
   if (next_try_ != kNever && now.boot < next_try_) {
     doing_.push_back(
         {"starting etcd", "the next try after it ended" +
@@ -147,8 +146,7 @@ void EtcdMember::resume(const Now& now, const Observation& observed, Effects& ou
   const EtcdView& view = observed.view;
   if (may_be_evicted(observed) && observed.state.member()) {
     const bool gone =
-        !holds(Guard::kRemovedIsListed) ||
-        (view.list_is_current(now) && view.list().header.cluster == observed.state.cluster() && !view.find(observed.state.member()));
+        view.list_is_current(now) && view.list().header.cluster == observed.state.cluster() && !view.find(observed.state.member());
     if (gone) {
       out.warn("etcd member " + to_text(observed.state.member()) +
                " was removed from the cluster: its data is set aside, and this node joins as a new member");
@@ -159,7 +157,7 @@ void EtcdMember::resume(const Now& now, const Observation& observed, Effects& ou
   }
   problem_ = blocked_by_larger_cluster(now, observed);
   if (!problem_.empty()) return;
-  if (holds(Guard::kIdentityWait) && listens_for_copy(now, observed)) {
+  if (listens_for_copy(now, observed)) {
     doing_.push_back({"starting etcd on existing data", "whether another node runs on a copy of this volume"});
     return;
   }
@@ -178,7 +176,7 @@ void EtcdMember::join(const Now& now, const Observation& observed, Effects& out)
   const etcd::Member* seat = view.find_by_peer_url(own.peer_url);
   if (seat == nullptr) return;
   // A member with a name has started once, on a disk that is lost.
-  if (holds(Guard::kSeatWithoutDisk) && (!seat->learner || !seat->name.empty())) {
+  if (!seat->learner || !seat->name.empty()) {
     problem_ = "etcd still counts this node as member " + to_text(seat->id) +
                ", but its data is gone: it waits to be evicted and joins as a new member";
     return;

@@ -1,7 +1,5 @@
 #include "supervisor/core/etcd/member/healed_cut.hpp"
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -46,7 +44,7 @@ bool HealedCut::needs_restart(const Now& now, const Observation& observed, Effec
   }
   if (ports_are_closed && !has_restarted_behind_closed_ports_) was_cut_ = true;
   if (reached_since_ == kNever) reached_since_ = now.boot;
-  if (now.boot - reached_since_ < kTimeToElect || (!was_cut_ && holds(Guard::kRestartNeedsCut))) return false;
+  if (now.boot - reached_since_ < kTimeToElect || !was_cut_) return false;
   forget_outage();
   has_restarted_behind_closed_ports_ = ports_are_closed;
   return true;

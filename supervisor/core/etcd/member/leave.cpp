@@ -1,6 +1,5 @@
 #include "supervisor/core/etcd/member/leave.hpp"
 
-#include "base/guard.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
 
 namespace fluxpg::supervisor {
@@ -123,7 +122,6 @@ bool Leave::may_stop(const Observation& observed, const LeaveAnswer& answer) {
 }
 
 std::string Leave::hand_over(const Now& now, const Observation& observed, const LeaveAnswer& answer, Effects& out) {
-  if (!holds(Guard::kHandsOverFirst)) return "";
   if (observed.postgres.role == PostgresRole::kPrimary) {
     asks_ = true;
     return "another node to become PostgreSQL's primary";
@@ -161,8 +159,7 @@ void Leave::tick(const Now& now, const Observation& observed, const LeaveAnswer&
   if (current && seat != nullptr && !seat->learner && too_few(observed)) return refuse(too_few_text(observed), observed.state, out);
   waits_for_ = obstacle(now, observed, seat);
   if (observed.state.consents()) {
-    if (observed.postgres.role == PostgresRole::kPrimary && holds(Guard::kHandsOverFirst))
-      return enter(now, Stage::kHandsOver, observed.state, out);
+    if (observed.postgres.role == PostgresRole::kPrimary) return enter(now, Stage::kHandsOver, observed.state, out);
     if (waits_for_.empty()) waits_for_ = hand_over(now, observed, answer, out);  // this node may have become etcd's leader again
     if (waits_for_.empty()) waits_for_ = waits_for_removal(observed, seat);
     return;

@@ -1,7 +1,5 @@
 #include "supervisor/core/etcd/member/unreachable_leader.hpp"
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -11,7 +9,7 @@ constexpr Duration kHandOverEvery = seconds(3);
 void UnreachableLeader::tick(const Now& now, const Observation& observed, Effects& out) {
   const EtcdView& view = observed.view;
   const bool leads = view.has_list() && view.own_answers(now) && view.own()->leader == view.own()->header.member;
-  const bool is_unreachable = observed.standing(observed.self()) == Standing::kUnreachable && holds(Guard::kEtcdLeaderIsReachable);
+  const bool is_unreachable = observed.standing(observed.self()) == Standing::kUnreachable;
   if (!leads || !is_unreachable || now.boot < next_transfer_ || observed.config.shadow) return;
 
   std::vector<MemberId> successors = view.electorate().voters;

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 #include "supervisor/core/observation/last_known_voters.hpp"
 
@@ -76,7 +75,6 @@ void ChangeExecutor::open(const Now& now, const Observation& observed, const Rem
   using What = etcd::Compare::What;
   etcd::Txn txn{{lease.is_ours(observed.config.app), {What::kModRevision, key, static_cast<std::int64_t>(revision.value)}},
                 {etcd::Put{key, record::to_json(writing_), {}}}};
-  if (!holds(Guard::kCompareAndSwap)) txn.compares.clear();
   attempt_ = {};
   attempt_.opened_under = lease.revision();
   ask(Step::kOpening, std::move(txn), seconds(3), out);
@@ -84,7 +82,7 @@ void ChangeExecutor::open(const Now& now, const Observation& observed, const Rem
 
 // True if this process opened the decision, and has held the remover key ever since. Another remover may otherwise have called etcd.
 bool ChangeExecutor::opened_under_current_key(const RemoverLease& lease) const {
-  return attempt_.opened_under != 0 && (attempt_.opened_under == lease.revision() || !holds(Guard::kSameKey));
+  return attempt_.opened_under != 0 && attempt_.opened_under == lease.revision();
 }
 
 // The decision of this attempt. nullptr: it was closed, or replaced.
@@ -96,7 +94,6 @@ const Record* ChangeExecutor::current(const Observation& observed) const {
 // True if the leaving node still announces its leave, and a majority lives without it. A silent node may have cancelled the leave; the
 // rules for dead voters apply to it. Without that majority etcd would refuse the call for ever, and no other voter could be evicted.
 bool ChangeExecutor::leave_still_valid(const Observation& observed, const Record& record) {
-  if (!holds(Guard::kConsentWithdrawn)) return true;
   const gossip::MemberView* heard = observed.heard(record.change.node);
   if (heard == nullptr) return false;
   // An unreachable node is a suspect most of the time, because it answers no ping.
@@ -110,7 +107,6 @@ bool ChangeExecutor::leave_still_valid(const Observation& observed, const Record
 
 // With the rule `consent` the daemon may live while its etcd is dead. Then only a new answer of the etcd counts as a sign of life.
 bool ChangeExecutor::victim_lives(const Observation& observed, const Record& record) const {
-  if (!holds(Guard::kLastLook)) return false;
   if (record.change.node == observed.self()) return true;
   const gossip::MemberView* heard = observed.heard(record.change.node);
   if (record.change.is_voluntary()) return !leave_still_valid(observed, record);
@@ -122,7 +118,7 @@ bool ChangeExecutor::victim_lives(const Observation& observed, const Record& rec
 // Why this decision must not be carried out. Empty: it may. Its votes must be valid, also if another node wrote it.
 std::string ChangeExecutor::flaw_of(const Observation& observed, const Record& record) {
   if (record.change.rule == record::Rule::kNone) return "its rule is one that only a newer version of fluxpg knows";
-  if (!record.change.removes_voter() || !holds(Guard::kCertificateChecked)) return "";
+  if (!record.change.removes_voter()) return "";
   if (record.change.is_voluntary() != record.certificate.ballot.of_leave()) return "its certificate answers another question";
   return verdict::certificate_flaw(record.certificate, record.change.member, record.electorate, observed.view.keys(), observed.signing);
 }
@@ -145,7 +141,7 @@ void ChangeExecutor::tick(const Now& now, const Observation& observed, const Rem
     waits_for_ = "the remover to carry it on";
     return;
   }
-  if (now.boot < not_before_ || (attempt_.opened_under == 0 && !holds(Guard::kResume))) {
+  if (now.boot < not_before_) {
     waits_for_ = "the next try";
     return;
   }
@@ -154,14 +150,13 @@ void ChangeExecutor::tick(const Now& now, const Observation& observed, const Rem
   }
   const bool lives = record->change.removes_voter() && victim_lives(observed, *record);
   const bool of_leave = record->change.is_voluntary();
-  const bool uncalled = attempt_.last_call == TimePoint{} || !holds(Guard::kRefuteBeforeCall);
+  const bool uncalled = attempt_.last_call == TimePoint{};
   const bool opener = opened_under_current_key(lease) && uncalled;
-  if (lives && (opener || !holds(Guard::kOpenerRefutes))) {
+  if (lives && opener) {
     return close(now, observed, lease, record::Outcome::kRefuted,
                  of_leave ? kLeaveIsOff : "the victim was heard from before the call was sent", {}, out);
   }
-  const bool other_list =
-      holds(Guard::kSameElectorate) && observed.view.list_is_current(now) && observed.view.electorate() != record->electorate;
+  const bool other_list = observed.view.list_is_current(now) && observed.view.electorate() != record->electorate;
   const bool gone = record->change.kind != Kind::kRemove && !observed.alive(record->change.node);
   if (lives || other_list || gone || attempt_.silent || !flaw_.empty()) {
     const std::string why = !flaw_.empty()                   ? flaw_
@@ -172,7 +167,7 @@ void ChangeExecutor::tick(const Now& now, const Observation& observed, const Rem
                                                              : "the learner's etcd does not answer";
     const Duration quiet = observed.config.rules.void_after;
     const TimePoint void_at = std::max(lease.held_since(), attempt_.last_call) + quiet;
-    const bool due = holds(Guard::kVoidAtAll) && (now.boot >= void_at || !holds(Guard::kVoidDelay));
+    const bool due = now.boot >= void_at;
     if (due) return close(now, observed, lease, record::Outcome::kVoid, why, {}, out);
     waits_for_ =
         why + "; void in " + std::to_string(to_ms(void_at - now.boot) / 1000) + " s, when no call for it can be under way any more";
@@ -207,13 +202,13 @@ void ChangeExecutor::check_remaining_etcds(const Now& now, const Observation& ob
 bool ChangeExecutor::has_answered_by_vote(const Now& now, const Observation& observed, const Record& record, MemberId voter) const {
   if (observed.standing(observed.node_of(voter)) != Standing::kUnreachable) return false;
   const bool is_fresh = attempt_.opened_under != 0 && now.boot - attempt_.since < kVoteIsFresh;
-  if (!is_fresh && holds(Guard::kAnsweringVoteIsFresh)) return false;
+  if (!is_fresh) return false;
   return std::ranges::any_of(record.certificate.votes,
                              [voter](const verdict::Vote& vote) { return vote.voter == voter && vote.choice == verdict::Choice::kDead; });
 }
 
 void ChangeExecutor::look(const Now& now, const Observation& observed, const Record& record, Effects& out) {
-  if (!record.change.removes_voter() || !holds(Guard::kRemainingAnswer)) return ask_subject(now, observed, record, out);
+  if (!record.change.removes_voter()) return ask_subject(now, observed, record, out);
   remaining_ = record.electorate.voters;
   std::erase_if(remaining_, [&](MemberId voter) { return voter == record.change.member || voter == observed.own_member(); });
   answered_ = 1;  // this node's own etcd, which all further reads use
@@ -224,8 +219,8 @@ void ChangeExecutor::look(const Now& now, const Observation& observed, const Rec
 // Asks the etcd of the member that is to be removed or promoted. The etcd of a dead member can return before its daemon does, and then
 // counts for the quorum. A learner's etcd can have died since another remover decided to promote it.
 void ChangeExecutor::ask_subject(const Now& now, const Observation& observed, const Record& record, Effects& out) {
-  const bool removal = record.change.removes_voter() && !record.change.is_voluntary() && holds(Guard::kEtcdLastLook);
-  const bool promotion = record.change.kind == Kind::kPromote && holds(Guard::kLearnerLastLook);
+  const bool removal = record.change.removes_voter() && !record.change.is_voluntary();
+  const bool promotion = record.change.kind == Kind::kPromote;
   const auto etcd = observed.etcd_of(record.change.member, record.change.node);
   if (!(removal || promotion) || !etcd) return read_back(now, observed, out);
   step_ = Step::kStatus;
@@ -300,8 +295,7 @@ void ChangeExecutor::took_read_back(const Now& now, const Observation& observed,
     if (kv.key == record::remover_key(observed.config.app)) key = kv.mod_revision;
     if (kv.key == record::record_key(observed.config.app)) record = kv.mod_revision;
   }
-  if (holds(Guard::kReadBack) &&
-      (!lease.held() || key != lease.revision() || Epoch{static_cast<std::uint64_t>(record)} != attempt_.epoch)) {
+  if (!lease.held() || key != lease.revision() || Epoch{static_cast<std::uint64_t>(record)} != attempt_.epoch) {
     waits_for_ = "the remover key or the record is not what it was";
     not_before_ = now.boot + milliseconds(500);
     return;
@@ -317,12 +311,12 @@ void ChangeExecutor::took_list(const Now& now, const Observation& observed, cons
   if (applied(record->change, list.members)) return close(now, observed, lease, record::Outcome::kDone, "", list.members, out);
   // The member can have returned since the decision.
   if (record->change.removes_voter() && victim_lives(observed, *record)) return;
-  const bool same = !holds(Guard::kSameElectorate) || electorate_of(list) == record->electorate;
+  const bool same = electorate_of(list) == record->electorate;
   const bool still_learner =
       record->change.rule != record::Rule::kGhostLearner || std::ranges::any_of(list.members, [&record](const etcd::Member& member) {
         return member.id == record->change.member && member.learner;
       });
-  const bool remembered = remembers(observed.state.voters(), record->change) || !holds(Guard::kChangeRemembered);
+  const bool remembered = remembers(observed.state.voters(), record->change);
   if (!same || !still_learner || !remembered || now.boot - looked_at_key_ > seconds(5)) {
     waits_for_ = !same         ? "the voters are no longer those that decided it"
                  : !remembered ? "a note on this node's disk that the voters may change"

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 #include "supervisor/core/etcd/membership/seats.hpp"
 #include "supervisor/core/interface/quorum.hpp"
@@ -24,14 +23,14 @@ std::string unknown_size(const PlanInput& input) {
 // True if the voter's planned stop was no restart. Flux keeps the row of an app that restarts. NODES tells nothing, because DNS may hide
 // a stopped node, so there the sign is a machine that an operator has started since.
 bool has_stopped_for_good(const MemberFacts& voter, const PlanInput& input) {
-  if (!input.from_nodes) return voter.presence == Presence::kUnlisted && holds(Guard::kDroppedRowEndsStop);
+  if (!input.from_nodes) return voter.presence == Presence::kUnlisted;
   return std::ranges::any_of(input.newcomers, [&voter](const NewcomerFacts& n) { return n.fresh && n.alive_for < voter.silent_for; });
 }
 
 bool replacement_waits(const PlanInput& input, const MembershipSettings& rules) {
   const Duration proof = input.from_nodes ? std::min(rules.replacement_wait, rules.dead_for_listed) : rules.replacement_wait;
   return std::ranges::any_of(input.newcomers, [proof](const NewcomerFacts& n) {
-    const Duration wait = holds(Guard::kReplacementWaitsLong) ? proof : Duration::zero();
+    const Duration wait = proof;
     return n.fresh && n.alive_for >= wait && n.listed_for >= wait && n.listed_for > Duration::zero();
   });
 }
@@ -44,17 +43,16 @@ struct Ruling {
 // The rule by which one dead voter may be removed, or what it waits for. A ballot confirms afterwards that the voter is dead.
 Ruling ruling(const MemberFacts& voter, const PlanInput& input, const MembershipSettings& rules, std::size_t dead_voters) {
   const std::string dead = "dead for " + whole_seconds(voter.silent_for);
-  if (holds(Guard::kPlannedStop) && voter.stopping && !voter.leaving && voter.silent_for < rules.listed_grace &&
-      !has_stopped_for_good(voter, input)) {
+  if (voter.stopping && !voter.leaving && voter.silent_for < rules.listed_grace && !has_stopped_for_good(voter, input)) {
     const std::string sooner = input.from_nodes ? "" : ", unless Flux drops it (" + voter.presence_text + ")";
     return {Rule::kNone, dead + ", announced a planned stop: waited for " + whole_seconds(rules.listed_grace) + sooner};
   }
   if (voter.presence == Presence::kUnlisted) {
     const Duration wait = input.voters.size() > kManyVoters ? rules.dead_for_unlisted_of_many : rules.dead_for_unlisted;
-    if (voter.silent_for >= wait || !holds(Guard::kDwellUnlisted)) return {Rule::kUnlisted, dead + " and " + voter.presence_text};
+    if (voter.silent_for >= wait) return {Rule::kUnlisted, dead + " and " + voter.presence_text};
     return {Rule::kNone, dead + " and unlisted: evicted after " + whole_seconds(wait)};
   }
-  if (voter.silent_for < rules.dead_for_listed && holds(Guard::kDwellListed)) {
+  if (voter.silent_for < rules.dead_for_listed) {
     return {Rule::kNone, dead + ", " + voter.presence_text + ": not before " + whole_seconds(rules.dead_for_listed)};
   }
   if (voter.leaving) return {Rule::kConsent, dead + ", and it had announced that it leaves for good"};
@@ -86,7 +84,7 @@ bool is_dead(const MemberFacts& voter) { return !voter.alive && !voter.etcd_answ
 // True if the voter is dead, or if its daemon lives but its etcd has been silent for too long.
 bool gone(const MemberFacts& voter, const MembershipSettings& rules) {
   if (!voter.alive) return is_dead(voter);
-  return voter.etcd_silent_for >= (holds(Guard::kSilentEtcdPatience) ? rules.silent_etcd_consent : seconds(5));
+  return voter.etcd_silent_for >= rules.silent_etcd_consent;
 }
 
 // The evictions that use up the budget. Once enough voters are left for the app's specification, nothing needs to be replaced.
@@ -120,9 +118,9 @@ std::optional<Change> plan_eviction(const PlanInput& input, const MembershipSett
       wait(verdict.reason);
     } else if (voter->contested) {  // other changes are not blocked by it
       wait("another ballot: the last one did not agree (" + verdict.reason + ")");
-    } else if (holds(Guard::kPause) && input.paused) {
+    } else if (input.paused) {
       wait("evictions are paused (" + verdict.reason + ")");
-    } else if (holds(Guard::kBudget) && used_budget(input) >= rules.budget && !is_replaced) {
+    } else if (used_budget(input) >= rules.budget && !is_replaced) {
       wait("a new voter: " + std::to_string(used_budget(input)) + " removed voters have no replacement yet, and no more than " +
            std::to_string(rules.budget) + " may");
     } else {
@@ -140,12 +138,12 @@ std::optional<Change> plan_leave(const PlanInput& input, Plan& out) {
     const auto living = static_cast<std::size_t>(
         std::ranges::count_if(input.voters, [&voter](const MemberFacts& other) { return other.alive && other.member != voter.member; }));
     const std::string what = "leave of " + voter.name;
-    if (living < needed && holds(Guard::kConsentIsNoVote)) {
+    if (living < needed) {
       out.waiting.push_back(wait_about(
           voter.name, what, std::to_string(needed) + " of the other voters have to sign, and " + std::to_string(living) + " live"));
     } else if (voter.contested) {
       out.waiting.push_back(wait_about(voter.name, what, "another ballot: the last one did not agree"));
-    } else if (holds(Guard::kPause) && input.paused) {
+    } else if (input.paused) {
       out.waiting.push_back(wait_about(voter.name, what, "evictions are paused"));
     } else {
       return removal(voter, Rule::kLeave, "it leaves on its own wish");
@@ -190,13 +188,13 @@ std::optional<Change> plan_learner(const PlanInput& input, const MembershipSetti
       out.waiting.push_back(wait_about(learner.name, what + learner.name, std::move(why)));
     };
     if (learner.alive && learner.leaving) return removal(learner, Rule::kGhostLearner, "this learner leaves on its own wish");
-    if (!learner.alive && (holds(Guard::kLearnerInSync) || !learner.node)) {
+    if (!learner.alive) {
       const Duration patience = learner_slot_timeout(learner, input, rules);
-      if (learner.silent_for >= patience && holds(Guard::kGhostLearner)) {
+      if (learner.silent_for >= patience) {
         return removal(learner, Rule::kGhostLearner, "this learner has been silent for " + whole_seconds(learner.silent_for));
       }
       wait("learner ", "silent for " + whole_seconds(learner.silent_for) + ", removed after " + whole_seconds(patience));
-    } else if (learner.stuck_for >= rules.learner_patience && holds(Guard::kStuckLearner)) {
+    } else if (learner.stuck_for >= rules.learner_patience) {
       return removal(learner, Rule::kGhostLearner,
                      "this learner has made no progress for " + whole_seconds(learner.stuck_for) + ", and there is one slot for learners");
     } else if (blocks_better_node(learner, input)) {
@@ -204,7 +202,7 @@ std::optional<Change> plan_learner(const PlanInput& input, const MembershipSetti
                      std::string("this learner is ") + to_text(learner.standing) + ", and a better node waits");
     } else if (!has_seat_for(learner.standing, learner.has_database, input, rules)) {
       wait("learner ", lack_of_seat(learner, input, wanted));
-    } else if (!learner.in_sync && holds(Guard::kLearnerInSync)) {
+    } else if (!learner.in_sync) {
       wait("promotion of ", learner.stuck_for < seconds(5) ? "it has not caught up, or has not answered within 2 s"
                                                            : "it has made no progress for " + whole_seconds(learner.stuck_for));
     } else if (input.voters.size() < wanted) {
@@ -236,9 +234,9 @@ std::optional<Change> plan_join(const PlanInput& input, const MembershipSettings
   for (const NewcomerFacts& newcomer : input.newcomers) {
     const bool has_seat = has_seat_for(newcomer.standing, newcomer.has_database, input, rules);
     if (!has_seat && !wants_standby_learner(input.voters.size(), input.instances)) continue;
-    if (!newcomer.fresh && holds(Guard::kFreshJoins)) {
+    if (!newcomer.fresh) {
       wait(newcomer, "it holds other data, and fluxpg deletes no data");
-    } else if (newcomer.listed_for == Duration::zero() && holds(Guard::kListedJoins)) {
+    } else if (newcomer.listed_for == Duration::zero()) {
       wait(newcomer, "it is not listed by the Flux API");
     } else if (dead != nullptr) {
       wait(newcomer, "etcd refuses every addition while voter " + dead->name + " is down");
@@ -258,10 +256,10 @@ std::optional<Change> plan_join(const PlanInput& input, const MembershipSettings
 
 Plan plan(const PlanInput& input, const MembershipSettings& rules) {
   Plan out;
-  if (holds(Guard::kEvicts)) out.change = plan_eviction(input, rules, out);
+  out.change = plan_eviction(input, rules, out);
   if (!out.change) out.change = plan_leave(input, out);
   if (!out.change) out.change = plan_step_down(input, rules, out);
-  if (!out.change && holds(Guard::kPromotes)) out.change = plan_learner(input, rules, out);
+  if (!out.change) out.change = plan_learner(input, rules, out);
   if (!out.change) out.change = plan_join(input, rules, out);
   return out;
 }

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <functional>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 #include "supervisor/core/observation/eviction_count.hpp"
 
@@ -27,7 +26,7 @@ MemberFacts member_facts(const Now& now, const Observation& observed, const etcd
   facts.peer_url = member.peer_urls.empty() ? "" : member.peer_urls.front();
   facts.alive = facts.node && observed.alive(facts.node);
   if (const gossip::MemberView* heard = observed.heard(facts.node); heard != nullptr) {
-    const TimePoint answered = holds(Guard::kEtcdAnswersForItself) ? observed.liveness.last_answer(facts.node) : TimePoint{};
+    const TimePoint answered = observed.liveness.last_answer(facts.node);
     if (!facts.alive) facts.silent_for = now.boot - std::max(heard->since, answered);
     // A node does not return from its stop if a new one has taken its place.
     facts.stopping = heard->info.stopping && observed.node_at_same_address(now, facts.node) == nullptr;
@@ -36,9 +35,7 @@ MemberFacts member_facts(const Now& now, const Observation& observed, const etcd
     facts.silent_for = now.boot - since->second;
   }
   // A node that was cut off itself has learned nothing about the others. Silence counts only while it hears a majority.
-  if (holds(Guard::kIsolationIsNoSilence)) {
-    facts.silent_for = std::clamp(now.boot - observed.majority_heard_since, Duration::zero(), facts.silent_for);
-  }
+  facts.silent_for = std::clamp(now.boot - observed.majority_heard_since, Duration::zero(), facts.silent_for);
   facts.etcd_answers = facts.node && observed.reachable_only_through_etcd(now, facts.node);
   if (facts.alive && facts.node != observed.self()) {
     facts.etcd_silent_for = now.boot - observed.liveness.etcd_silent_since(facts.node, observed.started);
@@ -116,7 +113,7 @@ PlanInput gather(const Now& now, const Observation& observed, const LearnerProgr
     if (member.state != State::kAlive || member.info.member || member.info.leaving || member.info.stopping || is_seated(id)) continue;
     // A twin or an unreachable node needs a moment to learn its standing. But it never answers a ping.
     const bool was_reached = std::max(member.last_answer, member.last_indirect) != TimePoint{};
-    if (!was_reached && holds(Guard::kNewcomerWasReached)) continue;
+    if (!was_reached) continue;
     input.newcomers.push_back(newcomer_facts(now, observed, member.info, member.since));
   }
   if (!is_seated(observed.self()) && !observed.gossip.self().member) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/guard.hpp"
 #include "supervisor/core/etcd/membership/planner_input.hpp"
 
 namespace fluxpg::supervisor {
@@ -79,7 +78,7 @@ void Reconciler::decide(const Now& now, const Observation& observed, Effects& ou
   const PlanInput input = gather(now, observed, learner_, collector_);
   plan_ = plan(input, observed.config.rules);
   const bool ready = !change_.busy() && view.list_is_current(now) && view.keys_are_current(now) && view.history_is_current() &&
-                     view.problem().empty() && !(holds(Guard::kOneDecision) && view.record() && view.record()->open());
+                     view.problem().empty() && !(view.record() && view.record()->open());
   if (!ready) return collector_.settle();
   watch_learner(now, observed, true, out);
   if (collector_.busy()) return;

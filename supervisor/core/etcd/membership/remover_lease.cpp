@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -21,7 +19,7 @@ bool cut_off_from_gossip(const Now& now, const Observation& observed) {
 }  // namespace
 
 std::string RemoverLease::ineligible(const Now& now, const Observation& observed, bool under_ballot) {
-  if (holds(Guard::kShadowHoldsNoKey) && observed.config.shadow) return "it runs in shadow mode";
+  if (observed.config.shadow) return "it runs in shadow mode";
   if (observed.stopping) return "it is stopping";
   if (observed.state.leave) return "it leaves the cluster";
   if (steps_down(observed.gossip.self())) return "it gives up its vote";
@@ -33,7 +31,7 @@ std::string RemoverLease::ineligible(const Now& now, const Observation& observed
   if (observed.node_of(own->id) != observed.self()) return "its key is not bound to its member id";
   const auto& record = observed.view.record();
   const bool victim = record && record->open() && record->change.kind == record::Kind::kRemove && record->change.member == own->id;
-  if (victim && holds(Guard::kVictimHoldsNoKey)) return "its own removal is decided";
+  if (victim) return "its own removal is decided";
   return "";
 }
 
@@ -50,7 +48,7 @@ void RemoverLease::tick(const Now& now, const Observation& observed, bool under_
   ttl_ = observed.config.rules.lease_ttl;
   std::string bar = ineligible(now, observed, under_ballot);
   if (phase_ == Phase::kHeld) {
-    const bool hands_over = now.boot - held_since_ >= kHandOver && holds(Guard::kCutOffHandsOver);
+    const bool hands_over = now.boot - held_since_ >= kHandOver;
     if (bar.empty() && hands_over && cut_off_from_gossip(now, observed)) bar = "gossip reaches no other node from here";
     if (!bar.empty()) {
       out.ask_own(Step::kRevoke, etcd::RevokeLease{lease_}, seconds(2));

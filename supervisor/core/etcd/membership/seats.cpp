@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "supervisor/core/interface/quorum.hpp"
 
 namespace fluxpg::supervisor {
@@ -15,9 +14,7 @@ std::size_t candidates_for_seats(const PlanInput& input) {
 }
 
 // Only such a node takes the seat of a voter that still works.
-bool can_succeed(Standing standing, bool has_database) {
-  return standing == Standing::kEligible && (has_database || !holds(Guard::kSuccessorHasDatabase));
-}
+bool can_succeed(Standing standing, bool has_database) { return standing == Standing::kEligible && has_database; }
 
 bool successor_waits(const PlanInput& input) {
   const auto learner_can = [](const MemberFacts& each) { return each.alive && can_succeed(each.standing, each.has_database); };
@@ -28,7 +25,7 @@ bool successor_waits(const PlanInput& input) {
 // Surplus voters go in the order in which Flux removes them. Otherwise the next removal could take one of the last two voters.
 // The remover may never have seen the rows of old nodes, so it follows the voter that consents.
 auto dispensability(const MemberFacts& voter) {
-  const bool has_turn = voter.standing == Standing::kSurplus && holds(Guard::kNewestStepsDownFirst);
+  const bool has_turn = voter.standing == Standing::kSurplus;
   const WallPoint turn = has_turn ? voter.running_since : WallPoint{};
   return std::tuple(voter.alive, voter.standing, voter.steps_down, turn, !voter.is_primary, voter.member);
 }
@@ -39,7 +36,7 @@ std::string reason_to_step_down(const MemberFacts& voter, const PlanInput& input
   const std::size_t wanted = seats(input, rules);
   const std::string too_many = "there are " + std::to_string(voters) + " voters instead of " + std::to_string(wanted);
   // Only the operator knows which nodes will stay, and shrinks such a cluster with `leave`.
-  const bool operator_decides = (input.from_nodes || rules.expected_nodes != 0) && holds(Guard::kOperatorShrinks);
+  const bool operator_decides = input.from_nodes || rules.expected_nodes != 0;
   if (voter.standing == Standing::kEligible) return voters > wanted && !operator_decides ? too_many : "";
   const std::string it_is = std::string("it is ") + to_text(voter.standing) + ", and ";
   if (voters > wanted) return it_is + too_many;
@@ -51,15 +48,15 @@ std::string reason_to_step_down(const MemberFacts& voter, const PlanInput& input
 }
 
 std::string obstacle_to_step_down(const MemberFacts& voter, const PlanInput& input) {
-  if (input.has_older_release && holds(Guard::kStepDownNeedsNewRelease)) return "the update of all nodes";
-  if (input.paused && holds(Guard::kPause)) return "evictions to be resumed";
-  if (voter.is_primary && holds(Guard::kPrimaryKeepsSeat)) return "another node to become the primary";
+  if (input.has_older_release) return "the update of all nodes";
+  if (input.paused) return "evictions to be resumed";
+  if (voter.is_primary) return "another node to become the primary";
   for (const MemberFacts& other : input.voters) {
     if (&other == &voter) continue;
     const bool stays = other.alive && !other.stopping && !other.leaving;
-    if (!stays && holds(Guard::kStepDownNeedsAllVoters)) return other.name + " to come back, or to be removed";
+    if (!stays) return other.name + " to come back, or to be removed";
     const bool is_last = input.voters.size() == 2;
-    if (is_last && !other.has_database && holds(Guard::kSuccessorHasDatabase)) return "PostgreSQL to run on " + other.name;
+    if (is_last && !other.has_database) return "PostgreSQL to run on " + other.name;
   }
   return "";
 }
@@ -79,7 +76,7 @@ bool has_seat_for(Standing standing, bool has_database, const PlanInput& input, 
   // A surplus node is better than an empty seat. But as the second of two voters, it would take the majority with it.
   if (voters < wanted) return standing == Standing::kEligible || voters > 1 || candidates_for_seats(input) > 1;
   // The successor of a surplus voter gets its vote first, so that the cluster survives a failure in between.
-  const bool could_step_down = !input.paused && (!input.has_older_release || !holds(Guard::kStepDownNeedsNewRelease));
+  const bool could_step_down = !input.paused && !input.has_older_release;
   const bool has_surplus_voter = std::ranges::count(input.voters, Standing::kSurplus, &MemberFacts::standing) > 0;
   return input.instances != 0 && voters == wanted && has_surplus_voter && could_step_down && can_succeed(standing, has_database);
 }

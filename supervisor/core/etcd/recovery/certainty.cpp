@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 #include "supervisor/core/etcd/recovery/witness.hpp"
 
@@ -26,8 +25,7 @@ const Survivor* answering_at(const Now& now, const Observation& observed, const 
 }
 
 std::string turned_off(const Observation& observed) {
-  if (!observed.config.automatic_recovery && holds(Guard::kManualRecovery)) return "RECOVERY=manual is set";
-  if (!holds(Guard::kPauseHoldsRecovery)) return "";
+  if (!observed.config.automatic_recovery) return "RECOVERY=manual is set";
   if (observed.config.shadow) return "EVICTIONS=shadow is set";
   if (observed.view.paused() || observed.view.patroni_paused()) return "an operator has paused evictions or Patroni";
   return observed.state.leave || observed.stopping ? "it leaves or stops" : "";
@@ -42,15 +40,14 @@ std::vector<std::string> complete_copies(const record::PatroniCluster& keys) {
 }
 
 std::string unproven_commits(const Observation& observed, const Evidence& evidence) {
-  if (!evidence.saw_majority_end && holds(Guard::kEndWasSeen))
-    return "it did not see the other voters end, so they may have taken commits without it";
+  if (!evidence.saw_majority_end) return "it did not see the other voters end, so they may have taken commits without it";
   if (!evidence.keys) return "its etcd has not told which node was the primary";
   const std::string& own = observed.postgres.system_id;
   const bool usable = !own.empty() && own == observed.view.database() && !observed.state.clones_postgres &&
                       evidence.loss.survivors.front().copy != EtcdCopy::kNone;
-  if (!usable && holds(Guard::kHeirHasData)) return "it has no complete copy of the database and of etcd's data";
+  if (!usable) return "it has no complete copy of the database and of etcd's data";
   const bool complete = contains(complete_copies(*evidence.keys), observed.config.name);
-  return !complete && holds(Guard::kHeirHasAllCommits) ? "it was not the primary, and may lack acknowledged commits" : "";
+  return complete ? "" : "it was not the primary, and may lack acknowledged commits";
 }
 
 // Two survivors must not both recover. Equal copies of etcd name the same node, and a node with an older copy does nothing.
@@ -58,12 +55,12 @@ std::string rival(const Observation& observed, const MajorityLoss& loss, const r
   const Survivor& self = loss.survivors.front();
   for (const Survivor& other : loss.survivors) {
     if (other.self || is_wiped(other)) continue;
-    if (other.cluster != loss.cluster && holds(Guard::kNoOtherCluster)) return other.name + " may hold data of another cluster";
+    if (other.cluster != loss.cluster) return other.name + " may hold data of another cluster";
     const bool newer = other.copy > self.copy || (other.raft_index ? other.raft_index > self.raft_index : other.copy == self.copy);
-    if (newer && holds(Guard::kHeirHasNewestEtcd)) return other.name + " may have newer data of etcd";
+    if (newer) return other.name + " may have newer data of etcd";
   }
   for (const std::string& name : complete_copies(keys)) {
-    if (name == observed.config.name || !holds(Guard::kOneHeir)) break;
+    if (name == observed.config.name) break;
     const auto gone = [&name](const Survivor& node) { return node.name == name && is_wiped(node); };
     if (std::ranges::none_of(loss.survivors, gone)) return name + " comes first, because it has every commit, too";
   }
@@ -74,18 +71,18 @@ std::string awaited(const Now& now, const Observation& observed, const MajorityL
   TimePoint heard = observed.started;
   for (const LostVoter& voter : loss.lost) {
     const Survivor* const there = answering_at(now, observed, loss, voter.address);
-    if ((there == nullptr || !is_wiped(*there)) && holds(Guard::kLostAreWiped)) return named(voter) + " answers with empty disks";
+    if (there == nullptr || !is_wiped(*there)) return named(voter) + " answers with empty disks";
     heard = std::max(heard, observed.liveness.last_answer(voter.node));
     if (const gossip::MemberView* member = observed.heard(voter.node)) heard = std::max({heard, member->since, last_heard(*member)});
   }
   for (const std::string& address : observed.listing.listed(now)) {
-    if (observed.listing.presence(now, address) == discovery::Presence::kUnlisted || !holds(Guard::kListedAnswer)) continue;
+    if (observed.listing.presence(now, address) == discovery::Presence::kUnlisted) continue;
     if (answering_at(now, observed, loss, address) == nullptr) return address + " answers: it is listed, and may have a voter's volumes";
   }
-  const Duration window = holds(Guard::kOldVotersStaySilent) ? observed.config.listing.absence_window : Duration::zero();
+  const Duration window = observed.config.listing.absence_window;
   if (now.boot < heard + window) return "the lost voters stay silent for " + whole_seconds(window) + ": their volumes may have moved";
   const bool current = observed.listing.last_good() >= heard + window && observed.listing.can_detect_absence(now);
-  return !current && holds(Guard::kListIsCurrent) ? observed.config.listing.source() + " tells which nodes there are now" : "";
+  return current ? "" : observed.config.listing.source() + " tells which nodes there are now";
 }
 
 }  // namespace
@@ -93,7 +90,7 @@ std::string awaited(const Now& now, const Observation& observed, const MajorityL
 std::string doubt(const Now& now, const Observation& observed, const Evidence& evidence) {
   const MajorityLoss& loss = evidence.loss;
   std::string why = turned_off(observed);
-  if (why.empty() && (loss.has_leader || loss.live >= loss.needed) && holds(Guard::kRecoverLostOnly)) why = "a majority may still live";
+  if (why.empty() && (loss.has_leader || loss.live >= loss.needed)) why = "a majority may still live";
   if (why.empty()) why = unproven_commits(observed, evidence);
   if (why.empty() && evidence.keys) why = rival(observed, loss, *evidence.keys);
   if (!why.empty()) return "this node does not recover the cluster by itself: " + why;

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -16,7 +14,7 @@ bool etcd_confirmed_recently(const Now& now, const Observation& observed, const 
 }
 
 std::string blocked_by_larger_cluster(const Now& now, const Observation& observed) {
-  if (!observed.state.cluster() || !holds(Guard::kOutnumberedStaysDown)) return "";
+  if (!observed.state.cluster()) return "";
   const auto others = observed.members_of_other_clusters();
   const auto ours = 1 + std::ranges::count_if(observed.gossip.members(), [&observed](const auto& entry) {
                       return entry.second.state == gossip::State::kAlive && entry.second.info.cluster == observed.state.cluster();

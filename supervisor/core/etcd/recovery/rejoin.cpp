@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/guard.hpp"
 #include "supervisor/core/etcd/recovery/foreign_cluster.hpp"
 #include "supervisor/core/etcd/recovery/survivor_survey.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
@@ -57,8 +56,7 @@ bool Rejoin::tick(const Now& now, const Observation& observed, Effects& out) {
   const auto others = observed.members_of_other_clusters();
   inquiry_.tick(now, observed, others, observed.host.etcd.is_down(), out);
   if (unsure && learn(observed, out)) {
-    keeps_down_ =
-        observed.host.etcd.is_down() && holds(Guard::kReturnedStaysDown);  // the next tick treats it like any member of a replaced cluster
+    keeps_down_ = observed.host.etcd.is_down();  // the next tick treats it like any member of a replaced cluster
     return true;
   }
   if (told_ && !inquiry_.word()) inquiry_.believe_unproven();  // the operator has confirmed it
@@ -91,7 +89,7 @@ void Rejoin::report_foreign_clusters(const Now& now, const Observation& observed
   problem_ = others.front()->name + " holds data of another etcd cluster (" + to_text(others.front()->cluster) + ") than this node (" +
              to_text(observed.state.cluster()) + "): nothing is changed";
   if (!inquiry_.unproven()) return;
-  keeps_down_ = observed.host.etcd.is_down() && holds(Guard::kReturnedStaysDown);
+  keeps_down_ = observed.host.etcd.is_down();
   needs_operator_ = true;
   problem_ += ". It says that it was recovered from " + observed.name_of(inquiry_.unproven()->superseded.node) +
               ", which was no voter of this node's cluster as far as it knows. If the recovered cluster is the one to keep, run "
@@ -103,7 +101,7 @@ void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effec
   const std::string said = std::string(word.automatic ? "a survivor" : "an operator") + " gave up this node's etcd cluster " +
                            to_text(word.cluster) + " and recovered from " + observed.name_of(word.node) + " as cluster " +
                            to_text(word.successor);
-  const bool lives = follows_leader(now, observed) && holds(Guard::kLivingMajorityStays);
+  const bool lives = follows_leader(now, observed);
   const bool rejected = observed.state.memory()->rejected_recovery == word.successor;
   lives_since_ = lives ? std::min(lives_since_, now.boot) : kNever;
   if (lives || (rejected && !told_)) {
@@ -112,14 +110,14 @@ void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effec
     needs_operator_ = !lives;
     if (!lives) problem_ += ". If the recovered cluster is to stay, run `fluxpgctl recover --rejoin` here";
     // If this process was stopped together with its etcd, that etcd's last answer is old. So the leader must be seen for a while.
-    if (!lives || (now.boot - lives_since_ < kLivesFor && holds(Guard::kMajorityLivesOn)) || rejected) return;
+    if (!lives || now.boot - lives_since_ < kLivesFor || rejected) return;
     out.warn(problem_);
     out.become(reject_recovery(observed.state, word.successor));
     return;
   }
-  keeps_down_ = observed.host.etcd.is_down() && holds(Guard::kReturnedStaysDown);
+  keeps_down_ = observed.host.etcd.is_down();
   const std::vector<std::string> there = majority_there(observed);
-  if (!there.empty() && holds(Guard::kLivingMajorityStays) && !told_) {
+  if (!there.empty() && !told_) {
     few_since_ = kNever;
     needs_operator_ = true;
     problem_ = said + "; " + enumerated(there) +

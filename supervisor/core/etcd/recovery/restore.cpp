@@ -2,7 +2,6 @@
 
 #include <set>
 
-#include "base/guard.hpp"
 #include "supervisor/core/etcd/recovery/survivor_survey.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
 #include "supervisor/core/record/claimed_timeline.hpp"
@@ -29,7 +28,7 @@ etcd::Write election_among_survivors(const Observation& observed, const std::str
     if (observed.alive(id) && !has_left && is_copy(member.info.system_id)) names.insert(member.info.name);
   }
   const std::string key = record::patroni_sync_key(observed.config.app);
-  if (names.empty() || !holds(Guard::kSurvivorsElect)) return etcd::Delete{key};
+  if (names.empty()) return etcd::Delete{key};
   return etcd::Put{key, record::with_timeline_of(old_sync, record::unanimous_sync({names.begin(), names.end()})), {}};
 }
 

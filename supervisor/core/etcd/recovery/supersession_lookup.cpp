@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 #include "supervisor/core/etcd/recovery/foreign_cluster.hpp"
 #include "supervisor/core/etcd/recovery/survivor_survey.hpp"
@@ -37,7 +36,6 @@ bool is_of_our_plan(const Observation& observed, const record::RecoveryNotice& w
 // True if a voter of this node's cluster signed the notice about it.
 bool is_ours(const Observation& observed, const record::RecoveryNotice& word) {
   if (bootstrap_outcome_unknown(observed.state)) return is_of_our_plan(observed, word);
-  if (!holds(Guard::kSupersededSigned)) return true;
   const auto voters = known_voters(observed);
   // If this node never read the key of a voter, it compares the voter's name in etcd's member list.
   const auto spoke = [&word](const auto& voter) {
@@ -90,7 +88,7 @@ std::optional<EtcdTarget> etcd_of_silent(const Observation& observed, const Node
 
 }  // namespace
 
-bool bootstrap_outcome_unknown(const NodeState& state) { return state.is<life::Bootstrapping>() && holds(Guard::kFounderAsksFirst); }
+bool bootstrap_outcome_unknown(const NodeState& state) { return state.is<life::Bootstrapping>(); }
 
 // If the node that signed never read this node's key, the notice names this node as etcd's member list does.
 const record::SupersededVoter* own_seat(const Observation& observed, const record::RecoveryNotice& word) {
@@ -146,7 +144,7 @@ void SupersessionLookup::handle(const Observation& observed, LookupRead purpose,
 
 std::string SupersessionLookup::waits_for(const Now& now, const Observation& observed) const {
   const Duration since = now.boot - observed.started;
-  if (word_ || !holds(Guard::kReturnedStaysDown)) return "";
+  if (word_) return "";
   if (now.boot < recovery_until_ && since < kRecoveryPatience) return "another node to end its recovery";
   if (answered_) return "";
   if (met_ && since < (is_served_elsewhere(now, observed) ? kServingPatience : kAnswerPatience))

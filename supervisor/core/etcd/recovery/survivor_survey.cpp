@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 using gossip::DataState;
@@ -51,7 +49,7 @@ LostVoter lost_voter(const Now& now, const Observation& observed, const KnownVot
   if (lost.listed == discovery::Presence::kUnknown)
     lost.may_live = "whether " + observed.config.listing.source() + " lists it is not known";
   if (lost.listed == discovery::Presence::kUnlisted && silent < kGoneWhenUnlisted) lost.may_live = "it fell silent less than a minute ago";
-  if (lost.may_live.empty() && observed.config.listing.from_nodes && holds(Guard::kHiddenMayLive))
+  if (lost.may_live.empty() && observed.config.listing.from_nodes)
     lost.may_live = "NODES lacks it, but that stops no machine: it may be cut off from here and live";
   const auto replaced = [&voter](const auto& entry) {
     return entry.second.state == State::kAlive && entry.first != voter.node && entry.second.info.address == voter.address;

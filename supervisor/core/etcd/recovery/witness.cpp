@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "supervisor/core/observation/last_known_voters.hpp"
 
 namespace fluxpg::supervisor {
@@ -25,14 +24,14 @@ void Witness::closed(const Now& now, const Observation& observed, const Endpoint
     if (!member.info.listens_at(endpoint)) continue;
     const bool just_back = member.state == gossip::State::kAlive && member.since > in_touch_at_;
     const bool was_silent = member.state == gossip::State::kDead || just_back || now.boot - last_heard(member) > kJustHeard;
-    if (was_silent && holds(Guard::kTimeoutIsNoEnd)) continue;
+    if (was_silent) continue;
     const bool planned = member.info.stopping || member.state == gossip::State::kLeft;
     ended_.try_emplace(id, End{now.boot + kInFlight, now.boot + (planned ? kStopTakes : kInFlight)});
   }
 }
 
 void Witness::tick(const Now& now, const Observation& observed) {
-  const bool looked_away = now.boot - ticked_at_ > kLookedAway && holds(Guard::kWitnessStaysAwake);
+  const bool looked_away = now.boot - ticked_at_ > kLookedAway;
   if (looked_away || cluster_ != observed.state.cluster()) *this = {};
   cluster_ = observed.state.cluster();
   ticked_at_ = now.boot;
@@ -40,13 +39,12 @@ void Witness::tick(const Now& now, const Observation& observed) {
   std::erase_if(ended_, [&observed](const auto& entry) {
     const gossip::MemberView* member = observed.heard(entry.first);
     if (member == nullptr) return true;
-    const bool runs = last_heard(*member) > entry.second.daemon || observed.liveness.last_answer(entry.first) > entry.second.etcd;
-    return runs && holds(Guard::kReturnUndoesEnd);
+    return last_heard(*member) > entry.second.daemon || observed.liveness.last_answer(entry.first) > entry.second.etcd;
   });
   const auto may_run = [&](const KnownVoter& voter) {
     return !ended_.contains(voter.node) && observed.node_at_same_address(now, voter.node) == nullptr;
   };
-  const bool in_touch = now.boot - in_touch_at_ < kElectionTakes || !holds(Guard::kWitnessWasInTouch);
+  const bool in_touch = now.boot - in_touch_at_ < kElectionTakes;
   saw_ = !ended_.empty() && (saw_ || in_touch) && !shares(known_voters(observed), may_run).possibly();
 }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 
 namespace fluxpg::supervisor {
@@ -34,7 +33,7 @@ bool is_stopped(const SetupProgress& progress, const std::vector<SetupStep>& ste
 SetupProgress fail(SetupProgress progress, const std::vector<SetupStep>& steps, std::string error) {
   const std::string name = std::exchange(progress.running, "");
   // There is room for one failure, and a file whose failure is forgotten would run again.
-  if (is_stopped(progress, steps) && holds(Guard::kSetupKeepsFailure)) return progress;
+  if (is_stopped(progress, steps)) return progress;
   const SetupStep* step = find(steps, name);
   progress.failed = name;
   progress.content = step == nullptr ? "" : step->content;
@@ -68,7 +67,7 @@ std::optional<SetupProgress> next_progress(SetupProgress progress, const std::ve
       return progress;
     }
     // Another node is the primary now, or the daemon was restarted. The file may have run in part.
-    if (!is_repeatable(steps, progress.running) && holds(Guard::kSetupRunsOnce))
+    if (!is_repeatable(steps, progress.running))
       return fail(std::move(progress), steps, "it was interrupted, and may have been run in part");
   }
   if (find(steps, progress.failed) == nullptr) progress.failed = progress.content = progress.error = "";
@@ -91,7 +90,7 @@ void DatabaseSetup::tick(const Now& now, const Observation& observed, Effects& o
   const bool concerned = primary_ || is_closed_ || !work_.step.empty() || !steps_->empty();
   if (is_settled() || !concerned || !observed.config.runs_patroni || !observed.view.patroni_initialized() || now.boot < next_) return;
   // A read from before the last write would begin the same step again.
-  if (std::exchange(asking_, true) && holds(Guard::kSetupAsksInTurn)) return;
+  if (std::exchange(asking_, true)) return;
   pauses_ = now.boot < pause_ends_;
   next_ = now.boot + kEvery;
   out.ask(Step::kRead, observed.view.voter(), etcd::Range{record::setup_key(observed.config.app), false, false, 1, false}, kAnswerWithin);

@@ -3,14 +3,13 @@
 #include <algorithm>
 #include <tuple>
 
-#include "base/guard.hpp"
 #include "supervisor/core/interface/node_name.hpp"
 
 namespace fluxpg::supervisor {
 
 std::string name_is_used_at(const Observation& observed, const record::PatroniCluster& patroni) {
   const auto member = patroni.members.find(observed.config.name);
-  if (member == patroni.members.end() || !holds(Guard::kNameHasOnePatroni)) return "";
+  if (member == patroni.members.end()) return "";
   return member->second.address == observed.config.address ? "" : member->second.address;
 }
 
@@ -19,11 +18,10 @@ std::string next_name(const Observation& observed, const record::PatroniCluster&
   const AgentConfig& own = observed.config;
   const auto key = patroni.members.find(own.name);
   const std::string used_at = key == patroni.members.end() ? "" : key->second.address;
-  if (!holds(Guard::kNameHasOneNode)) return "";
   // A running Patroni may have confirmed commits under its name, unless it still waits for its clone. That gets its control file last.
   const bool runs = observed.host.patroni.is_up();
   const bool is_empty = observed.postgres.system_id.empty() && observed.postgres.role == PostgresRole::kUnknown;
-  if (runs && !(is_empty && holds(Guard::kEmptyNodeYieldsName))) return "";
+  if (runs && !is_empty) return "";
   // Of two nodes with data, the one at the name's address got it later, and may have confirmed commits under it.
   const auto claim = [&](bool has_data, const std::string& address, const NodeId& node) {
     return std::tuple(has_data, address == used_at, name_for(address) == own.name, node);

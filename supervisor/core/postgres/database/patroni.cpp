@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <tuple>
 
-#include "base/guard.hpp"
 #include "supervisor/core/record/patroni_cluster.hpp"
 #include "supervisor/core/record/patroni_config.hpp"
 
@@ -18,7 +17,7 @@ constexpr Duration kStartAgain = seconds(5);
 // True if this node is outside etcd's member list. Its PostgreSQL uses the voters' etcd, and it never creates the database.
 bool is_guest(const Observation& observed) {
   const bool joins = observed.state.is<life::Unattached>() || observed.state.is<life::Promised>();
-  return joins && !observed.host.etcd_data && observed.view.founded() && holds(Guard::kGuests);
+  return joins && !observed.host.etcd_data && observed.view.founded();
 }
 
 std::string standing_tag(const Observation& observed) {
@@ -33,7 +32,7 @@ auto wal_place(const gossip::NodeInfo& info) { return std::tuple(info.timeline, 
 // True if PostgreSQL on this node may start first in a cluster that was created to keep the copy `first`.
 // If the node with the newest copy was evicted, the live node with the next newest one leads.
 bool leads_database(const Observation& observed, const verdict::DatabaseCopy& first) {
-  if (first.node == observed.self() || !holds(Guard::kFirstStartsAlone)) return true;
+  if (first.node == observed.self()) return true;
   const auto seat_of_first = [&](const etcd::Member& member) {
     const NodeId node = observed.node_of(member.id);
     return !node || node == first.node;
@@ -54,7 +53,7 @@ bool leads_database(const Observation& observed, const verdict::DatabaseCopy& fi
 // to asynchronous commits that no other node can fetch.
 void Patroni::update_standing(const Observation& observed, Effects& out) {
   const bool runs = is_configured() && observed.host.patroni.state == Process::State::kRunning;
-  const bool is_unreachable = observed.standing(observed.self()) == Standing::kUnreachable && holds(Guard::kStandingNeedsNoEtcd);
+  const bool is_unreachable = observed.standing(observed.self()) == Standing::kUnreachable;
   if (!runs || !is_unreachable || wanted_.standing == standing_tag(observed)) return;
   wanted_.standing = standing_tag(observed);
   out.push(wanted_);
@@ -89,7 +88,7 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
   if (!view.patroni_initialized() && settings_work) wanted.parameters = observed.config.postgres_settings;
   wanted.strict_commit =
       view.patroni_initialized() ? wanted_.strict_commit : record::is_strict(observed.config.strict_commit, observed.instances);
-  wanted.keeps_data = observed.state.clones_postgres && holds(Guard::kOwnCommitsAreNotRewound);
+  wanted.keeps_data = observed.state.clones_postgres;
   const bool runs = observed.host.patroni.state == Process::State::kRunning;
   const bool repeats = down ? now.boot >= retry_at_ : runs && may_be_unread_;
   if (wanted == wanted_ && !repeats) return;

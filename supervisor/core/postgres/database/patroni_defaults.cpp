@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "supervisor/core/record/patroni_config.hpp"
 
 namespace fluxpg::supervisor {
@@ -15,9 +14,8 @@ constexpr Duration kDeadline = seconds(3);
 bool settings_agreed(const Observation& observed) {
   const auto& own = observed.gossip.self().postgres_settings;
   const auto& others = observed.gossip.members();
-  return own && (!holds(Guard::kSettingsAgreed) || std::ranges::all_of(others, [&](const auto& other) {
-           return !observed.alive(other.first) || other.second.info.postgres_settings == own;
-         }));
+  return own && std::ranges::all_of(
+                    others, [&](const auto& other) { return !observed.alive(other.first) || other.second.info.postgres_settings == own; });
 }
 }  // namespace
 
@@ -64,7 +62,7 @@ void PatroniDefaults::compare(const Observation& observed, const etcd::RangeResu
   const std::string written_key = record::patroni_written_key(observed.config.app);
   std::vector<etcd::Compare> unchanged{{etcd::Compare::What::kModRevision, written_key, last.mod_revision}};
   // An operator may have edited the configuration since it was read.
-  if (holds(Guard::kPatroniEditKept)) unchanged.push_back({etcd::Compare::What::kModRevision, config_key, config->mod_revision});
+  unchanged.push_back({etcd::Compare::What::kModRevision, config_key, config->mod_revision});
   out.ask_own(Step::kWrite,
               etcd::Txn{std::move(unchanged), {etcd::Put{config_key, update->config, {}}, etcd::Put{written_key, update->written, {}}}},
               kDeadline);

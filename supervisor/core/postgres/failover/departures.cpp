@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 #include "supervisor/core/interface/node_name.hpp"
 
@@ -27,7 +26,7 @@ bool may_come_back(const Now& now, const Observation& observed, const gossip::Me
   const bool may_be_hidden = observed.config.listing.from_nodes && node.info.stopping && !node.info.leaving;
   if (now.boot - node.since < (may_be_hidden ? rules.listed_grace : rules.dead_for_unlisted)) return true;
   const bool is_unlisted = observed.presence_of_dead(now, node.info.id) == discovery::Presence::kUnlisted;
-  return !is_unlisted && !node.info.leaving && holds(Guard::kDepartedIsUnlisted);
+  return !is_unlisted && !node.info.leaving;
 }
 
 bool is_gone_for_good(const Now& now, const Observation& observed, const FailoverKeys& keys, const std::string& name) {
@@ -52,7 +51,7 @@ bool has_needed_fence(const Now& now, const Observation& observed, const Failove
     const bool is_standby = patroni.members.contains(fenced) && patroni.members.at(fenced).replica;
     return !is_standby && fenced != patroni.primary && !is_gone_for_good(now, observed, keys, fenced);
   };
-  return std::ranges::any_of(keys.promise_of(name).fenced, may_still_commit) && holds(Guard::kDepartedKeepsFence);
+  return std::ranges::any_of(keys.promise_of(name).fenced, may_still_commit);
 }
 
 }  // namespace

@@ -3,12 +3,9 @@
 #include <algorithm>
 
 #include "base/check.hpp"
-#include "base/guard.hpp"
 #include "base/search.hpp"
 
 namespace fluxpg::supervisor {
-
-using namespace phase;
 
 namespace {
 constexpr Duration kCalm = seconds(5);           // between two reads of Patroni's keys
@@ -37,7 +34,7 @@ void Failover::tick(const Now& now, const Observation& observed, Effects& out) {
 void Failover::look(const Now& now, const Observation& observed, Effects& out) {
   const bool doubted = doubts();
   judge(now, observed, out);
-  if (is_attempt(phase_) && !doubts()) phase_ = end_attempt(phase_);
+  if (phase::is_attempt(phase_) && !doubts()) phase_ = phase::end_attempt(phase_);
   const bool news = keys_.cluster().quorum_commit && watch_.gossip_has_news(observed, primary());
   if (news || (!doubted && doubts())) {
     read_at_ = now.boot;
@@ -52,7 +49,7 @@ void Failover::look(const Now& now, const Observation& observed, Effects& out) {
 // A primary behind a closed router still gossips, so it is never dead. While old connections serve its standbys, it hands over by itself.
 std::string Failover::sickness(const Now& now, const Observation& observed) const {
   const bool is_out_of_reach = !streams_ && PrimaryWatch::is_unreachable(observed, primary());
-  if (is_out_of_reach && holds(Guard::kUnreachablePrimaryGoes)) return "most voters cannot reach it";
+  if (is_out_of_reach) return "most voters cannot reach it";
   return watch_.sickness(now, observed, primary());
 }
 
@@ -72,11 +69,11 @@ void Failover::decide(const Now& now, const Observation& observed, Effects& out)
   }
   const std::string& self = observed.config.name;
   if ((!watch_.is_dead(now) && sickness_.empty()) || !obstacle(observed).empty() || !contains(keys_.cluster().standbys, self)) return;
-  if (is<Promised, Agreed>(phase_) && !keys_.has_promised(self)) phase_ = end_attempt(phase_);
+  if (phase::is<phase::Promised, phase::Agreed>(phase_) && !keys_.has_promised(self)) phase_ = phase::end_attempt(phase_);
   // One step passes all phases that have nothing to wait for.
-  if (is<Watching>(phase_)) fence(now, observed, out);
-  if (is<Fenced>(phase_)) promise(now, observed, out);
-  if (is<Promised, Agreed>(phase_) && keys_.enough_have_promised()) hand_over(now, observed, out);
+  if (phase::is<phase::Watching>(phase_)) fence(now, observed, out);
+  if (phase::is<phase::Fenced>(phase_)) promise(now, observed, out);
+  if (phase::is<phase::Promised, phase::Agreed>(phase_) && keys_.enough_have_promised()) hand_over(now, observed, out);
 }
 
 std::string Failover::obstacle(const Observation& observed) const {
@@ -98,7 +95,7 @@ std::string Failover::obstacle(const Observation& observed) const {
 
 std::string Failover::obstacle_if_sick(const Now& now, const Observation& observed) const {
   if (std::string general = obstacle(observed); !general.empty()) return general;
-  if (now.boot >= brake_.holds_until() || !holds(Guard::kNoCircles)) return "";
+  if (now.boot >= brake_.holds_until()) return "";
   return "the primaries before it fell sick too, so look for a common cause. The next try is in " +
          whole_seconds(brake_.holds_until() - now.boot);
 }
@@ -120,7 +117,7 @@ void Failover::read(const Now& now, const Observation& observed, Step step, Effe
 
 Duration Failover::pause_between_reads(const Now& now) const {
   const bool elects = primary().empty() && !keys_.cluster().sync.empty();
-  if (now.boot < hurry_until_ && (is_attempt(phase_) || (elects && stopwatch_.awaits_result(now.boot)))) return kHurried;
+  if (now.boot < hurry_until_ && (phase::is_attempt(phase_) || (elects && stopwatch_.awaits_result(now.boot)))) return kHurried;
   if (!ready() || doubts()) return kUrgent;
   return elects || !fenced_.empty() || stopwatch_.awaits_result(now.boot) ? kAlert : kCalm;
 }
@@ -145,7 +142,7 @@ void Failover::handle(FailoverStep step, const EtcdReply& reply, Effects& out) {
     if (txn->succeeded) wrote(step, out);
   }
   if (step == Step::kPromise && !reply.result && reply.result.error().kind == etcd::ErrorKind::kTimeout) read_at_ = reply.now.boot;
-  if (step == Step::kEndFence) phase_ = finish_unfence(phase_);
+  if (step == Step::kEndFence) phase_ = phase::finish_unfence(phase_);
 }
 
 void Failover::took_keys(Step step, const EtcdReply& reply, const etcd::RangeResult& range, Effects& out) {
@@ -153,7 +150,7 @@ void Failover::took_keys(Step step, const EtcdReply& reply, const etcd::RangeRes
   if (may_be_stale_ && keys_.is_outdated(range)) return;
   if (step == Step::kCluster) {
     const bool other_leader = keys_.take_cluster(reply.now, app, range);
-    if (other_leader && is_attempt(phase_)) phase_ = end_attempt(phase_);
+    if (other_leader && phase::is_attempt(phase_)) phase_ = phase::end_attempt(phase_);
     if (other_leader) stopwatch_.key_changed(reply.now.boot);
     return read(reply.now, reply.observed, Step::kPromises, out);
   }
@@ -166,7 +163,7 @@ void Failover::took_keys(Step step, const EtcdReply& reply, const etcd::RangeRes
 void Failover::wrote(Step step, Effects& out) {
   switch (step) {
     case Step::kRenew:
-      if (!ready()) phase_ = finish_start(phase_);
+      if (!ready()) phase_ = phase::finish_start(phase_);
       return;
     case Step::kPromise:
     case Step::kTimes:
@@ -175,9 +172,9 @@ void Failover::wrote(Step step, Effects& out) {
       return out.warn(verdict() + " for " + (keys_.without_promise().empty() ? "all" : "enough") +
                       " synchronous standbys, so Patroni elects the next one");
     case Step::kEndFence:
-      CHECK(is<Unfencing>(phase_));
-      fenced_.erase(std::get<Unfencing>(phase_).node);
-      return out.info("PostgreSQL may receive from " + std::get<Unfencing>(phase_).node + " again");
+      CHECK(phase::is<phase::Unfencing>(phase_));
+      fenced_.erase(std::get<phase::Unfencing>(phase_).node);
+      return out.info("PostgreSQL may receive from " + std::get<phase::Unfencing>(phase_).node + " again");
     case Step::kCluster:
     case Step::kPromises:
       CHECK(false);
@@ -195,7 +192,7 @@ record::Promise Failover::own_key(const Now& now, std::int64_t leader_revision) 
 // write that is still on its way to etcd then finds another revision and changes nothing.
 void Failover::renew(const Now& now, const Observation& observed, Effects& out) {
   const record::Promise own = keys_.promise_of(observed.config.name);
-  if (holds(Guard::kFenceSurvivesRestart)) fenced_.insert(own.fenced.begin(), own.fenced.end());
+  fenced_.insert(own.fenced.begin(), own.fenced.end());
   ask(observed, Step::kRenew, keys_.put_promise(observed.config, own_key(now, 0), false), out);
 }
 
@@ -204,11 +201,7 @@ void Failover::fence(const Now& now, const Observation& observed, Effects& out) 
   if (now.boot < fence_again_) return;
   stopwatch_.start(now.boot, keys_.cluster().leader_revision, sickness_.empty() ? watch_.silence(now) : std::nullopt);
   hurry_until_ = now.boot + kHurryLasts;
-  phase_ = begin_fence(phase_, fenced_.count(primary()) == 0);
-  if (!holds(Guard::kFenceComesFirst)) {
-    phase_ = confirm_fence(phase_);
-    return;
-  }
+  phase_ = phase::begin_fence(phase_, fenced_.count(primary()) == 0);
   fenced_.insert(primary());
   // The name goes first, so that the next WAL receiver cannot reach the primary.
   hosts_.tick(observed, ready(), fenced_, departures_.nodes(), out);
@@ -216,32 +209,32 @@ void Failover::fence(const Now& now, const Observation& observed, Effects& out) 
 }
 
 void Failover::handle(const Now& now, const WalReceiverEnded& ended, Effects& out) {
-  if (!is<Fencing>(phase_)) return;  // this node has changed its cluster since it asked
+  if (!phase::is<phase::Fencing>(phase_)) return;  // this node has changed its cluster since it asked
   if (ended.error.empty()) {
     out.info(verdict() + " for this node, so PostgreSQL receives nothing from it any more");
-    phase_ = confirm_fence(phase_);
+    phase_ = phase::confirm_fence(phase_);
     return;
   }
   out.warn("PostgreSQL may still receive from " + primary() + ", so this node makes no promise: " + ended.error);
-  if (std::get<Fencing>(phase_).is_new) fenced_.erase(primary());
+  if (std::get<phase::Fencing>(phase_).is_new) fenced_.erase(primary());
   fence_again_ = now.boot + kFenceAgain;
-  phase_ = fail_fence(phase_);
+  phase_ = phase::fail_fence(phase_);
 }
 
 void Failover::promise(const Now& now, const Observation& observed, Effects& out) {
-  CHECK(fenced_.count(primary()) > 0 || !holds(Guard::kFenceComesFirst));
+  CHECK(fenced_.count(primary()) > 0);
   if (keys_.has_promised(observed.config.name)) {
-    phase_ = confirm_promise(phase_);
+    phase_ = phase::confirm_promise(phase_);
     return;
   }
   ask(observed, Step::kPromise, keys_.put_promise(observed.config, own_key(now, keys_.cluster().leader_revision), true), out);
 }
 
 void Failover::hand_over(const Now& now, const Observation& observed, Effects& out) {
-  if (is<Promised>(phase_)) phase_ = agree(phase_, now.boot);
+  if (phase::is<phase::Promised>(phase_)) phase_ = phase::agree(phase_, now.boot);
   const auto lives = [&observed](const std::string& standby) { return PrimaryWatch::is_heard(observed, standby); };
   // A live standby that does not call the primary dead may still hear it.
-  const bool is_patient = sickness_.empty() || now.boot - std::get<Agreed>(phase_).since < kLatePromise;
+  const bool is_patient = sickness_.empty() || now.boot - std::get<phase::Agreed>(phase_).since < kLatePromise;
   if (is_patient && std::ranges::any_of(keys_.without_promise(), lives)) return;
   ask(observed, Step::kHandOver, keys_.delete_leader(now, observed.config.app, sickness_, sickness_.empty() ? 0 : brake_.in_a_row() + 1),
       out);
@@ -263,14 +256,14 @@ bool Failover::may_end_fence(const Now& now, const Observation& observed, const 
   if (primary() == node) return sickness_.empty() && watch_.answers(now, observed, node);
   // Behind its fence, PostgreSQL can only stream from another primary. Once it does, it no longer looks for the old one.
   const bool has_moved_on = streams_ || (holds_leader_key(observed) && observed.postgres.role == PostgresRole::kPrimary);
-  if (keys_.has_departed(node) && (has_moved_on || !holds(Guard::kFenceEndsWhenFollowing))) return true;
+  if (keys_.has_departed(node) && has_moved_on) return true;
   const auto& members = keys_.cluster().members;
   const auto old = members.find(node);
-  return (old != members.end() && old->second.replica) || !holds(Guard::kFenceIsKept);
+  return old != members.end() && old->second.replica;
 }
 
 void Failover::end_fence(const Now& now, const Observation& observed, const std::string& node, Effects& out) {
-  phase_ = begin_unfence(phase_, node);
+  phase_ = phase::begin_unfence(phase_, node);
   record::Promise without = own_key(now, 0);
   std::erase(without.fenced, node);
   // If the old primary still leads, its fence may only end while that is still true.

@@ -4,7 +4,6 @@
 #include <utility>
 
 #include "base/check.hpp"
-#include "base/guard.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -14,9 +13,7 @@ namespace {
 constexpr Duration kRaceLasts = seconds(30);  // a Patroni that stalls in a race loses its member key before that
 }  // namespace
 
-bool FailoverKeys::is_outdated(const etcd::RangeResult& range) const {
-  return range.header.revision < revision_ && holds(Guard::kKeysOnlyAdvance);
-}
+bool FailoverKeys::is_outdated(const etcd::RangeResult& range) const { return range.header.revision < revision_; }
 
 bool FailoverKeys::take_cluster(const Now& now, const std::string& app, const etcd::RangeResult& range) {
   const std::int64_t before = std::exchange(cluster_, {}).leader_revision;
@@ -51,13 +48,13 @@ std::vector<std::string> FailoverKeys::without_promise() const {
 
 bool FailoverKeys::enough_have_promised() const {
   const std::int64_t missing = std::ssize(without_promise());
-  if (missing == 0 || !holds(Guard::kAllStandbysPromise)) return true;
+  if (missing == 0) return true;
   const std::int64_t promised = std::ssize(cluster_.standbys) - missing;
   // The majority is not needed for safety. It keeps one standby with a bad link from replacing the primary.
-  return (promised > cluster_.quorum && promised > missing) || !holds(Guard::kEnoughPromise);
+  return promised > cluster_.quorum && promised > missing;
 }
 
-bool FailoverKeys::has_older_patroni() const { return older_patroni_at_.has_value() && holds(Guard::kOlderPatroniIsMinded); }
+bool FailoverKeys::has_older_patroni() const { return older_patroni_at_.has_value(); }
 
 bool FailoverKeys::all_use_names() const {
   return std::ranges::all_of(cluster_.members, [this](const auto& member) { return promises_.count(member.first) > 0; });
@@ -92,7 +89,6 @@ std::vector<etcd::Compare> FailoverKeys::unchanged(const std::string& app) const
   CHECK(!cluster_.standbys.empty() && enough_have_promised());
   const std::string patroni = record::patroni_prefix(app);
   std::vector<etcd::Compare> result{{kModRevision, patroni + "leader", cluster_.leader_revision}};
-  if (!holds(Guard::kHandOverCompares)) return result;
   result.push_back({kModRevision, patroni + "sync", cluster_.sync_revision});
   result.push_back({kModRevision, patroni + "config", cluster_.config_revision});
   for (const std::string& standby : cluster_.standbys) {
@@ -110,8 +106,8 @@ etcd::Txn FailoverKeys::delete_leader(const Now& now, const std::string& app, co
   std::vector<etcd::Write> writes{etcd::Delete{patroni + "leader"}};
   std::vector<std::string> absent = without_promise();
   absent.push_back(cluster_.primary);
-  const std::string sync = holds(Guard::kAbsentAreNamed) ? record::with_absent(cluster_.sync, absent) : cluster_.sync;
-  if (holds(Guard::kSyncIsRewritten)) writes.emplace_back(etcd::Put{patroni + "sync", sync, {}});
+  const std::string sync = record::with_absent(cluster_.sync, absent);
+  writes.emplace_back(etcd::Put{patroni + "sync", sync, {}});
   // The key of a young primary may still say "replica", which would end the fences.
   writes.emplace_back(etcd::Delete{patroni + "members/" + cluster_.primary});
   record::ReplacedPrimary replaced{cluster_.primary,         cluster_.standbys, unix_ms(now.wall),

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -58,7 +56,6 @@ bool PrimaryWatch::handle(const Now& now, const PrimarySick& sick) {
 
 bool PrimaryWatch::is_dead(const Now& now) const {
   if (!suspicion_) return false;
-  if (!holds(Guard::kPrimaryIsAsked)) return true;
   return now.boot - suspicion_->since >= suspicion_->needs && suspicion_->etcd_is_silent && suspicion_->patroni_is_silent;
 }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 #include "supervisor/core/postgres/health/diagnosis.hpp"
 #include "supervisor/core/postgres/health/ports.hpp"
@@ -80,7 +79,7 @@ void describe_member(const std::string& name, const Report& report, const Report
 Report gist_of(Report report) {
   // An upgrade compares where the WAL of the standbys ends once they have lost their stream.
   const bool wal_grows = report.primary || report.streams;
-  if (wal_grows || !holds(Guard::kEndOfWalIsNews)) report.received = report.replayed = 0;
+  if (wal_grows) report.received = report.replayed = 0;
   report.free_mb = report.done_mb = 0;
   report.fills.clear();
   report.marks.clear();
@@ -178,9 +177,8 @@ supervisor::PrimarySick ClusterView::verdict(const NodeId& self, Duration patien
 }
 
 bool ClusterView::too_many_are_full() const {
-  const auto full = std::ranges::count_if(heard_, [](const auto& entry) {
-    return entry.second.report.lacks_mb != 0 && !(entry.second.report.has_margin && holds(Guard::kMarginKeepsWrites));
-  });
+  const auto full =
+      std::ranges::count_if(heard_, [](const auto& entry) { return entry.second.report.lacks_mb != 0 && !entry.second.report.has_margin; });
   return full != 0 && 2 * full >= std::ssize(heard_);
 }
 

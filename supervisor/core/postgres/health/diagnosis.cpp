@@ -3,8 +3,6 @@
 #include <utility>
 #include <vector>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::runtime::vitals {
 
 namespace {
@@ -30,7 +28,7 @@ void add_wait(Symptoms& out, const std::string& text, Duration length, Cure cure
 
 // A device that still completes writes is slow, and would be as slow on the next node under the same load.
 Cure cure_of_stall(const Findings& f, TimePoint now, Duration patience) {
-  if (!f.device_counts && holds(Guard::kUnknownDeviceMayWork)) return Cure::kPerhaps;
+  if (!f.device_counts) return Cure::kPerhaps;
   return now - f.device_wrote_at < patience * 3 / 4 ? Cure::kPerhaps : Cure::kFailover;
 }
 
@@ -47,7 +45,7 @@ void examine_login(const Findings& f, TimePoint now, Symptoms& out) {
     add_wait(out, "PostgreSQL has not answered a new session", f.login_waits.length(now), Cure::kFailover);
   }
   if (f.login == Login::kAccepted || f.login == Login::kCrowded) return;
-  const bool stays_down = f.login == Login::kDown && !(f.restart_is_planned && holds(Guard::kRestartIsNoSickness));
+  const bool stays_down = f.login == Login::kDown && !f.restart_is_planned;
   const Cure cure = f.login == Login::kDamaged ? Cure::kFailover : stays_down ? Cure::kPerhaps : Cure::kNone;
   out.push_back({"PostgreSQL takes no new session: " + f.login_error, f.login_fails.length(now), cure});
 }

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::runtime::vitals {
 
 namespace {
@@ -62,12 +60,12 @@ bool copy_fits(DumpTime time, std::uint64_t size, const DumpFacts& facts, const 
 
 std::vector<DumpTime> expired_dumps(const DumpFacts& facts, const Dumps& all, DumpTime now) {
   // A node that clones does not know yet whether dumps are on, and pg_rewind fails if a file vanishes.
-  if (facts.server == DumpServer::kDown && holds(Guard::kDumpsExpireBesideServer)) return {};
+  if (facts.server == DumpServer::kDown) return {};
   // A node that leaves the copies to others gets no newer dumps, so those of the others must make its old ones expire.
   Dumps safe = intact_dumps(facts.shelf);
   for (const auto& dump : all) {
     const auto copies = std::ranges::count_if(facts.others, [&dump](const auto& other) { return other.second.dumps.contains(dump.first); });
-    if (copies >= kDumpCopies || !holds(Guard::kOldDumpsAwaitCopies)) safe.insert(dump);
+    if (copies >= kDumpCopies) safe.insert(dump);
   }
   Dumps kept = dumps_to_keep(facts, safe, now);
   kept.merge(facts.shelf.of_grade(DumpGrade::kUnverified));
@@ -140,7 +138,7 @@ bool DumpKeeper::has_turn(const DumpFacts& facts) const {
   return std::ranges::none_of(facts.others, [&](const auto& entry) {
     const DumpReport& other = entry.second;
     if (other.makes) return true;
-    if (facts.server == DumpServer::kPrimary) return other.is_standby && holds(Guard::kStandbyMakesDumps);
+    if (facts.server == DumpServer::kPrimary) return other.is_standby;
     return other.is_standby && other.is_ready && entry.first < self_;
   });
 }
@@ -148,7 +146,7 @@ bool DumpKeeper::has_turn(const DumpFacts& facts) const {
 // The standbys step in by their ids, so that not all copy at once. The primary has each dump, because a cluster shrinks towards it.
 bool DumpKeeper::needs_copy(const DumpFacts& facts, DumpTime time) const {
   if (facts.shelf.whole.contains(time)) return facts.shelf.grade(time) == DumpGrade::kDamaged;
-  if (facts.server == DumpServer::kPrimary && holds(Guard::kPrimaryKeepsDumps)) return true;
+  if (facts.server == DumpServer::kPrimary) return true;
   const auto keeps_it = [&](const auto& entry) {
     const DumpReport& other = entry.second;
     const bool steps_in = other.is_standby && other.trouble.empty() && entry.first < self_;
@@ -163,7 +161,7 @@ std::optional<DumpTime> DumpKeeper::to_verify(const Now& now, const DumpShelf& s
   for (const auto& [time, size] : shelf.whole) {
     const DumpTime age = dump_time(now.wall) - (shelf.notes.contains(time) ? shelf.notes.at(time).verified_at : 0);
     const bool is_due = age < 0 || age >= kDumpsAreVerifiedEvery / seconds(1);
-    if (is_due && !rests(now, time) && holds(Guard::kDumpsAreVerified)) found = time;
+    if (is_due && !rests(now, time)) found = time;
   }
   return found;
 }

@@ -4,8 +4,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::runtime::vitals {
 
 namespace {
@@ -27,7 +25,7 @@ DumpGrade DumpShelf::grade(DumpTime time) const {
   const auto note = notes.find(time);
   if (note == notes.end()) return DumpGrade::kUnverified;
   if (note->second.is_damaged) return DumpGrade::kDamaged;
-  return note->second.flaw.empty() || !holds(Guard::kOnlyGoodDumpsDisplace) ? DumpGrade::kGood : DumpGrade::kFlawed;
+  return note->second.flaw.empty() ? DumpGrade::kGood : DumpGrade::kFlawed;
 }
 
 Dumps DumpShelf::of_grade(DumpGrade wanted) const {
@@ -38,7 +36,7 @@ Dumps DumpShelf::of_grade(DumpGrade wanted) const {
 
 std::int64_t dump_period(DumpTime time, Duration length) { return (time - kDumpDayBegins / seconds(1)) / (length / seconds(1)); }
 
-bool is_dated_ahead(DumpTime time, DumpTime now) { return time > now + FLUXPG_DUMP_AHEAD_SECONDS && holds(Guard::kFutureDumpsCountLast); }
+bool is_dated_ahead(DumpTime time, DumpTime now) { return time > now + FLUXPG_DUMP_AHEAD_SECONDS; }
 
 std::vector<DumpTime> oldest_first(const Dumps& dumps, DumpTime now) {
   std::vector<DumpTime> times;
@@ -63,7 +61,6 @@ Dumps worth_keeping(const Dumps& dumps, DumpTime now) {
 
 Dumps last_dumps(const DumpShelf& shelf, DumpTime now) {
   Dumps last;
-  if (!holds(Guard::kNewestDumpAwaitsNext)) return last;
   DumpGrade best = DumpGrade::kDamaged;
   for (const DumpTime time : oldest_first(shelf.whole, now)) {
     const DumpGrade grade = shelf.grade(time);
@@ -85,7 +82,7 @@ std::vector<DumpTime> expendable_dumps(const DumpShelf& shelf, DumpTime now) {
 }
 
 std::vector<DumpTime> dumps_in_the_way(const DumpShelf& shelf, const Space& space, DumpTime now) {
-  if (space.size == 0 && holds(Guard::kUnmeasuredDiskKeepsDumps)) return {};
+  if (space.size == 0) return {};
   std::vector<DumpTime> in_the_way;
   // An unfinished dump displaces no other. It may exceed the dumps' share, but not what the disk can spare.
   if (shelf.unfinished != 0 && shelf.bytes() > spare_for_dumps(space, shelf.bytes())) in_the_way.push_back(kUnfinishedDump);

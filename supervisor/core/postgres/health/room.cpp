@@ -5,8 +5,6 @@
 #include <algorithm>
 #include <bit>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::runtime::vitals {
 
 namespace {
@@ -60,9 +58,7 @@ std::uint64_t spare_for_dumps(const Space& space, std::uint64_t held) {
   return std::max(without - std::min(without, roomy_mark(space)), least_gain(space.size));
 }
 
-std::uint64_t room_for_dumps(const Space& space, std::uint64_t held) {
-  return holds(Guard::kDumpsGoFirst) ? std::min(space.size / 10, spare_for_dumps(space, held)) : space.size / 10;
-}
+std::uint64_t room_for_dumps(const Space& space, std::uint64_t held) { return std::min(space.size / 10, spare_for_dumps(space, held)); }
 
 bool has_margin(const Space& space) { return space.free >= std::max(2 * kExhausted, full_mark(space.size) / 3); }
 
@@ -71,7 +67,7 @@ std::uint64_t Holdings::yields() const { return temporary + wal - std::min(wal, 
 Budget budget_of(const Space& space, const Holdings& held, const Budget& before) {
   Budget out;
   out.lacks = lacking(space, before.lacks != 0);
-  if (space.size == 0 || !holds(Guard::kHoldingsGiveWay)) return out;
+  if (space.size == 0) return out;
   const std::uint64_t without = unused(space) + held.wal + held.temporary + held.dumps;
   out.wal = std::max(kLeastWal, (without - std::min(without, kept_unused(space))) / 2);
   out.wal_gives_way = held.wal > out.wal;

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::runtime::vitals {
 
 namespace {
@@ -16,7 +14,7 @@ bool TrafficMeter::continues(TimePoint now, const std::string& run, const Counts
     return found != counts.end() && found->second.trips >= before.second.trips && found->second.commits >= before.second.commits;
   };
   if (read_at_ == TimePoint{} || now <= read_at_ || now - read_at_ > kCountsLast) return false;
-  return (run == run_ && std::ranges::all_of(counts_, has_grown)) || !holds(Guard::kResetIsNoTraffic);
+  return run == run_ && std::ranges::all_of(counts_, has_grown);
 }
 
 void TrafficMeter::take(TimePoint now, const std::string& run, Counts counts) {

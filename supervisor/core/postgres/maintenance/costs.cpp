@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <vector>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -18,7 +16,7 @@ constexpr double kTripsOfAWrite = 3;  // two statements and COMMIT; the standby 
 // The round trip to the standby that completes the quorum.
 std::optional<double> commit_ms(const std::string& primary, std::size_t confirmations, const Distances& distances,
                                 const std::set<std::string>& confirming) {
-  if (confirmations == 0 || !holds(Guard::kCommitsCost)) return 0;
+  if (confirmations == 0) return 0;
   std::vector<std::uint32_t> all;
   for (const std::string& standby : confirming) {
     if (const auto ms = distances.ms(primary, standby); ms && standby != primary) all.push_back(*ms);
@@ -38,7 +36,7 @@ void Distances::take(TimePoint now, const std::string& from, const std::map<std:
   }
   for (const auto& [to, ms] : round_trips_ms) {
     std::uint32_t& known = shortest_[0].try_emplace(std::minmax(from, to), ms).first->second;
-    known = holds(Guard::kSpikeIsNoDistance) ? std::min(known, ms) : ms;
+    known = std::min(known, ms);
   }
 }
 
@@ -59,8 +57,8 @@ Costs costs_of(const Traffic& traffic, const Distances& distances, const std::se
     (nodes.contains(origin) ? known.trips : unknown_trips) += load.trips;
     known.commits += nodes.contains(origin) ? load.commits : 0;
   }
-  if (known.trips <= (holds(Guard::kTrickleMovesNothing) ? kTrickle : 0)) return {};
-  if (unknown_trips > kMostUnknownShare * (known.trips + unknown_trips) && holds(Guard::kOriginIsKnown)) return {};
+  if (known.trips <= kTrickle) return {};
+  if (unknown_trips > kMostUnknownShare * (known.trips + unknown_trips)) return {};
   Costs costs;
   for (const std::string& primary : nodes) {
     const auto commit = commit_ms(primary, traffic.confirmations, distances, confirming);
@@ -76,9 +74,7 @@ Costs costs_of(const Traffic& traffic, const Distances& distances, const std::se
   return costs;
 }
 
-bool is_worth_a_move(double present_ms, double then_ms) {
-  return (then_ms <= present_ms / 2 || !holds(Guard::kMoveSavesHalf)) && present_ms - then_ms >= (holds(Guard::kMoveIsFelt) ? kFeltMs : 1);
-}
+bool is_worth_a_move(double present_ms, double then_ms) { return then_ms <= present_ms / 2 && present_ms - then_ms >= kFeltMs; }
 
 bool is_worth_local_reads(const Load& load, std::uint32_t round_trip_ms) {
   return round_trip_ms >= kFeltMs && load.trips > kTrickle && kTripsOfAWrite * load.commits <= load.trips / 2;

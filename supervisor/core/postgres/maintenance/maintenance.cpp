@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -47,7 +45,7 @@ void Maintenance::take(const Now& now, const WorkWanted& wish) {
   if (!wish.is_over) return void(wishes_[wish.work] = {now.boot + kWishLasts, wish.despite_unwell});
   // While a node restarts, its pending settings do not show.
   const bool is_calm = !(jobs_.contains(Work::kRestart) && jobs_.at(Work::kRestart).begun()) && now.boot >= rests_until_[Work::kRestart];
-  if (wish.work == Work::kRestart && is_calm && holds(Guard::kAttemptsAreReset)) restart_attempts_ = 0;
+  if (wish.work == Work::kRestart && is_calm) restart_attempts_ = 0;
 }
 
 // Work that has begun goes on, although its cause may seem gone meanwhile.
@@ -62,7 +60,7 @@ void Maintenance::want(const Now& now, Work work, bool wanted) {
 void Maintenance::want_restart(const Now& now, const runtime::vitals::Report* own) {
   const bool lacks_module = own != nullptr && own->lacks_module;
   if (own != nullptr && own->fit && !lacks_module && !jobs_.contains(Work::kRestart)) restarted_for_module_ = false;
-  const bool for_module = lacks_module && !(restarted_for_module_ && holds(Guard::kModuleRestartsOnce));
+  const bool for_module = lacks_module && !restarted_for_module_;
   want(now, Work::kRestart, for_module || (wishes_.contains(Work::kRestart) && now.boot < wishes_.at(Work::kRestart).until));
   const auto job = jobs_.find(Work::kRestart);
   if (job != jobs_.end() && !job->second.ordered && !job->second.begun()) job->second.only_here = for_module;
@@ -92,9 +90,9 @@ std::string Maintenance::standing_obstacle(const Now& now, const Observation& ob
   if (std::string why = work == Work::kRepair ? repair_.obstacle(now, observed) : ""; !why.empty()) return why;
   if (!observed.view.has_list() || (!observed.view.list_is_current(now) && work != Work::kRepair)) return "etcd to answer";
   if (observed.stopping && work != Work::kRepair) return "the end of this node's stop";
-  if (observed.view.patroni_paused() && holds(Guard::kWorkObeysPause)) return "the end of Patroni's pause";
-  if (observed.view.paused() && holds(Guard::kWorkObeysPause)) return "evictions to be resumed";
-  if (const auto old = observed.too_old(); !old.empty() && holds(Guard::kOlderWorkIsMinded)) return "the update of " + old.front()->name;
+  if (observed.view.patroni_paused()) return "the end of Patroni's pause";
+  if (observed.view.paused()) return "evictions to be resumed";
+  if (const auto old = observed.too_old(); !old.empty()) return "the update of " + old.front()->name;
   if (work == Work::kRestart && !jobs_.at(work).ordered && !jobs_.at(work).only_here && restart_attempts_ >= kMostRestartAttempts)
     return "`fluxpgctl restart`, because " + std::to_string(kMostRestartAttempts) + " attempts have not helped";
   return work == Work::kPlacement ? placement_.obstacle(now) : "";
@@ -111,7 +109,7 @@ void Maintenance::tick(const Now& now, const Observation& observed, bool leaves,
   want(now, Work::kDamagedPages, own != nullptr && own->primary && own->damage_id != 0);
   want(now, Work::kLeave, leaves);
   const bool leads_against_rule = must_hand_over_ && observed.postgres.role == PostgresRole::kPrimary && has_better_standby(observed);
-  want(now, Work::kIneligible, leads_against_rule && holds(Guard::kIneligibleHandsOver));
+  want(now, Work::kIneligible, leads_against_rule);
   want(now, Work::kUpgrade, upgrade_ == UpgradeStage::kChecked);
   want_restart(now, own);
   want_move(now);

@@ -1,7 +1,5 @@
 #include "supervisor/core/postgres/maintenance/move_rest.hpp"
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -11,9 +9,8 @@ constexpr auto kSameRevision = etcd::Compare::What::kModRevision;
 }  // namespace
 
 void MoveRest::add_to(etcd::Txn& txn, const Observation& observed, Work work) {
-  if (!holds(Guard::kMovesAreRare)) return;
   const std::string key = record::moved_key(observed.config.app);
-  if (work == Work::kPlacement && holds(Guard::kRestIsCompared)) txn.compares.push_back({kSameRevision, key, 0});
+  if (work == Work::kPlacement) txn.compares.push_back({kSameRevision, key, 0});
   txn.writes.emplace_back(etcd::Put{key, to_text(work), {}});
 }
 

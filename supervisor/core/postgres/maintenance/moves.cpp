@@ -3,7 +3,6 @@
 #include <limits>
 #include <tuple>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 
 namespace fluxpg::supervisor {
@@ -32,7 +31,6 @@ Standing standing_called(const Situation& s, const std::string& name) {
 bool may_follow(const Situation& s, const std::string& name, Work work) {
   const Standing next = standing_called(s, name);
   const Standing present = standing_called(s, s.patroni.primary);
-  if (!holds(Guard::kSuccessorIsEligible)) return true;
   if (work == Work::kIneligible) {
     const gossip::NodeInfo* node = node_called(s.observed, name);
     return node != nullptr && is_better_primary(s.observed, *node, s.observed.gossip.self());
@@ -53,7 +51,7 @@ bool is_dependable(const Situation& s, const std::string& name) {
 std::string missing_standby(const Situation& s, const std::string& name) {
   const record::PatroniCluster& c = s.patroni;
   const bool of_two = s.observed.instances != 0 && s.observed.instances <= 2;
-  if (!c.quorum_commit || name == c.primary || !holds(Guard::kLastStandbyStays)) return "";
+  if (!c.quorum_commit || name == c.primary) return "";
   if (!s.primary_runs()) return name == c.sync_primary || contains(c.standbys, name) ? "a primary" : "";
   if (of_two || !s.primary.standbys.contains(name) || c.is_in_reserve(name)) return "";
   const auto others = std::ranges::count_if(s.primary.standbys, [&](const auto& each) {
@@ -71,7 +69,7 @@ bool awaits_first_clone(const record::PatroniCluster& cluster, const std::string
 std::string late_node(const Situation& s) {
   for (const auto& [name, member] : s.patroni.members) {
     if (awaits_first_clone(s.patroni, name)) continue;
-    if (!s.is_ready(name) && holds(Guard::kRestartNeedsAll)) return name + " to catch up with the primary";
+    if (!s.is_ready(name)) return name + " to catch up with the primary";
   }
   return "";
 }
@@ -116,7 +114,7 @@ Move restart_next(Job& job, const Situation& s) {
   if (!job.begun() && job.only_here) job.restarts = {{s.observed.config.name, false}};
   // Settings that a node has refused are tried on no other one. An operator's restart tries them there again.
   const auto* refusing = find_where(s.patroni.members, [](const auto& member) { return member.second.refuses_settings; });
-  if (!job.begun() && !job.only_here && refusing != nullptr && holds(Guard::kRefusedSettingStops)) {
+  if (!job.begun() && !job.only_here && refusing != nullptr) {
     if (!job.ordered) return {MoveKind::kWait, "other settings than those that " + refusing->first + " has refused"};
     if (!job.only_pending) job.restarts.erase(std::ranges::find(job.restarts, refusing->first, &Job::Restart::node));
     job.restarts.push_front({refusing->first, false});
@@ -148,7 +146,7 @@ Move change_secret(const Job& job, const Situation& s) {
 // Nothing forces this move, so it takes the primary down only in a whole cluster.
 Move move_to_better_place(const Job& job, const Situation& s) {
   for (std::string missing : {absent_voter(s), late_node(s)}) {
-    if (!missing.empty() && holds(Guard::kMoveNeedsAll)) return {MoveKind::kWait, std::move(missing)};
+    if (!missing.empty()) return {MoveKind::kWait, std::move(missing)};
   }
   return hand_over(job, s);
 }
@@ -224,14 +222,14 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
     const runtime::vitals::Report* report = s.vitals.report_of(node.id);
     const std::uint64_t lag = vitals.lag_bytes.value_or(kUnknownLag);
     const bool has_room = report != nullptr && report->roomy && report->fit && lag < kHasUsedItsRoom;
-    if ((is_late(vitals) || node.leaving || (work == Work::kFullDisk && !has_room)) && holds(Guard::kSuccessorIsFit)) continue;
+    if (is_late(vitals) || node.leaving || (work == Work::kFullDisk && !has_room)) continue;
     const bool damaged = report != nullptr && report->damage_id != 0;
     const bool unproved = work == Work::kDamagedPages && (vitals.disk_full || !s.vitals.is_verified(node.id, s.observed.self()));
-    if (unproved && holds(Guard::kSuccessorIsSound)) continue;
+    if (unproved) continue;
     // A newer node may be surplus, too, and not know it yet.
     const auto since = work == Work::kIneligible ? s.observed.listing.running_since(node.address) : std::nullopt;
-    const std::tuple rank(damaged && holds(Guard::kSuccessorIsSound), vitals.disk_full, standing_of(node), lag > kReplayedAtOnce,
-                          preference_of(s.preferences, name), !s.observed.votes(node.id), since.value_or(WallPoint::max()), lag);
+    const std::tuple rank(damaged, vitals.disk_full, standing_of(node), lag > kReplayedAtOnce, preference_of(s.preferences, name),
+                          !s.observed.votes(node.id), since.value_or(WallPoint::max()), lag);
     if (best.empty() || rank < least) best = name, least = rank;
   }
   return best;
@@ -240,7 +238,7 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
 std::string missing_for_repair(const Situation& s, bool for_pages) {
   const gossip::NodeInfo* primary = node_called(s.observed, s.patroni.primary);
   const bool verified = primary != nullptr && s.vitals.is_verified(primary->id, s.observed.self());
-  if (for_pages && !verified && holds(Guard::kSourceIsVerified)) return "a primary whose pages are all verified";
+  if (for_pages && !verified) return "a primary whose pages are all verified";
   return missing_standby(s, s.observed.config.name);
 }
 

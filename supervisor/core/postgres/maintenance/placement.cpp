@@ -4,8 +4,6 @@
 #include <cmath>
 #include <sstream>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -31,8 +29,7 @@ bool Placement::has_long_local_transaction() const {
 
 void Placement::take(SessionsSeen seen) {
   // The primary does not see a transaction that is still on a standby, but a switchover would end that transaction too.
-  const bool spares_local = has_long_local_transaction() && holds(Guard::kMoveSparesLocalTransactions);
-  if (seen.obstacle.empty() && spares_local) seen.obstacle = "a moment without a long transaction on a standby";
+  if (seen.obstacle.empty() && has_long_local_transaction()) seen.obstacle = "a moment without a long transaction on a standby";
   if (seen.obstacle.empty() && obstructed_.length(seen.asked_at) >= kObstacleOfAJob) job_ended_at_ = seen.asked_at;
   obstructed_.set(!seen.obstacle.empty(), seen.asked_at);
   sessions_ = std::move(seen);
@@ -41,8 +38,7 @@ void Placement::take(SessionsSeen seen) {
 void Placement::tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) {
   if (now.boot < next_look_ || (heard_.empty() && nodes_.empty())) return;
   next_look_ = now.boot + kPlacementLooksEvery;
-  std::erase_if(heard_,
-                [&now](const auto& each) { return now.boot - each.second.at > kPlacementReportLasts && holds(Guard::kCountsAreFresh); });
+  std::erase_if(heard_, [&now](const auto& each) { return now.boot - each.second.at > kPlacementReportLasts; });
   if (job_ended_at_ && now.boot - *job_ended_at_ > observed.config.placement.traffic_window()) job_ended_at_.reset();
   follow_primary(observed);
   survey(now, observed, patroni);
@@ -58,7 +54,7 @@ void Placement::follow_primary(const Observation& observed) {
   if (!primary || primary == last_primary_) return;
   rest_.forget();
   // A node that still runs has lost the role to `patronictl switchover`, or because it was sick. Neither is to be undone soon.
-  if (leads_ && last_primary_ && runs_undisturbed(observed, last_primary_) && holds(Guard::kHandOverRests)) rest_.begin();
+  if (leads_ && last_primary_ && runs_undisturbed(observed, last_primary_)) rest_.begin();
   last_primary_ = primary;
 }
 
@@ -78,24 +74,23 @@ void Placement::survey(const Now& now, const Observation& observed, const record
     if (member != patroni.members.end() && member->second.may_confirm && !patroni.is_in_reserve(name)) confirming.insert(name);
     const auto heard = heard_.find(id);
     if (heard == heard_.end()) {
-      if (holds(Guard::kAllNodesKnowMoves)) disagreement_ = "the update of " + name + ", which reports no round trips";
+      disagreement_ = "the update of " + name + ", which reports no round trips";
       continue;
     }
     const PlacementReport& report = heard->second.report;
     distances_.take(now.boot, name, report.round_trips_ms);
     for (const std::string& other : nodes_) all_are_linked = all_are_linked && (other == name || report.round_trips_ms.contains(other));
     if (name == primary_) traffic_ = report.traffic;
-    if (report.primary_on != observed.config.placement.primary_on && holds(Guard::kPlaceIsAgreed))
-      disagreement_ = "the same PRIMARY_ON on " + name;
+    if (report.primary_on != observed.config.placement.primary_on) disagreement_ = "the same PRIMARY_ON on " + name;
   }
-  const bool is_known = traffic_ && (all_are_linked || !holds(Guard::kDistancesAreKnown));
+  const bool is_known = traffic_ && all_are_linked;
   costs_ = is_known ? costs_of(*traffic_, distances_, nodes_, confirming) : Costs{};
 }
 
 void Placement::rank(const Observation& observed) {
   const std::string& wish = observed.config.placement.primary_on;
   by_name_ = !wish.empty() && wish != kOnClients && wish != kOnAnyNode;
-  moves_ = !wish.empty() || (traffic_ && traffic_->moves_by_default) || !holds(Guard::kOlderClusterStays);
+  moves_ = !wish.empty() || (traffic_ && traffic_->moves_by_default);
   preferences_.clear();
   if (wish == kOnAnyNode) return;
   if (!by_name_) {
@@ -139,13 +134,13 @@ void Placement::choose(const Now& now, const Observation& observed, const record
   const auto order = [this](const std::string& name) { return by_name_ ? static_cast<double>(preferences_.at(name)) : costs_.at(name); };
   std::map<std::string, Spell> since;
   for (const std::string& name : nodes_) {
-    if (is_better(name) && (is_fit(observed, patroni, name) || !holds(Guard::kCandidateStaysFit))) since[name] = better_since_[name];
+    if (is_better(name) && is_fit(observed, patroni, name)) since[name] = better_since_[name];
   }
   better_since_ = std::move(since);
   better_.clear();
   for (auto& [name, spell] : better_since_) {
     const Duration needed = observed.config.placement.move_after * (is_outdone(name) ? 2 : 1);
-    const bool lasts = spell.holds_for(true, now.boot, needed) || !holds(Guard::kGainLasts);
+    const bool lasts = spell.holds_for(true, now.boot, needed);
     if (lasts && (better_.empty() || order(name) < order(better_))) better_ = name;
   }
 }
@@ -153,10 +148,10 @@ void Placement::choose(const Now& now, const Observation& observed, const record
 std::string Placement::obstacle(const Now& now) const {
   if (!disagreement_.empty()) return disagreement_;
   if (!rest_.is_over()) return "the end of the hours of rest after the last switchover";
-  const bool is_fresh = sessions_ && (now.boot - sessions_->asked_at <= kSessionsAreFresh || !holds(Guard::kSessionsAreFresh));
-  if (sessions_ && !sessions_->obstacle.empty() && holds(Guard::kMoveSparesSessions)) return sessions_->obstacle;
+  const bool is_fresh = sessions_ && now.boot - sessions_->asked_at <= kSessionsAreFresh;
+  if (sessions_ && !sessions_->obstacle.empty()) return sessions_->obstacle;
   // The job that held the move up may also have made the traffic that asks for it.
-  if (job_ended_at_ && holds(Guard::kGainLasts)) return "a new count of the traffic, because a long job has just ended";
+  if (job_ended_at_) return "a new count of the traffic, because a long job has just ended";
   return is_fresh ? "" : "a look at the primary's sessions and tables";
 }
 

@@ -1,7 +1,6 @@
 // One round of Maintenance: read, decide, write the turn, move.
 #include <utility>
 
-#include "base/guard.hpp"
 #include "supervisor/core/postgres/maintenance/maintenance.hpp"
 
 namespace fluxpg::supervisor {
@@ -44,7 +43,7 @@ void Maintenance::took_turn(const EtcdReply& reply, const etcd::RangeResult& ran
   knows_turn_ = true;
   turn_.take(range);
   if (turn_.is_own(observed) && !has_turn_) {
-    down_ = holds(Guard::kTurnSurvivesRestart) ? turn_.down() : "";
+    down_ = turn_.down();
     moves_from_ = reply.now.boot + (down_.empty() ? kOlderNodesHear : kGoesDownWithin);
     gives_up_at_ = reply.now.boot + kReturnsWithin;
     next_round_ = std::min(next_round_, reply.now.boot + kOlderNodesHear);
@@ -86,7 +85,7 @@ void Maintenance::await_return(const Now& now, const Situation& situation) {
   const bool gone_for_good = turn_.is_for(Work::kLeave) && situation.observed.state.left();
   const bool over = turn_.is_for(Work::kRepair) ? !repair_.goes_on(now, situation.observed)
                                                 : situation.is_ready(down_) || gone_for_good || now.boot >= gives_up_at_;
-  if (over || !holds(Guard::kTurnAwaitsReturn)) down_.clear();
+  if (over) down_.clear();
 }
 
 // With all that can hold a move up.
@@ -99,9 +98,9 @@ Move Maintenance::move_of(const Now& now, const Observation& observed, Job& job)
   if (obstacle.empty() && job.work == Work::kRepair) obstacle = repair_.missing_source(observed, patroni_);
   if (obstacle.empty() && job.work == Work::kRepair && repair_.takes_down_a_standby())
     obstacle = missing_for_repair(situation(observed), repair_.is_for_pages());
-  if (obstacle.empty() && patroni_.paused && holds(Guard::kWorkObeysPause)) obstacle = "the end of Patroni's pause";
+  if (obstacle.empty() && patroni_.paused) obstacle = "the end of Patroni's pause";
   if (obstacle.empty() && move.kind >= Move::Kind::kSwitchOver) {
-    if (has_turn_ ? !turn_.is_for(job.work) : holds(Guard::kOneTurn)) obstacle = turn_.obstacle();
+    if (!has_turn_ || !turn_.is_for(job.work)) obstacle = turn_.obstacle();
     if (!down_.empty()) obstacle = down_ + " to come back";
     if (told_) obstacle = "Patroni's answer";
   }
@@ -147,7 +146,7 @@ void Maintenance::write_move(const Observation& observed, Effects& out) {
 
 void Maintenance::make_move(const Now& now, const Observation& observed, Effects& out) {
   const Move& move = choice_.move;
-  if (now.boot - round_began_ > kRoundIsFresh && holds(Guard::kTurnIsFresh)) return;
+  if (now.boot - round_began_ > kRoundIsFresh) return;
   if (!jobs_.contains(choice_.work) || (choice_.work == Work::kRepair && !repair_.is_due(now, observed))) return;
   Job& job = jobs_.at(choice_.work);
   if (move_of(now, observed, job) != move) return;

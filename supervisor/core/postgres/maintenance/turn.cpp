@@ -2,8 +2,6 @@
 
 #include <sstream>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 void Turn::take(const etcd::RangeResult& range) {
@@ -25,11 +23,10 @@ etcd::Txn Turn::write(const Observation& observed, const record::PatroniCluster&
   const std::string& app = observed.config.app;
   const std::string value = to_text(observed.self()) + " " + to_text(work) + " " + observed.config.name + " " + down;
   etcd::Txn txn{{{kUnchanged, record::turn_key(app), revision_}}, {etcd::Put{record::turn_key(app), value, lease}}};
-  if (!holds(Guard::kTurnCompares)) return txn;
   txn.compares.push_back({kUnchanged, record::patroni_prefix(app) + "leader", patroni.leader_revision});
   txn.compares.push_back({kUnchanged, record::patroni_sync_key(app), patroni.sync_revision});
   txn.compares.push_back({kUnchanged, record::patroni_config_key(app), patroni.config_revision});
-  if (holds(Guard::kWorkObeysPause)) txn.compares.push_back({kUnchanged, record::paused_key(app), 0});
+  txn.compares.push_back({kUnchanged, record::paused_key(app), 0});
   return txn;
 }
 

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -19,17 +17,16 @@ constexpr std::size_t kMostAilments = 8;  // an error may have other words each 
 
 FirstAid::Ailment FirstAid::find(const Now& now, const Observation& observed, const Signs& signs) {
   const runtime::vitals::Report* own = signs.report;
-  const Duration patience = holds(Guard::kAidIsPatient) ? kAidPatience / observed.config.rules.repair_speedup : Duration{};
+  const Duration patience = kAidPatience / observed.config.rules.repair_speedup;
   const bool etcd_works = observed.view.keys_are_current(now) && observed.view.list_is_current(now);
   // It may also end at each start.
   const bool runs = observed.host.patroni.state != Process::State::kStopped && observed.host.patroni.state != Process::State::kUnknown;
-  const bool silent =
-      silent_.holds_for(runs && signs.patroni_is_silent && (etcd_works || !holds(Guard::kPatroniNeedsEtcd)), now.boot, patience);
+  const bool silent = silent_.holds_for(runs && signs.patroni_is_silent && etcd_works, now.boot, patience);
   const bool stopped = stopped_.holds_for(own != nullptr && !own->primary && !own->stopped.empty(), now.boot, patience);
   const bool serves = signs.data.database_works || (own != nullptr && own->primary && own->answers);
-  if (!signs.data.failure.empty() && signs.failure_is_seen && !(serves && holds(Guard::kAidSparesPrimary))) return {signs.data.failure};
+  if (!signs.data.failure.empty() && signs.failure_is_seen && !serves) return {signs.data.failure};
   if (own != nullptr && own->login_is_damaged) return {"new sessions fail with an error about a file", std::nullopt};
-  const bool does_harm = stopped && (!own->fit || !own->streams || signs.replay_is_late || !holds(Guard::kStoppedMustHarm));
+  const bool does_harm = stopped && (!own->fit || !own->streams || signs.replay_is_late);
   if (does_harm) return {"the " + own->stopped + " is stopped", Aid::kRestart, true};
   if (silent) return {"Patroni does not announce itself in etcd", Aid::kKillPatroni};
   return {stopped ? "the " + own->stopped + " is stopped" : "", std::nullopt};
@@ -40,13 +37,13 @@ void FirstAid::tick(const Now& now, const Observation& observed, const Signs& si
   const bool well = signs.data.database_works && !stopped_.holds() && !silent_.holds() && ailment.text.empty();
   if (well_.holds_for(well, now.boot, kCuredAfter)) remedies_.clear();
   frozen_ = gave_up_ = "";
-  const bool paused = observed.view.patroni_paused() && holds(Guard::kAidObeysPause);
+  const bool paused = observed.view.patroni_paused();
   if (ailment.text.empty() || now.boot < rests_until_ || paused || observed.stopping || observed.state.left()) return;
   const auto known = remedies_.find(ailment.text);
   const int given = known != remedies_.end() ? known->second : remedies_.size() < kMostAilments ? 0 : 2;
   if (given == 0) return give(now, ailment.text, Aid::kClear, out);
   if (!ailment.second) return;
-  if (given > 1 && holds(Guard::kAidIsGivenOnce)) {
+  if (given > 1) {
     gave_up_ = ailment.text;
   } else if (ailment.takes_turn) {
     frozen_ = ailment.text;

@@ -2,8 +2,6 @@
 
 #include <utility>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -27,15 +25,13 @@ bool patroni_should_work(const Observation& observed) {
 }
 
 // A full disk stops the ladder, too. But such a node still compares its WAL, because only a clone helps once that is gone.
-bool is_full(const Ladder::Signs& signs) {
-  return signs.report != nullptr && signs.report->lacks_mb != 0 && holds(Guard::kMachineStopsLadder);
-}
+bool is_full(const Ladder::Signs& signs) { return signs.report != nullptr && signs.report->lacks_mb != 0; }
 
 // A person, a query or the machine holds the node up. A new copy would end that person's work, or fare no better.
 bool is_held_up(const Ladder::Signs& signs) {
   if (!signs.report->stopped.empty()) return true;  // first aid sees to that
-  if (signs.report->replay_is_held && holds(Guard::kHeldReplayIsNoFault)) return true;
-  return signs.data.blames_machine && !is_full(signs) && holds(Guard::kMachineStopsLadder);
+  if (signs.report->replay_is_held) return true;
+  return signs.data.blames_machine && !is_full(signs);
 }
 
 }  // namespace
@@ -56,7 +52,7 @@ bool Ladder::has_raised(const std::string& name, std::uint64_t value) {
 bool Ladder::has_advanced(const runtime::vitals::Report& report) {
   bool advanced = has_raised("replayed", report.replayed);
   for (const auto& [name, value] : report.marks) advanced = has_raised(name, value) || advanced;
-  return advanced && holds(Guard::kProgressStopsLadder);
+  return advanced;
 }
 
 void Ladder::begin_anew(const Now& now) {
@@ -75,7 +71,6 @@ void Ladder::take(const Now& now, const ReplicaSeen& seen) {
   if (!was_served) served_from_ = now.boot;
   answer_ = seen;
   answered_at_ = now.boot;
-  if (!holds(Guard::kPrimaryMustServe)) answer_->obstacle.clear();
 }
 
 void Ladder::tick(const Now& now, const Observation& observed, const Signs& signs, Effects& out) {
@@ -112,8 +107,8 @@ bool Ladder::needs_new_data() const { return answer_ && (answer_->fit == WalFit:
 Ladder::Rung Ladder::next_rung() const {
   // First aid has restarted a server with such damage already.
   const bool restart_may_help = damage_.empty() && !needs_new_data();
-  if (lowest_ == Rung::kRestart && restart_may_help && holds(Guard::kMildestFirst)) return Rung::kRestart;
-  const bool keeps_commits = has_own_commits() && holds(Guard::kOwnCommitsAreNotRewound);
+  if (lowest_ == Rung::kRestart && restart_may_help) return Rung::kRestart;
+  const bool keeps_commits = has_own_commits();
   const bool rewind_may_help = answer_ && answer_->fit == WalFit::kCanRewind && !keeps_commits;
   return lowest_ <= Rung::kRewind && rewind_may_help ? Rung::kRewind : Rung::kClone;
 }

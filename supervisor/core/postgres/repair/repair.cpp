@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -59,10 +57,10 @@ bool Repair::take(const DataSeen& seen) { return std::exchange(seen_, seen) != s
 
 // Empty: there is none, or first aid may still help.
 std::string Repair::lasting_damage(const Now& now) const {
-  if (seen_.database_works && holds(Guard::kRepairSparesWhatWorks)) return "";
+  if (seen_.database_works) return "";
   if (now.boot >= failure_counts_until_) return "";
   const bool aid_is_left = !seen_.failure.empty() && !aid_.has_failed(seen_.failure);
-  return aid_is_left && holds(Guard::kMildestFirst) ? "" : seen_.database.damage;
+  return aid_is_left ? "" : seen_.database.damage;
 }
 
 void Repair::look(const Now& now, const Observation& observed, bool patroni_is_silent, Effects& out) {
@@ -71,12 +69,11 @@ void Repair::look(const Now& now, const Observation& observed, bool patroni_is_s
   streams_ = own != nullptr && own->streams;
   const bool is_old = seen_.old_copy && seen_.database_works && now.wall - *seen_.old_copy > kRepairsCountFor;
   old_copy_must_go_ = is_old || (seen_.old_copy && seen_.short_of_room);
-  const Duration stays = holds(Guard::kOldVersionStaysAWeek) ? kOldVersionStays : kRepairsCountFor;
   old_version_must_go_ = seen_.old_version && ((seen_.ran_out_of_room && !seen_.database_works) ||
-                                               (seen_.database_works && now.wall - *seen_.old_version > stays));
+                                               (seen_.database_works && now.wall - *seen_.old_version > kOldVersionStays));
   // What PostgreSQL says of itself is one fact. The second is that two other programs get no session.
   const bool is_unusable = own != nullptr && !own->fit && observed.postgres.role == PostgresRole::kUnknown;
-  if (is_unusable || !holds(Guard::kFailureIsSeen)) failure_counts_until_ = now.boot + kFailureCountsFor;
+  if (is_unusable) failure_counts_until_ = now.boot + kFailureCountsFor;
   const bool is_late =
       own != nullptr && !own->stopped.empty() && view_->vitals_of(observed.self())->lag_seconds.value_or(0) > kReplayIsLateSeconds;
   if (now.boot >= std::max(acts_until_, rests_until_) && observed.config.damage.empty())
@@ -92,7 +89,6 @@ void Repair::look(const Now& now, const Observation& observed, bool patroni_is_s
 
 // WAL that was deleted during a clone says nothing about the next one.
 bool Repair::has_not_helped(Job job, const Observation& observed) const {
-  if (!holds(Guard::kRepairIsTriedOnce)) return false;
   if (job == Job::kMembership) return seen_.membership.never_worked;
   const bool clones = job == Job::kDatabase || job == Job::kPages;
   return clones && seen_.database.never_worked && !ladder_.lacks_wal() && !observed.state.clones_postgres;
@@ -107,14 +103,14 @@ bool Repair::is_rung(Job job) const {
 
 bool Repair::takes_down_a_standby() const {
   const bool may_confirm = streams_ && (job_ == Job::kFrozen || is_rung(job_));
-  return is_for_pages() || (may_confirm && holds(Guard::kFrozenLastStandbyStays));
+  return is_for_pages() || may_confirm;
 }
 
 // Empty: the job is not due.
 std::string Repair::cause(Job job, const Now& now, const Observation& observed) const {
   if (job == Job::kMembership) {
     if (!observed.config.damage.empty()) return observed.config.damage;
-    return observed.view.own_answers(now) && holds(Guard::kRepairSparesWhatWorks) ? "" : seen_.membership.damage;
+    return observed.view.own_answers(now) ? "" : seen_.membership.damage;
   }
   if (job == Job::kFrozen) return aid_.needs_restart();
   if (job == Job::kPages) return pages_are_damaged_ ? "it has damaged pages" : "";
@@ -129,13 +125,13 @@ std::string Repair::obstacle(Job job, const Now& now, const Observation& observe
   const bool membership = job == Job::kMembership;
   const bool busy = observed.stopping || state.leave || state.restore_order() != nullptr || state.is<life::Bootstrapping>() ||
                     state.is<life::Abandoning>();
-  if (busy && holds(Guard::kRepairAfterOtherWork)) return "the end of this node's stop, leave, bootstrap or recovery";
-  if (!(majority_is_healthy(now, observed, !membership) && view.keys_are_current(now)) && holds(Guard::kRepairNeedsMajority))
+  if (busy) return "the end of this node's stop, leave, bootstrap or recovery";
+  if (!(majority_is_healthy(now, observed, !membership) && view.keys_are_current(now)))
     return "a healthy majority of the voters: without it, the data here may be the last or the newest copy";
-  if (!seen_.system_id.empty() && seen_.system_id != view.database() && holds(Guard::kRepairOwnDatabaseOnly))
+  if (!seen_.system_id.empty() && seen_.system_id != view.database())
     return "an operator, because the PostgreSQL data here is not a copy of the cluster's database";
-  if (membership && observed.config.shadow && holds(Guard::kRepairNeedsEvictions)) return "evictions, which are in shadow mode";
-  if (job == Job::kOldCopy || job == Job::kRewind || restarts(job) || !holds(Guard::kRepairWaitsGrow)) return "";
+  if (membership && observed.config.shadow) return "evictions, which are in shadow mode";
+  if (job == Job::kOldCopy || job == Job::kRewind || restarts(job)) return "";
   const Duration delay = repair_delay(now.wall, (membership ? seen_.membership : seen_.database).repairs);
   return delay == Duration::zero() ? "" : "another " + whole_seconds(delay) + ", because this is not its first repair. Check the disk";
 }
@@ -144,16 +140,14 @@ std::string Repair::obstacle(Job job, const Now& now, const Observation& observe
 std::string Repair::missing_source(Job job, const Observation& observed, const record::PatroniCluster& patroni) const {
   if (!observed.config.runs_patroni) return "";
   const std::string& primary = patroni.primary;
-  if (job != Job::kMembership && job != Job::kOldCopy && primary == observed.config.name && holds(Guard::kRepairSparesLeader))
+  if (job != Job::kMembership && job != Job::kOldCopy && primary == observed.config.name)
     return "another node to become the primary: until then, the data here is the newest copy";
   const std::optional<NodeId> source = running_primary(observed, primary);
-  if (!source && holds(Guard::kRepairNeedsPrimary))
-    return "a running primary: without it, the data here may be the last or the newest copy";
-  if (patroni.quorum_commit && patroni.sync_primary != primary && holds(Guard::kRepairNeedsAllCommits))
-    return "a primary that is known to have all acknowledged commits";
+  if (!source) return "a running primary: without it, the data here may be the last or the newest copy";
+  if (patroni.quorum_commit && patroni.sync_primary != primary) return "a primary that is known to have all acknowledged commits";
   // Damaged pages are a request of their own, which Maintenance checks.
   const bool replaces = job == Job::kDatabase || job == Job::kRewind;
-  const bool loses_copy = (replaces && holds(Guard::kAsideNeedsSoundCopy)) || (job == Job::kOldCopy && holds(Guard::kDeleteNeedsSoundCopy));
+  const bool loses_copy = replaces || job == Job::kOldCopy;
   if (loses_copy && source && !sound_->is_on(*source))
     return "a primary whose pages are all verified: until then, the data here may be the only intact copy";
   return is_rung(job) && !observed.state.clones_postgres ? ladder_.obstacle() : "";
@@ -196,7 +190,7 @@ void Repair::act(const Now& now, const Observation& observed, Effects& out) {
     next.clones_postgres = true;
     out.become(std::move(next));
   }
-  out.push(SetDatabaseAside{observed.state.clones_postgres && holds(Guard::kOwnCommitsAreKept)});
+  out.push(SetDatabaseAside{observed.state.clones_postgres});
 }
 
 bool Repair::goes_on(const Now& now, const Observation& observed) const {

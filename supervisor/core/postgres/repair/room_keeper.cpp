@@ -46,12 +46,14 @@ Holdings sort_holders(const DiskSeen& seen, bool last_resort) {
                  std::ranges::count_if(holders, [](const Holder& each) { return each.kind == Holder::Kind::kStandby; });
   for (Holder& holder : holders) {
     bool stays = holder.kind == Holder::Kind::kApplication || (holder.kind != Holder::Kind::kAbsentStandby && !last_resort);
-    if (holder.kind == Holder::Kind::kStandby && (holder.confirms || seen.needed == 0) && kept++ < standbys_to_keep(seen))
-      stays = stays || holds(Guard::kNeededStandbysKeepWal);
-    if (holder.kind == Holder::Kind::kAbsentStandby && awaited-- > 0) stays = stays || holds(Guard::kNeededStandbysKeepWal);
-    if (holder.kind == Holder::Kind::kArchive && !holder.fails && holder.stands_for < kArchiveStandsAfter)
-      stays = stays || holds(Guard::kMovingArchiveKeepsWal);
-    stays ? void(out.stays = holder.held) : void(out.could_go.insert(out.could_go.begin(), std::move(holder)));
+    if (holder.kind == Holder::Kind::kStandby && (holder.confirms || seen.needed == 0) && kept++ < standbys_to_keep(seen)) stays = true;
+    if (holder.kind == Holder::Kind::kAbsentStandby && awaited-- > 0) stays = true;
+    if (holder.kind == Holder::Kind::kArchive && !holder.fails && holder.stands_for < kArchiveStandsAfter) stays = true;
+    if (stays) {
+      out.stays = holder.held;
+    } else {
+      out.could_go.insert(out.could_go.begin(), std::move(holder));
+    }
   }
   return out;
 }
@@ -60,10 +62,10 @@ Holdings sort_holders(const DiskSeen& seen, bool last_resort) {
 
 void RoomKeeper::take(const Now& now, const NodeId& self, const DiskSeen& seen, Effects& out) {
   const std::uint64_t of_queries = end_queries(now, seen, out) + deleted_lately(now, seen);
-  if (seen.began < measured_from_ && holds(Guard::kOneStepAtATime)) return;
-  const bool is_short = seen.shortfall > (holds(Guard::kQueriesGoFirst) ? of_queries : 0);
+  if (seen.began < measured_from_) return;
+  const bool is_short = seen.shortfall > of_queries;
   // A query may delete its files in the middle of one measurement.
-  const bool last_resort = (std::exchange(was_short_, is_short) || !holds(Guard::kShortageIsMeasuredTwice)) && is_short;
+  const bool last_resort = std::exchange(was_short_, is_short) && is_short;
   std::optional<FreeWal> step = discard(self, seen, last_resort, out);
   if (!step && (checkpoint_frees_wal(now, seen) || grants_checkpoint(now, self, seen))) step = FreeWal{};
   if (!step) return;
@@ -107,12 +109,12 @@ std::optional<FreeWal> RoomKeeper::discard(const NodeId& self, const DiskSeen& s
   if (!is_over_budget(seen) || holdings.could_go.empty()) return std::nullopt;
   const Holder& holder = holdings.could_go.front();
   if (holder.held <= seen.wal_budget / 2) return std::nullopt;
-  if (holder.held < holdings.stays + kWorthDiscarding && holds(Guard::kDiscardMustFree)) return std::nullopt;
+  if (holder.held < holdings.stays + kWorthDiscarding) return std::nullopt;
   // This WAL is a way back, too.
   const bool keeps_writes_going = seen.wal >= holdings.stays + seen.lacks || seen.lacks == 0;
-  if (holder.kind == Holder::Kind::kArchive && !keeps_writes_going && holds(Guard::kArchiveMustHelp)) return std::nullopt;
+  if (holder.kind == Holder::Kind::kArchive && !keeps_writes_going) return std::nullopt;
   needs_sound_copy_ = !last_resort;
-  if (!last_resort && !sound_->is_beside(self) && holds(Guard::kDiscardNeedsSoundCopy)) return std::nullopt;
+  if (!last_resort && !sound_->is_beside(self)) return std::nullopt;
   const std::string why =
       last_resort ? "writes would otherwise be refused." : "the disk needs the space, and another node has an intact copy.";
   if (holder.kind == Holder::Kind::kArchive) {
@@ -143,8 +145,7 @@ bool RoomKeeper::grants_checkpoint(const Now& now, const NodeId& self, const Dis
   std::erase_if(granted_, [&now](TimePoint at) { return now.boot - at >= kGrantsCountFor; });
   const auto content =
       std::ranges::count_if(view_->reports(), [](const auto& each) { return each.second->streams && each.second->wants_checkpoint == 0; });
-  if (std::cmp_greater_equal(content, standbys_to_keep(seen)) && granted_.size() >= kMostGrants && holds(Guard::kCheckpointsAreRationed))
-    return false;
+  if (std::cmp_greater_equal(content, standbys_to_keep(seen)) && granted_.size() >= kMostGrants) return false;
   granted_.push_back(now.boot);
   granted_up_to_ = own->received;
   return true;

@@ -20,7 +20,7 @@ void SoundCopy::tick(const Now& now, bool needed, Effects& out) {
 bool SoundCopy::is_on(const NodeId& node) const {
   const runtime::vitals::Report* report = view_->report_of(node);
   if (report == nullptr || !(report->primary || report->streams) || report->damage_id != 0 || report->doubts_pages) return false;
-  return contains(report->verified_for, id_) || !report->reads_on_request || !holds(Guard::kSoundMeansRead);
+  return contains(report->verified_for, id_) || !report->reads_on_request;
 }
 
 bool SoundCopy::is_beside(const NodeId& self) const {

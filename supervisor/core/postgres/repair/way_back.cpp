@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/guard.hpp"
 #include "supervisor/core/postgres/health/room.hpp"
 
 namespace fluxpg::supervisor {
@@ -26,7 +25,7 @@ std::vector<WayBack> fewest_that_help(const WaysBackSeen& seen) {
   for (const auto& [bytes, way] : by_size) {
     chosen.push_back(way);
     freed += bytes;
-    if (freed >= needed || !holds(Guard::kWayBackMustHelp)) return chosen;
+    if (freed >= needed) return chosen;
   }
   return {};
 }
@@ -37,13 +36,13 @@ std::vector<WayBack> WayBackKeeper::take(TimePoint now, const NodeId& self, cons
   WaysBackSeen offered = seen;
   offered.yields = expected_yields(now, seen);
   const bool is_short_now = offered.unused + offered.yields < mark_of(self, seen.size);
-  const bool was_short = std::exchange(was_short_, is_short_now) || !holds(Guard::kWayBackIsMeasuredTwice);
+  const bool was_short = std::exchange(was_short_, is_short_now);
   if (!is_short_now || !was_short || now < rests_until_) return {};
 
   // Until the new version works here, the old one is this node's only copy. Repair decides about such a copy.
   const runtime::vitals::Report* own = view_->report_of(self);
   const bool works = own != nullptr && (own->primary || own->streams);
-  if (!works && holds(Guard::kOldVersionAwaitsNew)) offered.ways.erase(WayBack::kOldVersion);
+  if (!works) offered.ways.erase(WayBack::kOldVersion);
 
   std::vector<WayBack> going = fewest_that_help(offered);
   if (!going.empty()) rests_until_ = now + kBlocksAreFreedWithin;
@@ -55,7 +54,7 @@ std::vector<WayBack> WayBackKeeper::take(TimePoint now, const NodeId& self, cons
 std::uint64_t WayBackKeeper::mark_of(const NodeId& self, std::uint64_t size) const {
   const std::uint64_t spread = runtime::vitals::full_mark(size);
   const std::uint64_t lowest = runtime::vitals::whole_reserve(size) + spread / 2;
-  if (view_->primary() == self || !holds(Guard::kWaysBackGoInTurn)) return lowest + spread;
+  if (view_->primary() == self) return lowest + spread;
   std::uint64_t standbys = 1;
   std::uint64_t later = 0;
   for (const auto& [node, report] : view_->reports()) {
@@ -74,7 +73,7 @@ std::uint64_t WayBackKeeper::expected_yields(TimePoint now, const WaysBackSeen& 
   for (const auto& [time, bytes] : recent_yields_) yields = std::max(yields, bytes);
 
   const bool is_full = runtime::vitals::lacking({seen.size, seen.unused}, false) != 0;
-  if (full_.holds_for(is_full, now, kWalYieldsWithin) || !holds(Guard::kWayBackGoesLast)) return 0;
+  if (full_.holds_for(is_full, now, kWalYieldsWithin)) return 0;
   return yields;
 }
 

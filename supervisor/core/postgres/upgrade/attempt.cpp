@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -47,7 +45,7 @@ void UpgradeAttempt::prepare(const Now& now, const Observation& observed, const 
   if (stage_ == UpgradeStage::kChecks) return;
   const bool leads = cluster.primary == observed.config.name && observed.postgres.role == PostgresRole::kPrimary;
   const bool is_wanted = shop_->disk.major != 0 && observed.config.upgrade.wish > shop_->disk.major;
-  const bool is_allowed = !shop_->attempts.needs_person() || !holds(Guard::kUpgradeIsTriedOnce);
+  const bool is_allowed = !shop_->attempts.needs_person();
   if (!leads || shop_->attempts.excused != refused_while_excused_) refusal_.clear();
   const bool is_due = leads && is_wanted && is_allowed && !observed.stopping;
   if (!is_due || shop_->running || !shop_->reports.obstacle(now, observed, cluster).empty()) {
@@ -88,7 +86,7 @@ void UpgradeAttempt::take(const Now& now, const Observation& observed, UpgradeTu
 void UpgradeAttempt::take(const Now& now, const UpgradeStepEnded& ended, Effects& out) {
   if (ended.step != UpgradeStep::kCheck || stage_ != UpgradeStage::kChecks) return;
   if (!ended.error.empty() && ended.error != refusal_) out.warn("the rehearsal of the upgrade has failed: " + ended.error);
-  refusal_ = holds(Guard::kUpgradeIsRehearsed) ? ended.error : "";
+  refusal_ = ended.error;
   pause_ = ended.pause;
   enter(now, refusal_.empty() ? UpgradeStage::kChecked : UpgradeStage::kNone);
 }
@@ -106,7 +104,7 @@ std::string UpgradeAttempt::reason_to_give_up(const Now& now, const Observation&
 
   const bool only_waits = stage_ == UpgradeStage::kNotes || stage_ == UpgradeStage::kDecides;
   const Duration limit = only_waits ? kNodesAnswerWithin : kToolTakes + kTimesTheEstimate * pause_;
-  if (now.boot - since_ < limit || !holds(Guard::kUpgradeHasDeadlines)) return "";
+  if (now.boot - since_ < limit) return "";
   if (stage_ == UpgradeStage::kNotes) return "a node could not note the attempt on its data volume";
   if (stage_ != UpgradeStage::kDecides) return "a step took more than " + whole_seconds(limit);
   return "etcd did not take the decision";
@@ -119,7 +117,7 @@ void UpgradeAttempt::advance(const Now& now, const Observation& observed, Effect
     enter(now, stage);
     shop_->run({step}, out);
   };
-  const bool needs_copy = second_ && holds(Guard::kUpgradeNeedsTwoCopies);
+  const bool needs_copy = static_cast<bool>(second_);
   if (stage_ == UpgradeStage::kNotes) {
     if (all_have_noted()) run(UpgradeStage::kStops, UpgradeStep::kStop);
   } else if (stage_ == UpgradeStage::kStops) {
@@ -141,12 +139,12 @@ bool UpgradeAttempt::all_have_noted() const {
     const UpgradeReport* report = shop_->reports.of(node);
     return report != nullptr && report->saved == attempt;
   };
-  return (shop_->disk.attempts.begun == attempt && std::ranges::all_of(standbys_, has_noted)) || !holds(Guard::kAttemptIsNotedFirst);
+  return shop_->disk.attempts.begun == attempt && std::ranges::all_of(standbys_, has_noted);
 }
 
 // If this node and etcd are lost before that standby has switched, its old data may be the only copy left.
 bool UpgradeAttempt::second_is_furthest() const {
-  if (!second_ || !holds(Guard::kSecondHasAllWal)) return true;
+  if (!second_) return true;
   const auto end_of = [](const runtime::vitals::Report* report) { return std::max(report->received, report->replayed); };
   const runtime::vitals::Report* second = vitals_->report_of(second_);
   return second != nullptr && std::ranges::all_of(standbys_, [&](const NodeId& node) {
@@ -183,10 +181,9 @@ etcd::Txn UpgradeAttempt::decision(const AgentConfig& config) const {
   const std::string prefix = record::patroni_prefix(config.app);
   etcd::Txn txn{{unchanged_key(prefix + "initialize", turn_.patroni.database_revision)},
                 {etcd::Put{prefix + "initialize", shop_->disk.ready, {}}}};
-  if (holds(Guard::kDecisionNeedsLeaderKey)) txn.compares.push_back(unchanged_key(prefix + "leader", held_revision_));
+  txn.compares.push_back(unchanged_key(prefix + "leader", held_revision_));
   // Both copies are complete, so either can be elected without a vote.
-  if (turn_.patroni.quorum_commit && holds(Guard::kDecisionNamesCopies))
-    txn.writes.emplace_back(etcd::Put{prefix + "sync", record::sync_of_two(config.name, turn_.second), {}});
+  if (turn_.patroni.quorum_commit) txn.writes.emplace_back(etcd::Put{prefix + "sync", record::sync_of_two(config.name, turn_.second), {}});
   // These describe the old version's WAL and backups.
   for (const char* name : {"status", "history", "failover"}) txn.writes.emplace_back(etcd::Delete{prefix + name});
   for (const char* name : {"backups", "backup-proof"}) txn.writes.emplace_back(etcd::Delete{record::prefix(config.app) + name});

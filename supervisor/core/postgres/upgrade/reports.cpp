@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
-
 namespace fluxpg::supervisor {
 
 namespace {
@@ -13,11 +11,10 @@ constexpr Duration kUpgradeReportLasts = seconds(15);
 
 std::string lack_of(const std::string& name, const UpgradeReport& report, const UpgradeSettings& settings) {
   const std::string major = std::to_string(settings.wish);
-  if (report.wish != settings.wish && holds(Guard::kUpgradeNeedsAllWishes)) return "POSTGRES_VERSION=" + major + " on " + name;
+  if (report.wish != settings.wish) return "POSTGRES_VERSION=" + major + " on " + name;
   if (report.wish != settings.wish) return "";
-  if (!report.has_programs && holds(Guard::kUpgradeNeedsPrograms)) return "an image with PostgreSQL " + major + " on " + name;
-  if (!report.is_calm && holds(Guard::kUpgradeNeedsCalm))
-    return "PostgreSQL on " + name + " to work for " + whole_seconds(settings.calm_for) + " without a break";
+  if (!report.has_programs) return "an image with PostgreSQL " + major + " on " + name;
+  if (!report.is_calm) return "PostgreSQL on " + name + " to work for " + whole_seconds(settings.calm_for) + " without a break";
   if (report.is_busy && report.stage == UpgradeStage::kNone) return name + " to clear the last attempt away";
   return "";
 }
@@ -73,7 +70,7 @@ std::string UpgradeReports::obstacle(const Now& now, const Observation& observed
     std::string lack = lack_of(node->name, report == nullptr ? UpgradeReport{} : *report, observed.config.upgrade);
     if (!lack.empty()) return lack;
   }
-  if (!silent.empty() && holds(Guard::kUpgradeNeedsAllListed)) return "the listed node " + *silent.begin() + " to answer";
+  if (!silent.empty()) return "the listed node " + *silent.begin() + " to answer";
   return "";
 }
 

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "base/guard.hpp"
 #include "base/search.hpp"
 
 namespace fluxpg::supervisor {
@@ -81,7 +80,7 @@ void Upgrade::take(const UpgradeOrdered& order) {
 void Upgrade::tend_data(const Now& now, const Observation& observed, Effects& out) {
   if (now.boot < rests_until_ || calls_off_ || shop_.running >= UpgradeStep::kSwitch) return;
   const UpgradeDiskSeen& disk = shop_.disk;
-  const bool is_decided = !disk.ready.empty() && (disk.ready == observed.view.database() || !holds(Guard::kSwitchNeedsDecision));
+  const bool is_decided = !disk.ready.empty() && disk.ready == observed.view.database();
   // A bootstrap waits for this node's data, so an interrupted switch cannot wait for etcd.
   if (disk.switching || is_decided) {
     if (!shop_.running) shop_.run({UpgradeStep::kSwitch}, out);
@@ -138,7 +137,6 @@ void Upgrade::call_off(const Observation& observed, Effects& out) {
   const std::string& own = shop_.disk.system_id;
   const bool is_foreign = !own.empty() && own != view.database() && !is_outdated(observed);
   if (is_foreign) return;
-  if (!holds(Guard::kDiscardVoidsDecision)) return shop_.run({UpgradeStep::kDiscard}, out);
   const std::string key = record::patroni_initialize_key(observed.config.app);
   etcd::Txn txn{{{etcd::Compare::What::kModRevision, key, view.database_revision()}}, {etcd::Put{key, view.database(), {}}}};
   calls_off_ = true;
@@ -178,13 +176,13 @@ void Upgrade::retire(const Now& now, const Observation& observed, Effects& out) 
   if (observed.postgres.timeline == 0 && stopped_.length(now.boot) < kWalEndIsRead) return;
   const gossip::NodeInfo* primary = vitals_->primary() ? observed.info(vitals_->primary()) : nullptr;
   const bool can_clone = primary != nullptr && primary->system_id == observed.view.database() && vitals_->report_of(primary->id)->answers;
-  if (!can_clone && holds(Guard::kRetireNeedsPrimary)) return;
+  if (!can_clone) return;
   out.info("this node sets its data of PostgreSQL " + std::to_string(shop_.disk.major) + " aside, and clones the upgraded database");
   shop_.run({UpgradeStep::kRetire, {}, shop_.disk.system_id}, out);
 }
 
 bool Upgrade::holds_patroni(const Observation& observed) const {
-  if (shop_.has_work()) return holds(Guard::kWorkHoldsPatroni);
+  if (shop_.has_work()) return true;
   // An empty node must not clone a version that may yet be given up.
   return is_outdated(observed) || (shop_.disk.system_id.empty() && pauses_cluster());
 }

@@ -1,8 +1,8 @@
 // Makes a router that asks for one lease, and goes on reading after its end. The harness must notice the old reads.
-#include "base/guard.hpp"
+#include "simulation/sim/mutants.hpp"
 
 namespace {
 
-[[maybe_unused]] const auto disabled = fluxpg::disabled_guard = fluxpg::Guard::kReadNeedsLease;
+[[maybe_unused]] const bool kIsMutant = fluxpg::simulation::enable_mutant("reads-without-lease");
 
 }  // namespace

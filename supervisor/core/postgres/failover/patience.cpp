@@ -1,0 +1,20 @@
+#include "supervisor/core/postgres/failover/patience.hpp"
+
+#include <algorithm>
+
+namespace fluxpg::supervisor {
+
+void Patience::tick(TimePoint now, const gossip::Node& gossip) {
+  for (const auto& [id, member] : gossip.members()) {
+    if (member.state == gossip::State::kSuspect) {
+      suspects_.insert(id);
+    } else if (suspects_.erase(id) > 0 && member.state == gossip::State::kAlive) {
+      refuted_.push_back(now);
+    }
+  }
+  std::erase_if(refuted_, [now](TimePoint at) { return now - at >= kRemembered; });
+}
+
+int Patience::level() const { return std::min(kMost, static_cast<int>(refuted_.size())); }
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,181 @@
+# What a node knows of the others.
+
+- name: trusts-unreachable-node
+  what: lets a node that nobody reaches vote, confirm commits and lead
+  changes:
+    - file: supervisor/core/observation/eligibility.cpp
+      text: if (`is_unreachable_`)
+      becomes: false
+
+- name: one-voter-blames
+  what: counts as unreachable on the word of a single voter
+  test: supervisor_test EligibilityTest.OneOfTwoWitnessesIsNotEnough
+  changes:
+    - file: supervisor/core/observation/eligibility.cpp
+      text: 2 * blaming > witnesses
+      becomes: blaming > 0
+
+- name: cut-link-blames
+  what: counts as unreachable because of a link that is cut in both directions
+  test: supervisor_test EligibilityTest.CutLinksBlameNobody
+  changes:
+    - file: supervisor/core/observation/eligibility.cpp
+      text: contains(unreached_, first_bytes(voter->info.id))
+      becomes: false
+
+- name: standing-flaps
+  what: gives up its roles as soon as a port closes, and takes them back as soon as it opens
+  test: supervisor_test EligibilityTest.ClosedPortCostsRolesSlowly
+  changes:
+    - file: supervisor/core/observation/eligibility.cpp
+      text: blamed_.length(now.boot) >= kBlameCostsRolesAfter
+      becomes: true
+    - file: supervisor/core/observation/eligibility.cpp
+      before: const bool will_be_alone = flux_decides
+      add: is_unreachable_ = is_blamed;
+
+- name: trusts-surplus-node
+  what: depends on nodes that Flux is about to remove
+  changes:
+    - file: supervisor/core/observation/eligibility.cpp
+      text: if (`is_surplus_`)
+      becomes: false
+
+- name: believes-one-answer
+  what: shrinks, or gives up its roles, after one answer of one backend
+  test: supervisor_test EligibilityTest.OneBackendMakesNoSurplus
+  changes:
+    - file: discovery/agreement.cpp
+      before: const bool only_one_answers
+      add: return true;
+
+- name: last-instance-steps-down
+  what: lets the only node that Flux keeps give up its vote for a closed port
+  changes:
+    - file: supervisor/core/observation/eligibility.cpp
+      text: observed.votes(observed.self())
+      becomes: false
+
+- name: restart-clears-blame
+  what: counts an unreachable standby as eligible after a restart of its daemon
+  test: supervisor_test EligibilityTest.RestartOfTheDaemonGivesNoNewTime
+  changes:
+    - file: supervisor/core/observation/eligibility.cpp
+      text: const bool gets_time = observed.state.member() && !`was_blamed_before`;
+      becomes: false
+
+- name: twin-starts-patroni
+  what: starts Patroni under the name of a live node at the same address
+  changes:
+    - file: supervisor/core/observation/eligibility.cpp
+      text: if (`is_twin_`)
+      becomes: false
+
+- name: copy-speaks-for-original
+  what: removes a member because a copy of its volume has no etcd
+  test: supervisor_test DuplicateNode.CopyWithoutEtcdIsNoSilenceOfOriginal
+  changes:
+    - file: supervisor/core/observation/observer.cpp
+      text: if (`!own`)
+      becomes: false
+
+- name: one-answer-unlists
+  what: treats an address as unlisted without waiting for the absence window
+  changes:
+    - file: discovery/listing.cpp
+      text: last_good_ - result.since >= window
+      becomes: true
+
+- name: one-backend-unlists
+  what: treats an address as unlisted if only one backend lacks it
+  test: discovery_test Listing.NeedsTwoBackendsIfTwoAnswer
+  changes:
+    - file: discovery/listing.cpp
+      text: result.backends >= result.backends_needed
+      becomes: true
+
+- name: obeys-another-cluster
+  what: accepts answers of another cluster
+  test: supervisor_test EtcdView.AnswersOfOtherClusterAreIgnored
+  changes:
+    - file: supervisor/core/observation/etcd_view.cpp
+      text: header.cluster == cluster_
+      becomes: true
+
+- name: failed-lookup-unlists
+  what: counts a node as unlisted because its name does not resolve
+  changes:
+    - file: discovery/listing.cpp
+      text: '!unresolved_.empty() || !good.unresolved.empty()'
+      becomes: false
+
+- name: one-entry-founds
+  what: believes that it is the whole cluster if NODES shows it only itself
+  changes:
+    - file: discovery/node_lookup.cpp
+      text: 'const std::size_t least = `untold` ? kBehindOneEntry : expected_;'
+      becomes: false
+
+- name: forgets-its-incarnation
+  what: restarts with an incarnation that the others have marked dead
+  test: supervisor_test RestartedAgent.StartsAboveAllUsedIncarnations
+  changes:
+    - file: supervisor/core/observation/observer.cpp
+      text: next.incarnation_limit = reserve->limit;
+      becomes: ''
+
+- name: believes-hearsay-of-life
+  what: accepts news from other nodes that a dead node is alive
+  test: gossip_core_test GossipNode.OnlyHigherIncarnationRevivesMember
+  changes:
+    - file: gossip/core/members.cpp
+      text: rumor.incarnation > member->info.incarnation
+      becomes: >-
+        rumor.incarnation > member->info.incarnation || (rumor.state == State::kAlive && rumor.info)
+
+- name: does-not-refute
+  what: does not refute the news that it is dead
+  changes:
+    - file: gossip/core/members.cpp
+      text: rumor.incarnation < self_.incarnation
+      becomes: true
+
+- name: sees-two-databases
+  what: takes an upgraded database and its predecessor for strangers
+  test: upgrade_test Upgrade.BootstrapKeepsTheNewVersionBesideOldData
+  changes:
+    - file: supervisor/core/observation/observation.cpp
+      text: timeline <= node.predecessor->timeline
+      becomes: false
+
+- name: retires-newer-data
+  what: gives up data of the old version that has gone on after the upgrade
+  test: upgrade_test Upgrade.OldDataThatWentOnIsNotReplaced
+  changes:
+    - file: supervisor/core/observation/observation.cpp
+      text: timeline <= node.predecessor->timeline
+      becomes: true
+
+- name: rations-older-reader
+  what: repeats bulletins rarely to a node that takes that for silence
+  test: health_test ManyBulletins.OlderNodeGetsTheFullRate
+  changes:
+    - file: supervisor/core/interface/bulletin_pace.cpp
+      text: '!facts.reader_waits'
+      becomes: false
+
+- name: tells-news-once
+  what: repeats lost news only in the reader's turn
+  test: health_test ManyBulletins.LostNewsIsRepeatedSoon
+  changes:
+    - file: supervisor/core/interface/bulletin_pace.cpp
+      text: std::clamp(facts.calm_for, kBulletinRepeat, round)
+      becomes: round
+
+- name: trusts-dead-author
+  what: keeps the bulletins of a dead or unreachable node fresh
+  test: health_test ManyBulletins.GraceEndsWithTheAuthorOrItsLink
+  changes:
+    - file: supervisor/daemon/os/bulletin_board.cpp
+      text: reaches(author)
+      becomes: true

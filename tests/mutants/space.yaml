@@ -1,0 +1,202 @@
+# Dumps, and freeing space.
+
+- name: hoards-wal
+  what: refuses writes because of WAL or temporary files that it could give up
+  test: supervisor_test Budget.HoldingsGiveWayBeforeWritesDo
+  changes:
+    - file: supervisor/core/postgres/health/room.cpp
+      text: if (`space.size == 0`) return out;
+      becomes: true
+
+- name: discards-unproved
+  what: discards WAL although no write needs the room, and no other copy is sound
+  changes:
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: '!sound_->is_beside(self)'
+      becomes: false
+
+- name: discards-for-a-query
+  what: discards WAL for room that the end of a query would free
+  test: supervisor_test RoomKeeperTest.QueryEndsAndWalStays
+  changes:
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: const bool is_short = seen.shortfall > `of_queries`;
+      becomes: 0
+
+- name: discards-on-one-look
+  what: discards WAL because of a single measurement
+  test: supervisor_test RoomKeeperTest.ArchiveLosesWalOnlyForAWrite
+  changes:
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: std::exchange(was_short_, is_short)
+      becomes: std::exchange(was_short_, is_short) || true
+
+- name: discards-all-at-once
+  what: discards more WAL before it has measured what the last step has freed
+  changes:
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: seen.began < measured_from_
+      becomes: false
+
+- name: discards-needed-wal
+  what: discards the WAL of a standby that commits need
+  test: supervisor_test RoomKeeperTest.AbsentStandbyForWhichCommitsWaitKeepsItsWal
+  changes:
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: kept++ < standbys_to_keep(seen)
+      becomes: false
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: awaited-- > 0
+      becomes: false
+
+- name: discards-moving-archive
+  what: discards WAL that the backup repository is still taking
+  test: supervisor_test RoomKeeperTest.SlowArchiveKeepsItsWal
+  changes:
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: holder.stands_for < kArchiveStandsAfter
+      becomes: false
+
+- name: discards-in-vain
+  what: discards WAL that something else still holds
+  test: supervisor_test RoomKeeperTest.NothingGoesThatFreesNothing
+  changes:
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: holder.held < holdings.stays + kWorthDiscarding
+      becomes: false
+
+- name: checkpoints-on-demand
+  what: makes every checkpoint that a standby asks for
+  test: supervisor_test RoomKeeperTest.CheckpointsAreRationedUnlessCommitsNeedTheStandby
+  changes:
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: granted_.size() >= kMostGrants
+      becomes: false
+
+- name: dumps-fill-disk
+  what: keeps dumps while the disk fills
+  test: supervisor_test NightlyDumps.OlderOnesGoBeforeAnythingElseGivesWay
+  changes:
+    - file: supervisor/core/postgres/health/room.cpp
+      text: std::min(space.size / 10, spare_for_dumps(space, held))
+      becomes: space.size / 10
+
+- name: deletes-last-dump
+  what: deletes the newest dump before the next one is whole
+  test: supervisor_test NightlyDumps.NewestStaysUntilTheNextIsWhole
+  changes:
+    - file: supervisor/core/postgres/health/dump_shelf.cpp
+      before: DumpGrade best = DumpGrade::kDamaged;
+      add: return last;
+
+- name: deletes-dumps-blindly
+  what: deletes dumps if the disk cannot be measured
+  test: supervisor_test NightlyDumps.StayOnADiskThatCannotBeMeasured
+  changes:
+    - file: supervisor/core/postgres/health/dump_shelf.cpp
+      text: space.size == 0
+      becomes: false
+
+- name: trusts-dump-dates
+  what: lets dumps with a date in the future hold back new ones
+  test: supervisor_test NightlyDumps.GoOnAfterAClockWasAhead
+  changes:
+    - file: supervisor/core/postgres/health/dump_shelf.cpp
+      text: time > now + FLUXPG_DUMP_AHEAD_SECONDS
+      becomes: false
+
+- name: clone-expires-dumps
+  what: lets dumps expire while the node has no database
+  test: supervisor_test NightlyDumps.ExpireAfterAWeekWhenOffButNotDuringAClone
+  changes:
+    - file: supervisor/core/postgres/health/dump_keeper.cpp
+      text: facts.server == DumpServer::kDown
+      becomes: false
+
+- name: primary-dumps
+  what: lets the primary make a dump although it has a standby
+  test: supervisor_test NightlyDumps.OneStandbyMakesThemAndAllKeepAWeek
+  changes:
+    - file: supervisor/core/postgres/health/dump_keeper.cpp
+      text: return `other.is_standby`;
+      becomes: false
+
+- name: primary-lacks-dumps
+  what: leaves all dumps of a large cluster to standbys
+  test: supervisor_test NightlyDumps.LargeClusterKeepsSixCopies
+  changes:
+    - file: supervisor/core/postgres/health/dump_keeper.cpp
+      text: if (`facts.server == DumpServer::kPrimary`) return true;
+      becomes: false
+
+- name: expires-beside-one-copy
+  what: deletes old dumps for newer ones that few other nodes have
+  test: supervisor_test NightlyDumps.StayOnANodeThatCannotCopyNewerOnes
+  changes:
+    - file: supervisor/core/postgres/health/dump_keeper.cpp
+      text: copies >= kDumpCopies
+      becomes: true
+
+- name: bad-dumps-displace
+  what: lets damaged or incomplete dumps displace good ones
+  test: supervisor_test NightlyDumps.BadOnesDisplaceNoGoodOne
+  changes:
+    - file: supervisor/core/postgres/health/dump_shelf.cpp
+      text: note->second.flaw.empty()
+      becomes: true
+
+- name: trusts-old-checksums
+  what: never reads the checksums of a dump again
+  test: supervisor_test NightlyDumps.DamagedCopyIsFoundAndReplaced
+  changes:
+    - file: supervisor/core/postgres/health/dump_keeper.cpp
+      text: if (is_due && `!rests(now, time)`)
+      becomes: false
+
+- name: gives-up-way-back-in-vain
+  what: deletes the last way back although that keeps no write going
+  test: supervisor_test WaysBack.StayUnlessThatKeepsWritesGoing
+  changes:
+    - file: supervisor/core/postgres/repair/way_back.cpp
+      text: freed >= needed
+      becomes: true
+
+- name: way-back-goes-first
+  what: deletes the last way back before WAL and temporary files
+  test: supervisor_test WaysBack.OutlastWhatYields
+  changes:
+    - file: supervisor/core/postgres/repair/way_back.cpp
+      text: full_.holds_for(is_full, now, kWalYieldsWithin)
+      becomes: full_.holds_for(is_full, now, kWalYieldsWithin) || true
+
+- name: all-give-up-way-back
+  what: lets all nodes delete their last way back at the same mark
+  test: supervisor_test WaysBack.GoAtAnotherMarkOnEachNode
+  changes:
+    - file: supervisor/core/postgres/repair/way_back.cpp
+      text: view_->primary() == self
+      becomes: true
+
+- name: way-back-goes-at-once
+  what: deletes the last way back after one measurement
+  test: supervisor_test WaysBack.OutlastAWrongMeasurement
+  changes:
+    - file: supervisor/core/postgres/repair/way_back.cpp
+      text: std::exchange(was_short_, is_short_now)
+      becomes: std::exchange(was_short_, is_short_now) || true
+
+- name: old-version-goes-alone
+  what: deletes the old version while the new one does not work here
+  test: supervisor_test WaysBack.OldVersionWaitsForTheNewOne
+  changes:
+    - file: supervisor/core/postgres/repair/way_back.cpp
+      text: if (`!works`)
+      becomes: false
+
+- name: discards-archive-in-vain
+  what: discards unarchived WAL although writes stay refused
+  test: supervisor_test RoomKeeperTest.ArchiveKeepsWalIfWritesStayRefused
+  changes:
+    - file: supervisor/core/postgres/repair/room_keeper.cpp
+      text: if (holder.kind == Holder::Kind::kArchive && `!keeps_writes_going`)
+      becomes: false
