@@ -15,7 +15,9 @@ struct Endpoint {
   auto operator<=>(const Endpoint&) const = default;
 };
 
-inline std::string to_text(const Endpoint& e) { return e.address + ":" + std::to_string(e.port); }
+inline std::string to_text(const Endpoint& e) {
+  return e.address + ":" + std::to_string(e.port);
+}
 
 // True for dotted decimal without leading zeros, such as "1.2.3.4", but not "01.2.3.4" or "1.2.3".
 bool is_ipv4(std::string_view text);

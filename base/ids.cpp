@@ -6,10 +6,12 @@ namespace fluxpg {
 namespace {
 
 std::optional<std::uint64_t> number(std::string_view text, int base, std::size_t max_digits) {
-  if (text.empty() || text.size() > max_digits) return std::nullopt;
+  if (text.empty() || text.size() > max_digits)
+    return std::nullopt;
   std::uint64_t value = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), value, base);
-  if (error != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+  if (error != std::errc{} || end != text.data() + text.size())
+    return std::nullopt;
   return value;
 }
 
@@ -26,10 +28,12 @@ std::string hex(const std::uint8_t* data, std::size_t size) {
 }
 
 bool unhex(std::string_view text, std::uint8_t* out, std::size_t size) {
-  if (text.size() != size * 2) return false;
+  if (text.size() != size * 2)
+    return false;
   for (std::size_t i = 0; i < size; ++i) {
     const auto byte = number(text.substr(2 * i, 2), 16, 2);
-    if (!byte) return false;
+    if (!byte)
+      return false;
     out[i] = static_cast<std::uint8_t>(*byte);
   }
   return true;
@@ -41,10 +45,18 @@ std::string to_hex(std::uint64_t value) {
   return std::string(buffer, result.ptr);
 }
 
-std::optional<std::uint64_t> number_from_hex(std::string_view text) { return number(text, 16, 16); }
-std::optional<std::uint64_t> number_from_decimal(std::string_view text) { return number(text, 10, 20); }
+std::optional<std::uint64_t> number_from_hex(std::string_view text) {
+  return number(text, 16, 16);
+}
+std::optional<std::uint64_t> number_from_decimal(std::string_view text) {
+  return number(text, 10, 20);
+}
 
-std::string short_text(const NodeId& id) { return hex(id.bytes.data(), 4); }
-std::string host_name(const NodeId& id) { return "n-" + hex(id.bytes.data(), 16); }
+std::string short_text(const NodeId& id) {
+  return hex(id.bytes.data(), 4);
+}
+std::string host_name(const NodeId& id) {
+  return "n-" + hex(id.bytes.data(), 16);
+}
 
 }  // namespace fluxpg

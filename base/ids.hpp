@@ -34,12 +34,14 @@ struct StrongBytes {
   // Compares eight bytes at a time, with the same result as comparing the arrays.
   friend bool operator==(const StrongBytes& a, const StrongBytes& b) {
     std::uint64_t difference = 0;
-    for (std::size_t i = 0; i < Size; i += 8) difference |= a.word(i) ^ b.word(i);
+    for (std::size_t i = 0; i < Size; i += 8)
+      difference |= a.word(i) ^ b.word(i);
     return difference == 0;
   }
   friend std::strong_ordering operator<=>(const StrongBytes& a, const StrongBytes& b) {
     for (std::size_t i = 0; i < Size; i += 8) {
-      if (a.word(i) != b.word(i)) return in_order(a.word(i)) <=> in_order(b.word(i));
+      if (a.word(i) != b.word(i))
+        return in_order(a.word(i)) <=> in_order(b.word(i));
     }
     return std::strong_ordering::equal;
   }
@@ -52,7 +54,9 @@ struct StrongBytes {
     std::memcpy(&result, bytes.data() + from, 8);
     return result;
   }
-  static std::uint64_t in_order(std::uint64_t word) { return std::endian::native == std::endian::little ? __builtin_bswap64(word) : word; }
+  static std::uint64_t in_order(std::uint64_t word) {
+    return std::endian::native == std::endian::little ? __builtin_bswap64(word) : word;
+  }
 };
 
 // The node's public Ed25519 key, which verifies its votes.
@@ -73,7 +77,8 @@ std::string to_text(const StrongBytes<Tag, Size>& id) {
 template <class Id>
 std::optional<Id> bytes_from_text(std::string_view text) {
   Id id;
-  if (!unhex(text, id.bytes.data(), Id::kSize)) return std::nullopt;
+  if (!unhex(text, id.bytes.data(), Id::kSize))
+    return std::nullopt;
   return id;
 }
 

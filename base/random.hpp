@@ -22,13 +22,16 @@ class Random {
     return engine_() % bound;
   }
 
-  Duration below(Duration bound) { return Duration(static_cast<std::int64_t>(below(static_cast<std::uint64_t>(bound.count())))); }
+  Duration below(Duration bound) {
+    return Duration(static_cast<std::int64_t>(below(static_cast<std::uint64_t>(bound.count()))));
+  }
 
   Nonce nonce() {
     Nonce result;
     for (std::size_t i = 0; i < Nonce::kSize; i += 8) {
       const std::uint64_t word = next();
-      for (std::size_t j = 0; j < 8; ++j) result.bytes[i + j] = static_cast<std::uint8_t>(word >> (8 * j));
+      for (std::size_t j = 0; j < 8; ++j)
+        result.bytes[i + j] = static_cast<std::uint8_t>(word >> (8 * j));
     }
     return result;
   }

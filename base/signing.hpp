@@ -12,7 +12,8 @@ class Signing {
   virtual ~Signing() = default;
   virtual NodeId id() const = 0;
   virtual Signature sign(std::string_view bytes) const = 0;
-  virtual bool verify(const NodeId& signer, std::string_view bytes, const Signature& signature) const = 0;
+  virtual bool verify(const NodeId& signer, std::string_view bytes,
+                      const Signature& signature) const = 0;
 };
 
 }  // namespace fluxpg

@@ -12,7 +12,9 @@ class Spell {
   void set(bool holds, TimePoint now) { since_ = holds ? std::min(since_, now) : kNever; }
   bool holds() const { return since_ != kNever; }
   Duration length(TimePoint now) const { return holds() ? now - since_ : Duration{}; }
-  bool holds_for(bool condition, TimePoint now, Duration time) { return set(condition, now), condition && length(now) >= time; }
+  bool holds_for(bool condition, TimePoint now, Duration time) {
+    return set(condition, now), condition && length(now) >= time;
+  }
 
  private:
   TimePoint since_ = kNever;

@@ -39,11 +39,21 @@ struct Now {
 
 constexpr TimePoint kNever = TimePoint::max();
 
-inline std::int64_t to_ms(Duration d) { return std::chrono::duration_cast<milliseconds>(d).count(); }
+inline std::int64_t to_ms(Duration d) {
+  return std::chrono::duration_cast<milliseconds>(d).count();
+}
 // Such as "17 s".
-inline std::string whole_seconds(Duration d) { return std::to_string(to_ms(d) / 1000) + " s"; }
-inline double to_seconds(Duration d) { return std::chrono::duration<double>(d).count(); }
-inline std::int64_t unix_ms(WallPoint p) { return to_ms(p.time_since_epoch()); }
-inline WallPoint wall_from_unix_ms(std::int64_t ms) { return WallPoint(milliseconds(ms)); }
+inline std::string whole_seconds(Duration d) {
+  return std::to_string(to_ms(d) / 1000) + " s";
+}
+inline double to_seconds(Duration d) {
+  return std::chrono::duration<double>(d).count();
+}
+inline std::int64_t unix_ms(WallPoint p) {
+  return to_ms(p.time_since_epoch());
+}
+inline WallPoint wall_from_unix_ms(std::int64_t ms) {
+  return WallPoint(milliseconds(ms));
+}
 
 }  // namespace fluxpg

@@ -1,4 +1,5 @@
-// Names this build. base/cmake/version.cmake writes the definition, so a new commit compiles nothing else.
+// Names this build. base/cmake/version.cmake writes the definition, so a new commit compiles
+// nothing else.
 #pragma once
 
 namespace fluxpg {

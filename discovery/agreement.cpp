@@ -9,7 +9,8 @@ constexpr Duration kBackendIsAwaited = minutes(5);
 }  // namespace
 
 void EqualAnswers::add(TimePoint now, const std::string& backend, bool is_same) {
-  if (answers_ > 0 && backend != last_backend_) backend_changed_at_ = now;
+  if (answers_ > 0 && backend != last_backend_)
+    backend_changed_at_ = now;
   last_backend_ = backend;
   if (answers_ == 0 || !is_same) {
     since_ = now;
@@ -19,7 +20,8 @@ void EqualAnswers::add(TimePoint now, const std::string& backend, bool is_same) 
 }
 
 bool EqualAnswers::are_enough(TimePoint now) const {
-  const bool only_one_answers = !backend_changed_at_ || now - *backend_changed_at_ > kBackendIsAwaited;
+  const bool only_one_answers =
+      !backend_changed_at_ || now - *backend_changed_at_ > kBackendIsAwaited;
   const bool has_enough_backends = only_one_answers || *backend_changed_at_ > since_;
   return now - since_ >= kAgreementLasts && answers_ >= kAgreeingAnswers && has_enough_backends;
 }

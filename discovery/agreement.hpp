@@ -1,4 +1,5 @@
-// Tells when the backends of the Flux API agree on a value. One answer proves little, because each backend has its own database.
+// Tells when the backends of the Flux API agree on a value. One answer proves little, because each
+// backend has its own database.
 #pragma once
 
 #include <optional>
@@ -14,7 +15,8 @@ class EqualAnswers {
  public:
   // `is_same`: the answer has the value of the one before it.
   void add(TimePoint now, const std::string& backend, bool is_same);
-  // True if they cover the last 15 s, and are at least three. They come from two backends, if two answer.
+  // True if they cover the last 15 s, and are at least three. They come from two backends, if two
+  // answer.
   bool are_enough(TimePoint now) const;
 
  private:

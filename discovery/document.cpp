@@ -26,36 +26,46 @@ class Picker final : public json::json_sax_t {
   bool binary(json::binary_t&) override { return other(); }
   bool number_unsigned(json::number_unsigned_t value) override {
     begin_value();
-    if (Fields* fields = current(); fields != nullptr && key() == "instances") set(fields->instances, std::uint64_t{value});
+    if (Fields* fields = current(); fields != nullptr && key() == "instances")
+      set(fields->instances, std::uint64_t{value});
     return true;
   }
   bool string(std::string& value) override {
     begin_value();
-    if (depth_ == 1 && key() == "status") set(document.status, value);
+    if (depth_ == 1 && key() == "status")
+      set(document.status, value);
     if (Fields* fields = current()) {
-      if (key() == "name") set(fields->name, value);
-      if (key() == "ip") set(fields->ip, value);
-      if (key() == "runningSince") fields->running_since = value;
-      if (key() == "message") set(fields->message, value);
+      if (key() == "name")
+        set(fields->name, value);
+      if (key() == "ip")
+        set(fields->ip, value);
+      if (key() == "runningSince")
+        fields->running_since = value;
+      if (key() == "message")
+        set(fields->message, value);
     }
     return true;
   }
   bool key(std::string& name) override {
-    if (depth_ < keys_.size()) keys_[depth_] = std::move(name);
+    if (depth_ < keys_.size())
+      keys_[depth_] = std::move(name);
     return true;
   }
   bool start_object(std::size_t) override { return open(Data::kObject); }
   bool start_array(std::size_t) override { return open(Data::kList); }
   bool end_object() override { return close(); }
   bool end_array() override { return close(); }
-  bool parse_error(std::size_t, const std::string&, const json::exception&) override { return false; }
+  bool parse_error(std::size_t, const std::string&, const json::exception&) override {
+    return false;
+  }
 
  private:
   const std::string& key() const { return keys_[depth_]; }
 
   template <class T>
   void set(std::optional<T>& field, T value) {
-    if (field) document.repeats = true;
+    if (field)
+      document.repeats = true;
     field = std::move(value);
   }
 
@@ -67,36 +77,47 @@ class Picker final : public json::json_sax_t {
   // Called at the start of each value. Notes what "data" is, and counts the items of its list.
   void begin_value(Data kind = Data::kOther) {
     if (depth_ == 1 && document.is_object && key() == "data") {
-      if (document.data != Data::kMissing) document.repeats = true;
+      if (document.data != Data::kMissing)
+        document.repeats = true;
       document.data = kind;
     }
     if (depth_ == 2 && in_data_ && document.data == Data::kList) {
       ++document.items;
-      if (kind != Data::kObject) document.only_objects = false;
+      if (kind != Data::kObject)
+        document.only_objects = false;
     }
   }
 
   // The object that is being read, if it is "data" itself or one of its rows.
   Fields* current() {
-    if (depth_ == 2 && in_data_ && document.data == Data::kObject) return &document.fields;
-    if (depth_ == 3 && in_row_) return &document.rows.back();
+    if (depth_ == 2 && in_data_ && document.data == Data::kObject)
+      return &document.fields;
+    if (depth_ == 3 && in_row_)
+      return &document.rows.back();
     return nullptr;
   }
 
   bool open(Data kind) {
     begin_value(kind);
-    if (depth_ == 0) document.is_object = kind == Data::kObject;
-    if (depth_ == 1) in_data_ = document.is_object && key() == "data";
-    if (depth_ == 2) in_row_ = in_data_ && document.data == Data::kList && kind == Data::kObject && document.rows.size() < max_rows_;
-    if (depth_ == 2 && in_row_) document.rows.emplace_back();
+    if (depth_ == 0)
+      document.is_object = kind == Data::kObject;
+    if (depth_ == 1)
+      in_data_ = document.is_object && key() == "data";
+    if (depth_ == 2)
+      in_row_ = in_data_ && document.data == Data::kList && kind == Data::kObject &&
+                document.rows.size() < max_rows_;
+    if (depth_ == 2 && in_row_)
+      document.rows.emplace_back();
     too_deep = ++depth_ > kMaxDepth;
     return !too_deep;
   }
 
   bool close() {
     --depth_;
-    if (depth_ <= 2) in_row_ = false;
-    if (depth_ <= 1) in_data_ = false;
+    if (depth_ <= 2)
+      in_row_ = false;
+    if (depth_ <= 1)
+      in_data_ = false;
     return true;
   }
 
@@ -111,7 +132,8 @@ class Picker final : public json::json_sax_t {
 
 Expected<Document, Unreadable> pick(std::string_view text, std::size_t max_rows) {
   Picker picker(max_rows);
-  if (json::sax_parse(text, &picker)) return std::move(picker.document);
+  if (json::sax_parse(text, &picker))
+    return std::move(picker.document);
   return unexpected(picker.too_deep ? Unreadable::kTooDeep : Unreadable::kSyntax);
 }
 

@@ -18,7 +18,12 @@ struct Fields {  // a field of another type counts as missing
 };
 
 struct Document {
-  enum class Data { kMissing, kOther, kObject, kList };
+  enum class Data {
+    kMissing,
+    kOther,
+    kObject,
+    kList
+  };
   bool is_object = false;  // the answer itself is an object
   bool repeats = false;    // a needed field appears twice
   std::optional<std::string> status;
@@ -29,7 +34,10 @@ struct Document {
   std::vector<Fields> rows;  // the first `max_rows` objects
 };
 
-enum class Unreadable { kSyntax, kTooDeep };
+enum class Unreadable {
+  kSyntax,
+  kTooDeep
+};
 constexpr std::size_t kMaxDepth = 32;  // answers have 3 levels
 
 // Time and memory grow linearly with the size of the answer.

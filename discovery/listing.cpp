@@ -7,16 +7,22 @@
 namespace fluxpg::discovery {
 namespace {
 
-std::string counted(std::uint64_t count, const char* noun) { return std::to_string(count) + " " + noun + (count == 1 ? "" : "s"); }
+std::string counted(std::uint64_t count, const char* noun) {
+  return std::to_string(count) + " " + noun + (count == 1 ? "" : "s");
+}
 
 template <class Map, class Age>
 typename Map::iterator oldest(Map& map, Age age) {
-  return std::min_element(map.begin(), map.end(), [&](const auto& a, const auto& b) { return age(a.second) < age(b.second); });
+  return std::min_element(map.begin(), map.end(), [&](const auto& a, const auto& b) {
+    return age(a.second) < age(b.second);
+  });
 }
 
 }  // namespace
 
-const char* to_text(Presence presence) { return name_of(presence, {"unknown", "listed", "unlisted"}); }
+const char* to_text(Presence presence) {
+  return name_of(presence, {"unknown", "listed", "unlisted"});
+}
 
 void Listing::handle(const Now& now, const Answer& answer) {
   if (const auto* bad = std::get_if<Bad>(&answer)) {
@@ -26,14 +32,17 @@ void Listing::handle(const Now& now, const Answer& answer) {
   }
   const auto& good = std::get<Good>(answer);
   std::set<std::string> rows;
-  for (const Row& row : good.rows) rows.insert(row.address);
+  for (const Row& row : good.rows)
+    rows.insert(row.address);
 
-  // A name that does not resolve could mean any address, so absences count only from the next complete answer.
+  // A name that does not resolve could mean any address, so absences count only from the next
+  // complete answer.
   const bool in_doubt = !unresolved_.empty() || !good.unresolved.empty();
   unresolved_ = good.unresolved;
   // Marks the start before counting this answer, so that it already counts against addresses that
   // it lacks.
-  if (!has_good_answer() || !is_fresh(now, last_good_) || in_doubt) heard_since_ = Mark{now.boot, good_answers_, points_};
+  if (!has_good_answer() || !is_fresh(now, last_good_) || in_doubt)
+    heard_since_ = Mark{now.boot, good_answers_, points_};
   points_ += is_partial_list(now, rows) ? 1U : 2U;
   ++good_answers_;
   last_good_ = now.boot;
@@ -54,7 +63,8 @@ void Listing::handle(const Now& now, const Answer& answer) {
       known.confirmed = false;
     } else if (!known.confirmed && good.backend != known.absent_from) {
       known.confirmed = true;
-      if (now.boot - *known.absent_since < config_.absence_window) known.absent_since = now.boot;
+      if (now.boot - *known.absent_since < config_.absence_window)
+        known.absent_since = now.boot;
     }
   }
   backends_[good.backend] = Backend{mark, std::move(rows)};
@@ -71,30 +81,40 @@ void Listing::handle(const Now& now, const Answer& answer) {
 }
 
 void Listing::expect(const Now& now, const std::string& address) {
-  if (addresses_.count(address) == 0) addresses_[address].last_seen = Mark{now.boot, good_answers_, points_};
+  if (addresses_.count(address) == 0)
+    addresses_[address].last_seen = Mark{now.boot, good_answers_, points_};
 }
 
 bool Listing::is_partial_list(const Now& now, const std::set<std::string>& rows) const {
   const std::set<std::string> recent = listed_within(now, config_.fresh);
-  const auto missing = std::count_if(recent.begin(), recent.end(), [&](const std::string& address) { return rows.count(address) == 0; });
+  const auto missing = std::count_if(recent.begin(), recent.end(), [&](const std::string& address) {
+    return rows.count(address) == 0;
+  });
   return static_cast<std::size_t>(missing) * 2 > recent.size();
 }
 
 void Listing::forget_old(const Now& now) {
   for (auto& [name, backend] : backends_) {
-    if (!is_fresh(now, backend.last_answer.at)) backend.rows.clear();
+    if (!is_fresh(now, backend.last_answer.at))
+      backend.rows.clear();
   }
   const auto answered = [](const Backend& backend) { return backend.last_answer.answers; };
-  for (auto it = oldest(backends_, answered); it != backends_.end(); it = oldest(backends_, answered)) {
-    if (backends_.size() <= config_.max_backends && now.boot - it->second.last_answer.at <= config_.memory) break;
+  for (auto it = oldest(backends_, answered); it != backends_.end();
+       it = oldest(backends_, answered)) {
+    if (backends_.size() <= config_.max_backends &&
+        now.boot - it->second.last_answer.at <= config_.memory)
+      break;
     backends_.erase(it);
   }
   // A forgotten address is treated like one that was never known. Remember when the last such
   // address was listed.
   const auto seen = [](const Address& address) { return address.last_seen.answers; };
   for (auto it = oldest(addresses_, seen); it != addresses_.end(); it = oldest(addresses_, seen)) {
-    if (addresses_.size() <= config_.max_addresses && now.boot - it->second.last_seen.at <= config_.memory) break;
-    if (it->second.last_seen.answers > strangers_.last_seen.answers) strangers_ = it->second;
+    if (addresses_.size() <= config_.max_addresses &&
+        now.boot - it->second.last_seen.at <= config_.memory)
+      break;
+    if (it->second.last_seen.answers > strangers_.last_seen.answers)
+      strangers_ = it->second;
     addresses_.erase(it);
   }
 }
@@ -106,7 +126,8 @@ std::size_t Listing::listed_by(const Now& now, const std::string& address) const
   return static_cast<std::size_t>(std::count_if(backends_.begin(), backends_.end(), names_it));
 }
 
-Listing::Absence Listing::absence(const Now& now, const std::string& address, Duration window) const {
+Listing::Absence Listing::absence(const Now& now, const std::string& address,
+                                  Duration window) const {
   const auto known = addresses_.find(address);
   const Address& address_known = known == addresses_.end() ? strangers_ : known->second;
   const bool before_silence = address_known.last_seen.answers <= heard_since_.answers;
@@ -117,25 +138,35 @@ Listing::Absence Listing::absence(const Now& now, const std::string& address, Du
   result.points = points_ - named.points;
   // All answers since then lacked the address, so each backend that answered since then confirms
   // it.
-  const auto witness = [&](const auto& entry) { return entry.second.last_answer.answers > named.answers; };
-  result.backends = static_cast<std::size_t>(std::count_if(backends_.begin(), backends_.end(), witness));
+  const auto witness = [&](const auto& entry) {
+    return entry.second.last_answer.answers > named.answers;
+  };
+  result.backends =
+      static_cast<std::size_t>(std::count_if(backends_.begin(), backends_.end(), witness));
   const auto heard = [&](const auto& entry) { return is_fresh(now, entry.second.last_answer.at); };
-  result.backends_needed = std::min<std::ptrdiff_t>(2, std::count_if(backends_.begin(), backends_.end(), heard)) == 2 ? 2 : 1;
+  result.backends_needed =
+      std::min<std::ptrdiff_t>(2, std::count_if(backends_.begin(), backends_.end(), heard)) == 2
+          ? 2
+          : 1;
   // Counted up to the latest valid answer. After that, nothing is known.
   const bool long_enough = last_good_ - result.since >= window;
-  result.enough = long_enough && result.points >= 2 * config_.min_absences && result.backends >= result.backends_needed;
+  result.enough = long_enough && result.points >= 2 * config_.min_absences &&
+                  result.backends >= result.backends_needed;
   return result;
 }
 
 Presence Listing::presence(const Now& now, const std::string& address, Duration window) const {
-  if (!has_good_answer() || !is_fresh(now, last_good_)) return Presence::kUnknown;
+  if (!has_good_answer() || !is_fresh(now, last_good_))
+    return Presence::kUnknown;
   // An older answer of one backend does not outweigh a complete absence.
-  if (absence(now, address, window).enough) return Presence::kUnlisted;
+  if (absence(now, address, window).enough)
+    return Presence::kUnlisted;
   return listed_by(now, address) > 0 ? Presence::kListed : Presence::kUnknown;
 }
 
 std::optional<TimePoint> Listing::absent_since(const Now& now, const std::string& address) const {
-  if (!has_good_answer() || presence(now, address) == Presence::kListed) return std::nullopt;
+  if (!has_good_answer() || presence(now, address) == Presence::kListed)
+    return std::nullopt;
   return absence(now, address, config_.absence_window).since;
 }
 
@@ -151,31 +182,43 @@ std::optional<WallPoint> Listing::running_since(const std::string& address) cons
 
 std::string Listing::describe(const Now& now, const std::string& address, Duration window) const {
   const std::string fault = last_fault_.empty() ? "" : " (" + last_fault_ + ")";
-  if (!has_good_answer()) return "unknown: no good answer yet" + fault;
-  if (!is_fresh(now, last_good_)) return "unknown: the last good answer is " + whole_seconds(now.boot - last_good_) + " old" + fault;
+  if (!has_good_answer())
+    return "unknown: no good answer yet" + fault;
+  if (!is_fresh(now, last_good_))
+    return "unknown: the last good answer is " + whole_seconds(now.boot - last_good_) + " old" +
+           fault;
   const Absence seen = absence(now, address, window);
   if (config_.from_nodes) {
-    if (listed_by(now, address) > 0) return "listed in NODES";
-    if (!unresolved_.empty()) return "perhaps listed in NODES, where " + unresolved_.front() + " does not resolve";
+    if (listed_by(now, address) > 0)
+      return "listed in NODES";
+    if (!unresolved_.empty())
+      return "perhaps listed in NODES, where " + unresolved_.front() + " does not resolve";
     return "missing in NODES for " + whole_seconds(now.boot - seen.since);
   }
-  if (const std::size_t count = listed_by(now, address); count > 0 && seen.answers < config_.min_absences) {
+  if (const std::size_t count = listed_by(now, address);
+      count > 0 && seen.answers < config_.min_absences) {
     const auto since = listed_since(address);
-    return "listed by " + counted(count, "backend") + " for " + whole_seconds(now.boot - since.value_or(now.boot));
+    return "listed by " + counted(count, "backend") + " for " +
+           whole_seconds(now.boot - since.value_or(now.boot));
   }
-  std::string text = "missing in " + counted(seen.answers, "answer") + " of " + counted(seen.backends, "backend") + " for " +
+  std::string text = "missing in " + counted(seen.answers, "answer") + " of " +
+                     counted(seen.backends, "backend") + " for " +
                      whole_seconds(now.boot - seen.since);
-  if (seen.enough) return text;
-  text += "; counts as unlisted after " + whole_seconds(window) + " and " + counted(config_.min_absences, "answer") + " of " +
+  if (seen.enough)
+    return text;
+  text += "; counts as unlisted after " + whole_seconds(window) + " and " +
+          counted(config_.min_absences, "answer") + " of " +
           counted(seen.backends_needed, "backend");
-  if (seen.points < 2 * seen.answers) text += "; an answer that lacks more than half of the list counts half";
+  if (seen.points < 2 * seen.answers)
+    text += "; an answer that lacks more than half of the list counts half";
   return text;
 }
 
 std::set<std::string> Listing::listed(const Now& now) const {
   std::set<std::string> result;
   for (const auto& [name, backend] : backends_) {
-    if (is_fresh(now, backend.last_answer.at)) result.insert(backend.rows.begin(), backend.rows.end());
+    if (is_fresh(now, backend.last_answer.at))
+      result.insert(backend.rows.begin(), backend.rows.end());
   }
   return result;
 }
@@ -183,7 +226,8 @@ std::set<std::string> Listing::listed(const Now& now) const {
 std::set<std::string> Listing::listed_within(const Now& now, Duration age) const {
   std::set<std::string> result;
   for (const auto& [address, known] : addresses_) {
-    if (known.named && now.boot - known.last_seen.at <= age) result.insert(address);
+    if (known.named && now.boot - known.last_seen.at <= age)
+      result.insert(address);
   }
   return result;
 }

@@ -17,7 +17,8 @@ namespace fluxpg::discovery {
 struct ListingConfig {
   // How long an address must be missing before it counts as unlisted (ABSENCE_WINDOW, 10 s … 24 h).
   Duration absence_window = seconds(60);
-  // The same for a node that is also dead. A wrong eviction only costs a new join, while a wrong founding or recovery cannot be undone.
+  // The same for a node that is also dead. A wrong eviction only costs a new join, while a wrong
+  // founding or recovery cannot be undone.
   Duration dead_absence_window = seconds(20);
   // How many valid answers must lack it; from two backends, if two answered lately.
   std::size_t min_absences = 2;
@@ -28,7 +29,9 @@ struct ListingConfig {
   std::size_t max_backends = 256;
   bool from_nodes = false;  // the answers come from NODES
 
-  Duration eviction_window() const { return from_nodes ? absence_window : std::min(absence_window, dead_absence_window); }
+  Duration eviction_window() const {
+    return from_nodes ? absence_window : std::min(absence_window, dead_absence_window);
+  }
   std::string source() const { return from_nodes ? "NODES" : "the Flux API"; }
 };
 
@@ -56,12 +59,16 @@ class Listing {
   // A node uses this address from now on. Earlier answers without it do not count against it.
   void expect(const Now& now, const std::string& address);
 
-  Presence presence(const Now& now, const std::string& address) const { return presence(now, address, config_.absence_window); }
+  Presence presence(const Now& now, const std::string& address) const {
+    return presence(now, address, config_.absence_window);
+  }
   Presence presence(const Now& now, const std::string& address, Duration window) const;
   // Start of the absence; nullopt if the address is listed, or before the first valid answer.
   std::optional<TimePoint> absent_since(const Now& now, const std::string& address) const;
   // One line for `status` and `explain`: "missing in 3 answers of 2 backends for 64 s".
-  std::string describe(const Now& now, const std::string& address) const { return describe(now, address, config_.absence_window); }
+  std::string describe(const Now& now, const std::string& address) const {
+    return describe(now, address, config_.absence_window);
+  }
   std::string describe(const Now& now, const std::string& address, Duration window) const;
   // The latest `runningSince` that any answer had for this address.
   std::optional<WallPoint> running_since(const std::string& address) const;
@@ -97,7 +104,7 @@ class Listing {
     std::optional<TimePoint> absent_since;  // valid answer without the address, see above
     std::string absent_from;                // the backend that gave the first such answer
     bool confirmed = false;                 // another backend lacks the address, too
-    bool named = false;                     // true if an answer contained it; false if it was only expected
+    bool named = false;  // true if an answer contained it; false if it was only expected
     std::optional<TimePoint> listed_since;
     std::optional<WallPoint> running_since;
   };

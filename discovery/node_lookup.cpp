@@ -17,9 +17,11 @@ constexpr std::size_t kBehindOneEntry = 3;
 
 }  // namespace
 
-NodeLookup::NodeLookup(const std::vector<std::string>& entries, std::uint32_t expected, Resolve resolve)
+NodeLookup::NodeLookup(const std::vector<std::string>& entries, std::uint32_t expected,
+                       Resolve resolve)
     : expected_(expected), resolve_(std::move(resolve)) {
-  for (const std::string& text : entries) entries_.push_back({text, !is_ipv4(text), is_ipv4(text) ? Addresses{text} : Addresses{}, ""});
+  for (const std::string& text : entries)
+    entries_.push_back({text, !is_ipv4(text), is_ipv4(text) ? Addresses{text} : Addresses{}, ""});
 }
 
 void NodeLookup::report_to(OnAnswer on_answer, OnInstances on_instances) {
@@ -29,14 +31,17 @@ void NodeLookup::report_to(OnAnswer on_answer, OnInstances on_instances) {
 }
 
 TimePoint NodeLookup::next_deadline() const {
-  return asked_at_ ? *asked_at_ + (urgent_ || !complete_ ? kLookUpUrgently : kLookUpEvery) : TimePoint{};
+  return asked_at_ ? *asked_at_ + (urgent_ || !complete_ ? kLookUpUrgently : kLookUpEvery)
+                   : TimePoint{};
 }
 
 void NodeLookup::tick(TimePoint now) {
-  if (now < next_deadline()) return;
+  if (now < next_deadline())
+    return;
   asked_at_ = now;
   for (Entry& entry : entries_) {
-    if (entry.is_name) resolve_(entry.text, [this, &entry](const Resolved& resolved) { take(entry, resolved); });
+    if (entry.is_name)
+      resolve_(entry.text, [this, &entry](const Resolved& resolved) { take(entry, resolved); });
   }
   report();
 }
@@ -45,16 +50,21 @@ void NodeLookup::take(Entry& entry, const Resolved& resolved) {
   Addresses found = resolved.value_or(Addresses{});
   std::erase_if(found, [](const std::string& address) { return !row_from_ip(address); });
   std::string error = resolved ? "" : resolved.error();
-  if (resolved && found.empty()) error = "does not resolve to the address of a host";
-  if (found.size() > kMostNodes) error = "has more than " + std::to_string(kMostNodes) + " addresses";
-  if (error == entry.error && (!error.empty() || found == entry.addresses)) return;
-  if (error.empty()) entry.addresses = std::move(found);
+  if (resolved && found.empty())
+    error = "does not resolve to the address of a host";
+  if (found.size() > kMostNodes)
+    error = "has more than " + std::to_string(kMostNodes) + " addresses";
+  if (error == entry.error && (!error.empty() || found == entry.addresses))
+    return;
+  if (error.empty())
+    entry.addresses = std::move(found);
   entry.error = std::move(error);
   report();
 }
 
 void NodeLookup::set_self(std::string address, Addresses aliases) {
-  if (address == self_ && aliases == aliases_) return;
+  if (address == self_ && aliases == aliases_)
+    return;
   self_ = std::move(address);
   aliases_ = std::move(aliases);
   report();
@@ -64,8 +74,10 @@ void NodeLookup::report() {
   const Good good = answer();
   const std::uint32_t nodes = size();
   complete_ = good.unresolved.empty() && good.rows.size() >= nodes;
-  if (on_instances_ && nodes != 0) on_instances_(nodes);
-  if (on_answer_) on_answer_(good);
+  if (on_instances_ && nodes != 0)
+    on_instances_(nodes);
+  if (on_answer_)
+    on_answer_(good);
 }
 
 // A cluster on one machine may have all its nodes on loopback.
@@ -86,16 +98,19 @@ Good NodeLookup::answer() const {
   Addresses all;
   for (const Entry& entry : entries_) {
     all.merge(nodes_of(entry));
-    if (entry.addresses.empty() || !entry.error.empty()) good.unresolved.push_back(entry.text);
+    if (entry.addresses.empty() || !entry.error.empty())
+      good.unresolved.push_back(entry.text);
   }
-  for (const std::string& address : all) good.rows.push_back({address});
+  for (const std::string& address : all)
+    good.rows.push_back({address});
   return good;
 }
 
 std::uint32_t NodeLookup::size() const {
   const std::size_t found = answer().rows.size();
   const bool untold = entries_.size() == 1 && expected_ == 0;
-  if (untold && found == 0) return 0;
+  if (untold && found == 0)
+    return 0;
   const std::size_t least = untold ? kBehindOneEntry : expected_;
   return static_cast<std::uint32_t>(std::max({least, entries_.size(), found}));
 }
@@ -104,7 +119,8 @@ Addresses NodeLookup::addresses() const {
   Addresses all;
   for (const Entry& entry : entries_) {
     for (const std::string& address : entry.addresses) {
-      if (!is_loopback_of(entry, address)) all.insert(address);
+      if (!is_loopback_of(entry, address))
+        all.insert(address);
     }
   }
   return all;
@@ -112,13 +128,16 @@ Addresses NodeLookup::addresses() const {
 
 bool NodeLookup::names_this_machine() const {
   return std::ranges::any_of(entries_, [this](const Entry& entry) {
-    return std::ranges::any_of(entry.addresses, [&](const std::string& address) { return is_loopback_of(entry, address); });
+    return std::ranges::any_of(entry.addresses, [&](const std::string& address) {
+      return is_loopback_of(entry, address);
+    });
   });
 }
 
 std::string NodeLookup::describe(const std::string& address) const {
   for (const Entry& entry : entries_) {
-    if (entry.is_name && entry.addresses.contains(address)) return entry.text + " (" + address + ")";
+    if (entry.is_name && entry.addresses.contains(address))
+      return entry.text + " (" + address + ")";
   }
   return address;
 }
@@ -133,11 +152,15 @@ std::vector<std::string> NodeLookup::problems() const {
     }
     for (const std::string& address : nodes_of(entry)) {
       const auto [first, added] = named_by.emplace(address, entry.text);
-      if (!added) result.push_back("NODES names the node " + address + " twice, as " + first->second + " and as " + entry.text);
+      if (!added)
+        result.push_back("NODES names the node " + address + " twice, as " + first->second +
+                         " and as " + entry.text);
     }
   }
-  if (named_by.size() > std::max({entries_.size(), std::size_t{expected_}, expected_ == 0 && entries_.size() == 1 ? kBehindOneEntry : 0})) {
-    result.push_back("only DNS tells how many nodes there are: set EXPECTED_NODES=" + std::to_string(named_by.size()) +
+  if (named_by.size() > std::max({entries_.size(), std::size_t{expected_},
+                                  expected_ == 0 && entries_.size() == 1 ? kBehindOneEntry : 0})) {
+    result.push_back("only DNS tells how many nodes there are: set EXPECTED_NODES=" +
+                     std::to_string(named_by.size()) +
                      ", so that a part of them cannot found a cluster while DNS hides the others");
   }
   return result;

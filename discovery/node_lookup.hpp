@@ -1,4 +1,5 @@
-// Turns the entries of NODES into addresses. Each name is looked up by itself, so that a dead one holds up no other.
+// Turns the entries of NODES into addresses. Each name is looked up by itself, so that a dead one
+// holds up no other.
 #pragma once
 
 #include <optional>
@@ -17,7 +18,8 @@ using Resolved = Expected<Addresses, std::string>;
 class NodeLookup final : public Source {
  public:
   // May answer at once, later or never, but not after the end of this object.
-  using Resolve = std::function<void(const std::string& name, const std::function<void(const Resolved&)>&)>;
+  using Resolve =
+      std::function<void(const std::string& name, const std::function<void(const Resolved&)>&)>;
 
   // `expected` is EXPECTED_NODES, or 0.
   NodeLookup(const std::vector<std::string>& entries, std::uint32_t expected, Resolve resolve);
@@ -28,7 +30,8 @@ class NodeLookup final : public Source {
   void tick(TimePoint now) override;
   TimePoint next_deadline() const override;
   void set_urgent(bool urgent) override { urgent_ = urgent; }
-  // Answers have `address` in place of this node's other addresses, and of a name that leads to loopback.
+  // Answers have `address` in place of this node's other addresses, and of a name that leads to
+  // loopback.
   void set_self(std::string address, Addresses aliases);
 
   // A name whose lookup fails keeps its last addresses.

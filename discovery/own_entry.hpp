@@ -1,6 +1,7 @@
 // Decides which entry of NODES is this node.
 //
-// No interface has that address behind a bridge or NAT. So nodes call the listed addresses, and each call says which one was dialled.
+// No interface has that address behind a bridge or NAT. So nodes call the listed addresses, and
+// each call says which one was dialled.
 #pragma once
 
 #include <optional>
@@ -14,8 +15,9 @@ namespace fluxpg::discovery {
 
 struct Call {
   std::string dialled;
-  Addresses listed;                       // by the caller
-  std::vector<std::string> entries = {};  // the caller's NODES, if it asks to be called back at each of them
+  Addresses listed;  // by the caller
+  // The caller's NODES, if it asks to be called back at each of them.
+  std::vector<std::string> entries = {};
   bool operator==(const Call&) const = default;
 };
 std::string call_text(const Call& call);
@@ -38,7 +40,8 @@ struct Clues {
 
 constexpr Duration kCallsArriveWithin = seconds(5);
 
-// nullopt: not known yet. A new node needs an entry. One that ran before does not, because a list alone removes no node.
+// nullopt: not known yet. A new node needs an entry. One that ran before does not, because a list
+// alone removes no node.
 std::optional<OwnAddress> own_entry(const Clues& clues);
 // Why own_entry() finds none.
 std::string missing_entry(const Clues& clues, std::uint16_t gossip_port);
@@ -50,7 +53,8 @@ struct Standing {
   bool confirmed = false;   // at the start, by another node or an entry that is this address
   Duration held_for{};
 };
-// True if the node must restart, because the call shows that the dialled address has replaced its own.
+// True if the node must restart, because the call shows that the dialled address has replaced its
+// own.
 bool has_moved(const Standing& own, const Addresses& listed, const Call& call, bool from_itself);
 
 }  // namespace fluxpg::discovery

@@ -19,9 +19,11 @@ struct ParseLimits {
 };
 
 // `backend` is the header FLUXNODE, or the base URL. One bad row makes the whole answer invalid.
-Answer parse_locations(std::string_view app, const std::string& backend, int http_status, std::string_view body, const ParseLimits& limits);
+Answer parse_locations(std::string_view app, const std::string& backend, int http_status,
+                       std::string_view body, const ParseLimits& limits);
 // `instances` of /apps/appspecifications/{app}, between 1 and 100.
-Expected<std::uint32_t, Bad> parse_instances(std::string_view app, const std::string& backend, int http_status, std::string_view body);
+Expected<std::uint32_t, Bad> parse_instances(std::string_view app, const std::string& backend,
+                                             int http_status, std::string_view body);
 // The IPv4 address of the host, from `data.ip` of its hostinfo. The error is one sentence.
 Expected<std::string, std::string> parse_hostinfo(int http_status, std::string_view body);
 

@@ -5,15 +5,19 @@
 namespace fluxpg::discovery {
 namespace {
 
-// Each poll also asks for the specification, because Flux may remove an instance soon after their number was lowered. Quick polls do so
-// only now and then, which also shifts this node's turn when two backends answer in turn.
+// Each poll also asks for the specification, because Flux may remove an instance soon after their
+// number was lowered. Quick polls do so only now and then, which also shifts this node's turn when
+// two backends answer in turn.
 constexpr Duration kBetweenSpecifications = seconds(5);
 
 Bad fault_of(const http::Error& error, const std::string& base_url) {
   Fault fault = Fault::kUnreachable;  // also if TLS fails
-  if (error.kind == http::ErrorKind::kTimeout) fault = Fault::kTimeout;
-  if (error.kind == http::ErrorKind::kTooLarge) fault = Fault::kTooLarge;
-  if (error.kind == http::ErrorKind::kBroken) fault = Fault::kCutOff;
+  if (error.kind == http::ErrorKind::kTimeout)
+    fault = Fault::kTimeout;
+  if (error.kind == http::ErrorKind::kTooLarge)
+    fault = Fault::kTooLarge;
+  if (error.kind == http::ErrorKind::kBroken)
+    fault = Fault::kCutOff;
   return Bad{base_url, fault, base_url + ": " + error.message};
 }
 
@@ -26,8 +30,8 @@ std::string percent_encoded(const std::string& text) {
   static constexpr char kDigits[] = "0123456789ABCDEF";
   std::string result;
   for (const char c : text) {
-    const bool plain =
-        (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '-' || c == '_' || c == '.' || c == '~';
+    const bool plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
+                       c == '-' || c == '_' || c == '.' || c == '~';
     if (plain) {
       result += c;
     } else {
@@ -38,7 +42,8 @@ std::string percent_encoded(const std::string& text) {
   return result;
 }
 
-http::Request question(const PollConfig& config, const std::string& base_url, const std::string& route) {
+http::Request question(const PollConfig& config, const std::string& base_url,
+                       const std::string& route) {
   http::Request request;
   request.url = question_url(base_url, route, config.app);
   request.deadline = config.deadline;
@@ -48,23 +53,30 @@ http::Request question(const PollConfig& config, const std::string& base_url, co
 
 }  // namespace
 
-Answer answer_of(const http::Result& result, const std::string& app, const std::string& base_url, const ParseLimits& limits) {
-  if (!result) return fault_of(result.error(), base_url);
+Answer answer_of(const http::Result& result, const std::string& app, const std::string& base_url,
+                 const ParseLimits& limits) {
+  if (!result)
+    return fault_of(result.error(), base_url);
   return parse_locations(app, backend_of(*result, base_url), result->status, result->body, limits);
 }
 
-Expected<std::uint32_t, Bad> instances_of(const http::Result& result, const std::string& app, const std::string& base_url) {
-  if (!result) return unexpected(fault_of(result.error(), base_url));
+Expected<std::uint32_t, Bad> instances_of(const http::Result& result, const std::string& app,
+                                          const std::string& base_url) {
+  if (!result)
+    return unexpected(fault_of(result.error(), base_url));
   return parse_instances(app, backend_of(*result, base_url), result->status, result->body);
 }
 
-std::string question_url(const std::string& base_url, const std::string& route, const std::string& app) {
+std::string question_url(const std::string& base_url, const std::string& route,
+                         const std::string& app) {
   std::string base = base_url;
-  while (!base.empty() && base.back() == '/') base.pop_back();
+  while (!base.empty() && base.back() == '/')
+    base.pop_back();
   return base + "/apps/" + route + "/" + percent_encoded(app);
 }
 
-Poll::Poll(PollConfig config, std::uint64_t seed, Fetch fetch, OnAnswer on_answer, OnInstances on_instances)
+Poll::Poll(PollConfig config, std::uint64_t seed, Fetch fetch, OnAnswer on_answer,
+           OnInstances on_instances)
     : config_(std::move(config)),
       schedule_(config_.schedule, config_.base_urls.size(), seed),
       fetch_(std::move(fetch)),
@@ -73,18 +85,21 @@ Poll::Poll(PollConfig config, std::uint64_t seed, Fetch fetch, OnAnswer on_answe
       self_(std::make_shared<Poll*>(this)) {}
 
 void Poll::tick(TimePoint now) {
-  if (now < schedule_.next()) return;
+  if (now < schedule_.next())
+    return;
   const std::string base_url = config_.base_urls[schedule_.start(now)];
   const auto done = [base_url, weak = std::weak_ptr(self_)](const http::Result& result) {
     const auto alive = weak.lock();
-    if (!alive) return;
+    if (!alive)
+      return;
     Poll& poll = **alive;
     const Answer answer = answer_of(result, poll.config_.app, base_url, poll.config_.limits);
     poll.schedule_.answered(answer);
     poll.on_answer_(answer);
   };
   fetch_(question(config_, base_url, "location"), done);
-  if (now < next_specification_) return;
+  if (now < next_specification_)
+    return;
   next_specification_ = now + std::min(kBetweenSpecifications, config_.schedule.period / 2);
   ask_instances(base_url);
 }
@@ -92,7 +107,8 @@ void Poll::tick(TimePoint now) {
 void Poll::ask_instances(const std::string& base_url) {
   const auto done = [base_url, weak = std::weak_ptr(self_)](const http::Result& result) {
     const auto alive = weak.lock();
-    if (!alive) return;
+    if (!alive)
+      return;
     Poll& poll = **alive;
     const auto instances = instances_of(result, poll.config_.app, base_url);
     poll.specification_backend_ = result ? backend_of(*result, base_url) : base_url;

@@ -23,10 +23,13 @@ struct PollConfig {
 };
 
 // Turns the end of a request into an answer. Errors of the transport become faults.
-Answer answer_of(const http::Result& result, const std::string& app, const std::string& base_url, const ParseLimits& limits);
-Expected<std::uint32_t, Bad> instances_of(const http::Result& result, const std::string& app, const std::string& base_url);
+Answer answer_of(const http::Result& result, const std::string& app, const std::string& base_url,
+                 const ParseLimits& limits);
+Expected<std::uint32_t, Bad> instances_of(const http::Result& result, const std::string& app,
+                                          const std::string& base_url);
 // Returns {base}/apps/{route}/{app}, with the app's name percent-encoded.
-std::string question_url(const std::string& base_url, const std::string& route, const std::string& app);
+std::string question_url(const std::string& base_url, const std::string& route,
+                         const std::string& app);
 
 class Poll final : public Source {
  public:
@@ -34,7 +37,8 @@ class Poll final : public Source {
   // are ignored.
   using Fetch = std::function<void(http::Request, http::Callback)>;
 
-  Poll(PollConfig config, std::uint64_t seed, Fetch fetch, OnAnswer on_answer, OnInstances on_instances);
+  Poll(PollConfig config, std::uint64_t seed, Fetch fetch, OnAnswer on_answer,
+       OnInstances on_instances);
 
   // Starts a poll if one is due. Call it whenever the HTTP client has run.
   void tick(TimePoint now) override;

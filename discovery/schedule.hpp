@@ -34,7 +34,8 @@ class Schedule {
   std::size_t start(TimePoint now);
   // Marks the end of a poll. Waits count from its start, so a poll must end within `retry`.
   void answered(const Answer& answer);
-  // Set while a decision waits for the list. The next poll then starts at most `urgent` after the last one.
+  // Set while a decision waits for the list. The next poll then starts at most `urgent` after the
+  // last one.
   void set_urgent(bool urgent);
 
  private:

@@ -1,4 +1,5 @@
-// Tells a node again and again which nodes there should be: from the Flux API (Poll), or from NODES (NodeLookup).
+// Tells a node again and again which nodes there should be: from the Flux API (Poll), or from NODES
+// (NodeLookup).
 #pragma once
 
 #include <cstdint>

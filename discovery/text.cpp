@@ -6,13 +6,16 @@
 namespace fluxpg::discovery {
 namespace {
 
-char lower(char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c; }
+char lower(char c) {
+  return c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+}
 
 }  // namespace
 
 bool is_utf8(std::string_view bytes) {
   try {
-    nlohmann::json(std::string(bytes)).dump();  // refuses overlong forms, surrogates and sequences that are cut off
+    // Refuses overlong forms, surrogates and sequences that are cut off.
+    nlohmann::json(std::string(bytes)).dump();
     return true;
   } catch (const nlohmann::json::type_error&) {
     return false;
@@ -20,7 +23,8 @@ bool is_utf8(std::string_view bytes) {
 }
 
 bool equal_ignoring_case(std::string_view a, std::string_view b) {
-  return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(), [](char x, char y) { return lower(x) == lower(y); });
+  return a.size() == b.size() && std::equal(a.begin(), a.end(), b.begin(),
+                                            [](char x, char y) { return lower(x) == lower(y); });
 }
 
 std::string printable(std::string_view bytes, std::size_t limit) {

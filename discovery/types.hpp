@@ -18,8 +18,10 @@ namespace fluxpg::discovery {
 struct Row {
   std::string address;  // IPv4
   std::uint16_t api_port = 16127;
-  std::optional<WallPoint> running_since = {};             // by its host's clock. It begins anew when the row was lost
-  std::vector<std::optional<WallPoint>> twins_since = {};  // of the newer instances behind this address
+  // By its host's clock. It begins anew when the row was lost.
+  std::optional<WallPoint> running_since = {};
+  // Of the newer instances behind this address.
+  std::vector<std::optional<WallPoint>> twins_since = {};
   auto operator<=>(const Row&) const = default;
 };
 // Reads "1.2.3.4" (port 16127) or "1.2.3.4:PORT". Refuses addresses that no host can have (0.x,
@@ -58,7 +60,8 @@ struct Bad {
 };
 using Answer = std::variant<Good, Bad>;
 
-// How many rows Flux would keep before that of this address. It removes the newest first, and a missing row returns as the newest.
+// How many rows Flux would keep before that of this address. It removes the newest first, and a
+// missing row returns as the newest.
 std::size_t rows_before(const std::vector<Row>& rows, const std::string& address);
 
 }  // namespace fluxpg::discovery

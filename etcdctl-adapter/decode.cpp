@@ -19,14 +19,16 @@ struct Malformed {
 
 std::string excerpt(std::string_view text) {
   std::string result;
-  for (const char c : text.substr(0, 80)) result += c >= ' ' && c <= '~' ? c : '?';
+  for (const char c : text.substr(0, 80))
+    result += c >= ' ' && c <= '~' ? c : '?';
   return text.size() > 80 ? result + "…" : result;
 }
 
 // Describes a value for an error message. Lists and objects are not printed, because deep nesting
 // would exhaust the stack.
 std::string seen(const Json& json) {
-  if (json.is_structured()) return std::string("an ") + json.type_name() + " of " + std::to_string(json.size());
+  if (json.is_structured())
+    return std::string("an ") + json.type_name() + " of " + std::to_string(json.size());
   return excerpt(json.dump(-1, ' ', true, Json::error_handler_t::replace));
 }
 
@@ -39,7 +41,9 @@ const Json* find(const Json& object, const char* field) {
 }
 
 void require(bool ok, const std::string& field, const Json* value, const char* allowed) {
-  if (!ok) throw Malformed{"\"" + field + "\" is " + (value == nullptr ? "missing" : seen(*value)) + ", but must be " + allowed};
+  if (!ok)
+    throw Malformed{"\"" + field + "\" is " + (value == nullptr ? "missing" : seen(*value)) +
+                    ", but must be " + allowed};
 }
 
 const Json& object_at(const Json& parent, const char* field) {
@@ -50,29 +54,34 @@ const Json& object_at(const Json& parent, const char* field) {
 
 std::string text_at(const Json& parent, const char* field) {
   const Json* value = find(parent, field);
-  if (value == nullptr) return {};
+  if (value == nullptr)
+    return {};
   require(value->is_string(), field, value, "a string");
   return value->get<std::string>();
 }
 
 bool flag_at(const Json& parent, const char* field) {
   const Json* value = find(parent, field);
-  if (value == nullptr) return false;
+  if (value == nullptr)
+    return false;
   require(value->is_boolean(), field, value, "true or false");
   return value->get<bool>();
 }
 
 std::uint64_t unsigned_at(const Json& parent, const char* field) {
   const Json* value = find(parent, field);
-  if (value == nullptr) return 0;
-  const auto number = value->is_string() ? number_from_decimal(value->get_ref<const std::string&>()) : std::nullopt;
+  if (value == nullptr)
+    return 0;
+  const auto number =
+      value->is_string() ? number_from_decimal(value->get_ref<const std::string&>()) : std::nullopt;
   require(number.has_value(), field, value, "a decimal string of 0 to 2^64-1");
   return *number;
 }
 
 std::int64_t signed_at(const Json& parent, const char* field) {
   const std::uint64_t number = unsigned_at(parent, field);
-  require(number <= std::numeric_limits<std::int64_t>::max(), field, find(parent, field), "a decimal string of 0 to 2^63-1");
+  require(number <= std::numeric_limits<std::int64_t>::max(), field, find(parent, field),
+          "a decimal string of 0 to 2^63-1");
   return static_cast<std::int64_t>(number);
 }
 
@@ -94,7 +103,8 @@ Id id_at(const Json& parent, const char* field) {
 const Json& list_at(const Json& parent, const char* field) {
   static const Json kEmpty = Json::array();
   const Json* value = find(parent, field);
-  if (value == nullptr) return kEmpty;
+  if (value == nullptr)
+    return kEmpty;
   require(value->is_array(), field, value, "a list");
   return *value;
 }
@@ -112,8 +122,9 @@ std::string bytes_at(const Json& parent, const char* field) {
   const std::string text = text_at(parent, field);
   std::string bytes(text.size(), '\0');
   std::size_t size = 0;
-  const int failed = sodium_base642bin(reinterpret_cast<unsigned char*>(bytes.data()), bytes.size(), text.data(), text.size(), nullptr,
-                                       &size, nullptr, sodium_base64_VARIANT_ORIGINAL);
+  const int failed =
+      sodium_base642bin(reinterpret_cast<unsigned char*>(bytes.data()), bytes.size(), text.data(),
+                        text.size(), nullptr, &size, nullptr, sodium_base64_VARIANT_ORIGINAL);
   require(failed == 0, field, find(parent, field), "base64");
   bytes.resize(size);
   return bytes;
@@ -121,14 +132,14 @@ std::string bytes_at(const Json& parent, const char* field) {
 
 Header header_of(const Json& json) {
   const Json& header = object_at(json, "header");
-  return {id_at<ClusterId>(header, "cluster_id"), id_at<MemberId>(header, "member_id"), signed_at(header, "revision"),
-          unsigned_at(header, "raft_term")};
+  return {id_at<ClusterId>(header, "cluster_id"), id_at<MemberId>(header, "member_id"),
+          signed_at(header, "revision"), unsigned_at(header, "raft_term")};
 }
 
 Member member_of(const Json& json) {
   require(json.is_object(), "members", &json, "a list of objects");
-  Member member{id_at<MemberId>(json, "ID"), text_at(json, "name"), texts_at(json, "peerURLs"), texts_at(json, "clientURLs"),
-                flag_at(json, "isLearner")};
+  Member member{id_at<MemberId>(json, "ID"), text_at(json, "name"), texts_at(json, "peerURLs"),
+                texts_at(json, "clientURLs"), flag_at(json, "isLearner")};
   require(!member.peer_urls.empty(), "peerURLs", find(json, "peerURLs"), "at least one URL");
   return member;
 }
@@ -140,7 +151,8 @@ std::vector<Member> members_of(const Json& json) {
   bool voter = false;
   for (const Json& item : list_at(json, "members")) {
     members.push_back(member_of(item));
-    require(ids.insert(members.back().id).second, "ID", find(item, "ID"), "an id that no other member of the list has");
+    require(ids.insert(members.back().id).second, "ID", find(item, "ID"),
+            "an id that no other member of the list has");
     voter = voter || !members.back().learner;
   }
   require(voter, "members", find(json, "members"), "a list with at least one voter");
@@ -153,10 +165,12 @@ const Member* find_member(const std::vector<Member>& members, MemberId id) {
 
 KeyValue key_value_of(const Json& json) {
   require(json.is_object(), "kvs", &json, "a list of objects");
-  KeyValue kv{bytes_at(json, "key"), bytes_at(json, "value"), signed_at(json, "create_revision"), signed_at(json, "mod_revision"),
-              LeaseId{unsigned_at(json, "lease")}};
-  require(kv.create_revision > 0, "create_revision", find(json, "create_revision"), "a revision above 0");
-  require(kv.mod_revision >= kv.create_revision, "mod_revision", find(json, "mod_revision"), "a revision not before create_revision");
+  KeyValue kv{bytes_at(json, "key"), bytes_at(json, "value"), signed_at(json, "create_revision"),
+              signed_at(json, "mod_revision"), LeaseId{unsigned_at(json, "lease")}};
+  require(kv.create_revision > 0, "create_revision", find(json, "create_revision"),
+          "a revision above 0");
+  require(kv.mod_revision >= kv.create_revision, "mod_revision", find(json, "mod_revision"),
+          "a revision not before create_revision");
   return kv;
 }
 
@@ -174,26 +188,32 @@ Answer answer(const GetStatus&, const Json& json) {
   return status;
 }
 
-Answer answer(const ListMembers&, const Json& json) { return MemberList{header_of(json), members_of(json)}; }
+Answer answer(const ListMembers&, const Json& json) {
+  return MemberList{header_of(json), members_of(json)};
+}
 
 Answer answer(const AddLearner& call, const Json& json) {
   Added added{header_of(json), member_of(object_at(json, "member")), members_of(json)};
-  const bool expected = added.member.learner && added.member.peer_urls == std::vector<std::string>{call.peer_url};
+  const bool expected =
+      added.member.learner && added.member.peer_urls == std::vector<std::string>{call.peer_url};
   require(expected, "member", find(json, "member"), "a learner with the URL that was asked for");
-  require(find_member(added.members, added.member.id) != nullptr, "members", find(json, "members"), "a list with the added member");
+  require(find_member(added.members, added.member.id) != nullptr, "members", find(json, "members"),
+          "a list with the added member");
   return added;
 }
 
 Answer answer(const Promote& call, const Json& json) {
   Changed changed{header_of(json), members_of(json)};
   const Member* const member = find_member(changed.members, call.id);
-  require(member != nullptr && !member->learner, "members", find(json, "members"), "a list with the promoted member as a voter");
+  require(member != nullptr && !member->learner, "members", find(json, "members"),
+          "a list with the promoted member as a voter");
   return changed;
 }
 
 Answer answer(const RemoveMember& call, const Json& json) {
   Changed changed{header_of(json), members_of(json)};
-  require(find_member(changed.members, call.id) == nullptr, "members", find(json, "members"), "a list without the removed member");
+  require(find_member(changed.members, call.id) == nullptr, "members", find(json, "members"),
+          "a list without the removed member");
   return changed;
 }
 
@@ -202,13 +222,17 @@ Answer answer(const Range& call, const Json& json) {
   for (const Json& item : list_at(json, "kvs")) {
     result.kvs.push_back(key_value_of(item));
     const std::string& key = result.kvs.back().key;
-    require(call.prefix ? key.starts_with(call.key) : key == call.key, "key", find(item, "key"), "a key that was asked for");
+    require(call.prefix ? key.starts_with(call.key) : key == call.key, "key", find(item, "key"),
+            "a key that was asked for");
   }
-  require(static_cast<std::uint64_t>(result.count) >= result.kvs.size(), "count", find(json, "count"), "at least the number of kvs");
+  require(static_cast<std::uint64_t>(result.count) >= result.kvs.size(), "count",
+          find(json, "count"), "at least the number of kvs");
   return result;
 }
 
-Answer answer(const Txn&, const Json& json) { return TxnResult{header_of(json), flag_at(json, "succeeded")}; }
+Answer answer(const Txn&, const Json& json) {
+  return TxnResult{header_of(json), flag_at(json, "succeeded")};
+}
 
 Answer answer(const GrantLease&, const Json& json) {
   const Lease lease{id_at<LeaseId>(json, "ID"), ttl_at(json, "TTL")};
@@ -218,7 +242,8 @@ Answer answer(const GrantLease&, const Json& json) {
 
 Answer answer(const KeepAlive& call, const Json& json) {
   const Json& result = object_at(json, "result");
-  require(id_at<LeaseId>(result, "ID") == call.lease, "ID", find(result, "ID"), "the lease that was asked for");
+  require(id_at<LeaseId>(result, "ID") == call.lease, "ID", find(result, "ID"),
+          "the lease that was asked for");
   return Lease{call.lease, ttl_at(result, "TTL")};
 }
 
@@ -247,8 +272,12 @@ Answer answer(const Compact&, const Json& json) {
   return Done{};
 }
 // etcd answers these two calls with {}
-Answer answer(const TransferLeadership&, const Json&) { return Done{}; }
-Answer answer(const Defragment&, const Json&) { return Done{}; }
+Answer answer(const TransferLeadership&, const Json&) {
+  return Done{};
+}
+Answer answer(const Defragment&, const Json&) {
+  return Done{};
+}
 
 // Reads {"error":"text","code":14}, or {"error":{"message":"text","grpc_code":14}} from a stream.
 Error error_of(const Json& json) {
@@ -257,10 +286,14 @@ Error error_of(const Json& json) {
   const std::string message = text_at(fields, error.is_object() ? "message" : "error");
   const Json* const code = find(fields, error.is_object() ? "grpc_code" : "code");
   require(!message.empty(), "error", &error, "a text");
-  return {refusal(message, code != nullptr && code->is_number_integer() ? code->get<std::int64_t>() : 0), message};
+  return {refusal(message,
+                  code != nullptr && code->is_number_integer() ? code->get<std::int64_t>() : 0),
+          message};
 }
 
-Error malformed(const std::string& sentence) { return {ErrorKind::kMalformed, sentence}; }
+Error malformed(const std::string& sentence) {
+  return {ErrorKind::kMalformed, sentence};
+}
 
 }  // namespace
 
@@ -269,11 +302,15 @@ Result decode(const Call& call, int http_status, std::string_view body) {
   const std::string status = "HTTP " + std::to_string(http_status);
   if (!json.is_object()) {
     const char* const hint = http_status == 404 ? "; is enable-grpc-gateway on?" : "";
-    return unexpected(malformed(status + " with \"" + excerpt(body) + "\" instead of a JSON object" + hint));
+    return unexpected(
+        malformed(status + " with \"" + excerpt(body) + "\" instead of a JSON object" + hint));
   }
   try {
-    if (json.contains("error")) return unexpected(error_of(json));
-    if (http_status != 200) return unexpected(malformed(status + " with \"" + excerpt(body) + "\", but without an error text"));
+    if (json.contains("error"))
+      return unexpected(error_of(json));
+    if (http_status != 200)
+      return unexpected(
+          malformed(status + " with \"" + excerpt(body) + "\", but without an error text"));
     return std::visit([&](const auto& c) { return answer(c, json); }, call);
   } catch (const Malformed& e) {
     return unexpected(malformed(e.sentence));

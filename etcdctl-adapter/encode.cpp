@@ -12,8 +12,8 @@ using Json = nlohmann::json;
 
 std::string base64(std::string_view bytes) {
   std::string text(sodium_base64_ENCODED_LEN(bytes.size(), sodium_base64_VARIANT_ORIGINAL), '\0');
-  sodium_bin2base64(text.data(), text.size(), reinterpret_cast<const unsigned char*>(bytes.data()), bytes.size(),
-                    sodium_base64_VARIANT_ORIGINAL);
+  sodium_bin2base64(text.data(), text.size(), reinterpret_cast<const unsigned char*>(bytes.data()),
+                    bytes.size(), sodium_base64_VARIANT_ORIGINAL);
   text.pop_back();  // the terminating zero
   return text;
 }
@@ -33,7 +33,8 @@ std::string decimal(StrongNumber<Tag> id) {
 
 // The first key after all keys with this prefix.
 std::string end_of(std::string prefix) {
-  while (!prefix.empty() && prefix.back() == '\xff') prefix.pop_back();
+  while (!prefix.empty() && prefix.back() == '\xff')
+    prefix.pop_back();
   CHECK(!prefix.empty());
   prefix.back() = static_cast<char>(static_cast<unsigned char>(prefix.back()) + 1);
   return prefix;
@@ -44,12 +45,25 @@ struct Body {
   Json json;
 };
 
-Body body(const GetStatus&) { return {"/v3/maintenance/status", Json::object()}; }
-Body body(const ListMembers& c) { return {"/v3/cluster/member/list", c.linearizable ? Json{{"linearizable", true}} : Json::object()}; }
-Body body(const AddLearner& c) { return {"/v3/cluster/member/add", {{"peerURLs", Json::array({c.peer_url})}, {"isLearner", true}}}; }
-Body body(const Promote& c) { return {"/v3/cluster/member/promote", {{"ID", decimal(c.id)}}}; }
-Body body(const RemoveMember& c) { return {"/v3/cluster/member/remove", {{"ID", decimal(c.id)}}}; }
-Body body(const TransferLeadership& c) { return {"/v3/maintenance/transfer-leadership", {{"targetID", decimal(c.to)}}}; }
+Body body(const GetStatus&) {
+  return {"/v3/maintenance/status", Json::object()};
+}
+Body body(const ListMembers& c) {
+  return {"/v3/cluster/member/list",
+          c.linearizable ? Json{{"linearizable", true}} : Json::object()};
+}
+Body body(const AddLearner& c) {
+  return {"/v3/cluster/member/add", {{"peerURLs", Json::array({c.peer_url})}, {"isLearner", true}}};
+}
+Body body(const Promote& c) {
+  return {"/v3/cluster/member/promote", {{"ID", decimal(c.id)}}};
+}
+Body body(const RemoveMember& c) {
+  return {"/v3/cluster/member/remove", {{"ID", decimal(c.id)}}};
+}
+Body body(const TransferLeadership& c) {
+  return {"/v3/maintenance/transfer-leadership", {{"targetID", decimal(c.to)}}};
+}
 
 Body body(const Range& c) {
   Json json{{"key", key_field(c.key)}};
@@ -59,7 +73,8 @@ Body body(const Range& c) {
     json["sort_target"] = "CREATE";
     json["sort_order"] = c.newest_first ? "DESCEND" : "ASCEND";
   }
-  if (c.serializable) json["serializable"] = true;
+  if (c.serializable)
+    json["serializable"] = true;
   return {"/v3/kv/range", std::move(json)};
 }
 
@@ -73,17 +88,22 @@ Json compare(const Compare& c) {
 
 Json write(const Put& put) {
   Json json{{"key", key_field(put.key)}, {"value", base64(put.value)}};
-  if (put.lease) json["lease"] = decimal(put.lease);
+  if (put.lease)
+    json["lease"] = decimal(put.lease);
   return {{"request_put", std::move(json)}};
 }
-Json write(const Delete& del) { return {{"request_delete_range", {{"key", key_field(del.key)}}}}; }
+Json write(const Delete& del) {
+  return {{"request_delete_range", {{"key", key_field(del.key)}}}};
+}
 
 Body body(const Txn& c) {
   CHECK(!c.compares.empty());  // fluxpg never writes without a condition
   Json compares = Json::array();
   Json writes = Json::array();
-  for (const auto& each : c.compares) compares.push_back(compare(each));
-  for (const auto& each : c.writes) writes.push_back(std::visit([](const auto& w) { return write(w); }, each));
+  for (const auto& each : c.compares)
+    compares.push_back(compare(each));
+  for (const auto& each : c.writes)
+    writes.push_back(std::visit([](const auto& w) { return write(w); }, each));
   return {"/v3/kv/txn", {{"compare", std::move(compares)}, {"success", std::move(writes)}}};
 }
 
@@ -91,16 +111,27 @@ Body body(const GrantLease& c) {
   CHECK(c.ttl > Duration::zero());
   return {"/v3/lease/grant", {{"TTL", std::to_string(std::chrono::ceil<seconds>(c.ttl).count())}}};
 }
-Body body(const KeepAlive& c) { return {"/v3/lease/keepalive", {{"ID", decimal(c.lease)}}}; }
-Body body(const RevokeLease& c) { return {"/v3/lease/revoke", {{"ID", decimal(c.lease)}}}; }
-Body body(const ListAlarms&) { return {"/v3/maintenance/alarm", {{"action", "GET"}}}; }
+Body body(const KeepAlive& c) {
+  return {"/v3/lease/keepalive", {{"ID", decimal(c.lease)}}};
+}
+Body body(const RevokeLease& c) {
+  return {"/v3/lease/revoke", {{"ID", decimal(c.lease)}}};
+}
+Body body(const ListAlarms&) {
+  return {"/v3/maintenance/alarm", {{"action", "GET"}}};
+}
 Body body(const DisarmAlarm& c) {
-  return {"/v3/maintenance/alarm", {{"action", "DEACTIVATE"}, {"alarm", "NOSPACE"}, {"memberID", decimal(c.member)}}};
+  return {"/v3/maintenance/alarm",
+          {{"action", "DEACTIVATE"}, {"alarm", "NOSPACE"}, {"memberID", decimal(c.member)}}};
 }
 // `physical` makes etcd answer only after the space is free, so that a following Defragment can
 // release it.
-Body body(const Compact& c) { return {"/v3/kv/compaction", {{"physical", true}, {"revision", std::to_string(c.revision)}}}; }
-Body body(const Defragment&) { return {"/v3/maintenance/defragment", Json::object()}; }
+Body body(const Compact& c) {
+  return {"/v3/kv/compaction", {{"physical", true}, {"revision", std::to_string(c.revision)}}};
+}
+Body body(const Defragment&) {
+  return {"/v3/maintenance/defragment", Json::object()};
+}
 
 }  // namespace
 

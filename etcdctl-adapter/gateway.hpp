@@ -18,6 +18,7 @@ struct Access {
 
 // Calls `done` exactly once, within the deadline, from inside client.drive().
 // A linearizable ListMembers needs two requests; see types.hpp.
-void ask(http::Client& client, const Access& access, const Call& call, Duration deadline, std::function<void(Result)> done);
+void ask(http::Client& client, const Access& access, const Call& call, Duration deadline,
+         std::function<void(Result)> done);
 
 }  // namespace fluxpg::etcd

@@ -15,13 +15,15 @@ struct Words {
 // The first entry with which the message begins wins, so longer texts come first.
 constexpr std::array kWords{
     Words{"etcdserver: unhealthy cluster", ErrorKind::kUnhealthy},
-    Words{"etcdserver: re-configuration failed due to not enough started members", ErrorKind::kNotEnoughStarted},
+    Words{"etcdserver: re-configuration failed due to not enough started members",
+          ErrorKind::kNotEnoughStarted},
     Words{"etcdserver: member not found", ErrorKind::kNotFound},
     Words{"etcdserver: requested lease not found", ErrorKind::kNotFound},
     Words{"etcdserver: Peer URLs already exists", ErrorKind::kExists},
     Words{"etcdserver: member ID already exist", ErrorKind::kExists},
     Words{"etcdserver: too many learner members in cluster", ErrorKind::kTooManyLearners},
-    Words{"etcdserver: can only promote a learner member which is in sync with leader", ErrorKind::kNotInSync},
+    Words{"etcdserver: can only promote a learner member which is in sync with leader",
+          ErrorKind::kNotInSync},
     Words{"etcdserver: can only promote a learner member", ErrorKind::kNotLearner},
     Words{"etcdserver: rpc not supported for learner", ErrorKind::kLearner},
     Words{"etcdserver: given member URLs are invalid", ErrorKind::kRefused},
@@ -43,7 +45,8 @@ constexpr std::array kWords{
 
 ErrorKind refusal(std::string_view message, std::int64_t grpc_code) {
   for (const auto& words : kWords) {
-    if (message.starts_with(words.begin)) return words.kind;
+    if (message.starts_with(words.begin))
+      return words.kind;
   }
   switch (grpc_code) {
     case 1:  // CANCELLED

@@ -74,7 +74,10 @@ struct Range {
   bool newest_first = false;
 };
 struct Compare {
-  enum class What { kCreateRevision, kModRevision } what = What::kModRevision;
+  enum class What {
+    kCreateRevision,
+    kModRevision
+  } what = What::kModRevision;
   std::string key;
   std::int64_t equals = 0;  // 0: the key does not exist
 };
@@ -111,8 +114,9 @@ struct Compact {
 };
 struct Defragment {};  // only the member that is asked
 
-using Call = std::variant<GetStatus, ListMembers, AddLearner, Promote, RemoveMember, TransferLeadership, Range, Txn, GrantLease, KeepAlive,
-                          RevokeLease, ListAlarms, DisarmAlarm, Compact, Defragment>;
+using Call = std::variant<GetStatus, ListMembers, AddLearner, Promote, RemoveMember,
+                          TransferLeadership, Range, Txn, GrantLease, KeepAlive, RevokeLease,
+                          ListAlarms, DisarmAlarm, Compact, Defragment>;
 
 struct Status {
   Header header;
@@ -160,7 +164,8 @@ struct Alarm {
 struct Alarms {
   std::vector<Alarm> raised;
 };
-using Answer = std::variant<Status, MemberList, Added, Changed, RangeResult, TxnResult, Lease, Done, Alarms>;
+using Answer =
+    std::variant<Status, MemberList, Added, Changed, RangeResult, TxnResult, Lease, Done, Alarms>;
 
 enum class ErrorKind : std::uint8_t {
   kUnreachable,       // no connection, so nothing was sent; retry later
@@ -188,7 +193,11 @@ using Result = Expected<Answer, Error>;
 // What is known about a change after its answer. After a timeout it is kUnknown, because etcd may
 // still commit it. kNotDone includes a transaction whose compares failed, and a keep-alive for a
 // lost lease.
-enum class Outcome : std::uint8_t { kDone, kNotDone, kUnknown };
+enum class Outcome : std::uint8_t {
+  kDone,
+  kNotDone,
+  kUnknown
+};
 Outcome outcome(const Result& result);
 
 std::string_view to_text(ErrorKind kind);

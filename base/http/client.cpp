@@ -23,13 +23,16 @@ TimePoint boot_now() {
 // Converts a timeout for poll(); -1 waits without limit. Rounds up, because waking too early would
 // make the loop spin.
 int poll_ms(std::optional<Duration> timeout) {
-  if (!timeout) return -1;
-  return static_cast<int>(std::chrono::ceil<milliseconds>(std::min<Duration>(*timeout, minutes(1))).count());
+  if (!timeout)
+    return -1;
+  return static_cast<int>(
+      std::chrono::ceil<milliseconds>(std::min<Duration>(*timeout, minutes(1))).count());
 }
 
 }  // namespace
 
-// Uses libcurl's event interface. libcurl calls on_socket and on_timer when it needs a socket or a timer.
+// Uses libcurl's event interface. libcurl calls on_socket and on_timer when it needs a socket or a
+// timer.
 class Client::Impl {
  public:
   explicit Impl(std::size_t max_requests) : max_requests_(max_requests) {
@@ -46,7 +49,8 @@ class Client::Impl {
   }
 
   ~Impl() {
-    while (!under_way_.empty()) release(under_way_.begin());
+    while (!under_way_.empty())
+      release(under_way_.begin());
     curl_multi_cleanup(multi_);
   }
   Impl(const Impl&) = delete;
@@ -55,9 +59,11 @@ class Client::Impl {
   Ticket start(Request request, Callback callback) {
     const Ticket ticket{++last_ticket_};
     std::optional<std::string> refusal = unusable(request);
-    if (under_way_.size() + finished_.size() >= max_requests_) refusal = "too many requests under way";
+    if (under_way_.size() + finished_.size() >= max_requests_)
+      refusal = "too many requests under way";
     if (refusal) {
-      finished_.push_back({ticket, std::move(callback), unexpected(Error{ErrorKind::kUnreachable, *refusal, {}, false})});
+      finished_.push_back({ticket, std::move(callback),
+                           unexpected(Error{ErrorKind::kUnreachable, *refusal, {}, false})});
       return ticket;
     }
     auto exchange = std::make_unique<Exchange>(std::move(request), std::move(callback), boot_now());
@@ -67,7 +73,8 @@ class Client::Impl {
   }
 
   void cancel(Ticket ticket) {
-    if (const auto it = under_way_.find(ticket); it != under_way_.end()) release(it);
+    if (const auto it = under_way_.find(ticket); it != under_way_.end())
+      release(it);
     const auto is_it = [&](const Finished& f) { return f.ticket == ticket; };
     std::erase_if(finished_, is_it);
     std::erase_if(running_, is_it);
@@ -75,22 +82,27 @@ class Client::Impl {
 
   std::vector<Wait> waits() const {
     std::vector<Wait> result;
-    for (const auto& [fd, wait] : sockets_) result.push_back(wait);
+    for (const auto& [fd, wait] : sockets_)
+      result.push_back(wait);
     return result;
   }
 
   std::optional<Duration> timeout() const {
-    if (!finished_.empty()) return Duration::zero();
+    if (!finished_.empty())
+      return Duration::zero();
     TimePoint next = timer_.value_or(kNever);
-    for (const auto& [ticket, exchange] : under_way_) next = std::min(next, exchange->deadline());
-    if (next == kNever) return std::nullopt;
+    for (const auto& [ticket, exchange] : under_way_)
+      next = std::min(next, exchange->deadline());
+    if (next == kNever)
+      return std::nullopt;
     return std::max(next - boot_now(), Duration::zero());
   }
 
   void drive() {
     CHECK(!driving_);
     driving_ = true;
-    if (!sockets_.empty()) wait_for_sockets(Duration::zero(), true);
+    if (!sockets_.empty())
+      wait_for_sockets(Duration::zero(), true);
     if (timer_ && *timer_ <= boot_now()) {
       timer_.reset();
       act(CURL_SOCKET_TIMEOUT, 0);
@@ -134,14 +146,19 @@ class Client::Impl {
   void wait_for_sockets(std::optional<Duration> timeout, bool and_act) {
     std::vector<pollfd> polls;
     for (const auto& [fd, wait] : sockets_) {
-      polls.push_back({fd, static_cast<short>((wait.readable ? POLLIN : 0) | (wait.writable ? POLLOUT : 0)), 0});
+      polls.push_back(
+          {fd, static_cast<short>((wait.readable ? POLLIN : 0) | (wait.writable ? POLLOUT : 0)),
+           0});
     }
-    if (poll(polls.data(), polls.size(), poll_ms(timeout)) <= 0 || !and_act) return;
+    if (poll(polls.data(), polls.size(), poll_ms(timeout)) <= 0 || !and_act)
+      return;
     for (const auto& p : polls) {
       // Closed while an earlier socket was handled.
-      if (p.revents == 0 || sockets_.count(p.fd) == 0) continue;
+      if (p.revents == 0 || sockets_.count(p.fd) == 0)
+        continue;
       const bool bad = (p.revents & (POLLERR | POLLHUP | POLLNVAL)) != 0;
-      const int events = ((p.revents & POLLIN) != 0 ? CURL_CSELECT_IN : 0) | ((p.revents & POLLOUT) != 0 ? CURL_CSELECT_OUT : 0);
+      const int events = ((p.revents & POLLIN) != 0 ? CURL_CSELECT_IN : 0) |
+                         ((p.revents & POLLOUT) != 0 ? CURL_CSELECT_OUT : 0);
       act(p.fd, events | (bad ? CURL_CSELECT_ERR : 0));
     }
   }
@@ -149,10 +166,12 @@ class Client::Impl {
   void collect_ended() {
     int left = 0;
     while (const CURLMsg* message = curl_multi_info_read(multi_, &left)) {
-      if (message->msg != CURLMSG_DONE) continue;
+      if (message->msg != CURLMSG_DONE)
+        continue;
       void* const easy = message->easy_handle;
       const int code = static_cast<int>(message->data.result);
-      const auto it = std::find_if(under_way_.begin(), under_way_.end(), [&](const auto& entry) { return entry.second->easy() == easy; });
+      const auto it = std::find_if(under_way_.begin(), under_way_.end(),
+                                   [&](const auto& entry) { return entry.second->easy() == easy; });
       CHECK(it != under_way_.end());
       finish(it, it->second->ended(code, boot_now()));
     }
@@ -162,7 +181,8 @@ class Client::Impl {
     const TimePoint now = boot_now();
     for (auto it = under_way_.begin(); it != under_way_.end();) {
       const auto next = std::next(it);
-      if (it->second->deadline() <= now) finish(it, it->second->overdue(now));
+      if (it->second->deadline() <= now)
+        finish(it, it->second->overdue(now));
       it = next;
     }
   }
@@ -206,11 +226,23 @@ class Client::Impl {
 
 Client::Client(std::size_t max_requests) : impl_(std::make_unique<Impl>(max_requests)) {}
 Client::~Client() = default;
-Ticket Client::start(Request request, Callback callback) { return impl_->start(std::move(request), std::move(callback)); }
-void Client::cancel(Ticket ticket) { impl_->cancel(ticket); }
-std::vector<Client::Wait> Client::waits() const { return impl_->waits(); }
-std::optional<Duration> Client::timeout() const { return impl_->timeout(); }
-void Client::drive() { impl_->drive(); }
-void Client::run_until_idle() { impl_->run_until_idle(); }
+Ticket Client::start(Request request, Callback callback) {
+  return impl_->start(std::move(request), std::move(callback));
+}
+void Client::cancel(Ticket ticket) {
+  impl_->cancel(ticket);
+}
+std::vector<Client::Wait> Client::waits() const {
+  return impl_->waits();
+}
+std::optional<Duration> Client::timeout() const {
+  return impl_->timeout();
+}
+void Client::drive() {
+  impl_->drive();
+}
+void Client::run_until_idle() {
+  impl_->run_until_idle();
+}
 
 }  // namespace fluxpg::http

@@ -44,10 +44,10 @@ struct Response {
 
 enum class ErrorKind : std::uint8_t {
   kUnreachable,  // no connection, so nothing was sent
-  kTls,          // a certificate was rejected; with TLS 1.3 this can come after the request was sent
-  kTimeout,      // no complete answer before the deadline
-  kTooLarge,     // the body or the headers exceed their limit
-  kBroken,       // the connection closed, or the answer was not HTTP
+  kTls,       // a certificate was rejected; with TLS 1.3 this can come after the request was sent
+  kTimeout,   // no complete answer before the deadline
+  kTooLarge,  // the body or the headers exceed their limit
+  kBroken,    // the connection closed, or the answer was not HTTP
 };
 struct Error {
   ErrorKind kind = ErrorKind::kUnreachable;

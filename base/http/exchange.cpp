@@ -23,19 +23,22 @@ struct curl_slist* append(struct curl_slist* list, const std::string& text) {
 
 std::string lower(std::string_view text) {
   std::string result(text);
-  std::transform(result.begin(), result.end(), result.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+  std::transform(result.begin(), result.end(), result.begin(),
+                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
   return result;
 }
 
 std::string_view trim(std::string_view text) {
   constexpr std::string_view kSpace = " \t\r\n";
   const std::size_t first = text.find_first_not_of(kSpace);
-  if (first == std::string_view::npos) return {};
+  if (first == std::string_view::npos)
+    return {};
   return text.substr(first, text.find_last_not_of(kSpace) - first + 1);
 }
 
 bool has_control(std::string_view text) {
-  return std::any_of(text.begin(), text.end(), [](char c) { return (c >= 0 && c < ' ' && c != '\t') || c == 127; });
+  return std::any_of(text.begin(), text.end(),
+                     [](char c) { return (c >= 0 && c < ' ' && c != '\t') || c == 127; });
 }
 
 bool is_tls_failure(CURLcode code) {
@@ -62,12 +65,16 @@ bool is_tls_failure(CURLcode code) {
 }  // namespace
 
 std::optional<std::string> unusable(const Request& request) {
-  if (request.method.empty() || has_control(request.method) || request.method.find(' ') != std::string::npos)
+  if (request.method.empty() || has_control(request.method) ||
+      request.method.find(' ') != std::string::npos)
     return "the method must be one word";
-  if (has_control(request.url)) return "the URL contains a control character";
-  if (!request.resolve_to.empty() && !is_ipv4(request.resolve_to)) return "\"" + request.resolve_to + "\" is not an IPv4 address";
+  if (has_control(request.url))
+    return "the URL contains a control character";
+  if (!request.resolve_to.empty() && !is_ipv4(request.resolve_to))
+    return "\"" + request.resolve_to + "\" is not an IPv4 address";
   for (const auto& header : request.headers) {
-    if (has_control(header) || header.find(':') == std::string::npos) return "a header is not of the form \"Name: value\"";
+    if (has_control(header) || header.find(':') == std::string::npos)
+      return "a header is not of the form \"Name: value\"";
   }
   return std::nullopt;
 }
@@ -78,7 +85,8 @@ Exchange::Exchange(Request request, Callback callback, TimePoint now)
       started_(now),
       easy_(curl_easy_init()),
       message_(CURL_ERROR_SIZE, '\0') {
-  CHECK(easy_ != nullptr && request_.deadline > Duration::zero() && request_.deadline <= std::chrono::hours(24));
+  CHECK(easy_ != nullptr && request_.deadline > Duration::zero() &&
+        request_.deadline <= std::chrono::hours(24));
   set_options();
   set_body();
   set_security();
@@ -122,7 +130,8 @@ void Exchange::set_options() {
 }
 
 void Exchange::set_body() {
-  const bool is_post = request_.method == "POST" || request_.method == "PUT" || request_.method == "PATCH";
+  const bool is_post =
+      request_.method == "POST" || request_.method == "PUT" || request_.method == "PATCH";
   if (!request_.body.empty() || is_post) {
     set(easy_, CURLOPT_POSTFIELDSIZE_LARGE, static_cast<curl_off_t>(request_.body.size()));
     set(easy_, CURLOPT_POSTFIELDS, request_.body.data());
@@ -138,14 +147,16 @@ void Exchange::set_body() {
     typed = typed || lower(header).starts_with("content-type:");
   }
   // Otherwise libcurl declares every body a web form.
-  if (!typed) headers_ = append(headers_, "Content-Type:");
+  if (!typed)
+    headers_ = append(headers_, "Content-Type:");
   set(easy_, CURLOPT_HTTPHEADER, headers_);
 }
 
 void Exchange::set_security() {
   set(easy_, CURLOPT_SSL_VERIFYPEER, 1L);
   set(easy_, CURLOPT_SSL_VERIFYHOST, 2L);
-  if (!request_.tls) return;
+  if (!request_.tls)
+    return;
   if (!request_.tls->ca_file.empty()) {
     set(easy_, CURLOPT_CAINFO, request_.tls->ca_file.c_str());
     // Use only this CA, not also the system's.
@@ -162,7 +173,8 @@ void Exchange::set_security() {
 // twice, so this aborts.
 int Exchange::on_connected(void* self, char*, char*, int, int) {
   auto& exchange = *static_cast<Exchange*>(self);
-  if (exchange.sent_) return CURL_PREREQFUNC_ABORT;
+  if (exchange.sent_)
+    return CURL_PREREQFUNC_ABORT;
   exchange.sent_ = true;
   return CURL_PREREQFUNC_OK;
 }
@@ -173,8 +185,8 @@ std::size_t Exchange::on_header(char* data, std::size_t size, std::size_t count,
   exchange.header_bytes_ += line.size();
   // One more each for the status line and the empty line.
   if (exchange.header_bytes_ > kMaxHeaderBytes || ++exchange.header_count_ > kMaxHeaders + 2) {
-    exchange.too_large_ =
-        "more than " + std::to_string(kMaxHeaders) + " headers or " + std::to_string(kMaxHeaderBytes) + " bytes of headers";
+    exchange.too_large_ = "more than " + std::to_string(kMaxHeaders) + " headers or " +
+                          std::to_string(kMaxHeaderBytes) + " bytes of headers";
     return 0;
   }
   if (line.starts_with("HTTP/")) {
@@ -193,7 +205,8 @@ std::size_t Exchange::on_body(char* data, std::size_t size, std::size_t count, v
   const std::size_t bytes = size * count;
   std::string& body = exchange.response_.body;
   if (bytes > exchange.request_.max_body - body.size()) {
-    exchange.too_large_ = "a body of more than " + std::to_string(exchange.request_.max_body) + " bytes";
+    exchange.too_large_ =
+        "a body of more than " + std::to_string(exchange.request_.max_body) + " bytes";
     return 0;
   }
   body.append(data, bytes);
@@ -207,7 +220,8 @@ Error Exchange::error(ErrorKind kind, std::string message, TimePoint now) const 
 Result Exchange::ended(int curl_code, TimePoint now) {
   const auto code = static_cast<CURLcode>(curl_code);
   if (code == CURLE_OK && !headers_complete_)
-    return unexpected(error(ErrorKind::kBroken, "the connection closed before the headers were complete", now));
+    return unexpected(
+        error(ErrorKind::kBroken, "the connection closed before the headers were complete", now));
   if (code == CURLE_OK) {
     long status = 0;
     curl_easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &status);
@@ -215,27 +229,37 @@ Result Exchange::ended(int curl_code, TimePoint now) {
     response_.took = now - started_;
     return std::move(response_);
   }
-  if (!too_large_.empty()) return unexpected(error(ErrorKind::kTooLarge, too_large_, now));
+  if (!too_large_.empty())
+    return unexpected(error(ErrorKind::kTooLarge, too_large_, now));
   if (code == CURLE_FILESIZE_EXCEEDED) {
-    return unexpected(error(ErrorKind::kTooLarge, "a body of more than " + std::to_string(request_.max_body) + " bytes", now));
+    return unexpected(error(ErrorKind::kTooLarge,
+                            "a body of more than " + std::to_string(request_.max_body) + " bytes",
+                            now));
   }
   if (code == CURLE_ABORTED_BY_CALLBACK)
-    return unexpected(error(ErrorKind::kBroken, "the reused connection closed during the request", now));
+    return unexpected(
+        error(ErrorKind::kBroken, "the reused connection closed during the request", now));
   const std::string detail = message_.c_str();
-  return unexpected(error(classify(curl_code), detail.empty() ? curl_easy_strerror(code) : detail, now));
+  return unexpected(
+      error(classify(curl_code), detail.empty() ? curl_easy_strerror(code) : detail, now));
 }
 
 ErrorKind Exchange::classify(int curl_code) const {
   const auto code = static_cast<CURLcode>(curl_code);
-  if (code == CURLE_OPERATION_TIMEDOUT) return ErrorKind::kTimeout;
-  if (is_tls_failure(code)) return ErrorKind::kTls;
-  if (!sent_) return ErrorKind::kUnreachable;
+  if (code == CURLE_OPERATION_TIMEDOUT)
+    return ErrorKind::kTimeout;
+  if (is_tls_failure(code))
+    return ErrorKind::kTls;
+  if (!sent_)
+    return ErrorKind::kUnreachable;
   return message_.find(" alert ") != std::string::npos ? ErrorKind::kTls : ErrorKind::kBroken;
 }
 
 Result Exchange::overdue(TimePoint now) const {
   const std::string limit = std::to_string(to_ms(request_.deadline)) + " ms";
-  return unexpected(error(ErrorKind::kTimeout, (sent_ ? "no complete answer within " : "no connection within ") + limit, now));
+  return unexpected(error(ErrorKind::kTimeout,
+                          (sent_ ? "no complete answer within " : "no connection within ") + limit,
+                          now));
 }
 
 }  // namespace fluxpg::http

@@ -1,4 +1,5 @@
-// cpp-httplib speaks the protocol, but does not get the sockets: it would give each client a thread, for as long as the client likes.
+// cpp-httplib speaks the protocol, but does not get the sockets: it would give each client a
+// thread, for as long as the client likes.
 #include "base/http/server.hpp"
 
 #include <httplib.h>
@@ -29,14 +30,21 @@ class Descriptor {
 class Protocol : public httplib::Server {
  public:
   explicit Protocol(http::Server::Handler handler) {
-    set_pre_routing_handler([handler = std::move(handler), this](const httplib::Request& request, httplib::Response& response) {
-      const std::string host = request.headers.count("Host") == 1 ? request.headers.find("Host")->second : "";
+    set_pre_routing_handler([handler = std::move(handler), this](const httplib::Request& request,
+                                                                 httplib::Response& response) {
+      const std::string host =
+          request.headers.count("Host") == 1 ? request.headers.find("Host")->second : "";
       const bool reads = request.method == "GET" || request.method == "HEAD";
-      const Page page = reads ? handler({request.path, {request.params.begin(), request.params.end()}, host, from_})
-                              : Page{.status = 405, .body = "Only GET and HEAD are allowed.\n", .headers = {{"Allow", "GET, HEAD"}}};
+      const Page page =
+          reads
+              ? handler({request.path, {request.params.begin(), request.params.end()}, host, from_})
+              : Page{.status = 405,
+                     .body = "Only GET and HEAD are allowed.\n",
+                     .headers = {{"Allow", "GET, HEAD"}}};
       response.status = page.status;
       response.set_content(page.body, page.type);
-      for (const auto& [name, value] : page.headers) response.set_header(name, value);
+      for (const auto& [name, value] : page.headers)
+        response.set_header(name, value);
       return HandlerResponse::Handled;
     });
   }
@@ -60,7 +68,8 @@ class Protocol : public httplib::Server {
   template <class Self>
   static void process(Self& self, httplib::Stream& stream) {
     bool closed = false;
-    if constexpr (std::is_invocable_v<decltype(&Self::process_request), Self&, httplib::Stream&, bool, bool&, decltype(&simplify)>) {
+    if constexpr (std::is_invocable_v<decltype(&Self::process_request), Self&, httplib::Stream&,
+                                      bool, bool&, decltype(&simplify)>) {
       self.process_request(stream, true, closed, simplify);
     } else {
       self.process_request(stream, "", 0, "", 0, true, closed, simplify);
@@ -72,7 +81,8 @@ class Protocol : public httplib::Server {
 
 class PollingServer final : public Server {
  public:
-  PollingServer(Handler handler, Admits admits) : protocol_(std::move(handler)), admits_(std::move(admits)) {}
+  PollingServer(Handler handler, Admits admits)
+      : protocol_(std::move(handler)), admits_(std::move(admits)) {}
 
   // Sets errno if it fails.
   bool listen(sockaddr_in address) {
@@ -80,8 +90,11 @@ class PollingServer final : public Server {
     const int yes = 1;
     socklen_t size = sizeof(address);
     auto* any = reinterpret_cast<sockaddr*>(&address);
-    if (::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes)) != 0 || ::bind(fd, any, size) != 0) return false;
-    if (::listen(fd, SOMAXCONN) != 0 || ::getsockname(fd, any, &size) != 0) return false;
+    if (::setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &yes, sizeof(yes)) != 0 ||
+        ::bind(fd, any, size) != 0)
+      return false;
+    if (::listen(fd, SOMAXCONN) != 0 || ::getsockname(fd, any, &size) != 0)
+      return false;
     port_ = ntohs(address.sin_port);
     return watch(EPOLL_CTL_ADD, fd, EPOLLIN);
   }
@@ -90,14 +103,22 @@ class PollingServer final : public Server {
   int descriptor() const override { return epoll_.get(); }
 
   void serve(Duration wait) override {
-    // One event per call, so that many requests do not keep the caller from its other work. epoll takes turns among the sockets.
+    // One event per call, so that many requests do not keep the caller from its other work. epoll
+    // takes turns among the sockets.
     epoll_event event{};
-    const int limit = static_cast<int>(std::clamp<std::int64_t>(to_ms(wait), 0, to_ms(kClientDeadline)));
+    const int limit =
+        static_cast<int>(std::clamp<std::int64_t>(to_ms(wait), 0, to_ms(kClientDeadline)));
     const int ready = ::epoll_wait(epoll_.get(), &event, 1, limit) == 1 ? event.data.fd : -1;
-    if (ready == listener_.get()) accept();
-    const auto client = std::find_if(clients_.begin(), clients_.end(), [ready](const Connection& c) { return c.socket.get() == ready; });
-    if (client != clients_.end() && !(client->out.empty() ? read(*client) : write(*client))) drop(client);
-    while (clients_.size() > kMaxClients || (!clients_.empty() && clients_.front().deadline < Clock::now())) drop(clients_.begin());
+    if (ready == listener_.get())
+      accept();
+    const auto client =
+        std::find_if(clients_.begin(), clients_.end(),
+                     [ready](const Connection& c) { return c.socket.get() == ready; });
+    if (client != clients_.end() && !(client->out.empty() ? read(*client) : write(*client)))
+      drop(client);
+    while (clients_.size() > kMaxClients ||
+           (!clients_.empty() && clients_.front().deadline < Clock::now()))
+      drop(clients_.begin());
   }
 
  private:
@@ -117,34 +138,44 @@ class PollingServer final : public Server {
   }
 
   void drop(std::list<Connection>::iterator client) {
-    watch(EPOLL_CTL_DEL, client->socket.get(), 0);  // a child between fork and exec would keep it in the set
+    // A child between fork and exec would keep it in the set.
+    watch(EPOLL_CTL_DEL, client->socket.get(), 0);
     clients_.erase(client);
   }
 
   void accept() {
     sockaddr_in peer{};
     socklen_t size = sizeof(peer);
-    const int fd = ::accept4(listener_.get(), reinterpret_cast<sockaddr*>(&peer), &size, SOCK_NONBLOCK | SOCK_CLOEXEC);
-    if (fd < 0) return;
+    const int fd = ::accept4(listener_.get(), reinterpret_cast<sockaddr*>(&peer), &size,
+                             SOCK_NONBLOCK | SOCK_CLOEXEC);
+    if (fd < 0)
+      return;
     std::array<char, INET_ADDRSTRLEN> text{};
-    const Connection& client = clients_.emplace_back(fd, ::inet_ntop(AF_INET, &peer.sin_addr, text.data(), INET_ADDRSTRLEN));
-    if ((admits_ && !admits_(client.from)) || !watch(EPOLL_CTL_ADD, fd, EPOLLIN)) clients_.pop_back();
+    const Connection& client = clients_.emplace_back(
+        fd, ::inet_ntop(AF_INET, &peer.sin_addr, text.data(), INET_ADDRSTRLEN));
+    if ((admits_ && !admits_(client.from)) || !watch(EPOLL_CTL_ADD, fd, EPOLLIN))
+      clients_.pop_back();
   }
 
   // These two return false when the connection is over.
   bool read(Connection& client) {
     std::array<char, kMaxHeadBytes> buffer;
-    const ssize_t count = ::read(client.socket.get(), buffer.data(), buffer.size() - client.in.size());
-    if (count <= 0) return count < 0 && errno == EAGAIN;
+    const ssize_t count =
+        ::read(client.socket.get(), buffer.data(), buffer.size() - client.in.size());
+    if (count <= 0)
+      return count < 0 && errno == EAGAIN;
     client.in.append(buffer.data(), static_cast<std::size_t>(count));
-    if (client.in.find("\r\n\r\n") == std::string::npos) return client.in.size() < kMaxHeadBytes;
+    if (client.in.find("\r\n\r\n") == std::string::npos)
+      return client.in.size() < kMaxHeadBytes;
     client.out = protocol_.answer(client.in, client.from);
     return write(client) && watch(EPOLL_CTL_MOD, client.socket.get(), EPOLLOUT);
   }
 
   static bool write(Connection& client) {
-    const ssize_t count = ::send(client.socket.get(), client.out.data(), client.out.size(), MSG_NOSIGNAL);
-    if (count < 0) return errno == EAGAIN;
+    const ssize_t count =
+        ::send(client.socket.get(), client.out.data(), client.out.size(), MSG_NOSIGNAL);
+    if (count < 0)
+      return errno == EAGAIN;
     return !client.out.erase(0, static_cast<std::size_t>(count)).empty();
   }
 
@@ -158,25 +189,34 @@ class PollingServer final : public Server {
 
 }  // namespace
 
-Expected<std::unique_ptr<Server>, std::string> Server::open(const Endpoint& where, Handler handler, Admits admits) {
+Expected<std::unique_ptr<Server>, std::string> Server::open(const Endpoint& where, Handler handler,
+                                                            Admits admits) {
   sockaddr_in address{};
   address.sin_family = AF_INET;
   address.sin_port = htons(where.port);
-  if (::inet_pton(AF_INET, where.address.c_str(), &address.sin_addr) != 1) return unexpected(std::string("Not an IPv4 address"));
+  if (::inet_pton(AF_INET, where.address.c_str(), &address.sin_addr) != 1)
+    return unexpected(std::string("Not an IPv4 address"));
   auto server = std::make_unique<PollingServer>(std::move(handler), std::move(admits));
-  if (!server->listen(address)) return unexpected(std::string(std::strerror(errno)));
+  if (!server->listen(address))
+    return unexpected(std::string(std::strerror(errno)));
   return std::unique_ptr<Server>(std::move(server));
 }
 
 Expected<Endpoint, std::string> listen_endpoint(const std::string& text) {
   const std::size_t colon = text.rfind(':');
   std::string address = colon == std::string::npos ? "localhost" : text.substr(0, colon);
-  if (address == "localhost") address = "127.0.0.1";
-  if (address.empty()) address = "0.0.0.0";
+  if (address == "localhost")
+    address = "127.0.0.1";
+  if (address.empty())
+    address = "0.0.0.0";
   const std::string port = colon == std::string::npos ? text : text.substr(colon + 1);
-  if (port == "0" && is_ipv4(address)) return Endpoint{address, 0};
-  if (const auto endpoint = endpoint_from_text(address + ":" + port)) return *endpoint;
-  return unexpected("--listen needs a port, or an IPv4 address and a port as in 0.0.0.0:9000, but got \"" + text + "\".");
+  if (port == "0" && is_ipv4(address))
+    return Endpoint{address, 0};
+  if (const auto endpoint = endpoint_from_text(address + ":" + port))
+    return *endpoint;
+  return unexpected(
+      "--listen needs a port, or an IPv4 address and a port as in 0.0.0.0:9000, but got \"" + text +
+      "\".");
 }
 
 }  // namespace fluxpg::http

@@ -31,23 +31,29 @@ class Server {
   using Handler = std::function<Page(const Visit&)>;
   using Admits = std::function<bool(const std::string& address)>;
 
-  static constexpr std::size_t kMaxClients = 32;            // one more closes the oldest connection
-  static constexpr std::size_t kMaxHeadBytes = 16 << 10;    // browsers send the cookies of all ports of localhost
-  static constexpr Duration kClientDeadline = seconds(30);  // from connecting to the last byte of the answer
+  static constexpr std::size_t kMaxClients = 32;  // one more closes the oldest connection
+  // Browsers send the cookies of all ports of localhost.
+  static constexpr std::size_t kMaxHeadBytes = 16 << 10;
+  // From connecting to the last byte of the answer.
+  static constexpr Duration kClientDeadline = seconds(30);
 
-  // `where` has an IPv4 address, and port 0 takes a free one. A client that `admits` refuses is disconnected unread.
+  // `where` has an IPv4 address, and port 0 takes a free one. A client that `admits` refuses is
+  // disconnected unread.
   // The error is a reason, such as "Address already in use".
-  static Expected<std::unique_ptr<Server>, std::string> open(const Endpoint& where, Handler handler, Admits admits = {});
+  static Expected<std::unique_ptr<Server>, std::string> open(const Endpoint& where, Handler handler,
+                                                             Admits admits = {});
   virtual ~Server() = default;
 
   virtual std::uint16_t port() const = 0;
   // Readable when serve() has work, for a caller with a poll loop.
   virtual int descriptor() const = 0;
-  // Waits at most `wait` for work or a signal, does what is possible at once, and returns. The handler runs inside.
+  // Waits at most `wait` for work or a signal, does what is possible at once, and returns. The
+  // handler runs inside.
   virtual void serve(Duration wait) = 0;
 };
 
-// Reads the value of --listen: "ADDRESS:PORT", "PORT" for loopback, or ":PORT" for all addresses. The error is a sentence.
+// Reads the value of --listen: "ADDRESS:PORT", "PORT" for loopback, or ":PORT" for all addresses.
+// The error is a sentence.
 Expected<Endpoint, std::string> listen_endpoint(const std::string& text);
 
 }  // namespace fluxpg::http

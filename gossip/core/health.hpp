@@ -12,7 +12,8 @@ class Health {
  public:
   static constexpr int kWorst = 8;
 
-  explicit Health(const Now& now) : asleep_(now.boot.time_since_epoch() - now.steady.time_since_epoch()), changed_(now.boot) {}
+  explicit Health(const Now& now)
+      : asleep_(now.boot.time_since_epoch() - now.steady.time_since_epoch()), changed_(now.boot) {}
 
   // Call this first on every event, with the deadline that the node announced last. Returns how
   // long this process did not run. The caller must not count that time against other members,

@@ -63,9 +63,12 @@ class Node::Impl {
   void receive(const IndirectPing& ping, Route route);
   void receive(const IndirectAck& ack, Route route);
   void receive(const Sync& sync, Route route);
-  void learn(const std::vector<Rumor>& rumors, const std::vector<LinkRow>& rows, const NodeId& from, Route route);
-  void heard_first_hand(const NodeId& from, const Nonce& nonce, const Probe& probe, const std::optional<Statement>& statement);
-  void ask_if_newer(const NodeId& subject, Incarnation incarnation, const NodeId& from, const Destination& back);
+  void learn(const std::vector<Rumor>& rumors, const std::vector<LinkRow>& rows, const NodeId& from,
+             Route route);
+  void heard_first_hand(const NodeId& from, const Nonce& nonce, const Probe& probe,
+                        const std::optional<Statement>& statement);
+  void ask_if_newer(const NodeId& subject, Incarnation incarnation, const NodeId& from,
+                    const Destination& back);
   void ask(const NodeId& peer, const Destination& back);
   Sync question() const;
   Sync answer(const Sync& question) const;
@@ -87,7 +90,8 @@ class Node::Impl {
   void ask_others(const Nonce& nonce, const Probe& probe);
   void send_ping(const Nonce& nonce, const Probe& probe);
   std::size_t count_alive() const;
-  TimePoint suspicion_deadline(const NodeId& id, const Suspicion& suspicion, std::size_t alive) const;
+  TimePoint suspicion_deadline(const NodeId& id, const Suspicion& suspicion,
+                               std::size_t alive) const;
   TimePoint first_deadline() const;
 
   // members.cpp

@@ -27,11 +27,13 @@ class Links {
 
   // Rows to send next, those sent least first. At most `max_rows`, and `max_links` links after the
   // first row.
-  std::vector<LinkRow> take(std::size_t max_rows, std::size_t max_links, std::size_t limit, std::size_t full_up_to);
+  std::vector<LinkRow> take(std::size_t max_rows, std::size_t max_links, std::size_t limit,
+                            std::size_t full_up_to);
   // All rows without their links, for a question about newer ones.
   std::vector<LinkRow> versions() const;
   // Rows that are newer than those in `named`, within the same limits.
-  std::vector<LinkRow> newer_than(const std::vector<LinkRow>& named, std::size_t max_links, std::size_t full_up_to) const;
+  std::vector<LinkRow> newer_than(const std::vector<LinkRow>& named, std::size_t max_links,
+                                  std::size_t full_up_to) const;
 
   const std::map<NodeId, LinkRow>& rows() const { return rows_; }
 

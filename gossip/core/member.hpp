@@ -47,11 +47,14 @@ struct Predecessor {
 
 // Which roles a node may have, and its evidence about the others.
 struct Roles {
-  static constexpr std::size_t kMaxUnreached = 32;  // older nodes pass on only 512 bytes of fields that they do not know
+  // Older nodes pass on only 512 bytes of fields that they do not know.
+  static constexpr std::size_t kMaxUnreached = 32;
 
-  std::uint32_t standing = 0;                 // a supervisor::Standing. It is a number here, so that later releases can add values
-  bool steps_down = false;                    // it consents to the loss of its vote, and stays in the cluster
-  std::vector<std::uint64_t> unreached = {};  // the first bytes of the ids of live nodes whose ports it cannot open
+  // A supervisor::Standing. It is a number here, so that later releases can add values.
+  std::uint32_t standing = 0;
+  bool steps_down = false;  // it consents to the loss of its vote, and stays in the cluster
+  // The first bytes of the ids of live nodes whose ports it cannot open.
+  std::vector<std::uint64_t> unreached = {};
   bool operator==(const Roles&) const = default;
 };
 
@@ -88,12 +91,21 @@ struct NodeInfo {
   bool operator==(const NodeInfo&) const = default;
 
   Endpoint gossip_endpoint() const { return {address, ports.gossip}; }
-  bool listens_at(const Endpoint& endpoint) const { return ports.gossip == endpoint.port && address == endpoint.address; }
+  bool listens_at(const Endpoint& endpoint) const {
+    return ports.gossip == endpoint.port && address == endpoint.address;
+  }
 };
 
-enum class State : std::uint8_t { kAlive, kSuspect, kDead, kLeft };
+enum class State : std::uint8_t {
+  kAlive,
+  kSuspect,
+  kDead,
+  kLeft
+};
 const char* to_text(State state);  // "alive", "suspect", "dead", "left"
-inline bool is_gone(State state) { return state == State::kDead || state == State::kLeft; }
+inline bool is_gone(State state) {
+  return state == State::kDead || state == State::kLeft;
+}
 
 // News about one member. `info` is set only if the receiver may not know this incarnation.
 struct Rumor {
@@ -105,7 +117,13 @@ struct Rumor {
   bool operator==(const Rumor&) const = default;
 };
 
-enum class LinkState : std::uint8_t { kUnknown, kOk, kSuspect, kCut, kRefused };
+enum class LinkState : std::uint8_t {
+  kUnknown,
+  kOk,
+  kSuspect,
+  kCut,
+  kRefused
+};
 
 struct Link {
   LinkState state = LinkState::kUnknown;

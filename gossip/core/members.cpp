@@ -8,7 +8,9 @@
 
 namespace fluxpg::gossip {
 
-const char* to_text(State state) { return name_of(state, {"alive", "suspect", "dead", "left"}); }
+const char* to_text(State state) {
+  return name_of(state, {"alive", "suspect", "dead", "left"});
+}
 
 MemberView* Node::Impl::find(const NodeId& id) {
   const auto it = members_.find(id);
@@ -18,7 +20,8 @@ MemberView* Node::Impl::find(const NodeId& id) {
 std::vector<NodeId> Node::Impl::live_members() const {
   std::vector<NodeId> result;
   for (const auto& [id, member] : members_) {
-    if (!is_gone(member.state)) result.push_back(id);
+    if (!is_gone(member.state))
+      result.push_back(id);
   }
   return result;
 }
@@ -26,14 +29,16 @@ std::vector<NodeId> Node::Impl::live_members() const {
 std::vector<NodeId> Node::Impl::alive_members() const {
   std::vector<NodeId> result;
   for (const auto& [id, member] : members_) {
-    if (member.state == State::kAlive) result.push_back(id);
+    if (member.state == State::kAlive)
+      result.push_back(id);
   }
   return result;
 }
 
 bool Node::Impl::alive_at(const Endpoint& endpoint) const {
-  return std::any_of(members_.begin(), members_.end(),
-                     [&](const auto& entry) { return entry.second.state == State::kAlive && entry.second.info.listens_at(endpoint); });
+  return std::any_of(members_.begin(), members_.end(), [&](const auto& entry) {
+    return entry.second.state == State::kAlive && entry.second.info.listens_at(endpoint);
+  });
 }
 
 bool Node::Impl::heard_since(const MemberView& member, TimePoint when) const {
@@ -48,34 +53,42 @@ bool Node::Impl::old_tombstone(const MemberView& member) const {
 
 bool Node::Impl::apply(const Rumor& rumor) {
   // Contradicts itself.
-  if (rumor.info && (rumor.info->id != rumor.id || rumor.info->incarnation != rumor.incarnation)) return true;
+  if (rumor.info && (rumor.info->id != rumor.id || rumor.info->incarnation != rumor.incarnation))
+    return true;
   if (rumor.id == self_.id) {
     refute_if_needed(rumor);
     return true;
   }
   MemberView* const member = find(rumor.id);
   if (member == nullptr) {
-    if (rumor.info) meet(rumor);
+    if (rumor.info)
+      meet(rumor);
     return rumor.info.has_value();
   }
-  const News news = compare(member->info.incarnation, member->state, rumor.incarnation, rumor.state);
+  const News news =
+      compare(member->info.incarnation, member->state, rumor.incarnation, rumor.state);
   if (rumor.incarnation > member->info.incarnation) {
-    if (!rumor.info) return false;
+    if (!rumor.info)
+      return false;
     renew(*member, rumor);
-  } else if (rumor.incarnation == member->info.incarnation && rumor.info && !member->info.listens_at(rumor.info->gossip_endpoint())) {
+  } else if (rumor.incarnation == member->info.incarnation && rumor.info &&
+             !member->info.listens_at(rumor.info->gossip_endpoint())) {
     conflict(rumor.id, rumor.info->gossip_endpoint());
     return true;
   }
-  if (news != News::kOld && rumor.state != State::kAlive) hear_accusation(*member, rumor);
+  if (news != News::kOld && rumor.state != State::kAlive)
+    hear_accusation(*member, rumor);
   return true;
 }
 
 // Refutes news about this node with a higher incarnation. News with a higher incarnation than its
 // own comes from an earlier run of this node, and is refuted too.
 void Node::Impl::refute_if_needed(const Rumor& rumor) {
-  if (rumor.incarnation < self_.incarnation) return;
+  if (rumor.incarnation < self_.incarnation)
+    return;
   const bool same_life = rumor.incarnation == self_.incarnation && rumor.state == State::kAlive;
-  if (same_life && (!rumor.info || *rumor.info == self_)) return;
+  if (same_life && (!rumor.info || *rumor.info == self_))
+    return;
   if (same_life && rumor.info->gossip_endpoint() != self_.gossip_endpoint()) {
     conflict(self_.id, rumor.info->gossip_endpoint());
     return;
@@ -93,27 +106,34 @@ void Node::Impl::raise_incarnation(Incarnation to) {
 }
 
 void Node::Impl::meet(const Rumor& rumor) {
-  if (!make_room()) return;
+  if (!make_room())
+    return;
   MemberView& member = members_[rumor.id];
   member.info = *rumor.info;
   member.since = now_.boot;
   effects_.push_back(StateChanged{rumor.id, State::kAlive, State::kAlive, "joined"});
   if (is_gone(rumor.state)) {
-    change(member, rumor.info->leaving ? State::kLeft : State::kDead, "was dead before this node learned of it");
+    change(member, rumor.info->leaving ? State::kLeft : State::kDead,
+           "was dead before this node learned of it");
     return;
   }
   spread(Rumor{rumor.id, rumor.incarnation, State::kAlive, NodeId{}, rumor.info}, false);
   probe(rumor.id);
-  if (rumor.state == State::kSuspect) hear_accusation(member, rumor);
+  if (rumor.state == State::kSuspect)
+    hear_accusation(member, rumor);
 }
 
 // Makes room by forgetting the member that has been dead longest. Live members are never forgotten.
 bool Node::Impl::make_room() {
-  if (members_.size() < config_.max_members) return true;
-  const auto oldest = std::min_element(members_.begin(), members_.end(), [](const auto& a, const auto& b) {
-    return std::pair(!is_gone(a.second.state), a.second.since) < std::pair(!is_gone(b.second.state), b.second.since);
-  });
-  if (!is_gone(oldest->second.state)) return false;
+  if (members_.size() < config_.max_members)
+    return true;
+  const auto oldest =
+      std::min_element(members_.begin(), members_.end(), [](const auto& a, const auto& b) {
+        return std::pair(!is_gone(a.second.state), a.second.since) <
+               std::pair(!is_gone(b.second.state), b.second.since);
+      });
+  if (!is_gone(oldest->second.state))
+    return false;
   const NodeId id = oldest->first;
   members_.erase(id);
   links_.forget(id);
@@ -132,13 +152,16 @@ void Node::Impl::renew(MemberView& member, const Rumor& rumor) {
     member.rtt = Duration{};
     next_seed_ = std::min(next_seed_, now_.boot + config_.seed_period);
   }
-  if (member.state != State::kAlive) change(member, State::kAlive, was_gone ? "returned" : "refuted");
+  if (member.state != State::kAlive)
+    change(member, State::kAlive, was_gone ? "returned" : "refuted");
   spread(Rumor{rumor.id, rumor.incarnation, State::kAlive, NodeId{}, rumor.info}, false);
-  if (moved || was_gone) probe(rumor.id);
+  if (moved || was_gone)
+    probe(rumor.id);
 }
 
 void Node::Impl::hear_accusation(MemberView& member, const Rumor& rumor) {
-  if (is_gone(member.state) || rumor.accuser == self_.id) return;
+  if (is_gone(member.state) || rumor.accuser == self_.id)
+    return;
   suspect(member, "accused by " + short_text(rumor.accuser));
   Suspicion& suspicion = suspicions_.at(rumor.id);
   const bool new_accuser = !contains(member.accusers, rumor.accuser);
@@ -146,7 +169,8 @@ void Node::Impl::hear_accusation(MemberView& member, const Rumor& rumor) {
     member.accusers.push_back(rumor.accuser);
     spread(Rumor{rumor.id, rumor.incarnation, State::kSuspect, rumor.accuser, {}}, false);
   }
-  if (is_gone(rumor.state)) suspicion.called_dead = true;
+  if (is_gone(rumor.state))
+    suspicion.called_dead = true;
   const bool ours = contains(member.accusers, self_.id);
   if (suspicion.called_dead && ours && !heard_since(member, suspicion.started)) {
     mark_dead(member);
@@ -158,18 +182,22 @@ void Node::Impl::hear_accusation(MemberView& member, const Rumor& rumor) {
 // Called when this node's own probe failed, or the member refused a connection.
 void Node::Impl::accuse(const NodeId& id, const std::string& why) {
   MemberView& member = members_.at(id);
-  if (is_gone(member.state)) return;
+  if (is_gone(member.state))
+    return;
   suspect(member, why);
   Suspicion& suspicion = suspicions_.at(id);
-  if (contains(member.accusers, self_.id)) return;
+  if (contains(member.accusers, self_.id))
+    return;
   member.accusers.push_back(self_.id);
   suspicion.not_before = now_.boot;
   spread(Rumor{id, member.info.incarnation, State::kSuspect, self_.id, {}}, true);
-  if (suspicion.called_dead && !heard_since(member, suspicion.started)) mark_dead(member);
+  if (suspicion.called_dead && !heard_since(member, suspicion.started))
+    mark_dead(member);
 }
 
 void Node::Impl::suspect(MemberView& member, const std::string& why) {
-  if (member.state != State::kAlive) return;
+  if (member.state != State::kAlive)
+    return;
   suspicions_[member.info.id] = Suspicion{now_.boot, now_.boot};
   change(member, State::kSuspect, why);
 }
@@ -177,9 +205,11 @@ void Node::Impl::suspect(MemberView& member, const std::string& why) {
 void Node::Impl::mark_dead(MemberView& member) {
   const NodeId id = member.info.id;
   suspicions_.erase(id);
-  if (links_.state(id) != LinkState::kRefused) links_.set(id, LinkState::kCut);
+  if (links_.state(id) != LinkState::kRefused)
+    links_.set(id, LinkState::kCut);
   const std::size_t accusers = member.accusers.size();
-  const std::string why = "did not refute the suspicion of " + std::to_string(accusers) + (accusers == 1 ? " node" : " nodes");
+  const std::string why = "did not refute the suspicion of " + std::to_string(accusers) +
+                          (accusers == 1 ? " node" : " nodes");
   change(member, member.info.leaving ? State::kLeft : State::kDead, why);
   spread(Rumor{id, member.info.incarnation, member.state, self_.id, {}}, true);
 }
@@ -188,34 +218,44 @@ void Node::Impl::change(MemberView& member, State to, const std::string& why) {
   effects_.push_back(StateChanged{member.info.id, member.state, to, why});
   member.state = to;
   member.since = now_.boot;
-  if (to != State::kAlive) next_seed_ = std::min(next_seed_, now_.boot + config_.seed_period);
-  if (is_gone(to)) next_revive_ = std::min(next_revive_, now_.boot + config_.revive_period);
+  if (to != State::kAlive)
+    next_seed_ = std::min(next_seed_, now_.boot + config_.seed_period);
+  if (is_gone(to))
+    next_revive_ = std::min(next_revive_, now_.boot + config_.revive_period);
 }
 
 void Node::Impl::spread(Rumor rumor, bool urgent) {
   rumors_.add(rumor);
-  if (urgent) urgent_.push_back(std::move(rumor));
+  if (urgent)
+    urgent_.push_back(std::move(rumor));
 }
 
 // Members that the news is about come first, because only they can refute it.
 void Node::Impl::flush_urgent() {
-  if (urgent_.empty()) return;
+  if (urgent_.empty())
+    return;
   std::vector<NodeId> receivers;
   std::vector<NodeId> live = live_members();
   for (const Rumor& rumor : urgent_) {
-    if (std::binary_search(live.begin(), live.end(), rumor.id)) receivers.push_back(rumor.id);
+    if (std::binary_search(live.begin(), live.end(), rumor.id))
+      receivers.push_back(rumor.id);
   }
   for (const NodeId& id : shuffled(std::move(live), random_)) {
-    if (receivers.size() >= config_.urgent_fanout) break;
-    if (!contains(receivers, id)) receivers.push_back(id);
+    if (receivers.size() >= config_.urgent_fanout)
+      break;
+    if (!contains(receivers, id))
+      receivers.push_back(id);
   }
   const Sync news{self_.id, false, std::exchange(urgent_, {}), {}};
-  for (const NodeId& id : receivers) send(members_.at(id).info.gossip_endpoint(), news);
+  for (const NodeId& id : receivers)
+    send(members_.at(id).info.gossip_endpoint(), news);
 }
 
 void Node::Impl::conflict(const NodeId& id, const Endpoint& other) {
   const auto known = conflicts_.find({id, other});
-  if (known == conflicts_.end() ? conflicts_.size() >= kMaxConflicts : now_.boot < known->second + kConflictAgain) return;
+  if (known == conflicts_.end() ? conflicts_.size() >= kMaxConflicts
+                                : now_.boot < known->second + kConflictAgain)
+    return;
   conflicts_[{id, other}] = now_.boot;
   effects_.push_back(IdentityConflict{id, other});
 }

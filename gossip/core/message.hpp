@@ -70,18 +70,21 @@ struct StatusLine {
   bool operator==(const StatusLine&) const = default;
 };
 
-// What the sender says about one topic right now. It goes directly to every node, and is repeated while it holds.
+// What the sender says about one topic right now. It goes directly to every node, and is repeated
+// while it holds.
 struct Bulletin {
   NodeId from;
   std::string topic;
   std::string text;  // empty: the sender has nothing to say about it any more
-  // The next repetition may take so much longer than usual. nullopt: the sender needs all bulletins at the full rate.
+  // The next repetition may take so much longer than usual. nullopt: the sender needs all bulletins
+  // at the full rate.
   std::optional<std::uint32_t> grace_ms = {};
   bool operator==(const Bulletin&) const = default;
 };
 
-using Message = std::variant<Ping, Ack, IndirectPing, IndirectAck, Sync, verdict::Ballot, verdict::Vote, verdict::FoundingPlan,
-                             verdict::FoundingPromise, verdict::FoundingStart, StatusLine, Bulletin>;
+using Message = std::variant<Ping, Ack, IndirectPing, IndirectAck, Sync, verdict::Ballot,
+                             verdict::Vote, verdict::FoundingPlan, verdict::FoundingPromise,
+                             verdict::FoundingStart, StatusLine, Bulletin>;
 
 // Sends an answer over the connection on which a message came. Only the transport can read it.
 using Route = StrongNumber<struct RouteTag>;

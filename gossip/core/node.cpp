@@ -7,7 +7,8 @@
 
 namespace fluxpg::gossip {
 
-Node::Impl::Impl(Config config, NodeInfo self, Incarnation limit, std::uint64_t seed, const Now& now)
+Node::Impl::Impl(Config config, NodeInfo self, Incarnation limit, std::uint64_t seed,
+                 const Now& now)
     : deadline_(now.boot),
       self_(std::move(self)),
       links_(self_.id, (limit.value + 1) << 20),  // room for a million changes per incarnation
@@ -36,7 +37,8 @@ void Node::Impl::begin(const Now& now) {
     start();
   } else if (const Duration lost = health_.observe(config_, now, deadline_); lost > Duration{}) {
     probes_.extend_deadlines(lost, config_.probe_timeout);
-    for (auto& [id, suspicion] : suspicions_) suspicion.extend_deadlines(lost, now.boot, config_.probe_timeout);
+    for (auto& [id, suspicion] : suspicions_)
+      suspicion.extend_deadlines(lost, now.boot, config_.probe_timeout);
   }
 }
 
@@ -76,14 +78,16 @@ Effects Node::Impl::finish() {
 }
 
 void Node::Impl::send(Destination to, Message&& message) {
-  if (effects_.empty()) effects_.reserve(kMostly);
+  if (effects_.empty())
+    effects_.reserve(kMostly);
   effects_.emplace_back(SendTo{std::move(to), std::move(message)});
 }
 
 void Node::Impl::take(Route route, const Message& message) {
   std::visit(
       [&](const auto& what) {
-        if constexpr (requires { receive(what, route); }) receive(what, route);
+        if constexpr (requires { receive(what, route); })
+          receive(what, route);
       },
       message);
 }
@@ -92,11 +96,13 @@ void Node::Impl::take(Route route, const Message& message) {
 // firewall may refuse this node for ever while others still reach the member.
 void Node::Impl::on(const ConnectionLost& lost) {
   for (auto& [id, member] : members_) {
-    if (is_gone(member.state) || !member.info.listens_at(lost.endpoint)) continue;
+    if (is_gone(member.state) || !member.info.listens_at(lost.endpoint))
+      continue;
     if (lost.refused) {
       const LinkState before = links_.state(id);
       links_.set(id, LinkState::kRefused);
-      if (before == LinkState::kOk || before == LinkState::kSuspect) accuse(id, "connection refused");
+      if (before == LinkState::kOk || before == LinkState::kSuspect)
+        accuse(id, "connection refused");
     }
     probe(id);
   }
@@ -104,31 +110,50 @@ void Node::Impl::on(const ConnectionLost& lost) {
 
 void Node::Impl::on(const Seeds& seeds) {
   seeds_ = seeds.endpoints;
-  if (seeds_.size() > config_.max_seeds) seeds_.resize(config_.max_seeds);
+  if (seeds_.size() > config_.max_seeds)
+    seeds_.resize(config_.max_seeds);
   probe_seeds();
 }
 
 void Node::Impl::on(const ProbeNow& wish) {
-  if (find(wish.target) != nullptr) ask_member(wish.target, wish.wants_statement);
+  if (find(wish.target) != nullptr)
+    ask_member(wish.target, wish.wants_statement);
 }
 
-Node::Node(Config config, NodeInfo self, Incarnation incarnation_limit, std::uint64_t seed, const Now& now)
+Node::Node(Config config, NodeInfo self, Incarnation incarnation_limit, std::uint64_t seed,
+           const Now& now)
     : impl_(std::make_unique<Impl>(config, std::move(self), incarnation_limit, seed, now)) {}
 Node::~Node() = default;
 Node::Node(Node&&) noexcept = default;
 Node& Node::operator=(Node&&) noexcept = default;
 
-Effects Node::handle(const Now& now, const Event& event) { return impl_->handle(now, event); }
-Effects Node::receive(const Now& now, Route route, const Message& message) { return impl_->receive(now, route, message); }
-TimePoint Node::next_deadline() const { return impl_->deadline_; }
-Effects Node::announce(const Now& now, NodeInfo info) { return impl_->announce(now, std::move(info)); }
+Effects Node::handle(const Now& now, const Event& event) {
+  return impl_->handle(now, event);
+}
+Effects Node::receive(const Now& now, Route route, const Message& message) {
+  return impl_->receive(now, route, message);
+}
+TimePoint Node::next_deadline() const {
+  return impl_->deadline_;
+}
+Effects Node::announce(const Now& now, NodeInfo info) {
+  return impl_->announce(now, std::move(info));
+}
 void Node::set_statement_source(StatementSource source, void* context) {
   impl_->statement_source_ = source;
   impl_->statement_context_ = context;
 }
-const NodeInfo& Node::self() const { return impl_->self_; }
-const std::map<NodeId, MemberView>& Node::members() const { return impl_->members_; }
-const std::map<NodeId, LinkRow>& Node::links() const { return impl_->links_.rows(); }
-int Node::ill_health() const { return impl_->health_.level(); }
+const NodeInfo& Node::self() const {
+  return impl_->self_;
+}
+const std::map<NodeId, MemberView>& Node::members() const {
+  return impl_->members_;
+}
+const std::map<NodeId, LinkRow>& Node::links() const {
+  return impl_->links_.rows();
+}
+int Node::ill_health() const {
+  return impl_->health_.level();
+}
 
 }  // namespace fluxpg::gossip

@@ -85,7 +85,8 @@ struct MemberView {
 class Node {
  public:
   // `incarnation_limit` is from the last saved ReserveIncarnations, or 0. The node starts above it.
-  Node(Config config, NodeInfo self, Incarnation incarnation_limit, std::uint64_t seed, const Now& now);
+  Node(Config config, NodeInfo self, Incarnation incarnation_limit, std::uint64_t seed,
+       const Now& now);
   ~Node();
   Node(Node&&) noexcept;
   Node& operator=(Node&&) noexcept;
@@ -99,7 +100,8 @@ class Node {
   // id and incarnation of `info`.
   Effects announce(const Now& now, NodeInfo info);
   // Set a function that returns a signed status of this node's etcd for a given nonce.
-  using StatementSource = std::optional<Statement> (*)(void* context, const Now& now, const Nonce& nonce);
+  using StatementSource = std::optional<Statement> (*)(void* context, const Now& now,
+                                                       const Nonce& nonce);
   void set_statement_source(StatementSource source, void* context);
 
   const NodeInfo& self() const;

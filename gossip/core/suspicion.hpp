@@ -21,7 +21,8 @@ struct Suspicion {
   void extend_deadlines(Duration lost, TimePoint now, Duration to_read) {
     started += lost;
     not_before += lost;
-    if (!excused) not_before = std::max(not_before, now + to_read);
+    if (!excused)
+      not_before = std::max(not_before, now + to_read);
     excused = true;
   }
 };
@@ -32,6 +33,7 @@ struct Suspicion {
 std::size_t confirmations_wanted(const Config& config, std::size_t witnesses);
 
 // Between suspicion_max (no confirmation) and suspicion_min (all), times 1 + ill_health.
-Duration suspicion_time(const Config& config, std::size_t wanted, std::size_t confirmations, int ill_health);
+Duration suspicion_time(const Config& config, std::size_t wanted, std::size_t confirmations,
+                        int ill_health);
 
 }  // namespace fluxpg::gossip

@@ -7,7 +7,8 @@ gossip::Route Routes::number(const Way& way) {
     by_use_.splice(by_use_.begin(), by_use_, known->second);
     return known->second->first;
   }
-  if (by_use_.size() >= limit_) forget(by_use_.back().first);
+  if (by_use_.size() >= limit_)
+    forget(by_use_.back().first);
   by_use_.emplace_front(gossip::Route{++last_}, way);
   by_way_[way] = by_use_.begin();
   by_number_[by_use_.front().first] = by_use_.begin();
@@ -21,7 +22,8 @@ const Way* Routes::find(gossip::Route route) const {
 
 void Routes::forget(gossip::Route route) {
   const auto known = by_number_.find(route);
-  if (known == by_number_.end()) return;
+  if (known == by_number_.end())
+    return;
   by_way_.erase(known->second->second);
   by_use_.erase(known->second);
   by_number_.erase(known);

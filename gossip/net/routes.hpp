@@ -1,6 +1,7 @@
 // Numbers the connections on which messages came, so that an answer can use the same connection.
 //
-// At most `limit` connections are stored. At the limit, a new one replaces the one that was unused longest.
+// At most `limit` connections are stored. At the limit, a new one replaces the one that was unused
+// longest.
 #pragma once
 
 #include <cstddef>
@@ -21,14 +22,16 @@ struct Incoming {
   bool only_reads = false;  // opened with the reader key
   auto operator<=>(const Incoming&) const = default;
 };
-// The connection on which a message came: opened by another node, or by this node to the peer at this Endpoint.
+// The connection on which a message came: opened by another node, or by this node to the peer at
+// this Endpoint.
 using Way = std::variant<Incoming, Endpoint>;
 
 class Routes {
  public:
   explicit Routes(std::size_t limit) : limit_(limit) {}
 
-  // Returns the connection's number. It stays the same until the connection is forgotten. No number is used twice.
+  // Returns the connection's number. It stays the same until the connection is forgotten. No number
+  // is used twice.
   gossip::Route number(const Way& way);
   // nullptr: the connection was forgotten. The result is valid until the next call.
   const Way* find(gossip::Route route) const;

@@ -17,19 +17,24 @@
 namespace fluxpg::net {
 namespace {
 
-// Each peer needs three sockets: its DEALER and both ends of its monitor. ZeroMQ releases closed sockets later, so there is room for twice
-// as many.
-std::size_t sockets_needed(std::size_t peers) { return 6 * peers + 16; }
+// Each peer needs three sockets: its DEALER and both ends of its monitor. ZeroMQ releases closed
+// sockets later, so there is room for twice as many.
+std::size_t sockets_needed(std::size_t peers) {
+  return 6 * peers + 16;
+}
 
-// How often drive() must run. Attempts to connect need the short period, because no descriptor signals the end of a pause between two
-// attempts. When all peers are connected, only idle timeouts remain. The short period would then be a seventh of an idle daemon's work.
+// How often drive() must run. Attempts to connect need the short period, because no descriptor
+// signals the end of a pause between two attempts. When all peers are connected, only idle timeouts
+// remain. The short period would then be a seventh of an idle daemon's work.
 constexpr Duration kAttemptPeriod = milliseconds(100);
 constexpr Duration kSettledPeriod = seconds(1);
 
 std::string why_not(const Endpoint& listen, int error) {
   const std::string what = "gossip cannot listen on " + to_text(listen) + ": ";
-  if (error == EADDRINUSE) return what + "another process has this port";
-  if (error == EADDRNOTAVAIL || error == ENODEV) return what + "this machine does not have that address";
+  if (error == EADDRINUSE)
+    return what + "another process has this port";
+  if (error == EADDRNOTAVAIL || error == ENODEV)
+    return what + "this machine does not have that address";
   return what + zmq_strerror(error);
 }
 
@@ -46,17 +51,24 @@ class Transport::Impl {
         router_(context_, ZMQ_ROUTER),
         routes_(config_.max_routes) {
     set_common_options(router_, config_);
-    router_.set(ZMQ_ROUTER_MANDATORY, 1);  // a send reports that the connection is gone, instead of dropping the message
+    // A send reports that the connection is gone, instead of dropping the message.
+    router_.set(ZMQ_ROUTER_MANDATORY, 1);
     router_.set(ZMQ_CURVE_SERVER, 1);
     router_.set(ZMQ_CURVE_SECRETKEY, config_.keys.front().server_secret);
     router_.set(ZMQ_ZAP_DOMAIN, kZapDomain);
-    // Without HANDSHAKE_FAILED_AUTH, because drive() already counts the clients that zap_handler_ refuses.
-    if (router_) monitor_ = Monitor(context_, router_, ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL);
+    // Without HANDSHAKE_FAILED_AUTH, because drive() already counts the clients that zap_handler_
+    // refuses.
+    if (router_)
+      monitor_ =
+          Monitor(context_, router_,
+                  ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL);
   }
 
   int bind() {
-    if (!router_ || !zap_handler_.socket() || !monitor_.socket()) return EMFILE;
-    if (!is_ipv4(config_.listen.address)) return EINVAL;
+    if (!router_ || !zap_handler_.socket() || !monitor_.socket())
+      return EMFILE;
+    if (!is_ipv4(config_.listen.address))
+      return EINVAL;
     wakeup_.set();  // a new socket gives no signal before its first check
     const std::string port = config_.listen.port == 0 ? "*" : std::to_string(config_.listen.port);
     return router_.bind("tcp://" + config_.listen.address + ":" + port);
@@ -77,7 +89,8 @@ class Transport::Impl {
     wakeup_.clear();
     wait_for(sockets(), 0);
     counters_.auth_refused += zap_handler_.serve();
-    while (monitor_.next()) ++counters_.handshake_failed;
+    while (monitor_.next())
+      ++counters_.handshake_failed;
     read_router();
     drive_peers(now);
     deliver();
@@ -85,24 +98,29 @@ class Transport::Impl {
 
   std::vector<int> descriptors() const {
     std::vector<int> result{wakeup_.descriptor()};
-    for (const Socket* socket : sockets()) result.push_back(socket->descriptor());
+    for (const Socket* socket : sockets())
+      result.push_back(socket->descriptor());
     return result;
   }
 
   Duration wait_at_most() const {
-    const bool settled = std::all_of(peers_.begin(), peers_.end(), [](const auto& entry) { return entry.second.settled(); });
+    const bool settled = std::all_of(peers_.begin(), peers_.end(),
+                                     [](const auto& entry) { return entry.second.settled(); });
     return settled ? kSettledPeriod : kAttemptPeriod;
   }
 
   Endpoint listening() const {
     const std::string text = router_.last_endpoint();
-    const auto endpoint = endpoint_from_text(std::string_view(text).substr(std::min<std::size_t>(text.size(), 6)));  // skips tcp://
+    // Skips tcp://.
+    const auto endpoint =
+        endpoint_from_text(std::string_view(text).substr(std::min<std::size_t>(text.size(), 6)));
     return endpoint.value_or(config_.listen);
   }
 
   bool only_reads(gossip::Route route) const {
     const Way* way = routes_.find(route);
-    if (way == nullptr) return true;  // the connection is gone, so nobody knows who asked
+    if (way == nullptr)
+      return true;  // the connection is gone, so nobody knows who asked
     const auto* incoming = std::get_if<Incoming>(way);
     return incoming != nullptr && incoming->only_reads;
   }
@@ -117,13 +135,14 @@ class Transport::Impl {
  private:
   std::vector<const Socket*> sockets() const {
     std::vector<const Socket*> result{&router_, &zap_handler_.socket(), &monitor_.socket()};
-    for (const auto& [endpoint, peer] : peers_) peer.add_sockets(result);
+    for (const auto& [endpoint, peer] : peers_)
+      peer.add_sockets(result);
     return result;
   }
 
   void send_to_peer(const Endpoint& endpoint, std::string frame) {
-    // Other nodes announce these addresses, so only IPv4 is accepted. ZeroMQ would look up a name, which is slow, and gives some characters
-    // a special meaning.
+    // Other nodes announce these addresses, so only IPv4 is accepted. ZeroMQ would look up a name,
+    // which is slow, and gives some characters a special meaning.
     if (!is_ipv4(endpoint.address) || endpoint.port == 0) {
       ++counters_.send_dropped;
       return;
@@ -135,13 +154,16 @@ class Transport::Impl {
       wakeup_.set();
     }
     peer->second.send(std::move(frame));
-    if (peer->second.has_unread()) wakeup_.set();
+    if (peer->second.has_unread())
+      wakeup_.set();
   }
 
   void make_room() {
-    if (peers_.size() < config_.max_peers) return;
-    const auto longest_unused = std::min_element(peers_.begin(), peers_.end(),
-                                                 [](const auto& a, const auto& b) { return a.second.last_used() < b.second.last_used(); });
+    if (peers_.size() < config_.max_peers)
+      return;
+    const auto longest_unused = std::min_element(
+        peers_.begin(), peers_.end(),
+        [](const auto& a, const auto& b) { return a.second.last_used() < b.second.last_used(); });
     peers_.erase(longest_unused);
   }
 
@@ -152,7 +174,8 @@ class Transport::Impl {
     } else if (const auto* endpoint = std::get_if<Endpoint>(way)) {
       if (const auto peer = peers_.find(*endpoint); peer != peers_.end()) {
         peer->second.send(std::move(frame));
-        if (peer->second.has_unread()) wakeup_.set();
+        if (peer->second.has_unread())
+          wakeup_.set();
       } else {
         ++counters_.stale_route;
         routes_.forget(route);
@@ -162,7 +185,8 @@ class Transport::Impl {
     }
   }
 
-  void send_through_router(gossip::Route route, const std::string& routing_id, const std::string& frame) {
+  void send_through_router(gossip::Route route, const std::string& routing_id,
+                           const std::string& frame) {
     switch (router_.send({routing_id, frame})) {
       case Sent::kYes:
         ++counters_.sent;
@@ -176,14 +200,16 @@ class Transport::Impl {
         routes_.forget(route);
         break;
     }
-    if (router_.readable()) wakeup_.set();
+    if (router_.readable())
+      wakeup_.set();
   }
 
   void read_router() {
     for (std::size_t i = 0; i < config_.max_per_drive; ++i) {
       std::string sender;
       auto parts = router_.receive(&sender);
-      if (!parts) return;
+      if (!parts)
+        return;
       const Way way = Incoming{std::move(parts->front()), sender != kNode};
       parts->erase(parts->begin());
       take(way, *parts);
@@ -194,10 +220,14 @@ class Transport::Impl {
   void drive_peers(TimePoint now) {
     for (auto peer = peers_.begin(); peer != peers_.end();) {
       const Peer::News news = peer->second.drive(now);
-      for (const auto& parts : news.messages) take(peer->first, parts);
-      if (peer->second.has_unread()) wakeup_.set();
-      if (news.lost || news.refused) lost_.emplace_back(peer->first, news.refused);
-      peer = now - peer->second.last_used() > config_.idle_close ? peers_.erase(peer) : std::next(peer);
+      for (const auto& parts : news.messages)
+        take(peer->first, parts);
+      if (peer->second.has_unread())
+        wakeup_.set();
+      if (news.lost || news.refused)
+        lost_.emplace_back(peer->first, news.refused);
+      peer = now - peer->second.last_used() > config_.idle_close ? peers_.erase(peer)
+                                                                 : std::next(peer);
     }
   }
 
@@ -215,11 +245,13 @@ class Transport::Impl {
     }
     auto message = config_.codec.decode(frame);
     const auto* incoming = std::get_if<Incoming>(&way);
-    if (message && incoming != nullptr && incoming->only_reads && !std::holds_alternative<gossip::StatusLine>(*message)) {
+    if (message && incoming != nullptr && incoming->only_reads &&
+        !std::holds_alternative<gossip::StatusLine>(*message)) {
       ++counters_.malformed["reader"];
     } else if (message) {
       if (const auto* ping = std::get_if<gossip::Ping>(&*message)) {
-        if (const auto peer = peers_.find(ping->reply_to); peer != peers_.end()) peer->second.shorten_pause();
+        if (const auto peer = peers_.find(ping->reply_to); peer != peers_.end())
+          peer->second.shorten_pause();
       }
       received_.emplace_back(routes_.number(way), std::move(*message));
     } else {
@@ -227,10 +259,13 @@ class Transport::Impl {
     }
   }
 
-  // Messages are collected first and delivered last, because callbacks may send, which can add or remove peers.
+  // Messages are collected first and delivered last, because callbacks may send, which can add or
+  // remove peers.
   void deliver() {
-    for (auto& [route, message] : std::exchange(received_, {})) on_message_(route, std::move(message));
-    for (const auto& [endpoint, refused] : std::exchange(lost_, {})) on_lost_(endpoint, refused);
+    for (auto& [route, message] : std::exchange(received_, {}))
+      on_message_(route, std::move(message));
+    for (const auto& [endpoint, refused] : std::exchange(lost_, {}))
+      on_lost_(endpoint, refused);
   }
 
   const TransportConfig config_;
@@ -238,7 +273,8 @@ class Transport::Impl {
   const OnLost on_lost_;
   Counters counters_;
   Wakeup wakeup_;
-  Context context_;  // declared before all sockets, because its destructor waits until they are closed
+  // Declared before all sockets, because its destructor waits until they are closed.
+  Context context_;
   ZapHandler zap_handler_;
   Socket router_;
   Monitor monitor_;
@@ -248,24 +284,44 @@ class Transport::Impl {
   std::vector<std::pair<Endpoint, bool>> lost_;
 };
 
-Expected<std::unique_ptr<Transport>, std::string> Transport::open(TransportConfig config, OnMessage on_message, OnLost on_lost) {
-  CHECK(!config.keys.empty() && config.codec.encode && config.codec.decode && config.max_peers > 0 && config.max_routes > 0);
+Expected<std::unique_ptr<Transport>, std::string> Transport::open(TransportConfig config,
+                                                                  OnMessage on_message,
+                                                                  OnLost on_lost) {
+  CHECK(!config.keys.empty() && config.codec.encode && config.codec.decode &&
+        config.max_peers > 0 && config.max_routes > 0);
   const Endpoint listen = config.listen;
   auto impl = std::make_unique<Impl>(std::move(config), std::move(on_message), std::move(on_lost));
-  if (const int error = impl->bind(); error != 0) return unexpected(why_not(listen, error));
+  if (const int error = impl->bind(); error != 0)
+    return unexpected(why_not(listen, error));
   return std::unique_ptr<Transport>(new Transport(std::move(impl)));
 }
 
 Transport::Transport(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
 Transport::~Transport() = default;
 
-void Transport::send(const gossip::Destination& to, const gossip::Message& message) { impl_->send(to, message); }
-std::vector<int> Transport::descriptors() const { return impl_->descriptors(); }
-Duration Transport::wait_at_most() const { return impl_->wait_at_most(); }
-void Transport::drive(TimePoint now) { impl_->drive(now); }
-Endpoint Transport::listening() const { return impl_->listening(); }
-bool Transport::only_reads(gossip::Route route) const { return impl_->only_reads(route); }
-Contact Transport::contact(const Endpoint& peer) const { return impl_->contact(peer); }
-const Counters& Transport::counters() const { return impl_->counters(); }
+void Transport::send(const gossip::Destination& to, const gossip::Message& message) {
+  impl_->send(to, message);
+}
+std::vector<int> Transport::descriptors() const {
+  return impl_->descriptors();
+}
+Duration Transport::wait_at_most() const {
+  return impl_->wait_at_most();
+}
+void Transport::drive(TimePoint now) {
+  impl_->drive(now);
+}
+Endpoint Transport::listening() const {
+  return impl_->listening();
+}
+bool Transport::only_reads(gossip::Route route) const {
+  return impl_->only_reads(route);
+}
+Contact Transport::contact(const Endpoint& peer) const {
+  return impl_->contact(peer);
+}
+const Counters& Transport::counters() const {
+  return impl_->counters();
+}
 
 }  // namespace fluxpg::net

@@ -1,4 +1,5 @@
-// Wakes the poll loop for work that no socket signals. The descriptor is readable from set() until clear().
+// Wakes the poll loop for work that no socket signals. The descriptor is readable from set() until
+// clear().
 #pragma once
 
 #include <sys/eventfd.h>
@@ -15,11 +16,13 @@ class Wakeup {
   Wakeup(const Wakeup&) = delete;
   Wakeup& operator=(const Wakeup&) = delete;
   void set() {
-    if (!is_set_) is_set_ = ::eventfd_write(fd_, 1) == 0;
+    if (!is_set_)
+      is_set_ = ::eventfd_write(fd_, 1) == 0;
   }
   void clear() {
     eventfd_t count = 0;
-    if (is_set_) is_set_ = ::eventfd_read(fd_, &count) != 0;
+    if (is_set_)
+      is_set_ = ::eventfd_read(fd_, &count) != 0;
   }
   int descriptor() const { return fd_; }
 

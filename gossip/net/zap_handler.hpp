@@ -1,4 +1,5 @@
-// Decides which clients may connect to this node. It implements ZAP, ZeroMQ's authentication protocol.
+// Decides which clients may connect to this node. It implements ZAP, ZeroMQ's authentication
+// protocol.
 //
 // Without this handler, ZeroMQ accepts every client that knows the server's public key.
 #pragma once
@@ -18,7 +19,8 @@ constexpr const char* kZapDomain = "fluxpg";
 constexpr const char* kNode = "node";
 constexpr const char* kReader = "reader";
 
-// ZeroMQ sends one request per new connection to inproc://zeromq.zap.01. Only that connection waits for the answer.
+// ZeroMQ sends one request per new connection to inproc://zeromq.zap.01. Only that connection waits
+// for the answer.
 class ZapHandler {
  public:
   // Create it before the server socket binds. Otherwise connections could skip the check.
@@ -31,7 +33,8 @@ class ZapHandler {
   // What the client is called from now on; nullptr: it is refused.
   const char* name_of_client(const std::vector<std::string>& request) const;
   Socket requests_;
-  std::map<std::string, const char*> clients_;  // accepted public keys, 32 bytes each, and what their owners are called
+  // Accepted public keys, 32 bytes each, and what their owners are called.
+  std::map<std::string, const char*> clients_;
 };
 
 }  // namespace fluxpg::net

@@ -14,12 +14,13 @@ struct Findings {
   std::string unwell;  // why this node's own observations cannot be trusted now; empty: they can
   // The voters that this node's own etcd shows; nullopt: it did not answer.
   std::optional<Electorate> own_list;
-  bool etcd_answered_as_victim = false;    // an etcd answered with exactly the member id under ballot
-  bool victim_vouched = false;             // the member's daemon signed that its etcd answered just now
-  bool daemon_answered = false;            // the member's daemon answered, but did not confirm its etcd
-  bool leaves = false;                     // the member announced that it leaves for good
+  bool etcd_answered_as_victim = false;  // an etcd answered with exactly the member id under ballot
+  bool victim_vouched = false;   // the member's daemon signed that its etcd answered just now
+  bool daemon_answered = false;  // the member's daemon answered, but did not confirm its etcd
+  bool leaves = false;           // the member announced that it leaves for good
   Duration vouched_ago = Duration::max();  // time since the member's etcd was last known to work
-  // A silent etcd may be removed after this time, although its daemon answers (silent_etcd_consent).
+  // A silent etcd may be removed after this time, although its daemon answers
+  // (silent_etcd_consent).
   Duration consent_after{};
 };
 

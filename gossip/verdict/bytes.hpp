@@ -17,7 +17,8 @@ class Bytes {
   explicit Bytes(std::string_view purpose) { add(purpose); }
 
   Bytes& add(std::uint64_t value) {
-    for (int shift = 56; shift >= 0; shift -= 8) out_.push_back(static_cast<char>(value >> shift));
+    for (int shift = 56; shift >= 0; shift -= 8)
+      out_.push_back(static_cast<char>(value >> shift));
     return *this;
   }
   Bytes& add(std::string_view text) {

@@ -15,7 +15,8 @@ using Bindings = std::map<MemberId, NodeId>;
 
 // Why a vote does not count; empty if it does. The member under ballot may only veto, or agree to
 // leave.
-std::string flaw(const Ballot& ballot, const Vote& vote, const Bindings& bindings, const Signing& signing);
+std::string flaw(const Ballot& ballot, const Vote& vote, const Bindings& bindings,
+                 const Signing& signing);
 
 enum class Standing : std::uint8_t {
   kOpen,    // neither a majority nor a veto yet
@@ -40,7 +41,8 @@ Tally tally(const Certificate& certificate, const Bindings& bindings, const Sign
 
 // Empty if the certificate proves agreement about exactly this member among exactly these voters.
 // Otherwise one sentence that says why not.
-std::string certificate_flaw(const Certificate& certificate, MemberId victim, const Electorate& electorate, const Bindings& bindings,
+std::string certificate_flaw(const Certificate& certificate, MemberId victim,
+                             const Electorate& electorate, const Bindings& bindings,
                              const Signing& signing);
 
 // One line for `status`: "1 of 2 needed votes say dead, 1 missing; no vote from node-c". `names`

@@ -22,8 +22,11 @@ struct Electorate {
   bool contains(MemberId id) const;
 };
 
-// How many of the other voters must sign that a live one may go. That is a majority without it. Two voters have none, so both sign.
-constexpr std::size_t cosigners_needed(std::size_t voters) { return voters == 2 ? 1 : voters / 2 + 1; }
+// How many of the other voters must sign that a live one may go. That is a majority without it. Two
+// voters have none, so both sign.
+constexpr std::size_t cosigners_needed(std::size_t voters) {
+  return voters == 2 ? 1 : voters / 2 + 1;
+}
 
 // The `why` of a ballot about a living member that wants to leave. The leaving member signs its
 // consent to this ballot. The other voters sign that they are alive and received its announcement.
@@ -52,8 +55,16 @@ struct Ballot {
   bool operator==(const Ballot&) const = default;
 };
 
-enum class Choice : std::uint8_t { kDead, kAlive, kAbstain };
-enum class Listing : std::uint8_t { kUnknown, kListed, kUnlisted };
+enum class Choice : std::uint8_t {
+  kDead,
+  kAlive,
+  kAbstain
+};
+enum class Listing : std::uint8_t {
+  kUnknown,
+  kListed,
+  kUnlisted
+};
 // These texts appear in records and reports, so they must not change.
 const char* to_text(Choice choice);
 const char* to_text(Listing listing);
@@ -108,8 +119,8 @@ struct DatabaseCopy {
 struct FoundingPlan {
   std::uint64_t round = 0;  // a plan with a higher round replaces one that was not committed
   NodeId proposer;
-  std::string token;              // random, so that two bootstraps can never merge into one cluster
-  std::uint32_t counted = 0;      // how many nodes the proposer knows; a node that knows more refuses
+  std::string token;          // random, so that two bootstraps can never merge into one cluster
+  std::uint32_t counted = 0;  // how many nodes the proposer knows; a node that knows more refuses
   std::vector<Founder> founders;  // sorted by node id
   // The newest copy. Its node starts PostgreSQL first, so the cluster keeps its database. nullopt:
   // there is no database yet.

@@ -59,7 +59,8 @@ class Writer {
   template <class T>
   void put(const List<T>& v) {
     packer_.pack_array(static_cast<std::uint32_t>(v.value.size()));
-    for (const auto& item : v.value) put(item);
+    for (const auto& item : v.value)
+      put(item);
   }
   template <class T>
   void put(const std::optional<T>& v) {
@@ -110,14 +111,17 @@ class Reader {
 
   template <class... Fields>
   void operator()(Fields&&... fields) {
-    if (!expect(object_->type == msgpack::type::ARRAY && object_->via.array.size >= required<std::remove_cvref_t<Fields>...>())) return;
+    if (!expect(object_->type == msgpack::type::ARRAY &&
+                object_->via.array.size >= required<std::remove_cvref_t<Fields>...>()))
+      return;
     Rest rest{object_->via.array.ptr, object_->via.array.ptr + object_->via.array.size};
     (take(rest, fields), ...);
   }
 
   template <class T>
   void read(const msgpack::object& object, T&& field) {
-    if (error_) return;
+    if (error_)
+      return;
     const msgpack::object* const outer = std::exchange(object_, &object);
     get(field);
     object_ = outer;
@@ -131,12 +135,15 @@ class Reader {
   };
   template <class T>
   void take(Rest& rest, T&& field) {
-    if (rest.next != rest.end) read(*rest.next++, field);
+    if (rest.next != rest.end)
+      read(*rest.next++, field);
   }
   void take(Rest& rest, gossip::UnknownFields& v) {
-    if (error_ || rest.next == rest.end) return;
+    if (error_ || rest.next == rest.end)
+      return;
     msgpack::sbuffer buffer;
-    for (; rest.next != rest.end; ++rest.next, ++v.count) msgpack::pack(buffer, *rest.next);
+    for (; rest.next != rest.end; ++rest.next, ++v.count)
+      msgpack::pack(buffer, *rest.next);
     if (buffer.size() > kMaxUnknown) {
       fail(DecodeError::kLimits);
       return;
@@ -145,29 +152,36 @@ class Reader {
   }
 
   bool fail(DecodeError error) {
-    if (!error_) error_ = error;
+    if (!error_)
+      error_ = error;
     return false;
   }
   bool expect(bool grammatical) { return grammatical || fail(DecodeError::kGrammar); }
   bool allow(bool possible) { return possible || fail(DecodeError::kValue); }
 
   void get(bool& v) {
-    if (expect(object_->type == msgpack::type::BOOLEAN)) v = object_->via.boolean;
+    if (expect(object_->type == msgpack::type::BOOLEAN))
+      v = object_->via.boolean;
   }
   void get(std::uint64_t& v) {
-    if (expect(object_->type == msgpack::type::POSITIVE_INTEGER)) v = object_->via.u64;
+    if (expect(object_->type == msgpack::type::POSITIVE_INTEGER))
+      v = object_->via.u64;
   }
   template <class T>
   requires std::unsigned_integral<T>
   void get(T& v) {
     std::uint64_t wide = 0;
     get(wide);
-    if (allow(wide <= std::numeric_limits<T>::max())) v = static_cast<T>(wide);
+    if (allow(wide <= std::numeric_limits<T>::max()))
+      v = static_cast<T>(wide);
   }
   void get(std::int64_t& v) {
     const bool negative = object_->type == msgpack::type::NEGATIVE_INTEGER;
-    if (!expect(negative || object_->type == msgpack::type::POSITIVE_INTEGER)) return;
-    if (allow(negative || object_->via.u64 <= static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max()))) v = object_->via.i64;
+    if (!expect(negative || object_->type == msgpack::type::POSITIVE_INTEGER))
+      return;
+    if (allow(negative || object_->via.u64 <=
+                              static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max())))
+      v = object_->via.i64;
   }
   void get(WallPoint& v) {
     std::int64_t count = 0;
@@ -184,20 +198,24 @@ class Reader {
   }
   template <class Tag, std::size_t Size>
   void get(StrongBytes<Tag, Size>& v) {
-    if (object_->type == msgpack::type::NIL) return;
-    if (!expect(object_->type == msgpack::type::BIN && object_->via.bin.size == Size)) return;
+    if (object_->type == msgpack::type::NIL)
+      return;
+    if (!expect(object_->type == msgpack::type::BIN && object_->via.bin.size == Size))
+      return;
     std::copy_n(object_->via.bin.ptr, Size, reinterpret_cast<char*>(v.bytes.data()));
   }
   template <class T>
   void get(Text<T>& v) {
-    if (!expect(object_->type == msgpack::type::STR)) return;
+    if (!expect(object_->type == msgpack::type::STR))
+      return;
     if (object_->via.str.size > v.max) {
       fail(DecodeError::kLimits);
       return;
     }
     const std::string_view text(object_->via.str.ptr, object_->via.str.size);
     for (const char c : text) {
-      if (!allow(static_cast<unsigned char>(c) >= 0x20 && c != 0x7f)) return;
+      if (!allow(static_cast<unsigned char>(c) >= 0x20 && c != 0x7f))
+        return;
     }
     v.value = text;
   }
@@ -211,7 +229,8 @@ class Reader {
   void get(Choice<T>& v) {
     std::uint64_t number = 0;
     get(number);
-    if (allow(number <= static_cast<std::uint64_t>(v.last))) v.value = static_cast<T>(number);
+    if (allow(number <= static_cast<std::uint64_t>(v.last)))
+      v.value = static_cast<T>(number);
   }
   template <class T>
   void get(NotNegative<T>& v) {
@@ -222,17 +241,20 @@ class Reader {
   }
   template <class T>
   void get(std::optional<T>& v) {
-    if (object_->type != msgpack::type::NIL) get(v.emplace());
+    if (object_->type != msgpack::type::NIL)
+      get(v.emplace());
   }
   template <class T>
   void get(List<T>& v) {
-    if (!expect(object_->type == msgpack::type::ARRAY)) return;
+    if (!expect(object_->type == msgpack::type::ARRAY))
+      return;
     if (object_->via.array.size > v.max) {
       fail(DecodeError::kLimits);
       return;
     }
     const msgpack::object* const items = object_->via.array.ptr;
-    for (std::uint32_t i = 0; i < object_->via.array.size && !error_; ++i) add(items[i], v.value);
+    for (std::uint32_t i = 0; i < object_->via.array.size && !error_; ++i)
+      add(items[i], v.value);
   }
   template <class T>
   void add(const msgpack::object& object, std::vector<T>& list) {
@@ -254,13 +276,16 @@ class Reader {
 
 // The kind of a message is its position in the variant, starting at 1.
 template <std::size_t Index = 0>
-Expected<gossip::Message, DecodeError> read_payload(std::uint64_t kind, const msgpack::object& payload) {
+Expected<gossip::Message, DecodeError> read_payload(std::uint64_t kind,
+                                                    const msgpack::object& payload) {
   if constexpr (Index < std::variant_size_v<gossip::Message>) {
-    if (kind != Index + 1) return read_payload<Index + 1>(kind, payload);
+    if (kind != Index + 1)
+      return read_payload<Index + 1>(kind, payload);
     gossip::Message message{std::in_place_index<Index>};
     Reader reader(payload);
     reader.read(payload, std::get<Index>(message));
-    if (reader.error()) return unexpected(*reader.error());
+    if (reader.error())
+      return unexpected(*reader.error());
     return message;
   } else {
     return unexpected(DecodeError::kKind);
@@ -268,11 +293,15 @@ Expected<gossip::Message, DecodeError> read_payload(std::uint64_t kind, const ms
 }
 
 Expected<gossip::Message, DecodeError> read_frame(const msgpack::object& frame) {
-  if (frame.type != msgpack::type::ARRAY || frame.via.array.size < 1) return unexpected(DecodeError::kGrammar);
+  if (frame.type != msgpack::type::ARRAY || frame.via.array.size < 1)
+    return unexpected(DecodeError::kGrammar);
   const msgpack::object* const parts = frame.via.array.ptr;
-  if (parts[0].type != msgpack::type::POSITIVE_INTEGER) return unexpected(DecodeError::kGrammar);
-  if (parts[0].via.u64 != kProtocolVersion) return unexpected(DecodeError::kVersion);
-  if (frame.via.array.size < 3 || parts[1].type != msgpack::type::POSITIVE_INTEGER) return unexpected(DecodeError::kGrammar);
+  if (parts[0].type != msgpack::type::POSITIVE_INTEGER)
+    return unexpected(DecodeError::kGrammar);
+  if (parts[0].via.u64 != kProtocolVersion)
+    return unexpected(DecodeError::kVersion);
+  if (frame.via.array.size < 3 || parts[1].type != msgpack::type::POSITIVE_INTEGER)
+    return unexpected(DecodeError::kGrammar);
   return read_payload(parts[1].via.u64, parts[2]);
 }
 
@@ -294,7 +323,8 @@ std::string encode(const gossip::Message& message) {
 }
 
 Expected<gossip::Message, DecodeError> decode(std::string_view frame) {
-  if (frame.size() > kMaxFrame) return unexpected(DecodeError::kOversized);
+  if (frame.size() > kMaxFrame)
+    return unexpected(DecodeError::kOversized);
   // The limits apply before anything is read, because msgpack allocates an array by its announced
   // length. Texts and binaries point into the frame.
   const auto refer = [](msgpack::type::object_type, std::size_t, void*) { return true; };
@@ -303,8 +333,10 @@ Expected<gossip::Message, DecodeError> decode(std::string_view frame) {
     msgpack::zone zone;
     std::size_t offset = 0;
     bool referenced = false;
-    const msgpack::object object = msgpack::unpack(zone, frame.data(), frame.size(), offset, referenced, refer, nullptr, limit);
-    if (offset != frame.size()) return unexpected(DecodeError::kTrailing);
+    const msgpack::object object = msgpack::unpack(zone, frame.data(), frame.size(), offset,
+                                                   referenced, refer, nullptr, limit);
+    if (offset != frame.size())
+      return unexpected(DecodeError::kTrailing);
     return read_frame(object);
   } catch (const msgpack::size_overflow&) {
     return unexpected(DecodeError::kLimits);

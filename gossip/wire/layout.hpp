@@ -52,73 +52,116 @@ Choice(T&, std::remove_const_t<T>) -> Choice<T>;
 template <class T>
 NotNegative(T&) -> NotNegative<T>;
 
-void layout(auto& a, Is<Endpoint> auto& v) { a(Text{v.address, kMaxAddress}, v.port); }
+void layout(auto& a, Is<Endpoint> auto& v) {
+  a(Text{v.address, kMaxAddress}, v.port);
+}
 
-void layout(auto& a, Is<gossip::Ports> auto& v) { a(v.postgres, v.patroni, v.etcd_client, v.etcd_peer, v.gossip); }
+void layout(auto& a, Is<gossip::Ports> auto& v) {
+  a(v.postgres, v.patroni, v.etcd_client, v.etcd_peer, v.gossip);
+}
 
 void layout(auto& a, Is<gossip::NodeInfo> auto& v) {
-  a(v.id, v.incarnation, Text{v.name, kMaxName}, Ipv4{v.address}, v.ports, Text{v.version, kMaxName},
-    Choice{v.data, gossip::DataState::kOnlyPostgres}, v.cluster, v.member, Text{v.system_id, kMaxName}, v.timeline, v.lsn,
-    Text{v.postgres_role, kMaxName}, v.shadow, v.stopping, v.leaving, v.founding_round, Text{v.founding_token, kMaxToken},
+  a(v.id, v.incarnation, Text{v.name, kMaxName}, Ipv4{v.address}, v.ports,
+    Text{v.version, kMaxName}, Choice{v.data, gossip::DataState::kOnlyPostgres}, v.cluster,
+    v.member, Text{v.system_id, kMaxName}, v.timeline, v.lsn, Text{v.postgres_role, kMaxName},
+    v.shadow, v.stopping, v.leaving, v.founding_round, Text{v.founding_token, kMaxToken},
     v.postgres_settings, v.predecessor, v.roles, v.unknown);
 }
 
-void layout(auto& a, Is<gossip::Roles> auto& v) { a(v.standing, v.steps_down, List{v.unreached, gossip::Roles::kMaxUnreached}); }
-void layout(auto& a, Is<gossip::Predecessor> auto& v) { a(Text{v.system_id, kMaxName}, v.timeline); }
+void layout(auto& a, Is<gossip::Roles> auto& v) {
+  a(v.standing, v.steps_down, List{v.unreached, gossip::Roles::kMaxUnreached});
+}
+void layout(auto& a, Is<gossip::Predecessor> auto& v) {
+  a(Text{v.system_id, kMaxName}, v.timeline);
+}
 
-void layout(auto& a, Is<gossip::Rumor> auto& v) { a(v.id, v.incarnation, Choice{v.state, gossip::State::kLeft}, v.accuser, v.info); }
+void layout(auto& a, Is<gossip::Rumor> auto& v) {
+  a(v.id, v.incarnation, Choice{v.state, gossip::State::kLeft}, v.accuser, v.info);
+}
 
-void layout(auto& a, Is<gossip::Link> auto& v) { a(Choice{v.state, gossip::LinkState::kRefused}, v.rtt_ms); }
+void layout(auto& a, Is<gossip::Link> auto& v) {
+  a(Choice{v.state, gossip::LinkState::kRefused}, v.rtt_ms);
+}
 
-void layout(auto& a, Is<gossip::LinkRow> auto& v) { a(v.from, v.version, List{v.to, kMaxLinks}); }
+void layout(auto& a, Is<gossip::LinkRow> auto& v) {
+  a(v.from, v.version, List{v.to, kMaxLinks});
+}
 
-void layout(auto& a, Is<gossip::Statement> auto& v) { a(v.node, v.nonce, v.member, v.cluster, NotNegative{v.age}, v.signature); }
+void layout(auto& a, Is<gossip::Statement> auto& v) {
+  a(v.node, v.nonce, v.member, v.cluster, NotNegative{v.age}, v.signature);
+}
 
 void layout(auto& a, Is<gossip::Ping> auto& v) {
-  a(v.nonce, v.from, v.incarnation, v.reply_to, v.wants_statement, List{v.rumors, kMaxRumors}, List{v.links, kMaxLinkRows});
+  a(v.nonce, v.from, v.incarnation, v.reply_to, v.wants_statement, List{v.rumors, kMaxRumors},
+    List{v.links, kMaxLinkRows});
 }
 
 void layout(auto& a, Is<gossip::Ack> auto& v) {
-  a(v.nonce, v.from, v.incarnation, List{v.rumors, kMaxRumors}, List{v.links, kMaxLinkRows}, v.statement);
+  a(v.nonce, v.from, v.incarnation, List{v.rumors, kMaxRumors}, List{v.links, kMaxLinkRows},
+    v.statement);
 }
 
-void layout(auto& a, Is<gossip::IndirectPing> auto& v) { a(v.nonce, v.from, v.target, v.target_endpoint); }
+void layout(auto& a, Is<gossip::IndirectPing> auto& v) {
+  a(v.nonce, v.from, v.target, v.target_endpoint);
+}
 
-void layout(auto& a, Is<gossip::IndirectAck> auto& v) { a(v.nonce, v.from, v.target, v.target_incarnation); }
+void layout(auto& a, Is<gossip::IndirectAck> auto& v) {
+  a(v.nonce, v.from, v.target, v.target_incarnation);
+}
 
-void layout(auto& a, Is<gossip::Sync> auto& v) { a(v.from, v.wants_reply, List{v.members, kMaxRumors}, List{v.links, kMaxLinkRows}); }
+void layout(auto& a, Is<gossip::Sync> auto& v) {
+  a(v.from, v.wants_reply, List{v.members, kMaxRumors}, List{v.links, kMaxLinkRows});
+}
 
-void layout(auto& a, Is<gossip::StatusLine> auto& v) { a(v.question, v.following, Text{v.text, kMaxStatusLine}); }
+void layout(auto& a, Is<gossip::StatusLine> auto& v) {
+  a(v.question, v.following, Text{v.text, kMaxStatusLine});
+}
 
-void layout(auto& a, Is<gossip::Bulletin> auto& v) { a(v.from, Text{v.topic, kMaxName}, Text{v.text, kMaxBulletin}, v.grace_ms); }
+void layout(auto& a, Is<gossip::Bulletin> auto& v) {
+  a(v.from, Text{v.topic, kMaxName}, Text{v.text, kMaxBulletin}, v.grace_ms);
+}
 
-void layout(auto& a, Is<verdict::Electorate> auto& v) { a(v.cluster, List{v.voters, kMaxVoters}); }
+void layout(auto& a, Is<verdict::Electorate> auto& v) {
+  a(v.cluster, List{v.voters, kMaxVoters});
+}
 
-void layout(auto& a, Is<verdict::Victim> auto& v) { a(v.member, Text{v.peer_url, kMaxUrl}, v.node, v.incarnation); }
+void layout(auto& a, Is<verdict::Victim> auto& v) {
+  a(v.member, Text{v.peer_url, kMaxUrl}, v.node, v.incarnation);
+}
 
 void layout(auto& a, Is<verdict::Ballot> auto& v) {
   a(v.id, v.opener, v.victim, v.electorate, v.revision, Text{v.why, kMaxReason}, v.opened_at);
 }
 
-void layout(auto& a, Is<verdict::Evidence> auto& v) { a(Text{v.kind, kMaxName}, Text{v.outcome, kMaxReason}, v.ms); }
-
-void layout(auto& a, Is<verdict::Vote> auto& v) {
-  a(v.ballot, v.voter, v.node, Choice{v.choice, verdict::Choice::kAbstain}, Choice{v.listing, verdict::Listing::kUnlisted},
-    Text{v.reason, kMaxReason}, List{v.evidence, kMaxEvidence}, v.signature);
+void layout(auto& a, Is<verdict::Evidence> auto& v) {
+  a(Text{v.kind, kMaxName}, Text{v.outcome, kMaxReason}, v.ms);
 }
 
-void layout(auto& a, Is<verdict::Founder> auto& v) { a(v.node, Text{v.name, kMaxName}, Text{v.peer_url, kMaxUrl}); }
+void layout(auto& a, Is<verdict::Vote> auto& v) {
+  a(v.ballot, v.voter, v.node, Choice{v.choice, verdict::Choice::kAbstain},
+    Choice{v.listing, verdict::Listing::kUnlisted}, Text{v.reason, kMaxReason},
+    List{v.evidence, kMaxEvidence}, v.signature);
+}
 
-void layout(auto& a, Is<verdict::DatabaseCopy> auto& v) { a(Text{v.system_id, kMaxName}, v.node, v.timeline, v.lsn); }
+void layout(auto& a, Is<verdict::Founder> auto& v) {
+  a(v.node, Text{v.name, kMaxName}, Text{v.peer_url, kMaxUrl});
+}
+
+void layout(auto& a, Is<verdict::DatabaseCopy> auto& v) {
+  a(Text{v.system_id, kMaxName}, v.node, v.timeline, v.lsn);
+}
 
 void layout(auto& a, Is<verdict::FoundingPlan> auto& v) {
-  a(v.round, v.proposer, Text{v.token, kMaxToken}, v.counted, List{v.founders, kMaxFounders}, v.database);
+  a(v.round, v.proposer, Text{v.token, kMaxToken}, v.counted, List{v.founders, kMaxFounders},
+    v.database);
 }
 
 void layout(auto& a, Is<verdict::FoundingPromise> auto& v) {
   a(v.round, Text{v.token, kMaxToken}, v.node, v.promised, Text{v.reason, kMaxReason});
 }
 
-void layout(auto& a, Is<verdict::FoundingStart> auto& v) { a(v.plan); }
+void layout(auto& a, Is<verdict::FoundingStart> auto& v) {
+  a(v.plan);
+}
 
 }  // namespace fluxpg::wire

@@ -9,7 +9,9 @@
 namespace fluxpg::harness {
 
 using Words = std::vector<std::string>;
-inline void append(Words& words, const Words& more) { words.insert(words.end(), more.begin(), more.end()); }
+inline void append(Words& words, const Words& more) {
+  words.insert(words.end(), more.begin(), more.end());
+}
 
 struct Output {
   int exit_code = 0;  // 127: the program could not start; 124: it was killed at the deadline

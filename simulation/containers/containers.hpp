@@ -51,7 +51,8 @@ class Containers {
   void lose_etcd_volume(std::size_t node);
   void lose_postgres_volume(std::size_t node);
   void uninstall(std::size_t node);  // removes the container and both volumes, if they exist
-  // On Flux hosts, the next container runs behind the public address of `other`; without one, behind its own.
+  // On Flux hosts, the next container runs behind the public address of `other`; without one,
+  // behind its own.
   void put_behind(std::size_t node, std::optional<std::size_t> other);
   void move(std::size_t node);  // the next start uses a new address
   // How much of a processor the node's processes get. 0: no limit.
@@ -63,7 +64,8 @@ class Containers {
   void start_application(const Words& command) const;
   void remove_application() const;
 
-  // Notes the state of each node, and saves the logs at the end, even if no folder was given. Returns the folder.
+  // Notes the state of each node, and saves the logs at the end, even if no folder was given.
+  // Returns the folder.
   std::string keep_logs();
 
   Disk disk(std::size_t node) const { return Disk(Sandbox::folder() + "/" + machines_[node].name); }
@@ -78,7 +80,9 @@ class Containers {
   };
 
   void create(std::size_t node);
-  std::string public_address(std::size_t node) const { return machines_[hosts_[node].behind.value_or(node)].address(); }
+  std::string public_address(std::size_t node) const {
+    return machines_[hosts_[node].behind.value_or(node)].address();
+  }
   Words variables(std::size_t node) const;
   Words make_volumes(std::size_t node) const;
   std::string volume(std::size_t node, const std::string& path) const;

@@ -24,7 +24,8 @@ struct DaemonAnswer {
 // Uses the status socket in the container whose first process is `init`. Takes a second at most.
 std::optional<DaemonAnswer> ask_daemon(pid_t init);
 
-// The addresses of the enabled servers of that container's HAProxy, one on a line. Nullopt if it does not answer.
+// The addresses of the enabled servers of that container's HAProxy, one on a line. Nullopt if it
+// does not answer.
 std::optional<std::string> ask_haproxy(pid_t init);
 
 }  // namespace fluxpg::harness

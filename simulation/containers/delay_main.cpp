@@ -1,5 +1,6 @@
-// `fluxpg-delay PID MS` lends the harness's packet delay to scripts. In the network of the process PID,
-// it holds each packet of the queue with the number MS for MS milliseconds, until its input ends.
+// `fluxpg-delay PID MS` lends the harness's packet delay to scripts. In the network of the process
+// PID, it holds each packet of the queue with the number MS for MS milliseconds, until its input
+// ends.
 #include <iostream>
 #include <limits>
 
@@ -14,6 +15,7 @@ int main(int count, char** arguments) {
     return 2;
   }
   const auto queue = static_cast<std::uint16_t>(*delay);
-  const fluxpg::harness::PacketDelay delayed(static_cast<pid_t>(*init), fluxpg::milliseconds(queue), queue);
+  const fluxpg::harness::PacketDelay delayed(static_cast<pid_t>(*init), fluxpg::milliseconds(queue),
+                                             queue);
   std::cin.ignore(std::numeric_limits<std::streamsize>::max());
 }

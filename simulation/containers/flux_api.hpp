@@ -12,7 +12,8 @@ namespace fluxpg::harness {
 
 class FluxApi {
  public:
-  FluxApi(const Sandbox& sandbox, const std::string& image, std::size_t instances, std::size_t backends);
+  FluxApi(const Sandbox& sandbox, const std::string& image, std::size_t instances,
+          std::size_t backends);
 
   // On one backend, or on all of them.
   void list(const std::string& address, std::optional<std::size_t> backend = {});
@@ -32,7 +33,8 @@ class FluxApi {
   std::size_t backends() const { return rows_.size(); }
 
  private:
-  std::optional<std::string> exchange(const std::string& method, const std::string& path, const std::string& body, Duration deadline) const;
+  std::optional<std::string> exchange(const std::string& method, const std::string& path,
+                                      const std::string& body, Duration deadline) const;
   void publish();
 
   std::string url_;

@@ -19,9 +19,12 @@ FluxApp read_component(const nlohmann::json& component) {
   FluxApp app;
   app.name = component.at("name").get<std::string>();
   for (std::size_t i = 0; i < component.at("ports").size(); ++i)
-    app.ports[component.at("containerPorts").at(i).get<int>()] = component.at("ports").at(i).get<int>();
-  std::istringstream mounts(component.at("containerData").get<std::string>());  // "PATH|m:NAME:PATH"
-  for (std::string mount; std::getline(mounts, mount, '|');) app.volumes.push_back(mount.substr(mount.rfind(':') + 1));
+    app.ports[component.at("containerPorts").at(i).get<int>()] =
+        component.at("ports").at(i).get<int>();
+  // "PATH|m:NAME:PATH".
+  std::istringstream mounts(component.at("containerData").get<std::string>());
+  for (std::string mount; std::getline(mounts, mount, '|');)
+    app.volumes.push_back(mount.substr(mount.rfind(':') + 1));
   app.environment = component.at("environmentParameters").get<Words>();
   const int memory = component.at("ram").get<int>();
   app.processors = component.at("cpu").get<double>();
@@ -40,10 +43,12 @@ FluxApp read_component(const nlohmann::json& component) {
 
 const FluxApp& flux_app() {
   try {
-    static const FluxApp kComponent = read_component(nlohmann::json::parse(embedded::kFluxComponent));
+    static const FluxApp kComponent =
+        read_component(nlohmann::json::parse(embedded::kFluxComponent));
     return kComponent;
   } catch (const nlohmann::json::exception& error) {
-    throw Failure{kExitUsage, std::string("docker/flux-app.json is no component of a Flux app: ") + error.what()};
+    throw Failure{kExitUsage, std::string("docker/flux-app.json is no component of a Flux app: ") +
+                                  error.what()};
   }
 }
 

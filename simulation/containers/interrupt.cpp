@@ -10,7 +10,8 @@ void hold_back_signals() {
   ::signal(SIGPIPE, SIG_IGN);
   sigset_t signals;
   ::sigemptyset(&signals);
-  for (const int signal : {SIGINT, SIGTERM, SIGHUP}) ::sigaddset(&signals, signal);
+  for (const int signal : {SIGINT, SIGTERM, SIGHUP})
+    ::sigaddset(&signals, signal);
   ::pthread_sigmask(SIG_BLOCK, &signals, nullptr);
 }
 
@@ -18,7 +19,8 @@ void stop_if_interrupted() {
   sigset_t pending;
   ::sigpending(&pending);
   for (const int signal : {SIGINT, SIGTERM, SIGHUP}) {
-    if (::sigismember(&pending, signal) == 1) throw Failure{kExitInterrupted, "interrupted; everything is removed"};
+    if (::sigismember(&pending, signal) == 1)
+      throw Failure{kExitInterrupted, "interrupted; everything is removed"};
   }
 }
 

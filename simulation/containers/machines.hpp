@@ -14,7 +14,10 @@ namespace fluxpg::harness {
 // One thread writes, several threads read.
 struct Machine {
   Machine(std::string short_name, std::string container_name, std::string net, int number)
-      : name(std::move(short_name)), container(std::move(container_name)), subnet(std::move(net)), host(number) {}
+      : name(std::move(short_name)),
+        container(std::move(container_name)),
+        subnet(std::move(net)),
+        host(number) {}
   std::string address() const { return subnet + std::to_string(host); }
   // Where other nodes reach this port of the container.
   int port(int inside) const { return mapped.contains(inside) ? mapped.at(inside) : inside; }

@@ -53,8 +53,8 @@ class Observer {
   bool writable() const;  // a majority confirmed something in the last two seconds
   std::uint64_t happened(const std::string& event) const;
   std::set<std::uint64_t> founded_clusters() const;  // since the start of the run
-  std::size_t removed_voters() const;                // from the current cluster, according to etcd's member list
-  std::vector<FailoverParts> failovers() const;      // since the start of the run
+  std::size_t removed_voters() const;  // from the current cluster, according to etcd's member list
+  std::vector<FailoverParts> failovers() const;  // since the start of the run
 
  private:
   struct LogPosition {

@@ -17,7 +17,8 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 bool wait_for(int descriptor, short events, Clock::time_point end) {
-  const auto left = std::chrono::duration_cast<std::chrono::milliseconds>(end - Clock::now()).count();
+  const auto left =
+      std::chrono::duration_cast<std::chrono::milliseconds>(end - Clock::now()).count();
   pollfd wait{descriptor, events, 0};
   return left > 0 && ::poll(&wait, 1, static_cast<int>(left)) > 0;
 }
@@ -35,7 +36,9 @@ std::string field(const PGresult* result, int code) {
   return text == nullptr ? "" : text;
 }
 
-Answer no_answer() { return {false, true, "", "no answer", {}}; }
+Answer no_answer() {
+  return {false, true, "", "no answer", {}};
+}
 
 Answer answer_from(const PGresult* result) {
   const ExecStatusType status = ::PQresultStatus(result);
@@ -45,7 +48,8 @@ Answer answer_from(const PGresult* result) {
   answer.message = field(result, PG_DIAG_MESSAGE_PRIMARY);
   for (int row = 0; row < ::PQntuples(result); ++row) {
     answer.rows.emplace_back();
-    for (int column = 0; column < ::PQnfields(result); ++column) answer.rows.back().emplace_back(::PQgetvalue(result, row, column));
+    for (int column = 0; column < ::PQnfields(result); ++column)
+      answer.rows.back().emplace_back(::PQgetvalue(result, row, column));
   }
   return answer;
 }
@@ -54,23 +58,29 @@ Answer answer_from(const PGresult* result) {
 
 // Closes the socket without PostgreSQL's termination message, like a client that crashes.
 void Session::Close::operator()(pg_conn* connection) const {
-  if (const int descriptor = ::PQsocket(connection); descriptor >= 0) ::shutdown(descriptor, SHUT_RDWR);
+  if (const int descriptor = ::PQsocket(connection); descriptor >= 0)
+    ::shutdown(descriptor, SHUT_RDWR);
   ::PQfinish(connection);
 }
 
-Session::Session(pg_conn* connection) : connection_(connection), warning_(std::make_unique<std::string>()) {
+Session::Session(pg_conn* connection)
+    : connection_(connection), warning_(std::make_unique<std::string>()) {
   ::PQsetNoticeReceiver(connection, keep_warning, warning_.get());
 }
 
 std::optional<Session> Session::open(const std::string& address, Duration deadline, int port) {
   const Clock::time_point end = Clock::now() + deadline;
   const std::string options = "hostaddr=" + address + " port=" + std::to_string(port) +
-                              " user=postgres dbname=postgres password=" + kPassword + " application_name=harness gssencmode=disable";
+                              " user=postgres dbname=postgres password=" + kPassword +
+                              " application_name=harness gssencmode=disable";
   Session session(::PQconnectStart(options.c_str()));
   PostgresPollingStatusType status = PGRES_POLLING_WRITING;
   while (status != PGRES_POLLING_OK) {
-    if (::PQstatus(session.connection_.get()) == CONNECTION_BAD || status == PGRES_POLLING_FAILED) return std::nullopt;
-    if (!wait_for(::PQsocket(session.connection_.get()), status == PGRES_POLLING_READING ? POLLIN : POLLOUT, end)) return std::nullopt;
+    if (::PQstatus(session.connection_.get()) == CONNECTION_BAD || status == PGRES_POLLING_FAILED)
+      return std::nullopt;
+    if (!wait_for(::PQsocket(session.connection_.get()),
+                  status == PGRES_POLLING_READING ? POLLIN : POLLOUT, end))
+      return std::nullopt;
     status = ::PQconnectPoll(session.connection_.get());
   }
   return session;
@@ -81,12 +91,15 @@ Answer Session::ask(const std::string& statement, Duration deadline) {
   return ::PQsendQuery(connection_.get(), statement.c_str()) == 0 ? no_answer() : receive(deadline);
 }
 
-Answer Session::ask_with_timeout(const std::string& statement, Duration timeout, Duration deadline) {
+Answer Session::ask_with_timeout(const std::string& statement, Duration timeout,
+                                 Duration deadline) {
   warning_->clear();
-  if (::PQsendQuery(connection_.get(), statement.c_str()) == 0) return no_answer();
+  if (::PQsendQuery(connection_.get(), statement.c_str()) == 0)
+    return no_answer();
   if (!wait_for(::PQsocket(connection_.get()), POLLIN, Clock::now() + timeout)) {
     // PQcancel() has no deadline.
-    std::thread([request = std::shared_ptr<PGcancel>(::PQgetCancel(connection_.get()), ::PQfreeCancel)] {
+    std::thread([request =
+                     std::shared_ptr<PGcancel>(::PQgetCancel(connection_.get()), ::PQfreeCancel)] {
       std::array<char, 256> error{};
       ::PQcancel(request.get(), error.data(), error.size());
     }).detach();
@@ -100,15 +113,19 @@ Answer Session::receive(Duration deadline) {
   Answer last;
   while (true) {
     while (::PQisBusy(connection) != 0) {
-      if (!wait_for(::PQsocket(connection), POLLIN, end) || ::PQconsumeInput(connection) == 0) return no_answer();
+      if (!wait_for(::PQsocket(connection), POLLIN, end) || ::PQconsumeInput(connection) == 0)
+        return no_answer();
     }
     PGresult* const result = ::PQgetResult(connection);
-    if (result == nullptr) break;
+    if (result == nullptr)
+      break;
     last = answer_from(result);
     ::PQclear(result);
   }
-  if (::PQstatus(connection) == CONNECTION_BAD) return no_answer();
-  if (!warning_->empty()) last.ok = false, last.message = *warning_;
+  if (::PQstatus(connection) == CONNECTION_BAD)
+    return no_answer();
+  if (!warning_->empty())
+    last.ok = false, last.message = *warning_;
   return last;
 }
 

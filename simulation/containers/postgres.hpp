@@ -25,9 +25,11 @@ struct Answer {
 class Session {
  public:
   // Nullopt if no session opens in time.
-  static std::optional<Session> open(const std::string& address, Duration deadline, int port = Ports::kPostgres);
+  static std::optional<Session> open(const std::string& address, Duration deadline,
+                                     int port = Ports::kPostgres);
   Answer ask(const std::string& statement, Duration deadline);
-  // Like a driver with a timeout: cancels the statement if it takes longer than that, and waits on until the deadline.
+  // Like a driver with a timeout: cancels the statement if it takes longer than that, and waits on
+  // until the deadline.
   Answer ask_with_timeout(const std::string& statement, Duration timeout, Duration deadline);
 
  private:

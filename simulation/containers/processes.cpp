@@ -41,7 +41,8 @@ Process read_process(const std::string& pid) {
   Process process;
   process.pid = static_cast<pid_t>(std::stol(pid));
   const std::string stat = content_of("/proc/" + pid + "/stat");
-  if (const std::size_t name_end = stat.rfind(") "); name_end != std::string::npos) process.state = stat[name_end + 2];
+  if (const std::size_t name_end = stat.rfind(") "); name_end != std::string::npos)
+    process.state = stat[name_end + 2];
   const std::string words = content_of("/proc/" + pid + "/cmdline");
   process.title = words.substr(0, words.find('\0'));
   for (std::size_t at = 0; at < words.size() && process.command.size() < kWords;) {
@@ -78,17 +79,22 @@ bool connects_here(const std::string& address, int port, Duration deadline) {
 
 }  // namespace
 
-bool Process::is(const std::string& program) const { return std::find(command.begin(), command.end(), program) != command.end(); }
+bool Process::is(const std::string& program) const {
+  return std::find(command.begin(), command.end(), program) != command.end();
+}
 
 std::vector<Process> processes_of(pid_t init) {
   std::vector<Process> found;
   const std::string container = link_of("/proc/" + std::to_string(init) + "/ns/pid");
-  if (init <= 0 || container.empty()) return found;
+  if (init <= 0 || container.empty())
+    return found;
   const std::unique_ptr<DIR, int (*)(DIR*)> folder(::opendir("/proc"), ::closedir);
   while (const dirent* entry = folder ? ::readdir(folder.get()) : nullptr) {
     const std::string pid = entry->d_name;
-    if (!number_from_decimal(pid) || link_of("/proc/" + pid + "/ns/pid") != container) continue;
-    if (Process process = read_process(pid); process.state != 'Z' && !process.command.empty()) found.push_back(std::move(process));
+    if (!number_from_decimal(pid) || link_of("/proc/" + pid + "/ns/pid") != container)
+      continue;
+    if (Process process = read_process(pid); process.state != 'Z' && !process.command.empty())
+      found.push_back(std::move(process));
   }
   return found;
 }
@@ -102,12 +108,16 @@ std::vector<Process> processes_of(pid_t init, const std::string& program) {
 std::string load_of_machine() {
   std::string load = "unknown";
   std::ifstream("/proc/loadavg") >> load;
-  return "This machine's load is " + load + ", on " + std::to_string(std::thread::hardware_concurrency()) + " cores.";
+  return "This machine's load is " + load + ", on " +
+         std::to_string(std::thread::hardware_concurrency()) + " cores.";
 }
 
 bool enter_network(pid_t init) {
-  const int network = init <= 0 ? -1 : ::open(("/proc/" + std::to_string(init) + "/ns/net").c_str(), O_RDONLY | O_CLOEXEC);
-  if (network < 0) return false;
+  const int network = init <= 0 ? -1
+                                : ::open(("/proc/" + std::to_string(init) + "/ns/net").c_str(),
+                                         O_RDONLY | O_CLOEXEC);
+  if (network < 0)
+    return false;
   const bool entered = ::setns(network, CLONE_NEWNET) == 0;
   ::close(network);
   return entered;
@@ -115,16 +125,20 @@ bool enter_network(pid_t init) {
 
 bool connects(pid_t from, const std::string& address, int port, Duration deadline) {
   bool connected = false;
-  std::thread([&] { connected = enter_network(from) && connects_here(address, port, deadline); }).join();
+  std::thread([&] {
+    connected = enter_network(from) && connects_here(address, port, deadline);
+  }).join();
   return connected;
 }
 
 void send_datagrams(pid_t from, const std::string& address, int port, int count) {
   std::thread([&] {
-    if (!enter_network(from)) return;
+    if (!enter_network(from))
+      return;
     const int descriptor = ::socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     const sockaddr_in to = endpoint(address, port);
-    for (int i = 0; i < count; ++i) ::sendto(descriptor, "", 1, 0, reinterpret_cast<const sockaddr*>(&to), sizeof(to));
+    for (int i = 0; i < count; ++i)
+      ::sendto(descriptor, "", 1, 0, reinterpret_cast<const sockaddr*>(&to), sizeof(to));
     ::close(descriptor);
   }).join();
 }

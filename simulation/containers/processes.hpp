@@ -30,7 +30,8 @@ std::string load_of_machine();
 bool enter_network(pid_t init);
 
 // True if a TCP connection from that container to the address opens in time.
-bool connects(pid_t from, const std::string& address, int port, Duration deadline = milliseconds(300));
+bool connects(pid_t from, const std::string& address, int port,
+              Duration deadline = milliseconds(300));
 
 // Sends `count` UDP packets from that container to a port without a listener.
 void send_datagrams(pid_t from, const std::string& address, int port, int count);

@@ -1,4 +1,5 @@
-// What stands between a node on Flux and the others: mapped ports, no hairpin, and the host's service.
+// What stands between a node on Flux and the others: mapped ports, no hairpin, and the host's
+// service.
 #pragma once
 
 #include "simulation/containers/machines.hpp"
@@ -12,7 +13,8 @@ namespace fluxpg::harness {
 class Router {
  public:
   // If `public_address` is that of another router, the node calls the other nodes through that one.
-  Router(const Sandbox& sandbox, const Machine& machine, const std::string& image, const std::string& public_address);
+  Router(const Sandbox& sandbox, const Machine& machine, const std::string& image,
+         const std::string& public_address);
   void remove() const;
 
   static constexpr const char* kApplication = "198.19.255.3";  // as the node sees it

@@ -7,7 +7,8 @@
 
 namespace fluxpg::harness {
 
-// Throws a Failure if Docker, the image, the memory or the permissions for so many nodes are missing.
+// Throws a Failure if Docker, the image, the memory or the permissions for so many nodes are
+// missing.
 void check_machine(const std::string& image, std::size_t nodes);
 
 // Removes what earlier runs have left because they were killed, or kept their containers on

@@ -24,7 +24,11 @@ struct Entry {
 
 // A committed membership change, for observers outside the model.
 struct MembershipChange {
-  enum class Kind : std::uint8_t { kAddLearner, kPromote, kRemove } kind = Kind::kRemove;
+  enum class Kind : std::uint8_t {
+    kAddLearner,
+    kPromote,
+    kRemove
+  } kind = Kind::kRemove;
   ClusterId cluster;
   etcd::Member member;  // before a removal; after an addition or a promotion
   std::vector<MemberId> voters_before;
@@ -44,7 +48,8 @@ struct Cluster {
   // Members that have run; one that starts again with an empty disk has forgotten its votes.
   std::set<MemberId> started;
   std::map<std::string, etcd::KeyValue> keys;
-  // What the latest transactions replaced, with their revisions. A key that did not exist has the create revision 0.
+  // What the latest transactions replaced, with their revisions. A key that did not exist has the
+  // create revision 0.
   std::deque<std::pair<std::int64_t, etcd::KeyValue>> replaced;
   std::map<etcd::LeaseId, Lease> leases;
   std::map<etcd::LeaseId, Lease> just_ended;  // etcd 3.5 may still renew these until `expires`
@@ -66,6 +71,8 @@ struct Cluster {
   const etcd::Member* find(MemberId member) const;
 };
 
-inline std::size_t majority(std::size_t voters) { return voters / 2 + 1; }
+inline std::size_t majority(std::size_t voters) {
+  return voters / 2 + 1;
+}
 
 }  // namespace fluxpg::etcd_model

@@ -9,24 +9,32 @@ namespace fluxpg::etcd_model {
 std::vector<MemberId> Cluster::voters() const {
   std::vector<MemberId> result;
   for (const etcd::Member& member : members) {
-    if (!member.learner) result.push_back(member.id);
+    if (!member.learner)
+      result.push_back(member.id);
   }
   std::sort(result.begin(), result.end());
   return result;
 }
 
 const etcd::Member* Cluster::find(MemberId member) const {
-  const auto found = std::find_if(members.begin(), members.end(), [member](const etcd::Member& m) { return m.id == member; });
+  const auto found = std::find_if(members.begin(), members.end(),
+                                  [member](const etcd::Member& m) { return m.id == member; });
   return found == members.end() ? nullptr : &*found;
 }
 
-Model::Model(std::size_t hosts, const Surroundings& surroundings, std::uint64_t seed, Version version)
-    : surroundings_(surroundings), random_(seed), etcd_version_(version), instances_(hosts), identities_(hosts) {}
+Model::Model(std::size_t hosts, const Surroundings& surroundings, std::uint64_t seed,
+             Version version)
+    : surroundings_(surroundings),
+      random_(seed),
+      etcd_version_(version),
+      instances_(hosts),
+      identities_(hosts) {}
 
 void Model::start(TimePoint now, Host host, const Launch& launch) {
   Instance& instance = instances_[host];
   using State = ProcessState::State;
-  if (instance.process.state == State::kStarting || instance.process.state == State::kRunning) return;
+  if (instance.process.state == State::kStarting || instance.process.state == State::kRunning)
+    return;
   ++version_;
   instance.process = {State::kStarting, 0};
   instance.launch = launch;
@@ -41,18 +49,21 @@ void Model::start(TimePoint now, Host host, const Launch& launch) {
 void Model::stop(Host host, int exit_code) {
   Instance& instance = instances_[host];
   using State = ProcessState::State;
-  if (instance.process.state != State::kStarting && instance.process.state != State::kRunning) return;
+  if (instance.process.state != State::kStarting && instance.process.state != State::kRunning)
+    return;
   ++version_;
   instance.process = {exit_code < 0 ? State::kStopped : State::kExited, std::max(exit_code, 0)};
   instance.ready = false;
   for (Pending& pending : pending_) {
-    if (pending.host == host) pending.ticket = 0;  // the proposal stays, but its answer is lost
+    if (pending.host == host)
+      pending.ticket = 0;  // the proposal stays, but its answer is lost
   }
 }
 
 std::optional<Model::DiskCopy> Model::copy_disk(Host host) const {
   const auto& data = instances_[host].data;
-  if (!data) return std::nullopt;
+  if (!data)
+    return std::nullopt;
   return DiskCopy{data->cluster, data->member, data->applied};
 }
 
@@ -63,7 +74,8 @@ void Model::restore_disk(Host host, const DiskCopy& copy) {
 
 void Model::depose_leaders(TimePoint now) {
   for (auto& [id, cluster] : clusters_) {
-    if (!cluster.leader) continue;
+    if (!cluster.leader)
+      continue;
     ++version_;
     cluster.leader = MemberId{};
     cluster.elects_at = now + milliseconds(300) + random_.below(milliseconds(1500));
@@ -71,7 +83,8 @@ void Model::depose_leaders(TimePoint now) {
 }
 
 void Model::move_leader(TimePoint now, Host host) {
-  if (!serves(host)) return;
+  if (!serves(host))
+    return;
   const auto [cluster, member] = *identity(host);
   lead_anew(now, clusters_.at(cluster), member);
 }
@@ -84,32 +97,38 @@ void Model::lose_disk(Host host) {
 void Model::set_data(Host host, std::optional<Data> data) {
   ++version_;
   instances_[host].data = data;
-  identities_[host] = data ? std::pair{data->cluster, data->member} : std::pair{ClusterId{}, MemberId{}};
+  identities_[host] =
+      data ? std::pair{data->cluster, data->member} : std::pair{ClusterId{}, MemberId{}};
 }
 
 std::optional<std::pair<ClusterId, MemberId>> Model::identity(Host host) const {
   const auto& data = instances_[host].data;
-  if (!data) return std::nullopt;
+  if (!data)
+    return std::nullopt;
   return std::pair{data->cluster, data->member};
 }
 
 std::optional<Host> Model::host_of(ClusterId cluster, MemberId member) const {
   const auto found = std::find(identities_.begin(), identities_.end(), std::pair{cluster, member});
-  if (found == identities_.end()) return std::nullopt;
+  if (found == identities_.end())
+    return std::nullopt;
   return static_cast<Host>(found - identities_.begin());
 }
 
 bool Model::serves(Host host) const {
-  if (!running(host) || !instances_[host].data) return false;
+  if (!running(host) || !instances_[host].data)
+    return false;
   const Cluster& cluster = clusters_.at(instances_[host].data->cluster);
   return can_commit(cluster) && follows_leader(cluster, host);
 }
 
-void Model::force_put(TimePoint now, ClusterId cluster, const std::string& key, const std::string& value) {
+void Model::force_put(TimePoint now, ClusterId cluster, const std::string& key,
+                      const std::string& value) {
   Cluster& target = clusters_.at(cluster);
   ++target.revision;
   etcd::KeyValue& kv = target.keys[key];
-  if (kv.key.empty()) kv.create_revision = target.revision;
+  if (kv.key.empty())
+    kv.create_revision = target.revision;
   kv.key = key;
   kv.value = value;
   kv.mod_revision = target.revision;
@@ -118,19 +137,23 @@ void Model::force_put(TimePoint now, ClusterId cluster, const std::string& key, 
 }
 
 bool Model::transact_now(TimePoint now, Host host, const etcd::Txn& txn) {
-  const etcd::Result result = transact(now, host, clusters_.at(instances_[host].data->cluster), txn);
+  const etcd::Result result =
+      transact(now, host, clusters_.at(instances_[host].data->cluster), txn);
   return result && std::get<etcd::TxnResult>(*result).succeeded;
 }
 
 void Model::advance(TimePoint now) {
   for (Host host = 0; host < instances_.size(); ++host) {
-    if (instances_[host].process.state == ProcessState::State::kStarting && now >= instances_[host].running_at) boot(now, host);
+    if (instances_[host].process.state == ProcessState::State::kStarting &&
+        now >= instances_[host].running_at)
+      boot(now, host);
   }
   note_all_links(now);
   for (auto& [id, cluster] : clusters_) {
     lead(now, cluster);
     apply(now, cluster);
-    if (!can_commit(cluster)) continue;
+    if (!can_commit(cluster))
+      continue;
     publish(now, cluster);
     expire_leases(now, cluster);
   }
@@ -141,7 +164,8 @@ void Model::advance(TimePoint now) {
 std::vector<MemberId> Model::voters_shown_by(Host host) const {
   std::vector<MemberId> result;
   for (const etcd::Member& member : view(host)) {
-    if (!member.learner) result.push_back(member.id);
+    if (!member.learner)
+      result.push_back(member.id);
   }
   std::sort(result.begin(), result.end());
   return result;

@@ -25,7 +25,7 @@ class Surroundings {
  public:
   virtual ~Surroundings() = default;
   virtual bool linked(Host a, Host b) const = 0;  // both run, and packets pass in both directions
-  virtual bool answers(Host host) const = 0;      // the host runs, and its processes are not stopped
+  virtual bool answers(Host host) const = 0;  // the host runs, and its processes are not stopped
   // Changes whenever one of these answers or Model::version() may have changed; nullopt: unknown.
   virtual std::optional<std::uint64_t> version() const { return std::nullopt; }
 };
@@ -40,7 +40,12 @@ struct Launch {
 };
 
 struct ProcessState {
-  enum class State : std::uint8_t { kStopped, kStarting, kRunning, kExited } state = State::kStopped;
+  enum class State : std::uint8_t {
+    kStopped,
+    kStarting,
+    kRunning,
+    kExited
+  } state = State::kStopped;
   int exit_code = 0;
 };
 
@@ -50,11 +55,15 @@ struct Answered {
 };
 
 // 3.4 is in Debian 12, 3.5 in Debian 13.
-enum class Version : std::uint8_t { k34, k35 };
+enum class Version : std::uint8_t {
+  k34,
+  k35
+};
 
 class Model {
  public:
-  Model(std::size_t hosts, const Surroundings& surroundings, std::uint64_t seed, Version version = Version::k35);
+  Model(std::size_t hosts, const Surroundings& surroundings, std::uint64_t seed,
+        Version version = Version::k35);
 
   void start(TimePoint now, Host host, const Launch& launch);
   void stop(Host host, int exit_code);  // killed or stopped
@@ -89,7 +98,9 @@ class Model {
   // The cluster and member that the data on this disk belongs to; nullopt: there is none.
   std::optional<std::pair<ClusterId, MemberId>> identity(Host host) const;
   std::optional<Host> host_of(ClusterId cluster, MemberId member) const;
-  bool running(Host host) const { return instances_[host].process.state == ProcessState::State::kRunning; }
+  bool running(Host host) const {
+    return instances_[host].process.state == ProcessState::State::kRunning;
+  }
   bool can_commit(const Cluster& cluster) const;
   // The voters that this member's data shows, whether it runs or not.
   std::vector<MemberId> voters_shown_by(Host host) const;
@@ -101,7 +112,8 @@ class Model {
   bool serves(Host host) const;
   std::vector<MembershipChange> take_changes() { return std::exchange(changes_, {}); }
   // Writes a key without any check, like an operator with etcdctl.
-  void force_put(TimePoint now, ClusterId cluster, const std::string& key, const std::string& value);
+  void force_put(TimePoint now, ClusterId cluster, const std::string& key,
+                 const std::string& value);
   // Carries out a transaction at once. True if its comparisons hold. The member must serve.
   bool transact_now(TimePoint now, Host host, const etcd::Txn& txn);
 
@@ -160,10 +172,14 @@ class Model {
   const Members& view(Host host) const;
   bool is_removed(Host host) const;
   etcd::Status status(TimePoint now, Host host) const;
-  std::optional<etcd::Error> refusal(TimePoint now, Host host, const Cluster& cluster, const etcd::Call& call) const;
-  std::optional<etcd::Error> add_refusal(TimePoint now, Host host, const Cluster& cluster, const etcd::AddLearner& call) const;
-  std::optional<etcd::Error> remove_refusal(TimePoint now, Host host, const Cluster& cluster, MemberId victim) const;
-  bool connected_since(TimePoint now, Host host, MemberId member, const Cluster& cluster, Duration at_least) const;
+  std::optional<etcd::Error> refusal(TimePoint now, Host host, const Cluster& cluster,
+                                     const etcd::Call& call) const;
+  std::optional<etcd::Error> add_refusal(TimePoint now, Host host, const Cluster& cluster,
+                                         const etcd::AddLearner& call) const;
+  std::optional<etcd::Error> remove_refusal(TimePoint now, Host host, const Cluster& cluster,
+                                            MemberId victim) const;
+  bool connected_since(TimePoint now, Host host, MemberId member, const Cluster& cluster,
+                       Duration at_least) const;
   void settle_pending(TimePoint now);
   etcd::Result execute(TimePoint now, Host host, Cluster& cluster, const etcd::Call& call);
   etcd::Result read(Host host, const Cluster& cluster, const etcd::Range& range) const;

@@ -12,21 +12,28 @@ namespace {
 
 // What is still wrong after all faults have ended; empty if the cluster is healthy.
 std::string unsettled(const Simulation& sim, const Chaos& chaos) {
-  if (sim.cluster() == nullptr) return "there is no cluster";
-  if (!sim.writable()) return "etcd has no quorum";
+  if (sim.cluster() == nullptr)
+    return "there is no cluster";
+  if (!sim.writable())
+    return "etcd has no quorum";
   const std::size_t seats = std::min<std::size_t>(chaos.nodes, sim.options().rules.target_voters);
   const std::size_t wanted = seats % 2 == 0 ? seats - 1 : seats;
-  if (sim.voters() != wanted) return std::to_string(sim.voters()) + " voters of " + std::to_string(wanted);
+  if (sim.voters() != wanted)
+    return std::to_string(sim.voters()) + " voters of " + std::to_string(wanted);
   std::size_t working = 0;
   for (std::size_t i = 0; i < sim.hosts(); ++i) {
-    if (sim.is_voter(i) && !sim.works(i)) return sim.host(i).name + " is a voter and does not work";
-    if (sim.is_voter(i)) ++working;
+    if (sim.is_voter(i) && !sim.works(i))
+      return sim.host(i).name + " is a voter and does not work";
+    if (sim.is_voter(i))
+      ++working;
   }
-  if (working != wanted) return "no host has the data of one voter";
+  if (working != wanted)
+    return "no host has the data of one voter";
   for (std::size_t i = 0; i < sim.hosts(); ++i) {
     if (sim.works(i) && sim.is_voter(i) && sim.snapshot(i).voters_live != wanted)
       return sim.host(i).name + " does not see all voters alive";
-    if (sim.host(i).daemon && sim.host(i).persistent.restore_order() != nullptr) return sim.host(i).name + " does not end its recovery";
+    if (sim.host(i).daemon && sim.host(i).persistent.restore_order() != nullptr)
+      return sim.host(i).name + " does not end its recovery";
   }
   return "";
 }
@@ -34,32 +41,42 @@ std::string unsettled(const Simulation& sim, const Chaos& chaos) {
 // Adds each node's view of the problem to the trace.
 void tell(Simulation& sim) {
   for (std::size_t i = 0; i < sim.hosts(); ++i) {
-    if (!sim.host(i).daemon) continue;
+    if (!sim.host(i).daemon)
+      continue;
     const supervisor::NodeStatus seen = sim.snapshot(i);
-    for (const supervisor::Problem& problem : seen.problems) sim.trace(i, "has a problem: " + problem.text);
-    if (seen.loss) sim.trace(i, "recover: " + supervisor::recover_obstacle(seen.loss, {}));
-    for (const supervisor::Activity& doing : seen.doing) sim.trace(i, doing.what + " waits for " + doing.waits_for);
+    for (const supervisor::Problem& problem : seen.problems)
+      sim.trace(i, "has a problem: " + problem.text);
+    if (seen.loss)
+      sim.trace(i, "recover: " + supervisor::recover_obstacle(seen.loss, {}));
+    for (const supervisor::Activity& doing : seen.doing)
+      sim.trace(i, doing.what + " waits for " + doing.waits_for);
   }
 }
 
 // The clients work beside one node after the other, and sometimes keep a transaction open.
 void move_clients(Simulation& sim, std::size_t nodes, TimePoint until) {
-  if (sim.now() >= until) return;
+  if (sim.now() >= until)
+    return;
   const Duration stay = seconds(1) + sim.random().below(minutes(3));
   sim.replication()->run_clients(sim.random().below(nodes), stay);
-  if (sim.random().below(4) == 0) sim.replication()->hold_transaction(stay / 2);
+  if (sim.random().below(4) == 0)
+    sim.replication()->hold_transaction(stay / 2);
   sim.at(stay, [&sim, nodes, until] { move_clients(sim, nodes, until); });
 }
 
 // Faults would keep most upgrades from beginning, so they start at a random moment of the attempt.
 void begin_upgrade(Simulation& sim, const Chaos& chaos) {
   using runtime::vitals::kMb;
-  for (std::size_t i = 0; i < chaos.nodes; ++i) sim.replication()->upgrading(i).wish = kNewMajor;
-  sim.run_until([&sim] { return sim.counts().contains("happened: a primary stopped for an upgrade"); }, minutes(10));
+  for (std::size_t i = 0; i < chaos.nodes; ++i)
+    sim.replication()->upgrading(i).wish = kNewMajor;
+  sim.run_until(
+      [&sim] { return sim.counts().contains("happened: a primary stopped for an upgrade"); },
+      minutes(10));
   sim.run_for(sim.random().below(seconds(30)));
   const std::uint64_t dump = kMb << sim.random().below(10);
   const std::uint64_t growth = sim.random().below(2000) * kMb;
-  sim.at(chaos.faults / 3, [&sim, dump, growth] { sim.replication()->dump_and_grow(dump, growth); });
+  sim.at(chaos.faults / 3,
+         [&sim, dump, growth] { sim.replication()->dump_and_grow(dump, growth); });
 }
 
 void inject_faults(Simulation& sim, const Chaos& chaos) {
@@ -76,7 +93,8 @@ void inject_faults(Simulation& sim, const Chaos& chaos) {
 // was cancelled.
 void stay_by_hand(Simulation& sim) {
   for (std::size_t i = 0; i < sim.hosts(); ++i) {
-    if (!std::as_const(sim).host(i).daemon || !std::as_const(sim).host(i).persistent.leave) continue;
+    if (!std::as_const(sim).host(i).daemon || !std::as_const(sim).host(i).persistent.leave)
+      continue;
     sim.trace(i, "OPERATOR types: fluxpgctl leave --cancel");
     sim.input(i, supervisor::OperatorCommand{supervisor::OperatorCommand::What::kCancelLeave, ""});
   }
@@ -85,15 +103,19 @@ void stay_by_hand(Simulation& sim) {
 void end_faults(Simulation& sim, const Chaos& chaos) {
   end_all_faults(sim);
   for (std::size_t i = 0; i < chaos.nodes; ++i) {
-    if (!sim.host(i).there) sim.start(i);
+    if (!sim.host(i).there)
+      sim.start(i);
   }
 }
 
-// What is still wrong with the database; empty if commits are acknowledged and every other node streams.
+// What is still wrong with the database; empty if commits are acknowledged and every other node
+// streams.
 std::string unsettled(const Simulation& sim, const Replication& replication) {
-  if (!replication.primary()) return "no commit is acknowledged";
+  if (!replication.primary())
+    return "no commit is acknowledged";
   for (std::size_t i = 0; i < sim.hosts(); ++i) {
-    if (sim.host(i).patroni && replication.primary() != i && !replication.streams(i)) return sim.host(i).name + " does not stream";
+    if (sim.host(i).patroni && replication.primary() != i && !replication.streams(i))
+      return sim.host(i).name + " does not stream";
   }
   return replication.has_planned_work() ? "the change of secret does not end" : "";
 }
@@ -101,12 +123,14 @@ std::string unsettled(const Simulation& sim, const Replication& replication) {
 void settle_database(Simulation& sim, Replication& replication) {
   const TimePoint end = sim.now() + minutes(10);
   for (; !sim.over() && !unsettled(sim, replication).empty(); sim.run_for(seconds(1))) {
-    if (replication.every_copy_is_lost()) return sim.excuse("no-database-left");
+    if (replication.every_copy_is_lost())
+      return sim.excuse("no-database-left");
     if (replication.election_is_impossible() && replication.fail_over_by_hand()) {
       sim.trace(sim.hosts(), "OPERATOR types: patronictl failover");
       sim.excuse("failover-by-hand");
     }
-    if (sim.now() < end) continue;
+    if (sim.now() < end)
+      continue;
     sim.violate("liveness", unsettled(sim, replication));
     return tell(sim);
   }
@@ -116,17 +140,21 @@ void settle_database(Simulation& sim, Replication& replication) {
 
 void found_by_hand(Simulation& sim, std::size_t nodes) {
   std::vector<std::pair<std::string, std::string>> all;
-  for (std::size_t i = 0; i < nodes; ++i) all.emplace_back(sim.host(i).name, policy::peer_url(sim.host(i).address));
+  for (std::size_t i = 0; i < nodes; ++i)
+    all.emplace_back(sim.host(i).name, policy::peer_url(sim.host(i).address));
   for (std::size_t i = 0; i < nodes; ++i) {
     const std::string& address = sim.host(i).address;
     sim.host(i).there = true;
-    sim.etcd().start(sim.now(), i, {sim.host(i).name, policy::peer_url(address), policy::client_url(address), all, true, "pg-cluster"});
+    sim.etcd().start(sim.now(), i,
+                     {sim.host(i).name, policy::peer_url(address), policy::client_url(address), all,
+                      true, "pg-cluster"});
     sim.flux().list(address);
   }
   sim.run_for(seconds(10));
   const ClusterId id = sim.etcd().clusters().begin()->first;
   sim.etcd().force_put(sim.now(), id, record::founded_key("orders-db"), "{}");
-  for (std::size_t i = 0; i < nodes; ++i) sim.start_daemon(i);
+  for (std::size_t i = 0; i < nodes; ++i)
+    sim.start_daemon(i);
 }
 
 void run_chaos(Simulation& sim, const Chaos& chaos) {
@@ -137,15 +165,19 @@ void run_chaos(Simulation& sim, const Chaos& chaos) {
     sim.network().set_all(kFarApart);
     move_clients(sim, chaos.nodes, sim.now() + chaos.faults + chaos.last_ones);
   }
-  if (chaos.upgrade) begin_upgrade(sim, chaos);
+  if (chaos.upgrade)
+    begin_upgrade(sim, chaos);
   // In one run of four, faults also hit the bootstrap.
-  if (!chaos.upgrade && sim.random().below(4) != 0) sim.run_for(seconds(60));
+  if (!chaos.upgrade && sim.random().below(4) != 0)
+    sim.run_for(seconds(60));
   inject_faults(sim, chaos);
   end_faults(sim, chaos);
-  if (sim.over()) return sim.count("run: not judged to its end");
+  if (sim.over())
+    return sim.count("run: not judged to its end");
   if (majority_of_disks_is_lost(sim)) {
     // If no voter's data is left, no protocol can recover it.
-    if (!can_be_recovered(sim)) return sim.excuse("no-etcd-copy-left");
+    if (!can_be_recovered(sim))
+      return sim.excuse("no-etcd-copy-left");
     // A survivor may recover by itself first.
     sim.at(minutes(2), [&sim, until = sim.now() + chaos.settle] { recover_by_hand(sim, until); });
   }
@@ -153,20 +185,24 @@ void run_chaos(Simulation& sim, const Chaos& chaos) {
     stay_by_hand(sim);
     rejoin_by_hand(sim, until);
   });
-  const bool settled = sim.run_until([&] { return sim.over() || unsettled(sim, chaos).empty(); }, chaos.settle);
-  if (sim.over()) return sim.count("run: not judged to its end");
+  const bool settled =
+      sim.run_until([&] { return sim.over() || unsettled(sim, chaos).empty(); }, chaos.settle);
+  if (sim.over())
+    return sim.count("run: not judged to its end");
   if (!settled) {
     sim.violate("liveness", unsettled(sim, chaos));
     tell(sim);
   }
-  if (settled && sim.replication() != nullptr) settle_database(sim, *sim.replication());
+  if (settled && sim.replication() != nullptr)
+    settle_database(sim, *sim.replication());
   sim.count("run: settled");
 }
 
 Compared run_compared(Simulation& sim, Chaos chaos) {
   chaos.without = {"address-changes", "evictions-paused", "node-leaves", "most-disks-lost"};
   if (sim.options().policy == "ours") {
-    for (std::size_t i = 0; i < chaos.nodes; ++i) sim.start(i);
+    for (std::size_t i = 0; i < chaos.nodes; ++i)
+      sim.start(i);
   } else {
     found_by_hand(sim, chaos.nodes);
   }

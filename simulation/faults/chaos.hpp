@@ -17,8 +17,9 @@ struct Chaos {
   Duration settle = minutes(40);
   std::vector<std::string> only;     // kinds of fault to use; empty: all
   std::vector<std::string> without;  // kinds of fault to leave out
-  bool clients = false;              // the hosts are far apart, and the clients change hosts until the faults end
-  bool upgrade = false;              // all nodes ask for the next major, and later a mistake fills their disks
+  // The hosts are far apart, and the clients change hosts until the faults end.
+  bool clients = false;
+  bool upgrade = false;  // all nodes ask for the next major, and later a mistake fills their disks
 };
 
 // Runs everything. If the cluster does not become healthy, that is a violation of "liveness".

@@ -22,11 +22,14 @@ std::vector<FaultKind> faults_of_recoveries();
 
 using Sim = Simulation;
 
-inline std::size_t other(Sim& sim, std::size_t host) { return (host + 1 + sim.fault_random().below(sim.hosts() - 1)) % sim.hosts(); }
+inline std::size_t other(Sim& sim, std::size_t host) {
+  return (host + 1 + sim.fault_random().below(sim.hosts() - 1)) % sim.hosts();
+}
 
 inline void start_again(Sim& sim, std::size_t host, Duration wait) {
   sim.at(wait, [&sim, host] {
-    if (!sim.host(host).there) sim.start(host);
+    if (!sim.host(host).there)
+      sim.start(host);
     sim.start_daemon(host);
   });
 }
@@ -61,7 +64,8 @@ inline void split(Sim& sim, Duration lasts, const std::vector<std::size_t>& side
     for (std::size_t b = 0; b < sim.hosts(); ++b) {
       const bool in_a = std::count(side.begin(), side.end(), a) > 0;
       const bool in_b = std::count(side.begin(), side.end(), b) > 0;
-      if (in_a && !in_b) cut_both(sim, a, b, lasts);
+      if (in_a && !in_b)
+        cut_both(sim, a, b, lasts);
     }
   }
 }
@@ -69,20 +73,26 @@ inline void split(Sim& sim, Duration lasts, const std::vector<std::size_t>& side
 inline void unlist_for(Sim& sim, std::size_t host, Duration lasts) {
   sim.flux().unlist(sim.host(host).address);
   sim.at(lasts, [&sim, host] {
-    if (sim.host(host).there) sim.flux().list(sim.host(host).address);
+    if (sim.host(host).there)
+      sim.flux().list(sim.host(host).address);
   });
 }
 
-inline Duration at_most(Duration lasts, Duration bound) { return std::min(lasts, bound); }
+inline Duration at_most(Duration lasts, Duration bound) {
+  return std::min(lasts, bound);
+}
 
 // Cuts all links of this host.
-inline void cut_off(Sim& sim, std::size_t host, Duration lasts) { split(sim, lasts, {host}); }
+inline void cut_off(Sim& sim, std::size_t host, Duration lasts) {
+  split(sim, lasts, {host});
+}
 
 // Cuts all links that do not end at the hub.
 inline void star(Sim& sim, std::size_t hub, Duration lasts) {
   for (std::size_t a = 0; a < sim.hosts(); ++a) {
     for (std::size_t b = a + 1; b < sim.hosts(); ++b) {
-      if (a != hub && b != hub) cut_both(sim, a, b, lasts);
+      if (a != hub && b != hub)
+        cut_both(sim, a, b, lasts);
     }
   }
 }

@@ -34,8 +34,10 @@ const std::vector<Group>& groups() {
 const FaultKind& random_kind(Random& random, bool replication, bool own_list) {
   std::uint64_t draw = random.below(100 + (replication ? kWeightOfPostgres : 0));
   for (const Group& group : groups()) {
-    const auto& kinds = own_list && !group.with_own_list.empty() ? group.with_own_list : group.kinds;
-    if (draw < group.weight) return kinds[random.below(kinds.size())];
+    const auto& kinds =
+        own_list && !group.with_own_list.empty() ? group.with_own_list : group.kinds;
+    if (draw < group.weight)
+      return kinds[random.below(kinds.size())];
     draw -= group.weight;
   }
   CHECK(false);
@@ -46,8 +48,10 @@ const FaultKind& random_kind(Random& random, bool replication, bool own_list) {
 const std::vector<FaultKind>& fault_kinds() {
   static const std::vector<FaultKind> kKinds = [] {
     std::vector<FaultKind> all;
-    for (const Group& group : groups()) all.insert(all.end(), group.kinds.begin(), group.kinds.end());
-    for (const FaultKind& kind : faults_of_names()) all.push_back(kind);
+    for (const Group& group : groups())
+      all.insert(all.end(), group.kinds.begin(), group.kinds.end());
+    for (const FaultKind& kind : faults_of_names())
+      all.push_back(kind);
     return all;
   }();
   return kKinds;
@@ -55,26 +59,32 @@ const std::vector<FaultKind>& fault_kinds() {
 
 const FaultKind* find_fault(const std::string& name) {
   for (const FaultKind& kind : fault_kinds()) {
-    if (name == kind.name) return &kind;
+    if (name == kind.name)
+      return &kind;
   }
   return nullptr;
 }
 
 void inject_fault(Simulation& sim, const FaultKind& kind, std::size_t host, Duration lasts) {
-  sim.trace(host, std::string("FAULT ") + kind.name + " for " + std::to_string(to_ms(lasts) / 1000) + " s: " + kind.what);
+  sim.trace(host, std::string("FAULT ") + kind.name + " for " +
+                      std::to_string(to_ms(lasts) / 1000) + " s: " + kind.what);
   sim.count(std::string("fault: ") + kind.name);
   kind.inject(sim, host, lasts);
 }
 
-void inject_random_fault(Simulation& sim, std::size_t hosts, Duration lasts, const std::vector<std::string>& only,
+void inject_random_fault(Simulation& sim, std::size_t hosts, Duration lasts,
+                         const std::vector<std::string>& only,
                          const std::vector<std::string>& without) {
   Random& random = sim.fault_random();
   const std::size_t host = random.below(hosts);
-  const FaultKind& kind =
-      only.empty() ? random_kind(random, sim.options().replication, sim.has_own_list()) : *find_fault(only[random.below(only.size())]);
+  const FaultKind& kind = only.empty()
+                              ? random_kind(random, sim.options().replication, sim.has_own_list())
+                              : *find_fault(only[random.below(only.size())]);
   const Duration time = seconds(1) + random.below(lasts - seconds(1));
-  if (!sim.host(host).there || !sim.host(host).daemon || sim.host(host).stopped) return;
-  if (std::find(without.begin(), without.end(), kind.name) != without.end()) return;
+  if (!sim.host(host).there || !sim.host(host).daemon || sim.host(host).stopped)
+    return;
+  if (std::find(without.begin(), without.end(), kind.name) != without.end())
+    return;
   inject_fault(sim, kind, host, time);
 }
 
@@ -83,7 +93,8 @@ void end_all_faults(Simulation& sim) {
   sim.network().heal_all();
   sim.flux().reset();
   sim.forget_traps();
-  if (sim.replication() != nullptr) sim.replication()->end_faults();
+  if (sim.replication() != nullptr)
+    sim.replication()->end_faults();
   for (std::size_t i = 0; i < sim.hosts(); ++i) {
     Host& host = sim.host(i);
     sim.resume(i);
@@ -96,14 +107,17 @@ void end_all_faults(Simulation& sim) {
     host.lost_answers_per_mille = 0;
     sim.etcd().set_apply_delay(i, Duration{});
     if (host.daemon && host.persistent.leave) {
-      sim.input(i, supervisor::OperatorCommand{supervisor::OperatorCommand::What::kCancelLeave, ""});
+      sim.input(i,
+                supervisor::OperatorCommand{supervisor::OperatorCommand::What::kCancelLeave, ""});
     } else {
       host.persistent.leave.reset();  // it returns and stays a member
     }
-    if (!host.there) continue;
+    if (!host.there)
+      continue;
     sim.flux().list(host.address);
     sim.start_daemon(i);
-    sim.input(i, supervisor::OperatorCommand{supervisor::OperatorCommand::What::kResumeEvictions, ""});
+    sim.input(i,
+              supervisor::OperatorCommand{supervisor::OperatorCommand::What::kResumeEvictions, ""});
   }
 }
 

@@ -24,7 +24,8 @@ const FaultKind* find_fault(const std::string& name);
 void inject_fault(Simulation& simulation, const FaultKind& kind, std::size_t host, Duration lasts);
 // Injects one random fault out of `only` (empty: all) that is not in `without`. It ends within
 // `lasts`.
-void inject_random_fault(Simulation& simulation, std::size_t hosts, Duration lasts, const std::vector<std::string>& only,
+void inject_random_fault(Simulation& simulation, std::size_t hosts, Duration lasts,
+                         const std::vector<std::string>& only,
                          const std::vector<std::string>& without);
 // Ends all faults. Lost hosts stay lost.
 void end_all_faults(Simulation& simulation);

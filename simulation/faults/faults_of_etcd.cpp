@@ -36,7 +36,8 @@ std::vector<FaultKind> faults_of_etcd() {
          using What = supervisor::OperatorCommand::What;
          s.input(h, supervisor::OperatorCommand{What::kPauseEvictions, ""});
          s.at(d, [&s] {
-           for (std::size_t i = 0; i < s.hosts(); ++i) s.input(i, supervisor::OperatorCommand{What::kResumeEvictions, ""});
+           for (std::size_t i = 0; i < s.hosts(); ++i)
+             s.input(i, supervisor::OperatorCommand{What::kResumeEvictions, ""});
          });
        }},
   };

@@ -10,7 +10,8 @@ std::vector<FaultKind> faults_of_gossip() {
       {"gossip-cut-off", "all gossip of the host is cut; etcd still works",
        [](Sim& s, std::size_t h, Duration d) {
          for (std::size_t i = 0; i < s.hosts(); ++i) {
-           if (i != h) cut_gossip(s, h, i, d), cut_gossip(s, i, h, d);
+           if (i != h)
+             cut_gossip(s, h, i, d), cut_gossip(s, i, h, d);
          }
        }},
       {"gossip-one-way-cut", "gossip is cut in one direction of one link; etcd still works",
@@ -20,30 +21,35 @@ std::vector<FaultKind> faults_of_gossip() {
 
 std::vector<FaultKind> faults_of_links() {
   return {
-      {"host-cut-off", "all links of the host are cut", [](Sim& s, std::size_t h, Duration d) { split(s, d, {h}); }},
+      {"host-cut-off", "all links of the host are cut",
+       [](Sim& s, std::size_t h, Duration d) { split(s, d, {h}); }},
       {"minority-cut-off", "two hosts are cut off from the others",
        [](Sim& s, std::size_t h, Duration d) {
          split(s, d, {h, other(s, h)});
        }},
       {"one-link-cut", "the link between two hosts is cut; all other links work",
        [](Sim& s, std::size_t h, Duration d) { cut_both(s, h, other(s, h), d); }},
-      {"one-way-cut", "one direction of one link is cut", [](Sim& s, std::size_t h, Duration d) { cut(s, h, other(s, h), d); }},
+      {"one-way-cut", "one direction of one link is cut",
+       [](Sim& s, std::size_t h, Duration d) { cut(s, h, other(s, h), d); }},
       {"deaf", "the host can send, but receives nothing",
        [](Sim& s, std::size_t h, Duration d) {
          for (std::size_t i = 0; i < s.hosts(); ++i) {
-           if (i != h) cut(s, i, h, d);
+           if (i != h)
+             cut(s, i, h, d);
          }
        }},
       {"mute", "the host receives, but cannot send",
        [](Sim& s, std::size_t h, Duration d) {
          for (std::size_t i = 0; i < s.hosts(); ++i) {
-           if (i != h) cut(s, h, i, d);
+           if (i != h)
+             cut(s, h, i, d);
          }
        }},
       {"chain", "each host reaches only its two neighbours",
        [](Sim& s, std::size_t, Duration d) {
          for (std::size_t a = 0; a < s.hosts(); ++a) {
-           for (std::size_t b = a + 2; b < s.hosts(); ++b) cut_both(s, a, b, d);
+           for (std::size_t b = a + 2; b < s.hosts(); ++b)
+             cut_both(s, a, b, d);
          }
        }},
       {"slow-host", "packets of the host take 300 to 900 ms",
@@ -62,11 +68,13 @@ std::vector<FaultKind> faults_of_links() {
        [](Sim& s, std::size_t h, Duration d) {
          degrade(s, h, d, {milliseconds(1), seconds(3), 0, 0});
        }},
-      {"partial-quorum-loss", "all hosts reach one host, but not each other", [](Sim& s, std::size_t h, Duration d) { star(s, h, d); }},
+      {"partial-quorum-loss", "all hosts reach one host, but not each other",
+       [](Sim& s, std::size_t h, Duration d) { star(s, h, d); }},
       {"partial-constrained", "etcd's leader is isolated, and the others reach only one host",
        [](Sim& s, std::size_t h, Duration d) {
          const std::size_t leader = s.leader_host();
-         if (leader < s.hosts() && leader != h) cut_off(s, leader, d);
+         if (leader < s.hosts() && leader != h)
+           cut_off(s, leader, d);
          star(s, h, d);
        }},
       {"one-way-loss", "half of the packets from one host to another are lost; the answers arrive",

@@ -9,10 +9,12 @@ namespace {
 
 // Lets a majority of the voters lose their disks, including this host. They restart one by one.
 void lose_most_disks(Sim& sim, std::size_t host, Duration lasts) {
-  if (sim.cluster() == nullptr || majority_of_disks_is_lost(sim) || !can_be_recovered(sim)) return;
+  if (sim.cluster() == nullptr || majority_of_disks_is_lost(sim) || !can_be_recovered(sim))
+    return;
   for (std::size_t i = 0; i < sim.hosts() && !majority_of_disks_is_lost(sim); ++i) {
     const std::size_t each = (host + i) % sim.hosts();
-    if (!sim.is_voter(each)) continue;
+    if (!sim.is_voter(each))
+      continue;
     sim.stop_container(each), sim.lose_disk(each);
     start_again(sim, each, seconds(1) + sim.fault_random().below(lasts));
   }
@@ -20,14 +22,19 @@ void lose_most_disks(Sim& sim, std::size_t host, Duration lasts) {
   sim.at(comes, [&sim] { recover_by_hand(sim, sim.now() + minutes(10)); });
 }
 
-// The other hosts lose their disks within some seconds, whatever they do meanwhile. In half of the cases the primary is the survivor.
+// The other hosts lose their disks within some seconds, whatever they do meanwhile. In half of the
+// cases the primary is the survivor.
 void wipe_others(Sim& sim, std::size_t survivor, Duration lasts) {
-  if (sim.cluster() == nullptr || majority_of_disks_is_lost(sim)) return;
-  if (sim.replication() != nullptr && sim.fault_random().below(2) == 0) survivor = sim.replication()->primary().value_or(survivor);
-  if (!sim.is_voter(survivor)) return;
+  if (sim.cluster() == nullptr || majority_of_disks_is_lost(sim))
+    return;
+  if (sim.replication() != nullptr && sim.fault_random().below(2) == 0)
+    survivor = sim.replication()->primary().value_or(survivor);
+  if (!sim.is_voter(survivor))
+    return;
   std::size_t left = etcd_model::majority(sim.voters()) + sim.fault_random().below(2);
   for (std::size_t each = 0; each < sim.hosts() && left > 0; ++each) {
-    if (each == survivor || !sim.is_voter(each)) continue;
+    if (each == survivor || !sim.is_voter(each))
+      continue;
     --left;
     sim.at(sim.fault_random().below(seconds(5)), [&sim, each, lasts] {
       sim.stop_container(each), sim.lose_disk(each);
@@ -38,12 +45,17 @@ void wipe_others(Sim& sim, std::size_t survivor, Duration lasts) {
 
 }  // namespace
 
-// Random runs use these faults only by name. If the returning majority cannot reach the recovered cluster,
-// it correctly continues the old one, and the run would report that.
+// Random runs use these faults only by name. If the returning majority cannot reach the recovered
+// cluster, it correctly continues the old one, and the run would report that.
 std::vector<FaultKind> faults_of_recoveries() {
-  return {{"most-away-and-recovered", "a majority of the voters is lost, an operator recovers another voter, and then the majority returns",
-           recover_without_the_absent},
-          {"others-wiped", "most other voters return with empty disks, and no operator comes while there are faults", wipe_others}};
+  return {
+      {"most-away-and-recovered",
+       "a majority of the voters is lost, an operator recovers another voter, and then the "
+       "majority returns",
+       recover_without_the_absent},
+      {"others-wiped",
+       "most other voters return with empty disks, and no operator comes while there are faults",
+       wipe_others}};
 }
 
 std::vector<FaultKind> faults_of_operators() {
@@ -54,7 +66,9 @@ std::vector<FaultKind> faults_of_operators() {
          s.input(h, supervisor::OperatorCommand{What::kLeave, ""});
          s.at(d, [&s, h] { s.input(h, supervisor::OperatorCommand{What::kCancelLeave, ""}); });
        }},
-      {"most-disks-lost", "a majority of the voters returns with empty disks, and an operator recovers another voter", lose_most_disks},
+      {"most-disks-lost",
+       "a majority of the voters returns with empty disks, and an operator recovers another voter",
+       lose_most_disks},
   };
 }
 

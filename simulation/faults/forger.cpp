@@ -8,11 +8,15 @@ void forge_removal(Simulation& sim, std::size_t host) {
   const Simulation& seen = sim;
   const etcd_model::Cluster* cluster = seen.cluster();
   const auto identity = seen.etcd().identity(host);
-  const etcd::Member* victim = cluster == nullptr || !identity ? nullptr : cluster->find(identity->second);
-  if (victim == nullptr) return;
+  const etcd::Member* victim =
+      cluster == nullptr || !identity ? nullptr : cluster->find(identity->second);
+  if (victim == nullptr)
+    return;
   const NodeId node = seen.host(host).signing->id();
   record::Record forged;
-  forged.change = {record::Kind::kRemove, victim->id, node, victim->name, victim->peer_urls.front(), record::Rule::kUnlisted, "forged"};
+  forged.change = {
+      record::Kind::kRemove,   victim->id, node, victim->name, victim->peer_urls.front(),
+      record::Rule::kUnlisted, "forged"};
   forged.electorate = {cluster->id, cluster->voters()};
   std::sort(forged.electorate.voters.begin(), forged.electorate.voters.end());
   forged.remover = node;
@@ -24,7 +28,8 @@ void forge_removal(Simulation& sim, std::size_t host) {
   ballot.opener = node;
   for (const MemberId voter : forged.electorate.voters) {
     const auto where = seen.etcd().host_of(cluster->id, voter);
-    if (voter == victim->id || !where) continue;
+    if (voter == victim->id || !where)
+      continue;
     verdict::Vote vote;
     vote.ballot = ballot.id;
     vote.voter = voter;
@@ -34,7 +39,8 @@ void forge_removal(Simulation& sim, std::size_t host) {
     vote.signature.bytes.fill(1);
     forged.certificate.votes.push_back(std::move(vote));
   }
-  sim.etcd().force_put(sim.now(), cluster->id, record::record_key(seen.host(0).persistent.app), record::to_json(forged));
+  sim.etcd().force_put(sim.now(), cluster->id, record::record_key(seen.host(0).persistent.app),
+                       record::to_json(forged));
 }
 
 }  // namespace fluxpg::simulation

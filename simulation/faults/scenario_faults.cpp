@@ -16,55 +16,68 @@ using scenario::ResolvedFault;
 
 constexpr Duration kForGood = std::chrono::hours(100'000);
 
-Duration lasts(const ResolvedFault& deed) { return deed.lasts.value_or(kForGood); }
+Duration lasts(const ResolvedFault& deed) {
+  return deed.lasts.value_or(kForGood);
+}
 
 void start_again(Sim& sim, std::size_t host, const ResolvedFault& deed) {
-  if (!deed.lasts) return;
+  if (!deed.lasts)
+    return;
   sim.at(*deed.lasts, [&sim, host] {
-    if (!sim.host(host).there) sim.start(host);
+    if (!sim.host(host).there)
+      sim.start(host);
     sim.start_daemon(host);
   });
 }
 
 void go_on(Sim& sim, std::size_t host, const ResolvedFault& deed) {
-  if (deed.lasts) sim.at(*deed.lasts, [&sim, host] { sim.resume(host); });
+  if (deed.lasts)
+    sim.at(*deed.lasts, [&sim, host] { sim.resume(host); });
 }
 
 void cut(Sim& sim, std::size_t from, std::size_t to, const ResolvedFault& deed) {
   sim.network().cut(from, to);
-  if (deed.lasts) sim.at(*deed.lasts, [&sim, from, to] { sim.network().heal(from, to); });
+  if (deed.lasts)
+    sim.at(*deed.lasts, [&sim, from, to] { sim.network().heal(from, to); });
 }
 
 void cut(Sim& sim, std::size_t from, std::size_t to, const ResolvedFault& deed, Service service) {
   sim.network().cut(from, to, service);
-  if (deed.lasts) sim.at(*deed.lasts, [&sim, from, to, service] { sim.network().heal(from, to, service); });
+  if (deed.lasts)
+    sim.at(*deed.lasts, [&sim, from, to, service] { sim.network().heal(from, to, service); });
 }
 
 std::vector<std::size_t> peers(const Sim& sim, std::size_t host, const ResolvedFault& deed) {
   std::vector<std::size_t> all = deed.to;
-  for (std::size_t peer = 0; deed.to.empty() && peer < sim.hosts(); ++peer) all.push_back(peer);
+  for (std::size_t peer = 0; deed.to.empty() && peer < sim.hosts(); ++peer)
+    all.push_back(peer);
   std::erase(all, host);
   return all;
 }
 
-void cut_services(Sim& sim, std::size_t host, const ResolvedFault& deed, std::initializer_list<Service> services) {
+void cut_services(Sim& sim, std::size_t host, const ResolvedFault& deed,
+                  std::initializer_list<Service> services) {
   for (const std::size_t peer : peers(sim, host, deed)) {
-    for (const Service service : services) cut(sim, host, peer, deed, service), cut(sim, peer, host, deed, service);
+    for (const Service service : services)
+      cut(sim, host, peer, deed, service), cut(sim, peer, host, deed, service);
   }
 }
 
 void keep_killing_etcd(Sim& sim, std::size_t host, TimePoint until) {
-  if (sim.now() >= until) return;
+  if (sim.now() >= until)
+    return;
   using State = etcd_model::ProcessState::State;
   const State state = sim.etcd().process(host).state;
-  if (state == State::kRunning || state == State::kStarting) sim.kill_etcd(host);
+  if (state == State::kRunning || state == State::kStarting)
+    sim.kill_etcd(host);
   sim.at(milliseconds(200), [&sim, host, until] { keep_killing_etcd(sim, host, until); });
 }
 
 void change_address(Sim& sim, std::size_t host, const ResolvedFault& deed) {
   const std::string old = sim.host(host).address;
   sim.stop_container(host), sim.change_address(host), sim.start(host);
-  if (deed.lasts) sim.at(*deed.lasts, [&sim, old] { sim.flux().unlist(old); });
+  if (deed.lasts)
+    sim.at(*deed.lasts, [&sim, old] { sim.flux().unlist(old); });
 }
 
 void list_row(Sim& sim, std::size_t host, const ResolvedFault& deed, bool there) {
@@ -76,41 +89,53 @@ void list_row(Sim& sim, std::size_t host, const ResolvedFault& deed, bool there)
     }
   };
   put(there);
-  if (deed.lasts) sim.at(*deed.lasts, [put, there] { put(!there); });
+  if (deed.lasts)
+    sim.at(*deed.lasts, [put, there] { put(!there); });
 }
 
-void say_to(Sim& sim, std::size_t host, supervisor::OperatorCommand::What what, const std::string& address) {
-  if (sim.host(host).daemon) sim.input(host, supervisor::OperatorCommand{what, address});
+void say_to(Sim& sim, std::size_t host, supervisor::OperatorCommand::What what,
+            const std::string& address) {
+  if (sim.host(host).daemon)
+    sim.input(host, supervisor::OperatorCommand{what, address});
 }
 
 // Calls etcd's leader directly, like etcdctl, and ignores the answer.
 void ask_leader(Sim& sim, const etcd::Call& call) {
   constexpr etcd_model::Ticket kNobodys = ~etcd_model::Ticket{0};
-  if (const std::size_t leader = sim.leader_host(); leader < sim.hosts()) sim.etcd().ask(sim.now(), leader, kNobodys, call);
+  if (const std::size_t leader = sim.leader_host(); leader < sim.hosts())
+    sim.etcd().ask(sim.now(), leader, kNobodys, call);
 }
 
 void pause_patroni(Sim& sim, const ResolvedFault& deed) {
-  if (sim.cluster() == nullptr) return;
-  const auto put = [&sim, key = record::patroni_config_key(sim.host(0).persistent.app)](const char* value) {
-    sim.etcd().force_put(sim.now(), sim.cluster()->id, key, value);
-  };
+  if (sim.cluster() == nullptr)
+    return;
+  const auto put =
+      [&sim, key = record::patroni_config_key(sim.host(0).persistent.app)](const char* value) {
+        sim.etcd().force_put(sim.now(), sim.cluster()->id, key, value);
+      };
   put("{\"pause\":true}");
-  if (deed.lasts) sim.at(*deed.lasts, [put] { put("{\"pause\":false}"); });
+  if (deed.lasts)
+    sim.at(*deed.lasts, [put] { put("{\"pause\":false}"); });
 }
 
 void overwrite_remover_key(Sim& sim, const ResolvedFault& deed) {
-  if (sim.cluster() == nullptr) return;
+  if (sim.cluster() == nullptr)
+    return;
   const std::string key = record::remover_key(sim.host(0).persistent.app);
   NodeId nobody;
   nobody.bytes.back() = 1;
-  sim.etcd().force_put(sim.now(), sim.cluster()->id, key, record::to_json(record::RemoverKey{nobody, MemberId{0xabc}}));
-  if (deed.lasts) sim.at(*deed.lasts, [&sim, key] { ask_leader(sim, etcd::Txn{{}, {etcd::Delete{key}}}); });
+  sim.etcd().force_put(sim.now(), sim.cluster()->id, key,
+                       record::to_json(record::RemoverKey{nobody, MemberId{0xabc}}));
+  if (deed.lasts)
+    sim.at(*deed.lasts, [&sim, key] { ask_leader(sim, etcd::Txn{{}, {etcd::Delete{key}}}); });
 }
 
-void close_ports(Sim& sim, std::size_t host, const ResolvedFault& deed, const std::vector<Service>& services) {
+void close_ports(Sim& sim, std::size_t host, const ResolvedFault& deed,
+                 const std::vector<Service>& services) {
   for (const Service service : services) {
     sim.network().close(host, service);
-    if (deed.lasts) sim.at(*deed.lasts, [&sim, host, service] { sim.network().open(host, service); });
+    if (deed.lasts)
+      sim.at(*deed.lasts, [&sim, host, service] { sim.network().open(host, service); });
   }
 }
 
@@ -131,7 +156,8 @@ void remove_app(Sim& sim, std::size_t host, const ResolvedFault&) {
 
 void start_twin(Sim& sim, std::size_t host, const ResolvedFault& deed) {
   sim.start_twin(host, deed.to.front());
-  if (deed.lasts) sim.at(*deed.lasts, [&sim, host] { sim.uninstall(host); });
+  if (deed.lasts)
+    sim.at(*deed.lasts, [&sim, host] { sim.uninstall(host); });
 }
 
 using OnHost = void (*)(Sim&, std::size_t, const ResolvedFault&);
@@ -140,36 +166,74 @@ using What = supervisor::OperatorCommand::What;
 
 const std::map<std::string, OnHost> kOnHosts = {
     {"node-starts", [](Sim& s, std::size_t h, const ResolvedFault&) { s.start(h); }},
-    {"node-starts-unlisted", [](Sim& s, std::size_t h, const ResolvedFault&) { s.start_unlisted(h); }},
+    {"node-starts-unlisted",
+     [](Sim& s, std::size_t h, const ResolvedFault&) { s.start_unlisted(h); }},
     {"app-installed", install_app},
     {"app-removed", remove_app},
     {"app-killed", [](Sim& s, std::size_t h, const ResolvedFault&) { kill_app(s, h); }},
-    {"router-stops", [](Sim& s, std::size_t h, const ResolvedFault& d) { close_ports(s, h, d, {kServices.begin(), kServices.end()}); }},
-    {"postgres-port-closed", [](Sim& s, std::size_t h, const ResolvedFault& d) { close_ports(s, h, d, {Service::kPostgres}); }},
+    {"router-stops",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       close_ports(s, h, d, {kServices.begin(), kServices.end()});
+     }},
+    {"postgres-port-closed",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       close_ports(s, h, d, {Service::kPostgres});
+     }},
     {"twin-starts", start_twin},
     {"switchover-asked",
-     [](Sim& s, std::size_t h, const ResolvedFault&) { s.input(h, supervisor::WorkOrdered{supervisor::Work::kSwitchover, s.host(h).name}); }},
-    {"host-vanishes", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.vanish(h), start_again(s, h, d); }},
-    {"container-killed", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.stop_container(h), start_again(s, h, d); }},
-    {"container-recreated", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.stop_container(h), start_again(s, h, d); }},
+     [](Sim& s, std::size_t h, const ResolvedFault&) {
+       s.input(h, supervisor::WorkOrdered{supervisor::Work::kSwitchover, s.host(h).name});
+     }},
+    {"host-vanishes",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) { s.vanish(h), start_again(s, h, d); }},
+    {"container-killed",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       s.stop_container(h), start_again(s, h, d);
+     }},
+    {"container-recreated",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       s.stop_container(h), start_again(s, h, d);
+     }},
     {"planned-stop",
      [](Sim& s, std::size_t h, const ResolvedFault& d) {
        if (s.host(h).daemon) s.input(h, supervisor::StopRequested{});
        s.at(seconds(2), [&s, h] { s.stop_container(h); });
        start_again(s, h, d);
      }},
-    {"daemon-killed", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.kill_daemon(h), start_again(s, h, d); }},
-    {"etcd-leads", [](Sim& s, std::size_t h, const ResolvedFault&) { s.etcd().move_leader(s.now(), h); }},
-    {"etcd-keeps-dying", [](Sim& s, std::size_t h, const ResolvedFault& d) { keep_killing_etcd(s, h, s.now() + lasts(d)); }},
-    {"disk-lost", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.stop_container(h), s.lose_disk(h), start_again(s, h, d); }},
-    {"etcd-volume-lost", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.stop_container(h), s.lose_etcd(h), start_again(s, h, d); }},
+    {"daemon-killed",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       s.kill_daemon(h), start_again(s, h, d);
+     }},
+    {"etcd-leads",
+     [](Sim& s, std::size_t h, const ResolvedFault&) { s.etcd().move_leader(s.now(), h); }},
+    {"etcd-keeps-dying",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       keep_killing_etcd(s, h, s.now() + lasts(d));
+     }},
+    {"disk-lost",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       s.stop_container(h), s.lose_disk(h), start_again(s, h, d);
+     }},
+    {"etcd-volume-lost",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       s.stop_container(h), s.lose_etcd(h), start_again(s, h, d);
+     }},
     {"postgres-falls-behind",
-     [](Sim& s, std::size_t h, const ResolvedFault&) { s.host(h).lsn -= std::min<std::uint64_t>(s.host(h).lsn, 100); }},
-    {"postgres-data-replaced", [](Sim& s, std::size_t h, const ResolvedFault&) { s.host(h).system_id = "7400000000000000000"; }},
-    {"processes-stopped", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.pause(h), go_on(s, h, d); }},
-    {"daemon-hangs", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.pause_daemon(h), go_on(s, h, d); }},
-    {"etcd-hangs", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.pause_etcd(h), go_on(s, h, d); }},
-    {"machine-suspended", [](Sim& s, std::size_t h, const ResolvedFault& d) { s.suspend(h), go_on(s, h, d); }},
+     [](Sim& s, std::size_t h, const ResolvedFault&) {
+       s.host(h).lsn -= std::min<std::uint64_t>(s.host(h).lsn, 100);
+     }},
+    {"postgres-data-replaced",
+     [](Sim& s, std::size_t h, const ResolvedFault&) {
+       s.host(h).system_id = "7400000000000000000";
+     }},
+    {"processes-stopped",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) { s.pause(h), go_on(s, h, d); }},
+    {"daemon-hangs",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) { s.pause_daemon(h), go_on(s, h, d); }},
+    {"etcd-hangs",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) { s.pause_etcd(h), go_on(s, h, d); }},
+    {"machine-suspended",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) { s.suspend(h), go_on(s, h, d); }},
     {"node-goes-on", [](Sim& s, std::size_t h, const ResolvedFault&) { s.resume(h); }},
     {"address-changes", change_address},
     {"host-cut-off",
@@ -180,15 +244,26 @@ const std::map<std::string, OnHost> kOnHosts = {
      [](Sim& s, std::size_t h, const ResolvedFault& d) {
        for (const std::size_t peer : peers(s, h, d)) cut(s, h, peer, d);
      }},
-    {"gossip-cut-off", [](Sim& s, std::size_t h, const ResolvedFault& d) { cut_services(s, h, d, {Service::kGossip}); }},
+    {"gossip-cut-off",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       cut_services(s, h, d, {Service::kGossip});
+     }},
     {"gossip-one-way-cut",
      [](Sim& s, std::size_t h, const ResolvedFault& d) {
        for (const std::size_t peer : peers(s, h, d)) cut(s, h, peer, d, Service::kGossip);
      }},
-    {"etcd-cut-off", [](Sim& s, std::size_t h, const ResolvedFault& d) { cut_services(s, h, d, {Service::kEtcd}); }},
-    {"postgres-cut-off", [](Sim& s, std::size_t h, const ResolvedFault& d) { cut_services(s, h, d, {Service::kPostgres}); }},
+    {"etcd-cut-off",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       cut_services(s, h, d, {Service::kEtcd});
+     }},
+    {"postgres-cut-off",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       cut_services(s, h, d, {Service::kPostgres});
+     }},
     {"all-but-postgres-cut-off",
-     [](Sim& s, std::size_t h, const ResolvedFault& d) { cut_services(s, h, d, {Service::kGossip, Service::kEtcd, Service::kPatroni}); }},
+     [](Sim& s, std::size_t h, const ResolvedFault& d) {
+       cut_services(s, h, d, {Service::kGossip, Service::kEtcd, Service::kPatroni});
+     }},
     {"etcd-falls-behind",
      [](Sim& s, std::size_t h, const ResolvedFault& d) {
        s.etcd().set_apply_delay(h, kForGood);
@@ -205,7 +280,8 @@ const std::map<std::string, OnHost> kOnHosts = {
        for (const std::size_t listed : d.to) entries.push_back(s.host(listed).name);
        s.set_nodes(h, std::move(entries));
      }},
-    {"row-removed", [](Sim& s, std::size_t h, const ResolvedFault& d) { list_row(s, h, d, false); }},
+    {"row-removed",
+     [](Sim& s, std::size_t h, const ResolvedFault& d) { list_row(s, h, d, false); }},
     {"row-appears", [](Sim& s, std::size_t h, const ResolvedFault& d) { list_row(s, h, d, true); }},
     {"evictions-paused",
      [](Sim& s, std::size_t h, const ResolvedFault& d) {
@@ -217,7 +293,8 @@ const std::map<std::string, OnHost> kOnHosts = {
        say_to(s, h, What::kLeave, "");
        if (d.lasts) s.at(*d.lasts, [&s, h] { say_to(s, h, What::kCancelLeave, ""); });
      }},
-    {"leave-cancelled", [](Sim& s, std::size_t h, const ResolvedFault&) { say_to(s, h, What::kCancelLeave, ""); }},
+    {"leave-cancelled",
+     [](Sim& s, std::size_t h, const ResolvedFault&) { say_to(s, h, What::kCancelLeave, ""); }},
     {"postgres-leads", [](Sim& s, std::size_t h, const ResolvedFault&) { s.make_primary(h); }},
     {"found-without",
      [](Sim& s, std::size_t h, const ResolvedFault& d) {
@@ -230,7 +307,8 @@ const std::map<std::string, OnHost> kOnHosts = {
        for (const std::size_t gone : d.to) says.recover.although.push_back(s.host(gone).address);
        if (s.host(h).daemon) s.input(h, says);
      }},
-    {"rejoin", [](Sim& s, std::size_t h, const ResolvedFault&) { say_to(s, h, What::kRejoin, ""); }},
+    {"rejoin",
+     [](Sim& s, std::size_t h, const ResolvedFault&) { say_to(s, h, What::kRejoin, ""); }},
     {"removed-by-hand",
      [](Sim& s, std::size_t h, const ResolvedFault&) {
        if (const auto identity = s.etcd().identity(h)) ask_leader(s, etcd::RemoveMember{identity->second});
@@ -247,7 +325,8 @@ const std::map<std::string, OnAll> kOnAll = {
      [](Sim& s, const ResolvedFault& d) {
        for (const std::size_t inside : d.on) {
          for (std::size_t peer = 0; peer < s.hosts(); ++peer) {
-           if (std::count(d.on.begin(), d.on.end(), peer) == 0) cut(s, inside, peer, d), cut(s, peer, inside, d);
+           if (std::count(d.on.begin(), d.on.end(), peer) == 0)
+             cut(s, inside, peer, d), cut(s, peer, inside, d);
          }
        }
      }},
@@ -259,16 +338,23 @@ const std::map<std::string, OnAll> kOnAll = {
      }},
     {"long-transaction",
      [](Sim& s, const ResolvedFault& d) {
-       if (s.replication() != nullptr) s.replication()->hold_transaction(lasts(d));
+       if (s.replication() != nullptr)
+         s.replication()->hold_transaction(lasts(d));
      }},
-    {"instances-set", [](Sim& s, const ResolvedFault& d) { s.set_instances(static_cast<std::uint32_t>(std::stoul(d.with))); }},
+    {"instances-set",
+     [](Sim& s, const ResolvedFault& d) {
+       s.set_instances(static_cast<std::uint32_t>(std::stoul(d.with)));
+     }},
     {"leader-key-deleted",
      [](Sim& s, const ResolvedFault&) {
        ask_leader(s, etcd::Txn{{}, {etcd::Delete{record::patroni_prefix(kApp) + "leader"}}});
      }},
     {"patroni-paused", pause_patroni},
     {"remover-key-overwritten", overwrite_remover_key},
-    {"learner-added-by-hand", [](Sim& s, const ResolvedFault&) { ask_leader(s, etcd::AddLearner{"https://n-nobody:2380"}); }},
+    {"learner-added-by-hand",
+     [](Sim& s, const ResolvedFault&) {
+       ask_leader(s, etcd::AddLearner{"https://n-nobody:2380"});
+     }},
 };
 
 }  // namespace
@@ -277,8 +363,13 @@ const std::vector<scenario::FaultWord>& scenario_fault_words() {
   static const std::vector<scenario::FaultWord> kAll = [] {
     std::vector<scenario::FaultWord> all = scenario::fault_words();
     for (const FaultKind& kind : fault_kinds()) {
-      const bool known = std::any_of(all.begin(), all.end(), [&kind](const scenario::FaultWord& word) { return word.name == kind.name; });
-      if (!known) all.push_back({kind.name, std::string(kind.what) + " (the seed chooses the details)", {scenario::Need::kVirtualTime}});
+      const bool known =
+          std::any_of(all.begin(), all.end(),
+                      [&kind](const scenario::FaultWord& word) { return word.name == kind.name; });
+      if (!known)
+        all.push_back({kind.name,
+                       std::string(kind.what) + " (the seed chooses the details)",
+                       {scenario::Need::kVirtualTime}});
     }
     return all;
   }();
@@ -289,8 +380,10 @@ const std::vector<scenario::FaultWord>& scenario_fault_words() {
 void carry_out(Simulation& sim, const scenario::ResolvedFault& deed) {
   sim.count("fault: " + deed.fault);
   sim.trace(deed.on.empty() ? sim.hosts() : deed.on.front(),
-            "FAULT " + deed.fault + (deed.lasts ? " for " + std::to_string(to_ms(*deed.lasts) / 1000) + " s" : ""));
-  if (const auto all = kOnAll.find(deed.fault); all != kOnAll.end()) return all->second(sim, deed);
+            "FAULT " + deed.fault +
+                (deed.lasts ? " for " + std::to_string(to_ms(*deed.lasts) / 1000) + " s" : ""));
+  if (const auto all = kOnAll.find(deed.fault); all != kOnAll.end())
+    return all->second(sim, deed);
   const auto one = kOnHosts.find(deed.fault);
   const FaultKind* kind = find_fault(deed.fault);
   CHECK(one != kOnHosts.end() || kind != nullptr);

@@ -25,16 +25,24 @@ class ScenarioWorld : public scenario::World {
   std::string name(Node node) const override { return sim_.host(node).name; }
   std::size_t clusters() const override { return clusters_; }
   std::size_t voters() const override { return sim_.voters(); }
-  std::size_t members() const override { return sim_.cluster() == nullptr ? 0 : sim_.cluster()->members.size(); }
+  std::size_t members() const override {
+    return sim_.cluster() == nullptr ? 0 : sim_.cluster()->members.size();
+  }
   std::size_t removals() const override { return counted("eviction"); }
   bool writable() const override { return sim_.writable(); }
-  bool runs(Node node) const override { return sim_.host(node).daemon != nullptr && !sim_.host(node).stopped; }
+  bool runs(Node node) const override {
+    return sim_.host(node).daemon != nullptr && !sim_.host(node).stopped;
+  }
   bool works(Node node) const override { return sim_.works(node); }
   bool is_voter(Node node) const override { return sim_.is_voter(node); }
   bool is_member(Node node) const override { return sim_.is_member(node); }
   bool evicted(Node node) const override;
-  bool keeps_its_data(Node node) const override { return sim_.etcd().identity(node) == data_.at(node); }
-  bool keeps_its_database(Node node) const override { return sim_.host(node).system_id == databases_.at(node); }
+  bool keeps_its_data(Node node) const override {
+    return sim_.etcd().identity(node) == data_.at(node);
+  }
+  bool keeps_its_database(Node node) const override {
+    return sim_.host(node).system_id == databases_.at(node);
+  }
   std::optional<Node> postgres_leader() const override { return sim_.postgres_leader(); }
   bool runs_postgres(Node node) const override { return sim_.host(node).patroni; }
   bool confirms(Node node) const override;

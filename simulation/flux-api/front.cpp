@@ -19,13 +19,17 @@ constexpr std::size_t kThreads = kMaxHeld + 32;
 constexpr std::size_t kMaxBody = 16 << 20;  // size of a PUT
 constexpr std::size_t kHuge = 200'000'000;  // bytes
 
-WallPoint wall_now() { return WallPoint(std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch())); }
+WallPoint wall_now() {
+  return WallPoint(
+      std::chrono::duration_cast<Duration>(std::chrono::system_clock::now().time_since_epoch()));
+}
 
 bool write_huge(std::size_t offset, std::size_t length, httplib::DataSink& sink) {
   static const std::string begin = R"({"status":"success","data":[)";
   static const std::string rows = [] {
     std::string text;
-    while (text.size() < 65536) text += R"({"name":"huge","ip":"198.18.0.1:16127"},)";
+    while (text.size() < 65536)
+      text += R"({"name":"huge","ip":"198.18.0.1:16127"},)";
     return text;
   }();
   const std::string& text = offset == 0 ? begin : rows;
@@ -63,17 +67,25 @@ class Front::Impl {
     using httplib::Request;
     using httplib::Response;
     server_.Get(R"(/apps/location/([^/]+))", [this](const Request& request, Response& response) {
-      deliver(request, response, locked([&] { return model_.location(request.matches[1].str(), wall_now()); }));
+      deliver(request, response,
+              locked([&] { return model_.location(request.matches[1].str(), wall_now()); }));
     });
-    server_.Get(R"(/apps/appspecifications/([^/]+))", [this](const Request& request, Response& response) {
-      deliver(request, response, locked([&] { return model_.specification(request.matches[1].str()); }));
+    server_.Get(R"(/apps/appspecifications/([^/]+))",
+                [this](const Request& request, Response& response) {
+                  deliver(request, response,
+                          locked([&] { return model_.specification(request.matches[1].str()); }));
+                });
+    server_.Get("/_mock/health", [](const Request&, Response& response) {
+      response.set_content("ok\n", "text/plain");
     });
-    server_.Get("/_mock/health", [](const Request&, Response& response) { response.set_content("ok\n", "text/plain"); });
     server_.Get("/_mock/state", [this](const Request&, Response& response) {
       response.set_content(locked([&] { return model_.state(); }) + "\n", "application/json");
     });
-    put("/_mock/state", [this](const Request&, const std::string& body) { return model_.put_state(std::nullopt, body); });
-    put("/_mock/fault", [this](const Request&, const std::string& body) { return model_.put_fault(body); });
+    put("/_mock/state", [this](const Request&, const std::string& body) {
+      return model_.put_state(std::nullopt, body);
+    });
+    put("/_mock/fault",
+        [this](const Request&, const std::string& body) { return model_.put_fault(body); });
     put(R"(/_mock/backends/(\d+)/state)", [this](const Request& request, const std::string& body) {
       const auto backend = number_from_decimal(request.matches[1].str());
       return model_.put_state(backend.value_or(kMaxBackends), body);
@@ -88,21 +100,25 @@ class Front::Impl {
   // -d`.
   template <class Handle>
   void put(const std::string& pattern, Handle handle) {
-    server_.Put(pattern, [this, handle](const httplib::Request& request, httplib::Response& response, const httplib::ContentReader& read) {
-      std::string body;
-      const bool complete = read([&](const char* data, std::size_t size) {
-        body.append(data, size);
-        return body.size() <= kMaxBody;
-      });
-      if (!complete) {
-        response.status = 413;
-        response.set_content("The body has more than " + std::to_string(kMaxBody) + " bytes, or was cut off.\n", "text/plain");
-        return;
-      }
-      const auto refused = locked([&] { return handle(request, body); });
-      response.status = refused ? 400 : 200;
-      response.set_content(refused ? *refused + "\n" : "ok\n", "text/plain");
-    });
+    server_.Put(
+        pattern, [this, handle](const httplib::Request& request, httplib::Response& response,
+                                const httplib::ContentReader& read) {
+          std::string body;
+          const bool complete = read([&](const char* data, std::size_t size) {
+            body.append(data, size);
+            return body.size() <= kMaxBody;
+          });
+          if (!complete) {
+            response.status = 413;
+            response.set_content(
+                "The body has more than " + std::to_string(kMaxBody) + " bytes, or was cut off.\n",
+                "text/plain");
+            return;
+          }
+          const auto refused = locked([&] { return handle(request, body); });
+          response.status = refused ? 400 : 200;
+          response.set_content(refused ? *refused + "\n" : "ok\n", "text/plain");
+        });
   }
 
   void deliver(const httplib::Request& request, httplib::Response& response, const Reply& reply) {
@@ -125,7 +141,8 @@ class Front::Impl {
       case Mode::kSlow:
         response.set_content_provider(
             reply.body.size(), reply.content_type,
-            [this, body = reply.body, hold = holds_.begin()](std::size_t offset, std::size_t, httplib::DataSink& sink) {
+            [this, body = reply.body, hold = holds_.begin()](std::size_t offset, std::size_t,
+                                                             httplib::DataSink& sink) {
               return holds_.wait(hold, seconds(1)) && sink.write(&body[offset], 1);
             });
         return;
@@ -146,10 +163,13 @@ Front::~Front() = default;
 
 Expected<std::uint16_t, std::string> Front::bind(const std::string& host, std::uint16_t port) {
   errno = 0;
-  const int bound = port == 0 ? impl_->server_.bind_to_any_port(host) : impl_->server_.bind_to_port(host, port) ? port : -1;
-  if (bound > 0) return static_cast<std::uint16_t>(bound);
-  return unexpected("Cannot listen on " + host + ":" + std::to_string(port) + (errno != 0 ? std::string(": ") + std::strerror(errno) : "") +
-                    ".");
+  const int bound = port == 0 ? impl_->server_.bind_to_any_port(host)
+                    : impl_->server_.bind_to_port(host, port) ? port
+                                                              : -1;
+  if (bound > 0)
+    return static_cast<std::uint16_t>(bound);
+  return unexpected("Cannot listen on " + host + ":" + std::to_string(port) +
+                    (errno != 0 ? std::string(": ") + std::strerror(errno) : "") + ".");
 }
 
 void Front::run() {
@@ -160,7 +180,8 @@ void Front::run() {
 void Front::stop() {
   impl_->holds_.end();
   // The library ignores a stop before its loop has started.
-  while (!impl_->server_.is_running() && !impl_->finished_) std::this_thread::sleep_for(milliseconds(1));
+  while (!impl_->server_.is_running() && !impl_->finished_)
+    std::this_thread::sleep_for(milliseconds(1));
   impl_->server_.stop();
 }
 

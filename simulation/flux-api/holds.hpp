@@ -31,7 +31,8 @@ class Holds {
   bool wait(const Hold& hold, Duration duration) {
     std::unique_lock lock(mutex_);
     const auto until = std::min(hold.until, std::chrono::steady_clock::now() + duration);
-    const bool let_go = changed_.wait_until(lock, until, [&] { return ended_ || hold.number + most_ < begun_; });
+    const bool let_go =
+        changed_.wait_until(lock, until, [&] { return ended_ || hold.number + most_ < begun_; });
     return !let_go && until < hold.until;
   }
 

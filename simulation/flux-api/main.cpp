@@ -42,9 +42,11 @@ struct Options {
 
 std::optional<std::string> load(fluxpg::flux_api::Model& model, const std::string& path) {
   std::ifstream file(path, std::ios::binary);
-  if (!file) return path + ": cannot be read.";
+  if (!file)
+    return path + ": cannot be read.";
   const std::string text((std::istreambuf_iterator<char>(file)), std::istreambuf_iterator<char>());
-  if (const auto refused = model.put_state(std::nullopt, text)) return path + ": " + *refused;
+  if (const auto refused = model.put_state(std::nullopt, text))
+    return path + ": " + *refused;
   return std::nullopt;
 }
 
@@ -70,7 +72,8 @@ int serve(const Options& options) {
     std::cerr << "mock-flux-api: " << port.error() << "\n";
     return kExitCannotListen;
   }
-  std::cout << "mock-flux-api: listening on " << options.host << ":" << *port << " with " << options.backends << " backend(s)" << std::endl;
+  std::cout << "mock-flux-api: listening on " << options.host << ":" << *port << " with "
+            << options.backends << " backend(s)" << std::endl;
   std::thread server([&] { front.run(); });
   int signal = 0;
   sigwait(&signals, &signal);
@@ -84,20 +87,28 @@ int serve(const Options& options) {
 int main(int argc, char** argv) {
   Options options;
   std::string listen;
-  CLI::App app("A mock of the Flux API that can give wrong answers, for demos and tests.", "mock-flux-api");
+  CLI::App app("A mock of the Flux API that can give wrong answers, for demos and tests.",
+               "mock-flux-api");
   app.footer(kFooter);
   app.set_version_flag("--version", std::string("mock-flux-api ") + fluxpg::version());
-  app.add_option("--listen", listen, "address to listen on; port 0 takes a free port and prints it")->required()->type_name("HOST:PORT");
+  app.add_option("--listen", listen, "address to listen on; port 0 takes a free port and prints it")
+      ->required()
+      ->type_name("HOST:PORT");
   app.add_option("--backends", options.backends, "number of backends that answer in turn")
       ->check(CLI::Range(std::size_t{1}, fluxpg::flux_api::kMaxBackends))
       ->capture_default_str();
-  app.add_option("--state", options.state_file, "JSON file with the first state, as for PUT /_mock/state")->type_name("FILE");
+  app.add_option("--state", options.state_file,
+                 "JSON file with the first state, as for PUT /_mock/state")
+      ->type_name("FILE");
   try {
     app.parse(argc, argv);
     const auto colon = listen.rfind(':');
-    const auto port = colon == std::string::npos ? std::nullopt : fluxpg::number_from_decimal(listen.substr(colon + 1));
+    const auto port = colon == std::string::npos
+                          ? std::nullopt
+                          : fluxpg::number_from_decimal(listen.substr(colon + 1));
     if (colon == 0 || !port || *port > 65535)
-      throw CLI::ValidationError("--listen", "\"" + listen + "\" is not HOST:PORT with a port from 0 to 65535");
+      throw CLI::ValidationError("--listen",
+                                 "\"" + listen + "\" is not HOST:PORT with a port from 0 to 65535");
     options.host = listen.substr(0, colon);
     options.port = static_cast<std::uint16_t>(*port);
   } catch (const CLI::ParseError& error) {

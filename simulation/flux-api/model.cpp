@@ -26,8 +26,9 @@ std::string date(WallPoint at) {
   const std::chrono::year_month_day day{std::chrono::sys_days(since)};
   const std::chrono::hh_mm_ss time(std::chrono::floor<milliseconds>(at.time_since_epoch() - since));
   char text[64];
-  std::snprintf(text, sizeof text, "%04d-%02u-%02uT%02d:%02d:%02d.%03dZ", int{day.year()}, unsigned{day.month()}, unsigned{day.day()},
-                static_cast<int>(time.hours().count()), static_cast<int>(time.minutes().count()), static_cast<int>(time.seconds().count()),
+  std::snprintf(text, sizeof text, "%04d-%02u-%02uT%02d:%02d:%02d.%03dZ", int{day.year()},
+                unsigned{day.month()}, unsigned{day.day()}, static_cast<int>(time.hours().count()),
+                static_cast<int>(time.minutes().count()), static_cast<int>(time.seconds().count()),
                 static_cast<int>(time.subseconds().count()));
   return json_text(text);
 }
@@ -37,7 +38,8 @@ std::string hash_of(std::string_view name) {
   std::uint64_t value = 14695981039346656037U;
   std::string result;
   for (int part = 0; part < 4; ++part) {
-    for (const char c : name) value = (value ^ static_cast<std::uint8_t>(c)) * 1099511628211U;
+    for (const char c : name)
+      value = (value ^ static_cast<std::uint8_t>(c)) * 1099511628211U;
     const std::string digits = to_hex(value);
     result += std::string(16 - digits.size(), '0') + digits;
   }
@@ -48,7 +50,8 @@ template <class Items, class Write>
 std::string list(char open, const Items& items, Write write, char close) {
   std::string text(1, open);
   for (const auto& item : items) {
-    if (text.size() > 1) text += ',';
+    if (text.size() > 1)
+      text += ',';
     text += write(item);
   }
   text += close;
@@ -57,10 +60,13 @@ std::string list(char open, const Items& items, Write write, char close) {
 
 std::string object_of(const std::map<std::string, std::string>& fields) {
   return list(
-      '{', fields, [](const auto& field) { return json_text(field.first) + ":" + field.second; }, '}');
+      '{', fields, [](const auto& field) { return json_text(field.first) + ":" + field.second; },
+      '}');
 }
 
-std::string success(const std::string& data) { return R"({"status":"success","data":)" + data + "}"; }
+std::string success(const std::string& data) {
+  return R"({"status":"success","data":)" + data + "}";
+}
 std::string error(const std::string& message) {
   return R"({"status":"error","data":{"name":"Error","message":)" + json_text(message) + "}}";
 }
@@ -69,7 +75,8 @@ std::string error(const std::string& message) {
 
 Model::Model(std::size_t backends) : backends_(backends) {
   CHECK(backends >= 1 && backends <= kMaxBackends);
-  for (std::size_t i = 0; i < backends; ++i) backends_[i].name = "server" + std::to_string(i) + "_192.0.2." + std::to_string(i + 1);
+  for (std::size_t i = 0; i < backends; ++i)
+    backends_[i].name = "server" + std::to_string(i) + "_192.0.2." + std::to_string(i + 1);
 }
 
 Model::Backend& Model::next_backend() {
@@ -80,7 +87,9 @@ Model::Backend& Model::next_backend() {
 
 // Spreads a fault evenly: with a share of 0.5 it hits every second request.
 Mode Model::mode_of_next_request(Fault& fault) {
-  const auto hits = [&](std::uint64_t asked) { return std::floor(static_cast<double>(asked) * fault.share + 1e-9); };
+  const auto hits = [&](std::uint64_t asked) {
+    return std::floor(static_cast<double>(asked) * fault.share + 1e-9);
+  };
   const bool hit = hits(fault.asked + 1) > hits(fault.asked);
   ++fault.asked;
   return hit ? fault.mode : Mode::kOk;
@@ -109,7 +118,9 @@ Reply Model::reply(Backend& backend, std::string good_body) {
     case Mode::kHtml502:
       result.status = 502;
       result.content_type = "text/html";
-      result.body = "<html><head><title>502 Bad Gateway</title></head><body><h1>502 Bad Gateway</h1></body></html>";
+      result.body =
+          "<html><head><title>502 Bad Gateway</title></head><body><h1>502 Bad "
+          "Gateway</h1></body></html>";
       break;
     case Mode::kTruncated:
       result.body.resize(result.body.size() / 2);
@@ -121,8 +132,10 @@ Reply Model::reply(Backend& backend, std::string good_body) {
 std::vector<std::string> Model::listed_hosts(const std::string& app) const {
   std::vector<std::string> hosts;
   for (const Backend& backend : backends_) {
-    if (!backend.apps.contains(app)) continue;
-    for (const Row& row : backend.apps.at(app).rows) hosts.push_back(host_of(row));
+    if (!backend.apps.contains(app))
+      continue;
+    for (const Row& row : backend.apps.at(app).rows)
+      hosts.push_back(host_of(row));
   }
   return hosts;
 }
@@ -131,7 +144,8 @@ Model::Ages& Model::date_new_rows(const std::string& app, WallPoint now) {
   Ages& ages = ages_[app];
   const WallPoint appeared = ages.answered ? now : now - kAgeOfFirstRows;
   for (const std::string& host : listed_hosts(app)) {
-    if (ages.since.contains(host)) continue;
+    if (ages.since.contains(host))
+      continue;
     // No two rows are equally old, so it is clear which is the newest.
     ages.newest = std::max<WallPoint>(appeared, ages.newest + milliseconds(1));
     ages.since[host] = ages.newest;
@@ -143,14 +157,16 @@ void Model::forget_lost_rows() {
   for (auto& [app, ages] : ages_) {
     const std::vector<std::string> hosts = listed_hosts(app);
     const std::set<std::string> listed(hosts.begin(), hosts.end());
-    std::erase_if(ages.since, [&listed](const auto& entry) { return !listed.contains(entry.first); });
+    std::erase_if(ages.since,
+                  [&listed](const auto& entry) { return !listed.contains(entry.first); });
   }
 }
 
 Reply Model::location(std::string_view app, WallPoint now) {
   Backend& backend = next_backend();
   const auto found = backend.apps.find(lower_case(app));
-  if (found == backend.apps.end()) return reply(backend, success("[]"));
+  if (found == backend.apps.end())
+    return reply(backend, success("[]"));
   // Flux renews a record every hour, and keeps it for 125 minutes.
   const auto renewed = WallPoint(std::chrono::floor<std::chrono::hours>(now.time_since_epoch()));
   Row defaults = {{"name", json_text(found->second.name)},
@@ -167,14 +183,16 @@ Reply Model::location(std::string_view app, WallPoint now) {
     return object_of(fields);
   };
   Reply result = reply(backend, success(list('[', found->second.rows, write, ']')));
-  if (result.mode == Mode::kOk && !found->second.rows.empty()) ages.answered = true;
+  if (result.mode == Mode::kOk && !found->second.rows.empty())
+    ages.answered = true;
   return result;
 }
 
 Reply Model::specification(std::string_view app) {
   Backend& backend = next_backend();
   const auto found = backend.apps.find(lower_case(app));
-  if (found == backend.apps.end()) return reply(backend, error("Application not found"));
+  if (found == backend.apps.end())
+    return reply(backend, error("Application not found"));
   const App& specified = found->second;
   Row component = {{"environmentParameters", list('[', specified.environment, json_text, ']')}};
   if (!specified.ports.empty()) {
@@ -191,14 +209,18 @@ Reply Model::specification(std::string_view app) {
   return reply(backend, success(object_of(fields)));
 }
 
-std::optional<std::string> Model::put_state(std::optional<std::size_t> backend, std::string_view text) {
+std::optional<std::string> Model::put_state(std::optional<std::size_t> backend,
+                                            std::string_view text) {
   if (backend && *backend >= backends_.size()) {
-    return "There is no backend " + std::to_string(*backend) + "; there are 0 to " + std::to_string(backends_.size() - 1) + ".";
+    return "There is no backend " + std::to_string(*backend) + "; there are 0 to " +
+           std::to_string(backends_.size() - 1) + ".";
   }
   const auto apps = read_state(text);
-  if (!apps) return apps.error();
+  if (!apps)
+    return apps.error();
   for (std::size_t i = 0; i < backends_.size(); ++i) {
-    if (!backend || *backend == i) backends_[i].apps = *apps;
+    if (!backend || *backend == i)
+      backends_[i].apps = *apps;
   }
   forget_lost_rows();
   return std::nullopt;
@@ -206,9 +228,11 @@ std::optional<std::string> Model::put_state(std::optional<std::size_t> backend, 
 
 std::optional<std::string> Model::put_fault(std::string_view text) {
   const auto order = read_fault(text, backends_.size());
-  if (!order) return order.error();
+  if (!order)
+    return order.error();
   for (std::size_t i = 0; i < backends_.size(); ++i) {
-    if (!order->backend || *order->backend == i) backends_[i].fault = order->fault;
+    if (!order->backend || *order->backend == i)
+      backends_[i].fault = order->fault;
   }
   return std::nullopt;
 }
@@ -221,15 +245,19 @@ std::string Model::state() const {
                       {"environment", list('[', app.environment, json_text, ']')},
                       {"rows", list('[', app.rows, object_of, ']')}});
   };
-  const auto apps_of = [&](const Backend& backend) { return list('{', backend.apps, write_app, '}'); };
+  const auto apps_of = [&](const Backend& backend) {
+    return list('{', backend.apps, write_app, '}');
+  };
   const auto write_backend = [&](const Backend& backend) {
-    const Row fault = {{"mode", json_text(to_text(backend.fault.mode))}, {"share", std::to_string(backend.fault.share)}};
+    const Row fault = {{"mode", json_text(to_text(backend.fault.mode))},
+                       {"share", std::to_string(backend.fault.share)}};
     return object_of({{"name", json_text(backend.name)},
                       {"apps", apps_of(backend)},
                       {"fault", object_of(fault)},
                       {"requests", std::to_string(backend.requests)}});
   };
-  return object_of({{"apps", apps_of(backends_.front())}, {"backends", list('[', backends_, write_backend, ']')}});
+  return object_of({{"apps", apps_of(backends_.front())},
+                    {"backends", list('[', backends_, write_backend, ']')}});
 }
 
 }  // namespace fluxpg::flux_api

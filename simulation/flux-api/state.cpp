@@ -10,12 +10,14 @@ namespace {
 
 using nlohmann::json;
 
-constexpr std::array kModes = {Mode::kOk,   Mode::kError, Mode::kEmpty, Mode::kHtml502, Mode::kTruncated,
-                               Mode::kHang, Mode::kSlow,  Mode::kHuge,  Mode::kRedirect};
+constexpr std::array kModes = {Mode::kOk,      Mode::kError,     Mode::kEmpty,
+                               Mode::kHtml502, Mode::kTruncated, Mode::kHang,
+                               Mode::kSlow,    Mode::kHuge,      Mode::kRedirect};
 
 std::string mode_names() {
   std::string names;
-  for (const Mode mode : kModes) names += (names.empty() ? "" : ", ") + std::string(to_text(mode));
+  for (const Mode mode : kModes)
+    names += (names.empty() ? "" : ", ") + std::string(to_text(mode));
   return names;
 }
 
@@ -25,7 +27,8 @@ struct Refused {
 };
 
 void check(bool condition, const std::string& sentence) {
-  if (!condition) throw Refused{sentence};
+  if (!condition)
+    throw Refused{sentence};
 }
 
 // Nesting is limited before parsing, because printing a value recurses.
@@ -35,11 +38,16 @@ int depth(std::string_view text) {
   bool quoted = false;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
-    if (c == '"') quoted = !quoted;
-    if (quoted && c == '\\') ++i;
-    if (quoted) continue;
-    if (c == '[' || c == '{') deepest = std::max(deepest, ++now);
-    if (c == ']' || c == '}') --now;
+    if (c == '"')
+      quoted = !quoted;
+    if (quoted && c == '\\')
+      ++i;
+    if (quoted)
+      continue;
+    if (c == '[' || c == '{')
+      deepest = std::max(deepest, ++now);
+    if (c == ']' || c == '}')
+      --now;
   }
   return deepest;
 }
@@ -52,10 +60,12 @@ json object(std::string_view text, const std::string& what) {
   return root;
 }
 
-void only(const json& object, std::initializer_list<std::string_view> allowed, const std::string& where) {
+void only(const json& object, std::initializer_list<std::string_view> allowed,
+          const std::string& where) {
   for (const auto& [key, value] : object.items()) {
     std::string list;
-    for (const auto name : allowed) list += (list.empty() ? "" : ", ") + std::string(name);
+    for (const auto name : allowed)
+      list += (list.empty() ? "" : ", ") + std::string(name);
     check(std::find(allowed.begin(), allowed.end(), key) != allowed.end(),
           "Unknown key " + json_text(key) + " in " + where + "; allowed: " + list + ".");
   }
@@ -65,7 +75,8 @@ Row row(const json& item, const std::string& where) {
   check(item.is_object(), where + " must be an object such as {\"ip\":\"198.18.0.11:16127\"}.");
   check(item.contains("ip") && item["ip"].is_string(), where + " needs \"ip\", a text.");
   Row result;
-  for (const auto& [key, value] : item.items()) result[key] = value.dump();
+  for (const auto& [key, value] : item.items())
+    result[key] = value.dump();
   return result;
 }
 
@@ -84,24 +95,30 @@ App app(const std::string& name, const json& item) {
   const json environment = item.value("environment", json::array());
   check(environment.is_array(), where + ": \"environment\" must be a list.");
   for (const json& variable : environment) {
-    check(variable.is_string(), where + ": \"environment\" must have texts such as \"NAME=VALUE\".");
+    check(variable.is_string(),
+          where + ": \"environment\" must have texts such as \"NAME=VALUE\".");
     result.environment.push_back(variable);
   }
   const json ports = item.value("ports", json::object());
   check(ports.is_object(), where + ": \"ports\" must be an object such as {\"5432\": 35432}.");
-  for (const auto& [inside, outside] : ports.items()) result.ports[inside] = outside.dump();
+  for (const auto& [inside, outside] : ports.items())
+    result.ports[inside] = outside.dump();
   const json rows = item.value("rows", json::array());
   check(rows.is_array(), where + ": \"rows\" must be a list.");
-  check(rows.size() <= Limits{}.rows, where + ": at most " + std::to_string(Limits{}.rows) + " rows.");
-  for (std::size_t i = 0; i < rows.size(); ++i) result.rows.push_back(row(rows[i], where + ": row " + std::to_string(i)));
+  check(rows.size() <= Limits{}.rows,
+        where + ": at most " + std::to_string(Limits{}.rows) + " rows.");
+  for (std::size_t i = 0; i < rows.size(); ++i)
+    result.rows.push_back(row(rows[i], where + ": row " + std::to_string(i)));
   return result;
 }
 
 Apps apps(std::string_view text) {
   const json root = object(text, "The state");
   only(root, {"apps"}, "the state");
-  check(root.contains("apps") && root["apps"].is_object(), "The state needs \"apps\", an object with the apps by name.");
-  check(root["apps"].size() <= Limits{}.apps, "At most " + std::to_string(Limits{}.apps) + " apps.");
+  check(root.contains("apps") && root["apps"].is_object(),
+        "The state needs \"apps\", an object with the apps by name.");
+  check(root["apps"].size() <= Limits{}.apps,
+        "At most " + std::to_string(Limits{}.apps) + " apps.");
   Apps result;
   for (const auto& [name, item] : root["apps"].items()) {
     check(result.emplace(lower_case(name), app(name, item)).second,
@@ -114,14 +131,17 @@ FaultOrder fault(std::string_view text, std::size_t backends) {
   const json root = object(text, "The fault");
   only(root, {"mode", "backend", "share"}, "the fault");
   Fault result;
-  const auto mode = std::find_if(kModes.begin(), kModes.end(), [&](Mode m) { return root.value("mode", json()) == to_text(m); });
+  const auto mode = std::find_if(kModes.begin(), kModes.end(),
+                                 [&](Mode m) { return root.value("mode", json()) == to_text(m); });
   check(mode != kModes.end(), "\"mode\" must be one of " + mode_names() + ".");
   result.mode = *mode;
   const json share = root.value("share", json(1.0));
-  check(share.is_number() && share >= 0.0 && share <= 1.0, "\"share\" must be a number from 0.0 to 1.0.");
+  check(share.is_number() && share >= 0.0 && share <= 1.0,
+        "\"share\" must be a number from 0.0 to 1.0.");
   result.share = share;
   const json backend = root.value("backend", json());
-  if (backend.is_null()) return {std::nullopt, result};
+  if (backend.is_null())
+    return {std::nullopt, result};
   check(backend.is_number_unsigned() && backend < backends,
         "\"backend\" must be null or a number from 0 to " + std::to_string(backends - 1) + ".");
   return {backend.get<std::size_t>(), result};
@@ -171,10 +191,13 @@ std::string_view to_text(Mode mode) {
 
 std::string lower_case(std::string_view text) {
   std::string result(text);
-  std::transform(result.begin(), result.end(), result.begin(), [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
+  std::transform(result.begin(), result.end(), result.begin(),
+                 [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
   return result;
 }
 
-std::string json_text(std::string_view text) { return json(text).dump(-1, ' ', false, json::error_handler_t::replace); }
+std::string json_text(std::string_view text) {
+  return json(text).dump(-1, ' ', false, json::error_handler_t::replace);
+}
 
 }  // namespace fluxpg::flux_api

@@ -18,17 +18,22 @@ ContainerWorld::ContainerWorld(const Site& site, const Writers& writers)
 }
 
 void ContainerWorld::tell_ended(std::size_t faults) const {
-  if (faults > 0) site_.tell(std::to_string(faults) + (faults == 1 ? " fault ends" : " faults end"));
+  if (faults > 0)
+    site_.tell(std::to_string(faults) + (faults == 1 ? " fault ends" : " faults end"));
 }
 
-void ContainerWorld::end_faults() { tell_ended(faults_.end_all(now())); }
+void ContainerWorld::end_faults() {
+  tell_ended(faults_.end_all(now()));
+}
 
 void ContainerWorld::advance() {
   tell_ended(faults_.advance(now()));
   for (Node node = 0; node < nodes(); ++node) {
-    if (is_voter(node)) was_voter_[node] = site_.observer.view(node).identity->second;
+    if (is_voter(node))
+      was_voter_[node] = site_.observer.view(node).identity->second;
   }
-  if (!first_primary_) first_primary_ = primary();
+  if (!first_primary_)
+    first_primary_ = primary();
 }
 
 std::size_t ContainerWorld::members() const {
@@ -38,9 +43,11 @@ std::size_t ContainerWorld::members() const {
 
 std::size_t ContainerWorld::voters() const {
   const auto cluster = site_.observer.cluster();
-  if (!cluster) return 0;
+  if (!cluster)
+    return 0;
   return static_cast<std::size_t>(
-      std::count_if(cluster->members.begin(), cluster->members.end(), [](const EtcdMember& member) { return !member.learner; }));
+      std::count_if(cluster->members.begin(), cluster->members.end(),
+                    [](const EtcdMember& member) { return !member.learner; }));
 }
 
 bool ContainerWorld::works(Node node) const {
@@ -51,12 +58,14 @@ bool ContainerWorld::works(Node node) const {
 bool ContainerWorld::is_member(Node node) const {
   const auto cluster = site_.observer.cluster();
   const auto identity = site_.observer.view(node).identity;
-  return cluster && identity && identity->first == cluster->cluster && cluster->find(identity->second) != nullptr;
+  return cluster && identity && identity->first == cluster->cluster &&
+         cluster->find(identity->second) != nullptr;
 }
 
 bool ContainerWorld::is_voter(Node node) const {
   const auto cluster = site_.observer.cluster();
-  return is_member(node) && cluster && !cluster->find(site_.observer.view(node).identity->second)->learner;
+  return is_member(node) && cluster &&
+         !cluster->find(site_.observer.view(node).identity->second)->learner;
 }
 
 bool ContainerWorld::evicted(Node node) const {
@@ -66,15 +75,18 @@ bool ContainerWorld::evicted(Node node) const {
 
 bool ContainerWorld::confirms(Node node) const {
   const auto cluster = site_.observer.cluster();
-  return cluster && cluster->synchronous && cluster->synchronous->contains(site_.observer.view(node).name);
+  return cluster && cluster->synchronous &&
+         cluster->synchronous->contains(site_.observer.view(node).name);
 }
 
 // The search visits every node, so its result holds for a second.
 bool ContainerWorld::forgotten(Node node) const {
   Traces& traces = traces_[node];
-  if (now() < traces.valid_until) return traces.places.empty();
+  if (now() < traces.valid_until)
+    return traces.places.empty();
   const std::string places = traces_of(site_.machines, site_.observer, node);
-  if (places != traces.places) site_.tell(name(node) + (places.empty() ? " is forgotten" : " is still in " + places));
+  if (places != traces.places)
+    site_.tell(name(node) + (places.empty() ? " is forgotten" : " is still in " + places));
   traces = {places, now() + seconds(1)};
   return places.empty();
 }
@@ -82,7 +94,8 @@ bool ContainerWorld::forgotten(Node node) const {
 std::optional<scenario::Node> ContainerWorld::node_of(const std::string& member) const {
   for (Node node = 0; node < nodes(); ++node) {
     const auto identity = site_.observer.view(node).identity;
-    if (identity && hex(identity->second) == member) return node;
+    if (identity && hex(identity->second) == member)
+      return node;
   }
   return std::nullopt;
 }
@@ -104,15 +117,18 @@ bool ContainerWorld::decision_open() const {
 
 std::optional<scenario::Node> ContainerWorld::victim() const {
   const auto cluster = site_.observer.cluster();
-  return decision_open() && cluster->record->kind == "remove" ? node_of(cluster->record->member) : std::nullopt;
+  return decision_open() && cluster->record->kind == "remove" ? node_of(cluster->record->member)
+                                                              : std::nullopt;
 }
 
 std::string ContainerWorld::last_rule() const {
   std::string rule;
   const auto cluster = site_.observer.cluster();
-  if (!cluster) return rule;
+  if (!cluster)
+    return rule;
   for (const Decision& decision : cluster->history) {
-    if (decision.kind == "remove" && decision.outcome == "done") rule = decision.rule;
+    if (decision.kind == "remove" && decision.outcome == "done")
+      rule = decision.rule;
   }
   return rule;
 }
@@ -124,18 +140,23 @@ scenario::Status ContainerWorld::status(Node node) const {
 
 std::string ContainerWorld::names(const std::vector<Node>& nodes) const {
   std::string text;
-  for (const Node node : nodes) text += (text.empty() ? "" : ", ") + site_.machines[node].name;
+  for (const Node node : nodes)
+    text += (text.empty() ? "" : ", ") + site_.machines[node].name;
   return text;
 }
 
 // If a fault has no effect, the run tests nothing, so it ends.
 void ContainerWorld::carry_out(const scenario::ResolvedFault& fault) {
-  std::string text = fault.fault + (fault.on.empty() ? "" : " on " + names(fault.on)) + (fault.to.empty() ? "" : " to " + names(fault.to));
-  if (!fault.with.empty()) text += " with `" + fault.with + "`";
-  if (fault.lasts) text += " for " + std::to_string(to_ms(*fault.lasts) / 1000) + " s";
+  std::string text = fault.fault + (fault.on.empty() ? "" : " on " + names(fault.on)) +
+                     (fault.to.empty() ? "" : " to " + names(fault.to));
+  if (!fault.with.empty())
+    text += " with `" + fault.with + "`";
+  if (fault.lasts)
+    text += " for " + std::to_string(to_ms(*fault.lasts) / 1000) + " s";
   const Duration began = now();
   const FaultRecord& record = faults_.begin(fault, began);
-  if (!record.in_force) throw NotInForce{text + " has no effect: " + record.problem};
+  if (!record.in_force)
+    throw NotInForce{text + " has no effect: " + record.problem};
   site_.tell(text + ", in force after " + std::to_string(to_ms(now() - began)) + " ms");
 }
 

@@ -36,8 +36,12 @@ class ContainerWorld : public scenario::World {
   bool evicted(Node node) const override;
   bool confirms(Node node) const override;
   bool forgotten(Node node) const override;
-  bool keeps_its_data(Node node) const override { return site_.observer.view(node).identity == data_.at(node); }
-  bool keeps_its_database(Node node) const override { return site_.observer.view(node).system_id == databases_.at(node); }
+  bool keeps_its_data(Node node) const override {
+    return site_.observer.view(node).identity == data_.at(node);
+  }
+  bool keeps_its_database(Node node) const override {
+    return site_.observer.view(node).system_id == databases_.at(node);
+  }
   bool runs_postgres(Node node) const override { return site_.observer.view(node).patroni; }
   std::optional<Node> postgres_leader() const override { return first_primary_; }
   std::optional<Node> primary() const override { return writers_.primary(); }
@@ -47,7 +51,9 @@ class ContainerWorld : public scenario::World {
   bool decision_open() const override;
   std::string last_rule() const override;
   scenario::Status status(Node node) const override;
-  std::uint64_t happened(const std::string& event) const override { return site_.observer.happened(event); }
+  std::uint64_t happened(const std::string& event) const override {
+    return site_.observer.happened(event);
+  }
   void carry_out(const scenario::ResolvedFault& fault) override;
 
  private:

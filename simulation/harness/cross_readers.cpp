@@ -13,10 +13,12 @@ constexpr Duration kLoginPatience = seconds(2);
 // Longer than a pause, so that the first answer of a node that wakes up is judged.
 constexpr Duration kAnswerPatience = seconds(35);
 constexpr std::size_t kOldReadsNamed = 3;
-// A planned switchover waits for open transactions, and no row comes meanwhile. So a transaction of this age waits for no more rows.
+// A planned switchover waits for open transactions, and no row comes meanwhile. So a transaction of
+// this age waits for no more rows.
 constexpr Duration kLongestTransaction = milliseconds(500);
 
-// The statements of a transaction after its BEGIN. kRead waits for another client's commit, and reads its row.
+// The statements of a transaction after its BEGIN. kRead waits for another client's commit, and
+// reads its row.
 constexpr const char* kRead = nullptr;
 constexpr const char* kSetLocal = "SET LOCAL work_mem = '5MB'";
 constexpr const char* kMove = "SELECT pg_backend_pid()";  // only the primary answers this
@@ -31,18 +33,21 @@ constexpr std::array kTransactions = {
 
 // The setting is NULL on an image without the router, where the primary answers.
 std::string question_about(const RowId& row) {
-  return "SELECT count(*), current_setting('fluxpg.server', true) FROM " + std::string(Writers::kTable) +
-         " WHERE writer = " + std::to_string(row.first) + " AND number = " + std::to_string(row.second);
+  return "SELECT count(*), current_setting('fluxpg.server', true) FROM " +
+         std::string(Writers::kTable) + " WHERE writer = " + std::to_string(row.first) +
+         " AND number = " + std::to_string(row.second);
 }
 
 }  // namespace
 
-CrossReaders::CrossReaders(const Machines& machines, const Writers& direct) : machines_(machines), direct_(direct) {
+CrossReaders::CrossReaders(const Machines& machines, const Writers& direct)
+    : machines_(machines), direct_(direct) {
   for (std::size_t node = 0; node < machines.size(); ++node) {
     readers_.push_back({.node = node, .in_transactions = false});
     readers_.push_back({.node = node, .in_transactions = true});
   }
-  for (Reader& reader : readers_) threads_.emplace_back([this, &reader] { run(reader); });
+  for (Reader& reader : readers_)
+    threads_.emplace_back([this, &reader] { run(reader); });
 }
 
 CrossReaders::~CrossReaders() {
@@ -51,13 +56,15 @@ CrossReaders::~CrossReaders() {
     ended_ = true;
   }
   announced_.notify_all();
-  for (std::thread& thread : threads_) thread.join();
+  for (std::thread& thread : threads_)
+    thread.join();
 }
 
 void CrossReaders::announce(const Acknowledged& row) {
   const std::lock_guard lock(mutex_);
   for (Reader& reader : readers_) {
-    if (reader.node != row.node) reader.unread = row;
+    if (reader.node != row.node)
+      reader.unread = row;
   }
   announced_.notify_all();
 }
@@ -76,10 +83,13 @@ void CrossReaders::run(Reader& reader) {
   while (const auto row = next_row(reader)) {
     if (!session) {
       const auto& machine = machines_[reader.node];
-      if (machine.init != 0) session = Session::open(machine.address(), kLoginPatience, Ports::kPool);
+      if (machine.init != 0)
+        session = Session::open(machine.address(), kLoginPatience, Ports::kPool);
     } else if (reader.in_transactions) {
-      // This row only shows that commits go on. The transaction reads rows that are acknowledged after its BEGIN.
-      if (!run_transaction(reader, *session, transactions)) session.reset();
+      // This row only shows that commits go on. The transaction reads rows that are acknowledged
+      // after its BEGIN.
+      if (!run_transaction(reader, *session, transactions))
+        session.reset();
       ++transactions;
     } else if (read(reader, *session, *row).lost) {
       session.reset();
@@ -88,16 +98,20 @@ void CrossReaders::run(Reader& reader) {
 }
 
 bool CrossReaders::run_transaction(Reader& reader, Session& session, std::size_t number) {
-  if (!session.ask("BEGIN ISOLATION LEVEL READ COMMITTED", kAnswerPatience).ok) return false;
+  if (!session.ask("BEGIN ISOLATION LEVEL READ COMMITTED", kAnswerPatience).ok)
+    return false;
   const SteadyTime deadline = std::chrono::steady_clock::now() + kLongestTransaction;
   for (const char* step : kTransactions.at(number % kTransactions.size())) {
     if (step != kRead) {
-      if (!session.ask(step, kAnswerPatience).ok) return false;
+      if (!session.ask(step, kAnswerPatience).ok)
+        return false;
       continue;
     }
     const auto row = next_row(reader, deadline);
-    if (!row) break;
-    if (!read(reader, session, *row).ok) return false;
+    if (!row)
+      break;
+    if (!read(reader, session, *row).ok)
+      return false;
   }
   return session.ask("COMMIT", kAnswerPatience).ok;
 }
@@ -109,18 +123,24 @@ Answer CrossReaders::read(const Reader& reader, Session& session, const Acknowle
   const bool local = answer.ok && answer.rows.at(0).at(1) == "standby";
   const ReadShare one{1, local ? 1U : 0U};
   const std::lock_guard lock(mutex_);
-  // Some transactions move to the primary on purpose, so only single reads count for the share that must be local.
-  if (at_standby && !reader.in_transactions) recent_ += one;
-  if (!answer.ok) return answer;
+  // Some transactions move to the primary on purpose, so only single reads count for the share that
+  // must be local.
+  if (at_standby && !reader.in_transactions)
+    recent_ += one;
+  if (!answer.ok)
+    return answer;
   counts_.answered += one;
-  if (reader.in_transactions) counts_.in_transactions += one;
-  if (answer.rows.at(0).at(0) == "0") old_.push_back({reader.node, row, asked, local, reader.in_transactions});
+  if (reader.in_transactions)
+    counts_.in_transactions += one;
+  if (answer.rows.at(0).at(0) == "0")
+    old_.push_back({reader.node, row, asked, local, reader.in_transactions});
   return answer;
 }
 
 void CrossReaders::note_calm(bool calm) {
   const std::lock_guard lock(mutex_);
-  if (calm_ && calm) counts_.calm += recent_;
+  if (calm_ && calm)
+    counts_.calm += recent_;
   recent_ = {};
   calm_ = calm;
 }
@@ -128,13 +148,15 @@ void CrossReaders::note_calm(bool calm) {
 bool CrossReaders::primary_has_changed() const {
   std::set<std::size_t> primaries;
   for (const Acknowledged& row : direct_.acknowledged()) {
-    if (row.at < handed_over_) primaries.clear();
+    if (row.at < handed_over_)
+      primaries.clear();
     primaries.insert(row.node);
   }
   return primaries.size() > 1;
 }
 
-// An answer does not say which primary gave it. If the present one lacked the row, the final check finds that.
+// An answer does not say which primary gave it. If the present one lacked the row, the final check
+// finds that.
 void CrossReaders::hand_over(Result& result) {
   const bool replaced = primary_has_changed();
   handed_over_ = std::chrono::steady_clock::now();
@@ -144,10 +166,11 @@ void CrossReaders::hand_over(Result& result) {
     if (!read.local && replaced) {
       ++counts.excused;
     } else if (++counts.old <= kOldReadsNamed) {
-      result.violations.push_back("an old value: at " + machines_[read.node].name + " the " + (read.local ? "standby" : "primary") +
-                                  " lacked a row that was acknowledged at " + machines_[read.row.node].name + " " +
-                                  std::to_string(to_ms(read.asked - read.row.at)) + " ms before the read began" +
-                                  (read.in_transaction ? ", inside a transaction" : ""));
+      result.violations.push_back(
+          "an old value: at " + machines_[read.node].name + " the " +
+          (read.local ? "standby" : "primary") + " lacked a row that was acknowledged at " +
+          machines_[read.row.node].name + " " + std::to_string(to_ms(read.asked - read.row.at)) +
+          " ms before the read began" + (read.in_transaction ? ", inside a transaction" : ""));
     }
   }
   result.cross_reads = counts;

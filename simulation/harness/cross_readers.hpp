@@ -37,7 +37,8 @@ class CrossReaders {
     bool in_transaction = false;
   };
 
-  // Each node has two, because a failover ends a client inside a transaction, and the other client must outlast it.
+  // Each node has two, because a failover ends a client inside a transaction, and the other client
+  // must outlast it.
   struct Reader {
     std::size_t node = 0;
     bool in_transactions = false;

@@ -20,7 +20,7 @@ struct Site {
   FluxApi& flux;
   const Observer& observer;
   std::function<void(const std::string&)> tell;  // a line of progress, from any thread
-  std::function<void()> record;                  // keeps the timeline going while a fault takes long to begin
+  std::function<void()> record;  // keeps the timeline going while a fault takes long to begin
 };
 
 struct Effect {

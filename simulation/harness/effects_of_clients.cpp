@@ -22,30 +22,37 @@ done; wait)";
 
 Effect send_query(Site& site, const ResolvedFault& fault) {
   auto sessions = std::make_shared<std::map<std::size_t, Session>>();
-  return {[] {},
-          [&site, fault, sessions]() -> Problem {
-            for (const std::size_t node : fault.on) {
-              if (sessions->contains(node)) continue;
-              auto session = Session::open(site.machines[node].address(), kLogin);
-              if (!session || !session->ask("SET client_connection_check_interval = 200", kLogin).ok)
-                return site.machines[node].name + " opens no session";
-              const Answer answer = session->ask(fault.with, kUntilError);
-              if (!answer.ok && !answer.lost) return site.machines[node].name + " said: " + answer.message;
-              sessions->emplace(node, std::move(*session));
-            }
-            return std::nullopt;
-          },
-          [sessions] { sessions->clear(); }};
+  return {
+      [] {},
+      [&site, fault, sessions]() -> Problem {
+        for (const std::size_t node : fault.on) {
+          if (sessions->contains(node))
+            continue;
+          auto session = Session::open(site.machines[node].address(), kLogin);
+          if (!session || !session->ask("SET client_connection_check_interval = 200", kLogin).ok)
+            return site.machines[node].name + " opens no session";
+          const Answer answer = session->ask(fault.with, kUntilError);
+          if (!answer.ok && !answer.lost)
+            return site.machines[node].name + " said: " + answer.message;
+          sessions->emplace(node, std::move(*session));
+        }
+        return std::nullopt;
+      },
+      [sessions] { sessions->clear(); }};
 }
 
 Effect run_pgbench(Site& site, const ResolvedFault& fault) {
   Words command = {"sh", "-c", kPgbench, "sh"};
-  for (const std::size_t node : fault.on) command.push_back(site.machines[node].address());
+  for (const std::size_t node : fault.on)
+    command.push_back(site.machines[node].address());
   return {[&site, command] { site.containers.start_application(command); },
           [&site, node = fault.on.front()]() -> Problem {
             auto session = Session::open(site.machines[node].address(), kLogin);
-            const char* const recent = "SELECT 1 FROM pgbench_history WHERE mtime > now() - interval '3 s' LIMIT 1";
-            return session && !session->ask(recent, kLogin).rows.empty() ? Problem() : "pgbench commits nothing; it needs 'database'";
+            const char* const recent =
+                "SELECT 1 FROM pgbench_history WHERE mtime > now() - interval '3 s' LIMIT 1";
+            return session && !session->ask(recent, kLogin).rows.empty()
+                       ? Problem()
+                       : "pgbench commits nothing; it needs 'database'";
           },
           [&site] { site.containers.remove_application(); }};
 }
@@ -54,7 +61,8 @@ Effect cut_clients(Site& site, const ResolvedFault&) {
   return {[&site] { site.filter.refuse_clients(true); },
           [&site]() -> Problem {
             for (const Machine& machine : site.machines) {
-              if (machine.init != 0 && Session::open(machine.address(), kLogin)) return "the clients still reach " + machine.name;
+              if (machine.init != 0 && Session::open(machine.address(), kLogin))
+                return "the clients still reach " + machine.name;
             }
             return std::nullopt;
           },
@@ -64,7 +72,8 @@ Effect cut_clients(Site& site, const ResolvedFault&) {
 }  // namespace
 
 const Effects& effects_of_clients() {
-  static const Effects kAll = {{"query", send_query}, {"pgbench", run_pgbench}, {"clients-cut-off", cut_clients}};
+  static const Effects kAll = {
+      {"query", send_query}, {"pgbench", run_pgbench}, {"clients-cut-off", cut_clients}};
   return kAll;
 }
 

@@ -40,7 +40,8 @@ void update_app(Site& site, std::size_t node) {
 }
 
 void delete_app(Site& site, std::size_t node) {
-  if (site.machines[node].init != 0) stop_app(site, node);
+  if (site.machines[node].init != 0)
+    stop_app(site, node);
   site.containers.uninstall(node);
 }
 
@@ -52,23 +53,27 @@ void kill_app(Site& site, std::size_t node) {
 // The fault is in force when the last host is done, so no expectation is met half-way.
 Effect on_hosts(Site& site, const ResolvedFault& fault, HostAction action, Duration apart = {}) {
   std::vector<pid_t> before;
-  for (const std::size_t node : fault.on) before.push_back(site.machines[node].init);
+  for (const std::size_t node : fault.on)
+    before.push_back(site.machines[node].init);
   return {[&site, on = fault.on, action, apart] {
             std::vector<std::future<void>> hosts;
             for (const std::size_t node : on) {
-              hosts.push_back(std::async(std::launch::async, [&site, node, action, wait = apart * hosts.size()] {
-                std::this_thread::sleep_for(wait);
-                action(site, node);
-              }));
+              hosts.push_back(std::async(std::launch::async,
+                                         [&site, node, action, wait = apart * hosts.size()] {
+                                           std::this_thread::sleep_for(wait);
+                                           action(site, node);
+                                         }));
             }
             for (std::future<void>& host : hosts) {
-              while (host.wait_for(milliseconds(100)) != std::future_status::ready) site.record();
+              while (host.wait_for(milliseconds(100)) != std::future_status::ready)
+                site.record();
               host.get();
             }
           },
           [before]() -> Problem {
             for (const pid_t init : before) {
-              if (init == 0 || !processes_of(init).empty()) return init == 0 ? "a container did not run" : "a container still runs";
+              if (init == 0 || !processes_of(init).empty())
+                return init == 0 ? "a container did not run" : "a container still runs";
             }
             return std::nullopt;
           },
@@ -107,7 +112,8 @@ Effect start_empty(Site& site, const ResolvedFault& fault) {
   Effect effect = find_effect("node-starts-unlisted")(site, fault);
   effect.begin = [&site, on = fault.on] {
     for (const std::size_t node : on) {
-      if (site.machines[node].init != 0) throw NotInForce{site.machines[node].name + " runs already"};
+      if (site.machines[node].init != 0)
+        throw NotInForce{site.machines[node].name + " runs already"};
       site.containers.uninstall(node);
     }
     site.containers.start(on);
@@ -131,19 +137,25 @@ Effect install_app(Site& site, const ResolvedFault& fault) {
 Problem twin_is_alone(const Machines& machines, const Machine& twin, const Machine& original) {
   Problem problem;
   for (const Machine& other : machines) {
-    if (other.init == 0 || &other == &twin || &other == &original) continue;
-    if (connects(twin.init, other.address(), other.port(Ports::kPatroni), seconds(1))) return std::nullopt;
+    if (other.init == 0 || &other == &twin || &other == &original)
+      continue;
+    if (connects(twin.init, other.address(), other.port(Ports::kPatroni), seconds(1)))
+      return std::nullopt;
     problem = twin.name + " reaches no node through the router of " + original.name;
   }
   return problem;
 }
 
 Effect start_twin(Site& site, const ResolvedFault& fault) {
-  if (fault.on.size() != 1 || fault.to.size() != 1) throw NotInForce{"twin-starts needs one node in `on` and one in `to`"};
-  if (site.machines.front().mapped.empty()) throw NotInForce{"twin-starts needs `hosts: flux`"};
+  if (fault.on.size() != 1 || fault.to.size() != 1)
+    throw NotInForce{"twin-starts needs one node in `on` and one in `to`"};
+  if (site.machines.front().mapped.empty())
+    throw NotInForce{"twin-starts needs `hosts: flux`"};
   const std::size_t twin = fault.on.front();
   const std::size_t original = fault.to.front();
-  const auto alone = [&site, twin, original] { return twin_is_alone(site.machines, site.machines[twin], site.machines[original]); };
+  const auto alone = [&site, twin, original] {
+    return twin_is_alone(site.machines, site.machines[twin], site.machines[original]);
+  };
   const Effect host = start_empty(site, fault);
   return {[&site, host, twin, original] {
             site.containers.put_behind(twin, original);
@@ -158,20 +170,23 @@ Effect start_twin(Site& site, const ResolvedFault& fault) {
 
 Effect set_variable(Site& site, const ResolvedFault& fault) {
   const bool valid = fault.with.find('=') != std::string::npos;
-  return {[&site, fault] { site.containers.set_variable(fault.with); }, [valid] { return valid ? Problem() : "this is not NAME=VALUE"; },
-          nullptr};
+  return {[&site, fault] { site.containers.set_variable(fault.with); },
+          [valid] { return valid ? Problem() : "this is not NAME=VALUE"; }, nullptr};
 }
 
 Effect rewrite_sources(Site& site, const ResolvedFault& fault) {
   const auto set = [&site, on = fault.on](bool rewrites) {
-    for (const std::size_t node : on) site.containers.router(node).rewrite_sources(rewrites);
+    for (const std::size_t node : on)
+      site.containers.router(node).rewrite_sources(rewrites);
   };
   return {[set] { set(true); },
           [&site, on = fault.on]() -> Problem {
             for (const std::size_t node : on) {
               const Machine& to = site.machines[node];
-              for (const Machine& from : site.machines) send_datagrams(from.init, to.address(), to.port(Ports::kPostgres), 1);
-              if (!site.containers.router(node).has_rewritten()) return "the router of " + to.name + " has rewritten nothing";
+              for (const Machine& from : site.machines)
+                send_datagrams(from.init, to.address(), to.port(Ports::kPostgres), 1);
+              if (!site.containers.router(node).has_rewritten())
+                return "the router of " + to.name + " has rewritten nothing";
             }
             return std::nullopt;
           },
@@ -182,13 +197,27 @@ Effect rewrite_sources(Site& site, const ResolvedFault& fault) {
 
 const Effects& effects_of_hosts() {
   static const Effects kAll = {
-      {"app-renewed", [](Site& site, const ResolvedFault& fault) { return on_hosts(site, fault, restart_app); }},
-      {"app-restarted", [](Site& site, const ResolvedFault& fault) { return on_hosts(site, fault, restart_app, kBetweenHosts); }},
-      {"app-redeployed", [](Site& site, const ResolvedFault& fault) { return on_hosts(site, fault, redeploy_app, kBetweenHosts); }},
-      {"app-updated", [](Site& site, const ResolvedFault& fault) { return on_hosts(site, fault, update_app); }},
+      {"app-renewed",
+       [](Site& site, const ResolvedFault& fault) { return on_hosts(site, fault, restart_app); }},
+      {"app-restarted",
+       [](Site& site, const ResolvedFault& fault) {
+         return on_hosts(site, fault, restart_app, kBetweenHosts);
+       }},
+      {"app-redeployed",
+       [](Site& site, const ResolvedFault& fault) {
+         return on_hosts(site, fault, redeploy_app, kBetweenHosts);
+       }},
+      {"app-updated",
+       [](Site& site, const ResolvedFault& fault) { return on_hosts(site, fault, update_app); }},
       {"app-wiped", wipe_hosts},
-      {"app-removed", [](Site& site, const ResolvedFault& fault) { return remove_for_good(site, fault, delete_app); }},
-      {"app-killed", [](Site& site, const ResolvedFault& fault) { return remove_for_good(site, fault, kill_app); }},
+      {"app-removed",
+       [](Site& site, const ResolvedFault& fault) {
+         return remove_for_good(site, fault, delete_app);
+       }},
+      {"app-killed",
+       [](Site& site, const ResolvedFault& fault) {
+         return remove_for_good(site, fault, kill_app);
+       }},
       {"app-installed", install_app},
       {"twin-starts", start_twin},
       {"variable-set", set_variable},

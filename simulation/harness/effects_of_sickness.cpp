@@ -20,16 +20,20 @@ constexpr const char* kOverwrite =
     R"(printf %064d 7 | dd of="$file" bs=1 seek=$(($(wc -c < "$file") > 8192 ? 4096 : 0)) conv=notrunc status=none)";
 constexpr const char* kTruncate = R"(: > "$file")";
 
-std::function<void()> on_disks(Site& site, const ResolvedFault& fault, void (Disk::*action)() const) {
+std::function<void()> on_disks(Site& site, const ResolvedFault& fault,
+                               void (Disk::*action)() const) {
   return [&site, on = fault.on, action] {
-    for (const std::size_t node : on) (site.containers.disk(node).*action)();
+    for (const std::size_t node : on)
+      (site.containers.disk(node).*action)();
   };
 }
 
 Problem writes_fail(const Site& site, const Containers::Nodes& on, int error) {
   for (const std::size_t node : on) {
     const int seen = site.containers.disk(node).write_error();
-    if (seen != error) return "a write on " + site.machines[node].name + " gives: " + std::generic_category().message(seen);
+    if (seen != error)
+      return "a write on " + site.machines[node].name +
+             " gives: " + std::generic_category().message(seen);
   }
   return std::nullopt;
 }
@@ -37,12 +41,14 @@ Problem writes_fail(const Site& site, const Containers::Nodes& on, int error) {
 Effect freeze_disk(Site& site, const ResolvedFault& fault) {
   return {[&site, on = fault.on] {
             for (const std::size_t node : on) {
-              if (!site.containers.disk(node).freeze()) throw NotInForce{"the disk of " + site.machines[node].name + " cannot be frozen"};
+              if (!site.containers.disk(node).freeze())
+                throw NotInForce{"the disk of " + site.machines[node].name + " cannot be frozen"};
             }
           },
           [&site, on = fault.on]() -> Problem {
             for (const std::size_t node : on) {
-              if (site.containers.disk(node).freeze()) return "the disk of " + site.machines[node].name + " was not frozen";
+              if (site.containers.disk(node).freeze())
+                return "the disk of " + site.machines[node].name + " was not frozen";
             }
             return std::nullopt;
           },
@@ -60,7 +66,8 @@ Effect fill_disk(Site& site, const ResolvedFault& fault) {
 }
 
 Effect protect_disk(Site& site, const ResolvedFault& fault) {
-  return {on_disks(site, fault, &Disk::turn_read_only), [&site, on = fault.on] { return writes_fail(site, on, EROFS); },
+  return {on_disks(site, fault, &Disk::turn_read_only),
+          [&site, on = fault.on] { return writes_fail(site, on, EROFS); },
           [&site, on = fault.on, check = on_disks(site, fault, &Disk::check)] {
             site.containers.kill(on);
             check();
@@ -68,11 +75,14 @@ Effect protect_disk(Site& site, const ResolvedFault& fault) {
           }};
 }
 
-std::vector<Process> postgres_processes(const Site& site, std::size_t node, const std::string& title) {
+std::vector<Process> postgres_processes(const Site& site, std::size_t node,
+                                        const std::string& title) {
   std::vector<Process> found = processes_of(site.machines[node].init);
   std::erase_if(found, [&title](const Process& process) {
-    if (title == "postmaster") return !process.title.ends_with("/postgres");
-    return !process.title.starts_with("postgres: ") || process.title.find(title) == std::string::npos;
+    if (title == "postmaster")
+      return !process.title.ends_with("/postgres");
+    return !process.title.starts_with("postgres: ") ||
+           process.title.find(title) == std::string::npos;
   });
   return found;
 }
@@ -83,33 +93,39 @@ Effect freeze_postgres(Site& site, const ResolvedFault& fault) {
             Problem problem;
             for (const std::size_t node : fault.on) {
               const std::vector<Process> processes = postgres_processes(site, node, fault.with);
-              if (processes.empty()) problem = "PostgreSQL on " + site.machines[node].name + " has no process '" + fault.with + "'";
+              if (processes.empty())
+                problem = "PostgreSQL on " + site.machines[node].name + " has no process '" +
+                          fault.with + "'";
               for (const Process& process : processes) {
                 ::kill(process.pid, SIGSTOP);
-                if (process.state != 'T') problem = "'" + process.title + "' is not stopped";
+                if (process.state != 'T')
+                  problem = "'" + process.title + "' is not stopped";
               }
             }
             return problem;
           },
           [&site, fault] {
             for (const std::size_t node : fault.on) {
-              for (const Process& process : postgres_processes(site, node, fault.with)) ::kill(process.pid, SIGCONT);
+              for (const Process& process : postgres_processes(site, node, fault.with))
+                ::kill(process.pid, SIGCONT);
             }
           }};
 }
 
 Effect change_files(Site& site, const ResolvedFault& fault, const std::string& how) {
-  const std::string script = R"sh(for file in $0; do [ -f "$file" ] || continue; before=$(cksum < "$file"); )sh" + how +
-                             R"sh(; [ "$before" = "$(cksum < "$file")" ] || echo "$file"; done)sh";
+  const std::string script =
+      R"sh(for file in $0; do [ -f "$file" ] || continue; before=$(cksum < "$file"); )sh" + how +
+      R"sh(; [ "$before" = "$(cksum < "$file")" ] || echo "$file"; done)sh";
   auto problem = std::make_shared<Problem>();
-  return {[&site, fault, script, problem] {
-            site.containers.kill(fault.on);
-            for (const std::size_t node : fault.on) {
-              if (site.containers.run_on_volumes(node, {"sh", "-ec", script, fault.with}).out.empty())
-                *problem = "no file " + fault.with + " has changed on " + site.machines[node].name;
-            }
-          },
-          [problem] { return *problem; }, [&site, on = fault.on] { site.containers.start(on); }};
+  return {
+      [&site, fault, script, problem] {
+        site.containers.kill(fault.on);
+        for (const std::size_t node : fault.on) {
+          if (site.containers.run_on_volumes(node, {"sh", "-ec", script, fault.with}).out.empty())
+            *problem = "no file " + fault.with + " has changed on " + site.machines[node].name;
+        }
+      },
+      [problem] { return *problem; }, [&site, on = fault.on] { site.containers.start(on); }};
 }
 
 }  // namespace
@@ -120,8 +136,12 @@ const Effects& effects_of_sickness() {
       {"disk-fills", fill_disk},
       {"disk-read-only", protect_disk},
       {"postgres-hangs", freeze_postgres},
-      {"file-damaged", [](Site& site, const ResolvedFault& fault) { return change_files(site, fault, kOverwrite); }},
-      {"file-emptied", [](Site& site, const ResolvedFault& fault) { return change_files(site, fault, kTruncate); }},
+      {"file-damaged",
+       [](Site& site, const ResolvedFault& fault) {
+         return change_files(site, fault, kOverwrite);
+       }},
+      {"file-emptied",
+       [](Site& site, const ResolvedFault& fault) { return change_files(site, fault, kTruncate); }},
   };
   return kAll;
 }

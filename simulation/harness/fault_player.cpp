@@ -12,9 +12,11 @@ constexpr Duration kBetweenChecks = milliseconds(100);
 }  // namespace
 
 MakeEffect find_effect(const std::string& fault) {
-  for (const Effects* effects : {&effects_on_nodes(), &effects_on_links(), &effects_on_flux(), &effects_of_operators(),
-                                 &effects_of_sickness(), &effects_of_hosts(), &effects_of_clients()}) {
-    if (const auto found = effects->find(fault); found != effects->end()) return found->second;
+  for (const Effects* effects :
+       {&effects_on_nodes(), &effects_on_links(), &effects_on_flux(), &effects_of_operators(),
+        &effects_of_sickness(), &effects_of_hosts(), &effects_of_clients()}) {
+    if (const auto found = effects->find(fault); found != effects->end())
+      return found->second;
   }
   return nullptr;
 }
@@ -32,7 +34,8 @@ const FaultRecord& FaultPlayer::begin(const scenario::ResolvedFault& fault, Dura
   }
   records_.push_back({fault.fault, fault.on, fault.to, !problem, problem.value_or(""), now, {}});
   if (effect.end || effect.repeat)
-    running_.push_back({records_.size() - 1, effect, fault.lasts ? std::optional(now + *fault.lasts) : std::nullopt});
+    running_.push_back({records_.size() - 1, effect,
+                        fault.lasts ? std::optional(now + *fault.lasts) : std::nullopt});
   return records_.back();
 }
 
@@ -40,13 +43,15 @@ std::size_t FaultPlayer::advance(Duration now) {
   std::size_t ended = 0;
   for (std::size_t i = 0; i < running_.size();) {
     if (!running_[i].end || now < *running_[i].end) {
-      if (running_[i].effect.repeat) running_[i].effect.repeat();
+      if (running_[i].effect.repeat)
+        running_[i].effect.repeat();
       ++i;
       continue;
     }
     const Running running = running_[i];
     running_.erase(running_.begin() + static_cast<std::ptrdiff_t>(i));
-    if (running.effect.end) running.effect.end();
+    if (running.effect.end)
+      running.effect.end();
     records_[running.record].ended = now;
     ++ended;
   }
@@ -54,7 +59,8 @@ std::size_t FaultPlayer::advance(Duration now) {
 }
 
 std::size_t FaultPlayer::end_all(Duration now) {
-  for (Running& each : running_) each.end = now;
+  for (Running& each : running_)
+    each.end = now;
   return advance(now);
 }
 

@@ -18,9 +18,11 @@ struct FinalState {
   std::vector<std::string> violations;
 };
 
-FinalState check_databases(const Machines& machines, const Observer& observer, const std::vector<Acknowledged>& acknowledged);
+FinalState check_databases(const Machines& machines, const Observer& observer,
+                           const std::vector<Acknowledged>& acknowledged);
 // Gives the standbys a minute to replay the rows. Returns the violations.
-std::vector<std::string> check_every_copy(const Machines& machines, const std::vector<Acknowledged>& acknowledged);
+std::vector<std::string> check_every_copy(const Machines& machines,
+                                          const std::vector<Acknowledged>& acknowledged);
 // Each node that says HEALTHY must take a write at 5433 and 6432, and a read at 5434.
 std::vector<std::string> check_ports(const Machines& machines, const Observer& observer);
 

@@ -23,7 +23,8 @@ bool commits_inside(pid_t init) {
 
 }  // namespace
 
-HealthOracle::HealthOracle(const Machines& machines, const Observer& observer, const Writers& writers)
+HealthOracle::HealthOracle(const Machines& machines, const Observer& observer,
+                           const Writers& writers)
     : machines_(machines), observer_(observer), writers_(writers), thread_([this] { watch(); }) {}
 
 HealthOracle::~HealthOracle() {
@@ -36,11 +37,16 @@ void HealthOracle::watch() {
     for (std::size_t node = 0; node < machines_.size(); ++node) {
       const auto says = observer_.view(node).says;
       const SteadyTime last_row = writers_.last_row();
-      if (!says || says->status.health != "healthy" || says->asked <= tried || says->asked - last_row < kDoubtfulAfter) continue;
+      if (!says || says->status.health != "healthy" || says->asked <= tried ||
+          says->asked - last_row < kDoubtfulAfter)
+        continue;
       tried = says->asked;
       const std::lock_guard lock(mutex_);
-      trials_.remove_if([](const std::future<void>& trial) { return trial.wait_for(seconds(0)) == std::future_status::ready; });
-      trials_.push_back(std::async(std::launch::async, &HealthOracle::try_claim, this, node, tried, last_row));
+      trials_.remove_if([](const std::future<void>& trial) {
+        return trial.wait_for(seconds(0)) == std::future_status::ready;
+      });
+      trials_.push_back(
+          std::async(std::launch::async, &HealthOracle::try_claim, this, node, tried, last_row));
       break;
     }
   }
@@ -48,21 +54,26 @@ void HealthOracle::watch() {
 
 void HealthOracle::try_claim(std::size_t node, SteadyTime claimed, SteadyTime last_row) {
   std::vector<std::future<bool>> attempts;
-  for (const Machine& machine : machines_) attempts.push_back(std::async(std::launch::async, commits_inside, machine.init.load()));
+  for (const Machine& machine : machines_)
+    attempts.push_back(std::async(std::launch::async, commits_inside, machine.init.load()));
   bool commits = false;
-  for (std::future<bool>& attempt : attempts) commits = attempt.get() || commits;
+  for (std::future<bool>& attempt : attempts)
+    commits = attempt.get() || commits;
   const std::lock_guard lock(mutex_);
-  if (commits) committed_ = std::chrono::steady_clock::now();
+  if (commits)
+    committed_ = std::chrono::steady_clock::now();
   const Duration without = claimed - std::max(last_row, committed_);
   if (without >= kFalseAfter && !violation_)
-    violation_ = machines_[node].name + " said HEALTHY although no client could write for " + in_seconds(without);
+    violation_ = machines_[node].name + " said HEALTHY although no client could write for " +
+                 in_seconds(without);
 }
 
 std::optional<std::string> HealthOracle::take_violation() {
   std::unique_lock lock(mutex_);
   const auto open = std::exchange(trials_, {});
   lock.unlock();
-  for (const std::future<void>& trial : open) trial.wait();
+  for (const std::future<void>& trial : open)
+    trial.wait();
   lock.lock();
   return std::exchange(violation_, std::nullopt);
 }

@@ -6,7 +6,8 @@
 
 namespace fluxpg::harness {
 
-// Empty if all voters work, each node that runs or is listed has a running copy, and enough of them confirm commits.
+// Empty if all voters work, each node that runs or is listed has a running copy, and enough of them
+// confirm commits.
 std::string missing_roles(const Machines& machines, const Observer& observer, const FluxApi& flux);
 
 }  // namespace fluxpg::harness

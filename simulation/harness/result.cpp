@@ -9,7 +9,9 @@
 namespace fluxpg::harness {
 
 namespace {
-double tenths(Duration time) { return std::round(to_seconds(time) * 10) / 10; }
+double tenths(Duration time) {
+  return std::round(to_seconds(time) * 10) / 10;
+}
 
 using Json = nlohmann::ordered_json;
 using Time = std::optional<Duration>;
@@ -23,7 +25,9 @@ struct Summary {
   std::vector<Time> voters_back;  // sorted
 };
 
-Time median(const std::vector<Time>& sorted) { return sorted[(sorted.size() - 1) / 2]; }
+Time median(const std::vector<Time>& sorted) {
+  return sorted[(sorted.size() - 1) / 2];
+}
 
 std::map<std::string, Summary> summarise(const std::vector<Result>& results) {
   std::map<std::string, Summary> all;
@@ -49,11 +53,16 @@ std::string median_and_worst(const std::vector<Time>& sorted) {
   return text(median(sorted)) + " / " + text(sorted.back());
 }
 
-Json json_of(const Time& time) { return time ? Json(tenths(*time)) : Json(nullptr); }
-Json json_of(const std::vector<Time>& sorted) { return {{"median", json_of(median(sorted))}, {"worst", json_of(sorted.back())}}; }
+Json json_of(const Time& time) {
+  return time ? Json(tenths(*time)) : Json(nullptr);
+}
+Json json_of(const std::vector<Time>& sorted) {
+  return {{"median", json_of(median(sorted))}, {"worst", json_of(sorted.back())}};
+}
 
 Json json_of(const std::optional<CrossReads>& reads) {
-  if (!reads) return nullptr;
+  if (!reads)
+    return nullptr;
   return {{"answered", reads->answered.reads},
           {"local", reads->answered.local},
           {"old", reads->old},
@@ -67,8 +76,11 @@ Json json_of(const std::optional<CrossReads>& reads) {
 // In percent, rounded down: 100 means that there was a row in every second.
 double share_of_seconds(const std::vector<Result>& results) {
   std::size_t all = 0, with_rows = 0;
-  for (const Result& result : results) all += result.seconds, with_rows += result.seconds_with_rows;
-  return all == 0 ? 0 : std::floor(1000.0 * static_cast<double>(with_rows) / static_cast<double>(all)) / 10;
+  for (const Result& result : results)
+    all += result.seconds, with_rows += result.seconds_with_rows;
+  return all == 0
+             ? 0
+             : std::floor(1000.0 * static_cast<double>(with_rows) / static_cast<double>(all)) / 10;
 }
 }  // namespace
 
@@ -89,7 +101,8 @@ std::string to_json(const Result& result) {
   Json failovers = Json::array();
   for (const FailoverParts& parts : result.failovers) {
     failovers.push_back(Json::object());
-    for (const auto& [name, time] : parts) failovers.back()[name] = time;
+    for (const auto& [name, time] : parts)
+      failovers.back()[name] = time;
   }
   return Json{{"scenario", result.scenario},
               {"passed", result.passed()},
@@ -110,16 +123,19 @@ std::string to_json(const Result& result) {
 
 std::string to_table(const std::vector<Result>& results) {
   std::ostringstream out;
-  out << "| Scenario | Rounds | No writes for (median / worst) | All voters back after (median / worst) | Rows acknowledged | Lost |\n"
+  out << "| Scenario | Rounds | No writes for (median / worst) | All voters back after (median / "
+         "worst) | Rows acknowledged | Lost |\n"
       << "|---|---|---|---|---|---|\n";
   std::size_t lost = 0;
   for (const auto& [name, summary] : summarise(results)) {
     lost += summary.lost;
-    out << "| `" << name << "` | " << summary.runs << " | " << median_and_worst(summary.outages) << " | "
-        << median_and_worst(summary.voters_back) << " | " << summary.acknowledged << " | " << summary.lost << " |\n";
+    out << "| `" << name << "` | " << summary.runs << " | " << median_and_worst(summary.outages)
+        << " | " << median_and_worst(summary.voters_back) << " | " << summary.acknowledged << " | "
+        << summary.lost << " |\n";
   }
   out << "\n"
-      << results.size() << " rounds: " << lost << " rows lost; writes succeeded in " << share_of_seconds(results) << " % of all seconds\n";
+      << results.size() << " rounds: " << lost << " rows lost; writes succeeded in "
+      << share_of_seconds(results) << " % of all seconds\n";
   return out.str();
 }
 
@@ -133,40 +149,53 @@ std::string to_json(const std::vector<Result>& results) {
                          {"acknowledged", summary.acknowledged},
                          {"lost", summary.lost}});
   }
-  return Json{{"scenarios", std::move(scenarios)}, {"seconds_with_rows_percent", share_of_seconds(results)}}.dump();
+  return Json{{"scenarios", std::move(scenarios)},
+              {"seconds_with_rows_percent", share_of_seconds(results)}}
+      .dump();
 }
 
 std::string to_text(const FailoverParts& parts) {
   std::ostringstream out;
-  for (const auto& [name, time] : parts) out << (out.tellp() > 0 ? ", " : "") << name << " " << time << " s";
+  for (const auto& [name, time] : parts)
+    out << (out.tellp() > 0 ? ", " : "") << name << " " << time << " s";
   return out.str();
 }
 
 std::string to_text(const CrossReads& reads) {
   std::ostringstream out;
-  out << reads.answered.reads << " reads of another node's rows, " << reads.answered.local << " of them local; " << reads.old
-      << " old, and " << reads.excused << " more from a cut-off primary; between the faults, "
-      << 100 * reads.calm.local / std::max<std::size_t>(reads.calm.reads, 1) << " % of " << reads.calm.reads
-      << " single reads beside a standby were local; " << reads.in_transactions.local << " of " << reads.in_transactions.reads
+  out << reads.answered.reads << " reads of another node's rows, " << reads.answered.local
+      << " of them local; " << reads.old << " old, and " << reads.excused
+      << " more from a cut-off primary; between the faults, "
+      << 100 * reads.calm.local / std::max<std::size_t>(reads.calm.reads, 1) << " % of "
+      << reads.calm.reads << " single reads beside a standby were local; "
+      << reads.in_transactions.local << " of " << reads.in_transactions.reads
       << " reads inside transactions were local";
   return out.str();
 }
 
 std::optional<std::string> too_few_local(const CrossReads& reads) {
-  if (reads.calm.reads == 0) return "nothing was read beside a standby between the faults";
-  if (2 * reads.calm.local < reads.calm.reads) return "between the faults, less than half of the reads beside a standby were local";
+  if (reads.calm.reads == 0)
+    return "nothing was read beside a standby between the faults";
+  if (2 * reads.calm.local < reads.calm.reads)
+    return "between the faults, less than half of the reads beside a standby were local";
   return std::nullopt;
 }
 
 std::string to_text(const Result& result) {
   std::ostringstream out;
-  out << (result.passed() ? "passed: " : "FAILED: ") << result.scenario << ": " << result.acknowledged << " rows acknowledged, "
-      << (result.lost ? std::to_string(*result.lost) + " of them lost" : "not compared") << "; no write for "
-      << in_seconds(result.write_outage) << " at most, through port 5433 for " << in_seconds(result.application_outage);
-  if (result.stale_reads > Duration{}) out << "; a former primary answered reads for " << in_seconds(result.stale_reads);
-  if (result.cross_reads) out << "\n  " << to_text(*result.cross_reads);
-  for (const FailoverParts& parts : result.failovers) out << "\n  failover: " << to_text(parts);
-  for (const std::string& violation : result.violations) out << "\n  " << violation;
+  out << (result.passed() ? "passed: " : "FAILED: ") << result.scenario << ": "
+      << result.acknowledged << " rows acknowledged, "
+      << (result.lost ? std::to_string(*result.lost) + " of them lost" : "not compared")
+      << "; no write for " << in_seconds(result.write_outage) << " at most, through port 5433 for "
+      << in_seconds(result.application_outage);
+  if (result.stale_reads > Duration{})
+    out << "; a former primary answered reads for " << in_seconds(result.stale_reads);
+  if (result.cross_reads)
+    out << "\n  " << to_text(*result.cross_reads);
+  for (const FailoverParts& parts : result.failovers)
+    out << "\n  failover: " << to_text(parts);
+  for (const std::string& violation : result.violations)
+    out << "\n  " << violation;
   return out.str();
 }
 

@@ -18,9 +18,10 @@ struct ReadShare {
 struct CrossReads {
   ReadShare answered;
   ReadShare in_transactions;  // a part of `answered`
-  ReadShare calm;             // single reads at the nodes of standbys between the faults, also those that failed
-  std::size_t old = 0;        // violations
-  std::size_t excused = 0;    // old values from a primary that was replaced
+  // Single reads at the nodes of standbys between the faults, also those that failed.
+  ReadShare calm;
+  std::size_t old = 0;      // violations
+  std::size_t excused = 0;  // old values from a primary that was replaced
   void operator+=(const CrossReads& more) {
     answered += more.answered;
     in_transactions += more.in_transactions;

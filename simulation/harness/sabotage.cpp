@@ -43,21 +43,29 @@ socketserver.UnixStreamServer(str(path), Status).serve_forever()
 }  // namespace
 
 Words sabotaged_files(Sabotage how) {
-  if (how != Sabotage::kNoLeases) return {};
-  const std::string router = std::filesystem::read_symlink("/proc/self/exe").replace_filename("fluxpg-router-without-leases");
-  if (!std::filesystem::is_regular_file(router)) throw Failure{kExitUnavailable, router + " is missing; build the target of this name"};
+  if (how != Sabotage::kNoLeases)
+    return {};
+  const std::string router = std::filesystem::read_symlink("/proc/self/exe")
+                                 .replace_filename("fluxpg-router-without-leases");
+  if (!std::filesystem::is_regular_file(router))
+    throw Failure{kExitUnavailable, router + " is missing; build the target of this name"};
   return {router + ":/usr/local/bin/fluxpg-router:ro"};
 }
 
 void sabotage(Sabotage how, const Containers& containers, const Containers::Nodes& nodes) {
-  if (how == Sabotage::kNone || how == Sabotage::kCutsDoNothing || how == Sabotage::kNoLeases) return;
-  const char* const program = how == Sabotage::kDaemonSleeps ? kSleep : how == Sabotage::kDaemonSaysHealthy ? kSayHealthy : kEvictAtOnce;
+  if (how == Sabotage::kNone || how == Sabotage::kCutsDoNothing || how == Sabotage::kNoLeases)
+    return;
+  const char* const program = how == Sabotage::kDaemonSleeps        ? kSleep
+                              : how == Sabotage::kDaemonSaysHealthy ? kSayHealthy
+                                                                    : kEvictAtOnce;
   const char* const replace =
-      "rm /usr/local/bin/fluxpgd && printf %s \"$0\" > /usr/local/bin/fluxpgd && chmod 755 /usr/local/bin/fluxpgd && "
+      "rm /usr/local/bin/fluxpgd && printf %s \"$0\" > /usr/local/bin/fluxpgd && chmod 755 "
+      "/usr/local/bin/fluxpgd && "
       "supervisorctl restart updater";
   for (const std::size_t node : nodes) {
     const Output output = containers.exec(node, {"sh", "-c", replace, program}, minutes(1));
-    if (!output.ok()) throw Failure{kExitUnavailable, "fluxpgd cannot be replaced: " + output.err};
+    if (!output.ok())
+      throw Failure{kExitUnavailable, "fluxpgd cannot be replaced: " + output.err};
   }
 }
 

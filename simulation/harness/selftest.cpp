@@ -78,9 +78,11 @@ never:
 constexpr BrokenSetUp kSetUps[] = {
     {"fluxpgd always says HEALTHY", Sabotage::kDaemonSaysHealthy, kFrozenDisk, "said HEALTHY"},
     {"fluxpgd is replaced by `sleep`", Sabotage::kDaemonSleeps, kDeadVoter, "evicted dead"},
-    {"fluxpgd evicts after one answer of the API", Sabotage::kDaemonEvictsAtOnce, kRowMissing, "removals"},
+    {"fluxpgd evicts after one answer of the API", Sabotage::kDaemonEvictsAtOnce, kRowMissing,
+     "removals"},
     {"cuts do nothing", Sabotage::kCutsDoNothing, kCutOff, "has no effect"},
-    {"the router ignores the leases", Sabotage::kNoLeases, kLateStandby, "the standby lacked a row"},
+    {"the router ignores the leases", Sabotage::kNoLeases, kLateStandby,
+     "the standby lacked a row"},
 };
 
 bool noticed(const BrokenSetUp& set_up, RunOptions options) {
@@ -88,9 +90,11 @@ bool noticed(const BrokenSetUp& set_up, RunOptions options) {
   CHECK(scenario);
   options.sabotage = set_up.sabotage;
   const Result result = run_scenario(*scenario, options);
-  if (result.cross_reads) std::cout << to_text(*result.cross_reads) << std::endl;
+  if (result.cross_reads)
+    std::cout << to_text(*result.cross_reads) << std::endl;
   for (const std::string& violation : result.violations) {
-    if (violation.find(set_up.complaint) != std::string::npos) return true;
+    if (violation.find(set_up.complaint) != std::string::npos)
+      return true;
   }
   return false;
 }
@@ -98,13 +102,17 @@ bool noticed(const BrokenSetUp& set_up, RunOptions options) {
 }  // namespace
 
 int run_selftest(const RunOptions& options, const std::string& only) {
-  const auto chosen = [&only](const BrokenSetUp& set_up) { return std::string(set_up.what).find(only) != std::string::npos; };
-  if (std::ranges::none_of(kSetUps, chosen)) throw Failure{kExitUsage, "no set-up's description contains '" + only + "'"};
+  const auto chosen = [&only](const BrokenSetUp& set_up) {
+    return std::string(set_up.what).find(only) != std::string::npos;
+  };
+  if (std::ranges::none_of(kSetUps, chosen))
+    throw Failure{kExitUsage, "no set-up's description contains '" + only + "'"};
   check_machine(options.image, 3);
   remove_leftovers();
   bool all = true;
   for (const BrokenSetUp& set_up : kSetUps) {
-    if (!chosen(set_up)) continue;
+    if (!chosen(set_up))
+      continue;
     std::cout << "== " << set_up.what << std::endl;
     const bool seen = noticed(set_up, options);
     std::cout << (seen ? "noticed: " : "NOT NOTICED: ") << set_up.what << std::endl;

@@ -5,7 +5,8 @@
 
 namespace fluxpg::harness {
 
-// Plays the set-ups whose description contains `only`. Returns the exit code: 0 if all of them were reported.
+// Plays the set-ups whose description contains `only`. Returns the exit code: 0 if all of them were
+// reported.
 int run_selftest(const RunOptions& options, const std::string& only);
 
 }  // namespace fluxpg::harness

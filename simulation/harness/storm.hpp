@@ -11,7 +11,8 @@ struct Storm {
   std::size_t nodes = 3;
 };
 
-// Writes each round that fails into the folder of the reports, or the current one. Returns the exit code.
+// Writes each round that fails into the folder of the reports, or the current one. Returns the exit
+// code.
 int run_storm(const Storm& storm, RunOptions options);
 
 }  // namespace fluxpg::harness

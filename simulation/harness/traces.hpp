@@ -5,7 +5,8 @@
 
 namespace fluxpg::harness {
 
-// The places that mention the node, or that cannot be read, with commas between them. Empty: it is forgotten.
+// The places that mention the node, or that cannot be read, with commas between them. Empty: it is
+// forgotten.
 std::string traces_of(const Machines& machines, const Observer& observer, std::size_t node);
 
 }  // namespace fluxpg::harness

@@ -17,12 +17,14 @@ constexpr Duration kStillPrimary = seconds(2);
 Writers::Writers(const Machines& machines, int port, bool impatient, Listener listener)
     : machines_(machines), port_(port), listener_(std::move(listener)) {
   for (std::size_t node = 0; node < machines.size(); ++node)
-    threads_.emplace_back([this, node, impatient] { impatient ? write_impatiently(node) : write(node); });
+    threads_.emplace_back(
+        [this, node, impatient] { impatient ? write_impatiently(node) : write(node); });
 }
 
 void Writers::stop() {
   ended_ = true;
-  for (std::thread& thread : threads_) thread.join();
+  for (std::thread& thread : threads_)
+    thread.join();
   threads_.clear();
 }
 
@@ -31,7 +33,8 @@ void Writers::acknowledge(std::size_t node, RowId row) {
   const Acknowledged acknowledged{std::chrono::steady_clock::now(), node, row};
   acknowledged_.push_back(acknowledged);
   lock.unlock();
-  if (listener_) listener_(acknowledged);
+  if (listener_)
+    listener_(acknowledged);
 }
 
 void Writers::write(std::size_t node) {
@@ -40,21 +43,27 @@ void Writers::write(std::size_t node) {
   const Duration patience = direct ? kPatience : kApplicationPatience;
   std::optional<Session> session;
   for (std::uint64_t number = 1; !ended_; ++number) {
-    if (!session) session = machines_[node].init == 0 ? std::nullopt : Session::open(machines_[node].address(), kPatience, port_);
+    if (!session)
+      session = machines_[node].init == 0
+                    ? std::nullopt
+                    : Session::open(machines_[node].address(), kPatience, port_);
     if (!session) {
       std::this_thread::sleep_for(kBetweenTries);
       continue;
     }
     const std::string values = std::to_string(writer) + ", " + std::to_string(number);
-    const Answer answer = session->ask("INSERT INTO " + std::string(kTable) + " VALUES (" + values + ")", patience);
-    if (answer.ok) acknowledge(node, {writer, number});
+    const Answer answer =
+        session->ask("INSERT INTO " + std::string(kTable) + " VALUES (" + values + ")", patience);
+    if (answer.ok)
+      acknowledge(node, {writer, number});
     if (answer.lost) {
       session.reset();
       const std::lock_guard lock(mutex_);
       unanswered_.push_back(std::chrono::steady_clock::now());
     }
     if (direct && answer.code == kNoTable)
-      session->ask("CREATE TABLE IF NOT EXISTS " + std::string(kTable) + " (writer int, number bigint, PRIMARY KEY (writer, number))",
+      session->ask("CREATE TABLE IF NOT EXISTS " + std::string(kTable) +
+                       " (writer int, number bigint, PRIMARY KEY (writer, number))",
                    kPatience);
     std::this_thread::sleep_for(answer.ok && direct ? kBetweenRows : kBetweenTries);
   }
@@ -64,10 +73,15 @@ void Writers::write_impatiently(std::size_t node) {
   const std::size_t writer = 2 * machines_.size() + node;
   std::optional<Session> session;
   for (std::uint64_t number = 1; !ended_; std::this_thread::sleep_for(kBetweenTries)) {
-    if (!session) session = machines_[node].init == 0 ? std::nullopt : Session::open(machines_[node].address(), kPatience, port_);
-    if (!session) continue;
+    if (!session)
+      session = machines_[node].init == 0
+                    ? std::nullopt
+                    : Session::open(machines_[node].address(), kPatience, port_);
+    if (!session)
+      continue;
     const std::string values = std::to_string(writer) + ", " + std::to_string(number);
-    const std::string insert = "INSERT INTO " + std::string(kTable) + " VALUES (" + values + ") ON CONFLICT DO NOTHING";
+    const std::string insert =
+        "INSERT INTO " + std::string(kTable) + " VALUES (" + values + ") ON CONFLICT DO NOTHING";
     if (session->ask_with_timeout(insert, kDriversTimeout, kDriversTimeout).ok) {
       acknowledge(node, {writer, number++});
     } else {
@@ -88,7 +102,9 @@ std::vector<SteadyTime> Writers::unanswered() const {
 
 std::optional<std::size_t> Writers::primary() const {
   const std::lock_guard lock(mutex_);
-  if (acknowledged_.empty() || std::chrono::steady_clock::now() - acknowledged_.back().at > kStillPrimary) return std::nullopt;
+  if (acknowledged_.empty() ||
+      std::chrono::steady_clock::now() - acknowledged_.back().at > kStillPrimary)
+    return std::nullopt;
   return acknowledged_.back().node;
 }
 
@@ -102,7 +118,8 @@ Duration Writers::longest_outage(SteadyTime begin, SteadyTime end) const {
   Duration longest{};
   SteadyTime last = begin;
   for (const Acknowledged& row : acknowledged_) {
-    if (row.at < begin || row.at > end) continue;
+    if (row.at < begin || row.at > end)
+      continue;
     longest = std::max<Duration>(longest, row.at - last);
     last = row.at;
   }
@@ -114,7 +131,8 @@ std::size_t Writers::seconds_with_rows(SteadyTime begin, SteadyTime end) const {
   std::set<std::int64_t> all;
   for (const Acknowledged& row : acknowledged_) {
     const std::int64_t second = to_ms(row.at - begin) / 1000;
-    if (row.at >= begin && second < to_ms(end - begin) / 1000) all.insert(second);
+    if (row.at >= begin && second < to_ms(end - begin) / 1000)
+      all.insert(second);
   }
   return all.size();
 }

@@ -30,11 +30,12 @@ struct Acknowledged {
 
 class Writers {
  public:
-  using Listener = std::function<void(const Acknowledged&)>;  // called at once, in the writer's thread
+  // Called at once, in the writer's thread.
+  using Listener = std::function<void(const Acknowledged&)>;
 
   // On Ports::kPostgres each client asks only its node's own database. On the others the clients
-  // act like applications: the node's proxy leads them to the primary. Impatient ones cancel a statement
-  // after a timeout, and repeat it in a new session, as the manual advises.
+  // act like applications: the node's proxy leads them to the primary. Impatient ones cancel a
+  // statement after a timeout, and repeat it in a new session, as the manual advises.
   Writers(const Machines& machines, int port, bool impatient = false, Listener listener = {});
   ~Writers() { stop(); }
   Writers(const Writers&) = delete;

@@ -13,12 +13,15 @@ using Number = FluxApp::Number;
 constexpr Duration kRowLives = minutes(125);  // and its host renews it every hour
 constexpr Duration kRebootMayTake = minutes(7);
 
-Duration time_until_row_expires(FluxApp& app) { return app.between(kRowLives - hours(1), kRowLives); }
+Duration time_until_row_expires(FluxApp& app) {
+  return app.between(kRowLives - hours(1), kRowLives);
+}
 
 std::vector<Number> managed_instances(FluxApp& app) {
   std::vector<Number> numbers;
   for (const auto& [number, instance] : app.instances()) {
-    if (instance.is_managed) numbers.push_back(number);
+    if (instance.is_managed)
+      numbers.push_back(number);
   }
   return numbers;
 }
@@ -29,7 +32,8 @@ void leave_unmanaged(FluxApp& app, Number number, Duration lasts) {
   const std::string address = app.sim().host(instance.host).address;
   instance.is_managed = false;
   const Duration expiry = time_until_row_expires(app);
-  if (expiry < lasts) app.after(expiry, [&app, address] { app.unlist(address); });
+  if (expiry < lasts)
+    app.after(expiry, [&app, address] { app.unlist(address); });
   app.after(lasts, number, [&app, address](Instance& returned) {
     returned.is_managed = true;
     app.sim().start_unlisted(returned.host);
@@ -39,12 +43,14 @@ void leave_unmanaged(FluxApp& app, Number number, Duration lasts) {
 
 // Some of Flux's paths send no message, so that the row has to expire.
 void host_gives_up(FluxApp& app, Number number) {
-  app.remove(number, app.one_of(8) ? time_until_row_expires(app) : app.between(seconds(1), minutes(2)));
+  app.remove(number,
+             app.one_of(8) ? time_until_row_expires(app) : app.between(seconds(1), minutes(2)));
 }
 
 void host_crashes(FluxApp& app, Number number) {
   app.sim().vanish(app.instances().at(number).host);
-  if (app.one_of(2)) return app.destroy(number, time_until_row_expires(app));
+  if (app.one_of(2))
+    return app.destroy(number, time_until_row_expires(app));
   leave_unmanaged(app, number, app.between(minutes(2), kRowLives));
 }
 
@@ -52,51 +58,66 @@ void host_reboots(FluxApp& app, Number number) {
   app.stop(number);
   const Duration takes = app.between(minutes(1), minutes(8));
   leave_unmanaged(app, number, takes);
-  if (takes > kRebootMayTake) app.after(kRebootMayTake, number, [&app, number](const Instance&) { app.destroy(number, {}); });
+  if (takes > kRebootMayTake)
+    app.after(kRebootMayTake, number, [&app, number](const Instance&) { app.destroy(number, {}); });
 }
 
 // The host deletes the app only if it notices, because its call to the router fails.
 void router_stops(FluxApp& app, Number number) {
-  for (const Service service : kServices) app.sim().network().close(app.instances().at(number).host, service);
-  if (app.one_of(2)) return app.after(minutes(30), number, [&app, number](const Instance&) { app.remove(number, seconds(1)); });
-  if (app.one_of(3)) return;  // nobody mends the router
+  for (const Service service : kServices)
+    app.sim().network().close(app.instances().at(number).host, service);
+  if (app.one_of(2))
+    return app.after(minutes(30), number,
+                     [&app, number](const Instance&) { app.remove(number, seconds(1)); });
+  if (app.one_of(3))
+    return;  // nobody mends the router
   const Duration lasts = app.between(seconds(20), app.one_of(2) ? minutes(5) : minutes(360));
   app.after(lasts, number, [&app](const Instance& instance) {
-    for (const Service service : kServices) app.sim().network().open(instance.host, service);
+    for (const Service service : kServices)
+      app.sim().network().open(instance.host, service);
   });
 }
 
 void address_changes(FluxApp& app, Number number) {
   Simulation& sim = app.sim();
   Instance& instance = app.instances().at(number);
-  if (instance.moved_at && app.now() - *instance.moved_at < hours(20)) return app.remove(number, seconds(1));
+  if (instance.moved_at && app.now() - *instance.moved_at < hours(20))
+    return app.remove(number, seconds(1));
   instance.moved_at = app.now();
-  const Duration old_row_stays = app.one_of(4) ? time_until_row_expires(app) : app.between(seconds(1), minutes(1));
+  const Duration old_row_stays =
+      app.one_of(4) ? time_until_row_expires(app) : app.between(seconds(1), minutes(1));
   app.after(old_row_stays, [&app, old = sim.host(instance.host).address] { app.unlist(old); });
   sim.vanish(instance.host);
   sim.change_address(instance.host);
   leave_unmanaged(app, number, app.between(seconds(10), minutes(1)));
 }
 
-void fluxos_hangs(FluxApp& app, Number number) { leave_unmanaged(app, number, app.between(hours(1), hours(4))); }
+void fluxos_hangs(FluxApp& app, Number number) {
+  leave_unmanaged(app, number, app.between(hours(1), hours(4)));
+}
 
 // A host renews the row only while all containers of the app run.
 void application_crashes(FluxApp& app, Number) {
   const Duration lasts = app.between(hours(1), hours(4));
-  for (const Number number : managed_instances(app)) leave_unmanaged(app, number, lasts + app.between({}, minutes(5)));
+  for (const Number number : managed_instances(app))
+    leave_unmanaged(app, number, lasts + app.between({}, minutes(5)));
 }
 
 void residential_hosts_are_emptied(FluxApp& app, Number) {
   for (const Number number : managed_instances(app)) {
-    if (app.one_of(3)) app.after(app.between({}, hours(1)), number, [&app, number](const Instance&) { app.remove(number, seconds(1)); });
+    if (app.one_of(3))
+      app.after(app.between({}, hours(1)), number,
+                [&app, number](const Instance&) { app.remove(number, seconds(1)); });
   }
 }
 
 // The hosts of an Enterprise app restart it at each change of its specification.
 void instances_change(FluxApp& app, Number) {
   app.sim().set_instances(random_instances(app.random()));
-  app.sim().trace(app.sim().hosts(), "FLUX wants " + std::to_string(app.sim().options().instances) + " instances");
-  if (!app.one_of(4)) return;
+  app.sim().trace(app.sim().hosts(),
+                  "FLUX wants " + std::to_string(app.sim().options().instances) + " instances");
+  if (!app.one_of(4))
+    return;
   for (const Number number : managed_instances(app)) {
     app.stop(number);
     leave_unmanaged(app, number, app.between(seconds(5), seconds(20)));
@@ -130,10 +151,12 @@ std::uint32_t random_instances(Random& random) {
 
 void play_random_event(FluxApp& app, bool may_scale) {
   const std::vector<Number> numbers = managed_instances(app);
-  if (numbers.empty()) return;
+  if (numbers.empty())
+    return;
   std::vector<const LifeEvent*> lots;
   for (const LifeEvent& event : kLifeEvents) {
-    if (may_scale || event.play != instances_change) lots.insert(lots.end(), event.weight, &event);
+    if (may_scale || event.play != instances_change)
+      lots.insert(lots.end(), event.weight, &event);
   }
   const LifeEvent& event = *lots[app.random().below(lots.size())];
   const Number number = numbers[app.random().below(numbers.size())];
@@ -147,15 +170,18 @@ void let_backends_lie(FluxApp& app, Duration lasts) {
   const std::uint32_t instances = random_instances(app.random());
   std::vector<std::string> hidden;
   for (const auto& [number, instance] : app.instances()) {
-    if (app.one_of(3)) hidden.push_back(app.sim().host(instance.host).address);
+    if (app.one_of(3))
+      hidden.push_back(app.sim().host(instance.host).address);
   }
   // Both tell the same lies, so that a second backend confirms them.
   for (const std::size_t backend : {0U, 1U}) {
     api.mislead_on(backend, instances);
-    for (const std::string& address : hidden) api.hide_on(backend, address);
+    for (const std::string& address : hidden)
+      api.hide_on(backend, address);
     app.after(lasts, [&api, backend, hidden] {
       api.mislead_on(backend, std::nullopt);
-      for (const std::string& address : hidden) api.unhide_on(backend, address);
+      for (const std::string& address : hidden)
+        api.unhide_on(backend, address);
     });
   }
 }

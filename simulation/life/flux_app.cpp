@@ -16,12 +16,14 @@ constexpr Duration kStopTakes = seconds(2);
 }  // namespace
 
 FluxApp::FluxApp(Simulation& sim) : sim_(sim), random_(sim.options().seed * 7919) {
-  for (std::size_t host = 0; host < sim.hosts(); ++host) unused_.push_back(host);
+  for (std::size_t host = 0; host < sim.hosts(); ++host)
+    unused_.push_back(host);
 }
 
 void FluxApp::after(Duration wait, Number number, std::function<void(Instance&)> step) {
   after(wait, [this, number, step = std::move(step)] {
-    if (instances_.contains(number)) step(instances_.at(number));
+    if (instances_.contains(number))
+      step(instances_.at(number));
   });
 }
 
@@ -53,20 +55,25 @@ std::size_t FluxApp::missing() const {
 }
 
 bool FluxApp::wants(const std::string& address) const {
-  if (!lists(address)) return false;
-  const auto is_older = [&](const auto& row) { return std::tie(row.second, row.first) < std::tie(rows_.at(address), address); };
+  if (!lists(address))
+    return false;
+  const auto is_older = [&](const auto& row) {
+    return std::tie(row.second, row.first) < std::tie(rows_.at(address), address);
+  };
   return std::ranges::count_if(rows_, is_older) < sim_.options().instances;
 }
 
 void FluxApp::list(const std::string& address) {
-  if (!rows_.try_emplace(address, sim_.clocks(0).wall).second) return;
+  if (!rows_.try_emplace(address, sim_.clocks(0).wall).second)
+    return;
   sim_.trace(sim_.hosts(), "FLUX lists " + address);
   sim_.flux().set_running_since(address, rows_.at(address));
   tell_backends(address);
 }
 
 void FluxApp::unlist(const std::string& address) {
-  if (rows_.erase(address) == 0) return;
+  if (rows_.erase(address) == 0)
+    return;
   sim_.trace(sim_.hosts(), "FLUX drops the row of " + address);
   tell_backends(address);
 }
@@ -76,7 +83,8 @@ void FluxApp::tell_backends(const std::string& address) {
   for (std::size_t backend = 0; backend < sim_.flux().backends(); ++backend) {
     const Duration delay = random_.below(one_of(20) ? seconds(180) : seconds(10));
     after(delay, [this, backend, address] {
-      if (lists(address)) return sim_.flux().list_on(backend, address);
+      if (lists(address))
+        return sim_.flux().list_on(backend, address);
       sim_.flux().unlist_on(backend, address);
     });
   }
@@ -89,10 +97,13 @@ std::optional<std::size_t> FluxApp::unused_host() {
     PatroniKeys keys = PatroniStore(sim_).read();
     named = keys.sync.voters();
     named.merge(keys.members);
-    if (keys.candidate) named.insert(*keys.candidate);
+    if (keys.candidate)
+      named.insert(*keys.candidate);
   }
-  const auto found = std::ranges::find_if(unused_, [&named](std::size_t host) { return !named.contains(host); });
-  if (found == unused_.end()) return std::nullopt;
+  const auto found =
+      std::ranges::find_if(unused_, [&named](std::size_t host) { return !named.contains(host); });
+  if (found == unused_.end())
+    return std::nullopt;
   const std::size_t host = *found;
   unused_.erase(found);
   return host;
@@ -101,29 +112,36 @@ std::optional<std::size_t> FluxApp::unused_host() {
 // Each host decides by itself, so often more hosts install the app than rows are missing.
 void FluxApp::spawn() {
   std::size_t count = missing();
-  if (count > 0 && one_of(3)) count += 1 + random_.below(2);
-  for (std::size_t i = 0; i < count; ++i) after(random_.below(kInstallsWithin), [this] { install(); });
-  if (count > 0 && one_of(10)) install_twin();
+  if (count > 0 && one_of(3))
+    count += 1 + random_.below(2);
+  for (std::size_t i = 0; i < count; ++i)
+    after(random_.below(kInstallsWithin), [this] { install(); });
+  if (count > 0 && one_of(10))
+    install_twin();
   after(kInstallsWithin + seconds(10), [this] { is_spawning_ = false; });
 }
 
 void FluxApp::install() {
   const std::optional<std::size_t> host = unused_host();
-  if (!host) return;
+  if (!host)
+    return;
   const Number number = sim_.hosts() + installations_++;
   instances_[number] = {*host};
   sim_.rent(*host, number);
   sim_.trace(*host, "FLUX installs the app");
   sim_.start_unlisted(*host);
-  after(between(seconds(1), seconds(5)), number, [this](const Instance& instance) { list(sim_.host(instance.host).address); });
+  after(between(seconds(1), seconds(5)), number,
+        [this](const Instance& instance) { list(sim_.host(instance.host).address); });
   after(kOwnCheckAfter, number, [this, number](const Instance& instance) {
-    if (instance.is_managed && !wants(sim_.host(instance.host).address)) remove(number, seconds(1));
+    if (instance.is_managed && !wants(sim_.host(instance.host).address))
+      remove(number, seconds(1));
   });
 }
 
 void FluxApp::install_twin() {
   const std::optional<std::size_t> host = instances_.empty() ? std::nullopt : unused_host();
-  if (!host) return;
+  if (!host)
+    return;
   const std::size_t original = instances_.begin()->second.host;
   sim_.trace(original, "FLUX installs a twin behind its address");
   sim_.start_twin(*host, original);
@@ -136,23 +154,28 @@ void FluxApp::install_twin() {
 // Only the host of the newest row acts. If that one is down, the surplus stays.
 void FluxApp::remove_newest() {
   surplus_check_is_planned_ = false;
-  if (rows_.size() <= sim_.options().instances) return;
+  if (rows_.size() <= sim_.options().instances)
+    return;
   const auto age = [](const auto& row) { return std::tie(row.second, row.first); };
   const std::string newest = std::ranges::max_element(rows_, {}, age)->first;
   for (const auto& [number, instance] : instances_) {
-    if (instance.is_managed && sim_.host(instance.host).address == newest) return remove(number, seconds(1));
+    if (instance.is_managed && sim_.host(instance.host).address == newest)
+      return remove(number, seconds(1));
   }
 }
 
 void FluxApp::stop(Number number) {
   sim_.input(instances_.at(number).host, supervisor::StopRequested{});
-  after(kStopTakes, number, [this](const Instance& instance) { sim_.stop_container(instance.host); });
+  after(kStopTakes, number,
+        [this](const Instance& instance) { sim_.stop_container(instance.host); });
 }
 
 void FluxApp::remove(Number number, Duration row_stays) {
-  if (one_of(2)) return destroy(number, row_stays);
+  if (one_of(2))
+    return destroy(number, row_stays);
   stop(number);
-  after(kStopTakes, number, [this, number, row_stays](const Instance&) { destroy(number, row_stays); });
+  after(kStopTakes, number,
+        [this, number, row_stays](const Instance&) { destroy(number, row_stays); });
 }
 
 void FluxApp::destroy(Number number, Duration row_stays) {

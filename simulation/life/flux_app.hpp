@@ -1,7 +1,9 @@
-// A model of how Flux runs one app: it installs missing instances, removes surplus ones, and lists them.
+// A model of how Flux runs one app: it installs missing instances, removes surplus ones, and lists
+// them.
 //
 // The rules and times are those of FluxOS 8.17.0. Flux never asks which instance lives or has data.
-// The model has a clock of its own, which can skip the hours in which the cluster has nothing to do.
+// The model has a clock of its own, which can skip the hours in which the cluster has nothing to
+// do.
 #pragma once
 
 #include <functional>
@@ -27,7 +29,9 @@ class FluxApp {
   explicit FluxApp(Simulation& sim);
 
   Duration now() const { return sim_.now().time_since_epoch() + skipped_; }
-  void after(Duration wait, std::function<void()> step) { agenda_.emplace(now() + wait, std::move(step)); }
+  void after(Duration wait, std::function<void()> step) {
+    agenda_.emplace(now() + wait, std::move(step));
+  }
   // The step is left out if that instance is deleted meanwhile.
   void after(Duration wait, Number number, std::function<void(Instance&)> step);
   // Carries out what is due. Call it once a second.

@@ -12,17 +12,22 @@ namespace fluxpg::simulation {
 namespace {
 
 constexpr Duration kLookEvery = seconds(1);
-// Time is skipped once Flux has done nothing for so long. The nodes' clocks do not skip, so they get less time than on Flux, never more.
-constexpr Duration kQuiet = seconds(5);                 // if all is well
-constexpr Duration kQuietBesideDead = seconds(80);      // if the cluster may evict a dead voter that is still listed
-constexpr Duration kQuietInTrouble = minutes(6);        // otherwise
-constexpr Duration kPersonIsCalledAfter = minutes(17);  // without writes. That is longer than each wait of a node
-// A poll, backends that disagree, and the changes themselves. A cluster that has not moved its roles by then is to blame for what follows.
+// Time is skipped once Flux has done nothing for so long. The nodes' clocks do not skip, so they
+// get less time than on Flux, never more.
+constexpr Duration kQuiet = seconds(5);  // if all is well
+// If the cluster may evict a dead voter that is still listed.
+constexpr Duration kQuietBesideDead = seconds(80);
+constexpr Duration kQuietInTrouble = minutes(6);  // otherwise
+// Without writes. That is longer than each wait of a node.
+constexpr Duration kPersonIsCalledAfter = minutes(17);
+// A poll, backends that disagree, and the changes themselves. A cluster that has not moved its
+// roles by then is to blame for what follows.
 constexpr Duration kRolesMoveWithin = minutes(5);
 
 class Biographer {
  public:
-  Biographer(Simulation& sim, const LifePlan& plan) : sim_(sim), seen_(sim), database_(*sim.replication()), app_(sim), plan_(plan) {}
+  Biographer(Simulation& sim, const LifePlan& plan)
+      : sim_(sim), seen_(sim), database_(*sim.replication()), app_(sim), plan_(plan) {}
 
   Life play() {
     life_.seed = seen_.options().seed;
@@ -31,23 +36,27 @@ class Biographer {
       sim_.run_for(kLookEvery);
       pass(kLookEvery);
       dead_voter_for_ = may_evict_listed_voter() ? dead_voter_for_ + kLookEvery : Duration{};
-      if (is_quiet() && app_.open_steps() > 0) skip();
+      if (is_quiet() && app_.open_steps() > 0)
+        skip();
     }
     life_.instances = seen_.options().instances;
     life_.length = app_.now();
     life_.counts = seen_.counts();
-    if (is_our_fault(life_.end)) trace_status();
+    if (is_our_fault(life_.end))
+      trace_status();
     return life_;
   }
 
  private:
   // One of five events follows the last one so soon that they overlap.
   void plan_event() {
-    if (life_.events == plan_.events) return;
+    if (life_.events == plan_.events)
+      return;
     const Duration gap = app_.between({}, app_.one_of(5) ? minutes(30) : minutes(60 * 24 * 60));
     app_.after(gap, [this] {
       ++life_.events;
-      if (plan_.backends_lie) let_backends_lie(app_, app_.between(minutes(1), minutes(180)));
+      if (plan_.backends_lie)
+        let_backends_lie(app_, app_.between(minutes(1), minutes(180)));
       play_random_event(app_, plan_.instances == 0);
       plan_event();
     });
@@ -58,61 +67,87 @@ class Biographer {
   // True if the host runs, can be reached, and is one that Flux will keep.
   bool will_stay(std::size_t index) const {
     const Host& host = seen_.host(index);
-    return host.daemon && !seen_.network().is_closed(index, Service::kGossip) && app_.wants(host.address);
+    return host.daemon && !seen_.network().is_closed(index, Service::kGossip) &&
+           app_.wants(host.address);
   }
 
   template <class Predicate>
   std::size_t hosts_where(Predicate matches) const {
     std::size_t count = 0;
-    for (std::size_t host = 0; host < seen_.hosts(); ++host) count += matches(host) ? 1U : 0U;
+    for (std::size_t host = 0; host < seen_.hosts(); ++host)
+      count += matches(host) ? 1U : 0U;
     return count;
   }
 
   std::size_t live_voters() const {
-    return hosts_where([this](std::size_t host) { return seen_.is_voter(host) && seen_.works(host); });
+    return hosts_where(
+        [this](std::size_t host) { return seen_.is_voter(host) && seen_.works(host); });
   }
 
   // True if the cluster works, and depends on a node although a better one has the data.
   bool could_move_roles() const {
     // An unlisted node is not surplus before Flux has replaced it.
-    const auto runs_unlisted = [this](std::size_t host) { return seen_.host(host).daemon && !app_.lists(seen_.host(host).address); };
-    if (!writes() || (app_.missing() > 0 && hosts_where(runs_unlisted) > 0)) return false;
+    const auto runs_unlisted = [this](std::size_t host) {
+      return seen_.host(host).daemon && !app_.lists(seen_.host(host).address);
+    };
+    if (!writes() || (app_.missing() > 0 && hosts_where(runs_unlisted) > 0))
+      return false;
     const std::size_t primary = *database_.primary();
-    const auto is_ready = [&](std::size_t host) { return will_stay(host) && (host == primary || database_.streams(host)); };
+    const auto is_ready = [&](std::size_t host) {
+      return will_stay(host) && (host == primary || database_.streams(host));
+    };
     const std::size_t ready = hosts_where(is_ready);
-    const std::size_t seated = hosts_where([&](std::size_t host) { return is_ready(host) && seen_.is_voter(host); });
-    const std::size_t wanted = supervisor::wanted_voters(seen_.options().rules.target_voters, seen_.options().instances);
-    if (ready > 0 && !will_stay(primary)) return true;
+    const std::size_t seated =
+        hosts_where([&](std::size_t host) { return is_ready(host) && seen_.is_voter(host); });
+    const std::size_t wanted =
+        supervisor::wanted_voters(seen_.options().rules.target_voters, seen_.options().instances);
+    if (ready > 0 && !will_stay(primary))
+      return true;
     // A voter that is down and still listed may return, and etcd adds no member beside it.
-    if (waits_for_listed_voter()) return false;
-    return seated < std::min(ready, wanted) || seen_.voters() > wanted || live_voters() < seen_.voters();
+    if (waits_for_listed_voter())
+      return false;
+    return seated < std::min(ready, wanted) || seen_.voters() > wanted ||
+           live_voters() < seen_.voters();
   }
 
   bool waits_for_listed_voter() const {
     return std::ranges::any_of(seen_.cluster()->members, [this](const etcd::Member& member) {
       const std::size_t host = seen_.host_called(member.name);
-      return !member.learner && host < seen_.hosts() && !seen_.host(host).daemon && app_.lists(seen_.host(host).address);
+      return !member.learner && host < seen_.hosts() && !seen_.host(host).daemon &&
+             app_.lists(seen_.host(host).address);
     });
   }
 
   bool may_evict_listed_voter() const {
-    const auto could_replace = [this](std::size_t host) { return will_stay(host) && !seen_.is_voter(host); };
+    const auto could_replace = [this](std::size_t host) {
+      return will_stay(host) && !seen_.is_voter(host);
+    };
     const std::size_t dead = seen_.voters() - live_voters();
     const bool is_too_many = seen_.voters() > seen_.options().instances;
-    return dead > 0 && (is_too_many || supervisor::eviction_raises_tolerance(seen_.voters(), dead) || hosts_where(could_replace) > 0);
+    return dead > 0 &&
+           (is_too_many || supervisor::eviction_raises_tolerance(seen_.voters(), dead) ||
+            hosts_where(could_replace) > 0);
   }
 
   bool is_settled() {
-    if (!writes() || could_move_roles()) return false;
+    if (!writes() || could_move_roles())
+      return false;
     const auto lags = [this](std::size_t host) {
       return seen_.host(host).daemon && database_.primary() != host && !database_.streams(host);
     };
-    const auto should_confirm = [this](std::size_t host) { return will_stay(host) && database_.streams(host); };
+    const auto should_confirm = [this](std::size_t host) {
+      return will_stay(host) && database_.streams(host);
+    };
     const HostSet& confirming = patroni_.read().sync.standbys;
-    const auto is_surplus_or_lost = [&](std::size_t host) { return !should_confirm(host) && app_.lists(seen_.host(host).address); };
-    const bool has_wrong_standbys = confirming.empty() || std::ranges::any_of(confirming, is_surplus_or_lost);
-    const bool all_confirming_stream = std::ranges::all_of(confirming, [this](std::size_t host) { return database_.streams(host); });
-    return hosts_where(lags) == 0 && all_confirming_stream && !(has_wrong_standbys && hosts_where(should_confirm) > 0);
+    const auto is_surplus_or_lost = [&](std::size_t host) {
+      return !should_confirm(host) && app_.lists(seen_.host(host).address);
+    };
+    const bool has_wrong_standbys =
+        confirming.empty() || std::ranges::any_of(confirming, is_surplus_or_lost);
+    const bool all_confirming_stream = std::ranges::all_of(
+        confirming, [this](std::size_t host) { return database_.streams(host); });
+    return hosts_where(lags) == 0 && all_confirming_stream &&
+           !(has_wrong_standbys && hosts_where(should_confirm) > 0);
   }
 
   bool flux_rests() const {
@@ -121,11 +156,15 @@ class Biographer {
   }
 
   bool is_quiet() const {
-    const bool all_are_down = hosts_where([this](std::size_t host) { return seen_.host(host).daemon != nullptr; }) == 0;
+    const bool all_are_down =
+        hosts_where([this](std::size_t host) { return seen_.host(host).daemon != nullptr; }) == 0;
     // The stop has to show first, or the skipped time would count as time with writes.
-    if (all_are_down && !flux_rests()) return !writes();
-    if (settled_for_ < kQuiet) return app_.idle_for() >= kQuietInTrouble && (writes() || !flux_rests());
-    return app_.idle_for() >= kQuiet && (dead_voter_for_ == Duration{} || dead_voter_for_ >= kQuietBesideDead);
+    if (all_are_down && !flux_rests())
+      return !writes();
+    if (settled_for_ < kQuiet)
+      return app_.idle_for() >= kQuietInTrouble && (writes() || !flux_rests());
+    return app_.idle_for() >= kQuiet &&
+           (dead_voter_for_ == Duration{} || dead_voter_for_ >= kQuietBesideDead);
   }
 
   void skip() {
@@ -141,25 +180,32 @@ class Biographer {
 
   void pass(Duration time) {
     settled_for_ = is_settled() ? settled_for_ + time : Duration{};
-    if (!has_begun_ && !writes()) return;
-    if (!std::exchange(has_begun_, true)) plan_event();
-    if (supervisor::failures_survivable(seen_.voters(), live_voters()) < 1) life_.without_spare_voter += time;
+    if (!has_begun_ && !writes())
+      return;
+    if (!std::exchange(has_begun_, true))
+      plan_event();
+    if (supervisor::failures_survivable(seen_.voters(), live_voters()) < 1)
+      life_.without_spare_voter += time;
     if (!writes()) {
       stopped_for_ += time;
       return;
     }
     // A stop shows only after two seconds without a commit.
-    if (stopped_for_ > Duration{}) life_.write_stops.push_back(std::exchange(stopped_for_, {}) + seconds(2));
+    if (stopped_for_ > Duration{})
+      life_.write_stops.push_back(std::exchange(stopped_for_, {}) + seconds(2));
     overdue_for_ = could_move_roles() ? overdue_for_ + time : Duration{};
   }
 
   // What Flux has destroyed beyond repair. A host that is only down still has its disk.
   std::optional<LifeEnd> loss() const {
-    if (!has_begun_) return std::nullopt;
-    if (hosts_where([this](std::size_t host) { return database_.missing_on(host) == 0; }) == 0) return LifeEnd::kCopiesDeleted;
+    if (!has_begun_)
+      return std::nullopt;
+    if (hosts_where([this](std::size_t host) { return database_.missing_on(host) == 0; }) == 0)
+      return LifeEnd::kCopiesDeleted;
     const std::size_t kept = hosts_where([this](std::size_t host) { return seen_.is_voter(host); });
     // The run is over if Flux has replaced all nodes while they were down.
-    if (kept < etcd_model::majority(seen_.voters()) || seen_.over()) return LifeEnd::kVotersTaken;
+    if (kept < etcd_model::majority(seen_.voters()) || seen_.over())
+      return LifeEnd::kVotersTaken;
     return std::nullopt;
   }
 
@@ -176,20 +222,27 @@ class Biographer {
     }
     if (const auto lost = loss()) {
       const bool was_replaced = seen_.counts().contains("excuse: unlisted-survivor");
-      const char* detail = was_replaced ? "all were silent and unlisted, so an empty node made a second database" : "";
-      if (overdue_for_ < kRolesMoveWithin) return end_as(*lost, detail);
+      const char* detail =
+          was_replaced ? "all were silent and unlisted, so an empty node made a second database"
+                       : "";
+      if (overdue_for_ < kRolesMoveWithin)
+        return end_as(*lost, detail);
       return end_as(LifeEnd::kRolesMovedTooLate, "it had " + whole_seconds(overdue_for_));
     }
-    if (flux_rests() && !writes() && app_.idle_for() >= kPersonIsCalledAfter) return end_as(LifeEnd::kWritesStayStopped);
+    if (flux_rests() && !writes() && app_.idle_for() >= kPersonIsCalledAfter)
+      return end_as(LifeEnd::kWritesStayStopped);
     return has_begun_ && app_.open_steps() == 0 && is_quiet();
   }
 
   void trace_status() {
     for (std::size_t host = 0; host < seen_.hosts(); ++host) {
-      if (!seen_.host(host).daemon) continue;
+      if (!seen_.host(host).daemon)
+        continue;
       const supervisor::NodeStatus status = seen_.snapshot(host);
-      for (const supervisor::Problem& problem : status.problems) sim_.trace(host, "has a problem: " + problem.text);
-      for (const supervisor::Activity& doing : status.doing) sim_.trace(host, doing.what + " waits for " + doing.waits_for);
+      for (const supervisor::Problem& problem : status.problems)
+        sim_.trace(host, "has a problem: " + problem.text);
+      for (const supervisor::Activity& doing : status.doing)
+        sim_.trace(host, doing.what + " waits for " + doing.waits_for);
     }
   }
 
@@ -210,22 +263,26 @@ class Biographer {
 }  // namespace
 
 const char* to_text(LifeEnd end) {
-  return name_of(end, {"lived", "copies-deleted", "voters-taken", "roles-moved-too-late", "writes-stay-stopped", "invariant-broken"});
+  return name_of(end, {"lived", "copies-deleted", "voters-taken", "roles-moved-too-late",
+                       "writes-stay-stopped", "invariant-broken"});
 }
 
 const char* cause_of(LifeEnd end) {
-  return name_of(end,
-                 {"needed no person", "Flux deleted every complete copy", "Flux took most voters before a replacement could vote",
-                  "the cluster did not move its roles before Flux took their nodes", "writes did not return", "an invariant was broken"});
+  return name_of(end, {"needed no person", "Flux deleted every complete copy",
+                       "Flux took most voters before a replacement could vote",
+                       "the cluster did not move its roles before Flux took their nodes",
+                       "writes did not return", "an invariant was broken"});
 }
 
-Life play_life(std::uint64_t seed, const LifePlan& plan, std::function<void(const std::string&)> trace) {
+Life play_life(std::uint64_t seed, const LifePlan& plan,
+               std::function<void(const std::string&)> trace) {
   Random random(seed);
   Options options;
   options.seed = seed;
   options.instances = plan.instances != 0 ? plan.instances : random_instances(random);
   // When all rows expire, each instance gets a replacement beside it.
-  options.hosts = std::min<std::size_t>(Network::kMostHosts, 2 * (plan.instances != 0 ? plan.instances : 7) + 6);
+  options.hosts = std::min<std::size_t>(Network::kMostHosts,
+                                        2 * (plan.instances != 0 ? plan.instances : 7) + 6);
   options.backends = 10;
   options.on_flux_hosts = true;
   options.gossip.forget_after = minutes(16);  // its three days would pass in the skipped time

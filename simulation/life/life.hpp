@@ -30,7 +30,9 @@ enum class LifeEnd : std::uint8_t {
 };
 const char* to_text(LifeEnd end);
 const char* cause_of(LifeEnd end);  // as a sentence
-inline bool is_our_fault(LifeEnd end) { return end >= LifeEnd::kRolesMovedTooLate; }
+inline bool is_our_fault(LifeEnd end) {
+  return end >= LifeEnd::kRolesMovedTooLate;
+}
 
 // All times include those that were skipped.
 struct Life {
@@ -45,6 +47,7 @@ struct Life {
   std::map<std::string, std::uint64_t> counts;
 };
 
-Life play_life(std::uint64_t seed, const LifePlan& plan, std::function<void(const std::string&)> trace = {});
+Life play_life(std::uint64_t seed, const LifePlan& plan,
+               std::function<void(const std::string&)> trace = {});
 
 }  // namespace fluxpg::simulation

@@ -26,10 +26,13 @@ class Node : public Policy {
   // Called if this node found no cluster to join.
   virtual void found_no_cluster(const Now& now);
   // Called if the cluster already has a member with this node's address, but this node has no data.
-  virtual void found_own_entry(const Now& now, const std::string& asked, const etcd::MemberList& list, const etcd::Member& own);
+  virtual void found_own_entry(const Now& now, const std::string& asked,
+                               const etcd::MemberList& list, const etcd::Member& own);
   virtual void started(const Now& now) { (void)now; }
 
-  void ask_own(etcd::Call call, Duration deadline, Reply reply) { ask({}, std::move(call), deadline, std::move(reply)); }
+  void ask_own(etcd::Call call, Duration deadline, Reply reply) {
+    ask({}, std::move(call), deadline, std::move(reply));
+  }
   // Empty address: this node's own etcd.
   void ask(const std::string& address, etcd::Call call, Duration deadline, Reply reply);
   void list_own(std::function<void(const Now&, const etcd::MemberList&)> then);
@@ -42,7 +45,8 @@ class Node : public Policy {
   static std::string address_of(const etcd::Member& member);
 
   Config config_;
-  std::optional<std::set<std::string>> rows_;  // listed in the last answer of the Flux API; nullopt: it was not valid
+  // Listed in the last answer of the Flux API; nullopt: it was not valid.
+  std::optional<std::set<std::string>> rows_;
 
  private:
   void keep_etcd(const Now& now);

@@ -14,10 +14,15 @@ struct PolicyText {
 };
 
 inline constexpr PolicyText kPolicies[] = {
-    {"ours", "fluxpg: a majority of the voters must agree, and one elected node makes one change at a time"},
-    {"seed-updater", "the shell updater: every node removes each member that one answer of the Flux API lacks"},
-    {"one-poll-check", "etcd's leader removes a member that one answer lacks and that it cannot reach itself"},
-    {"lowest-id-leader", "the node with the lowest reachable id decides alone, with fluxpg's waiting times"},
+    {"ours",
+     "fluxpg: a majority of the voters must agree, and one elected node makes one change at a "
+     "time"},
+    {"seed-updater",
+     "the shell updater: every node removes each member that one answer of the Flux API lacks"},
+    {"one-poll-check",
+     "etcd's leader removes a member that one answer lacks and that it cannot reach itself"},
+    {"lowest-id-leader",
+     "the node with the lowest reachable id decides alone, with fluxpg's waiting times"},
 };
 
 struct Config {

@@ -22,14 +22,17 @@ struct Block {
   Block* next;       // only while the block is free; the payload starts here
 
   void* payload() { return &next; }
-  static Block* of(void* payload) { return reinterpret_cast<Block*>(static_cast<std::byte*>(payload) - kHead); }
+  static Block* of(void* payload) {
+    return reinterpret_cast<Block*>(static_cast<std::byte*>(payload) - kHead);
+  }
   static constexpr std::size_t kHead = 16;
 };
 static_assert(offsetof(Block, next) == Block::kHead);
 
 Block* from_malloc(std::size_t bytes) {
   void* const memory = std::malloc(bytes);
-  if (memory == nullptr) throw std::bad_alloc();
+  if (memory == nullptr)
+    throw std::bad_alloc();
   return static_cast<Block*>(memory);
 }
 
@@ -40,7 +43,8 @@ struct Heap {
   std::size_t left = 0;
 
   void* take(std::size_t list) {
-    if (free[list] == nullptr) refill(list);
+    if (free[list] == nullptr)
+      refill(list);
     Block* const block = free[list];
     free[list] = block->next;
     return block->payload();
@@ -51,7 +55,8 @@ struct Heap {
   }
   void give_back(Block* block) {
     block->next = returned.load(std::memory_order_relaxed);
-    while (!returned.compare_exchange_weak(block->next, block, std::memory_order_release, std::memory_order_relaxed)) {
+    while (!returned.compare_exchange_weak(block->next, block, std::memory_order_release,
+                                           std::memory_order_relaxed)) {
     }
   }
   void refill(std::size_t list) {
@@ -60,7 +65,8 @@ struct Heap {
       drop(block);
       block = next;
     }
-    if (free[list] != nullptr) return;
+    if (free[list] != nullptr)
+      return;
     const std::size_t bytes = Block::kHead + list * kStep;
     if (left < bytes) {
       fresh = reinterpret_cast<std::byte*>(from_malloc(kChunk));
@@ -78,26 +84,33 @@ struct Heap {
 // Never destroyed, because its blocks may live longer than the thread.
 Heap& own_heap() {
   thread_local Heap* heap = nullptr;
-  if (heap == nullptr) heap = ::new (static_cast<void*>(from_malloc(sizeof(Heap)))) Heap();
+  if (heap == nullptr)
+    heap = ::new (static_cast<void*>(from_malloc(sizeof(Heap)))) Heap();
   return *heap;
 }
 
 }  // namespace
 
 void* operator new(std::size_t size) {
-  if (size <= kLargest) return own_heap().take(size == 0 ? 1 : (size + kStep - 1) / kStep);
+  if (size <= kLargest)
+    return own_heap().take(size == 0 ? 1 : (size + kStep - 1) / kStep);
   Block* const block = from_malloc(Block::kHead + size);
   block->owner = nullptr;
   return block->payload();
 }
 
 void operator delete(void* memory) noexcept {
-  if (memory == nullptr) return;
+  if (memory == nullptr)
+    return;
   Block* const block = Block::of(memory);
-  if (block->owner == nullptr) return std::free(block);
+  if (block->owner == nullptr)
+    return std::free(block);
   Heap& own = own_heap();
-  if (block->owner == &own) return own.drop(block);
+  if (block->owner == &own)
+    return own.drop(block);
   block->owner->give_back(block);
 }
 
-void operator delete(void* memory, std::size_t) noexcept { operator delete(memory); }
+void operator delete(void* memory, std::size_t) noexcept {
+  operator delete(memory);
+}

@@ -30,7 +30,8 @@ double mean_where(std::uint64_t count, double wanted) {
 }  // namespace
 
 std::pair<double, double> poisson_bounds(std::uint64_t count) {
-  if (count == 0) return {0, -std::log(0.05)};
+  if (count == 0)
+    return {0, -std::log(0.05)};
   return {mean_where(count - 1, 0.975), mean_where(count, 0.025)};
 }
 

@@ -40,7 +40,8 @@ class Progress {
 // After an interrupt it returns at once, while the threads still run. The program must then end
 // without waiting for them.
 template <class Result>
-void for_seeds(std::uint64_t first, std::uint64_t last, unsigned jobs, std::function<Result(std::uint64_t)> work,
+void for_seeds(std::uint64_t first, std::uint64_t last, unsigned jobs,
+               std::function<Result(std::uint64_t)> work,
                const std::function<void(const Result&)>& done) {
   struct Shared {
     std::atomic<std::uint64_t> next;
@@ -54,7 +55,8 @@ void for_seeds(std::uint64_t first, std::uint64_t last, unsigned jobs, std::func
   shared->work = std::move(work);
   for (unsigned i = 0; i < jobs; ++i) {
     std::thread([shared, last] {
-      for (std::uint64_t seed = shared->next++; seed <= last && !interrupted; seed = shared->next++) {
+      for (std::uint64_t seed = shared->next++; seed <= last && !interrupted;
+           seed = shared->next++) {
         name_seed_at_crash(seed);
         Result result = shared->work(seed);
         const std::lock_guard lock(shared->mutex);
@@ -66,12 +68,15 @@ void for_seeds(std::uint64_t first, std::uint64_t last, unsigned jobs, std::func
   Progress progress(last - first + 1);
   for (std::uint64_t seed = first; seed <= last;) {
     std::unique_lock lock(shared->mutex);
-    shared->arrived.wait_for(lock, std::chrono::milliseconds(500), [&] { return shared->results.count(seed) > 0; });
+    shared->arrived.wait_for(lock, std::chrono::milliseconds(500),
+                             [&] { return shared->results.count(seed) > 0; });
     auto result = shared->results.extract(seed);
     lock.unlock();
     progress.tell(seed - first);
-    if (interrupted) return;
-    if (result.empty()) continue;
+    if (interrupted)
+      return;
+    if (result.empty())
+      continue;
     done(result.mapped());
     ++seed;
   }

@@ -42,7 +42,8 @@ class Recorder {
   void look_at_decision(const Simulation& simulation);
   void look_at_roles(const Simulation& simulation);
   void look_at_opinions(const Simulation& simulation);
-  void mark(timeline::MarkKind kind, std::optional<std::size_t> host, std::string text, std::string detail = "");
+  void mark(timeline::MarkKind kind, std::optional<std::size_t> host, std::string text,
+            std::string detail = "");
   double since_start(TimePoint at) const { return to_seconds(at - began_); }
 
   TimePoint began_{};

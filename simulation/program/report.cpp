@@ -21,7 +21,8 @@ constexpr double kTogether = 2;  // seconds; events closer than this share one s
 // Returns "evict/dead-unlisted" for simulation/scenario/files/evict/dead-unlisted.yaml.
 std::string name_of_scenario(const std::string& file) {
   const std::size_t folder = file.rfind("files/");
-  const std::string name = folder == std::string::npos ? file.substr(file.rfind('/') + 1) : file.substr(folder + 6);
+  const std::string name =
+      folder == std::string::npos ? file.substr(file.rfind('/') + 1) : file.substr(folder + 6);
   return name.substr(0, name.rfind('.'));
 }
 
@@ -29,7 +30,8 @@ std::string name_of_scenario(const std::string& file) {
 std::string about(const std::string& file) {
   std::ifstream in(file);
   std::string all;
-  for (std::string line; std::getline(in, line) && line.rfind("# ", 0) == 0;) all += (all.empty() ? "" : " ") + line.substr(2);
+  for (std::string line; std::getline(in, line) && line.rfind("# ", 0) == 0;)
+    all += (all.empty() ? "" : " ") + line.substr(2);
   return all;
 }
 
@@ -37,9 +39,11 @@ std::string about(const std::string& file) {
 std::string story(const timeline::Timeline& report) {
   std::vector<const Mark*> told;
   for (const Mark& mark : report.marks) {
-    if (mark.kind != MarkKind::kViolation) told.push_back(&mark);
+    if (mark.kind != MarkKind::kViolation)
+      told.push_back(&mark);
   }
-  std::stable_sort(told.begin(), told.end(), [](const Mark* a, const Mark* b) { return a->at < b->at; });
+  std::stable_sort(told.begin(), told.end(),
+                   [](const Mark* a, const Mark* b) { return a->at < b->at; });
   std::vector<std::string> sentences;
   double last = -kTogether;
   for (const Mark* mark : told) {
@@ -50,23 +54,34 @@ std::string story(const timeline::Timeline& report) {
       last = mark->at;
     }
   }
-  if (sentences.size() > kMostSentences || told.size() > kMostEvents) return "";
+  if (sentences.size() > kMostSentences || told.size() > kMostEvents)
+    return "";
   std::string all;
-  for (const std::string& sentence : sentences) all += (all.empty() ? "" : " ") + sentence + ".";
+  for (const std::string& sentence : sentences)
+    all += (all.empty() ? "" : " ") + sentence + ".";
   return all;
 }
 
 std::string command(const Wanted& wanted) {
   std::string out = "fluxpg-sim replay --seed " + std::to_string(wanted.seed);
-  if (wanted.list != "flux") out += " --list " + wanted.list;
-  if (!wanted.replication) out += " --no-replication";
-  if (wanted.clients) out += " --clients";
-  if (!wanted.scenario_file.empty()) out += " --scenario " + wanted.scenario_file;
-  if (!wanted.mutant.empty()) out += " --mutant " + wanted.mutant;
-  if (wanted.nodes != 0) out += " --nodes " + std::to_string(wanted.nodes);
-  if (wanted.minutes_of_faults != 0) out += " --minutes " + std::to_string(wanted.minutes_of_faults);
-  if (wanted.hours_of_faults > 0) out += " --hours " + std::to_string(wanted.hours_of_faults);
-  for (const std::string& fault : wanted.faults) out += (fault == wanted.faults.front() ? " --faults " : ",") + fault;
+  if (wanted.list != "flux")
+    out += " --list " + wanted.list;
+  if (!wanted.replication)
+    out += " --no-replication";
+  if (wanted.clients)
+    out += " --clients";
+  if (!wanted.scenario_file.empty())
+    out += " --scenario " + wanted.scenario_file;
+  if (!wanted.mutant.empty())
+    out += " --mutant " + wanted.mutant;
+  if (wanted.nodes != 0)
+    out += " --nodes " + std::to_string(wanted.nodes);
+  if (wanted.minutes_of_faults != 0)
+    out += " --minutes " + std::to_string(wanted.minutes_of_faults);
+  if (wanted.hours_of_faults > 0)
+    out += " --hours " + std::to_string(wanted.hours_of_faults);
+  for (const std::string& fault : wanted.faults)
+    out += (fault == wanted.faults.front() ? " --faults " : ",") + fault;
   return out + " --trace";
 }
 
@@ -80,12 +95,15 @@ bool write_report(const Wanted& wanted, timeline::Timeline report) {
     report.purpose = about(wanted.scenario_file);
   } else {
     report.title = "Random faults on " + std::to_string(report.lanes.size()) + " nodes" + seed;
-    report.story = "A new cluster meets random faults. Then all faults end, and it must recover by itself.";
+    report.story =
+        "A new cluster meets random faults. Then all faults end, and it must recover by itself.";
   }
   report.footer = command(wanted);
   std::ofstream out(wanted.report_file);
-  if (out << timeline::render_html(report) << std::flush) return true;
-  std::cerr << "fluxpg-sim: " << wanted.report_file << " cannot be written: " << std::strerror(errno) << "\n";
+  if (out << timeline::render_html(report) << std::flush)
+    return true;
+  std::cerr << "fluxpg-sim: " << wanted.report_file
+            << " cannot be written: " << std::strerror(errno) << "\n";
   return false;
 }
 

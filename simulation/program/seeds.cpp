@@ -24,8 +24,10 @@ constexpr std::uint64_t kStrictOneOf = 7;
 constexpr std::uint64_t kUpgradeOneOf = 11;
 
 Duration faults_last(const Wanted& wanted, std::uint64_t seed) {
-  if (wanted.hours_of_faults > 0) return Duration(static_cast<std::int64_t>(wanted.hours_of_faults * 3.6e12));
-  if (wanted.minutes_of_faults > 0) return minutes(wanted.minutes_of_faults);
+  if (wanted.hours_of_faults > 0)
+    return Duration(static_cast<std::int64_t>(wanted.hours_of_faults * 3.6e12));
+  if (wanted.minutes_of_faults > 0)
+    return minutes(wanted.minutes_of_faults);
   return minutes(seed % kOneOf == 0 ? kNowAndThen : kMostly);
 }
 
@@ -54,31 +56,41 @@ Run run_seed(std::uint64_t seed, const Wanted& wanted, Tell trace, timeline::Tim
     Options options = options_for(*wanted.scenario, seed);
     options.without_rule = find_patroni_mutant(wanted.mutant);
     options.trace = std::move(trace);
-    if (report != nullptr) recorder.attach(options);
+    if (report != nullptr)
+      recorder.attach(options);
     Simulation simulation(std::move(options));
     std::vector<Violation> violations = run_scenario(simulation, *wanted.scenario);
-    if (report != nullptr) *report = recorder.finish(simulation, violations);
+    if (report != nullptr)
+      *report = recorder.finish(simulation, violations);
     return kept(seed, simulation, std::move(violations));
   }
   Chaos chaos = chaos_of(wanted, seed, wanted.nodes != 0 ? wanted.nodes : 3 + seed % 3);
-  // A failover takes two seconds, and an eviction over a minute. Odd seeds have short faults, which end in the middle of a failover.
-  if (wanted.replication && seed % 2 == 1) chaos.fault_lasts = chaos.between = chaos.last_ones = seconds(8);
+  // A failover takes two seconds, and an eviction over a minute. Odd seeds have short faults, which
+  // end in the middle of a failover.
+  if (wanted.replication && seed % 2 == 1)
+    chaos.fault_lasts = chaos.between = chaos.last_ones = seconds(8);
   Options options = options_of(seed, chaos.nodes, std::move(trace));
   options.replication = wanted.replication;
   options.list = wanted.list;
   chaos.clients = wanted.clients;
-  chaos.upgrade = wanted.replication && !wanted.clients && wanted.faults.empty() && seed % kUpgradeOneOf == 0;
-  if (chaos.clients) options.placement = {"", seconds(20), minutes(1)};  // with the real times, the faults would end before a move
+  chaos.upgrade =
+      wanted.replication && !wanted.clients && wanted.faults.empty() && seed % kUpgradeOneOf == 0;
+  // With the real times, the faults would end before a move.
+  if (chaos.clients)
+    options.placement = {"", seconds(20), minutes(1)};
   options.strict = seed % kStrictOneOf == 0;
   options.without_rule = find_patroni_mutant(wanted.mutant);
-  if (report != nullptr) recorder.attach(options);
+  if (report != nullptr)
+    recorder.attach(options);
   Simulation simulation(std::move(options));
   run_chaos(simulation, chaos);
-  if (report != nullptr) *report = recorder.finish(simulation, simulation.violations());
+  if (report != nullptr)
+    *report = recorder.finish(simulation, simulation.violations());
   return kept(seed, simulation, simulation.violations());
 }
 
-Compared compare_seed(std::uint64_t seed, const Wanted& wanted, const std::string& policy, Tell trace) {
+Compared compare_seed(std::uint64_t seed, const Wanted& wanted, const std::string& policy,
+                      Tell trace) {
   const Chaos chaos = chaos_of(wanted, seed, wanted.nodes != 0 ? wanted.nodes : 3 + seed % 2 * 2);
   Options options = options_of(seed, chaos.nodes, std::move(trace));
   options.policy = policy;
@@ -87,16 +99,19 @@ Compared compare_seed(std::uint64_t seed, const Wanted& wanted, const std::strin
 }
 
 std::string describe(const Wanted& wanted) {
-  if (wanted.scenario) return "scenario " + wanted.scenario->name;
+  if (wanted.scenario)
+    return "scenario " + wanted.scenario->name;
   std::string time = std::to_string(wanted.minutes_of_faults) + " minutes";
   if (wanted.minutes_of_faults == 0) {
-    time = std::to_string(kMostly) + " minutes (every " + std::to_string(kOneOf) + "th seed: " + std::to_string(kNowAndThen) + ")";
+    time = std::to_string(kMostly) + " minutes (every " + std::to_string(kOneOf) +
+           "th seed: " + std::to_string(kNowAndThen) + ")";
   }
   if (wanted.hours_of_faults > 0) {
     time = std::to_string(wanted.hours_of_faults);
     time = time.substr(0, time.find('.') + 3) + " hours";
   }
-  return (wanted.nodes == 0 ? "3 to 5" : std::to_string(wanted.nodes)) + " nodes, " + time + " of faults each";
+  return (wanted.nodes == 0 ? "3 to 5" : std::to_string(wanted.nodes)) + " nodes, " + time +
+         " of faults each";
 }
 
 }  // namespace fluxpg::simulation

@@ -52,9 +52,11 @@ struct Run {
 using Tell = std::function<void(const std::string&)>;
 
 // Fills `report`, if given. This does not change the run.
-Run run_seed(std::uint64_t seed, const Wanted& wanted, Tell trace, timeline::Timeline* report = nullptr);
+Run run_seed(std::uint64_t seed, const Wanted& wanted, Tell trace,
+             timeline::Timeline* report = nullptr);
 // Runs one seed under a policy, on a healthy cluster of 3 or 5 nodes.
-Compared compare_seed(std::uint64_t seed, const Wanted& wanted, const std::string& policy, Tell trace);
+Compared compare_seed(std::uint64_t seed, const Wanted& wanted, const std::string& policy,
+                      Tell trace);
 
 std::string describe(const Wanted& wanted);  // such as "5 nodes, 4 minutes of faults each"
 

@@ -123,13 +123,17 @@ constexpr std::pair<const char*, const char*> kTexts[] = {
 
 std::string listed(const std::vector<std::string>& names) {
   std::string all;
-  for (std::size_t i = 0; i < names.size(); ++i) all += (i == 0 ? "" : i + 1 == names.size() ? " and " : ", ") + names[i];
+  for (std::size_t i = 0; i < names.size(); ++i)
+    all += (i == 0 ? "" : i + 1 == names.size() ? " and " : ", ") + names[i];
   return all;
 }
 
-std::string fault_text(const std::string& fault, const std::vector<std::string>& on, const std::vector<std::string>& to) {
-  const auto found = std::find_if(std::begin(kTexts), std::end(kTexts), [&fault](const auto& each) { return fault == each.first; });
-  if (found == std::end(kTexts)) return fault + (on.empty() ? "" : " on " + listed(on));
+std::string fault_text(const std::string& fault, const std::vector<std::string>& on,
+                       const std::vector<std::string>& to) {
+  const auto found = std::find_if(std::begin(kTexts), std::end(kTexts),
+                                  [&fault](const auto& each) { return fault == each.first; });
+  if (found == std::end(kTexts))
+    return fault + (on.empty() ? "" : " on " + listed(on));
   std::string out;
   for (const char c : std::string(found->second)) {
     if (c == '%') {

@@ -65,9 +65,11 @@ code{font-family:"Liberation Mono",Menlo,monospace}
 }  // namespace
 
 const StateLook& look(State state) {
-  static constexpr StateLook kPrimary{"primary", "primary", "PostgreSQL is open for writes. Of two, only one can acknowledge them"};
+  static constexpr StateLook kPrimary{
+      "primary", "primary", "PostgreSQL is open for writes. Of two, only one can acknowledge them"};
   static constexpr StateLook kReplica{"replica", "replica", "PostgreSQL runs as a standby"};
-  static constexpr StateLook kDatabaseRuns{"running", "database", "PostgreSQL runs, its role is not known"};
+  static constexpr StateLook kDatabaseRuns{"running", "database",
+                                           "PostgreSQL runs, its role is not known"};
   static constexpr StateLook kLeader{"leader", "leader", "etcd voter that leads"};
   static constexpr StateLook kVoter{"voter", "voter", "etcd voter"};
   static constexpr StateLook kLearner{"learner", "learner", "copies etcd's data, no vote yet"};
@@ -75,7 +77,8 @@ const StateLook& look(State state) {
   static constexpr StateLook kStopped{"stopped", "stopped", "process does not run"};
   static constexpr StateLook kFrozen{"frozen", "frozen", "process exists, but hangs"};
   static constexpr StateLook kSeenAlive{"alive", "alive", "all other nodes think it is alive"};
-  static constexpr StateLook kSeenDisputed{"in doubt", "doubt", "a node suspects it, or thinks that it is dead"};
+  static constexpr StateLook kSeenDisputed{"in doubt", "doubt",
+                                           "a node suspects it, or thinks that it is dead"};
   static constexpr StateLook kSeenDead{"dead", "dead", "all other nodes think it is dead"};
   static constexpr StateLook kSeenUnknown{"unknown", "unknown", "no other node can tell"};
   static constexpr StateLook kMajority{"yes", "majority", "etcd can store changes"};
@@ -116,11 +119,17 @@ const StateLook& look(State state) {
 }
 
 const MarkLook& look(MarkKind kind) {
-  static constexpr MarkLook kFault{"fault", "M-5 -3L-3 -5L0 -2L3 -5L5 -3L2 0L5 3L3 5L0 2L-3 5L-5 3L-2 0Z", "fault, caused by the test", 3};
-  static constexpr MarkLook kRepair{"repair", "M-4.5 0A4.5 4.5 0 1 0 4.5 0A4.5 4.5 0 1 0 -4.5 0Z", "fault ends", 1};
-  static constexpr MarkLook kOperator{"operator", "M-5 -5H1L6 0L1 5H-5Z", "command of an operator", 4};
-  static constexpr MarkLook kDecision{"decision", "M0 -6L6 0L0 6L-6 0Z", "fluxpg changes the cluster", 4};
-  static constexpr MarkLook kRole{"role", "M0 -5L5.5 4.5L-5.5 4.5Z", "reaction of PostgreSQL or etcd", 2};
+  static constexpr MarkLook kFault{"fault",
+                                   "M-5 -3L-3 -5L0 -2L3 -5L5 -3L2 0L5 3L3 5L0 2L-3 5L-5 3L-2 0Z",
+                                   "fault, caused by the test", 3};
+  static constexpr MarkLook kRepair{"repair", "M-4.5 0A4.5 4.5 0 1 0 4.5 0A4.5 4.5 0 1 0 -4.5 0Z",
+                                    "fault ends", 1};
+  static constexpr MarkLook kOperator{"operator", "M-5 -5H1L6 0L1 5H-5Z", "command of an operator",
+                                      4};
+  static constexpr MarkLook kDecision{"decision", "M0 -6L6 0L0 6L-6 0Z",
+                                      "fluxpg changes the cluster", 4};
+  static constexpr MarkLook kRole{"role", "M0 -5L5.5 4.5L-5.5 4.5Z",
+                                  "reaction of PostgreSQL or etcd", 2};
   static constexpr MarkLook kViolation{"violation", "M-6 -6H6V6H-6Z", "must never happen", 5};
   switch (kind) {
     case MarkKind::kFault:
@@ -139,6 +148,8 @@ const MarkLook& look(MarkKind kind) {
   CHECK(false);
 }
 
-const char* style_sheet() { return kStyle; }
+const char* style_sheet() {
+  return kStyle;
+}
 
 }  // namespace fluxpg::timeline

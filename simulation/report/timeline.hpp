@@ -81,7 +81,11 @@ struct Writes {
 
 // One number above the timeline: {"acknowledged writes lost", "0", kGood}.
 struct Result {
-  enum class Tone : std::uint8_t { kNeutral, kGood, kBad };
+  enum class Tone : std::uint8_t {
+    kNeutral,
+    kGood,
+    kBad
+  };
   std::string label;
   std::string value;
   Tone tone = Tone::kNeutral;

@@ -15,11 +15,15 @@ std::filesystem::path library_folder() {
 }  // namespace
 
 std::string file_of(const std::string& name) {
-  constexpr std::string_view kInCheckout = "simulation/scenario/files/";  // as the manual's commands have it
+  // As the manual's commands have it.
+  constexpr std::string_view kInCheckout = "simulation/scenario/files/";
   std::error_code ignored;
-  if (std::filesystem::exists(name, ignored)) return name;
-  auto file = library_folder() / name.substr(name.starts_with(kInCheckout) ? kInCheckout.size() : 0);
-  if (file.extension() != ".yaml") file += ".yaml";
+  if (std::filesystem::exists(name, ignored))
+    return name;
+  auto file =
+      library_folder() / name.substr(name.starts_with(kInCheckout) ? kInCheckout.size() : 0);
+  if (file.extension() != ".yaml")
+    file += ".yaml";
   return std::filesystem::exists(file, ignored) ? file.string() : name;
 }
 
@@ -28,7 +32,8 @@ std::set<std::string> library_names() {
   std::error_code ignored;
   const auto folder = library_folder();
   for (const auto& entry : std::filesystem::recursive_directory_iterator(folder, ignored)) {
-    if (entry.path().extension() == ".yaml") names.insert(entry.path().lexically_relative(folder).replace_extension().string());
+    if (entry.path().extension() == ".yaml")
+      names.insert(entry.path().lexically_relative(folder).replace_extension().string());
   }
   return names;
 }

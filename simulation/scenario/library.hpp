@@ -1,4 +1,5 @@
-// Finds the scenarios that come with the programs, in share/fluxpg/scenarios beside their folder bin.
+// Finds the scenarios that come with the programs, in share/fluxpg/scenarios beside their folder
+// bin.
 #pragma once
 
 #include <set>
@@ -6,7 +7,8 @@
 
 namespace fluxpg::scenario {
 
-// Returns the file of a name such as "evict/dead-unlisted". A file that exists, and a name that is unknown, stay as they are.
+// Returns the file of a name such as "evict/dead-unlisted". A file that exists, and a name that is
+// unknown, stay as they are.
 std::string file_of(const std::string& name);
 std::set<std::string> library_names();
 

@@ -28,7 +28,13 @@ const char* sign(Compare compare) {
 
 template <class Count>
 Observation number(const char* name, const char* what, Count count) {
-  return {name, Takes::kNumber, what, false, false, false, [name, count](const World& world, const Condition& condition, Node) {
+  return {name,
+          Takes::kNumber,
+          what,
+          false,
+          false,
+          false,
+          [name, count](const World& world, const Condition& condition, Node) {
             const std::uint64_t seen = (world.*count)();
             return Seen{compare(seen, condition), std::string(name) + " " + std::to_string(seen)};
           }};
@@ -36,7 +42,13 @@ Observation number(const char* name, const char* what, Count count) {
 
 template <class Is>
 Observation of_node(const char* name, const char* what, Is is) {
-  return {name, Takes::kNodes, what, false, false, false, [name, is](const World& world, const Condition&, Node node) {
+  return {name,
+          Takes::kNodes,
+          what,
+          false,
+          false,
+          false,
+          [name, is](const World& world, const Condition&, Node node) {
             const bool holds = (world.*is)(node);
             return Seen{holds, world.name(node) + (holds ? ": " : ": not ") + name};
           }};
@@ -44,7 +56,13 @@ Observation of_node(const char* name, const char* what, Is is) {
 
 template <class Is>
 Observation flag(const char* name, const char* what, Is is) {
-  return {name, Takes::kNothing, what, false, false, false, [name, is](const World& world, const Condition&, Node) {
+  return {name,
+          Takes::kNothing,
+          what,
+          false,
+          false,
+          false,
+          [name, is](const World& world, const Condition&, Node) {
             const bool holds = (world.*is)();
             return Seen{holds, (holds ? "" : "not ") + std::string(name)};
           }};
@@ -52,9 +70,16 @@ Observation flag(const char* name, const char* what, Is is) {
 
 template <class Who>
 Observation is_the(const char* name, const char* what, Who who) {
-  return {name, Takes::kNodes, what, false, false, false, [name, who](const World& world, const Condition&, Node node) {
+  return {name,
+          Takes::kNodes,
+          what,
+          false,
+          false,
+          false,
+          [name, who](const World& world, const Condition&, Node node) {
             const std::optional<Node> seen = (world.*who)();
-            return Seen{seen == node, std::string(name) + ": " + (seen ? world.name(*seen) : "no node")};
+            return Seen{seen == node,
+                        std::string(name) + ": " + (seen ? world.name(*seen) : "no node")};
           }};
 }
 
@@ -65,12 +90,20 @@ Observation event(const char* name, const char* what, bool only_virtual = false)
 // Asks all running daemons. The condition is true only if it is true for each answer.
 template <class Judge>
 Observation of_everybody(const char* name, Takes takes, const char* what, Judge judge) {
-  return {name, takes, what, true, false, false, [judge](const World& world, const Condition& condition, Node) {
+  return {name,
+          takes,
+          what,
+          true,
+          false,
+          false,
+          [judge](const World& world, const Condition& condition, Node) {
             std::string first;
             for (Node node = 0; node < world.nodes(); ++node) {
-              if (!world.runs(node)) continue;
+              if (!world.runs(node))
+                continue;
               const Seen seen = judge(world.status(node), condition);
-              if (!seen.holds) return Seen{false, world.name(node) + " says " + seen.what};
+              if (!seen.holds)
+                return Seen{false, world.name(node) + " says " + seen.what};
               first = seen.what;
             }
             return Seen{!first.empty(), first.empty() ? "no daemon runs" : "all report " + first};
@@ -78,10 +111,12 @@ Observation of_everybody(const char* name, Takes takes, const char* what, Judge 
 }
 
 Seen says(const World& world, const Condition& condition, Node node) {
-  if (!world.runs(node)) return {false, world.name(node) + " reports nothing, because its daemon does not run"};
+  if (!world.runs(node))
+    return {false, world.name(node) + " reports nothing, because its daemon does not run"};
   std::string all;
   for (const std::string& sentence : world.status(node).sentences) {
-    if (sentence.find(condition.text) != std::string::npos) return {true, world.name(node) + " says: " + sentence};
+    if (sentence.find(condition.text) != std::string::npos)
+      return {true, world.name(node) + " says: " + sentence};
     all += (all.empty() ? "" : "; ") + sentence;
   }
   return {false, world.name(node) + " says: " + (all.empty() ? "nothing" : all)};
@@ -101,11 +136,14 @@ std::vector<Observation> all() {
       of_node("member", "is a voter or a learner", &World::is_member),
       of_node("evicted", "was a voter, and this member was removed", &World::evicted),
       of_node("keeps_its_data", "still has the etcd data from the start", &World::keeps_its_data),
-      of_node("keeps_its_database", "still has the database from the start", &World::keeps_its_database),
+      of_node("keeps_its_database", "still has the database from the start",
+              &World::keeps_its_database),
       of_node("runs_postgres", "Patroni runs", &World::runs_postgres),
       of_node("confirms", "is a synchronous standby", &World::confirms),
-      of_node("forgotten", "no member, key, replication slot or host name is left of it", &World::forgotten),
-      is_the("postgres_leader", "its PostgreSQL was the first primary of this etcd cluster", &World::postgres_leader),
+      of_node("forgotten", "no member, key, replication slot or host name is left of it",
+              &World::forgotten),
+      is_the("postgres_leader", "its PostgreSQL was the first primary of this etcd cluster",
+             &World::postgres_leader),
       is_the("primary", "its PostgreSQL accepts writes", &World::primary),
       is_the("remover", "holds the remover key", &World::remover),
       is_the("leader", "its etcd is the leader", &World::leader),
@@ -115,27 +153,36 @@ std::vector<Observation> all() {
          const std::string rule = world.last_rule();
          return Seen{rule == condition.text, "last_rule " + (rule.empty() ? "none" : rule)};
        }},
-      {"says", Takes::kText, "the status of each node in `on` contains this text (without `on`: of all running nodes)", true, false, false,
-       says},
-      of_everybody("health", Takes::kText, "each running daemon reports healthy, degraded or majority_lost",
+      {"says", Takes::kText,
+       "the status of each node in `on` contains this text (without `on`: of all running nodes)",
+       true, false, false, says},
+      of_everybody("health", Takes::kText,
+                   "each running daemon reports healthy, degraded or majority_lost",
                    [](const Status& status, const Condition& condition) {
                      Seen seen{status.health == condition.text, status.health};
-                     if (seen.holds) return seen;
-                     for (const std::string& sentence : status.sentences) seen.what += " (" + sentence + ")";
+                     if (seen.holds)
+                       return seen;
+                     for (const std::string& sentence : status.sentences)
+                       seen.what += " (" + sentence + ")";
                      return seen;
                    }),
-      of_everybody("evictions", Takes::kText, "each running daemon reports enforce, shadow or paused",
+      of_everybody("evictions", Takes::kText,
+                   "each running daemon reports enforce, shadow or paused",
                    [](const Status& status, const Condition& condition) {
                      return Seen{status.evictions == condition.text, status.evictions};
                    }),
-      of_everybody("voters_live", Takes::kNumber, "each running daemon counts this many live voters",
+      of_everybody("voters_live", Takes::kNumber,
+                   "each running daemon counts this many live voters",
                    [](const Status& status, const Condition& condition) {
-                     return Seen{compare(status.voters_live, condition), std::to_string(status.voters_live) + " voters live"};
+                     return Seen{compare(status.voters_live, condition),
+                                 std::to_string(status.voters_live) + " voters live"};
                    }),
-      of_everybody("failures_survivable", Takes::kNumber, "each running daemon reports that the cluster survives this many more failures",
+      of_everybody("failures_survivable", Takes::kNumber,
+                   "each running daemon reports that the cluster survives this many more failures",
                    [](const Status& status, const Condition& condition) {
                      return Seen{compare(status.failures_survivable, condition),
-                                 "survives " + std::to_string(status.failures_survivable) + " more failures"};
+                                 "survives " + std::to_string(status.failures_survivable) +
+                                     " more failures"};
                    }),
       event("decided", "a decision was opened"),
       event("member_remove_called", "the remover asked etcd to remove a member"),
@@ -162,8 +209,8 @@ const std::vector<Observation>& observations() {
 }
 
 const Observation* find_observation(const std::string& name) {
-  const auto found =
-      std::find_if(observations().begin(), observations().end(), [&name](const Observation& each) { return each.name == name; });
+  const auto found = std::find_if(observations().begin(), observations().end(),
+                                  [&name](const Observation& each) { return each.name == name; });
   return found == observations().end() ? nullptr : &*found;
 }
 
@@ -186,14 +233,17 @@ bool compare(std::uint64_t seen, const Condition& with) {
 std::string to_text(const Condition& condition) {
   std::string text = (condition.negated ? "not " : "") + condition.name;
   const Observation* word = find_observation(condition.name);
-  if (word->takes == Takes::kNumber) text += " " + std::string(sign(condition.compare)) + std::to_string(condition.number);
-  if (word->takes == Takes::kText) text += " '" + condition.text + "'";
+  if (word->takes == Takes::kNumber)
+    text += " " + std::string(sign(condition.compare)) + std::to_string(condition.number);
+  if (word->takes == Takes::kText)
+    text += " '" + condition.text + "'";
   return text + (condition.nodes.empty() ? "" : " " + listed(condition.nodes));
 }
 
 std::string to_text(const Conditions& conditions) {
   std::string text;
-  for (const Condition& condition : conditions) text += (text.empty() ? "" : " and ") + to_text(condition);
+  for (const Condition& condition : conditions)
+    text += (text.empty() ? "" : " and ") + to_text(condition);
   return text;
 }
 

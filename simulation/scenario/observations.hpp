@@ -17,7 +17,12 @@ struct Seen {
 };
 
 struct Observation {
-  enum class Takes : std::uint8_t { kNothing, kNodes, kNumber, kText };
+  enum class Takes : std::uint8_t {
+    kNothing,
+    kNodes,
+    kNumber,
+    kText
+  };
   std::string name;
   Takes takes = Takes::kNothing;
   std::string what;

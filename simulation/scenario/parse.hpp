@@ -18,7 +18,8 @@ struct Known {
   std::optional<std::vector<std::string>> invariants;
 };
 
-Expected<Scenario, std::string> parse(const std::string& yaml, const std::string& file, const Known& known = {});
+Expected<Scenario, std::string> parse(const std::string& yaml, const std::string& file,
+                                      const Known& known = {});
 // Reads the file. An unreadable file gives the same kind of error.
 Expected<Scenario, std::string> load(const std::string& file, const Known& known = {});
 

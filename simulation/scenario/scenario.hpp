@@ -16,7 +16,13 @@ namespace fluxpg::scenario {
 // "leader", "victim" or "primary".
 using Names = std::vector<std::string>;
 
-enum class Compare : std::uint8_t { kEqual, kLess, kAtMost, kMore, kAtLeast };
+enum class Compare : std::uint8_t {
+  kEqual,
+  kLess,
+  kAtMost,
+  kMore,
+  kAtLeast
+};
 
 // One observation (see observations.hpp) and its expected value. Must be true for all its nodes.
 struct Condition {
@@ -82,10 +88,11 @@ struct QuickWaits {
 struct Hosts {
   bool flux = false;  // `hosts: flux`; otherwise containers on one bridge
   Duration round_trip{};
-  std::uint64_t disk = 0;      // megabytes of each node's own file system; 0: Docker's volumes, or `hdd` on Flux hosts
+  // Megabytes of each node's own file system; 0: Docker's volumes, or `hdd` on Flux hosts.
+  std::uint64_t disk = 0;
   std::uint64_t database = 0;  // megabytes of pgbench's tables at the start
-  std::size_t processor = 0;   // percent of a core for each node; 0: no limit, or that of Flux hosts
-  bool backups = false;        // into a folder that all nodes share
+  std::size_t processor = 0;  // percent of a core for each node; 0: no limit, or that of Flux hosts
+  bool backups = false;       // into a folder that all nodes share
   bool operator==(const Hosts&) const = default;
 };
 
@@ -102,9 +109,10 @@ struct Scenario {
   std::uint64_t seeds = 5;
   // True: starts with a cluster that has been healthy for two minutes; false: nothing runs yet.
   bool founded = true;
-  bool quick = false;        // uses QuickWaits, so that an eviction takes 20 s instead of 80 s
-  bool replication = false;  // simulates commits and elections, as every scenario for containers does
-  bool strict = false;       // SYNCHRONOUS=strict
+  bool quick = false;  // uses QuickWaits, so that an eviction takes 20 s instead of 80 s
+  // Simulates commits and elections, as every scenario for containers does.
+  bool replication = false;
+  bool strict = false;  // SYNCHRONOUS=strict
   Hosts hosts;
   Names variables;                // NAME=VALUE, for every container
   Duration settled = seconds(5);  // how long containers are healthy before each round

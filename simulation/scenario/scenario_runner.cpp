@@ -31,13 +31,15 @@ ScenarioRunner::ScenarioRunner(const Scenario& scenario, World& world)
 
 void ScenarioRunner::name_nodes() {
   const auto taken = [this](Node node) {
-    return std::any_of(named_.begin(), named_.end(), [node](const auto& entry) { return entry.second == node; });
+    return std::any_of(named_.begin(), named_.end(),
+                       [node](const auto& entry) { return entry.second == node; });
   };
   for (const auto& [name, role] : scenario_.let) {
     std::optional<Node> node;
     if (role == "other") {
       for (Node each = 0; each < world_.nodes() && !node; ++each) {
-        if (world_.is_voter(each) && !taken(each)) node = each;
+        if (world_.is_voter(each) && !taken(each))
+          node = each;
       }
     } else {
       node = find(role);
@@ -51,25 +53,33 @@ void ScenarioRunner::name_nodes() {
 }
 
 void ScenarioRunner::advance() {
-  for (std::size_t i = 0; i < steps_.size(); ++i) advance_step(scenario_.steps[i], steps_[i]);
-  for (std::size_t i = 0; i < expectations_.size(); ++i) advance_expectation(scenario_.expectations[i], expectations_[i]);
-  for (std::size_t i = 0; i < nevers_.size(); ++i) advance_never(scenario_.nevers[i], nevers_[i]);
+  for (std::size_t i = 0; i < steps_.size(); ++i)
+    advance_step(scenario_.steps[i], steps_[i]);
+  for (std::size_t i = 0; i < expectations_.size(); ++i)
+    advance_expectation(scenario_.expectations[i], expectations_[i]);
+  for (std::size_t i = 0; i < nevers_.size(); ++i)
+    advance_never(scenario_.nevers[i], nevers_[i]);
 }
 
 void ScenarioRunner::advance_step(const Step& step, StepState& state) {
-  if (state.done == step.times) return;
+  if (state.done == step.times)
+    return;
   const auto from = begin(step.since);
-  if (!from || world_.now() < *from) return;
+  if (!from || world_.now() < *from)
+    return;
   if (!state.due) {
     if (!step.when.empty()) {
-      if (!state.lookout) state.lookout = look_out(step.when);
+      if (!state.lookout)
+        state.lookout = look_out(step.when);
       const auto seen = look(*state.lookout, false);
-      if (!seen || !seen->holds) return;
+      if (!seen || !seen->holds)
+        return;
     }
     state.due = (step.when.empty() ? *from : world_.now()) + step.delay;
   }
   while (state.done < step.times && world_.now() >= *state.due) {
-    if (state.done++ == 0 && !step.name.empty()) happened_[step.name] = world_.now();
+    if (state.done++ == 0 && !step.name.empty())
+      happened_[step.name] = world_.now();
     *state.due += step.every;
     carry_out(step);
   }
@@ -77,47 +87,61 @@ void ScenarioRunner::advance_step(const Step& step, StepState& state) {
 
 void ScenarioRunner::carry_out(const Step& step) {
   const Fault& fault = step.fault;
-  const ResolvedFault deed{fault.name, find_all(fault.on), find_all(fault.to), fault.lasts, fault.backend, fault.with};
+  const ResolvedFault deed{fault.name,  find_all(fault.on), find_all(fault.to),
+                           fault.lasts, fault.backend,      fault.with};
   const bool nobody = deed.on.empty() != fault.on.empty() || deed.to.empty() != fault.to.empty();
-  if (!nobody) return world_.carry_out(deed);
-  if (!step.optional) fail(step.line, "'" + fault.name + "' finds no node: " + listed(deed.on.empty() ? fault.on : fault.to));
+  if (!nobody)
+    return world_.carry_out(deed);
+  if (!step.optional)
+    fail(step.line,
+         "'" + fault.name + "' finds no node: " + listed(deed.on.empty() ? fault.on : fault.to));
 }
 
 void ScenarioRunner::advance_expectation(const Expectation& expectation, Judged& state) {
   const auto from = begin(expectation.since);
-  if (state.settled || !from || world_.now() < *from) return;
-  if (!state.lookout) state.lookout = look_out(expectation.that);
+  if (state.settled || !from || world_.now() < *from)
+    return;
+  if (!state.lookout)
+    state.lookout = look_out(expectation.that);
   const Duration end = *from + expectation.within;
   const bool late = world_.now() >= end;
   const auto seen = look(*state.lookout, late);
-  if (!seen) return;
+  if (!seen)
+    return;
   state.settled = seen->holds || late;
   if (state.settled && !seen->holds) {
-    fail(expectation.line,
-         "expected from " + in_seconds(*from) + " to " + in_seconds(end) + ": " + to_text(expectation.that) + "; seen: " + seen->what);
+    fail(expectation.line, "expected from " + in_seconds(*from) + " to " + in_seconds(end) + ": " +
+                               to_text(expectation.that) + "; seen: " + seen->what);
   }
 }
 
 void ScenarioRunner::advance_never(const Never& never, Judged& state) {
   const auto from = begin(never.since);
-  if (state.settled || !from || world_.now() < *from) return;
+  if (state.settled || !from || world_.now() < *from)
+    return;
   state.settled = never.until && world_.now() > *never.until;
-  if (state.settled) return;
-  if (!state.lookout) state.lookout = look_out(never.that);
+  if (state.settled)
+    return;
+  if (!state.lookout)
+    state.lookout = look_out(never.that);
   const auto seen = look(*state.lookout, false);
-  if (!seen || !seen->holds) return;
+  if (!seen || !seen->holds)
+    return;
   state.settled = true;
   fail(never.line, "must never happen: " + to_text(never.that) + "; seen: " + seen->what);
 }
 
 bool ScenarioRunner::answered() const {
   for (std::size_t i = 0; i < steps_.size(); ++i) {
-    if (steps_[i].done < scenario_.steps[i].times) return false;
+    if (steps_[i].done < scenario_.steps[i].times)
+      return false;
   }
   bool any = false;
   for (std::size_t i = 0; i < expectations_.size(); ++i) {
-    if (scenario_.expectations[i].since.step.empty()) continue;
-    if (!expectations_[i].settled) return false;
+    if (scenario_.expectations[i].since.step.empty())
+      continue;
+    if (!expectations_[i].settled)
+      return false;
     any = true;
   }
   return any;
@@ -126,13 +150,17 @@ bool ScenarioRunner::answered() const {
 void ScenarioRunner::finish() {
   for (std::size_t i = 0; i < steps_.size(); ++i) {
     const Step& step = scenario_.steps[i];
-    if (steps_[i].done > 0 || step.optional) continue;
+    if (steps_[i].done > 0 || step.optional)
+      continue;
     fail(step.line,
-         "'" + step.fault.name + "' never happened" + (step.when.empty() ? "" : ", because this was never true: " + to_text(step.when)));
+         "'" + step.fault.name + "' never happened" +
+             (step.when.empty() ? "" : ", because this was never true: " + to_text(step.when)));
   }
   for (std::size_t i = 0; i < expectations_.size(); ++i) {
     const Expectation& expectation = scenario_.expectations[i];
-    if (!expectations_[i].settled) fail(expectation.line, "the scenario ended before this could be checked: " + to_text(expectation.that));
+    if (!expectations_[i].settled)
+      fail(expectation.line,
+           "the scenario ended before this could be checked: " + to_text(expectation.that));
   }
 }
 
@@ -141,7 +169,8 @@ void ScenarioRunner::fail(int line, const std::string& what) {
 }
 
 std::optional<Duration> ScenarioRunner::begin(const Since& since) const {
-  if (since.step.empty()) return since.wait;
+  if (since.step.empty())
+    return since.wait;
   const auto step = happened_.find(since.step);
   return step == happened_.end() ? std::nullopt : std::optional(step->second + since.wait);
 }
@@ -157,7 +186,8 @@ ScenarioRunner::Lookout ScenarioRunner::look_out(const Conditions& that) const {
 }
 
 std::optional<Seen> ScenarioRunner::look(Lookout& lookout, bool now) const {
-  if (lookout.asks && !now && lookout.looked && world_.now() - *lookout.looked < kBetweenQuestions) return std::nullopt;
+  if (lookout.asks && !now && lookout.looked && world_.now() - *lookout.looked < kBetweenQuestions)
+    return std::nullopt;
   lookout.looked = world_.now();
   Seen all{true, ""};
   for (std::size_t i = 0; i < lookout.that->size(); ++i) {
@@ -177,17 +207,21 @@ Seen ScenarioRunner::look(const Condition& condition, std::uint64_t before) cons
     return {(times > 0) != condition.negated, word.name + " " + std::to_string(times) + " times"};
   }
   std::vector<Node> nodes = find_all(condition.nodes);
-  if (nodes.empty() && !condition.nodes.empty()) return {false, "no node is " + listed(condition.nodes)};
+  if (nodes.empty() && !condition.nodes.empty())
+    return {false, "no node is " + listed(condition.nodes)};
   if (nodes.empty() && condition.name == "says") {
     for (Node node = 0; node < world_.nodes(); ++node) {
-      if (world_.runs(node)) nodes.push_back(node);
+      if (world_.runs(node))
+        nodes.push_back(node);
     }
   }
-  if (nodes.empty()) nodes.push_back(0);
+  if (nodes.empty())
+    nodes.push_back(0);
   Seen all{true, ""};
   for (const Node node : nodes) {
     const Seen one = word.look(world_, condition, node);
-    if (one.holds && all.holds && !all.what.empty()) all.what += ", ";
+    if (one.holds && all.holds && !all.what.empty())
+      all.what += ", ";
     all.what = one.holds && all.holds ? all.what + one.what : one.holds ? all.what : one.what;
     all.holds = all.holds && one.holds;
   }
@@ -196,11 +230,16 @@ Seen ScenarioRunner::look(const Condition& condition, std::uint64_t before) cons
 }
 
 std::optional<Node> ScenarioRunner::find(const std::string& name) const {
-  if (const auto named = named_.find(name); named != named_.end()) return named->second;
-  if (name == "primary") return world_.primary();
-  if (name == "remover") return world_.remover();
-  if (name == "leader") return world_.leader();
-  if (name == "victim") return world_.victim();
+  if (const auto named = named_.find(name); named != named_.end())
+    return named->second;
+  if (name == "primary")
+    return world_.primary();
+  if (name == "remover")
+    return world_.remover();
+  if (name == "leader")
+    return world_.leader();
+  if (name == "victim")
+    return world_.victim();
   const auto number = number_from_decimal(name.substr(name.find('-') + 1));
   return number ? std::optional(static_cast<Node>(*number)) : std::nullopt;
 }
@@ -209,7 +248,8 @@ std::vector<Node> ScenarioRunner::find_all(const Names& names) const {
   std::vector<Node> all;
   for (const std::string& name : names) {
     if (name == "all") {
-      for (Node node = 0; node < scenario_.nodes; ++node) all.push_back(node);
+      for (Node node = 0; node < scenario_.nodes; ++node)
+        all.push_back(node);
     } else if (const auto node = find(name)) {
       all.push_back(*node);
     } else {

@@ -48,12 +48,13 @@ class World {
   virtual bool works(Node node) const = 0;  // its daemon and etcd run, and etcd follows a leader
   virtual bool is_voter(Node node) const = 0;
   virtual bool is_member(Node node) const = 0;
-  virtual bool evicted(Node node) const = 0;             // it was a voter, and this member was removed
-  virtual bool keeps_its_data(Node node) const = 0;      // it still has the etcd data from the start
+  virtual bool evicted(Node node) const = 0;         // it was a voter, and this member was removed
+  virtual bool keeps_its_data(Node node) const = 0;  // it still has the etcd data from the start
   virtual bool keeps_its_database(Node node) const = 0;  // it still has the database from the start
   virtual bool runs_postgres(Node node) const = 0;
-  virtual bool confirms(Node node) const = 0;   // Patroni's /sync names it as a standby
-  virtual bool forgotten(Node node) const = 0;  // neither etcd nor a running node has anything of it
+  virtual bool confirms(Node node) const = 0;  // Patroni's /sync names it as a standby
+  // Neither etcd nor a running node has anything of it.
+  virtual bool forgotten(Node node) const = 0;
   // The first primary of this etcd cluster.
   virtual std::optional<Node> postgres_leader() const = 0;
   virtual std::optional<Node> primary() const = 0;  // accepts writes

@@ -1,4 +1,5 @@
-// What keeps a simulated PostgreSQL from starting or wears it out, and the invariants about the remedies.
+// What keeps a simulated PostgreSQL from starting or wears it out, and the invariants about the
+// remedies.
 #include "simulation/sim/replication.hpp"
 
 namespace fluxpg::simulation {
@@ -12,7 +13,8 @@ constexpr Duration kSearchTakes = seconds(3);
 
 void Replication::hinder(std::size_t host, Hindrance hindrance) {
   Node& node = nodes_[host];
-  if (!node.data || node.hindrance != Hindrance::kNone) return;
+  if (!node.data || node.hindrance != Hindrance::kNone)
+    return;
   kill_postgres(host);
   node.hindrance = hindrance;
   node.hindrance_id = ++ailments_;
@@ -21,17 +23,20 @@ void Replication::hinder(std::size_t host, Hindrance hindrance) {
 
 void Replication::damage_pages(std::size_t host, bool noticed) {
   Node& node = nodes_[host];
-  if (node.data && node.damage_id == 0) node.damage_id = ++ailments_, node.damage_is_known = noticed;
+  if (node.data && node.damage_id == 0)
+    node.damage_id = ++ailments_, node.damage_is_known = noticed;
 }
 
 void Replication::lose_wal(std::size_t host) {
-  if (!nodes_[host].data || nodes_[host].role == Role::kPrimary) return;
+  if (!nodes_[host].data || nodes_[host].role == Role::kPrimary)
+    return;
   nodes_[host].lacks_wal = true;
   end_wal_receiver(host);
 }
 
 void Replication::bring_to_standstill(std::size_t host, Standstill standstill) {
-  if (!nodes_[host].receives || nodes_[host].on_trial) return;
+  if (!nodes_[host].receives || nodes_[host].on_trial)
+    return;
   nodes_[host].standstill = standstill;
   end_wal_receiver(host);
 }
@@ -39,12 +44,17 @@ void Replication::bring_to_standstill(std::size_t host, Standstill standstill) {
 supervisor::ReplicaSeen Replication::compare_wal(std::size_t host) {
   using Fit = supervisor::ReplicaSeen::Fit;
   Node& node = nodes_[host];
-  const auto leader = sim_.cluster() != nullptr && store_.etcd_for(host) ? store_.read().leader : std::nullopt;
-  if (!leader || *leader == host || !reaches_primary(host, *leader)) return {"no connection"};
+  const auto leader =
+      sim_.cluster() != nullptr && store_.etcd_for(host) ? store_.read().leader : std::nullopt;
+  if (!leader || *leader == host || !reaches_primary(host, *leader))
+    return {"no connection"};
   const Wal& source = nodes_[*leader].wal;
   node.was_unfit = node.data && !source.contains(node.wal);
-  if (node.was_unfit) return {"", source.timeline() == node.wal.timeline() ? Fit::kHasDiverged : Fit::kCanRewind, true};
-  if (node.lacks_wal) return {"", Fit::kWalIsGone};
+  if (node.was_unfit)
+    return {"", source.timeline() == node.wal.timeline() ? Fit::kHasDiverged : Fit::kCanRewind,
+            true};
+  if (node.lacks_wal)
+    return {"", Fit::kWalIsGone};
   return {"", node.standstill == Standstill::kUntilRewind ? Fit::kCanRewind : Fit::kFits};
 }
 
@@ -52,29 +62,38 @@ void Replication::rewind_for_agent(std::size_t host) {
   Node& node = nodes_[host];
   sim_.count("happened: the agent had a standby rewound");
   if (node.damage_id == 0 && !has_sound_copy_beside(host))
-    sim_.violate("sound-data-stays", seen_.host(host).name + " rewinds the only copy without damaged pages");
-  if (node.standstill == Standstill::kUntilRewind) node.standstill = Standstill::kNone;
+    sim_.violate("sound-data-stays",
+                 seen_.host(host).name + " rewinds the only copy without damaged pages");
+  if (node.standstill == Standstill::kUntilRewind)
+    node.standstill = Standstill::kNone;
 }
 
 void Replication::ask_for_sound_copy(std::size_t host, std::uint64_t id) {
   nodes_[host].wants_sound_copy = id;
   nodes_[host].agent_life = seen_.host(host).life;
-  if (id != 0) nodes_[host].asked_at = ++ailments_;
+  if (id != 0)
+    nodes_[host].asked_at = ++ailments_;
 }
 
 // Nobody can know of damage that came after the search.
 bool Replication::has_sound_copy_beside(std::size_t host) const {
-  const std::uint64_t asked_at = nodes_[host].wants_sound_copy == 0 ? ailments_ : nodes_[host].asked_at;
-  return std::ranges::any_of(
-      nodes_, [&](const Node& node) { return &node != &nodes_[host] && node.data && (node.damage_id == 0 || node.damage_id > asked_at); });
+  const std::uint64_t asked_at =
+      nodes_[host].wants_sound_copy == 0 ? ailments_ : nodes_[host].asked_at;
+  return std::ranges::any_of(nodes_, [&](const Node& node) {
+    return &node != &nodes_[host] && node.data &&
+           (node.damage_id == 0 || node.damage_id > asked_at);
+  });
 }
 
 void Replication::delete_old_copy(std::size_t host) {
   Node& node = nodes_[host];
-  if (!std::exchange(node.old_copy, std::nullopt)) return;
+  if (!std::exchange(node.old_copy, std::nullopt))
+    return;
   sim_.count("happened: an old copy was deleted");
-  if (!has_sound_copy_beside(host) && !(node.data && (node.damage_id == 0 || node.damage_id > node.asked_at)))
-    sim_.violate("sound-data-stays", seen_.host(host).name + " deletes its old copy, although all others are damaged");
+  if (!has_sound_copy_beside(host) &&
+      !(node.data && (node.damage_id == 0 || node.damage_id > node.asked_at)))
+    sim_.violate("sound-data-stays",
+                 seen_.host(host).name + " deletes its old copy, although all others are damaged");
 }
 
 void Replication::change_to_bad_setting() {
@@ -88,19 +107,26 @@ void Replication::give_first_aid(std::size_t host, supervisor::GiveFirstAid::Kin
   sim_.count("happened: first aid");
   node.fails = {};
   if (kind == Aid::kKillPatroni) {
-    if (!node.patroni) return;
-    if (node.rewinds) drop_data(host);
+    if (!node.patroni)
+      return;
+    if (node.rewinds)
+      drop_data(host);
     node.busy = node.promotes = false;
     node.loops_from = sim_.now();
     ++node.life;
     return plan_loop(host, seconds(2));
   }
-  if (node.hindrance == Hindrance::kLeftover || (node.hindrance == Hindrance::kOrphan && kind == Aid::kRestart))
+  if (node.hindrance == Hindrance::kLeftover ||
+      (node.hindrance == Hindrance::kOrphan && kind == Aid::kRestart))
     node.hindrance = Hindrance::kNone;
-  if (kind == Aid::kClear) return void(node.is_frozen = node.is_frozen && node.stays_frozen);
-  if (node.is_frozen && node.role != Role::kDown) check_work(host, false);
-  if (node.standstill == Standstill::kUntilRestart) node.standstill = Standstill::kNone;
-  if (kind == Aid::kRewind) rewind_for_agent(host);
+  if (kind == Aid::kClear)
+    return void(node.is_frozen = node.is_frozen && node.stays_frozen);
+  if (node.is_frozen && node.role != Role::kDown)
+    check_work(host, false);
+  if (node.standstill == Standstill::kUntilRestart)
+    node.standstill = Standstill::kNone;
+  if (kind == Aid::kRewind)
+    rewind_for_agent(host);
   sim_.host(host).patroni = false;
   stop(host);
 }
@@ -126,30 +152,40 @@ void Replication::tell_of_data(std::size_t host) {
 void Replication::check_repair(std::size_t host) {
   const Node& node = nodes_[host];
   const std::string& name = seen_.host(host).name;
-  if (seen_.host(host).persistent.clones_postgres) return;
-  const bool is_broken = node.hindrance == Hindrance::kDamage || node.hindrance == Hindrance::kCurse;
+  if (seen_.host(host).persistent.clones_postgres)
+    return;
+  const bool is_broken =
+      node.hindrance == Hindrance::kDamage || node.hindrance == Hindrance::kCurse;
   if (node.damage_id == 0 && !has_sound_copy_beside(host))
     return sim_.violate("sound-data-stays", name + " gives up the only copy without damaged pages");
-  if (node.lacks_wal || node.was_unfit || node.standstill >= Standstill::kUntilRewind) return;
+  if (node.lacks_wal || node.was_unfit || node.standstill >= Standstill::kUntilRewind)
+    return;
   if (!is_broken && node.damage_id == 0 && sim_.now() - faults_ended_at_ > seconds(10))
     return sim_.violate("sound-data-stays", name + " sets a sound database aside");
-  if (is_broken && node.on_trial) return sim_.violate("remedy-once", name + " replaces a database that has never worked");
+  if (is_broken && node.on_trial)
+    return sim_.violate("remedy-once", name + " replaces a database that has never worked");
   const auto source = store_.read().leader;
-  if (!is_broken && source && nodes_[*source].damage_id != 0 && nodes_[*source].damage_id < node.damage_id)
+  if (!is_broken && source && nodes_[*source].damage_id != 0 &&
+      nodes_[*source].damage_id < node.damage_id)
     sim_.violate("sound-data-stays", name + " gives up its copy for a damaged one");
 }
 
-// Each damage and each request that is heard of starts a search, which finds this node's own damage.
+// Each damage and each request that is heard of starts a search, which finds this node's own
+// damage.
 void Replication::report_pages(std::size_t host, vitals::Report& report) {
   Node& node = nodes_[host];
   const std::vector<std::uint64_t> heard = seen_.host(host).daemon->agent.vitals().damage_ids();
-  if (node.role == Role::kDown) node.searched_for.clear(), node.searches_for.clear();
-  if (node.role != Role::kDown && node.searches_for != heard) node.searches_for = heard, node.search_ends = sim_.now() + kSearchTakes;
-  if (sim_.now() >= node.search_ends && std::exchange(node.searched_for, node.searches_for) != node.searches_for)
+  if (node.role == Role::kDown)
+    node.searched_for.clear(), node.searches_for.clear();
+  if (node.role != Role::kDown && node.searches_for != heard)
+    node.searches_for = heard, node.search_ends = sim_.now() + kSearchTakes;
+  if (sim_.now() >= node.search_ends &&
+      std::exchange(node.searched_for, node.searches_for) != node.searches_for)
     node.damage_is_known = true;
   report.damage_id = node.damage_is_known ? node.damage_id : 0;
   report.damaged = report.damage_id == 0 ? "" : "a table";
-  if (report.damage_id == 0) report.verified_for = node.searched_for;
+  if (report.damage_id == 0)
+    report.verified_for = node.searched_for;
   report.wants_sound_copy = node.wants_sound_copy;
   report.reads_on_request = true;
 }

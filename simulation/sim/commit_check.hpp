@@ -21,11 +21,14 @@ class CommitCheck {
   // An operator has accepted the loss of all commits that this log lacks.
   void give_up(const Wal& wal, Excuse excuse);
 
-  // How many commits that a client was ever told of, also given up ones, are in this log and in none of the others.
+  // How many commits that a client was ever told of, also given up ones, are in this log and in
+  // none of the others.
   std::size_t only_in(const Wal& wal, const std::vector<Wal>& others) const;
   std::size_t missing_in(const Wal& wal) const { return kept_.end() - kept_.common(wal); }
   // The node that has acknowledged a commit in the last two seconds.
-  std::optional<std::size_t> primary() const { return sim_.now() - last_at_ < seconds(2) ? last_by_ : std::nullopt; }
+  std::optional<std::size_t> primary() const {
+    return sim_.now() - last_at_ < seconds(2) ? last_by_ : std::nullopt;
+  }
 
  private:
   void report(const char* invariant, std::size_t host, const std::string& what);

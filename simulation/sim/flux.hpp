@@ -33,41 +33,55 @@ class Flux {
   Flux(std::string app, std::size_t backends) : app_(std::move(app)), backends_(backends) {}
 
   void list(const std::string& address) {
-    for (std::size_t i = 0; i < backends_.size(); ++i) list_on(i, address);
+    for (std::size_t i = 0; i < backends_.size(); ++i)
+      list_on(i, address);
   }
   void unlist(const std::string& address) {
-    for (std::size_t i = 0; i < backends_.size(); ++i) unlist_on(i, address);
+    for (std::size_t i = 0; i < backends_.size(); ++i)
+      unlist_on(i, address);
     running_since_.erase(address);
   }
   void list_on(std::size_t backend, const std::string& address) {
     // Unless it is told otherwise, a row is old, but younger than all before it.
     running_since_.try_emplace(address, WallPoint(seconds(++listings_)));
-    if (!backends_.at(backend).stale) backends_[backend].rows.insert(address);
+    if (!backends_.at(backend).stale)
+      backends_[backend].rows.insert(address);
   }
   void unlist_on(std::size_t backend, const std::string& address) {
-    if (!backends_.at(backend).stale) backends_[backend].rows.erase(address);
+    if (!backends_.at(backend).stale)
+      backends_[backend].rows.erase(address);
   }
-  void set_running_since(const std::string& address, WallPoint since) { running_since_[address] = since; }
-  // This backend tells another number of instances, and takes the oldest rows for the newest. nullopt: it tells the truth again.
+  void set_running_since(const std::string& address, WallPoint since) {
+    running_since_[address] = since;
+  }
+  // This backend tells another number of instances, and takes the oldest rows for the newest.
+  // nullopt: it tells the truth again.
   void mislead_on(std::size_t backend, std::optional<std::uint32_t> instances) {
     backends_.at(backend).wrong_instances = instances;
     most_claimed_ = std::max(most_claimed_, instances.value_or(0));
   }
   std::uint32_t most_instances_claimed() const { return most_claimed_; }
   // This backend never lists the address.
-  void hide_on(std::size_t backend, const std::string& address) { backends_.at(backend).hidden.insert(address); }
-  void unhide_on(std::size_t backend, const std::string& address) { backends_.at(backend).hidden.erase(address); }
+  void hide_on(std::size_t backend, const std::string& address) {
+    backends_.at(backend).hidden.insert(address);
+  }
+  void unhide_on(std::size_t backend, const std::string& address) {
+    backends_.at(backend).hidden.erase(address);
+  }
   // This backend keeps its old list. Afterwards it gets the list of the others.
   void stop_updating(std::size_t backend) { backends_.at(backend).stale = true; }
   void go_on_updating(std::size_t backend) {
     backends_.at(backend).stale = false;
     for (const Backend& other : backends_) {
-      if (!other.stale && &other != &backends_[backend]) backends_[backend].rows = other.rows;
+      if (!other.stale && &other != &backends_[backend])
+        backends_[backend].rows = other.rows;
     }
   }
   // All requests get this fault until it ends.
   void fail(std::optional<discovery::Fault> fault) { fault_ = fault; }
-  void fail_on(std::size_t backend, std::optional<discovery::Fault> fault) { backends_.at(backend).fault = fault; }
+  void fail_on(std::size_t backend, std::optional<discovery::Fault> fault) {
+    backends_.at(backend).fault = fault;
+  }
   void lie(std::optional<Lie> lie) { lie_ = lie, told_.clear(); }
   // Each answer has only this many rows, in a random selection.
   void truncate(std::optional<std::size_t> rows) { truncate_ = rows; }
@@ -80,7 +94,8 @@ class Flux {
   // True if answers may differ from the real list.
   bool misleads() const { return truncate_ || slowness_ > Duration::zero() || fault_ || lie_; }
   bool lists(std::size_t backend, const std::string& address) const {
-    return backends_[backend].rows.count(address) > 0 && backends_[backend].hidden.count(address) == 0;
+    return backends_[backend].rows.count(address) > 0 &&
+           backends_[backend].hidden.count(address) == 0;
   }
 
   discovery::Answer ask(Random& random) const {
@@ -88,18 +103,23 @@ class Flux {
     const Backend& backend = backends_[index];
     const std::string name = "server" + std::to_string(index);
     const auto fault = fault_ ? fault_ : backend.fault;
-    if (fault) return discovery::Bad{name, *fault, "injected"};
+    if (fault)
+      return discovery::Bad{name, *fault, "injected"};
     std::vector<discovery::Row> rows;
     for (const std::string& address : backend.rows) {
-      if (backend.hidden.count(address) == 0) rows.push_back({address, 16127, running_since(address, backend)});
+      if (backend.hidden.count(address) == 0)
+        rows.push_back({address, 16127, running_since(address, backend)});
     }
-    while (truncate_ && rows.size() > *truncate_) rows.erase(rows.begin() + static_cast<std::ptrdiff_t>(random.below(rows.size())));
+    while (truncate_ && rows.size() > *truncate_)
+      rows.erase(rows.begin() + static_cast<std::ptrdiff_t>(random.below(rows.size())));
     if (lie_) {  // keep the result, so that a thousand equal rows are parsed only once
       const auto [told, added] = told_.try_emplace({name, rows});
-      if (added) told->second = as_text(*lie_, name, rows);
+      if (added)
+        told->second = as_text(*lie_, name, rows);
       return told->second;
     }
-    if (rows.empty()) return discovery::Bad{name, discovery::Fault::kEmpty, "a well-formed empty list"};
+    if (rows.empty())
+      return discovery::Bad{name, discovery::Fault::kEmpty, "a well-formed empty list"};
     return discovery::Good{name, std::move(rows)};
   }
   // The number of instances in the specification; nullopt: no answer.
@@ -116,10 +136,12 @@ class Flux {
   // A misleading backend mirrors the dates at the start of the simulation.
   WallPoint running_since(const std::string& address, const Backend& backend) const {
     const auto known = running_since_.find(address);
-    const Duration since = known == running_since_.end() ? Duration{} : known->second.time_since_epoch();
+    const Duration since =
+        known == running_since_.end() ? Duration{} : known->second.time_since_epoch();
     return WallPoint(backend.wrong_instances ? seconds(3'600'000'000) - since : since);
   }
-  discovery::Answer as_text(Lie lie, const std::string& backend, const std::vector<discovery::Row>& rows) const;
+  discovery::Answer as_text(Lie lie, const std::string& backend,
+                            const std::vector<discovery::Row>& rows) const;
 
   std::string app_;
   std::vector<Backend> backends_;

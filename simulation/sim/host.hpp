@@ -16,12 +16,16 @@ namespace fluxpg::simulation {
 
 // One run of a daemon. Answers for an earlier run are dropped.
 struct Daemon {
-  Daemon(supervisor::AgentConfig config, const Signing& signing, supervisor::NodeState persistent, const Now& now, std::uint64_t seed)
-      : agent(std::move(config), signing, std::move(persistent), now), poll(discovery::ScheduleConfig{}, 1, seed) {}
+  Daemon(supervisor::AgentConfig config, const Signing& signing, supervisor::NodeState persistent,
+         const Now& now, std::uint64_t seed)
+      : agent(std::move(config), signing, std::move(persistent), now),
+        poll(discovery::ScheduleConfig{}, 1, seed) {}
   supervisor::Actions handle(const Now& now, const supervisor::Input& input) {
     return policy ? policy->handle(now, input) : agent.handle(now, input);
   }
-  TimePoint next_deadline() const { return policy ? policy->next_deadline() : agent.next_deadline(); }
+  TimePoint next_deadline() const {
+    return policy ? policy->next_deadline() : agent.next_deadline();
+  }
   supervisor::Agent agent;
   std::unique_ptr<policy::Policy> policy;  // if set, it decides instead of the agent
   discovery::Schedule poll;

@@ -1,4 +1,5 @@
-// Lists the mutants: fluxpg without one of its safety rules. Their tables and code are in tests/mutants.
+// Lists the mutants: fluxpg without one of its safety rules. Their tables and code are in
+// tests/mutants.
 #pragma once
 
 #include <string_view>
@@ -12,7 +13,8 @@ struct Mutant {
 };
 
 std::vector<Mutant> mutants();
-// Makes this process that mutant, and must come before its first thread. False if there is none of this name.
+// Makes this process that mutant, and must come before its first thread. False if there is none of
+// this name.
 bool enable_mutant(std::string_view name);
 
 }  // namespace fluxpg::simulation

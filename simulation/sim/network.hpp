@@ -20,8 +20,14 @@ struct LinkQuality {
 
 constexpr LinkQuality kFarApart{milliseconds(25), milliseconds(10)};
 
-enum class Service : std::uint8_t { kGossip, kEtcd, kPatroni, kPostgres };
-inline constexpr std::array<Service, 4> kServices{Service::kGossip, Service::kEtcd, Service::kPatroni, Service::kPostgres};
+enum class Service : std::uint8_t {
+  kGossip,
+  kEtcd,
+  kPatroni,
+  kPostgres
+};
+inline constexpr std::array<Service, 4> kServices{Service::kGossip, Service::kEtcd,
+                                                  Service::kPatroni, Service::kPostgres};
 
 class Network {
  public:
@@ -39,8 +45,12 @@ class Network {
   // Nobody can connect to a closed port. Its host still calls out, and gets the answers.
   void close(Host host, Service service) { closed_[static_cast<std::size_t>(service)].set(host); }
   void open(Host host, Service service) { closed_[static_cast<std::size_t>(service)].reset(host); }
-  bool is_closed(Host host, Service service) const { return closed_[static_cast<std::size_t>(service)][host]; }
-  void heal_all() { cuts_.reset(), service_cuts_ = {}, closed_ = {}, qualities_.clear(), one_way_.clear(); }
+  bool is_closed(Host host, Service service) const {
+    return closed_[static_cast<std::size_t>(service)][host];
+  }
+  void heal_all() {
+    cuts_.reset(), service_cuts_ = {}, closed_ = {}, qualities_.clear(), one_way_.clear();
+  }
   bool passes(Host from, Host to) const { return from == to || !cuts_[at(from, to)]; }
   bool passes(Host from, Host to, Service service) const {
     return passes(from, to) && !service_cuts_[static_cast<std::size_t>(service)][at(from, to)];
@@ -54,7 +64,9 @@ class Network {
   void set(Host host, const LinkQuality& quality) { qualities_[host] = quality; }
   void reset(Host host) { qualities_.erase(host); }
   // Sets the quality of one direction of one link.
-  void set_one_way(Host from, Host to, const LinkQuality& quality) { one_way_[{from, to}] = quality; }
+  void set_one_way(Host from, Host to, const LinkQuality& quality) {
+    one_way_[{from, to}] = quality;
+  }
   void reset_one_way(Host from, Host to) { one_way_.erase({from, to}); }
   void set_all(const LinkQuality& quality) { common_ = quality; }
 
@@ -62,21 +74,30 @@ class Network {
     const LinkQuality& q = quality(from, to);
     return q.delay + random.below(q.jitter + milliseconds(1));
   }
-  bool loses(Host from, Host to, Random& random) const { return random.below(1000) < quality(from, to).loss_per_mille; }
-  bool doubles(Host from, Host to, Random& random) const { return random.below(1000) < quality(from, to).duplicate_per_mille; }
+  bool loses(Host from, Host to, Random& random) const {
+    return random.below(1000) < quality(from, to).loss_per_mille;
+  }
+  bool doubles(Host from, Host to, Random& random) const {
+    return random.below(1000) < quality(from, to).duplicate_per_mille;
+  }
   // True if the link is fast and loses nothing, so that a missing answer has another reason.
   bool is_good(Host a, Host b) const {
-    const auto good = [](const LinkQuality& q) { return q.loss_per_mille == 0 && q.delay + q.jitter <= milliseconds(200); };
-    if (is_closed(a, Service::kGossip) || is_closed(b, Service::kGossip)) return false;
+    const auto good = [](const LinkQuality& q) {
+      return q.loss_per_mille == 0 && q.delay + q.jitter <= milliseconds(200);
+    };
+    if (is_closed(a, Service::kGossip) || is_closed(b, Service::kGossip))
+      return false;
     return passes(a, b) && passes(b, a) && good(quality(a, b)) && good(quality(b, a));
   }
 
  private:
   const LinkQuality& quality(Host from, Host to) const {
     if (!one_way_.empty()) {
-      if (const auto found = one_way_.find({from, to}); found != one_way_.end()) return found->second;
+      if (const auto found = one_way_.find({from, to}); found != one_way_.end())
+        return found->second;
     }
-    if (const auto found = qualities_.find(from); found != qualities_.end()) return found->second;
+    if (const auto found = qualities_.find(from); found != qualities_.end())
+      return found->second;
     const auto found = qualities_.find(to);
     return found == qualities_.end() ? common_ : found->second;
   }

@@ -7,20 +7,27 @@ namespace fluxpg::simulation {
 
 HostSet SyncKey::voters() const {
   HostSet all = standbys;
-  if (leader) all.insert(*leader);
+  if (leader)
+    all.insert(*leader);
   return all;
 }
 
 std::optional<std::size_t> PatroniStore::etcd_for(std::size_t host) const {
   const auto answers = [&](std::size_t i) {
-    if (!sim_.host(i).there || sim_.host(i).stopped || sim_.host(i).etcd_hangs || !sim_.etcd().serves(i)) return false;
+    if (!sim_.host(i).there || sim_.host(i).stopped || sim_.host(i).etcd_hangs ||
+        !sim_.etcd().serves(i))
+      return false;
     const auto identity = sim_.etcd().identity(i);
-    return identity && identity->first == sim_.cluster()->id && sim_.network().connects(host, i, Service::kEtcd);
+    return identity && identity->first == sim_.cluster()->id &&
+           sim_.network().connects(host, i, Service::kEtcd);
   };
-  if (!sim_.writable() || !sim_.host(host).there) return std::nullopt;
-  if (answers(host)) return host;
+  if (!sim_.writable() || !sim_.host(host).there)
+    return std::nullopt;
+  if (answers(host))
+    return host;
   for (std::size_t i = 0; i < sim_.hosts(); ++i) {
-    if (answers(i)) return i;
+    if (answers(i))
+      return i;
   }
   return std::nullopt;
 }
@@ -32,7 +39,8 @@ const etcd::KeyValue* PatroniStore::find(const std::string& name) const {
 
 const PatroniKeys& PatroniStore::read() {
   const std::pair now{sim_.cluster()->id, sim_.cluster()->revision};
-  if (now == read_at_) return keys_;
+  if (now == read_at_)
+    return keys_;
   PatroniKeys out;
   if (const auto* leader = find("leader")) {
     out.leader = index_of(leader->value);
@@ -44,10 +52,13 @@ const PatroniKeys& PatroniStore::read() {
     out.sync_revision = sync->mod_revision;
   }
   for (std::size_t i = 0; i < sim_.hosts(); ++i) {
-    if (!sim_.host(i).is_twin && find(member(i)) != nullptr) out.members.insert(i);
+    if (!sim_.host(i).is_twin && find(member(i)) != nullptr)
+      out.members.insert(i);
   }
-  if (const auto* database = find("initialize")) out.database = database->value;
-  if (const auto* history = find("history")) out.timeline = static_cast<std::uint32_t>(std::stoul(history->value));
+  if (const auto* database = find("initialize"))
+    out.database = database->value;
+  if (const auto* history = find("history"))
+    out.timeline = static_cast<std::uint32_t>(std::stoul(history->value));
   if (const auto* failover = find("failover")) {
     const auto request = nlohmann::json::parse(failover->value);
     out.candidate = index_of(request.value("member", ""));
@@ -59,18 +70,26 @@ const PatroniKeys& PatroniStore::read() {
 
 etcd::Put PatroniStore::put(const SyncKey& sync) const {
   std::string list;
-  for (const std::size_t i : sync.standbys) list += (list.empty() ? "" : ",") + name_of(i);
-  const nlohmann::json value = {
-      {"leader", name_of(*sync.leader)}, {"sync_standby", list}, {"quorum", sync.quorum}, {"timeline", sync.timeline}};
+  for (const std::size_t i : sync.standbys)
+    list += (list.empty() ? "" : ",") + name_of(i);
+  const nlohmann::json value = {{"leader", name_of(*sync.leader)},
+                                {"sync_standby", list},
+                                {"quorum", sync.quorum},
+                                {"timeline", sync.timeline}};
   return put("sync", value.dump());
 }
 
 SyncKey PatroniStore::parse_sync(const std::string& value) const {
   const auto json = nlohmann::json::parse(value);
-  SyncKey sync{index_of(json.value("leader", "")), {}, json.value("quorum", std::size_t{0}), json.value("timeline", 0U)};
+  SyncKey sync{index_of(json.value("leader", "")),
+               {},
+               json.value("quorum", std::size_t{0}),
+               json.value("timeline", 0U)};
   std::istringstream list(json.value("sync_standby", ""));
-  for (std::string name; std::getline(list, name, ',');) sync.standbys.insert(index_of(name));
-  for (const std::string& name : json.value("absent", std::vector<std::string>{})) sync.absent.insert(index_of(name));
+  for (std::string name; std::getline(list, name, ',');)
+    sync.standbys.insert(index_of(name));
+  for (const std::string& name : json.value("absent", std::vector<std::string>{}))
+    sync.absent.insert(index_of(name));
   return sync;
 }
 

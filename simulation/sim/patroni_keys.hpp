@@ -48,7 +48,9 @@ class PatroniStore {
   const etcd::KeyValue* find(const std::string& name) const;
 
   std::string member(std::size_t host) const { return "members/" + sim_.host(host).name; }
-  etcd::Put put(const std::string& name, std::string value) const { return {prefix_ + name, std::move(value), {}}; }
+  etcd::Put put(const std::string& name, std::string value) const {
+    return {prefix_ + name, std::move(value), {}};
+  }
   etcd::Put put(const SyncKey& sync) const;
   etcd::Delete remove(const std::string& name) const { return {prefix_ + name}; }
   // Revision 0 means that the key is missing.
@@ -58,7 +60,9 @@ class PatroniStore {
 
  private:
   // The index after the last host stands for record::kLostPrimary.
-  std::string name_of(std::size_t host) const { return host < sim_.hosts() ? sim_.host(host).name : record::kLostPrimary; }
+  std::string name_of(std::size_t host) const {
+    return host < sim_.hosts() ? sim_.host(host).name : record::kLostPrimary;
+  }
   std::size_t index_of(std::string_view name) const;
   SyncKey parse_sync(const std::string& value) const;
 

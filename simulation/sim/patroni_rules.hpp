@@ -1,4 +1,5 @@
-// The rules that the image adds to Patroni. A run can leave one out of the model, to show what it prevents.
+// The rules that the image adds to Patroni. A run can leave one out of the model, to show what it
+// prevents.
 #pragma once
 
 #include <cstdint>
@@ -24,18 +25,26 @@ struct PatroniMutant {
 };
 
 inline constexpr PatroniMutant kPatroniMutants[] = {
-    {"votes-with-replayed-wal", PatroniRule::kPositionOnDisk, "Patroni reports only the replayed WAL of a standby that has restarted"},
-    {"goes-on-alone-at-once", PatroniRule::kWaitsForStandbys, "Patroni lets a primary acknowledge commits as soon as it has no standby"},
-    {"candidate-needs-no-votes", PatroniRule::kCandidateNeedsVotes, "Patroni promotes the candidate of a switchover without votes"},
-    {"uses-a-timeline-twice", PatroniRule::kTimelineIsClaimed, "Patroni gives a new primary a timeline number that another one has used"},
-    {"votes-while-following", PatroniRule::kVoterIsDetached, "Patroni counts the vote of a standby that can still confirm commits"},
-    {"wins-with-old-votes", PatroniRule::kAnswersAreFresh, "Patroni promotes a node with votes from before the last primary"},
-    {"wins-without-callback", PatroniRule::kVoterCallsBack, "Patroni promotes a node to whose PostgreSQL no voter can connect"},
+    {"votes-with-replayed-wal", PatroniRule::kPositionOnDisk,
+     "Patroni reports only the replayed WAL of a standby that has restarted"},
+    {"goes-on-alone-at-once", PatroniRule::kWaitsForStandbys,
+     "Patroni lets a primary acknowledge commits as soon as it has no standby"},
+    {"candidate-needs-no-votes", PatroniRule::kCandidateNeedsVotes,
+     "Patroni promotes the candidate of a switchover without votes"},
+    {"uses-a-timeline-twice", PatroniRule::kTimelineIsClaimed,
+     "Patroni gives a new primary a timeline number that another one has used"},
+    {"votes-while-following", PatroniRule::kVoterIsDetached,
+     "Patroni counts the vote of a standby that can still confirm commits"},
+    {"wins-with-old-votes", PatroniRule::kAnswersAreFresh,
+     "Patroni promotes a node with votes from before the last primary"},
+    {"wins-without-callback", PatroniRule::kVoterCallsBack,
+     "Patroni promotes a node to whose PostgreSQL no voter can connect"},
 };
 
 constexpr std::optional<PatroniRule> find_patroni_mutant(std::string_view name) {
   for (const PatroniMutant& mutant : kPatroniMutants) {
-    if (name == mutant.name) return mutant.rule;
+    if (name == mutant.name)
+      return mutant.rule;
   }
   return std::nullopt;
 }

@@ -7,26 +7,33 @@ namespace {
 
 using Outcome = supervisor::PatroniAnswered::Outcome;
 
-constexpr Duration kStillDownByPlan = seconds(20);  // after that, a node that is not back has failed
-constexpr Duration kLossIsNoticed = seconds(20);    // wal_sender_timeout, and one round of the agent
+// After that, a node that is not back has failed.
+constexpr Duration kStillDownByPlan = seconds(20);
+constexpr Duration kLossIsNoticed = seconds(20);  // wal_sender_timeout, and one round of the agent
 constexpr Duration kPatroniPolls = milliseconds(500);
 
 }  // namespace
 
-// Call it when an agent decides to take this node down. A repair is not `planned`: its node is of no use anyway.
+// Call it when an agent decides to take this node down. A repair is not `planned`: its node is of
+// no use anyway.
 void Replication::check_work(std::size_t host, bool planned) {
   const std::string& name = seen_.host(host).name;
-  const auto lately = [this](TimePoint at, Duration time) { return at != TimePoint{} && sim_.now() - at < time; };
+  const auto lately = [this](TimePoint at, Duration time) {
+    return at != TimePoint{} && sim_.now() - at < time;
+  };
   bool streams = false, has_streamed = false;
   for (std::size_t i = 0; i < nodes_.size() && !sim_.over(); ++i) {
     const Node& other = nodes_[i];
-    if (i == host) continue;
-    const bool is_down = other.run != other.taken_down_run || lately(other.taken_down_at, seconds(1));
+    if (i == host)
+      continue;
+    const bool is_down =
+        other.run != other.taken_down_run || lately(other.taken_down_at, seconds(1));
     if (is_down && lately(other.taken_down_at, kStillDownByPlan)) {
       if (sim_.now() + seen_.host(i).boot_offset >= other.repair_waits_until) {
         sim_.excuse("clock-leapt-in-repair");
       } else {
-        sim_.violate("one-node-down", "planned work takes " + name + " down before " + seen_.host(i).name + " is back");
+        sim_.violate("one-node-down", "planned work takes " + name + " down before " +
+                                          seen_.host(i).name + " is back");
       }
     }
     streams = streams || other.receives;
@@ -36,38 +43,47 @@ void Replication::check_work(std::size_t host, bool planned) {
   node.taken_down_at = sim_.now();
   node.taken_down_run = node.run;
   node.repair_waits_until = kNever;
-  const bool confirms = node.receives && nodes_[*node.upstream].needed > 0 && nodes_[*node.upstream].senders.contains(host);
-  if (!planned || !confirms || streams || seen_.options().instances < 3 || sim_.over()) return;
-  has_streamed ? sim_.excuse("standby-just-failed") : sim_.violate("last-standby-stays", "planned work takes " + name + " down");
+  const bool confirms = node.receives && nodes_[*node.upstream].needed > 0 &&
+                        nodes_[*node.upstream].senders.contains(host);
+  if (!planned || !confirms || streams || seen_.options().instances < 3 || sim_.over())
+    return;
+  has_streamed ? sim_.excuse("standby-just-failed")
+               : sim_.violate("last-standby-stays", "planned work takes " + name + " down");
 }
 
 void Replication::is_back(std::size_t host) {
-  if (nodes_[host].run != nodes_[host].taken_down_run) nodes_[host].taken_down_at = {};
+  if (nodes_[host].run != nodes_[host].taken_down_run)
+    nodes_[host].taken_down_at = {};
 }
 
 void Replication::check_removal(std::size_t host, const std::string& how) {
   std::vector<Wal> others;
   for (const Node& node : nodes_) {
     others.insert(others.end(), node.kept.begin(), node.kept.end());
-    if (&node != &nodes_[host]) others.push_back(node.wal);
+    if (&node != &nodes_[host])
+      others.push_back(node.wal);
   }
   const std::size_t lost = check_.only_in(nodes_[host].wal, others);
   if (lost > 0)
-    sim_.violate("only-copy-stays", seen_.host(host).name + " " + how + " the only copy of " + std::to_string(lost) + " commits");
+    sim_.violate("only-copy-stays", seen_.host(host).name + " " + how + " the only copy of " +
+                                        std::to_string(lost) + " commits");
 }
 
 std::map<std::string, bool> Replication::standbys_of(std::size_t host) const {
   const Node& node = nodes_[host];
   std::map<std::string, bool> standbys;
-  for (const auto& [i, sender] : node.senders) standbys[seen_.host(i).name] = node.names.empty() ? node.needed > 0 : node.names.contains(i);
+  for (const auto& [i, sender] : node.senders)
+    standbys[seen_.host(i).name] = node.names.empty() ? node.needed > 0 : node.names.contains(i);
   return standbys;
 }
 
-void Replication::order_switchover(std::size_t asker, std::size_t primary, std::size_t successor, const Answer& answer) {
+void Replication::order_switchover(std::size_t asker, std::size_t primary, std::size_t successor,
+                                   const Answer& answer) {
   check_work(primary, true);
   sim_.at(soon(), [=, this] {
     if (nodes_[asker].patroni && store_.read().leader == primary && switch_over(successor)) {
-      if (nodes_[primary].awaits_calm) sim_.count("happened: a switchover while the primary wanted to move");
+      if (nodes_[primary].awaits_calm)
+        sim_.count("happened: a switchover while the primary wanted to move");
       return await_switchover(successor, sim_.now() + seconds(10), answer);
     }
     nodes_[primary].taken_down_at = {};
@@ -78,15 +94,20 @@ void Replication::order_switchover(std::size_t asker, std::size_t primary, std::
 // Like Patroni's REST API, which in the end says that the status is unknown.
 void Replication::await_switchover(std::size_t successor, TimePoint until, const Answer& answer) {
   sim_.at(kPatroniPolls, [=, this] {
-    if (store_.read().leader == successor || sim_.now() >= until) return answer({Outcome::kAgreed});
-    store_.read().candidate ? await_switchover(successor, until, answer) : answer({Outcome::kFailed, "Switchover failed"});
+    if (store_.read().leader == successor || sim_.now() >= until)
+      return answer({Outcome::kAgreed});
+    store_.read().candidate ? await_switchover(successor, until, answer)
+                            : answer({Outcome::kFailed, "Switchover failed"});
   });
 }
 
-void Replication::order_restart(std::size_t asker, std::size_t host, bool if_pending, const Answer& answer) {
+void Replication::order_restart(std::size_t asker, std::size_t host, bool if_pending,
+                                const Answer& answer) {
   const bool answered = answers(asker, host) && !nodes_[host].busy;
   if (!answered || (if_pending && !nodes_[host].needs_restart))
-    return sim_.at(soon(), [=] { answer({answered ? Outcome::kNotNeeded : Outcome::kFailed, "Patroni refuses"}); });
+    return sim_.at(soon(), [=] {
+      answer({answered ? Outcome::kNotNeeded : Outcome::kFailed, "Patroni refuses"});
+    });
   check_work(host, true);
   sim_.count("happened: a planned restart");
   sim_.trace(host, "restarts PostgreSQL");
@@ -98,9 +119,12 @@ void Replication::order_restart(std::size_t asker, std::size_t host, bool if_pen
 
 void Replication::await_start(std::size_t host, std::uint64_t life, const Answer& answer) {
   sim_.at(kPatroniPolls, [=, this] {
-    if (nodes_[host].life != life) return answer({Outcome::kFailed, "Patroni did not answer"});
-    if (nodes_[host].role == Role::kDown) return await_start(host, life, answer);
-    answer({nodes_[host].refuses_setting ? Outcome::kFailed : Outcome::kAgreed, "PostgreSQL did not start with the new settings"});
+    if (nodes_[host].life != life)
+      return answer({Outcome::kFailed, "Patroni did not answer"});
+    if (nodes_[host].role == Role::kDown)
+      return await_start(host, life, answer);
+    answer({nodes_[host].refuses_setting ? Outcome::kFailed : Outcome::kAgreed,
+            "PostgreSQL did not start with the new settings"});
   });
 }
 
@@ -121,27 +145,32 @@ void Replication::stop_after_leave(std::size_t host) {
 
 void Replication::set_aside(std::size_t host, bool for_good) {
   check_repair(host);
-  check_work(host, nodes_[host].damage_id != 0 && !nodes_[host].lacks_wal && !seen_.host(host).persistent.clones_postgres);
+  check_work(host, nodes_[host].damage_id != 0 && !nodes_[host].lacks_wal &&
+                       !seen_.host(host).persistent.clones_postgres);
   nodes_[host].repair_waits_until = sim_.now() + seen_.host(host).boot_offset + kStillDownByPlan;
   sim_.count("happened: a database was set aside");
   stop(host);
   for_good ? nodes_[host].kept.push_back(nodes_[host].wal) : check_removal(host, "deletes");
-  if (!for_good) nodes_[host].old_copy = seen_.clocks(host).wall;
+  if (!for_good)
+    nodes_[host].old_copy = seen_.clocks(host).wall;
   drop_data(host);
   nodes_[host].on_trial = true;
 }
 
 void Replication::change_setting() {
   setting_is_bad_ = false;
-  for (Node& node : nodes_) node.needs_restart = node.role != Role::kDown, node.refuses_setting = false;
+  for (Node& node : nodes_)
+    node.needs_restart = node.role != Role::kDown, node.refuses_setting = false;
 }
 
 void Replication::change_secret() {
-  for (Node& node : nodes_) node.secret_steps = node.patroni ? 2 : 0;
+  for (Node& node : nodes_)
+    node.secret_steps = node.patroni ? 2 : 0;
 }
 
 bool Replication::has_planned_work() const {
-  return std::ranges::any_of(nodes_, [](const Node& node) { return node.patroni && node.secret_steps > 0; });
+  return std::ranges::any_of(
+      nodes_, [](const Node& node) { return node.patroni && node.secret_steps > 0; });
 }
 
 }  // namespace fluxpg::simulation

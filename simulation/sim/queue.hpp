@@ -21,11 +21,13 @@ namespace fluxpg::simulation {
 
 class Queue {
  public:
-  Queue(std::size_t timers, std::function<void(std::size_t)> on_timer) : timers_(timers), on_timer_(std::move(on_timer)) {}
+  Queue(std::size_t timers, std::function<void(std::size_t)> on_timer)
+      : timers_(timers), on_timer_(std::move(on_timer)) {}
   Queue(const Queue&) = delete;
   Queue& operator=(const Queue&) = delete;
   ~Queue() {
-    for (const Entry& entry : heap_) slot(entry.slot).drop(slot(entry.slot).room);
+    for (const Entry& entry : heap_)
+      slot(entry.slot).drop(slot(entry.slot).room);
   }
 
   template <class Event>
@@ -59,7 +61,8 @@ class Queue {
   // Runs the next event.
   void step() {
     CHECK(next() != kNever);
-    if (!timers_.empty() && (heap_.empty() || timers_[first_timer_].before(heap_.front()))) return step_timer();
+    if (!timers_.empty() && (heap_.empty() || timers_[first_timer_].before(heap_.front())))
+      return step_timer();
     const Entry first = heap_.front();
     pop();
     now_ = first.time;
@@ -84,7 +87,9 @@ class Queue {
     TimePoint time;
     std::uint64_t order = 0;
     std::uint32_t slot = 0;
-    bool before(const Entry& other) const { return time != other.time ? time < other.time : order < other.order; }
+    bool before(const Entry& other) const {
+      return time != other.time ? time < other.time : order < other.order;
+    }
   };
 
   template <class Stored, class Event>
@@ -104,7 +109,8 @@ class Queue {
   }
   void find_first_timer() {
     const auto earlier = [](const Entry& a, const Entry& b) { return a.before(b); };
-    first_timer_ = static_cast<std::size_t>(std::min_element(timers_.begin(), timers_.end(), earlier) - timers_.begin());
+    first_timer_ = static_cast<std::size_t>(
+        std::min_element(timers_.begin(), timers_.end(), earlier) - timers_.begin());
   }
 
   Slot& slot(std::uint32_t number) { return (*blocks_[number / kBlock])[number % kBlock]; }
@@ -112,7 +118,8 @@ class Queue {
     if (free_.empty()) {
       const auto first = static_cast<std::uint32_t>(blocks_.size() * kBlock);
       blocks_.push_back(std::make_unique<std::array<Slot, kBlock>>());
-      for (std::uint32_t i = kBlock; i-- > 0;) free_.push_back(first + i);
+      for (std::uint32_t i = kBlock; i-- > 0;)
+        free_.push_back(first + i);
     }
     const std::uint32_t number = free_.back();
     free_.pop_back();
@@ -130,15 +137,18 @@ class Queue {
   void pop() {
     const Entry last = heap_.back();
     heap_.pop_back();
-    if (heap_.empty()) return;
+    if (heap_.empty())
+      return;
     std::size_t hole = 0;
     for (std::size_t child = 1; child < heap_.size(); child = kFan * hole + 1) {
       const std::size_t end = std::min(child + kFan, heap_.size());
       std::size_t least = child;
       while (++child < end) {
-        if (heap_[child].before(heap_[least])) least = child;
+        if (heap_[child].before(heap_[least]))
+          least = child;
       }
-      if (!heap_[least].before(last)) break;
+      if (!heap_[least].before(last))
+        break;
       heap_[hole] = heap_[least];
       hole = least;
     }

@@ -1,7 +1,9 @@
-// Models PostgreSQL's replication and Patroni with quorum commit, to check that a failover loses no acknowledged commit.
+// Models PostgreSQL's replication and Patroni with quorum commit, to check that a failover loses no
+// acknowledged commit.
 //
-// Every primary gets a new commit four times per second. It acknowledges a commit when enough standbys have flushed it. Patroni is
-// version 4.0.7 with database/patroni/patches. fluxpg's part is the real code.
+// Every primary gets a new commit four times per second. It acknowledges a commit when enough
+// standbys have flushed it. Patroni is version 4.0.7 with database/patroni/patches. fluxpg's part
+// is the real code.
 #pragma once
 
 #include <functional>
@@ -24,13 +26,29 @@ constexpr Duration kTtl = seconds(20);  // of Patroni's keys
 class Replication {
  public:
   // Steps that are too short for a random fault to hit.
-  enum class Moment : std::uint8_t { kVotesCounted, kTimelineClaimed, kPromoted, kRewinds };
+  enum class Moment : std::uint8_t {
+    kVotesCounted,
+    kTimelineClaimed,
+    kPromoted,
+    kRewinds
+  };
 
   // What keeps PostgreSQL from starting, by its cure: clearing, a restart, a new copy, or none.
-  enum class Hindrance : std::uint8_t { kNone, kLeftover, kOrphan, kDamage, kCurse };
+  enum class Hindrance : std::uint8_t {
+    kNone,
+    kLeftover,
+    kOrphan,
+    kDamage,
+    kCurse
+  };
 
   // What keeps a standby from streaming without any error, by its cure.
-  enum class Standstill : std::uint8_t { kNone, kUntilRestart, kUntilRewind, kUntilClone };
+  enum class Standstill : std::uint8_t {
+    kNone,
+    kUntilRestart,
+    kUntilRewind,
+    kUntilClone
+  };
 
   explicit Replication(Simulation& sim);
 
@@ -42,8 +60,12 @@ class Replication {
 
   // Faults.
   void kill_postgres(std::size_t host);  // Patroni starts it again
-  void hold_replay(std::size_t host, Duration lasts) { nodes_[host].replays_from = sim_.now() + lasts; }
-  void hang_patroni(std::size_t host, Duration lasts) { nodes_[host].loops_from = sim_.now() + lasts; }
+  void hold_replay(std::size_t host, Duration lasts) {
+    nodes_[host].replays_from = sim_.now() + lasts;
+  }
+  void hang_patroni(std::size_t host, Duration lasts) {
+    nodes_[host].loops_from = sim_.now() + lasts;
+  }
   // PostgreSQL takes no commit and no new standby, until this time has passed or it is killed.
   void sicken(std::size_t host, Duration lasts);
   // This node's daemon reports that it is sick, although it is not.
@@ -64,14 +86,20 @@ class Replication {
   supervisor::ReplicaSeen compare_wal(std::size_t host);
   void change_to_bad_setting();
   // A process that replication does not need. `stays`: a debugger holds it.
-  void freeze_process(std::size_t host, bool stays) { nodes_[host].is_frozen = true, nodes_[host].stays_frozen = stays; }
+  void freeze_process(std::size_t host, bool stays) {
+    nodes_[host].is_frozen = true, nodes_[host].stays_frozen = stays;
+  }
   void give_first_aid(std::size_t host, supervisor::GiveFirstAid::Kind kind);
   void ask_for_sound_copy(std::size_t host, std::uint64_t id);
   void delete_old_copy(std::size_t host);
 
   // room.cpp
-  void pile_up_wal(std::size_t host, Duration lasts) { nodes_[host].room.wal_piles_until = sim_.now() + lasts; }
-  void stop_archive(std::size_t host, Duration lasts) { nodes_[host].room.archive_stops_until = sim_.now() + lasts; }
+  void pile_up_wal(std::size_t host, Duration lasts) {
+    nodes_[host].room.wal_piles_until = sim_.now() + lasts;
+  }
+  void stop_archive(std::size_t host, Duration lasts) {
+    nodes_[host].room.archive_stops_until = sim_.now() + lasts;
+  }
   void run_large_query(std::size_t host) { nodes_[host].room.query_runs = true; }
   void end_query(std::size_t host) { nodes_[host].room.query_runs = false; }
   void free_wal(std::size_t host, const supervisor::FreeWal& step);
@@ -85,7 +113,8 @@ class Replication {
 
   // planned_work.cpp: what the agents ask for. `asker` is the agent's host.
   using Answer = std::function<void(const supervisor::PatroniAnswered&)>;
-  void order_switchover(std::size_t asker, std::size_t primary, std::size_t successor, const Answer& answer);
+  void order_switchover(std::size_t asker, std::size_t primary, std::size_t successor,
+                        const Answer& answer);
   void order_restart(std::size_t asker, std::size_t host, bool if_pending, const Answer& answer);
   void restart_programs(std::size_t host);
   void stop_after_leave(std::size_t host);
@@ -102,7 +131,8 @@ class Replication {
   const Lineage& lineage(std::size_t host) const { return nodes_[host].lineage; }
   supervisor::UpgradeSettings upgrade_settings(std::size_t host) const;
   void tell_of_upgrade(std::size_t host);
-  void run_upgrade_step(std::size_t host, const supervisor::RunUpgradeStep& order, std::size_t source);
+  void run_upgrade_step(std::size_t host, const supervisor::RunUpgradeStep& order,
+                        std::size_t source);
   void end_upgrade_step(std::size_t host);
 
   // Operators. A request returns false if Patroni refuses it.
@@ -118,7 +148,11 @@ class Replication {
   bool every_copy_is_lost() const;
 
  private:
-  enum class Role : std::uint8_t { kDown, kStandby, kPrimary };
+  enum class Role : std::uint8_t {
+    kDown,
+    kStandby,
+    kPrimary
+  };
   using Position = std::pair<std::uint32_t, std::size_t>;  // timeline and end
   struct Sender {
     std::size_t flushed = 0;
@@ -126,14 +160,16 @@ class Replication {
   };
   // What takes room on a node's volume, in bytes.
   struct Room {
-    std::map<std::size_t, std::uint64_t> slots;  // by host. This node's own stands for a node that is gone
+    // By host. This node's own stands for a node that is gone.
+    std::map<std::size_t, std::uint64_t> slots;
     std::uint64_t unarchived = 0, temporary = 0;
     std::uint64_t dump = 0;
     std::uint64_t grown = 0, grows_to = 0;  // the data
     TimePoint wal_piles_until{}, archive_stops_until{};
     bool query_runs = false;
     runtime::vitals::Budget budget;
-    TimePoint was_short_at{};  // for the invariant: writes needed the room, even without the temporary files
+    // For the invariant: writes needed the room, even without the temporary files.
+    TimePoint was_short_at{};
     bool frees_wal = false;
   };
   struct Node {
@@ -247,11 +283,14 @@ class Replication {
   void watch_keys();
   void expire_keys();
   bool obeys(PatroniRule rule) const { return seen_.options().without_rule != rule; }
-  bool stands_still(std::size_t host) const { return !seen_.host(host).there || seen_.host(host).stopped; }
+  bool stands_still(std::size_t host) const {
+    return !seen_.host(host).there || seen_.host(host).stopped;
+  }
   bool connects(std::size_t a, std::size_t b, Service service) const;
   // True if `primary` is one, and the node reaches it under its name. A fence prevents that.
   bool reaches_primary(std::size_t host, std::size_t primary) const;
-  // Runs `then` in this node's Patroni. If that is stopped, it waits. If it has ended meanwhile, nothing happens.
+  // Runs `then` in this node's Patroni. If that is stopped, it waits. If it has ended meanwhile,
+  // nothing happens.
   void later(std::size_t host, Duration wait, std::function<void()> then);
   Duration soon() { return milliseconds(5) + sim_.random().below(milliseconds(60)); }
   // `then` gets the new revision; 0 if the transaction failed, or if no etcd answers.
@@ -262,7 +301,8 @@ class Replication {
   // vitals.cpp: what the daemon's services measure and ask for.
   void look_around(std::size_t host);
   void examine(std::size_t host);
-  void ration(std::size_t host, std::size_t reader, std::int64_t nodes, supervisor::VitalsHeard& heard);
+  void ration(std::size_t host, std::size_t reader, std::int64_t nodes,
+              supervisor::VitalsHeard& heard);
   void tell_others(std::size_t host, const supervisor::Input& input, Service service);
   void ask_for_work(std::size_t host);
 
@@ -292,7 +332,8 @@ class Replication {
   // upgrade/steps.cpp
   bool plays_upgrade() const;
   supervisor::UpgradeDiskSeen upgrade_disk(std::size_t host) const;
-  bool complete_upgrade_step(std::size_t host, const supervisor::RunUpgradeStep& order, std::size_t source);
+  bool complete_upgrade_step(std::size_t host, const supervisor::RunUpgradeStep& order,
+                             std::size_t source);
   void end_patroni(std::size_t host);
   void switch_version(std::size_t host);
   void check_decision();
@@ -355,11 +396,12 @@ class Replication {
   TimePoint faults_ended_at_{};
   std::uint32_t reigns_ = 0;
   std::string decided_ = kDatabase;
-  std::map<std::string, int> complete_copies_;  // of each new version, without those that were discarded
-  std::optional<std::size_t> elected_;          // took the leader key last
-  std::int64_t watched_ = 0;                    // revision of the leader key
-  std::int64_t replaced_ = 0;                   // revision of fluxpg's key `replaced`
-  TimePoint lease_ends_{};                      // of the leader key
+  // Of each new version, without those that were discarded.
+  std::map<std::string, int> complete_copies_;
+  std::optional<std::size_t> elected_;  // took the leader key last
+  std::int64_t watched_ = 0;            // revision of the leader key
+  std::int64_t replaced_ = 0;           // revision of fluxpg's key `replaced`
+  TimePoint lease_ends_{};              // of the leader key
 };
 
 }  // namespace fluxpg::simulation

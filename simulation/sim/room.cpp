@@ -20,7 +20,8 @@ constexpr Duration kCheckpointEnds = milliseconds(1500);
 template <class Room>
 std::uint64_t wal_in(const Room& room) {
   std::uint64_t wal = room.unarchived;
-  for (const auto& [peer, held] : room.slots) wal = std::max(wal, held);
+  for (const auto& [peer, held] : room.slots)
+    wal = std::max(wal, held);
   return wal;
 }
 
@@ -33,13 +34,17 @@ void Replication::use_room(std::size_t host) {
   const bool piles = sim_.now() < room.wal_piles_until;
   const std::uint64_t written = node.report.refuses ? 0 : kWalOfASecond;
   for (std::size_t peer = 0; peer < nodes_.size(); ++peer) {
-    const bool holds = peer == host || (node.role == Role::kPrimary && nodes_[peer].data &&
-                                        (!node.senders.contains(peer) || sim_.now() < nodes_[peer].replays_from));
+    const bool holds =
+        peer == host || (node.role == Role::kPrimary && nodes_[peer].data &&
+                         (!node.senders.contains(peer) || sim_.now() < nodes_[peer].replays_from));
     piles&& holds ? void(room.slots[peer] += written) : void(room.slots.erase(peer));
   }
   const bool archives = sim_.now() >= room.archive_stops_until || node.role != Role::kPrimary;
-  room.unarchived = archives ? 0 : room.unarchived + (piles || room.unarchived < kMostUnarchived ? written : 0);
-  room.temporary = room.query_runs && node.role != Role::kDown ? std::min(room.temporary + kSortOfASecond, kRoom) : 0;
+  room.unarchived =
+      archives ? 0 : room.unarchived + (piles || room.unarchived < kMostUnarchived ? written : 0);
+  room.temporary = room.query_runs && node.role != Role::kDown
+                       ? std::min(room.temporary + kSortOfASecond, kRoom)
+                       : 0;
   room.grown = std::min(room.grows_to, room.grown + (node.report.refuses ? 0 : kGrowthOfASecond));
 }
 
@@ -54,11 +59,15 @@ supervisor::WaysBackSeen Replication::ways_back(std::size_t host) const {
   const Node& node = nodes_[host];
   const runtime::vitals::Holdings held{wal_in(node.room), 0, node.room.temporary};
   supervisor::WaysBackSeen seen{{}, kVolume, 0, held.yields()};
-  if (node.room.dump != 0) seen.ways[supervisor::WayBack::kDump] = node.room.dump;
-  if (node.upgrading.old_version) seen.ways[supervisor::WayBack::kOldVersion] = kOldVersion;
+  if (node.room.dump != 0)
+    seen.ways[supervisor::WayBack::kDump] = node.room.dump;
+  if (node.upgrading.old_version)
+    seen.ways[supervisor::WayBack::kOldVersion] = kOldVersion;
   std::uint64_t used = held.wal + held.temporary + node.room.grown;
-  for (const auto& [way, bytes] : seen.ways) used += bytes;
-  if (sim_.now() >= node.full_until) seen.unused = kRoom - std::min(kRoom, used);
+  for (const auto& [way, bytes] : seen.ways)
+    used += bytes;
+  if (sim_.now() >= node.full_until)
+    seen.unused = kRoom - std::min(kRoom, used);
   return seen;
 }
 
@@ -71,15 +80,22 @@ void Simulation::perform(std::size_t index, const supervisor::GiveUpWayBack& act
 void Replication::give_up(std::size_t host, supervisor::WayBack way) {
   const supervisor::WaysBackSeen seen = ways_back(host);
   std::uint64_t freed = 0;
-  for (const auto& [each, bytes] : seen.ways) freed += bytes;
+  for (const auto& [each, bytes] : seen.ways)
+    freed += bytes;
   const bool is_short = runtime::vitals::budget_of({kVolume, seen.unused}, {}, {}).shortfall != 0;
-  const bool helps = freed >= 100 * kMb && runtime::vitals::lacking({kVolume, seen.unused + seen.yields + freed}, false) == 0;
-  const bool is_for_clone = way == supervisor::WayBack::kOldVersion && !nodes_[host].receives && nodes_[host].role != Role::kPrimary;
-  if (!is_for_clone && !(is_short && helps)) sim_.violate("way-back-stays", seen_.host(host).name + " gives up a way back in vain");
+  const bool helps =
+      freed >= 100 * kMb &&
+      runtime::vitals::lacking({kVolume, seen.unused + seen.yields + freed}, false) == 0;
+  const bool is_for_clone = way == supervisor::WayBack::kOldVersion && !nodes_[host].receives &&
+                            nodes_[host].role != Role::kPrimary;
+  if (!is_for_clone && !(is_short && helps))
+    sim_.violate("way-back-stays", seen_.host(host).name + " gives up a way back in vain");
   sim_.count("happened: a way back was given up");
   sim_.at(milliseconds(10), [this, host, way] {
-    if (way == supervisor::WayBack::kDump) nodes_[host].room.dump = 0;
-    if (way == supervisor::WayBack::kOldVersion) nodes_[host].upgrading.old_version.reset();
+    if (way == supervisor::WayBack::kDump)
+      nodes_[host].room.dump = 0;
+    if (way == supervisor::WayBack::kOldVersion)
+      nodes_[host].upgrading.old_version.reset();
   });
 }
 
@@ -93,10 +109,12 @@ void Replication::report_room(std::size_t host, runtime::vitals::Report& report)
   const runtime::vitals::Space space{kVolume, kept.unused, 0};
   const std::uint64_t lacked = room.budget.lacks;
   room.budget = runtime::vitals::budget_of(space, {wal, 0, room.temporary}, room.budget);
-  if (room.budget.shortfall > room.temporary) room.was_short_at = sim_.now();
-  const bool only_absent = std::ranges::none_of(room.slots, [&node](const auto& slot) { return node.senders.contains(slot.first); });
-  if (room.budget.lacks != 0 && lacked == 0 && !is_full && only_absent && room.temporary == 0 && node.role != Role::kDown &&
-      wal > kRoom * 2 / 3) {
+  if (room.budget.shortfall > room.temporary)
+    room.was_short_at = sim_.now();
+  const bool only_absent = std::ranges::none_of(
+      room.slots, [&node](const auto& slot) { return node.senders.contains(slot.first); });
+  if (room.budget.lacks != 0 && lacked == 0 && !is_full && only_absent && room.temporary == 0 &&
+      node.role != Role::kDown && wal > kRoom * 2 / 3) {
     if (node.senders.size() < node.needed) {
       sim_.excuse("full-while-commits-wait");
     } else {
@@ -106,18 +124,30 @@ void Replication::report_room(std::size_t host, runtime::vitals::Report& report)
   report.lacks_mb = room.budget.lacks / kMb;
   report.has_margin = runtime::vitals::has_margin(space);
   report.roomy = runtime::vitals::is_roomy(space);
-  if (!kept.ways.empty()) sim_.input(host, kept);
-  if (node.role == Role::kDown) return;
+  if (!kept.ways.empty())
+    sim_.input(host, kept);
+  if (node.role == Role::kDown)
+    return;
 
-  supervisor::DiskSeen seen{sim_.now() + seen_.host(host).boot_offset, wal, room.budget.wal, room.budget.shortfall, {}, {}, node.needed};
-  if (room.temporary != 0) seen.temporary[1] = room.temporary;
+  supervisor::DiskSeen seen{sim_.now() + seen_.host(host).boot_offset,
+                            wal,
+                            room.budget.wal,
+                            room.budget.shortfall,
+                            {},
+                            {},
+                            node.needed};
+  if (room.temporary != 0)
+    seen.temporary[1] = room.temporary;
   for (const auto& [peer, held] : room.slots)
     seen.holders.push_back(
-        {node.senders.contains(peer) ? Holder::Kind::kStandby : Holder::Kind::kAbsentStandby, seen_.host(peer).name, held, true});
+        {node.senders.contains(peer) ? Holder::Kind::kStandby : Holder::Kind::kAbsentStandby,
+         seen_.host(peer).name, held, true});
   for (const auto& [peer, sender] : node.senders) {
-    if (!room.slots.contains(peer)) seen.holders.push_back({Holder::Kind::kStandby, seen_.host(peer).name, 0, true});
+    if (!room.slots.contains(peer))
+      seen.holders.push_back({Holder::Kind::kStandby, seen_.host(peer).name, 0, true});
   }
-  if (room.unarchived != 0) seen.holders.push_back({Holder::Kind::kArchive, "", room.unarchived, false, true});
+  if (room.unarchived != 0)
+    seen.holders.push_back({Holder::Kind::kArchive, "", room.unarchived, false, true});
   sim_.input(host, seen);
 }
 
@@ -125,26 +155,35 @@ void Replication::check_discard(std::size_t host, const supervisor::FreeWal& ste
   const Node& node = nodes_[host];
   const std::string& name = seen_.host(host).name;
   const bool for_writes = node.room.was_short_at == sim_.now();
-  if (node.room.frees_wal) return sim_.violate("wal-stays", name + " discards WAL while its last step still runs");
-  if (!for_writes && (step.discard == supervisor::FreeWal::Discard::kUnarchived || !has_sound_copy_beside(host)))
+  if (node.room.frees_wal)
+    return sim_.violate("wal-stays", name + " discards WAL while its last step still runs");
+  if (!for_writes &&
+      (step.discard == supervisor::FreeWal::Discard::kUnarchived || !has_sound_copy_beside(host)))
     return sim_.violate("wal-stays", name + " discards WAL, although no write needs its room");
-  if (step.ends_stream && node.senders.size() <= node.needed) sim_.violate("wal-stays", name + " discards WAL that commits wait for");
+  if (step.ends_stream && node.senders.size() <= node.needed)
+    sim_.violate("wal-stays", name + " discards WAL that commits wait for");
 }
 
 void Replication::free_wal(std::size_t host, const supervisor::FreeWal& step) {
   using Discard = supervisor::FreeWal::Discard;
-  if (step.discard != Discard::kNothing) check_discard(host, step), sim_.count("happened: WAL was discarded");
+  if (step.discard != Discard::kNothing)
+    check_discard(host, step), sim_.count("happened: WAL was discarded");
   const std::size_t peer = seen_.host_called(step.slot);
-  if (step.discard == Discard::kSlot && peer != host) lose_wal(peer);
+  if (step.discard == Discard::kSlot && peer != host)
+    lose_wal(peer);
   nodes_[host].room.frees_wal = true;
-  sim_.at(kCheckpointEnds, [this, host, peer, discard = step.discard, life = seen_.host(host).life] {
-    Room& room = nodes_[host].room;
-    if (discard == Discard::kSlot) room.slots.erase(peer);
-    if (discard == Discard::kUnarchived) room.unarchived = 0;
-    if (seen_.host(host).life != life) return;
-    room.frees_wal = false;
-    sim_.input(host, supervisor::WalFreed{});
-  });
+  sim_.at(kCheckpointEnds,
+          [this, host, peer, discard = step.discard, life = seen_.host(host).life] {
+            Room& room = nodes_[host].room;
+            if (discard == Discard::kSlot)
+              room.slots.erase(peer);
+            if (discard == Discard::kUnarchived)
+              room.unarchived = 0;
+            if (seen_.host(host).life != life)
+              return;
+            room.frees_wal = false;
+            sim_.input(host, supervisor::WalFreed{});
+          });
 }
 
 }  // namespace fluxpg::simulation

@@ -12,7 +12,8 @@ namespace fluxpg::simulation {
 class Simulation;
 
 // How many live voters there were before a removal, and how many remain.
-std::pair<std::size_t, std::size_t> live_voters(const Simulation& sim, const etcd_model::MembershipChange& change);
+std::pair<std::size_t, std::size_t> live_voters(const Simulation& sim,
+                                                const etcd_model::MembershipChange& change);
 
 class Scores {
  public:

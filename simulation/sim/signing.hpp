@@ -13,7 +13,8 @@ class Signer : public Signing {
   explicit Signer(NodeId id) : id_(id) {}
   NodeId id() const override { return id_; }
   Signature sign(std::string_view bytes) const override { return make(id_, bytes); }
-  bool verify(const NodeId& signer, std::string_view bytes, const Signature& signature) const override {
+  bool verify(const NodeId& signer, std::string_view bytes,
+              const Signature& signature) const override {
     return make(signer, bytes) == signature;
   }
 
@@ -26,10 +27,13 @@ class Signer : public Signing {
       hash = (hash ^ word) * 1099511628211ULL;
       hash ^= hash >> 29;
     };
-    for (std::size_t i = 0; i < NodeId::kSize; i += 8) mix(signer.bytes.data() + i, 8);
-    for (std::size_t i = 0; i < bytes.size(); i += 8) mix(bytes.data() + i, std::min<std::size_t>(8, bytes.size() - i));
+    for (std::size_t i = 0; i < NodeId::kSize; i += 8)
+      mix(signer.bytes.data() + i, 8);
+    for (std::size_t i = 0; i < bytes.size(); i += 8)
+      mix(bytes.data() + i, std::min<std::size_t>(8, bytes.size() - i));
     Signature signature;
-    for (std::size_t i = 0; i < 8; ++i) signature.bytes[i] = static_cast<std::uint8_t>(hash >> (8 * i));
+    for (std::size_t i = 0; i < 8; ++i)
+      signature.bytes[i] = static_cast<std::uint8_t>(hash >> (8 * i));
     return signature;
   }
   NodeId id_;

@@ -34,7 +34,8 @@ struct Options {
   bool runs_patroni = true;
   bool on_flux_hosts = false;
   std::string expected_database = {};  // EXPECTED_POSTGRES_SYSTEM_ID
-  // PostgreSQL's replication is simulated too, with clients that write, and Patroni's elections. Otherwise the first primary stays.
+  // PostgreSQL's replication is simulated too, with clients that write, and Patroni's elections.
+  // Otherwise the first primary stays.
   bool replication = false;
   bool strict = false;  // SYNCHRONOUS=strict
   std::optional<PatroniRule> without_rule = {};
@@ -51,7 +52,8 @@ struct Options {
   std::function<void(std::size_t host, const std::string& text)> told = {};
   std::function<void(const Simulation&)> watch = {};
   // Called when an agent's upgrade enters a stage.
-  std::function<void(std::size_t host, const supervisor::UpgradeReport& report)> at_upgrade_stage = {};
+  std::function<void(std::size_t host, const supervisor::UpgradeReport& report)> at_upgrade_stage =
+      {};
 };
 
 struct Violation {
@@ -95,7 +97,9 @@ class Simulation : private etcd_model::Surroundings {
   void jump_wall_clock(std::size_t host, Duration by) { hosts_[host].wall_offset += by; }
   // The boot and steady clocks jump ahead without a suspension, as after a migration of the
   // machine.
-  void leap_clock(std::size_t host, Duration by) { hosts_[host].boot_offset += by, hosts_[host].leapt_at = now(); }
+  void leap_clock(std::size_t host, Duration by) {
+    hosts_[host].boot_offset += by, hosts_[host].leapt_at = now();
+  }
   void isolate(std::size_t host);
   void make_primary(std::size_t host);  // without Options::replication
   // Creates a stopped container again at another address, with its disk. The old address stays
@@ -125,11 +129,14 @@ class Simulation : private etcd_model::Surroundings {
   bool restore_disk(std::size_t host, const DiskCopy& copy);
   // Calls `then` once, when an agent reports one of these events within this time. Its argument is
   // the agent's host.
-  void when_said(std::vector<supervisor::Say::Event> events, Duration within, std::function<void(std::size_t)> then);
+  void when_said(std::vector<supervisor::Say::Event> events, Duration within,
+                 std::function<void(std::size_t)> then);
   void forget_traps() { traps_.clear(); }
   Now clocks(std::size_t host) const;
   std::size_t host_called(const std::string& name) const;
-  void input(std::size_t host, const supervisor::Input& input) { feed(host, hosts_[host].life, input); }
+  void input(std::size_t host, const supervisor::Input& input) {
+    feed(host, hosts_[host].life, input);
+  }
 
   // The functions below that return non-const references assume a change, and raise the version.
   Network& network() { return ++version_, network_; }
@@ -187,7 +194,8 @@ class Simulation : private etcd_model::Surroundings {
   const std::vector<Violation>& violations() const { return violations_; }
   bool over() const;  // see Invariants::over
   void violate(const std::string& invariant, const std::string& what);
-  // Counts a case that an invariant forbids and docs/internals/simulator.md allows. A trace shows it, but its hash stays the same.
+  // Counts a case that an invariant forbids and docs/internals/simulator.md allows. A trace shows
+  // it, but its hash stays the same.
   void excuse(Excuse excuse);
   std::uint64_t trace_hash() const { return hash_; }
   std::uint64_t events() const { return events_; }
@@ -201,11 +209,14 @@ class Simulation : private etcd_model::Surroundings {
   void trace(std::size_t host, const std::string& text);
   // Only for reports. Does not change the trace or its hash.
   void note(const std::string& text) const {
-    if (options_.told) options_.told(hosts_.size(), text);
+    if (options_.told)
+      options_.told(hosts_.size(), text);
   }
 
  private:
-  bool answers(std::size_t host) const override { return hosts_[host].there && !hosts_[host].stopped && !hosts_[host].etcd_hangs; }
+  bool answers(std::size_t host) const override {
+    return hosts_[host].there && !hosts_[host].stopped && !hosts_[host].etcd_hangs;
+  }
   bool daemon_stands_still(std::size_t index) const {
     const Host& host = hosts_[index];
     return host.stopped || host.daemon_hangs || (host.daemon && host.daemon->writes);
@@ -228,7 +239,9 @@ class Simulation : private etcd_model::Surroundings {
   void try_ports(std::size_t host, std::uint64_t life);
   void plan_poll(std::size_t host, std::uint64_t life);
   void poll(std::size_t host, std::uint64_t life);
-  bool lives(std::size_t host, std::uint64_t life) const { return hosts_[host].daemon != nullptr && hosts_[host].life == life; }
+  bool lives(std::size_t host, std::uint64_t life) const {
+    return hosts_[host].daemon != nullptr && hosts_[host].life == life;
+  }
 
   // names.cpp
   std::vector<std::string> entries_of(std::size_t host) const;
@@ -257,13 +270,20 @@ class Simulation : private etcd_model::Surroundings {
   void perform(std::size_t host, const supervisor::EndWalReceiver& action);
   void perform(std::size_t host, const supervisor::RestartPostgres& action);
   void perform(std::size_t host, const supervisor::RestartPrograms& action);
-  void perform(std::size_t host, const supervisor::AnnounceWork& action) { hosts_[host].daemon->announced = action.work; }
+  void perform(std::size_t host, const supervisor::AnnounceWork& action) {
+    hosts_[host].daemon->announced = action.work;
+  }
   void perform(std::size_t host, const supervisor::SetDatabaseAside& action);
   void perform(std::size_t host, const supervisor::GiveFirstAid& action);
-  // A simulated host has one name for ever, so its Patroni waits until the node that had it before is evicted.
-  void perform(std::size_t, const supervisor::TakeName&) { count("happened: a node asked for another name"); }
+  // A simulated host has one name for ever, so its Patroni waits until the node that had it before
+  // is evicted.
+  void perform(std::size_t, const supervisor::TakeName&) {
+    count("happened: a node asked for another name");
+  }
   // Simulated etcd data is lost, but never damaged.
-  void perform(std::size_t host, const supervisor::SetMembershipAside&) { violate("sound-data-stays", hosts_[host].name); }
+  void perform(std::size_t host, const supervisor::SetMembershipAside&) {
+    violate("sound-data-stays", hosts_[host].name);
+  }
   void perform(std::size_t host, const supervisor::DeleteOldCopy& action);
   void perform(std::size_t host, const supervisor::CompareWal& action);
   void perform(std::size_t host, const supervisor::AskForSoundCopy& action);
@@ -273,14 +293,17 @@ class Simulation : private etcd_model::Surroundings {
   void perform(std::size_t host, const supervisor::RunUpgradeStep& action);
   void perform(std::size_t host, const supervisor::SaveUpgradeAttempts& action);
   void perform(std::size_t host, const supervisor::AnnounceUpgrade& action);
-  void perform(std::size_t, const supervisor::EndPooledSessions&) { count("happened: a pool ended its sessions"); }
+  void perform(std::size_t, const supervisor::EndPooledSessions&) {
+    count("happened: a pool ended its sessions");
+  }
   // database.cpp
   void open_database(std::size_t host, std::uint64_t run);
   void make_database(std::size_t host);
   void lead(std::size_t host);
   void follow(std::size_t host, const std::string& system_id);
 
-  void send(std::size_t from, std::size_t to, std::uint64_t to_life, Endpoint endpoint, gossip::Message message);
+  void send(std::size_t from, std::size_t to, std::uint64_t to_life, Endpoint endpoint,
+            gossip::Message message);
   void refuse(std::size_t host, const Endpoint& endpoint, Duration after);
   void ask(std::size_t host, std::size_t target, etcd_model::Ticket ticket, const etcd::Call& call);
   void answer(etcd_model::Ticket ticket, etcd::Result result, Duration after);
@@ -314,7 +337,8 @@ class Simulation : private etcd_model::Surroundings {
   std::map<etcd_model::Ticket, Asked> asked_;
   std::map<MemberId, TimePoint> removals_awaited_;
   etcd_model::Ticket last_ticket_ = 0;
-  TimePoint first_time_out_ = kNever;  // time of the timer for requests; never after the first deadline
+  // Time of the timer for requests; never after the first deadline.
+  TimePoint first_time_out_ = kNever;
   std::vector<Violation> violations_;
   std::unique_ptr<Invariants> invariants_;
   std::unique_ptr<Replication> replication_;

@@ -39,13 +39,16 @@ const std::vector<StateText>& state_kinds() {
       {"join", "a node was added as a learner"},
       {"promotion", "a learner became a voter"},
       {"dead by evidence", "a voter got no sign of life after the ballot arrived, and voted dead"},
-      {"dead by consent of a silent etcd", "a voter voted dead because a daemon had not confirmed its etcd for ten minutes", true},
+      {"dead by consent of a silent etcd",
+       "a voter voted dead because a daemon had not confirmed its etcd for ten minutes", true},
       {"veto: its etcd answered", "the member's etcd answered a voter"},
       {"veto: its daemon vouched for its etcd", "the member's daemon signed that its etcd answers"},
       {"abstention: own etcd silent", "the voter's own etcd did not answer"},
       {"abstention: another electorate", "the voter's own etcd shows other voters than the ballot"},
-      {"abstention: its daemon answers", "the member's daemon answers, but does not confirm its etcd yet"},
-      {"abstention: the victim itself", "the member under ballot was asked, and its etcd does not answer"},
+      {"abstention: its daemon answers",
+       "the member's daemon answers, but does not confirm its etcd yet"},
+      {"abstention: the victim itself",
+       "the member under ballot was asked, and its etcd does not answer"},
       {"abstention: just resumed", "the voter was suspended"},
       {"abstention: late timers", "the voter's timers were late"},
       {"abstention: clock jumped", "the voter's wall clock jumped"},
@@ -65,27 +68,34 @@ const std::vector<StateText>& state_kinds() {
       {"eviction", "a voter was removed"},
       {"call without a clear answer", "the remover had to check the member list"},
       {"call refused by etcd", "by its own checks, before it was proposed"},
-      {"lost a compare-and-swap", "the record or the key had changed, so nothing was written", true},
-      {"remover key given up", "a remover released its key, because it was no longer allowed to keep it"},
+      {"lost a compare-and-swap", "the record or the key had changed, so nothing was written",
+       true},
+      {"remover key given up",
+       "a remover released its key, because it was no longer allowed to keep it"},
       {"remover key lost", "the remover's lease expired, or another node has the key", true},
   };
   return kStates;
 }
 
 void States::reach(const std::string& name) {
-  CHECK(std::any_of(state_kinds().begin(), state_kinds().end(), [&name](const StateText& state) { return name == state.name; }));
+  CHECK(std::any_of(state_kinds().begin(), state_kinds().end(),
+                    [&name](const StateText& state) { return name == state.name; }));
   ++reached_[name];
 }
 
 void States::voted(const verdict::Vote& vote) {
   for (const Phrase& phrase : kReasons) {
-    if (vote.reason.rfind(phrase.begins, 0) != 0) continue;
-    if (votes_.insert({vote.ballot, vote.voter}).second) reach(phrase.state);
+    if (vote.reason.rfind(phrase.begins, 0) != 0)
+      continue;
+    if (votes_.insert({vote.ballot, vote.voter}).second)
+      reach(phrase.state);
     return;
   }
 }
 
-void States::closed(record::Outcome outcome) { reach(outcome == record::Outcome::kDone ? "closed as done" : to_text(outcome)); }
+void States::closed(record::Outcome outcome) {
+  reach(outcome == record::Outcome::kDone ? "closed as done" : to_text(outcome));
+}
 
 void States::said(std::size_t host, supervisor::Say::Event event) {
   using Event = supervisor::Say::Event;
@@ -102,7 +112,8 @@ void States::said(std::size_t host, supervisor::Say::Event event) {
       return reach("lost a compare-and-swap");
     case Event::kRemoverElected:
       reach("remover elected");
-      if (remover_ && *remover_ != host) reach("takeover");
+      if (remover_ && *remover_ != host)
+        reach("takeover");
       remover_ = host;
       return;
     case Event::kRemoverKeyGivenUp:

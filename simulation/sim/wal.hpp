@@ -8,18 +8,24 @@
 
 namespace fluxpg::simulation {
 
-// Each record is one commit or one promotion. Only the promotions are stored, so a long log costs no more than a short one.
+// Each record is one commit or one promotion. Only the promotions are stored, so a long log costs
+// no more than a short one.
 class Wal {
  public:
   std::size_t end() const { return end_; }
-  std::uint32_t timeline() const { return reigns_.empty() ? 0 : reigns_.back().timeline; }  // of the last record
+  // Of the last record.
+  std::uint32_t timeline() const { return reigns_.empty() ? 0 : reigns_.back().timeline; }
 
   void commit() { ++end_; }
-  // `reign` is never used twice. PostgreSQL has no such number: it cannot tell two timelines with one number apart.
-  void promote(std::uint32_t reign, std::uint32_t timeline) { reigns_.push_back({reign, timeline, end_++}); }
+  // `reign` is never used twice. PostgreSQL has no such number: it cannot tell two timelines with
+  // one number apart.
+  void promote(std::uint32_t reign, std::uint32_t timeline) {
+    reigns_.push_back({reign, timeline, end_++});
+  }
   void truncate(std::size_t end) {
     end_ = std::min(end_, end);
-    while (!reigns_.empty() && reigns_.back().begin >= end_) reigns_.pop_back();
+    while (!reigns_.empty() && reigns_.back().begin >= end_)
+      reigns_.pop_back();
   }
   void copy(const Wal& source, std::size_t end) {
     *this = source;
@@ -29,7 +35,9 @@ class Wal {
   // The number of records at the beginning that both logs have.
   std::size_t common(const Wal& other) const {
     std::size_t same = 0;
-    while (same < reigns_.size() && same < other.reigns_.size() && reigns_[same].id == other.reigns_[same].id) ++same;
+    while (same < reigns_.size() && same < other.reigns_.size() &&
+           reigns_[same].id == other.reigns_[same].id)
+      ++same;
     return std::min(end_before(same), other.end_before(same));
   }
   bool contains(const Wal& other) const { return common(other) == other.end_; }
@@ -40,7 +48,9 @@ class Wal {
     std::uint32_t timeline;
     std::size_t begin;
   };
-  std::size_t end_before(std::size_t reign) const { return reign < reigns_.size() ? reigns_[reign].begin : end_; }
+  std::size_t end_before(std::size_t reign) const {
+    return reign < reigns_.size() ? reigns_[reign].begin : end_;
+  }
 
   std::vector<Reign> reigns_;
   std::size_t end_ = 0;

@@ -12,10 +12,13 @@ namespace {
 constexpr Duration kLookUpAgain = minutes(1);  // all known nodes may have been replaced
 constexpr Duration kLocalTick = milliseconds(5);
 
-// The daemon on this machine has port 0. It is asked through its socket, because a host may not reach its own public address.
+// The daemon on this machine has port 0. It is asked through its socket, because a host may not
+// reach its own public address.
 Expected<std::vector<Endpoint>, Failure> seeds_of(const Target& target) {
-  if (!target.socket.empty()) return std::vector<Endpoint>{{"this node", 0}};
-  if (target.connect.empty()) return find_daemons("", target.app, target.gossip_port);
+  if (!target.socket.empty())
+    return std::vector<Endpoint>{{"this node", 0}};
+  if (target.connect.empty())
+    return find_daemons("", target.app, target.gossip_port);
   std::string hosts = target.connect;
   std::ranges::replace(hosts, ',', ' ');
   std::istringstream words(hosts);
@@ -23,11 +26,15 @@ Expected<std::vector<Endpoint>, Failure> seeds_of(const Target& target) {
   Failure failure{kExitUsage, "--connect needs HOST or HOST:PORT."};
   for (std::string host; words >> host;) {
     const auto found = find_host(host);
-    if (!found && found.error().exit == kExitUsage) return unexpected(found.error());
-    if (!found) failure = found.error();
-    if (found) seeds.insert(seeds.end(), found->begin(), found->end());
+    if (!found && found.error().exit == kExitUsage)
+      return unexpected(found.error());
+    if (!found)
+      failure = found.error();
+    if (found)
+      seeds.insert(seeds.end(), found->begin(), found->end());
   }
-  if (seeds.empty()) return unexpected(failure);
+  if (seeds.empty())
+    return unexpected(failure);
   return seeds;
 }
 
@@ -40,23 +47,30 @@ bool has_ended(const std::future<T>& work) {
 
 Expected<std::unique_ptr<AllNodes>, Failure> AllNodes::open(const Target& target) {
   auto seeds = seeds_of(target);
-  if (!seeds) return unexpected(seeds.error());
+  if (!seeds)
+    return unexpected(seeds.error());
   const auto keys = find_keys(target.app);
-  if (!keys && target.socket.empty()) return unexpected(keys.error());
+  if (!keys && target.socket.empty())
+    return unexpected(keys.error());
   std::unique_ptr<AllNodes> nodes(new AllNodes(target));
   nodes->roster_.seed(std::move(*seeds));
-  if (!keys) nodes->no_keys_ = keys.error().sentence;
-  const Duration patience = target.socket.empty() && target.connect.empty() ? kPatienceOnFlux : kShortPatience;
-  nodes->client_ = std::make_unique<GossipClient>(keys.value_or(std::vector<net::CurveKeys>{}), target.app, patience);
+  if (!keys)
+    nodes->no_keys_ = keys.error().sentence;
+  const Duration patience =
+      target.socket.empty() && target.connect.empty() ? kPatienceOnFlux : kShortPatience;
+  nodes->client_ = std::make_unique<GossipClient>(keys.value_or(std::vector<net::CurveKeys>{}),
+                                                  target.app, patience);
   return nodes;
 }
 
 void AllNodes::send(const runtime::StatusRequest& request) {
-  for (const Endpoint& to : roster_.to_ask()) send(to, request);
+  for (const Endpoint& to : roster_.to_ask())
+    send(to, request);
 }
 
 void AllNodes::send(const Endpoint& to, const runtime::StatusRequest& request) {
-  if (!owed_.emplace(to, request.verb).second) return;
+  if (!owed_.emplace(to, request.verb).second)
+    return;
   if (to.port == 0) {
     local_.push_back(std::async(std::launch::async, [socket = target_.socket, to, request] {
       Answer answer{to, std::nullopt, "", request};
@@ -64,7 +78,9 @@ void AllNodes::send(const Endpoint& to, const runtime::StatusRequest& request) {
       return answer;
     }));
   } else if (!no_keys_.empty()) {
-    local_.push_back(std::async(std::launch::deferred, [answer = Answer{to, std::nullopt, no_keys_, request}] { return answer; }));
+    local_.push_back(
+        std::async(std::launch::deferred,
+                   [answer = Answer{to, std::nullopt, no_keys_, request}] { return answer; }));
   } else {
     client_->send(to, request);
   }
@@ -72,9 +88,11 @@ void AllNodes::send(const Endpoint& to, const runtime::StatusRequest& request) {
 
 void AllNodes::renew_seeds() {
   if (has_ended(lookup_)) {
-    if (auto seeds = lookup_.get()) roster_.seed(std::move(*seeds));
+    if (auto seeds = lookup_.get())
+      roster_.seed(std::move(*seeds));
   }
-  if (lookup_.valid() || boot_now() - looked_up_ < kLookUpAgain) return;
+  if (lookup_.valid() || boot_now() - looked_up_ < kLookUpAgain)
+    return;
   looked_up_ = boot_now();
   lookup_ = std::async(std::launch::async, seeds_of, target_);
 }
@@ -86,14 +104,18 @@ std::vector<Answer> AllNodes::receive(Duration at_most) {
   do {
     answers = client_->collect(local_.empty() ? until - boot_now() : kLocalTick);
     for (std::future<Answer>& work : local_) {
-      if (has_ended(work)) answers.push_back(work.get());
+      if (has_ended(work))
+        answers.push_back(work.get());
     }
     local_.remove_if([](const std::future<Answer>& work) { return !work.valid(); });
   } while (answers.empty() && boot_now() < until);
   for (const Answer& answer : answers) {
     owed_.erase({answer.from, answer.request.verb});
-    if (answer.request != status_as_json()) continue;
-    roster_.take(answer.from, answer.reply ? std::optional(view_from_json(answer.reply->body).value_or(View{})) : std::nullopt);
+    if (answer.request != status_as_json())
+      continue;
+    roster_.take(answer.from,
+                 answer.reply ? std::optional(view_from_json(answer.reply->body).value_or(View{}))
+                              : std::nullopt);
   }
   return answers;
 }
@@ -101,7 +123,8 @@ std::vector<Answer> AllNodes::receive(Duration at_most) {
 std::vector<NodeAnswer> AllNodes::collect(Duration at_most) {
   std::vector<NodeAnswer> result;
   for (const Answer& answer : receive(at_most)) {
-    if (roster_.counts(answer.from)) result.push_back({answer, roster_.name(answer.from)});
+    if (roster_.counts(answer.from))
+      result.push_back({answer, roster_.name(answer.from)});
   }
   return result;
 }
@@ -111,18 +134,22 @@ std::vector<NodeAnswer> AllNodes::ask(const runtime::StatusRequest& request) {
   std::map<Endpoint, Answer> answers;
   while (true) {
     for (const Endpoint& to : roster_.to_ask()) {
-      if (!asked.insert(to).second) continue;
+      if (!asked.insert(to).second)
+        continue;
       send(to, request);
       send(to, status_as_json());
     }
-    if (owed_.empty()) break;
+    if (owed_.empty())
+      break;
     for (const Answer& answer : receive(seconds(1))) {
-      if (answer.request == request) answers[answer.from] = answer;
+      if (answer.request == request)
+        answers[answer.from] = answer;
     }
   }
   std::vector<NodeAnswer> result;
   for (const auto& [from, answer] : answers) {
-    if (roster_.counts(from)) result.push_back({answer, roster_.name(from)});
+    if (roster_.counts(from))
+      result.push_back({answer, roster_.name(from)});
   }
   std::ranges::sort(result, {}, &NodeAnswer::name);
   return result;

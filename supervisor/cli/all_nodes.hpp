@@ -1,4 +1,5 @@
-// Asks all daemons of a cluster at once. It finds the others from one, and goes on when any of them dies.
+// Asks all daemons of a cluster at once. It finds the others from one, and goes on when any of them
+// dies.
 #pragma once
 
 #include <future>
@@ -29,14 +30,17 @@ struct NodeAnswer : Answer {
 // Only one thread may use it at a time.
 class AllNodes {
  public:
-  // Finds the keys and the first addresses. On a node, a missing secret is no error: only that node's daemon answers then.
+  // Finds the keys and the first addresses. On a node, a missing secret is no error: only that
+  // node's daemon answers then.
   static Expected<std::unique_ptr<AllNodes>, Failure> open(const Target& target);
 
-  // Waits until each node has answered or failed, which takes seconds if one is silent. Returns one entry per node, sorted by name.
+  // Waits until each node has answered or failed, which takes seconds if one is silent. Returns one
+  // entry per node, sorted by name.
   std::vector<NodeAnswer> ask(const runtime::StatusRequest& request);
 
-  // For programs that keep running, and must not wait for a silent node. send() skips a node that still owes an answer to the same verb.
-  // Send status_as_json() regularly, because its answers name new and removed nodes.
+  // For programs that keep running, and must not wait for a silent node. send() skips a node that
+  // still owes an answer to the same verb. Send status_as_json() regularly, because its answers
+  // name new and removed nodes.
   void send(const runtime::StatusRequest& request);
   void send(const Endpoint& to, const runtime::StatusRequest& request);
   // Returns as soon as there are answers or failures, at the latest after `at_most`.

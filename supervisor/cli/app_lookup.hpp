@@ -13,7 +13,9 @@ namespace fluxpg::ctl {
 
 // Returns the gossip endpoints of all listed nodes. If `port` is 0, the port comes from the app's
 // specification. The error is one sentence.
-Expected<std::vector<Endpoint>, std::string> find_nodes(const std::string& app, const std::string& api_url, std::uint16_t port);
+Expected<std::vector<Endpoint>, std::string> find_nodes(const std::string& app,
+                                                        const std::string& api_url,
+                                                        std::uint16_t port);
 
 // The answer of /apps/appspecifications; empty if there is no intact one.
 std::string ask_specification(const std::string& app, const std::string& api_url);

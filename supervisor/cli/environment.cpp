@@ -14,37 +14,47 @@ namespace {
 
 constexpr const char* kSettingsOfImage = FLUXPG_DAEMON_CONFIG;
 
-runtime::Environment own_environment() { return runtime::environment_of(runtime::clean_own_environment()); }
+runtime::Environment own_environment() {
+  return runtime::environment_of(runtime::clean_own_environment());
+}
 
 }  // namespace
 
-void clean_environment() { runtime::clean_own_environment(); }
+void clean_environment() {
+  runtime::clean_own_environment();
+}
 
 std::string credential_fault() {
-  for (const char* name : {"CLUSTER_READER_KEY", "CLUSTER_SECRET", "POSTGRES_REPLICATION_PASSWORD"}) {
+  for (const char* name :
+       {"CLUSTER_READER_KEY", "CLUSTER_SECRET", "POSTGRES_REPLICATION_PASSWORD"}) {
     const auto value = runtime::read_variable(name, own_environment());
-    if (!value) return value.error();
-    if (!value->empty()) break;
+    if (!value)
+      return value.error();
+    if (!value->empty())
+      break;
   }
   return "";
 }
 
 std::string settings_fault() {
-  if (::access(kSettingsOfImage, R_OK) != 0) return "";
+  if (::access(kSettingsOfImage, R_OK) != 0)
+    return "";
   const auto loaded = runtime::load_settings(kSettingsOfImage, own_environment());
   return loaded ? "" : loaded.error();
 }
 
 std::vector<std::string> secrets_of_password(const std::string& password) {
   auto loaded = runtime::load_settings(kSettingsOfImage, own_environment());
-  if (!loaded) return {password};
+  if (!loaded)
+    return {password};
   continue_with(read_kept_secrets(loaded->settings), loaded->settings);
   return loaded->settings.secrets;
 }
 
 // database/tools/fluxpg/data_directory.py writes that file. PGDATA is only a wish.
 std::string data_directory_in_use() {
-  const std::string noted = runtime::spelling::trimmed(runtime::read_file(FLUXPG_DATA_DIRECTORY_IN_USE).value_or(""));
+  const std::string noted =
+      runtime::spelling::trimmed(runtime::read_file(FLUXPG_DATA_DIRECTORY_IN_USE).value_or(""));
   return noted.empty() ? FLUXPG_DATA_VOLUME : noted;
 }
 

@@ -12,7 +12,8 @@ void clean_environment();
 std::string credential_fault();
 // In a node: why fluxpgd refuses its settings. Otherwise empty.
 std::string settings_fault();
-// The cluster secrets without CLUSTER_SECRET. In a node they include the former password, while the cluster still accepts it.
+// The cluster secrets without CLUSTER_SECRET. In a node they include the former password, while the
+// cluster still accepts it.
 std::vector<std::string> secrets_of_password(const std::string& password);
 // The folder of this node's database.
 std::string data_directory_in_use();

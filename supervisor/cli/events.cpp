@@ -12,12 +12,15 @@ namespace fluxpg::ctl {
 
 namespace {
 
-std::int64_t readers_time_ms() { return to_ms(std::chrono::system_clock::now().time_since_epoch()); }
+std::int64_t readers_time_ms() {
+  return to_ms(std::chrono::system_clock::now().time_since_epoch());
+}
 
 }  // namespace
 
 std::optional<Duration> age_from_text(std::string_view text) {
-  const std::map<std::string_view, std::uint64_t> units{{"s", 1}, {"m", 60}, {"min", 60}, {"h", 3600}, {"d", 86'400}, {"w", 604'800}};
+  const std::map<std::string_view, std::uint64_t> units{{"s", 1},    {"m", 60},     {"min", 60},
+                                                        {"h", 3600}, {"d", 86'400}, {"w", 604'800}};
   const auto longest = static_cast<std::uint64_t>(to_ms(timeline::kAllEvents) / 1000);
   std::uint64_t sum = 0;
   do {
@@ -25,7 +28,8 @@ std::optional<Duration> age_from_text(std::string_view text) {
     text.remove_prefix(digits.size());
     const auto unit = units.find(text.substr(0, text.find_first_of("0123456789")));
     const auto count = number_from_decimal(digits);
-    if (!count || unit == units.end()) return std::nullopt;
+    if (!count || unit == units.end())
+      return std::nullopt;
     text.remove_prefix(unit->first.size());
     sum = std::min(sum + std::min(*count, longest) * unit->second, longest);
   } while (!text.empty());
@@ -34,42 +38,57 @@ std::optional<Duration> age_from_text(std::string_view text) {
 
 int show_events(const Target& target, const std::string& since, bool json) {
   const auto age = since.empty() ? timeline::kAllEvents : age_from_text(since);
-  if (!age) return fail({kExitUsage, "--since needs a whole number with a unit, such as 90s, 30m, 12h or 7d."});
+  if (!age)
+    return fail(
+        {kExitUsage, "--since needs a whole number with a unit, such as 90s, 30m, 12h or 7d."});
   const auto nodes = AllNodes::open(target);
-  if (!nodes) return fail(nodes.error());
+  if (!nodes)
+    return fail(nodes.error());
   timeline::Timeline merged(*age);
   std::string missing;
   bool any = false;
   for (const NodeAnswer& answer : (*nodes)->ask(merged.request())) {
-    const bool taken = answer.reply && merged.take(*answer.reply, readers_time_ms() - to_ms(boot_now() - answer.arrived));
+    const bool taken =
+        answer.reply &&
+        merged.take(*answer.reply, readers_time_ms() - to_ms(boot_now() - answer.arrived));
     if (!taken)
-      missing +=
-          timeline::plain("The journal of " + answer.name + " is missing. " + (answer.reply ? answer.reply->body : answer.why), 500) + "\n";
+      missing += timeline::plain("The journal of " + answer.name + " is missing. " +
+                                     (answer.reply ? answer.reply->body : answer.why),
+                                 500) +
+                 "\n";
     any = any || taken;
   }
   for (const std::string& name : (*nodes)->roster().without_address())
-    missing += "The journal of " + timeline::plain(name, 64) + " is missing. No node that answers hears it.\n";
+    missing += "The journal of " + timeline::plain(name, 64) +
+               " is missing. No node that answers hears it.\n";
   const std::string text = json ? merged.json() : merged.text();
-  if (any) print(stdout, text.empty() ? "No event in that time." : text);
+  if (any)
+    print(stdout, text.empty() ? "No event in that time." : text);
   print(stderr, missing);
   return any ? 0 : kExitUnreachable;
 }
 
 std::vector<std::string> JournalNews::fetch(const Ask& ask) {
-  static const std::set<std::string> kInViews{"alive", "dead", "replica", "primary", "join", "removal", "cluster", "evictions", "health"};
-  if (began_ms_ == 0) began_ms_ = readers_time_ms();
+  static const std::set<std::string> kInViews{"alive",   "dead",    "replica",   "primary", "join",
+                                              "removal", "cluster", "evictions", "health"};
+  if (began_ms_ == 0)
+    began_ms_ = readers_time_ms();
   std::string why;
   const auto reply = ask(timeline_.request(), why);
-  if (!reply || !timeline_.take(*reply, readers_time_ms())) return {};
+  if (!reply || !timeline_.take(*reply, readers_time_ms()))
+    return {};
   std::vector<std::string> texts;
   std::vector<timeline::Event> current;
   for (const timeline::Happening& happening : timeline_.happenings()) {
     const timeline::Event& event = happening.event;
-    if (event.draft || event.at_ms < began_ms_ || kInViews.contains(event.kind)) continue;
+    if (event.draft || event.at_ms < began_ms_ || kInViews.contains(event.kind))
+      continue;
     const auto is_same = [&event](const timeline::Event& old) {
-      return old.key == event.key && (event.unique || std::abs(old.at_ms - event.at_ms) <= timeline::kSameWithinMs);
+      return old.key == event.key &&
+             (event.unique || std::abs(old.at_ms - event.at_ms) <= timeline::kSameWithinMs);
     };
-    if (std::ranges::none_of(shown_, is_same)) texts.push_back(timeline::plain(event.text, 1000));
+    if (std::ranges::none_of(shown_, is_same))
+      texts.push_back(timeline::plain(event.text, 1000));
     current.push_back(event);
   }
   shown_ = std::move(current);

@@ -15,11 +15,14 @@ namespace {
 // A scrape gets the answers of the last round, so a silent node cannot make it time out.
 constexpr Duration kExportPeriod = seconds(5);
 
-bool has_metrics(const NodeAnswer& answer) { return answer.reply && answer.reply->exit == 0; }
+bool has_metrics(const NodeAnswer& answer) {
+  return answer.reply && answer.reply->exit == 0;
+}
 
 std::string as_label_value(const std::string& text) {
   std::string result;
-  for (const char c : text) result += c == '"' || c == '\\' || c < ' ' || c > '~' ? '?' : c;
+  for (const char c : text)
+    result += c == '"' || c == '\\' || c < ' ' || c > '~' ? '?' : c;
   return result;
 }
 
@@ -27,47 +30,62 @@ std::string as_label_value(const std::string& text) {
 void tell_silent_nodes(const std::vector<NodeAnswer>& answers, std::set<std::string>& silent) {
   const std::set<std::string> before = std::exchange(silent, {});
   for (const NodeAnswer& answer : answers) {
-    if (!has_metrics(answer)) silent.insert(answer.name);
-    if (before.contains(answer.name) == silent.contains(answer.name)) continue;
-    print(stderr, answer.name +
-                      (has_metrics(answer) ? " answers again." : " sends no metrics: " + (answer.reply ? answer.reply->body : answer.why)));
+    if (!has_metrics(answer))
+      silent.insert(answer.name);
+    if (before.contains(answer.name) == silent.contains(answer.name))
+      continue;
+    print(stderr, answer.name + (has_metrics(answer)
+                                     ? " answers again."
+                                     : " sends no metrics: " +
+                                           (answer.reply ? answer.reply->body : answer.why)));
   }
 }
 
 }  // namespace
 
 std::string merged_metrics(const std::vector<NodeAnswer>& answers) {
-  std::string all = "# HELP fluxpg_up 1 if the node has sent its metrics over gossip.\n# TYPE fluxpg_up gauge\n";
+  std::string all =
+      "# HELP fluxpg_up 1 if the node has sent its metrics over gossip.\n# TYPE fluxpg_up gauge\n";
   for (const NodeAnswer& answer : answers) {
-    all += "fluxpg_up{by=\"" + as_label_value(answer.name) + "\"} " + (has_metrics(answer) ? "1\n" + answer.reply->body : "0") + "\n";
+    all += "fluxpg_up{by=\"" + as_label_value(answer.name) + "\"} " +
+           (has_metrics(answer) ? "1\n" + answer.reply->body : "0") + "\n";
   }
-  // The format wants the lines of a metric together, after one HELP and one TYPE, and each series once. '#' sorts before all names.
+  // The format wants the lines of a metric together, after one HELP and one TYPE, and each series
+  // once. '#' sorts before all names.
   std::map<std::string, std::map<std::string, std::string>> families;
   std::istringstream lines(all);
   for (std::string line; std::getline(lines, line);) {
     const std::size_t from = line.starts_with("# HELP ") || line.starts_with("# TYPE ") ? 7 : 0;
     const std::string name = line.substr(from, line.find_first_of("{ ", from) - from);
-    if (name.starts_with("fluxpg_")) families[name].try_emplace(line.substr(0, from == 0 ? line.rfind(' ') : from), line);
+    if (name.starts_with("fluxpg_"))
+      families[name].try_emplace(line.substr(0, from == 0 ? line.rfind(' ') : from), line);
   }
   std::string page;
   for (const auto& [name, family] : families) {
-    for (const auto& [series, line] : family) page += line + "\n";
+    for (const auto& [series, line] : family)
+      page += line + "\n";
   }
   return page;
 }
 
 Failure export_metrics(const Target& target, const std::string& listen) {
   const auto where = http::listen_endpoint(listen);
-  if (!where) return {kExitUsage, where.error()};
+  if (!where)
+    return {kExitUsage, where.error()};
   std::string page;
   const auto server = http::Server::open(*where, [&page](const http::Visit& visit) {
-    if (visit.path != "/metrics") return http::Page{404, "The metrics are at /metrics.\n"};
+    if (visit.path != "/metrics")
+      return http::Page{404, "The metrics are at /metrics.\n"};
     return http::Page{200, page, "text/plain; version=0.0.4; charset=utf-8"};
   });
-  if (!server) return {kExitUsage, "fluxpgctl cannot listen on " + to_text(*where) + ": " + server.error() + "."};
+  if (!server)
+    return {kExitUsage,
+            "fluxpgctl cannot listen on " + to_text(*where) + ": " + server.error() + "."};
   const auto nodes = AllNodes::open(target);
-  if (!nodes) return nodes.error();
-  for (const int signal : {SIGINT, SIGTERM}) std::signal(signal, [](int) { std::_Exit(0); });  // PID 1 has no default action
+  if (!nodes)
+    return nodes.error();
+  for (const int signal : {SIGINT, SIGTERM})
+    std::signal(signal, [](int) { std::_Exit(0); });  // PID 1 has no default action
   std::set<std::string> silent;
   const auto ask_all = [&] {
     const std::vector<NodeAnswer> answers = (*nodes)->ask({"metrics", {}});
@@ -75,14 +93,17 @@ Failure export_metrics(const Target& target, const std::string& listen) {
     return merged_metrics(answers);
   };
   page = ask_all();
-  print(stdout, "The metrics of all nodes are at http://" + to_text(Endpoint{where->address, (*server)->port()}) + "/metrics");
+  print(stdout, "The metrics of all nodes are at http://" +
+                    to_text(Endpoint{where->address, (*server)->port()}) + "/metrics");
   std::fflush(stdout);
   while (true) {
     const TimePoint next = boot_now() + kExportPeriod;
     auto round = std::async(std::launch::async, ask_all);
-    while (round.wait_for(Duration::zero()) != std::future_status::ready) (*server)->serve(milliseconds(50));
+    while (round.wait_for(Duration::zero()) != std::future_status::ready)
+      (*server)->serve(milliseconds(50));
     page = round.get();
-    while (boot_now() < next) (*server)->serve(next - boot_now() + milliseconds(1));
+    while (boot_now() < next)
+      (*server)->serve(next - boot_now() + milliseconds(1));
   }
 }
 

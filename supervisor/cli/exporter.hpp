@@ -1,4 +1,5 @@
-// `fluxpgctl metrics --listen`: serves the metrics of all nodes to Prometheus, and gets them over gossip.
+// `fluxpgctl metrics --listen`: serves the metrics of all nodes to Prometheus, and gets them over
+// gossip.
 #pragma once
 
 #include "supervisor/cli/all_nodes.hpp"

@@ -16,7 +16,8 @@ namespace {
 
 constexpr int kRoundTrips = 12;  // a handshake takes six, and there may be a second secret to try
 constexpr Duration kLongestWait = seconds(15);
-constexpr int kTickMs = 5;  // checks this often, because ZeroMQ does not signal the progress of a connection attempt
+// Checks this often, because ZeroMQ does not signal the progress of a connection attempt.
+constexpr int kTickMs = 5;
 constexpr int kSettledTickMs = 100;
 constexpr std::size_t kMaxSockets = 4096;
 
@@ -29,10 +30,13 @@ TimePoint boot_now() {
 }
 
 GossipClient::GossipClient(std::vector<net::CurveKeys> keys, std::string app, Duration patience)
-    : app_(std::move(app)), patience_(patience), context_(kMaxSockets), random_(std::random_device()()) {
+    : app_(std::move(app)),
+      patience_(patience),
+      context_(kMaxSockets),
+      random_(std::random_device()()) {
   config_.keys = std::move(keys);
-  // These timeouts are longer than the program runs. Otherwise the handshake with a hung daemon would time
-  // out, and look like a rejected secret.
+  // These timeouts are longer than the program runs. Otherwise the handshake with a hung daemon
+  // would time out, and look like a rejected secret.
   config_.waiting_age = config_.connect_timeout = config_.handshake_timeout = 2 * kLongestWait;
 }
 
@@ -41,7 +45,8 @@ void GossipClient::send(const Endpoint& to, const runtime::StatusRequest& reques
   wait({});
   progress_all();
   auto& daemon = daemons_[to];
-  if (!daemon) daemon = std::make_unique<Daemon>(*this, to);
+  if (!daemon)
+    daemon = std::make_unique<Daemon>(*this, to);
   const Nonce question = random_.nonce();
   daemon->open[question] = {request, boot_now(), ""};
   daemon->peer.send(wire::encode(runtime::to_message(question, request)));
@@ -50,13 +55,17 @@ void GossipClient::send(const Endpoint& to, const runtime::StatusRequest& reques
 std::vector<Answer> GossipClient::collect(Duration at_most) {
   const TimePoint until = boot_now() + at_most;
   wait({});
-  for (progress_all(); ended_.empty() && boot_now() < until; progress_all()) wait(until - boot_now());
+  for (progress_all(); ended_.empty() && boot_now() < until; progress_all())
+    wait(until - boot_now());
   return std::exchange(ended_, {});
 }
 
-std::vector<Answer> GossipClient::ask(const std::vector<Endpoint>& daemons, const runtime::StatusRequest& request, std::size_t enough) {
-  std::set<Endpoint> waiting(daemons.begin(), daemons.end());  // a dead node and its replacement can have the same address
-  for (const Endpoint& at : waiting) send(at, request);
+std::vector<Answer> GossipClient::ask(const std::vector<Endpoint>& daemons,
+                                      const runtime::StatusRequest& request, std::size_t enough) {
+  // A dead node and its replacement can have the same address.
+  std::set<Endpoint> waiting(daemons.begin(), daemons.end());
+  for (const Endpoint& at : waiting)
+    send(at, request);
 
   std::vector<Answer> answers, failures;
   do {
@@ -74,7 +83,8 @@ std::vector<Answer> GossipClient::ask(const std::vector<Endpoint>& daemons, cons
 }
 
 void GossipClient::progress_all() {
-  std::erase_if(daemons_, [this](const auto& entry) { return !progress(*entry.second, entry.first); });
+  std::erase_if(daemons_,
+                [this](const auto& entry) { return !progress(*entry.second, entry.first); });
 }
 
 bool GossipClient::progress(Daemon& daemon, const Endpoint& at) {
@@ -82,35 +92,49 @@ bool GossipClient::progress(Daemon& daemon, const Endpoint& at) {
   for (const auto& parts : news.messages) {
     const auto message = wire::decode(parts.front());
     const auto* line = message ? std::get_if<gossip::StatusLine>(&*message) : nullptr;
-    if (line == nullptr || !daemon.open.contains(line->question)) continue;  // an answer to an earlier question
+    if (line == nullptr || !daemon.open.contains(line->question))
+      continue;  // an answer to an earlier question
     Question& question = daemon.open.at(line->question);
     question.text += line->text;
     question.heard = boot_now();
-    if (line->following > 0 && question.text.size() <= runtime::kMaxReplyBytes) continue;
+    if (line->following > 0 && question.text.size() <= runtime::kMaxReplyBytes)
+      continue;
     Answer answer{at, runtime::reply_from_line(question.text), "", question.request};
-    if (!answer.reply) answer.why = "The answer of " + to_text(at) + " is cut off or not understood.";
+    if (!answer.reply)
+      answer.why = "The answer of " + to_text(at) + " is cut off or not understood.";
     ended_.push_back(std::move(answer));
     daemon.open.erase(line->question);
   }
   const std::string why = fault(daemon, at, news);
-  if (why.empty()) return true;
+  if (why.empty())
+    return true;
   const bool is_of_other_secret = daemon.counters.handshake_failed >= config_.keys.size();
   for (const auto& [nonce, question] : daemon.open)
     ended_.push_back({at, std::nullopt, why, question.request, boot_now(), is_of_other_secret});
   return false;
 }
 
-std::string GossipClient::fault(const Daemon& daemon, const Endpoint& at, const net::Peer::News& news) const {
+std::string GossipClient::fault(const Daemon& daemon, const Endpoint& at,
+                                const net::Peer::News& news) const {
   const std::string where = to_text(at);
-  if (news.refused) return where + " refuses the connection: no fluxpgd runs there, or its gossip port has another number.";
-  if (daemon.counters.handshake_failed >= config_.keys.size() && config_.keys.front().reader_secret.empty())
-    return where + " does not accept this CLUSTER_READER_KEY: `fluxpgctl reader-key` on a node prints the present one.";
+  if (news.refused)
+    return where +
+           " refuses the connection: no fluxpgd runs there, or its gossip port has another number.";
+  if (daemon.counters.handshake_failed >= config_.keys.size() &&
+      config_.keys.front().reader_secret.empty())
+    return where +
+           " does not accept this CLUSTER_READER_KEY: `fluxpgctl reader-key` on a node prints the "
+           "present one.";
   if (daemon.counters.handshake_failed >= config_.keys.size()) {
     return where + " does not accept this secret for the app " + app_ +
-           ": it is the nodes' CLUSTER_SECRET, or their POSTGRES_REPLICATION_PASSWORD if they have none.";
+           ": it is the nodes' CLUSTER_SECRET, or their POSTGRES_REPLICATION_PASSWORD if they have "
+           "none.";
   }
-  if (news.lost) return where + " closed the connection before it answered.";
-  const auto overdue = [&](const auto& entry) { return boot_now() - entry.second.heard >= patience(daemon); };
+  if (news.lost)
+    return where + " closed the connection before it answered.";
+  const auto overdue = [&](const auto& entry) {
+    return boot_now() - entry.second.heard >= patience(daemon);
+  };
   return std::ranges::any_of(daemon.open, overdue) ? why_silent(daemon, at) : "";
 }
 
@@ -120,16 +144,22 @@ Duration GossipClient::patience(const Daemon& daemon) const {
 
 std::string GossipClient::why_silent(const Daemon& daemon, const Endpoint& at) const {
   if (!daemon.peer.settled())
-    return to_text(at) + " does not answer within " + (patience_ == kShortPatience ? "two seconds" : whole_seconds(patience_)) + ".";
-  return to_text(at) + " accepts the secret, but does not answer: its fluxpgd hangs, or its version is older than this program.";
+    return to_text(at) + " does not answer within " +
+           (patience_ == kShortPatience ? "two seconds" : whole_seconds(patience_)) + ".";
+  return to_text(at) +
+         " accepts the secret, but does not answer: its fluxpgd hangs, or its version is older "
+         "than this program.";
 }
 
 void GossipClient::wait(Duration at_most) const {
   std::vector<const net::Socket*> sockets;
-  for (const auto& [at, daemon] : daemons_) daemon->peer.add_sockets(sockets);
-  const bool settled = std::ranges::all_of(daemons_, [](const auto& entry) { return entry.second->peer.settled(); });
+  for (const auto& [at, daemon] : daemons_)
+    daemon->peer.add_sockets(sockets);
+  const bool settled =
+      std::ranges::all_of(daemons_, [](const auto& entry) { return entry.second->peer.settled(); });
   const std::int64_t left = std::chrono::ceil<milliseconds>(at_most).count();
-  net::wait_for(sockets, static_cast<int>(std::clamp<std::int64_t>(left, 0, settled ? kSettledTickMs : kTickMs)));
+  net::wait_for(sockets, static_cast<int>(std::clamp<std::int64_t>(
+                             left, 0, settled ? kSettledTickMs : kTickMs)));
 }
 
 }  // namespace fluxpg::ctl

@@ -1,4 +1,5 @@
-// Sends requests to daemons over their gossip ports. The client knows the cluster's secret, but never becomes a member.
+// Sends requests to daemons over their gossip ports. The client knows the cluster's secret, but
+// never becomes a member.
 #pragma once
 
 #include <map>
@@ -33,14 +34,19 @@ constexpr Duration kPatienceOnFlux = seconds(5);  // its hosts are far away, and
 
 class GossipClient {
  public:
-  // `keys`: one entry per secret that may be the right one. A distant daemon gets `patience` and the time for its round trips.
-  GossipClient(std::vector<net::CurveKeys> keys, std::string app, Duration patience = kShortPatience);
+  // `keys`: one entry per secret that may be the right one. A distant daemon gets `patience` and
+  // the time for its round trips.
+  GossipClient(std::vector<net::CurveKeys> keys, std::string app,
+               Duration patience = kShortPatience);
 
-  // Asks all daemons at once. Returns when `enough` of them have answered, when each has answered or failed, or when the time is up.
+  // Asks all daemons at once. Returns when `enough` of them have answered, when each has answered
+  // or failed, or when the time is up.
   // The result has the answers in the order of their arrival, then the failures.
-  std::vector<Answer> ask(const std::vector<Endpoint>& daemons, const runtime::StatusRequest& request, std::size_t enough);
+  std::vector<Answer> ask(const std::vector<Endpoint>& daemons,
+                          const runtime::StatusRequest& request, std::size_t enough);
 
-  // Returns at once. collect() later returns one Answer for the request. Do not call ask() meanwhile.
+  // Returns at once. collect() later returns one Answer for the request. Do not call ask()
+  // meanwhile.
   void send(const Endpoint& to, const runtime::StatusRequest& request);
   // Returns as soon as a request has been answered or has failed, at the latest after `at_most`.
   std::vector<Answer> collect(Duration at_most);
@@ -53,12 +59,14 @@ class GossipClient {
   };
   // A connection, which stays open for the next request, and its unanswered requests.
   struct Daemon {
-    explicit Daemon(GossipClient& client, const Endpoint& at) : peer(client.context_, client.config_, counters, at) {}
+    explicit Daemon(GossipClient& client, const Endpoint& at)
+        : peer(client.context_, client.config_, counters, at) {}
     net::Counters counters;
     net::Peer peer;
     std::map<Nonce, Question> open;
   };
-  // Moves complete answers to `ended_`. False if the connection has failed, and with it all its requests.
+  // Moves complete answers to `ended_`. False if the connection has failed, and with it all its
+  // requests.
   bool progress(Daemon& daemon, const Endpoint& at);
   void progress_all();
   std::string fault(const Daemon& daemon, const Endpoint& at, const net::Peer::News& news) const;

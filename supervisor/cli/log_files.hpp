@@ -12,7 +12,8 @@ namespace fluxpg::ctl {
 
 struct LogLine {
   std::string program;
-  std::int64_t at_ms = 0;  // unix time. A line without a time has that of the line before it; 0: there is none
+  // Unix time. A line without a time has that of the line before it; 0: there is none.
+  std::int64_t at_ms = 0;
   bool has_time = false;
   std::string text;
 };
@@ -20,15 +21,18 @@ struct LogLine {
 // The names by which `fluxpgctl logs` knows the programs.
 const std::vector<std::string>& logging_programs();
 
-// Reads the time with which a program begins a line. It takes a time zone that is no number for UTC.
+// Reads the time with which a program begins a line. It takes a time zone that is no number for
+// UTC.
 std::optional<std::int64_t> time_of_log_line(const std::string& line);
 
 class ProgramLog {
  public:
-  // `folder` has the files of supervisord. With `logging_collector`, PostgreSQL also has one that `data_dir` names.
+  // `folder` has the files of supervisord. With `logging_collector`, PostgreSQL also has one that
+  // `data_dir` names.
   ProgramLog(std::string program, const std::string& folder, std::string data_dir);
 
-  // The first call returns the last `most` bytes of the files, also of rotated ones. Each further one returns what is new.
+  // The first call returns the last `most` bytes of the files, also of rotated ones. Each further
+  // one returns what is new.
   std::vector<LogLine> read(std::uintmax_t most);
 
  private:

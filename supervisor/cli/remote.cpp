@@ -29,66 +29,88 @@ std::string variable(const char* name) {
 std::vector<std::string> split(const std::string& text) {
   std::vector<std::string> parts;
   std::istringstream stream(text);
-  for (std::string part; std::getline(stream, part, ',');) parts.push_back(part);
+  for (std::string part; std::getline(stream, part, ',');)
+    parts.push_back(part);
   return parts;
 }
 
 std::vector<Endpoint> ipv4_of(const std::string& host, std::uint16_t port) {
-  if (is_ipv4(host)) return {Endpoint{host, port}};
+  if (is_ipv4(host))
+    return {Endpoint{host, port}};
   shorten_name_lookups();
   addrinfo wanted{};
   wanted.ai_family = AF_INET;
   wanted.ai_socktype = SOCK_STREAM;
   addrinfo* found = nullptr;
-  if (::getaddrinfo(host.c_str(), nullptr, &wanted, &found) != 0) return {};
+  if (::getaddrinfo(host.c_str(), nullptr, &wanted, &found) != 0)
+    return {};
   std::vector<Endpoint> all;
   std::array<char, NI_MAXHOST> text{};
   for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {
-    if (::getnameinfo(one->ai_addr, one->ai_addrlen, text.data(), text.size(), nullptr, 0, NI_NUMERICHOST) == 0)
+    if (::getnameinfo(one->ai_addr, one->ai_addrlen, text.data(), text.size(), nullptr, 0,
+                      NI_NUMERICHOST) == 0)
       all.push_back({text.data(), port});
   }
   ::freeaddrinfo(found);
   return all;
 }
 
-Expected<std::vector<Endpoint>, Failure> daemons_in_nodes(const std::string& nodes, std::uint16_t port) {
+Expected<std::vector<Endpoint>, Failure> daemons_in_nodes(const std::string& nodes,
+                                                          std::uint16_t port) {
   const auto entries = discovery::parse_nodes(nodes);
-  if (!entries) return unexpected(Failure{kExitUsage, "NODES is not allowed: " + entries.error() + "."});
+  if (!entries)
+    return unexpected(Failure{kExitUsage, "NODES is not allowed: " + entries.error() + "."});
   for (const char* name : {"HOST_GOSSIP_PORT", "GOSSIP_PORT"}) {
-    if (port == 0) port = static_cast<std::uint16_t>(number_from_decimal(variable(name)).value_or(0));
+    if (port == 0)
+      port = static_cast<std::uint16_t>(number_from_decimal(variable(name)).value_or(0));
   }
   std::vector<Endpoint> all;
   for (const std::string& entry : *entries) {
-    for (const Endpoint& daemon : ipv4_of(entry, port == 0 ? gossip::Ports{}.gossip : port)) all.push_back(daemon);
+    for (const Endpoint& daemon : ipv4_of(entry, port == 0 ? gossip::Ports{}.gossip : port))
+      all.push_back(daemon);
   }
-  if (all.empty()) return unexpected(Failure{kExitUnreachable, "No name in NODES (" + nodes + ") has an IPv4 address."});
+  if (all.empty())
+    return unexpected(
+        Failure{kExitUnreachable, "No name in NODES (" + nodes + ") has an IPv4 address."});
   return all;
 }
 
 Expected<std::vector<std::string>, Failure> find_secrets(const std::string& app) {
-  if (auto secrets = split(variable("CLUSTER_SECRET")); !secrets.empty()) return secrets;
-  if (const std::string password = variable("POSTGRES_REPLICATION_PASSWORD"); !password.empty()) return secrets_of_password(password);
-  const auto typed = ask_secret("CLUSTER_SECRET of " + app + ", or its POSTGRES_REPLICATION_PASSWORD: ");
-  if (typed && !typed->empty()) return std::vector<std::string>{*typed};
-  return unexpected(Failure{kExitUsage, "Set CLUSTER_SECRET to the secret of " + app + ": without it no node answers."});
+  if (auto secrets = split(variable("CLUSTER_SECRET")); !secrets.empty())
+    return secrets;
+  if (const std::string password = variable("POSTGRES_REPLICATION_PASSWORD"); !password.empty())
+    return secrets_of_password(password);
+  const auto typed =
+      ask_secret("CLUSTER_SECRET of " + app + ", or its POSTGRES_REPLICATION_PASSWORD: ");
+  if (typed && !typed->empty())
+    return std::vector<std::string>{*typed};
+  return unexpected(Failure{
+      kExitUsage, "Set CLUSTER_SECRET to the secret of " + app + ": without it no node answers."});
 }
 
 }  // namespace
 
 Expected<std::vector<net::CurveKeys>, Failure> find_keys(const std::string& app) {
-  if (const std::string fault = credential_fault(); !fault.empty()) return unexpected(Failure{kExitUsage, fault});
+  if (const std::string fault = credential_fault(); !fault.empty())
+    return unexpected(Failure{kExitUsage, fault});
   std::vector<net::CurveKeys> keys;
   for (const std::string& text : split(variable("CLUSTER_READER_KEY"))) {
     const auto reader = net::keys_of_reader(text);
-    if (!reader) return unexpected(Failure{kExitUsage, "CLUSTER_READER_KEY is not what `fluxpgctl reader-key` prints: 128 hex digits."});
+    if (!reader)
+      return unexpected(
+          Failure{kExitUsage,
+                  "CLUSTER_READER_KEY is not what `fluxpgctl reader-key` prints: 128 hex digits."});
     keys.push_back(*reader);
   }
-  if (!keys.empty()) return keys;
+  if (!keys.empty())
+    return keys;
   const auto secrets = find_secrets(app);
-  if (!secrets) return unexpected(secrets.error());
+  if (!secrets)
+    return unexpected(secrets.error());
   for (const std::string& secret : *secrets) {
     const auto master = net::derive_master_key(secret, app);
-    if (!master) return unexpected(Failure{kExitUnreachable, master.error()});
+    if (!master)
+      return unexpected(Failure{kExitUnreachable, master.error()});
     keys.push_back(net::curve_keys(*master));
   }
   return keys;
@@ -99,7 +121,9 @@ int fail(const Failure& failure) {
   return failure.exit;
 }
 
-void shorten_name_lookups() { ::setenv("RES_OPTIONS", "timeout:1 attempts:1", 0); }
+void shorten_name_lookups() {
+  ::setenv("RES_OPTIONS", "timeout:1 attempts:1", 0);
+}
 
 std::string flux_api_url() {
   const auto urls = split(variable("FLUX_API_URL"));
@@ -108,7 +132,8 @@ std::string flux_api_url() {
 
 std::string app_from_environment() {
   for (const char* name : {"APP_NAME", "FLUX_APP_NAME"}) {
-    if (std::string app = variable(name); !app.empty()) return app;
+    if (std::string app = variable(name); !app.empty())
+      return app;
   }
   return "myapp-postgres";
 }
@@ -116,22 +141,32 @@ std::string app_from_environment() {
 Expected<std::vector<Endpoint>, Failure> find_host(const std::string& host) {
   const std::size_t colon = host.rfind(':');
   const std::string name = host.substr(0, colon);
-  const auto port = colon == std::string::npos ? gossip::Ports{}.gossip : number_from_decimal(host.substr(colon + 1)).value_or(0);
-  if (port < 1 || port > 65535) return unexpected(Failure{kExitUsage, "--connect needs HOST or HOST:PORT, with a port of 1 to 65535."});
+  const auto port = colon == std::string::npos
+                        ? gossip::Ports{}.gossip
+                        : number_from_decimal(host.substr(colon + 1)).value_or(0);
+  if (port < 1 || port > 65535)
+    return unexpected(
+        Failure{kExitUsage, "--connect needs HOST or HOST:PORT, with a port of 1 to 65535."});
   auto addresses = ipv4_of(name, static_cast<std::uint16_t>(port));
-  if (addresses.empty()) return unexpected(Failure{kExitUnreachable, "The host " + name + " has no IPv4 address."});
+  if (addresses.empty())
+    return unexpected(Failure{kExitUnreachable, "The host " + name + " has no IPv4 address."});
   return addresses;
 }
 
-Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host, const std::string& app, std::uint16_t gossip_port) {
+Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host,
+                                                      const std::string& app,
+                                                      std::uint16_t gossip_port) {
   if (!host.empty()) {
     auto found = find_host(host);
-    if (found) found->resize(1);
+    if (found)
+      found->resize(1);
     return found;
   }
-  if (const std::string nodes = variable("NODES"); !nodes.empty()) return daemons_in_nodes(nodes, gossip_port);
+  if (const std::string nodes = variable("NODES"); !nodes.empty())
+    return daemons_in_nodes(nodes, gossip_port);
   auto nodes = find_nodes(app, flux_api_url(), gossip_port);
-  if (!nodes) return unexpected(Failure{kExitUnreachable, nodes.error()});
+  if (!nodes)
+    return unexpected(Failure{kExitUnreachable, nodes.error()});
   return std::move(*nodes);
 }
 
@@ -142,33 +177,42 @@ runtime::StatusRequest status_as_json() {
   return request;
 }
 
-Expected<Remote, Failure> Remote::open(std::vector<Endpoint> daemons, const std::string& app, Duration patience) {
+Expected<Remote, Failure> Remote::open(std::vector<Endpoint> daemons, const std::string& app,
+                                       Duration patience) {
   auto keys = find_keys(app);
-  if (!keys) return unexpected(keys.error());
-  return Remote(std::make_unique<GossipClient>(std::move(*keys), app, patience), std::move(daemons));
+  if (!keys)
+    return unexpected(keys.error());
+  return Remote(std::make_unique<GossipClient>(std::move(*keys), app, patience),
+                std::move(daemons));
 }
 
-std::optional<runtime::StatusReply> Remote::ask(const runtime::StatusRequest& request, std::string& why) {
+std::optional<runtime::StatusReply> Remote::ask(const runtime::StatusRequest& request,
+                                                std::string& why) {
   const bool known = asked_.port != 0;
   auto answers = client_->ask(known ? std::vector<Endpoint>{asked_} : daemons_, request, 1);
   if (!answers.front().reply && known) {
     std::vector<Endpoint> others = daemons_;
     std::erase(others, asked_);
-    if (!others.empty()) answers = client_->ask(others, request, 1);
+    if (!others.empty())
+      answers = client_->ask(others, request, 1);
   }
   why = answers.front().why;
-  if (!answers.front().reply) return std::nullopt;
+  if (!answers.front().reply)
+    return std::nullopt;
   asked_ = answers.front().from;
   // The status lists all daemons. If this one becomes silent, the next request goes to the others.
-  const auto view = request == status_as_json() ? view_from_json(answers.front().reply->body) : std::nullopt;
-  if (view && !view->others({}).empty()) daemons_ = view->others({});
+  const auto view =
+      request == status_as_json() ? view_from_json(answers.front().reply->body) : std::nullopt;
+  if (view && !view->others({}).empty())
+    daemons_ = view->others({});
   return answers.front().reply;
 }
 
 void Survey::add(const runtime::StatusReply& reply) {
   auto view = view_from_json(reply.body);
   const auto same = [&](const View& other) { return other.self == view->self; };
-  if (!view || std::any_of(views.begin(), views.end(), same)) return;
+  if (!view || std::any_of(views.begin(), views.end(), same))
+    return;
   views.push_back(std::move(*view));
   json.push_back(reply.body);
   exit = std::min(exit, reply.exit);
@@ -180,13 +224,16 @@ Survey Remote::survey(Survey known) {
   while (!next.empty()) {
     asked.insert(next.begin(), next.end());
     for (const Answer& answer : client_->ask(next, status_as_json(), next.size())) {
-      if (answer.reply) known.add(*answer.reply);
-      if (!answer.reply) known.silent.push_back(answer.why);
+      if (answer.reply)
+        known.add(*answer.reply);
+      if (!answer.reply)
+        known.silent.push_back(answer.why);
     }
     next.clear();
     for (const View& view : known.views) {
       for (const Endpoint& endpoint : view.others(known.views)) {
-        if (asked.insert(endpoint).second) next.push_back(endpoint);
+        if (asked.insert(endpoint).second)
+          next.push_back(endpoint);
       }
     }
   }

@@ -20,19 +20,24 @@ struct Failure {
 // Prints the sentence, and returns the exit code.
 int fail(const Failure& failure);
 
-// A silent name server must not take longer than a silent node. This sets a variable, so a program with threads calls it before those.
+// A silent name server must not take longer than a silent node. This sets a variable, so a program
+// with threads calls it before those.
 void shorten_name_lookups();
 // The first one of FLUX_API_URL, or the default.
 std::string flux_api_url();
 // APP_NAME, else FLUX_APP_NAME, else the default name, as in fluxpgd.
 std::string app_from_environment();
-// The keys of CLUSTER_READER_KEY, else of CLUSTER_SECRET, else of POSTGRES_REPLICATION_PASSWORD. If all are missing, the person types the
-// secret at the terminal. Takes a tenth of a second for each secret.
+// The keys of CLUSTER_READER_KEY, else of CLUSTER_SECRET, else of POSTGRES_REPLICATION_PASSWORD. If
+// all are missing, the person types the secret at the terminal. Takes a tenth of a second for each
+// secret.
 Expected<std::vector<net::CurveKeys>, Failure> find_keys(const std::string& app);
 // Returns all addresses of `host`, which is HOST[:PORT].
 Expected<std::vector<Endpoint>, Failure> find_host(const std::string& host);
-// Returns the endpoint for `host`, which is HOST[:PORT]. If `host` is empty, returns the nodes that the Flux API lists for the app.
-Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host, const std::string& app, std::uint16_t gossip_port);
+// Returns the endpoint for `host`, which is HOST[:PORT]. If `host` is empty, returns the nodes that
+// the Flux API lists for the app.
+Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host,
+                                                      const std::string& app,
+                                                      std::uint16_t gossip_port);
 
 // The views of all nodes that answered, and the errors of the others.
 struct Survey {
@@ -46,19 +51,23 @@ struct Survey {
 
 class Remote {
  public:
-  static Expected<Remote, Failure> open(std::vector<Endpoint> daemons, const std::string& app, Duration patience = kShortPatience);
+  static Expected<Remote, Failure> open(std::vector<Endpoint> daemons, const std::string& app,
+                                        Duration patience = kShortPatience);
 
-  // Asks the daemon that answered last. If it is silent, asks all others, and returns the first answer.
+  // Asks the daemon that answered last. If it is silent, asks all others, and returns the first
+  // answer.
   std::optional<runtime::StatusReply> ask(const runtime::StatusRequest& request, std::string& why);
   const Endpoint& asked() const { return asked_; }
   // Restricts later requests to the daemon that answered last.
   void stay() { daemons_ = {asked_}; }
 
-  // Asks all daemons, and also those that their answers name. `known` has the views that exist already.
+  // Asks all daemons, and also those that their answers name. `known` has the views that exist
+  // already.
   Survey survey(Survey known);
 
  private:
-  Remote(std::unique_ptr<GossipClient> client, std::vector<Endpoint> daemons) : client_(std::move(client)), daemons_(std::move(daemons)) {}
+  Remote(std::unique_ptr<GossipClient> client, std::vector<Endpoint> daemons)
+      : client_(std::move(client)), daemons_(std::move(daemons)) {}
 
   std::unique_ptr<GossipClient> client_;
   std::vector<Endpoint> daemons_;

@@ -1,4 +1,5 @@
-// Knows where the daemons of a cluster are, from a few first addresses and from the daemons' own answers. It does no I/O.
+// Knows where the daemons of a cluster are, from a few first addresses and from the daemons' own
+// answers. It does no I/O.
 #pragma once
 
 #include <map>
@@ -12,13 +13,15 @@ namespace fluxpg::ctl {
 
 class Roster {
  public:
-  // The addresses of the command line or of the Flux API. They are asked for ever, because all other nodes may die.
+  // The addresses of the command line or of the Flux API. They are asked for ever, because all
+  // other nodes may die.
   void seed(std::vector<Endpoint> seeds);
   // Takes a daemon's status. nullopt: it did not answer.
   void take(const Endpoint& from, std::optional<View> view);
 
   std::vector<Endpoint> to_ask() const;
-  // True for one address of each node. False for a second address, and for a silent seed that the cluster does not know.
+  // True for one address of each node. False for a second address, and for a silent seed that the
+  // cluster does not know.
   bool counts(const Endpoint& at) const;
   // The address as text, until a daemon has told the name.
   std::string name(const Endpoint& at) const;
@@ -29,7 +32,7 @@ class Roster {
   struct Entry {
     std::string name;
     std::optional<View> view;  // nullopt: it is silent, or was not asked yet
-    bool named = false;        // it is a member for a daemon that answers, or for the last one that did
+    bool named = false;  // it is a member for a daemon that answers, or for the last one that did
   };
   void update();
 

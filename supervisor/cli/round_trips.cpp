@@ -33,48 +33,69 @@ Duration wait_for_counts(Duration at_most) {
 }
 
 bool runs_the_primary(const View& view) {
-  return std::ranges::any_of(view.members, [&view](const Member& each) { return each.name == view.self && each.postgres == "primary"; });
+  return std::ranges::any_of(view.members, [&view](const Member& each) {
+    return each.name == view.self && each.postgres == "primary";
+  });
 }
 
 Failure router_failure(int error) {
-  if (error == EACCES) return {kExitUnreachable, "Only root may list the statements, so run this command as root."};
-  return {kExitUnreachable,
-          "The router of local reads does not answer (" + std::string(std::strerror(error)) + "); see " FLUXPG_LOGS "/router.out.log."};
+  if (error == EACCES)
+    return {kExitUnreachable, "Only root may list the statements, so run this command as root."};
+  return {kExitUnreachable, "The router of local reads does not answer (" +
+                                std::string(std::strerror(error)) +
+                                "); see " FLUXPG_LOGS "/router.out.log."};
 }
 
 }  // namespace
 
-Expected<std::string, Failure> list_round_trips(const Ask& ask, const runtime::StatusRequest& request, const RouterPaths& paths) {
+Expected<std::string, Failure> list_round_trips(const Ask& ask,
+                                                const runtime::StatusRequest& request,
+                                                const RouterPaths& paths) {
   std::optional<Duration> counted_for;
   if (!request.args.empty()) {
-    counted_for = request.args.front().empty() ? kLongestCount : age_from_text(request.args.front());
+    counted_for =
+        request.args.front().empty() ? kLongestCount : age_from_text(request.args.front());
     if (!counted_for || *counted_for > kLongestCount)
-      return unexpected(Failure{kExitUsage, "--from-now takes a time of at most 4m, such as 30s, or counts until Ctrl-C."});
+      return unexpected(
+          Failure{kExitUsage,
+                  "--from-now takes a time of at most 4m, such as 30s, or counts until Ctrl-C."});
   }
   std::string why;
   const auto reply = ask(status_as_json(), why);
   const auto view = reply ? view_from_json(reply->body) : std::nullopt;
-  if (!view) return unexpected(Failure{kExitUnreachable, reply ? "fluxpgd has no status yet; try again when it has started." : why});
+  if (!view)
+    return unexpected(
+        Failure{kExitUnreachable,
+                reply ? "fluxpgd has no status yet; try again when it has started." : why});
 
-  const auto only_note = [&](const std::string& note) { return runtime::render_crossings({view->self, {}, note}, request); };
+  const auto only_note = [&](const std::string& note) {
+    return runtime::render_crossings({view->self, {}, note}, request);
+  };
   const bool is_off = ::access(paths.mark.c_str(), F_OK) != 0 && errno == ENOENT;
   if (is_off)
-    return only_note("LOCAL_READS is off on " + view->self + ", so its pool sends every statement to the primary and lists none.");
+    return only_note("LOCAL_READS is off on " + view->self +
+                     ", so its pool sends every statement to the primary and lists none.");
   if (runs_the_primary(*view))
-    return only_note(view->self + " runs the primary, so the statements of its clients do not cross the network.");
+    return only_note(
+        view->self +
+        " runs the primary, so the statements of its clients do not cross the network.");
 
   std::string question = "round-trips";
   std::string period = runtime::Crossings{}.period;
   if (counted_for) {
     const auto mark = ask_console(paths.console, "mark\n");
-    if (!mark) return unexpected(router_failure(mark.error()));
+    if (!mark)
+      return unexpected(router_failure(mark.error()));
     question += " " + *mark;
     period = "the last " + whole_seconds(wait_for_counts(*counted_for));
   }
   const auto answer = ask_console(paths.console, question + "\n");
-  if (!answer) return unexpected(router_failure(answer.error()));
+  if (!answer)
+    return unexpected(router_failure(answer.error()));
   const auto crossings = runtime::crossings_from(view->self, *answer, period);
-  if (!crossings) return unexpected(Failure{kExitUnreachable, "The router's answer is cut off or not understood; try again."});
+  if (!crossings)
+    return unexpected(
+        Failure{kExitUnreachable, "The router's answer is cut off or not understood; try again."});
   return runtime::render_crossings(*crossings, request);
 }
 

@@ -1,6 +1,7 @@
 // Lists the statements that this node's router has sent to the primary.
 //
-// fluxpgctl asks the router itself. The daemon never has the statements, so neither gossip nor the metrics can give them away.
+// fluxpgctl asks the router itself. The daemon never has the statements, so neither gossip nor the
+// metrics can give them away.
 #pragma once
 
 #include <fluxpg/contract.h>
@@ -15,6 +16,8 @@ struct RouterPaths {
 };
 
 // Returns what to print. `ask` must lead to the daemon of this container.
-Expected<std::string, Failure> list_round_trips(const Ask& ask, const runtime::StatusRequest& request, const RouterPaths& paths = {});
+Expected<std::string, Failure> list_round_trips(const Ask& ask,
+                                                const runtime::StatusRequest& request,
+                                                const RouterPaths& paths = {});
 
 }  // namespace fluxpg::ctl

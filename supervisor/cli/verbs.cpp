@@ -24,34 +24,41 @@ std::string now_utc() {
   return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts)};
 }
 
-void tell(const std::string& event) { print(stdout, now_utc() + "  " + event); }
+void tell(const std::string& event) {
+  print(stdout, now_utc() + "  " + event);
+}
 
 }  // namespace
 
 int once(const Ask& ask, const StatusRequest& request) {
   std::string why;
   const auto reply = ask(request, why);
-  if (!reply) return fail({kExitUnreachable, why});
+  if (!reply)
+    return fail({kExitUnreachable, why});
   print(reply->exit >= 4 ? stderr : stdout, reply->body);
   return reply->exit;
 }
 
 int follow(const Ask& ask, StatusRequest request) {
   const bool leaves = request.verb == "leave";
-  const char* goes_on = leaves ? " The leave goes on; ask again with `fluxpgctl leave`." : " See `fluxpgctl status` for the result.";
+  const char* goes_on = leaves ? " The leave goes on; ask again with `fluxpgctl leave`."
+                               : " See `fluxpgctl status` for the result.";
   bool began = false;
   std::string before;
   int silent = 0;
   while (true) {
     std::string why;
     const auto reply = ask(request, why);
-    if (!reply && (!began || ++silent >= 5)) return fail({kExitUnreachable, why + (began ? goes_on : "")});
+    if (!reply && (!began || ++silent >= 5))
+      return fail({kExitUnreachable, why + (began ? goes_on : "")});
     if (reply) {
       silent = 0;
       const bool over = reply->exit != runtime::kUnderWay;
       // As JSON, only the result is printed, so that the output is one object.
-      if (over || (!request.json && reply->body != before)) print(over && reply->exit != 0 && !request.json ? stderr : stdout, reply->body);
-      if (over) return reply->exit;
+      if (over || (!request.json && reply->body != before))
+        print(over && reply->exit != 0 && !request.json ? stderr : stdout, reply->body);
+      if (over)
+        return reply->exit;
       before = reply->body;
       began = true;
       request.args = {leaves ? "progress" : "--progress"};
@@ -70,18 +77,27 @@ int watch(const Ask& ask, bool json) {
     const auto view = reply ? view_from_json(reply->body) : std::nullopt;
     if (!view) {
       if (!before) {  // no request has worked so far
-        return fail({kExitUnreachable, reply ? "fluxpgd's status is not understood: its version is another one." : why});
+        return fail(
+            {kExitUnreachable,
+             reply ? "fluxpgd's status is not understood: its version is another one." : why});
       }
-      if (!std::exchange(silent, true)) (json ? print(stderr, why) : tell(why));
+      if (!std::exchange(silent, true))
+        (json ? print(stderr, why) : tell(why));
     } else {
-      std::vector<std::string> events = before ? changes(*before, *view) : std::vector<std::string>{summary(*view)};
-      if (!before || silent || before->self != view->self) events.push_back("as seen by " + view->self);
-      if (json && !events.empty()) print(stdout, reply->body);
+      std::vector<std::string> events =
+          before ? changes(*before, *view) : std::vector<std::string>{summary(*view)};
+      if (!before || silent || before->self != view->self)
+        events.push_back("as seen by " + view->self);
+      if (json && !events.empty())
+        print(stdout, reply->body);
       for (const std::string& event : events) {
-        if (!json) tell(event);
+        if (!json)
+          tell(event);
       }
-      if (!json) std::ranges::for_each(journal.fetch(ask), tell);
-      if (std::ferror(stdout) != 0) return 0;  // the reader of the pipe has ended
+      if (!json)
+        std::ranges::for_each(journal.fetch(ask), tell);
+      if (std::ferror(stdout) != 0)
+        return 0;  // the reader of the pipe has ended
       before = view;
       silent = false;
     }
@@ -92,13 +108,16 @@ int watch(const Ask& ask, bool json) {
 int compare_all(const Survey& survey, bool json) {
   if (json) {
     std::string all;
-    for (const std::string& view : survey.json) all += (all.empty() ? "" : ",\n") + view;
+    for (const std::string& view : survey.json)
+      all += (all.empty() ? "" : ",\n") + view;
     print(stdout, "[" + all + "]");
   } else if (!survey.views.empty()) {
-    print(stdout, survey.views.front().app + ": " + (agree(survey.views) ? "all nodes that answer agree" : "THE NODES DISAGREE") + "\n\n" +
-                      compare(survey.views));
+    print(stdout, survey.views.front().app + ": " +
+                      (agree(survey.views) ? "all nodes that answer agree" : "THE NODES DISAGREE") +
+                      "\n\n" + compare(survey.views));
   }
-  for (const std::string& why : survey.silent) print(stderr, why);
+  for (const std::string& why : survey.silent)
+    print(stderr, why);
   return agree(survey.views) && survey.silent.empty() ? survey.exit : std::max(survey.exit, 1);
 }
 
@@ -106,18 +125,24 @@ std::optional<int> confirm(Remote& remote, const StatusRequest& change, bool yes
   std::string why;
   const auto reply = remote.ask(status_as_json(), why);
   const auto view = reply ? view_from_json(reply->body) : std::nullopt;
-  if (!view) return fail({kExitUnreachable, reply ? "The status of " + to_text(remote.asked()) + " is not understood." : why});
+  if (!view)
+    return fail({kExitUnreachable,
+                 reply ? "The status of " + to_text(remote.asked()) + " is not understood." : why});
   remote.stay();
   std::string what = change.verb;
-  for (const std::string& word : change.args) what += " " + word;
-  const std::string where = "`" + what + "` on " + view->self + " (" + to_text(remote.asked()) + ") of " + view->app;
+  for (const std::string& word : change.args)
+    what += " " + word;
+  const std::string where =
+      "`" + what + "` on " + view->self + " (" + to_text(remote.asked()) + ") of " + view->app;
   if (yes) {
     print(stderr, where);
     return std::nullopt;
   }
   const auto answer = ask_yes(where + "? [y/N] ");
-  if (answer == true) return std::nullopt;
-  print(stderr, answer ? "Nothing was done." : "Nothing was done: without a terminal, " + where + " needs --yes.");
+  if (answer == true)
+    return std::nullopt;
+  print(stderr, answer ? "Nothing was done."
+                       : "Nothing was done: without a terminal, " + where + " needs --yes.");
   return answer ? 1 : kExitUsage;
 }
 

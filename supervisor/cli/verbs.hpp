@@ -10,12 +10,15 @@
 namespace fluxpg::ctl {
 
 // Sends a request to a daemon. Without an answer, `why` says in one sentence what is wrong.
-using Ask = std::function<std::optional<runtime::StatusReply>(const runtime::StatusRequest&, std::string& why)>;
+using Ask = std::function<std::optional<runtime::StatusReply>(const runtime::StatusRequest&,
+                                                              std::string& why)>;
 
 int once(const Ask& ask, const runtime::StatusRequest& request);
-// Waits until a leave, a switchover or a restart has ended. Prints a line each time it waits for something else.
+// Waits until a leave, a switchover or a restart has ended. Prints a line each time it waits for
+// something else.
 int follow(const Ask& ask, runtime::StatusRequest request);
-// Prints a line for each change in the cluster, until Ctrl-C. With `json`, prints the whole new status instead.
+// Prints a line for each change in the cluster, until Ctrl-C. With `json`, prints the whole new
+// status instead.
 int watch(const Ask& ask, bool json);
 // Prints the views of all nodes, and whether they agree.
 int compare_all(const Survey& survey, bool json);

@@ -1,4 +1,5 @@
-// Compares views of the cluster, for `status --all` and `watch`. A view is the status that one node reports.
+// Compares views of the cluster, for `status --all` and `watch`. A view is the status that one node
+// reports.
 #pragma once
 
 #include <optional>
@@ -39,7 +40,8 @@ struct View {
   Decision last;
 
   bool has_majority() const { return 2 * voters_live > voters; }
-  // Gossip endpoints of all members that are live or belong to etcd, except those with a view in `known`.
+  // Gossip endpoints of all members that are live or belong to etcd, except those with a view in
+  // `known`.
   std::vector<Endpoint> others(const std::vector<View>& known) const;
 };
 
@@ -48,10 +50,12 @@ std::optional<View> view_from_json(const std::string& text);
 
 // Describes the health and the voters in one sentence, with the worst problem.
 std::string summary(const View& view);
-// Describes each change that matters to an operator in one sentence, with its reason if it is known.
+// Describes each change that matters to an operator in one sentence, with its reason if it is
+// known.
 std::vector<std::string> changes(const View& before, const View& after);
 
-// Writes one paragraph for each group of nodes with the same view. Groups with a majority come first.
+// Writes one paragraph for each group of nodes with the same view. Groups with a majority come
+// first.
 std::string compare(const std::vector<View>& views);
 // True if all views have the same live members, the same etcd cluster and the same primary.
 bool agree(const std::vector<View>& views);

@@ -10,13 +10,16 @@ using supervisor::UpgradeStep;
 constexpr Duration kEstimatedPause = seconds(20);
 constexpr const char* kOneVersion = "one-version";
 
-Duration longest_time_of(UpgradeStep step) { return seconds(step == UpgradeStep::kBuild || step == UpgradeStep::kFetch ? 25 : 2); }
+Duration longest_time_of(UpgradeStep step) {
+  return seconds(step == UpgradeStep::kBuild || step == UpgradeStep::kFetch ? 25 : 2);
+}
 
 }  // namespace
 
 // ---- What the daemon sees and says ----
 
-// Until a node wishes for an upgrade, no agent hears of versions. So the runs without one are not slowed down.
+// Until a node wishes for an upgrade, no agent hears of versions. So the runs without one are not
+// slowed down.
 bool Replication::plays_upgrade() const {
   return std::ranges::any_of(nodes_, [](const Node& node) { return node.upgrading.wish != 0; });
 }
@@ -36,18 +39,24 @@ supervisor::UpgradeDiskSeen Replication::upgrade_disk(std::size_t host) const {
 
 supervisor::UpgradeSettings Replication::upgrade_settings(std::size_t host) const {
   supervisor::UpgradeSettings settings;
-  if (!plays_upgrade()) return settings;
+  if (!plays_upgrade())
+    return settings;
   settings.wish = nodes_[host].upgrading.wish;
   settings.carried = {kOldMajor};
-  if (nodes_[host].upgrading.has_new_programs) settings.carried.push_back(kNewMajor);
+  if (nodes_[host].upgrading.has_new_programs)
+    settings.carried.push_back(kNewMajor);
   settings.calm_for = kUpgradeAfter;
   settings.disk = upgrade_disk(host);
   return settings;
 }
 
 void Replication::tell_of_upgrade(std::size_t host) {
-  if (!plays_upgrade() || !seen_.host(host).daemon) return;
-  tell_others(host, supervisor::UpgradeHeard{seen_.host(host).signing->id(), {}, seen_.host(host).daemon->upgrade}, Service::kGossip);
+  if (!plays_upgrade() || !seen_.host(host).daemon)
+    return;
+  tell_others(host,
+              supervisor::UpgradeHeard{
+                  seen_.host(host).signing->id(), {}, seen_.host(host).daemon->upgrade},
+              Service::kGossip);
   sim_.at(Duration::zero(), [this, host] { sim_.input(host, upgrade_disk(host)); });
 }
 
@@ -56,14 +65,16 @@ void Simulation::perform(std::size_t index, const supervisor::AnnounceUpgrade& a
   const supervisor::UpgradeStage stage = action.report.stage;
   if (std::exchange(hosts_[index].daemon->upgrade, action.report).stage != stage) {
     trace(index, std::string("its upgrade: ") + to_text(stage));
-    if (options_.at_upgrade_stage) options_.at_upgrade_stage(index, action.report);
+    if (options_.at_upgrade_stage)
+      options_.at_upgrade_stage(index, action.report);
   }
   replication_->tell_of_upgrade(index);
 }
 
 void Simulation::perform(std::size_t index, const supervisor::SaveUpgradeAttempts& action) {
   CHECK(replication_);
-  if (!replication_->upgrading(index).cannot_save) replication_->upgrading(index).attempts = action.attempts;
+  if (!replication_->upgrading(index).cannot_save)
+    replication_->upgrading(index).attempts = action.attempts;
 }
 
 void Simulation::perform(std::size_t index, const supervisor::RunUpgradeStep& action) {
@@ -80,34 +91,45 @@ void Replication::end_upgrade_step(std::size_t host) {
 }
 
 // A step outlives its daemon, but not its container.
-void Replication::run_upgrade_step(std::size_t host, const supervisor::RunUpgradeStep& order, std::size_t source) {
+void Replication::run_upgrade_step(std::size_t host, const supervisor::RunUpgradeStep& order,
+                                   std::size_t source) {
   Upgrading& own = nodes_[host].upgrading;
   end_upgrade_step(host);
-  if (order.step == UpgradeStep::kStop || order.step == UpgradeStep::kFetch) own.work.emplace();
+  if (order.step == UpgradeStep::kStop || order.step == UpgradeStep::kFetch)
+    own.work.emplace();
   if (order.step == UpgradeStep::kStop) {
     check_work(host, true);
     own.renews_lease = true;
     sim_.count("happened: a primary stopped for an upgrade");
     nodes_[host].shuts_down = own.fails != order.step;
     sim_.at(milliseconds(300), [this, host] {
-      if (nodes_[host].shuts_down) end_patroni(host);
+      if (nodes_[host].shuts_down)
+        end_patroni(host);
     });
   }
   if (order.step == UpgradeStep::kSwitch && own.work) {
     check_decision();
-    if (own.work->lineage.system_id != decided_) sim_.violate(kOneVersion, seen_.host(host).name + " switches to an undecided version");
+    if (own.work->lineage.system_id != decided_)
+      sim_.violate(kOneVersion, seen_.host(host).name + " switches to an undecided version");
     end_patroni(host);
     own.work->is_switching = true;
   }
   const Duration usual = milliseconds(400) + sim_.random().below(longest_time_of(order.step));
-  sim_.at(own.takes.contains(order.step) ? own.takes.at(order.step) : usual, [=, this, step = own.step, life = seen_.host(host).life] {
-    if (nodes_[host].upgrading.step != step) return;
-    nodes_[host].upgrading.renews_lease = false;
-    const bool works = nodes_[host].upgrading.fails != order.step && complete_upgrade_step(host, order, source);
-    sim_.trace(host, std::string("its step ") + to_text(order.step) + (works ? " is done" : " fails"));
-    if (seen_.host(host).life != life) return;
-    sim_.input(host, supervisor::UpgradeStepEnded{order.step, works ? "" : "a step has failed", kEstimatedPause, upgrade_disk(host)});
-  });
+  sim_.at(
+      own.takes.contains(order.step) ? own.takes.at(order.step) : usual,
+      [=, this, step = own.step, life = seen_.host(host).life] {
+        if (nodes_[host].upgrading.step != step)
+          return;
+        nodes_[host].upgrading.renews_lease = false;
+        const bool works = nodes_[host].upgrading.fails != order.step &&
+                           complete_upgrade_step(host, order, source);
+        sim_.trace(
+            host, std::string("its step ") + to_text(order.step) + (works ? " is done" : " fails"));
+        if (seen_.host(host).life != life)
+          return;
+        sim_.input(host, supervisor::UpgradeStepEnded{order.step, works ? "" : "a step has failed",
+                                                      kEstimatedPause, upgrade_disk(host)});
+      });
 }
 
 void Replication::end_patroni(std::size_t host) {
@@ -115,7 +137,8 @@ void Replication::end_patroni(std::size_t host) {
   stop(host);
 }
 
-bool Replication::complete_upgrade_step(std::size_t host, const supervisor::RunUpgradeStep& order, std::size_t source) {
+bool Replication::complete_upgrade_step(std::size_t host, const supervisor::RunUpgradeStep& order,
+                                        std::size_t source) {
   Node& node = nodes_[host];
   std::optional<UpgradeWork>& work = node.upgrading.work;
   switch (order.step) {
@@ -123,13 +146,18 @@ bool Replication::complete_upgrade_step(std::size_t host, const supervisor::RunU
     case UpgradeStep::kStop:
       break;
     case UpgradeStep::kBuild:
-      if (node.role != Role::kDown) return false;
-      work = {{std::to_string(7'500'000'000'000'000'000 + ++reigns_), {{node.lineage.system_id, node.wal.timeline()}}}, node.wal};
+      if (node.role != Role::kDown)
+        return false;
+      work = {{std::to_string(7'500'000'000'000'000'000 + ++reigns_),
+               {{node.lineage.system_id, node.wal.timeline()}}},
+              node.wal};
       work->wal.promote(reigns_, 1);
       node.upgrading.serves = true;
       break;
     case UpgradeStep::kFetch:
-      if (source == nodes_.size() || !nodes_[source].upgrading.serves || !connects(host, source, Service::kPostgres)) return false;
+      if (source == nodes_.size() || !nodes_[source].upgrading.serves ||
+          !connects(host, source, Service::kPostgres))
+        return false;
       work = nodes_[source].upgrading.work;
       [[fallthrough]];
     case UpgradeStep::kSeal:
@@ -137,17 +165,20 @@ bool Replication::complete_upgrade_step(std::size_t host, const supervisor::RunU
       ++complete_copies_[work->lineage.system_id];
       break;
     case UpgradeStep::kSwitch:
-      if (work) switch_version(host);
+      if (work)
+        switch_version(host);
       break;
     case UpgradeStep::kDiscard:
       check_decision();
-      if (work && work->is_ready) --complete_copies_[work->lineage.system_id];
+      if (work && work->is_ready)
+        --complete_copies_[work->lineage.system_id];
       if (work && work->is_ready && work->lineage.system_id == decided_)
         sim_.violate(kOneVersion, seen_.host(host).name + " deletes the decided version");
       work.reset();
       break;
     case UpgradeStep::kRetire:
-      if (!node.data || node.lineage.system_id != order.system_id) break;
+      if (!node.data || node.lineage.system_id != order.system_id)
+        break;
       end_patroni(host);
       node.upgrading.old_version = seen_.clocks(host).wall;
       drop_data(host);
@@ -172,21 +203,26 @@ void Replication::switch_version(std::size_t host) {
 // A bootstrap takes a decision back if no node has switched yet.
 void Replication::check_decision() {
   const etcd::KeyValue* key = sim_.cluster() == nullptr ? nullptr : store_.find("initialize");
-  if (key == nullptr || std::exchange(decided_, key->value) == key->value || !complete_copies_.contains(decided_)) return;
+  if (key == nullptr || std::exchange(decided_, key->value) == key->value ||
+      !complete_copies_.contains(decided_))
+    return;
   sim_.count("happened: an upgrade was decided");
   if (complete_copies_.at(decided_) < (seen_.options().instances == 1 ? 1 : 2))
     sim_.violate(kOneVersion, "the upgrade is decided without two copies of the new version");
   for (std::size_t i = 0; i < nodes_.size(); ++i) {
     const std::optional<UpgradeWork>& work = nodes_[i].upgrading.work;
-    if (!work || work->lineage.system_id != decided_) continue;
+    if (!work || work->lineage.system_id != decided_)
+      continue;
     if (check_.missing_in(work->wal) > 0 || missing_on(i) > 0)
-      sim_.violate(kOneVersion, "the upgrade is decided, although a copy on " + seen_.host(i).name + " lacks acknowledged commits");
+      sim_.violate(kOneVersion, "the upgrade is decided, although a copy on " + seen_.host(i).name +
+                                    " lacks acknowledged commits");
   }
 }
 
 void Replication::check_version_of_commit(std::size_t host) {
   if (!complete_copies_.empty() && nodes_[host].lineage.system_id != decided_)
-    sim_.violate(kOneVersion, seen_.host(host).name + " acknowledges a commit on a version that is not the cluster's");
+    sim_.violate(kOneVersion, seen_.host(host).name +
+                                  " acknowledges a commit on a version that is not the cluster's");
 }
 
 }  // namespace fluxpg::simulation

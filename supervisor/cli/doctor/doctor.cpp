@@ -34,7 +34,8 @@ struct Results {
   std::vector<std::string> kept_secrets;
 };
 
-// Runs tasks at the same time. One that hangs is left behind, so this object must live until the program ends.
+// Runs tasks at the same time. One that hangs is left behind, so this object must live until the
+// program ends.
 class Examination {
  public:
   // `if_late` is the finding in case the task does not end.
@@ -58,7 +59,8 @@ class Examination {
     changed_.wait_for(lock, kAllChecksEndWithin, [this] { return running_.empty(); });
     Results results = results_;
     for (const auto& if_late : running_) {
-      if (if_late) results.findings.push_back(*if_late);
+      if (if_late)
+        results.findings.push_back(*if_late);
     }
     return results;
   }
@@ -74,12 +76,18 @@ Finding lateness(Check check, const std::string& what, const char* cure) {
   return {check, Outcome::kFailed, what + " within " + whole_seconds(kAllChecksEndWithin), cure};
 }
 
-void start_checks(Examination& all, const Request& request, const std::optional<runtime::Settings>& settings, const Tell& tell) {
-  all.start(lateness(Check::kVolumes, "A volume does not answer", "Check the host's disk"), [&tell] { check_volumes(tell); });
+void start_checks(Examination& all, const Request& request,
+                  const std::optional<runtime::Settings>& settings, const Tell& tell) {
+  all.start(lateness(Check::kVolumes, "A volume does not answer", "Check the host's disk"),
+            [&tell] { check_volumes(tell); });
   all.start(std::nullopt, [&] { check_daemon(request.socket, tell); });
-  if (!settings) return;
-  all.start(lateness(Check::kBackups, "The backup repository does not answer", "Let this host reach it"), [&tell] { check_backups(tell); });
-  all.start(lateness(Check::kPorts, "The other nodes could not be tried", "Check this host's name server, and the volumes above"),
+  if (!settings)
+    return;
+  all.start(
+      lateness(Check::kBackups, "The backup repository does not answer", "Let this host reach it"),
+      [&tell] { check_backups(tell); });
+  all.start(lateness(Check::kPorts, "The other nodes could not be tried",
+                     "Check this host's name server, and the volumes above"),
             [&] { check_network(*settings, tell); });
 }
 
@@ -96,7 +104,8 @@ void start_report(Examination& all, const Request& request, const runtime::Varia
   add([&] { return names_of_variables(variables, settings.has_value()); });
   add([&request] { return outline_of_status(request.socket); });
   add([&request] { return outline_of_events(request.socket); });
-  for (const std::string& program : ctl::logging_programs()) add([&program] { return outline_of_log(program); });
+  for (const std::string& program : ctl::logging_programs())
+    add([&program] { return outline_of_log(program); });
   all.start(std::nullopt, [&] {
     runtime::Settings own = settings.value_or(runtime::Settings{});
     continue_with(read_kept_secrets(own), own);
@@ -106,19 +115,28 @@ void start_report(Examination& all, const Request& request, const runtime::Varia
 
 // Each check has at least one line, so that a reader sees what was not tried.
 void complete(std::vector<Finding>& findings, bool has_variables) {
-  for (const Check check : {Check::kAddress, Check::kList, Check::kPorts, Check::kSecret, Check::kClock, Check::kBackups}) {
-    if (std::ranges::count(findings, check, &Finding::check) != 0) continue;
-    findings.push_back({check, Outcome::kSkipped, has_variables ? "This needs another node that answers" : "This needs valid variables"});
+  for (const Check check : {Check::kAddress, Check::kList, Check::kPorts, Check::kSecret,
+                            Check::kClock, Check::kBackups}) {
+    if (std::ranges::count(findings, check, &Finding::check) != 0)
+      continue;
+    findings.push_back(
+        {check, Outcome::kSkipped,
+         has_variables ? "This needs another node that answers" : "This needs valid variables"});
   }
   std::ranges::stable_sort(findings, {}, &Finding::check);
 }
 
-// The daemon's remedies assume sound variables. With one address for all nodes, for example, it would advise to remove a node.
+// The daemon's remedies assume sound variables. With one address for all nodes, for example, it
+// would advise to remove a node.
 void withhold_remedies_of_consequences(std::vector<Finding>& findings) {
-  const auto is_cause = [](const Finding& each) { return each.check <= Check::kSecret && each.outcome == Outcome::kFailed; };
-  if (std::ranges::none_of(findings, is_cause)) return;
-  std::erase_if(findings,
-                [](const Finding& each) { return each.check == Check::kCluster && each.cure.empty() && each.outcome != Outcome::kOk; });
+  const auto is_cause = [](const Finding& each) {
+    return each.check <= Check::kSecret && each.outcome == Outcome::kFailed;
+  };
+  if (std::ranges::none_of(findings, is_cause))
+    return;
+  std::erase_if(findings, [](const Finding& each) {
+    return each.check == Check::kCluster && each.cure.empty() && each.outcome != Outcome::kOk;
+  });
   for (Finding& finding : findings) {
     if (finding.check == Check::kCluster && finding.outcome == Outcome::kFailed)
       finding.cure = "Mend the failures above first. If this lasts, `fluxpgctl status` says more";
@@ -128,7 +146,9 @@ void withhold_remedies_of_consequences(std::vector<Finding>& findings) {
 // Other hosts and programs choose parts of these texts.
 std::string as_sentence(const std::string& text) {
   const std::string plain = timeline::plain(text, kLongestSentence);
-  return plain.empty() || std::string_view(".?]").find(plain.back()) != std::string_view::npos ? plain : plain + ".";
+  return plain.empty() || std::string_view(".?]").find(plain.back()) != std::string_view::npos
+             ? plain
+             : plain + ".";
 }
 
 void redact(Results& results, const SecretFilter& filter) {
@@ -137,14 +157,16 @@ void redact(Results& results, const SecretFilter& filter) {
     finding.cure = filter(finding.cure);
   }
   for (auto& [place, section] : results.sections) {
-    for (std::string& line : section.lines) line = timeline::plain(filter(line), kLongestSentence);
+    for (std::string& line : section.lines)
+      line = timeline::plain(filter(line), kLongestSentence);
   }
 }
 
 std::string results_as_text(const Results& results, const Request& request, std::size_t failures) {
   constexpr std::size_t kOutcomeColumn = 9, kIndent = 20;
-  std::string text =
-      request.reports ? "Report of `fluxpgctl doctor`. It leaves out secrets, statements and rows, and has the nodes' addresses.\n\n" : "";
+  std::string text = request.reports ? "Report of `fluxpgctl doctor`. It leaves out secrets, "
+                                       "statements and rows, and has the nodes' addresses.\n\n"
+                                     : "";
   const auto wrap = [&request](const std::string& sentence) {
     return report::wrapped(as_sentence(sentence), request.width - kIndent, kIndent) + "\n";
   };
@@ -154,12 +176,17 @@ std::string results_as_text(const Results& results, const Request& request, std:
     head += to_text(finding.check);
     head.resize(kIndent, ' ');
     text += head + wrap(finding.text);
-    if (!finding.cure.empty()) text += std::string(kIndent, ' ') + wrap("Cure: " + finding.cure);
+    if (!finding.cure.empty())
+      text += std::string(kIndent, ' ') + wrap("Cure: " + finding.cure);
   }
-  text += failures == 0 ? "\nNo check has failed.\n" : "\nBegin with the first failure, because later ones often follow from it.\n";
+  text += failures == 0
+              ? "\nNo check has failed.\n"
+              : "\nBegin with the first failure, because later ones often follow from it.\n";
   for (const auto& [place, section] : results.sections) {
-    if (!section.lines.empty()) text += "\n" + section.title + "\n";
-    for (const std::string& line : section.lines) text += "  " + line + "\n";
+    if (!section.lines.empty())
+      text += "\n" + section.title + "\n";
+    for (const std::string& line : section.lines)
+      text += "  " + line + "\n";
   }
   return text;
 }
@@ -167,11 +194,16 @@ std::string results_as_text(const Results& results, const Request& request, std:
 std::string results_as_json(const Results& results, std::size_t failures) {
   nlohmann::ordered_json all = {{"failed", failures}, {"checks", nlohmann::ordered_json::array()}};
   for (const Finding& finding : results.findings) {
-    const nlohmann::ordered_json cure = finding.cure.empty() ? nlohmann::ordered_json() : nlohmann::ordered_json(as_sentence(finding.cure));
-    all["checks"].push_back(
-        {{"check", to_text(finding.check)}, {"outcome", to_text(finding.outcome)}, {"text", as_sentence(finding.text)}, {"cure", cure}});
+    const nlohmann::ordered_json cure = finding.cure.empty()
+                                            ? nlohmann::ordered_json()
+                                            : nlohmann::ordered_json(as_sentence(finding.cure));
+    all["checks"].push_back({{"check", to_text(finding.check)},
+                             {"outcome", to_text(finding.outcome)},
+                             {"text", as_sentence(finding.text)},
+                             {"cure", cure}});
   }
-  for (const auto& [place, section] : results.sections) all["report"].push_back({{"title", section.title}, {"lines", section.lines}});
+  for (const auto& [place, section] : results.sections)
+    all["report"].push_back({{"title", section.title}, {"lines", section.lines}});
   return all.dump(2, ' ', true);
 }
 
@@ -179,7 +211,8 @@ std::string results_as_json(const Results& results, std::size_t failures) {
 
 void run(const Request& request) {
   if (::access(FLUXPG_DAEMON_CONFIG, F_OK) != 0 || ::geteuid() != 0)
-    std::_Exit(ctl::fail({ctl::kExitUsage, "Run `fluxpgctl doctor` as root in the container of a node."}));
+    std::_Exit(
+        ctl::fail({ctl::kExitUsage, "Run `fluxpgctl doctor` as root in the container of a node."}));
   const runtime::Variables variables = runtime::clean_own_environment();
   ctl::shorten_name_lookups();
   Examination all;
@@ -188,14 +221,18 @@ void run(const Request& request) {
   };
   const std::optional<runtime::Settings> settings = check_variables(variables, tell);
   start_checks(all, request, settings, tell);
-  if (request.reports) start_report(all, request, variables, settings);
+  if (request.reports)
+    start_report(all, request, variables, settings);
 
   Results results = all.finish();
   complete(results.findings, settings.has_value());
   withhold_remedies_of_consequences(results.findings);
-  if (request.reports) redact(results, SecretFilter(variables, settings.has_value(), results.kept_secrets));
-  const auto failures = static_cast<std::size_t>(std::ranges::count(results.findings, Outcome::kFailed, &Finding::outcome));
-  ctl::print(stdout, request.json ? results_as_json(results, failures) : results_as_text(results, request, failures));
+  if (request.reports)
+    redact(results, SecretFilter(variables, settings.has_value(), results.kept_secrets));
+  const auto failures = static_cast<std::size_t>(
+      std::ranges::count(results.findings, Outcome::kFailed, &Finding::outcome));
+  ctl::print(stdout, request.json ? results_as_json(results, failures)
+                                  : results_as_text(results, request, failures));
   std::fflush(stdout);
   std::_Exit(failures == 0 ? 0 : 1);
 }

@@ -1,4 +1,5 @@
-// `fluxpgctl doctor`: tries each thing that a node needs, with or without its daemon, and names the cause and the cure of each failure.
+// `fluxpgctl doctor`: tries each thing that a node needs, with or without its daemon, and names the
+// cause and the cure of each failure.
 #pragma once
 
 #include <string>

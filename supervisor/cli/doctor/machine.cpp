@@ -27,23 +27,30 @@ namespace {
 constexpr Duration kSlowSync = seconds(1);  // etcd then misses its heartbeats
 constexpr std::uint64_t kLeastFreeBytes = std::uint64_t{2 * FLUXPG_FULL_AT_LEAST_MB} << 20;
 constexpr const char* kCureOfVolumes =
-    "Mount a volume there. On Flux, containerData must be " FLUXPG_DATA_VOLUME "|m:etcd:" FLUXPG_ETCD_VOLUME;
+    "Mount a volume there. On Flux, containerData must be " FLUXPG_DATA_VOLUME
+    "|m:etcd:" FLUXPG_ETCD_VOLUME;
 
 // Why the folder's files would not outlast the container; empty if they would.
 std::string why_not_lasting(const std::string& folder) {
   constexpr std::size_t kRoot = 3, kMountPoint = 4;
-  constexpr std::size_t kAnonymousName = 64;  // hex digits, by which Docker calls a volume without a name
+  // Hex digits, by which Docker calls a volume without a name.
+  constexpr std::size_t kAnonymousName = 64;
   std::string deepest;
   std::string why;
   std::istringstream mounts(runtime::read_file("/proc/self/mountinfo").value_or(""));
   for (std::string line; std::getline(mounts, line);) {
     const std::vector<std::string> fields = runtime::spelling::words(line, " ");
-    if (fields.size() <= kMountPoint || !(folder + "/").starts_with(fields[kMountPoint] + "/")) continue;
-    if (fields[kMountPoint].size() < deepest.size()) continue;
+    if (fields.size() <= kMountPoint || !(folder + "/").starts_with(fields[kMountPoint] + "/"))
+      continue;
+    if (fields[kMountPoint].size() < deepest.size())
+      continue;
     deepest = fields[kMountPoint];
     const std::vector<std::string> root = runtime::spelling::words(fields[kRoot], "/");
-    const bool is_anonymous = root.size() >= 2 && root.back() == "_data" && root[root.size() - 2].size() == kAnonymousName;
-    why = is_anonymous ? "it is a volume without a name" : line.find(" - tmpfs ") != std::string::npos ? "it lies in memory" : "";
+    const bool is_anonymous = root.size() >= 2 && root.back() == "_data" &&
+                              root[root.size() - 2].size() == kAnonymousName;
+    why = is_anonymous                                  ? "it is a volume without a name"
+          : line.find(" - tmpfs ") != std::string::npos ? "it lies in memory"
+                                                        : "";
   }
   return deepest.empty() ? "it is no volume" : why;
 }
@@ -51,7 +58,8 @@ std::string why_not_lasting(const std::string& folder) {
 // The file has no name, so nothing is left behind, and the folder stays empty for a clone.
 int error_of_writing(const std::string& folder) {
   const runtime::Descriptor file(::open(folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
-  if (!file) return errno == EOPNOTSUPP ? 0 : errno;
+  if (!file)
+    return errno == EOPNOTSUPP ? 0 : errno;
   const std::string page(8192, '\0');
   return ::write(file.get(), page.data(), page.size()) < 0 || ::fsync(file.get()) != 0 ? errno : 0;
 }
@@ -62,7 +70,8 @@ Finding examine_volume(const std::string& folder) {
   };
   const TimePoint began = ctl::boot_now();
   struct statvfs space {};
-  if (const int error = ::statvfs(folder.c_str(), &space) != 0 ? errno : error_of_writing(folder); error != 0) {
+  if (const int error = ::statvfs(folder.c_str(), &space) != 0 ? errno : error_of_writing(folder);
+      error != 0) {
     const bool is_full = error == ENOSPC || error == EDQUOT;
     return found(Outcome::kFailed, folder + " cannot be written (" + std::strerror(error) + ")",
                  is_full ? "Free space there, or enlarge the disk, which is hdd on Flux"
@@ -75,18 +84,23 @@ Finding examine_volume(const std::string& folder) {
                  "Free space there, or enlarge the disk, which is hdd on Flux");
   }
   if (const std::string why = why_not_lasting(folder); !why.empty())
-    return found(Outcome::kWarning, "A new container would lose the files in " + folder + ", because " + why, kCureOfVolumes);
+    return found(Outcome::kWarning,
+                 "A new container would lose the files in " + folder + ", because " + why,
+                 kCureOfVolumes);
   if (took > kSlowSync) {
-    return found(Outcome::kWarning, "One write to " + folder + " has taken " + std::to_string(to_ms(took)) + " ms",
+    return found(Outcome::kWarning,
+                 "One write to " + folder + " has taken " + std::to_string(to_ms(took)) + " ms",
                  "If that lasts, move this node to a host with a faster disk");
   }
-  return found(Outcome::kOk, folder + " can be written, and has " + report::gigabytes(free) + " free", "");
+  return found(Outcome::kOk,
+               folder + " can be written, and has " + report::gigabytes(free) + " free", "");
 }
 
 std::string cure_of_variable(const std::string& name) {
   std::string cure = "Correct that variable, and start the container again";
   for (const runtime::Row& row : runtime::table()) {
-    if (row.env == name) cure.append(". Its meaning: ").append(row.help);
+    if (row.env == name)
+      cure.append(". Its meaning: ").append(row.help);
   }
   return cure;
 }
@@ -95,41 +109,53 @@ std::string cure_of_variable(const std::string& name) {
 Finding silence_of_daemon(const std::string& why) {
   constexpr std::string_view kError = " error ";
   const std::string cause = "fluxpgd does not answer";
-  const std::vector<ctl::LogLine> lines = ctl::ProgramLog("fluxpgd", FLUXPG_LOGS, "").read(16 << 10);
-  for (std::size_t i = lines.size() - std::min<std::size_t>(lines.size(), 2); i < lines.size(); ++i) {
+  const std::vector<ctl::LogLine> lines =
+      ctl::ProgramLog("fluxpgd", FLUXPG_LOGS, "").read(16 << 10);
+  for (std::size_t i = lines.size() - std::min<std::size_t>(lines.size(), 2); i < lines.size();
+       ++i) {
     const std::size_t at = lines[i].text.find(kError);
-    if (at == std::string::npos) continue;
-    return {Check::kDaemon, Outcome::kFailed, cause + ", and has last said: " + lines[i].text.substr(at + kError.size()),
+    if (at == std::string::npos)
+      continue;
+    return {Check::kDaemon, Outcome::kFailed,
+            cause + ", and has last said: " + lines[i].text.substr(at + kError.size()),
             "Remove that cause. fluxpgd tries to start again and again", cause};
   }
-  return {Check::kDaemon, Outcome::kFailed, why, "Mend the failures above. If there are none, restart the container", cause};
+  return {Check::kDaemon, Outcome::kFailed, why,
+          "Mend the failures above. If there are none, restart the container", cause};
 }
 
 }  // namespace
 
 Output output_of(const char* command) {
   std::FILE* const pipe = ::popen((std::string("exec 2>&1 < /dev/null; ") + command).c_str(), "re");
-  if (pipe == nullptr) return {false, std::strerror(errno)};
+  if (pipe == nullptr)
+    return {false, std::strerror(errno)};
   std::string text(64 << 10, '\0');
   text.resize(std::fread(text.data(), 1, text.size(), pipe));
   return {::pclose(pipe) == 0, runtime::spelling::trimmed(text)};
 }
 
-std::optional<runtime::Settings> check_variables(const runtime::Variables& variables, const Tell& tell) {
+std::optional<runtime::Settings> check_variables(const runtime::Variables& variables,
+                                                 const Tell& tell) {
   // Such a sentence begins with the variable's name, and may go on with its value.
   const auto found = [&tell](Outcome outcome, const std::string& sentence) {
-    tell({Check::kVariables, outcome, sentence, cure_of_variable(sentence.substr(0, sentence.find(' '))), own_words(sentence)});
+    tell({Check::kVariables, outcome, sentence,
+          cure_of_variable(sentence.substr(0, sentence.find(' '))), own_words(sentence)});
   };
   const std::vector<std::string> warnings = runtime::variable_warnings(variables);
-  for (const std::string& warning : warnings) found(Outcome::kWarning, warning);
-  const auto loaded = runtime::load_settings(FLUXPG_DAEMON_CONFIG, runtime::environment_of(variables));
+  for (const std::string& warning : warnings)
+    found(Outcome::kWarning, warning);
+  const auto loaded =
+      runtime::load_settings(FLUXPG_DAEMON_CONFIG, runtime::environment_of(variables));
   if (!loaded) {
     found(Outcome::kFailed, loaded.error());
     return std::nullopt;
   }
   const auto parameters = runtime::postgres_settings(loaded->settings.postgres_settings);
-  if (!parameters) found(Outcome::kWarning, "POSTGRES_SETTINGS is not used: " + parameters.error());
-  if (parameters && warnings.empty()) tell({Check::kVariables, Outcome::kOk, "All are valid"});
+  if (!parameters)
+    found(Outcome::kWarning, "POSTGRES_SETTINGS is not used: " + parameters.error());
+  if (parameters && warnings.empty())
+    tell({Check::kVariables, Outcome::kOk, "All are valid"});
   return loaded->settings;
 }
 
@@ -140,39 +166,53 @@ void check_volumes(const Tell& tell) {
 }
 
 void check_backups(const Tell& tell) {
-  if (!runtime::is_there(FLUXPG_BACKUP_SETTINGS)) return tell({Check::kBackups, Outcome::kSkipped, "No backup repository is set up"});
+  if (!runtime::is_there(FLUXPG_BACKUP_SETTINGS))
+    return tell({Check::kBackups, Outcome::kSkipped, "No backup repository is set up"});
   const Output output = output_of("timeout -k 1 20 /usr/local/bin/backup reach");
-  if (output.succeeded) return tell({Check::kBackups, Outcome::kOk, "The backup repository can be read"});
+  if (output.succeeded)
+    return tell({Check::kBackups, Outcome::kOk, "The backup repository can be read"});
   const std::string cause = "The backup repository cannot be read";
-  tell({Check::kBackups, Outcome::kFailed, cause + ": " + (output.text.empty() ? "it does not answer within 20 s" : output.text),
-        "Remove that cause. BACKUP_URL, or else the other BACKUP_ variables, say where the repository is", cause});
+  tell({Check::kBackups, Outcome::kFailed,
+        cause + ": " + (output.text.empty() ? "it does not answer within 20 s" : output.text),
+        "Remove that cause. BACKUP_URL, or else the other BACKUP_ variables, say where the "
+        "repository is",
+        cause});
 }
 
 void check_daemon(const std::string& socket, const Tell& tell) {
   std::string why;
   auto reply = ctl::ask(socket, ctl::status_as_json(), why);
-  if (!reply) reply = ctl::ask(socket, ctl::status_as_json(), why);  // a busy daemon may need longer than one question waits
+  // A busy daemon may need longer than one question waits.
+  if (!reply)
+    reply = ctl::ask(socket, ctl::status_as_json(), why);
   const nlohmann::json status = nlohmann::json::parse(reply ? reply->body : "", nullptr, false);
-  if (!status.is_object()) return tell(silence_of_daemon(why));
+  if (!status.is_object())
+    return tell(silence_of_daemon(why));
   tell({Check::kDaemon, Outcome::kOk, "fluxpgd answers"});
 
   const bool is_healthy = runtime::text_at(status, "health") == "healthy";
-  if (is_healthy) tell({Check::kCluster, Outcome::kOk, "The cluster is healthy"});
+  if (is_healthy)
+    tell({Check::kCluster, Outcome::kOk, "The cluster is healthy"});
   for (const nlohmann::json& condition : status.value("conditions", nlohmann::json::array())) {
     const std::string code = runtime::text_at(condition, "code");
-    if (code == "variable-unused") continue;  // check_variables() tells it
+    if (code == "variable-unused")
+      continue;  // check_variables() tells it
     const std::string text = runtime::text_at(condition, "text");
-    const Outcome outcome = runtime::text_at(condition, "severity") == "warning" ? Outcome::kWarning : Outcome::kFailed;
+    const Outcome outcome =
+        runtime::text_at(condition, "severity") == "warning" ? Outcome::kWarning : Outcome::kFailed;
     const std::string without_text = runtime::text_at(condition, "node") + " [" + code + "]";
     tell({Check::kCluster, outcome, text + " [" + code + "]", runtime::text_at(condition, "remedy"),
           quotes_nothing(code) ? "" : runtime::spelling::trimmed(without_text)});
   }
   // A healthy node has lasting activities too, such as that of a spare one.
-  if (is_healthy) return;
+  if (is_healthy)
+    return;
   for (const nlohmann::json& doing : status.value("doing", nlohmann::json::array())) {
     const std::string waits_for = runtime::text_at(doing, "waits_for");
-    if (waits_for.empty()) continue;
-    const std::string what = "Under way: " + own_words(runtime::text_at(doing, "what")) + ". It waits for: ";
+    if (waits_for.empty())
+      continue;
+    const std::string what =
+        "Under way: " + own_words(runtime::text_at(doing, "what")) + ". It waits for: ";
     tell({Check::kCluster, Outcome::kWarning, what + waits_for, "", what + own_words(waits_for)});
   }
 }

@@ -29,7 +29,8 @@ std::string address_in_nodes(const runtime::Settings& settings, const Tell& tell
   const auto view = reply ? ctl::view_from_json(reply->body) : std::nullopt;
   for (const ctl::Member& member : view ? view->members : std::vector<ctl::Member>()) {
     const auto endpoint = endpoint_from_text(member.address);
-    if (member.name != view->self || !endpoint) continue;
+    if (member.name != view->self || !endpoint)
+      continue;
     tell({Check::kAddress, Outcome::kOk, "This node is " + endpoint->address});
     return endpoint->address;
   }
@@ -38,22 +39,27 @@ std::string address_in_nodes(const runtime::Settings& settings, const Tell& tell
     return "";
   }
   tell({Check::kAddress, Outcome::kFailed, "This node has not found itself in NODES",
-        "Add this host to NODES, and start the other nodes. Behind a router, you can also set ADVERTISE_ADDRESS"});
+        "Add this host to NODES, and start the other nodes. Behind a router, you can also set "
+        "ADVERTISE_ADDRESS"});
   return "";
 }
 
 // Empty if it is not known.
 std::string find_own_address(const runtime::Settings& settings, const Tell& tell) {
-  if (!settings.nodes.empty() && settings.advertise_address.empty()) return address_in_nodes(settings, tell);
-  discovery::AddressSources sources{settings.advertise_address, settings.flux_node_host_ip, std::nullopt};
+  if (!settings.nodes.empty() && settings.advertise_address.empty())
+    return address_in_nodes(settings, tell);
+  discovery::AddressSources sources{settings.advertise_address, settings.flux_node_host_ip,
+                                    std::nullopt};
   if (sources.advertise.empty()) {
     const http::Result answer = ctl::http_get(settings.hostinfo_url, kHostAnswersWithin);
     using Told = Expected<std::string, std::string>;
-    sources.hostinfo = answer ? discovery::parse_hostinfo(answer->status, answer->body) : Told(unexpected(answer.error().message));
+    sources.hostinfo = answer ? discovery::parse_hostinfo(answer->status, answer->body)
+                              : Told(unexpected(answer.error().message));
   }
   const auto own = discovery::own_address(sources);
   if (!own) {
-    tell({Check::kAddress, Outcome::kFailed, own.error(), "Outside of Flux, set NODES or ADVERTISE_ADDRESS", "The own address is unknown"});
+    tell({Check::kAddress, Outcome::kFailed, own.error(),
+          "Outside of Flux, set NODES or ADVERTISE_ADDRESS", "The own address is unknown"});
     return "";
   }
   tell({Check::kAddress, Outcome::kOk, "This node is " + own->address + ". " + own->why});
@@ -62,31 +68,40 @@ std::string find_own_address(const runtime::Settings& settings, const Tell& tell
 
 Addresses addresses_in_nodes(const runtime::Settings& settings, const Tell& tell) {
   std::map<std::string, std::future<Expected<std::vector<Endpoint>, ctl::Failure>>> lookups;
-  for (const std::string& entry : runtime::spelling::words(settings.nodes, ",")) lookups[entry] = std::async(ctl::find_host, entry);
+  for (const std::string& entry : runtime::spelling::words(settings.nodes, ","))
+    lookups[entry] = std::async(ctl::find_host, entry);
   Addresses found;
   for (auto& [entry, lookup] : lookups) {
     const auto endpoints = lookup.get();
-    if (!endpoints) tell({Check::kList, Outcome::kFailed, entry + " in NODES has no IPv4 address", "Correct NODES, or that name's record"});
+    if (!endpoints)
+      tell({Check::kList, Outcome::kFailed, entry + " in NODES has no IPv4 address",
+            "Correct NODES, or that name's record"});
     // Many systems lead their own name to loopback.
     for (const Endpoint& each : endpoints.value_or(std::vector<Endpoint>())) {
-      if (!each.address.starts_with("127.")) found.insert(each.address);
+      if (!each.address.starts_with("127."))
+        found.insert(each.address);
     }
   }
-  tell({Check::kList, Outcome::kOk, "NODES has " + runtime::spelling::joined({found.begin(), found.end()}, ", ")});
+  tell({Check::kList, Outcome::kOk,
+        "NODES has " + runtime::spelling::joined({found.begin(), found.end()}, ", ")});
   return found;
 }
 
 void compare_with_date(const http::Result& answer, const Tell& tell) {
-  const std::string date = answer && answer->headers.contains("date") ? answer->headers.at("date") : "";
+  const std::string date =
+      answer && answer->headers.contains("date") ? answer->headers.at("date") : "";
   std::tm time{};
-  if (::strptime(date.c_str(), "%a, %d %b %Y %H:%M:%S", &time) == nullptr) return;
+  if (::strptime(date.c_str(), "%a, %d %b %Y %H:%M:%S", &time) == nullptr)
+    return;
   tell(judge_clock("the Flux API", seconds(::timegm(&time) - std::time(nullptr))));
 }
 
 // One of the URLs must work. A failure of the others is only a warning.
-Addresses addresses_on_flux(const runtime::Settings& settings, const std::shared_future<std::string>& own, const Tell& tell) {
+Addresses addresses_on_flux(const runtime::Settings& settings,
+                            const std::shared_future<std::string>& own, const Tell& tell) {
   const auto ask = [&settings](const std::string& url, const char* route) {
-    return std::async(std::launch::async, ctl::http_get, discovery::question_url(url, route, settings.app), kApiAnswersWithin);
+    return std::async(std::launch::async, ctl::http_get,
+                      discovery::question_url(url, route, settings.app), kApiAnswersWithin);
   };
   std::vector<std::future<http::Result>> lists;
   std::vector<std::future<http::Result>> specifications;
@@ -99,37 +114,49 @@ Addresses addresses_on_flux(const runtime::Settings& settings, const std::shared
   std::string specification;
   for (std::size_t i = 0; i < lists.size(); ++i) {
     const http::Result result = lists[i].get();
-    if (i == 0) compare_with_date(result, tell);
-    const discovery::Answer answer = discovery::answer_of(result, settings.app, settings.flux_urls[i], {});
+    if (i == 0)
+      compare_with_date(result, tell);
+    const discovery::Answer answer =
+        discovery::answer_of(result, settings.app, settings.flux_urls[i], {});
     const auto* good = std::get_if<discovery::Good>(&answer);
     const auto advice = runtime::advice_on_list(settings, answer, own.get());
-    if (advice && (good == nullptr || !own.get().empty())) faults.push_back(*advice);
-    for (const discovery::Row& row : good != nullptr ? good->rows : std::vector<discovery::Row>()) found.insert(row.address);
-    if (const http::Result specified = specifications[i].get(); specified && good != nullptr) specification = specified->body;
+    if (advice && (good == nullptr || !own.get().empty()))
+      faults.push_back(*advice);
+    for (const discovery::Row& row : good != nullptr ? good->rows : std::vector<discovery::Row>())
+      found.insert(row.address);
+    if (const http::Result specified = specifications[i].get(); specified && good != nullptr)
+      specification = specified->body;
   }
   const bool one_works = faults.size() < lists.size();
   for (const runtime::Advice& fault : faults)
     tell({Check::kList, one_works ? Outcome::kWarning : Outcome::kFailed, fault.cause, fault.cure});
-  if (one_works) tell({Check::kList, Outcome::kOk, "The Flux API lists " + runtime::spelling::joined({found.begin(), found.end()}, ", ")});
-  for (const runtime::Advice& advice : runtime::advice_on_specification(settings, specification)) tell(failure(Check::kPorts, advice));
+  if (one_works)
+    tell({Check::kList, Outcome::kOk,
+          "The Flux API lists " + runtime::spelling::joined({found.begin(), found.end()}, ", ")});
+  for (const runtime::Advice& advice : runtime::advice_on_specification(settings, specification))
+    tell(failure(Check::kPorts, advice));
   return found;
 }
 
 }  // namespace
 
 void check_network(const runtime::Settings& settings, const Tell& tell) {
-  const std::shared_future<std::string> own = std::async(std::launch::async, [&] { return find_own_address(settings, tell); });
-  Addresses peers = settings.nodes.empty() ? addresses_on_flux(settings, own, tell) : addresses_in_nodes(settings, tell);
+  const std::shared_future<std::string> own =
+      std::async(std::launch::async, [&] { return find_own_address(settings, tell); });
+  Addresses peers = settings.nodes.empty() ? addresses_on_flux(settings, own, tell)
+                                           : addresses_in_nodes(settings, tell);
   if (!settings.nodes.empty() && !settings.advertise_address.empty() && !peers.contains(own.get()))
-    tell(
-        {Check::kList, Outcome::kWarning, "NODES lacks this node's address " + own.get(), "Add it to NODES, or correct ADVERTISE_ADDRESS"});
+    tell({Check::kList, Outcome::kWarning, "NODES lacks this node's address " + own.get(),
+          "Add it to NODES, or correct ADVERTISE_ADDRESS"});
   // With NODES and without the daemon, any of them may be this node, whose ports are then closed.
   if (!settings.nodes.empty() && own.get().empty() && !runtime::is_there(settings.status_socket))
     return tell({Check::kPorts, Outcome::kSkipped, "With NODES, this needs the daemon"});
   // Behind a home router, a host often cannot reach its own public address.
   peers.erase(own.get());
-  if (const std::string weak = runtime::weak_secret(settings); !weak.empty() && runtime::is_public(own.get())) {
-    tell({Check::kSecret, Outcome::kFailed, weak + " can be guessed, so a new node with a public address does not start",
+  if (const std::string weak = runtime::weak_secret(settings);
+      !weak.empty() && runtime::is_public(own.get())) {
+    tell({Check::kSecret, Outcome::kFailed,
+          weak + " can be guessed, so a new node with a public address does not start",
           "Give all nodes a value from `openssl rand -hex 24`"});
   }
   check_peers(settings, {peers.begin(), peers.end()}, tell);

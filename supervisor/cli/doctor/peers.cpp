@@ -19,10 +19,14 @@ namespace fluxpg::doctor {
 namespace {
 
 constexpr Duration kPortAnswersWithin = seconds(4);  // the first packet may be lost twice
-constexpr Duration kClocksMayDiffer = seconds(5);    // the measurement includes the way of the answer
-constexpr Duration kClockIsWrong = minutes(5);       // S3 refuses a request from 15 minutes on
+constexpr Duration kClocksMayDiffer = seconds(5);  // the measurement includes the way of the answer
+constexpr Duration kClockIsWrong = minutes(5);     // S3 refuses a request from 15 minutes on
 
-enum class PortState : std::uint8_t { kSilent, kRefused, kOpen };
+enum class PortState : std::uint8_t {
+  kSilent,
+  kRefused,
+  kOpen
+};
 using PortStates = std::map<Endpoint, PortState>;
 
 // Sends nothing, so that HAProxy neither logs the connection nor passes it on.
@@ -33,19 +37,25 @@ PortStates try_ports(const std::vector<Endpoint>& endpoints) {
     const sockaddr_in address{AF_INET, htons(to.port), {::inet_addr(to.address.c_str())}, {}};
     runtime::Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     const bool has_begun =
-        ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 || errno == EINPROGRESS;
+        ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 ||
+        errno == EINPROGRESS;
     states[to] = !has_begun && errno == ECONNREFUSED ? PortState::kRefused : PortState::kSilent;
     sockets.push_back(has_begun ? std::move(socket) : runtime::Descriptor());
   }
   const TimePoint deadline = ctl::boot_now() + kPortAnswersWithin;
   for (std::size_t i = 0; i < sockets.size(); ++i) {
     pollfd wait{sockets[i].get(), POLLOUT, 0};
-    if (!sockets[i] || ::poll(&wait, 1, static_cast<int>(std::max<std::int64_t>(to_ms(deadline - ctl::boot_now()), 0))) != 1) continue;
+    if (!sockets[i] ||
+        ::poll(&wait, 1,
+               static_cast<int>(std::max<std::int64_t>(to_ms(deadline - ctl::boot_now()), 0))) != 1)
+      continue;
     int error = 0;
     socklen_t size = sizeof error;
     ::getsockopt(wait.fd, SOL_SOCKET, SO_ERROR, &error, &size);
-    if (error == ECONNREFUSED) states[endpoints[i]] = PortState::kRefused;
-    if (error == 0 || error == ECONNRESET || error == EPIPE) states[endpoints[i]] = PortState::kOpen;
+    if (error == ECONNREFUSED)
+      states[endpoints[i]] = PortState::kRefused;
+    if (error == 0 || error == ECONNRESET || error == EPIPE)
+      states[endpoints[i]] = PortState::kOpen;
   }
   return states;
 }
@@ -61,18 +71,27 @@ struct Peer {
 
 std::optional<Duration> lead_of_clock(const ctl::Answer& answer) {
   timeline::Timeline journal;
-  const Duration arrived = std::chrono::system_clock::now().time_since_epoch() - (ctl::boot_now() - answer.arrived);
-  if (!journal.take(*answer.reply, to_ms(arrived))) return std::nullopt;
-  return seconds(nlohmann::json::parse(journal.json()).at("journals").at(0).at("clock_ahead_seconds").get<std::int64_t>());
+  const Duration arrived =
+      std::chrono::system_clock::now().time_since_epoch() - (ctl::boot_now() - answer.arrived);
+  if (!journal.take(*answer.reply, to_ms(arrived)))
+    return std::nullopt;
+  return seconds(nlohmann::json::parse(journal.json())
+                     .at("journals")
+                     .at(0)
+                     .at("clock_ahead_seconds")
+                     .get<std::int64_t>());
 }
 
-std::map<std::string, Peer> ask_daemons(const runtime::Settings& settings, const std::vector<std::string>& addresses) {
+std::map<std::string, Peer> ask_daemons(const runtime::Settings& settings,
+                                        const std::vector<std::string>& addresses) {
   std::vector<net::CurveKeys> keys;
   for (const std::string& secret : settings.secrets) {
-    if (const auto master = net::derive_master_key(secret, settings.app)) keys.push_back(net::curve_keys(*master));
+    if (const auto master = net::derive_master_key(secret, settings.app))
+      keys.push_back(net::curve_keys(*master));
   }
   std::map<std::string, Peer> peers;
-  if (keys.empty()) return peers;
+  if (keys.empty())
+    return peers;
   ctl::GossipClient client(keys, settings.app, ctl::kPatienceOnFlux);
   for (const std::string& address : addresses) {
     // The head of a journal has its node's time.
@@ -87,55 +106,76 @@ std::map<std::string, Peer> ask_daemons(const runtime::Settings& settings, const
       peer.accepts_secret = peer.accepts_secret || answer.reply;
       peer.has_other_secret = peer.has_other_secret || answer.is_of_other_secret;
       peer.silence = answer.why;
-      if (answer.reply && answer.request.verb == "status") peer.view = ctl::view_from_json(answer.reply->body);
-      if (answer.reply && answer.request.verb != "status") peer.clock_ahead = lead_of_clock(answer);
+      if (answer.reply && answer.request.verb == "status")
+        peer.view = ctl::view_from_json(answer.reply->body);
+      if (answer.reply && answer.request.verb != "status")
+        peer.clock_ahead = lead_of_clock(answer);
     }
   }
   return peers;
 }
 
-// etcd listens only on a member, or while the nodes found the cluster. They do that at the same time.
+// etcd listens only on a member, or while the nodes found the cluster. They do that at the same
+// time.
 bool should_run_etcd(const Peer& peer, bool own_etcd_runs) {
-  if (!peer.view) return false;
-  const auto is_its_member = [&peer](const ctl::Member& member) { return member.name == peer.view->self && member.role != "none"; };
-  return std::ranges::any_of(peer.view->members, is_its_member) || (peer.view->voters == 0 && own_etcd_runs);
+  if (!peer.view)
+    return false;
+  const auto is_its_member = [&peer](const ctl::Member& member) {
+    return member.name == peer.view->self && member.role != "none";
+  };
+  return std::ranges::any_of(peer.view->members, is_its_member) ||
+         (peer.view->voters == 0 && own_etcd_runs);
 }
 
-void judge_ports(const runtime::Settings& settings, const std::string& address, const PortStates& states, bool expects_etcd,
-                 const Tell& tell) {
-  const auto state_of = [&](const runtime::PublishedPort& port) { return states.at({address, settings.host_ports.*port.field}); };
+void judge_ports(const runtime::Settings& settings, const std::string& address,
+                 const PortStates& states, bool expects_etcd, const Tell& tell) {
+  const auto state_of = [&](const runtime::PublishedPort& port) {
+    return states.at({address, settings.host_ports.*port.field});
+  };
   const PortState of_gossip = state_of(runtime::kGossipPort);
-  const auto is_like_gossip = [&](const runtime::PublishedPort& port) { return state_of(port) == of_gossip; };
-  if (of_gossip != PortState::kOpen && std::ranges::all_of(runtime::kPublishedPorts, is_like_gossip)) {
+  const auto is_like_gossip = [&](const runtime::PublishedPort& port) {
+    return state_of(port) == of_gossip;
+  };
+  if (of_gossip != PortState::kOpen &&
+      std::ranges::all_of(runtime::kPublishedPorts, is_like_gossip)) {
     std::vector<std::string> numbers;
-    for (const runtime::PublishedPort& port : runtime::kPublishedPorts) numbers.push_back(std::to_string(settings.host_ports.*port.field));
+    for (const runtime::PublishedPort& port : runtime::kPublishedPorts)
+      numbers.push_back(std::to_string(settings.host_ports.*port.field));
     const std::string ports = runtime::spelling::joined(numbers, ", ");
     if (of_gossip == PortState::kSilent) {
-      return tell({Check::kPorts, Outcome::kFailed, address + " does not answer at any of the ports " + ports,
-                   "If that host is up, open these ports in its firewall. If it is down, start it, or wait until Flux replaces it"});
+      return tell({Check::kPorts, Outcome::kFailed,
+                   address + " does not answer at any of the ports " + ports,
+                   "If that host is up, open these ports in its firewall. If it is down, start it, "
+                   "or wait until Flux replaces it"});
     }
-    return tell({Check::kPorts, Outcome::kFailed, address + " refuses connections at all of the ports " + ports,
-                 "Run `fluxpgctl doctor` there. If its daemon answers, correct the variables HOST_GOSSIP_PORT and so on"});
+    return tell({Check::kPorts, Outcome::kFailed,
+                 address + " refuses connections at all of the ports " + ports,
+                 "Run `fluxpgctl doctor` there. If its daemon answers, correct the variables "
+                 "HOST_GOSSIP_PORT and so on"});
   }
   std::vector<std::string> open;
   bool lacks_etcd = false;
   for (const runtime::PublishedPort& port : runtime::kPublishedPorts) {
-    const bool is_of_etcd = port.field == &gossip::Ports::etcd_client || port.field == &gossip::Ports::etcd_peer;
+    const bool is_of_etcd =
+        port.field == &gossip::Ports::etcd_client || port.field == &gossip::Ports::etcd_peer;
     if (state_of(port) == PortState::kOpen) {
       open.push_back(std::to_string(settings.host_ports.*port.field));
     } else if (state_of(port) == PortState::kRefused && is_of_etcd && !expects_etcd) {
       lacks_etcd = true;
     } else {
-      tell(failure(Check::kPorts, advice_on_closed_port(settings, address, port, state_of(port) == PortState::kRefused)));
+      tell(failure(Check::kPorts, advice_on_closed_port(settings, address, port,
+                                                        state_of(port) == PortState::kRefused)));
     }
   }
-  if (open.empty()) return;
+  if (open.empty())
+    return;
   tell({Check::kPorts, Outcome::kOk,
-        address + " is reached at " + runtime::spelling::joined(open, ", ") + (lacks_etcd ? ". It runs no etcd at present" : "")});
+        address + " is reached at " + runtime::spelling::joined(open, ", ") +
+            (lacks_etcd ? ". It runs no etcd at present" : "")});
 }
 
-void judge_secrets(const runtime::Settings& settings, const std::map<std::string, Peer>& peers, const PortStates& states,
-                   const Tell& tell) {
+void judge_secrets(const runtime::Settings& settings, const std::map<std::string, Peer>& peers,
+                   const PortStates& states, const Tell& tell) {
   std::vector<std::string> accepting;
   for (const auto& [address, peer] : peers) {
     if (peer.accepts_secret) {
@@ -147,26 +187,33 @@ void judge_secrets(const runtime::Settings& settings, const std::map<std::string
             "Run `fluxpgctl doctor` there, and check that HOST_GOSSIP_PORT leads to its fluxpgd"});
     }
   }
-  if (!accepting.empty()) tell({Check::kSecret, Outcome::kOk, "It is accepted by " + runtime::spelling::joined(accepting, ", ")});
+  if (!accepting.empty())
+    tell({Check::kSecret, Outcome::kOk,
+          "It is accepted by " + runtime::spelling::joined(accepting, ", ")});
 }
 
 }  // namespace
 
 Finding judge_clock(const std::string& other, Duration ahead) {
   const Duration difference = std::chrono::abs(ahead);
-  if (difference <= kClocksMayDiffer) return {Check::kClock, Outcome::kOk, "It agrees with that of " + other};
-  return {
-      Check::kClock, difference > kClockIsWrong ? Outcome::kFailed : Outcome::kWarning,
-      "This host's clock is " + report::span(to_seconds(difference)) + (ahead > Duration{} ? " behind" : " ahead of") + " that of " + other,
-      "Let the host whose clock is wrong set it by NTP. On Flux, move that instance to another host"};
+  if (difference <= kClocksMayDiffer)
+    return {Check::kClock, Outcome::kOk, "It agrees with that of " + other};
+  return {Check::kClock, difference > kClockIsWrong ? Outcome::kFailed : Outcome::kWarning,
+          "This host's clock is " + report::span(to_seconds(difference)) +
+              (ahead > Duration{} ? " behind" : " ahead of") + " that of " + other,
+          "Let the host whose clock is wrong set it by NTP. On Flux, move that instance to another "
+          "host"};
 }
 
-void check_peers(runtime::Settings settings, const std::vector<std::string>& addresses, const Tell& tell) {
-  if (addresses.empty()) return;
+void check_peers(runtime::Settings settings, const std::vector<std::string>& addresses,
+                 const Tell& tell) {
+  if (addresses.empty())
+    return;
   const Endpoint own_etcd{settings.etcd_local_address, settings.ports.etcd_client};
   std::vector<Endpoint> endpoints = {own_etcd};
   for (const std::string& address : addresses) {
-    for (const runtime::PublishedPort& port : runtime::kPublishedPorts) endpoints.push_back({address, settings.host_ports.*port.field});
+    for (const runtime::PublishedPort& port : runtime::kPublishedPorts)
+      endpoints.push_back({address, settings.host_ports.*port.field});
   }
   auto tried = std::async(std::launch::async, try_ports, endpoints);
   continue_with(read_kept_secrets(settings), settings);
@@ -174,15 +221,18 @@ void check_peers(runtime::Settings settings, const std::vector<std::string>& add
   const PortStates states = tried.get();
 
   for (const std::string& address : addresses)
-    judge_ports(settings, address, states, should_run_etcd(peers[address], states.at(own_etcd) == PortState::kOpen), tell);
+    judge_ports(settings, address, states,
+                should_run_etcd(peers[address], states.at(own_etcd) == PortState::kOpen), tell);
   judge_secrets(settings, peers, states, tell);
   std::vector<std::string> agreeing;
   for (const auto& [address, peer] : peers) {
-    if (!peer.clock_ahead) continue;
+    if (!peer.clock_ahead)
+      continue;
     const Finding finding = judge_clock(address, *peer.clock_ahead);
     finding.outcome == Outcome::kOk ? agreeing.push_back(address) : tell(finding);
   }
-  if (!agreeing.empty()) tell(judge_clock(runtime::spelling::joined(agreeing, ", "), {}));
+  if (!agreeing.empty())
+    tell(judge_clock(runtime::spelling::joined(agreeing, ", "), {}));
 }
 
 }  // namespace fluxpg::doctor

@@ -1,4 +1,5 @@
-// Tries the ports of the other nodes, and asks their daemons whether they share the secret and the time.
+// Tries the ports of the other nodes, and asks their daemons whether they share the secret and the
+// time.
 #pragma once
 
 #include <vector>
@@ -7,7 +8,8 @@
 
 namespace fluxpg::doctor {
 
-void check_peers(runtime::Settings settings, const std::vector<std::string>& addresses, const Tell& tell);
+void check_peers(runtime::Settings settings, const std::vector<std::string>& addresses,
+                 const Tell& tell);
 
 // `ahead` is the other clock's lead over this node's.
 Finding judge_clock(const std::string& other, Duration ahead);

@@ -19,15 +19,21 @@ constexpr std::size_t kLongestPlainWord = 10;
 constexpr std::size_t kLongestOwnWords = 200;
 constexpr const char* kBetweenParts = " \t\r\n:/@?&=,;#'\"\\";
 
-bool is_among(const std::string& word, const char* words) { return std::ranges::count(runtime::spelling::words(words, " "), word) != 0; }
+bool is_among(const std::string& word, const char* words) {
+  return std::ranges::count(runtime::spelling::words(words, " "), word) != 0;
+}
 
 std::string percent_decoded(const std::string& text) {
-  const auto is_hex = [&text](std::size_t at) { return at < text.size() && std::isxdigit(static_cast<unsigned char>(text[at])) != 0; };
+  const auto is_hex = [&text](std::size_t at) {
+    return at < text.size() && std::isxdigit(static_cast<unsigned char>(text[at])) != 0;
+  };
   std::string plain;
   for (std::size_t at = 0; at < text.size(); ++at) {
     const bool is_escape = text[at] == '%' && is_hex(at + 1) && is_hex(at + 2);
-    plain += is_escape ? static_cast<char>(std::stoi(text.substr(at + 1, 2), nullptr, 16)) : text[at];
-    if (is_escape) at += 2;
+    plain +=
+        is_escape ? static_cast<char>(std::stoi(text.substr(at + 1, 2), nullptr, 16)) : text[at];
+    if (is_escape)
+      at += 2;
   }
   return plain;
 }
@@ -37,7 +43,8 @@ std::string percent_encoded(const std::string& text) {
   std::string encoded;
   for (const char each : text) {
     const auto byte = static_cast<unsigned char>(each);
-    const bool stays = std::isalnum(byte) != 0 || std::string_view("-._~").find(each) != std::string_view::npos;
+    const bool stays =
+        std::isalnum(byte) != 0 || std::string_view("-._~").find(each) != std::string_view::npos;
     encoded += stays ? std::string{each} : std::string{'%', kDigits[byte >> 4], kDigits[byte & 15]};
   }
   return encoded;
@@ -45,18 +52,23 @@ std::string percent_encoded(const std::string& text) {
 
 // Such as "password" or "postgres".
 bool is_plain_word(const std::string& text) {
-  return text.size() <= kLongestPlainWord && text.find_first_not_of("abcdefghijklmnopqrstuvwxyz") == std::string::npos;
+  return text.size() <= kLongestPlainWord &&
+         text.find_first_not_of("abcdefghijklmnopqrstuvwxyz") == std::string::npos;
 }
 
 // Each image has these.
 bool is_of_image(const std::string& name) {
-  return is_among(name, "PATH HOME LANG TERM PWD OLDPWD SHLVL _ HOSTNAME PG_MAJOR PGDATA PATRONICTL_CONFIG_FILE");
+  return is_among(
+      name,
+      "PATH HOME LANG TERM PWD OLDPWD SHLVL _ HOSTNAME PG_MAJOR PGDATA PATRONICTL_CONFIG_FILE");
 }
 
 // The first word that is a severity, in any of the programs' spellings.
 std::string severity_in(const std::string& line) {
   for (const std::string& word : runtime::spelling::words(line.substr(0, 400), " :[]")) {
-    if (is_among(word, "DEBUG INFO NOTICE LOG WARN WARNING ERRO ERROR FATAL PANIC ALERT CRIT CRITICAL DETAIL HINT CONTEXT STATEMENT QUERY"))
+    if (is_among(word,
+                 "DEBUG INFO NOTICE LOG WARN WARNING ERRO ERROR FATAL PANIC ALERT CRIT CRITICAL "
+                 "DETAIL HINT CONTEXT STATEMENT QUERY"))
       return word;
   }
   return "";
@@ -67,27 +79,38 @@ std::string severity_in(const std::string& line) {
 std::string own_words(const std::string& sentence) {
   std::size_t end = std::min(sentence.find_first_of("\"=({<\n"), kLongestOwnWords);
   // A colon also stands in a time and before a port, and an apostrophe in a word.
-  for (const char* opening : {": ", "://", " '"}) end = std::min(end, sentence.find(opening));
-  if (sentence.starts_with('\'')) end = 0;
-  return end >= sentence.size() ? sentence : runtime::spelling::trimmed(sentence.substr(0, end)) + " ...";
+  for (const char* opening : {": ", "://", " '"})
+    end = std::min(end, sentence.find(opening));
+  if (sentence.starts_with('\''))
+    end = 0;
+  return end >= sentence.size() ? sentence
+                                : runtime::spelling::trimmed(sentence.substr(0, end)) + " ...";
 }
 
 bool quotes_nothing(const std::string& code) {
   return is_among(code,
-                  "majority-lost voters-uncertain voter-lost recovery-needs-operator node-too-old no-cluster one-disk commits-wait "
-                  "duplicate-identity gossip-port-closed rejoin-needed two-clusters etcd-full other-database abstains joining left "
-                  "etcd-silent name-in-use voter-not-heard voter-dead unlisted no-primary not-confirming ballot-failed too-few-voters "
-                  "port-closed list-flaw weak-secret unexpected-database secret-changes module-missing pool-pinned setting-too-low");
+                  "majority-lost voters-uncertain voter-lost recovery-needs-operator node-too-old "
+                  "no-cluster one-disk commits-wait "
+                  "duplicate-identity gossip-port-closed rejoin-needed two-clusters etcd-full "
+                  "other-database abstains joining left "
+                  "etcd-silent name-in-use voter-not-heard voter-dead unlisted no-primary "
+                  "not-confirming ballot-failed too-few-voters "
+                  "port-closed list-flaw weak-secret unexpected-database secret-changes "
+                  "module-missing pool-pinned setting-too-low");
 }
 
 bool is_harmless_variable(const std::string& name) {
-  const bool is_port = name.ends_with("_PORT") && std::ranges::count(runtime::variable_names(), name) != 0;
+  const bool is_port =
+      name.ends_with("_PORT") && std::ranges::count(runtime::variable_names(), name) != 0;
   return is_port || is_among(name,
-                             "APP_NAME FLUX_APP_NAME FLUX_NODE_HOST_IP ADVERTISE_ADDRESS NODES EXPECTED_NODES TARGET_VOTERS SYNCHRONOUS "
-                             "FAILOVER RECOVERY EVICTIONS LOCAL_READS TRUSTED_NETWORKS LOG_LEVEL DUMPS DUMPS_EVERY IMPORT_FOLLOW");
+                             "APP_NAME FLUX_APP_NAME FLUX_NODE_HOST_IP ADVERTISE_ADDRESS NODES "
+                             "EXPECTED_NODES TARGET_VOTERS SYNCHRONOUS "
+                             "FAILOVER RECOVERY EVICTIONS LOCAL_READS TRUSTED_NETWORKS LOG_LEVEL "
+                             "DUMPS DUMPS_EVERY IMPORT_FOLLOW");
 }
 
-SecretFilter::SecretFilter(const runtime::Variables& variables, bool are_valid, const std::vector<std::string>& more) {
+SecretFilter::SecretFilter(const runtime::Variables& variables, bool are_valid,
+                           const std::vector<std::string>& more) {
   std::string shown;
   for (const auto& [name, value] : variables) {
     if (are_valid && is_harmless_variable(name)) {
@@ -96,28 +119,35 @@ SecretFilter::SecretFilter(const runtime::Variables& variables, bool are_valid, 
       add(value);
     }
   }
-  for (const std::string& secret : more) add(secret);
-  // Stars in the place of a text that the report has anyway would hide that text, and betray the secret.
+  for (const std::string& secret : more)
+    add(secret);
+  // Stars in the place of a text that the report has anyway would hide that text, and betray the
+  // secret.
   std::erase_if(secrets_, [&shown](const std::string& secret) {
-    return secret.size() < kShortestSecret || is_ipv4(secret) || is_plain_word(secret) || shown.find(secret) != std::string::npos;
+    return secret.size() < kShortestSecret || is_ipv4(secret) || is_plain_word(secret) ||
+           shown.find(secret) != std::string::npos;
   });
   std::ranges::sort(secrets_, std::greater(), &std::string::size);
 }
 
 void SecretFilter::add(const std::string& value) {
-  // A URL is split before and after its decoding, because a password in it may have an encoded separator.
-  std::vector<std::string> parts = runtime::spelling::words(value + " " + percent_decoded(value), kBetweenParts);
+  // A URL is split before and after its decoding, because a password in it may have an encoded
+  // separator.
+  std::vector<std::string> parts =
+      runtime::spelling::words(value + " " + percent_decoded(value), kBetweenParts);
   std::erase_if(parts, [](const std::string& part) { return part.size() < kShortestPart; });
   parts.push_back(value);
   for (const std::string& part : parts) {
-    for (const std::string& form : {part, percent_decoded(part), percent_encoded(part)}) secrets_.push_back(runtime::spelling::lower(form));
+    for (const std::string& form : {part, percent_decoded(part), percent_encoded(part)})
+      secrets_.push_back(runtime::spelling::lower(form));
   }
 }
 
 std::string SecretFilter::operator()(std::string text) const {
   std::string lower = runtime::spelling::lower(text);
   for (const std::string& secret : secrets_) {
-    for (std::size_t at = lower.find(secret); at != std::string::npos; at = lower.find(secret, at + 3)) {
+    for (std::size_t at = lower.find(secret); at != std::string::npos;
+         at = lower.find(secret, at + 3)) {
       text.replace(at, secret.size(), "***");
       lower.replace(at, secret.size(), "***");
     }
@@ -127,41 +157,54 @@ std::string SecretFilter::operator()(std::string text) const {
 
 std::string outline_of_postgres_line(const std::string& line) {
   const auto time = ctl::time_of_log_line(line);
-  if (!time) return "";
-  // The code follows the date, the time, the zone and the process in our log_line_prefix. In another one, a name may stand there.
+  if (!time)
+    return "";
+  // The code follows the date, the time, the zone and the process in our log_line_prefix. In
+  // another one, a name may stand there.
   constexpr std::size_t kProcess = 3, kCode = 4;
   const std::vector<std::string> words = runtime::spelling::words(line.substr(0, 100), " ");
   const auto is_code = [](const std::string& word) {
-    return word.size() == 5 && word.find_first_not_of("0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") == std::string::npos &&
+    return word.size() == 5 &&
+           word.find_first_not_of("0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") == std::string::npos &&
            word.find_first_of("0123456789") != std::string::npos;
   };
-  const bool has_code = words.size() > kCode && words[kProcess].starts_with('[') && is_code(words[kCode]);
-  // A name in the prefix may have a severity, too, but not one with a colon: see database/extension/log_names.c.
+  const bool has_code =
+      words.size() > kCode && words[kProcess].starts_with('[') && is_code(words[kCode]);
+  // A name in the prefix may have a severity, too, but not one with a colon: see
+  // database/extension/log_names.c.
   std::string severity;
-  for (std::size_t end = line.find(":  "); severity.empty() && end != std::string::npos; end = line.find(":  ", end + 1)) {
+  for (std::size_t end = line.find(":  "); severity.empty() && end != std::string::npos;
+       end = line.find(":  ", end + 1)) {
     const std::size_t from = line.find_last_not_of("ABCDEFGHIJKLMNOPQRSTUVWXYZ", end - 1) + 1;
     severity = severity_in(line.substr(from, end - from));
   }
-  if (is_among(severity, "DETAIL HINT CONTEXT STATEMENT QUERY")) return "";
+  if (is_among(severity, "DETAIL HINT CONTEXT STATEMENT QUERY"))
+    return "";
   return report::iso_date(*time) + " " + severity + (has_code ? " " + words[kCode] : "");
 }
 
 std::string outline_of_line(const std::string& program, const std::string& line) {
   const auto time = ctl::time_of_log_line(line);
-  if (!time) return "";
+  if (!time)
+    return "";
   const std::string date = report::iso_date(*time) + " ";
   if (program == "etcd") {
     // Its message is a constant, and all values have fields of their own.
     const nlohmann::json fields = nlohmann::json::parse(line, nullptr, false);
-    return date + runtime::text_at(fields, "level") + " " + own_words(runtime::text_at(fields, "msg"));
+    return date + runtime::text_at(fields, "level") + " " +
+           own_words(runtime::text_at(fields, "msg"));
   }
-  if (program == "fluxpgd") return date + own_words(line.substr(line.find(' ') + 1));
+  if (program == "fluxpgd")
+    return date + own_words(line.substr(line.find(' ') + 1));
   const std::string severity = severity_in(line);
   // PostgreSQL's programs also write to Patroni's log, but put a full stop before the milliseconds.
   constexpr std::size_t kComma = 19, kAfterTime = 24;
-  const bool is_of_python = line.size() > kAfterTime + severity.size() && line[kComma] == ',' && !severity.empty();
-  if (!is_of_python || (program != "patroni" && program != "supervisord")) return date + severity;
-  const std::string message = runtime::spelling::trimmed(line.substr(kAfterTime + severity.size() + 1));
+  const bool is_of_python =
+      line.size() > kAfterTime + severity.size() && line[kComma] == ',' && !severity.empty();
+  if (!is_of_python || (program != "patroni" && program != "supervisord"))
+    return date + severity;
+  const std::string message =
+      runtime::spelling::trimmed(line.substr(kAfterTime + severity.size() + 1));
   // supervisord's messages are about our own programs.
   return date + severity + " " + (program == "supervisord" ? message : own_words(message));
 }

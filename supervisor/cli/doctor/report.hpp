@@ -1,4 +1,5 @@
-// The parts of `fluxpgctl doctor --report` that follow its findings. redaction.hpp says what they leave out.
+// The parts of `fluxpgctl doctor --report` that follow its findings. redaction.hpp says what they
+// leave out.
 #pragma once
 
 #include <string>

@@ -21,52 +21,73 @@ std::string new_secret() {
   const int failed = ::getentropy(bytes.data(), bytes.size());
   CHECK(failed == 0);
   std::string text;
-  for (const unsigned char byte : bytes) text += "0123456789abcdef"[byte % 16];
+  for (const unsigned char byte : bytes)
+    text += "0123456789abcdef"[byte % 16];
   return text;
 }
 
 }  // namespace
 
 bool is_word(const std::string& text, std::string_view signs) {
-  return std::ranges::all_of(
-      text, [&](char c) { return std::isalnum(static_cast<unsigned char>(c)) != 0 || signs.find(c) != std::string::npos; });
+  return std::ranges::all_of(text, [&](char c) {
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 || signs.find(c) != std::string::npos;
+  });
 }
 
-std::string shown_name(const std::string& name, const char* placeholder) { return is_word(name, "_-.") ? name : placeholder; }
+std::string shown_name(const std::string& name, const char* placeholder) {
+  return is_word(name, "_-.") ? name : placeholder;
+}
 
-// No value of sslmode means the same to libpq and to Node's pg. The node is on the application's own host, and encrypts from there on.
+// No value of sslmode means the same to libpq and to Node's pg. The node is on the application's
+// own host, and encrypts from there on.
 std::string how_to_connect(const runtime::Settings& settings, const std::string& host) {
   const bool has_role = !settings.user.empty();
-  const char* unnamed = settings.import_from.empty() ? "postgres" : "DATABASE";  // an imported database keeps its name
-  return "Applications connect to postgresql://" + shown_name(has_role ? settings.user : "postgres", "USER") + ":PASSWORD@" + host + ":" +
-         std::to_string(settings.pool_port) + "/" + shown_name(settings.database.empty() ? unnamed : settings.database, "DATABASE") +
-         "\nPASSWORD is the value of " + (has_role ? "POSTGRES_PASSWORD." : "POSTGRES_SUPERUSER_PASSWORD.");
+  // An imported database keeps its name.
+  const char* unnamed = settings.import_from.empty() ? "postgres" : "DATABASE";
+  return "Applications connect to postgresql://" +
+         shown_name(has_role ? settings.user : "postgres", "USER") + ":PASSWORD@" + host + ":" +
+         std::to_string(settings.pool_port) + "/" +
+         shown_name(settings.database.empty() ? unnamed : settings.database, "DATABASE") +
+         "\nPASSWORD is the value of " +
+         (has_role ? "POSTGRES_PASSWORD." : "POSTGRES_SUPERUSER_PASSWORD.");
 }
 
-Expected<Deployment, std::string> make_deployment(runtime::Variables defaults, const Request& request) {
+Expected<Deployment, std::string> make_deployment(runtime::Variables defaults,
+                                                  const Request& request) {
   if (!is_word(request.image, "._-/:@") || request.image.find("//") != std::string::npos)
-    return unexpected("--image " + request.image + " is no image name such as registry.example.com/fluxpg:1.");
+    return unexpected("--image " + request.image +
+                      " is no image name such as registry.example.com/fluxpg:1.");
   runtime::Variables variables = std::move(defaults);
-  for (const char* name : {"CLUSTER_SECRET", "POSTGRES_SUPERUSER_PASSWORD", "POSTGRES_REPLICATION_PASSWORD", "POSTGRES_PASSWORD"})
+  for (const char* name : {"CLUSTER_SECRET", "POSTGRES_SUPERUSER_PASSWORD",
+                           "POSTGRES_REPLICATION_PASSWORD", "POSTGRES_PASSWORD"})
     variables[name] = new_secret();
   for (const std::string& assignment : request.assignments) {
     const std::string name = assignment.substr(0, assignment.find('='));
-    if (name.empty() || name == assignment || !is_word(name, "_")) return unexpected(std::string("--set needs NAME=VALUE."));
-    if (name == "NODES") return unexpected(std::string("NODES cannot be set with --set: use --nodes."));
-    if (name == "ADVERTISE_ADDRESS") return unexpected(name + " cannot be set with --set, because all nodes get the same variables.");
+    if (name.empty() || name == assignment || !is_word(name, "_"))
+      return unexpected(std::string("--set needs NAME=VALUE."));
+    if (name == "NODES")
+      return unexpected(std::string("NODES cannot be set with --set: use --nodes."));
+    if (name == "ADVERTISE_ADDRESS")
+      return unexpected(name +
+                        " cannot be set with --set, because all nodes get the same variables.");
     const std::string value = assignment.substr(name.size() + 1);
     if (!runtime::spelling::is_utf8(value) || value.find_first_of("\r\n") != std::string::npos)
       return unexpected(name + " must be one line of text in UTF-8.");
     variables[name] = value;
-    if (value.empty()) variables.erase(name);
+    if (value.empty())
+      variables.erase(name);
   }
-  if (const auto warnings = runtime::variable_warnings(variables); !warnings.empty()) return unexpected(warnings.front());
+  if (const auto warnings = runtime::variable_warnings(variables); !warnings.empty())
+    return unexpected(warnings.front());
   if (const auto url = variables.find("BACKUP_URL"); url != variables.end()) {
-    const auto parts = runtime::variables_of_backup_url(runtime::spelling::unquoted(url->second), variables);
-    if (!parts) return unexpected(parts.error());
+    const auto parts =
+        runtime::variables_of_backup_url(runtime::spelling::unquoted(url->second), variables);
+    if (!parts)
+      return unexpected(parts.error());
   }
   auto loaded = runtime::load_settings("", runtime::environment_of(variables));
-  if (!loaded) return unexpected(loaded.error());
+  if (!loaded)
+    return unexpected(loaded.error());
   if (const std::string weak = runtime::weak_secret(loaded->settings); !weak.empty())
     return unexpected(weak + " can be guessed: leave it out, and init makes a strong one.");
   return Deployment{std::move(variables), std::move(loaded->settings)};

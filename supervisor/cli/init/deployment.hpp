@@ -1,4 +1,5 @@
-// Turns a request into the variables and files of a new cluster. Each error is one sentence without a secret.
+// Turns a request into the variables and files of a new cluster. Each error is one sentence without
+// a secret.
 #pragma once
 
 #include <string>
@@ -11,7 +12,8 @@ namespace fluxpg::init {
 
 // True if the text has only letters, digits and these signs.
 bool is_word(const std::string& text, std::string_view signs);
-// For a message. An unusual name may need quotes, or be a misplaced secret, so the placeholder stands for it.
+// For a message. An unusual name may need quotes, or be a misplaced secret, so the placeholder
+// stands for it.
 std::string shown_name(const std::string& name, const char* placeholder);
 
 struct Deployment {
@@ -19,8 +21,10 @@ struct Deployment {
   runtime::Settings settings;  // what a node makes of them
 };
 
-// Adds new secrets to the defaults, then the request's assignments. Refuses what a node would refuse, or warn of.
-Expected<Deployment, std::string> make_deployment(runtime::Variables defaults, const Request& request);
+// Adds new secrets to the defaults, then the request's assignments. Refuses what a node would
+// refuse, or warn of.
+Expected<Deployment, std::string> make_deployment(runtime::Variables defaults,
+                                                  const Request& request);
 
 struct Output {
   std::string text;

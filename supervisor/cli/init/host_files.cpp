@@ -23,25 +23,37 @@ namespace {
 
 // The spelling that versions 1 and 2 of compose both read as this value, if there is one.
 std::optional<std::string> for_compose(const std::string& value) {
-  const auto has_any = [&](const char* signs) { return value.find_first_of(signs) != std::string::npos; };
-  if (has_any("\\") || value.find("${") != std::string::npos) return std::nullopt;
-  if (!has_any(" \t#$'\"")) return value;
-  if (!has_any("'")) return "'" + value + "'";
+  const auto has_any = [&](const char* signs) {
+    return value.find_first_of(signs) != std::string::npos;
+  };
+  if (has_any("\\") || value.find("${") != std::string::npos)
+    return std::nullopt;
+  if (!has_any(" \t#$'\""))
+    return value;
+  if (!has_any("'"))
+    return "'" + value + "'";
   return has_any("$\"") ? std::nullopt : std::optional("\"" + value + "\"");
 }
 
-// In the image this program is root, but the files are for the user who mounted the folder. Other users may not do this, and need not.
+// In the image this program is root, but the files are for the user who mounted the folder. Other
+// users may not do this, and need not.
 void give_to_owner_of_folder(const std::filesystem::path& path) {
   struct stat folder {};
-  if (::stat(path.parent_path().c_str(), &folder) == 0) std::ignore = ::lchown(path.c_str(), folder.st_uid, folder.st_gid);
+  if (::stat(path.parent_path().c_str(), &folder) == 0)
+    std::ignore = ::lchown(path.c_str(), folder.st_uid, folder.st_gid);
 }
 
-Expected<void, std::string> write_new(const std::filesystem::path& path, std::string_view text, mode_t mode) {
-  const auto failure = [&](int error) { return unexpected(path.string() + " cannot be written: " + std::strerror(error) + "."); };
+Expected<void, std::string> write_new(const std::filesystem::path& path, std::string_view text,
+                                      mode_t mode) {
+  const auto failure = [&](int error) {
+    return unexpected(path.string() + " cannot be written: " + std::strerror(error) + ".");
+  };
   const int file = ::open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-  if (file < 0) return failure(errno);
+  if (file < 0)
+    return failure(errno);
   errno = ENOSPC;  // a short write sets none
-  const int error = ::write(file, text.data(), text.size()) == std::ssize(text) && ::fsync(file) == 0 ? 0 : errno;
+  const int error =
+      ::write(file, text.data(), text.size()) == std::ssize(text) && ::fsync(file) == 0 ? 0 : errno;
   ::close(file);
   if (error != 0) {
     ::unlink(path.c_str());
@@ -56,24 +68,37 @@ Expected<void, std::string> write_new(const std::filesystem::path& path, std::st
 Expected<Output, std::string> env_file(const Request& request) {
   std::string nodes;
   for (const std::string& argument : request.nodes) {
-    for (const std::string& node : runtime::spelling::words(argument, ", \t\r\n")) nodes += (nodes.empty() ? "" : ",") + node;
+    for (const std::string& node : runtime::spelling::words(argument, ", \t\r\n"))
+      nodes += (nodes.empty() ? "" : ",") + node;
   }
-  if (nodes.empty()) return unexpected(std::string("init needs --nodes with the names or addresses of your hosts, or --flux."));
-  auto deployment = make_deployment({{"APP_NAME", request.app.empty() ? "postgres-cluster" : request.app},
-                                     {"NODES", nodes},
-                                     {"FLUXPG_IMAGE", request.image.empty() ? std::string("fluxpg:") + release_number() : request.image},
-                                     {"POSTGRES_DB", "appdb"},
-                                     {"POSTGRES_USER", "app"}},
-                                    request);
-  if (!deployment) return unexpected(deployment.error());
+  if (nodes.empty())
+    return unexpected(
+        std::string("init needs --nodes with the names or addresses of your hosts, or --flux."));
+  auto deployment = make_deployment(
+      {{"APP_NAME", request.app.empty() ? "postgres-cluster" : request.app},
+       {"NODES", nodes},
+       {"FLUXPG_IMAGE",
+        request.image.empty() ? std::string("fluxpg:") + release_number() : request.image},
+       {"POSTGRES_DB", "appdb"},
+       {"POSTGRES_USER", "app"}},
+      request);
+  if (!deployment)
+    return unexpected(deployment.error());
   // One name may stand for several nodes, but one address cannot.
-  if (is_ipv4(nodes)) deployment->variables.emplace("EXPECTED_NODES", "1");
-  if (const auto port = deployment->settings.metrics_port; port != 0 && port != runtime::Settings().metrics_port)
+  if (is_ipv4(nodes))
+    deployment->variables.emplace("EXPECTED_NODES", "1");
+  if (const auto port = deployment->settings.metrics_port;
+      port != 0 && port != runtime::Settings().metrics_port)
     deployment->variables.emplace("PUBLISHED_METRICS_PORT", std::to_string(port));
-  std::string text = "# The same on every host. It holds the cluster's secrets, so keep it private, and keep a copy.\n";
+  std::string text =
+      "# The same on every host. It holds the cluster's secrets, so keep it private, and keep a "
+      "copy.\n";
   for (const auto& [name, value] : deployment->variables) {
     const auto spelt = for_compose(value);
-    if (!spelt) return unexpected(name + " has a backslash, ${ or a mix of quotes, which each version of compose reads differently.");
+    if (!spelt)
+      return unexpected(name +
+                        " has a backslash, ${ or a mix of quotes, which each version of compose "
+                        "reads differently.");
     text += name + "=" + *spelt + "\n";
   }
   return Output{text, how_to_connect(deployment->settings, "127.0.0.1")};
@@ -82,19 +107,28 @@ Expected<Output, std::string> env_file(const Request& request) {
 Expected<void, std::string> write_host_files(const std::string& folder, const std::string& env) {
   std::error_code error;
   auto path = std::filesystem::absolute(folder, error).lexically_normal();
-  if (!path.has_filename()) path = path.parent_path();
+  if (!path.has_filename())
+    path = path.parent_path();
   if (path == "/")
-    return unexpected(std::string("init does not write into /. In the image, mount a folder: docker run -v \"$PWD:/work\" -w /work ..."));
-  if (std::filesystem::create_directories(path, error)) give_to_owner_of_folder(path);
-  if (error) return unexpected("The folder " + folder + " cannot be made: " + error.message() + ".");
+    return unexpected(
+        std::string("init does not write into /. In the image, mount a folder: docker run -v "
+                    "\"$PWD:/work\" -w /work ..."));
+  if (std::filesystem::create_directories(path, error))
+    give_to_owner_of_folder(path);
+  if (error)
+    return unexpected("The folder " + folder + " cannot be made: " + error.message() + ".");
   // Compose might read a file with one of the other names instead of ours.
-  for (const char* name : {".env", "docker-compose.yml", "docker-compose.yaml", "compose.yml", "compose.yaml"}) {
+  for (const char* name :
+       {".env", "docker-compose.yml", "docker-compose.yaml", "compose.yml", "compose.yaml"}) {
     if (std::filesystem::exists(std::filesystem::symlink_status(path / name, error)))
-      return unexpected((path / name).string() + " exists, so nothing was written: name another folder with --dir.");
+      return unexpected((path / name).string() +
+                        " exists, so nothing was written: name another folder with --dir.");
   }
-  if (auto written = write_new(path / ".env", env, 0600); !written) return written;
+  if (auto written = write_new(path / ".env", env, 0600); !written)
+    return written;
   auto written = write_new(path / "docker-compose.yml", embedded::kHostCompose, 0644);
-  if (!written) std::filesystem::remove(path / ".env", error);
+  if (!written)
+    std::filesystem::remove(path / ".env", error);
   return written;
 }
 

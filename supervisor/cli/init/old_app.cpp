@@ -14,38 +14,49 @@ namespace fluxpg::init {
 
 namespace {
 
-constexpr std::size_t kLargestOldSpecification = 1 << 20;  // ten components within Flux's limits have about a tenth of this
+// Ten components within Flux's limits have about a tenth of this.
+constexpr std::size_t kLargestOldSpecification = 1 << 20;
 
 // No error shows the path, because people paste the specification itself in its place.
 Expected<std::string, std::string> bytes_of_specification(const std::string& path) {
   const auto unreadable = [](int error) {
-    return unexpected(std::string("The file of --from cannot be read: ") + std::strerror(error) + ".");
+    return unexpected(std::string("The file of --from cannot be read: ") + std::strerror(error) +
+                      ".");
   };
   std::FILE* file = path == "-" ? stdin : std::fopen(path.c_str(), "rb");
-  if (file == nullptr) return unreadable(errno);
+  if (file == nullptr)
+    return unreadable(errno);
   std::string bytes(kLargestOldSpecification + 1, '\0');
   bytes.resize(std::fread(bytes.data(), 1, bytes.size(), file));
   const int error = std::ferror(file) != 0 ? errno : 0;
-  if (file != stdin) std::fclose(file);
-  if (error != 0) return unreadable(error);
+  if (file != stdin)
+    std::fclose(file);
+  if (error != 0)
+    return unreadable(error);
   if (bytes.size() > kLargestOldSpecification)
-    return unexpected(std::string("--from has more than 1 MB: give it the specification of one app."));
+    return unexpected(
+        std::string("--from has more than 1 MB: give it the specification of one app."));
   if (runtime::spelling::trimmed(bytes).empty())
-    return unexpected(std::string("--from is empty: give it the old app's specification, and add -i if `docker run` passes it on."));
+    return unexpected(
+        std::string("--from is empty: give it the old app's specification, and add -i if `docker "
+                    "run` passes it on."));
   return bytes;
 }
 
-// PowerShell's > writes UTF-16. JSON has other characters than ASCII only in strings, where an escape can stand for them.
+// PowerShell's > writes UTF-16. JSON has other characters than ASCII only in strings, where an
+// escape can stand for them.
 std::string json_without_utf16(const std::string& bytes) {
   const bool low_first = bytes.starts_with("\xFF\xFE");
-  if (!low_first && !bytes.starts_with("\xFE\xFF")) return runtime::spelling::without_byte_order_mark(bytes);
+  if (!low_first && !bytes.starts_with("\xFE\xFF"))
+    return runtime::spelling::without_byte_order_mark(bytes);
   std::string text;
   for (std::size_t at = 2; at + 1 < bytes.size(); at += 2) {
     const unsigned low = static_cast<unsigned char>(bytes[low_first ? at : at + 1]);
     const unsigned high = static_cast<unsigned char>(bytes[low_first ? at + 1 : at]);
     std::array<char, 8> escape{};
     std::snprintf(escape.data(), escape.size(), "\\u%02x%02x", high, low);
-    text += high == 0 && low < 0x80 ? std::string(1, static_cast<char>(low)) : std::string(escape.data());
+    text += high == 0 && low < 0x80 ? std::string(1, static_cast<char>(low))
+                                    : std::string(escape.data());
   }
   return text;
 }
@@ -58,13 +69,15 @@ const nlohmann::json& specified(const nlohmann::json& object, const char* field)
 }
 
 std::string specified_text(const nlohmann::json& value) {
-  if (value.is_number_unsigned()) return std::to_string(value.get<std::uint64_t>());
+  if (value.is_number_unsigned())
+    return std::to_string(value.get<std::uint64_t>());
   return value.is_string() ? value.get<std::string>() : "";
 }
 
 std::vector<std::string> specified_list(const nlohmann::json& object, const char* field) {
   std::vector<std::string> list;
-  for (const nlohmann::json& each : specified(object, field)) list.push_back(specified_text(each));
+  for (const nlohmann::json& each : specified(object, field))
+    list.push_back(specified_text(each));
   return list;
 }
 
@@ -81,17 +94,21 @@ std::vector<std::string> specified_ports(const nlohmann::json& object, const cha
 OldComponent specified_component(const nlohmann::json& object) {
   OldComponent component;
   component.name = specified_text(specified(object, "name"));
-  for (const char* field : {"enviromentParameters", "environmentParameters"}) {  // early specifications have the first spelling
+  // Early specifications have the first spelling.
+  for (const char* field : {"enviromentParameters", "environmentParameters"}) {
     for (const std::string& each : specified_list(object, field)) {
       const std::size_t equals = each.find('=');
-      if (equals != std::string::npos) component.variables[each.substr(0, equals)] = each.substr(equals + 1);
+      if (equals != std::string::npos)
+        component.variables[each.substr(0, equals)] = each.substr(equals + 1);
     }
   }
   const auto inside = specified_ports(object, "containerPorts");
   const auto outside = specified_ports(object, "ports");
-  for (std::size_t i = 0; i < std::min(inside.size(), outside.size()); ++i) component.published.emplace(inside[i], outside[i]);
+  for (std::size_t i = 0; i < std::min(inside.size(), outside.size()); ++i)
+    component.published.emplace(inside[i], outside[i]);
   for (const char* field : {"cpu", "ram", "hdd"}) {
-    if (const auto amount = discovery::specified_number(specified(object, field))) component.resources[field] = *amount;
+    if (const auto amount = discovery::specified_number(specified(object, field)))
+      component.resources[field] = *amount;
   }
   return component;
 }
@@ -109,17 +126,23 @@ Expected<OldApp, std::string> specified_app(const nlohmann::json& specification)
     const nlohmann::json& enterprise = specified(specification, "enterprise");
     if (enterprise == true || !specified_text(enterprise).empty()) {
       return unexpected(
-          std::string("This specification of an Enterprise app is encrypted: log in to Flux as the app's owner, and save "
+          std::string("This specification of an Enterprise app is encrypted: log in to Flux as the "
+                      "app's owner, and save "
                       "the specification with its components from the app's page."));
     }
-    return unexpected(std::string("--from has no components in a list `compose`: give it the whole specification of the old app."));
+    return unexpected(
+        std::string("--from has no components in a list `compose`: give it the whole specification "
+                    "of the old app."));
   }
   const auto servers = std::count_if(compose.begin(), compose.end(), runs_image_of_flux);
   if (servers == 0)
     return unexpected(
-        std::string("No component runs the image flux-pg-cluster: for another PostgreSQL, use --set IMPORT_FROM=URL instead of --from."));
+        std::string("No component runs the image flux-pg-cluster: for another PostgreSQL, use "
+                    "--set IMPORT_FROM=URL instead of --from."));
   if (servers > 1)
-    return unexpected(std::string("Several components run the image flux-pg-cluster: remove all but one of them from the file of --from."));
+    return unexpected(
+        std::string("Several components run the image flux-pg-cluster: remove all but one of them "
+                    "from the file of --from."));
   OldApp app;
   app.name = specified_text(specified(specification, "name"));
   for (const nlohmann::json& each : compose) {
@@ -127,12 +150,16 @@ Expected<OldApp, std::string> specified_app(const nlohmann::json& specification)
     component = specified_component(each);
   }
   for (const char* field : {"cpu", "ram", "hdd"}) {
-    const nlohmann::json& amount = specified(*std::find_if(compose.begin(), compose.end(), runs_image_of_flux), field);
+    const nlohmann::json& amount =
+        specified(*std::find_if(compose.begin(), compose.end(), runs_image_of_flux), field);
     if (!amount.is_null() && !app.server.resources.contains(field))
-      return unexpected(std::string("`") + field + "` of the component of flux-pg-cluster is no number: correct it in the file of --from.");
+      return unexpected(
+          std::string("`") + field +
+          "` of the component of flux-pg-cluster is no number: correct it in the file of --from.");
   }
   if (app.server.name.empty())
-    return unexpected(std::string("The component of flux-pg-cluster has no name: add it to the file of --from."));
+    return unexpected(
+        std::string("The component of flux-pg-cluster has no name: add it to the file of --from."));
   return app;
 }
 
@@ -145,14 +172,17 @@ std::string OldComponent::value(const std::string& variable) const {
 
 Expected<OldApp, std::string> read_old_app(const std::string& path) {
   const auto bytes = bytes_of_specification(path);
-  if (!bytes) return unexpected(bytes.error());
+  if (!bytes)
+    return unexpected(bytes.error());
   // The parser's own message would quote the text near the error, which may be a password.
   const auto json = nlohmann::json::parse(json_without_utf16(*bytes), nullptr, false);
   if (json.is_discarded())
-    return unexpected(std::string("--from is not valid JSON: save the old app's specification again, as plain text."));
+    return unexpected(std::string(
+        "--from is not valid JSON: save the old app's specification again, as plain text."));
   if (specified(json, "status") == "error")
     return unexpected(
-        std::string("--from has an error of the Flux API instead of a specification: check the old app's name, and save it again."));
+        std::string("--from has an error of the Flux API instead of a specification: check the old "
+                    "app's name, and save it again."));
   return specified_app(json.contains("data") ? json.at("data") : json);
 }
 

@@ -1,4 +1,5 @@
-// Reads the specification of a Flux app that runs Flux's own PostgreSQL image. Each error is one sentence without a secret.
+// Reads the specification of a Flux app that runs Flux's own PostgreSQL image. Each error is one
+// sentence without a secret.
 #pragma once
 
 #include <map>
@@ -25,7 +26,8 @@ struct OldApp {
   std::vector<OldComponent> clients;
 };
 
-// The path "-" is standard input. The file has the bare specification, or the answer of the Flux API.
+// The path "-" is standard input. The file has the bare specification, or the answer of the Flux
+// API.
 Expected<OldApp, std::string> read_old_app(const std::string& path);
 
 }  // namespace fluxpg::init

@@ -15,7 +15,10 @@ using OldServerNames = std::vector<std::string>;  // in lower case
 // `places` is HOST or HOST:PORT, or several with commas between them.
 bool leads_to_old_server(const std::string& places, const OldServerNames& names) {
   return std::ranges::any_of(runtime::spelling::words(runtime::spelling::lower(places), ","),
-                             [&](const std::string& place) { return std::ranges::count(names, place.substr(0, place.find(':'))) != 0; });
+                             [&](const std::string& place) {
+                               return std::ranges::count(names, place.substr(0, place.find(':'))) !=
+                                      0;
+                             });
 }
 
 // A % without two hexadecimal digits stays, as in most drivers.
@@ -24,9 +27,11 @@ std::string decoded_url_part(const std::string& part) {
   for (std::size_t at = 0; at < part.size(); ++at) {
     unsigned char byte = 0;
     const char* digits = part.data() + at + 1;
-    const bool is_escape = part[at] == '%' && at + 2 < part.size() && std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
+    const bool is_escape = part[at] == '%' && at + 2 < part.size() &&
+                           std::from_chars(digits, digits + 2, byte, 16).ptr == digits + 2;
     text += is_escape ? static_cast<char>(byte) : part[at];
-    if (is_escape) at += 2;
+    if (is_escape)
+      at += 2;
   }
   return text;
 }
@@ -42,13 +47,18 @@ OldLogin login_of_url_parts(const std::string& credentials, const std::string& a
   const auto [location, query] = cut_url_at(address, '?');
   const auto [place, database] = cut_url_at(location, '/');
   const auto [user, password] = cut_url_at(credentials, ':');
-  OldLogin login{"", runtime::spelling::lower(place), decoded_url_part(database), decoded_url_part(user), decoded_url_part(password)};
+  OldLogin login{"", runtime::spelling::lower(place), decoded_url_part(database),
+                 decoded_url_part(user), decoded_url_part(password)};
   for (const std::string& parameter : runtime::spelling::words(query, "&")) {
     const auto [name, value] = cut_url_at(parameter, '=');
-    if (name == "host") login.place = runtime::spelling::lower(decoded_url_part(value));
-    if (name == "dbname") login.database = decoded_url_part(value);
-    if (name == "user") login.user = decoded_url_part(value);
-    if (name == "password") login.password = decoded_url_part(value);
+    if (name == "host")
+      login.place = runtime::spelling::lower(decoded_url_part(value));
+    if (name == "dbname")
+      login.database = decoded_url_part(value);
+    if (name == "user")
+      login.user = decoded_url_part(value);
+    if (name == "password")
+      login.password = decoded_url_part(value);
   }
   return login;
 }
@@ -57,55 +67,75 @@ OldLogin login_of_url_parts(const std::string& credentials, const std::string& a
 std::optional<OldLogin> old_login_in_url(const std::string& value, const OldServerNames& names) {
   const std::string url = runtime::spelling::unquoted(value);
   const std::size_t end_of_scheme = url.find("://");
-  if (end_of_scheme == std::string::npos) return std::nullopt;
+  if (end_of_scheme == std::string::npos)
+    return std::nullopt;
   const std::string scheme = runtime::spelling::lower(url.substr(0, end_of_scheme));
-  const bool is_postgres = scheme.find("postg") != std::string::npos || scheme == "pgsql" || scheme == "psql" || scheme == "ecto";
-  if (!is_postgres) return std::nullopt;
+  const bool is_postgres = scheme.find("postg") != std::string::npos || scheme == "pgsql" ||
+                           scheme == "psql" || scheme == "ecto";
+  if (!is_postgres)
+    return std::nullopt;
   const std::string rest = url.substr(end_of_scheme + 3);
-  // People leave @, / and ? in a password unencoded, so the host begins after the last @ that a name of the server follows.
+  // People leave @, / and ? in a password unencoded, so the host begins after the last @ that a
+  // name of the server follows.
   for (std::size_t at = rest.size(); at > 0; --at) {
-    if (rest[at - 1] != '@') continue;
+    if (rest[at - 1] != '@')
+      continue;
     OldLogin login = login_of_url_parts(rest.substr(0, at - 1), rest.substr(at));
-    if (leads_to_old_server(login.place, names)) return login;
+    if (leads_to_old_server(login.place, names))
+      return login;
   }
   OldLogin login = login_of_url_parts("", rest);
   const bool has_credentials = rest.find('@') < rest.find('?');
-  if (has_credentials || !leads_to_old_server(login.place, names)) return std::nullopt;
+  if (has_credentials || !leads_to_old_server(login.place, names))
+    return std::nullopt;
   return login;
 }
 
 // The variables whose names are the prefix and one of the endings, in any letter case.
-runtime::Variables members_of_group(const OldComponent& client, const std::string& prefix, const char* endings) {
+runtime::Variables members_of_group(const OldComponent& client, const std::string& prefix,
+                                    const char* endings) {
   const auto known = runtime::spelling::words(endings, " ");
   runtime::Variables found;
   for (const auto& [name, value] : client.variables) {
     const std::string lower = runtime::spelling::lower(name);
-    const bool is_member = lower.starts_with(prefix) && std::ranges::count(known, lower.substr(prefix.size())) != 0;
-    if (is_member && !value.empty()) found[name] = value;
+    const bool is_member =
+        lower.starts_with(prefix) && std::ranges::count(known, lower.substr(prefix.size())) != 0;
+    if (is_member && !value.empty())
+      found[name] = value;
   }
   return found;
 }
 
-// One login for each variable of the group that names a database, so that a contradiction between them shows.
-std::vector<OldLogin> old_logins_in_group(const OldComponent& client, const std::string& host_variable) {
+// One login for each variable of the group that names a database, so that a contradiction between
+// them shows.
+std::vector<OldLogin> old_logins_in_group(const OldComponent& client,
+                                          const std::string& host_variable) {
   const std::string lower = runtime::spelling::lower(host_variable);
   const auto endings = runtime::spelling::words("host hostname server addr address", " ");
-  const auto ending = std::ranges::find_if(endings, [&](const std::string& each) { return lower.ends_with(each); });
-  if (ending == endings.end()) return {};
+  const auto ending =
+      std::ranges::find_if(endings, [&](const std::string& each) { return lower.ends_with(each); });
+  if (ending == endings.end())
+    return {};
   const std::string prefix = lower.substr(0, lower.size() - ending->size());
   const auto first = [&](const char* of) {
     const auto found = members_of_group(client, prefix, of);
     return found.empty() ? std::string() : found.begin()->second;
   };
-  OldLogin login{host_variable, runtime::spelling::lower(runtime::spelling::unquoted(client.value(host_variable))), "",
-                 first("user username"), first("password pass passwd pwd")};
-  if (const std::string port = first("port"); !port.empty()) login.place += ":" + port;
+  OldLogin login{host_variable,
+                 runtime::spelling::lower(runtime::spelling::unquoted(client.value(host_variable))),
+                 "", first("user username"), first("password pass passwd pwd")};
+  if (const std::string port = first("port"); !port.empty())
+    login.place += ":" + port;
   const auto ports = members_of_group(client, prefix, "port");
   login.host_variable = host_variable;
-  login.port_variable = host_variable.substr(0, prefix.size()) + (lower == host_variable ? "port" : "PORT");
-  if (!ports.empty()) login.port_variable = ports.begin()->first;
-  const auto databases = members_of_group(client, prefix, "database db dbname db_name database_name name");
-  if (databases.empty()) return {login};
+  login.port_variable =
+      host_variable.substr(0, prefix.size()) + (lower == host_variable ? "port" : "PORT");
+  if (!ports.empty())
+    login.port_variable = ports.begin()->first;
+  const auto databases =
+      members_of_group(client, prefix, "database db dbname db_name database_name name");
+  if (databases.empty())
+    return {login};
   std::vector<OldLogin> logins;
   for (const auto& [name, value] : databases) {
     login.origin = name;
@@ -115,7 +145,8 @@ std::vector<OldLogin> old_logins_in_group(const OldComponent& client, const std:
   return logins;
 }
 
-std::vector<OldLogin> old_logins_of_client(const OldComponent& client, const OldServerNames& names) {
+std::vector<OldLogin> old_logins_of_client(const OldComponent& client,
+                                           const OldServerNames& names) {
   std::vector<OldLogin> logins;
   for (const auto& [name, value] : client.variables) {
     if (auto login = old_login_in_url(value, names)) {
@@ -134,7 +165,8 @@ std::vector<OldLogin> old_logins_of_client(const OldComponent& client, const Old
 std::vector<OldLogin> find_old_logins(const OldApp& app, const std::vector<std::string>& hosts) {
   OldServerNames names = hosts;
   names.push_back(app.server.name);
-  for (const char* prefix : {"flux", "zel"}) names.push_back(prefix + app.server.name + "_" + app.name);  // the name of its container
+  for (const char* prefix : {"flux", "zel"})
+    names.push_back(prefix + app.server.name + "_" + app.name);  // the name of its container
   std::ranges::transform(names, names.begin(), runtime::spelling::lower);
   std::vector<OldLogin> logins;
   for (const OldComponent& client : app.clients) {
@@ -143,7 +175,8 @@ std::vector<OldLogin> find_old_logins(const OldApp& app, const std::vector<std::
       login.component = client.name;
       // The application fills in a value such as ${DB_NAME}, so the specification does not show it.
       for (std::string* value : {&login.database, &login.user, &login.password}) {
-        if (value->find("${") != std::string::npos) value->clear();
+        if (value->find("${") != std::string::npos)
+          value->clear();
       }
       logins.push_back(std::move(login));
     }

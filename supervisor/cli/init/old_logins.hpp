@@ -21,7 +21,8 @@ struct OldLogin {
   std::string component = {};
 };
 
-// Reads connection URLs, and groups of variables with a common prefix, such as DB_HOST, DB_NAME and DB_USER.
+// Reads connection URLs, and groups of variables with a common prefix, such as DB_HOST, DB_NAME and
+// DB_USER.
 // Only those count that lead to the app's own server, by the component's name or by one of `hosts`.
 std::vector<OldLogin> find_old_logins(const OldApp& app, const std::vector<std::string>& hosts);
 

@@ -1,4 +1,5 @@
-// Chooses the database of an old Flux app that a new cluster imports. Each error is one sentence without a secret.
+// Chooses the database of an old Flux app that a new cluster imports. Each error is one sentence
+// without a secret.
 #pragma once
 
 #include <string>
@@ -17,7 +18,8 @@ struct OldSource {
   std::vector<std::string> notes;  // sentences about the choice, and about what stays behind
 };
 
-// Never guesses: an import of the wrong database succeeds, and its user then ends the app that has the data.
+// Never guesses: an import of the wrong database succeeds, and its user then ends the app that has
+// the data.
 Expected<OldSource, std::string> find_old_source(const Request& request);
 
 }  // namespace fluxpg::init

@@ -13,7 +13,8 @@ namespace {
 
 // False for a password that init would refuse.
 bool may_keep_old_password(const std::string& password) {
-  const bool is_plain = runtime::spelling::is_utf8(password) && as_one_line(runtime::spelling::unquoted(password)) == password;
+  const bool is_plain = runtime::spelling::is_utf8(password) &&
+                        as_one_line(runtime::spelling::unquoted(password)) == password;
   runtime::Settings trial;
   trial.patroni_manage = true;
   trial.superuser_password = password;
@@ -22,39 +23,56 @@ bool may_keep_old_password(const std::string& password) {
 }
 
 // The import renames such a role.
-bool is_role_of_new_cluster(const std::string& role) { return role == "replicator" || role == "rewind" || role.starts_with("fluxpg_"); }
+bool is_role_of_new_cluster(const std::string& role) {
+  return role == "replicator" || role == "rewind" || role.starts_with("fluxpg_");
+}
 
-// An MD5 hash is not imported, but POSTGRES_USER gets its password from a variable. There is only one such role.
+// An MD5 hash is not imported, but POSTGRES_USER gets its password from a variable. There is only
+// one such role.
 bool can_be_postgres_user(const OldLogin& login) {
-  if (login.user.empty() || login.password.empty()) return false;
+  if (login.user.empty() || login.password.empty())
+    return false;
   return login.user != "postgres" && !is_role_of_new_cluster(login.user);
 }
 
-std::string advice_on_old_password(const OldSource& source, const OldLogin& login, const runtime::Settings& settings) {
+std::string advice_on_old_password(const OldSource& source, const OldLogin& login,
+                                   const runtime::Settings& settings) {
   const std::string role = "The role " + shown_name(login.user, "USER");
   const bool is_superuser = login.user == "postgres";
-  if (is_role_of_new_cluster(login.user)) return role + " gets another name, which `fluxpgctl import report` shows.";
+  if (is_role_of_new_cluster(login.user))
+    return role + " gets another name, which `fluxpgctl import report` shows.";
   if (!is_superuser && login.user != settings.user)
-    return role + " loses its login if its password is stored as MD5. `fluxpgctl import check` says whether it is.";
+    return role +
+           " loses its login if its password is stored as MD5. `fluxpgctl import check` says "
+           "whether it is.";
   const std::string variable = is_superuser ? "POSTGRES_SUPERUSER_PASSWORD" : "POSTGRES_PASSWORD";
-  const std::string old = is_superuser && login.password.empty() ? source.server.value(variable) : login.password;
+  const std::string old =
+      is_superuser && login.password.empty() ? source.server.value(variable) : login.password;
   if (old == (is_superuser ? settings.superuser_password : settings.user_password))
     return role + " keeps its password, which is the value of " + variable + ".";
-  const char* reason = old.empty() || may_keep_old_password(old) ? "" : ", because the old one is weak or has stray characters";
-  return role + " gets a NEW password" + reason + ". Give your application the value of " + variable + ".";
+  const char* reason = old.empty() || may_keep_old_password(old)
+                           ? ""
+                           : ", because the old one is weak or has stray characters";
+  return role + " gets a NEW password" + reason + ". Give your application the value of " +
+         variable + ".";
 }
 
-std::string advice_on_place(const OldLogin& login, const std::string& host, const std::string& port) {
-  if (login.host_variable.empty()) return "Change the host and port that belong to " + login.origin + " to " + host + ":" + port + ".";
-  return "In the component " + login.component + ", set " + login.host_variable + "=" + host + " and " + login.port_variable + "=" + port +
-         ".";
+std::string advice_on_place(const OldLogin& login, const std::string& host,
+                            const std::string& port) {
+  if (login.host_variable.empty())
+    return "Change the host and port that belong to " + login.origin + " to " + host + ":" + port +
+           ".";
+  return "In the component " + login.component + ", set " + login.host_variable + "=" + host +
+         " and " + login.port_variable + "=" + port + ".";
 }
 
 }  // namespace
 
-Expected<std::vector<std::string>, std::string> assignments_of_successor(const OldSource& source, const std::vector<std::string>& own) {
+Expected<std::vector<std::string>, std::string> assignments_of_successor(
+    const OldSource& source, const std::vector<std::string>& own) {
   const auto is_set = [&](const char* start) {
-    return std::ranges::any_of(own, [&](const std::string& each) { return each.starts_with(start); });
+    return std::ranges::any_of(own,
+                               [&](const std::string& each) { return each.starts_with(start); });
   };
   if (is_set("IMPORT_FROM=") || is_set("IMPORT_FROM_FILE="))
     return unexpected(std::string("--from makes IMPORT_FROM: leave out one of them."));
@@ -62,8 +80,10 @@ Expected<std::vector<std::string>, std::string> assignments_of_successor(const O
   std::vector<std::string> all{"IMPORT_FROM=" + source.url, "POSTGRES_DB=" + source.database};
 
   const std::string of_superuser = source.server.value("POSTGRES_SUPERUSER_PASSWORD");
-  const bool uses_superuser = std::ranges::count(source.logins, std::string("postgres"), &OldLogin::user) != 0;
-  if (uses_superuser && may_keep_old_password(of_superuser)) all.push_back("POSTGRES_SUPERUSER_PASSWORD=" + of_superuser);
+  const bool uses_superuser =
+      std::ranges::count(source.logins, std::string("postgres"), &OldLogin::user) != 0;
+  if (uses_superuser && may_keep_old_password(of_superuser))
+    all.push_back("POSTGRES_SUPERUSER_PASSWORD=" + of_superuser);
 
   if (!is_set("POSTGRES_USER=")) {
     const auto login = std::ranges::find_if(source.logins, can_be_postgres_user);
@@ -71,7 +91,8 @@ Expected<std::vector<std::string>, std::string> assignments_of_successor(const O
       all.insert(all.end(), {"POSTGRES_USER=", "POSTGRES_PASSWORD="});
     } else {
       all.push_back("POSTGRES_USER=" + login->user);
-      if (may_keep_old_password(login->password)) all.push_back("POSTGRES_PASSWORD=" + login->password);
+      if (may_keep_old_password(login->password))
+        all.push_back("POSTGRES_PASSWORD=" + login->password);
     }
   }
   all.insert(all.end(), own.begin(), own.end());
@@ -81,7 +102,8 @@ Expected<std::vector<std::string>, std::string> assignments_of_successor(const O
 std::string advice_for_successor(const OldSource& source, const runtime::Settings& settings) {
   std::vector<std::string> lines;
   const auto say = [&](const std::string& line) {
-    if (std::ranges::count(lines, as_one_line(line)) == 0) lines.push_back(as_one_line(line));
+    if (std::ranges::count(lines, as_one_line(line)) == 0)
+      lines.push_back(as_one_line(line));
   };
   std::ranges::for_each(source.notes, say);
   // The old image's port works too, but only the pool's clients outlast a switchover.
@@ -89,13 +111,17 @@ std::string advice_for_successor(const OldSource& source, const runtime::Setting
   const std::string port = std::to_string(has_pool ? settings.pool_port : settings.primary_port);
   // The name of a container has the old app's name in it.
   const std::string place = source.server.name + ":" + port;
-  const std::string unknown = "If your application logs in as postgres, give it the value of POSTGRES_SUPERUSER_PASSWORD.";
-  if (source.logins.empty()) say(unknown);
+  const std::string unknown =
+      "If your application logs in as postgres, give it the value of POSTGRES_SUPERUSER_PASSWORD.";
+  if (source.logins.empty())
+    say(unknown);
   for (const OldLogin& login : source.logins) {
     say(login.user.empty() ? unknown : advice_on_old_password(source, login, settings));
-    if (login.place != runtime::spelling::lower(place)) say(advice_on_place(login, source.server.name, port));
+    if (login.place != runtime::spelling::lower(place))
+      say(advice_on_place(login, source.server.name, port));
   }
-  say("Applications connect to the database " + shown_name(settings.database.empty() ? source.database : settings.database, "DATABASE") +
+  say("Applications connect to the database " +
+      shown_name(settings.database.empty() ? source.database : settings.database, "DATABASE") +
       " at " + place + ".");
   return runtime::spelling::joined(lines, "\n");
 }

@@ -1,4 +1,5 @@
-// Asks each node once a second whether it is the primary. Patroni's port tells that to anybody, under the cluster's certificate.
+// Asks each node once a second whether it is the primary. Patroni's port tells that to anybody,
+// under the cluster's certificate.
 #pragma once
 
 #include <condition_variable>
@@ -22,7 +23,8 @@ class PrimaryFinder {
  public:
   explicit PrimaryFinder(Authority authority) : authority_(std::move(authority)) {}
 
-  // A node that is no longer listed is asked for as long as it answers, because the list may be wrong.
+  // A node that is no longer listed is asked for as long as it answers, because the list may be
+  // wrong.
   void list(const std::vector<NodePorts>& nodes);
 
   // The port of its PostgreSQL.
@@ -44,7 +46,8 @@ class PrimaryFinder {
     bool was_asked = false;
     std::optional<ConnectError> error;  // of the last question
     TimePoint answered_at{};
-    // Outlasts an error, so that a bad link does not make a former primary look like the newest one.
+    // Outlasts an error, so that a bad link does not make a former primary look like the newest
+    // one.
     std::optional<TimePoint> primary_since;
   };
   using Nodes = std::map<NodePorts, Watched>;

@@ -22,26 +22,34 @@ namespace {
 
 constexpr Duration kListIsRenewedEvery = seconds(30);
 constexpr Duration kListIsRenewedWithoutPrimary = seconds(3);
-constexpr int kMostClients = 400;  // each has two descriptors, of which a process usually gets 1,024
+// Each has two descriptors, of which a process usually gets 1,024.
+constexpr int kMostClients = 400;
 
 // Finds the nodes, and remembers their ports in case the Flux API does not tell them the next time.
 class Directory {
  public:
-  Directory(ctl::Target target, Request request) : target_(std::move(target)), request_(std::move(request)) {
-    if (is_on_flux()) ports_ = init::usual_ports_on_flux();
+  Directory(ctl::Target target, Request request)
+      : target_(std::move(target)), request_(std::move(request)) {
+    if (is_on_flux())
+      ports_ = init::usual_ports_on_flux();
   }
 
   Expected<std::vector<NodePorts>, ctl::Failure> look_up() {
     const auto addresses = find_addresses();
-    if (!addresses) return unexpected(addresses.error());
+    if (!addresses)
+      return unexpected(addresses.error());
     if (is_on_flux() && (request_.postgres_port == 0 || request_.patroni_port == 0)) {
-      const gossip::Ports specified = runtime::specified_ports(ctl::ask_specification(target_.app, ctl::flux_api_url()));
-      if (specified.postgres != 0) ports_.postgres = specified.postgres;
-      if (specified.patroni != 0) ports_.patroni = specified.patroni;
+      const gossip::Ports specified =
+          runtime::specified_ports(ctl::ask_specification(target_.app, ctl::flux_api_url()));
+      if (specified.postgres != 0)
+        ports_.postgres = specified.postgres;
+      if (specified.patroni != 0)
+        ports_.patroni = specified.patroni;
     }
     std::vector<NodePorts> nodes;
     for (const Endpoint& each : *addresses) {
-      nodes.push_back({each.address, request_.postgres_port != 0 ? request_.postgres_port : ports_.postgres,
+      nodes.push_back({each.address,
+                       request_.postgres_port != 0 ? request_.postgres_port : ports_.postgres,
                        request_.patroni_port != 0 ? request_.patroni_port : ports_.patroni});
     }
     return nodes;
@@ -55,15 +63,19 @@ class Directory {
 
   // The ports of the result mean nothing.
   Expected<std::vector<Endpoint>, ctl::Failure> find_addresses() const {
-    if (target_.connect.empty()) return ctl::find_daemons("", target_.app, gossip::Ports{}.gossip);
+    if (target_.connect.empty())
+      return ctl::find_daemons("", target_.app, gossip::Ports{}.gossip);
     std::vector<Endpoint> all;
     ctl::Failure failure{ctl::kExitUsage, "--connect needs a host."};
     for (const std::string& host : runtime::spelling::words(target_.connect, ", ")) {
       const auto found = ctl::find_host(host);
-      if (!found) failure = found.error();
-      if (found) all.insert(all.end(), found->begin(), found->end());
+      if (!found)
+        failure = found.error();
+      if (found)
+        all.insert(all.end(), found->begin(), found->end());
     }
-    if (all.empty()) return unexpected(failure);
+    if (all.empty())
+      return unexpected(failure);
     return all;
   }
 
@@ -79,7 +91,8 @@ Expected<runtime::Descriptor, std::string> listen_at(Endpoint& where) {
   sockaddr_in address{AF_INET, htons(where.port), {::inet_addr(where.address.c_str())}, {}};
   socklen_t size = sizeof address;
   auto* const any = reinterpret_cast<sockaddr*>(&address);
-  if (::bind(listener.get(), any, size) != 0 || ::listen(listener.get(), SOMAXCONN) != 0 || ::getsockname(listener.get(), any, &size) != 0)
+  if (::bind(listener.get(), any, size) != 0 || ::listen(listener.get(), SOMAXCONN) != 0 ||
+      ::getsockname(listener.get(), any, &size) != 0)
     return unexpected("fluxpgctl cannot listen on " + to_text(where) + " (" + std::strerror(errno) +
                       "): choose another port with --listen.");
   where.port = ntohs(address.sin_port);
@@ -88,8 +101,11 @@ Expected<runtime::Descriptor, std::string> listen_at(Endpoint& where) {
 
 [[noreturn]] void keep_list(Directory& directory, PrimaryFinder& finder) {
   for (TimePoint looked = ctl::boot_now();; std::this_thread::sleep_for(seconds(1))) {
-    if (ctl::boot_now() - looked < (finder.primary() ? kListIsRenewedEvery : kListIsRenewedWithoutPrimary)) continue;
-    if (const auto nodes = directory.look_up()) finder.list(*nodes);
+    if (ctl::boot_now() - looked <
+        (finder.primary() ? kListIsRenewedEvery : kListIsRenewedWithoutPrimary))
+      continue;
+    if (const auto nodes = directory.look_up())
+      finder.list(*nodes);
     looked = ctl::boot_now();
   }
 }
@@ -97,8 +113,10 @@ Expected<runtime::Descriptor, std::string> listen_at(Endpoint& where) {
 [[noreturn]] void tell_changes(const PrimaryFinder& finder) {
   for (std::string told;; std::this_thread::sleep_for(milliseconds(250))) {
     const auto primary = finder.primary();
-    const std::string state = primary ? "The primary is at " + to_text(*primary) + "." : finder.why_none();
-    if (std::exchange(told, state) != state) ctl::print(stderr, state);
+    const std::string state =
+        primary ? "The primary is at " + to_text(*primary) + "." : finder.why_none();
+    if (std::exchange(told, state) != state)
+      ctl::print(stderr, state);
   }
 }
 
@@ -106,7 +124,9 @@ Expected<runtime::Descriptor, std::string> listen_at(Endpoint& where) {
   std::atomic<int> clients = 0;
   while (true) {
     // Further clients wait in the kernel's queue.
-    runtime::Descriptor socket(clients < kMostClients ? ::accept4(listener.get(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC) : -1);
+    runtime::Descriptor socket(clients < kMostClients ? ::accept4(listener.get(), nullptr, nullptr,
+                                                                  SOCK_NONBLOCK | SOCK_CLOEXEC)
+                                                      : -1);
     if (!socket) {
       std::this_thread::sleep_for(milliseconds(50));
       continue;
@@ -123,26 +143,36 @@ Expected<runtime::Descriptor, std::string> listen_at(Endpoint& where) {
 
 ctl::Failure serve(const ctl::Target& target, const Request& request) {
   std::signal(SIGPIPE, SIG_IGN);
-  for (const int signal : {SIGINT, SIGTERM}) std::signal(signal, [](int) { std::_Exit(0); });  // PID 1 has no default action
+  for (const int signal : {SIGINT, SIGTERM})
+    std::signal(signal, [](int) { std::_Exit(0); });  // PID 1 has no default action
   auto where = http::listen_endpoint(request.listen);
-  if (!where) return {ctl::kExitUsage, where.error()};
+  if (!where)
+    return {ctl::kExitUsage, where.error()};
   const auto authority = load_authority(request.authority);
-  if (!authority) return {ctl::kExitUsage, authority.error()};
+  if (!authority)
+    return {ctl::kExitUsage, authority.error()};
   const auto listener = listen_at(*where);
-  if (!listener) return {ctl::kExitUsage, listener.error()};
+  if (!listener)
+    return {ctl::kExitUsage, listener.error()};
   Directory directory(target, request);
   const auto nodes = directory.look_up();
-  if (!nodes) return nodes.error();
+  if (!nodes)
+    return nodes.error();
 
   // From here on, threads use these variables. So the program ends without returning.
   PrimaryFinder finder(*authority);
   finder.list(*nodes);
   finder.await_first_answers();
-  if (finder.has_only_strangers()) std::_Exit(ctl::fail({ctl::kExitUnreachable, finder.why_none()}));
+  if (finder.has_only_strangers())
+    std::_Exit(ctl::fail({ctl::kExitUnreachable, finder.why_none()}));
   const bool is_local = where->address.starts_with("127.");
   const Endpoint shown{where->address == "0.0.0.0" ? "127.0.0.1" : where->address, where->port};
-  ctl::print(stdout, "Until Ctrl-C, connect to postgresql://USER:PASSWORD@" + to_text(shown) + "/DATABASE, without TLS.");
-  if (!is_local) ctl::print(stdout, "Only the way from here to the nodes is encrypted, so keep other machines away from this port.");
+  ctl::print(stdout, "Until Ctrl-C, connect to postgresql://USER:PASSWORD@" + to_text(shown) +
+                         "/DATABASE, without TLS.");
+  if (!is_local)
+    ctl::print(stdout,
+               "Only the way from here to the nodes is encrypted, so keep other machines away from "
+               "this port.");
   std::fflush(stdout);
   std::thread([&] { keep_list(directory, finder); }).detach();
   std::thread([&] { tell_changes(finder); }).detach();

@@ -1,4 +1,5 @@
-// `fluxpgctl proxy`: one local port that follows the primary, from outside the app and without a secret.
+// `fluxpgctl proxy`: one local port that follows the primary, from outside the app and without a
+// secret.
 #pragma once
 
 #include <string>

@@ -13,7 +13,8 @@ namespace fluxpg::proxy {
 namespace {
 
 constexpr Duration kLoginStepTakes = seconds(10);
-constexpr Duration kConnectingTakes = seconds(7);  // a node lets an untrusted client wait 5 s for a session
+// A node lets an untrusted client wait 5 s for a session.
+constexpr Duration kConnectingTakes = seconds(7);
 constexpr Duration kClientWaitsForPrimary = seconds(30);
 constexpr Duration kClientLeavesWithin = seconds(2);
 constexpr Duration kFailureIsNoticedWithin = seconds(2);
@@ -30,13 +31,15 @@ constexpr char kOtherProtocolVersion = 'v';
 
 std::uint32_t number_at(const std::string& bytes, std::size_t at) {
   std::uint32_t number = 0;
-  for (const char byte : bytes.substr(at, 4)) number = number << 8 | static_cast<unsigned char>(byte);
+  for (const char byte : bytes.substr(at, 4))
+    number = number << 8 | static_cast<unsigned char>(byte);
   return number;
 }
 
 std::string message_of(char type, const std::string& body) {
   std::string message(1, type);
-  for (const int shift : {24, 16, 8, 0}) message += static_cast<char>((body.size() + 4) >> shift);
+  for (const int shift : {24, 16, 8, 0})
+    message += static_cast<char>((body.size() + 4) >> shift);
   return message + body;
 }
 
@@ -44,32 +47,41 @@ std::string message_of(char type, const std::string& body) {
 std::optional<std::string> read_with_length(Stream& stream) {
   const TimePoint deadline = ctl::boot_now() + kLoginStepTakes;
   const auto length = stream.read(4, deadline);
-  if (!length || number_at(*length, 0) < 8 || number_at(*length, 0) > kLongestLoginMessage) return std::nullopt;
+  if (!length || number_at(*length, 0) < 8 || number_at(*length, 0) > kLongestLoginMessage)
+    return std::nullopt;
   const auto rest = stream.read(number_at(*length, 0) - 4, deadline);
   return rest ? std::optional(*length + *rest) : std::nullopt;
 }
 
-// Returns the login or the request to cancel. TLS is declined, because this program could not verify a node through it.
+// Returns the login or the request to cancel. TLS is declined, because this program could not
+// verify a node through it.
 std::optional<std::string> read_opening(Stream& client) {
   for (int requests = 0; requests < 3; ++requests) {
     auto opening = read_with_length(client);
-    if (!opening || (number_at(*opening, 4) != kTlsRequest && number_at(*opening, 4) != kGssRequest)) return opening;
-    if (!client.write("N", ctl::boot_now() + kLoginStepTakes)) break;
+    if (!opening ||
+        (number_at(*opening, 4) != kTlsRequest && number_at(*opening, 4) != kGssRequest))
+      return opening;
+    if (!client.write("N", ctl::boot_now() + kLoginStepTakes))
+      break;
   }
   return std::nullopt;
 }
 
 void refuse_client(Stream& client, const std::string& sentence) {
   std::string fields;
-  for (const std::string& field : {std::string("SFATAL"), std::string("VFATAL"), std::string("C57P03"), "Mfluxpgctl proxy: " + sentence})
+  for (const std::string& field : {std::string("SFATAL"), std::string("VFATAL"),
+                                   std::string("C57P03"), "Mfluxpgctl proxy: " + sentence})
     fields += field + '\0';
   client.write(message_of('E', fields + '\0'), ctl::boot_now() + kLoginStepTakes);
 }
 
 // While no primary is known, the last one counts: perhaps only the questions get lost.
-bool is_replaced(const Endpoint& primary, const PrimaryFinder& finder) { return finder.primary().value_or(primary) != primary; }
+bool is_replaced(const Endpoint& primary, const PrimaryFinder& finder) {
+  return finder.primary().value_or(primary) != primary;
+}
 
-// PostgreSQL takes TLS at once from a client that names its protocol. The second name makes the node treat the client as untrusted.
+// PostgreSQL takes TLS at once from a client that names its protocol. The second name makes the
+// node treat the client as untrusted.
 Handshake handshake_with(const Endpoint& primary, const PrimaryFinder& finder) {
   Handshake handshake{FLUXPG_ANY_NODE};
   handshake.is_given_up = [&finder, primary] { return is_replaced(primary, finder); };
@@ -89,14 +101,20 @@ Expected<Upstream, std::string> connect_to_primary(const PrimaryFinder& finder) 
   TimePoint confirmed_after{};
   std::optional<Endpoint> failed;
   while (const auto primary = finder.await(confirmed_after, deadline)) {
-    auto stream = Stream::connect(*primary, finder.authority(), handshake_with(*primary, finder), ctl::boot_now() + kConnectingTakes);
-    if (stream) return Upstream{std::move(*stream), *primary};
-    if (is_replaced(*primary, finder)) continue;
+    auto stream = Stream::connect(*primary, finder.authority(), handshake_with(*primary, finder),
+                                  ctl::boot_now() + kConnectingTakes);
+    if (stream)
+      return Upstream{std::move(*stream), *primary};
+    if (is_replaced(*primary, finder))
+      continue;
     if (stream.error().is_unverified)
-      return unexpected("The server at " + to_text(*primary) + " has no certificate of this cluster: check --postgres-port.");
+      return unexpected("The server at " + to_text(*primary) +
+                        " has no certificate of this cluster: check --postgres-port.");
     if (failed == primary) {
-      return unexpected("The primary does not accept a connection at " + to_text(*primary) + " (" + stream.error().reason +
-                        "): untrusted clients may have used up their sessions or their tries, or --postgres-port is wrong.");
+      return unexpected("The primary does not accept a connection at " + to_text(*primary) + " (" +
+                        stream.error().reason +
+                        "): untrusted clients may have used up their sessions or their tries, or "
+                        "--postgres-port is wrong.");
     }
     failed = primary;
     confirmed_after = ctl::boot_now() + kFailureIsNoticedWithin;
@@ -110,8 +128,10 @@ bool begin_login(Stream& client, Stream& server) {
     const TimePoint deadline = ctl::boot_now() + kLoginStepTakes;
     const auto type = server.read(1, deadline);
     const auto rest = type ? read_with_length(server) : std::nullopt;
-    if (!rest || !client.write(without_channel_binding(*type + *rest), deadline)) return false;
-    if (type->front() != kOtherProtocolVersion) return true;
+    if (!rest || !client.write(without_channel_binding(*type + *rest), deadline))
+      return false;
+    if (type->front() != kOtherProtocolVersion)
+      return true;
   }
 }
 
@@ -122,7 +142,8 @@ struct Flow {
   std::string bytes = {};
   bool has_ended = false;
 
-  // Returns true if there may be more to do at once. TLS can hold bytes of which poll() does not know.
+  // Returns true if there may be more to do at once. TLS can hold bytes of which poll() does not
+  // know.
   bool move() {
     const auto got = bytes.empty() ? from.read_some(bytes, kBytesInTransit) : 0;
     const auto sent = bytes.empty() ? 0 : to.write_some(bytes);
@@ -130,30 +151,39 @@ struct Flow {
     bytes.erase(0, sent.value_or(0));
     return !has_ended && *got + *sent != 0;
   }
-  pollfd awaited() const { return bytes.empty() ? pollfd{from.descriptor(), POLLIN, 0} : pollfd{to.descriptor(), POLLOUT, 0}; }
+  pollfd awaited() const {
+    return bytes.empty() ? pollfd{from.descriptor(), POLLIN, 0}
+                         : pollfd{to.descriptor(), POLLOUT, 0};
+  }
 };
 
-// Only the server ends a session. It still answers what a client has sent before its own end, and says why it ends one.
+// Only the server ends a session. It still answers what a client has sent before its own end, and
+// says why it ends one.
 void relay(Stream& client, Upstream& upstream, const PrimaryFinder& finder) {
   Flow down{upstream.stream, client};
   Flow up{client, upstream.stream};
   while (!is_replaced(upstream.primary, finder)) {
     const bool has_received = down.move();
-    if (down.has_ended) return;
+    if (down.has_ended)
+      return;
     const bool was_open = !up.has_ended;
     const bool has_sent = was_open && up.move();
-    if (was_open && up.has_ended) ::shutdown(upstream.stream.descriptor(), SHUT_WR);
-    if (has_received || has_sent) continue;
+    if (was_open && up.has_ended)
+      ::shutdown(upstream.stream.descriptor(), SHUT_WR);
+    if (has_received || has_sent)
+      continue;
     std::array waits = {down.awaited(), up.awaited()};
     ::poll(waits.data(), up.has_ended ? 1 : 2, kLookAtPrimaryEveryMs);
   }
 }
 
-// Closing a socket with unread bytes resets the connection, and the client may then lose the server's last message.
+// Closing a socket with unread bytes resets the connection, and the client may then lose the
+// server's last message.
 void part_from(Stream& client) {
   ::shutdown(client.descriptor(), SHUT_WR);
   const TimePoint deadline = ctl::boot_now() + kClientLeavesWithin;
-  while (ctl::boot_now() < deadline && client.read(kBytesInTransit, deadline)) continue;
+  while (ctl::boot_now() < deadline && client.read(kBytesInTransit, deadline))
+    continue;
 }
 
 }  // namespace
@@ -161,20 +191,25 @@ void part_from(Stream& client) {
 std::string without_channel_binding(const std::string& message) {
   constexpr std::string_view kBound("SCRAM-SHA-256-PLUS\0", 19);
   constexpr std::size_t kHead = 5;
-  const bool is_offer = message.size() >= kHead + 4 && message.front() == kAuthentication && number_at(message, kHead) == kSaslOffer;
+  const bool is_offer = message.size() >= kHead + 4 && message.front() == kAuthentication &&
+                        number_at(message, kHead) == kSaslOffer;
   const std::size_t at = is_offer ? message.find(kBound) : std::string::npos;
-  if (at == std::string::npos) return message;
+  if (at == std::string::npos)
+    return message;
   return message_of(kAuthentication, std::string(message).erase(at, kBound.size()).substr(kHead));
 }
 
 void serve_client(Stream client, const PrimaryFinder& finder) {
   const auto opening = read_opening(client);
-  if (!opening) return;
+  if (!opening)
+    return;
   auto upstream = connect_to_primary(finder);
-  if (!upstream) return refuse_client(client, upstream.error());
+  if (!upstream)
+    return refuse_client(client, upstream.error());
   Stream& server = upstream->stream;
   // After a request to cancel, the server only closes the connection.
-  if (!server.write(*opening, ctl::boot_now() + kLoginStepTakes) || !begin_login(client, server)) return;
+  if (!server.write(*opening, ctl::boot_now() + kLoginStepTakes) || !begin_login(client, server))
+    return;
 
   relay(client, *upstream, finder);
   part_from(client);

@@ -8,8 +8,8 @@ namespace fluxpg::proxy {
 // Returns when either side ends the connection, or another node has become the primary.
 void serve_client(Stream client, const PrimaryFinder& finder);
 
-// PostgreSQL offers to bind the password to its TLS connection, which ends here. A client without TLS takes that offer for an attack.
-// Returns the server's message without it.
+// PostgreSQL offers to bind the password to its TLS connection, which ends here. A client without
+// TLS takes that offer for an attack. Returns the server's message without it.
 std::string without_channel_binding(const std::string& message);
 
 }  // namespace fluxpg::proxy

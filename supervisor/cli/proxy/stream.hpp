@@ -22,23 +22,26 @@ using Authority = std::shared_ptr<ssl_ctx_st>;
 Expected<Authority, std::string> load_authority(const std::string& file);
 
 struct Handshake {
-  std::string server_name = {};                              // only chooses the certificate: that of any node is accepted
-  std::string protocols = {};                                // for ALPN, each after a byte with its length
-  std::function<bool()> is_given_up = [] { return false; };  // is asked a few times a second while the server is silent
+  std::string server_name = {};  // only chooses the certificate: that of any node is accepted
+  std::string protocols = {};    // for ALPN, each after a byte with its length
+  // Is asked a few times a second while the server is silent.
+  std::function<bool()> is_given_up = [] { return false; };
 };
 
 struct ConnectError {
   std::string reason;
-  bool is_unverified = false;  // the server has shown a certificate that the authority has not signed
+  // The server has shown a certificate that the authority has not signed.
+  bool is_unverified = false;
 };
 
 class Stream {
  public:
   explicit Stream(runtime::Descriptor socket);
-  static Expected<Stream, ConnectError> connect(const Endpoint& to, const Authority& authority, const Handshake& handshake,
-                                                TimePoint deadline);
+  static Expected<Stream, ConnectError> connect(const Endpoint& to, const Authority& authority,
+                                                const Handshake& handshake, TimePoint deadline);
 
-  // These two return the number of bytes, which is 0 if the stream is not ready. nullopt: the connection has ended.
+  // These two return the number of bytes, which is 0 if the stream is not ready. nullopt: the
+  // connection has ended.
   std::optional<std::size_t> read_some(std::string& into, std::size_t most);
   std::optional<std::size_t> write_some(std::string_view bytes);
 

@@ -8,7 +8,8 @@ namespace {
 
 nlohmann::json object_or_null(const std::string& text) {
   nlohmann::json value = nlohmann::json::parse(text, nullptr, false);
-  if (!value.is_object()) value = nullptr;
+  if (!value.is_object())
+    value = nullptr;
   return value;
 }
 
@@ -18,24 +19,29 @@ void ClusterState::take(const NodeAnswer& answer, const Now& now) {
   Report& report = reports_[answer.from];
   report.name = answer.name;
   if (answer.request.verb == "events") {
-    if (answer.reply) events_.take(*answer.reply, unix_ms(now.wall));
+    if (answer.reply)
+      events_.take(*answer.reply, unix_ms(now.wall));
   } else if (answer.request.verb == "matrix") {
-    if (answer.reply) report.matrix = answer.reply->body;
+    if (answer.reply)
+      report.matrix = answer.reply->body;
   } else if (answer.reply && view_from_json(answer.reply->body)) {
     report.status = answer.reply->body;
     report.heard = now.boot;
     report.error.clear();
   } else {
-    report.error = answer.reply ? "The status of " + answer.name + " is not understood." : answer.why;
+    report.error =
+        answer.reply ? "The status of " + answer.name + " is not understood." : answer.why;
   }
 }
 
 void ClusterState::keep_only(const Roster& roster) {
   // A node with two addresses keeps its last status when the other address begins to count.
   for (const auto& [at, report] : reports_) {
-    if (roster.counts(at)) continue;
+    if (roster.counts(at))
+      continue;
     for (const Endpoint& other : roster.to_ask()) {
-      if (roster.name(other) == report.name && roster.counts(other)) reports_.try_emplace(other, report);
+      if (roster.name(other) == report.name && roster.counts(other))
+        reports_.try_emplace(other, report);
     }
   }
   std::erase_if(reports_, [&roster](const auto& entry) { return !roster.counts(entry.first); });
@@ -51,8 +57,11 @@ std::string ClusterState::json(const Now& now) const {
                        {"matrix", object_or_null(report.matrix)}});
   }
   std::string revision;
-  for (const std::string& part : events_.request().args) revision += part + " ";
-  const nlohmann::json state{{"now_ms", unix_ms(now.wall)}, {"events_revision", revision}, {"reports", std::move(reports)}};
+  for (const std::string& part : events_.request().args)
+    revision += part + " ";
+  const nlohmann::json state{{"now_ms", unix_ms(now.wall)},
+                             {"events_revision", revision},
+                             {"reports", std::move(reports)}};
   return state.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
 }
 

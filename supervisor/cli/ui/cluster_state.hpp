@@ -11,7 +11,8 @@ namespace fluxpg::ctl::ui {
 
 class ClusterState {
  public:
-  // Takes the outcome of `status`, `matrix` or `events`. A failure keeps the node's earlier status, which then grows old.
+  // Takes the outcome of `status`, `matrix` or `events`. A failure keeps the node's earlier status,
+  // which then grows old.
   void take(const NodeAnswer& answer, const Now& now);
   void keep_only(const Roster& roster);
 

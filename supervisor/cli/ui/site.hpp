@@ -1,4 +1,5 @@
-// Answers the browser's requests from memory. None of them reaches a daemon, so the page can change nothing.
+// Answers the browser's requests from memory. None of them reaches a daemon, so the page can change
+// nothing.
 #pragma once
 
 #include "base/http/server.hpp"
@@ -6,8 +7,9 @@
 
 namespace fluxpg::ctl::ui {
 
-// True for a Host header that can only mean the browser's own machine. A foreign site can point its own name at 127.0.0.1, and would
-// then read the answers. Any port is right, because Docker and ssh forward from other ports.
+// True for a Host header that can only mean the browser's own machine. A foreign site can point its
+// own name at 127.0.0.1, and would then read the answers. Any port is right, because Docker and ssh
+// forward from other ports.
 bool is_loopback_host(std::string host);
 
 http::Page respond(const http::Visit& visit, const ClusterState& state, const Now& now);

@@ -12,11 +12,14 @@ namespace {
 
 // A daemon answers 50 questions a second, and an open page takes five of them.
 constexpr Duration kWatchedPeriod = milliseconds(500);
-constexpr Duration kUnwatchedPeriod = seconds(2);  // below the age at which the page calls an answer old
+// Below the age at which the page calls an answer old.
+constexpr Duration kUnwatchedPeriod = seconds(2);
 constexpr Duration kWatchedFor = seconds(5);
 constexpr Duration kServeSlice = milliseconds(25);  // an answer of a daemon waits at most this long
 
-Now read_clocks() { return {boot_now(), {}, WallPoint(std::chrono::system_clock::now().time_since_epoch())}; }
+Now read_clocks() {
+  return {boot_now(), {}, WallPoint(std::chrono::system_clock::now().time_since_epoch())};
+}
 
 // A wrong secret or address belongs on the terminal. Returns the reason if no node answers.
 std::optional<std::string> await_first_answer(AllNodes& nodes, ClusterState& state) {
@@ -24,11 +27,13 @@ std::optional<std::string> await_first_answer(AllNodes& nodes, ClusterState& sta
   std::string why;
   nodes.send(status_as_json());
   for (bool answered = false; !answered;) {
-    if (waiting == 0) return why;
+    if (waiting == 0)
+      return why;
     for (const NodeAnswer& answer : nodes.collect(seconds(1))) {
       state.take(answer, read_clocks());
       answered = answered || answer.reply.has_value();
-      if (why.empty()) why = answer.why;
+      if (why.empty())
+        why = answer.why;
       --waiting;
     }
   }
@@ -37,7 +42,8 @@ std::optional<std::string> await_first_answer(AllNodes& nodes, ClusterState& sta
 
 void announce(const Endpoint& where) {
   if (!is_loopback_host(where.address)) {
-    print(stderr, "The page has no login, and " + to_text(where) + " is not loopback: publish this port only on 127.0.0.1.");
+    print(stderr, "The page has no login, and " + to_text(where) +
+                      " is not loopback: publish this port only on 127.0.0.1.");
   }
   const Endpoint shown{is_loopback_host(where.address) ? where.address : "127.0.0.1", where.port};
   print(stdout, "Open http://" + to_text(shown) + "/ in a browser. Ctrl-C ends this command.");
@@ -47,31 +53,41 @@ void announce(const Endpoint& where) {
 
 Failure serve_page(const Target& target, const std::string& listen) {
   const auto where = http::listen_endpoint(listen);
-  if (!where) return {kExitUsage, where.error()};
+  if (!where)
+    return {kExitUsage, where.error()};
   ClusterState state;
   TimePoint visited;
   const auto server = http::Server::open(*where, [&](const http::Visit& visit) {
     visited = boot_now();
     return respond(visit, state, read_clocks());
   });
-  if (!server) return {kExitUsage, "The page cannot be served on " + to_text(*where) + " (" + server.error() + "): change --listen."};
+  if (!server)
+    return {kExitUsage, "The page cannot be served on " + to_text(*where) + " (" + server.error() +
+                            "): change --listen."};
   const auto opened = AllNodes::open(target);
-  if (!opened) return opened.error();
+  if (!opened)
+    return opened.error();
   AllNodes& nodes = **opened;
   // The first process of a container ignores signals without a handler. There is nothing to save.
-  for (const int number : {SIGINT, SIGTERM}) std::signal(number, [](int) { std::_Exit(0); });
-  if (const auto why = await_first_answer(nodes, state)) return {kExitUnreachable, *why};
+  for (const int number : {SIGINT, SIGTERM})
+    std::signal(number, [](int) { std::_Exit(0); });
+  if (const auto why = await_first_answer(nodes, state))
+    return {kExitUnreachable, *why};
   announce({where->address, (*server)->port()});
 
   for (bool with_links = true;; with_links = !with_links) {
     const TimePoint asked = boot_now();
     nodes.send(status_as_json());
-    if (with_links) nodes.send({"matrix", {}, true});
+    if (with_links)
+      nodes.send({"matrix", {}, true});
     nodes.send(state.events().request());
-    while (boot_now() - asked < (asked - visited < kWatchedFor ? kWatchedPeriod : kUnwatchedPeriod)) {
+    while (boot_now() - asked <
+           (asked - visited < kWatchedFor ? kWatchedPeriod : kUnwatchedPeriod)) {
       const std::vector<NodeAnswer> answers = nodes.collect({});
-      if (!answers.empty()) state.keep_only(nodes.roster());
-      for (const NodeAnswer& answer : answers) state.take(answer, read_clocks());
+      if (!answers.empty())
+        state.keep_only(nodes.roster());
+      for (const NodeAnswer& answer : answers)
+        state.take(answer, read_clocks());
       (*server)->serve(kServeSlice);
     }
   }

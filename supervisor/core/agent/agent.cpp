@@ -22,12 +22,13 @@ constexpr Duration kCalmHeartbeat = seconds(1);
 
 constexpr Duration kNewRowAppearsWithin = seconds(30);
 
-// A new node means a new row, and perhaps more instances. The voters should not wait a minute for either.
+// A new node means a new row, and perhaps more instances. The voters should not wait a minute for
+// either.
 bool has_new_node(const Now& now, const Observation& observed) {
   const auto is_new = [&now](const auto& other) {
     const gossip::MemberView& node = other.second;
-    return node.state == gossip::State::kAlive && now.boot - node.since < kNewRowAppearsWithin && !node.info.member &&
-           standing_of(node.info) == Standing::kEligible;
+    return node.state == gossip::State::kAlive && now.boot - node.since < kNewRowAppearsWithin &&
+           !node.info.member && standing_of(node.info) == Standing::kEligible;
   };
   return observed.view.own_is_voter() && std::ranges::any_of(observed.gossip.members(), is_new);
 }
@@ -68,53 +69,90 @@ class Agent::Impl {
   bool take(const Now& now, const EtcdRestored& input);
   bool take(const Now& now, const OperatorCommand& input);
   bool take(const Now&, const StopRequested& input) { return observer_.take(input), true; }
-  bool take(const Now& now, const PatroniAnswered& input) { return work_.take(now, input, out_), true; }
-  bool take(const Now& now, const OneOf<WorkOrdered, WorkWanted> auto& input) { return work_.take(now, input), true; }
-  bool take(const Now& now, const WalReceiverEnded& input) { return database_.take(now, input, out_), true; }
+  bool take(const Now& now, const PatroniAnswered& input) {
+    return work_.take(now, input, out_), true;
+  }
+  bool take(const Now& now, const OneOf<WorkOrdered, WorkWanted> auto& input) {
+    return work_.take(now, input), true;
+  }
+  bool take(const Now& now, const WalReceiverEnded& input) {
+    return database_.take(now, input, out_), true;
+  }
   bool take(const Now& now, const VitalsHeard& input) { return judge_.take(input), judge(now); }
-  bool take(const Now& now, const OpinionHeard& input) { return judge_.take(now, input), judge(now); }
+  bool take(const Now& now, const OpinionHeard& input) {
+    return judge_.take(now, input), judge(now);
+  }
   bool take(const Now&, const SetupSeen& input) { return database_.take(input), true; }
-  bool take(const Now& now, const SetupStepEnded& input) { return database_.take(now, input), true; }
-  bool take(const Now& now, const ReplicaSeen& input) { return work_.repair().take(now, input), true; }
+  bool take(const Now& now, const SetupStepEnded& input) {
+    return database_.take(now, input), true;
+  }
+  bool take(const Now& now, const ReplicaSeen& input) {
+    return work_.repair().take(now, input), true;
+  }
   bool take(const Now&, const DataSeen& input) { return work_.repair().take(input); }
   bool take(const Now&, const DatabaseSetAside&);
-  bool take(const Now& now, const DiskSeen& input) { return room_.take(now, observer_.observed(now).self(), input, out_), false; }
+  bool take(const Now& now, const DiskSeen& input) {
+    return room_.take(now, observer_.observed(now).self(), input, out_), false;
+  }
   bool take(const Now& now, const WalFreed& input) { return room_.take(now, input), false; }
   bool take(const Now& now, const WaysBackSeen& input) {
     // No write waits for room then, and an attempt that fills the disk frees it again.
-    if (upgrade_.pauses_cluster()) return false;
-    for (const WayBack way : ways_back_.take(now.boot, observer_.observed(now).self(), input)) out_.push(GiveUpWayBack{way});
+    if (upgrade_.pauses_cluster())
+      return false;
+    for (const WayBack way : ways_back_.take(now.boot, observer_.observed(now).self(), input))
+      out_.push(GiveUpWayBack{way});
     return false;
   }
-  bool take(const Now&, const OneOf<PlacementHeard, SessionsSeen> auto& input) { return work_.placement().take(input), false; }
-  bool take(const Now&, const PostgresSettingsChecked& input) { return observer_.take(input, out_), true; }
-  bool take(const Now&, const OneOf<UpgradeDiskSeen, UpgradeHeard> auto& input) { return upgrade_.take(input); }
+  bool take(const Now&, const OneOf<PlacementHeard, SessionsSeen> auto& input) {
+    return work_.placement().take(input), false;
+  }
+  bool take(const Now&, const PostgresSettingsChecked& input) {
+    return observer_.take(input, out_), true;
+  }
+  bool take(const Now&, const OneOf<UpgradeDiskSeen, UpgradeHeard> auto& input) {
+    return upgrade_.take(input);
+  }
   bool take(const Now&, const UpgradeOrdered& input) { return upgrade_.take(input), true; }
-  bool take(const Now& now, const UpgradeStepEnded& input) { return upgrade_.take(now, observer_.observed(now), input, out_), true; }
+  bool take(const Now& now, const UpgradeStepEnded& input) {
+    return upgrade_.take(now, observer_.observed(now), input, out_), true;
+  }
 
   // Hands an answer of etcd to the part that asked. True if a step is due.
-  bool deliver(ViewStep tag, const EtcdReply& reply) { return observer_.take(reply.now, tag, reply.result, out_); }
-  bool deliver(SilentVoterStatus, const EtcdReply&) { return false; }  // note_life() has used the answer
+  bool deliver(ViewStep tag, const EtcdReply& reply) {
+    return observer_.take(reply.now, tag, reply.result, out_);
+  }
+  // note_life() has used the answer.
+  bool deliver(SilentVoterStatus, const EtcdReply&) { return false; }
   bool deliver(ViewChange, const EtcdReply&) { return observer_.view().refresh_soon(), true; }
-  bool deliver(ChangeStep tag, const EtcdReply& reply) { return members_.take(tag, reply, observer_.view(), out_), true; }
-  bool deliver(OneOf<LeaseStep, VoteRequest, RelayRequest, LearnerStatus> auto tag, const EtcdReply& reply) {
+  bool deliver(ChangeStep tag, const EtcdReply& reply) {
+    return members_.take(tag, reply, observer_.view(), out_), true;
+  }
+  bool deliver(OneOf<LeaseStep, VoteRequest, RelayRequest, LearnerStatus> auto tag,
+               const EtcdReply& reply) {
     return members_.take(tag, reply, out_), true;
   }
   bool deliver(OneOf<SurvivorStatus, RestoreCommit, LookupRead> auto tag, const EtcdReply& reply) {
-    if (recovery_.take(tag, reply, out_)) forget_cluster();
+    if (recovery_.take(tag, reply, out_))
+      forget_cluster();
     return true;
   }
   bool deliver(TurnStep tag, const EtcdReply& reply) { return work_.take(tag, reply, out_), true; }
-  bool deliver(UpgradeWrite tag, const EtcdReply& reply) { return upgrade_.take(tag, reply, out_), true; }
-  bool deliver(RestStep tag, const EtcdReply& reply) { return work_.placement().rest().take(tag, reply), false; }
+  bool deliver(UpgradeWrite tag, const EtcdReply& reply) {
+    return upgrade_.take(tag, reply, out_), true;
+  }
+  bool deliver(RestStep tag, const EtcdReply& reply) {
+    return work_.placement().rest().take(tag, reply), false;
+  }
   bool deliver(MaintenanceStep tag, const EtcdReply& reply) {
     return maintenance_.handle(reply.now, reply.observed, tag, reply.result, out_), true;
   }
-  bool deliver(OneOf<DefaultsStep, SetupProgressStep, FailoverStep, PrimaryStatus> auto tag, const EtcdReply& reply) {
+  bool deliver(OneOf<DefaultsStep, SetupProgressStep, FailoverStep, PrimaryStatus> auto tag,
+               const EtcdReply& reply) {
     return database_.take(tag, reply, out_), true;
   }
 
-  // Without its key or its state, a node does not know what it promised. So it starts no program, and takes part in no decision.
+  // Without its key or its state, a node does not know what it promised. So it starts no program,
+  // and takes part in no decision.
   bool only_watches() const { return !config_.damage.empty(); }
   bool judge(const Now& now);
   void step(const Now& now);
@@ -158,13 +196,15 @@ Agent::Impl::Impl(AgentConfig config, const Signing& signing, NodeState state, c
     : config_(std::move(config)),
       state_(std::move(state)),
       out_(state_, config_.seed),
-      observer_(config_, signing, state_, Announcement::first(config_, signing.id(), state_), out_.random().next(), now) {}
+      observer_(config_, signing, state_, Announcement::first(config_, signing.id(), state_),
+                out_.random().next(), now) {}
 
 // 1. Record the input. 2. Observe. 3. Decide. 4. Hand the actions to the host, in their order.
 Actions Agent::Impl::handle(const Now& now, const Input& input) {
   observer_.woke_up(now, due_);
   const bool news = std::visit([&](const auto& what) { return take(now, what); }, input);
-  if (news || now.boot >= step_due()) step(now);
+  if (news || now.boot >= step_due())
+    step(now);
   due_ = std::max(next_deadline(), now.boot);
   return out_.take();
 }
@@ -174,19 +214,22 @@ Actions Agent::Impl::handle(const Now& now, const Input& input) {
 bool Agent::Impl::take(const Now& now, const MessageReceived& input) {
   const Observation observed = observer_.observed(now);
   if (const auto* ballot = std::get_if<verdict::Ballot>(&input.message)) {
-    if (!only_watches()) members_.take(now, observed, *ballot, input.route, out_);
+    if (!only_watches())
+      members_.take(now, observed, *ballot, input.route, out_);
     send_probes(now);
   } else if (const auto* vote = std::get_if<verdict::Vote>(&input.message)) {
     members_.take(now, observed, *vote);
   } else if (const auto* plan = std::get_if<verdict::FoundingPlan>(&input.message)) {
-    if (!only_watches()) bootstrap_.take(now, observed, *plan, input.route, out_);
+    if (!only_watches())
+      bootstrap_.take(now, observed, *plan, input.route, out_);
   } else if (const auto* promise = std::get_if<verdict::FoundingPromise>(&input.message)) {
     bootstrap_.take(*promise, state_);
   } else if (const auto* start = std::get_if<verdict::FoundingStart>(&input.message)) {
     bootstrap_.take(now, observed, *start, out_);
   } else {
     bool news = observer_.take(now, input, out_);
-    for (const gossip::Answered& answered : observer_.take_answers()) news = members_.take(now, observed, answered) || news;
+    for (const gossip::Answered& answered : observer_.take_answers())
+      news = members_.take(now, observed, answered) || news;
     return news;
   }
   return true;
@@ -201,17 +244,23 @@ bool Agent::Impl::take(const Now& now, const ListingAnswered& input) {
 
 bool Agent::Impl::take(const Now& now, const EtcdReplied& input) {
   const auto purpose = out_.answered(input.id);
-  if (!purpose) return true;
+  if (!purpose)
+    return true;
   if (const auto* status = input.result ? std::get_if<etcd::Status>(&*input.result) : nullptr) {
     members_.note_life(status->header);
     observer_.note_life(now, status->header);
   }
   const Observation observed = observer_.observed(now);
-  return std::visit([&](const auto& tag) { return deliver(tag, {now, observed, input.result}); }, *purpose);
+  return std::visit(
+      [&](const auto& tag) {
+        return deliver(tag, {now, observed, input.result});
+      },
+      *purpose);
 }
 
 bool Agent::Impl::take(const Now&, const DatabaseSetAside&) {
-  if (!state_.clones_postgres) return false;
+  if (!state_.clones_postgres)
+    return false;
   NodeState next = state_;
   next.clones_postgres = false;
   out_.become(std::move(next));
@@ -219,13 +268,15 @@ bool Agent::Impl::take(const Now&, const DatabaseSetAside&) {
 }
 
 bool Agent::Impl::take(const Now& now, const EtcdRestored& input) {
-  if (recovery_.take(observer_.observed(now), input, out_)) forget_cluster();
+  if (recovery_.take(observer_.observed(now), input, out_))
+    forget_cluster();
   return true;
 }
 
 bool Agent::Impl::take(const Now& now, const OperatorCommand& input) {
   using What = OperatorCommand::What;
-  if (only_watches()) return out_.warn("an operator's command is ignored, because " + config_.damage), false;
+  if (only_watches())
+    return out_.warn("an operator's command is ignored, because " + config_.damage), false;
   const Observation observed = observer_.observed(now);
   switch (input.what) {
     case What::kPauseEvictions:
@@ -262,29 +313,39 @@ bool Agent::Impl::judge(const Now& now) {
 
 void Agent::Impl::step(const Now& now) {
   next_step_ = now.boot + heartbeat(observer_.observed(now));
-  if (!announcement_.was_made()) observer_.take(now, PeerCache::seeds(now, observer_.observed(now)), out_);
+  if (!announcement_.was_made())
+    observer_.take(now, PeerCache::seeds(now, observer_.observed(now)), out_);
   peers_.tick(now, observer_.observed(now), out_);
   observer_.look(now, out_);
 
   const Observation observed = observer_.observed(now);
-  if (observed.host_known && !only_watches()) tend_standing(now, observed);
-  awaits_list_ = observer_.has_silent_voter() || has_new_node(now, observed) || eligibility_.awaits_list(now, observed) ||
+  if (observed.host_known && !only_watches())
+    tend_standing(now, observed);
+  awaits_list_ = observer_.has_silent_voter() || has_new_node(now, observed) ||
+                 eligibility_.awaits_list(now, observed) ||
                  database_.failover().departures().awaits_list();
-  if (observed.host_known && !only_watches()) leave_.tick(now, observed, work_.answer_to_leave(), out_);
-  if (!only_watches()) tend_upgrade(now, observed);
+  if (observed.host_known && !only_watches())
+    leave_.tick(now, observed, work_.answer_to_leave(), out_);
+  if (!only_watches())
+    tend_upgrade(now, observed);
   work_.look_after_node(now, observed, database_.patroni_is_silent(observed), out_);
   work_.placement().tick(now, observed, database_.cluster(), out_);
   work_.tick(now, observed, leave_.asks_maintenance(), out_);
   sound_.tick(now, work_.repair().needs_sound_copy() || room_.needs_sound_copy(), out_);
-  if (only_watches()) return announce(now, observed), observer_.ask_others(now, out_);
+  if (only_watches())
+    return announce(now, observed), observer_.ask_others(now, out_);
   recovery_.remember_voters(now, observed, out_);
   if (observed.host_known && !state_.left()) {
     announce(now, observed);  // a bootstrap relies on what this node says about its own disk
     bootstrap_.tick(now, observed, out_);
     bootstrap_.commit(now, observed, out_);
-    if (observer_.starts_new_cluster()) forget_cluster();
-    if (recovery_.tick(now, observed, out_)) forget_cluster();
-    etcd_.run(now, observed, recovery_.keeps_etcd_down(state_) || work_.repair().keeps_etcd_down(now), observer_.is_copy(), out_);
+    if (observer_.starts_new_cluster())
+      forget_cluster();
+    if (recovery_.tick(now, observed, out_))
+      forget_cluster();
+    etcd_.run(now, observed,
+              recovery_.keeps_etcd_down(state_) || work_.repair().keeps_etcd_down(now),
+              observer_.is_copy(), out_);
   }
   announce(now, observed);
   observer_.ask_others(now, out_);
@@ -298,30 +359,39 @@ void Agent::Impl::step(const Now& now) {
 void Agent::Impl::tend_standing(const Now& now, const Observation& observed) {
   eligibility_.tick(now, observed);
   const Standing standing = eligibility_.standing();
-  if (standing != observed.standing(observed.self())) out_.info(std::string("this node's standing is now: ") + to_text(standing));
+  if (standing != observed.standing(observed.self()))
+    out_.info(std::string("this node's standing is now: ") + to_text(standing));
   unreachable_leader_.tick(now, observed, out_);
   step_down_.tick(now, observed, members_, eligibility_.must_hand_over(now), out_);
-  announcement_.set_roles({static_cast<std::uint32_t>(standing), step_down_.consents(), eligibility_.unreached()});
+  announcement_.set_roles(
+      {static_cast<std::uint32_t>(standing), step_down_.consents(), eligibility_.unreached()});
   work_.follow_standing(eligibility_.must_hand_over(now));
   const runtime::vitals::Report* own = judge_.view().report_of(observed.self());
   database_.note_streaming(own != nullptr && own->streams);
 }
 
-// Comes before the other parts that care for PostgreSQL, because it tells them what is down on purpose.
+// Comes before the other parts that care for PostgreSQL, because it tells them what is down on
+// purpose.
 void Agent::Impl::tend_upgrade(const Now& now, const Observation& observed) {
-  if (auto turn = work_.turn_for_upgrade()) upgrade_.take(now, observed, std::move(*turn), out_);
+  if (auto turn = work_.turn_for_upgrade())
+    upgrade_.take(now, observed, std::move(*turn), out_);
   upgrade_.tick(now, observed, database_.cluster(), out_);
-  const bool database_has_changed = database_.cluster().database_revision > observed.view.database_revision();
-  if (upgrade_.doubts_database() || database_has_changed) observer_.view().doubt_database();
+  const bool database_has_changed =
+      database_.cluster().database_revision > observed.view.database_revision();
+  if (upgrade_.doubts_database() || database_has_changed)
+    observer_.view().doubt_database();
   work_.follow_upgrade(upgrade_.own_stage());
   judge_.excuse_primary(upgrade_.pauses_cluster());
   database_.hold_patroni(upgrade_.holds_patroni(observed));
-  if (upgrade_.pauses_cluster() || upgrade_.holds_patroni(observed)) work_.repair().rest(now);
+  if (upgrade_.pauses_cluster() || upgrade_.holds_patroni(observed))
+    work_.repair().rest(now);
 }
 
 TimePoint Agent::Impl::step_due() const {
-  if (only_watches()) return std::min({next_step_, observer_.next_look(), work_.next_deadline()});
-  return std::min({next_step_, observer_.next_look(), members_.next_deadline(), database_.next_deadline(), work_.next_deadline()});
+  if (only_watches())
+    return std::min({next_step_, observer_.next_look(), work_.next_deadline()});
+  return std::min({next_step_, observer_.next_look(), members_.next_deadline(),
+                   database_.next_deadline(), work_.next_deadline()});
 }
 
 // While all voters live and nothing is under way, a step mostly finds that nothing has changed.
@@ -334,11 +404,13 @@ Duration Agent::Impl::heartbeat(const Observation& observed) const {
 
 void Agent::Impl::announce(const Now& now, const Observation& observed) {
   const bool must_ask = only_watches() || recovery_.must_ask_before_start(now, observed);
-  if (const gossip::NodeInfo* news = announcement_.update(now, observed, must_ask)) observer_.take(now, *news, out_);
+  if (const gossip::NodeInfo* news = announcement_.update(now, observed, must_ask))
+    observer_.take(now, *news, out_);
 }
 
 void Agent::Impl::send_probes(const Now& now) {
-  for (const gossip::ProbeNow& probe : out_.take_probes()) observer_.take(now, probe, out_);
+  for (const gossip::ProbeNow& probe : out_.take_probes())
+    observer_.take(now, probe, out_);
 }
 
 // Everything that was known, held or under way in the old cluster is dropped at once.
@@ -354,7 +426,8 @@ void Agent::Impl::forget_cluster() {
 
 NodeStatus Agent::Impl::snapshot(const Now& now) const {
   return describe(now, observer_.observed(now),
-                  {observer_, bootstrap_, recovery_, members_, pause_, leave_, etcd_, judge_, work_, database_, upgrade_});
+                  {observer_, bootstrap_, recovery_, members_, pause_, leave_, etcd_, judge_, work_,
+                   database_, upgrade_});
 }
 
 Agent::Agent(AgentConfig config, const Signing& signing, NodeState state, const Now& now)
@@ -362,11 +435,23 @@ Agent::Agent(AgentConfig config, const Signing& signing, NodeState state, const 
 Agent::~Agent() = default;
 Agent::Agent(Agent&&) noexcept = default;
 Agent& Agent::operator=(Agent&&) noexcept = default;
-Actions Agent::handle(const Now& now, const Input& input) { return impl_->handle(now, input); }
-TimePoint Agent::next_deadline() const { return impl_->next_deadline(); }
-NodeStatus Agent::snapshot(const Now& now) const { return impl_->snapshot(now); }
-const runtime::vitals::ClusterView& Agent::vitals() const { return impl_->vitals(); }
-bool Agent::awaits_list() const { return impl_->awaits_list(); }
-bool Agent::stopped() const { return impl_->stopped(); }
+Actions Agent::handle(const Now& now, const Input& input) {
+  return impl_->handle(now, input);
+}
+TimePoint Agent::next_deadline() const {
+  return impl_->next_deadline();
+}
+NodeStatus Agent::snapshot(const Now& now) const {
+  return impl_->snapshot(now);
+}
+const runtime::vitals::ClusterView& Agent::vitals() const {
+  return impl_->vitals();
+}
+bool Agent::awaits_list() const {
+  return impl_->awaits_list();
+}
+bool Agent::stopped() const {
+  return impl_->stopped();
+}
 
 }  // namespace fluxpg::supervisor

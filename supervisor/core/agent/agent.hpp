@@ -1,4 +1,5 @@
-// The decisions of one node, as one class: inputs go in, actions come out. The daemon and the simulator use nothing else.
+// The decisions of one node, as one class: inputs go in, actions come out. The daemon and the
+// simulator use nothing else.
 #pragma once
 
 #include <memory>
@@ -13,7 +14,8 @@ namespace fluxpg::supervisor {
 
 class Agent {
  public:
-  // `signing` must outlive the agent. `state` is what was last saved, or a new one with only `app` set.
+  // `signing` must outlive the agent. `state` is what was last saved, or a new one with only `app`
+  // set.
   Agent(AgentConfig config, const Signing& signing, NodeState state, const Now& now);
   ~Agent();
   Agent(Agent&&) noexcept;

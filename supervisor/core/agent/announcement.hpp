@@ -10,8 +10,10 @@ namespace fluxpg::supervisor {
 class Announcement {
  public:
   // What the node says before it has looked at anything.
-  static gossip::NodeInfo first(const AgentConfig& config, const NodeId& self, const NodeState& state);
-  // `must_ask`: this founder must ask other nodes before its etcd starts. nullptr: there is nothing new to say.
+  static gossip::NodeInfo first(const AgentConfig& config, const NodeId& self,
+                                const NodeState& state);
+  // `must_ask`: this founder must ask other nodes before its etcd starts. nullptr: there is nothing
+  // new to say.
   const gossip::NodeInfo* update(const Now& now, const Observation& observed, bool must_ask);
 
   void set_roles(gossip::Roles roles) { roles_ = std::move(roles); }

@@ -14,90 +14,123 @@ namespace {
 bool remover_key_is_foreign(const Now& now, const Observation& facts, const RemoverLease& lease) {
   const auto& key = facts.view.remover();
   // Without a majority, the key that was read last cannot even expire.
-  if (!key || lease.held() || !facts.view.list_is_current(now) || Recovery::majority_is_lost(now, facts)) return false;
-  if (facts.view.remover_revision() == lease.former_revision()) return false;
+  if (!key || lease.held() || !facts.view.list_is_current(now) ||
+      Recovery::majority_is_lost(now, facts))
+    return false;
+  if (facts.view.remover_revision() == lease.former_revision())
+    return false;
   const bool names_this_node = key->node == facts.self() && now.boot - facts.started > seconds(15);
   return names_this_node || (key->member && facts.view.find(key->member) == nullptr);
 }
 
 // Reports a ballot that did not agree, until its member is gone or back.
-void tell_ballot(const Now& now, const Observation& facts, const BallotCollector& ballots, NodeStatus& out) {
-  const bool agreed = ballots.state() != BallotCollector::State::kNotEnough && ballots.state() != BallotCollector::State::kVetoed;
-  if (agreed || now.boot - ballots.closed_at() >= minutes(1)) return;
+void tell_ballot(const Now& now, const Observation& facts, const BallotCollector& ballots,
+                 NodeStatus& out) {
+  const bool agreed = ballots.state() != BallotCollector::State::kNotEnough &&
+                      ballots.state() != BallotCollector::State::kVetoed;
+  if (agreed || now.boot - ballots.closed_at() >= minutes(1))
+    return;
   const record::Change& asked = ballots.change();
   const bool of_live = asked.rule == record::Rule::kConsent || asked.is_voluntary();
-  if (facts.view.find(asked.member) == nullptr || (facts.alive(asked.node) && !of_live)) return;
+  if (facts.view.find(asked.member) == nullptr || (facts.alive(asked.node) && !of_live))
+    return;
   out.add({"ballot-failed", asked.name,
-           "the ballot about " + asked.name + " did not agree: " + verdict::describe(ballots.tally(), facts.names())});
+           "the ballot about " + asked.name +
+               " did not agree: " + verdict::describe(ballots.tally(), facts.names())});
 }
 
-// Lists differ while an operator edits NODES and waits for a healthy cluster between the restarts. So that is only a warning.
-void tell_unlisted(const Now& now, const Observation& facts, const MemberRow& member, NodeStatus& out) {
-  if (member.listed == discovery::Presence::kListed || !facts.alive(member.node)) return;
+// Lists differ while an operator edits NODES and waits for a healthy cluster between the restarts.
+// So that is only a warning.
+void tell_unlisted(const Now& now, const Observation& facts, const MemberRow& member,
+                   NodeStatus& out) {
+  if (member.listed == discovery::Presence::kListed || !facts.alive(member.node))
+    return;
   if (!facts.config.listing.from_nodes) {
-    if (member.listed == discovery::Presence::kUnlisted) out.add({"unlisted", member.name, member.name + " is " + member.note});
-  } else if (facts.listing.unresolved().empty() && !facts.listing.listed(now).empty() && !alive_and_leaving(member.node, facts)) {
+    if (member.listed == discovery::Presence::kUnlisted)
+      out.add({"unlisted", member.name, member.name + " is " + member.note});
+  } else if (facts.listing.unresolved().empty() && !facts.listing.listed(now).empty() &&
+             !alive_and_leaving(member.node, facts)) {
     out.warn("unlisted", member.name,
              "NODES on " + out.self_name + " lacks " + facts.address_of(member.node) +
                  ", which runs and stays in the cluster: add it, or run `fluxpgctl leave` there");
   }
 }
 
-void tell_voter(const Now& now, const Observation& facts, const MemberRow& member, NodeStatus& out) {
+void tell_voter(const Now& now, const Observation& facts, const MemberRow& member,
+                NodeStatus& out) {
   const std::string voter = "voter " + member.name;
   const bool gone = !member.gossip || gossip::is_gone(*member.gossip);
   if (gone && member.node && facts.reachable_only_through_etcd(now, member.node)) {
     out.add({"voter-not-heard", member.name,
              "gossip does not reach " + voter + " (" + member.endpoint +
-                 "), but its etcd answers: does its daemon run, and is its gossip port open? If it runs, its votes travel through etcd"});
+                 "), but its etcd answers: does its daemon run, and is its gossip port open? If it "
+                 "runs, its votes travel through etcd"});
   } else if (gone) {
-    const std::string since = " for " + std::to_string(static_cast<long long>(member.gossip_for_seconds)) + " s";
+    const std::string since =
+        " for " + std::to_string(static_cast<long long>(member.gossip_for_seconds)) + " s";
     out.add({"voter-dead", member.name,
-             voter + " is " + (member.gossip ? to_text(*member.gossip) + since : "silent: no daemon speaks for it")});
+             voter + " is " +
+                 (member.gossip ? to_text(*member.gossip) + since
+                                : "silent: no daemon speaks for it")});
   }
   if (member.node != facts.self() && facts.etcd_fails(now, member.node)) {
     out.add({"etcd-silent", member.name,
-             voter + " (" + member.endpoint + ") does not count as live: " + silent_etcd(now, facts, member.node) +
+             voter + " (" + member.endpoint +
+                 ") does not count as live: " + silent_etcd(now, facts, member.node) +
                  ", although its daemon answers; look at etcd's log there"});
   }
 }
 
-void tell_own_membership(const Now& now, const Observation& facts, const Parts& parts, NodeStatus& out) {
+void tell_own_membership(const Now& now, const Observation& facts, const Parts& parts,
+                         NodeStatus& out) {
   const std::string& self = out.self_name;
   if (!facts.config.damage.empty())
-    out.add({"data-damaged", self, "fluxpgd on " + self + " has damaged data: " + facts.config.damage, Severity::kError, "fluxpgd"});
+    out.add({"data-damaged", self,
+             "fluxpgd on " + self + " has damaged data: " + facts.config.damage, Severity::kError,
+             "fluxpgd"});
   parts.observer.tell_problems(now, out);
   if (!facts.host.unreadable.empty())
-    out.add({"data-unreadable", self, facts.host.unreadable + " No program is started on this data, and it is not deleted."});
+    out.add(
+        {"data-unreadable", self,
+         facts.host.unreadable + " No program is started on this data, and it is not deleted."});
   parts.recovery.tell_problems(now, out);
   out.add({"etcd-not-started", self, parts.etcd.problem()});
   out.add({"etcd-full", "", EtcdMaintenance::problem(facts)});
-  if (!facts.unwell.empty()) out.add({"abstains", self, "this node abstains from votes: " + facts.unwell});
+  if (!facts.unwell.empty())
+    out.add({"abstains", self, "this node abstains from votes: " + facts.unwell});
   // If this node were killed now, it would not know after its restart that it is a member.
   if (!facts.state.cluster() && facts.view.own_answers(now) && facts.view.own_is_voter())
-    out.add({"joining", self, "this node has not noted yet that it is a member of its cluster, which takes a moment after etcd's start"});
+    out.add({"joining", self,
+             "this node has not noted yet that it is a member of its cluster, which takes a moment "
+             "after etcd's start"});
   if (facts.state.left()) {
-    out.add({"left", self, "this node has left the cluster; `fluxpgctl leave --cancel` lets it join again"});
+    out.add({"left", self,
+             "this node has left the cluster; `fluxpgctl leave --cancel` lets it join again"});
   } else if (facts.state.cluster() && !facts.view.own_answers(now) &&
              (facts.host.etcd_data || facts.view.find(facts.state.member()) != nullptr)) {
     out.add({"etcd-silent", self,
-             "this node's own etcd does not answer" + (facts.view.own_error().empty() ? "" : ": " + facts.view.own_error())});
+             "this node's own etcd does not answer" +
+                 (facts.view.own_error().empty() ? "" : ": " + facts.view.own_error())});
   }
-  const TimePoint good = facts.listing.has_good_answer() ? facts.listing.last_good() : facts.started;
+  const TimePoint good =
+      facts.listing.has_good_answer() ? facts.listing.last_good() : facts.started;
   if (now.boot - good > minutes(3))
     out.add({"no-list", "",
-             "no good answer of " + facts.config.listing.source() + " for " + whole_seconds(now.boot - good) + ": " +
-                 facts.listing.last_fault()});
+             "no good answer of " + facts.config.listing.source() + " for " +
+                 whole_seconds(now.boot - good) + ": " + facts.listing.last_fault()});
 }
 
-void tell_decisions(const Now& now, const Observation& facts, const Reconciler& members, NodeStatus& out) {
+void tell_decisions(const Now& now, const Observation& facts, const Reconciler& members,
+                    NodeStatus& out) {
   out.add({"etcd-key-invalid", "", facts.view.problem()});
   if (!members.change().flaw().empty())
-    out.add(
-        {"etcd-key-invalid", "", "the open decision in etcd is not carried out: " + members.change().flaw(), Severity::kError, "record"});
+    out.add({"etcd-key-invalid", "",
+             "the open decision in etcd is not carried out: " + members.change().flaw(),
+             Severity::kError, "record"});
   if (remover_key_is_foreign(now, facts, members.lease())) {
     out.add({"etcd-key-invalid", "",
-             "the remover key in etcd belongs to no running node, so no member is added, promoted or evicted. If it stays, "
+             "the remover key in etcd belongs to no running node, so no member is added, promoted "
+             "or evicted. If it stays, "
              "delete it: etcdctl del " +
                  record::remover_key(facts.config.app),
              Severity::kError, "remover"});
@@ -105,35 +138,49 @@ void tell_decisions(const Now& now, const Observation& facts, const Reconciler& 
   tell_ballot(now, facts, members.collector(), out);
 }
 
-void tell_database(const Now& now, const Observation& facts, const Database& database, NodeStatus& out) {
+void tell_database(const Now& now, const Observation& facts, const Database& database,
+                   NodeStatus& out) {
   const record::PatroniCluster& cluster = database.cluster();
-  out.add({out.commits == Commits::kOneDisk ? Code("one-disk") : Code("commits-wait"), "", commits_problem(out.commits, cluster)});
+  out.add({out.commits == Commits::kOneDisk ? Code("one-disk") : Code("commits-wait"), "",
+           commits_problem(out.commits, cluster)});
   out.add({"setup-stopped", "", database.setup().problem(facts)});
   out.add({"setting-up", "", database.setup().unfinished(facts)});
-  if (facts.settings) out.add({"settings-refused", "", facts.settings->error});
-  if (!facts.postgres.system_id.empty() && !facts.view.database().empty() && facts.postgres.system_id != facts.view.database()) {
+  if (facts.settings)
+    out.add({"settings-refused", "", facts.settings->error});
+  if (!facts.postgres.system_id.empty() && !facts.view.database().empty() &&
+      facts.postgres.system_id != facts.view.database()) {
     out.add({"other-database", out.self_name,
-             "the PostgreSQL data here has the system identifier " + facts.postgres.system_id + ", the cluster's is " +
-                 facts.view.database() + ": Patroni is not started, and nothing is changed"});
+             "the PostgreSQL data here has the system identifier " + facts.postgres.system_id +
+                 ", the cluster's is " + facts.view.database() +
+                 ": Patroni is not started, and nothing is changed"});
   }
   const std::string& expected = facts.config.expected_database;
   if (!expected.empty() && !out.system_id.empty() && out.system_id != expected) {
     out.warn("unexpected-database", "",
-             "the database has the system identifier " + out.system_id + ", but EXPECTED_POSTGRES_SYSTEM_ID is " + expected);
+             "the database has the system identifier " + out.system_id +
+                 ", but EXPECTED_POSTGRES_SYSTEM_ID is " + expected);
   }
   if (facts.view.founded() && out.system_id.empty() && !facts.config.may_create_database())
-    out.add({"unexpected-database", "", "the cluster has no database, and EXPECTED_POSTGRES_SYSTEM_ID forbids an empty one"});
+    out.add({"unexpected-database", "",
+             "the cluster has no database, and EXPECTED_POSTGRES_SYSTEM_ID forbids an empty one"});
   if (facts.standing(facts.self()) == Standing::kTwin)
-    out.add({"name-in-use", out.self_name, "Patroni does not start here, because another node runs behind this address"});
+    out.add({"name-in-use", out.self_name,
+             "Patroni does not start here, because another node runs behind this address"});
   using Runs = Process::State;
-  const bool patroni_asked_for = facts.config.runs_patroni && database.patroni().is_configured() && !facts.state.left() && !facts.stopping;
-  if (const std::string other = name_is_used_at(facts, cluster); !other.empty() && facts.host.patroni.is_down())
-    out.add({"name-in-use", out.self_name, "Patroni does not start here while etcd has a Patroni of this name at " + other});
-  else if (patroni_asked_for && facts.host.patroni.state != Runs::kRunning && facts.host.patroni.state != Runs::kUnknown)
-    out.add({"patroni-down", out.self_name, "Patroni does not run on this node; it is started again and again"});
+  const bool patroni_asked_for = facts.config.runs_patroni && database.patroni().is_configured() &&
+                                 !facts.state.left() && !facts.stopping;
+  if (const std::string other = name_is_used_at(facts, cluster);
+      !other.empty() && facts.host.patroni.is_down())
+    out.add({"name-in-use", out.self_name,
+             "Patroni does not start here while etcd has a Patroni of this name at " + other});
+  else if (patroni_asked_for && facts.host.patroni.state != Runs::kRunning &&
+           facts.host.patroni.state != Runs::kUnknown)
+    out.add({"patroni-down", out.self_name,
+             "Patroni does not run on this node; it is started again and again"});
   out.add({"sick-primary-stays", cluster.primary, database.failover().problem(now, facts)});
   out.add({"no-primary", "", missing_primary(cluster, facts)});
-  for (const std::string& name : nodes_that_confirm_nothing(cluster, facts)) out.add(not_confirming(name, ""));
+  for (const std::string& name : nodes_that_confirm_nothing(cluster, facts))
+    out.add(not_confirming(name, ""));
 }
 
 }  // namespace
@@ -145,8 +192,10 @@ bool alive_and_leaving(const NodeId& node, const Observation& facts) {
 
 std::string silent_etcd(const Now& now, const Observation& facts, const NodeId& node) {
   const bool self = node == facts.self();
-  if (!node || (self ? facts.view.own_answers(now) : !facts.etcd_fails(now, node))) return "";
-  const TimePoint since = self ? std::max(facts.view.own_at(), facts.started) : facts.liveness.last(node, facts.started);
+  if (!node || (self ? facts.view.own_answers(now) : !facts.etcd_fails(now, node)))
+    return "";
+  const TimePoint since = self ? std::max(facts.view.own_at(), facts.started)
+                               : facts.liveness.last(node, facts.started);
   return "its etcd has not answered for " + whole_seconds(now.boot - since);
 }
 
@@ -155,12 +204,14 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
   tell_decisions(now, facts, parts.members, out);
   tell_database(now, facts, parts.database, out);
   for (const MemberRow& member : out.members) {
-    if (member.role == EtcdRole::kVoter) tell_voter(now, facts, member, out);
+    if (member.role == EtcdRole::kVoter)
+      tell_voter(now, facts, member, out);
     tell_unlisted(now, facts, member, out);
   }
   for (const gossip::NodeInfo* old : facts.too_old()) {
     out.add({"node-too-old", old->name,
-             old->name + " runs fluxpg " + old->version + ", which this release cannot work with. Update by way of 0.4.0. Until then, " +
+             old->name + " runs fluxpg " + old->version +
+                 ", which this release cannot work with. Update by way of 0.4.0. Until then, " +
                  "planned work waits, and port 6432 may not work"});
   }
   const std::size_t wanted = wanted_voters(facts.config.rules.target_voters, facts.instances);
@@ -168,17 +219,24 @@ void tell_problems(const Now& now, const Observation& facts, const Parts& parts,
     parts.recovery.describe_loss(now, facts, out);
     const Duration waited = now.boot - std::min(now.boot, facts.leaderless_since);
     for (const LostVoter& voter : out.loss->lost)
-      out.doing.push_back(wait_about(voter.name, "regaining the majority", voter.name + " to come back, or a recovery", waited));
+      out.doing.push_back(wait_about(voter.name, "regaining the majority",
+                                     voter.name + " to come back, or a recovery", waited));
   } else if (out.voters == 0) {
     const ClusterId cluster = facts.state.cluster();
     out.add({"no-cluster", "",
-             cluster ? "no node has answered yet which members belong to cluster " + to_text(cluster) : "there is no cluster yet"});
+             cluster
+                 ? "no node has answered yet which members belong to cluster " + to_text(cluster)
+                 : "there is no cluster yet"});
   } else if (out.voters < wanted && facts.instances != 0) {
-    out.add({"too-few-voters", "", "only " + std::to_string(out.voters) + " of " + std::to_string(wanted) + " wanted voters"});
+    out.add({"too-few-voters", "",
+             "only " + std::to_string(out.voters) + " of " + std::to_string(wanted) +
+                 " wanted voters"});
   }
   for (const MemberRow& member : out.members) {
-    if (out.problems.empty() && member.role == EtcdRole::kVoter && !(member.node && etcd_works(now, facts, member.node)))
-      out.add({"etcd-silent", member.name, "the etcd of voter " + member.name + " is not known to work"});
+    if (out.problems.empty() && member.role == EtcdRole::kVoter &&
+        !(member.node && etcd_works(now, facts, member.node)))
+      out.add({"etcd-silent", member.name,
+               "the etcd of voter " + member.name + " is not known to work"});
   }
 }
 

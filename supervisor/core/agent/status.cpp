@@ -18,7 +18,8 @@ using gossip::State;
 
 namespace {
 
-MemberRow row(const Now& now, const Observation& facts, const NodeId& node, const etcd::Member* member) {
+MemberRow row(const Now& now, const Observation& facts, const NodeId& node,
+              const etcd::Member* member) {
   MemberRow out;
   out.node = node;
   if (const gossip::NodeInfo* info = node ? facts.info(node) : nullptr; info != nullptr) {
@@ -34,28 +35,39 @@ MemberRow row(const Now& now, const Observation& facts, const NodeId& node, cons
   if (const gossip::MemberView* heard = node ? facts.heard(node) : nullptr; heard != nullptr) {
     out.gossip = heard->state;
     out.gossip_for_seconds = to_seconds(now.boot - heard->since);
-    if (gossip::is_gone(heard->state)) out.postgres = PostgresRole::kUnknown;
+    if (gossip::is_gone(heard->state))
+      out.postgres = PostgresRole::kUnknown;
     out.goes_on_purpose = heard->info.stopping && heard->state != State::kAlive;
-    if (out.goes_on_purpose) out.note = "announced a planned stop " + whole_seconds(now.boot - heard->since) + " ago";
+    if (out.goes_on_purpose)
+      out.note = "announced a planned stop " + whole_seconds(now.boot - heard->since) + " ago";
   }
   if (member != nullptr) {
     out.member = member->id;
     out.role = member->learner ? EtcdRole::kLearner : EtcdRole::kVoter;
     out.leader = facts.view.own() && facts.view.own()->leader == member->id;
-    if (out.name.empty()) out.name = facts.name_of(member->id);
-    if (alive_and_leaving(node, facts)) out.goes_on_purpose = true, out.note = "leaves for good: it consents to its removal";
-    if (!node) out.note = "no node has registered a key for this member";
+    if (out.name.empty())
+      out.name = facts.name_of(member->id);
+    if (alive_and_leaving(node, facts))
+      out.goes_on_purpose = true, out.note = "leaves for good: it consents to its removal";
+    if (!node)
+      out.note = "no node has registered a key for this member";
   }
-  if (const std::string at = facts.address_of(node); out.note.empty() && !at.empty() && has_moved(out.name, at))
+  if (const std::string at = facts.address_of(node);
+      out.note.empty() && !at.empty() && has_moved(out.name, at))
     out.note = "has moved to " + at;
-  if (member == nullptr && alive_and_leaving(node, facts)) out.note = "has left the cluster";
+  if (member == nullptr && alive_and_leaving(node, facts))
+    out.note = "has left the cluster";
   const bool alive = node && facts.alive(node);
-  if (node) out.listed = alive ? facts.presence(now, node) : facts.presence_of_dead(now, node);
-  if (alive && out.note.empty() && out.standing != Standing::kEligible) out.note = to_text(out.standing);
+  if (node)
+    out.listed = alive ? facts.presence(now, node) : facts.presence_of_dead(now, node);
+  if (alive && out.note.empty() && out.standing != Standing::kEligible)
+    out.note = to_text(out.standing);
   if (alive && out.listed == discovery::Presence::kUnlisted) {
-    out.note = "live but unlisted: " + facts.listing.describe(now, facts.address_of(node)) + "; a live member is never removed";
+    out.note = "live but unlisted: " + facts.listing.describe(now, facts.address_of(node)) +
+               "; a live member is never removed";
   }
-  if (const std::string silent = member == nullptr ? "" : silent_etcd(now, facts, node); !silent.empty()) {
+  if (const std::string silent = member == nullptr ? "" : silent_etcd(now, facts, node);
+      !silent.empty()) {
     out.note += (out.note.empty() ? "" : "; ") + silent;
   }
   return out;
@@ -65,65 +77,85 @@ void tell_members(const Now& now, const Observation& facts, NodeStatus& out) {
   std::set<NodeId> told;
   std::vector<etcd::Member> seats;
   if (facts.view.has_list()) {
-    for (const etcd::Member& member : facts.view.list().members) seats.push_back(member);
+    for (const etcd::Member& member : facts.view.list().members)
+      seats.push_back(member);
   } else {
-    for (const KnownVoter& voter : facts.state.voters()) seats.push_back({voter.member, voter.name, {}, {}, false});
+    for (const KnownVoter& voter : facts.state.voters())
+      seats.push_back({voter.member, voter.name, {}, {}, false});
   }
   for (const etcd::Member& member : seats) {
     NodeId node = facts.node_of(member.id);
     for (const KnownVoter& voter : facts.state.voters()) {
-      if (!node && voter.member == member.id) node = voter.node;  // the keys cannot be read without a majority
+      if (!node && voter.member == member.id)
+        node = voter.node;  // the keys cannot be read without a majority
     }
     out.members.push_back(row(now, facts, node, &member));
-    if (node) told.insert(node);
+    if (node)
+      told.insert(node);
   }
   for (const NodeId& id : out.nodes) {
-    if (told.count(id) == 0) out.members.push_back(row(now, facts, id, nullptr));
+    if (told.count(id) == 0)
+      out.members.push_back(row(now, facts, id, nullptr));
   }
-  std::ranges::sort(out.members, [](const MemberRow& a, const MemberRow& b) { return a.name < b.name; });
+  std::ranges::sort(out.members,
+                    [](const MemberRow& a, const MemberRow& b) { return a.name < b.name; });
 }
 
-// Patroni's key comes first. It outlasts a node's daemon, and gossip may have the address of a copied volume.
-void tell_addresses(const Observation& facts, const record::PatroniCluster& patroni, NodeStatus& out) {
+// Patroni's key comes first. It outlasts a node's daemon, and gossip may have the address of a
+// copied volume.
+void tell_addresses(const Observation& facts, const record::PatroniCluster& patroni,
+                    NodeStatus& out) {
   for (const auto& [id, member] : facts.gossip.members()) {
-    if (facts.alive(id) || !out.addresses.contains(member.info.name)) out.addresses[member.info.name] = member.info.address;
+    if (facts.alive(id) || !out.addresses.contains(member.info.name))
+      out.addresses[member.info.name] = member.info.address;
   }
-  if (!out.leader_key) return;  // the keys may be old
+  if (!out.leader_key)
+    return;  // the keys may be old
   for (const auto& [name, member] : patroni.members) {
-    if (!member.address.empty()) out.addresses[name] = member.address;
+    if (!member.address.empty())
+      out.addresses[name] = member.address;
   }
 }
 
 void tell_links(const Observation& facts, NodeStatus& out) {
   for (const auto& [from, row] : facts.gossip.links()) {
     for (const auto& [to, link] : row.to) {
-      const bool known = std::ranges::binary_search(out.nodes, from) && std::ranges::binary_search(out.nodes, to);
-      if (known) out.links.push_back({from, to, link.state, link.rtt_ms});
+      const bool known =
+          std::ranges::binary_search(out.nodes, from) && std::ranges::binary_search(out.nodes, to);
+      if (known)
+        out.links.push_back({from, to, link.state, link.rtt_ms});
     }
   }
 }
 
 // Says what a node without a vote waits for, as the node itself sees it. The remover may know more.
-void tell_seat(const Now& now, const Observation& facts, const Reconciler& members, NodeStatus& out) {
-  if (!facts.view.has_list() || !facts.view.founded() || facts.state.started_plan() != nullptr) return;
+void tell_seat(const Now& now, const Observation& facts, const Reconciler& members,
+               NodeStatus& out) {
+  if (!facts.view.has_list() || !facts.view.founded() || facts.state.started_plan() != nullptr)
+    return;
   const etcd::Member* seat = facts.view.find_by_peer_url(facts.peer_url(facts.gossip.self()));
   const Standing standing = facts.standing(facts.self());
-  if ((seat != nullptr && !seat->learner) || standing >= Standing::kUnreachable) return;
+  if ((seat != nullptr && !seat->learner) || standing >= Standing::kUnreachable)
+    return;
   const PlanInput input = gather(now, facts, members.learner(), members.collector());
   const std::size_t wanted = wanted_voters(facts.config.rules.target_voters, input.instances);
-  if (standing == Standing::kSurplus && input.voters.size() >= wanted) return;
+  if (standing == Standing::kSurplus && input.voters.size() >= wanted)
+    return;
   Activity own{seat == nullptr ? "joining the cluster" : "becoming a voter", "the remover"};
   own.node = facts.config.name;
   const auto& history = facts.view.history();
-  const auto last = std::ranges::find_if(history, [&facts](const auto& entry) { return entry.change.node == facts.self(); });
+  const auto last = std::ranges::find_if(
+      history, [&facts](const auto& entry) { return entry.change.node == facts.self(); });
   const Plan seen = plan(input, facts.config.rules);
   const auto about_us = [&facts](const Activity& doing) { return doing.newcomer == facts.self(); };
   const auto wait = std::ranges::find_if(seen.waiting, about_us);
   if (wait != seen.waiting.end()) {
     own.waits_for = wait->waits_for;
-  } else if (input.voters.size() >= wanted && (seat != nullptr || !wants_standby_learner(wanted, input.instances))) {
+  } else if (input.voters.size() >= wanted &&
+             (seat != nullptr || !wants_standby_learner(wanted, input.instances))) {
     own.waits_for =
-        "one of the " + std::to_string(wanted) + " voter slots to become free; meanwhile this node's database uses the voters' etcd";
+        "one of the " + std::to_string(wanted) +
+        " voter slots to become free; meanwhile this node's database uses the voters' etcd";
   } else if (seat == nullptr && !input.learners.empty()) {
     own.waits_for = "the one learner slot, which " + input.learners.front().name + " has";
   } else if (last != history.end() && last->outcome == record::Outcome::kRefused) {
@@ -134,85 +166,118 @@ void tell_seat(const Now& now, const Observation& facts, const Reconciler& membe
 
 void tell_standings(NodeStatus& out) {
   for (const MemberRow& member : out.members) {
-    if (!contains(out.nodes, member.node)) continue;
+    if (!contains(out.nodes, member.node))
+      continue;
     const auto tell = [&](const std::string& what, const char* waits_for) {
-      out.doing.push_back(wait_about(member.name, what + ", so it leaves the roles to other nodes", waits_for));
+      out.doing.push_back(
+          wait_about(member.name, what + ", so it leaves the roles to other nodes", waits_for));
     };
     switch (member.standing) {
       case Standing::kEligible:
         break;
       case Standing::kSurplus:
-        tell(member.name + " is surplus", "Flux to remove it or an older instance; it removes one every 22 minutes");
+        tell(member.name + " is surplus",
+             "Flux to remove it or an older instance; it removes one every 22 minutes");
         break;
       case Standing::kUnreachable:
         tell("most voters cannot reach " + member.name, "its ports to be open for 30 s");
         break;
       case Standing::kTwin:
-        tell("a second node has the address and the name of " + member.name, "its removal, which takes Flux about a minute");
+        tell("a second node has the address and the name of " + member.name,
+             "its removal, which takes Flux about a minute");
         break;
     }
   }
 }
 
-// Only the remover acts on its plan. Each other node makes one from what it knows itself, to tell what the cluster waits for.
-void tell_next_change(const Now& now, const Observation& facts, const Reconciler& members, NodeStatus& out) {
+// Only the remover acts on its plan. Each other node makes one from what it knows itself, to tell
+// what the cluster waits for.
+void tell_next_change(const Now& now, const Observation& facts, const Reconciler& members,
+                      NodeStatus& out) {
   const bool open = facts.view.record() && facts.view.record()->open();
-  if (open) out.doing.push_back({"carrying out: " + facts.view.record()->command, members.change().waits_for()});
+  if (open)
+    out.doing.push_back(
+        {"carrying out: " + facts.view.record()->command, members.change().waits_for()});
   const bool is_remover = members.lease().held();
   if (!is_remover) {
-    const std::string bar = RemoverLease::ineligible(now, facts, members.responder().under_ballot(now));
-    if (facts.view.own_has_leader(now) && !bar.empty()) out.doing.push_back({"not a candidate for remover", bar});
-    if (!facts.view.list_is_current(now) || !facts.view.keys_are_current(now) || !facts.view.founded()) return;
+    const std::string bar =
+        RemoverLease::ineligible(now, facts, members.responder().under_ballot(now));
+    if (facts.view.own_has_leader(now) && !bar.empty())
+      out.doing.push_back({"not a candidate for remover", bar});
+    if (!facts.view.list_is_current(now) || !facts.view.keys_are_current(now) ||
+        !facts.view.founded())
+      return;
   }
   const PlanInput input = gather(now, facts, members.learner(), members.collector());
   const Plan next = plan(input, facts.config.rules);
   for (const Activity& doing : next.waiting) {
-    if (doing.newcomer != facts.self()) out.doing.push_back(doing);  // tell_seat() has that one
+    if (doing.newcomer != facts.self())
+      out.doing.push_back(doing);  // tell_seat() has that one
   }
-  if (input.voters.size() < seats(input, facts.config.rules) && input.newcomers.empty() && input.learners.empty())
-    out.doing.push_back({"filling a voter's seat", input.from_nodes ? "another node to start" : "Flux to start another instance"});
-  if (!next.change || members.change().busy() || open) return;
+  if (input.voters.size() < seats(input, facts.config.rules) && input.newcomers.empty() &&
+      input.learners.empty())
+    out.doing.push_back({"filling a voter's seat", input.from_nodes
+                                                       ? "another node to start"
+                                                       : "Flux to start another instance"});
+  if (!next.change || members.change().busy() || open)
+    return;
   std::string waits_for = is_remover ? members.retries_after() : "the remover";
-  if (members.collector().busy() && members.collector().decides()) waits_for = "the votes of the other voters";
+  if (members.collector().busy() && members.collector().decides())
+    waits_for = "the votes of the other voters";
   const record::Change& change = *next.change;
-  out.doing.push_back(wait_about(change.name, record::to_text(change.kind) + (" " + change.name) + " (" + change.reason + ")", waits_for));
+  out.doing.push_back(wait_about(
+      change.name, record::to_text(change.kind) + (" " + change.name) + " (" + change.reason + ")",
+      waits_for));
 }
 
 void tell_doing(const Now& now, const Observation& facts, const Parts& parts, NodeStatus& out) {
-  if (!facts.listing.last_fault().empty()) out.doing.push_back({"asking the Flux API again", facts.listing.last_fault()});
+  if (!facts.listing.last_fault().empty())
+    out.doing.push_back({"asking the Flux API again", facts.listing.last_fault()});
   if (!facts.view.founded() || !facts.view.list_is_current(now)) {
-    for (const Activity& doing : parts.bootstrap.doing()) out.doing.push_back(doing);
+    for (const Activity& doing : parts.bootstrap.doing())
+      out.doing.push_back(doing);
   }
-  for (const Activity& doing : parts.recovery.doing(facts.state)) out.doing.push_back(doing);
-  for (const Activity& doing : parts.etcd.doing()) out.doing.push_back(doing);
+  for (const Activity& doing : parts.recovery.doing(facts.state))
+    out.doing.push_back(doing);
+  for (const Activity& doing : parts.etcd.doing())
+    out.doing.push_back(doing);
   out.leave = parts.leave.view(facts.state);
   if (facts.state.leave && !facts.state.left())
-    out.doing.push_back({std::string("leaving the cluster for good, ") + to_text(out.leave->state), out.leave->detail});
+    out.doing.push_back({std::string("leaving the cluster for good, ") + to_text(out.leave->state),
+                         out.leave->detail});
   tell_seat(now, facts, parts.members, out);
   const auto& founded = facts.view.founded();
-  if (facts.config.runs_patroni && founded && founded->database && !facts.view.patroni_initialized() && facts.view.list_is_current(now)) {
+  if (facts.config.runs_patroni && founded && founded->database &&
+      !facts.view.patroni_initialized() && facts.view.list_is_current(now)) {
     const bool own = founded->database->node == facts.self();
-    out.doing.push_back({"keeping database " + founded->database->system_id,
-                         (own ? "this node" : facts.name_of(founded->database->node)) +
-                             ", whose copy goes furthest, to lead it; PostgreSQL of the others starts after that"});
+    out.doing.push_back(
+        {"keeping database " + founded->database->system_id,
+         (own ? "this node" : facts.name_of(founded->database->node)) +
+             ", whose copy goes furthest, to lead it; PostgreSQL of the others starts after that"});
   }
   if (const std::string size = EtcdMaintenance::doing(facts); !size.empty()) {
-    out.doing.push_back({"etcd's database here has " + size, "the remover to compact and defragment it"});
+    out.doing.push_back(
+        {"etcd's database here has " + size, "the remover to compact and defragment it"});
   }
-  if (auto setup = parts.database.setup().doing(facts)) out.doing.push_back(std::move(*setup));
+  if (auto setup = parts.database.setup().doing(facts))
+    out.doing.push_back(std::move(*setup));
   parts.work.describe(out);
-  if (auto pause = parts.pause.doing()) out.doing.push_back(std::move(*pause));
+  if (auto pause = parts.pause.doing())
+    out.doing.push_back(std::move(*pause));
   tell_next_change(now, facts, parts.members, out);
   tell_standings(out);
-  if (facts.view.list_is_current(now)) Departures::describe(now, facts, parts.database.failover().keys(), out);
+  if (facts.view.list_is_current(now))
+    Departures::describe(now, facts, parts.database.failover().keys(), out);
 }
 
 void tell_counters(const Observation& facts, const Reconciler& members, NodeStatus& out) {
   for (const auto& [fault, count] : facts.listing.faults())
     out.counters["discovery_bad_answers." + std::string(discovery::to_text(fault))] = count;
   out.counters["discovery_good_answers"] = facts.listing.good_answers();
-  for (const auto* counters : {&members.evictions().counters(), &members.collector().counters(), &members.relay().counters()}) {
-    for (const auto& [name, count] : *counters) out.counters[name] = count;
+  for (const auto* counters : {&members.evictions().counters(), &members.collector().counters(),
+                               &members.relay().counters()}) {
+    for (const auto& [name, count] : *counters)
+      out.counters[name] = count;
   }
   out.counters["verdict.malformed_referendums"] = facts.view.malformed_referendums();
   out.counters["gossip_ill_health"] = static_cast<std::uint64_t>(facts.gossip.ill_health());
@@ -228,8 +293,10 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   out.self = facts.self();
   out.self_name = facts.config.name;
   out.epoch = facts.view.record_revision();
-  if (facts.view.remover() && facts.view.remover()->node) out.remover = facts.view.remover()->node;
-  if (facts.view.record() && facts.view.record()->open()) out.open_decision = facts.view.record();
+  if (facts.view.remover() && facts.view.remover()->node)
+    out.remover = facts.view.remover()->node;
+  if (facts.view.record() && facts.view.record()->open())
+    out.open_decision = facts.view.record();
   out.evictions = facts.config.shadow                                  ? Evictions::kShadow
                   : facts.view.paused() || facts.view.patroni_paused() ? Evictions::kPaused
                                                                        : Evictions::kEnforced;
@@ -237,31 +304,37 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   out.ballot = parts.members.collector().view(now, facts);
   out.nodes.push_back(facts.self());
   for (const auto& [id, member] : facts.gossip.members()) {
-    if (facts.alive(id)) out.nodes.push_back(id);
+    if (facts.alive(id))
+      out.nodes.push_back(id);
   }
   std::ranges::sort(out.nodes);
   tell_members(now, facts, out);
   tell_links(facts, out);
   for (const MemberRow& member : out.members) {
-    if (member.role != EtcdRole::kVoter) continue;
+    if (member.role != EtcdRole::kVoter)
+      continue;
     ++out.voters;
-    if (member.node && etcd_works(now, facts, member.node)) ++out.voters_live;
+    if (member.node && etcd_works(now, facts, member.node))
+      ++out.voters_live;
   }
   out.cluster = facts.view.has_list()          ? facts.view.list().header.cluster
                 : facts.state.voters().empty() ? ClusterId{}
                                                : facts.state.cluster();
   out.slow_failover = parts.database.failover().obstacle(facts);
-  if (parts.database.failover().ready() && facts.view.list_is_current(now)) out.leader_key = parts.database.cluster().primary;
+  if (parts.database.failover().ready() && facts.view.list_is_current(now))
+    out.leader_key = parts.database.cluster().primary;
   tell_addresses(facts, parts.database.cluster(), out);
   out.replaced = facts.view.replaced();
-  out.failures_survivable = out.voters == 0 ? 0 : std::max(0, failures_survivable(out.voters, out.voters_live));
+  out.failures_survivable =
+      out.voters == 0 ? 0 : std::max(0, failures_survivable(out.voters, out.voters_live));
   out.commits = commits(now, parts.database.cluster(), facts);
   out.system_id = facts.view.database().empty() ? facts.postgres.system_id : facts.view.database();
   out.own_etcd_answers = facts.view.own_answers(now);
   tell_doing(now, facts, parts, out);
   tell_counters(facts, parts.members, out);
   tell_problems(now, facts, parts, out);
-  if (parts.judge.has_heard()) parts.judge.view().describe(out);
+  if (parts.judge.has_heard())
+    parts.judge.view().describe(out);
   parts.upgrade.describe(now, facts, parts.database.cluster(), out);
   return out;
 }

@@ -1,4 +1,5 @@
-// Everything that an agent can ask the runtime to do. The runtime keeps the order. Actions after a Persist wait until it is on disk.
+// Everything that an agent can ask the runtime to do. The runtime keeps the order. Actions after a
+// Persist wait until it is on disk.
 #pragma once
 
 #include <map>
@@ -31,12 +32,14 @@ struct AskEtcd {
 struct Persist {
   NodeState state;
 };
-// Starts etcd if it is not running. With data on disk etcd ignores `initial_cluster`, `new_cluster` and `token`.
+// Starts etcd if it is not running. With data on disk etcd ignores `initial_cluster`, `new_cluster`
+// and `token`.
 struct RunEtcd {
   std::string name;
   std::string peer_url;
   std::string client_url;
-  std::vector<std::pair<std::string, std::string>> initial_cluster;  // name, peer URL; sorted by URL
+  // Name, peer URL; sorted by URL.
+  std::vector<std::pair<std::string, std::string>> initial_cluster;
   bool new_cluster = false;
   std::string token;
   bool operator==(const RunEtcd&) const = default;
@@ -44,17 +47,23 @@ struct RunEtcd {
 struct StopEtcd {
   std::string why;
 };
-// Renames the data directory of the stopped etcd. The new name has the time and the reason. Nothing is deleted.
+// Renames the data directory of the stopped etcd. The new name has the time and the reason. Nothing
+// is deleted.
 struct ArchiveEtcdData {
-  enum class Why : std::uint8_t { kRemovedFromCluster, kClusterGivenUp, kFoundingPlanGivenUp } why = Why::kRemovedFromCluster;
+  enum class Why : std::uint8_t {
+    kRemovedFromCluster,
+    kClusterGivenUp,
+    kFoundingPlanGivenUp
+  } why = Why::kRemovedFromCluster;
 };
 // The end of that name.
 inline const char* to_text(ArchiveEtcdData::Why why) {
   return name_of(why, {"removed-from-cluster", "cluster-given-up", "founding-plan-given-up"});
 }
 constexpr Duration kSetAsideTakes = seconds(2);  // then the disk is checked again
-// Takes a snapshot of this node's etcd, stops etcd, archives its data, and restores the snapshot as a new cluster. `run` names its only
-// member and the token. If it is repeated after a crash, it continues where it stopped. The answer is EtcdRestored.
+// Takes a snapshot of this node's etcd, stops etcd, archives its data, and restores the snapshot as
+// a new cluster. `run` names its only member and the token. If it is repeated after a crash, it
+// continues where it stopped. The answer is EtcdRestored.
 struct RestoreEtcd {
   RunEtcd run;
   std::string why;
@@ -70,7 +79,7 @@ struct AskPostgres {
 struct RunPatroni {
   std::vector<Endpoint> etcd_hosts;  // host names; this node's etcd first
   std::string system_id_expected;
-  bool by_name = false;                                // other nodes reach PostgreSQL here by node name, not by address
+  bool by_name = false;  // other nodes reach PostgreSQL here by node name, not by address
   std::map<std::string, std::string> parameters = {};  // of a new database
   bool strict_commit = false;                          // of a new database
   bool keeps_data = false;                             // Patroni must not rewind or delete it
@@ -85,7 +94,8 @@ struct TakeName {
 struct StopPatroni {
   std::string why;
 };
-// Runs a step of the database's first setup on this node, which is the primary. The answer is SetupStepEnded.
+// Runs a step of the database's first setup on this node, which is the primary. The answer is
+// SetupStepEnded.
 struct RunSetupStep {
   std::string name;
 };
@@ -99,8 +109,8 @@ struct WriteHosts {
   std::vector<Host> hosts;
   bool keep_nodes = false;  // keep the lines with names of nodes
 };
-// PostgreSQL stops receiving from this primary. Before that, /etc/hosts gave its name an unreachable address. The answer is
-// WalReceiverEnded.
+// PostgreSQL stops receiving from this primary. Before that, /etc/hosts gave its name an
+// unreachable address. The answer is WalReceiverEnded.
 struct EndWalReceiver {
   std::string primary;
 };
@@ -115,7 +125,11 @@ struct RouteClients {
   std::vector<DatabaseServer> servers;
 };
 struct Say {
-  enum class Level : std::uint8_t { kInfo, kWarning, kError } level = Level::kInfo;
+  enum class Level : std::uint8_t {
+    kInfo,
+    kWarning,
+    kError
+  } level = Level::kInfo;
   std::string text;
   // The simulator and its scenarios use this. Only people read the text.
   enum class Event : std::uint8_t {
@@ -140,10 +154,12 @@ struct Say {
   } event = Event::kNone;
 };
 using Action =
-    std::variant<Send, AskEtcd, Persist, RunEtcd, StopEtcd, ArchiveEtcdData, RestoreEtcd, AskPostgres, RunPatroni, StopPatroni, WriteHosts,
-                 EndWalReceiver, RouteClients, Say, SwitchOver, RunSetupStep, SetMembershipAside, SetDatabaseAside, DeleteOldCopy,
-                 CompareWal, RestartPostgres, RestartPrograms, AnnounceWork, GiveFirstAid, TakeName, AskForSoundCopy, EndQuery, FreeWal,
-                 RunUpgradeStep, SaveUpgradeAttempts, AnnounceUpgrade, EndPooledSessions, GiveUpWayBack>;
+    std::variant<Send, AskEtcd, Persist, RunEtcd, StopEtcd, ArchiveEtcdData, RestoreEtcd,
+                 AskPostgres, RunPatroni, StopPatroni, WriteHosts, EndWalReceiver, RouteClients,
+                 Say, SwitchOver, RunSetupStep, SetMembershipAside, SetDatabaseAside, DeleteOldCopy,
+                 CompareWal, RestartPostgres, RestartPrograms, AnnounceWork, GiveFirstAid, TakeName,
+                 AskForSoundCopy, EndQuery, FreeWal, RunUpgradeStep, SaveUpgradeAttempts,
+                 AnnounceUpgrade, EndPooledSessions, GiveUpWayBack>;
 using Actions = std::vector<Action>;
 
 }  // namespace fluxpg::supervisor

@@ -2,6 +2,8 @@
 
 namespace fluxpg::supervisor {
 
-bool AgentConfig::may_create_database() const { return expected_database.empty() || fills_new_database; }
+bool AgentConfig::may_create_database() const {
+  return expected_database.empty() || fills_new_database;
+}
 
 }  // namespace fluxpg::supervisor

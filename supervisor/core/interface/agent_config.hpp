@@ -1,4 +1,5 @@
-// The settings of an agent: its identity, the address where peers reach it, and every limit. They never change while it runs.
+// The settings of an agent: its identity, the address where peers reach it, and every limit. They
+// never change while it runs.
 #pragma once
 
 #include <cstdint>
@@ -19,10 +20,11 @@ namespace fluxpg::supervisor {
 struct AgentConfig {
   std::string app;
   std::string version;
-  std::string name;                                 // such as node-198-18-0-11
-  std::string address;                              // own IPv4 address as peers reach it
-  gossip::Ports ports;                              // as peers reach them
-  std::string local_address;                        // on which this node's etcd listens; a node often cannot reach its own public address
+  std::string name;     // such as node-198-18-0-11
+  std::string address;  // own IPv4 address as peers reach it
+  gossip::Ports ports;  // as peers reach them
+  // On which this node's etcd listens; a node often cannot reach its own public address.
+  std::string local_address;
   std::int64_t etcd_quota = std::int64_t{2} << 30;  // of etcd's database, in bytes
   bool shadow = false;                              // EVICTIONS=shadow
   bool runs_patroni = true;
@@ -36,7 +38,8 @@ struct AgentConfig {
   bool on_flux_host = false;
   std::string expected_database;    // EXPECTED_POSTGRES_SYSTEM_ID
   bool fills_new_database = false;  // from a backup or another server
-  // What is wrong with this node's key or state; empty: nothing. Otherwise its id is temporary, and it only waits for its repair.
+  // What is wrong with this node's key or state; empty: nothing. Otherwise its id is temporary, and
+  // it only waits for its repair.
   std::string damage;
   MembershipSettings rules;
   PlacementSettings placement;

@@ -5,10 +5,13 @@
 namespace fluxpg::supervisor {
 
 Pace bulletin_pace(TimePoint now, const PaceFacts& facts) {
-  if (facts.nodes <= kFullRateUpTo || facts.both_decide) return {};
-  if (!facts.reader_waits) return {};
+  if (facts.nodes <= kFullRateUpTo || facts.both_decide)
+    return {};
+  if (!facts.reader_waits)
+    return {};
   const Duration round = facts.nodes * kBulletinRepeat;
-  const Duration until_turn = round - (now.time_since_epoch() + facts.turn * kBulletinRepeat) % round;
+  const Duration until_turn =
+      round - (now.time_since_epoch() + facts.turn * kBulletinRepeat) % round;
   // News can be lost, so the pauses after it begin short, and double.
   const Duration longest = std::clamp(facts.calm_for, kBulletinRepeat, round);
   // The grace outlasts one lost repetition.

@@ -1,4 +1,5 @@
-// Decides how often a node repeats a bulletin to one reader, so that its traffic hardly grows with the cluster.
+// Decides how often a node repeats a bulletin to one reader, so that its traffic hardly grows with
+// the cluster.
 #pragma once
 
 #include <cstdint>
@@ -20,7 +21,7 @@ struct PaceFacts {
 
 struct Pace {
   Duration pause = kBulletinRepeat;  // until the next repetition
-  Duration grace{};                  // for so long the reader treats the bulletin as if it had just arrived
+  Duration grace{};  // for so long the reader treats the bulletin as if it had just arrived
 
   // At the full rate, figures also go out as soon as they change. News always does.
   bool is_full() const { return grace == Duration::zero(); }

@@ -12,23 +12,31 @@ namespace fluxpg::supervisor {
 
 // One measurement, made while PostgreSQL runs. Sizes are in bytes.
 struct DiskSeen {
-  // What keeps PostgreSQL from deleting WAL. All holders keep the same files, from their oldest one on.
+  // What keeps PostgreSQL from deleting WAL. All holders keep the same files, from their oldest one
+  // on.
   struct Holder {
-    enum class Kind : std::uint8_t { kAbsentStandby, kStandby, kArchive, kApplication } kind = Kind::kApplication;
+    enum class Kind : std::uint8_t {
+      kAbsentStandby,
+      kStandby,
+      kArchive,
+      kApplication
+    } kind = Kind::kApplication;
     std::string slot = {};
     std::uint64_t held = 0;
-    bool confirms = false;     // a standby: its replies count for commits
-    bool fails = false;        // the archive: its last attempt has failed
-    Duration stands_for = {};  // the archive: it has taken no file for so long, although one was waiting
+    bool confirms = false;  // a standby: its replies count for commits
+    bool fails = false;     // the archive: its last attempt has failed
+    // The archive: it has taken no file for so long, although one was waiting.
+    Duration stands_for = {};
   };
   TimePoint began;
   std::uint64_t wal = 0;
   std::uint64_t wal_budget = 0;
-  std::uint64_t shortfall = 0;             // not 0: writes are about to be refused, unless so much is freed
+  std::uint64_t shortfall = 0;  // not 0: writes are about to be refused, unless so much is freed
   std::map<int, std::uint64_t> temporary;  // the files of queries, by process
   std::vector<Holder> holders;             // measured only while WAL is over its budget
   std::size_t needed = 0;                  // so many standbys must confirm a commit
-  std::uint64_t lacks = 0;                 // so much WAL must go for writes to go on, if all else that is no data has gone
+  // So much WAL must go for writes to go on, if all else that is no data has gone.
+  std::uint64_t lacks = 0;
 };
 
 // Ends the query of this process, so that it deletes its temporary files.
@@ -37,14 +45,23 @@ struct EndQuery {
 };
 // Makes a checkpoint, which deletes the WAL that nothing holds. The answer is WalFreed.
 struct FreeWal {
-  enum class Discard : std::uint8_t { kNothing, kSlot, kUnarchived } discard = Discard::kNothing;  // before the checkpoint
+  // Before the checkpoint.
+  enum class Discard : std::uint8_t {
+    kNothing,
+    kSlot,
+    kUnarchived
+  } discard = Discard::kNothing;
   std::string slot = {};
-  bool ends_stream = false;  // the slot's standby is disconnected. Without this, a slot that has come into use is left alone
+  // The slot's standby is disconnected. Without this, a slot that has come into use is left alone.
+  bool ends_stream = false;
 };
 struct WalFreed {};
 
 // What brings data back after a mistake: the newest good dump, or the data from before an upgrade.
-enum class WayBack : std::uint8_t { kDump, kOldVersion };
+enum class WayBack : std::uint8_t {
+  kDump,
+  kOldVersion
+};
 
 // One measurement of the volume, also while PostgreSQL is down. Sizes are in bytes.
 struct WaysBackSeen {

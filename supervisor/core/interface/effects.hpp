@@ -1,4 +1,5 @@
-// Collects what the parts of the agent ask for in one step. Each answer of etcd returns to the part that asked.
+// Collects what the parts of the agent ask for in one step. Each answer of etcd returns to the part
+// that asked.
 #pragma once
 
 #include <map>
@@ -20,26 +21,38 @@ class Effects {
   Effects(const Effects&) = delete;
   Effects& operator=(const Effects&) = delete;
 
-  // The only way to change what the node remembers. Every action after this one waits until `next` is on disk.
+  // The only way to change what the node remembers. Every action after this one waits until `next`
+  // is on disk.
   void become(NodeState next);
   template <class Each>
   void push(Each&& action) {
-    if (actions_.empty()) actions_.reserve(kMostly);
+    if (actions_.empty())
+      actions_.reserve(kMostly);
     actions_.emplace_back(std::forward<Each>(action));
   }
-  void say(Say::Level level, std::string text, Say::Event event = Say::Event::kNone) { push(Say{level, std::move(text), event}); }
-  void info(std::string text, Say::Event event = Say::Event::kNone) { say(Say::Level::kInfo, std::move(text), event); }
-  void warn(std::string text, Say::Event event = Say::Event::kNone) { say(Say::Level::kWarning, std::move(text), event); }
+  void say(Say::Level level, std::string text, Say::Event event = Say::Event::kNone) {
+    push(Say{level, std::move(text), event});
+  }
+  void info(std::string text, Say::Event event = Say::Event::kNone) {
+    say(Say::Level::kInfo, std::move(text), event);
+  }
+  void warn(std::string text, Say::Event event = Say::Event::kNone) {
+    say(Say::Level::kWarning, std::move(text), event);
+  }
 
   void ask(Purpose purpose, EtcdTarget target, etcd::Call call, Duration deadline) {
     const RequestId id = number();
     pending_.emplace(id, purpose);
     push(AskEtcd{id, std::move(target), std::move(call), deadline});
   }
-  void ask_own(Purpose purpose, etcd::Call call, Duration deadline) { ask(purpose, EtcdTarget{}, std::move(call), deadline); }
+  void ask_own(Purpose purpose, etcd::Call call, Duration deadline) {
+    ask(purpose, EtcdTarget{}, std::move(call), deadline);
+  }
 
   // Gossip pings this node at the end of the step.
-  void probe(const NodeId& node, bool wants_statement) { probes_.push_back({node, wants_statement}); }
+  void probe(const NodeId& node, bool wants_statement) {
+    probes_.push_back({node, wants_statement});
+  }
   std::vector<gossip::ProbeNow> take_probes() { return std::exchange(probes_, {}); }
 
   RequestId number() { return RequestId{++last_id_}; }
@@ -50,7 +63,8 @@ class Effects {
   // The purpose of an answered request. nullopt: no part waits for the answer.
   std::optional<Purpose> answered(RequestId id) {
     const auto found = pending_.find(id);
-    if (found == pending_.end()) return std::nullopt;
+    if (found == pending_.end())
+      return std::nullopt;
     const Purpose purpose = found->second;
     pending_.erase(found);
     return purpose;

@@ -1,4 +1,5 @@
-// Everything that can happen to an agent: messages, answers, what runs on its host, and an operator's commands.
+// Everything that can happen to an agent: messages, answers, what runs on its host, and an
+// operator's commands.
 #pragma once
 
 #include <cstdint>
@@ -41,31 +42,40 @@ struct ListingAnswered {
 // `instances` of the app's specification; from the Flux API or EXPECTED_NODES.
 struct InstancesKnown {
   std::uint32_t instances = 0;
-  std::string backend = {};  // of the Flux API; empty: an operator has set the number, so it needs no confirmation
+  // Of the Flux API; empty: an operator has set the number, so it needs no confirmation.
+  std::string backend = {};
 };
 struct EtcdReplied {
   RequestId id;
   etcd::Result result;
 };
 struct Process {
-  enum class State : std::uint8_t { kUnknown, kStopped, kStarting, kRunning, kExited } state = State::kUnknown;
+  enum class State : std::uint8_t {
+    kUnknown,
+    kStopped,
+    kStarting,
+    kRunning,
+    kExited
+  } state = State::kUnknown;
   int exit_code = 0;  // when kExited
   bool is_up() const { return state == State::kStarting || state == State::kRunning; }
   bool is_down() const { return state == State::kStopped || state == State::kExited; }
   bool operator==(const Process&) const = default;
 };
-// What supervisord reports about etcd and Patroni, and which data is on disk. The processes are read about once a second, the
-// disk at least every 5 s.
+// What supervisord reports about etcd and Patroni, and which data is on disk. The processes are
+// read about once a second, the disk at least every 5 s.
 struct HostStatus {
   Process etcd;
   Process patroni;
-  bool etcd_data = false;       // a write-ahead log exists in the etcd data directory
-  bool postgres_data = false;   // PG_VERSION exists
-  std::string unreadable;       // why a data directory cannot be read; then the two fields above mean nothing
+  bool etcd_data = false;      // a write-ahead log exists in the etcd data directory
+  bool postgres_data = false;  // PG_VERSION exists
+  // Why a data directory cannot be read; then the two fields above mean nothing.
+  std::string unreadable;
   bool etcd_elsewhere = false;  // etcd listens on an old address of this node
   bool operator==(const HostStatus&) const = default;
 };
-// This node's PostgreSQL. `timeline` and `lsn` are the end of the log on disk, which is read while Patroni is stopped. 0: not known.
+// This node's PostgreSQL. `timeline` and `lsn` are the end of the log on disk, which is read while
+// Patroni is stopped. 0: not known.
 struct PostgresSeen : PostgresPlace {
   std::optional<gossip::Predecessor> predecessor = {};
   bool operator==(const PostgresSeen&) const = default;
@@ -74,7 +84,8 @@ struct PostgresSeen : PostgresPlace {
 struct PostgresReplied {
   RequestId id;
   std::optional<PostgresPlace> place;
-  std::map<std::string, bool> standbys = {};  // those that stream from it; true if PostgreSQL counts on it for commits
+  // Those that stream from it; true if PostgreSQL counts on it for commits.
+  std::map<std::string, bool> standbys = {};
 };
 // The end of a RestoreEtcd. With an `error`, etcd's data is as it was before.
 struct EtcdRestored {
@@ -112,23 +123,28 @@ struct VitalsHeard {
   NodeId node;
   TimePoint at;
   runtime::vitals::Report report;
-  Duration age = {};  // of its figures at that time. In a large cluster, most reports are repeated rarely
+  // Of its figures at that time. In a large cluster, most reports are repeated rarely.
+  Duration age = {};
 };
 struct OpinionHeard {
   NodeId node;
   runtime::vitals::SecondOpinion opinion;
 };
-// The live nodes at which this node has failed several times in a row to open a port. Each input replaces the one before.
+// The live nodes at which this node has failed several times in a row to open a port. Each input
+// replaces the one before.
 struct PortsSeen {
   std::set<NodeId> closed;       // the port of gossip, PostgreSQL or Patroni
   std::set<NodeId> etcd_closed;  // a port of etcd, which may simply not run
   bool operator==(const PortsSeen&) const = default;
 };
 
-using Input = std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown, EtcdReplied, HostStatus, PostgresSeen,
-                           PostgresReplied, EtcdRestored, OperatorCommand, StopRequested, PatroniAnswered, WalReceiverEnded, SetupStepEnded,
-                           SetupSeen, ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked, VitalsHeard, OpinionHeard,
-                           WorkOrdered, WorkWanted, DiskSeen, WalFreed, WaysBackSeen, PlacementHeard, SessionsSeen, UpgradeDiskSeen,
-                           UpgradeHeard, UpgradeStepEnded, UpgradeOrdered, PortsSeen>;
+using Input =
+    std::variant<Tick, MessageReceived, ConnectionLost, ListingAnswered, InstancesKnown,
+                 EtcdReplied, HostStatus, PostgresSeen, PostgresReplied, EtcdRestored,
+                 OperatorCommand, StopRequested, PatroniAnswered, WalReceiverEnded, SetupStepEnded,
+                 SetupSeen, ReplicaSeen, DataSeen, DatabaseSetAside, PostgresSettingsChecked,
+                 VitalsHeard, OpinionHeard, WorkOrdered, WorkWanted, DiskSeen, WalFreed,
+                 WaysBackSeen, PlacementHeard, SessionsSeen, UpgradeDiskSeen, UpgradeHeard,
+                 UpgradeStepEnded, UpgradeOrdered, PortsSeen>;
 
 }  // namespace fluxpg::supervisor

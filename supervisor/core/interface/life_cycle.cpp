@@ -18,8 +18,10 @@ State& in(NodeState& node) {
 }
 
 ClusterMemory& memory_of(NodeState& node) {
-  if (auto* evicted = std::get_if<Evicted>(&node.life)) return evicted->memory;
-  if (auto* restoring = std::get_if<Restoring>(&node.life)) return restoring->before.memory;
+  if (auto* evicted = std::get_if<Evicted>(&node.life))
+    return evicted->memory;
+  if (auto* restoring = std::get_if<Restoring>(&node.life))
+    return restoring->before.memory;
   return in<Member>(node).memory;
 }
 
@@ -56,8 +58,10 @@ NodeState finish_abandoning(NodeState node) {
 NodeState join_cluster(NodeState node, ClusterId cluster, MemberId member) {
   CHECK(!node.is<Abandoning>() && node.restore_order() == nullptr);
   Member next{{cluster}, member};
-  if (node.cluster() == cluster) next.memory = *node.memory();
-  if (node.started_plan() != nullptr) next.plan = *node.started_plan();
+  if (node.cluster() == cluster)
+    next.memory = *node.memory();
+  if (node.started_plan() != nullptr)
+    next.plan = *node.started_plan();
   node.life = std::move(next);
   return node;
 }
@@ -94,7 +98,8 @@ NodeState commit_restore(NodeState node, ClusterId cluster, MemberId member) {
   return node;
 }
 
-NodeState remember_members(NodeState node, std::vector<KnownVoter> voters, std::vector<KnownLearner> learners) {
+NodeState remember_members(NodeState node, std::vector<KnownVoter> voters,
+                           std::vector<KnownLearner> learners) {
   ClusterMemory& memory = memory_of(node);
   memory.voters = std::move(voters);
   memory.learners = std::move(learners);

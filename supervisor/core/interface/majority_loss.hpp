@@ -1,4 +1,5 @@
-// What an operator needs to know when etcd has lost its majority: which voters are missing, and what data each live node has.
+// What an operator needs to know when etcd has lost its majority: which voters are missing, and
+// what data each live node has.
 #pragma once
 
 #include <cstdint>
@@ -13,7 +14,11 @@
 
 namespace fluxpg::supervisor {
 
-enum class PostgresRole : std::uint8_t { kUnknown, kPrimary, kReplica };
+enum class PostgresRole : std::uint8_t {
+  kUnknown,
+  kPrimary,
+  kReplica
+};
 const char* to_text(PostgresRole role);  // "unknown", "primary", "replica"; gossip sends this text
 PostgresRole postgres_role_from_text(std::string_view text);
 
@@ -36,8 +41,13 @@ struct LostVoter {
   bool uncertain = false;  // it may not be a voter, because a change of it was under way
 };
 
-// Which copy of the lost cluster's etcd data a node has, from worst to best. That of a learner may be incomplete.
-enum class EtcdCopy : std::uint8_t { kNone, kOfLearner, kOfVoter };
+// Which copy of the lost cluster's etcd data a node has, from worst to best. That of a learner may
+// be incomplete.
+enum class EtcdCopy : std::uint8_t {
+  kNone,
+  kOfLearner,
+  kOfVoter
+};
 
 struct Survivor {
   NodeId node;
@@ -55,7 +65,8 @@ struct Survivor {
 
 struct MajorityLoss {
   ClusterId cluster;
-  // If it is not known whether one node is a voter, these count the voter set that lacks more votes.
+  // If it is not known whether one node is a voter, these count the voter set that lacks more
+  // votes.
   std::size_t voters = 0;
   std::size_t needed = 0;
   std::size_t live = 0;  // survivors that are voters
@@ -73,17 +84,20 @@ struct MajorityLoss {
 // The arguments of `fluxpgctl recover`.
 struct RecoverOrder {
   std::string app;
-  std::vector<std::string> although;  // addresses of voters that may be alive; the operator confirmed that they are lost
+  // Addresses of voters that may be alive; the operator confirmed that they are lost.
+  std::vector<std::string> although;
   bool operator==(const RecoverOrder&) const = default;
 };
 
-// The node to recover from: the voter with the newest data. PostgreSQL's position counts first, then etcd's. If no voter has data, it is a
-// learner. nullptr: no node has a copy.
+// The node to recover from: the voter with the newest data. PostgreSQL's position counts first,
+// then etcd's. If no voter has data, it is a learner. nullptr: no node has a copy.
 const Survivor* most_advanced(const MajorityLoss& loss);
 // Why `recover` is refused on this node. Empty: it is not.
-std::string recover_refusal(const std::optional<MajorityLoss>& loss, const std::string& app, const RecoverOrder& order);
+std::string recover_refusal(const std::optional<MajorityLoss>& loss, const std::string& app,
+                            const RecoverOrder& order);
 // The same, without the check of the app's name.
-std::string recover_obstacle(const std::optional<MajorityLoss>& loss, const std::vector<std::string>& although);
+std::string recover_obstacle(const std::optional<MajorityLoss>& loss,
+                             const std::vector<std::string>& although);
 // "node-2 (198.18.0.12)"
 std::string named(const LostVoter& voter);
 // How a command names the voter: by its address, if that is known.

@@ -1,4 +1,5 @@
-// What a node remembers after a restart: state.json in DATA_DIR. The agent saves it before it does anything that depends on it.
+// What a node remembers after a restart: state.json in DATA_DIR. The agent saves it before it does
+// anything that depends on it.
 #pragma once
 
 #include <cstdint>
@@ -21,7 +22,11 @@ struct Peer {
 };
 // An operator told this node to leave the cluster for good.
 struct LeaveState {
-  enum class Stage : std::uint8_t { kHandsOver, kConsents, kLeft } stage = Stage::kHandsOver;
+  enum class Stage : std::uint8_t {
+    kHandsOver,
+    kConsents,
+    kLeft
+  } stage = Stage::kHandsOver;
   std::int64_t since_ms = 0;  // unix time at which this stage began, for people
   bool operator==(const LeaveState&) const = default;
 };
@@ -43,22 +48,26 @@ struct KnownLearner {
   bool complete = false;  // only for this node itself: its etcd data has Patroni's keys
   bool operator==(const KnownLearner&) const = default;
 };
-// A restarted etcd without a leader does not return its member list. So the node remembers what it needs to judge a lost majority.
+// A restarted etcd without a leader does not return its member list. So the node remembers what it
+// needs to judge a lost majority.
 struct ClusterMemory {
   ClusterId cluster;
   std::vector<KnownVoter> voters = {};
   std::vector<KnownLearner> learners = {};  // each may have been promoted since
-  ClusterId rejected_recovery = {};         // claims to replace this cluster, whose majority lived on; zero: none
+  // Claims to replace this cluster, whose majority lived on; zero: none.
+  ClusterId rejected_recovery = {};
   bool operator==(const ClusterMemory&) const = default;
 };
 // An operator's `recover` on this node.
 struct RestoreOrder {
-  record::RecoveryNotice given_up;  // successor and signature are added when the restored etcd is known
-  std::string token;                // of the new cluster
+  // Successor and signature are added when the restored etcd is known.
+  record::RecoveryNotice given_up;
+  std::string token;  // of the new cluster
   bool operator==(const RestoreOrder&) const = default;
 };
 
-// The states of a node's membership. life_cycle.hpp has the only functions that lead from one to another.
+// The states of a node's membership. life_cycle.hpp has the only functions that lead from one to
+// another.
 namespace life {
 
 // The node belongs to no cluster. It may bootstrap one, or join one.
@@ -85,7 +94,8 @@ struct Abandoning {
 struct Member {
   ClusterMemory memory;
   MemberId id;
-  std::optional<verdict::FoundingPlan> plan = {};  // the plan by which this node created the cluster; nullopt: it joined later
+  // The plan by which this node created the cluster; nullopt: it joined later.
+  std::optional<verdict::FoundingPlan> plan = {};
   bool operator==(const Member&) const = default;
 };
 // The cluster removed this node, and its etcd data is gone. It joins only this cluster again.
@@ -107,20 +117,25 @@ struct Restored {
 
 }  // namespace life
 
-using LifeCycle = std::variant<life::Unattached, life::Promised, life::Bootstrapping, life::Abandoning, life::Member, life::Evicted,
-                               life::Restoring, life::Restored>;
+using LifeCycle =
+    std::variant<life::Unattached, life::Promised, life::Bootstrapping, life::Abandoning,
+                 life::Member, life::Evicted, life::Restoring, life::Restored>;
 const char* to_text(const LifeCycle& life);  // "unattached", …
 
 struct NodeState {
   std::string app;
   Incarnation incarnation_limit;
   LifeCycle life;
-  std::string abandoned_token;      // of the last plan that this node abandoned: its etcd never starts again with an empty disk
-  ClusterId recovered_from;         // the cluster that an operator replaced with this node's copy; zero: none
-  std::vector<Peer> peers;          // addresses of the other nodes, so that this node finds them without the Flux API
+  // Of the last plan that this node abandoned: its etcd never starts again with an empty disk.
+  std::string abandoned_token;
+  // The cluster that an operator replaced with this node's copy; zero: none.
+  ClusterId recovered_from;
+  // Addresses of the other nodes, so that this node finds them without the Flux API.
+  std::vector<Peer> peers;
   std::optional<LeaveState> leave;  // nullopt: the node does not leave
-  // PostgreSQL's data here may hold commits of its own, such as those of a cluster that was given up. It is set aside for good, and copied
-  // from the primary again, because both may have used the same timeline for different writes.
+  // PostgreSQL's data here may hold commits of its own, such as those of a cluster that was given
+  // up. It is set aside for good, and copied from the primary again, because both may have used the
+  // same timeline for different writes.
   bool clones_postgres = false;
   bool operator==(const NodeState&) const = default;
 
@@ -141,7 +156,9 @@ struct NodeState {
   // The bootstrap plan that this node promised, or created its cluster by. nullptr: none.
   const verdict::FoundingPlan* plan() const;
   // The same, but nullptr if etcd was never started for it.
-  const verdict::FoundingPlan* started_plan() const { return is<life::Promised>() ? nullptr : plan(); }
+  const verdict::FoundingPlan* started_plan() const {
+    return is<life::Promised>() ? nullptr : plan();
+  }
   // The unfinished `recover`. nullptr: none.
   const RestoreOrder* restore_order() const;
 

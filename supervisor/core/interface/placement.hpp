@@ -13,10 +13,12 @@ namespace fluxpg::supervisor {
 
 constexpr const char* kOnClients = "clients";
 constexpr const char* kOnAnyNode = "off";
-constexpr Duration kLongTransaction = seconds(5);  // holds a move up, as in the query for the primary's own obstacles
+// Holds a move up, as in the query for the primary's own obstacles.
+constexpr Duration kLongTransaction = seconds(5);
 
 struct PlacementSettings {
-  // kOnClients, kOnAnyNode, or names and addresses with commas between them. Empty: see Traffic::moves_by_default.
+  // kOnClients, kOnAnyNode, or names and addresses with commas between them. Empty: see
+  // Traffic::moves_by_default.
   std::string primary_on;
   Duration move_after = minutes(10);
   Duration move_rest = std::chrono::hours(6);
@@ -32,12 +34,14 @@ struct Load {
 };
 
 struct Traffic {
-  std::map<std::string, Load> loads;  // by the node's name; an empty name stands for clients of unknown origin
-  std::uint32_t confirmations = 0;    // for so many standbys a commit waits
-  bool moves_by_default = false;      // the database was created by a release that moves the primary
+  // By the node's name; an empty name stands for clients of unknown origin.
+  std::map<std::string, Load> loads;
+  std::uint32_t confirmations = 0;  // for so many standbys a commit waits
+  bool moves_by_default = false;    // the database was created by a release that moves the primary
 };
 
-// Gossip passes on another node's round trips only when a link changes its state, so each node reports its own.
+// Gossip passes on another node's round trips only when a link changes its state, so each node
+// reports its own.
 struct PlacementReport {
   std::map<std::string, std::uint32_t> round_trips_ms;  // by name, of the links that work
   std::optional<Traffic> traffic = {};                  // of the primary
@@ -53,17 +57,20 @@ struct PlacementHeard {
   Duration oldest_local_transaction = {};  // as in that node's LocalReads
 };
 
-// What a move of the primary, which is this node, would harm. Measured while NodeStatus::awaits_calm is set.
+// What a move of the primary, which is this node, would harm. Measured while
+// NodeStatus::awaits_calm is set.
 struct SessionsSeen {
   TimePoint asked_at;
   std::string obstacle;  // what the move must wait for; empty: nothing
 };
 
-// How often the clients of a node's pool have waited for any answer, by the server that gave it. The primary's node counts nothing.
+// How often the clients of a node's pool have waited for any answer, by the server that gave it.
+// The primary's node counts nothing.
 struct ClientTrips {
   std::uint64_t local = 0;  // this and the next: since its router started
   std::uint64_t primary = 0;
-  std::optional<double> share = {};  // of the last minute's round trips that were local; nullopt: there were none
+  // Of the last minute's round trips that were local; nullopt: there were none.
+  std::optional<double> share = {};
   std::uint64_t primary_last_minute = 0;
 };
 
@@ -71,7 +78,8 @@ struct ClientTrips {
 struct LocalReads {
   std::uint64_t local = 0;  // this and the next: since its router started
   std::uint64_t primary = 0;
-  std::optional<double> share = {};        // of the last minute's reads that were local; nullopt: there were none
+  // Of the last minute's reads that were local; nullopt: there were none.
+  std::optional<double> share = {};
   std::string why = {};                    // no read is local now
   std::optional<ClientTrips> trips = {};   // nullopt: the node runs 0.4.0
   Duration oldest_local_transaction = {};  // the age of the oldest that is open on its standby

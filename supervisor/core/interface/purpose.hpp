@@ -1,4 +1,5 @@
-// Tags each request to etcd. The type names the part that gets the answer, and the value says what that part asked.
+// Tags each request to etcd. The type names the part that gets the answer, and the value says what
+// that part asked.
 #pragma once
 
 #include <cstdint>
@@ -26,14 +27,35 @@ struct SilentVoterStatus {};
 struct ViewChange {};  // a write whose result the next reading of etcd shows
 
 // ---- Reconciler ----
-enum class LeaseStep : std::uint8_t { kGrant, kClaim, kKeepAlive, kRevoke };
-enum class ChangeStep : std::uint8_t { kIdle, kOpening, kStatus, kRemaining, kReadBack, kListing, kCalling, kClosing };
+enum class LeaseStep : std::uint8_t {
+  kGrant,
+  kClaim,
+  kKeepAlive,
+  kRevoke
+};
+enum class ChangeStep : std::uint8_t {
+  kIdle,
+  kOpening,
+  kStatus,
+  kRemaining,
+  kReadBack,
+  kListing,
+  kCalling,
+  kClosing
+};
 struct VoteRequest {
-  enum class Step : std::uint8_t { kVictimStatus, kOwnList } step;
+  enum class Step : std::uint8_t {
+    kVictimStatus,
+    kOwnList
+  } step;
   Nonce ballot;
 };
 struct RelayRequest {
-  enum class Step : std::uint8_t { kPutBallot, kReadVotes, kPutVote } step;
+  enum class Step : std::uint8_t {
+    kPutBallot,
+    kReadVotes,
+    kPutVote
+  } step;
   Nonce ballot;
 };
 struct LearnerStatus {};
@@ -41,27 +63,67 @@ struct LearnerStatus {};
 // ---- Recovery ----
 struct SurvivorStatus {};
 struct RestoreCommit {};
-enum class LookupRead : std::uint8_t { kOfAll, kLocal };
+enum class LookupRead : std::uint8_t {
+  kOfAll,
+  kLocal
+};
 
 // ---- EtcdMaintenance ----
-enum class MaintenanceStep : std::uint8_t { kStatus, kCompact, kDefragment, kAlarms, kDisarm };
+enum class MaintenanceStep : std::uint8_t {
+  kStatus,
+  kCompact,
+  kDefragment,
+  kAlarms,
+  kDisarm
+};
 
 // ---- Maintenance ----
-enum class TurnStep : std::uint8_t { kReadTurn, kKeepAlive, kReadPatroni, kGrant, kWrite, kRevoke };
-enum class RestStep : std::uint8_t { kRead, kBegin, kEnd };
+enum class TurnStep : std::uint8_t {
+  kReadTurn,
+  kKeepAlive,
+  kReadPatroni,
+  kGrant,
+  kWrite,
+  kRevoke
+};
+enum class RestStep : std::uint8_t {
+  kRead,
+  kBegin,
+  kEnd
+};
 
 // ---- Upgrade ----
-enum class UpgradeWrite : std::uint8_t { kHold, kDecide, kCallOff };
+enum class UpgradeWrite : std::uint8_t {
+  kHold,
+  kDecide,
+  kCallOff
+};
 
 // ---- Database ----
-enum class DefaultsStep : std::uint8_t { kRead, kWrite };
-enum class SetupProgressStep : std::uint8_t { kRead, kWrite };
-enum class FailoverStep : std::uint8_t { kCluster, kPromises, kRenew, kPromise, kHandOver, kEndFence, kTimes };
+enum class DefaultsStep : std::uint8_t {
+  kRead,
+  kWrite
+};
+enum class SetupProgressStep : std::uint8_t {
+  kRead,
+  kWrite
+};
+enum class FailoverStep : std::uint8_t {
+  kCluster,
+  kPromises,
+  kRenew,
+  kPromise,
+  kHandOver,
+  kEndFence,
+  kTimes
+};
 struct PrimaryStatus {};
 
 // A type that no part takes does not compile.
-using Purpose = std::variant<ViewStep, SilentVoterStatus, ViewChange, LeaseStep, ChangeStep, VoteRequest, RelayRequest, LearnerStatus,
-                             SurvivorStatus, RestoreCommit, LookupRead, MaintenanceStep, TurnStep, RestStep, DefaultsStep,
-                             SetupProgressStep, FailoverStep, PrimaryStatus, UpgradeWrite>;
+using Purpose =
+    std::variant<ViewStep, SilentVoterStatus, ViewChange, LeaseStep, ChangeStep, VoteRequest,
+                 RelayRequest, LearnerStatus, SurvivorStatus, RestoreCommit, LookupRead,
+                 MaintenanceStep, TurnStep, RestStep, DefaultsStep, SetupProgressStep, FailoverStep,
+                 PrimaryStatus, UpgradeWrite>;
 
 }  // namespace fluxpg::supervisor

@@ -12,27 +12,43 @@ namespace fluxpg::supervisor {
 constexpr std::size_t kManyVoters = 5;
 
 struct MembershipSettings {
-  std::uint32_t target_voters = 5;              // 1 … 9. More voters survive more failures and commit slower.
-  std::uint32_t expected_nodes = 0;             // EXPECTED_NODES; 0: take `instances` of the Flux specification
-  Duration dead_for_unlisted = seconds(15);     // a dead unlisted voter is evicted after this time. 5 s … 1 h
-  Duration dead_for_listed = seconds(60);       // a dead listed voter, if the eviction helps the cluster. 15 s … 1 h
-  Duration listed_grace = minutes(15);          // any other dead listed voter, and one that announced a stop. 1 min … 24 h
-  Duration replacement_wait = minutes(5);       // a joining node counts as a replacement after this time. 0 … 1 h
-  std::uint32_t budget = 2;                     // how many evicted voters may still lack a replacement. 1 … 9
-  Duration ballot_bound = seconds(5);           // later votes do not count. 1 s … 30 s
-  Duration evidence_wait = milliseconds(1000);  // a voter waits this long for a sign of life. 200 ms … 10 s
-  Duration statement_age = seconds(5);          // an older signed etcd status does not count. 1 s … 30 s
-  Duration silent_etcd_consent = minutes(10);   // a voter with a live daemon and a silent etcd is evicted then. 1 min … 24 h
-  Duration ghost_after = seconds(30);           // a dead learner is removed, if another node needs its slot. 5 s … 1 h
-  Duration learner_patience = minutes(10);      // a live learner without progress is removed. 10 s … 24 h
-  Duration unwell_dwell = seconds(5);           // how long a node abstains after a suspension or clock jump. 1 s … 60 s
-  Duration void_after = seconds(60);            // a decision that cannot be carried out any more is closed as void then. 20 s … 10 min
-  Duration lease_ttl = seconds(6);              // of the remover key. 2 s … 60 s. Shorter: faster takeover, more elections.
-  Duration campaign_step = seconds(1);          // delay between the candidates for remover. 100 ms … 10 s
-  Duration call_deadline = seconds(5);          // membership calls. 1 s … 30 s; must be shorter than void_after
-  Duration founding_step = seconds(3);          // delay between the nodes that may propose a bootstrap. 500 ms … 60 s
-  Duration founding_patience = seconds(60);     // a bootstrap plan may be replaced after this time. 10 s … 1 h
-  Duration identity_wait = seconds(3);          // before etcd starts on existing data, for another node with the same id. 0 … 60 s
+  std::uint32_t target_voters = 5;  // 1 … 9. More voters survive more failures and commit slower.
+  // EXPECTED_NODES; 0: take `instances` of the Flux specification.
+  std::uint32_t expected_nodes = 0;
+  // A dead unlisted voter is evicted after this time. 5 s … 1 h.
+  Duration dead_for_unlisted = seconds(15);
+  // A dead listed voter, if the eviction helps the cluster. 15 s … 1 h.
+  Duration dead_for_listed = seconds(60);
+  // Any other dead listed voter, and one that announced a stop. 1 min … 24 h.
+  Duration listed_grace = minutes(15);
+  // A joining node counts as a replacement after this time. 0 … 1 h.
+  Duration replacement_wait = minutes(5);
+  std::uint32_t budget = 2;  // how many evicted voters may still lack a replacement. 1 … 9
+  Duration ballot_bound = seconds(5);  // later votes do not count. 1 s … 30 s
+  // A voter waits this long for a sign of life. 200 ms … 10 s.
+  Duration evidence_wait = milliseconds(1000);
+  Duration statement_age = seconds(5);  // an older signed etcd status does not count. 1 s … 30 s
+  // A voter with a live daemon and a silent etcd is evicted then. 1 min … 24 h.
+  Duration silent_etcd_consent = minutes(10);
+  // A dead learner is removed, if another node needs its slot. 5 s … 1 h.
+  Duration ghost_after = seconds(30);
+  // A live learner without progress is removed. 10 s … 24 h.
+  Duration learner_patience = minutes(10);
+  // How long a node abstains after a suspension or clock jump. 1 s … 60 s.
+  Duration unwell_dwell = seconds(5);
+  // A decision that cannot be carried out any more is closed as void then. 20 s … 10 min.
+  Duration void_after = seconds(60);
+  // Of the remover key. 2 s … 60 s. Shorter: faster takeover, more elections.
+  Duration lease_ttl = seconds(6);
+  Duration campaign_step = seconds(1);  // delay between the candidates for remover. 100 ms … 10 s
+  // Membership calls. 1 s … 30 s; must be shorter than void_after.
+  Duration call_deadline = seconds(5);
+  // Delay between the nodes that may propose a bootstrap. 500 ms … 60 s.
+  Duration founding_step = seconds(3);
+  // A bootstrap plan may be replaced after this time. 10 s … 1 h.
+  Duration founding_patience = seconds(60);
+  // Before etcd starts on existing data, for another node with the same id. 0 … 60 s.
+  Duration identity_wait = seconds(3);
   // Like dead_for_unlisted, with more than kManyVoters. 5 s … 1 h
   Duration dead_for_unlisted_of_many = seconds(30);
   std::uint32_t history = 200;  // closed decisions kept in etcd. 10 … 1000

@@ -14,7 +14,8 @@ struct SetupStep {
   bool operator==(const SetupStep&) const = default;
 };
 
-// The name of the RunSetupStep that ends the set-up. The database itself shows whether it has run, so etcd has no record of it.
+// The name of the RunSetupStep that ends the set-up. The database itself shows whether it has run,
+// so etcd has no record of it.
 inline constexpr const char* kAdmitClients = "admitting clients";
 
 // What this node's database and its folder of set-up files look like now.

@@ -1,4 +1,5 @@
-// Which nodes may vote, confirm commits and lead. A node does none of these while nodes with a better standing can.
+// Which nodes may vote, confirm commits and lead. A node does none of these while nodes with a
+// better standing can.
 #pragma once
 
 #include <cstdint>
@@ -16,15 +17,20 @@ enum class Standing : std::uint8_t {
   kTwin,         // it has the address and the name of another node, and starts no Patroni
 };
 
-inline const char* to_text(Standing standing) { return name_of(standing, {"eligible", "surplus", "unreachable", "twin"}); }
+inline const char* to_text(Standing standing) {
+  return name_of(standing, {"eligible", "surplus", "unreachable", "twin"});
+}
 
 // A node of an older release announces none, and counts as eligible.
 inline Standing standing_of(const gossip::NodeInfo& node) {
-  if (!node.roles) return Standing::kEligible;
+  if (!node.roles)
+    return Standing::kEligible;
   const bool is_known = node.roles->standing <= static_cast<std::uint32_t>(Standing::kTwin);
   return is_known ? static_cast<Standing>(node.roles->standing) : Standing::kSurplus;
 }
 
-inline bool steps_down(const gossip::NodeInfo& node) { return node.roles && node.roles->steps_down; }
+inline bool steps_down(const gossip::NodeInfo& node) {
+  return node.roles && node.roles->steps_down;
+}
 
 }  // namespace fluxpg::supervisor

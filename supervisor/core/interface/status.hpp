@@ -22,10 +22,28 @@
 
 namespace fluxpg::supervisor {
 
-enum class Health : std::uint8_t { kHealthy, kDegraded, kMajorityLost };
-enum class EtcdRole : std::uint8_t { kNone, kVoter, kLearner };
-enum class BallotState : std::uint8_t { kNone, kCollecting, kDead, kVetoed, kNotEnough };
-enum class Evictions : std::uint8_t { kEnforced, kShadow, kPaused };
+enum class Health : std::uint8_t {
+  kHealthy,
+  kDegraded,
+  kMajorityLost
+};
+enum class EtcdRole : std::uint8_t {
+  kNone,
+  kVoter,
+  kLearner
+};
+enum class BallotState : std::uint8_t {
+  kNone,
+  kCollecting,
+  kDead,
+  kVetoed,
+  kNotEnough
+};
+enum class Evictions : std::uint8_t {
+  kEnforced,
+  kShadow,
+  kPaused
+};
 // What happens to a commit on the primary.
 enum class Commits : std::uint8_t {
   kUnknown,
@@ -49,7 +67,7 @@ struct MemberRow {
   PostgresRole postgres = PostgresRole::kUnknown;
   discovery::Presence listed = discovery::Presence::kUnknown;
   std::string version;
-  std::string note;                                 // one sentence, such as "live but unlisted"; empty: nothing special
+  std::string note;  // one sentence, such as "live but unlisted"; empty: nothing special
   std::optional<Vitals> vitals = {};                // nullopt: it is silent
   bool goes_on_purpose = false;                     // it has announced a stop, or leaves
   std::optional<std::uint32_t> round_trip_ms = {};  // to the primary
@@ -82,17 +100,30 @@ struct Activity {
   std::string waits_for;  // empty: nothing
   NodeId newcomer = {};   // the joining node, if there is one
   // For the parts of the daemon that react to an activity.
-  enum class Kind : std::uint8_t { kOther, kFounding, kRepair, kCopy, kRestart, kHold, kMove } kind = Kind::kOther;
-  std::string node = {};                // that it is about; empty: this one, or the cluster
-  std::string brief = {};               // of a copy: `what` without its progress; of a move: its reason
+  enum class Kind : std::uint8_t {
+    kOther,
+    kFounding,
+    kRepair,
+    kCopy,
+    kRestart,
+    kHold,
+    kMove
+  } kind = Kind::kOther;
+  std::string node = {};   // that it is about; empty: this one, or the cluster
+  std::string brief = {};  // of a copy: `what` without its progress; of a move: its reason
   std::optional<Duration> waited = {};  // so far
 };
 
-inline Activity wait_about(std::string node, std::string what, std::string waits_for, std::optional<Duration> waited = {}) {
-  return {.what = std::move(what), .waits_for = std::move(waits_for), .node = std::move(node), .waited = waited};
+inline Activity wait_about(std::string node, std::string what, std::string waits_for,
+                           std::optional<Duration> waited = {}) {
+  return {.what = std::move(what),
+          .waits_for = std::move(waits_for),
+          .node = std::move(node),
+          .waited = waited};
 }
 
-// How the cluster could be faster or safer. Unlike a problem or a warning, it changes no health and causes no alert.
+// How the cluster could be faster or safer. Unlike a problem or a warning, it changes no health and
+// causes no alert.
 struct Suggestion {
   std::string code;
   std::string node;  // the name of the one that it is about; empty: the cluster
@@ -101,7 +132,12 @@ struct Suggestion {
 
 // `fluxpgctl leave` on this node.
 struct LeaveView {
-  enum class State : std::uint8_t { kHandingOver, kConsented, kLeft, kRefused } state = State::kHandingOver;
+  enum class State : std::uint8_t {
+    kHandingOver,
+    kConsented,
+    kLeft,
+    kRefused
+  } state = State::kHandingOver;
   std::string detail;         // what it waits for, or why it was refused
   std::int64_t since_ms = 0;  // unix time; 0 if refused
 };
@@ -152,55 +188,78 @@ struct NodeStatus {
   std::uint32_t postgres_major = 0;  // of the cluster's database; 0: unknown
   std::string system_id;             // of the cluster's database; empty: unknown
   std::optional<UpgradeView> upgrade;
-  std::optional<OrderView> order;         // the last switchover or restart that an operator asked this node for
-  std::optional<std::string> leader_key;  // the node that holds Patroni's; empty: none; nullopt: it cannot be read
-  // Where each node's PostgreSQL runs now, by name. A node keeps its name when it moves, so the name does not tell.
+  // The last switchover or restart that an operator asked this node for.
+  std::optional<OrderView> order;
+  // The node that holds Patroni's; empty: none; nullopt: it cannot be read.
+  std::optional<std::string> leader_key;
+  // Where each node's PostgreSQL runs now, by name. A node keeps its name when it moves, so the
+  // name does not tell.
   std::map<std::string, std::string> addresses;
   std::vector<Volume> volumes;
-  std::string slow_failover;                      // why a failover would wait for Patroni's leader key to expire; empty: it would not
-  record::ReplacedPrimary replaced;               // the last primary that was replaced within seconds; without a name: none yet
-  std::string backups;                            // the newest backup; empty: backups are off
-  Figures backup_figures;                         // as docs/reference/backups.md lists them
-  std::optional<DumpsView> dumps;                 // nullopt: nightly dumps are off
-  std::vector<record::Record> history;            // newest first
-  std::map<std::string, std::uint64_t> counters;  // "discovery_bad_answers.html", "verdict.vetoes", …
+  // Why a failover would wait for Patroni's leader key to expire; empty: it would not.
+  std::string slow_failover;
+  // The last primary that was replaced within seconds; without a name: none yet.
+  record::ReplacedPrimary replaced;
+  std::string backups;                  // the newest backup; empty: backups are off
+  Figures backup_figures;               // as docs/reference/backups.md lists them
+  std::optional<DumpsView> dumps;       // nullopt: nightly dumps are off
+  std::vector<record::Record> history;  // newest first
+  // "discovery_bad_answers.html", "verdict.vetoes", ….
+  std::map<std::string, std::uint64_t> counters;
 
   // Does nothing if the sentence is empty.
   void add(Problem problem) {
     std::vector<Problem>& list = problem.severity == Severity::kWarning ? warnings : problems;
     const auto place = std::ranges::upper_bound(list, problem.code, {}, &Problem::code);
-    if (!problem.text.empty()) list.insert(place, std::move(problem));
+    if (!problem.text.empty())
+      list.insert(place, std::move(problem));
   }
-  void warn(Code code, std::string node, std::string text) { add({code, std::move(node), std::move(text), Severity::kWarning}); }
+  void warn(Code code, std::string node, std::string text) {
+    add({code, std::move(node), std::move(text), Severity::kWarning});
+  }
   // For a problem that another one explains better. Without a node, that of every node.
   void withdraw(Code code, const std::string& node = "") {
-    std::erase_if(problems, [&](const Problem& problem) { return problem.code == code && (node.empty() || problem.node == node); });
+    std::erase_if(problems, [&](const Problem& problem) {
+      return problem.code == code && (node.empty() || problem.node == node);
+    });
   }
   // By name, of this node's links that work.
   std::map<std::string, std::uint32_t> own_round_trips() const {
     std::map<std::string, std::uint32_t> found;
     for (const MatrixLink& link : links) {
       const auto row = std::ranges::find(members, link.to, &MemberRow::node);
-      if (link.from == self && link.state == gossip::LinkState::kOk && row != members.end()) found[row->name] = link.rtt_ms;
+      if (link.from == self && link.state == gossip::LinkState::kOk && row != members.end())
+        found[row->name] = link.rtt_ms;
     }
     return found;
   }
   bool has(Code code) const { return std::ranges::count(problems, code, &Problem::code) != 0; }
   Health health() const {
-    if (problems.empty()) return Health::kHealthy;
-    return problems.front().severity == Severity::kCritical ? Health::kMajorityLost : Health::kDegraded;
+    if (problems.empty())
+      return Health::kHealthy;
+    return problems.front().severity == Severity::kCritical ? Health::kMajorityLost
+                                                            : Health::kDegraded;
   }
 };
 
-inline const char* to_text(Health health) { return name_of(health, {"healthy", "degraded", "majority_lost"}); }
-inline const char* to_text(Commits commits) {
-  return name_of(commits, {"unknown", "replicated", "waiting", "one_disk", "asynchronous", "single_node"});
+inline const char* to_text(Health health) {
+  return name_of(health, {"healthy", "degraded", "majority_lost"});
 }
-inline const char* to_text(EtcdRole role) { return name_of(role, {"none", "voter", "learner"}); }
+inline const char* to_text(Commits commits) {
+  return name_of(commits,
+                 {"unknown", "replicated", "waiting", "one_disk", "asynchronous", "single_node"});
+}
+inline const char* to_text(EtcdRole role) {
+  return name_of(role, {"none", "voter", "learner"});
+}
 inline const char* to_text(BallotState state) {
   return name_of(state, {"none", "collecting", "agreed dead", "vetoed", "not enough votes"});
 }
-inline const char* to_text(LeaveView::State state) { return name_of(state, {"handing over", "consented", "left", "refused"}); }
-inline const char* to_text(Evictions evictions) { return name_of(evictions, {"enforce", "shadow", "paused"}); }
+inline const char* to_text(LeaveView::State state) {
+  return name_of(state, {"handing over", "consented", "left", "refused"});
+}
+inline const char* to_text(Evictions evictions) {
+  return name_of(evictions, {"enforce", "shadow", "paused"});
+}
 
 }  // namespace fluxpg::supervisor

@@ -12,12 +12,14 @@
 
 namespace fluxpg::supervisor {
 
-// Each attempt is an outage, so a failed one must be remembered even if etcd is lost. All nodes keep this on their data volumes.
+// Each attempt is an outage, so a failed one must be remembered even if etcd is lost. All nodes
+// keep this on their data volumes.
 struct UpgradeAttempts {
   std::string database;       // the system identifier of the one that is to be upgraded
   std::uint32_t begun = 0;    // the number of the last attempt
   std::uint32_t excused = 0;  // a person allows an attempt after the one with this number
-  std::string failure;        // of the last attempt; empty: it goes on, or its node has not told why it ended
+  // Of the last attempt; empty: it goes on, or its node has not told why it ended.
+  std::string failure;
   bool operator==(const UpgradeAttempts&) const = default;
 
   bool needs_person() const { return begun > excused; }
@@ -27,8 +29,8 @@ struct UpgradeAttempts {
 struct UpgradeDiskSeen {
   std::uint32_t major = 0;  // 0: there is no database
   std::string system_id;
-  bool has_work = false;   // the folder for the new version exists
-  std::string ready;       // the system identifier of the complete database in it; empty: there is none
+  bool has_work = false;  // the folder for the new version exists
+  std::string ready;  // the system identifier of the complete database in it; empty: there is none
   bool switching = false;  // the old files and the new ones have begun to change places
   UpgradeAttempts attempts;
   std::string progress;  // of the running step, for people
@@ -44,12 +46,22 @@ struct UpgradeSettings {
 };
 
 // The verbs of database/tools/fluxpg/upgrade.
-enum class UpgradeStep : std::uint8_t { kCheck, kStop, kBuild, kFetch, kSeal, kSwitch, kDiscard, kRetire };
+enum class UpgradeStep : std::uint8_t {
+  kCheck,
+  kStop,
+  kBuild,
+  kFetch,
+  kSeal,
+  kSwitch,
+  kDiscard,
+  kRetire
+};
 inline const char* to_text(UpgradeStep step) {
   return name_of(step, {"check", "stop", "build", "fetch", "seal", "switch", "discard", "retire"});
 }
 
-// One step runs at a time. Only kDiscard may come during another one, which it ends. The answer is UpgradeStepEnded.
+// One step runs at a time. Only kDiscard may come during another one, which it ends. The answer is
+// UpgradeStepEnded.
 struct RunUpgradeStep {
   UpgradeStep step = UpgradeStep::kCheck;
   Endpoint source = {};        // of kFetch
@@ -68,10 +80,24 @@ struct SaveUpgradeAttempts {
 // The state that the pool keeps for its clients means nothing to another database.
 struct EndPooledSessions {};
 
-// How far the primary has come. Clients wait from kStops on. An attempt ends with kOpens or with kReturns.
-enum class UpgradeStage : std::uint8_t { kNone, kChecks, kChecked, kNotes, kStops, kBuilds, kCopies, kSeals, kDecides, kOpens, kReturns };
+// How far the primary has come. Clients wait from kStops on. An attempt ends with kOpens or with
+// kReturns.
+enum class UpgradeStage : std::uint8_t {
+  kNone,
+  kChecks,
+  kChecked,
+  kNotes,
+  kStops,
+  kBuilds,
+  kCopies,
+  kSeals,
+  kDecides,
+  kOpens,
+  kReturns
+};
 inline const char* to_text(UpgradeStage stage) {
-  return name_of(stage, {"none", "checks", "checked", "notes", "stops", "builds", "copies", "seals", "decides", "opens", "returns"});
+  return name_of(stage, {"none", "checks", "checked", "notes", "stops", "builds", "copies", "seals",
+                         "decides", "opens", "returns"});
 }
 
 // What a node tells the others. The names of the fields are those of the bulletin's JSON.
@@ -101,7 +127,10 @@ struct UpgradeHeard {
 };
 
 struct UpgradeOrdered {
-  enum class What : std::uint8_t { kRetry, kCancel } what = What::kRetry;
+  enum class What : std::uint8_t {
+    kRetry,
+    kCancel
+  } what = What::kRetry;
 };
 
 // For `status`, while POSTGRES_VERSION asks for an upgrade.

@@ -33,22 +33,28 @@ struct Report {
   bool refuses = false;        // writes, because of full disks
   bool has_margin = false;     // a full standby can still receive
   std::string fills;           // what takes the room, if little is left
-  // A standby deletes WAL, and writes all its pages, only at a checkpoint of the primary. It needs one after this position.
+  // A standby deletes WAL, and writes all its pages, only at a checkpoint of the primary. It needs
+  // one after this position.
   std::uint64_t wants_checkpoint = 0;
 
-  bool doubts_pages = false;                 // PostgreSQL has met a wrong checksum, and the search for that page goes on
-  std::string damaged;                       // the tables with damaged pages
-  std::uint64_t damage_id = 0;               // new for each damage that a new copy would mend; 0: there is none
-  std::vector<std::uint64_t> verified_for;   // the damage of other nodes after which all pages here were read, and were sound
-  std::uint64_t wants_sound_copy = 0;        // see AskForSoundCopy. `verified_for` answers it
-  bool reads_on_request = false;             // false: a node of 0.3.0, which does not answer that
-  std::vector<std::string> damaged_indexes;  // files that the primary should replace by rebuilding their index
-  bool rebuilds = false;                     // the primary is doing so
-  std::string intact_backup;                 // when the newest one without damaged pages ended
+  // PostgreSQL has met a wrong checksum, and the search for that page goes on.
+  bool doubts_pages = false;
+  std::string damaged;          // the tables with damaged pages
+  std::uint64_t damage_id = 0;  // new for each damage that a new copy would mend; 0: there is none
+  // The damage of other nodes after which all pages here were read, and were sound.
+  std::vector<std::uint64_t> verified_for;
+  std::uint64_t wants_sound_copy = 0;  // see AskForSoundCopy. `verified_for` answers it
+  bool reads_on_request = false;       // false: a node of 0.3.0, which does not answer that
+  // Files that the primary should replace by rebuilding their index.
+  std::vector<std::string> damaged_indexes;
+  bool rebuilds = false;      // the primary is doing so
+  std::string intact_backup;  // when the newest one without damaged pages ended
 
-  std::string refused_settings;                  // the error because of which PostgreSQL runs with its last working ones
-  std::string refused_alter_system;              // the same for postgresql.auto.conf, which was put back
-  std::map<std::string, std::uint16_t> altered;  // each setting of ALTER SYSTEM, with a hash of its value
+  // The error because of which PostgreSQL runs with its last working ones.
+  std::string refused_settings;
+  std::string refused_alter_system;  // the same for postgresql.auto.conf, which was put back
+  // Each setting of ALTER SYSTEM, with a hash of its value.
+  std::map<std::string, std::uint16_t> altered;
 
   bool down = false;                  // PostgreSQL is not running, or starts
   std::string stopped;                // the kind of a stopped process
@@ -61,10 +67,12 @@ struct Report {
   std::uint64_t total_mb = 0;  // 0: unknown. A primary gives the size of the clone that it serves
 
   // Only this node's agent gets these two.
-  bool replay_is_held = false;                 // by a pause, a delay or a query
-  std::map<std::string, std::uint64_t> marks;  // a number for each kind of `work`, which grows while that advances
+  bool replay_is_held = false;  // by a pause, a delay or a query
+  // A number for each kind of `work`, which grows while that advances.
+  std::map<std::string, std::uint64_t> marks;
 
-  // This node's ports for applications, each with the reason why it does not serve them; empty: it does.
+  // This node's ports for applications, each with the reason why it does not serve them; empty: it
+  // does.
   std::map<std::string, std::string> ports;
 
   // For nodes whose link to the primary is cut.

@@ -26,14 +26,16 @@ enum class Work : std::uint8_t {
 };
 // The turn in etcd has these names.
 inline const char* to_text(Work work) {
-  return name_of(
-      work, {"repair", "full-disk", "damaged-pages", "switchover", "leave", "ineligible", "restart", "secret", "upgrade", "placement"});
+  return name_of(work, {"repair", "full-disk", "damaged-pages", "switchover", "leave", "ineligible",
+                        "restart", "secret", "upgrade", "placement"});
 }
 
 constexpr Duration kWishLasts = seconds(3);  // without a repetition
-constexpr Duration kStepTakes = minutes(5);  // at most: a checkpoint, or a standby's replay after its start
+// At most: a checkpoint, or a standby's replay after its start.
+constexpr Duration kStepTakes = minutes(5);
 
-constexpr const char* kOtherWorkRuns = "Another switchover or restart is under way. Try again when it has ended.";
+constexpr const char* kOtherWorkRuns =
+    "Another switchover or restart is under way. Try again when it has ended.";
 
 // An operator's switchover or restart. NodeStatus::order shows how it goes.
 struct WorkOrdered {
@@ -49,7 +51,11 @@ struct WorkWanted {
 };
 // The answer to SwitchOver and RestartPostgres. kAgreed: it is done, or goes on.
 struct PatroniAnswered {
-  enum class Outcome : std::uint8_t { kAgreed, kNotNeeded, kFailed } outcome = Outcome::kFailed;
+  enum class Outcome : std::uint8_t {
+    kAgreed,
+    kNotNeeded,
+    kFailed
+  } outcome = Outcome::kFailed;
   std::string error = {};
 };
 
@@ -79,7 +85,11 @@ struct LeaveAnswer {
 
 struct OrderView {
   Work work = Work::kSwitchover;
-  enum class State : std::uint8_t { kUnderWay, kDone, kFailed } state = State::kUnderWay;
+  enum class State : std::uint8_t {
+    kUnderWay,
+    kDone,
+    kFailed
+  } state = State::kUnderWay;
   std::string text = {};
 };
 

@@ -11,16 +11,18 @@ std::string signed_bytes(const gossip::Statement& statement) {
   return out.take();
 }
 
-gossip::Statement make_statement(const Signing& signing, const Nonce& nonce, MemberId member, ClusterId cluster, Duration age) {
+gossip::Statement make_statement(const Signing& signing, const Nonce& nonce, MemberId member,
+                                 ClusterId cluster, Duration age) {
   gossip::Statement statement{signing.id(), nonce, member, cluster, milliseconds(to_ms(age)), {}};
   statement.signature = signing.sign(signed_bytes(statement));
   return statement;
 }
 
-bool vouches(const gossip::Statement& statement, const Nonce& nonce, const NodeId& node, MemberId member, ClusterId cluster,
-             Duration max_age, const Signing& signing) {
-  return statement.node == node && statement.nonce == nonce && statement.member == member && member && statement.cluster == cluster &&
-         statement.age >= Duration::zero() && statement.age <= max_age &&
+bool vouches(const gossip::Statement& statement, const Nonce& nonce, const NodeId& node,
+             MemberId member, ClusterId cluster, Duration max_age, const Signing& signing) {
+  return statement.node == node && statement.nonce == nonce && statement.member == member &&
+         member && statement.cluster == cluster && statement.age >= Duration::zero() &&
+         statement.age <= max_age &&
          signing.verify(node, signed_bytes(statement), statement.signature);
 }
 

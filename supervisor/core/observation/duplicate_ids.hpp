@@ -13,11 +13,15 @@ namespace fluxpg::supervisor {
 
 class DuplicateIds {
  public:
-  // Gossip repeats a conflict every few seconds while it lasts. `known`: the address that gossip has for this id. True: it is new.
-  bool heard(TimePoint now, const NodeId& id, const Endpoint& other, bool own, const Endpoint& known);
-  // This node's etcd answers. A node whose etcd answered before it heard of its copy is the original, and may start etcd again.
+  // Gossip repeats a conflict every few seconds while it lasts. `known`: the address that gossip
+  // has for this id. True: it is new.
+  bool heard(TimePoint now, const NodeId& id, const Endpoint& other, bool own,
+             const Endpoint& known);
+  // This node's etcd answers. A node whose etcd answered before it heard of its copy is the
+  // original, and may start etcd again.
   void serves() { original_ = original_ || !copied_; }
-  // A copy never starts its etcd, even if the other node falls silent: that one may only be cut off from here.
+  // A copy never starts its etcd, even if the other node falls silent: that one may only be cut off
+  // from here.
   bool keeps_etcd_down() const { return copied_ && !original_; }
   std::vector<std::string> problems(TimePoint now) const;
 

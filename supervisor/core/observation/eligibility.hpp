@@ -1,6 +1,8 @@
-// Decides this node's standing. The node announces it, so that all nodes and its Patroni act on the same one.
+// Decides this node's standing. The node announces it, so that all nodes and its Patroni act on the
+// same one.
 //
-// The evidence can be wrong. So a standing never counts as death, stops no replication and deletes nothing: it only moves roles.
+// The evidence can be wrong. So a standing never counts as death, stops no replication and deletes
+// nothing: it only moves roles.
 #pragma once
 
 #include <optional>
@@ -18,11 +20,13 @@ class Eligibility {
   void tick(const Now& now, const Observation& observed);
 
   Standing standing() const;
-  // True once this node should also hand over the primary role and its vote. That takes longer for a closed port, which may open again.
+  // True once this node should also hand over the primary role and its vote. That takes longer for
+  // a closed port, which may open again.
   bool must_hand_over(const Now& now) const;
   // What this node tells the others about their ports.
   const std::vector<std::uint64_t>& unreached() const { return unreached_; }
-  // True while the standing may change with the next answers of the Flux API, or this node must look for its replacements.
+  // True while the standing may change with the next answers of the Flux API, or this node must
+  // look for its replacements.
   bool awaits_list(const Now& now, const Observation& observed) const;
 
  private:

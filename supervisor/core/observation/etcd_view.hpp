@@ -1,4 +1,5 @@
-// What etcd shows: this node's own member, the member list, and fluxpg's keys. Read again about once a second.
+// What etcd shows: this node's own member, the member list, and fluxpg's keys. Read again about
+// once a second.
 #pragma once
 
 #include <map>
@@ -22,21 +23,25 @@ class EtcdView {
   EtcdView(std::string app, std::int64_t history_kept, std::uint64_t version = 0)
       : app_(std::move(app)), version_(version), history_kept_(history_kept) {}
 
-  // `remotes`: the etcds to read while this node's own is not a voter. `cluster`: that of this node's data. Answers of other clusters are
-  // ignored.
-  void tick(const Now& now, const std::vector<EtcdTarget>& remotes, ClusterId cluster, Effects& out);
+  // `remotes`: the etcds to read while this node's own is not a voter. `cluster`: that of this
+  // node's data. Answers of other clusters are ignored.
+  void tick(const Now& now, const std::vector<EtcdTarget>& remotes, ClusterId cluster,
+            Effects& out);
   // False if the answer brings nothing new.
   bool handle(const Now& now, ViewStep step, const etcd::Result& result, Effects& out);
   TimePoint next_deadline() const { return busy_ ? kNever : next_cycle_; }
-  // Grows when the members, the bindings, the `founded` key or this node's member id may have changed.
+  // Grows when the members, the bindings, the `founded` key or this node's member id may have
+  // changed.
   std::uint64_t version() const { return version_; }
   void refresh_soon() {
     next_cycle_ = TimePoint{};
     revision_read_ = -1;
   }
-  // Only a major upgrade changes the database's identifier, so that key is read again only on request.
+  // Only a major upgrade changes the database's identifier, so that key is read again only on
+  // request.
   void doubt_database() {
-    if (!database_.empty() && !std::exchange(database_is_doubted_, true)) refresh_soon();
+    if (!database_.empty() && !std::exchange(database_is_doubted_, true))
+      refresh_soon();
   }
   // This node has just written this record.
   void note_record(const Now& now, record::Record record, Epoch revision);
@@ -54,23 +59,30 @@ class EtcdView {
   // ---- the cluster ----
   bool has_list() const { return list_.has_value(); }
   const etcd::MemberList& list() const { return *list_; }
-  bool list_is_current(const Now& now) const { return list_ && linearizable_ && now.boot - list_at_ < seconds(8); }
+  bool list_is_current(const Now& now) const {
+    return list_ && linearizable_ && now.boot - list_at_ < seconds(8);
+  }
   bool list_is_linearizable() const { return linearizable_; }
   verdict::Electorate electorate() const;
   const etcd::Member* find(MemberId id) const;
   const etcd::Member* find_by_peer_url(const std::string& url) const;
 
   // ---- keys ----
-  bool keys_are_current(const Now& now) const { return keys_at_ != TimePoint{} && now.boot - keys_at_ < seconds(12); }
+  bool keys_are_current(const Now& now) const {
+    return keys_at_ != TimePoint{} && now.boot - keys_at_ < seconds(12);
+  }
   // When the last read of record and remover key was sent.
   TimePoint decision_as_of() const { return decision_as_of_; }
   const std::optional<record::Record>& record() const { return record_; }
   Epoch record_revision() const { return record_revision_; }
-  // True if the member list is newer than the record. Then it shows the result of a closed decision.
+  // True if the member list is newer than the record. Then it shows the result of a closed
+  // decision.
   bool list_follows_record() const { return list_as_of_ > record_changed_at_; }
   const std::optional<record::RemoverKey>& remover() const { return remover_; }
-  std::int64_t remover_revision() const { return remover_revision_; }  // of its last write; 0: there is none
-  // The ballot that the remover wrote to etcd, because gossip brought too few votes. The revision is that of its key; 0: there is none.
+  // Of its last write; 0: there is none.
+  std::int64_t remover_revision() const { return remover_revision_; }
+  // The ballot that the remover wrote to etcd, because gossip brought too few votes. The revision
+  // is that of its key; 0: there is none.
   const std::optional<verdict::Ballot>& referendum() const { return referendum_; }
   std::int64_t referendum_revision() const { return referendum_revision_; }
   etcd::LeaseId referendum_lease() const { return referendum_lease_; }
@@ -78,12 +90,14 @@ class EtcdView {
   const std::optional<record::Founded>& founded() const { return founded_; }
   bool founded_read() const { return founded_read_; }
   bool paused() const { return paused_create_ != 0; }
-  std::int64_t paused_create_revision() const { return paused_create_; }  // 0: not paused by an operator
+  // 0: not paused by an operator.
+  std::int64_t paused_create_revision() const { return paused_create_; }
   bool patroni_paused() const { return patroni_paused_; }
   // Patroni's dynamic configuration. It exists once some node has made the database.
   const std::optional<etcd::KeyValue>& patroni_config() const { return patroni_config_; }
   bool patroni_initialized() const { return patroni_config_.has_value(); }
-  const std::string& database() const { return database_; }  // the system identifier that Patroni keeps; empty: none known
+  // The system identifier that Patroni keeps; empty: none known.
+  const std::string& database() const { return database_; }
   std::int64_t database_revision() const { return database_revision_; }
   const std::map<MemberId, record::Binding>& bindings() const { return bindings_; }
   verdict::Bindings keys() const;
@@ -93,7 +107,8 @@ class EtcdView {
   // Key of the oldest closed decision, if the next close must delete it. Empty: there is room.
   const std::string& history_overflow() const { return history_overflow_; }
   const record::ReplacedPrimary& replaced() const { return replaced_; }  // without a name: none yet
-  const std::string& problem() const { return problem_; }                // a malformed key, or answers of another cluster
+  // A malformed key, or answers of another cluster.
+  const std::string& problem() const { return problem_; }
 
  private:
   using Step = ViewStep;

@@ -1,7 +1,7 @@
 // Counts the evictions that end while this daemon runs, by rule and outcome.
 //
-// Every daemon reads the history in etcd, so all daemons count the same evictions. Those that ended before the daemon started are not
-// counted: the counter begins at 0 again, as Prometheus expects.
+// Every daemon reads the history in etcd, so all daemons count the same evictions. Those that ended
+// before the daemon started are not counted: the counter begins at 0 again, as Prometheus expects.
 #pragma once
 
 #include <algorithm>
@@ -17,7 +17,9 @@
 namespace fluxpg::supervisor {
 
 // True if the change removes a voter that did not ask for it.
-inline bool is_eviction(const record::Change& change) { return change.removes_voter() && !change.is_voluntary(); }
+inline bool is_eviction(const record::Change& change) {
+  return change.removes_voter() && !change.is_voluntary();
+}
 
 class EvictionCount {
  public:
@@ -25,11 +27,15 @@ class EvictionCount {
   void look(const std::vector<record::Record>& history) {
     const Epoch newest = history.empty() ? Epoch{} : history.front().epoch;
     for (const record::Record& record : history) {
-      if (!seen_ || record.epoch <= *seen_) break;
-      const bool of_many = record.change.rule == record::Rule::kUnlisted && record.electorate.voters.size() > kManyVoters;
-      if (of_many) ++ended_["unlisted_evictions_of_many"];
+      if (!seen_ || record.epoch <= *seen_)
+        break;
+      const bool of_many = record.change.rule == record::Rule::kUnlisted &&
+                           record.electorate.voters.size() > kManyVoters;
+      if (of_many)
+        ++ended_["unlisted_evictions_of_many"];
       if (is_eviction(record.change))
-        ++ended_["evictions." + std::string(to_text(record.change.rule)) + "." + std::string(to_text(record.outcome))];
+        ++ended_["evictions." + std::string(to_text(record.change.rule)) + "." +
+                 std::string(to_text(record.outcome))];
     }
     seen_ = std::max(seen_.value_or(Epoch{}), newest);
   }

@@ -1,7 +1,8 @@
 // Who the voters are, also while etcd cannot be asked.
 //
-// A restarted etcd without a leader does not return its member list. The daemon therefore saves each promotion and removal to disk before
-// it calls etcd. If the result is unknown after a crash, the daemon checks for a majority both with and without that member.
+// A restarted etcd without a leader does not return its member list. The daemon therefore saves
+// each promotion and removal to disk before it calls etcd. If the result is unknown after a crash,
+// the daemon checks for a majority both with and without that member.
 #pragma once
 
 #include <algorithm>
@@ -13,19 +14,23 @@
 
 namespace fluxpg::supervisor {
 
-// The voters as etcd lists them. If etcd was not read since this daemon started, as the daemon saved them.
+// The voters as etcd lists them. If etcd was not read since this daemon started, as the daemon
+// saved them.
 std::vector<KnownVoter> known_voters(const Observation& observed);
-// The same, with the time since when each voter is silent, for the state file. nullopt: nothing is known.
-std::optional<std::vector<KnownVoter>> voters_to_remember(const Now& now, const Observation& observed);
-// The learners, for the state file. One of them may be promoted later, and this node may not see it.
+// The same, with the time since when each voter is silent, for the state file. nullopt: nothing is
+// known.
+std::optional<std::vector<KnownVoter>> voters_to_remember(const Now& now,
+                                                          const Observation& observed);
+// The learners, for the state file. One of them may be promoted later, and this node may not see
+// it.
 std::vector<KnownLearner> learners_to_remember(const Now& now, const Observation& observed);
 // True if the saved voters allow for this change. Only then may etcd be called.
 bool remembers(const std::vector<KnownVoter>& voters, const record::Change& change);
 
 const KnownVoter* find(const std::vector<KnownVoter>& voters, MemberId member);
 const KnownLearner* known_learner(const NodeState& state, MemberId member);
-// True if this node's etcd data has Patroni's keys. A learner that has just joined lacks them. Without its configuration, Patroni would
-// make a new, empty database.
+// True if this node's etcd data has Patroni's keys. A learner that has just joined lacks them.
+// Without its configuration, Patroni would make a new, empty database.
 bool has_patroni_keys(const Observation& observed);
 
 // How many of the voters meet a condition.
@@ -42,7 +47,9 @@ struct Shares {
   bool surely() const { return with.is_majority() && without.is_majority(); }
   bool possibly() const { return with.is_majority() || without.is_majority(); }
   // The voter set that lacks a majority. If both do, or none does: the larger one.
-  const Share& worse() const { return with.is_majority() && !without.is_majority() ? without : with; }
+  const Share& worse() const {
+    return with.is_majority() && !without.is_majority() ? without : with;
+  }
 };
 template <class Predicate>
 Shares shares(const std::vector<KnownVoter>& voters, Predicate does) {
@@ -50,7 +57,8 @@ Shares shares(const std::vector<KnownVoter>& voters, Predicate does) {
   for (const KnownVoter& voter : voters) {
     const std::size_t counts = does(voter) ? 1 : 0;
     ++result.with.voters, result.with.those += counts;
-    if (!voter.uncertain) ++result.without.voters, result.without.those += counts;
+    if (!voter.uncertain)
+      ++result.without.voters, result.without.those += counts;
   }
   return result;
 }

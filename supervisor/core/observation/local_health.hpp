@@ -1,5 +1,7 @@
-// Decides whether this node may vote. After a suspension, a clock jump or late timers it abstains for a while.
-// Missing answers of other nodes are no reason. Otherwise one dead voter would silence all the others.
+// Decides whether this node may vote. After a suspension, a clock jump or late timers it abstains
+// for a while.
+// Missing answers of other nodes are no reason. Otherwise one dead voter would silence all the
+// others.
 #pragma once
 
 #include <string>
@@ -21,12 +23,16 @@ class LocalHealth {
     const Duration jumped = (now.wall - last_.wall) - boot;
     const bool late = promised != kNever && now.boot > promised && now.boot - promised > kLate;
     if (suspended > kTolerance) {
-      set(now, dwell, "just resumed from a suspension of " + std::to_string(to_ms(suspended)) + " ms");
+      set(now, dwell,
+          "just resumed from a suspension of " + std::to_string(to_ms(suspended)) + " ms");
     } else if (late) {
-      set(now, dwell, "my own timers were " + std::to_string(to_ms(now.boot - promised)) + " ms late");
+      set(now, dwell,
+          "my own timers were " + std::to_string(to_ms(now.boot - promised)) + " ms late");
     } else if (jumped > kTolerance || jumped < -kTolerance) {
-      // A clock that jumps again and again must not silence this node for ever, so a new jump does not extend the wait.
-      if (now.boot >= until_ + dwell) set(now, dwell, "my clock jumped by " + std::to_string(to_ms(jumped)) + " ms");
+      // A clock that jumps again and again must not silence this node for ever, so a new jump does
+      // not extend the wait.
+      if (now.boot >= until_ + dwell)
+        set(now, dwell, "my clock jumped by " + std::to_string(to_ms(jumped)) + " ms");
     }
     last_ = now;
   }

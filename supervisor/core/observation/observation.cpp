@@ -7,13 +7,16 @@ namespace fluxpg::supervisor {
 using gossip::State;
 
 namespace {
-constexpr Duration kAnswersNow = seconds(15);      // gossip may skip the pings to a live member for some seconds
+// Gossip may skip the pings to a live member for some seconds.
+constexpr Duration kAnswersNow = seconds(15);
 constexpr Duration kEtcdAnswersNow = seconds(12);  // asked every 2 s, and some may go wrong
 }  // namespace
 
 bool Observation::has_no_etcd_data() const {
-  if (!host_known || state.member() || state.restore_order() != nullptr) return false;
-  if (!host.unreadable.empty()) return false;
+  if (!host_known || state.member() || state.restore_order() != nullptr)
+    return false;
+  if (!host.unreadable.empty())
+    return false;
   return !host.etcd_data || state.started_plan() != nullptr;
 }
 
@@ -23,13 +26,15 @@ const gossip::MemberView* Observation::heard(const NodeId& node) const {
 }
 
 const gossip::NodeInfo* Observation::info(const NodeId& node) const {
-  if (node == self()) return &gossip.self();
+  if (node == self())
+    return &gossip.self();
   const auto* other = heard(node);
   return other == nullptr ? nullptr : &other->info;
 }
 
 bool Observation::alive(const NodeId& node) const {
-  if (node == self()) return true;
+  if (node == self())
+    return true;
   const auto* other = heard(node);
   return other != nullptr && (other->state == State::kAlive || other->state == State::kSuspect);
 }
@@ -40,7 +45,9 @@ Standing Observation::standing(const NodeId& node) const {
 }
 
 bool Observation::votes(const NodeId& node) const {
-  const auto is_its_seat = [&](const etcd::Member& member) { return !member.learner && node_of(member.id) == node; };
+  const auto is_its_seat = [&](const etcd::Member& member) {
+    return !member.learner && node_of(member.id) == node;
+  };
   return view.has_list() && std::ranges::any_of(view.list().members, is_its_seat);
 }
 
@@ -51,10 +58,12 @@ bool Observation::another_is_primary() const {
 }
 
 bool Observation::reachable_only_through_etcd(const Now& now, const NodeId& node) const {
-  if (alive(node)) return false;
+  if (alive(node))
+    return false;
   const gossip::MemberView* other = heard(node);
   const TimePoint answered = liveness.last_answer(node);
-  return answered != TimePoint{} && now.boot - answered < kEtcdAnswersNow && (other == nullptr || answered > other->since);
+  return answered != TimePoint{} && now.boot - answered < kEtcdAnswersNow &&
+         (other == nullptr || answered > other->since);
 }
 
 bool Observation::hears_majority(const Now& now) const {
@@ -72,22 +81,27 @@ NodeId Observation::node_of(MemberId member) const {
 }
 
 MemberId Observation::own_member() const {
-  if (!view.own() || !view.has_list()) return MemberId{};
+  if (!view.own() || !view.has_list())
+    return MemberId{};
   const MemberId id = view.own()->header.member;
   return view.find(id) == nullptr ? MemberId{} : id;
 }
 
 std::string Observation::name_of(MemberId member) const {
-  if (const auto* listed = view.find(member); listed != nullptr && !listed->name.empty()) return listed->name;
+  if (const auto* listed = view.find(member); listed != nullptr && !listed->name.empty())
+    return listed->name;
   const auto bound = view.bindings().find(member);
-  if (bound != view.bindings().end() && !bound->second.name.empty()) return bound->second.name;
+  if (bound != view.bindings().end() && !bound->second.name.empty())
+    return bound->second.name;
   return to_text(member);
 }
 
 std::map<MemberId, std::string> Observation::names() const {
   std::map<MemberId, std::string> result;
-  if (!view.has_list()) return result;
-  for (const etcd::Member& member : view.list().members) result[member.id] = name_of(member.id);
+  if (!view.has_list())
+    return result;
+  for (const etcd::Member& member : view.list().members)
+    result[member.id] = name_of(member.id);
   return result;
 }
 
@@ -97,43 +111,56 @@ std::string Observation::name_of(const NodeId& node) const {
 }
 
 std::string Observation::address_of(const NodeId& node) const {
-  if (const auto* known = info(node); known != nullptr) return known->address;
+  if (const auto* known = info(node); known != nullptr)
+    return known->address;
   for (const auto& [member, binding] : view.bindings()) {
-    if (binding.node == node) return binding.address;
+    if (binding.node == node)
+      return binding.address;
   }
   return "";
 }
 
 discovery::Presence Observation::presence(const Now& now, const NodeId& node) const {
   const std::string address = address_of(node);
-  if (address.empty()) return discovery::Presence::kUnknown;
-  return node_at_same_address(now, node) != nullptr ? discovery::Presence::kUnlisted : listing.presence(now, address);
+  if (address.empty())
+    return discovery::Presence::kUnknown;
+  return node_at_same_address(now, node) != nullptr ? discovery::Presence::kUnlisted
+                                                    : listing.presence(now, address);
 }
 
 discovery::Presence Observation::presence_of_dead(const Now& now, const NodeId& node) const {
   const std::string address = address_of(node);
   const discovery::Presence usual = presence(now, node);
-  if (address.empty() || usual == discovery::Presence::kUnlisted) return usual;
+  if (address.empty() || usual == discovery::Presence::kUnlisted)
+    return usual;
   return listing.presence(now, address, config.listing.eviction_window());
 }
 
 std::string Observation::describe_presence(const Now& now, const NodeId& node) const {
   const std::string address = address_of(node);
-  if (address.empty()) return "its address is unknown";
+  if (address.empty())
+    return "its address is unknown";
   if (const auto* other = node_at_same_address(now, node))
     return "another node (" + short_text(other->id) + ") lives at its address " + address + " now";
   return listing.describe(now, address, config.listing.eviction_window());
 }
 
-const gossip::NodeInfo* Observation::node_at_same_address(const Now& now, const NodeId& node) const {
-  // After a restart of all daemons, gossip may not know the dead node. Then etcd has its address, and all nodes have the same ports.
+const gossip::NodeInfo* Observation::node_at_same_address(const Now& now,
+                                                          const NodeId& node) const {
+  // After a restart of all daemons, gossip may not know the dead node. Then etcd has its address,
+  // and all nodes have the same ports.
   const gossip::NodeInfo* dead = info(node);
-  const Endpoint place{address_of(node), dead == nullptr ? config.ports.gossip : dead->ports.gossip};
-  if (place.address.empty() || alive(node)) return nullptr;
+  const Endpoint place{address_of(node),
+                       dead == nullptr ? config.ports.gossip : dead->ports.gossip};
+  if (place.address.empty() || alive(node))
+    return nullptr;
   for (const auto& [id, member] : gossip.members()) {
-    const bool answers = member.state == State::kAlive && now.boot - member.last_answer < kAnswersNow;
-    // If the node at that address is an etcd member, the address is its own, and the dead node announced a wrong one.
-    if (id != node && answers && !member.info.member && member.info.gossip_endpoint() == place) return &member.info;
+    const bool answers =
+        member.state == State::kAlive && now.boot - member.last_answer < kAnswersNow;
+    // If the node at that address is an etcd member, the address is its own, and the dead node
+    // announced a wrong one.
+    if (id != node && answers && !member.info.member && member.info.gossip_endpoint() == place)
+      return &member.info;
   }
   return nullptr;
 }
@@ -142,8 +169,10 @@ std::vector<const gossip::NodeInfo*> Observation::too_old() const {
   std::vector<const gossip::NodeInfo*> found;
   for (const auto& [id, member] : gossip.members()) {
     const std::string& version = member.info.version;
-    const bool is_too_old = version.starts_with("0.1.") || version.starts_with("0.2.") || version.starts_with("0.3.");
-    if (alive(id) && is_too_old) found.push_back(&member.info);
+    const bool is_too_old =
+        version.starts_with("0.1.") || version.starts_with("0.2.") || version.starts_with("0.3.");
+    if (alive(id) && is_too_old)
+      found.push_back(&member.info);
   }
   return found;
 }
@@ -151,14 +180,16 @@ std::vector<const gossip::NodeInfo*> Observation::too_old() const {
 std::vector<const gossip::NodeInfo*> Observation::with_etcd() const {
   std::vector<const gossip::NodeInfo*> result;
   for (const auto& [id, member] : gossip.members()) {
-    if (member.state == State::kAlive && member.info.member && member.info.cluster) result.push_back(&member.info);
+    if (member.state == State::kAlive && member.info.member && member.info.cluster)
+      result.push_back(&member.info);
   }
   return result;
 }
 
 std::vector<const gossip::NodeInfo*> Observation::members_of_other_clusters() const {
   std::vector<const gossip::NodeInfo*> result = with_etcd();
-  std::erase_if(result, [this](const gossip::NodeInfo* info) { return info->cluster == state.cluster(); });
+  std::erase_if(result,
+                [this](const gossip::NodeInfo* info) { return info->cluster == state.cluster(); });
   return result;
 }
 
@@ -170,7 +201,8 @@ RunEtcd Observation::own_etcd() const {
   RunEtcd run;
   run.name = config.name;
   run.peer_url = peer_url(gossip.self());
-  run.client_url = "https://" + host_name(self()) + ":" + std::to_string(gossip.self().ports.etcd_client);
+  run.client_url =
+      "https://" + host_name(self()) + ":" + std::to_string(gossip.self().ports.etcd_client);
   run.initial_cluster = {{run.name, run.peer_url}};
   return run;
 }
@@ -180,16 +212,21 @@ EtcdTarget Observation::etcd_of(const gossip::NodeInfo& node) {
 }
 
 std::optional<EtcdTarget> Observation::etcd_of(MemberId member, const NodeId& node) const {
-  if (const gossip::NodeInfo* known = info(node); known != nullptr) return etcd_of(*known);
+  if (const gossip::NodeInfo* known = info(node); known != nullptr)
+    return etcd_of(*known);
   const std::string address = address_of(node);
-  if (address.empty()) return std::nullopt;
+  if (address.empty())
+    return std::nullopt;
   const etcd::Member* listed = view.find(member);
-  const auto url = listed == nullptr || listed->client_urls.empty() ? std::nullopt : endpoint_of_url(listed->client_urls.front());
+  const auto url = listed == nullptr || listed->client_urls.empty()
+                       ? std::nullopt
+                       : endpoint_of_url(listed->client_urls.front());
   return EtcdTarget{false, {address, url ? url->port : config.ports.etcd_client}, host_name(node)};
 }
 
 bool succeeds(const gossip::NodeInfo& node, const std::string& system_id, std::uint32_t timeline) {
-  if (!node.predecessor || node.predecessor->system_id != system_id || node.system_id == system_id) return false;
+  if (!node.predecessor || node.predecessor->system_id != system_id || node.system_id == system_id)
+    return false;
   return timeline <= node.predecessor->timeline;
 }
 

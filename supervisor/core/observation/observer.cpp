@@ -12,8 +12,8 @@ constexpr Duration kAskRefusingEvery = seconds(2);  // daemons whose etcd did no
 constexpr Duration kAskSilentEvery = seconds(2);    // etcds of silent voters
 }  // namespace
 
-Observer::Observer(const AgentConfig& config, const Signing& signing, const NodeState& state, gossip::NodeInfo self,
-                   std::uint64_t gossip_seed, const Now& now)
+Observer::Observer(const AgentConfig& config, const Signing& signing, const NodeState& state,
+                   gossip::NodeInfo self, std::uint64_t gossip_seed, const Now& now)
     : config_(config),
       signing_(signing),
       state_(state),
@@ -50,19 +50,24 @@ Observation Observer::observed(const Now& now) const {
 // ---- inputs ----
 
 bool Observer::take(const Now& now, const MessageReceived& input, Effects& out) {
-  if (const auto* ping = std::get_if<gossip::Ping>(&input.message)) links_.pinged(now.boot, ping->from);
+  if (const auto* ping = std::get_if<gossip::Ping>(&input.message))
+    links_.pinged(now.boot, ping->from);
   return note(now, gossip_.receive(now, input.route, input.message), out);
 }
 
-// A node that has no cluster yet has nothing to lose by a wrong number. Any other waits until the backends agree on a new one.
+// A node that has no cluster yet has nothing to lose by a wrong number. Any other waits until the
+// backends agree on a new one.
 bool Observer::take(const Now& now, const InstancesKnown& input) {
-  instances_are_sure_ = input.backend.empty() || instances_answers_.confirms(now.boot, input.backend, input.instances);
-  if (!instances_are_sure_ && instances_ != 0 && cluster_.view.has_list()) return false;
+  instances_are_sure_ = input.backend.empty() ||
+                        instances_answers_.confirms(now.boot, input.backend, input.instances);
+  if (!instances_are_sure_ && instances_ != 0 && cluster_.view.has_list())
+    return false;
   return std::exchange(instances_, input.instances) != input.instances;
 }
 
 bool Observer::take(const HostStatus& input, Effects& out) {
-  if (host_known_ && host_.etcd.state == Process::State::kRunning && input.etcd.state == Process::State::kExited) {
+  if (host_known_ && host_.etcd.state == Process::State::kRunning &&
+      input.etcd.state == Process::State::kExited) {
     out.warn("etcd ended with exit code " + std::to_string(input.etcd.exit_code));
   }
   const bool news = !host_known_ || input != host_;
@@ -73,25 +78,32 @@ bool Observer::take(const HostStatus& input, Effects& out) {
 
 void Observer::take(const PostgresSettingsChecked& input, Effects& out) {
   settings_ = input;
-  if (input.error.empty()) return;
-  settings_->error = "POSTGRES_SETTINGS is not used, and PostgreSQL keeps its settings: " + input.error;
+  if (input.error.empty())
+    return;
+  settings_->error =
+      "POSTGRES_SETTINGS is not used, and PostgreSQL keeps its settings: " + input.error;
   out.warn(settings_->error);
 }
 
 void Observer::note_life(const Now& now, const etcd::Header& answered) {
   const EtcdView& view = cluster_.view;
-  if (!view.has_list() || answered.cluster != view.list().header.cluster) return;
+  if (!view.has_list() || answered.cluster != view.list().header.cluster)
+    return;
   const auto bound = view.bindings().find(answered.member);
-  if (bound != view.bindings().end()) cluster_.liveness.answered(bound->second.node, now.boot);
+  if (bound != view.bindings().end())
+    cluster_.liveness.answered(bound->second.node, now.boot);
 }
 
 // The signed status of this node's etcd, for another daemon.
-std::optional<gossip::Statement> Observer::statement(void* self, const Now& now, const Nonce& nonce) {
+std::optional<gossip::Statement> Observer::statement(void* self, const Now& now,
+                                                     const Nonce& nonce) {
   const Observer& observer = *static_cast<Observer*>(self);
   const EtcdView& view = observer.cluster_.view;
-  if (!view.own()) return std::nullopt;
+  if (!view.own())
+    return std::nullopt;
   const etcd::Header& header = view.own()->header;
-  return make_statement(observer.signing_, nonce, header.member, header.cluster, now.boot - view.own_at());
+  return make_statement(observer.signing_, nonce, header.member, header.cluster,
+                        now.boot - view.own_at());
 }
 
 bool Observer::note(const Now& now, gossip::Effects effects, Effects& out) {
@@ -105,20 +117,28 @@ bool Observer::note(const Now& now, gossip::Effects effects, Effects& out) {
       out.become(std::move(next));
     } else if (auto* changed = std::get_if<gossip::StateChanged>(&effect)) {
       news = true;
-      // An unreachable node answers no ping, and refutes the suspicion each time. That would be three lines a second.
+      // An unreachable node answers no ping, and refutes the suspicion each time. That would be
+      // three lines a second.
       const bool stays_live = !gossip::is_gone(changed->from) && !gossip::is_gone(changed->to);
-      const bool is_expected = stays_live && observed(now).standing(changed->id) == Standing::kUnreachable;
-      if (!is_expected) out.info(observed(now).name_of(changed->id) + " is " + to_text(changed->to) + ": " + changed->why);
-      if (gossip::is_gone(changed->to)) cluster_.liveness.died(changed->id, now.boot);
-      if (!gossip::is_gone(changed->to) && (gossip::is_gone(changed->from) || changed->from == changed->to))
+      const bool is_expected =
+          stays_live && observed(now).standing(changed->id) == Standing::kUnreachable;
+      if (!is_expected)
+        out.info(observed(now).name_of(changed->id) + " is " + to_text(changed->to) + ": " +
+                 changed->why);
+      if (gossip::is_gone(changed->to))
+        cluster_.liveness.died(changed->id, now.boot);
+      if (!gossip::is_gone(changed->to) &&
+          (gossip::is_gone(changed->from) || changed->from == changed->to))
         cluster_.liveness.returned(changed->id, now.boot);
     } else if (auto* conflict = std::get_if<gossip::IdentityConflict>(&effect)) {
       const bool own = conflict->id == signing_.id();
       const gossip::NodeInfo* known = observed(now).info(conflict->id);
-      if (!own) cluster_.liveness.has_copy(conflict->id, now.boot);
-      if (duplicate_ids_.heard(now.boot, conflict->id, conflict->other, own, known == nullptr ? Endpoint{} : known->gossip_endpoint())) {
-        out.say(Say::Level::kError,
-                to_text(conflict->other) + " speaks with the identity of " + (own ? "this node" : observed(now).name_of(conflict->id)));
+      if (!own)
+        cluster_.liveness.has_copy(conflict->id, now.boot);
+      if (duplicate_ids_.heard(now.boot, conflict->id, conflict->other, own,
+                               known == nullptr ? Endpoint{} : known->gossip_endpoint())) {
+        out.say(Say::Level::kError, to_text(conflict->other) + " speaks with the identity of " +
+                                        (own ? "this node" : observed(now).name_of(conflict->id)));
       }
     } else if (auto* answered = std::get_if<gossip::Answered>(&effect)) {
       note(now, *answered);
@@ -130,9 +150,9 @@ bool Observer::note(const Now& now, gossip::Effects effects, Effects& out) {
 
 void Observer::note(const Now& now, const gossip::Answered& answered) {
   const gossip::NodeInfo* info = observed(now).info(answered.id);
-  const bool confirms =
-      answered.statement && info != nullptr && info->member &&
-      vouches(*answered.statement, answered.nonce, answered.id, info->member, info->cluster, config_.rules.statement_age, signing_);
+  const bool confirms = answered.statement && info != nullptr && info->member &&
+                        vouches(*answered.statement, answered.nonce, answered.id, info->member,
+                                info->cluster, config_.rules.statement_age, signing_);
   if (confirms) {
     cluster_.liveness.note(answered.id, now.boot);
   } else if (answered.asked_for_statement) {
@@ -159,13 +179,16 @@ void Observer::look(const Now& now, Effects& out) {
   } else if (view.has_list() && cluster_.majority_heard_since == kNever) {
     cluster_.majority_heard_since = now.boot;
   }
-  if (view.own_answers(now)) duplicate_ids_.serves();
+  if (view.own_answers(now))
+    duplicate_ids_.serves();
 }
 
-// The etcds that this node reads beside its own. A member reads only its own cluster. A node that archived its data for a recovered cluster
-// prefers that one. If no node of it is left, it may have been replaced in turn, so the node reads any cluster.
+// The etcds that this node reads beside its own. A member reads only its own cluster. A node that
+// archived its data for a recovered cluster prefers that one. If no node of it is left, it may have
+// been replaced in turn, so the node reads any cluster.
 std::vector<EtcdTarget> Observer::remotes(const Now& now) const {
-  if (state_.restore_order() != nullptr) return {};
+  if (state_.restore_order() != nullptr)
+    return {};
   const auto* unattached = state_.as<life::Unattached>();
   const ClusterId wanted = unattached == nullptr ? state_.cluster() : unattached->preferred;
   std::vector<EtcdTarget> preferred, others;
@@ -176,15 +199,18 @@ std::vector<EtcdTarget> Observer::remotes(const Now& now) const {
   return preferred.empty() && !state_.cluster() ? others : preferred;
 }
 
-// A cluster grows as soon as new machines run. An operator changes NODES on the old ones later, and needs a healthy cluster for that.
+// A cluster grows as soon as new machines run. An operator changes NODES on the old ones later, and
+// needs a healthy cluster for that.
 void Observer::count_running(const Now& now) {
   running_ = 0;
-  if (!config_.listing.from_nodes || !state_.cluster() || instances_ == 0) return;
+  if (!config_.listing.from_nodes || !state_.cluster() || instances_ == 0)
+    return;
   const Observation facts = observed(now);
   std::set<std::string> addresses{config_.address};
   for (const auto& [id, member] : gossip_.members()) {
     const bool foreign = member.info.cluster && member.info.cluster != state_.cluster();
-    if (facts.alive(id) && !member.info.leaving && !foreign) addresses.insert(member.info.address);
+    if (facts.alive(id) && !member.info.leaving && !foreign)
+      addresses.insert(member.info.address);
   }
   running_ = static_cast<std::uint32_t>(addresses.size());
 }
@@ -193,14 +219,18 @@ void Observer::count_running(const Now& now) {
 void Observer::track_members(const Now& now) {
   const EtcdView& view = cluster_.view;
   cluster_.has_silent_voter = false;
-  if (!view.has_list()) return;
+  if (!view.has_list())
+    return;
   const Observation facts = observed(now);
   std::map<MemberId, TimePoint> still;
   for (const etcd::Member& member : view.list().members) {
     const NodeId node = facts.node_of(member.id);
-    if (!member.learner && !facts.alive(node)) cluster_.has_silent_voter = true;
-    if (const std::string address = facts.address_of(node); !address.empty()) listing_.expect(now, address);
-    if (node && (node == signing_.id() || gossip_.members().count(node) > 0)) continue;
+    if (!member.learner && !facts.alive(node))
+      cluster_.has_silent_voter = true;
+    if (const std::string address = facts.address_of(node); !address.empty())
+      listing_.expect(now, address);
+    if (node && (node == signing_.id() || gossip_.members().count(node) > 0))
+      continue;
     const auto known = cluster_.unclaimed_since.find(member.id);
     still[member.id] = known == cluster_.unclaimed_since.end() ? now.boot : known->second;
   }
@@ -210,29 +240,39 @@ void Observer::track_members(const Now& now) {
 void Observer::ask_others(const Now& now, Effects& out) {
   const Observation facts = observed(now);
   const bool everybody = now.boot >= ask_all_at_;
-  if ((everybody || now.boot >= ask_refusing_at_) && (facts.view.has_list() || !facts.members_of_other_clusters().empty())) {
-    if (everybody) ask_all_at_ = now.boot + kAskAllEvery;
+  if ((everybody || now.boot >= ask_refusing_at_) &&
+      (facts.view.has_list() || !facts.members_of_other_clusters().empty())) {
+    if (everybody)
+      ask_all_at_ = now.boot + kAskAllEvery;
     ask_refusing_at_ = now.boot + kAskRefusingEvery;
     std::vector<NodeId> targets;
     for (const auto& [id, member] : gossip_.members()) {
-      if (member.state != gossip::State::kAlive || !member.info.member) continue;
-      if (everybody || facts.liveness.refuses(id, now.boot)) targets.push_back(id);
+      if (member.state != gossip::State::kAlive || !member.info.member)
+        continue;
+      if (everybody || facts.liveness.refuses(id, now.boot))
+        targets.push_back(id);
     }
-    for (const NodeId& id : targets) take(now, gossip::ProbeNow{id, true}, out);
+    for (const NodeId& id : targets)
+      take(now, gossip::ProbeNow{id, true}, out);
   }
-  if (now.boot < ask_silent_at_ || !cluster_.has_silent_voter || !facts.view.has_list()) return;
+  if (now.boot < ask_silent_at_ || !cluster_.has_silent_voter || !facts.view.has_list())
+    return;
   ask_silent_at_ = now.boot + kAskSilentEvery;
   for (const MemberId voter : facts.view.electorate().voters) {
     const NodeId node = facts.node_of(voter);
-    if (!node || facts.alive(node)) continue;
+    if (!node || facts.alive(node))
+      continue;
     // After a restart of this daemon, gossip may not know the node yet.
-    if (auto etcd = facts.etcd_of(voter, node)) out.ask(SilentVoterStatus{}, std::move(*etcd), etcd::GetStatus{}, seconds(2));
+    if (auto etcd = facts.etcd_of(voter, node))
+      out.ask(SilentVoterStatus{}, std::move(*etcd), etcd::GetStatus{}, seconds(2));
   }
 }
 
 void Observer::tell_problems(const Now& now, NodeStatus& out) const {
-  for (std::string& text : duplicate_ids_.problems(now.boot)) out.add({"duplicate-identity", "", std::move(text)});
-  for (std::string& text : links_.problems(now.boot, gossip_)) out.add({"gossip-port-closed", "", std::move(text)});
+  for (std::string& text : duplicate_ids_.problems(now.boot))
+    out.add({"duplicate-identity", "", std::move(text)});
+  for (std::string& text : links_.problems(now.boot, gossip_))
+    out.add({"gossip-port-closed", "", std::move(text)});
 }
 
 bool Observer::starts_new_cluster() {
@@ -242,7 +282,10 @@ bool Observer::starts_new_cluster() {
   return starts && view.has_list() && (!view.founded() || view.founded()->token != plan);
 }
 
-// The version goes on, so that no part takes the facts about the new cluster for those that it has seen.
-void Observer::forget_cluster() { cluster_ = Cluster{EtcdView(config_.app, config_.rules.history, cluster_.view.version() + 1)}; }
+// The version goes on, so that no part takes the facts about the new cluster for those that it has
+// seen.
+void Observer::forget_cluster() {
+  cluster_ = Cluster{EtcdView(config_.app, config_.rules.history, cluster_.view.version() + 1)};
+}
 
 }  // namespace fluxpg::supervisor

@@ -1,4 +1,5 @@
-// Collects what this node knows. Facts change only here. All other parts read them as a const Observation.
+// Collects what this node knows. Facts change only here. All other parts read them as a const
+// Observation.
 #pragma once
 
 #include <map>
@@ -19,8 +20,8 @@ namespace fluxpg::supervisor {
 class Observer {
  public:
   // `config`, `signing` and `state` must outlive this object.
-  Observer(const AgentConfig& config, const Signing& signing, const NodeState& state, gossip::NodeInfo self, std::uint64_t gossip_seed,
-           const Now& now);
+  Observer(const AgentConfig& config, const Signing& signing, const NodeState& state,
+           gossip::NodeInfo self, std::uint64_t gossip_seed, const Now& now);
   Observer(const Observer&) = delete;
   Observer& operator=(const Observer&) = delete;
 
@@ -29,10 +30,16 @@ class Observer {
   // ---- 1. Inputs. True if an input brings news, so that a step is due. ----
 
   // `promised`: when this node said that it would be called at the latest.
-  void woke_up(const Now& now, TimePoint promised) { health_.note(now, promised, config_.rules.unwell_dwell); }
-  bool take(const Now& now, const gossip::Event& event, Effects& out) { return note(now, gossip_.handle(now, event), out); }
+  void woke_up(const Now& now, TimePoint promised) {
+    health_.note(now, promised, config_.rules.unwell_dwell);
+  }
+  bool take(const Now& now, const gossip::Event& event, Effects& out) {
+    return note(now, gossip_.handle(now, event), out);
+  }
   bool take(const Now& now, const MessageReceived& input, Effects& out);
-  void take(const Now& now, const gossip::NodeInfo& announcement, Effects& out) { note(now, gossip_.announce(now, announcement), out); }
+  void take(const Now& now, const gossip::NodeInfo& announcement, Effects& out) {
+    note(now, gossip_.announce(now, announcement), out);
+  }
   void take(const Now& now, const ListingAnswered& input) { listing_.handle(now, input.answer); }
   bool take(const Now& now, const InstancesKnown& input);
   bool take(const HostStatus& input, Effects& out);
@@ -51,7 +58,8 @@ class Observer {
   // ---- 2. At the beginning of a step ----
 
   void look(const Now& now, Effects& out);
-  // Asks the live daemons for a signed status of their etcd, and the etcds of silent voters for an answer.
+  // Asks the live daemons for a signed status of their etcd, and the etcds of silent voters for an
+  // answer.
   void ask_others(const Now& now, Effects& out);
 
   // When look() is due, and when gossip is.
@@ -66,7 +74,8 @@ class Observer {
   // Nodes with one id, and links that work in one direction only.
   void tell_problems(const Now& now, NodeStatus& out) const;
 
-  // True once, when this node starts etcd as a founder and what it read belongs to an earlier cluster.
+  // True once, when this node starts etcd as a founder and what it read belongs to an earlier
+  // cluster.
   bool starts_new_cluster();
   // This node has changed its cluster.
   void forget_cluster();

@@ -1,4 +1,5 @@
-// Carries the timeline number of the last promotion from one value of /sync to the next, so that no number is used twice.
+// Carries the timeline number of the last promotion from one value of /sync to the next, so that no
+// number is used twice.
 #pragma once
 
 #include <string>

@@ -21,7 +21,8 @@ std::vector<std::string> comma_separated(std::string_view text) {
   std::vector<std::string> result;
   while (!text.empty()) {
     const std::size_t end = std::min(text.find(','), text.size());
-    if (end > 0) result.emplace_back(text.substr(0, end));
+    if (end > 0)
+      result.emplace_back(text.substr(0, end));
     text.remove_prefix(std::min(end + 1, text.size()));
   }
   std::sort(result.begin(), result.end());
@@ -36,9 +37,11 @@ std::int64_t number_at(const Json& json, const char* field) {
 std::vector<std::string> texts_at(const Json& json, const char* field) {
   std::vector<std::string> result;
   const auto found = json.find(field);
-  if (found == json.end() || !found->is_array()) return result;
+  if (found == json.end() || !found->is_array())
+    return result;
   for (const Json& item : *found) {
-    if (item.is_string()) result.push_back(item);
+    if (item.is_string())
+      result.push_back(item);
   }
   return result;
 }
@@ -47,17 +50,23 @@ std::vector<TimePart> parts_at(const Json& json, const char* field) {
   constexpr std::int64_t kDay = 86'400'000;
   std::vector<TimePart> result;
   const auto found = json.find(field);
-  if (found == json.end() || !found->is_array()) return result;
-  for (const Json& item : *found) result.push_back({text_at(item, "name"), std::clamp<std::int64_t>(number_at(item, "ms"), 0, kDay)});
+  if (found == json.end() || !found->is_array())
+    return result;
+  for (const Json& item : *found)
+    result.push_back(
+        {text_at(item, "name"), std::clamp<std::int64_t>(number_at(item, "ms"), 0, kDay)});
   return result;
 }
 
-std::string as_text(const Json& json) { return json.dump(-1, ' ', false, Json::error_handler_t::replace); }
+std::string as_text(const Json& json) {
+  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
+}
 
 // Returns "node-198-18-0-11" for "postgres://node-198-18-0-11:5432/postgres".
 std::string host_of(std::string_view url) {
   const std::size_t begin = url.find("://");
-  if (begin == std::string_view::npos) return "";
+  if (begin == std::string_view::npos)
+    return "";
   url.remove_prefix(begin + 3);
   return std::string(url.substr(0, url.find_first_of(":/")));
 }
@@ -65,15 +74,19 @@ std::string host_of(std::string_view url) {
 // Patroni accepts several spellings.
 bool is_on(const Json& json, const char* field) {
   const auto found = json.find(field);
-  if (found == json.end() || found->is_structured()) return false;
+  if (found == json.end() || found->is_structured())
+    return false;
   std::string word = found->is_string() ? found->get<std::string>() : as_text(*found);
-  for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  for (char& c : word)
+    c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
   return word == "true" || word == "on" || word == "yes" || word == "1";
 }
 
 PatroniCluster::Member member_from(const Json& json) {
-  PatroniCluster::Member member{host_of(text_at(json, "conn_url")), text_at(json, "role") == "replica"};
-  if (json.contains("state")) member.streams = text_at(json, "replication_state") == "streaming";
+  PatroniCluster::Member member{host_of(text_at(json, "conn_url")),
+                                text_at(json, "role") == "replica"};
+  if (json.contains("state"))
+    member.streams = text_at(json, "replication_state") == "streaming";
   member.waits_for_standby = is_on(json, "waits_for_standby");
   member.knows_absent = is_on(json, "knows_absent");
   const Json tags = json.value("tags", Json::object());
@@ -100,7 +113,8 @@ void PatroniCluster::take(std::string_view name, const std::string& value, std::
     status = value;
   } else if (name == "sync" || name == "config" || name.substr(0, kMembers.size()) == kMembers) {
     const Json json = Json::parse(value, nullptr, false);
-    if (!json.is_object()) return;
+    if (!json.is_object())
+      return;
     if (name == "sync") {
       sync = value;
       sync_revision = revision;
@@ -120,29 +134,36 @@ void PatroniCluster::take(std::string_view name, const std::string& value, std::
 
 bool PatroniCluster::is_in_reserve(const std::string& name) const {
   const auto member = members.find(name);
-  if (member == members.end() || member->second.standing.empty() || std::ranges::binary_search(standbys, name)) return false;
+  if (member == members.end() || member->second.standing.empty() ||
+      std::ranges::binary_search(standbys, name))
+    return false;
   return member->second.standing != kNoVoteTag || standbys.size() >= 2;
 }
 
 std::vector<std::string> PatroniCluster::slot_holders() const {
   std::vector<std::string> names = texts_at(Json::parse(status, nullptr, false), "retain_slots");
-  for (std::string& name : names) std::ranges::replace(name, '_', '-');  // a slot's name cannot have a hyphen
+  for (std::string& name : names)
+    std::ranges::replace(name, '_', '-');  // a slot's name cannot have a hyphen
   return names;
 }
 
 std::string to_json(const Promise& promise) {
-  return as_text({{"fenced", promise.fenced}, {"leader_revision", promise.leader_revision}, {"at_ms", promise.at_ms}});
+  return as_text({{"fenced", promise.fenced},
+                  {"leader_revision", promise.leader_revision},
+                  {"at_ms", promise.at_ms}});
 }
 
 Promise promise_from_json(std::string_view text) {
   const Json json = Json::parse(text, nullptr, false);
-  if (!json.is_object()) return {};
+  if (!json.is_object())
+    return {};
   return {texts_at(json, "fenced"), number_at(json, "leader_revision"), number_at(json, "at_ms")};
 }
 
 std::string to_json(const ReplacedPrimary& replaced) {
   Json parts = Json::array();
-  for (const TimePart& part : replaced.parts) parts.push_back({{"name", part.name}, {"ms", part.ms}});
+  for (const TimePart& part : replaced.parts)
+    parts.push_back({{"name", part.name}, {"ms", part.ms}});
   return as_text({{"name", replaced.name},
                   {"promised_by", replaced.promised_by},
                   {"at_ms", replaced.at_ms},
@@ -154,17 +175,24 @@ std::string to_json(const ReplacedPrimary& replaced) {
 
 ReplacedPrimary replaced_from_json(std::string_view text) {
   const Json json = Json::parse(text, nullptr, false);
-  if (!json.is_object()) return {};
-  return {text_at(json, "name"),     texts_at(json, "promised_by"),    number_at(json, "at_ms"), number_at(json, "leader_revision"),
-          text_at(json, "sickness"), number_at(json, "sick_in_a_row"), parts_at(json, "parts")};
+  if (!json.is_object())
+    return {};
+  return {text_at(json, "name"),     texts_at(json, "promised_by"),
+          number_at(json, "at_ms"),  number_at(json, "leader_revision"),
+          text_at(json, "sickness"), number_at(json, "sick_in_a_row"),
+          parts_at(json, "parts")};
 }
 
 std::string reason(const ReplacedPrimary& replaced) {
-  return replaced.sickness.empty() ? "no synchronous standby heard it, its etcd or its Patroni for a second" : replaced.sickness;
+  return replaced.sickness.empty()
+             ? "no synchronous standby heard it, its etcd or its Patroni for a second"
+             : replaced.sickness;
 }
 
 std::string to_text(const std::vector<TimePart>& parts) {
-  const auto time = [](std::int64_t ms) { return std::to_string(ms / 1000) + "." + std::to_string(100 + ms % 1000 / 10).substr(1) + " s"; };
+  const auto time = [](std::int64_t ms) {
+    return std::to_string(ms / 1000) + "." + std::to_string(100 + ms % 1000 / 10).substr(1) + " s";
+  };
   std::int64_t sum = 0;
   std::string list;
   for (const TimePart& part : parts) {
@@ -188,14 +216,23 @@ std::string sync_of_two(const std::string& primary, const std::string& standby) 
 std::string unanimous_sync(const std::vector<std::string>& nodes) {
   CHECK(!nodes.empty());
   std::string list;
-  for (const std::string& node : nodes) list += (list.empty() ? "" : ",") + node;
+  for (const std::string& node : nodes)
+    list += (list.empty() ? "" : ",") + node;
   return as_text({{"leader", kLostPrimary}, {"sync_standby", list}, {"quorum", nodes.size() - 1}});
 }
 
 // EtcdView reads all keys that begin with "re" in one request.
-std::string replaced_key(const std::string& app) { return prefix(app) + "replaced"; }
-std::string patroni_prefix(const std::string& app) { return "/service/" + app + "/"; }
-std::string promises_prefix(const std::string& app) { return prefix(app) + "promises/"; }
-std::string promise_key(const std::string& app, const std::string& name) { return promises_prefix(app) + name; }
+std::string replaced_key(const std::string& app) {
+  return prefix(app) + "replaced";
+}
+std::string patroni_prefix(const std::string& app) {
+  return "/service/" + app + "/";
+}
+std::string promises_prefix(const std::string& app) {
+  return prefix(app) + "promises/";
+}
+std::string promise_key(const std::string& app, const std::string& name) {
+  return promises_prefix(app) + name;
+}
 
 }  // namespace fluxpg::record

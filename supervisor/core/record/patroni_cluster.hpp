@@ -24,16 +24,18 @@ struct PatroniCluster {
   struct Member {
     std::string host;  // name or address of PostgreSQL
     bool replica = false;
-    std::optional<bool> streams = {};     // nullopt: the key has no `state`
-    bool waits_for_standby = false;       // a primary that holds commits back
-    bool knows_absent = false;            // its Patroni obeys with_absent(), and wins no election with old votes
+    std::optional<bool> streams = {};  // nullopt: the key has no `state`
+    bool waits_for_standby = false;    // a primary that holds commits back
+    // Its Patroni obeys with_absent(), and wins no election with old votes.
+    bool knows_absent = false;
     std::vector<TimePart> takeover = {};  // of a primary, since the leader key was free
     bool may_lead = true;                 // it has no tag `nofailover`
     bool may_confirm = true;              // it has no tag `nosync`
     bool needs_restart = false;
-    bool refuses_settings = false;  // PostgreSQL did not start with the present ones, and runs with the last that worked
-    std::string address = {};       // of its Patroni
-    std::string standing = {};      // its tag; empty: an eligible voter
+    // PostgreSQL did not start with the present ones, and runs with the last that worked.
+    bool refuses_settings = false;
+    std::string address = {};   // of its Patroni
+    std::string standing = {};  // its tag; empty: an eligible voter
     bool operator==(const Member&) const = default;
   };
   std::string primary;  // holder of the leader key; empty: none
@@ -53,7 +55,8 @@ struct PatroniCluster {
   std::int64_t database_revision = 0;  // of the key `initialize`
   bool operator==(const PatroniCluster&) const = default;
 
-  // True if the primary has better standbys, so that this one may stream without confirming commits.
+  // True if the primary has better standbys, so that this one may stream without confirming
+  // commits.
   bool is_in_reserve(const std::string& name) const;
   // The nodes for which Patroni keeps replication slots, also while they are away.
   std::vector<std::string> slot_holders() const;
@@ -80,8 +83,9 @@ struct ReplacedPrimary {
   std::vector<std::string> promised_by;  // its synchronous standbys
   std::int64_t at_ms = 0;
   std::int64_t leader_revision = 0;
-  std::string sickness = {};         // empty: it was dead
-  std::int64_t sick_in_a_row = 0;    // primaries up to this one, without a lasting recovery between them
+  std::string sickness = {};  // empty: it was dead
+  // Primaries up to this one, without a lasting recovery between them.
+  std::int64_t sick_in_a_row = 0;
   std::vector<TimePart> parts = {};  // the next primary adds them
   bool operator==(const ReplacedPrimary&) const = default;
 };
@@ -93,15 +97,18 @@ std::string to_text(const std::vector<TimePart>& parts);  // "1.30 s: notice 1.0
 // The same /sync, but these nodes take no part in the next election.
 std::string with_absent(const std::string& sync, const std::vector<std::string>& nodes);
 
-// The value of /sync with which a new primary needs the votes of all these nodes. Its leader would need none, so that is no real node.
+// The value of /sync with which a new primary needs the votes of all these nodes. Its leader would
+// need none, so that is no real node.
 constexpr const char* kLostPrimary = "lost-primary";
 std::string unanimous_sync(const std::vector<std::string>& nodes);
-// The value of /sync in which each commit waits for this one standby, or for none if the name is empty.
+// The value of /sync in which each commit waits for this one standby, or for none if the name is
+// empty.
 std::string sync_of_two(const std::string& primary, const std::string& standby);
 
 std::string replaced_key(const std::string& app);
-std::string patroni_prefix(const std::string& app);                        // "/service/app/"
-std::string promises_prefix(const std::string& app);                       // "/fluxpg/app/promises/"
-std::string promise_key(const std::string& app, const std::string& name);  // of the node with this name
+std::string patroni_prefix(const std::string& app);   // "/service/app/"
+std::string promises_prefix(const std::string& app);  // "/fluxpg/app/promises/"
+// Of the node with this name.
+std::string promise_key(const std::string& app, const std::string& name);
 
 }  // namespace fluxpg::record

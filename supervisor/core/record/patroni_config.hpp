@@ -15,18 +15,29 @@ namespace fluxpg::record {
 //   acknowledged commit. A limit could leave the cluster without a primary during a bulk load.
 // - Otherwise this limits what a failover can lose. It must be at least one WAL segment (16 MB),
 //   because a clean stop with archiving ends with one.
-constexpr std::int64_t maximum_lag_on_failover(bool quorum) { return quorum ? std::int64_t{1} << 40 : std::int64_t{1} << 30; }
+constexpr std::int64_t maximum_lag_on_failover(bool quorum) {
+  return quorum ? std::int64_t{1} << 40 : std::int64_t{1} << 30;
+}
 
 // A cluster of one node has no standby to wait for. `nodes`: that it should have; 0: not known.
-constexpr bool is_strict(bool wanted, std::uint32_t nodes) { return wanted && nodes != 1; }
+constexpr bool is_strict(bool wanted, std::uint32_t nodes) {
+  return wanted && nodes != 1;
+}
 
-// A new cluster has so many of each. That is enough for 100 nodes that clone at once, and for 100 slots of users or former nodes.
+// A new cluster has so many of each. That is enough for 100 nodes that clone at once, and for 100
+// slots of users or former nodes.
 constexpr std::array<const char*, 2> kReplicationLimits{"max_replication_slots", "max_wal_senders"};
 constexpr const char* kAmpleReplication = "300";
-// A node takes one slot and one sender, and a second of each while it clones, or while it is replaced.
-constexpr std::uint64_t replication_needed(std::uint64_t nodes) { return 2 * nodes; }
-// Older releases have left these limits at Patroni's 10. Raising them takes a restart, which small clusters are spared.
-constexpr bool outgrows_patronis_limits(std::uint64_t nodes) { return replication_needed(nodes) > 10; }
+// A node takes one slot and one sender, and a second of each while it clones, or while it is
+// replaced.
+constexpr std::uint64_t replication_needed(std::uint64_t nodes) {
+  return 2 * nodes;
+}
+// Older releases have left these limits at Patroni's 10. Raising them takes a restart, which small
+// clusters are spared.
+constexpr bool outgrows_patronis_limits(std::uint64_t nodes) {
+  return replication_needed(nodes) > 10;
+}
 
 struct PatroniWish {
   bool quorum = true;       // SYNCHRONOUS=quorum or strict
@@ -48,6 +59,8 @@ struct PatroniUpdate {
 // fluxpg changes a value only if it is missing, or if fluxpg wrote it last. Before its first write,
 // this includes the values of a new cluster. All other values belong to an operator. A parameter
 // that fluxpg wrote and that is no longer wanted is deleted.
-std::optional<PatroniUpdate> update_patroni_config(std::string_view config, std::string_view written, const PatroniWish& wish);
+std::optional<PatroniUpdate> update_patroni_config(std::string_view config,
+                                                   std::string_view written,
+                                                   const PatroniWish& wish);
 
 }  // namespace fluxpg::record

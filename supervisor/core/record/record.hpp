@@ -13,7 +13,11 @@
 
 namespace fluxpg::record {
 
-enum class Kind : std::uint8_t { kRemove, kAddLearner, kPromote };
+enum class Kind : std::uint8_t {
+  kRemove,
+  kAddLearner,
+  kPromote
+};
 
 // Why a change is needed, or why a ballot was opened. The planner chooses the rule. Records and
 // reports show its text.
@@ -31,8 +35,11 @@ enum class Rule : std::uint8_t {
   kJoin,          // a new node becomes a learner
   kSpare,         // the same, to keep a second copy of etcd's data next to a single voter
   kSeatEmpty,     // a learner becomes a voter
-  kStepDown,      // alive, and it gives up its vote: there are too many voters, or a better node for its seat
-  kSurvey,        // an advisory ballot: no change follows. Stays last: keys.cpp goes from the first rule to this one
+  // Alive, and it gives up its vote: there are too many voters, or a better node for its seat.
+  kStepDown,
+  // An advisory ballot: no change follows. Stays last: keys.cpp goes from the first rule to this
+  // one.
+  kSurvey,
 };
 
 enum class Outcome : std::uint8_t {
@@ -132,14 +139,15 @@ struct RecoveryNotice {
   ClusterId successor;  // the new cluster
   // Token of the old cluster's bootstrap plan; empty: the voter did not know it.
   std::string founding_token = {};
-  MemberId member;                      // the voter whose copy was used, by its id in the old cluster
-  NodeId node;                          // the key of that voter
+  MemberId member;  // the voter whose copy was used, by its id in the old cluster
+  NodeId node;      // the key of that voter
   std::vector<SupersededVoter> voters;  // of the old cluster
   // Addresses of voters that might have been alive; the operator confirmed that they are lost.
   std::vector<std::string> although;
   std::int64_t at_ms = 0;
   Signature signature;
-  bool automatic = false;  // no operator ordered it. Not signed, so that older nodes can verify the notice.
+  // No operator ordered it. Not signed, so that older nodes can verify the notice.
+  bool automatic = false;
   bool operator==(const RecoveryNotice&) const = default;
 };
 std::string signed_bytes(const RecoveryNotice& superseded);

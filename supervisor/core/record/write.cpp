@@ -17,13 +17,18 @@ std::string id(const Id& value) {
 
 OrderedJson electorate(const verdict::Electorate& value) {
   OrderedJson voters = OrderedJson::array();
-  for (const MemberId voter : value.voters) voters.push_back(id(voter));
+  for (const MemberId voter : value.voters)
+    voters.push_back(id(voter));
   return {{"cluster", id(value.cluster)}, {"voters", std::move(voters)}};
 }
 
 OrderedJson database(const std::optional<verdict::DatabaseCopy>& copy) {
-  if (!copy) return nullptr;
-  return {{"system_id", copy->system_id}, {"node", id(copy->node)}, {"timeline", copy->timeline}, {"lsn", copy->lsn}};
+  if (!copy)
+    return nullptr;
+  return {{"system_id", copy->system_id},
+          {"node", id(copy->node)},
+          {"timeline", copy->timeline},
+          {"lsn", copy->lsn}};
 }
 
 // opened_at is written with all digits, because the votes sign it.
@@ -43,22 +48,32 @@ OrderedJson ballot(const verdict::Ballot& value) {
 
 OrderedJson vote(const verdict::Vote& value) {
   OrderedJson evidence = OrderedJson::array();
-  for (const verdict::Evidence& e : value.evidence) evidence.push_back({{"kind", e.kind}, {"outcome", e.outcome}, {"ms", e.ms}});
-  return {{"ballot", id(value.ballot)},      {"voter", id(value.voter)},          {"node", id(value.node)},
-          {"vote", to_text(value.choice)},   {"listing", to_text(value.listing)}, {"reason", value.reason},
-          {"evidence", std::move(evidence)}, {"signature", id(value.signature)}};
+  for (const verdict::Evidence& e : value.evidence)
+    evidence.push_back({{"kind", e.kind}, {"outcome", e.outcome}, {"ms", e.ms}});
+  return {{"ballot", id(value.ballot)},
+          {"voter", id(value.voter)},
+          {"node", id(value.node)},
+          {"vote", to_text(value.choice)},
+          {"listing", to_text(value.listing)},
+          {"reason", value.reason},
+          {"evidence", std::move(evidence)},
+          {"signature", id(value.signature)}};
 }
 
 OrderedJson certificate(const verdict::Certificate& value) {
-  if (value == verdict::Certificate{}) return nullptr;
+  if (value == verdict::Certificate{})
+    return nullptr;
   OrderedJson votes = OrderedJson::array();
-  for (const verdict::Vote& v : value.votes) votes.push_back(vote(v));
+  for (const verdict::Vote& v : value.votes)
+    votes.push_back(vote(v));
   return {{"ballot", ballot(value.ballot)}, {"votes", std::move(votes)}};
 }
 
 // Replaces invalid UTF-8 by U+FFFD. Otherwise a strange text from a peer could prevent a decision
 // from being written.
-std::string dump(const OrderedJson& json) { return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace); }
+std::string dump(const OrderedJson& json) {
+  return json.dump(-1, ' ', false, OrderedJson::error_handler_t::replace);
+}
 
 }  // namespace
 
@@ -82,15 +97,21 @@ std::string to_json(const Record& r) {
                {"epoch", r.epoch.value}});
 }
 
-std::string to_json(const RemoverKey& key) { return dump({{"node", id(key.node)}, {"member", id(key.member)}}); }
+std::string to_json(const RemoverKey& key) {
+  return dump({{"node", id(key.node)}, {"member", id(key.member)}});
+}
 
 std::string to_json(const Binding& binding) {
-  return dump({{"member", id(binding.member)}, {"node", id(binding.node)}, {"name", binding.name}, {"address", binding.address}});
+  return dump({{"member", id(binding.member)},
+               {"node", id(binding.node)},
+               {"name", binding.name},
+               {"address", binding.address}});
 }
 
 std::string to_json(const Founded& founded) {
   OrderedJson founders = OrderedJson::array();
-  for (const verdict::Founder& f : founded.founders) founders.push_back({{"node", id(f.node)}, {"name", f.name}, {"peer_url", f.peer_url}});
+  for (const verdict::Founder& f : founded.founders)
+    founders.push_back({{"node", id(f.node)}, {"name", f.name}, {"peer_url", f.peer_url}});
   return dump({{"token", founded.token},
                {"cluster", id(founded.cluster)},
                {"round", founded.round},
@@ -109,13 +130,18 @@ std::string to_json(const SetupProgress& p) {
                {"error", p.error}});
 }
 
-std::string to_json(const verdict::Ballot& b) { return dump(ballot(b)); }
+std::string to_json(const verdict::Ballot& b) {
+  return dump(ballot(b));
+}
 
-std::string to_json(const verdict::Vote& v) { return dump(vote(v)); }
+std::string to_json(const verdict::Vote& v) {
+  return dump(vote(v));
+}
 
 std::string to_json(const RecoveryNotice& s) {
   OrderedJson voters = OrderedJson::array();
-  for (const SupersededVoter& v : s.voters) voters.push_back({{"member", id(v.member)}, {"node", id(v.node)}, {"name", v.name}});
+  for (const SupersededVoter& v : s.voters)
+    voters.push_back({{"member", id(v.member)}, {"node", id(v.node)}, {"name", v.name}});
   OrderedJson notice({{"cluster", id(s.cluster)},
                       {"successor", id(s.successor)},
                       {"founding_token", s.founding_token},
@@ -125,7 +151,8 @@ std::string to_json(const RecoveryNotice& s) {
                       {"although", s.although},
                       {"at_ms", s.at_ms},
                       {"signature", id(s.signature)}});
-  if (s.automatic) notice["by"] = "survivor";
+  if (s.automatic)
+    notice["by"] = "survivor";
   return dump(notice);
 }
 

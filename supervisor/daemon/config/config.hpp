@@ -20,12 +20,14 @@
 
 namespace fluxpg::runtime {
 
-// A new object has the default values. config_table.cpp has a row for each setting, with its names, range and meaning.
+// A new object has the default values. config_table.cpp has a row for each setting, with its names,
+// range and meaning.
 struct Settings {
   std::string app = "myapp-postgres";
-  gossip::Ports ports;                      // on which this node listens
-  gossip::Ports host_ports{0, 0, 0, 0, 0};  // the host's ports that lead to them; load_settings replaces each 0
-  std::uint16_t primary_port = 5433;        // HAProxy's port for applications; leads to the primary
+  gossip::Ports ports;  // on which this node listens
+  // The host's ports that lead to them; load_settings replaces each 0.
+  gossip::Ports host_ports{0, 0, 0, 0, 0};
+  std::uint16_t primary_port = 5433;  // HAProxy's port for applications; leads to the primary
   std::uint16_t replica_port = 5434;
   std::uint16_t pool_port = 6432;
   bool local_reads = false;
@@ -35,10 +37,12 @@ struct Settings {
   Duration replica_max_lag = seconds(10);
   std::string superuser_password;
   std::string replication_password;
-  std::vector<std::string> secrets;       // the active one is first; load_settings adds the default if there is none
-  bool secret_is_password = false;        // CLUSTER_SECRET is not set
-  std::string kept_replication_password;  // that the database accepted before this start; empty: not known
-  std::vector<std::string> warnings;      // about the variables
+  // The active one is first; load_settings adds the default if there is none.
+  std::vector<std::string> secrets;
+  bool secret_is_password = false;  // CLUSTER_SECRET is not set
+  // That the database accepted before this start; empty: not known.
+  std::string kept_replication_password;
+  std::vector<std::string> warnings;  // about the variables
   std::string evictions = "enforce";
   std::string synchronous = "quorum";
   std::string recovery = "automatic";
@@ -51,7 +55,8 @@ struct Settings {
   Duration alert_after = seconds(60);
 
   std::string nodes;  // as discovery::nodes_text writes them; empty: the Flux API lists the nodes
-  std::vector<std::string> trusted_networks = {"10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "198.18.0.0/15"};
+  std::vector<std::string> trusted_networks = {"10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12",
+                                               "192.168.0.0/16", "198.18.0.0/15"};
   std::string advertise_address;
   std::string listen_address;
   std::string flux_node_host_ip;
@@ -116,12 +121,15 @@ using Environment = std::function<std::optional<std::string>(const std::string& 
 
 struct Loaded {
   Settings settings;
-  std::map<std::string, std::string> sources;  // YAML name -> "environment" or "FILE:LINE"; absent: default
+  // YAML name -> "environment" or "FILE:LINE"; absent: default.
+  std::map<std::string, std::string> sources;
 };
 
-// Reads the file, unless `file` is empty, then the environment, which overrides it. An empty variable counts as not set.
+// Reads the file, unless `file` is empty, then the environment, which overrides it. An empty
+// variable counts as not set.
 // The error is one sentence.
-Expected<Loaded, std::string> load_settings(const std::string& file, const Environment& environment);
+Expected<Loaded, std::string> load_settings(const std::string& file,
+                                            const Environment& environment);
 
 // Every setting with its value and source as commented YAML; secrets are shown as ***.
 std::string effective_text(const Loaded& loaded);

@@ -29,8 +29,9 @@ enum class Kind : std::uint8_t {
 };
 
 // A function that returns the setting's field.
-using Field = std::variant<std::string& (*)(Settings&), std::vector<std::string>& (*)(Settings&), std::uint16_t& (*)(Settings&),
-                           std::uint32_t& (*)(Settings&), std::size_t& (*)(Settings&), int& (*)(Settings&), bool& (*)(Settings&),
+using Field = std::variant<std::string& (*)(Settings&), std::vector<std::string>& (*)(Settings&),
+                           std::uint16_t& (*)(Settings&), std::uint32_t& (*)(Settings&),
+                           std::size_t& (*)(Settings&), int& (*)(Settings&), bool& (*)(Settings&),
                            Duration& (*)(Settings&)>;
 
 struct Row {
@@ -49,7 +50,8 @@ bool is_secret(const Row& row);
 
 // Says what is allowed, such as "a port from 1 to 65535 is needed". Error messages end with it.
 std::string allowed(const Row& row);
-// Writes the text to the setting's field. If the text is not allowed, returns false and changes nothing.
+// Writes the text to the setting's field. If the text is not allowed, returns false and changes
+// nothing.
 bool set(Settings& settings, const Row& row, const std::string& text);
 std::string get(const Settings& settings, const Row& row);
 

@@ -20,12 +20,14 @@ constexpr std::size_t kShortestSecret = 16;
 std::vector<std::string> split(const std::string& text, char separator) {
   std::vector<std::string> parts;
   std::istringstream stream(text + separator);
-  for (std::string part; std::getline(stream, part, separator);) parts.push_back(part);
+  for (std::string part; std::getline(stream, part, separator);)
+    parts.push_back(part);
   return parts;
 }
 
 bool printable(const std::string& text) {
-  return std::all_of(text.begin(), text.end(), [](char c) { return static_cast<unsigned char>(c) >= 0x20 && c != 0x7f; });
+  return std::all_of(text.begin(), text.end(),
+                     [](char c) { return static_cast<unsigned char>(c) >= 0x20 && c != 0x7f; });
 }
 
 bool is_name(const std::string& text) {
@@ -35,12 +37,17 @@ bool is_name(const std::string& text) {
 }
 
 bool is_url(const std::string& text) {
-  const std::size_t scheme = text.rfind("http://", 0) == 0 ? 7 : text.rfind("https://", 0) == 0 ? 8 : 0;
-  if (scheme == 0 || text.size() > 400) return false;
+  const std::size_t scheme = text.rfind("http://", 0) == 0    ? 7
+                             : text.rfind("https://", 0) == 0 ? 8
+                                                              : 0;
+  if (scheme == 0 || text.size() > 400)
+    return false;
   const std::string rest = text.substr(scheme);
-  if (rest.empty() || rest[0] == '/' || rest[0] == ':') return false;
+  if (rest.empty() || rest[0] == '/' || rest[0] == ':')
+    return false;
   return std::all_of(rest.begin(), rest.end(), [](char c) {
-    return std::isalnum(static_cast<unsigned char>(c)) != 0 || std::string_view("-._~:/%").find(c) != std::string_view::npos;
+    return std::isalnum(static_cast<unsigned char>(c)) != 0 ||
+           std::string_view("-._~:/%").find(c) != std::string_view::npos;
   });
 }
 
@@ -52,8 +59,11 @@ bool is_network(const std::string& text) {
 }
 
 bool is_places(const std::string& text) {
-  const auto is_node = [](const std::string& entry) { return is_ipv4(entry) || (is_name(entry) && entry.starts_with("node-")); };
-  return text == supervisor::kOnClients || text == supervisor::kOnAnyNode || std::ranges::all_of(split(text, ','), is_node);
+  const auto is_node = [](const std::string& entry) {
+    return is_ipv4(entry) || (is_name(entry) && entry.starts_with("node-"));
+  };
+  return text == supervisor::kOnClients || text == supervisor::kOnAnyNode ||
+         std::ranges::all_of(split(text, ','), is_node);
 }
 
 bool is_allowed_text(const Row& row, const std::string& text) {
@@ -73,7 +83,8 @@ bool is_allowed_text(const Row& row, const std::string& text) {
     case Kind::kPlaces:
       return is_places(text);
     case Kind::kText:
-      if (std::string_view(row.name) == "postgres.settings") return std::ranges::all_of(spelling::words(text, "\t\r\n"), printable);
+      if (std::string_view(row.name) == "postgres.settings")
+        return std::ranges::all_of(spelling::words(text, "\t\r\n"), printable);
       return printable(text);
     case Kind::kSecrets:
     case Kind::kPassword:
@@ -95,37 +106,45 @@ struct Setter {
   const std::string& text;
 
   bool operator()(std::string& field) const {
-    if (!is_allowed_text(row, text)) return false;
+    if (!is_allowed_text(row, text))
+      return false;
     field = text;
     return true;
   }
   bool operator()(std::vector<std::string>& field) const {
     auto parts = split(text, ',');
     for (auto& part : parts) {
-      while (row.kind == Kind::kUrl && !part.empty() && part.back() == '/') part.pop_back();
-      if (part.empty() || !is_allowed_text(row, part)) return false;
+      while (row.kind == Kind::kUrl && !part.empty() && part.back() == '/')
+        part.pop_back();
+      if (part.empty() || !is_allowed_text(row, part))
+        return false;
     }
     // One long secret is enough. While an operator replaces a short secret, both are in the list.
     const auto is_long = [](const std::string& part) { return part.size() >= kShortestSecret; };
-    if (row.kind == Kind::kSecrets && std::none_of(parts.begin(), parts.end(), is_long)) return false;
+    if (row.kind == Kind::kSecrets && std::none_of(parts.begin(), parts.end(), is_long))
+      return false;
     field = std::move(parts);
     return true;
   }
   bool operator()(bool& field) const {
-    if (text != "true" && text != "false") return false;
+    if (text != "true" && text != "false")
+      return false;
     field = text == "true";
     return true;
   }
   bool operator()(Duration& field) const {
     const auto value = duration_from_text(text);
-    if (!value || value->count() < row.least || value->count() > row.most) return false;
+    if (!value || value->count() < row.least || value->count() > row.most)
+      return false;
     field = *value;
     return true;
   }
   template <class Number>
   bool operator()(Number& field) const {
     const auto value = number_from_decimal(text);
-    if (!value || *value > static_cast<std::uint64_t>(row.most) || *value < static_cast<std::uint64_t>(row.least)) return false;
+    if (!value || *value > static_cast<std::uint64_t>(row.most) ||
+        *value < static_cast<std::uint64_t>(row.least))
+      return false;
     field = static_cast<Number>(*value);
     return true;
   }
@@ -133,7 +152,9 @@ struct Setter {
 
 struct Getter {
   std::string operator()(const std::string& field) const { return field; }
-  std::string operator()(const std::vector<std::string>& field) const { return spelling::joined(field, ","); }
+  std::string operator()(const std::vector<std::string>& field) const {
+    return spelling::joined(field, ",");
+  }
   std::string operator()(bool field) const { return field ? "true" : "false"; }
   std::string operator()(const Duration& field) const { return to_text(field); }
   template <class Number>
@@ -146,7 +167,8 @@ struct Unit {
   const char* name;
   std::int64_t size;
 };
-constexpr Unit kUnits[] = {{"h", 3'600'000'000'000}, {"m", 60'000'000'000}, {"s", 1'000'000'000}, {"ms", 1'000'000}};
+constexpr Unit kUnits[] = {
+    {"h", 3'600'000'000'000}, {"m", 60'000'000'000}, {"s", 1'000'000'000}, {"ms", 1'000'000}};
 
 }  // namespace
 
@@ -154,17 +176,21 @@ std::optional<Duration> duration_from_text(const std::string& text) {
   const std::size_t digits = std::min(text.find_first_not_of("0123456789"), text.size());
   const auto number = number_from_decimal(text.substr(0, digits));
   for (const Unit& unit : kUnits) {
-    if (text.substr(digits) != unit.name || !number) continue;
-    if (*number > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max() / unit.size)) return std::nullopt;
+    if (text.substr(digits) != unit.name || !number)
+      continue;
+    if (*number > static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max() / unit.size))
+      return std::nullopt;
     return Duration(static_cast<std::int64_t>(*number) * unit.size);
   }
   return std::nullopt;
 }
 
 std::string to_text(Duration duration) {
-  if (duration.count() == 0) return "0s";
+  if (duration.count() == 0)
+    return "0s";
   for (const Unit& unit : kUnits) {
-    if (duration.count() % unit.size == 0) return std::to_string(duration.count() / unit.size) + unit.name;
+    if (duration.count() % unit.size == 0)
+      return std::to_string(duration.count() / unit.size) + unit.name;
   }
   return std::to_string(to_ms(duration)) + "ms";
 }
@@ -176,10 +202,11 @@ std::string allowed(const Row& row) {
     case Kind::kPort:
       return "a port from 1 to 65535 is needed";
     case Kind::kNumber:
-      return "a whole number from " + std::to_string(row.least) + " to " + std::to_string(row.most) + " is needed";
+      return "a whole number from " + std::to_string(row.least) + " to " +
+             std::to_string(row.most) + " is needed";
     case Kind::kDuration:
-      return "a duration from " + to_text(Duration(row.least)) + " to " + to_text(Duration(row.most)) +
-             ", such as 500ms, 15s, 10m or 2h, is needed";
+      return "a duration from " + to_text(Duration(row.least)) + " to " +
+             to_text(Duration(row.most)) + ", such as 500ms, 15s, 10m or 2h, is needed";
     case Kind::kFlag:
       return "true or false is needed";
     case Kind::kChoice:
@@ -200,13 +227,15 @@ std::string allowed(const Row& row) {
     case Kind::kNodes:
       return "IPv4 addresses or host names are needed";
     case Kind::kPlaces:
-      return "clients, off, or nodes such as node-198-18-0-11 or 198.18.0.11 with commas between them are needed";
+      return "clients, off, or nodes such as node-198-18-0-11 or 198.18.0.11 with commas between "
+             "them are needed";
   }
   return "";
 }
 
 bool set(Settings& settings, const Row& row, const std::string& text) {
-  if (text.empty()) return false;
+  if (text.empty())
+    return false;
   return std::visit([&](auto at) { return Setter{row, text}(at(settings)); }, row.field);
 }
 

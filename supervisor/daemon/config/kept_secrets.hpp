@@ -1,4 +1,5 @@
-// What a node keeps on its volume, so that it stays in its cluster when POSTGRES_REPLICATION_PASSWORD changes.
+// What a node keeps on its volume, so that it stays in its cluster when
+// POSTGRES_REPLICATION_PASSWORD changes.
 #pragma once
 
 #include <string>

@@ -15,31 +15,40 @@ namespace {
 
 constexpr std::string_view kByteOrderMark = "\xEF\xBB\xBF";
 constexpr std::string_view kNoBreakSpace = "\xC2\xA0";
-constexpr std::string_view kBlanks[] = {" ", "\t", "\r", "\n", kByteOrderMark, kNoBreakSpace, "\xE2\x80\x8B"};
-constexpr std::pair<std::string_view, std::string_view> kQuotes[] = {{"\"", "\""}, {"'", "'"}, {"“", "”"}, {"‘", "’"}};
-constexpr std::pair<const char*, double> kMilliseconds[] = {{"ms|msec|msecs|millisecond|milliseconds", 1},
-                                                            {"s|sec|secs|second|seconds", 1e3},
-                                                            {"m|min|mins|minute|minutes", 60e3},
-                                                            {"h|hr|hrs|hour|hours", 3600e3},
-                                                            {"d|day|days", 86400e3},
-                                                            {"w|week|weeks", 604800e3}};
+constexpr std::string_view kBlanks[] = {" ",           "\t",          "\r", "\n", kByteOrderMark,
+                                        kNoBreakSpace, "\xE2\x80\x8B"};
+constexpr std::pair<std::string_view, std::string_view> kQuotes[] = {
+    {"\"", "\""}, {"'", "'"}, {"“", "”"}, {"‘", "’"}};
+constexpr std::pair<const char*, double> kMilliseconds[] = {
+    {"ms|msec|msecs|millisecond|milliseconds", 1},
+    {"s|sec|secs|second|seconds", 1e3},
+    {"m|min|mins|minute|minutes", 60e3},
+    {"h|hr|hrs|hour|hours", 3600e3},
+    {"d|day|days", 86400e3},
+    {"w|week|weeks", 604800e3}};
 constexpr double kMostMilliseconds = 1e12;  // fits into a Duration
 
-bool is_one_of(const std::string& word, const char* choices) { return std::ranges::count(words(choices, "|"), word) != 0; }
+bool is_one_of(const std::string& word, const char* choices) {
+  return std::ranges::count(words(choices, "|"), word) != 0;
+}
 
 // For values that cannot contain " #".
 std::string bare(const std::string& text) {
   std::string value = unquoted(text);
-  for (const char* comment : {" #", "\t#"}) value.resize(std::min(value.find(comment), value.size()));
+  for (const char* comment : {" #", "\t#"})
+    value.resize(std::min(value.find(comment), value.size()));
   return unquoted(value);
 }
 
 std::string choice(const Row& row, const std::string& text) {
   std::string word = lower(text);
-  if (is_one_of(word, row.choices)) return word;
-  if (word == "warn" && is_one_of("warning", row.choices)) return "warning";
+  if (is_one_of(word, row.choices))
+    return word;
+  if (word == "warn" && is_one_of("warning", row.choices))
+    return "warning";
   const auto on = flag(word);
-  if (!on || !is_one_of("off", row.choices)) return text;
+  if (!on || !is_one_of("off", row.choices))
+    return text;
   const auto choices = words(row.choices, "|");
   return *on ? choices[choices.front() == "off" ? 1 : 0] : "off";
 }
@@ -48,9 +57,12 @@ std::string list(const Row& row, const std::string& text) {
   std::string result;
   for (const std::string& word : words(text, ",; \t\r\n[]")) {
     std::string item = unquoted(word);
-    if (row.kind == Kind::kNetworks && is_ipv4(item)) item += "/32";
-    if (const std::size_t scheme = item.find("://"); scheme != std::string::npos) item.replace(0, scheme, lower(item.substr(0, scheme)));
-    if (!item.empty()) result += (result.empty() ? "" : ",") + item;
+    if (row.kind == Kind::kNetworks && is_ipv4(item))
+      item += "/32";
+    if (const std::size_t scheme = item.find("://"); scheme != std::string::npos)
+      item.replace(0, scheme, lower(item.substr(0, scheme)));
+    if (!item.empty())
+      result += (result.empty() ? "" : ",") + item;
   }
   return result.empty() ? text : result;
 }
@@ -58,7 +70,8 @@ std::string list(const Row& row, const std::string& text) {
 }  // namespace
 
 std::string lower(std::string text) {
-  for (char& c : text) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+  for (char& c : text)
+    c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   return text;
 }
 
@@ -67,8 +80,10 @@ std::string trimmed(const std::string& text) {
   for (std::size_t before = 0; before != rest.size();) {
     before = rest.size();
     for (const std::string_view blank : kBlanks) {
-      if (rest.starts_with(blank)) rest.remove_prefix(blank.size());
-      if (rest.ends_with(blank)) rest.remove_suffix(blank.size());
+      if (rest.starts_with(blank))
+        rest.remove_prefix(blank.size());
+      if (rest.ends_with(blank))
+        rest.remove_suffix(blank.size());
     }
   }
   return std::string(rest);
@@ -104,7 +119,8 @@ std::vector<std::string> words(const std::string& text, const char* separators) 
 
 std::string joined(const std::vector<std::string>& parts, const char* separator) {
   std::string text;
-  for (const std::string& part : parts) text += (text.empty() ? "" : separator) + part;
+  for (const std::string& part : parts)
+    text += (text.empty() ? "" : separator) + part;
   return text;
 }
 
@@ -112,15 +128,18 @@ bool is_utf8(const std::string& text) {
   int missing = 0;  // bytes of the present character
   for (const char c : text) {
     const auto byte = static_cast<unsigned char>(c);
-    if (byte == 0 || byte > 0xF4 || ((byte & 0xC0) == 0x80) != (missing > 0)) return false;
+    if (byte == 0 || byte > 0xF4 || ((byte & 0xC0) == 0x80) != (missing > 0))
+      return false;
     missing = missing > 0 ? missing - 1 : int{byte >= 0xC0} + int{byte >= 0xE0} + int{byte >= 0xF0};
   }
   return missing == 0;
 }
 
 std::optional<bool> flag(const std::string& text) {
-  if (is_one_of(lower(text), "true|t|yes|y|on|1|enable|enabled")) return true;
-  if (is_one_of(lower(text), "false|f|no|n|off|0|disable|disabled")) return false;
+  if (is_one_of(lower(text), "true|t|yes|y|on|1|enable|enabled"))
+    return true;
+  if (is_one_of(lower(text), "false|f|no|n|off|0|disable|disabled"))
+    return false;
   return std::nullopt;
 }
 
@@ -131,28 +150,34 @@ std::optional<Duration> duration(const std::string& text) {
     const std::size_t digits = std::min(rest.find_first_not_of("0123456789."), rest.size());
     const std::size_t next = std::min(rest.find_first_of("0123456789", digits), rest.size());
     const std::string name = trimmed(rest.substr(digits, next - digits));
-    const auto* unit = std::ranges::find_if(kMilliseconds, [&](const auto& each) { return is_one_of(name, each.first); });
+    const auto* unit = std::ranges::find_if(
+        kMilliseconds, [&](const auto& each) { return is_one_of(name, each.first); });
     double number = 0;
     const auto read = std::from_chars(rest.data(), rest.data() + digits, number);
     const bool may_group_thousands = digits > 4 && rest[digits - 4] == '.' && number >= 1;
-    if (read.ec != std::errc() || read.ptr != rest.data() + digits || may_group_thousands || unit == std::end(kMilliseconds))
+    if (read.ec != std::errc() || read.ptr != rest.data() + digits || may_group_thousands ||
+        unit == std::end(kMilliseconds))
       return std::nullopt;
     sum += number * unit->second;
     rest.erase(0, next);
   } while (!rest.empty());
-  if (sum > kMostMilliseconds) return std::nullopt;
+  if (sum > kMostMilliseconds)
+    return std::nullopt;
   return milliseconds(std::llround(sum));
 }
 
 bool is_verbatim(const Row& row) {
-  if (is_one_of(row.env, "IMPORT_FROM|ALERT_WEBHOOK")) return false;  // only a part of it is a secret
+  if (is_one_of(row.env, "IMPORT_FROM|ALERT_WEBHOOK"))
+    return false;  // only a part of it is a secret
   return is_secret(row) || is_one_of(row.name, "postgres.database|postgres.user");
 }
 
 std::string clean(const Row& row, const std::string& text) {
-  if (is_verbatim(row)) return without_line_end(text);
+  if (is_verbatim(row))
+    return without_line_end(text);
   std::string value = bare(text);
-  if (std::string_view(row.env) == "METRICS_PORT" && !flag(value).value_or(true)) return "0";
+  if (std::string_view(row.env) == "METRICS_PORT" && !flag(value).value_or(true))
+    return "0";
   switch (row.kind) {
     case Kind::kName:
     case Kind::kPort:
@@ -160,10 +185,12 @@ std::string clean(const Row& row, const std::string& text) {
     case Kind::kAddress:
       return value;
     case Kind::kDuration:
-      if (const auto read = duration(value)) return to_text(*read);
+      if (const auto read = duration(value))
+        return to_text(*read);
       return value;
     case Kind::kFlag:
-      if (const auto on = flag(value)) return *on ? "true" : "false";
+      if (const auto on = flag(value))
+        return *on ? "true" : "false";
       return value;
     case Kind::kChoice:
       return choice(row, value);
@@ -173,9 +200,11 @@ std::string clean(const Row& row, const std::string& text) {
     case Kind::kNodes:
       return discovery::parse_nodes(text).map(discovery::nodes_text).value_or(unquoted(text));
     case Kind::kPlaces:
-      if (const auto on = flag(value)) return *on ? supervisor::kOnClients : supervisor::kOnAnyNode;
+      if (const auto on = flag(value))
+        return *on ? supervisor::kOnClients : supervisor::kOnAnyNode;
       return joined(words(lower(value), "[], \t"), ",");
-    case Kind::kPath:  // a valid path stays even with a blank at its end, because data may lie there
+    // A valid path stays even with a blank at its end, because data may lie there.
+    case Kind::kPath:
       return text.starts_with('/') && as_one_line(text) == text ? text : unquoted(text);
     case Kind::kText:
     case Kind::kPassword:
@@ -186,9 +215,12 @@ std::string clean(const Row& row, const std::string& text) {
 }
 
 std::string ambiguity(const Row& row, const std::string& text) {
-  if (row.kind == Kind::kChoice && flag(text)) return "this setting is not a switch";
-  if (row.kind != Kind::kDuration || duration(text)) return "";
-  if (duration(text + "s")) return "it has no unit";
+  if (row.kind == Kind::kChoice && flag(text))
+    return "this setting is not a switch";
+  if (row.kind != Kind::kDuration || duration(text))
+    return "";
+  if (duration(text + "s"))
+    return "it has no unit";
   std::string plain = text;
   std::erase_if(plain, [](char c) { return c == ',' || c == '.'; });
   return duration(plain) ? "its number could have a fraction or thousands" : "";

@@ -12,49 +12,70 @@ constexpr std::size_t kLeastSecret = 16;   // a stranger can test guesses offlin
 constexpr std::size_t kLeastPassword = 8;  // each guess needs a login
 constexpr std::size_t kLeastCharacters = 6;
 
-// Words from published examples. A random hexadecimal or Base64 secret is very unlikely to contain one.
-constexpr const char* kPublished[] = {"password", "secret", "change", "make-", "your-", "example", "postgres"};
+// Words from published examples. A random hexadecimal or Base64 secret is very unlikely to contain
+// one.
+constexpr const char* kPublished[] = {"password", "secret",  "change",  "make-",
+                                      "your-",    "example", "postgres"};
 
 bool can_be_guessed(std::string text, std::size_t least) {
-  std::transform(text.begin(), text.end(), text.begin(), [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
-  if (std::any_of(std::begin(kPublished), std::end(kPublished), [&](const char* word) { return text.find(word) != std::string::npos; }))
+  std::transform(text.begin(), text.end(), text.begin(),
+                 [](unsigned char c) { return static_cast<char>(std::tolower(c)); });
+  if (std::any_of(std::begin(kPublished), std::end(kPublished),
+                  [&](const char* word) { return text.find(word) != std::string::npos; }))
     return true;
   std::size_t period = 1;  // "abcabcab" is as easy to guess as "abc"
-  while (period < text.size() && !std::equal(text.begin() + static_cast<std::ptrdiff_t>(period), text.end(), text.begin())) ++period;
-  return std::min(period, text.size()) < least || std::set<char>(text.begin(), text.end()).size() < kLeastCharacters;
+  while (period < text.size() &&
+         !std::equal(text.begin() + static_cast<std::ptrdiff_t>(period), text.end(), text.begin()))
+    ++period;
+  return std::min(period, text.size()) < least ||
+         std::set<char>(text.begin(), text.end()).size() < kLeastCharacters;
 }
 
 }  // namespace
 
 std::string weak_secret(const Settings& s) {
-  if (std::any_of(s.secrets.begin(), s.secrets.end(), [](const auto& secret) { return can_be_guessed(secret, kLeastSecret); }))
+  if (std::any_of(s.secrets.begin(), s.secrets.end(),
+                  [](const auto& secret) { return can_be_guessed(secret, kLeastSecret); }))
     return "CLUSTER_SECRET";
-  if (!s.patroni_manage) return "";
-  if (can_be_guessed(s.replication_password, kLeastPassword)) return "POSTGRES_REPLICATION_PASSWORD";
-  if (can_be_guessed(s.superuser_password, kLeastPassword)) return "POSTGRES_SUPERUSER_PASSWORD";
-  return !s.user_password.empty() && can_be_guessed(s.user_password, kLeastPassword) ? "POSTGRES_PASSWORD" : "";
+  if (!s.patroni_manage)
+    return "";
+  if (can_be_guessed(s.replication_password, kLeastPassword))
+    return "POSTGRES_REPLICATION_PASSWORD";
+  if (can_be_guessed(s.superuser_password, kLeastPassword))
+    return "POSTGRES_SUPERUSER_PASSWORD";
+  return !s.user_password.empty() && can_be_guessed(s.user_password, kLeastPassword)
+             ? "POSTGRES_PASSWORD"
+             : "";
 }
 
-std::string weak_secret_sentence(const std::string& setting, const std::string& address, bool has_data) {
+std::string weak_secret_sentence(const std::string& setting, const std::string& address,
+                                 bool has_data) {
   const bool of_cluster = setting == "CLUSTER_SECRET";
-  const std::string what = setting + (of_cluster ? " (if it is not set: POSTGRES_REPLICATION_PASSWORD)" : "") +
-                           " can be guessed, and everybody reaches " + address + ": make a new one with `openssl rand -hex 24`, and ";
-  if (!has_data) return what + "set the same on every node.";
-  return what + (of_cluster ? "set CLUSTER_SECRET to OLD,NEW on one node after the other, then to NEW,OLD, then to NEW."
+  const std::string what =
+      setting + (of_cluster ? " (if it is not set: POSTGRES_REPLICATION_PASSWORD)" : "") +
+      " can be guessed, and everybody reaches " + address +
+      ": make a new one with `openssl rand -hex 24`, and ";
+  if (!has_data)
+    return what + "set the same on every node.";
+  return what + (of_cluster ? "set CLUSTER_SECRET to OLD,NEW on one node after the other, then to "
+                              "NEW,OLD, then to NEW."
                             : "set it on every node.");
 }
 
 std::string published_secret(const std::string& specification) {
-  for (const char* name : {"CLUSTER_SECRET", "POSTGRES_REPLICATION_PASSWORD", "POSTGRES_SUPERUSER_PASSWORD", "POSTGRES_PASSWORD",
-                           "BACKUP_S3_KEY_SECRET", "BACKUP_URL"}) {
-    if (specification.find(name + std::string("=")) != std::string::npos) return name;
+  for (const char* name :
+       {"CLUSTER_SECRET", "POSTGRES_REPLICATION_PASSWORD", "POSTGRES_SUPERUSER_PASSWORD",
+        "POSTGRES_PASSWORD", "BACKUP_S3_KEY_SECRET", "BACKUP_URL"}) {
+    if (specification.find(name + std::string("=")) != std::string::npos)
+      return name;
   }
   return "";
 }
 
 std::string published_secret_sentence(const std::string& setting) {
   return "everybody can read " + setting +
-         " in the app's specification: the Flux API shows it. Make a backup, because some hosts delete the data when you turn on "
+         " in the app's specification: the Flux API shows it. Make a backup, because some hosts "
+         "delete the data when you turn on "
          "the option Enterprise. Turn it on, then change all passwords.";
 }
 
@@ -62,15 +83,18 @@ bool is_public(const std::string& address) {
   const auto is_in = [&](const char* prefix) { return address.rfind(prefix, 0) == 0; };
   const std::size_t dot = address.find('.');
   const int second = dot == std::string::npos ? 0 : std::atoi(address.c_str() + dot + 1);
-  const bool is_private = is_in("10.") || is_in("192.168.") || (is_in("172.") && second >= 16 && second < 32);
+  const bool is_private =
+      is_in("10.") || is_in("192.168.") || (is_in("172.") && second >= 16 && second < 32);
   const bool is_of_a_provider = is_in("100.") && second >= 64 && second < 128;
   const bool is_for_tests = is_in("198.18.") || is_in("198.19.");
   return !is_private && !is_of_a_provider && !is_for_tests && !is_in("127.") && !is_in("169.254.");
 }
 
-std::vector<std::string> networks_without_strangers(const std::vector<std::string>& interfaces, std::vector<std::string> attached) {
+std::vector<std::string> networks_without_strangers(const std::vector<std::string>& interfaces,
+                                                    std::vector<std::string> attached) {
   std::erase_if(attached, is_public);
-  if (attached.empty() || std::ranges::any_of(interfaces, is_public)) return {"127.0.0.1/32"};
+  if (attached.empty() || std::ranges::any_of(interfaces, is_public))
+    return {"127.0.0.1/32"};
   return attached;
 }
 

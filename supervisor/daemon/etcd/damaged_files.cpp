@@ -15,7 +15,8 @@ namespace fluxpg::runtime {
 namespace {
 
 std::string repairs_file(const Settings& settings, Repaired part) {
-  return settings.data_dir + (part == Repaired::kMembership ? "/membership-repairs" : "/database-repairs");
+  return settings.data_dir +
+         (part == Repaired::kMembership ? "/membership-repairs" : "/database-repairs");
 }
 
 }  // namespace
@@ -29,13 +30,19 @@ std::string damage_of_own_files(const Settings& settings) {
     const std::string damage = text ? state_damage(*text, settings.app) : "";
     return damage.empty() ? "" : state_path + " " + damage;
   }
-  if (is_absent(key_path)) return state->member() || has_etcd_data(settings.etcd_data_dir).value_or(false) ? key_path + " is missing" : "";
-  if (!read_file(key_path)) return "";
+  if (is_absent(key_path))
+    return state->member() || has_etcd_data(settings.etcd_data_dir).value_or(false)
+               ? key_path + " is missing"
+               : "";
+  if (!read_file(key_path))
+    return "";
   const auto identity = net::load_or_create_identity(key_path);
-  if (!identity) return key_path + " does not contain a key";
+  if (!identity)
+    return key_path + " does not contain a key";
   // Any 64 digits are a key, so a changed digit shows only here.
   for (const supervisor::KnownVoter& voter : state->voters()) {
-    if (voter.member == state->member() && voter.node && voter.node != (*identity)->id()) return key_path + " is not this member's key";
+    if (voter.member == state->member() && voter.node && voter.node != (*identity)->id())
+      return key_path + " is not this member's key";
   }
   return "";
 }
@@ -56,14 +63,18 @@ Done set_membership_aside(const Settings& settings, const std::string& suffix) {
     next.life = supervisor::life::Unattached{old->cluster()};
     next.peers = old->peers;
     next.clones_postgres = old->clones_postgres;
-    if (old->left()) next.leave = old->leave;
+    if (old->left())
+      next.leave = old->leave;
   }
   for (const std::string& path : {settings.etcd_data_dir, settings.data_dir + "/identity.key"}) {
-    if (is_absent(path)) continue;
-    if (auto renamed = rename_durably(path, path + suffix); !renamed) return renamed;
+    if (is_absent(path))
+      continue;
+    if (auto renamed = rename_durably(path, path + suffix); !renamed)
+      return renamed;
   }
   if (const auto text = read_file(state_path)) {
-    if (auto kept = write_atomically(state_path + suffix, *text, 0600); !kept) return kept;
+    if (auto kept = write_atomically(state_path + suffix, *text, 0600); !kept)
+      return kept;
   }
   return save_state(state_path, next);
 }
@@ -72,7 +83,8 @@ Done set_membership_aside(const Settings& settings, const std::string& suffix) {
 std::vector<WallPoint> read_repairs(const Settings& settings, Repaired part) {
   std::istringstream lines(read_file(repairs_file(settings, part)).value_or(""));
   std::vector<WallPoint> repairs;
-  for (std::uint32_t at = 0; lines >> at;) repairs.emplace_back(seconds(at));
+  for (std::uint32_t at = 0; lines >> at;)
+    repairs.emplace_back(seconds(at));
   return repairs;
 }
 
@@ -81,12 +93,15 @@ Done note_repair(const Settings& settings, Repaired part, WallPoint now) {
   repairs.push_back(now);
   std::string text;
   for (const WallPoint at : repairs) {
-    if (now - at < supervisor::kRepairsCountFor) text += std::to_string(unix_ms(at) / 1000) + "\n";
+    if (now - at < supervisor::kRepairsCountFor)
+      text += std::to_string(unix_ms(at) / 1000) + "\n";
   }
   return write_atomically(repairs_file(settings, part), text, 0600);
 }
 
-bool is_on_trial(const Settings& settings, Repaired part) { return !is_absent(repairs_file(settings, part) + ".on-trial"); }
+bool is_on_trial(const Settings& settings, Repaired part) {
+  return !is_absent(repairs_file(settings, part) + ".on-trial");
+}
 
 // A failure only allows one more repair.
 void set_on_trial(const Settings& settings, Repaired part, bool on_trial) {
@@ -105,9 +120,13 @@ std::vector<std::string> old_copies(const std::string& data_dir) {
   const std::filesystem::path data(data_dir);
   std::vector<std::string> copies;
   std::error_code error;
-  for (std::filesystem::directory_iterator it(data_dir + kOldCopyDirectory, error), end; !error && it != end; it.increment(error)) {
-    const bool is_of_upgrade = it->path() == data / FLUXPG_UPGRADE || it->path() == data / FLUXPG_BEFORE_UPGRADE;
-    if (it->path().filename() != kKeptForGood && !is_of_upgrade && it->path() != data / FLUXPG_DUMPS) copies.push_back(it->path());
+  for (std::filesystem::directory_iterator it(data_dir + kOldCopyDirectory, error), end;
+       !error && it != end; it.increment(error)) {
+    const bool is_of_upgrade =
+        it->path() == data / FLUXPG_UPGRADE || it->path() == data / FLUXPG_BEFORE_UPGRADE;
+    if (it->path().filename() != kKeptForGood && !is_of_upgrade &&
+        it->path() != data / FLUXPG_DUMPS)
+      copies.push_back(it->path());
   }
   return copies;
 }
@@ -116,7 +135,8 @@ namespace {
 
 std::optional<WallPoint> last_changed(const std::string& path) {
   struct stat found {};
-  if (::lstat(path.c_str(), &found) != 0) return std::nullopt;
+  if (::lstat(path.c_str(), &found) != 0)
+    return std::nullopt;
   return WallPoint(seconds(found.st_mtime));
 }
 
@@ -124,10 +144,13 @@ std::optional<WallPoint> last_changed(const std::string& path) {
 
 std::optional<WallPoint> newest_old_copy(const std::string& data_dir) {
   std::optional<WallPoint> newest;
-  for (const std::string& copy : old_copies(data_dir)) newest = std::max(newest, last_changed(copy));
+  for (const std::string& copy : old_copies(data_dir))
+    newest = std::max(newest, last_changed(copy));
   return newest;
 }
 
-std::optional<WallPoint> old_version_since(const std::string& data_dir) { return last_changed(data_dir + "/" FLUXPG_BEFORE_UPGRADE); }
+std::optional<WallPoint> old_version_since(const std::string& data_dir) {
+  return last_changed(data_dir + "/" FLUXPG_BEFORE_UPGRADE);
+}
 
 }  // namespace fluxpg::runtime

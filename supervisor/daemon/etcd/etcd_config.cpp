@@ -2,7 +2,8 @@
 
 namespace fluxpg::runtime {
 
-Expected<bool, std::string> write_etcd_config(const Settings& settings, const Self& self, const supervisor::RunEtcd& run) {
+Expected<bool, std::string> write_etcd_config(const Settings& settings, const Self& self,
+                                              const supervisor::RunEtcd& run) {
   render::EtcdInputs in;
   in.name = run.name;
   in.data_dir = settings.etcd_data_dir;
@@ -25,7 +26,8 @@ Expected<bool, std::string> write_etcd_config(const Settings& settings, const Se
 
 bool etcd_listens_on(const Settings& settings, const std::string& interface_address) {
   const auto content = read_file(settings.etcd_config_file);
-  return !content || content->find("https://" + interface_address + ":" + std::to_string(settings.ports.etcd_peer)) != std::string::npos;
+  return !content || content->find("https://" + interface_address + ":" +
+                                   std::to_string(settings.ports.etcd_peer)) != std::string::npos;
 }
 
 }  // namespace fluxpg::runtime

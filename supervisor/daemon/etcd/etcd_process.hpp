@@ -28,8 +28,8 @@ class EtcdProcess {
   bool identity_is_gone() const { return identity_is_gone_; }
 
  private:
-  using Step = std::variant<supervisor::RunEtcd, supervisor::StopEtcd, supervisor::ArchiveEtcdData, supervisor::RestoreEtcd,
-                            supervisor::SetMembershipAside>;
+  using Step = std::variant<supervisor::RunEtcd, supervisor::StopEtcd, supervisor::ArchiveEtcdData,
+                            supervisor::RestoreEtcd, supervisor::SetMembershipAside>;
 
   void add(Step step);
   void next();

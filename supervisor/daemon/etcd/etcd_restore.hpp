@@ -31,11 +31,14 @@ class EtcdRestore {
   void swap();
   std::string data() const { return context_.settings.etcd_data_dir; }
   std::string ready() const { return data() + ".restored-" + order_.run.token; }
-  std::string snapshot_file() const { return context_.settings.data_dir + "/snapshot-" + order_.run.token + ".db"; }
+  std::string snapshot_file() const {
+    return context_.settings.data_dir + "/snapshot-" + order_.run.token + ".db";
+  }
   std::string output() const { return context_.settings.data_dir + "/recover.log"; }
   std::string aside_mark() const { return order_.why + "-" + order_.run.token.substr(0, 8); }
   bool is_swapped() const;
-  void child(const std::vector<std::string>& command, Duration deadline, std::function<void()> next);
+  void child(const std::vector<std::string>& command, Duration deadline,
+             std::function<void()> next);
   void fail(const std::string& sentence);
 
   const Context& context_;

@@ -1,4 +1,5 @@
-// Has the cores divided between the clients and the cluster's programs, whenever the container's quota changes.
+// Has the cores divided between the clients and the cluster's programs, whenever the container's
+// quota changes.
 //
 // The image's program share-cores does the work, and explains why.
 #include <fluxpg/contract.h>
@@ -23,19 +24,26 @@ class CoreSharing final : public Service {
   explicit CoreSharing(const Context& context) : context_(context) {}
 
   void look(const supervisor::NodeStatus&) override {
-    if (!is_in_image_ || runs_ || context_.now().boot < next_try_) return;
+    if (!is_in_image_ || runs_ || context_.now().boot < next_try_)
+      return;
     const double quota = processor_quota();
-    if (std::exchange(shared_for_, quota) == quota) return;
+    if (std::exchange(shared_for_, quota) == quota)
+      return;
     runs_ = true;
     const std::string output = context_.settings.status_socket + ".share-cores.log";
-    run_child(context_, {{kProgram, std::to_string(quota)}, output, kSharingDeadline}, [this, output](const Done& done) {
-      runs_ = false;
-      if (done) return;
-      shared_for_ = kUnknown;
-      next_try_ = context_.now().boot + kFailureRests;
-      if (std::exchange(has_warned_, true)) return;
-      context_.log.write(Level::kWarning, "Heavy queries may starve this node's programs: " + done.error() + " See " + output + ".");
-    });
+    run_child(context_, {{kProgram, std::to_string(quota)}, output, kSharingDeadline},
+              [this, output](const Done& done) {
+                runs_ = false;
+                if (done)
+                  return;
+                shared_for_ = kUnknown;
+                next_try_ = context_.now().boot + kFailureRests;
+                if (std::exchange(has_warned_, true))
+                  return;
+                context_.log.write(Level::kWarning,
+                                   "Heavy queries may starve this node's programs: " +
+                                       done.error() + " See " + output + ".");
+              });
   }
 
  private:
@@ -50,6 +58,8 @@ class CoreSharing final : public Service {
 
 }  // namespace
 
-std::unique_ptr<Service> make_core_sharing(const Surroundings& around) { return std::make_unique<CoreSharing>(around.context); }
+std::unique_ptr<Service> make_core_sharing(const Surroundings& around) {
+  return std::make_unique<CoreSharing>(around.context);
+}
 
 }  // namespace fluxpg::runtime

@@ -1,4 +1,5 @@
-// Checks the two files without which Patroni does not even try to start PostgreSQL, so that no log would name the cause.
+// Checks the two files without which Patroni does not even try to start PostgreSQL, so that no log
+// would name the cause.
 #pragma once
 
 #include "supervisor/daemon/health/symptom.hpp"

@@ -12,7 +12,8 @@ struct OwnDiagnosis {
   std::string start;                       // what a PostgreSQL does that neither works nor fails
   std::string kept;                        // the folder of databases with commits of their own
 };
-void post_diagnosis(BulletinBoard& board, const OwnDiagnosis& own, const supervisor::NodeStatus& status);
+void post_diagnosis(BulletinBoard& board, const OwnDiagnosis& own,
+                    const supervisor::NodeStatus& status);
 void tell_diagnoses(const BulletinBoard& board, supervisor::NodeStatus& status);
 
 }  // namespace fluxpg::runtime

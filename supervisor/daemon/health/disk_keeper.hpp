@@ -1,4 +1,5 @@
-// Keeps this node's disk from running out: it measures, frees the room that the agent names, refuses writes, and spends the reserves.
+// Keeps this node's disk from running out: it measures, frees the room that the agent names,
+// refuses writes, and spends the reserves.
 #pragma once
 
 #include <set>
@@ -26,7 +27,8 @@ class DiskKeeper {
   void take(bool postgres_is_up, bool others_are_full);
   void fill(Report& report) const;
   GivingWay& giving_way() { return giving_way_; }
-  // Deletes the dumps with the next measurement, and tells of each loss. DatabaseAside deletes an old version.
+  // Deletes the dumps with the next measurement, and tells of each loss. DatabaseAside deletes an
+  // old version.
   void perform(const supervisor::GiveUpWayBack& order);
 
  private:

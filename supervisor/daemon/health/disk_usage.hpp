@@ -9,7 +9,8 @@
 namespace fluxpg::runtime::vitals {
 
 std::uint64_t wal_bytes(const std::string& data_dir);
-// Of the data from before an upgrade; 0: there is none. It hardly changes, so it is only measured if `known` is 0.
+// Of the data from before an upgrade; 0: there is none. It hardly changes, so it is only measured
+// if `known` is 0.
 std::uint64_t old_version_bytes(const std::string& data_dir, std::uint64_t known);
 // The temporary files of queries, by the process that has made them.
 std::map<int, std::uint64_t> temporary_bytes(const std::string& data_dir);

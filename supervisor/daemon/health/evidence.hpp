@@ -1,4 +1,5 @@
-// Weighs the errors of a program that does not work. Time alone proves nothing: only an error that keeps returning is damage.
+// Weighs the errors of a program that does not work. Time alone proves nothing: only an error that
+// keeps returning is damage.
 #pragma once
 
 #include <map>
@@ -16,8 +17,10 @@ struct Finding {
 
 class Evidence {
  public:
-  // `memory`: an error that returns later than this counts as new. `speedup` divides the time for which damage must last.
-  explicit Evidence(Duration memory, std::uint32_t speedup = 1) : memory_(memory), speedup_(speedup) {}
+  // `memory`: an error that returns later than this counts as new. `speedup` divides the time for
+  // which damage must last.
+  explicit Evidence(Duration memory, std::uint32_t speedup = 1)
+      : memory_(memory), speedup_(speedup) {}
 
   void note(TimePoint now, const Symptom& symptom);
   void clear() { errors_.clear(); }

@@ -56,7 +56,11 @@ Holder holder_from(const std::vector<std::string>& row) {
 }  // namespace
 
 GivingWay::GivingWay(const Surroundings& around)
-    : around_(around), context_(around.context), holders_(context_), queries_(context_), wal_(context_) {}
+    : around_(around),
+      context_(around.context),
+      holders_(context_),
+      queries_(context_),
+      wal_(context_) {}
 
 void GivingWay::complete(supervisor::DiskSeen seen) {
   if (seen.wal <= seen.wal_budget) {
@@ -64,20 +68,25 @@ void GivingWay::complete(supervisor::DiskSeen seen) {
     holders_.close();
     return context_.feed(std::move(seen));
   }
-  if (holders_.busy()) return;
-  holders_.run({std::string(kSlots) + kHolders}, [this, seen = std::move(seen)](const SqlResult& rows) mutable {
-    if (rows) users_wal_ = 0;
-    for (const auto& row : rows.value_or(SqlRows{})) {
-      const Holder& holder = seen.holders.emplace_back(holder_from(row));
-      if (holder.kind == Holder::Kind::kApplication && !holder.slot.empty() && holder.held > users_wal_)
-        users_wal_ = holder.held, users_slot_ = holder.slot;
-    }
-    context_.feed(std::move(seen));
-  });
+  if (holders_.busy())
+    return;
+  holders_.run({std::string(kSlots) + kHolders},
+               [this, seen = std::move(seen)](const SqlResult& rows) mutable {
+                 if (rows)
+                   users_wal_ = 0;
+                 for (const auto& row : rows.value_or(SqlRows{})) {
+                   const Holder& holder = seen.holders.emplace_back(holder_from(row));
+                   if (holder.kind == Holder::Kind::kApplication && !holder.slot.empty() &&
+                       holder.held > users_wal_)
+                     users_wal_ = holder.held, users_slot_ = holder.slot;
+                 }
+                 context_.feed(std::move(seen));
+               });
 }
 
 void GivingWay::perform(const supervisor::EndQuery& end) {
-  if (queries_.busy()) return;
+  if (queries_.busy())
+    return;
   queries_.run({kEndQuery, {std::to_string(end.process)}}, [this](const SqlResult& ended) {
     for (const auto& row : ended.value_or(SqlRows{}))
       around_.cancels->push_back("cancels " + row.at(1) + ", whose temporary files fill the disk");
@@ -89,8 +98,9 @@ void GivingWay::perform(const supervisor::FreeWal& step) {
     case supervisor::FreeWal::Discard::kNothing:
       return make_checkpoint(false);
     case supervisor::FreeWal::Discard::kSlot:
-      return wal_.run({std::string(kSlots) + kDiscard, {step.slot, step.ends_stream ? "true" : "false"}},
-                      [this](const SqlResult& done) { make_checkpoint(!done); });
+      return wal_.run(
+          {std::string(kSlots) + kDiscard, {step.slot, step.ends_stream ? "true" : "false"}},
+          [this](const SqlResult& done) { make_checkpoint(!done); });
     case supervisor::FreeWal::Discard::kUnarchived:
       return run_child(context_, {{"backup", "give-up-wal"}, "/dev/null", seconds(30)},
                        [this](const Done& done) { make_checkpoint(!done); });
@@ -99,7 +109,8 @@ void GivingWay::perform(const supervisor::FreeWal& step) {
 
 void GivingWay::make_checkpoint(bool has_failed) {
   wal_.run({"CHECKPOINT", {}, kCheckpointTakes}, [this, has_failed](const SqlResult& done) {
-    context_.later(has_failed || !done ? kFailedStepRests : Duration{}, [this] { context_.feed(supervisor::WalFreed{}); });
+    context_.later(has_failed || !done ? kFailedStepRests : Duration{},
+                   [this] { context_.feed(supervisor::WalFreed{}); });
   });
 }
 

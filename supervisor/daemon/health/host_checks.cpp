@@ -25,15 +25,18 @@ namespace {
 template <class Address>
 bool knock_at(int family, const Address& address) {
   const int fd = ::socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-  if (fd < 0) return true;  // says nothing about the server
+  if (fd < 0)
+    return true;  // says nothing about the server
   const timeval limit{5, 0};
-  for (const int option : {SO_SNDTIMEO, SO_RCVTIMEO}) ::setsockopt(fd, SOL_SOCKET, option, &limit, sizeof limit);
+  for (const int option : {SO_SNDTIMEO, SO_RCVTIMEO})
+    ::setsockopt(fd, SOL_SOCKET, option, &limit, sizeof limit);
   const std::array<std::uint32_t, 2> ssl_request{htonl(8), htonl(80877103)};
   char answer = 0;
   // A proxy that turns the connection away has reacted, too.
   const bool reacted =
       ::connect(fd, reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 &&
-      (::send(fd, ssl_request.data(), sizeof ssl_request, MSG_NOSIGNAL) < 0 || ::recv(fd, &answer, 1, 0) >= 0 || errno != EAGAIN);
+      (::send(fd, ssl_request.data(), sizeof ssl_request, MSG_NOSIGNAL) < 0 ||
+       ::recv(fd, &answer, 1, 0) >= 0 || errno != EAGAIN);
   ::close(fd);
   return reacted;
 }
@@ -43,19 +46,24 @@ bool knock_at(int family, const Address& address) {
 std::string write_through(const std::string& directory) {
   const int fd = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
   const int error = fd >= 0 && ::futimens(fd, nullptr) == 0 && ::fsync(fd) == 0 ? 0 : errno;
-  if (fd >= 0) ::close(fd);
+  if (fd >= 0)
+    ::close(fd);
   // Other errors, such as a missing directory or permission, say nothing about the disk.
-  const bool of_disk = error == EROFS || error == EIO || error == EUCLEAN || error == ESTALE || error == ENOTCONN;
+  const bool of_disk =
+      error == EROFS || error == EIO || error == EUCLEAN || error == ESTALE || error == ENOTCONN;
   return of_disk ? std::generic_category().message(error) : "";
 }
 
 std::uint64_t sectors_written(const std::string& directory) {
   struct stat found {};
-  if (::stat(directory.c_str(), &found) != 0) return 0;
-  const std::string device = std::to_string(major(found.st_dev)) + ":" + std::to_string(minor(found.st_dev));
+  if (::stat(directory.c_str(), &found) != 0)
+    return 0;
+  const std::string device =
+      std::to_string(major(found.st_dev)) + ":" + std::to_string(minor(found.st_dev));
   std::istringstream fields(read_file("/sys/dev/block/" + device + "/stat").value_or(""));
   std::uint64_t seventh = 0;
-  for (int i = 0; i < 7; ++i) fields >> seventh;
+  for (int i = 0; i < 7; ++i)
+    fields >> seventh;
   return seventh;
 }
 
@@ -65,20 +73,24 @@ std::map<std::string, std::uint16_t> altered_settings(const std::string& auto_co
   for (std::string line; std::getline(lines >> std::ws, line) && values.size() < 100;) {
     const std::size_t end = std::min(line.find_first_of(" \t="), line.size());
     const std::string name = spelling::lower(line.substr(0, end));
-    if (!name.empty() && name.size() < 100 && name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_.") == std::string::npos)
+    if (!name.empty() && name.size() < 100 &&
+        name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789_.") == std::string::npos)
       values[name] = line.substr(std::min(line.find_first_not_of(" \t=", end), line.size()));
   }
   std::map<std::string, std::uint16_t> hashes;
   for (const auto& [name, value] : values) {
-    for (const char c : value + "\n") hashes[name] = static_cast<std::uint16_t>(hashes[name] * 257 + static_cast<unsigned char>(c));
+    for (const char c : value + "\n")
+      hashes[name] = static_cast<std::uint16_t>(hashes[name] * 257 + static_cast<unsigned char>(c));
   }
   return hashes;
 }
 
 std::string overridden_setting(const std::string& auto_conf) {
   const auto altered = altered_settings(auto_conf);
-  for (const char* setting : {"synchronous_standby_names", "primary_conninfo", "primary_slot_name"}) {
-    if (altered.contains(setting)) return setting;
+  for (const char* setting :
+       {"synchronous_standby_names", "primary_conninfo", "primary_slot_name"}) {
+    if (altered.contains(setting))
+      return setting;
   }
   return "";
 }
@@ -87,7 +99,8 @@ std::string refusal_in(const std::string& file, const std::string& settings) {
   const ToolReport refusal = read_tool_report(file);
   std::error_code error;
   if (refusal.conditions.empty() ||
-      (!settings.empty() && std::filesystem::last_write_time(settings, error) > std::filesystem::last_write_time(file, error)))
+      (!settings.empty() && std::filesystem::last_write_time(settings, error) >
+                                std::filesystem::last_write_time(file, error)))
     return "";
   return refusal.conditions.front().text;
 }
@@ -109,24 +122,29 @@ bool knock(const std::string& host, std::uint16_t port) {
 std::vector<ProcessState> all_processes() {
   std::vector<ProcessState> found;
   std::error_code error;
-  for (std::filesystem::directory_iterator it("/proc", error), end; !error && it != end; it.increment(error)) {
+  for (std::filesystem::directory_iterator it("/proc", error), end; !error && it != end;
+       it.increment(error)) {
     const auto pid = number_from_decimal(it->path().filename().string());
-    const std::string line = pid ? read_file(it->path() / "stat").value_or("") : "";  // "17 (postgres) S 1 ..."
+    // "17 (postgres) S 1 ...".
+    const std::string line = pid ? read_file(it->path() / "stat").value_or("") : "";
     const std::size_t name = line.find('(') + 1;
     const std::size_t after = line.rfind(')');
-    if (after == std::string::npos) continue;
+    if (after == std::string::npos)
+      continue;
     char state = 0;
     int parent = 0;
     std::istringstream fields(line.substr(after + 1));
     fields >> state >> parent;
     constexpr int kFieldsBeforeTimes = 9;
     std::string skipped;
-    for (int i = 0; i < kFieldsBeforeTimes; ++i) fields >> skipped;
+    for (int i = 0; i < kFieldsBeforeTimes; ++i)
+      fields >> skipped;
     std::uint64_t own_ticks = 0;
     std::uint64_t kernel_ticks = 0;
     fields >> own_ticks >> kernel_ticks;
-    found.push_back({static_cast<int>(*pid), parent, line.substr(name, after - name), state == 'T' || state == 't',
-                     own_ticks + kernel_ticks, state == 'R' || state == 'D'});
+    found.push_back({static_cast<int>(*pid), parent, line.substr(name, after - name),
+                     state == 'T' || state == 't', own_ticks + kernel_ticks,
+                     state == 'R' || state == 'D'});
   }
   return found;
 }

@@ -7,7 +7,8 @@ namespace fluxpg::runtime {
 namespace {
 
 constexpr Duration kOpenPortAgain = seconds(50);
-// Each check of etcd is a TLS handshake. With one in half a minute, they would be a sixth of an idle daemon's work.
+// Each check of etcd is a TLS handshake. With one in half a minute, they would be a sixth of an
+// idle daemon's work.
 constexpr Duration kOpenEtcdAgain = minutes(5);
 constexpr Duration kDoubtedEtcdAgain = seconds(30);
 constexpr Duration kUntilFirstPing = milliseconds(1500);
@@ -20,42 +21,52 @@ constexpr std::size_t kAllTryPortsUpTo = 7;  // nodes; in larger clusters, only 
 
 // With a closed peer port, a founding never gets so far that there are voters.
 bool founds_cluster(const supervisor::NodeStatus& status) {
-  return status.voters == 0 && std::ranges::count(status.doing, supervisor::Activity::Kind::kFounding, &supervisor::Activity::kind) != 0;
+  return status.voters == 0 &&
+         std::ranges::count(status.doing, supervisor::Activity::Kind::kFounding,
+                            &supervisor::Activity::kind) != 0;
 }
 
 bool tries_ports(const supervisor::NodeStatus& status) {
-  if (status.members.size() <= kAllTryPortsUpTo || founds_cluster(status)) return true;
+  if (status.members.size() <= kAllTryPortsUpTo || founds_cluster(status))
+    return true;
   const auto own = std::ranges::find(status.members, status.self, &supervisor::MemberRow::node);
   return own != status.members.end() && own->role == supervisor::EtcdRole::kVoter;
 }
 
 bool lacks_stream_from(const supervisor::MemberRow& member, const supervisor::NodeStatus& status) {
-  if (member.postgres != supervisor::PostgresRole::kPrimary) return false;
+  if (member.postgres != supervisor::PostgresRole::kPrimary)
+    return false;
   const auto own = std::ranges::find(status.members, status.self, &supervisor::MemberRow::node);
-  if (own == status.members.end() || !own->vitals) return false;
+  if (own == status.members.end() || !own->vitals)
+    return false;
   return !own->vitals->streams;
 }
 
 }  // namespace
 
-std::vector<PortSchedule::Target> PortSchedule::look(TimePoint now, const supervisor::NodeStatus& status) {
+std::vector<PortSchedule::Target> PortSchedule::look(TimePoint now,
+                                                     const supervisor::NodeStatus& status) {
   if (!tries_ports(status)) {
     remotes_.clear();
     return {};
   }
   std::map<NodeId, gossip::LinkState> links;
   for (const supervisor::MatrixLink& link : status.links) {
-    if (link.from == status.self) links[link.to] = link.state;
+    if (link.from == status.self)
+      links[link.to] = link.state;
   }
   for (const supervisor::MemberRow& member : status.members) {
-    if (member.node != status.self) note(now, status, member, links[member.node]);
+    if (member.node != status.self)
+      note(now, status, member, links[member.node]);
   }
-  std::erase_if(remotes_, [now](const auto& entry) { return now - entry.second.lived > kLifelessAfter; });
+  std::erase_if(remotes_,
+                [now](const auto& entry) { return now - entry.second.lived > kLifelessAfter; });
 
   std::vector<Target> due;
   for (auto& [node, remote] : remotes_) {
     for (auto& [port, attempts] : remote.ports) {
-      if (!is_due(now, remote, port)) continue;
+      if (!is_due(now, remote, port))
+        continue;
       attempts.began = now;
       due.push_back({node, remote.name, remote.address, port});
     }
@@ -63,14 +74,20 @@ std::vector<PortSchedule::Target> PortSchedule::look(TimePoint now, const superv
   return due;
 }
 
-void PortSchedule::note(TimePoint now, const supervisor::NodeStatus& status, const supervisor::MemberRow& member, gossip::LinkState link) {
+void PortSchedule::note(TimePoint now, const supervisor::NodeStatus& status,
+                        const supervisor::MemberRow& member, gossip::LinkState link) {
   const auto endpoint = endpoint_from_text(member.endpoint);
-  if (!endpoint || !member.gossip) return;
-  // A node that refutes a suspicion raises its incarnation, and may be suspected again before the next look.
+  if (!endpoint || !member.gossip)
+    return;
+  // A node that refutes a suspicion raises its incarnation, and may be suspected again before the
+  // next look.
   const auto known = remotes_.find(member.node);
-  const bool has_refuted = known == remotes_.end() || known->second.incarnation != member.incarnation;
-  const bool lives = member.gossip == gossip::State::kAlive || (member.gossip == gossip::State::kSuspect && has_refuted);
-  if (!lives) return;
+  const bool has_refuted =
+      known == remotes_.end() || known->second.incarnation != member.incarnation;
+  const bool lives = member.gossip == gossip::State::kAlive ||
+                     (member.gossip == gossip::State::kSuspect && has_refuted);
+  if (!lives)
+    return;
 
   Remote& remote = remotes_[member.node];
   if (remote.address != endpoint->address) {
@@ -92,8 +109,10 @@ void PortSchedule::note(TimePoint now, const supervisor::NodeStatus& status, con
       remote.ports.erase(port);
     }
   };
-  // An answered ping proves the gossip port. The other node would count our connection as a failed handshake.
-  const bool ping_is_late = link == gossip::LinkState::kUnknown && now - remote.first_seen >= kUntilFirstPing;
+  // An answered ping proves the gossip port. The other node would count our connection as a failed
+  // handshake.
+  const bool ping_is_late =
+      link == gossip::LinkState::kUnknown && now - remote.first_seen >= kUntilFirstPing;
   want(Port::kGossip, link_fails || ping_is_late);
   want(Port::kPostgres, has_databases_);
   want(Port::kPatroni, has_databases_);
@@ -104,20 +123,26 @@ void PortSchedule::note(TimePoint now, const supervisor::NodeStatus& status, con
 
 bool PortSchedule::is_due(TimePoint now, const Remote& remote, Port port) {
   const Attempts& attempts = remote.ports.at(port);
-  if (!attempts.began) return true;
+  if (!attempts.began)
+    return true;
   // Each attempt needs a new sign of life, so a dead node collects no failures.
-  if (remote.lived <= *attempts.began) return false;
+  if (remote.lived <= *attempts.began)
+    return false;
   const Duration waited = now - *attempts.began;
-  if (attempts.last != Outcome::kOpen) return waited > kDeadline;
-  if (is_etcd(port)) return waited >= (remote.has_symptom ? kDoubtedEtcdAgain : kOpenEtcdAgain);
+  if (attempts.last != Outcome::kOpen)
+    return waited > kDeadline;
+  if (is_etcd(port))
+    return waited >= (remote.has_symptom ? kDoubtedEtcdAgain : kOpenEtcdAgain);
   return waited > (remote.has_symptom ? kDeadline : kOpenPortAgain);
 }
 
 void PortSchedule::take(const Target& target, Outcome outcome) {
   const auto found = remotes_.find(target.node);
-  if (found == remotes_.end()) return;
+  if (found == remotes_.end())
+    return;
   Remote& remote = found->second;
-  if (remote.address != target.address || !remote.ports.contains(target.port)) return;
+  if (remote.address != target.address || !remote.ports.contains(target.port))
+    return;
   // HAProxy serves both ports, and need not listen before PostgreSQL runs.
   const bool behind_proxy = target.port == Port::kPostgres || target.port == Port::kPatroni;
   const bool excused = outcome == Outcome::kRefused && behind_proxy && !remote.runs_database;
@@ -130,9 +155,12 @@ std::vector<PortSchedule::Target> PortSchedule::closed() const {
   std::vector<Target> found;
   for (const auto& [node, remote] : remotes_) {
     for (const auto& [port, attempts] : remote.ports) {
-      // An etcd that starts refuses connections. After that, it answers no client until it has a leader.
-      const bool may_start = port == Port::kEtcdClient || (port == Port::kEtcdPeer && attempts.last == Outcome::kRefused);
-      if (attempts.failures < (may_start ? kFailuresOfStartingEtcd : kFailuresOfClosedPort)) continue;
+      // An etcd that starts refuses connections. After that, it answers no client until it has a
+      // leader.
+      const bool may_start = port == Port::kEtcdClient ||
+                             (port == Port::kEtcdPeer && attempts.last == Outcome::kRefused);
+      if (attempts.failures < (may_start ? kFailuresOfStartingEtcd : kFailuresOfClosedPort))
+        continue;
       found.push_back({node, remote.name, remote.address, port, attempts.last});
     }
   }

@@ -11,8 +11,18 @@ namespace fluxpg::runtime {
 
 class PortSchedule {
  public:
-  enum class Port : std::uint8_t { kGossip, kPostgres, kPatroni, kEtcdClient, kEtcdPeer };
-  enum class Outcome : std::uint8_t { kOpen, kRefused, kSilent };
+  enum class Port : std::uint8_t {
+    kGossip,
+    kPostgres,
+    kPatroni,
+    kEtcdClient,
+    kEtcdPeer
+  };
+  enum class Outcome : std::uint8_t {
+    kOpen,
+    kRefused,
+    kSilent
+  };
   struct Target {
     NodeId node;
     std::string name;
@@ -49,7 +59,8 @@ class PortSchedule {
     std::map<Port, Attempts> ports;
   };
 
-  void note(TimePoint now, const supervisor::NodeStatus& status, const supervisor::MemberRow& member, gossip::LinkState link);
+  void note(TimePoint now, const supervisor::NodeStatus& status,
+            const supervisor::MemberRow& member, gossip::LinkState link);
   static bool is_due(TimePoint now, const Remote& remote, Port port);
 
   bool has_databases_;

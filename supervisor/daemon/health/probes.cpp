@@ -39,7 +39,8 @@ Probes::Probes(const Context& context, ProcessControl& control, const std::strin
 
 void Probes::start() {
   look_at_processes();
-  if (context_.settings.patroni_manage) look_at_patroni();
+  if (context_.settings.patroni_manage)
+    look_at_patroni();
 }
 
 void Probes::describe(supervisor::NodeStatus& status) const {
@@ -56,26 +57,34 @@ void Probes::look_at_processes() {
 }
 
 void Probes::processes_seen(const Expected<Programs, RpcError>& programs) {
-  trouble_.set(programs ? "" : "etcd and Patroni cannot be controlled: " + programs.error().message);
+  trouble_.set(programs ? ""
+                        : "etcd and Patroni cannot be controlled: " + programs.error().message);
   HostStatus seen;
-  if (programs) seen.etcd = find(*programs, kEtcdProgram);
-  if (programs) seen.patroni = find(*programs, kPatroniProgram);
+  if (programs)
+    seen.etcd = find(*programs, kEtcdProgram);
+  if (programs)
+    seen.patroni = find(*programs, kPatroniProgram);
   const TimePoint now = context_.now().boot;
-  if (is_settled(seen) && now - processes_told_ < kRepeat) return;
+  if (is_settled(seen) && now - processes_told_ < kRepeat)
+    return;
   look_at_disk(seen);
   patroni_runs_ = seen.patroni.state == Process::State::kRunning;
-  patroni_is_down_ = seen.patroni.state == Process::State::kStopped || seen.patroni.state == Process::State::kExited;
-  if (processes_ == seen && now - processes_told_ < kRepeat) return;
+  patroni_is_down_ = seen.patroni.state == Process::State::kStopped ||
+                     seen.patroni.state == Process::State::kExited;
+  if (processes_ == seen && now - processes_told_ < kRepeat)
+    return;
   processes_ = seen;
   processes_told_ = now;
   context_.feed(seen);
 }
 
-// True if the processes run as before, and have their data. Then nothing on the disk is about to change.
+// True if the processes run as before, and have their data. Then nothing on the disk is about to
+// change.
 bool Probes::is_settled(const HostStatus& seen) const {
   return processes_ && processes_->etcd == seen.etcd && processes_->patroni == seen.patroni &&
          seen.etcd.state == Process::State::kRunning && processes_->etcd_data &&
-         (!context_.settings.patroni_manage || (seen.patroni.state == Process::State::kRunning && processes_->postgres_data));
+         (!context_.settings.patroni_manage ||
+          (seen.patroni.state == Process::State::kRunning && processes_->postgres_data));
 }
 
 void Probes::look_at_disk(HostStatus& seen) {
@@ -85,22 +94,26 @@ void Probes::look_at_disk(HostStatus& seen) {
   seen.postgres_data = postgres_data && *postgres_data;
   seen.unreadable = !etcd_data ? etcd_data.error() : !postgres_data ? postgres_data.error() : "";
   look_aside();
-  if (context_.settings.patroni_manage) version_trouble_.set(other_postgres_version(context_.settings));
-  seen.etcd_elsewhere = seen.etcd.state == Process::State::kRunning && !etcd_listens_on(context_.settings, listen_);
+  if (context_.settings.patroni_manage)
+    version_trouble_.set(other_postgres_version(context_.settings));
+  seen.etcd_elsewhere =
+      seen.etcd.state == Process::State::kRunning && !etcd_listens_on(context_.settings, listen_);
 }
 
 // Only once a minute, because it reads all directories.
 void Probes::look_aside() {
   const TimePoint now = context_.now().boot;
-  if (now < aside_at_) return;
+  if (now < aside_at_)
+    return;
   aside_at_ = now + kAsidePeriod;
   const Aside aside = set_aside(context_.settings.etcd_data_dir);
-  aside_trouble_.set(aside.directories < kAskAboutAside
-                         ? ""
-                         : std::to_string(aside.directories) + " directories with old etcd data are next to " +
-                               context_.settings.etcd_data_dir + ", " + std::to_string(aside.bytes >> 20) +
-                               " MiB. Check that you no longer need them, and delete them. From " + std::to_string(kMostAside) +
-                               " on, fluxpg moves no more data aside.");
+  aside_trouble_.set(
+      aside.directories < kAskAboutAside
+          ? ""
+          : std::to_string(aside.directories) + " directories with old etcd data are next to " +
+                context_.settings.etcd_data_dir + ", " + std::to_string(aside.bytes >> 20) +
+                " MiB. Check that you no longer need them, and delete them. From " +
+                std::to_string(kMostAside) + " on, fluxpg moves no more data aside.");
 }
 
 void Probes::look_at_patroni() {
@@ -112,14 +125,18 @@ void Probes::look_at_patroni() {
 }
 
 void Probes::patroni_seen(PostgresSeen seen) {
-  if (seen.system_id.empty()) seen.system_id = postgres_system_id(context_.settings.postgres_data_dir);
-  if (!seen.system_id.empty()) seen.predecessor = read_predecessor(context_.settings.postgres_data_dir);
+  if (seen.system_id.empty())
+    seen.system_id = postgres_system_id(context_.settings.postgres_data_dir);
+  if (!seen.system_id.empty())
+    seen.predecessor = read_predecessor(context_.settings.postgres_data_dir);
   // PostgreSQL may still run after Patroni was killed.
   const bool stopped = patroni_is_down_ && !postmaster_of(context_.settings.postgres_data_dir);
   const auto end = stopped ? end_of_log(context_.settings.postgres_data_dir) : std::nullopt;
-  if (end) seen.timeline = end->timeline, seen.lsn = end->lsn;
+  if (end)
+    seen.timeline = end->timeline, seen.lsn = end->lsn;
   const TimePoint now = context_.now().boot;
-  if (postgres_ == seen && now - postgres_told_ < kRepeat) return;
+  if (postgres_ == seen && now - postgres_told_ < kRepeat)
+    return;
   postgres_ = seen;
   postgres_told_ = now;
   context_.feed(seen);

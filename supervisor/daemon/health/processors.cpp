@@ -22,13 +22,17 @@ double processor_quota(const std::string& cgroup) {
 }
 
 double processor_limit() {
-  if (const double quota = processor_quota(); quota > 0) return quota;
+  if (const double quota = processor_quota(); quota > 0)
+    return quota;
   cpu_set_t cores{};
-  if (::sched_getaffinity(0, sizeof cores, &cores) == 0) return CPU_COUNT(&cores);
+  if (::sched_getaffinity(0, sizeof cores, &cores) == 0)
+    return CPU_COUNT(&cores);
   return std::max(1U, std::thread::hardware_concurrency());
 }
 
 // On Linux, each thread has a priority of its own.
-void yield_like_a_client() { ::setpriority(PRIO_PROCESS, 0, FLUXPG_PRIORITY_OF_CLIENTS); }
+void yield_like_a_client() {
+  ::setpriority(PRIO_PROCESS, 0, FLUXPG_PRIORITY_OF_CLIENTS);
+}
 
 }  // namespace fluxpg::runtime

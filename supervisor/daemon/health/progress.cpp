@@ -22,7 +22,8 @@ namespace {
 std::uint64_t bytes_of_tables(const std::string& directory) {
   std::uint64_t sum = 0;
   std::error_code error;
-  for (std::filesystem::recursive_directory_iterator it(directory + "/base", error), end; !error && it != end; it.increment(error)) {
+  for (std::filesystem::recursive_directory_iterator it(directory + "/base", error), end;
+       !error && it != end; it.increment(error)) {
     struct stat file {};
     if (::lstat(it->path().c_str(), &file) == 0 && S_ISREG(file.st_mode))
       sum += static_cast<std::uint64_t>(std::min<off_t>(file.st_size, file.st_blocks * 512));
@@ -36,7 +37,8 @@ std::uint64_t bytes_in_manifest(const std::string& path) {
   std::ifstream lines(path);
   for (std::string line; std::getline(lines, line);) {
     const std::size_t at = line.find(kSize);
-    if (line.starts_with("pg_data/base/") && at != std::string::npos) sum += std::strtoull(&line[at + kSize.size()], nullptr, 10);
+    if (line.starts_with("pg_data/base/") && at != std::string::npos)
+      sum += std::strtoull(&line[at + kSize.size()], nullptr, 10);
   }
   return sum;
 }
@@ -45,19 +47,24 @@ std::uint64_t bytes_in_manifest(const std::string& path) {
 std::string segment_in_replay(const std::string& directory) {
   constexpr std::string_view kRecovering = "startup recovering ";
   const int postmaster = postmaster_of(directory).value_or(0);
-  if (postmaster == 0) return "";
+  if (postmaster == 0)
+    return "";
   for (const ProcessState& process : all_processes()) {
     const std::string title = process.parent == postmaster ? title_of(process.pid) : "";
-    if (const auto work = background_work(title); work.starts_with(kRecovering)) return std::string(work.substr(kRecovering.size(), 24));
+    if (const auto work = background_work(title); work.starts_with(kRecovering))
+      return std::string(work.substr(kRecovering.size(), 24));
   }
   return "";
 }
 
 bool has_argument(int pid, const std::string& word) {
-  return read_file("/proc/" + std::to_string(pid) + "/cmdline").value_or("").find('\0' + word + '\0') != std::string::npos;
+  return read_file("/proc/" + std::to_string(pid) + "/cmdline")
+             .value_or("")
+             .find('\0' + word + '\0') != std::string::npos;
 }
 
-// These tell nothing of how far they are. But they use the processor only while they work, unlike a replay that asks for WAL in vain.
+// These tell nothing of how far they are. But they use the processor only while they work, unlike a
+// replay that asks for WAL in vain.
 std::map<std::string, std::uint64_t> efforts() {
   constexpr std::uint64_t kTicksOfAStep = 10;
   std::map<std::string, std::uint64_t> found;
@@ -67,7 +74,8 @@ std::map<std::string, std::uint64_t> efforts() {
     const bool copies = process.program == "pg_basebackup" || process.program == "pg_rewind";
     const bool syncs_files = work == "startup" || work == "startup ";
     const bool recovers_alone = title.starts_with("/") && has_argument(process.pid, "--single");
-    if (copies || syncs_files || recovers_alone) found[process.program] += process.ticks / kTicksOfAStep;
+    if (copies || syncs_files || recovers_alone)
+      found[process.program] += process.ticks / kTicksOfAStep;
   }
   return found;
 }
@@ -77,13 +85,17 @@ Progress work_in(const std::string& data_dir) {
   for (const std::string& directory : {data_dir + "/.new", data_dir}) {
     if (const std::string segment = segment_in_replay(directory); !segment.empty()) {
       constexpr std::size_t kTimelineDigits = 8;
-      const std::uint64_t number = number_from_hex(segment.substr(std::min(kTimelineDigits, segment.size()))).value_or(0);
+      const std::uint64_t number =
+          number_from_hex(segment.substr(std::min(kTimelineDigits, segment.size()))).value_or(0);
       return {"replays WAL, now the file " + segment, 0, 0, {{"segment", number}}};
     }
-    if (is_there(directory + "/global/pg_control")) continue;
+    if (is_there(directory + "/global/pg_control"))
+      continue;
     const std::string manifest = directory + "/backup.manifest";
-    if (is_there(manifest)) return {kRestores, bytes_of_tables(directory), bytes_in_manifest(manifest)};
-    if (is_there(directory + "/backup_label")) return {kClones, bytes_of_tables(directory)};
+    if (is_there(manifest))
+      return {kRestores, bytes_of_tables(directory), bytes_in_manifest(manifest)};
+    if (is_there(directory + "/backup_label"))
+      return {kClones, bytes_of_tables(directory)};
   }
   return {};
 }

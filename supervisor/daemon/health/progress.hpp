@@ -1,4 +1,5 @@
-// Tells from the data directory how far a clone, a restore or a crash recovery is. It may hang with the disk.
+// Tells from the data directory how far a clone, a restore or a crash recovery is. It may hang with
+// the disk.
 #pragma once
 
 #include <cstdint>

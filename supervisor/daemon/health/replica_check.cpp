@@ -21,7 +21,8 @@ constexpr Duration kComparisonDeadline = seconds(100);
 supervisor::ReplicaSeen comparison_from(const std::string& output) {
   const auto fields = nlohmann::json::parse(output, nullptr, false);
   for (const Fit fit : {Fit::kFits, Fit::kCanRewind, Fit::kHasDiverged, Fit::kWalIsGone}) {
-    if (text_at(fields, "fit") == to_text(fit)) return {"", fit, text_at(fields, "own_commits") != "none"};
+    if (text_at(fields, "fit") == to_text(fit))
+      return {"", fit, text_at(fields, "own_commits") != "none"};
   }
   const std::string obstacle = text_at(fields, "obstacle");
   return {obstacle.empty() ? "compare-wal has failed" : obstacle};
@@ -30,19 +31,24 @@ supervisor::ReplicaSeen comparison_from(const std::string& output) {
 }  // namespace
 
 void ReplicaCheck::compare() {
-  if (std::exchange(compares_, true)) return;
-  const std::string output = context_.settings.status_socket + ".compare-wal.log";  // not on the disk that may be full
+  if (std::exchange(compares_, true))
+    return;
+  // Not on the disk that may be full.
+  const std::string output = context_.settings.status_socket + ".compare-wal.log";
   std::error_code ignored;
   std::filesystem::remove(output, ignored);
-  run_child(context_, {{"compare-wal", context_.settings.postgres_data_dir}, output, kComparisonDeadline}, [this, output](const Done&) {
-    compares_ = false;
-    supervisor::ReplicaSeen seen = comparison_from(read_file(output).value_or(""));
-    // pg_rewind deletes each file that the primary lacks.
-    const bool keeps_commits = !own_commits_kept(context_.settings.postgres_data_dir).empty();
-    if (seen.fit == Fit::kCanRewind && keeps_commits) seen.fit = Fit::kHasDiverged;
-    seen.obstacle = for_publication(seen.obstacle, all_secrets(context_.settings));
-    context_.feed(std::move(seen));
-  });
+  run_child(
+      context_, {{"compare-wal", context_.settings.postgres_data_dir}, output, kComparisonDeadline},
+      [this, output](const Done&) {
+        compares_ = false;
+        supervisor::ReplicaSeen seen = comparison_from(read_file(output).value_or(""));
+        // pg_rewind deletes each file that the primary lacks.
+        const bool keeps_commits = !own_commits_kept(context_.settings.postgres_data_dir).empty();
+        if (seen.fit == Fit::kCanRewind && keeps_commits)
+          seen.fit = Fit::kHasDiverged;
+        seen.obstacle = for_publication(seen.obstacle, all_secrets(context_.settings));
+        context_.feed(std::move(seen));
+      });
 }
 
 }  // namespace fluxpg::runtime

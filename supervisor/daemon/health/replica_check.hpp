@@ -1,4 +1,5 @@
-// Asks the primary whether it would serve this node, and how their WAL compares. The image's program compare-wal does the work.
+// Asks the primary whether it would serve this node, and how their WAL compares. The image's
+// program compare-wal does the work.
 #pragma once
 
 #include "supervisor/daemon/os/context.hpp"

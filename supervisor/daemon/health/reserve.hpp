@@ -1,4 +1,5 @@
-// Holds disk space in files, to give it back when the disk is full. Each call may hang with the disk.
+// Holds disk space in files, to give it back when the disk is full. Each call may hang with the
+// disk.
 #pragma once
 
 #include <string>
@@ -13,7 +14,8 @@ struct Reserve {
   std::string file;
 
   Space measure() const;
-  // Returns the space afterwards. A file system that cannot allocate ahead keeps the space free instead.
+  // Returns the space afterwards. A file system that cannot allocate ahead keeps the space free
+  // instead.
   Space resize(const Space& before, std::uint64_t bytes) const;
 };
 

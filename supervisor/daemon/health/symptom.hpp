@@ -1,7 +1,8 @@
 // Tells what a message of etcd, Patroni or PostgreSQL says about a program that does not work.
 //
-// PostgreSQL's log is no evidence, because any client can write to it. The testimony is: our module copies into it the messages of the
-// server's own processes, and fluxpg_patroni/testimony.py those of Patroni and its tools.
+// PostgreSQL's log is no evidence, because any client can write to it. The testimony is: our module
+// copies into it the messages of the server's own processes, and fluxpg_patroni/testimony.py those
+// of Patroni and its tools.
 #pragma once
 
 #include <fluxpg/contract.h>
@@ -35,7 +36,8 @@ struct Symptom {
 
 constexpr const char* kTestimonyFile = FLUXPG_TESTIMONY;
 
-// nullopt: the line says nothing about that. Only errors that say themselves that data is corrupted count as damage.
+// nullopt: the line says nothing about that. Only errors that say themselves that data is corrupted
+// count as damage.
 std::optional<Symptom> postgres_symptom(std::string_view testimony);
 // For the error with which PostgreSQL has answered the daemon's own session.
 std::optional<Symptom> session_symptom(std::string_view sql_state, std::string_view message);
@@ -47,7 +49,8 @@ bool blames_machine(const Symptom& symptom);
 bool may_pass(Cause cause);
 // Continues "PostgreSQL on NODE ...".
 const char* to_text(Cause cause);
-// One short line of ASCII without secrets, and without anything that looks like a password in a connection string.
+// One short line of ASCII without secrets, and without anything that looks like a password in a
+// connection string.
 std::string for_publication(std::string text, std::vector<std::string> secrets);
 
 }  // namespace fluxpg::runtime

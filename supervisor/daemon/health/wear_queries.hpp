@@ -1,4 +1,5 @@
-// Ask a primary what will stop it, or lose data, if nobody acts. Each row is a kind, a subject and a sentence.
+// Ask a primary what will stop it, or lose data, if nobody acts. Each row is a kind, a subject and
+// a sentence.
 #pragma once
 
 namespace fluxpg::runtime::wear {

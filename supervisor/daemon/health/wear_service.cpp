@@ -1,4 +1,5 @@
-// Warns on every node of what wears the database out: ids that run out, dead rows, collations, unlogged tables, too little memory.
+// Warns on every node of what wears the database out: ids that run out, dead rows, collations,
+// unlogged tables, too little memory.
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -48,19 +49,23 @@ class WearService : public Service {
     } else if (!session_ && is_due(now)) {
       begin_round();
     }
-    if (now >= count_kills_at_) count_kills(now);
+    if (now >= count_kills_at_)
+      count_kills(now);
     publish(status, now);
     heard_.clear();
-    for (const Posting& posting : around_.board.read(kWearTopic, seconds(7))) take(posting, status);
+    for (const Posting& posting : around_.board.read(kWearTopic, seconds(7)))
+      take(posting, status);
   }
 
   void describe(supervisor::NodeStatus& status) const override {
-    for (const supervisor::Problem& problem : heard_) status.add(problem);
+    for (const supervisor::Problem& problem : heard_)
+      status.add(problem);
   }
 
  private:
   bool is_due(TimePoint now) const {
-    if (around_.server.changes() != changes_) return now - ended_at_ >= std::max(kLeastRestAfterChange, kRestFactorAfterChange * took_);
+    if (around_.server.changes() != changes_)
+      return now - ended_at_ >= std::max(kLeastRestAfterChange, kRestFactorAfterChange * took_);
     return ended_at_ == TimePoint{} || now - ended_at_ >= std::max(kLeastRest, kRestFactor * took_);
   }
 
@@ -70,8 +75,10 @@ class WearService : public Service {
     login["options"] += " -c lock_timeout=1s -c jit=off";
     session_.emplace(around_.context, login);
     session_->run({query}, [this, began = around_.context.now().boot](const SqlResult& rows) {
-      took_ += std::min<Duration>(around_.context.now().boot - began, milliseconds(100));  // a wait for a lock costs nothing
-      for (const auto& row : rows.value_or(SqlRows{})) row.at(0) == "database" ? databases_.push_back(row.at(1)) : next_.push_back(row);
+      // A wait for a lock costs nothing.
+      took_ += std::min<Duration>(around_.context.now().boot - began, milliseconds(100));
+      for (const auto& row : rows.value_or(SqlRows{}))
+        row.at(0) == "database" ? databases_.push_back(row.at(1)) : next_.push_back(row);
       go_on();
     });
   }
@@ -98,34 +105,48 @@ class WearService : public Service {
   void count_kills(TimePoint now) {
     count_kills_at_ = now + seconds(3);
     const std::uint64_t kills = memory_kills();
-    if (kills > std::exchange(kills_, kills)) killed_at_ = now;
+    if (kills > std::exchange(kills_, kills))
+      killed_at_ = now;
   }
 
   void publish(const supervisor::NodeStatus& status, TimePoint now) const {
     SqlRows rows = found_;
     if (killed_at_ && now - *killed_at_ < kKillIsNews) {
       rows.push_back({"memory", "",
-                      "the kernel has killed a process on " + status.self_name + " for lack of memory, " + std::to_string(kills_) +
-                          " in all since the container's start. Its limit is " + std::to_string(memory_limit() >> 20) + " MB"});
+                      "the kernel has killed a process on " + status.self_name +
+                          " for lack of memory, " + std::to_string(kills_) +
+                          " in all since the container's start. Its limit is " +
+                          std::to_string(memory_limit() >> 20) + " MB"});
     }
     auto said = nlohmann::json::array();
     for (const WearKind& kind : kWearKinds) {
       for (const auto& row : rows) {
-        if (row.at(0) == kind.name && said.size() < kMostWarnings) said.push_back({row.at(0), row.at(1), timeline::plain(row.at(2), 900)});
+        if (row.at(0) == kind.name && said.size() < kMostWarnings)
+          said.push_back({row.at(0), row.at(1), timeline::plain(row.at(2), 900)});
       }
     }
-    while (ascii_json(said).size() > 15'000) said.erase(said.size() - 1);
+    while (ascii_json(said).size() > 15'000)
+      said.erase(said.size() - 1);
     around_.board.post(kWearTopic, said.empty() ? "" : ascii_json(said));
   }
 
   void take(const Posting& posting, const supervisor::NodeStatus& status) {
-    const auto* member = find_where(status.members, [&posting](const supervisor::MemberRow& row) { return row.node == posting.node; });
+    const auto* member = find_where(status.members, [&posting](const supervisor::MemberRow& row) {
+      return row.node == posting.node;
+    });
     for (const auto& row : nlohmann::json::parse(posting.text, nullptr, false)) {
-      if (member == nullptr || !row.is_array() || row.size() < 3 || !row[1].is_string() || !row[2].is_string()) continue;
-      const WearKind* kind = std::ranges::find_if(kWearKinds, [&row](const WearKind& each) { return row[0] == each.name; });
-      if (kind == std::end(kWearKinds)) continue;
-      const supervisor::Problem problem{kind->code, kind->code == "out-of-memory" ? member->name : "", row[2], kind->severity, row[1]};
-      if (std::ranges::count(heard_, problem.id(), &supervisor::Problem::id) == 0) heard_.push_back(problem);
+      if (member == nullptr || !row.is_array() || row.size() < 3 || !row[1].is_string() ||
+          !row[2].is_string())
+        continue;
+      const WearKind* kind = std::ranges::find_if(
+          kWearKinds, [&row](const WearKind& each) { return row[0] == each.name; });
+      if (kind == std::end(kWearKinds))
+        continue;
+      const supervisor::Problem problem{kind->code,
+                                        kind->code == "out-of-memory" ? member->name : "", row[2],
+                                        kind->severity, row[1]};
+      if (std::ranges::count(heard_, problem.id(), &supervisor::Problem::id) == 0)
+        heard_.push_back(problem);
     }
   }
 
@@ -145,6 +166,8 @@ class WearService : public Service {
 }  // namespace
 }  // namespace wear
 
-std::unique_ptr<Service> make_wear(const Surroundings& around) { return std::make_unique<wear::WearService>(around); }
+std::unique_ptr<Service> make_wear(const Surroundings& around) {
+  return std::make_unique<wear::WearService>(around);
+}
 
 }  // namespace fluxpg::runtime

@@ -9,7 +9,8 @@
 
 namespace fluxpg::runtime::alerts {
 
-// A message is due while the cluster differs from what was told. So there is no queue that a dying node could take along.
+// A message is due while the cluster differs from what was told. So there is no queue that a dying
+// node could take along.
 class Alerter {
  public:
   static constexpr int kAttempts = 10;  // of one node for one message
@@ -19,8 +20,10 @@ class Alerter {
   // Takes over what was told, from another node or from this one's last run.
   void learn(TimePoint now, const Notice& other);
   void failed_over(const timeline::Event& failover);
-  // Call it once a second, and post notice() afterwards. Send the message that it returns, and then call sent().
-  std::optional<Message> look(TimePoint now, const supervisor::NodeStatus& status, const std::vector<Notice>& others);
+  // Call it once a second, and post notice() afterwards. Send the message that it returns, and then
+  // call sent().
+  std::optional<Message> look(TimePoint now, const supervisor::NodeStatus& status,
+                              const std::vector<Notice>& others);
   // False if this node has given the message up.
   bool sent(TimePoint now, const Delivery& delivery);
   const Notice& notice() const { return own_; }
@@ -36,9 +39,11 @@ class Alerter {
     TimePoint due{};  // when the message last was
   };
   void forget(TimePoint now);
-  void weigh(TimePoint now, const supervisor::NodeStatus& status, const std::vector<Notice>& others);
+  void weigh(TimePoint now, const supervisor::NodeStatus& status,
+             const std::vector<Notice>& others);
   std::optional<Gravity> news(TimePoint now, const std::vector<Notice>& others) const;
-  std::vector<Due> due(TimePoint now, const supervisor::NodeStatus& status, const std::vector<Notice>& others) const;
+  std::vector<Due> due(TimePoint now, const supervisor::NodeStatus& status,
+                       const std::vector<Notice>& others) const;
 
   TimePoint started_;
   OwnView view_;

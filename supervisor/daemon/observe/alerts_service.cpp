@@ -18,7 +18,8 @@ constexpr Duration kNoticeLasts = seconds(8);
 constexpr Duration kWarnOfFailure = std::chrono::hours(24);
 
 bool is_copy(const supervisor::NodeStatus& status) {
-  return std::ranges::count(status.warnings, supervisor::Code("restored-copy"), &supervisor::Problem::code) != 0;
+  return std::ranges::count(status.warnings, supervisor::Code("restored-copy"),
+                            &supervisor::Problem::code) != 0;
 }
 
 class AlertsService final : public Service {
@@ -29,24 +30,31 @@ class AlertsService final : public Service {
         webhook_(webhook_from(context_.settings.alert_webhook, context_.settings.alert_format)),
         alerter_(now(), context_.settings.alert_after),
         file_(context_, context_.settings.data_dir + "/alerts.json",
-              {[this](const std::string& stored) { return load(stored); }, [this] { return stored(); }}) {
-    if (is_misconfigured()) context_.log.write(Level::kWarning, "This node sends no alerts: " + webhook_.error() + ".");
+              {[this](const std::string& stored) { return load(stored); },
+               [this] { return stored(); }}) {
+    if (is_misconfigured())
+      context_.log.write(Level::kWarning, "This node sends no alerts: " + webhook_.error() + ".");
   }
 
   void review(const supervisor::NodeStatus& status) override {
-    if (!webhook_ || is_copy(status)) return;
+    if (!webhook_ || is_copy(status))
+      return;
     if (status.leave && status.leave->state == supervisor::LeaveView::State::kLeft) {
       posted_ = {};
       return around_.board.post(kAlertsTopic, "");
     }
     for (const Posting& posting : around_.board.read(events::kFailoverTopic, kNoticeLasts)) {
       // After a partition, a failover can arrive before the notice that says that it was told.
-      if (std::ranges::count(around_.board.read(kAlertsTopic, kNoticeLasts), posting.node, &Posting::node) == 0) continue;
-      if (const auto failover = timeline::event_from(posting.text)) alerter_.failed_over(*failover);
+      if (std::ranges::count(around_.board.read(kAlertsTopic, kNoticeLasts), posting.node,
+                             &Posting::node) == 0)
+        continue;
+      if (const auto failover = timeline::event_from(posting.text))
+        alerter_.failed_over(*failover);
     }
     if (const auto message = alerter_.look(now(), status, others(status))) {
       send(*message, [this](const Delivery& delivery) {
-        if (!alerter_.sent(now(), delivery)) context_.log.write(Level::kError, "This node gives that alert up.");
+        if (!alerter_.sent(now(), delivery))
+          context_.log.write(Level::kError, "This node gives that alert up.");
         publish();
       });
     }
@@ -54,20 +62,27 @@ class AlertsService final : public Service {
   }
 
   void describe(supervisor::NodeStatus& status) const override {
-    if (is_misconfigured()) status.warn("no-alerts", status.self_name, "this node sends no alerts: " + webhook_.error());
+    if (is_misconfigured())
+      status.warn("no-alerts", status.self_name, "this node sends no alerts: " + webhook_.error());
     if (!error_.empty() && now() - tried_at_ < kWarnOfFailure)
       status.warn("no-alerts", status.self_name,
-                  "this node could not send its last alert: " + error_ + ". `fluxpgctl alert test` tries the webhook");
+                  "this node could not send its last alert: " + error_ +
+                      ". `fluxpgctl alert test` tries the webhook");
   }
 
   std::optional<StatusReply> answer(const StatusRequest& request) override {
-    if (request.verb != "alert") return std::nullopt;
+    if (request.verb != "alert")
+      return std::nullopt;
     const std::string what = request.args.size() == 1 ? request.args.front() : "";
-    if (what != "test" && what != "--progress") return StatusReply{kExitUsage, "alert needs `test`."};
-    if (what == "test" && test_.exit != kUnderWay) begin_test();
-    if (!request.json) return test_;
+    if (what != "test" && what != "--progress")
+      return StatusReply{kExitUsage, "alert needs `test`."};
+    if (what == "test" && test_.exit != kUnderWay)
+      begin_test();
+    if (!request.json)
+      return test_;
     const char* state = test_.exit == 0 ? "done" : test_.exit == kUnderWay ? "under way" : "failed";
-    return StatusReply{test_.exit, nlohmann::json{{"state", state}, {"detail", test_.body}}.dump(1)};
+    return StatusReply{test_.exit,
+                       nlohmann::json{{"state", state}, {"detail", test_.body}}.dump(1)};
   }
 
  private:
@@ -78,14 +93,16 @@ class AlertsService final : public Service {
     std::vector<Notice> notices;
     for (const Posting& posting : around_.board.read(kAlertsTopic, kNoticeLasts)) {
       auto notice = posting.node == status.self ? std::nullopt : notice_from(posting.text);
-      if (notice) notices.push_back(std::move(*notice));
+      if (notice)
+        notices.push_back(std::move(*notice));
     }
     return notices;
   }
 
   void publish() {
     const Notice& notice = alerter_.notice();
-    if (notice.told != posted_.told) file_.changed();
+    if (notice.told != posted_.told)
+      file_.changed();
     if (notice != posted_) {
       posted_ = notice;
       around_.board.post(kAlertsTopic, notice_text(notice));
@@ -110,8 +127,10 @@ class AlertsService final : public Service {
       const Delivery delivery = delivery_of(result);
       error_ = delivery.error;
       tried_at_ = now();
-      context_.log.write(error_.empty() ? Level::kInfo : Level::kWarning,
-                         "The alert \"" + title + (error_.empty() ? "\" was sent." : "\" was not sent: " + error_ + "."));
+      context_.log.write(
+          error_.empty() ? Level::kInfo : Level::kWarning,
+          "The alert \"" + title +
+              (error_.empty() ? "\" was sent." : "\" was not sent: " + error_ + "."));
       done(delivery);
     };
     context_.http.start(request_for(*webhook_, message, unix_ms(context_.now().wall)), ended);
@@ -119,10 +138,14 @@ class AlertsService final : public Service {
 
   void begin_test() {
     const auto ended = [this](const Delivery& delivery) {
-      test_ = delivery.error.empty() ? StatusReply{0, "The webhook has taken a test alert from " + around_.self.name + "."}
-                                     : StatusReply{kExitDegraded, around_.self.name + " sent no alert: " + delivery.error + "."};
+      test_ =
+          delivery.error.empty()
+              ? StatusReply{0, "The webhook has taken a test alert from " + around_.self.name + "."}
+              : StatusReply{kExitDegraded,
+                            around_.self.name + " sent no alert: " + delivery.error + "."};
     };
-    if (!webhook_) return ended({webhook_.error()});
+    if (!webhook_)
+      return ended({webhook_.error()});
     test_ = {kUnderWay, ""};
     send(test_message(around_.whole_status(), unix_ms(context_.now().wall)), ended);
   }
@@ -135,12 +158,15 @@ class AlertsService final : public Service {
   Notice posted_;
   std::string error_;  // of the last attempt
   TimePoint tried_at_{};
-  StatusReply test_{kExitDegraded, "This node knows of no test alert. Its daemon may have restarted."};
+  StatusReply test_{kExitDegraded,
+                    "This node knows of no test alert. Its daemon may have restarted."};
 };
 
 }  // namespace
 }  // namespace alerts
 
-std::unique_ptr<Service> make_alerts(const Surroundings& around) { return std::make_unique<alerts::AlertsService>(around); }
+std::unique_ptr<Service> make_alerts(const Surroundings& around) {
+  return std::make_unique<alerts::AlertsService>(around);
+}
 
 }  // namespace fluxpg::runtime

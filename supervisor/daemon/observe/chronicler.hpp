@@ -13,7 +13,8 @@ namespace fluxpg::runtime::events {
 
 class Chronicler {
  public:
-  // A daemon that has just started knows too little. It judges the cluster after this time, or once that is healthy.
+  // A daemon that has just started knows too little. It judges the cluster after this time, or once
+  // that is healthy.
   static constexpr Duration kSettle = seconds(30);
   static constexpr Duration kProblemLasts = seconds(60);
 
@@ -24,7 +25,8 @@ class Chronicler {
     bool live = false;
     bool replica = false;
   };
-  timeline::Event& note(const std::string& kind, const char* level, const std::string& node, const std::string& text);
+  timeline::Event& note(const std::string& kind, const char* level, const std::string& node,
+                        const std::string& text);
   void note_members(const supervisor::NodeStatus& status);
   void note_decisions(const supervisor::NodeStatus& status);
   void note_work(const supervisor::NodeStatus& status);

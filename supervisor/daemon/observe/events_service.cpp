@@ -33,25 +33,32 @@ class EventsService final : public Service {
   explicit EventsService(const Surroundings& around)
       : around_(around),
         path_(around.context.settings.data_dir + "/events.jsonl"),
-        file_(around.context, path_, {[this](const std::string& stored) { return load(stored); }, [this] { return journal_.stored(); }}),
+        file_(around.context, path_,
+              {[this](const std::string& stored) { return load(stored); },
+               [this] { return journal_.stored(); }}),
         last_(around.context.now()) {
     changed();
     testimony_.skip(FLUXPG_TESTIMONY);
     around.board.listen(kRouteTopic, [this](const Posting& posting) {
       const RouteReport report = route_report_from_json(posting.text);
-      if (report.hold != 0) primaries_.holds(posting.heard, report.name);
+      if (report.hold != 0)
+        primaries_.holds(posting.heard, report.name);
     });
   }
 
   void review(const supervisor::NodeStatus& status) override {
     const Now now = follow_clock();
     for (const supervisor::Activity& doing : status.doing) {
-      if (doing.kind == supervisor::Activity::Kind::kHold) primaries_.holds(now.boot, doing.node);
+      if (doing.kind == supervisor::Activity::Kind::kHold)
+        primaries_.holds(now.boot, doing.node);
     }
-    for (const timeline::Event& event : chronicler_.look(now, status)) add(event);
-    for (const timeline::Event& event : primaries_.look(now, status, [this](const NodeId& node) { return timeline_of(node); })) {
+    for (const timeline::Event& event : chronicler_.look(now, status))
       add(event);
-      if (event.kind != "failover" || event.draft || event.hearsay) continue;
+    for (const timeline::Event& event :
+         primaries_.look(now, status, [this](const NodeId& node) { return timeline_of(node); })) {
+      add(event);
+      if (event.kind != "failover" || event.draft || event.hearsay)
+        continue;
       around_.board.post(kFailoverTopic, timeline::event_line(event));
       withdraw_at_ = now.boot + kPostFailover;
     }
@@ -70,29 +77,40 @@ class EventsService final : public Service {
 
   // See Timeline::request().
   std::optional<StatusReply> answer(const StatusRequest& request) override {
-    if (request.verb != "events") return std::nullopt;
-    const auto age = request.args.empty() ? std::nullopt : number_from_decimal(request.args.front());
-    if (!age) return StatusReply{kExitUsage, "events needs the greatest age in seconds."};
+    if (request.verb != "events")
+      return std::nullopt;
+    const auto age =
+        request.args.empty() ? std::nullopt : number_from_decimal(request.args.front());
+    if (!age)
+      return StatusReply{kExitUsage, "events needs the greatest age in seconds."};
     const std::int64_t now_ms = unix_ms(follow_clock().wall);
     // The margin lets the reader match the accounts of a happening at the edge.
-    const auto age_ms = static_cast<std::int64_t>(std::min<std::uint64_t>(*age, UINT32_MAX)) * 1000 + timeline::kSameWithinMs;
-    return StatusReply{0, timeline::reply_head(around_.self.name, revision_, now_ms) +
-                              (contains(request.args, revision_) ? "" : journal_.lines_since(now_ms - age_ms))};
+    const auto age_ms =
+        static_cast<std::int64_t>(std::min<std::uint64_t>(*age, UINT32_MAX)) * 1000 +
+        timeline::kSameWithinMs;
+    return StatusReply{
+        0, timeline::reply_head(around_.self.name, revision_, now_ms) +
+               (contains(request.args, revision_) ? "" : journal_.lines_since(now_ms - age_ms))};
   }
 
  private:
   void changed() {
-    revision_ = "r" + digest(revision_ + around_.self.name + std::to_string(last_.wall.time_since_epoch().count()));
+    revision_ = "r" + digest(revision_ + around_.self.name +
+                             std::to_string(last_.wall.time_since_epoch().count()));
     file_.changed();
   }
 
   void add(const timeline::Event& event) {
-    if (journal_.add(event)) changed();
+    if (journal_.add(event))
+      changed();
   }
 
   void look_at_backups(const supervisor::NodeStatus& status) {
-    if (std::exchange(backups_, status.backups) == status.backups) return;
-    if (const auto event = backup_event(status.backup_figures, unix_ms(last_.wall), status.leader_key == status.self_name)) add(*event);
+    if (std::exchange(backups_, status.backups) == status.backups)
+      return;
+    if (const auto event = backup_event(status.backup_figures, unix_ms(last_.wall),
+                                        status.leader_key == status.self_name))
+      add(*event);
   }
 
   // Patroni tells of its own in the testimony: see database/patroni/fluxpg_patroni/testimony.py.
@@ -100,11 +118,13 @@ class EventsService final : public Service {
     std::vector<std::string> cancels = std::exchange(*around_.cancels, {});
     for (const std::string& line : testimony_.read(FLUXPG_TESTIMONY)) {
       const auto fields = nlohmann::json::parse(line, nullptr, false);
-      if (text_at(fields, "process") == "cancel") cancels.push_back(text_at(fields, "message"));
+      if (text_at(fields, "process") == "cancel")
+        cancels.push_back(text_at(fields, "message"));
     }
     const std::string& self = around_.self.name;
     for (const std::string& cancel : cancels) {
-      const std::string text = timeline::plain(std::string(self).append(" ").append(cancel), kLongestCancel);
+      const std::string text =
+          timeline::plain(std::string(self).append(" ").append(cancel), kLongestCancel);
       add({unix_ms(last_.wall), "cancel", "warning", self, text, text});
     }
   }
@@ -113,9 +133,12 @@ class EventsService final : public Service {
     const Journal::Loaded loaded = journal_.load(stored);
     Log& log = around_.context.log;
     if (loaded.newer_format)
-      log.write(Level::kWarning, path_ + " is of a newer release. Until you delete it, a restart forgets new events.");
+      log.write(
+          Level::kWarning,
+          path_ + " is of a newer release. Until you delete it, a restart forgets new events.");
     if (loaded.damaged_lines != 0)
-      log.write(Level::kWarning, path_ + " is damaged. This node skips " + std::to_string(loaded.damaged_lines) + " of its lines.");
+      log.write(Level::kWarning, path_ + " is damaged. This node skips " +
+                                     std::to_string(loaded.damaged_lines) + " of its lines.");
     changed();
     return !loaded.newer_format;
   }
@@ -133,7 +156,8 @@ class EventsService final : public Service {
 
   std::uint64_t timeline_of(const NodeId& node) const {
     for (const Posting& posting : around_.board.read("vitals", BulletinBoard::kKeep)) {
-      if (posting.node == node) return vitals::report_from(posting.text).value_or(vitals::Report{}).timeline;
+      if (posting.node == node)
+        return vitals::report_from(posting.text).value_or(vitals::Report{}).timeline;
     }
     return 0;
   }
@@ -154,6 +178,8 @@ class EventsService final : public Service {
 }  // namespace
 }  // namespace events
 
-std::unique_ptr<Service> make_events(const Surroundings& around) { return std::make_unique<events::EventsService>(around); }
+std::unique_ptr<Service> make_events(const Surroundings& around) {
+  return std::make_unique<events::EventsService>(around);
+}
 
 }  // namespace fluxpg::runtime

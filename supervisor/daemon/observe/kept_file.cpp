@@ -19,35 +19,45 @@ KeptFile::KeptFile(const Context& context, std::string path, Owner owner)
       trouble_(context.log, path_ + " can be written again.") {}
 
 void KeptFile::tick() {
-  if (state_ == State::kUnread) read();
-  if (state_ == State::kOpen && changed_ && context_.now().boot >= retry_at_) write();
+  if (state_ == State::kUnread)
+    read();
+  if (state_ == State::kOpen && changed_ && context_.now().boot >= retry_at_)
+    write();
 }
 
 void KeptFile::read() {
   using Content = Expected<std::string, std::string>;
   const auto work = [path = path_] {
     std::error_code error;
-    if (!std::filesystem::exists(path, error)) return Content("");
+    if (!std::filesystem::exists(path, error))
+      return Content("");
     Content content = read_file(path);
-    if (!content) std::filesystem::rename(path, path + ".unreadable", error);
+    if (!content)
+      std::filesystem::rename(path, path + ".unreadable", error);
     return content;
   };
   const auto done = [this](const Content& content) {
-    if (!content) context_.log.write(Level::kWarning, content.error() + " This node begins a new file.");
+    if (!content)
+      context_.log.write(Level::kWarning, content.error() + " This node begins a new file.");
     state_ = owner_.load(content.value_or("")) ? State::kOpen : State::kForeign;
   };
-  if (errand_.run(work, done)) state_ = State::kBusy;
+  if (errand_.run(work, done))
+    state_ = State::kBusy;
 }
 
 void KeptFile::write() {
   const auto done = [this](const Done& written) {
     state_ = State::kOpen;
     trouble_.set(written ? "" : written.error() + " Its content stays in memory.");
-    if (written) return;
+    if (written)
+      return;
     changed_ = true;
     retry_at_ = context_.now().boot + kWriteAgain;
   };
-  if (!errand_.run([path = path_, content = owner_.content()] { return write_atomically(path, content, 0600); }, done)) return;
+  if (!errand_.run([path = path_,
+                    content = owner_.content()] { return write_atomically(path, content, 0600); },
+                   done))
+    return;
   state_ = State::kBusy;
   changed_ = false;
 }

@@ -30,7 +30,12 @@ class KeptFile {
   Owner owner_;
   vitals::Errand errand_;
   Trouble trouble_;
-  enum class State : std::uint8_t { kUnread, kBusy, kOpen, kForeign } state_ = State::kUnread;
+  enum class State : std::uint8_t {
+    kUnread,
+    kBusy,
+    kOpen,
+    kForeign
+  } state_ = State::kUnread;
   bool changed_ = false;
   TimePoint retry_at_{};
 };

@@ -18,8 +18,10 @@ struct Message {
   std::set<std::string> codes = {};  // of the problems in `lines`
 };
 
-Message health_message(const Told& told, Gravity gravity, const supervisor::NodeStatus& status, const std::vector<Notice>& others);
-Message failover_message(const std::vector<timeline::Event>& failovers, const supervisor::NodeStatus& status);
+Message health_message(const Told& told, Gravity gravity, const supervisor::NodeStatus& status,
+                       const std::vector<Notice>& others);
+Message failover_message(const std::vector<timeline::Event>& failovers,
+                         const supervisor::NodeStatus& status);
 Message test_message(const supervisor::NodeStatus& status, std::int64_t now_ms);
 
 }  // namespace fluxpg::runtime::alerts

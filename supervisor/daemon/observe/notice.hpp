@@ -1,4 +1,5 @@
-// What a node tells the others about alerts. They agree by gossip, because etcd is silent when an alert matters most.
+// What a node tells the others about alerts. They agree by gossip, because etcd is silent when an
+// alert matters most.
 #pragma once
 
 #include <map>
@@ -17,7 +18,8 @@ using events::Gravity;
 struct Told {
   std::uint32_t serial = 0;
   Gravity gravity = Gravity::kHealthy;
-  std::set<std::string> problems;  // the fingerprints of all that were told since the cluster was healthy
+  // The fingerprints of all that were told since the cluster was healthy.
+  std::set<std::string> problems;
   bool operator==(const Told&) const = default;
 };
 // After a partition, each side may have sent its own message. The graver one needs the answer.
@@ -27,9 +29,9 @@ const Told& later(const Told& a, const Told& b);
 struct Notice {
   std::string name;
   Gravity gravity = Gravity::kHealthy;
-  Gravity lasting = Gravity::kHealthy;          // for ALERT_AFTER
-  Gravity heard = Gravity::kHealthy;            // from all notices; for nodes that do not hear each other
-  bool commits = false;                         // it sees a majority and a working primary
+  Gravity lasting = Gravity::kHealthy;  // for ALERT_AFTER
+  Gravity heard = Gravity::kHealthy;    // from all notices; for nodes that do not hear each other
+  bool commits = false;                 // it sees a majority and a working primary
   std::map<std::string, std::string> problems;  // the lasting ones, by their fingerprints
   std::set<std::string> codes;                  // of these
 

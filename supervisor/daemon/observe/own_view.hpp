@@ -7,7 +7,8 @@ namespace fluxpg::runtime::alerts {
 
 class OwnView {
  public:
-  static constexpr Duration kFirstStart = seconds(60);  // at least so long, a daemon waits for its first health
+  // At least so long, a daemon waits for its first health.
+  static constexpr Duration kFirstStart = seconds(60);
 
   explicit OwnView(Duration after) : after_(after) {}
   // Sets `name`, `gravity`, `lasting`, `commits` and `problems`.

@@ -10,17 +10,26 @@
 namespace fluxpg::runtime::events {
 
 // The numbers are stored, and sent to other nodes.
-enum class Gravity : std::uint8_t { kHealthy = 0, kDegraded = 1, kUnwritable = 2, kMajorityLost = 3 };
+enum class Gravity : std::uint8_t {
+  kHealthy = 0,
+  kDegraded = 1,
+  kUnwritable = 2,
+  kMajorityLost = 3
+};
 Gravity gravity_of(const supervisor::NodeStatus& status);
 
 // Eight hex digits at most, equal on all nodes.
 std::string digest(std::string_view text);
-inline std::string fingerprint(const supervisor::Problem& problem) { return digest(problem.id()); }
+inline std::string fingerprint(const supervisor::Problem& problem) {
+  return digest(problem.id());
+}
 
-// A condition lasts once it has held for long enough. Pauses count back at a quarter of the speed, so one that flaps also gets there.
+// A condition lasts once it has held for long enough. Pauses count back at a quarter of the speed,
+// so one that flaps also gets there.
 class Lasting {
  public:
-  static constexpr Duration kOver = seconds(10);  // after such a pause, a condition that has lasted starts anew
+  // After such a pause, a condition that has lasted starts anew.
+  static constexpr Duration kOver = seconds(10);
 
   void take(TimePoint now, const std::set<std::string>& holding, Duration enough);
   bool lasts(const std::string& condition) const;

@@ -5,7 +5,8 @@
 
 namespace fluxpg::runtime::alerts {
 
-// Each node backs the one that sends, or else the first one that wants to. A node sends when all that it hears back it.
+// Each node backs the one that sends, or else the first one that wants to. A node sends when all
+// that it hears back it.
 class Turn {
  public:
   // A node that does not hear this one never backs it.

@@ -20,18 +20,27 @@ constexpr std::size_t kLineBytes = 600;
 constexpr int kSuppressEmbeds = 1 << 2;
 
 Format format_by_url(const std::string& host, const std::string& path) {
-  const auto under = [&host](const std::string& domain) { return host == domain || host.ends_with("." + domain); };
-  if (under("discord.com") || under("discordapp.com")) return path.ends_with("/slack") ? Format::kSlack : Format::kDiscord;
-  if (under("slack.com") || under("slack-gov.com")) return Format::kSlack;
+  const auto under = [&host](const std::string& domain) {
+    return host == domain || host.ends_with("." + domain);
+  };
+  if (under("discord.com") || under("discordapp.com"))
+    return path.ends_with("/slack") ? Format::kSlack : Format::kDiscord;
+  if (under("slack.com") || under("slack-gov.com"))
+    return Format::kSlack;
   return host == "ntfy" || host.starts_with("ntfy.") ? Format::kNtfy : Format::kJson;
 }
 
 std::string escaped_for(Format format, const std::string& line) {
   std::string result;
   for (const char c : timeline::plain(line, kLineBytes)) {
-    if (format == Format::kDiscord && std::string_view("\\*_~`|<>[]#").find(c) != std::string_view::npos) result += '\\';
+    if (format == Format::kDiscord &&
+        std::string_view("\\*_~`|<>[]#").find(c) != std::string_view::npos)
+      result += '\\';
     const bool entity = format == Format::kSlack && (c == '&' || c == '<' || c == '>');
-    result += !entity ? std::string(1, c) : std::string(c == '&' ? "&amp;" : c == '<' ? "&lt;" : "&gt;");
+    result += !entity ? std::string(1, c)
+                      : std::string(c == '&'   ? "&amp;"
+                                    : c == '<' ? "&lt;"
+                                               : "&gt;");
   }
   return result;
 }
@@ -41,7 +50,8 @@ std::string message_text(Format format, const Message& message) {
   std::string text = format == Format::kNtfy ? "" : escaped_for(format, message.title);
   for (std::size_t i = 0; i < message.lines.size(); ++i) {
     const std::string line = escaped_for(format, message.lines[i]);
-    if (text.size() + line.size() > kMessageBytes) return text + "\nand " + std::to_string(message.lines.size() - i) + " more";
+    if (text.size() + line.size() > kMessageBytes)
+      return text + "\nand " + std::to_string(message.lines.size() - i) + " more";
     text += (text.empty() ? "" : "\n") + line;
   }
   return text;
@@ -49,9 +59,12 @@ std::string message_text(Format format, const Message& message) {
 
 nlohmann::json payload(Format format, const Message& message, std::int64_t now_ms) {
   const std::string text = message_text(format, message);
-  if (format == Format::kSlack) return {{"text", text}, {"mrkdwn", false}, {"unfurl_links", false}, {"unfurl_media", false}};
+  if (format == Format::kSlack)
+    return {{"text", text}, {"mrkdwn", false}, {"unfurl_links", false}, {"unfurl_media", false}};
   if (format == Format::kDiscord)
-    return {{"content", text}, {"allowed_mentions", {{"parse", nlohmann::json::array()}}}, {"flags", kSuppressEmbeds}};
+    return {{"content", text},
+            {"allowed_mentions", {{"parse", nlohmann::json::array()}}},
+            {"flags", kSuppressEmbeds}};
   return {{"id", message.id},         {"kind", message.kind},
           {"level", message.level},   {"app", message.app},
           {"sender", message.sender}, {"at", report::iso_date(now_ms)},
@@ -62,19 +75,27 @@ nlohmann::json payload(Format format, const Message& message, std::int64_t now_m
 }  // namespace
 
 Expected<Webhook, std::string> webhook_from(const std::string& url, const std::string& format) {
-  if (url.empty()) return unexpected(std::string("ALERT_WEBHOOK is not set"));
+  if (url.empty())
+    return unexpected(std::string("ALERT_WEBHOOK is not set"));
   const std::string lower = spelling::lower(url.substr(0, url.find_first_of("?#")));
-  const std::string rest = lower.starts_with("https://") || lower.starts_with("http://") ? lower.substr(lower.find("//") + 2) : "";
+  const std::string rest = lower.starts_with("https://") || lower.starts_with("http://")
+                               ? lower.substr(lower.find("//") + 2)
+                               : "";
   std::string host = rest.substr(0, rest.find('/'));
   host.erase(0, host.rfind('@') + 1);
   host = host.substr(0, host.find(':'));
-  if (host.empty() || std::ranges::any_of(url, [](char c) { return static_cast<unsigned char>(c) <= ' '; }))
-    return unexpected(std::string("ALERT_WEBHOOK must be one URL that begins with https:// or http://, without spaces or quotes"));
-  const std::map<std::string, Format> formats{{"", format_by_url(host, rest)}, {"auto", format_by_url(host, rest)},
-                                              {"json", Format::kJson},         {"slack", Format::kSlack},
-                                              {"discord", Format::kDiscord},   {"ntfy", Format::kNtfy}};
+  if (host.empty() ||
+      std::ranges::any_of(url, [](char c) { return static_cast<unsigned char>(c) <= ' '; }))
+    return unexpected(
+        std::string("ALERT_WEBHOOK must be one URL that begins with https:// or http://, without "
+                    "spaces or quotes"));
+  const std::map<std::string, Format> formats{
+      {"", format_by_url(host, rest)}, {"auto", format_by_url(host, rest)},
+      {"json", Format::kJson},         {"slack", Format::kSlack},
+      {"discord", Format::kDiscord},   {"ntfy", Format::kNtfy}};
   const auto found = formats.find(spelling::lower(format));
-  if (found == formats.end()) return unexpected(std::string("ALERT_FORMAT must be slack, discord, ntfy or json"));
+  if (found == formats.end())
+    return unexpected(std::string("ALERT_FORMAT must be slack, discord, ntfy or json"));
   return Webhook{found->second, url.substr(0, url.find('#'))};
 }
 
@@ -84,19 +105,26 @@ http::Request request_for(const Webhook& webhook, const Message& message, std::i
   request.url = webhook.url;
   request.deadline = kWebhookDeadline;
   const bool discord = webhook.format == Format::kDiscord;
-  // A router may have forgotten a kept connection by the next alert. Discord may block agents of another form.
-  request.headers = {"Connection: close", discord ? "User-Agent: DiscordBot (fluxpg, 1)" : "User-Agent: fluxpg"};
+  // A router may have forgotten a kept connection by the next alert. Discord may block agents of
+  // another form.
+  request.headers = {"Connection: close",
+                     discord ? "User-Agent: DiscordBot (fluxpg, 1)" : "User-Agent: fluxpg"};
   // Otherwise Discord also confirms a message that it does not save.
   if (discord && webhook.url.find("wait=") == std::string::npos)
     request.url += webhook.url.find('?') == std::string::npos ? "?wait=true" : "&wait=true";
   if (webhook.format == Format::kNtfy) {
-    const std::string priority = message.level == "critical" ? "5" : message.level == "warning" ? "4" : "3";
-    request.headers.insert(request.headers.end(), {"Content-Type: text/plain; charset=utf-8",
-                                                   "Title: " + timeline::plain(message.title, kLineBytes), "Priority: " + priority});
+    const std::string priority = message.level == "critical"  ? "5"
+                                 : message.level == "warning" ? "4"
+                                                              : "3";
+    request.headers.insert(
+        request.headers.end(),
+        {"Content-Type: text/plain; charset=utf-8",
+         "Title: " + timeline::plain(message.title, kLineBytes), "Priority: " + priority});
     request.body = message_text(webhook.format, message);
   } else {
     request.headers.emplace_back("Content-Type: application/json");
-    request.body = payload(webhook.format, message, now_ms).dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+    request.body = payload(webhook.format, message, now_ms)
+                       .dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
   }
   return request;
 }
@@ -104,19 +132,27 @@ http::Request request_for(const Webhook& webhook, const Message& message, std::i
 // libcurl's messages and the answer's body may quote the URL.
 Delivery delivery_of(const http::Result& result) {
   if (!result) {
-    if (result.error().message.starts_with("Could not resolve")) return {"the webhook's host name has no IPv4 address"};
-    return {name_of(result.error().kind, {"the webhook cannot be reached", "the webhook has no valid certificate, or speaks no TLS",
-                                          "the webhook did not answer in time", "the webhook's answer is too large",
-                                          "the webhook gave no complete answer in HTTP"})};
+    if (result.error().message.starts_with("Could not resolve"))
+      return {"the webhook's host name has no IPv4 address"};
+    return {name_of(
+        result.error().kind,
+        {"the webhook cannot be reached", "the webhook has no valid certificate, or speaks no TLS",
+         "the webhook did not answer in time", "the webhook's answer is too large",
+         "the webhook gave no complete answer in HTTP"})};
   }
   const int status = result->status;
-  if (status / 100 == 2) return {};
+  if (status / 100 == 2)
+    return {};
   Delivery delivery{"the webhook answered with HTTP status " + std::to_string(status)};
-  if (status / 100 == 3) delivery.error += ", and fluxpg follows no redirect";
-  if (status / 100 == 4 && status != 429) delivery.error += "; check ALERT_WEBHOOK and ALERT_FORMAT";
-  const std::string asked = result->headers.contains("retry-after") ? result->headers.at("retry-after") : "";
+  if (status / 100 == 3)
+    delivery.error += ", and fluxpg follows no redirect";
+  if (status / 100 == 4 && status != 429)
+    delivery.error += "; check ALERT_WEBHOOK and ALERT_FORMAT";
+  const std::string asked =
+      result->headers.contains("retry-after") ? result->headers.at("retry-after") : "";
   if (status == 429 || !asked.empty()) {
-    const std::uint64_t whole = number_from_decimal(asked.substr(0, asked.find('.'))).value_or(kUsualPause);
+    const std::uint64_t whole =
+        number_from_decimal(asked.substr(0, asked.find('.'))).value_or(kUsualPause);
     delivery.pause = seconds(static_cast<std::int64_t>(std::min(whole, kLongestPause)) + 1);
   }
   return delivery;

@@ -7,7 +7,12 @@
 namespace fluxpg::runtime::alerts {
 
 struct Webhook {
-  enum class Format : std::uint8_t { kJson, kSlack, kDiscord, kNtfy } format = Format::kJson;
+  enum class Format : std::uint8_t {
+    kJson,
+    kSlack,
+    kDiscord,
+    kNtfy
+  } format = Format::kJson;
   std::string url;
 };
 // The URL is a secret, so no error of this file contains a part of it.

@@ -21,7 +21,8 @@ struct Posting {
 class BulletinBoard {
  public:
   static constexpr Duration kKeep = minutes(2);
-  static constexpr std::size_t kMaxPostings = 8192;  // 20 topics of 100 nodes, and of those that they have replaced
+  // 20 topics of 100 nodes, and of those that they have replaced.
+  static constexpr std::size_t kMaxPostings = 8192;
 
   struct Member {
     NodeId node;
@@ -30,15 +31,21 @@ class BulletinBoard {
     bool decides = false;  // it is the primary or a voter
     bool is_cut = false;   // it lives, but this node does not reach it
   };
-  enum class Figures : std::uint8_t { kUrgent, kCanWait };  // for the nodes that decide
+  enum class Figures : std::uint8_t {
+    kUrgent,
+    kCanWait
+  };  // for the nodes that decide
   using Send = std::function<void(const Endpoint&, const gossip::Bulletin&)>;
 
   BulletinBoard(NodeId self, std::function<TimePoint()> now, Send send);
 
-  // `text` is JSON in ASCII, of at most wire::kMaxBulletin bytes. A change is sent at once. An empty text withdraws the topic.
+  // `text` is JSON in ASCII, of at most wire::kMaxBulletin bytes. A change is sent at once. An
+  // empty text withdraws the topic.
   void post(const std::string& topic, const std::string& text) { post(topic, text, text); }
-  // For a text with figures that change all the time. Only a change of `gist` is news, which every node gets at once.
-  void post(const std::string& topic, const std::string& text, const std::string& gist, Figures figures = Figures::kUrgent);
+  // For a text with figures that change all the time. Only a change of `gist` is news, which every
+  // node gets at once.
+  void post(const std::string& topic, const std::string& text, const std::string& gist,
+            Figures figures = Figures::kUrgent);
   // A withdrawal can be lost and a node can die, so the reader says how old a posting may be.
   std::vector<Posting> read(const std::string& topic, Duration at_most) const;
   // Calls `changed` when another node says something new about the topic, or withdraws it.

@@ -17,19 +17,23 @@ constexpr Duration kLookEvery = milliseconds(100);
 
 std::vector<char*> pointers(const std::vector<std::string>& words) {
   std::vector<char*> result;
-  for (const std::string& word : words) result.push_back(const_cast<char*>(word.c_str()));
+  for (const std::string& word : words)
+    result.push_back(const_cast<char*>(word.c_str()));
   result.push_back(nullptr);
   return result;
 }
 
 int spawn(const Child& child, pid_t& pid) {
   std::vector<std::string> environment = child.environment;
-  environment.insert(environment.end(), {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "ETCDCTL_API=3"});
+  environment.insert(
+      environment.end(),
+      {"PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin", "ETCDCTL_API=3"});
   const std::vector<char*> arguments = pointers(child.command);
   posix_spawn_file_actions_t files;
   ::posix_spawn_file_actions_init(&files);
   ::posix_spawn_file_actions_addopen(&files, 0, "/dev/null", O_RDONLY, 0);
-  ::posix_spawn_file_actions_addopen(&files, 1, child.output.c_str(), O_WRONLY | O_CREAT | O_APPEND, 0600);
+  ::posix_spawn_file_actions_addopen(&files, 1, child.output.c_str(), O_WRONLY | O_CREAT | O_APPEND,
+                                     0600);
   ::posix_spawn_file_actions_adddup2(&files, 1, 2);
   posix_spawnattr_t attributes;
   ::posix_spawnattr_init(&attributes);
@@ -37,18 +41,21 @@ int spawn(const Child& child, pid_t& pid) {
   ::sigemptyset(&none);
   ::posix_spawnattr_setsigmask(&attributes, &none);
   ::posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETPGROUP);
-  const int error = ::posix_spawnp(&pid, arguments.front(), &files, &attributes, arguments.data(), pointers(environment).data());
+  const int error = ::posix_spawnp(&pid, arguments.front(), &files, &attributes, arguments.data(),
+                                   pointers(environment).data());
   ::posix_spawnattr_destroy(&attributes);
   ::posix_spawn_file_actions_destroy(&files);
   return error;
 }
 
-void look(const Context& context, pid_t pid, const std::string& what, TimePoint give_up, const std::function<void(Done)>& done) {
+void look(const Context& context, pid_t pid, const std::string& what, TimePoint give_up,
+          const std::function<void(Done)>& done) {
   int status = 0;
   if (::waitpid(pid, &status, WNOHANG) == pid) {
-    if (WIFEXITED(status) && WEXITSTATUS(status) == 0) return done({});
-    const std::string how =
-        WIFEXITED(status) ? "exit code " + std::to_string(WEXITSTATUS(status)) : "signal " + std::to_string(WTERMSIG(status));
+    if (WIFEXITED(status) && WEXITSTATUS(status) == 0)
+      return done({});
+    const std::string how = WIFEXITED(status) ? "exit code " + std::to_string(WEXITSTATUS(status))
+                                              : "signal " + std::to_string(WTERMSIG(status));
     return done(unexpected("`" + what + "` ended with " + how + "."));
   }
   if (context.now().boot >= give_up) {
@@ -56,7 +63,8 @@ void look(const Context& context, pid_t pid, const std::string& what, TimePoint 
     ::waitpid(pid, &status, 0);
     return done(unexpected("`" + what + "` was not done in time."));
   }
-  context.later(kLookEvery, [&context, pid, what, give_up, done] { look(context, pid, what, give_up, done); });
+  context.later(kLookEvery,
+                [&context, pid, what, give_up, done] { look(context, pid, what, give_up, done); });
 }
 
 }  // namespace
@@ -65,8 +73,10 @@ void run_child(const Context& context, const Child& child, std::function<void(Do
   pid_t pid = 0;
   const int error = spawn(child, pid);
   const TimePoint give_up = context.now().boot + child.deadline;
-  context.later(kLookEvery, [&context, error, pid, what = spelling::joined(child.command, " "), give_up, done = std::move(done)] {
-    if (error != 0) return done(unexpected("`" + what + "` cannot be started: " + std::strerror(error) + "."));
+  context.later(kLookEvery, [&context, error, pid, what = spelling::joined(child.command, " "),
+                             give_up, done = std::move(done)] {
+    if (error != 0)
+      return done(unexpected("`" + what + "` cannot be started: " + std::strerror(error) + "."));
     look(context, pid, what, give_up, done);
   });
 }

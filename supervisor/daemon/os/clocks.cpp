@@ -14,6 +14,9 @@ Duration read(clockid_t clock) {
 
 }  // namespace
 
-Now read_clocks() { return {TimePoint(read(CLOCK_BOOTTIME)), SteadyPoint(read(CLOCK_MONOTONIC)), WallPoint(read(CLOCK_REALTIME))}; }
+Now read_clocks() {
+  return {TimePoint(read(CLOCK_BOOTTIME)), SteadyPoint(read(CLOCK_MONOTONIC)),
+          WallPoint(read(CLOCK_REALTIME))};
+}
 
 }  // namespace fluxpg::runtime

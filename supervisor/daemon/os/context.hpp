@@ -21,7 +21,9 @@ struct Context {
   // Adds an input; the agent handles it after the current callback.
   std::function<void(supervisor::Input)> feed;
 
-  void later(Duration wait, std::function<void()> what) const { timers.at(now().boot + wait, std::move(what)); }
+  void later(Duration wait, std::function<void()> what) const {
+    timers.at(now().boot + wait, std::move(what));
+  }
 };
 
 // Logs a problem once when it begins or changes, and once when it is over.
@@ -29,8 +31,10 @@ class Trouble {
  public:
   Trouble(Log& log, std::string over) : log_(log), over_(std::move(over)) {}
   void set(const std::string& sentence) {  // empty: no problem
-    if (sentence == sentence_) return;
-    log_.write(sentence.empty() ? Level::kInfo : Level::kWarning, sentence.empty() ? over_ : sentence);
+    if (sentence == sentence_)
+      return;
+    log_.write(sentence.empty() ? Level::kInfo : Level::kWarning,
+               sentence.empty() ? over_ : sentence);
     sentence_ = sentence;
   }
   const std::string& sentence() const { return sentence_; }

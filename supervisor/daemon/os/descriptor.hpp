@@ -16,7 +16,8 @@ class Descriptor {
     return *this;
   }
   ~Descriptor() {
-    if (fd_ >= 0) ::close(fd_);
+    if (fd_ >= 0)
+      ::close(fd_);
   }
   int get() const { return fd_; }
   explicit operator bool() const { return fd_ >= 0; }

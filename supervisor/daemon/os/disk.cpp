@@ -18,16 +18,21 @@ namespace fs = std::filesystem;
 namespace {
 
 Expected<bool, std::string> nothing_there(const std::string& path, const std::error_code& error) {
-  if (!error || error == std::errc::no_such_file_or_directory) return false;
+  if (!error || error == std::errc::no_such_file_or_directory)
+    return false;
   return tl::unexpected<std::string>(path + " cannot be read: " + error.message() + ".");
 }
 
 // True until Patroni has completed a new database (database/patroni). If it is interrupted, it
 // deletes the data and starts from the beginning.
-bool is_new(const std::string& postgres_data_dir) { return is_there(postgres_data_dir + "/" FLUXPG_UNFINISHED); }
+bool is_new(const std::string& postgres_data_dir) {
+  return is_there(postgres_data_dir + "/" FLUXPG_UNFINISHED);
+}
 
 // True while the directory has a mixture of two major versions' files, or for a moment none.
-bool is_switching(const std::string& postgres_data_dir) { return is_there(postgres_data_dir + "/" FLUXPG_UPGRADE_SWITCHING); }
+bool is_switching(const std::string& postgres_data_dir) {
+  return is_there(postgres_data_dir + "/" FLUXPG_UPGRADE_SWITCHING);
+}
 
 }  // namespace
 
@@ -37,15 +42,18 @@ Expected<bool, std::string> has_etcd_data(const std::string& data_dir) {
   const std::string log = data_dir + "/member/wal";
   std::error_code error;
   for (fs::directory_iterator it(log, error), end; !error && it != end; it.increment(error)) {
-    if (it->path().extension() == ".wal") return true;
+    if (it->path().extension() == ".wal")
+      return true;
   }
   return nothing_there(log, error);
 }
 
 Expected<bool, std::string> has_postgres_data(const std::string& data_dir) {
   std::error_code error;
-  if (is_switching(data_dir)) return true;
-  if (fs::exists(data_dir + "/PG_VERSION", error)) return !is_new(data_dir);
+  if (is_switching(data_dir))
+    return true;
+  if (fs::exists(data_dir + "/PG_VERSION", error))
+    return !is_new(data_dir);
   // A file in place of the directory is an error, too.
   const fs::directory_iterator looked(data_dir, error);
   return nothing_there(data_dir, error);
@@ -56,13 +64,17 @@ Aside set_aside(const std::string& data_dir) {
   const fs::path path(data_dir);
   const std::string prefix = path.filename().string() + ".set-aside-";
   std::error_code error;
-  for (fs::directory_iterator it(path.parent_path(), error), end; !error && it != end; it.increment(error)) {
-    if (it->path().filename().string().rfind(prefix, 0) != 0) continue;
+  for (fs::directory_iterator it(path.parent_path(), error), end; !error && it != end;
+       it.increment(error)) {
+    if (it->path().filename().string().rfind(prefix, 0) != 0)
+      continue;
     ++aside.directories;
     std::error_code lost;  // a file may be deleted at this moment
-    for (fs::recursive_directory_iterator file(it->path(), lost), last; !lost && file != last; file.increment(lost)) {
+    for (fs::recursive_directory_iterator file(it->path(), lost), last; !lost && file != last;
+         file.increment(lost)) {
       std::error_code gone;
-      if (const auto size = file->is_regular_file(gone) ? file->file_size(gone) : 0; !gone) aside.bytes += size;
+      if (const auto size = file->is_regular_file(gone) ? file->file_size(gone) : 0; !gone)
+        aside.bytes += size;
     }
   }
   return aside;
@@ -70,16 +82,21 @@ Aside set_aside(const std::string& data_dir) {
 
 std::optional<supervisor::Volume> volume_of(const std::string& directory) {
   struct statvfs found {};
-  if (::statvfs(directory.c_str(), &found) != 0) return std::nullopt;
-  return supervisor::Volume{directory, std::uint64_t{found.f_bavail} * found.f_frsize, std::uint64_t{found.f_blocks} * found.f_frsize};
+  if (::statvfs(directory.c_str(), &found) != 0)
+    return std::nullopt;
+  return supervisor::Volume{directory, std::uint64_t{found.f_bavail} * found.f_frsize,
+                            std::uint64_t{found.f_blocks} * found.f_frsize};
 }
 
 std::string disk_problem(const std::vector<supervisor::Volume>& volumes) {
   std::string full;
   for (const supervisor::Volume& volume : volumes) {
-    if (vitals::is_low({volume.bytes, volume.free_bytes})) full += (full.empty() ? "" : " and ") + volume.path;
+    if (vitals::is_low({volume.bytes, volume.free_bytes}))
+      full += (full.empty() ? "" : " and ") + volume.path;
   }
-  return full.empty() ? "" : "less than a tenth of the disk is free: " + full + ". Writes are refused before it is full";
+  return full.empty() ? ""
+                      : "less than a tenth of the disk is free: " + full +
+                            ". Writes are refused before it is full";
 }
 
 std::string postgres_version(const std::string& data_dir) {
@@ -91,7 +108,8 @@ std::string postgres_version(const std::string& data_dir) {
 std::string postgres_system_id(const std::string& data_dir) {
   const auto control = read_file(data_dir + "/global/pg_control", 64 * 1024);
   std::uint64_t id = 0;
-  if (!control || control->size() < sizeof(id) || is_new(data_dir) || is_switching(data_dir)) return "";
+  if (!control || control->size() < sizeof(id) || is_new(data_dir) || is_switching(data_dir))
+    return "";
   std::memcpy(&id, control->data(), sizeof(id));  // in the byte order of the machine
   return id == 0 ? "" : std::to_string(id);
 }
@@ -99,13 +117,16 @@ std::string postgres_system_id(const std::string& data_dir) {
 // The process id is not enough: after a restart of the container, another program can have it.
 Expected<int, std::string> postmaster_of(const std::string& data_dir, const std::string& proc) {
   const auto lock = read_file(data_dir + "/postmaster.pid");
-  if (!lock) return unexpected(lock.error());
+  if (!lock)
+    return unexpected(lock.error());
   const int pid = std::atoi(lock->c_str());
   const std::string process = proc + "/" + std::to_string(pid);
   const auto stat = read_file(process + "/stat");
   std::error_code error;
-  if (!stat && (fs::exists(process, error) || !fs::exists(proc + "/self", error))) return unexpected(stat.error());
-  if (!stat || stat->find(" (postgres) ") == std::string::npos || stat->find(") Z ") != std::string::npos)
+  if (!stat && (fs::exists(process, error) || !fs::exists(proc + "/self", error)))
+    return unexpected(stat.error());
+  if (!stat || stat->find(" (postgres) ") == std::string::npos ||
+      stat->find(") Z ") != std::string::npos)
     return unexpected(data_dir + "/postmaster.pid names no running PostgreSQL");
   return pid;
 }

@@ -30,6 +30,7 @@ std::string postgres_version(const std::string& data_dir);
 // PostgreSQL's system identifier, from global/pg_control; empty if there is none.
 std::string postgres_system_id(const std::string& data_dir);
 // The process id of the PostgreSQL server that uses this data, or why none is known.
-Expected<int, std::string> postmaster_of(const std::string& data_dir, const std::string& proc = "/proc");
+Expected<int, std::string> postmaster_of(const std::string& data_dir,
+                                         const std::string& proc = "/proc");
 
 }  // namespace fluxpg::runtime

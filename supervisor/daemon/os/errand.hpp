@@ -23,13 +23,17 @@ class Errand {
   Errand(const Errand&) = delete;
   Errand& operator=(const Errand&) = delete;
 
-  // `work` may outlive the daemon's objects, so it must own all that it uses. `done` gets its result on the daemon's thread.
-  // Returns false, and does nothing, if the last call has not ended or the machine allows no further thread.
+  // `work` may outlive the daemon's objects, so it must own all that it uses. `done` gets its
+  // result on the daemon's thread.
+  // Returns false, and does nothing, if the last call has not ended or the machine allows no
+  // further thread.
   template <class Work, class OnDone>
   bool run(Work work, OnDone done) {
-    if (busy_) return false;
+    if (busy_)
+      return false;
     const auto result = std::make_shared<decltype(work())>();
-    if (!start([work = std::move(work), result] { *result = work(); })) return false;
+    if (!start([work = std::move(work), result] { *result = work(); }))
+      return false;
     busy_ = true;
     await([done = std::move(done), result] { done(*result); });
     return true;
@@ -58,7 +62,8 @@ class Errand {
   void await(const std::function<void()>& done) {
     timers_.when_ready(bell_->fd, POLLIN, [this, done] {
       eventfd_t count = 0;
-      if (::eventfd_read(bell_->fd, &count) != 0 || !bell_->rung.exchange(false)) return await(done);
+      if (::eventfd_read(bell_->fd, &count) != 0 || !bell_->rung.exchange(false))
+        return await(done);
       busy_ = false;
       done();
     });

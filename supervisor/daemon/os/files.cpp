@@ -17,15 +17,18 @@ namespace fluxpg::runtime {
 namespace {
 
 tl::unexpected<std::string> failed(const std::string& what, const std::string& path) {
-  return tl::unexpected<std::string>(path + " cannot be " + what + ": " + std::strerror(errno) + ".");
+  return tl::unexpected<std::string>(path + " cannot be " + what + ": " + std::strerror(errno) +
+                                     ".");
 }
 
 bool write_all(int fd, std::string_view content) {
   std::size_t done = 0;
   while (done < content.size()) {
     const ssize_t n = ::write(fd, content.data() + done, content.size() - done);
-    if (n < 0 && errno == EINTR) continue;
-    if (n <= 0) return false;
+    if (n < 0 && errno == EINTR)
+      continue;
+    if (n <= 0)
+      return false;
     done += static_cast<std::size_t>(n);
   }
   return true;
@@ -43,7 +46,8 @@ bool sync_directory(const std::string& path) {
 
 // Changes the owner of a file, if fluxpgd is root and the user exists.
 bool give_to(int fd, const std::string& owner) {
-  if (owner.empty() || ::geteuid() != 0) return true;
+  if (owner.empty() || ::geteuid() != 0)
+    return true;
   const passwd* user = ::getpwnam(owner.c_str());
   return user == nullptr || ::fchown(fd, user->pw_uid, user->pw_gid) == 0;
 }
@@ -62,64 +66,88 @@ bool is_absent(const std::string& path) {
 
 Expected<std::string, std::string> read_file(const std::string& path, std::size_t max_bytes) {
   const Descriptor file(::open(path.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!file) return failed("read", path);
+  if (!file)
+    return failed("read", path);
   std::string content;
   std::array<char, 16384> buffer;
   while (true) {
     const ssize_t n = ::read(file.get(), buffer.data(), buffer.size());
-    if (n < 0 && errno == EINTR) continue;
-    if (n < 0) return failed("read", path);
-    if (n == 0) return content;
+    if (n < 0 && errno == EINTR)
+      continue;
+    if (n < 0)
+      return failed("read", path);
+    if (n == 0)
+      return content;
     content.append(buffer.data(), static_cast<std::size_t>(n));
-    if (content.size() > max_bytes) return tl::unexpected<std::string>(path + " is larger than " + std::to_string(max_bytes) + " bytes.");
+    if (content.size() > max_bytes)
+      return tl::unexpected<std::string>(path + " is larger than " + std::to_string(max_bytes) +
+                                         " bytes.");
   }
 }
 
-Done write_atomically(const std::string& path, std::string_view content, mode_t mode, const std::string& owner) {
+Done write_atomically(const std::string& path, std::string_view content, mode_t mode,
+                      const std::string& owner) {
   const std::string temporary = path + ".new";
   {
     // A crash may have left this file. It is overwritten, because fluxpgd never deletes files next
     // to data.
-    const Descriptor file(::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
-    if (!file || ::fchmod(file.get(), 0600) != 0) return failed("written", temporary);
-    if (!write_all(file.get(), content) || !give_to(file.get(), owner) || ::fchmod(file.get(), mode) != 0 || ::fsync(file.get()) != 0) {
+    const Descriptor file(
+        ::open(temporary.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600));
+    if (!file || ::fchmod(file.get(), 0600) != 0)
+      return failed("written", temporary);
+    if (!write_all(file.get(), content) || !give_to(file.get(), owner) ||
+        ::fchmod(file.get(), mode) != 0 || ::fsync(file.get()) != 0) {
       return failed("written", temporary);
     }
   }
-  if (::rename(temporary.c_str(), path.c_str()) != 0) return failed("replaced", path);
-  if (!sync_directory(directory_of(path))) return failed("made durable", path);
+  if (::rename(temporary.c_str(), path.c_str()) != 0)
+    return failed("replaced", path);
+  if (!sync_directory(directory_of(path)))
+    return failed("made durable", path);
   return {};
 }
 
-Expected<bool, std::string> write_if_changed(const std::string& path, const std::string& content, const std::string& owner) {
-  if (read_file(path) == content) return false;
+Expected<bool, std::string> write_if_changed(const std::string& path, const std::string& content,
+                                             const std::string& owner) {
+  if (read_file(path) == content)
+    return false;
   auto done = make_directories(std::filesystem::path(path).parent_path().string(), 0755);
-  if (done) done = write_atomically(path, content, 0600, owner);
-  if (!done) return unexpected(done.error());
+  if (done)
+    done = write_atomically(path, content, 0600, owner);
+  if (!done)
+    return unexpected(done.error());
   return true;
 }
 
 Done write_in_place(const std::string& path, std::string_view content) {
   const Descriptor file(::open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
-  if (!file || !write_all(file.get(), content)) return failed("written", path);
-  if (::ftruncate(file.get(), static_cast<off_t>(content.size())) != 0) return failed("cut to its length", path);
+  if (!file || !write_all(file.get(), content))
+    return failed("written", path);
+  if (::ftruncate(file.get(), static_cast<off_t>(content.size())) != 0)
+    return failed("cut to its length", path);
   return {};
 }
 
 Done make_directories(const std::string& path, mode_t mode) {
   std::error_code error;
   if (!std::filesystem::create_directories(path, error)) {
-    if (error) return tl::unexpected<std::string>("The directory " + path + " cannot be made: " + error.message() + ".");
+    if (error)
+      return tl::unexpected<std::string>("The directory " + path +
+                                         " cannot be made: " + error.message() + ".");
     return {};
   }
-  if (::chmod(path.c_str(), mode) != 0) return failed("protected", path);
+  if (::chmod(path.c_str(), mode) != 0)
+    return failed("protected", path);
   return {};
 }
 
 Done rename_durably(const std::string& from, const std::string& to) {
-  if (std::filesystem::exists(to)) return tl::unexpected<std::string>(from + " cannot be renamed: " + to + " exists already.");
-  if (::rename(from.c_str(), to.c_str()) != 0) return failed("renamed to " + to, from);
-  if (!sync_directory(directory_of(to))) return failed("made durable", to);
+  if (std::filesystem::exists(to))
+    return tl::unexpected<std::string>(from + " cannot be renamed: " + to + " exists already.");
+  if (::rename(from.c_str(), to.c_str()) != 0)
+    return failed("renamed to " + to, from);
+  if (!sync_directory(directory_of(to)))
+    return failed("made durable", to);
   return {};
 }
 

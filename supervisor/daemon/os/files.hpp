@@ -15,12 +15,16 @@ using Done = Expected<void, std::string>;  // the error is one sentence that nam
 // Both are false if that cannot be checked.
 bool is_there(const std::string& path);
 bool is_absent(const std::string& path);
-Expected<std::string, std::string> read_file(const std::string& path, std::size_t max_bytes = 1 << 20);
+Expected<std::string, std::string> read_file(const std::string& path,
+                                             std::size_t max_bytes = 1 << 20);
 // Replaces the file as a whole. The new content is on disk when this returns. `owner` is a user
 // name, or empty; it is ignored unless fluxpgd is root.
-Done write_atomically(const std::string& path, std::string_view content, mode_t mode, const std::string& owner = "");
-// The same for a file that only its owner may read, with its folder. Returns true if it has changed.
-Expected<bool, std::string> write_if_changed(const std::string& path, const std::string& content, const std::string& owner);
+Done write_atomically(const std::string& path, std::string_view content, mode_t mode,
+                      const std::string& owner = "");
+// The same for a file that only its owner may read, with its folder. Returns true if it has
+// changed.
+Expected<bool, std::string> write_if_changed(const std::string& path, const std::string& content,
+                                             const std::string& owner);
 // Rewrites the file without replacing it. Needed for /etc/hosts, which is a bind mount in
 // containers. The new content is written before the file is shortened.
 Done write_in_place(const std::string& path, std::string_view content);

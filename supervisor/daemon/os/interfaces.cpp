@@ -14,22 +14,28 @@ namespace fluxpg::runtime {
 
 namespace {
 
-bool is_loopback(const std::string& address) { return address.rfind("127.", 0) == 0; }
+bool is_loopback(const std::string& address) {
+  return address.rfind("127.", 0) == 0;
+}
 
 }  // namespace
 
 std::vector<std::string> interface_addresses() {
   std::vector<std::string> addresses;
   ifaddrs* list = nullptr;
-  if (::getifaddrs(&list) != 0) return addresses;
+  if (::getifaddrs(&list) != 0)
+    return addresses;
   for (const ifaddrs* i = list; i != nullptr; i = i->ifa_next) {
-    if (i->ifa_addr == nullptr || i->ifa_addr->sa_family != AF_INET || (i->ifa_flags & IFF_UP) == 0) continue;
+    if (i->ifa_addr == nullptr || i->ifa_addr->sa_family != AF_INET || (i->ifa_flags & IFF_UP) == 0)
+      continue;
     std::array<char, INET_ADDRSTRLEN> text{};
-    ::inet_ntop(AF_INET, &reinterpret_cast<const sockaddr_in*>(i->ifa_addr)->sin_addr, text.data(), text.size());
+    ::inet_ntop(AF_INET, &reinterpret_cast<const sockaddr_in*>(i->ifa_addr)->sin_addr, text.data(),
+                text.size());
     addresses.emplace_back(text.data());
   }
   ::freeifaddrs(list);
-  std::stable_partition(addresses.begin(), addresses.end(), [](const std::string& a) { return !is_loopback(a); });
+  std::stable_partition(addresses.begin(), addresses.end(),
+                        [](const std::string& a) { return !is_loopback(a); });
   return addresses;
 }
 
@@ -39,7 +45,8 @@ std::string default_gateway(const std::string& routes) {
   std::istringstream words(routes);
   std::string network;
   for (std::string word; words >> word; network = word) {
-    if (network != "00000000" || word == "00000000" || word.size() != 8) continue;
+    if (network != "00000000" || word == "00000000" || word.size() != 8)
+      continue;
     const in_addr address{static_cast<in_addr_t>(std::stoul(word, nullptr, 16))};
     std::array<char, INET_ADDRSTRLEN> text{};
     ::inet_ntop(AF_INET, &address, text.data(), text.size());
@@ -54,8 +61,10 @@ std::vector<std::string> attached_networks(const std::string& routes) {
   for (std::string line; std::getline(lines, line);) {
     std::string skipped;
     in_addr_t network = 0, gateway = 0, mask = 0;
-    std::istringstream(line) >> std::hex >> skipped >> network >> gateway >> skipped >> skipped >> skipped >> skipped >> mask;
-    if (gateway != 0 || mask == 0) continue;
+    std::istringstream(line) >> std::hex >> skipped >> network >> gateway >> skipped >> skipped >>
+        skipped >> skipped >> mask;
+    if (gateway != 0 || mask == 0)
+      continue;
     std::array<char, INET_ADDRSTRLEN> text{};
     ::inet_ntop(AF_INET, &network, text.data(), text.size());
     networks.push_back(text.data() + ("/" + std::to_string(std::popcount(mask))));
@@ -63,14 +72,20 @@ std::vector<std::string> attached_networks(const std::string& routes) {
   return networks;
 }
 
-Expected<std::string, std::string> listen_address(const std::string& configured, const std::string& advertised,
+Expected<std::string, std::string> listen_address(const std::string& configured,
+                                                  const std::string& advertised,
                                                   const std::vector<std::string>& interfaces) {
-  if (!configured.empty()) return configured;
+  if (!configured.empty())
+    return configured;
   // Programs can listen on every 127.x.y.z, although the interface only shows 127.0.0.1.
-  if (is_loopback(advertised) || std::find(interfaces.begin(), interfaces.end(), advertised) != interfaces.end()) return advertised;
-  if (!interfaces.empty() && !is_loopback(interfaces.front())) return interfaces.front();
+  if (is_loopback(advertised) ||
+      std::find(interfaces.begin(), interfaces.end(), advertised) != interfaces.end())
+    return advertised;
+  if (!interfaces.empty() && !is_loopback(interfaces.front()))
+    return interfaces.front();
   return unexpected(
-      std::string("No network interface has an IPv4 address other than loopback: set listen_address in the configuration file."));
+      std::string("No network interface has an IPv4 address other than loopback: set "
+                  "listen_address in the configuration file."));
 }
 
 }  // namespace fluxpg::runtime

@@ -19,7 +19,8 @@ std::vector<std::string> attached_networks(const std::string& routes);
 // Returns `configured` if it is set. Otherwise `advertised`, if an interface has it; on Flux none
 // has, because it is the host's address. Otherwise the first address that is not loopback. The
 // error is one sentence.
-Expected<std::string, std::string> listen_address(const std::string& configured, const std::string& advertised,
+Expected<std::string, std::string> listen_address(const std::string& configured,
+                                                  const std::string& advertised,
                                                   const std::vector<std::string>& interfaces);
 
 }  // namespace fluxpg::runtime

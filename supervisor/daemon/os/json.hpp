@@ -1,4 +1,5 @@
-// Reads and writes the JSON of bulletins and of other programs. Templates, so that this header does not include a JSON library.
+// Reads and writes the JSON of bulletins and of other programs. Templates, so that this header does
+// not include a JSON library.
 #pragma once
 
 #include <optional>
@@ -32,7 +33,8 @@ std::string json_without_defaults(const Value& value) {
   static const Json kDefaults = Value{};
   Json json = value;
   for (const auto& [name, usual] : kDefaults.items()) {
-    if (json[name] == usual) json.erase(name);
+    if (json[name] == usual)
+      json.erase(name);
   }
   return ascii_json(json);
 }

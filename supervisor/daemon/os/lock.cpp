@@ -10,11 +10,15 @@ namespace fluxpg::runtime {
 
 Expected<Lock, Lock::Refused> Lock::take(const std::string& path) {
   Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
-  if (!file) return unexpected(Refused{path + " cannot be opened: " + std::strerror(errno) + "."});
-  if (::flock(file.get(), LOCK_EX | LOCK_NB) == 0) return Lock(std::move(file));
+  if (!file)
+    return unexpected(Refused{path + " cannot be opened: " + std::strerror(errno) + "."});
+  if (::flock(file.get(), LOCK_EX | LOCK_NB) == 0)
+    return Lock(std::move(file));
   const bool held = errno == EWOULDBLOCK;
   const std::string why = std::strerror(errno);
-  if (held) return unexpected(Refused{"Another fluxpgd already runs on this data: it holds " + path + ".", true});
+  if (held)
+    return unexpected(
+        Refused{"Another fluxpgd already runs on this data: it holds " + path + ".", true});
   return unexpected(Refused{path + " cannot be locked: " + why + "."});
 }
 

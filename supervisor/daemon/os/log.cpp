@@ -22,12 +22,14 @@ spdlog::level::level_enum to_spdlog(Level level) {
 
 }  // namespace
 
-Log::Log(const std::string& level, const std::string& file, std::vector<std::string> secrets) : secrets_(std::move(secrets)) {
+Log::Log(const std::string& level, const std::string& file, std::vector<std::string> secrets)
+    : secrets_(std::move(secrets)) {
   std::vector<spdlog::sink_ptr> sinks = {std::make_shared<spdlog::sinks::stdout_sink_st>()};
   std::string trouble;
   if (!file.empty()) {
     try {
-      sinks.push_back(std::make_shared<spdlog::sinks::rotating_file_sink_st>(file, kFileBytes, kFiles));
+      sinks.push_back(
+          std::make_shared<spdlog::sinks::rotating_file_sink_st>(file, kFileBytes, kFiles));
     } catch (const spdlog::spdlog_ex& e) {
       trouble = e.what();
     }
@@ -37,19 +39,24 @@ Log::Log(const std::string& level, const std::string& file, std::vector<std::str
   logger_->set_level(spdlog::level::from_str(level));
   logger_->flush_on(spdlog::level::debug);
   if (!trouble.empty())
-    logger_->error("The log file {} cannot be opened, so the log is only written to standard output: {}", file, trouble);
+    logger_->error(
+        "The log file {} cannot be opened, so the log is only written to standard output: {}", file,
+        trouble);
 }
 
 Log::~Log() = default;
 
 void Log::write(Level level, const std::string& text) {
-  if (logger_->should_log(to_spdlog(level))) logger_->log(to_spdlog(level), "{}", without_secrets(text, secrets_));
+  if (logger_->should_log(to_spdlog(level)))
+    logger_->log(to_spdlog(level), "{}", without_secrets(text, secrets_));
 }
 
 std::string without_secrets(std::string text, const std::vector<std::string>& secrets) {
   for (const auto& secret : secrets) {
-    if (secret.size() < kShortestStruckOut) continue;
-    for (std::size_t at = text.find(secret); at != std::string::npos; at = text.find(secret, at + 3))
+    if (secret.size() < kShortestStruckOut)
+      continue;
+    for (std::size_t at = text.find(secret); at != std::string::npos;
+         at = text.find(secret, at + 3))
       text.replace(at, secret.size(), "***");
   }
   return text;

@@ -11,7 +11,12 @@ class logger;
 
 namespace fluxpg::runtime {
 
-enum class Level { kDebug, kInfo, kWarning, kError };
+enum class Level {
+  kDebug,
+  kInfo,
+  kWarning,
+  kError
+};
 
 class Log {
  public:

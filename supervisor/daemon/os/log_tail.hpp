@@ -18,9 +18,11 @@ class LogTail {
 
   // What the file contains now is history.
   void skip(const std::string& path);
-  // The complete lines since the last call, or the last of them if there are very many. Another path is read from its beginning.
+  // The complete lines since the last call, or the last of them if there are very many. Another
+  // path is read from its beginning.
   std::vector<std::string> read(const std::string& path);
-  // The same for the last `most` bytes of a file. After a rotation, the rest of the earlier file comes first.
+  // The same for the last `most` bytes of a file. After a rotation, the rest of the earlier file
+  // comes first.
   void follow(const std::string& path, std::uintmax_t most, const Take& take);
 
   Position position() const { return at_; }
@@ -28,7 +30,8 @@ class LogTail {
 
  private:
   // Returns the beginning of an unfinished last line.
-  std::string read_up_to(const std::string& path, std::uintmax_t size, std::uintmax_t most, const Take& take);
+  std::string read_up_to(const std::string& path, std::uintmax_t size, std::uintmax_t most,
+                         const Take& take);
 
   std::string path_;
   Position at_;

@@ -16,23 +16,28 @@ namespace {
 
 constexpr mode_t kPrivate = 0600;
 
-// The names under which applications reach this node. Port 5433 shows the certificate of another node, so each has all of NODES.
+// The names under which applications reach this node. Port 5433 shows the certificate of another
+// node, so each has all of NODES.
 std::set<std::string> names_for_applications(const Settings& settings) {
-  std::set<std::string> names = {"pg", "fluxpg"};  // the service and the container in our Compose files
+  // The service and the container in our Compose files.
+  std::set<std::string> names = {"pg", "fluxpg"};
   std::array<char, HOST_NAME_MAX + 1> own{};
   if (::gethostname(own.data(), own.size() - 1) == 0) {
     // Flux calls the host after its component, and the container after its component and its app.
     names.emplace(own.data());
-    if (!settings.flux_node_host_ip.empty()) names.insert("flux" + std::string(own.data()) + "_" + settings.app);
+    if (!settings.flux_node_host_ip.empty())
+      names.insert("flux" + std::string(own.data()) + "_" + settings.app);
   }
-  for (const std::string& entry : spelling::words(settings.nodes, ", ")) names.insert(entry);
+  for (const std::string& entry : spelling::words(settings.nodes, ", "))
+    names.insert(entry);
   return names;
 }
 
 std::string digest_of_pairs(const Settings& settings) {
   std::string all;
   for (const std::string pair : {"/server", "/client", "/patroni", "/postgres"}) {
-    for (const char* part : {".crt", ".key"}) all += read_file(settings.etcd_tls_dir + pair + part).value_or("") + "\n";
+    for (const char* part : {".crt", ".key"})
+      all += read_file(settings.etcd_tls_dir + pair + part).value_or("") + "\n";
   }
   return std::to_string(std::hash<std::string>()(all)) + "\n";
 }
@@ -43,7 +48,8 @@ Expected<ClusterKeys, std::string> derive_cluster_keys(const Settings& settings)
   ClusterKeys keys;
   for (const auto& secret : settings.secrets) {
     const auto master = net::derive_master_key(secret, settings.app);
-    if (!master) return unexpected(master.error());
+    if (!master)
+      return unexpected(master.error());
     keys.curve.push_back(net::curve_keys(*master));
     keys.ca_seeds.push_back(net::ca_seed(*master));
     keys.postgres_ca_seeds.push_back(net::postgres_ca_seed(*master));
@@ -53,7 +59,8 @@ Expected<ClusterKeys, std::string> derive_cluster_keys(const Settings& settings)
 
 render::TlsFiles etcd_tls(const Settings& s) {
   const std::string& d = s.etcd_tls_dir;
-  return {d + "/ca.crt", d + "/server.crt", d + "/server.key", d + "/client.crt", d + "/client.key"};
+  return {d + "/ca.crt", d + "/server.crt", d + "/server.key", d + "/client.crt",
+          d + "/client.key"};
 }
 
 render::TlsFiles patroni_tls(const Settings& s) {
@@ -68,54 +75,76 @@ PostgresTls postgres_tls(const Settings& s) {
   return {d + "/postgres-ca.crt", d + "/postgres.crt", d + "/postgres.key"};
 }
 
-Done write_certificates(const Settings& settings, const ClusterKeys& keys, const Self& self, std::uint64_t serial) {
+Done write_certificates(const Settings& settings, const ClusterKeys& keys, const Self& self,
+                        std::uint64_t serial) {
   std::string trusted;
   std::string trusted_by_clients;
-  for (const auto& seed : keys.ca_seeds) trusted += render::ca_certificate(seed, settings.app);
-  for (const auto& seed : keys.postgres_ca_seeds) trusted_by_clients += render::postgres_ca_certificate(seed, settings.app);
+  for (const auto& seed : keys.ca_seeds)
+    trusted += render::ca_certificate(seed, settings.app);
+  for (const auto& seed : keys.postgres_ca_seeds)
+    trusted_by_clients += render::postgres_ca_certificate(seed, settings.app);
   std::vector<std::string> addresses = {self.address};
   for (const auto& other : {self.listen, settings.etcd_local_address}) {
-    if (other != self.address && other != "127.0.0.1") addresses.push_back(other);
+    if (other != self.address && other != "127.0.0.1")
+      addresses.push_back(other);
   }
   // Identifies the certificates: purpose, name and addresses.
   std::string made_for = "etcd postgres " + self.host_name;
   std::set<std::string> reached_at = names_for_applications(settings);
   reached_at.insert(addresses.begin(), addresses.end());
-  for (const auto& address : addresses) made_for.append(" ").append(address);
-  for (const auto& name : reached_at) made_for.append(" ").append(name);
+  for (const auto& address : addresses)
+    made_for.append(" ").append(address);
+  for (const auto& name : reached_at)
+    made_for.append(" ").append(name);
   made_for.append("\n").append(render::ca_certificate(keys.ca_seeds.front(), settings.app));
 
   auto done = make_directories(settings.etcd_tls_dir, 0755);
   const render::TlsFiles files = etcd_tls(settings);
   const std::string marker = settings.etcd_tls_dir + "/made-for";
-  if (done) done = write_atomically(files.ca, trusted, 0644);
-  if (done) done = write_atomically(postgres_tls(settings).ca, trusted_by_clients, 0644);
+  if (done)
+    done = write_atomically(files.ca, trusted, 0644);
+  if (done)
+    done = write_atomically(postgres_tls(settings).ca, trusted_by_clients, 0644);
   const auto before = read_file(marker);
-  if (!done || (before && *before == made_for + digest_of_pairs(settings))) return done;
+  if (!done || (before && *before == made_for + digest_of_pairs(settings)))
+    return done;
 
-  const render::NodePairs pairs = render::mint(keys.ca_seeds.front(), settings.app, self.host_name, addresses, serial);
+  const render::NodePairs pairs =
+      render::mint(keys.ca_seeds.front(), settings.app, self.host_name, addresses, serial);
   const std::string patroni_crt = patroni_tls(settings).client_certificate;
   const std::string patroni_key = patroni_tls(settings).client_key;
   done = write_atomically(files.server_certificate, pairs.server.certificate, 0644);
-  if (done) done = write_atomically(files.server_key, pairs.server.key, kPrivate, settings.etcd_user);
-  if (done) done = write_atomically(files.client_certificate, pairs.client.certificate, 0644);
-  if (done) done = write_atomically(files.client_key, pairs.client.key, kPrivate, settings.etcd_user);
-  if (done) done = write_atomically(patroni_crt, pairs.client.certificate, 0644);
-  if (done) done = write_atomically(patroni_key, pairs.client.key, kPrivate, settings.patroni_user);
+  if (done)
+    done = write_atomically(files.server_key, pairs.server.key, kPrivate, settings.etcd_user);
+  if (done)
+    done = write_atomically(files.client_certificate, pairs.client.certificate, 0644);
+  if (done)
+    done = write_atomically(files.client_key, pairs.client.key, kPrivate, settings.etcd_user);
+  if (done)
+    done = write_atomically(patroni_crt, pairs.client.certificate, 0644);
+  if (done)
+    done = write_atomically(patroni_key, pairs.client.key, kPrivate, settings.patroni_user);
   const render::Pair postgres =
-      render::mint_postgres(keys.postgres_ca_seeds.front(), settings.app, self.host_name, {reached_at.begin(), reached_at.end()}, serial);
-  if (done) done = write_atomically(postgres_tls(settings).certificate, postgres.certificate, 0644);
-  if (done) done = write_atomically(postgres_tls(settings).key, postgres.key, kPrivate, settings.patroni_user);
+      render::mint_postgres(keys.postgres_ca_seeds.front(), settings.app, self.host_name,
+                            {reached_at.begin(), reached_at.end()}, serial);
+  if (done)
+    done = write_atomically(postgres_tls(settings).certificate, postgres.certificate, 0644);
+  if (done)
+    done =
+        write_atomically(postgres_tls(settings).key, postgres.key, kPrivate, settings.patroni_user);
   // Written last, so that a crash before this creates them again.
-  if (done) done = write_atomically(marker, made_for + digest_of_pairs(settings), 0644);
+  if (done)
+    done = write_atomically(marker, made_for + digest_of_pairs(settings), 0644);
   return done;
 }
 
 Done write_hosts(const Settings& settings, const supervisor::WriteHosts& wanted) {
   const auto old = read_file(settings.hosts_file);
-  if (!old) return unexpected(old.error());
+  if (!old)
+    return unexpected(old.error());
   std::vector<render::HostEntry> entries;
-  for (const auto& host : wanted.hosts) entries.push_back({host.name, host.address});
+  for (const auto& host : wanted.hosts)
+    entries.push_back({host.name, host.address});
   const std::string content = render::with_our_hosts(*old, entries, wanted.keep_nodes);
   return content == *old ? Done() : write_in_place(settings.hosts_file, content);
 }

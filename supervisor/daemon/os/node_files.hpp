@@ -40,9 +40,10 @@ struct PostgresTls {
 };
 PostgresTls postgres_tls(const Settings& settings);
 
-// Writes the trusted CAs. Creates this node's certificates if they are missing, have changed, or were made for
-// another CA, name or address.
-Done write_certificates(const Settings& settings, const ClusterKeys& keys, const Self& self, std::uint64_t serial);
+// Writes the trusted CAs. Creates this node's certificates if they are missing, have changed, or
+// were made for another CA, name or address.
+Done write_certificates(const Settings& settings, const ClusterKeys& keys, const Self& self,
+                        std::uint64_t serial);
 
 Done write_hosts(const Settings& settings, const supervisor::WriteHosts& wanted);
 

@@ -1,4 +1,5 @@
-// A part of the daemon that cares for the running database. It may ask the agent to take a node down, but never does that itself.
+// A part of the daemon that cares for the running database. It may ask the agent to take a node
+// down, but never does that itself.
 #pragma once
 
 #include <functional>
@@ -22,7 +23,8 @@ struct Surroundings {
   ProcessControl& control;
   const Self& self;
   BulletinBoard& board;
-  // The agent's view at this moment, with what the services add. Not for constructors or describe().
+  // The agent's view at this moment, with what the services add. Not for constructors or
+  // describe().
   std::function<supervisor::NodeStatus()> status;
   std::function<const runtime::vitals::ClusterView&()> vitals;  // as the agent has them
   OwnServer& server;
@@ -50,15 +52,17 @@ class Service {
   virtual void perform(const supervisor::Action&) {}
   // Earlier errors of PostgreSQL say nothing about its next start.
   virtual void first_aid_was_given() {}
-  // True if the daemon must not stop before this service calls the function. Only one service may do so.
+  // True if the daemon must not stop before this service calls the function. Only one service may
+  // do so.
   virtual bool delays_stop(const std::function<void()>&) { return false; }
 };
 
 // The first line of each one's source says what it does.
 using MakeService = std::unique_ptr<Service>(const Surroundings&);
-MakeService make_alerts, make_capture, make_core_sharing, make_creation, make_diagnosis, make_dumps, make_events, make_import_watch,
-    make_logs, make_metrics, make_own_certificate, make_placement, make_planned_changes, make_reach, make_read_shares, make_routing,
-    make_setup_watch, make_tools, make_upgrade, make_vitals, make_wear;
+MakeService make_alerts, make_capture, make_core_sharing, make_creation, make_diagnosis, make_dumps,
+    make_events, make_import_watch, make_logs, make_metrics, make_own_certificate, make_placement,
+    make_planned_changes, make_reach, make_read_shares, make_routing, make_setup_watch, make_tools,
+    make_upgrade, make_vitals, make_wear;
 // `replicate_with` hands a replication password to Patroni.
 std::unique_ptr<Service> make_variables(const Surroundings& surroundings, const ClusterKeys& keys,
                                         std::function<void(const std::string&)> replicate_with);

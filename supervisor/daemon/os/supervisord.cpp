@@ -18,22 +18,30 @@ void Supervisord::ask(std::string body, std::function<void(Expected<std::string,
   request.deadline = kSupervisordDeadline;
   request.max_body = kMaxSupervisordAnswer;
   request.unix_socket = socket_;
-  client_.start(std::move(request), [done = std::move(done), socket = socket_](http::Result result) {
-    if (!result) return done(unexpected(RpcError{0, "supervisord does not answer on " + socket + "."}));
-    if (result->status != 200) return done(unexpected(RpcError{0, "supervisord answers HTTP " + std::to_string(result->status) + "."}));
-    done(std::move(result->body));
-  });
+  client_.start(
+      std::move(request), [done = std::move(done), socket = socket_](http::Result result) {
+        if (!result)
+          return done(unexpected(RpcError{0, "supervisord does not answer on " + socket + "."}));
+        if (result->status != 200)
+          return done(unexpected(
+              RpcError{0, "supervisord answers HTTP " + std::to_string(result->status) + "."}));
+        done(std::move(result->body));
+      });
 }
 
 void Supervisord::programs(OnPrograms done) {
   ask(method_call("getAllProcessInfo", {}, false),
-      [done = std::move(done)](Expected<std::string, RpcError> body) { done(body.and_then(parse_programs)); });
+      [done = std::move(done)](Expected<std::string, RpcError> body) {
+        done(body.and_then(parse_programs));
+      });
 }
 
 namespace {
 
 std::function<void(Expected<std::string, RpcError>)> as_flag(Supervisord::OnDone done) {
-  return [done = std::move(done)](Expected<std::string, RpcError> body) { done(body.and_then(parse_flag)); };
+  return [done = std::move(done)](Expected<std::string, RpcError> body) {
+    done(body.and_then(parse_flag));
+  };
 }
 
 }  // namespace

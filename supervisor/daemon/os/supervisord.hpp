@@ -10,7 +10,8 @@ namespace fluxpg::runtime {
 
 class Supervisord final : public ProcessControl {
  public:
-  Supervisord(http::Client& client, std::string socket) : client_(client), socket_(std::move(socket)) {}
+  Supervisord(http::Client& client, std::string socket)
+      : client_(client), socket_(std::move(socket)) {}
 
   void programs(OnPrograms done) override;
   void start(const std::string& program, OnDone done) override;

@@ -22,7 +22,8 @@ struct RpcError {
 
 using Programs = std::map<std::string, supervisor::Process>;
 
-std::string method_call(std::string_view method, const std::vector<std::string>& strings, bool with_wait_false);
+std::string method_call(std::string_view method, const std::vector<std::string>& strings,
+                        bool with_wait_false);
 // Reads the answer of getAllProcessInfo.
 Expected<Programs, RpcError> parse_programs(const std::string& body);
 // Reads the answer of startProcess, stopProcess or signalProcess.

@@ -15,8 +15,10 @@ class Timers {
   // Runs everything that is due. Functions that are added meanwhile run in a later call.
   void run(TimePoint now) {
     std::multimap<TimePoint, std::function<void()>> due;
-    while (!waiting_.empty() && waiting_.begin()->first <= now) due.insert(waiting_.extract(waiting_.begin()));
-    for (auto& [when, what] : due) what();
+    while (!waiting_.empty() && waiting_.begin()->first <= now)
+      due.insert(waiting_.extract(waiting_.begin()));
+    for (auto& [when, what] : due)
+      what();
   }
 
   struct Wait {
@@ -24,11 +26,14 @@ class Timers {
     std::function<void()> what;
   };
   // Calls `what` once, perhaps too early. Call forget() before the descriptor is closed.
-  void when_ready(int descriptor, short events, std::function<void()> what) { waits_[descriptor] = {events, std::move(what)}; }
+  void when_ready(int descriptor, short events, std::function<void()> what) {
+    waits_[descriptor] = {events, std::move(what)};
+  }
   void forget(int descriptor) { waits_.erase(descriptor); }
   const std::map<int, Wait>& waits() const { return waits_; }
   void ready(int descriptor) {
-    if (auto wait = waits_.extract(descriptor)) wait.mapped().what();
+    if (auto wait = waits_.extract(descriptor))
+      wait.mapped().what();
   }
 
  private:

@@ -1,4 +1,5 @@
-// Reads what the tools in database/ report. Their side of the format is database/tools/fluxpg/common/report.py.
+// Reads what the tools in database/ report. Their side of the format is
+// database/tools/fluxpg/common/report.py.
 #pragma once
 
 #include <string>
@@ -13,7 +14,8 @@ struct ToolReport {
   std::string summary;
   std::string progress;
   supervisor::Figures figures;
-  std::string database = {};  // the system identifier of the one that it is about; empty: it does not say
+  // The system identifier of the one that it is about; empty: it does not say.
+  std::string database = {};
 
   // `node`: the one that they are about; empty: the cluster.
   void add_conditions(supervisor::NodeStatus& status, const std::string& node = "") const;
@@ -22,7 +24,8 @@ struct ToolReport {
 // What is malformed is left out. A condition with an unknown code counts as program-fails.
 ToolReport tool_report_from(const std::string& text);
 ToolReport read_tool_report(const std::string& file);
-// The same report as a bulletin, which nodes of 0.3.0 can read, too. Empty if the text is no report.
+// The same report as a bulletin, which nodes of 0.3.0 can read, too. Empty if the text is no
+// report.
 std::string tool_bulletin(const std::string& text);
 
 }  // namespace fluxpg::runtime

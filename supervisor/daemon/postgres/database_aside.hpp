@@ -1,4 +1,5 @@
-// Gives first aid, sets a damaged database aside, and deletes it later. Other programs do the work, because the disk may be slow.
+// Gives first aid, sets a damaged database aside, and deletes it later. Other programs do the work,
+// because the disk may be slow.
 #pragma once
 
 #include "supervisor/daemon/os/context.hpp"
@@ -9,7 +10,8 @@ class DatabaseAside {
  public:
   explicit DatabaseAside(const Context& context) : context_(context) {}
 
-  // These do nothing while earlier work runs. The agent then asks again, or goes on to its next remedy.
+  // These do nothing while earlier work runs. The agent then asks again, or goes on to its next
+  // remedy.
   void give(const supervisor::GiveFirstAid& aid);
   void move(bool for_good);
   void delete_old_copy();
@@ -18,7 +20,8 @@ class DatabaseAside {
   bool moves() const { return moves_; }
 
  private:
-  void run(bool& running, std::vector<std::string> command, const std::string& success, std::function<void()> then);
+  void run(bool& running, std::vector<std::string> command, const std::string& success,
+           std::function<void()> then);
 
   const Context& context_;
   bool moves_ = false;

@@ -14,22 +14,27 @@ struct PatroniOverview {
   std::set<std::string> pending_restarts;  // the settings for which some member needs one
 };
 
-// An endpoint of nullopt stands for this node. A callback gets an empty value if Patroni does not answer.
+// An endpoint of nullopt stands for this node. A callback gets an empty value if Patroni does not
+// answer.
 class PatroniClient {
  public:
   explicit PatroniClient(const Context& context) : context_(context) {}
 
-  void ask_state(Duration deadline, std::function<void(const supervisor::PostgresSeen&)> done) const;
+  void ask_state(Duration deadline,
+                 std::function<void(const supervisor::PostgresSeen&)> done) const;
   void ask_leadership(std::function<void(bool is_primary_with_key)> done) const;
-  http::Ticket ask_overview(Duration deadline, std::function<void(const std::optional<PatroniOverview>&)> done) const;
-  void ask_opinion(const Endpoint& at, std::function<void(const std::optional<vitals::SecondOpinion>&)> done) const;
+  http::Ticket ask_overview(Duration deadline,
+                            std::function<void(const std::optional<PatroniOverview>&)> done) const;
+  void ask_opinion(const Endpoint& at,
+                   std::function<void(const std::optional<vitals::SecondOpinion>&)> done) const;
   // The agent gets these answers.
   void handle(const supervisor::AskPostgres& ask) const;
   void handle(const supervisor::SwitchOver& order) const;
   void handle(const supervisor::RestartPostgres& order) const;
 
  private:
-  http::Request request(const std::optional<Endpoint>& at, const std::string& path, Duration deadline) const;
+  http::Request request(const std::optional<Endpoint>& at, const std::string& path,
+                        Duration deadline) const;
   void post(const std::string& node, http::Request request, std::string body) const;
 
   const Context& context_;
@@ -44,6 +49,7 @@ std::optional<supervisor::PostgresPlace> place_from_patroni(const std::string& b
 std::map<std::string, bool> standbys_from_patroni(const std::string& body);  // see PostgresReplied
 std::optional<PatroniOverview> overview_from_patroni(const std::string& body);
 // Reads the answer to a switchover or a restart.
-supervisor::PatroniAnswered outcome_from_patroni(const std::string& node, const http::Result& result);
+supervisor::PatroniAnswered outcome_from_patroni(const std::string& node,
+                                                 const http::Result& result);
 
 }  // namespace fluxpg::runtime

@@ -19,18 +19,27 @@ std::string setup_fault(const Settings& s) {
   if (s.user == "replicator" || s.user == "rewind")
     return "POSTGRES_USER=" + s.user + " is not allowed, because replication uses this role";
   if (database == "template0" || database == "template1")
-    return "POSTGRES_DB=" + database + " is not allowed, because PostgreSQL copies new databases from it";
+    return "POSTGRES_DB=" + database +
+           " is not allowed, because PostgreSQL copies new databases from it";
   const bool own_role = !s.user.empty() && s.user != "postgres";
-  return own_role && s.user_password.empty() ? "POSTGRES_PASSWORD is missing; it is the password of " + s.user : "";
+  return own_role && s.user_password.empty()
+             ? "POSTGRES_PASSWORD is missing; it is the password of " + s.user
+             : "";
 }
 
 std::map<std::string, std::string> creation_settings(const Settings& s) {
-  if (s.initdb_args.empty() && s.import_from.empty()) return {};
-  return {{"initdb_args", s.initdb_args}, {"import_from", s.import_from}, {"follow", s.import_follow ? "on" : ""}, {"user", s.user},
-          {"database", s.database},       {"fault", setup_fault(s)}};
+  if (s.initdb_args.empty() && s.import_from.empty())
+    return {};
+  return {{"initdb_args", s.initdb_args},
+          {"import_from", s.import_from},
+          {"follow", s.import_follow ? "on" : ""},
+          {"user", s.user},
+          {"database", s.database},
+          {"fault", setup_fault(s)}};
 }
 
-Expected<bool, std::string> write_patroni_config(const Settings& settings, const Self& self, const supervisor::RunPatroni& run) {
+Expected<bool, std::string> write_patroni_config(const Settings& settings, const Self& self,
+                                                 const supervisor::RunPatroni& run) {
   render::PatroniInputs in;
   in.app = settings.app;
   in.name = self.name;
@@ -58,17 +67,25 @@ Expected<bool, std::string> write_patroni_config(const Settings& settings, const
   in.departed = run.departed;
   in.data_dir = settings.postgres_data_dir;
   in.creation = creation_settings(settings);
-  if (!setup_steps(settings).empty()) in.after_creation = settings.setup_program + " --close";
-  in.postgresql_conf = (std::filesystem::path(settings.patroni_config_file).parent_path() / "postgresql.conf").string();
+  if (!setup_steps(settings).empty())
+    in.after_creation = settings.setup_program + " --close";
+  in.postgresql_conf =
+      (std::filesystem::path(settings.patroni_config_file).parent_path() / "postgresql.conf")
+          .string();
   const auto volume = volume_of(settings.postgres_data_dir);
-  const std::string sized = render::postgresql_conf({memory_limit(), volume ? volume->bytes : 0, settings.postgres_data_dir});
+  const std::string sized = render::postgresql_conf(
+      {memory_limit(), volume ? volume->bytes : 0, settings.postgres_data_dir});
   auto written = write_if_changed(in.postgresql_conf, sized, settings.patroni_user);
-  if (!written) return written;
-  return write_if_changed(settings.patroni_config_file, render::patroni_yml(in), settings.patroni_user);
+  if (!written)
+    return written;
+  return write_if_changed(settings.patroni_config_file, render::patroni_yml(in),
+                          settings.patroni_user);
 }
 
 bool is_reached_by_name(const Settings& settings, const std::string& name) try {
-  return YAML::LoadFile(settings.patroni_config_file)["postgresql"]["connect_address"].as<std::string>().starts_with(name + ":");
+  return YAML::LoadFile(settings.patroni_config_file)["postgresql"]["connect_address"]
+      .as<std::string>()
+      .starts_with(name + ":");
 } catch (const std::exception&) {
   return false;
 }

@@ -6,8 +6,10 @@
 namespace fluxpg::runtime {
 
 // Returns true if the file has changed.
-Expected<bool, std::string> write_patroni_config(const Settings& settings, const Self& self, const supervisor::RunPatroni& run);
-// True if that file tells the other nodes to reach this one's PostgreSQL by the name, and not by the address.
+Expected<bool, std::string> write_patroni_config(const Settings& settings, const Self& self,
+                                                 const supervisor::RunPatroni& run);
+// True if that file tells the other nodes to reach this one's PostgreSQL by the name, and not by
+// the address.
 bool is_reached_by_name(const Settings& settings, const std::string& name);
 // One sentence if these settings cannot work; otherwise empty.
 std::string setup_fault(const Settings& settings);

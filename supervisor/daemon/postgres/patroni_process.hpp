@@ -15,7 +15,8 @@ namespace fluxpg::runtime {
 
 class PatroniProcess {
  public:
-  PatroniProcess(const Context& context, ProcessControl& control, const Self& self) : context_(context), control_(control), self_(self) {}
+  PatroniProcess(const Context& context, ProcessControl& control, const Self& self)
+      : context_(context), control_(control), self_(self) {}
 
   void handle(supervisor::RunPatroni run) { want(std::move(run)); }
   void handle(supervisor::StopPatroni stop) { want(std::move(stop)); }
@@ -39,7 +40,8 @@ class PatroniProcess {
   const Self& self_;
   std::optional<Step> waiting_;
   std::optional<supervisor::RunPatroni> configured_;
-  std::string replication_password_ = context_.settings.kept_replication_password;  // empty: that of the variable
+  // Empty: that of the variable.
+  std::string replication_password_ = context_.settings.kept_replication_password;
   bool busy_ = false;
   bool unread_ = false;  // Patroni has not read the latest file yet
 };

@@ -54,7 +54,8 @@ FROM (SELECT pg_is_in_recovery() AS standby,
 }
 
 std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& rows) {
-  if (rows.size() != 1 || rows.front().size() != 24) return std::nullopt;
+  if (rows.size() != 1 || rows.front().size() != 24)
+    return std::nullopt;
   auto field = rows.front().begin();
   const auto number = [&field] { return number_from_decimal(*field++).value_or(0); };
   const auto flag = [&field] { return *field++ == "t"; };
@@ -79,7 +80,8 @@ std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& r
   sample.settings_read = *field++;
   sample.checksum_failed = *field++;
   std::istringstream senders(*field++);
-  for (int pid = 0; senders >> pid;) senders >> sample.replies[pid];
+  for (int pid = 0; senders >> pid;)
+    senders >> sample.replies[pid];
   sample.replay_is_held = flag();
   sample.computing = number();
   sample.replay_awaits_wal = flag();
@@ -89,11 +91,14 @@ std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& r
 }
 
 std::size_t standbys_needed(const std::string& names) {
-  if (names.empty()) return 0;
+  if (names.empty())
+    return 0;
   const std::size_t list = names.find('(');
   const std::size_t digits = names.find_first_of("0123456789\"");
-  if (list == std::string::npos || digits > list) return 1;
-  return number_from_decimal(names.substr(digits, names.find_first_of(" (", digits) - digits)).value_or(1);
+  if (list == std::string::npos || digits > list)
+    return 1;
+  return number_from_decimal(names.substr(digits, names.find_first_of(" (", digits) - digits))
+      .value_or(1);
 }
 
 }  // namespace fluxpg::runtime::vitals

@@ -1,4 +1,5 @@
-// Tells the agent whether PostgreSQL keeps clients out for the first set-up, and what the set-up's files contain now.
+// Tells the agent whether PostgreSQL keeps clients out for the first set-up, and what the set-up's
+// files contain now.
 #include <fluxpg/contract.h>
 
 #include <algorithm>
@@ -14,8 +15,10 @@ namespace fluxpg::runtime {
 namespace {
 
 constexpr const char* kHasSetupMarker =
-    "SELECT EXISTS (SELECT FROM pg_catalog.pg_authid WHERE rolname OPERATOR(pg_catalog.=) '" FLUXPG_SETTING_UP_ROLE "' AND rolsuper)";
-// The files count as changed after they have stayed the same for this long, so that a file that is still being written does not run.
+    "SELECT EXISTS (SELECT FROM pg_catalog.pg_authid WHERE rolname OPERATOR(pg_catalog.=) "
+    "'" FLUXPG_SETTING_UP_ROLE "' AND rolsuper)";
+// The files count as changed after they have stayed the same for this long, so that a file that is
+// still being written does not run.
 constexpr Duration kSetupFilesRestFor = seconds(3);
 
 class SetupWatch : public Service {
@@ -28,12 +31,15 @@ class SetupWatch : public Service {
   void look(const supervisor::NodeStatus& status) override {
     ask_server();
     const auto is_of_setup = [](const supervisor::Problem& problem) {
-      return problem.code == supervisor::Code("setup-stopped") || problem.code == supervisor::Code("setting-up");
+      return problem.code == supervisor::Code("setup-stopped") ||
+             problem.code == supervisor::Code("setting-up");
     };
-    if (!seen_.is_closed && std::ranges::none_of(status.problems, is_of_setup)) return;
+    if (!seen_.is_closed && std::ranges::none_of(status.problems, is_of_setup))
+      return;
     name_ignored_files();
     read_files();
-    if (!session_.busy()) around_.context.feed(seen_);  // otherwise the server's answer does it
+    if (!session_.busy())
+      around_.context.feed(seen_);  // otherwise the server's answer does it
   }
 
  private:
@@ -44,40 +50,49 @@ class SetupWatch : public Service {
     if (!server.answers() || is_there(data + "/" FLUXPG_UNFINISHED)) {
       open_at_.reset();
       // A server that is down cannot learn that the set-up has ended.
-      if (server.state() == ServerState::kDown && std::exchange(seen_.is_closed, false)) around_.context.feed(seen_);
+      if (server.state() == ServerState::kDown && std::exchange(seen_.is_closed, false))
+        around_.context.feed(seen_);
       return;
     }
-    if (session_.busy() || open_at_ == server.version()) return;
-    session_.run({kHasSetupMarker}, [this, data, version = server.version()](const SqlResult& rows) {
-      if (rows) {
-        seen_.is_closed = rows->at(0).at(0) == "t";
-        seen_.is_restored = is_there(data + "/" FLUXPG_RESTORED);
-        open_at_ = seen_.is_closed ? std::nullopt : std::optional(version);
-      }
-      around_.context.feed(seen_);
-    });
+    if (session_.busy() || open_at_ == server.version())
+      return;
+    session_.run({kHasSetupMarker},
+                 [this, data, version = server.version()](const SqlResult& rows) {
+                   if (rows) {
+                     seen_.is_closed = rows->at(0).at(0) == "t";
+                     seen_.is_restored = is_there(data + "/" FLUXPG_RESTORED);
+                     open_at_ = seen_.is_closed ? std::nullopt : std::optional(version);
+                   }
+                   around_.context.feed(seen_);
+                 });
   }
 
   void read_files() {
     const TimePoint now = around_.context.now().boot;
     std::vector<supervisor::SetupStep> steps = setup_steps(around_.context.settings);
-    if (steps != found_) changed_at_ = now;
+    if (steps != found_)
+      changed_at_ = now;
     found_ = std::move(steps);
-    if (now - changed_at_ >= kSetupFilesRestFor) seen_.steps = found_;
+    if (now - changed_at_ >= kSetupFilesRestFor)
+      seen_.steps = found_;
   }
 
   void name_ignored_files() {
-    if (std::exchange(has_named_, true)) return;
+    if (std::exchange(has_named_, true))
+      return;
     for (const std::string& name : ignored_setup_files(around_.context.settings)) {
-      around_.context.log.write(Level::kWarning, "The first set-up ignores " + name +
-                                                     ", because its name does not end in .sh, .sql, .sql.gz, .sql.xz or .sql.zst.");
+      around_.context.log.write(
+          Level::kWarning,
+          "The first set-up ignores " + name +
+              ", because its name does not end in .sh, .sql, .sql.gz, .sql.xz or .sql.zst.");
     }
   }
 
   const Surroundings& around_;
   SqlSession session_;
   supervisor::SetupSeen seen_;
-  std::optional<std::string> open_at_;        // the OwnServer::version() at which the database was found open
+  // The OwnServer::version() at which the database was found open.
+  std::optional<std::string> open_at_;
   std::vector<supervisor::SetupStep> found_;  // at the last look
   TimePoint changed_at_{};
   bool has_named_ = false;
@@ -85,6 +100,8 @@ class SetupWatch : public Service {
 
 }  // namespace
 
-std::unique_ptr<Service> make_setup_watch(const Surroundings& surroundings) { return std::make_unique<SetupWatch>(surroundings); }
+std::unique_ptr<Service> make_setup_watch(const Surroundings& surroundings) {
+  return std::make_unique<SetupWatch>(surroundings);
+}
 
 }  // namespace fluxpg::runtime

@@ -17,9 +17,11 @@ struct LogicalSlot {
   bool lost = false;
 };
 
-using SlotCopies = std::map<std::string, std::set<std::string>>;  // standby -> the slots that it could serve after a promotion
+// Standby -> the slots that it could serve after a promotion.
+using SlotCopies = std::map<std::string, std::set<std::string>>;
 
 // What only the slot's user can end is a warning.
-std::vector<supervisor::Problem> judge_slots(const std::vector<LogicalSlot>& slots, const SlotCopies& copies);
+std::vector<supervisor::Problem> judge_slots(const std::vector<LogicalSlot>& slots,
+                                             const SlotCopies& copies);
 
 }  // namespace fluxpg::runtime

@@ -12,11 +12,16 @@
 namespace fluxpg::runtime {
 
 struct SqlError {
-  enum class Kind : std::uint8_t { kNoConnection, kTimeout, kFailed } kind = Kind::kFailed;
+  enum class Kind : std::uint8_t {
+    kNoConnection,
+    kTimeout,
+    kFailed
+  } kind = Kind::kFailed;
   std::string state;  // SQLSTATE, also of a refused login; empty: the server sent none
   std::string text;   // one line
 };
-using SqlRows = std::vector<std::vector<std::string>>;  // of the last statement that returns rows; NULL is empty
+// Of the last statement that returns rows; NULL is empty.
+using SqlRows = std::vector<std::vector<std::string>>;
 using SqlResult = Expected<SqlRows, SqlError>;
 
 struct Sql {
@@ -27,17 +32,20 @@ struct Sql {
 
 // libpq's keywords. `host` is a directory or an address, because the lookup of a name would block.
 using SqlLogin = std::map<std::string, std::string>;
-// The superuser over the socket, shielded from defaults such as a statement_timeout or read-only transactions.
+// The superuser over the socket, shielded from defaults such as a statement_timeout or read-only
+// transactions.
 SqlLogin own_postgres(const Settings& settings);
-// As an application logs in at a port of this node. The role of pg_rewind serves when ALTER ROLE has changed the superuser's password.
+// As an application logs in at a port of this node. The role of pg_rewind serves when ALTER ROLE
+// has changed the superuser's password.
 SqlLogin through_port(const Settings& settings, std::uint16_t port, bool as_superuser);
 SqlLogin pool_console(const Settings& settings);  // PgBouncer's
 
-// Connects when there is work. Statements run in order. Callbacks run later, never inside a call, and never after the destructor. A
-// callback may destroy the session.
+// Connects when there is work. Statements run in order. Callbacks run later, never inside a call,
+// and never after the destructor. A callback may destroy the session.
 class SqlSession {
  public:
-  // Borrows a spare connection to own_postgres() while it has work, or opens another for that time. It must leave no state there.
+  // Borrows a spare connection to own_postgres() while it has work, or opens another for that time.
+  // It must leave no state there.
   explicit SqlSession(const Context& context);
   // Has a connection of its own, until a timeout.
   SqlSession(const Context& context, SqlLogin login);

@@ -11,7 +11,8 @@ namespace fluxpg::runtime {
 
 class WalReceiver {
  public:
-  explicit WalReceiver(const Context& context, std::string proc = "/proc") : context_(context), proc_(std::move(proc)) {}
+  explicit WalReceiver(const Context& context, std::string proc = "/proc")
+      : context_(context), proc_(std::move(proc)) {}
 
   // The result arrives as WalReceiverEnded.
   // PostgreSQL soon starts a new WAL receiver, which looks up the primary's name again. So

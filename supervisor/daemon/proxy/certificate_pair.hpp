@@ -18,7 +18,9 @@ struct CertificatePair {
   std::int64_t expires_at = 0;
 };
 
-// Also takes PEM whose lines are joined by blanks or by "\n", as in a variable. The error quotes neither text.
-Expected<CertificatePair, std::string> certificate_pair(const std::string& certificate, const std::string& key);
+// Also takes PEM whose lines are joined by blanks or by "\n", as in a variable. The error quotes
+// neither text.
+Expected<CertificatePair, std::string> certificate_pair(const std::string& certificate,
+                                                        const std::string& key);
 
 }  // namespace fluxpg::runtime

@@ -18,7 +18,8 @@ constexpr Duration kHaproxyPeriod = seconds(5);
 
 }  // namespace
 
-HaproxyProcess::HaproxyProcess(const Context& context, ProcessControl& control, const Self& self, Ask ask)
+HaproxyProcess::HaproxyProcess(const Context& context, ProcessControl& control, const Self& self,
+                               Ask ask)
     : context_(context),
       control_(control),
       self_(self),
@@ -27,27 +28,37 @@ HaproxyProcess::HaproxyProcess(const Context& context, ProcessControl& control, 
 
 void HaproxyProcess::handle(const supervisor::RouteClients& route) {
   wanted_.clear();
-  for (const auto& server : route.servers) wanted_.push_back(server.patroni);
+  for (const auto& server : route.servers)
+    wanted_.push_back(server.patroni);
   changed_ = true;
-  // If not all nodes have a slot, clients may be waiting for the new server, which is then the primary.
+  // If not all nodes have a slot, clients may be waiting for the new server, which is then the
+  // primary.
   const bool hurries = rests_ && wanted_.size() >= render::kProxySlots;
-  if (!std::exchange(looks_, true) || hurries) look();
+  if (!std::exchange(looks_, true) || hurries)
+    look();
 }
 
 void HaproxyProcess::look() {
   rests_ = false;
   ++round_;
   control_.programs([this](const Expected<Programs, RpcError>& programs) {
-    if (!programs) return finish();  // the probes report this
+    if (!programs)
+      return finish();  // the probes report this
     const auto haproxy = programs->find(kHaproxyProgram);
-    if (haproxy == programs->end()) return;  // this deployment has no HAProxy
+    if (haproxy == programs->end())
+      return;  // this deployment has no HAProxy
     const auto state = haproxy->second.state;
-    if (state == Process::State::kStopped || state == Process::State::kExited) return start();
+    if (state == Process::State::kStopped || state == Process::State::kExited)
+      return start();
     if (state != Process::State::kRunning)
-      return finish("HAProxy does not start, so ports " + std::to_string(context_.settings.primary_port) + " and " +
-                    std::to_string(context_.settings.replica_port) + " do not work. See " FLUXPG_LOGS "/haproxy.out.log.");
-    if (!changed_) return finish();
-    ask_(render::kShowSlots, [this](const Expected<std::string, std::string>& answer) { compare(answer); });
+      return finish("HAProxy does not start, so ports " +
+                    std::to_string(context_.settings.primary_port) + " and " +
+                    std::to_string(context_.settings.replica_port) +
+                    " do not work. See " FLUXPG_LOGS "/haproxy.out.log.");
+    if (!changed_)
+      return finish();
+    ask_(render::kShowSlots,
+         [this](const Expected<std::string, std::string>& answer) { compare(answer); });
   });
 }
 
@@ -55,7 +66,8 @@ void HaproxyProcess::finish(const std::string& trouble) {
   trouble_.set(trouble);
   rests_ = true;
   context_.later(kHaproxyPeriod, [this, round = round_] {
-    if (round == round_) look();
+    if (round == round_)
+      look();
   });
 }
 
@@ -66,14 +78,18 @@ Expected<bool, std::string> HaproxyProcess::write(const render::ProxySlots& slot
   in.listen = self_.listen;
   const std::string routes = read_file("/proc/net/route").value_or("");
   const Trust trust = trust_of(s, self_.address, routes);
-  // Docker forwards IPv6 from the gateway's address, so that address may be anybody on a public host.
-  if (!is_public(self_.address)) in.gateway = default_gateway(routes);
+  // Docker forwards IPv6 from the gateway's address, so that address may be anybody on a public
+  // host.
+  if (!is_public(self_.address))
+    in.gateway = default_gateway(routes);
   in.anybody = trust.anybody;
   in.exposed = trust.exposed;
-  for (const std::string& network : trust.networks) in.trusted_networks += network + " ";
+  for (const std::string& network : trust.networks)
+    in.trusted_networks += network + " ";
   const auto postgres = postgres_settings(s.postgres_settings).value_or(PostgresSettings{});
   const auto sessions = postgres.find("max_connections");
-  if (sessions != postgres.end()) in.max_connections = number_from_decimal(sessions->second).value_or(in.max_connections);
+  if (sessions != postgres.end())
+    in.max_connections = number_from_decimal(sessions->second).value_or(in.max_connections);
   in.ca = postgres_tls(s).ca;
   in.certificate = postgres_tls(s).certificate;
   in.postgres_port = s.ports.postgres;
@@ -83,14 +99,17 @@ Expected<bool, std::string> HaproxyProcess::write(const render::ProxySlots& slot
   in.slots = slots;
   const std::string content = render::haproxy_cfg(in);
   const auto old = read_file(s.haproxy_config_file);
-  if (old && *old == content) return false;
+  if (old && *old == content)
+    return false;
   const auto written = write_atomically(s.haproxy_config_file, content, 0644);
-  if (!written) return unexpected(written.error());
+  if (!written)
+    return unexpected(written.error());
   return old && render::needs_restart(*old, content);
 }
 
 void HaproxyProcess::start() {
-  if (const auto written = write(render::place({}, wanted_)); !written) return finish("HAProxy was not started: " + written.error());
+  if (const auto written = write(render::place({}, wanted_)); !written)
+    return finish("HAProxy was not started: " + written.error());
   changed_ = false;
   control_.start(kHaproxyProgram, [this](const Expected<bool, RpcError>& started) {
     const bool runs = started || started.error().fault == kAlreadyStarted;
@@ -99,19 +118,24 @@ void HaproxyProcess::start() {
 }
 
 void HaproxyProcess::compare(const Expected<std::string, std::string>& answer) {
-  if (!answer) return finish("HAProxy did not accept the addresses of the other nodes: " + answer.error());
+  if (!answer)
+    return finish("HAProxy did not accept the addresses of the other nodes: " + answer.error());
   changed_ = false;
   const render::ProxySlots present = render::slots_from_haproxy(*answer);
   const render::ProxySlots slots = render::place(present, wanted_);
   const auto outdated = write(slots);
-  if (!outdated) return finish(outdated.error());
-  if (*outdated) return control_.stop(kHaproxyProgram, [this](const Expected<bool, RpcError>&) { look(); });
-  for (std::string& command : render::haproxy_commands(present, slots)) commands_.push_back(std::move(command));
+  if (!outdated)
+    return finish(outdated.error());
+  if (*outdated)
+    return control_.stop(kHaproxyProgram, [this](const Expected<bool, RpcError>&) { look(); });
+  for (std::string& command : render::haproxy_commands(present, slots))
+    commands_.push_back(std::move(command));
   send();
 }
 
 void HaproxyProcess::send() {
-  if (commands_.empty()) return changed_ ? look() : finish();
+  if (commands_.empty())
+    return changed_ ? look() : finish();
   ask_(commands_.front(), [this](const Expected<std::string, std::string>& answer) {
     if (answer) {
       commands_.pop_front();

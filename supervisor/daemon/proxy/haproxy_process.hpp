@@ -20,7 +20,8 @@ namespace fluxpg::runtime {
 class HaproxyProcess {
  public:
   // Sends one command to HAProxy's socket. `done` gets the answer.
-  using Ask = std::function<void(const std::string& command, std::function<void(Expected<std::string, std::string>)> done)>;
+  using Ask = std::function<void(const std::string& command,
+                                 std::function<void(Expected<std::string, std::string>)> done)>;
 
   HaproxyProcess(const Context& context, ProcessControl& control, const Self& self, Ask ask);
   void handle(const supervisor::RouteClients& route);
@@ -43,8 +44,9 @@ class HaproxyProcess {
   std::deque<std::string> commands_;
   bool looks_ = false;
   bool rests_ = false;
-  std::uint64_t round_ = 0;  // counts the looks, so that a rest that was cut short starts no second one
-  bool changed_ = false;     // since the last comparison with HAProxy
+  // Counts the looks, so that a rest that was cut short starts no second one.
+  std::uint64_t round_ = 0;
+  bool changed_ = false;  // since the last comparison with HAProxy
   Trouble trouble_;
 };
 

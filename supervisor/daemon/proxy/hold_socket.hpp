@@ -8,7 +8,8 @@
 
 namespace fluxpg::runtime {
 
-// A connection is the request, and its end is the answer. So Patroni also goes on if the daemon dies.
+// A connection is the request, and its end is the answer. So Patroni also goes on if the daemon
+// dies.
 class HoldSocket {
  public:
   HoldSocket(const Context& context, const std::string& path, std::function<void()> asked);

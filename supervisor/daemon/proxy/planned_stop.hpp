@@ -1,4 +1,5 @@
-// On a primary that stops on purpose: makes all nodes hold new transactions, and lets it stop once the running ones have ended.
+// On a primary that stops on purpose: makes all nodes hold new transactions, and lets it stop once
+// the running ones have ended.
 #pragma once
 
 #include "supervisor/daemon/os/service.hpp"
@@ -10,7 +11,8 @@ namespace fluxpg::runtime {
 class PlannedStop {
  public:
   // `began` is called when hold() has a new number.
-  PlannedStop(const Surroundings& around, std::function<void()> began) : around_(around), began_(std::move(began)) {}
+  PlannedStop(const Surroundings& around, std::function<void()> began)
+      : around_(around), began_(std::move(began)) {}
   void listen();  // for Patroni
   void before_daemon_stops(const std::function<void()>& done);
   void look();

@@ -10,8 +10,10 @@ namespace fluxpg::runtime {
 
 class Pool {
  public:
-  explicit Pool(const Surroundings& around) : process(around), server(around.context), router(around), around_(around) {}
-  void look(const supervisor::NodeStatus& status, const std::vector<RouteNode>& nodes, const std::string& primary, bool haproxy_ran);
+  explicit Pool(const Surroundings& around)
+      : process(around), server(around.context), router(around), around_(around) {}
+  void look(const supervisor::NodeStatus& status, const std::vector<RouteNode>& nodes,
+            const std::string& primary, bool haproxy_ran);
   void describe(const std::vector<RouteNode>& nodes, supervisor::NodeStatus& status) const;
 
   PoolProcess process;

@@ -15,7 +15,9 @@ namespace {
 
 constexpr Duration kReadNodesEvery = seconds(5);
 
-std::uint64_t count_in(const SqlRows& sessions, std::size_t column) { return number_from_decimal(sessions.at(0).at(column)).value_or(0); }
+std::uint64_t count_in(const SqlRows& sessions, std::size_t column) {
+  return number_from_decimal(sessions.at(0).at(column)).value_or(0);
+}
 
 void ignore_answer(const SqlResult&) {}
 
@@ -26,11 +28,13 @@ PoolProcess::PoolProcess(const Surroundings& around)
       console_(around.context, pool_console(around.context.settings)),
       trouble_(around.context.log, "The pool works again."),
       absent_(is_port_of_cluster(around.context.settings, around.context.settings.pool_port)) {
-  if (!absent_) return;
+  if (!absent_)
+    return;
   const Settings& s = around.context.settings;
-  const std::string taken =
-      "This node has no pool, because another setting has port " + std::to_string(s.pool_port) + ". Set POOL_PORT to a free one.";
-  s.pool_port == Settings{}.pool_port ? around.context.log.write(Level::kWarning, taken) : trouble_.set(taken);
+  const std::string taken = "This node has no pool, because another setting has port " +
+                            std::to_string(s.pool_port) + ". Set POOL_PORT to a free one.";
+  s.pool_port == Settings{}.pool_port ? around.context.log.write(Level::kWarning, taken)
+                                      : trouble_.set(taken);
 }
 
 bool PoolProcess::write_files() {
@@ -44,11 +48,15 @@ bool PoolProcess::write_files() {
   const auto own = read_file(kOwnCertificateFile);
   files["server.crt"] = own.value_or(files["node.crt"]);
   files["server.key"] = own.value_or(files["node.key"]);
-  if (files == files_) return true;
+  if (files == files_)
+    return true;
   for (const auto& [name, text] : files) {
-    if (files_[name] == text) continue;
-    const Done written = write_atomically(std::string(kPoolDirectory) + "/" + name, text, 0600, "pgbouncer");
-    if (written) continue;
+    if (files_[name] == text)
+      continue;
+    const Done written =
+        write_atomically(std::string(kPoolDirectory) + "/" + name, text, 0600, "pgbouncer");
+    if (written)
+      continue;
     trouble_.set("The pool cannot be set up: " + written.error());
     files_.clear();
     return false;
@@ -59,16 +67,23 @@ bool PoolProcess::write_files() {
 }
 
 void PoolProcess::look(const PoolMode& mode) {
-  if (absent_ || console_.busy()) return;
-  if (!answered_) answered_ = now();
-  if (std::exchange(mode_, mode) != mode || files_.empty() || now() - nodes_read_ >= kReadNodesEvery) {
+  if (absent_ || console_.busy())
+    return;
+  if (!answered_)
+    answered_ = now();
+  if (std::exchange(mode_, mode) != mode || files_.empty() ||
+      now() - nodes_read_ >= kReadNodesEvery) {
     nodes_read_ = now();
-    haproxy_socket(around_.context)(kShowNodes, [this](const Expected<std::string, std::string>& table) {
-      if (table && std::exchange(nodes_, nodes_in(*table)) != nodes_in(*table)) nodes_read_ = {};
-    });
-    if (!write_files()) return;
+    haproxy_socket(around_.context)(
+        kShowNodes, [this](const Expected<std::string, std::string>& table) {
+          if (table && std::exchange(nodes_, nodes_in(*table)) != nodes_in(*table))
+            nodes_read_ = {};
+        });
+    if (!write_files())
+      return;
   }
-  if (must_reload_) console_.run({"RELOAD"}, [this](const SqlResult& done) { must_reload_ = !done; });
+  if (must_reload_)
+    console_.run({"RELOAD"}, [this](const SqlResult& done) { must_reload_ = !done; });
   console_.run({"SHOW SESSIONS"}, [this](const SqlResult& sessions) { take_sessions(sessions); });
 }
 
@@ -76,24 +91,31 @@ void PoolProcess::take_sessions(const SqlResult& sessions) {
   pinned_at_limit_ = 0;
   if (!sessions) {
     around_.control.start("pgbouncer", [](const Expected<bool, RpcError>&) {});
-    if (now() - answered_.value_or(now()) < seconds(15)) return;
-    return trouble_.set("PgBouncer does not answer, so port " + std::to_string(around_.context.settings.pool_port) +
+    if (now() - answered_.value_or(now()) < seconds(15))
+      return;
+    return trouble_.set("PgBouncer does not answer, so port " +
+                        std::to_string(around_.context.settings.pool_port) +
                         " does not work. See " FLUXPG_LOGS "/pgbouncer.out.log.");
   }
   answered_ = now();
   trouble_.set("");
-  if (const std::uint64_t pinned = count_in(*sessions, metrics::kPinned); pinned >= count_in(*sessions, metrics::kMostPinned))
+  if (const std::uint64_t pinned = count_in(*sessions, metrics::kPinned);
+      pinned >= count_in(*sessions, metrics::kMostPinned))
     pinned_at_limit_ = pinned;
 }
 
-// A client that gives its session back in time waits for the next primary, instead of sending a statement to a dead one.
+// A client that gives its session back in time waits for the next primary, instead of sending a
+// statement to a dead one.
 void PoolProcess::follow(const ClientRoute& route) {
-  if (files_.empty()) return;
-  if (leaves_primary(std::exchange(route_, route), route)) console_.run({"RECONNECT"}, ignore_answer);
+  if (files_.empty())
+    return;
+  if (leaves_primary(std::exchange(route_, route), route))
+    console_.run({"RECONNECT"}, ignore_answer);
 }
 
 bool PoolProcess::drain(std::uint64_t hold, std::uint64_t open) {
-  if (files_.empty()) return open == 0;
+  if (files_.empty())
+    return open == 0;
   if (std::exchange(hold_, hold) != hold) {
     has_only_pinned_ = false;
     console_.run({"RECONNECT"}, [this](const SqlResult& done) { hold_ = done ? hold_ : 0; });
@@ -106,11 +128,13 @@ bool PoolProcess::drain(std::uint64_t hold, std::uint64_t open) {
 }
 
 void PoolProcess::end_clients(const std::set<std::string>& peers) {
-  if (absent_) return;
+  if (absent_)
+    return;
   console_.run({"SHOW CLIENTS"}, [this, peers](const SqlResult& clients) {
     constexpr std::size_t kAddress = 5, kPort = 6, kId = 20;
     for (const auto& row : clients.value_or(SqlRows{})) {
-      if (row.size() > kId && peers.contains(row[kAddress] + ":" + row[kPort])) console_.run({"KILL_CLIENT " + row[kId]}, ignore_answer);
+      if (row.size() > kId && peers.contains(row[kAddress] + ":" + row[kPort]))
+        console_.run({"KILL_CLIENT " + row[kId]}, ignore_answer);
     }
   });
 }

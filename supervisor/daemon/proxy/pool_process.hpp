@@ -1,4 +1,5 @@
-// Keeps PgBouncer running, within this node's share of PostgreSQL's sessions, and away from a primary that stops.
+// Keeps PgBouncer running, within this node's share of PostgreSQL's sessions, and away from a
+// primary that stops.
 #pragma once
 
 #include "supervisor/daemon/os/service.hpp"
@@ -13,9 +14,10 @@ class PoolProcess {
   explicit PoolProcess(const Surroundings& around);
   void look(const PoolMode& mode);
   void follow(const ClientRoute& route);
-  // Closes each session when its transaction ends, once for each hold. HAProxy must already let the new ones wait. PgBouncer's own PAUSE
-  // would outlast a dead daemon. `open` sessions were left a moment ago. True once only pinned ones are: the server's stop ends them all
-  // at once, so that no lock passes to a client that waits for it.
+  // Closes each session when its transaction ends, once for each hold. HAProxy must already let the
+  // new ones wait. PgBouncer's own PAUSE would outlast a dead daemon. `open` sessions were left a
+  // moment ago. True once only pinned ones are: the server's stop ends them all at once, so that no
+  // lock passes to a client that waits for it.
   bool drain(std::uint64_t hold, std::uint64_t open);
   // Ends the clients that come from these ADDRESS:PORT.
   void end_clients(const std::set<std::string>& peers);

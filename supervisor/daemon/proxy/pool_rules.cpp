@@ -8,26 +8,34 @@ namespace fluxpg::runtime {
 
 namespace {
 
-constexpr std::uint64_t kLeastReserve = 18;  // superuser_reserved_connections, and the sessions of Patroni and fluxpgd
-constexpr std::uint64_t kUsablePool = 6;     // sessions. With fewer, one pinned client and a few slow statements stop a node's clients
+// superuser_reserved_connections, and the sessions of Patroni and fluxpgd.
+constexpr std::uint64_t kLeastReserve = 18;
+// sessions. With fewer, one pinned client and a few slow statements stop a node's clients.
+constexpr std::uint64_t kUsablePool = 6;
 
-// Always returns a secret: without a row PgBouncer 1.24 accepts an empty password, and for NULL a fixed one. A role that cannot log in
-// gets one that no password matches, with a salt that does not give this away. The module checks the rest: see
-// database/extension/pool/logins.c, also for fluxpg.login. The third column is the role's CONNECTION LIMIT.
+// Always returns a secret: without a row PgBouncer 1.24 accepts an empty password, and for NULL a
+// fixed one. A role that cannot log in gets one that no password matches, with a salt that does not
+// give this away. The module checks the rest: see database/extension/pool/logins.c, also for
+// fluxpg.login. The third column is the role's CONNECTION LIMIT.
 // A user may own objects in this database, and control its search path.
 constexpr const char* kAuthQuery =
     "SELECT $1::pg_catalog.name, secret, "
-    "(SELECT rolconnlimit FROM pg_catalog.pg_authid WHERE rolname OPERATOR(pg_catalog.=) $1 AND NOT rolsuper) FROM (SELECT coalesce("
-    "(SELECT rolpassword FROM pg_catalog.pg_authid WHERE rolname OPERATOR(pg_catalog.=) $1 AND rolcanlogin "
+    "(SELECT rolconnlimit FROM pg_catalog.pg_authid WHERE rolname OPERATOR(pg_catalog.=) $1 AND "
+    "NOT rolsuper) FROM (SELECT coalesce("
+    "(SELECT rolpassword FROM pg_catalog.pg_authid WHERE rolname OPERATOR(pg_catalog.=) $1 AND "
+    "rolcanlogin "
     "AND pg_catalog.starts_with(rolpassword, 'SCRAM-SHA-256$') "
     "AND (rolvaliduntil IS NULL OR rolvaliduntil OPERATOR(pg_catalog.>) pg_catalog.now()) "
     "AND (rolsuper OR rolconnlimit OPERATOR(pg_catalog.<>) 0)), "
-    "pg_catalog.format('SCRAM-SHA-256$4096:%s$%2$s=:%2$s=', pg_catalog.encode(pg_catalog.decode(pg_catalog.md5(pg_catalog.concat($1, "
-    "(SELECT rolpassword FROM pg_catalog.pg_authid WHERE rolname OPERATOR(pg_catalog.=) 'postgres'))), 'hex'), 'base64'), "
+    "pg_catalog.format('SCRAM-SHA-256$4096:%s$%2$s=:%2$s=', "
+    "pg_catalog.encode(pg_catalog.decode(pg_catalog.md5(pg_catalog.concat($1, "
+    "(SELECT rolpassword FROM pg_catalog.pg_authid WHERE rolname OPERATOR(pg_catalog.=) "
+    "'postgres'))), 'hex'), 'base64'), "
     "pg_catalog.repeat('A', 43))) AS secret OFFSET 0) AS found "
     "WHERE pg_catalog.set_config('fluxpg.login', pg_catalog.md5(secret), true) IS NOT NULL";
 
-// max_sessions limits all pools together. A login at the primary has no timeout, because HAProxy lets it wait for one.
+// max_sessions limits all pools together. A login at the primary has no timeout, because HAProxy
+// lets it wait for one.
 constexpr const char* kFixedPoolSettings = R"(listen_addr = 0.0.0.0
 listen_backlog = 4096
 unix_socket_mode = 0700
@@ -68,37 +76,55 @@ std::map<std::string, std::string> pool_files(const PoolInputs& in) {
   const std::string directory = kPoolDirectory;
   const std::string host = in.mode.is_routed ? FLUXPG_ROUTER_RUN : directory;
   std::string ini = "; Written by fluxpgd.\n[databases]\n";
-  // With a session that it must keep, PgBouncer tries again after a failure by itself, and not at the cost of a client.
-  ini += "fluxpg_logins = host=" + host + " port=2 dbname=postgres pool_size=8 user=fluxpg_pool min_pool_size=1\n";
+  // With a session that it must keep, PgBouncer tries again after a failure by itself, and not at
+  // the cost of a client.
+  ini += "fluxpg_logins = host=" + host +
+         " port=2 dbname=postgres pool_size=8 user=fluxpg_pool min_pool_size=1\n";
   ini += "* = host=" + host + " port=1 auth_user=fluxpg_pool auth_dbname=fluxpg_logins\n";
-  ini += "[pgbouncer]\nlisten_port = " + std::to_string(in.port) + "\nunix_socket_dir = " FLUXPG_POOL_CONSOLE "\n" + kFixedPoolSettings;
-  ini += "auth_file = " + directory + "/users.txt\nauth_hba_file = " + directory + "/hba.conf\nauth_query = " + kAuthQuery + "\n";
-  ini += "client_tls_cert_file = " + directory + "/server.crt\nclient_tls_key_file = " + directory + "/server.key\n";
-  ini += "server_tls_cert_file = " + directory + "/node.crt\nserver_tls_key_file = " + directory + "/node.key\n";
+  ini += "[pgbouncer]\nlisten_port = " + std::to_string(in.port) +
+         "\nunix_socket_dir = " FLUXPG_POOL_CONSOLE "\n" + kFixedPoolSettings;
+  ini += "auth_file = " + directory + "/users.txt\nauth_hba_file = " + directory +
+         "/hba.conf\nauth_query = " + kAuthQuery + "\n";
+  ini += "client_tls_cert_file = " + directory + "/server.crt\nclient_tls_key_file = " + directory +
+         "/server.key\n";
+  ini += "server_tls_cert_file = " + directory + "/node.crt\nserver_tls_key_file = " + directory +
+         "/node.key\n";
   ini += "server_tls_ca_file = " + directory + "/ca.crt\n";
   ini += in.mode.is_routed ? "control_socket =\n" : "control_socket = " FLUXPG_POOL_CONTROL "\n";
   ini += "max_sessions = " + std::to_string(in.mode.sessions) + "\n";
-  return {{"hba.conf", pool_access(in)}, {"users.txt", "\"fluxpgd\" \"\"\n"}, {"pgbouncer.ini", ini}};
+  return {
+      {"hba.conf", pool_access(in)}, {"users.txt", "\"fluxpgd\" \"\"\n"}, {"pgbouncer.ini", ini}};
 }
 
 std::uint64_t pool_budget(std::uint64_t max_connections, std::uint64_t nodes) {
-  const std::uint64_t reserve = std::min(max_connections, std::max(max_connections / 5, kLeastReserve));
-  return std::clamp<std::uint64_t>((max_connections - reserve) / std::max<std::uint64_t>(nodes, 1), 1, 2000);
+  const std::uint64_t reserve =
+      std::min(max_connections, std::max(max_connections / 5, kLeastReserve));
+  return std::clamp<std::uint64_t>((max_connections - reserve) / std::max<std::uint64_t>(nodes, 1),
+                                   1, 2000);
 }
 
-std::vector<supervisor::Problem> settings_too_low(const vitals::Sample& server, std::uint64_t nodes) {
+std::vector<supervisor::Problem> settings_too_low(const vitals::Sample& server,
+                                                  std::uint64_t nodes) {
   std::vector<supervisor::Problem> found;
-  if (server.max_connections == 0 || nodes < 2) return found;
-  const auto check = [&](const std::string& name, std::uint64_t value, std::uint64_t needed, const std::string& harm) {
-    if (value >= needed) return;
-    const std::string lack = name + " is " + std::to_string(value) + ", but " + std::to_string(nodes) + " nodes need at least ";
-    found.push_back({"setting-too-low", "", lack + std::to_string(needed) + ". " + harm, supervisor::Severity::kWarning, name});
+  if (server.max_connections == 0 || nodes < 2)
+    return found;
+  const auto check = [&](const std::string& name, std::uint64_t value, std::uint64_t needed,
+                         const std::string& harm) {
+    if (value >= needed)
+      return;
+    const std::string lack = name + " is " + std::to_string(value) + ", but " +
+                             std::to_string(nodes) + " nodes need at least ";
+    found.push_back({"setting-too-low", "", lack + std::to_string(needed) + ". " + harm,
+                     supervisor::Severity::kWarning, name});
   };
-  check("max_replication_slots", server.max_replication_slots, record::replication_needed(nodes), "A new node may fail to clone");
-  check("max_wal_senders", server.max_wal_senders, record::replication_needed(nodes), "A new node may fail to clone");
+  check("max_replication_slots", server.max_replication_slots, record::replication_needed(nodes),
+        "A new node may fail to clone");
+  check("max_wal_senders", server.max_wal_senders, record::replication_needed(nodes),
+        "A new node may fail to clone");
   const std::uint64_t pooled = kUsablePool * nodes;
   check("max_connections", server.max_connections, pooled + std::max(pooled / 4, kLeastReserve),
-        "The sessions of each node's pool are limited to " + std::to_string(pool_budget(server.max_connections, nodes)));
+        "The sessions of each node's pool are limited to " +
+            std::to_string(pool_budget(server.max_connections, nodes)));
   return found;
 }
 

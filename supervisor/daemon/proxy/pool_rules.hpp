@@ -27,12 +27,16 @@ struct PoolInputs {
   std::vector<Trust::Rule> superuser;
   PoolMode mode = {};
 };
-// The contents, by file name. They name the certificates, too: server.* for clients, and node.* and ca.crt for the primary.
+// The contents, by file name. They name the certificates, too: server.* for clients, and node.* and
+// ca.crt for the primary.
 std::map<std::string, std::string> pool_files(const PoolInputs& in);
 
-// The sessions that one node's PgBouncer may open. A fifth of `max_connections` is left for other clients and the cluster.
+// The sessions that one node's PgBouncer may open. A fifth of `max_connections` is left for other
+// clients and the cluster.
 std::uint64_t pool_budget(std::uint64_t max_connections, std::uint64_t nodes);
-// A warning for each limit of this server that the pools or the replication of so many nodes would exceed.
-std::vector<supervisor::Problem> settings_too_low(const vitals::Sample& server, std::uint64_t nodes);
+// A warning for each limit of this server that the pools or the replication of so many nodes would
+// exceed.
+std::vector<supervisor::Problem> settings_too_low(const vitals::Sample& server,
+                                                  std::uint64_t nodes);
 
 }  // namespace fluxpg::runtime

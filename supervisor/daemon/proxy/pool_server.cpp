@@ -4,8 +4,10 @@ namespace fluxpg::runtime {
 
 namespace {
 
-// Changes nothing that is right. Does not wait for the standbys, because each new primary looks again.
-constexpr const char* kKeepRole = R"(SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '3s';
+// Changes nothing that is right. Does not wait for the standbys, because each new primary looks
+// again.
+constexpr const char* kKeepRole =
+    R"(SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '3s';
 DO $$ BEGIN
   IF to_regrole('fluxpg_pool') IS NULL THEN CREATE ROLE fluxpg_pool LOGIN; END IF;
   IF (SELECT NOT rolcanlogin OR rolsuper OR rolcreaterole OR rolcreatedb OR rolreplication OR rolbypassrls OR rolconnlimit <> -1
@@ -21,19 +23,25 @@ END $$;)";
 }  // namespace
 
 PoolServer::PoolServer(const Context& context)
-    : context_(context), session_(context), trouble_(context.log, "The pools can look up passwords again.") {}
+    : context_(context),
+      session_(context),
+      trouble_(context.log, "The pools can look up passwords again.") {}
 
 void PoolServer::look(const std::string& version) {
   if (version.empty()) {
     version_ = "";
     return trouble_.set("");
   }
-  if (version == version_ || session_.busy() || context_.now().boot - failed_at_ < seconds(1)) return;
+  if (version == version_ || session_.busy() || context_.now().boot - failed_at_ < seconds(1))
+    return;
   session_.run({kKeepRole}, [this, version](const SqlResult& result) {
     if (!result) {
       failed_at_ = context_.now().boot;
-      const bool lasts = result.error().kind == SqlError::Kind::kFailed && result.error().state.starts_with("42");
-      if (lasts) trouble_.set("The pools may not be able to look up passwords: " + result.error().text + ".");
+      const bool lasts =
+          result.error().kind == SqlError::Kind::kFailed && result.error().state.starts_with("42");
+      if (lasts)
+        trouble_.set("The pools may not be able to look up passwords: " + result.error().text +
+                     ".");
       return;
     }
     trouble_.set("");

@@ -11,8 +11,8 @@ class PoolServer {
  public:
   explicit PoolServer(const Context& context);
 
-  // On a primary, keeps the role fluxpg_pool able to look up passwords. `version` changes with each definition and each reload of the
-  // settings; it is empty on other servers.
+  // On a primary, keeps the role fluxpg_pool able to look up passwords. `version` changes with each
+  // definition and each reload of the settings; it is empty on other servers.
   void look(const std::string& version);
   const std::string& trouble() const { return trouble_.sentence(); }
 

@@ -56,7 +56,8 @@ class RouteChooser {
 
   explicit RouteChooser(Duration max_lag) : max_lag_(max_lag) {}
   // `leader` holds Patroni's leader key. Empty: no node does. nullopt: the key cannot be read.
-  ClientRoute choose(TimePoint now, const std::optional<std::string>& leader, const std::vector<RouteNode>& nodes);
+  ClientRoute choose(TimePoint now, const std::optional<std::string>& leader,
+                     const std::vector<RouteNode>& nodes);
 
  private:
   void choose_reader(const std::vector<RouteNode>& nodes, bool has_primary);
@@ -69,12 +70,14 @@ class RouteChooser {
   TimePoint hold_since_{};
 };
 
-// True if the primary of `before` has stopped, has fallen silent or has a successor. A planned stop is not meant.
+// True if the primary of `before` has stopped, has fallen silent or has a successor. A planned stop
+// is not meant.
 bool leaves_primary(const ClientRoute& before, const ClientRoute& now);
 bool lags_behind(const std::optional<supervisor::Vitals>& vitals, Duration max_lag);
 // True if no live node's pool has a session on the primary any more.
 bool all_drained(const std::vector<RouteNode>& nodes, std::uint64_t hold);
 // The command for database/proxy/route.lua. `addresses`: see NodeStatus.
-std::string route_command(const ClientRoute& route, const std::string& self, const std::map<std::string, std::string>& addresses);
+std::string route_command(const ClientRoute& route, const std::string& self,
+                          const std::map<std::string, std::string>& addresses);
 
 }  // namespace fluxpg::runtime

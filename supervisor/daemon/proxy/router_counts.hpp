@@ -9,7 +9,8 @@ namespace fluxpg::runtime {
 
 class RouterCounts {
  public:
-  // `answer` is "LOCAL_READS PRIMARY_READS LOCAL_TRIPS PRIMARY_TRIPS OLDEST_LOCAL_TRANSACTION_MS why no lease". nullopt: it is malformed.
+  // `answer` is "LOCAL_READS PRIMARY_READS LOCAL_TRIPS PRIMARY_TRIPS OLDEST_LOCAL_TRANSACTION_MS
+  // why no lease". nullopt: it is malformed.
   std::optional<supervisor::LocalReads> take(TimePoint now, const std::string& answer);
   // What holds while the router is down: the last totals, but no share and no open transaction.
   supervisor::LocalReads without_router() const;
@@ -19,7 +20,9 @@ class RouterCounts {
     std::uint64_t local = 0;
     std::uint64_t primary = 0;
 
-    bool follows(const ByServer& earlier) const { return local >= earlier.local && primary >= earlier.primary; }
+    bool follows(const ByServer& earlier) const {
+      return local >= earlier.local && primary >= earlier.primary;
+    }
     std::optional<double> share_since(const ByServer& earlier) const;
   };
   struct Sample {

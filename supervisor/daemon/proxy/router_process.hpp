@@ -1,4 +1,5 @@
-// Runs the router of local reads, tells it who the primary is, and tells the other nodes how much it answers locally.
+// Runs the router of local reads, tells it who the primary is, and tells the other nodes how much
+// it answers locally.
 #pragma once
 
 #include "supervisor/daemon/os/service.hpp"
@@ -13,7 +14,8 @@ class RouterProcess {
   void look();
   // A planned stop waits for the router's session on the primary, too.
   void follow(const ClientRoute& route);
-  // False until the router has answered or failed to, so that the pool does not start with the wrong way.
+  // False until the router has answered or failed to, so that the pool does not start with the
+  // wrong way.
   bool is_decided() const { return !is_on_ || answered_ || !trouble().empty(); }
   bool is_used() const { return answered_ && trouble().empty(); }
   const std::string& trouble() const { return trouble_.sentence(); }

@@ -29,8 +29,11 @@ class Routing final : public Service {
         server_(around.server),
         chooser_(context_.settings.replica_max_lag) {
     server_.when_changed([this] { server_changed(); });
-    around.board.listen(kRouteTopic, [this](const Posting& posting) { heard(route_report_from_json(posting.text)); });
-    if (!is_there(kPoolDirectory)) return;  // outside the image
+    around.board.listen(kRouteTopic, [this](const Posting& posting) {
+      heard(route_report_from_json(posting.text));
+    });
+    if (!is_there(kPoolDirectory))
+      return;  // outside the image
     pool_.emplace(around);
     stop_.listen();
   }
@@ -38,27 +41,38 @@ class Routing final : public Service {
   void look(const supervisor::NodeStatus& status) override {
     stop_.look();
     decide(status);
-    if (pool_) pool_->look(status, nodes_, route_.primary, haproxy_ran_);
+    if (pool_)
+      pool_->look(status, nodes_, route_.primary, haproxy_ran_);
     tell_haproxy();
-    if (route_.mode != Mode::kUse) ask_for_leader();
+    if (route_.mode != Mode::kUse)
+      ask_for_leader();
     const auto own = std::ranges::find_if(nodes_, &RouteNode::self);
-    if (own != nodes_.end() && route_.mode == Mode::kUse && lags_behind(own->vitals, context_.settings.replica_max_lag)) {
+    if (own != nodes_.end() && route_.mode == Mode::kUse &&
+        lags_behind(own->vitals, context_.settings.replica_max_lag)) {
       server_.end_idle_readers([cancels = around_.cancels](std::size_t count) {
-        cancels->push_back("ends idle sessions of the read port (" + std::to_string(count) + "), because it lags behind the primary");
+        cancels->push_back("ends idle sessions of the read port (" + std::to_string(count) +
+                           "), because it lags behind the primary");
       });
     }
     server_.look(hurries());
   }
 
   void describe(supervisor::NodeStatus& status) const override {
-    if (pool_) pool_->describe(nodes_, status);
-    if (route_.mode != Mode::kHold) return;
-    status.doing.push_back(
-        {"holding new transactions", "the planned stop of " + route_.primary, {}, supervisor::Activity::Kind::kHold, route_.primary});
+    if (pool_)
+      pool_->describe(nodes_, status);
+    if (route_.mode != Mode::kHold)
+      return;
+    status.doing.push_back({"holding new transactions",
+                            "the planned stop of " + route_.primary,
+                            {},
+                            supervisor::Activity::Kind::kHold,
+                            route_.primary});
   }
 
   bool delays_stop(const std::function<void()>& done) override {
-    if (server_.state() != ServerState::kPrimary || std::ranges::count_if(nodes_, &RouteNode::current) < 2) return false;
+    if (server_.state() != ServerState::kPrimary ||
+        std::ranges::count_if(nodes_, &RouteNode::current) < 2)
+      return false;
     stop_.before_daemon_stops(done);
     return true;
   }
@@ -75,28 +89,34 @@ class Routing final : public Service {
   }
 
   void server_changed() {
-    if (server_.state() == ServerState::kDown || server_.state() == ServerState::kStandby) stop_.end_hold();
-    if (pool_) pool_->server.look(server_.version());
+    if (server_.state() == ServerState::kDown || server_.state() == ServerState::kStandby)
+      stop_.end_hold();
+    if (pool_)
+      pool_->server.look(server_.version());
     heard(own_report());
   }
 
   void heard(const RouteReport& report) {
     decide(around_.status());
-    if (report.state == ServerState::kPrimary && leader_ != report.name) ask_for_leader();
+    if (report.state == ServerState::kPrimary && leader_ != report.name)
+      ask_for_leader();
   }
 
   // Patroni watches the leader key, whereas the agent reads it every few seconds.
   void ask_for_leader() {
-    if (asking_) context_.http.cancel(*asking_);  // its answer may be older than the news
-    asking_ = PatroniClient(context_).ask_overview(seconds(1), [this](const std::optional<PatroniOverview>& overview) {
-      asking_.reset();
-      if (!overview) return;
-      const supervisor::NodeStatus status = around_.status();
-      leader_ = overview->leader;
-      agents_leader_ = status.leader_key;
-      patroni_answered_ = now();
-      decide(status);
-    });
+    if (asking_)
+      context_.http.cancel(*asking_);  // its answer may be older than the news
+    asking_ = PatroniClient(context_).ask_overview(
+        seconds(1), [this](const std::optional<PatroniOverview>& overview) {
+          asking_.reset();
+          if (!overview)
+            return;
+          const supervisor::NodeStatus status = around_.status();
+          leader_ = overview->leader;
+          agents_leader_ = status.leader_key;
+          patroni_answered_ = now();
+          decide(status);
+        });
   }
 
   void gather(const supervisor::NodeStatus& status) {
@@ -104,14 +124,18 @@ class Routing final : public Service {
     addresses_ = status.addresses;
     for (const Posting& posting : around_.board.read(kRouteTopic, BulletinBoard::kKeep)) {
       RouteNode node{route_report_from_json(posting.text), posting.node == status.self, false};
-      if (node.report.name.empty() || (!node.self && node.report.name == around_.self.name)) continue;
+      if (node.report.name.empty() || (!node.self && node.report.name == around_.self.name))
+        continue;
       for (const supervisor::MemberRow& member : status.members) {
-        if (member.node != posting.node) continue;
-        node.current = node.self || (member.gossip == gossip::State::kAlive && now() - posting.heard <= kReportLasts);
+        if (member.node != posting.node)
+          continue;
+        node.current = node.self || (member.gossip == gossip::State::kAlive &&
+                                     now() - posting.heard <= kReportLasts);
         node.vitals = member.vitals;
       }
       for (const supervisor::MatrixLink& link : status.links) {
-        if (link.from == status.self && link.to == posting.node) node.rtt_ms = link.rtt_ms;
+        if (link.from == status.self && link.to == posting.node)
+          node.rtt_ms = link.rtt_ms;
       }
       nodes_.push_back(std::move(node));
     }
@@ -120,7 +144,8 @@ class Routing final : public Service {
   void decide(const supervisor::NodeStatus& status) {
     around_.board.post(kRouteTopic, to_json(own_report()));
     gather(status);
-    if (std::exchange(agents_leader_, status.leader_key) != status.leader_key || now() - patroni_answered_ > kAgentReadsKey)
+    if (std::exchange(agents_leader_, status.leader_key) != status.leader_key ||
+        now() - patroni_answered_ > kAgentReadsKey)
       leader_ = status.leader_key;
     const ClientRoute route = chooser_.choose(now(), leader_, nodes_);
     if (std::exchange(route_, route) != route) {
@@ -128,19 +153,26 @@ class Routing final : public Service {
       tell_haproxy();
       server_.look(hurries());
     }
-    if (pool_) pool_->process.follow(route);
-    if (pool_) pool_->router.follow(route);
+    if (pool_)
+      pool_->process.follow(route);
+    if (pool_)
+      pool_->router.follow(route);
     stop_.take(nodes_);
   }
 
-  // One command at a time, so that an older route cannot overtake a newer one. HaproxyProcess reports an HAProxy that does not run.
+  // One command at a time, so that an older route cannot overtake a newer one. HaproxyProcess
+  // reports an HAProxy that does not run.
   void tell_haproxy() {
-    if (std::exchange(telling_, true)) return;
+    if (std::exchange(telling_, true))
+      return;
     const std::string command = route_command(route_, around_.self.name, addresses_);
     haproxy_(command, [this, told = route_](const Expected<std::string, std::string>& sessions) {
       haproxy_ran_ = haproxy_ran_ || sessions.has_value();
       const bool holds = told.mode == Mode::kHold && drained_ != told.hold;
-      const std::uint64_t open = sessions ? number_from_decimal(sessions->substr(0, sessions->find('\n'))).value_or(kUnknownCount) : 0;
+      const std::uint64_t open =
+          sessions ? number_from_decimal(sessions->substr(0, sessions->find('\n')))
+                         .value_or(kUnknownCount)
+                   : 0;
       context_.later({}, [this, told, holds, open] {
         telling_ = false;
         const bool empty = holds && pool_ ? pool_->process.drain(told.hold, open) : open == 0;
@@ -148,7 +180,8 @@ class Routing final : public Service {
           drained_ = told.hold;
           decide(around_.status());
         }
-        if (route_ != told || (holds && !empty)) tell_haproxy();
+        if (route_ != told || (holds && !empty))
+          tell_haproxy();
       });
     });
   }
@@ -177,6 +210,8 @@ class Routing final : public Service {
 
 }  // namespace
 
-std::unique_ptr<Service> make_routing(const Surroundings& around) { return std::make_unique<Routing>(around); }
+std::unique_ptr<Service> make_routing(const Surroundings& around) {
+  return std::make_unique<Routing>(around);
+}
 
 }  // namespace fluxpg::runtime

@@ -26,18 +26,23 @@ T netlink_part(std::string_view bytes) {
   return part;
 }
 
-std::string_view netlink_rest(std::string_view bytes, std::size_t size) { return bytes.substr(std::min(bytes.size(), (size + 3) / 4 * 4)); }
+std::string_view netlink_rest(std::string_view bytes, std::size_t size) {
+  return bytes.substr(std::min(bytes.size(), (size + 3) / 4 * 4));
+}
 
 TcpConnection connection_from(std::string_view message) {
   const auto socket = netlink_part<inet_diag_msg>(message);
   std::array<char, INET_ADDRSTRLEN> address{};
   ::inet_ntop(AF_INET, &socket.id.idiag_dst[0], address.data(), address.size());
-  TcpConnection connection{ntohs(socket.id.idiag_sport), {address.data(), ntohs(socket.id.idiag_dport)}};
-  for (std::string_view rest = netlink_rest(message, sizeof(socket)); rest.size() > sizeof(nlattr);) {
+  TcpConnection connection{ntohs(socket.id.idiag_sport),
+                           {address.data(), ntohs(socket.id.idiag_dport)}};
+  for (std::string_view rest = netlink_rest(message, sizeof(socket));
+       rest.size() > sizeof(nlattr);) {
     const auto attribute = netlink_part<nlattr>(rest);
     if (attribute.nla_type == INET_DIAG_INFO) {
       const auto info = netlink_part<tcp_info>(rest.substr(sizeof(nlattr)));
-      connection.heard_ago = milliseconds(std::min(info.tcpi_last_ack_recv, info.tcpi_last_data_recv));
+      connection.heard_ago =
+          milliseconds(std::min(info.tcpi_last_ack_recv, info.tcpi_last_data_recv));
       connection.sent_ago = milliseconds(info.tcpi_last_data_sent);
       connection.unacknowledged = info.tcpi_unacked != 0;
       connection.unanswered_probes = info.tcpi_probes;
@@ -53,18 +58,23 @@ int ask_for_connections(int link, std::vector<TcpConnection>& all) {
     nlmsghdr header;
     inet_diag_req_v2 body;
   };
-  const Request request{{sizeof(Request), SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST | NLM_F_DUMP, 0, 0},
-                        {AF_INET, IPPROTO_TCP, 1 << (INET_DIAG_INFO - 1), 0, 1 << TCP_ESTABLISHED, {}}};
-  if (link < 0 || ::send(link, &request, sizeof(request), 0) < 0) return errno;
+  const Request request{
+      {sizeof(Request), SOCK_DIAG_BY_FAMILY, NLM_F_REQUEST | NLM_F_DUMP, 0, 0},
+      {AF_INET, IPPROTO_TCP, 1 << (INET_DIAG_INFO - 1), 0, 1 << TCP_ESTABLISHED, {}}};
+  if (link < 0 || ::send(link, &request, sizeof(request), 0) < 0)
+    return errno;
   std::vector<char> buffer(1 << 15);
   while (true) {
     const ssize_t size = ::recv(link, buffer.data(), buffer.size(), MSG_DONTWAIT);
-    if (size < 0) return errno;
-    for (std::string_view rest(buffer.data(), static_cast<std::size_t>(size)); rest.size() >= sizeof(nlmsghdr);) {
+    if (size < 0)
+      return errno;
+    for (std::string_view rest(buffer.data(), static_cast<std::size_t>(size));
+         rest.size() >= sizeof(nlmsghdr);) {
       const auto header = netlink_part<nlmsghdr>(rest);
       const std::size_t length = std::max<std::size_t>(header.nlmsg_len, sizeof(header));
       const std::string_view message = rest.substr(sizeof(header), length - sizeof(header));
-      if (header.nlmsg_type != SOCK_DIAG_BY_FAMILY) return -netlink_part<int>(message);
+      if (header.nlmsg_type != SOCK_DIAG_BY_FAMILY)
+        return -netlink_part<int>(message);
       all.push_back(connection_from(message));
       rest = netlink_rest(rest, length);
     }
@@ -77,8 +87,10 @@ Expected<std::vector<TcpConnection>, std::string> tcp_connections() {
   std::vector<TcpConnection> all;
   const int link = ::socket(AF_NETLINK, SOCK_DGRAM | SOCK_CLOEXEC, NETLINK_SOCK_DIAG);
   const int error = ask_for_connections(link, all);
-  if (link >= 0) ::close(link);
-  if (error != 0) return unexpected(std::string(std::strerror(error)));
+  if (link >= 0)
+    ::close(link);
+  if (error != 0)
+    return unexpected(std::string(std::strerror(error)));
   return all;
 }
 

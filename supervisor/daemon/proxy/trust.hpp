@@ -15,11 +15,15 @@ struct Trust {
   };
 
   std::vector<std::string> networks;
-  std::string anybody = {};             // Docker's gateway on a public host, from which strangers with IPv6 come
-  bool exposed = false;                 // a private address from which nodes come is a router that hides strangers, too
-  std::vector<std::string> nodes = {};  // addresses from which a certificate of this cluster was shown
+  // Docker's gateway on a public host, from which strangers with IPv6 come.
+  std::string anybody = {};
+  // A private address from which nodes come is a router that hides strangers, too.
+  bool exposed = false;
+  // Addresses from which a certificate of this cluster was shown.
+  std::vector<std::string> nodes = {};
 
-  // The first rule that matches decides. HAProxy learns the nodes by itself, so database/proxy/node.cfg has these rules as conditions.
+  // The first rule that matches decides. HAProxy learns the nodes by itself, so
+  // database/proxy/node.cfg has these rules as conditions.
   std::vector<Rule> rules(bool trusts_nodes = true) const;
   bool admits(const std::string& address, bool trusts_nodes = true) const;
 };

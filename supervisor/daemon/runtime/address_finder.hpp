@@ -17,7 +17,8 @@ class AddressFinder {
   };
   // `found` runs once. `changed` runs with a sentence after a new address was seen twice in a row,
   // from the host or on the interface in use.
-  AddressFinder(const Context& context, std::function<void(const Found&)> found, std::function<void(const std::string&)> changed);
+  AddressFinder(const Context& context, std::function<void(const Found&)> found,
+                std::function<void(const std::string&)> changed);
 
   void look();
   // With NODES, EntryFinder calls this, and Flux is not asked.

@@ -17,7 +17,8 @@ namespace fluxpg::runtime {
 
 constexpr int kExitBadConfiguration = 78;
 
-// Why this node must not start for the first time at this address, in one sentence; empty if it may.
+// Why this node must not start for the first time at this address, in one sentence; empty if it
+// may.
 std::string refuse_weak_secret(const Settings& settings, const std::string& address);
 
 class Daemon {

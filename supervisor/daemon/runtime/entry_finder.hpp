@@ -11,13 +11,15 @@ namespace fluxpg::runtime {
 
 class EntryFinder {
  public:
-  // Gets the sentence on what is missing again and again, and at last the address. The port is free by then.
+  // Gets the sentence on what is missing again and again, and at last the address. The port is free
+  // by then.
   using Tell = std::function<void(const Expected<discovery::OwnAddress, std::string>&)>;
   struct Past {
     std::string address;
     discovery::Addresses peers;
   };
-  EntryFinder(const Context& context, OwnList& list, net::TransportConfig config, Past past, Tell tell);
+  EntryFinder(const Context& context, OwnList& list, net::TransportConfig config, Past past,
+              Tell tell);
   void look();
 
  private:

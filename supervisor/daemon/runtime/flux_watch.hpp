@@ -15,11 +15,15 @@ class FluxWatch {
   using ContactOf = std::function<net::Contact(const Endpoint&)>;
 
   // `settings` must outlive this object.
-  FluxWatch(const Settings& settings, std::string address) : settings_(settings), address_(std::move(address)) {}
+  FluxWatch(const Settings& settings, std::string address)
+      : settings_(settings), address_(std::move(address)) {}
 
   void take(const discovery::Answer& answer);
-  void take_specification(const std::string& answer) { of_specification_ = advice_on_specification(settings_, answer); }
-  std::vector<Advice> advice(const supervisor::NodeStatus& status, const ContactOf& contact_of) const;
+  void take_specification(const std::string& answer) {
+    of_specification_ = advice_on_specification(settings_, answer);
+  }
+  std::vector<Advice> advice(const supervisor::NodeStatus& status,
+                             const ContactOf& contact_of) const;
 
  private:
   const Settings& settings_;

@@ -7,8 +7,10 @@
 
 namespace fluxpg::runtime {
 
-// A node that has no data yet is named after its address. One of an earlier release is named after the last address in its state.
-std::string kept_name(const Settings& settings, const supervisor::NodeState& state, const NodeId& self, const std::string& address);
+// A node that has no data yet is named after its address. One of an earlier release is named after
+// the last address in its state.
+std::string kept_name(const Settings& settings, const supervisor::NodeState& state,
+                      const NodeId& self, const std::string& address);
 Done keep_name(const Settings& settings, const std::string& name);
 
 }  // namespace fluxpg::runtime

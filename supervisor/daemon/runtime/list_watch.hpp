@@ -1,4 +1,5 @@
-// Compares NODES with the nodes that answer: tells why one is missing, and notices when this node's name leads elsewhere.
+// Compares NODES with the nodes that answer: tells why one is missing, and notices when this node's
+// name leads elsewhere.
 #pragma once
 
 #include <functional>

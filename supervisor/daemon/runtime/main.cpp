@@ -31,7 +31,9 @@ int main(int argc, char** argv) {
     std::perror(argv[2]);
     return 1;
   }
-  CLI::App app{"fluxpgd runs on every node of a PostgreSQL cluster. It replaces dead nodes in etcd, and starts etcd, Patroni and HAProxy."};
+  CLI::App app{
+      "fluxpgd runs on every node of a PostgreSQL cluster. It replaces dead nodes in etcd, and "
+      "starts etcd, Patroni and HAProxy."};
   app.footer(kFooter);
   app.set_version_flag("--version", std::string("fluxpgd ") + fluxpg::version());
   std::string file;
@@ -45,10 +47,12 @@ int main(int argc, char** argv) {
   } catch (const CLI::ParseError& e) {
     return app.exit(e) == 0 ? 0 : 64;
   }
-  if (reference) return std::fputs(fluxpg::runtime::reference_text().c_str(), stdout) < 0 ? 1 : 0;
+  if (reference)
+    return std::fputs(fluxpg::runtime::reference_text().c_str(), stdout) < 0 ? 1 : 0;
   auto loaded = fluxpg::runtime::load_settings(file, fluxpg::runtime::environment_of(variables));
   const auto warnings = fluxpg::runtime::variable_warnings(variables);
-  for (const std::string& warning : warnings) std::fprintf(stderr, "warning: %s\n", warning.c_str());
+  for (const std::string& warning : warnings)
+    std::fprintf(stderr, "warning: %s\n", warning.c_str());
   if (!loaded) {
     std::fprintf(stderr, "%s\n", loaded.error().c_str());
     return fluxpg::runtime::kExitBadConfiguration;
@@ -56,16 +60,24 @@ int main(int argc, char** argv) {
   const fluxpg::runtime::Settings& settings = loaded->settings;
   if (!settings.nodes.empty() && !loaded->sources.contains("postgres.trusted_networks"))
     loaded->settings.trusted_networks = fluxpg::runtime::own_networks();
-  const std::string address = settings.advertise_address.empty() ? settings.flux_node_host_ip : settings.advertise_address;
-  if (const std::string refusal = check && !address.empty() ? refuse_weak_secret(settings, address) : ""; !refusal.empty()) {
+  const std::string address =
+      settings.advertise_address.empty() ? settings.flux_node_host_ip : settings.advertise_address;
+  if (const std::string refusal =
+          check && !address.empty() ? refuse_weak_secret(settings, address) : "";
+      !refusal.empty()) {
     std::fprintf(stderr, "%s\n", refusal.c_str());
     return fluxpg::runtime::kExitBadConfiguration;
   }
-  if (const auto parameters = fluxpg::runtime::postgres_settings(settings.postgres_settings); !parameters && check)
-    std::fprintf(stderr, "warning: POSTGRES_SETTINGS is not used: %s\n", parameters.error().c_str());
-  if (print) std::fputs(effective_text(*loaded).c_str(), stdout);
-  if (check) std::puts("The configuration is valid.");
-  if (print || check) return 0;
+  if (const auto parameters = fluxpg::runtime::postgres_settings(settings.postgres_settings);
+      !parameters && check)
+    std::fprintf(stderr, "warning: POSTGRES_SETTINGS is not used: %s\n",
+                 parameters.error().c_str());
+  if (print)
+    std::fputs(effective_text(*loaded).c_str(), stdout);
+  if (check)
+    std::puts("The configuration is valid.");
+  if (print || check)
+    return 0;
   loaded->settings.warnings = warnings;
   continue_with(read_kept_secrets(settings), loaded->settings);
   return fluxpg::runtime::Daemon(settings).run();

@@ -50,7 +50,8 @@ class Node {
     std::function<void(const std::string& why)> restart;
   };
   // The error is one sentence, for example that the gossip port is in use.
-  static Expected<std::unique_ptr<Node>, std::string> open(const Context& context, ProcessControl& control, Parts parts);
+  static Expected<std::unique_ptr<Node>, std::string> open(const Context& context,
+                                                           ProcessControl& control, Parts parts);
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 
@@ -61,7 +62,9 @@ class Node {
   std::vector<int> descriptors() const { return transport_->descriptors(); }
 
   supervisor::NodeStatus snapshot() const;
-  std::optional<StatusReply> ask_services(const StatusRequest& request) { return services_.answer(request); }
+  std::optional<StatusReply> ask_services(const StatusRequest& request) {
+    return services_.answer(request);
+  }
   void prepare_stop(const std::function<void()>& done) { services_.prepare_stop(done); }
   bool stopped() const { return agent_->stopped(); }
   // True if the state could not be saved to disk. The daemon must then stop, and start again with
@@ -90,19 +93,24 @@ class Node {
   void perform(const supervisor::RestoreEtcd& restore) { etcd_.handle(restore); }
   void perform(const supervisor::AskPostgres& ask) { patroni_api_.handle(ask); }
   void perform(const supervisor::RunPatroni& run) {
-    if (!aside_.moves()) patroni_.handle(run);
+    if (!aside_.moves())
+      patroni_.handle(run);
   }
   void perform(const supervisor::StopPatroni& stop) { patroni_.handle(stop); }
   void perform(const supervisor::SwitchOver& order) { patroni_api_.handle(order); }
   void perform(const supervisor::RestartPostgres& order) { patroni_api_.handle(order); }
   void perform(const supervisor::RestartPrograms&) { services_.tell(&Service::restart_programs); }
-  void perform(const supervisor::GiveFirstAid& aid) { aside_.give(aid), services_.tell(&Service::first_aid_was_given); }
+  void perform(const supervisor::GiveFirstAid& aid) {
+    aside_.give(aid), services_.tell(&Service::first_aid_was_given);
+  }
   void perform(const supervisor::TakeName& take);
   void perform(const supervisor::AnnounceWork& work) { services_.handle(work); }
   void perform(const supervisor::RunSetupStep& step) { run_setup_step(context_, step); }
   void perform(const supervisor::SetMembershipAside& aside) { etcd_.handle(aside); }
   void perform(const supervisor::SetDatabaseAside& aside) { aside_.move(aside.for_good); }
-  void perform(const supervisor::DeleteOldCopy& order) { order.of_old_version ? aside_.delete_old_version() : aside_.delete_old_copy(); }
+  void perform(const supervisor::DeleteOldCopy& order) {
+    order.of_old_version ? aside_.delete_old_version() : aside_.delete_old_copy();
+  }
   void perform(const supervisor::RunUpgradeStep& step) { services_.perform(step); }
   void perform(const supervisor::SaveUpgradeAttempts& save) { services_.perform(save); }
   void perform(const supervisor::AnnounceUpgrade& news) { services_.perform(news); }
@@ -113,7 +121,8 @@ class Node {
   void perform(const supervisor::FreeWal& step) { services_.perform(step); }
   void perform(const supervisor::GiveUpWayBack& order) {
     services_.perform(order);
-    if (order.way == supervisor::WayBack::kOldVersion) aside_.delete_old_version();
+    if (order.way == supervisor::WayBack::kOldVersion)
+      aside_.delete_old_version();
   }
   void perform(const supervisor::WriteHosts& hosts);
   void perform(const supervisor::EndWalReceiver& end);

@@ -25,7 +25,9 @@ net::Codec codec() {
   return {[](const gossip::Message& message) { return wire::encode(message); },
           [reasons](std::string_view frame) -> Expected<gossip::Message, std::string_view> {
             auto message = wire::decode(frame);
-            if (!message) return unexpected(std::string_view(*reasons->insert(wire::to_text(message.error())).first));
+            if (!message)
+              return unexpected(
+                  std::string_view(*reasons->insert(wire::to_text(message.error())).first));
             return std::move(*message);
           }};
 }
@@ -39,53 +41,65 @@ net::TransportConfig gossip_config(const ClusterKeys& keys) {
   return config;
 }
 
-Expected<std::unique_ptr<Node>, std::string> Node::open(const Context& context, ProcessControl& control, Parts parts) {
+Expected<std::unique_ptr<Node>, std::string> Node::open(const Context& context,
+                                                        ProcessControl& control, Parts parts) {
   std::unique_ptr<Node> node(new Node(context, control, std::move(parts)));
   const auto error = node->open_all();
-  if (!error.empty()) return unexpected(error);
+  if (!error.empty())
+    return unexpected(error);
   return node;
 }
 
 Node::Node(const Context& context, ProcessControl& control, Parts parts)
     : context_(context),
       parts_(std::move(parts)),
-      self_{host_name(parts_.identity->id()), kept_name(context.settings, parts_.state, parts_.identity->id(), parts_.address),
+      self_{host_name(parts_.identity->id()),
+            kept_name(context.settings, parts_.state, parts_.identity->id(), parts_.address),
             parts_.address, parts_.listen},
       etcd_(context, control, self_),
       patroni_(context, control, self_),
       haproxy_(context, control, self_, haproxy_socket(context)),
       probes_(context, control, self_.listen),
       wal_receiver_(context),
-      services_(context, control, self_,
-                {parts_.identity->id(), [this] { return agent_->snapshot(context_.now()); },
-                 [this](const Endpoint& to, const gossip::Bulletin& bulletin) {
-                   perform(supervisor::Send{to, bulletin});
-                 },
-                 parts_.keys, [this](const std::string& password) { patroni_.replicate_with(password); },
-                 [this](supervisor::NodeStatus status) { return completed(std::move(status)); },
-                 [this]() -> const vitals::ClusterView& { return agent_->vitals(); },
-                 [this](const supervisor::NodeStatus& status) { tell_waits(status); }}),
+      services_(
+          context, control, self_,
+          {parts_.identity->id(), [this] { return agent_->snapshot(context_.now()); },
+           [this](const Endpoint& to, const gossip::Bulletin& bulletin) {
+             perform(supervisor::Send{to, bulletin});
+           },
+           parts_.keys, [this](const std::string& password) { patroni_.replicate_with(password); },
+           [this](supervisor::NodeStatus status) { return completed(std::move(status)); },
+           [this]() -> const vitals::ClusterView& { return agent_->vitals(); },
+           [this](const supervisor::NodeStatus& status) { tell_waits(status); }}),
       hosts_trouble_(context.log, context.settings.hosts_file + " can be written again.") {}
 
 std::string Node::open_all() {
   const Now now = context_.now();
   const std::string weak = is_public(self_.address) ? weak_secret(context_.settings) : "";
-  if (!weak.empty()) weak_secret_ = weak_secret_sentence(weak, self_.address, true);
+  if (!weak.empty())
+    weak_secret_ = weak_secret_sentence(weak, self_.address, true);
   // Programs that still run need the certificates of the real id.
-  const bool keeps_certificates = !parts_.damage.empty() && read_file(postgres_tls(context_.settings).key);
-  const auto certificates = keeps_certificates ? Done() : write_certificates(context_.settings, parts_.keys, self_, random_seed());
-  if (!certificates) return certificates.error();
+  const bool keeps_certificates =
+      !parts_.damage.empty() && read_file(postgres_tls(context_.settings).key);
+  const auto certificates =
+      keeps_certificates ? Done()
+                         : write_certificates(context_.settings, parts_.keys, self_, random_seed());
+  if (!certificates)
+    return certificates.error();
 
-  if (const Done kept = keep_name(context_.settings, self_.name); !kept) context_.log.write(Level::kWarning, kept.error());
+  if (const Done kept = keep_name(context_.settings, self_.name); !kept)
+    context_.log.write(Level::kWarning, kept.error());
 
   net::TransportConfig config = gossip_config(parts_.keys);
   config.listen = {self_.listen, context_.settings.ports.gossip};
   auto transport = net::Transport::open(
       std::move(config),
       [this](gossip::Route route, gossip::Message message) {
-        if (const auto* question = std::get_if<gossip::StatusLine>(&message)) return answer(route, *question);
+        if (const auto* question = std::get_if<gossip::StatusLine>(&message))
+          return answer(route, *question);
         if (const auto* bulletin = std::get_if<gossip::Bulletin>(&message)) {
-          if (!list_watch_ || !list_watch_->take(*bulletin)) services_.take(*bulletin);
+          if (!list_watch_ || !list_watch_->take(*bulletin))
+            services_.take(*bulletin);
           return;
         }
         context_.feed(supervisor::MessageReceived{route, std::move(message)});
@@ -93,13 +107,15 @@ std::string Node::open_all() {
       [this](const Endpoint& endpoint, bool refused) {
         context_.feed(supervisor::ConnectionLost{endpoint, refused});
       });
-  if (!transport) return transport.error();
+  if (!transport)
+    return transport.error();
   transport_ = std::move(*transport);
 
   agent_.emplace(agent_config(random_seed()), *parts_.identity, parts_.state, now);
   parts_.list == nullptr ? open_poll(random_seed()) : open_list();
   probes_.start();
-  if (context_.settings.patroni_manage) check_postgres_settings(context_);
+  if (context_.settings.patroni_manage)
+    check_postgres_settings(context_);
   services_.start();
   return "";
 }
@@ -129,7 +145,8 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   config.damage = parts_.damage;
   config.rules = s.rules;
   config.placement = {s.primary_on, s.move_after, s.move_rest};
-  if (s.patroni_manage) config.upgrade = {wished_major(s), carried_majors(s), s.upgrade_after, read_upgrade_disk(s)};
+  if (s.patroni_manage)
+    config.upgrade = {wished_major(s), carried_majors(s), s.upgrade_after, read_upgrade_disk(s)};
   config.gossip = s.gossip;
   config.listing = s.listing;
   config.seed = seed;
@@ -153,13 +170,15 @@ discovery::PollConfig Node::poll_config() const {
 
 void Node::open_poll(std::uint64_t seed) {
   const std::uint32_t expected = context_.settings.rules.expected_nodes;
-  if (expected != 0) context_.feed(supervisor::InstancesKnown{expected});
+  if (expected != 0)
+    context_.feed(supervisor::InstancesKnown{expected});
   flux_watch_.emplace(context_.settings, self_.address);
   source_ = &poll_.emplace(
       poll_config(), seed,
       [this](http::Request request, http::Callback done) {
         const bool of_specification = request.url.find("/appspecifications/") != std::string::npos;
-        context_.http.start(std::move(request), [this, of_specification, done = std::move(done)](const http::Result& result) {
+        context_.http.start(std::move(request), [this, of_specification, done = std::move(done)](
+                                                    const http::Result& result) {
           if (of_specification && result && result->status == 200) {
             published_secret_ = published_secret(result->body);
             flux_watch_->take_specification(result->body);
@@ -172,7 +191,8 @@ void Node::open_poll(std::uint64_t seed) {
         context_.feed(supervisor::ListingAnswered{answer});
       },
       [this, expected](const Expected<std::uint32_t, discovery::Bad>& instances) {
-        if (instances && expected == 0) context_.feed(supervisor::InstancesKnown{*instances, poll_->specification_backend()});
+        if (instances && expected == 0)
+          context_.feed(supervisor::InstancesKnown{*instances, poll_->specification_backend()});
       });
 }
 
@@ -183,9 +203,14 @@ void Node::open_list() {
             },
             [this](const Endpoint& peer) { return transport_->contact(peer); }});
   const auto status = [this] { return agent_->snapshot(context_.now()); };
-  list_watch_.emplace(context_, list, ListWatch::Host{parts_.identity->id(), self_.address, status, parts_.restart});
-  list.lookup().report_to([this](const discovery::Answer& answer) { context_.feed(supervisor::ListingAnswered{answer}); },
-                          [this](const auto& size) { context_.feed(supervisor::InstancesKnown{*size}); });
+  list_watch_.emplace(
+      context_, list,
+      ListWatch::Host{parts_.identity->id(), self_.address, status, parts_.restart});
+  list.lookup().report_to(
+      [this](const discovery::Answer& answer) {
+        context_.feed(supervisor::ListingAnswered{answer});
+      },
+      [this](const auto& size) { context_.feed(supervisor::InstancesKnown{*size}); });
   source_ = &list.lookup();
 }
 

@@ -1,4 +1,5 @@
-// Adds to the agent's status what only the daemon knows, and gives it to those who ask through gossip.
+// Adds to the agent's status what only the daemon knows, and gives it to those who ask through
+// gossip.
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/runtime/node.hpp"
@@ -11,12 +12,15 @@ namespace fluxpg::runtime {
 // daemons could answer each other for ever.
 void Node::answer(gossip::Route route, const gossip::StatusLine& question) {
   const auto request = request_from_line(question.text);
-  if (!request || !question_limit_.allows(context_.now().boot)) return;
+  if (!request || !question_limit_.allows(context_.now().boot))
+    return;
   const bool refused = transport_->only_reads(route) && !only_reads(*request);
   const StatusReply reply =
-      refused ? StatusReply{kExitUsage, "CLUSTER_READER_KEY can only read: `" + request->verb + "` needs the cluster secret."}
+      refused ? StatusReply{kExitUsage, "CLUSTER_READER_KEY can only read: `" + request->verb +
+                                            "` needs the cluster secret."}
               : parts_.answer_status(*request);
-  for (auto& part : to_messages(question.question, reply)) transport_->send(route, std::move(part));
+  for (auto& part : to_messages(question.question, reply))
+    transport_->send(route, std::move(part));
   sent_ = true;
 }
 
@@ -24,13 +28,17 @@ void Node::answer(gossip::Route route, const gossip::StatusLine& question) {
 void Node::tell_waits(const supervisor::NodeStatus& status) {
   const auto contact_of = [this](const Endpoint& peer) { return transport_->contact(peer); };
   const bool needs_causes = flux_watch_ && status.health() != supervisor::Health::kHealthy;
-  const std::vector<Advice> causes = needs_causes ? flux_watch_->advice(status, contact_of) : std::vector<Advice>();
+  const std::vector<Advice> causes =
+      needs_causes ? flux_watch_->advice(status, contact_of) : std::vector<Advice>();
   for (const std::string& line : wait_log_.take(context_.now().boot, status, causes))
     context_.log.write(Level::kWarning, report::printable(line));
-  if (wait_log_.has_ended()) context_.log.write(Level::kInfo, "The cluster is healthy.");
+  if (wait_log_.has_ended())
+    context_.log.write(Level::kInfo, "The cluster is healthy.");
 }
 
-supervisor::NodeStatus Node::snapshot() const { return completed(services_.status()); }
+supervisor::NodeStatus Node::snapshot() const {
+  return completed(services_.status());
+}
 
 supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
   const std::string& self = self_.name;
@@ -39,15 +47,22 @@ supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
   snapshot.add({"proxy-fails", self, haproxy_.trouble()});
   snapshot.add({"weak-secret", "", weak_secret_});
   if (!published_secret_.empty())
-    snapshot.add({"weak-secret", "", published_secret_sentence(published_secret_), supervisor::Severity::kError, "published"});
-  if (list_watch_) list_watch_->describe(snapshot);
-  const std::string etcd_volume = context_.settings.etcd_data_dir.substr(0, context_.settings.etcd_data_dir.rfind('/'));
+    snapshot.add({"weak-secret", "", published_secret_sentence(published_secret_),
+                  supervisor::Severity::kError, "published"});
+  if (list_watch_)
+    list_watch_->describe(snapshot);
+  const std::string etcd_volume =
+      context_.settings.etcd_data_dir.substr(0, context_.settings.etcd_data_dir.rfind('/'));
   for (const std::string& directory : {context_.settings.postgres_data_dir, etcd_volume}) {
-    if (auto volume = volume_of(directory)) snapshot.volumes.push_back(std::move(*volume));
+    if (auto volume = volume_of(directory))
+      snapshot.volumes.push_back(std::move(*volume));
   }
   const vitals::Report* own = agent_->vitals().report_of(snapshot.self);
   const std::string low = disk_problem(snapshot.volumes);
-  snapshot.add({"disk-low", self, low.empty() || own == nullptr || own->fills.empty() ? low : low + ". It holds " + own->fills});
+  snapshot.add({"disk-low", self,
+                low.empty() || own == nullptr || own->fills.empty()
+                    ? low
+                    : low + ". It holds " + own->fills});
   const net::Counters& c = transport_->counters();
   auto& counters = snapshot.counters;
   counters["gossip_sent"] = c.sent;
@@ -58,7 +73,8 @@ supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
   counters["gossip_stale_route"] = c.stale_route;
   counters["gossip_auth_refused"] = c.auth_refused;
   counters["gossip_handshake_failed"] = c.handshake_failed;
-  for (const auto& [reason, count] : c.malformed) counters["gossip_malformed." + reason] = count;
+  for (const auto& [reason, count] : c.malformed)
+    counters["gossip_malformed." + reason] = count;
   return snapshot;
 }
 

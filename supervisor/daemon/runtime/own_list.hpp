@@ -1,4 +1,5 @@
-// Looks up the names in NODES, and exchanges the calls by which nodes learn their addresses (discovery/own_entry.hpp).
+// Looks up the names in NODES, and exchanges the calls by which nodes learn their addresses
+// (discovery/own_entry.hpp).
 #pragma once
 
 #include <functional>
@@ -35,7 +36,8 @@ class OwnList {
   std::string silence_of(const std::string& address) const;
 
  private:
-  void resolve(const std::string& name, const std::function<void(const discovery::Resolved&)>& done);
+  void resolve(const std::string& name,
+               const std::function<void(const discovery::Resolved&)>& done);
   void send(const discovery::Call& call) const;
   void call_back(const std::string& entry);
 
@@ -48,7 +50,8 @@ class OwnList {
   std::map<std::string, TimePoint> reached_at_, known_as_;
 };
 
-// The default of TRUSTED_NETWORKS with NODES. The private ranges of a hosting company are full of strangers.
+// The default of TRUSTED_NETWORKS with NODES. The private ranges of a hosting company are full of
+// strangers.
 std::vector<std::string> own_networks();
 
 }  // namespace fluxpg::runtime

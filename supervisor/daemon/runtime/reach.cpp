@@ -16,7 +16,8 @@ namespace {
 
 class Reach : public Service {
  public:
-  explicit Reach(const Context& context) : context_(context), schedule_(context.settings.patroni_manage) {}
+  explicit Reach(const Context& context)
+      : context_(context), schedule_(context.settings.patroni_manage) {}
 
   void look(const supervisor::NodeStatus& status) override {
     for (const Target& target : schedule_.look(context_.now().boot, status)) {
@@ -31,14 +32,17 @@ class Reach : public Service {
 
   void describe(supervisor::NodeStatus& status) const override {
     for (const Target& target : schedule_.closed()) {
-      if (target.port == Port::kGossip) continue;  // the agent reports it as gossip-port-closed
+      if (target.port == Port::kGossip)
+        continue;  // the agent reports it as gossip-port-closed
       const PublishedPort& port = published(target.port);
       const std::string what = port.name;
       status.add({"port-closed", target.name,
-                  "the " + what + " port of " + target.name + " (" + to_text(Endpoint{target.address, number_of(target.port)}) +
+                  "the " + what + " port of " + target.name + " (" +
+                      to_text(Endpoint{target.address, number_of(target.port)}) +
                       ") cannot be reached from this node, although its daemon answers: " +
                       (target.last == Outcome::kRefused ? "refused" : "no answer") +
-                      ". Check that the program runs there, that the port is open from outside, and that it is the one in HOST_" +
+                      ". Check that the program runs there, that the port is open from outside, "
+                      "and that it is the one in HOST_" +
                       port.variable + ".",
                   supervisor::Severity::kError, what});
     }
@@ -50,30 +54,42 @@ class Reach : public Service {
   using Target = PortSchedule::Target;
 
   // Both have the same order.
-  static const PublishedPort& published(Port port) { return kPublishedPorts.at(static_cast<std::size_t>(port)); }
+  static const PublishedPort& published(Port port) {
+    return kPublishedPorts.at(static_cast<std::size_t>(port));
+  }
   // All instances of an app use the same ports.
-  std::uint16_t number_of(Port port) const { return context_.settings.host_ports.*published(port).field; }
+  std::uint16_t number_of(Port port) const {
+    return context_.settings.host_ports.*published(port).field;
+  }
 
   // Sends nothing, so HAProxy neither logs the connection nor passes it on.
   void connect(const Target& target) {
-    const auto socket = std::make_shared<Descriptor>(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-    if (!*socket) return;  // says nothing about the other node
+    const auto socket = std::make_shared<Descriptor>(
+        ::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    if (!*socket)
+      return;  // says nothing about the other node
     sockaddr_in address{};
     address.sin_family = AF_INET;
     address.sin_port = htons(number_of(target.port));
-    if (::inet_pton(AF_INET, target.address.c_str(), &address.sin_addr) != 1) return;
-    const bool begun = ::connect(socket->get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 || errno == EINPROGRESS;
-    if (!begun) return schedule_.take(target, errno == ECONNREFUSED ? Outcome::kRefused : Outcome::kSilent);
+    if (::inet_pton(AF_INET, target.address.c_str(), &address.sin_addr) != 1)
+      return;
+    const bool begun = ::connect(socket->get(), reinterpret_cast<const sockaddr*>(&address),
+                                 sizeof address) == 0 ||
+                       errno == EINPROGRESS;
+    if (!begun)
+      return schedule_.take(target, errno == ECONNREFUSED ? Outcome::kRefused : Outcome::kSilent);
 
     const auto finish = [this, socket, target] {
-      if (!*socket) return;
+      if (!*socket)
+        return;
       schedule_.take(target, outcome_of(*socket));
       context_.timers.forget(socket->get());
       *socket = Descriptor();
     };
     // The first call may come too early. Then the deadline ends the attempt.
     context_.timers.when_ready(socket->get(), POLLOUT, [socket, finish] {
-      if (has_ended(*socket)) finish();
+      if (has_ended(*socket))
+        finish();
     });
     context_.later(PortSchedule::kDeadline, finish);
   }
@@ -84,30 +100,37 @@ class Reach : public Service {
   }
 
   static Outcome outcome_of(const Descriptor& socket) {
-    if (!has_ended(socket)) return Outcome::kSilent;
+    if (!has_ended(socket))
+      return Outcome::kSilent;
     int error = 0;
     socklen_t size = sizeof error;
     ::getsockopt(socket.get(), SOL_SOCKET, SO_ERROR, &error, &size);
-    if (error == ECONNREFUSED) return Outcome::kRefused;
+    if (error == ECONNREFUSED)
+      return Outcome::kRefused;
     // A proxy that turns the connection away was reached, too.
     const bool reached = error == 0 || error == ECONNRESET || error == EPIPE;
     return reached ? Outcome::kOpen : Outcome::kSilent;
   }
 
-  // etcd would log a connection without a handshake. Any HTTP answer shows that the port is open, and so does an error about our
-  // certificate.
+  // etcd would log a connection without a handshake. Any HTTP answer shows that the port is open,
+  // and so does an error about our certificate.
   void ask_etcd(const Target& target) {
     const render::TlsFiles tls = etcd_tls(context_.settings);
     http::Request request;
-    request.url = "https://" + host_name(target.node) + ":" + std::to_string(number_of(target.port)) + "/version";
+    request.url = "https://" + host_name(target.node) + ":" +
+                  std::to_string(number_of(target.port)) + "/version";
     request.resolve_to = target.address;
     request.tls = http::Tls{tls.ca, tls.client_certificate, tls.client_key};
     request.deadline = PortSchedule::kDeadline;
     request.max_body = 64 * 1024;
     context_.http.start(std::move(request), [this, target](const http::Result& result) {
-      const auto is = [&result](http::ErrorKind kind) { return !result && result.error().kind == kind; };
-      if (is(http::ErrorKind::kTimeout)) return schedule_.take(target, Outcome::kSilent);
-      schedule_.take(target, is(http::ErrorKind::kUnreachable) ? Outcome::kRefused : Outcome::kOpen);
+      const auto is = [&result](http::ErrorKind kind) {
+        return !result && result.error().kind == kind;
+      };
+      if (is(http::ErrorKind::kTimeout))
+        return schedule_.take(target, Outcome::kSilent);
+      schedule_.take(target,
+                     is(http::ErrorKind::kUnreachable) ? Outcome::kRefused : Outcome::kOpen);
     });
   }
 
@@ -116,7 +139,8 @@ class Reach : public Service {
     for (const Target& target : schedule_.closed()) {
       (PortSchedule::is_etcd(target.port) ? seen.etcd_closed : seen.closed).insert(target.node);
     }
-    if (seen == told_) return;
+    if (seen == told_)
+      return;
     told_ = seen;
     context_.feed(std::move(seen));
   }
@@ -128,6 +152,8 @@ class Reach : public Service {
 
 }  // namespace
 
-std::unique_ptr<Service> make_reach(const Surroundings& surroundings) { return std::make_unique<Reach>(surroundings.context); }
+std::unique_ptr<Service> make_reach(const Surroundings& surroundings) {
+  return std::make_unique<Reach>(surroundings.context);
+}
 
 }  // namespace fluxpg::runtime

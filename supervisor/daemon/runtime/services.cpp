@@ -10,15 +10,20 @@ namespace {
 std::vector<BulletinBoard::Member> members_of_board(const supervisor::NodeStatus& status) {
   std::set<NodeId> cut;
   for (const supervisor::MatrixLink& link : status.links) {
-    const bool is_cut = link.state == gossip::LinkState::kCut || link.state == gossip::LinkState::kRefused;
-    if (is_cut && link.from == status.self) cut.insert(link.to);
+    const bool is_cut =
+        link.state == gossip::LinkState::kCut || link.state == gossip::LinkState::kRefused;
+    if (is_cut && link.from == status.self)
+      cut.insert(link.to);
   }
   std::vector<BulletinBoard::Member> members;
   for (const supervisor::MemberRow& row : status.members) {
-    const bool may_listen = row.gossip == gossip::State::kAlive || row.gossip == gossip::State::kSuspect;
-    const bool decides = row.role == supervisor::EtcdRole::kVoter || row.postgres == supervisor::PostgresRole::kPrimary;
+    const bool may_listen =
+        row.gossip == gossip::State::kAlive || row.gossip == gossip::State::kSuspect;
+    const bool decides = row.role == supervisor::EtcdRole::kVoter ||
+                         row.postgres == supervisor::PostgresRole::kPrimary;
     const auto endpoint = endpoint_from_text(row.endpoint);
-    if (may_listen && endpoint) members.push_back({row.node, *endpoint, row.incarnation, decides, cut.contains(row.node)});
+    if (may_listen && endpoint)
+      members.push_back({row.node, *endpoint, row.incarnation, decides, cut.contains(row.node)});
   }
   return members;
 }
@@ -45,7 +50,8 @@ void Services::start() {
   services_.push_back(make_alerts(surroundings_));
   services_.push_back(make_metrics(surroundings_));
   services_.push_back(make_reach(surroundings_));
-  if (!surroundings_.context.settings.patroni_manage) return;
+  if (!surroundings_.context.settings.patroni_manage)
+    return;
   services_.push_back(make_core_sharing(surroundings_));
   services_.push_back(make_vitals(surroundings_));
   services_.push_back(make_variables(surroundings_, host_.keys, host_.replicate_with));
@@ -69,9 +75,11 @@ void Services::start() {
 void Services::look() {
   supervisor::NodeStatus seen = status();
   board_.meet(members_of_board(seen));
-  for (const auto& service : services_) service->look(seen);
+  for (const auto& service : services_)
+    service->look(seen);
   const supervisor::NodeStatus whole = host_.completed(std::move(seen));
-  for (const auto& service : services_) service->review(whole);
+  for (const auto& service : services_)
+    service->review(whole);
   host_.reviewed(whole);
   board_.tick();
   surroundings_.context.later(seconds(1), [this] { look(); });
@@ -79,20 +87,23 @@ void Services::look() {
 
 supervisor::NodeStatus Services::status() const {
   supervisor::NodeStatus seen = host_.agent_status();
-  for (const auto& service : services_) service->describe(seen);
+  for (const auto& service : services_)
+    service->describe(seen);
   return seen;
 }
 
 void Services::prepare_stop(const std::function<void()>& done) {
   for (const auto& service : services_) {
-    if (service->delays_stop(done)) return;
+    if (service->delays_stop(done))
+      return;
   }
   done();
 }
 
 std::optional<StatusReply> Services::answer(const StatusRequest& request) {
   for (const auto& service : services_) {
-    if (auto reply = service->answer(request)) return reply;
+    if (auto reply = service->answer(request))
+      return reply;
   }
   return std::nullopt;
 }

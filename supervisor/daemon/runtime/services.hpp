@@ -21,7 +21,8 @@ class Services {
     std::function<void(const std::string& password)> replicate_with;
     std::function<supervisor::NodeStatus(supervisor::NodeStatus)> completed;
     std::function<const vitals::ClusterView&()> reports;
-    std::function<void(const supervisor::NodeStatus&)> reviewed;  // once a second, with the whole status
+    // Once a second, with the whole status.
+    std::function<void(const supervisor::NodeStatus&)> reviewed;
   };
   Services(const Context& context, ProcessControl& control, const Self& self, Host host);
   Services(const Services&) = delete;
@@ -33,10 +34,12 @@ class Services {
   std::optional<StatusReply> answer(const StatusRequest& request);
   void handle(const supervisor::AnnounceWork& work) { announce(board_, work); }
   void perform(const supervisor::Action& action) const {
-    for (const auto& service : services_) service->perform(action);
+    for (const auto& service : services_)
+      service->perform(action);
   }
   void tell(void (Service::*news)()) const {
-    for (const auto& service : services_) (*service.*news)();
+    for (const auto& service : services_)
+      (*service.*news)();
   }
   void prepare_stop(const std::function<void()>& done);
 

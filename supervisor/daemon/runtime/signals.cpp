@@ -23,7 +23,8 @@ Signals::Signals() {
 int Signals::take() {
   int count = 0;
   signalfd_siginfo info{};
-  while (::read(fd_.get(), &info, sizeof(info)) == static_cast<ssize_t>(sizeof(info))) ++count;
+  while (::read(fd_.get(), &info, sizeof(info)) == static_cast<ssize_t>(sizeof(info)))
+    ++count;
   return count;
 }
 

@@ -8,7 +8,8 @@
 
 namespace fluxpg::timeline {
 
-// Kinds and levels are texts, so that those of a newer release pass through. docs/reference/monitoring.md lists them.
+// Kinds and levels are texts, so that those of a newer release pass through.
+// docs/reference/monitoring.md lists them.
 struct Event {
   std::int64_t at_ms = 0;  // unix time
   std::string kind;
@@ -17,9 +18,9 @@ struct Event {
   std::string text;
   std::string key;             // equal on all nodes that see this happening
   std::string details = "{}";  // a JSON object
-  bool unique = false;         // no other happening has this key; otherwise the time tells them apart
-  bool hearsay = false;        // the node learned of it afterwards, so a witness knows better
-  bool draft = false;          // the node still waits for details
+  bool unique = false;   // no other happening has this key; otherwise the time tells them apart
+  bool hearsay = false;  // the node learned of it afterwards, so a witness knows better
+  bool draft = false;    // the node still waits for details
   bool operator==(const Event&) const = default;
 };
 

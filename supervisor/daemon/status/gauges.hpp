@@ -11,8 +11,15 @@ using Rows = std::vector<std::vector<std::string>>;
 // Reads only memory and the list of databases, so it waits for no application's lock.
 std::string postgres_query();
 Readings postgres_readings(const Rows& rows);
-enum SessionColumn : std::uint8_t { kKept, kPinned, kMostPinned, kBetweenTransactions };  // of SHOW SESSIONS
-// From the answers to SHOW POOLS and SHOW SESSIONS. Sums up all pools, because clients choose their names.
+// Of SHOW SESSIONS.
+enum SessionColumn : std::uint8_t {
+  kKept,
+  kPinned,
+  kMostPinned,
+  kBetweenTransactions
+};
+// From the answers to SHOW POOLS and SHOW SESSIONS. Sums up all pools, because clients choose their
+// names.
 Readings pool_readings(const Rows& rows, const Rows& sessions);
 Readings backup_readings(const supervisor::NodeStatus& status);
 

@@ -1,4 +1,5 @@
-// Answers `fluxpgctl leave`: passes the command to the agent, and reports the progress each time fluxpgctl asks.
+// Answers `fluxpgctl leave`: passes the command to the agent, and reports the progress each time
+// fluxpgctl asks.
 #pragma once
 
 #include <functional>

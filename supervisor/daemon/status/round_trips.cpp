@@ -11,7 +11,8 @@ namespace fluxpg::runtime {
 
 namespace {
 
-constexpr std::size_t kLongestCrossingField = 900;  // the router sends 300 bytes, and an invalid byte becomes three
+// The router sends 300 bytes, and an invalid byte becomes three.
+constexpr std::size_t kLongestCrossingField = 900;
 constexpr std::size_t kTripsColumn = 8;
 constexpr std::size_t kStatementIndent = kTripsColumn + 2;
 constexpr std::size_t kNarrowestTerminal = 40;
@@ -19,9 +20,11 @@ constexpr std::size_t kNarrowestTerminal = 40;
 std::optional<Crossing> crossing_from(const std::string& line) {
   Crossing row;
   std::istringstream fields(line + '\t');
-  if (!(fields >> row.count) || fields.get() != '\t') return std::nullopt;
+  if (!(fields >> row.count) || fields.get() != '\t')
+    return std::nullopt;
   for (std::string* field : {&row.code, &row.reason, &row.database, &row.statement}) {
-    if (!std::getline(fields, *field, '\t')) return std::nullopt;
+    if (!std::getline(fields, *field, '\t'))
+      return std::nullopt;
     // Clients choose these texts, in any encoding.
     *field = timeline::plain(*field, kLongestCrossingField);
   }
@@ -31,9 +34,16 @@ std::optional<Crossing> crossing_from(const std::string& line) {
 std::string crossings_as_json(const Crossings& crossings) {
   auto rows = nlohmann::json::array();
   for (const Crossing& row : crossings.rows)
-    rows.push_back(
-        {{"count", row.count}, {"code", row.code}, {"reason", row.reason}, {"database", row.database}, {"statement", row.statement}});
-  return nlohmann::json{{"node", crossings.node}, {"note", crossings.note}, {"total", crossings.total}, {"round_trips", rows}}.dump(2) +
+    rows.push_back({{"count", row.count},
+                    {"code", row.code},
+                    {"reason", row.reason},
+                    {"database", row.database},
+                    {"statement", row.statement}});
+  return nlohmann::json{{"node", crossings.node},
+                        {"note", crossings.note},
+                        {"total", crossings.total},
+                        {"round_trips", rows}}
+             .dump(2) +
          "\n";
 }
 
@@ -48,32 +58,44 @@ std::string crossing_as_text(const Crossing& row, const report::TextOptions& opt
     return report::wrapped(text, options.width - kStatementIndent, kStatementIndent);
   };
   const std::string place = row.database.empty() ? "" : "in " + row.database + ", ";
-  const std::string reason = report::paint(wrap(place + "because " + row.reason), report::Color::kFaint, options);
-  return in_trips_column(row.count) + "  " + wrap(row.statement) + "\n" + std::string(kStatementIndent, ' ') + reason + "\n";
+  const std::string reason =
+      report::paint(wrap(place + "because " + row.reason), report::Color::kFaint, options);
+  return in_trips_column(row.count) + "  " + wrap(row.statement) + "\n" +
+         std::string(kStatementIndent, ' ') + reason + "\n";
 }
 
 }  // namespace
 
-std::optional<Crossings> crossings_from(const std::string& node, const std::string& answer, const std::string& period) {
+std::optional<Crossings> crossings_from(const std::string& node, const std::string& answer,
+                                        const std::string& period) {
   Crossings crossings{node, {}, "", 0, period};
   std::istringstream lines(answer);
-  if (!answer.ends_with('\n') || !(lines >> crossings.total) || lines.get() != '\n') return std::nullopt;
-  if (crossings.total == 0) crossings.note = "No client at the pool of " + node + " has waited for the primary in " + period + ".";
+  if (!answer.ends_with('\n') || !(lines >> crossings.total) || lines.get() != '\n')
+    return std::nullopt;
+  if (crossings.total == 0)
+    crossings.note =
+        "No client at the pool of " + node + " has waited for the primary in " + period + ".";
   for (std::string line; std::getline(lines, line);) {
     const auto row = crossing_from(line);
-    if (!row) return std::nullopt;
+    if (!row)
+      return std::nullopt;
     crossings.rows.push_back(*row);
   }
   return crossings;
 }
 
 std::string render_crossings(const Crossings& crossings, const StatusRequest& request) {
-  if (request.json) return crossings_as_json(crossings);
-  if (crossings.rows.empty()) return crossings.note + "\n";
+  if (request.json)
+    return crossings_as_json(crossings);
+  if (crossings.rows.empty())
+    return crossings.note + "\n";
   const report::TextOptions options{std::max(request.width, kNarrowestTerminal), request.color};
-  std::string text = report::wrapped("Round trips from " + crossings.node + " to the primary in " + crossings.period, options.width, 0);
+  std::string text = report::wrapped(
+      "Round trips from " + crossings.node + " to the primary in " + crossings.period,
+      options.width, 0);
   text += "\n\n" + report::paint("   TRIPS  STATEMENT", report::Color::kFaint, options) + "\n";
-  for (const Crossing& row : crossings.rows) text += crossing_as_text(row, options);
+  for (const Crossing& row : crossings.rows)
+    text += crossing_as_text(row, options);
   return text + in_trips_column(crossings.total) + "  in all\n";
 }
 

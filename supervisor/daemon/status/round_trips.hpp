@@ -1,4 +1,5 @@
-// Renders the router's list of the statements that went to the primary, for `fluxpgctl round-trips`.
+// Renders the router's list of the statements that went to the primary, for `fluxpgctl
+// round-trips`.
 #pragma once
 
 #include <cstdint>
@@ -23,9 +24,10 @@ struct Crossings {
   std::string period = "the last five minutes";
 };
 
-// The first line of `answer` has the total. Each further one has the fields of a Crossing, with tabs between them. nullopt: a line is
-// malformed or cut off.
-std::optional<Crossings> crossings_from(const std::string& node, const std::string& answer, const std::string& period);
+// The first line of `answer` has the total. Each further one has the fields of a Crossing, with
+// tabs between them. nullopt: a line is malformed or cut off.
+std::optional<Crossings> crossings_from(const std::string& node, const std::string& answer,
+                                        const std::string& period);
 std::string render_crossings(const Crossings& crossings, const StatusRequest& request);
 
 }  // namespace fluxpg::runtime

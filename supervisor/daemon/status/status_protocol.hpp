@@ -1,4 +1,5 @@
-// Writes and reads the requests of fluxpgctl and the answers of the daemon. Each is one line of JSON.
+// Writes and reads the requests of fluxpgctl and the answers of the daemon. Each is one line of
+// JSON.
 #pragma once
 
 #include <optional>
@@ -9,7 +10,8 @@ namespace fluxpg::runtime {
 
 constexpr std::size_t kMaxRequestBytes = 4096;
 constexpr std::size_t kMaxReplyBytes = 8 << 20;
-constexpr int kUnderWay = 75;  // StatusReply::exit of a leave in progress; fluxpgctl then asks again
+// StatusReply::exit of a leave in progress; fluxpgctl then asks again.
+constexpr int kUnderWay = 75;
 
 struct StatusRequest {
   std::string verb;  // such as "status" or "explain"
@@ -29,7 +31,8 @@ struct StatusReply {
   bool operator==(const StatusReply&) const = default;
 };
 
-// to_line returns a line with its newline. The functions that read a line expect it without the newline.
+// to_line returns a line with its newline. The functions that read a line expect it without the
+// newline.
 std::string to_line(const StatusRequest& request);
 std::string to_line(const StatusReply& reply);
 std::optional<StatusRequest> request_from_line(const std::string& line);

@@ -1,4 +1,5 @@
-// Answers fluxpgctl on a unix socket. Limits keep slow or faulty clients from blocking the daemon or filling its memory.
+// Answers fluxpgctl on a unix socket. Limits keep slow or faulty clients from blocking the daemon
+// or filling its memory.
 #pragma once
 
 #include <poll.h>
@@ -20,11 +21,14 @@ class StatusSocket {
  public:
   using Handler = std::function<StatusReply(const StatusRequest&)>;
 
-  static constexpr std::size_t kMaxClients = 16;           // one more closes the oldest connection
-  static constexpr Duration kClientDeadline = seconds(5);  // from connecting to the last byte of the answer
+  static constexpr std::size_t kMaxClients = 16;  // one more closes the oldest connection
+  // From connecting to the last byte of the answer.
+  static constexpr Duration kClientDeadline = seconds(5);
 
-  // Replaces the socket file of a daemon that has ended. Returns an error if another daemon still answers on it.
-  static Expected<std::unique_ptr<StatusSocket>, std::string> open(const std::string& path, Handler handler);
+  // Replaces the socket file of a daemon that has ended. Returns an error if another daemon still
+  // answers on it.
+  static Expected<std::unique_ptr<StatusSocket>, std::string> open(const std::string& path,
+                                                                   Handler handler);
   ~StatusSocket();
   StatusSocket(const StatusSocket&) = delete;
   StatusSocket& operator=(const StatusSocket&) = delete;

@@ -21,19 +21,22 @@ struct Happening {
   std::vector<std::string> seen_by;  // sorted
 };
 
-// Send request() to all nodes, and take() each reply. That can be repeated: a journal travels again only if it has changed, and
-// that of a node that has died stays.
+// Send request() to all nodes, and take() each reply. That can be repeated: a journal travels again
+// only if it has changed, and that of a node that has died stays.
 class Timeline {
  public:
   explicit Timeline(Duration since = kAllEvents) : since_(since) {}
 
-  // The arguments are the greatest age in seconds, and the revisions of the journals that are known.
+  // The arguments are the greatest age in seconds, and the revisions of the journals that are
+  // known.
   runtime::StatusRequest request() const;
-  // `now_ms` is the reader's unix time when the reply came. False if it has no journal: the node starts.
+  // `now_ms` is the reader's unix time when the reply came. False if it has no journal: the node
+  // starts.
   bool take(const runtime::StatusReply& reply, std::int64_t now_ms);
 
   std::vector<Happening> happenings() const;  // oldest first
-  // {"events": [{"at", "at_ms", "kind", "level", "node", "text", "seen_by", "details"}], "journals": [{"node", "clock_ahead_seconds"}]}
+  // {"events": [{"at", "at_ms", "kind", "level", "node", "text", "seen_by", "details"}],
+  // "journals": [{"node", "clock_ahead_seconds"}]}
   std::string json() const;
   std::string text() const;
 

@@ -16,11 +16,14 @@ class BallotCollector {
  public:
   using State = BallotState;
 
-  // Opens a ballot about `change.member`. `decides`: a removal follows if the voters agree. Otherwise the ballot only informs.
-  void open(const Now& now, const Observation& observed, record::Change change, bool decides, Effects& out);
+  // Opens a ballot about `change.member`. `decides`: a removal follows if the voters agree.
+  // Otherwise the ballot only informs.
+  void open(const Now& now, const Observation& observed, record::Change change, bool decides,
+            Effects& out);
   // Takes a vote of any voter, this node included.
   void take(const Now& now, const Observation& observed, const verdict::Vote& vote);
-  // When the ballot is written to etcd too, because gossip has not brought enough votes. kNever: it has.
+  // When the ballot is written to etcd too, because gossip has not brought enough votes. kNever: it
+  // has.
   TimePoint tries_etcd_at(const Observation& observed) const;
   void tick(const Now& now, const Observation& observed, Effects& out);
   TimePoint next_deadline() const;

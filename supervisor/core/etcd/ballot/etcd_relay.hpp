@@ -1,7 +1,8 @@
 // Carries ballots and votes through etcd, if gossip brings too few votes.
 //
-// The remover writes its ballot to one key, and each voter that reads it writes its vote to a key of its own. All these keys belong to the
-// remover's lease. The votes count like those of gossip: the remover checks time, nonce and signature.
+// The remover writes its ballot to one key, and each voter that reads it writes its vote to a key
+// of its own. All these keys belong to the remover's lease. The votes count like those of gossip:
+// the remover checks time, nonce and signature.
 #pragma once
 
 #include <map>
@@ -21,22 +22,24 @@ struct HeldLease {
 
 class EtcdRelay {
  public:
-  // On the remover: writes the ballot when it is due, then reads the votes until the ballot is over.
-  void tick(const Now& now, const Observation& observed, const std::optional<HeldLease>& lease, const BallotCollector& collector,
-            Effects& out);
+  // On the remover: writes the ballot when it is due, then reads the votes until the ballot is
+  // over.
+  void tick(const Now& now, const Observation& observed, const std::optional<HeldLease>& lease,
+            const BallotCollector& collector, Effects& out);
   // On the other voters: a new ballot in etcd. nullptr: there is none.
   const verdict::Ballot* arrived(const Observation& observed);
   // Writes the vote to etcd, if its ballot is there.
   void write_vote(const Observation& observed, const verdict::Vote& vote, Effects& out);
-  void handle(const Now& now, const Observation& observed, const RelayRequest& purpose, const etcd::Result& result,
-              BallotCollector& collector);
+  void handle(const Now& now, const Observation& observed, const RelayRequest& purpose,
+              const etcd::Result& result, BallotCollector& collector);
   TimePoint next_deadline() const { return next_; }
   const std::map<std::string, std::uint64_t>& counters() const { return counters_; }
 
  private:
   using Step = RelayRequest::Step;
   void ask(Step step, const Nonce& ballot, etcd::Call call, Effects& out);
-  void took_votes(const Now& now, const Observation& observed, const etcd::RangeResult& range, BallotCollector& collector);
+  void took_votes(const Now& now, const Observation& observed, const etcd::RangeResult& range,
+                  BallotCollector& collector);
 
   Nonce put_;               // the ballot that this remover wrote
   std::int64_t seen_ = 0;   // the newest vote that was read, or the revision of the ballot

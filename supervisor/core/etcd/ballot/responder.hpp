@@ -24,8 +24,10 @@ class BallotResponder {
     bool outlived = false;  // the vote was "dead", and the member's etcd has answered since
   };
 
-  // A ballot arrived. `route`: nullopt if not through gossip. True if gossip should ping the member now.
-  bool open(const Now& now, const Observation& observed, const verdict::Ballot& ballot, std::optional<gossip::Route> route, Effects& out);
+  // A ballot arrived. `route`: nullopt if not through gossip. True if gossip should ping the member
+  // now.
+  bool open(const Now& now, const Observation& observed, const verdict::Ballot& ballot,
+            std::optional<gossip::Route> route, Effects& out);
   // A node has answered a probe of this node.
   void heard(const Now& now, const Observation& observed, const gossip::Answered& answered);
   void handle(const Now& now, const VoteRequest& purpose, const etcd::Result& result);
@@ -35,7 +37,9 @@ class BallotResponder {
   std::vector<Answer> tick(const Now& now, const Observation& observed);
   TimePoint next_deadline() const;
   // True for 10 s after a ballot about this member. Such a node must not be the remover.
-  bool under_ballot(const Now& now) const { return last_about_me_ != TimePoint{} && now.boot - last_about_me_ < seconds(10); }
+  bool under_ballot(const Now& now) const {
+    return last_about_me_ != TimePoint{} && now.boot - last_about_me_ < seconds(10);
+  }
 
   // An etcd answered a question of any part. This is a sign of life for a member under ballot.
   void note_life(const etcd::Header& answered);

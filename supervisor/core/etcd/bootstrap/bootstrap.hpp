@@ -1,12 +1,14 @@
-// Creates the first etcd cluster. A second cluster beside existing data could not be undone, so every doubt blocks it.
+// Creates the first etcd cluster. A second cluster beside existing data could not be undone, so
+// every doubt blocks it.
 //
 // 1. One node proposes a plan: a random token and the founders (initial voters).
 // 2. Each node without etcd data saves its promise to disk, then answers.
 // 3. The founders start etcd with the same member list.
-// 4. The etcd leader writes /fluxpg/{app}/founded. This commits the plan. Before that, a plan of a higher round may replace it.
+// 4. The etcd leader writes /fluxpg/{app}/founded. This commits the plan. Before that, a plan of a
+//    higher round may replace it.
 //
-// If etcd's data is lost on all nodes and PostgreSQL's is not, the plan also names the database, and the node whose copy goes furthest.
-// Only that node proposes, and its PostgreSQL starts first.
+// If etcd's data is lost on all nodes and PostgreSQL's is not, the plan also names the database,
+// and the node whose copy goes furthest. Only that node proposes, and its PostgreSQL starts first.
 #pragma once
 
 #include <map>
@@ -23,30 +25,40 @@ namespace fluxpg::supervisor {
 class Bootstrap {
  public:
   void tick(const Now& now, const Observation& observed, Effects& out);
-  void take(const Now& now, const Observation& observed, const verdict::FoundingPlan& plan, gossip::Route route, Effects& out);
+  void take(const Now& now, const Observation& observed, const verdict::FoundingPlan& plan,
+            gossip::Route route, Effects& out);
   void take(const verdict::FoundingPromise& promise, const NodeState& state);
-  void take(const Now& now, const Observation& observed, const verdict::FoundingStart& start, Effects& out);
+  void take(const Now& now, const Observation& observed, const verdict::FoundingStart& start,
+            Effects& out);
   // An operator confirmed that the node at this address does not hold the only copy of the data.
   void without(const std::string& address) { without_.insert(address); }
-  // Writes the `founded` key, if this node's etcd leads. From then on no other plan may replace this one.
+  // Writes the `founded` key, if this node's etcd leads. From then on no other plan may replace
+  // this one.
   void commit(const Now& now, const Observation& observed, Effects& out);
   const std::vector<Activity>& doing() const { return doing_; }
 
-  // True if this node's plan was committed while the node was away, and the cluster has evicted the node since.
+  // True if this node's plan was committed while the node was away, and the cluster has evicted the
+  // node since.
   static bool was_evicted(const Now& now, const Observation& observed);
-  // How many nodes there are, as far as this node knows. A node that counts more than a plan does refuses the plan.
-  static std::uint32_t count(const Now& now, const Observation& observed, const std::set<std::string>& without);
+  // How many nodes there are, as far as this node knows. A node that counts more than a plan does
+  // refuses the plan.
+  static std::uint32_t count(const Now& now, const Observation& observed,
+                             const std::set<std::string>& without);
   // Why no cluster may be created now. Empty if one may.
-  static std::vector<Activity> obstacles(const Now& now, const Observation& observed, const std::set<std::string>& without);
+  static std::vector<Activity> obstacles(const Now& now, const Observation& observed,
+                                         const std::set<std::string>& without);
 
  private:
-  static constexpr Duration kSlept = seconds(5);  // between two ticks: this process was stopped, and perhaps its etcd too
+  // Between two ticks: this process was stopped, and perhaps its etcd too.
+  static constexpr Duration kSlept = seconds(5);
   void propose(const Now& now, const Observation& observed, Effects& out);
-  static std::vector<Activity> absences(const Now& now, const Observation& observed, const std::set<std::string>& without);
+  static std::vector<Activity> absences(const Now& now, const Observation& observed,
+                                        const std::set<std::string>& without);
   void stop_postgres(const Now& now, const Observation& observed, Effects& out);
   bool enough_promises(const Observation& observed) const;
   void send_plan(const Observation& observed, Effects& out) const;
-  static std::string refusal(const Now& now, const Observation& observed, const verdict::FoundingPlan& plan,
+  static std::string refusal(const Now& now, const Observation& observed,
+                             const verdict::FoundingPlan& plan,
                              const std::set<std::string>& without);
   static bool founder_is_back(const Now& now, const Observation& observed);
   // True if a running cluster was created by another plan, or recovered.

@@ -12,12 +12,20 @@ using verdict::DatabaseCopy;
 
 namespace {
 
-std::string described(const NodeInfo& info) { return info.name + " (" + info.address + ")"; }
+std::string described(const NodeInfo& info) {
+  return info.name + " (" + info.address + ")";
+}
 
-bool is_known(const NodeInfo& info) { return !info.system_id.empty() && info.timeline != 0; }
+bool is_known(const NodeInfo& info) {
+  return !info.system_id.empty() && info.timeline != 0;
+}
 
-auto place(const NodeInfo& info) { return std::tuple(info.timeline, info.lsn); }
-auto place(const DatabaseCopy& copy) { return std::tuple(copy.timeline, copy.lsn); }
+auto place(const NodeInfo& info) {
+  return std::tuple(info.timeline, info.lsn);
+}
+auto place(const DatabaseCopy& copy) {
+  return std::tuple(copy.timeline, copy.lsn);
+}
 
 }  // namespace
 
@@ -25,37 +33,50 @@ PostgresCopies copies_among(const std::vector<const NodeInfo*>& nodes) {
   PostgresCopies result;
   std::map<std::string, std::vector<std::string>> holders;  // by the system identifier
   for (const NodeInfo* info : nodes) {
-    if (info->data != DataState::kOnlyPostgres) continue;
+    if (info->data != DataState::kOnlyPostgres)
+      continue;
     if (!is_known(*info)) {
-      result.obstacles.push_back(described(*info) + " to say how far its PostgreSQL data goes: it cannot be read, or PostgreSQL runs");
+      result.obstacles.push_back(
+          described(*info) +
+          " to say how far its PostgreSQL data goes: it cannot be read, or PostgreSQL runs");
       continue;
     }
     const auto replaces_it = [info](const NodeInfo* other) {
-      return other->data == DataState::kOnlyPostgres && succeeds(*other, info->system_id, info->timeline);
+      return other->data == DataState::kOnlyPostgres &&
+             succeeds(*other, info->system_id, info->timeline);
     };
-    if (std::ranges::any_of(nodes, replaces_it)) continue;
+    if (std::ranges::any_of(nodes, replaces_it))
+      continue;
     holders[info->system_id].push_back(described(*info));
     const bool further = !result.furthest || place(*info) > place(*result.furthest);
-    if (further) result.furthest = DatabaseCopy{info->system_id, info->id, info->timeline, info->lsn};
+    if (further)
+      result.furthest = DatabaseCopy{info->system_id, info->id, info->timeline, info->lsn};
   }
   if (holders.size() > 1) {
     std::string text = "one database:";
     for (const auto& [system_id, names] : holders) {
-      text += (text.back() == ':' ? " " : ", ") + enumerated(names) + (names.size() == 1 ? " holds " : " hold ") + system_id;
+      text += (text.back() == ':' ? " " : ", ") + enumerated(names) +
+              (names.size() == 1 ? " holds " : " hold ") + system_id;
     }
-    result.obstacles.push_back(text + "; which is to be kept only you can say: `fluxpgctl found --without ADDRESS` for the other");
+    result.obstacles.push_back(text +
+                               "; which is to be kept only you can say: `fluxpgctl found --without "
+                               "ADDRESS` for the other");
   }
-  if (!result.obstacles.empty()) result.furthest.reset();
+  if (!result.obstacles.empty())
+    result.furthest.reset();
   return result;
 }
 
 bool agrees(const NodeInfo& own, const verdict::FoundingPlan& plan, const NodeInfo* leader) {
   const auto& database = plan.database;
   const bool leads = database && database->node == own.id;
-  if (own.data != DataState::kOnlyPostgres) return !leads;
-  if (!database || !is_known(own)) return false;
+  if (own.data != DataState::kOnlyPostgres)
+    return !leads;
+  if (!database || !is_known(own))
+    return false;
   if (own.system_id != database->system_id)
-    return leader != nullptr && leader->system_id == database->system_id && succeeds(*leader, own.system_id, own.timeline);
+    return leader != nullptr && leader->system_id == database->system_id &&
+           succeeds(*leader, own.system_id, own.timeline);
   return leads ? place(own) == place(*database) : place(own) <= place(*database);
 }
 

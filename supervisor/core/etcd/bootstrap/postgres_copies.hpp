@@ -1,7 +1,9 @@
-// Compares the nodes' copies of PostgreSQL data, if etcd's data is lost on all of them. The new cluster keeps their database.
+// Compares the nodes' copies of PostgreSQL data, if etcd's data is lost on all of them. The new
+// cluster keeps their database.
 //
-// The furthest copy has the highest timeline, then the furthest end of the log on disk. This is also right after PostgreSQL was killed,
-// when its last checkpoint is older. Each node announces its copy only while its PostgreSQL is stopped, so the numbers do not change.
+// The furthest copy has the highest timeline, then the furthest end of the log on disk. This is
+// also right after PostgreSQL was killed, when its last checkpoint is older. Each node announces
+// its copy only while its PostgreSQL is stopped, so the numbers do not change.
 #pragma once
 
 #include <optional>
@@ -13,12 +15,15 @@
 namespace fluxpg::supervisor {
 
 struct PostgresCopies {
-  std::optional<verdict::DatabaseCopy> furthest;  // nullopt: no node has a copy, or there are `obstacles`
-  std::vector<std::string> obstacles;             // what a bootstrap waits for, one sentence each
+  // nullopt: no node has a copy, or there are `obstacles`.
+  std::optional<verdict::DatabaseCopy> furthest;
+  std::vector<std::string> obstacles;  // what a bootstrap waits for, one sentence each
 };
 
 PostgresCopies copies_among(const std::vector<const gossip::NodeInfo*>& nodes);
-// True if the node's data has not changed since it promised the plan. `leader` has the copy that the plan keeps.
-bool agrees(const gossip::NodeInfo& own, const verdict::FoundingPlan& plan, const gossip::NodeInfo* leader = nullptr);
+// True if the node's data has not changed since it promised the plan. `leader` has the copy that
+// the plan keeps.
+bool agrees(const gossip::NodeInfo& own, const verdict::FoundingPlan& plan,
+            const gossip::NodeInfo* leader = nullptr);
 
 }  // namespace fluxpg::supervisor

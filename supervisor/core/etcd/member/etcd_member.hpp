@@ -1,4 +1,5 @@
-// Decides when this node's etcd starts, and with which members: as a founder, on its existing data, or as a new learner.
+// Decides when this node's etcd starts, and with which members: as a founder, on its existing data,
+// or as a new learner.
 #pragma once
 
 #include <string>
@@ -13,9 +14,11 @@ namespace fluxpg::supervisor {
 
 class EtcdMember {
  public:
-  // `kept_down`: another part keeps etcd stopped. `is_copy`: another live node answers with this node's id.
+  // `kept_down`: another part keeps etcd stopped. `is_copy`: another live node answers with this
+  // node's id.
   void run(const Now& now, const Observation& observed, bool kept_down, bool is_copy, Effects& out);
-  // `conflict`: another live node answers with this node's id. Then etcd stays stopped, because two processes with one id would vote twice.
+  // `conflict`: another live node answers with this node's id. Then etcd stays stopped, because two
+  // processes with one id would vote twice.
   void tick(const Now& now, const Observation& observed, bool conflict, Effects& out);
   const std::vector<Activity>& doing() const { return doing_; }
   const std::string& problem() const { return problem_; }
@@ -33,7 +36,8 @@ class EtcdMember {
   std::vector<Activity> doing_;
   std::string problem_;
   TimePoint next_try_ = kNever;
-  TimePoint next_move_{};            // when a running etcd may be stopped again because it listens on an old address
+  // When a running etcd may be stopped again because it listens on an old address.
+  TimePoint next_move_{};
   TimePoint restart_seen_ = kNever;  // since when all nodes seem to restart
   Duration backoff_{};
   HealedCut cut_;

@@ -1,10 +1,11 @@
 // Notices that this node's etcd still has no leader although a cut has healed.
 //
-// etcd 3.5 keeps its streams to the other members through a cut, and TCP then waits up to as long again before it sends anything.
+// etcd 3.5 keeps its streams to the other members through a cut, and TCP then waits up to as long
+// again before it sends anything.
 // A new process opens new connections. Without a leader, its restart interrupts nothing.
 //
-// Closed ports are a cut, too. etcd goes on writing into the streams that the others had opened, for minutes. A new process has no such
-// streams, and sends on connections that it opens itself.
+// Closed ports are a cut, too. etcd goes on writing into the streams that the others had opened,
+// for minutes. A new process has no such streams, and sends on connections that it opens itself.
 #pragma once
 
 #include "supervisor/core/interface/effects.hpp"

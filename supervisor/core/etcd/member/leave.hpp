@@ -1,8 +1,10 @@
-// Carries out `fluxpgctl leave` on this node, in three stages. Each is saved to disk before it begins.
+// Carries out `fluxpgctl leave` on this node, in three stages. Each is saved to disk before it
+// begins.
 //
 // 1. Hand over: another node becomes PostgreSQL's primary, and another voter leads etcd.
 // 2. Consent: gossip announces the leave, and this node signs its consent to each ballot about it.
-// 3. Left: etcd's member list lacks this node. Patroni and etcd stop, until an operator cancels the leave.
+// 3. Left: etcd's member list lacks this node. Patroni and etcd stop, until an operator cancels the
+//    leave.
 #pragma once
 
 #include <optional>
@@ -27,9 +29,11 @@ class Leave {
   void refuse(const std::string& why, const NodeState& state, Effects& out);
   void enter(const Now& now, LeaveState::Stage stage, const NodeState& state, Effects& out);
   // What another node must take over first. Empty: nothing.
-  std::string hand_over(const Now& now, const Observation& observed, const LeaveAnswer& answer, Effects& out);
+  std::string hand_over(const Now& now, const Observation& observed, const LeaveAnswer& answer,
+                        Effects& out);
   bool may_stop(const Observation& observed, const LeaveAnswer& answer);
-  void stop_processes(const Now& now, const Observation& observed, const LeaveAnswer& answer, Effects& out);
+  void stop_processes(const Now& now, const Observation& observed, const LeaveAnswer& answer,
+                      Effects& out);
 
   std::string waits_for_;
   std::string refused_;  // why the last `leave` was refused

@@ -19,7 +19,8 @@ class EvictionPause {
  private:
   struct Request {
     bool paused = false;
-    // The create revision of the pause that a resume ends. 0: there is none. nullopt: it was not read yet.
+    // The create revision of the pause that a resume ends. 0: there is none. nullopt: it was not
+    // read yet.
     std::optional<std::int64_t> replaces;
     TimePoint at;
     TimePoint retry_at;

@@ -21,16 +21,17 @@ struct MemberFacts {
   std::string peer_url;
   bool alive = false;         // by gossip, suspects included
   bool etcd_answers = false;  // gossip reports it dead, but its etcd answers this node
-  // How long neither daemon nor etcd has answered. Only time in which this node heard a majority counts.
+  // How long neither daemon nor etcd has answered. Only time in which this node heard a majority
+  // counts.
   Duration silent_for{};
-  bool stopping = false;                                         // announced a planned stop
-  bool leaving = false;                                          // consents to its removal
-  Duration etcd_silent_for{};                                    // how long a live daemon has not confirmed its etcd
+  bool stopping = false;       // announced a planned stop
+  bool leaving = false;        // consents to its removal
+  Duration etcd_silent_for{};  // how long a live daemon has not confirmed its etcd
   discovery::Presence presence = discovery::Presence::kUnknown;  // only of dead members
   std::string presence_text;                                     // the same as a sentence
-  bool contested = false;                                        // voters: a ballot about it has just failed
-  Duration stuck_for{};                                          // learners: time without progress
-  bool in_sync = false;                                          // learners: it has caught up, and answered in the last 2 s
+  bool contested = false;  // voters: a ballot about it has just failed
+  Duration stuck_for{};    // learners: time without progress
+  bool in_sync = false;    // learners: it has caught up, and answered in the last 2 s
   Standing standing = Standing::kEligible;
   bool steps_down = false;  // consents to the loss of its vote
   bool is_primary = false;

@@ -1,4 +1,5 @@
-// Turns the observation into the planner's input: each member, how long it has been silent, and whether it is listed.
+// Turns the observation into the planner's input: each member, how long it has been silent, and
+// whether it is listed.
 #pragma once
 
 #include "supervisor/core/etcd/ballot/collector.hpp"
@@ -9,7 +10,8 @@
 namespace fluxpg::supervisor {
 
 // A node without a member slot counts itself among the joining nodes.
-PlanInput gather(const Now& now, const Observation& observed, const LearnerProgress& learner, const BallotCollector& ballots);
+PlanInput gather(const Now& now, const Observation& observed, const LearnerProgress& learner,
+                 const BallotCollector& ballots);
 MemberFacts member_facts(const Now& now, const Observation& observed, const etcd::Member& member);
 // Evicted voters that no promotion has replaced yet. `history`: newest first.
 std::uint32_t unreplaced_evictions(const std::vector<record::Record>& history);

@@ -9,7 +9,8 @@ namespace fluxpg::supervisor {
 
 namespace {
 constexpr Duration kSurveyEvery = seconds(5);
-constexpr Duration kRetryUnlisted = seconds(2);  // the other voters read the Flux list at their own times
+// The other voters read the Flux list at their own times.
+constexpr Duration kRetryUnlisted = seconds(2);
 constexpr Duration kRetryDecision = seconds(5);
 constexpr Duration kLearnerEvery = seconds(10);
 constexpr const char* kNextTry = "its next try";
@@ -17,12 +18,14 @@ constexpr const char* kNextTry = "its next try";
 
 // ---- inputs ----
 
-void Reconciler::take(const Now& now, const Observation& observed, const verdict::Ballot& ballot, std::optional<gossip::Route> route,
-                      Effects& out) {
-  if (responder_.open(now, observed, ballot, route, out)) out.probe(ballot.victim.node, true);
+void Reconciler::take(const Now& now, const Observation& observed, const verdict::Ballot& ballot,
+                      std::optional<gossip::Route> route, Effects& out) {
+  if (responder_.open(now, observed, ballot, route, out))
+    out.probe(ballot.victim.node, true);
 }
 
-bool Reconciler::take(const Now& now, const Observation& observed, const gossip::Answered& answered) {
+bool Reconciler::take(const Now& now, const Observation& observed,
+                      const gossip::Answered& answered) {
   responder_.heard(now, observed, answered);
   return responder_.next_deadline() != kNever;
 }
@@ -37,33 +40,39 @@ void Reconciler::take(const RelayRequest& request, const EtcdReply& reply, Effec
 
 void Reconciler::take(LearnerStatus, const EtcdReply& reply, Effects&) {
   const auto* status = reply.result ? std::get_if<etcd::Status>(&*reply.result) : nullptr;
-  if (status != nullptr) learner_.answered(reply.now, status->header.member, status->raft_applied_index);
+  if (status != nullptr)
+    learner_.answered(reply.now, status->header.member, status->raft_applied_index);
 }
 
 // ---- one step ----
 
 void Reconciler::tick(const Now& now, const Observation& observed, Effects& out) {
-  if (observed.view.history_is_current()) evictions_.look(observed.view.history());
+  if (observed.view.history_is_current())
+    evictions_.look(observed.view.history());
   answer_ballots(now, observed, out);
   lease_.tick(now, observed, responder_.under_ballot(now), out);
   decide(now, observed, out);
 }
 
 TimePoint Reconciler::next_deadline() const {
-  return std::min({lease_.next_deadline(), collector_.next_deadline(), responder_.next_deadline(), relay_.next_deadline()});
+  return std::min({lease_.next_deadline(), collector_.next_deadline(), responder_.next_deadline(),
+                   relay_.next_deadline()});
 }
 
-// A ballot that is read in etcd is opened like one that gossip brought. It is answered through etcd, even if it was answered through gossip
-// before.
+// A ballot that is read in etcd is opened like one that gossip brought. It is answered through
+// etcd, even if it was answered through gossip before.
 void Reconciler::answer_ballots(const Now& now, const Observation& observed, Effects& out) {
   if (const verdict::Ballot* ballot = relay_.arrived(observed); ballot != nullptr) {
     take(now, observed, *ballot, std::nullopt, out);
-    if (const verdict::Vote* vote = responder_.answer_to(ballot->id, observed); vote != nullptr) relay_.write_vote(observed, *vote, out);
+    if (const verdict::Vote* vote = responder_.answer_to(ballot->id, observed); vote != nullptr)
+      relay_.write_vote(observed, *vote, out);
   }
   for (BallotResponder::Answer& answer : responder_.tick(now, observed)) {
     relay_.write_vote(observed, answer.vote, out);
-    if (answer.route) out.push(Send{*answer.route, answer.vote});
-    if (answer.opener == observed.self()) collector_.take(now, observed, answer.vote);
+    if (answer.route)
+      out.push(Send{*answer.route, answer.vote});
+    if (answer.opener == observed.self())
+      collector_.take(now, observed, answer.vote);
   }
 }
 
@@ -73,29 +82,39 @@ void Reconciler::decide(const Now& now, const Observation& observed, Effects& ou
   relay_.tick(now, observed, lease_.held_lease(observed.config.app), collector_, out);
   change_.tick(now, observed, lease_, out);
   plan_ = {};
-  if (!lease_.held()) watch_learner(now, observed, false, out);
-  if (!view.has_list() || !lease_.held()) return collector_.settle();  // only the remover plans
+  if (!lease_.held())
+    watch_learner(now, observed, false, out);
+  if (!view.has_list() || !lease_.held())
+    return collector_.settle();  // only the remover plans
   const PlanInput input = gather(now, observed, learner_, collector_);
   plan_ = plan(input, observed.config.rules);
-  const bool ready = !change_.busy() && view.list_is_current(now) && view.keys_are_current(now) && view.history_is_current() &&
-                     view.problem().empty() && !(view.record() && view.record()->open());
-  if (!ready) return collector_.settle();
+  const bool ready = !change_.busy() && view.list_is_current(now) && view.keys_are_current(now) &&
+                     view.history_is_current() && view.problem().empty() &&
+                     !(view.record() && view.record()->open());
+  if (!ready)
+    return collector_.settle();
   watch_learner(now, observed, true, out);
-  if (collector_.busy()) return;
-  if (collector_.decides()) return follow_ballot(now, observed, out);
+  if (collector_.busy())
+    return;
+  if (collector_.decides())
+    return follow_ballot(now, observed, out);
   if (plan_.change && now.boot >= retry_decision_at_) {
     retry_decision_at_ = now.boot + kRetryDecision;
     retries_after_ = kNextTry;
-    if (plan_.change->removes_voter()) return start_ballot(now, observed, *plan_.change, true, out);
-    return change_.open(now, observed, lease_, *plan_.change, {}, view.electorate(), view.record_revision(), out);
+    if (plan_.change->removes_voter())
+      return start_ballot(now, observed, *plan_.change, true, out);
+    return change_.open(now, observed, lease_, *plan_.change, {}, view.electorate(),
+                        view.record_revision(), out);
   }
   survey(now, observed, input, out);
 }
 
-void Reconciler::start_ballot(const Now& now, const Observation& observed, record::Change change, bool decides, Effects& out) {
+void Reconciler::start_ballot(const Now& now, const Observation& observed, record::Change change,
+                              bool decides, Effects& out) {
   collector_.open(now, observed, std::move(change), decides, out);
   take(now, observed, verdict::Ballot(collector_.certificate().ballot), std::nullopt, out);
-  relay_.tick(now, observed, lease_.held_lease(observed.config.app), collector_, out);  // sets its deadline
+  // Sets its deadline.
+  relay_.tick(now, observed, lease_.held_lease(observed.config.app), collector_, out);
 }
 
 // A ballot that decides about a removal has ended. Writes the decision, or says what is missing.
@@ -106,43 +125,60 @@ void Reconciler::follow_ballot(const Now& now, const Observation& observed, Effe
                     verdict::describe(collector_.tally(), observed.names()));
   }
   const verdict::Ballot& ballot = collector_.certificate().ballot;
-  const bool unchanged = ballot.revision == observed.view.record_revision() && ballot.electorate == observed.view.electorate();
-  const bool unlisted = collector_.change().rule != record::Rule::kUnlisted || collector_.tally().unlisted >= collector_.tally().needed;
+  const bool unchanged = ballot.revision == observed.view.record_revision() &&
+                         ballot.electorate == observed.view.electorate();
+  const bool unlisted = collector_.change().rule != record::Rule::kUnlisted ||
+                        collector_.tally().unlisted >= collector_.tally().needed;
   if (!unlisted) {
     retry_decision_at_ = now.boot + kRetryUnlisted;
     retries_after_ = "a majority of the voters to see it unlisted themselves";
     return;
   }
-  if (!unchanged) return;
-  change_.open(now, observed, lease_, collector_.change(), collector_.certificate(), ballot.electorate, ballot.revision, out);
+  if (!unchanged)
+    return;
+  change_.open(now, observed, lease_, collector_.change(), collector_.certificate(),
+               ballot.electorate, ballot.revision, out);
 }
 
-// Opens an advisory ballot. It tells operators whether the voters agree, long before an eviction is due. A voter that has just fallen
-// silent is asked about at once. Of several silent voters, the one whose last ballot is oldest is next.
-void Reconciler::survey(const Now& now, const Observation& observed, const PlanInput& input, Effects& out) {
+// Opens an advisory ballot. It tells operators whether the voters agree, long before an eviction is
+// due. A voter that has just fallen silent is asked about at once. Of several silent voters, the
+// one whose last ballot is oldest is next.
+void Reconciler::survey(const Now& now, const Observation& observed, const PlanInput& input,
+                        Effects& out) {
   const MemberFacts* next = nullptr;
   for (const MemberFacts& voter : input.voters) {
     const Duration asked_ago = now.boot - collector_.asked_about(voter.member);
-    const bool due = !voter.alive && !voter.etcd_answers && (asked_ago > voter.silent_for || asked_ago >= kSurveyEvery);
-    if (due && (next == nullptr || collector_.asked_about(voter.member) < collector_.asked_about(next->member))) next = &voter;
+    const bool due = !voter.alive && !voter.etcd_answers &&
+                     (asked_ago > voter.silent_for || asked_ago >= kSurveyEvery);
+    if (due && (next == nullptr ||
+                collector_.asked_about(voter.member) < collector_.asked_about(next->member)))
+      next = &voter;
   }
-  if (next == nullptr) return;
-  start_ballot(now, observed, {record::Kind::kRemove, next->member, next->node, next->name, next->peer_url, record::Rule::kSurvey, ""},
+  if (next == nullptr)
+    return;
+  start_ballot(now, observed,
+               {record::Kind::kRemove, next->member, next->node, next->name, next->peer_url,
+                record::Rule::kSurvey, ""},
                false, out);
 }
 
-// The remover measures the learner's progress often, because it promotes it. The other voters do so rarely, so that the next remover knows
-// how long the learner has been stuck.
-void Reconciler::watch_learner(const Now& now, const Observation& observed, bool closely, Effects& out) {
+// The remover measures the learner's progress often, because it promotes it. The other voters do so
+// rarely, so that the next remover knows how long the learner has been stuck.
+void Reconciler::watch_learner(const Now& now, const Observation& observed, bool closely,
+                               Effects& out) {
   const EtcdView& view = observed.view;
-  if (now.boot < learner_.asked_at() + (closely ? seconds(1) : kLearnerEvery) || !view.own_is_voter() || !view.has_list()) return;
+  if (now.boot < learner_.asked_at() + (closely ? seconds(1) : kLearnerEvery) ||
+      !view.own_is_voter() || !view.has_list())
+    return;
   for (const etcd::Member& member : view.list().members) {
     const NodeId node = observed.node_of(member.id);
     const gossip::MemberView* heard = observed.heard(node);
-    if (!member.learner || heard == nullptr) continue;
+    if (!member.learner || heard == nullptr)
+      continue;
     learner_.asked(now, member.id, view.own()->raft_applied_index);
     out.ask(LearnerStatus{}, Observation::etcd_of(heard->info), etcd::GetStatus{}, seconds(1));
-    if (closely) out.probe(node, false);
+    if (closely)
+      out.probe(node, false);
     return;
   }
 }

@@ -21,13 +21,20 @@ class Reconciler {
  public:
   // ---- inputs ----
   // `route`: the way the ballot came; nullopt: through etcd, or it is this node's own.
-  void take(const Now& now, const Observation& observed, const verdict::Ballot& ballot, std::optional<gossip::Route> route, Effects& out);
-  void take(const Now& now, const Observation& observed, const verdict::Vote& vote) { collector_.take(now, observed, vote); }
+  void take(const Now& now, const Observation& observed, const verdict::Ballot& ballot,
+            std::optional<gossip::Route> route, Effects& out);
+  void take(const Now& now, const Observation& observed, const verdict::Vote& vote) {
+    collector_.take(now, observed, vote);
+  }
   // True if a ballot is open. Then the answer may be a veto.
   bool take(const Now& now, const Observation& observed, const gossip::Answered& answered);
-  void take(LeaseStep step, const EtcdReply& reply, Effects& out) { lease_.handle(reply.now, reply.observed, step, reply.result, out); }
+  void take(LeaseStep step, const EtcdReply& reply, Effects& out) {
+    lease_.handle(reply.now, reply.observed, step, reply.result, out);
+  }
   void take(ChangeStep step, const EtcdReply& reply, EtcdView& view, Effects& out);
-  void take(const VoteRequest& request, const EtcdReply& reply, Effects&) { responder_.handle(reply.now, request, reply.result); }
+  void take(const VoteRequest& request, const EtcdReply& reply, Effects&) {
+    responder_.handle(reply.now, request, reply.result);
+  }
   void take(const RelayRequest& request, const EtcdReply& reply, Effects& out);
   void take(LearnerStatus, const EtcdReply& reply, Effects& out);
   // An etcd answered, whatever it was asked. So that member is alive, also for each open ballot.
@@ -50,7 +57,8 @@ class Reconciler {
  private:
   void answer_ballots(const Now& now, const Observation& observed, Effects& out);
   void decide(const Now& now, const Observation& observed, Effects& out);
-  void start_ballot(const Now& now, const Observation& observed, record::Change change, bool decides, Effects& out);
+  void start_ballot(const Now& now, const Observation& observed, record::Change change,
+                    bool decides, Effects& out);
   void follow_ballot(const Now& now, const Observation& observed, Effects& out);
   void survey(const Now& now, const Observation& observed, const PlanInput& input, Effects& out);
   void watch_learner(const Now& now, const Observation& observed, bool closely, Effects& out);

@@ -1,6 +1,7 @@
 // Elects the remover: the one node that changes etcd's membership.
 //
-// The lease only keeps two nodes from working at the same time. Safety comes from the compare-and-swap on the decision record.
+// The lease only keeps two nodes from working at the same time. Safety comes from the
+// compare-and-swap on the decision record.
 #pragma once
 
 #include <optional>
@@ -15,13 +16,17 @@ namespace fluxpg::supervisor {
 class RemoverLease {
  public:
   void tick(const Now& now, const Observation& observed, bool under_ballot, Effects& out);
-  void handle(const Now& now, const Observation& observed, LeaseStep step, const etcd::Result& result, Effects& out);
+  void handle(const Now& now, const Observation& observed, LeaseStep step,
+              const etcd::Result& result, Effects& out);
   TimePoint next_deadline() const;
 
   bool held() const { return phase_ == Phase::kHeld; }
   std::int64_t revision() const { return revision_; }  // of this node's remover key; 0: it has none
-  // Each transaction of the remover compares this. If another client overwrites the key, its create revision stays.
-  etcd::Compare is_ours(const std::string& app) const { return {etcd::Compare::What::kModRevision, record::remover_key(app), revision_}; }
+  // Each transaction of the remover compares this. If another client overwrites the key, its create
+  // revision stays.
+  etcd::Compare is_ours(const std::string& app) const {
+    return {etcd::Compare::What::kModRevision, record::remover_key(app), revision_};
+  }
   // nullopt: this node is not the remover.
   std::optional<HeldLease> held_lease(const std::string& app) const {
     return held() ? std::optional(HeldLease{lease_, is_ours(app)}) : std::nullopt;
@@ -36,7 +41,12 @@ class RemoverLease {
   static std::string ineligible(const Now& now, const Observation& observed, bool under_ballot);
 
  private:
-  enum class Phase { kIdle, kGranting, kClaiming, kHeld };
+  enum class Phase {
+    kIdle,
+    kGranting,
+    kClaiming,
+    kHeld
+  };
   using Step = LeaseStep;
   void campaign(const Now& now, const Observation& observed, Effects& out);
   static std::size_t rank(const Now& now, const Observation& observed);
@@ -46,7 +56,8 @@ class RemoverLease {
   std::int64_t revision_ = 0;
   std::int64_t former_revision_ = 0;
   TimePoint held_since_{};
-  TimePoint renewed_{};  // when the last successful renewal was sent; the lease lives at least ttl_ longer
+  // When the last successful renewal was sent; the lease lives at least ttl_ longer.
+  TimePoint renewed_{};
   TimePoint renew_sent_{};
   bool renewing_ = false;
   TimePoint next_renewal_ = kNever;

@@ -14,49 +14,71 @@ std::size_t candidates_for_seats(const PlanInput& input) {
 }
 
 // Only such a node takes the seat of a voter that still works.
-bool can_succeed(Standing standing, bool has_database) { return standing == Standing::kEligible && has_database; }
-
-bool successor_waits(const PlanInput& input) {
-  const auto learner_can = [](const MemberFacts& each) { return each.alive && can_succeed(each.standing, each.has_database); };
-  const auto newcomer_can = [](const NewcomerFacts& each) { return may_join(each) && can_succeed(each.standing, each.has_database); };
-  return std::ranges::any_of(input.learners, learner_can) || std::ranges::any_of(input.newcomers, newcomer_can);
+bool can_succeed(Standing standing, bool has_database) {
+  return standing == Standing::kEligible && has_database;
 }
 
-// Surplus voters go in the order in which Flux removes them. Otherwise the next removal could take one of the last two voters.
+bool successor_waits(const PlanInput& input) {
+  const auto learner_can = [](const MemberFacts& each) {
+    return each.alive && can_succeed(each.standing, each.has_database);
+  };
+  const auto newcomer_can = [](const NewcomerFacts& each) {
+    return may_join(each) && can_succeed(each.standing, each.has_database);
+  };
+  return std::ranges::any_of(input.learners, learner_can) ||
+         std::ranges::any_of(input.newcomers, newcomer_can);
+}
+
+// Surplus voters go in the order in which Flux removes them. Otherwise the next removal could take
+// one of the last two voters.
 // The remover may never have seen the rows of old nodes, so it follows the voter that consents.
 auto dispensability(const MemberFacts& voter) {
   const bool has_turn = voter.standing == Standing::kSurplus;
   const WallPoint turn = has_turn ? voter.running_since : WallPoint{};
-  return std::tuple(voter.alive, voter.standing, voter.steps_down, turn, !voter.is_primary, voter.member);
+  return std::tuple(voter.alive, voter.standing, voter.steps_down, turn, !voter.is_primary,
+                    voter.member);
 }
 
 // Empty if the voter keeps its seat.
-std::string reason_to_step_down(const MemberFacts& voter, const PlanInput& input, const MembershipSettings& rules) {
+std::string reason_to_step_down(const MemberFacts& voter, const PlanInput& input,
+                                const MembershipSettings& rules) {
   const std::size_t voters = input.voters.size();
   const std::size_t wanted = seats(input, rules);
-  const std::string too_many = "there are " + std::to_string(voters) + " voters instead of " + std::to_string(wanted);
+  const std::string too_many =
+      "there are " + std::to_string(voters) + " voters instead of " + std::to_string(wanted);
   // Only the operator knows which nodes will stay, and shrinks such a cluster with `leave`.
   const bool operator_decides = input.from_nodes || rules.expected_nodes != 0;
-  if (voter.standing == Standing::kEligible) return voters > wanted && !operator_decides ? too_many : "";
+  if (voter.standing == Standing::kEligible)
+    return voters > wanted && !operator_decides ? too_many : "";
   const std::string it_is = std::string("it is ") + to_text(voter.standing) + ", and ";
-  if (voters > wanted) return it_is + too_many;
+  if (voters > wanted)
+    return it_is + too_many;
   // etcd adds no member while it cannot reach a voter, so here the seat is freed first.
-  const bool has_better = std::ranges::any_of(input.voters, [&](const MemberFacts& other) { return other.standing < voter.standing; });
-  if (voter.standing == Standing::kUnreachable && has_better && successor_waits(input)) return it_is + "an eligible node waits for a seat";
-  if (voters == 2 && has_better && candidates_for_seats(input) == 0) return it_is + "the only other voter could not go on without it";
+  const bool has_better = std::ranges::any_of(
+      input.voters, [&](const MemberFacts& other) { return other.standing < voter.standing; });
+  if (voter.standing == Standing::kUnreachable && has_better && successor_waits(input))
+    return it_is + "an eligible node waits for a seat";
+  if (voters == 2 && has_better && candidates_for_seats(input) == 0)
+    return it_is + "the only other voter could not go on without it";
   return "";
 }
 
 std::string obstacle_to_step_down(const MemberFacts& voter, const PlanInput& input) {
-  if (input.has_older_release) return "the update of all nodes";
-  if (input.paused) return "evictions to be resumed";
-  if (voter.is_primary) return "another node to become the primary";
+  if (input.has_older_release)
+    return "the update of all nodes";
+  if (input.paused)
+    return "evictions to be resumed";
+  if (voter.is_primary)
+    return "another node to become the primary";
   for (const MemberFacts& other : input.voters) {
-    if (&other == &voter) continue;
+    if (&other == &voter)
+      continue;
     const bool stays = other.alive && !other.stopping && !other.leaving;
-    if (!stays) return other.name + " to come back, or to be removed";
+    if (!stays)
+      return other.name + " to come back, or to be removed";
     const bool is_last = input.voters.size() == 2;
-    if (is_last && !other.has_database) return "PostgreSQL to run on " + other.name;
+    if (is_last && !other.has_database)
+      return "PostgreSQL to run on " + other.name;
   }
   return "";
 }
@@ -64,28 +86,40 @@ std::string obstacle_to_step_down(const MemberFacts& voter, const PlanInput& inp
 }  // namespace
 
 std::size_t seats(const PlanInput& input, const MembershipSettings& rules) {
-  return input.instances == 0 ? input.voters.size() : wanted_voters(rules.target_voters, input.instances);
+  return input.instances == 0 ? input.voters.size()
+                              : wanted_voters(rules.target_voters, input.instances);
 }
 
-bool may_join(const NewcomerFacts& newcomer) { return newcomer.fresh && newcomer.listed_for > Duration::zero(); }
+bool may_join(const NewcomerFacts& newcomer) {
+  return newcomer.fresh && newcomer.listed_for > Duration::zero();
+}
 
-bool has_seat_for(Standing standing, bool has_database, const PlanInput& input, const MembershipSettings& rules) {
+bool has_seat_for(Standing standing, bool has_database, const PlanInput& input,
+                  const MembershipSettings& rules) {
   const std::size_t voters = input.voters.size();
   const std::size_t wanted = seats(input, rules);
-  if (standing >= Standing::kUnreachable) return false;
-  // A surplus node is better than an empty seat. But as the second of two voters, it would take the majority with it.
-  if (voters < wanted) return standing == Standing::kEligible || voters > 1 || candidates_for_seats(input) > 1;
-  // The successor of a surplus voter gets its vote first, so that the cluster survives a failure in between.
+  if (standing >= Standing::kUnreachable)
+    return false;
+  // A surplus node is better than an empty seat. But as the second of two voters, it would take the
+  // majority with it.
+  if (voters < wanted)
+    return standing == Standing::kEligible || voters > 1 || candidates_for_seats(input) > 1;
+  // The successor of a surplus voter gets its vote first, so that the cluster survives a failure in
+  // between.
   const bool could_step_down = !input.paused && !input.has_older_release;
-  const bool has_surplus_voter = std::ranges::count(input.voters, Standing::kSurplus, &MemberFacts::standing) > 0;
-  return input.instances != 0 && voters == wanted && has_surplus_voter && could_step_down && can_succeed(standing, has_database);
+  const bool has_surplus_voter =
+      std::ranges::count(input.voters, Standing::kSurplus, &MemberFacts::standing) > 0;
+  return input.instances != 0 && voters == wanted && has_surplus_voter && could_step_down &&
+         can_succeed(standing, has_database);
 }
 
 std::optional<DueStepDown> due_step_down(const PlanInput& input, const MembershipSettings& rules) {
-  if (input.voters.size() < 2) return std::nullopt;
+  if (input.voters.size() < 2)
+    return std::nullopt;
   const MemberFacts& voter = *std::ranges::max_element(input.voters, {}, dispensability);
   std::string reason = reason_to_step_down(voter, input, rules);
-  if (reason.empty()) return std::nullopt;
+  if (reason.empty())
+    return std::nullopt;
   return DueStepDown{&voter, std::move(reason), obstacle_to_step_down(voter, input)};
 }
 

@@ -1,4 +1,5 @@
-// Decides who gets a voter's seat, and who gives one up. The seats move toward the eligible nodes, one change at a time.
+// Decides who gets a voter's seat, and who gives one up. The seats move toward the eligible nodes,
+// one change at a time.
 #pragma once
 
 #include <optional>
@@ -15,7 +16,8 @@ std::size_t seats(const PlanInput& input, const MembershipSettings& rules);
 bool may_join(const NewcomerFacts& newcomer);
 
 // True if a learner or newcomer like this may become a voter.
-bool has_seat_for(Standing standing, bool has_database, const PlanInput& input, const MembershipSettings& rules);
+bool has_seat_for(Standing standing, bool has_database, const PlanInput& input,
+                  const MembershipSettings& rules);
 
 struct DueStepDown {
   const MemberFacts* voter = nullptr;  // in the input
@@ -23,7 +25,8 @@ struct DueStepDown {
   std::string waits_for;  // apart from its consent; empty: nothing
 };
 
-// The live voter that should give up its vote next. That voter and the remover each ask this, and both must find the same.
+// The live voter that should give up its vote next. That voter and the remover each ask this, and
+// both must find the same.
 std::optional<DueStepDown> due_step_down(const PlanInput& input, const MembershipSettings& rules);
 
 }  // namespace fluxpg::supervisor

@@ -1,4 +1,5 @@
-// Decides whether this node may replace a lost majority without an operator: only if that makes no second cluster and loses no commit.
+// Decides whether this node may replace a lost majority without an operator: only if that makes no
+// second cluster and loses no commit.
 #pragma once
 
 #include <optional>
@@ -10,7 +11,8 @@ namespace fluxpg::supervisor {
 
 struct Evidence {
   MajorityLoss loss;
-  std::optional<record::PatroniCluster> keys;  // in this node's own copy of etcd; nullopt: it does not answer
+  // In this node's own copy of etcd; nullopt: it does not answer.
+  std::optional<record::PatroniCluster> keys;
   bool saw_majority_end = false;
 };
 

@@ -1,4 +1,5 @@
-// What this node does when the majority of its cluster is lost, or when the cluster was replaced while the node was away.
+// What this node does when the majority of its cluster is lost, or when the cluster was replaced
+// while the node was away.
 #pragma once
 
 #include <string>
@@ -17,24 +18,41 @@ namespace fluxpg::supervisor {
 class Recovery {
  public:
   // ---- inputs. True if this node has changed its cluster ----
-  void recover(const Now& now, const Observation& observed, const RecoverOrder& order, Effects& out);
+  void recover(const Now& now, const Observation& observed, const RecoverOrder& order,
+               Effects& out);
   void rejoin() { rejoin_.rejoin(); }
-  void take(const Now& now, const Observation& observed, const ConnectionLost& input) { witness_.closed(now, observed, input.endpoint); }
+  void take(const Now& now, const Observation& observed, const ConnectionLost& input) {
+    witness_.closed(now, observed, input.endpoint);
+  }
   void take(const PostgresReplied& input) { survivors_.handle(input); }
-  bool take(const Observation& observed, const EtcdRestored& input, Effects& out) { return restore_.take(input, observed.state, out); }
-  bool take(RestoreCommit, const EtcdReply& reply, Effects& out) { return restore_.committed(reply.observed, reply.result, out); }
-  bool take(SurvivorStatus, const EtcdReply& reply, Effects&) { return survivors_.handle(reply.result), false; }
-  bool take(LookupRead read, const EtcdReply& reply, Effects&) { return rejoin_.handle(reply.observed, read, reply.result), false; }
+  bool take(const Observation& observed, const EtcdRestored& input, Effects& out) {
+    return restore_.take(input, observed.state, out);
+  }
+  bool take(RestoreCommit, const EtcdReply& reply, Effects& out) {
+    return restore_.committed(reply.observed, reply.result, out);
+  }
+  bool take(SurvivorStatus, const EtcdReply& reply, Effects&) {
+    return survivors_.handle(reply.result), false;
+  }
+  bool take(LookupRead read, const EtcdReply& reply, Effects&) {
+    return rejoin_.handle(reply.observed, read, reply.result), false;
+  }
 
-  // Saves who the voters are. If the majority is lost, it also asks each survivor what data it has, and recovers if that is certain.
+  // Saves who the voters are. If the majority is lost, it also asks each survivor what data it has,
+  // and recovers if that is certain.
   void remember_voters(const Now& now, const Observation& observed, Effects& out);
-  // True if this node has changed its cluster. The caller then forgets what it knows of the old one.
+  // True if this node has changed its cluster. The caller then forgets what it knows of the old
+  // one.
   bool tick(const Now& now, const Observation& observed, Effects& out);
 
   // Only one part at a time may start or stop etcd.
-  bool keeps_etcd_down(const NodeState& state) const { return state.is<life::Restoring>() || rejoin_.keeps_etcd_down(); }
+  bool keeps_etcd_down(const NodeState& state) const {
+    return state.is<life::Restoring>() || rejoin_.keeps_etcd_down();
+  }
   // True if a founder must ask other nodes before its etcd starts.
-  bool must_ask_before_start(const Now& now, const Observation& observed) const { return rejoin_.must_ask_before_start(now, observed); }
+  bool must_ask_before_start(const Now& now, const Observation& observed) const {
+    return rejoin_.must_ask_before_start(now, observed);
+  }
 
   // ---- for status ----
   static bool majority_is_lost(const Now& now, const Observation& observed);
@@ -43,7 +61,9 @@ class Recovery {
   // Nodes with data of another cluster, and a recovery that failed.
   void tell_problems(const Now& now, NodeStatus& out) const;
   // The last `recover`, if it was refused within the last minute.
-  std::string refusal(const Now& now) const { return now.boot - refused_at_ < minutes(1) ? refused_ : ""; }
+  std::string refusal(const Now& now) const {
+    return now.boot - refused_at_ < minutes(1) ? refused_ : "";
+  }
 
  private:
   std::string own_doubt(const Now& now, const Observation& observed) const;

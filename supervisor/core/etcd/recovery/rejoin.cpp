@@ -11,16 +11,20 @@ namespace fluxpg::supervisor {
 
 namespace {
 
-constexpr Duration kFewFor = seconds(10);    // a voter of the old cluster may just be restarting
-constexpr Duration kLivesFor = seconds(10);  // etcd must have a leader for so long before this node saves that the majority lives
+constexpr Duration kFewFor = seconds(10);  // a voter of the old cluster may just be restarting
+// etcd must have a leader for so long before this node saves that the majority lives.
+constexpr Duration kLivesFor = seconds(10);
 
-// The names of the live voters that hold data of the old cluster, if they may be its majority. Otherwise empty. Learners do not count.
+// The names of the live voters that hold data of the old cluster, if they may be its majority.
+// Otherwise empty. Learners do not count.
 std::vector<std::string> majority_there(const Observation& observed) {
   std::vector<std::string> names;
   const Shares there = shares(known_voters(observed), [&](const KnownVoter& voter) {
     const bool own = voter.node == observed.self() || voter.member == observed.state.member();
-    const bool lives = own || (observed.alive(voter.node) && observed.info(voter.node)->cluster == observed.state.cluster());
-    if (lives) names.push_back(own ? observed.config.name : observed.info(voter.node)->name);
+    const bool lives = own || (observed.alive(voter.node) &&
+                               observed.info(voter.node)->cluster == observed.state.cluster());
+    if (lives)
+      names.push_back(own ? observed.config.name : observed.info(voter.node)->name);
     return lives;
   });
   return there.possibly() ? names : std::vector<std::string>{};
@@ -28,7 +32,8 @@ std::vector<std::string> majority_there(const Observation& observed) {
 
 std::vector<std::string> names(const std::vector<const gossip::NodeInfo*>& nodes) {
   std::vector<std::string> result;
-  for (const gossip::NodeInfo* node : nodes) result.push_back(node->name);
+  for (const gossip::NodeInfo* node : nodes)
+    result.push_back(node->name);
   return result;
 }
 
@@ -36,11 +41,15 @@ std::vector<std::string> names(const std::vector<const gossip::NodeInfo*>& nodes
 
 // True if a notice told this founder which cluster its data belongs to.
 bool Rejoin::learn(const Observation& observed, Effects& out) const {
-  if (!inquiry_.word()) return false;
+  if (!inquiry_.word())
+    return false;
   const record::RecoveryNotice& word = inquiry_.word()->superseded;
   std::vector<KnownVoter> voters;
-  for (const auto& voter : word.voters) voters.push_back({voter.member, voter.node, voter.name, observed.address_of(voter.node), 0});
-  out.become(remember_members(join_cluster(observed.state, word.cluster, own_seat(observed, word)->member), std::move(voters), {}));
+  for (const auto& voter : word.voters)
+    voters.push_back({voter.member, voter.node, voter.name, observed.address_of(voter.node), 0});
+  out.become(
+      remember_members(join_cluster(observed.state, word.cluster, own_seat(observed, word)->member),
+                       std::move(voters), {}));
   out.warn("the bootstrap plan of this node made cluster " + to_text(word.cluster) +
            ", of which it was a voter: it ended too soon to note it");
   return true;
@@ -50,56 +59,73 @@ bool Rejoin::tick(const Now& now, const Observation& observed, Effects& out) {
   keeps_down_ = needs_operator_ = false;
   problem_.clear();
   doing_.clear();
-  if (observed.state.restore_order() != nullptr) return false;
+  if (observed.state.restore_order() != nullptr)
+    return false;
   const bool unsure = bootstrap_outcome_unknown(observed.state);
-  if (!unsure && !observed.state.cluster()) return false;
+  if (!unsure && !observed.state.cluster())
+    return false;
   const auto others = observed.members_of_other_clusters();
   inquiry_.tick(now, observed, others, observed.host.etcd.is_down(), out);
   if (unsure && learn(observed, out)) {
-    keeps_down_ = observed.host.etcd.is_down();  // the next tick treats it like any member of a replaced cluster
+    // The next tick treats it like any member of a replaced cluster.
+    keeps_down_ = observed.host.etcd.is_down();
     return true;
   }
-  if (told_ && !inquiry_.word()) inquiry_.believe_unproven();  // the operator has confirmed it
-  if (others.empty()) few_since_ = kNever;
+  if (told_ && !inquiry_.word())
+    inquiry_.believe_unproven();  // the operator has confirmed it
+  if (others.empty())
+    few_since_ = kNever;
   if (!inquiry_.word()) {
     report_foreign_clusters(now, observed, others);
     return false;
   }
-  if (!gives_way_) wait(now, observed, others.empty(), out);
+  if (!gives_way_)
+    wait(now, observed, others.empty(), out);
   return gives_way_ && give_way(now, observed, out);
 }
 
 bool Rejoin::must_ask_before_start(const Now& now, const Observation& observed) const {
-  return bootstrap_outcome_unknown(observed.state) && observed.host.etcd_data && observed.host.etcd.is_down() &&
-         !inquiry_.waits_for(now, observed).empty();
+  return bootstrap_outcome_unknown(observed.state) && observed.host.etcd_data &&
+         observed.host.etcd.is_down() && !inquiry_.waits_for(now, observed).empty();
 }
 
-// No notice of a recovery was found yet. Reports why etcd is not started, and which nodes hold data of another cluster.
-void Rejoin::report_foreign_clusters(const Now& now, const Observation& observed, const std::vector<const gossip::NodeInfo*>& others) {
+// No notice of a recovery was found yet. Reports why etcd is not started, and which nodes hold data
+// of another cluster.
+void Rejoin::report_foreign_clusters(const Now& now, const Observation& observed,
+                                     const std::vector<const gossip::NodeInfo*>& others) {
   const std::string waits_for = inquiry_.waits_for(now, observed);
   keeps_down_ = observed.host.etcd.is_down() && !waits_for.empty();
-  if (keeps_down_) doing_.push_back({"starting etcd on existing data", waits_for});
-  if (others.empty() || bootstrap_outcome_unknown(observed.state)) return;
+  if (keeps_down_)
+    doing_.push_back({"starting etcd on existing data", waits_for});
+  if (others.empty() || bootstrap_outcome_unknown(observed.state))
+    return;
   if (observed.state.recovered_from == others.front()->cluster) {
     keeps_down_ = false;
-    problem_ = enumerated(names(others)) + " with data of cluster " + to_text(others.front()->cluster) +
-               " (given up when this node was recovered): it can join this cluster; if its majority lives, the app has two clusters";
+    problem_ = enumerated(names(others)) + " with data of cluster " +
+               to_text(others.front()->cluster) +
+               " (given up when this node was recovered): it can join this cluster; if its "
+               "majority lives, the app has two clusters";
     return;
   }
-  problem_ = others.front()->name + " holds data of another etcd cluster (" + to_text(others.front()->cluster) + ") than this node (" +
+  problem_ = others.front()->name + " holds data of another etcd cluster (" +
+             to_text(others.front()->cluster) + ") than this node (" +
              to_text(observed.state.cluster()) + "): nothing is changed";
-  if (!inquiry_.unproven()) return;
+  if (!inquiry_.unproven())
+    return;
   keeps_down_ = observed.host.etcd.is_down();
   needs_operator_ = true;
-  problem_ += ". It says that it was recovered from " + observed.name_of(inquiry_.unproven()->superseded.node) +
-              ", which was no voter of this node's cluster as far as it knows. If the recovered cluster is the one to keep, run "
+  problem_ += ". It says that it was recovered from " +
+              observed.name_of(inquiry_.unproven()->superseded.node) +
+              ", which was no voter of this node's cluster as far as it knows. If the recovered "
+              "cluster is the one to keep, run "
               "`fluxpgctl recover --rejoin` here";
 }
 
 void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effects& out) {
   const record::RecoveryNotice& word = inquiry_.word()->superseded;
-  const std::string said = std::string(word.automatic ? "a survivor" : "an operator") + " gave up this node's etcd cluster " +
-                           to_text(word.cluster) + " and recovered from " + observed.name_of(word.node) + " as cluster " +
+  const std::string said = std::string(word.automatic ? "a survivor" : "an operator") +
+                           " gave up this node's etcd cluster " + to_text(word.cluster) +
+                           " and recovered from " + observed.name_of(word.node) + " as cluster " +
                            to_text(word.successor);
   const bool lives = follows_leader(now, observed);
   const bool rejected = observed.state.memory()->rejected_recovery == word.successor;
@@ -108,9 +134,12 @@ void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effec
     problem_ = said + "; but its majority " + (lives ? "lives" : "lived on, and is lost now") +
                ", and nothing is changed: the app has two clusters";
     needs_operator_ = !lives;
-    if (!lives) problem_ += ". If the recovered cluster is to stay, run `fluxpgctl recover --rejoin` here";
-    // If this process was stopped together with its etcd, that etcd's last answer is old. So the leader must be seen for a while.
-    if (!lives || now.boot - lives_since_ < kLivesFor || rejected) return;
+    if (!lives)
+      problem_ += ". If the recovered cluster is to stay, run `fluxpgctl recover --rejoin` here";
+    // If this process was stopped together with its etcd, that etcd's last answer is old. So the
+    // leader must be seen for a while.
+    if (!lives || now.boot - lives_since_ < kLivesFor || rejected)
+      return;
     out.warn(problem_);
     out.become(reject_recovery(observed.state, word.successor));
     return;
@@ -121,23 +150,29 @@ void Rejoin::wait(const Now& now, const Observation& observed, bool alone, Effec
     few_since_ = kNever;
     needs_operator_ = true;
     problem_ = said + "; " + enumerated(there) +
-               " with data of the old one would be its majority, so that data is left alone and etcd stays as "
-               "it is. If the recovered cluster is to stay, run `fluxpgctl recover --rejoin` on each of them";
+               " with data of the old one would be its majority, so that data is left alone and "
+               "etcd stays as "
+               "it is. If the recovered cluster is to stay, run `fluxpgctl recover --rejoin` on "
+               "each of them";
     return;
   }
-  if (few_since_ == kNever && !alone) few_since_ = now.boot;
+  if (few_since_ == kNever && !alone)
+    few_since_ = now.boot;
   doing_.push_back(
-      {"joining the recovered cluster " + to_text(inquiry_.word()->answered) + ": " + said, "whether more voters of the old one return"});
-  if (alone || (now.boot - few_since_ < kFewFor && !told_)) return;
+      {"joining the recovered cluster " + to_text(inquiry_.word()->answered) + ": " + said,
+       "whether more voters of the old one return"});
+  if (alone || (now.boot - few_since_ < kFewFor && !told_))
+    return;
   out.warn(said + "; this node sets its data of the old cluster aside and joins");
   gives_way_ = true;
 }
 
 bool Rejoin::give_way(const Now& now, const Observation& observed, Effects& out) {
   keeps_down_ = true;
-  doing_.push_back(
-      {"joining the recovered cluster " + to_text(inquiry_.word()->answered), "etcd to stop and its old data to be set aside"});
-  if (observed.stopping || now.boot < set_aside_at_ + kSetAsideTakes) return false;
+  doing_.push_back({"joining the recovered cluster " + to_text(inquiry_.word()->answered),
+                    "etcd to stop and its old data to be set aside"});
+  if (observed.stopping || now.boot < set_aside_at_ + kSetAsideTakes)
+    return false;
   set_aside_at_ = now.boot;
   if (!observed.host.etcd.is_down()) {
     out.push(StopEtcd{"its cluster was replaced by a recovered one"});

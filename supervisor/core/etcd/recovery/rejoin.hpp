@@ -1,9 +1,11 @@
 // Moves this node to the recovered cluster, after an operator replaced the node's own cluster.
 //
 // The node archives its etcd data and joins the recovered cluster only if both are true:
-// - A voter of its own cluster signed a recovery notice. The notice is read from the recovered cluster's etcd.
+// - A voter of its own cluster signed a recovery notice. The notice is read from the recovered
+//   cluster's etcd.
 // - The live nodes with data of the old cluster are too few to be its majority.
-// A node that finds such a notice after a restart keeps its etcd stopped. Otherwise the old cluster would serve beside the new one.
+// A node that finds such a notice after a restart keeps its etcd stopped. Otherwise the old cluster
+// would serve beside the new one.
 // A majority that never stopped is left alone.
 #pragma once
 
@@ -22,10 +24,14 @@ class Rejoin {
  public:
   // True if this node has changed its cluster. The caller then forgets what it read of the old one.
   bool tick(const Now& now, const Observation& observed, Effects& out);
-  void handle(const Observation& observed, LookupRead purpose, const etcd::Result& result) { inquiry_.handle(observed, purpose, result); }
-  // An operator confirmed that this node may archive its data of the old cluster, even if other nodes hold such data.
+  void handle(const Observation& observed, LookupRead purpose, const etcd::Result& result) {
+    inquiry_.handle(observed, purpose, result);
+  }
+  // An operator confirmed that this node may archive its data of the old cluster, even if other
+  // nodes hold such data.
   void rejoin() { told_ = true; }
-  // True if a founder must ask other nodes before its etcd starts, because it does not know whether its plan was committed.
+  // True if a founder must ask other nodes before its etcd starts, because it does not know whether
+  // its plan was committed.
   bool must_ask_before_start(const Now& now, const Observation& observed) const;
   bool knows_successor() const { return inquiry_.word().has_value(); }
   bool keeps_etcd_down() const { return keeps_down_; }
@@ -35,7 +41,8 @@ class Rejoin {
 
  private:
   bool learn(const Observation& observed, Effects& out) const;
-  void report_foreign_clusters(const Now& now, const Observation& observed, const std::vector<const gossip::NodeInfo*>& others);
+  void report_foreign_clusters(const Now& now, const Observation& observed,
+                               const std::vector<const gossip::NodeInfo*>& others);
   void wait(const Now& now, const Observation& observed, bool alone, Effects& out);
   bool give_way(const Now& now, const Observation& observed, Effects& out);
 

@@ -1,7 +1,9 @@
-// A recovery on this node: a snapshot of its etcd becomes a new cluster with this node as the only voter.
+// A recovery on this node: a snapshot of its etcd becomes a new cluster with this node as the only
+// voter.
 //
-// etcd's --force-new-cluster is not used: it keeps the cluster id, and etcds of the old majority would exit when they meet the new one. A
-// restore under a random token gives a new id. The order is saved to disk before the first step, and a crash can interrupt any step.
+// etcd's --force-new-cluster is not used: it keeps the cluster id, and etcds of the old majority
+// would exit when they meet the new one. A restore under a random token gives a new id. The order
+// is saved to disk before the first step, and a crash can interrupt any step.
 #pragma once
 
 #include <string>
@@ -13,19 +15,23 @@
 
 namespace fluxpg::supervisor {
 
-// Why Patroni is restarted when this node's etcd changes its cluster. Patroni keeps asking the etcd hosts that it was started with, also
-// after a reload, and all of them may belong to the old cluster.
+// Why Patroni is restarted when this node's etcd changes its cluster. Patroni keeps asking the etcd
+// hosts that it was started with, also after a reload, and all of them may belong to the old
+// cluster.
 constexpr const char* kAnotherCluster =
-    "this node's etcd is of another cluster now, and Patroni asks only the hosts that it was started with";
+    "this node's etcd is of another cluster now, and Patroni asks only the hosts that it was "
+    "started with";
 
 class Restore {
  public:
   // Returns why the command is refused, in one sentence. Empty: it begins.
-  std::string begin(const Now& now, const Observation& observed, const MajorityLoss& loss, const RecoverOrder& order, Effects& out);
+  std::string begin(const Now& now, const Observation& observed, const MajorityLoss& loss,
+                    const RecoverOrder& order, Effects& out);
   // The caller is certain that this node has every commit, and that the majority cannot return.
   void begin_unasked(const Now& now, const Observation& observed, Effects& out);
   void tick(const Now& now, const Observation& observed, Effects& out);
-  // Both return true if this node has left its old cluster behind. The caller then forgets what it read of that cluster.
+  // Both return true if this node has left its old cluster behind. The caller then forgets what it
+  // read of that cluster.
   bool take(const EtcdRestored& restored, const NodeState& state, Effects& out);
   bool committed(const Observation& observed, const etcd::Result& result, Effects& out);
   const std::string& problem() const { return problem_; }

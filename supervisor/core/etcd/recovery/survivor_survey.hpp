@@ -1,4 +1,5 @@
-// Finds out what data each live node still has, and which voters are missing, while the majority is lost.
+// Finds out what data each live node still has, and which voters are missing, while the majority is
+// lost.
 #pragma once
 
 #include <map>
@@ -10,13 +11,16 @@
 
 namespace fluxpg::supervisor {
 
-// The cluster that `status` reports on: that of this node's data. A node without data reports on the one whose list it reads.
+// The cluster that `status` reports on: that of this node's data. A node without data reports on
+// the one whose list it reads.
 ClusterId reported_cluster(const Observation& observed);
 // True if the node answers and has no data of another cluster. Always true for this node itself.
 bool counts_as_live(const Observation& observed, const NodeId& node);
-// True if a voter's etcd works, as far as this node can tell. `status` counts these as live, and how many more failures they survive.
+// True if a voter's etcd works, as far as this node can tell. `status` counts these as live, and
+// how many more failures they survive.
 bool etcd_works(const Now& now, const Observation& observed, const NodeId& node);
-// True if this node's etcd follows a leader. A learner holds no election, so it names its last leader for ever.
+// True if this node's etcd follows a leader. A learner holds no election, so it names its last
+// leader for ever.
 bool follows_leader(const Now& now, const Observation& observed);
 
 class SurvivorSurvey {
@@ -35,7 +39,8 @@ class SurvivorSurvey {
     Answer answer;
     TimePoint asked_at;
   };
-  Survivor survivor(const Now& now, const Observation& observed, const gossip::NodeInfo& info, const std::vector<KnownVoter>& voters) const;
+  Survivor survivor(const Now& now, const Observation& observed, const gossip::NodeInfo& info,
+                    const std::vector<KnownVoter>& voters) const;
 
   std::optional<etcd::RangeResult> keys_;
   TimePoint asked_at_ = kNever;

@@ -7,11 +7,14 @@
 namespace fluxpg::supervisor {
 
 namespace {
-constexpr Duration kJustHeard = seconds(6);      // a connection over a broken link closes, too, but only after 10 s
-constexpr Duration kElectionTakes = seconds(8);  // etcd's leader may end first. Patroni's leader key outlasts this time.
+// A connection over a broken link closes, too, but only after 10 s.
+constexpr Duration kJustHeard = seconds(6);
+// etcd's leader may end first. Patroni's leader key outlasts this time.
+constexpr Duration kElectionTakes = seconds(8);
 constexpr Duration kInFlight = seconds(1);
-constexpr Duration kStopTakes = minutes(2);    // in a planned stop, etcd outlives the daemon
-constexpr Duration kLookedAway = seconds(15);  // between two ticks; voters need longer to restart and replace a primary
+constexpr Duration kStopTakes = minutes(2);  // in a planned stop, etcd outlives the daemon
+// Between two ticks; voters need longer to restart and replace a primary.
+constexpr Duration kLookedAway = seconds(15);
 }  // namespace
 
 TimePoint last_heard(const gossip::MemberView& member) {
@@ -21,31 +24,41 @@ TimePoint last_heard(const gossip::MemberView& member) {
 
 void Witness::closed(const Now& now, const Observation& observed, const Endpoint& endpoint) {
   for (const auto& [id, member] : observed.gossip.members()) {
-    if (!member.info.listens_at(endpoint)) continue;
+    if (!member.info.listens_at(endpoint))
+      continue;
     const bool just_back = member.state == gossip::State::kAlive && member.since > in_touch_at_;
-    const bool was_silent = member.state == gossip::State::kDead || just_back || now.boot - last_heard(member) > kJustHeard;
-    if (was_silent) continue;
+    const bool was_silent = member.state == gossip::State::kDead || just_back ||
+                            now.boot - last_heard(member) > kJustHeard;
+    if (was_silent)
+      continue;
     const bool planned = member.info.stopping || member.state == gossip::State::kLeft;
-    ended_.try_emplace(id, End{now.boot + kInFlight, now.boot + (planned ? kStopTakes : kInFlight)});
+    ended_.try_emplace(id,
+                       End{now.boot + kInFlight, now.boot + (planned ? kStopTakes : kInFlight)});
   }
 }
 
 void Witness::tick(const Now& now, const Observation& observed) {
   const bool looked_away = now.boot - ticked_at_ > kLookedAway;
-  if (looked_away || cluster_ != observed.state.cluster()) *this = {};
+  if (looked_away || cluster_ != observed.state.cluster())
+    *this = {};
   cluster_ = observed.state.cluster();
   ticked_at_ = now.boot;
-  if (observed.view.own_has_leader(now) && observed.view.list_is_current(now)) in_touch_at_ = now.boot;
+  if (observed.view.own_has_leader(now) && observed.view.list_is_current(now))
+    in_touch_at_ = now.boot;
   std::erase_if(ended_, [&observed](const auto& entry) {
     const gossip::MemberView* member = observed.heard(entry.first);
-    if (member == nullptr) return true;
-    return last_heard(*member) > entry.second.daemon || observed.liveness.last_answer(entry.first) > entry.second.etcd;
+    if (member == nullptr)
+      return true;
+    return last_heard(*member) > entry.second.daemon ||
+           observed.liveness.last_answer(entry.first) > entry.second.etcd;
   });
   const auto may_run = [&](const KnownVoter& voter) {
-    return !ended_.contains(voter.node) && observed.node_at_same_address(now, voter.node) == nullptr;
+    return !ended_.contains(voter.node) &&
+           observed.node_at_same_address(now, voter.node) == nullptr;
   };
   const bool in_touch = now.boot - in_touch_at_ < kElectionTakes;
-  saw_ = !ended_.empty() && (saw_ || in_touch) && !shares(known_voters(observed), may_run).possibly();
+  saw_ =
+      !ended_.empty() && (saw_ || in_touch) && !shares(known_voters(observed), may_run).possibly();
 }
 
 }  // namespace fluxpg::supervisor

@@ -1,8 +1,9 @@
 // Tells a majority that ended from one that only fell silent.
 //
-// Silent voters may be cut off from this node, elect another primary and take commits before they lose their disks. Nothing on this node
-// would show that. A host closes the connections of a process that ends, and a broken link does not. So this node's copy of etcd is the
-// cluster's last state if the node was in touch with the majority until it saw those connections close.
+// Silent voters may be cut off from this node, elect another primary and take commits before they
+// lose their disks. Nothing on this node would show that. A host closes the connections of a
+// process that ends, and a broken link does not. So this node's copy of etcd is the cluster's last
+// state if the node was in touch with the majority until it saw those connections close.
 #pragma once
 
 #include <map>
@@ -19,7 +20,8 @@ class Witness {
   // To be called before gossip learns of it.
   void closed(const Now& now, const Observation& observed, const Endpoint& endpoint);
   void tick(const Now& now, const Observation& observed);
-  // True if so many voters ended that the others are no majority, and none of them has been heard since.
+  // True if so many voters ended that the others are no majority, and none of them has been heard
+  // since.
   bool saw_majority_end() const { return saw_; }
 
  private:

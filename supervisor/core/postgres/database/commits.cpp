@@ -8,19 +8,23 @@ namespace fluxpg::supervisor {
 
 namespace {
 
-// /sync keeps the names of lost standbys while commits wait, so a name there does not prove that it streams.
+// /sync keeps the names of lost standbys while commits wait, so a name there does not prove that it
+// streams.
 bool confirms(const record::PatroniCluster& cluster, const std::string& name) {
   const auto member = cluster.members.find(name);
-  return cluster.sync_primary == cluster.primary && contains(cluster.standbys, name) && member != cluster.members.end() &&
-         member->second.streams.value_or(true);
+  return cluster.sync_primary == cluster.primary && contains(cluster.standbys, name) &&
+         member != cluster.members.end() && member->second.streams.value_or(true);
 }
 
-// The key of a dead node says "streaming" until it expires. After a lost disk, gossip knows two nodes with one name.
+// The key of a dead node says "streaming" until it expires. After a lost disk, gossip knows two
+// nodes with one name.
 bool has_died(const Now& now, const Observation& observed, const std::string& name) {
   bool known = false;
   for (const auto& [id, member] : observed.gossip.members()) {
-    if (member.info.name != name) continue;
-    if (observed.alive(id) || observed.reachable_only_through_etcd(now, id)) return false;
+    if (member.info.name != name)
+      continue;
+    if (observed.alive(id) || observed.reachable_only_through_etcd(now, id))
+      return false;
     known = true;
   }
   return known && name != observed.config.name;
@@ -28,55 +32,80 @@ bool has_died(const Now& now, const Observation& observed, const std::string& na
 
 }  // namespace
 
-Commits commits(const Now& now, const record::PatroniCluster& cluster, const Observation& observed) {
-  if (cluster.primary.empty() || !observed.view.list_is_current(now)) return Commits::kUnknown;
-  if (!cluster.quorum_commit) return Commits::kAsynchronous;
-  if (cluster.sync_primary != cluster.primary) return Commits::kUnknown;
+Commits commits(const Now& now, const record::PatroniCluster& cluster,
+                const Observation& observed) {
+  if (cluster.primary.empty() || !observed.view.list_is_current(now))
+    return Commits::kUnknown;
+  if (!cluster.quorum_commit)
+    return Commits::kAsynchronous;
+  if (cluster.sync_primary != cluster.primary)
+    return Commits::kUnknown;
   const auto primary = cluster.members.find(cluster.primary);
-  if (primary != cluster.members.end() && primary->second.waits_for_standby) return Commits::kWaiting;
+  if (primary != cluster.members.end() && primary->second.waits_for_standby)
+    return Commits::kWaiting;
   if (cluster.standbys.empty()) {
-    if (cluster.strict_commit) return Commits::kWaiting;
-    const bool single = observed.instances == 0 ? observed.view.list().members.size() == 1 : observed.instances == 1;
+    if (cluster.strict_commit)
+      return Commits::kWaiting;
+    const bool single = observed.instances == 0 ? observed.view.list().members.size() == 1
+                                                : observed.instances == 1;
     return single ? Commits::kSingleNode : Commits::kOneDisk;
   }
-  const auto missing = std::ranges::count_if(
-      cluster.standbys, [&](const std::string& name) { return !confirms(cluster, name) || has_died(now, observed, name); });
-  return missing > cluster.quorum || missing == std::ssize(cluster.standbys) ? Commits::kWaiting : Commits::kReplicated;
+  const auto missing = std::ranges::count_if(cluster.standbys, [&](const std::string& name) {
+    return !confirms(cluster, name) || has_died(now, observed, name);
+  });
+  return missing > cluster.quorum || missing == std::ssize(cluster.standbys) ? Commits::kWaiting
+                                                                             : Commits::kReplicated;
 }
 
 std::string commits_problem(Commits state, const record::PatroniCluster& cluster) {
   if (state == Commits::kOneDisk)
     return "commits are on one disk only: the primary " + cluster.primary +
            " has no standby, and they are lost if its disk is. Bring a standby back";
-  if (state != Commits::kWaiting) return "";
-  return "commits wait for a standby: too few are known to stream from the primary " + cluster.primary +
-         (cluster.strict_commit ? ". In strict mode it never falls back to asynchronous commits, so bring a standby back"
-                                : ". After 30 s without any standby it falls back to asynchronous commits");
+  if (state != Commits::kWaiting)
+    return "";
+  return "commits wait for a standby: too few are known to stream from the primary " +
+         cluster.primary +
+         (cluster.strict_commit
+              ? ". In strict mode it never falls back to asynchronous commits, so bring a standby "
+                "back"
+              : ". After 30 s without any standby it falls back to asynchronous commits");
 }
 
 std::string missing_primary(const record::PatroniCluster& cluster, const Observation& observed) {
-  if (cluster.members.empty() || !cluster.primary.empty()) return "";
+  if (cluster.members.empty() || !cluster.primary.empty())
+    return "";
   // Gossip tells of a new primary before this node reads Patroni's keys again.
-  const bool known = observed.postgres.role == PostgresRole::kPrimary || observed.another_is_primary();
-  if (known) return "";
+  const bool known =
+      observed.postgres.role == PostgresRole::kPrimary || observed.another_is_primary();
+  if (known)
+    return "";
   std::string text = "PostgreSQL has no primary, so nothing can be written";
   const auto* blocker = find_where(cluster.members, [&cluster](const auto& member) {
-    return member.second.standing == to_text(Standing::kUnreachable) && contains(cluster.standbys, member.first);
+    return member.second.standing == to_text(Standing::kUnreachable) &&
+           contains(cluster.standbys, member.first);
   });
-  if (blocker == nullptr) return text;
-  return text + ". The latest commits may be only on " + blocker->first + ", which the others cannot reach: open its ports";
+  if (blocker == nullptr)
+    return text;
+  return text + ". The latest commits may be only on " + blocker->first +
+         ", which the others cannot reach: open its ports";
 }
 
-std::vector<std::string> nodes_that_confirm_nothing(const record::PatroniCluster& cluster, const Observation& observed) {
+std::vector<std::string> nodes_that_confirm_nothing(const record::PatroniCluster& cluster,
+                                                    const Observation& observed) {
   std::vector<std::string> names;
-  if (cluster.primary.empty() || !cluster.quorum_commit || cluster.paused) return names;
+  if (cluster.primary.empty() || !cluster.quorum_commit || cluster.paused)
+    return names;
   const auto check = [&](const std::string& name) {
-    const bool streams_in_reserve = cluster.is_in_reserve(name) && cluster.members.at(name).streams.value_or(true);
-    if (name != cluster.primary && !confirms(cluster, name) && !streams_in_reserve) names.push_back(name);
+    const bool streams_in_reserve =
+        cluster.is_in_reserve(name) && cluster.members.at(name).streams.value_or(true);
+    if (name != cluster.primary && !confirms(cluster, name) && !streams_in_reserve)
+      names.push_back(name);
   };
-  if (!observed.state.leave) check(observed.config.name);
+  if (!observed.state.leave)
+    check(observed.config.name);
   for (const auto& [id, member] : observed.gossip.members()) {
-    if (member.state == gossip::State::kAlive && !member.info.leaving) check(member.info.name);
+    if (member.state == gossip::State::kAlive && !member.info.leaving)
+      check(member.info.name);
   }
   return names;
 }

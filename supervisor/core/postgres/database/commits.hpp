@@ -16,6 +16,7 @@ Commits commits(const Now& now, const record::PatroniCluster& cluster, const Obs
 // What an operator must know about this state. Empty: it is as intended, or not known.
 std::string commits_problem(Commits state, const record::PatroniCluster& cluster);
 // Live nodes whose PostgreSQL does not confirm commits yet. It takes some seconds after a start.
-std::vector<std::string> nodes_that_confirm_nothing(const record::PatroniCluster& cluster, const Observation& observed);
+std::vector<std::string> nodes_that_confirm_nothing(const record::PatroniCluster& cluster,
+                                                    const Observation& observed);
 
 }  // namespace fluxpg::supervisor

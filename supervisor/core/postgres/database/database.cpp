@@ -8,20 +8,25 @@ namespace fluxpg::supervisor {
 
 // A Patroni that runs is told its new address.
 bool Database::may_run_patroni(const Observation& observed, Effects& out) {
-  if (patroni_is_held_ || observed.standing(observed.self()) == Standing::kTwin) return false;
-  if (!observed.host_known) return true;
+  if (patroni_is_held_ || observed.standing(observed.self()) == Standing::kTwin)
+    return false;
+  if (!observed.host_known)
+    return true;
   const std::string name = next_name(observed, cluster());
-  if (!name.empty() && !std::exchange(takes_name_, true)) out.push(TakeName{name});
-  if (observed.host.patroni.is_up()) return name.empty();
+  if (!name.empty() && !std::exchange(takes_name_, true))
+    out.push(TakeName{name});
+  if (observed.host.patroni.is_up())
+    return name.empty();
   return name.empty() && name_is_used_at(observed, cluster()).empty();
 }
 
 void Database::tick(const Now& now, const Observation& observed, bool is_remover, Effects& out) {
   OfCluster& c = of_cluster_;
   c.defaults.tick(now, observed, is_remover, out);
-  // Data of an abandoned cluster can be the last copy, and win the election. Then it is the database, and must not wait for a clone.
-  if (observed.state.clones_postgres && observed.postgres.role == PostgresRole::kPrimary && c.failover.holds_leader_key(observed) &&
-      cluster().sync_primary == observed.config.name) {
+  // Data of an abandoned cluster can be the last copy, and win the election. Then it is the
+  // database, and must not wait for a clone.
+  if (observed.state.clones_postgres && observed.postgres.role == PostgresRole::kPrimary &&
+      c.failover.holds_leader_key(observed) && cluster().sync_primary == observed.config.name) {
     NodeState next = observed.state;
     next.clones_postgres = false;
     out.become(std::move(next));
@@ -30,7 +35,8 @@ void Database::tick(const Now& now, const Observation& observed, bool is_remover
   c.failover.tick(now, observed, out);
   c.failover.clean_up(now, observed, is_remover, out);
   c.patroni.release_slots(c.failover.departures().slot_holders());
-  if (c.failover.ready() && may_run_patroni(observed, out)) c.patroni.tick(now, observed, c.failover.keys().all_use_names(), out);
+  if (c.failover.ready() && may_run_patroni(observed, out))
+    c.patroni.tick(now, observed, c.failover.keys().all_use_names(), out);
   routes_.tick(now, observed, cluster(), c.failover.departures().nodes(), out);
 }
 

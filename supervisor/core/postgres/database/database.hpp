@@ -1,4 +1,5 @@
-// Takes care of PostgreSQL on this node: Patroni and its settings, the first set-up, failover and the routes of HAProxy.
+// Takes care of PostgreSQL on this node: Patroni and its settings, the first set-up, failover and
+// the routes of HAProxy.
 #pragma once
 
 #include "supervisor/core/postgres/database/database_servers.hpp"
@@ -18,11 +19,21 @@ class Database {
   void take(SetupProgressStep step, const EtcdReply& reply, Effects& out) {
     of_cluster_.setup.handle(reply.observed, step, reply.result, out);
   }
-  void take(FailoverStep step, const EtcdReply& reply, Effects& out) { of_cluster_.failover.handle(step, reply, out); }
-  void take(PrimaryStatus tag, const EtcdReply& reply, Effects&) { of_cluster_.failover.handle(tag, reply); }
-  void take(const Now& now, const PostgresReplied& input) { of_cluster_.failover.handle(now, input); }
-  void take(const Now& now, const WalReceiverEnded& input, Effects& out) { of_cluster_.failover.handle(now, input, out); }
-  bool take(const Now& now, const PrimarySick& input) { return of_cluster_.failover.handle(now, input); }
+  void take(FailoverStep step, const EtcdReply& reply, Effects& out) {
+    of_cluster_.failover.handle(step, reply, out);
+  }
+  void take(PrimaryStatus tag, const EtcdReply& reply, Effects&) {
+    of_cluster_.failover.handle(tag, reply);
+  }
+  void take(const Now& now, const PostgresReplied& input) {
+    of_cluster_.failover.handle(now, input);
+  }
+  void take(const Now& now, const WalReceiverEnded& input, Effects& out) {
+    of_cluster_.failover.handle(now, input, out);
+  }
+  bool take(const Now& now, const PrimarySick& input) {
+    return of_cluster_.failover.handle(now, input);
+  }
   void take(const SetupSeen& input) { of_cluster_.setup.handle(input); }
   void take(const Now& now, const SetupStepEnded& input) { of_cluster_.setup.handle(now, input); }
 
@@ -34,10 +45,13 @@ class Database {
   // This node has changed its cluster.
   void forget_cluster() { of_cluster_ = {}; }
 
-  // True if Patroni should run here, and has no key in etcd. Before the first primary has written `status`, it need not have one.
+  // True if Patroni should run here, and has no key in etcd. Before the first primary has written
+  // `status`, it need not have one.
   bool patroni_is_silent(const Observation& observed) const {
-    if (patroni_is_held_) return false;
-    return patroni().is_configured() && !cluster().status.empty() && !cluster().members.contains(observed.config.name);
+    if (patroni_is_held_)
+      return false;
+    return patroni().is_configured() && !cluster().status.empty() &&
+           !cluster().members.contains(observed.config.name);
   }
 
   // ---- for status ----

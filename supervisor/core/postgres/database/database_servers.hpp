@@ -1,4 +1,5 @@
-// The other nodes to which this node's HAProxy may send clients. HAProxy itself finds the primary among them.
+// The other nodes to which this node's HAProxy may send clients. HAProxy itself finds the primary
+// among them.
 #pragma once
 
 #include <optional>
@@ -10,20 +11,23 @@
 
 namespace fluxpg::supervisor {
 
-// Each costs HAProxy memory and health checks. In a larger cluster, those that lead or may soon lead come first.
+// Each costs HAProxy memory and health checks. In a larger cluster, those that lead or may soon
+// lead come first.
 constexpr std::size_t kMaxDatabaseServers = 31;
 
 // The nodes that were saved before the last restart, until gossip has found them again.
 std::vector<DatabaseServer> remembered_servers(const AgentConfig& config, const NodeState& state);
 // `before`: the result of the last call, or the remembered ones.
-std::vector<DatabaseServer> database_servers(const Now& now, const Observation& observed, const record::PatroniCluster& patroni,
-                                             const std::vector<DatabaseServer>& before, const std::set<NodeId>& departed = {});
+std::vector<DatabaseServer> database_servers(const Now& now, const Observation& observed,
+                                             const record::PatroniCluster& patroni,
+                                             const std::vector<DatabaseServer>& before,
+                                             const std::set<NodeId>& departed = {});
 
 // Passes each change to HAProxy.
 class ClientRoutes {
  public:
-  void tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, const std::set<NodeId>& departed,
-            Effects& out);
+  void tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni,
+            const std::set<NodeId>& departed, Effects& out);
 
  private:
   std::optional<std::vector<DatabaseServer>> told_;

@@ -33,7 +33,8 @@ bool is_stopped(const SetupProgress& progress, const std::vector<SetupStep>& ste
 SetupProgress fail(SetupProgress progress, const std::vector<SetupStep>& steps, std::string error) {
   const std::string name = std::exchange(progress.running, "");
   // There is room for one failure, and a file whose failure is forgotten would run again.
-  if (is_stopped(progress, steps)) return progress;
+  if (is_stopped(progress, steps))
+    return progress;
   const SetupStep* step = find(steps, name);
   progress.failed = name;
   progress.content = step == nullptr ? "" : step->content;
@@ -42,27 +43,34 @@ SetupProgress fail(SetupProgress progress, const std::vector<SetupStep>& steps, 
   return progress;
 }
 
-// A script may write files into the folder, and these must not become steps. So steps come and go only after a failure.
-void refresh(std::vector<SetupStep>& steps, const std::vector<SetupStep>& found, const SetupProgress& progress) {
+// A script may write files into the folder, and these must not become steps. So steps come and go
+// only after a failure.
+void refresh(std::vector<SetupStep>& steps, const std::vector<SetupStep>& found,
+             const SetupProgress& progress) {
   if (!progress.failed.empty()) {
     steps = found;
     return;
   }
   for (SetupStep& step : steps) {
-    if (const SetupStep* present = find(found, step.name)) step.content = present->content;
+    if (const SetupStep* present = find(found, step.name))
+      step.content = present->content;
   }
 }
 
 }  // namespace
 
-std::optional<SetupProgress> next_progress(SetupProgress progress, const std::vector<SetupStep>& steps, const NodeId& self,
+std::optional<SetupProgress> next_progress(SetupProgress progress,
+                                           const std::vector<SetupStep>& steps, const NodeId& self,
                                            const SetupWork& work) {
   if (!progress.running.empty()) {
     const bool own = progress.node == self && progress.running == work.step;
-    if (own && !work.error) return std::nullopt;
-    if (own && !work.error->empty()) return fail(std::move(progress), steps, *work.error);
+    if (own && !work.error)
+      return std::nullopt;
+    if (own && !work.error->empty())
+      return fail(std::move(progress), steps, *work.error);
     if (own) {
-      if (progress.failed == progress.running) progress.failed = progress.content = progress.error = "";
+      if (progress.failed == progress.running)
+        progress.failed = progress.content = progress.error = "";
       progress.done.push_back(std::exchange(progress.running, ""));
       return progress;
     }
@@ -70,7 +78,8 @@ std::optional<SetupProgress> next_progress(SetupProgress progress, const std::ve
     if (!is_repeatable(steps, progress.running))
       return fail(std::move(progress), steps, "it was interrupted, and may have been run in part");
   }
-  if (find(steps, progress.failed) == nullptr) progress.failed = progress.content = progress.error = "";
+  if (find(steps, progress.failed) == nullptr)
+    progress.failed = progress.content = progress.error = "";
   const auto is_done = [&](const SetupStep& step) { return contains(progress.done, step.name); };
   const auto next = std::ranges::find_if_not(steps, is_done);
   if (next == steps.end()) {
@@ -78,60 +87,86 @@ std::optional<SetupProgress> next_progress(SetupProgress progress, const std::ve
     progress.running.clear();
     return progress;
   }
-  if (!next->repeatable && is_stopped(progress, steps)) return std::nullopt;
+  if (!next->repeatable && is_stopped(progress, steps))
+    return std::nullopt;
   progress.running = next->name;
   progress.node = self;
   return progress;
 }
 
 void DatabaseSetup::tick(const Now& now, const Observation& observed, Effects& out) {
-  if (!steps_) steps_ = observed.config.setup;
+  if (!steps_)
+    steps_ = observed.config.setup;
   primary_ = observed.postgres.role == PostgresRole::kPrimary;
   const bool concerned = primary_ || is_closed_ || !work_.step.empty() || !steps_->empty();
-  if (is_settled() || !concerned || !observed.config.runs_patroni || !observed.view.patroni_initialized() || now.boot < next_) return;
+  if (is_settled() || !concerned || !observed.config.runs_patroni ||
+      !observed.view.patroni_initialized() || now.boot < next_)
+    return;
   // A read from before the last write would begin the same step again.
-  if (std::exchange(asking_, true)) return;
+  if (std::exchange(asking_, true))
+    return;
   pauses_ = now.boot < pause_ends_;
   next_ = now.boot + kEvery;
-  out.ask(Step::kRead, observed.view.voter(), etcd::Range{record::setup_key(observed.config.app), false, false, 1, false}, kAnswerWithin);
+  out.ask(Step::kRead, observed.view.voter(),
+          etcd::Range{record::setup_key(observed.config.app), false, false, 1, false},
+          kAnswerWithin);
 }
 
-void DatabaseSetup::handle(const Observation& observed, SetupProgressStep step, const etcd::Result& result, Effects& out) {
+void DatabaseSetup::handle(const Observation& observed, SetupProgressStep step,
+                           const etcd::Result& result, Effects& out) {
   asking_ = false;
-  if (!result || !steps_) return;  // tick() reads it again
+  if (!result || !steps_)
+    return;  // tick() reads it again
   if (step == Step::kRead) {
-    if (const auto* range = std::get_if<etcd::RangeResult>(&*result)) read(observed, *range, out);
-  } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*result); txn != nullptr && txn->succeeded) {
+    if (const auto* range = std::get_if<etcd::RangeResult>(&*result))
+      read(observed, *range, out);
+  } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*result);
+             txn != nullptr && txn->succeeded) {
     progress_ = writing_;
     next_ = TimePoint{};
     run(out);
   }
 }
 
-void DatabaseSetup::read(const Observation& observed, const etcd::RangeResult& range, Effects& out) {
-  const auto progress = range.kvs.empty() ? SetupProgress{true, {}} : record::setup_from_json(range.kvs.front().value);
-  progress_ = progress ? *progress : SetupProgress{false, {}, "", {}, "its record in etcd", "", progress.error()};
+void DatabaseSetup::read(const Observation& observed, const etcd::RangeResult& range,
+                         Effects& out) {
+  const auto progress = range.kvs.empty() ? SetupProgress{true, {}}
+                                          : record::setup_from_json(range.kvs.front().value);
+  progress_ = progress
+                  ? *progress
+                  : SetupProgress{false, {}, "", {}, "its record in etcd", "", progress.error()};
   has_read_ = true;
   has_key_ = !range.kvs.empty();
   const std::string stopped = problem(observed);
-  if (!stopped.empty() && stopped != told_) out.warn(stopped);
+  if (!stopped.empty() && stopped != told_)
+    out.warn(stopped);
   told_ = stopped;
-  const bool own = progress_.node == observed.self() && progress_.running == work_.step && !work_.step.empty();
-  if (own && !started_) return run(out);  // the answer to the write was lost
-  if (is_settled() || !progress || !(primary_ || own)) return;
-  if (!has_key_) return admit(out);
+  const bool own =
+      progress_.node == observed.self() && progress_.running == work_.step && !work_.step.empty();
+  if (own && !started_)
+    return run(out);  // the answer to the write was lost
+  if (is_settled() || !progress || !(primary_ || own))
+    return;
+  if (!has_key_)
+    return admit(out);
   advance(observed, range.kvs.front(), out);
 }
 
-void DatabaseSetup::advance(const Observation& observed, const etcd::KeyValue& stored, Effects& out) {
+void DatabaseSetup::advance(const Observation& observed, const etcd::KeyValue& stored,
+                            Effects& out) {
   std::vector<SetupStep> steps = *steps_;
-  // If etcd's data was lost, the set-up counts as finished, and nobody knows which files have run. The other steps can be made up for.
-  if (progress_.finished) std::erase_if(steps, [](const SetupStep& step) { return !step.repeatable; });
+  // If etcd's data was lost, the set-up counts as finished, and nobody knows which files have run.
+  // The other steps can be made up for.
+  if (progress_.finished)
+    std::erase_if(steps, [](const SetupStep& step) { return !step.repeatable; });
   const auto next = next_progress(progress_, steps, observed.self(), work_);
-  if (!next) return;
-  if (progress_.finished && next->running.empty() && *next == progress_) return admit(out);
+  if (!next)
+    return;
+  if (progress_.finished && next->running.empty() && *next == progress_)
+    return admit(out);
   if (!next->running.empty()) {
-    if (pauses_) return;
+    if (pauses_)
+      return;
     work_ = {next->running, std::nullopt};
     started_ = false;
   }
@@ -139,18 +174,21 @@ void DatabaseSetup::advance(const Observation& observed, const etcd::KeyValue& s
   asking_ = true;
   const std::string key = record::setup_key(observed.config.app);
   out.ask(Step::kWrite, observed.view.voter(),
-          etcd::Txn{{{etcd::Compare::What::kModRevision, key, stored.mod_revision}}, {etcd::Put{key, record::to_json(writing_), {}}}},
+          etcd::Txn{{{etcd::Compare::What::kModRevision, key, stored.mod_revision}},
+                    {etcd::Put{key, record::to_json(writing_), {}}}},
           kAnswerWithin);
 }
 
 void DatabaseSetup::run(Effects& out) {
-  if (progress_.running.empty() || std::exchange(started_, true)) return;
+  if (progress_.running.empty() || std::exchange(started_, true))
+    return;
   out.info("the first set-up of the database: " + progress_.running);
   out.push(RunSetupStep{progress_.running});
 }
 
 void DatabaseSetup::admit(Effects& out) {
-  if (!primary_ || pauses_ || admits_ || !doubt().empty()) return;
+  if (!primary_ || pauses_ || admits_ || !doubt().empty())
+    return;
   admits_ = true;
   out.info(std::string("the first set-up of the database: ") + kAdmitClients);
   out.push(RunSetupStep{kAdmitClients});
@@ -158,9 +196,13 @@ void DatabaseSetup::admit(Effects& out) {
 
 std::string DatabaseSetup::doubt() const {
   // An operator who deletes the key takes the database as it is.
-  if (!is_closed_ || !has_key_ || !progress_.finished) return "";
-  if (is_restored_) return "the database comes from a backup of a time before its set-up had ended";
-  const auto is_unrecorded = [&](const SetupStep& step) { return !step.repeatable && !contains(progress_.done, step.name); };
+  if (!is_closed_ || !has_key_ || !progress_.finished)
+    return "";
+  if (is_restored_)
+    return "the database comes from a backup of a time before its set-up had ended";
+  const auto is_unrecorded = [&](const SetupStep& step) {
+    return !step.repeatable && !contains(progress_.done, step.name);
+  };
   const SetupStep* file = find_where(*steps_, is_unrecorded);
   return file == nullptr ? "" : "etcd has no record of whether " + file->name + " has run";
 }
@@ -169,57 +211,76 @@ void DatabaseSetup::handle(const Now& now, const SetupStepEnded& ended) {
   if (ended.step == kAdmitClients) {
     admits_ = false;
     admit_error_ = ended.error;
-    if (ended.error.empty()) is_closed_ = false;
+    if (ended.error.empty())
+      is_closed_ = false;
   } else if (ended.step == work_.step) {
     work_.error = ended.error;
   } else {
     return;  // it has counted as interrupted, and another step has begun
   }
-  pause_ = ended.error.empty() ? Duration::zero() : std::clamp<Duration>(pause_ * 2, kEvery, kLongestPause);
+  pause_ = ended.error.empty() ? Duration::zero()
+                               : std::clamp<Duration>(pause_ * 2, kEvery, kLongestPause);
   pause_ends_ = now.boot + pause_;
   next_ = TimePoint{};
 }
 
 void DatabaseSetup::handle(const SetupSeen& seen) {
-  if (seen.is_closed && !is_closed_) next_ = TimePoint{};
+  if (seen.is_closed && !is_closed_)
+    next_ = TimePoint{};
   is_closed_ = seen.is_closed;
   is_restored_ = seen.is_restored;
-  // If the running file fails, the content that has run must be recorded, and not a correction that came meanwhile.
+  // If the running file fails, the content that has run must be recorded, and not a correction that
+  // came meanwhile.
   const bool works = progress_.running == work_.step && !work_.step.empty();
-  if (steps_ && !works) refresh(*steps_, seen.steps, progress_);
+  if (steps_ && !works)
+    refresh(*steps_, seen.steps, progress_);
 }
 
 std::string DatabaseSetup::problem(const Observation& observed) const {
-  if (!has_read_ || is_settled()) return "";
-  const std::string by_hand = "by hand, and then: etcdctl del " + record::setup_key(observed.config.app);
+  if (!has_read_ || is_settled())
+    return "";
+  const std::string by_hand =
+      "by hand, and then: etcdctl del " + record::setup_key(observed.config.app);
   if (const std::string why = doubt(); !why.empty())
-    return "the first set-up of the database may be incomplete, because " + why + ". Clients stay out. Check the data, do the rest " +
-           by_hand;
+    return "the first set-up of the database may be incomplete, because " + why +
+           ". Clients stay out. Check the data, do the rest " + by_hand;
   if (progress_.error.empty()) {
-    if (admit_error_.empty() || !primary_) return "";
-    return "the first set-up of the database is done, but clients could not be admitted: " + admit_error_ +
-           ". It is tried again within 30 s";
+    if (admit_error_.empty() || !primary_)
+      return "";
+    return "the first set-up of the database is done, but clients could not be admitted: " +
+           admit_error_ + ". It is tried again within 30 s";
   }
-  if (progress_.running == progress_.failed && !is_repeatable(*steps_, progress_.failed)) return "";  // the corrected file runs
-  const std::string what =
-      "the first set-up of the database stopped at " + progress_.failed + ": " + progress_.error + (is_closed_ ? ". Clients stay out" : "");
-  if (is_repeatable(*steps_, progress_.failed)) return what + ". It is tried again within 30 s";
+  if (progress_.running == progress_.failed && !is_repeatable(*steps_, progress_.failed))
+    return "";  // the corrected file runs
+  const std::string what = "the first set-up of the database stopped at " + progress_.failed +
+                           ": " + progress_.error + (is_closed_ ? ". Clients stay out" : "");
+  if (is_repeatable(*steps_, progress_.failed))
+    return what + ". It is tried again within 30 s";
   // Release 0.4.0 has admitted clients, and a file could now destroy their data.
-  if (!is_closed_) return what + ". What comes after it was not run. Do the rest " + by_hand;
-  return what + ". What comes after it was not run. The file is run again once it has changed; or do the rest " + by_hand;
+  if (!is_closed_)
+    return what + ". What comes after it was not run. Do the rest " + by_hand;
+  return what +
+         ". What comes after it was not run. The file is run again once it has changed; or do the "
+         "rest " +
+         by_hand;
 }
 
 std::string DatabaseSetup::unfinished(const Observation& observed) const {
   const bool has_work = has_read_ && !progress_.finished && !steps_->empty();
-  if (!(is_closed_ || has_work) || !problem(observed).empty()) return "";
-  if (progress_.finished) return "the first set-up of the database has run, and the primary has not admitted clients yet";
+  if (!(is_closed_ || has_work) || !problem(observed).empty())
+    return "";
+  if (progress_.finished)
+    return "the first set-up of the database has run, and the primary has not admitted clients yet";
   const std::string step = progress_.running.empty() ? "" : " (" + progress_.running + ")";
-  return "the first set-up of the database is under way" + step + ", and clients are admitted when it is done";
+  return "the first set-up of the database is under way" + step +
+         ", and clients are admitted when it is done";
 }
 
 std::optional<Activity> DatabaseSetup::doing(const Observation& observed) const {
-  if (progress_.running.empty()) return std::nullopt;
-  return Activity{"setting up the database", progress_.running + " on " + observed.name_of(progress_.node)};
+  if (progress_.running.empty())
+    return std::nullopt;
+  return Activity{"setting up the database",
+                  progress_.running + " on " + observed.name_of(progress_.node)};
 }
 
 }  // namespace fluxpg::supervisor

@@ -1,4 +1,5 @@
-// Sets up the database of a new cluster. The primary runs each step once, and stores the progress in etcd, and then admits clients.
+// Sets up the database of a new cluster. The primary runs each step once, and stores the progress
+// in etcd, and then admits clients.
 #pragma once
 
 #include <optional>
@@ -17,14 +18,17 @@ struct SetupWork {
   std::optional<std::string> error;  // nullopt: it still runs; empty: it succeeded
 };
 
-// What the primary writes to etcd next. It then runs the step in `running`. nullopt: nothing to write.
-std::optional<record::SetupProgress> next_progress(record::SetupProgress progress, const std::vector<SetupStep>& steps, const NodeId& self,
-                                                   const SetupWork& work);
+// What the primary writes to etcd next. It then runs the step in `running`. nullopt: nothing to
+// write.
+std::optional<record::SetupProgress> next_progress(record::SetupProgress progress,
+                                                   const std::vector<SetupStep>& steps,
+                                                   const NodeId& self, const SetupWork& work);
 
 class DatabaseSetup {
  public:
   void tick(const Now& now, const Observation& observed, Effects& out);
-  void handle(const Observation& observed, SetupProgressStep step, const etcd::Result& result, Effects& out);
+  void handle(const Observation& observed, SetupProgressStep step, const etcd::Result& result,
+              Effects& out);
   void handle(const Now& now, const SetupStepEnded& ended);
   void handle(const SetupSeen& seen);
 
@@ -40,7 +44,8 @@ class DatabaseSetup {
   void advance(const Observation& observed, const etcd::KeyValue& stored, Effects& out);
   void run(Effects& out);
   void admit(Effects& out);
-  // Why a database whose set-up is finished in etcd may still be incomplete. Empty: there is no such reason.
+  // Why a database whose set-up is finished in etcd may still be incomplete. Empty: there is no
+  // such reason.
   std::string doubt() const;
   bool is_settled() const { return has_read_ && progress_.finished && !is_closed_; }
 

@@ -10,11 +10,13 @@ namespace fluxpg::supervisor {
 
 namespace {
 
-constexpr Duration kDatabaseWait = seconds(20);  // the first founder creates the database within this time; then any node may
+// The first founder creates the database within this time; then any node may.
+constexpr Duration kDatabaseWait = seconds(20);
 constexpr Duration kEtcdStarts = seconds(10);
 constexpr Duration kStartAgain = seconds(5);
 
-// True if this node is outside etcd's member list. Its PostgreSQL uses the voters' etcd, and it never creates the database.
+// True if this node is outside etcd's member list. Its PostgreSQL uses the voters' etcd, and it
+// never creates the database.
 bool is_guest(const Observation& observed) {
   const bool joins = observed.state.is<life::Unattached>() || observed.state.is<life::Promised>();
   return joins && !observed.host.etcd_data && observed.view.founded();
@@ -22,39 +24,49 @@ bool is_guest(const Observation& observed) {
 
 std::string standing_tag(const Observation& observed) {
   const Standing standing = observed.standing(observed.self());
-  if (standing != Standing::kEligible) return to_text(standing);
+  if (standing != Standing::kEligible)
+    return to_text(standing);
   const etcd::Member* seat = observed.view.find(observed.state.member());
   return seat != nullptr && !seat->learner ? "" : record::kNoVoteTag;
 }
 
-auto wal_place(const gossip::NodeInfo& info) { return std::tuple(info.timeline, info.lsn); }
+auto wal_place(const gossip::NodeInfo& info) {
+  return std::tuple(info.timeline, info.lsn);
+}
 
-// True if PostgreSQL on this node may start first in a cluster that was created to keep the copy `first`.
+// True if PostgreSQL on this node may start first in a cluster that was created to keep the copy
+// `first`.
 // If the node with the newest copy was evicted, the live node with the next newest one leads.
 bool leads_database(const Observation& observed, const verdict::DatabaseCopy& first) {
-  if (first.node == observed.self()) return true;
+  if (first.node == observed.self())
+    return true;
   const auto seat_of_first = [&](const etcd::Member& member) {
     const NodeId node = observed.node_of(member.id);
     return !node || node == first.node;
   };
-  if (std::ranges::any_of(observed.view.list().members, seat_of_first)) return false;
+  if (std::ranges::any_of(observed.view.list().members, seat_of_first))
+    return false;
   const gossip::NodeInfo& own = observed.gossip.self();
-  if (own.system_id != first.system_id || own.timeline == 0) return false;
+  if (own.system_id != first.system_id || own.timeline == 0)
+    return false;
   return std::ranges::none_of(observed.gossip.members(), [&](const auto& entry) {
     const gossip::NodeInfo& info = entry.second.info;
-    if (!observed.alive(entry.first) || info.system_id != first.system_id) return false;
-    return wal_place(info) > wal_place(own) || (wal_place(info) == wal_place(own) && info.id < own.id);
+    if (!observed.alive(entry.first) || info.system_id != first.system_id)
+      return false;
+    return wal_place(info) > wal_place(own) ||
+           (wal_place(info) == wal_place(own) && info.id < own.id);
   });
 }
 
 }  // namespace
 
-// When this node's ports close, its etcd answers no read for about 50 s. A primary must know its standing sooner, or it would fall back
-// to asynchronous commits that no other node can fetch.
+// When this node's ports close, its etcd answers no read for about 50 s. A primary must know its
+// standing sooner, or it would fall back to asynchronous commits that no other node can fetch.
 void Patroni::update_standing(const Observation& observed, Effects& out) {
   const bool runs = is_configured() && observed.host.patroni.state == Process::State::kRunning;
   const bool is_unreachable = observed.standing(observed.self()) == Standing::kUnreachable;
-  if (!runs || !is_unreachable || wanted_.standing == standing_tag(observed)) return;
+  if (!runs || !is_unreachable || wanted_.standing == standing_tag(observed))
+    return;
   wanted_.standing = standing_tag(observed);
   out.push(wanted_);
 }
@@ -62,36 +74,58 @@ void Patroni::update_standing(const Observation& observed, Effects& out) {
 void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Effects& out) {
   const EtcdView& view = observed.view;
   const bool down = observed.host.patroni.is_down();
-  if (!observed.config.runs_patroni || !observed.host_known || observed.stopping || observed.state.left()) return;
+  if (!observed.config.runs_patroni || !observed.host_known || observed.stopping ||
+      observed.state.left())
+    return;
   const bool guest = is_guest(observed);
-  if (!observed.host.unreadable.empty() || !(observed.state.cluster() || guest)) return;
-  if (!view.list_is_current(now)) return update_standing(observed, out);
-  // Patroni prefers this node's own etcd. If that one still starts, Patroni would choose another and stay there.
-  const bool leaderless = observed.leaderless_since != kNever && now.boot - observed.leaderless_since < kEtcdStarts;
-  if (down && observed.host.etcd_data && leaderless) return;
-  if (member_since_ == kNever && !guest) member_since_ = now.boot;
+  if (!observed.host.unreadable.empty() || !(observed.state.cluster() || guest))
+    return;
+  if (!view.list_is_current(now))
+    return update_standing(observed, out);
+  // Patroni prefers this node's own etcd. If that one still starts, Patroni would choose another
+  // and stay there.
+  const bool leaderless =
+      observed.leaderless_since != kNever && now.boot - observed.leaderless_since < kEtcdStarts;
+  if (down && observed.host.etcd_data && leaderless)
+    return;
+  if (member_since_ == kNever && !guest)
+    member_since_ = now.boot;
   // Patroni writes its configuration to etcd when it first holds the leader key.
   const bool kept = view.founded() && view.founded()->database;
-  const bool first = view.patroni_initialized() || (leads_or_makes_database(observed) && (kept || !guest));
-  if (!first && (kept || guest || now.boot - member_since_ < kDatabaseWait)) return;
+  const bool first =
+      view.patroni_initialized() || (leads_or_makes_database(observed) && (kept || !guest));
+  if (!first && (kept || guest || now.boot - member_since_ < kDatabaseWait))
+    return;
   RunPatroni wanted{
-      patroni_hosts(observed), kept && view.database().empty() ? view.founded()->database->system_id : view.database(), by_name, {}};
-  if (wanted.etcd_hosts.empty()) return;
+      patroni_hosts(observed),
+      kept && view.database().empty() ? view.founded()->database->system_id : view.database(),
+      by_name,
+      {}};
+  if (wanted.etcd_hosts.empty())
+    return;
   const bool would_create = wanted.system_id_expected.empty() && !observed.host.postgres_data;
-  if (would_create && !observed.config.may_create_database()) return;
+  if (would_create && !observed.config.may_create_database())
+    return;
   wanted.standing = standing_tag(observed);
   wanted.departed = departed_;
-  // A new database must start with its settings, because the first set-up may need a library or wal_level.
-  if (!view.patroni_initialized() && !observed.settings && !observed.config.postgres_settings.empty()) return;
+  // A new database must start with its settings, because the first set-up may need a library or
+  // wal_level.
+  if (!view.patroni_initialized() && !observed.settings &&
+      !observed.config.postgres_settings.empty())
+    return;
   const bool settings_work = observed.settings && observed.settings->error.empty();
-  if (view.patroni_initialized()) wanted.parameters = wanted_.parameters;  // no longer used, and no reason to reload Patroni
-  if (!view.patroni_initialized() && settings_work) wanted.parameters = observed.config.postgres_settings;
-  wanted.strict_commit =
-      view.patroni_initialized() ? wanted_.strict_commit : record::is_strict(observed.config.strict_commit, observed.instances);
+  if (view.patroni_initialized())
+    wanted.parameters = wanted_.parameters;  // no longer used, and no reason to reload Patroni
+  if (!view.patroni_initialized() && settings_work)
+    wanted.parameters = observed.config.postgres_settings;
+  wanted.strict_commit = view.patroni_initialized()
+                             ? wanted_.strict_commit
+                             : record::is_strict(observed.config.strict_commit, observed.instances);
   wanted.keeps_data = observed.state.clones_postgres;
   const bool runs = observed.host.patroni.state == Process::State::kRunning;
   const bool repeats = down ? now.boot >= retry_at_ : runs && may_be_unread_;
-  if (wanted == wanted_ && !repeats) return;
+  if (wanted == wanted_ && !repeats)
+    return;
   may_be_unread_ = !runs && (may_be_unread_ || (is_configured() && wanted != wanted_));
   wanted_ = wanted;
   retry_at_ = now.boot + kStartAgain;
@@ -99,8 +133,10 @@ void Patroni::tick(const Now& now, const Observation& observed, bool by_name, Ef
 }
 
 bool leads_or_makes_database(const Observation& observed) {
-  if (!observed.view.founded()) return false;
-  if (const auto& kept = observed.view.founded()->database) return leads_database(observed, *kept);
+  if (!observed.view.founded())
+    return false;
+  if (const auto& kept = observed.view.founded()->database)
+    return leads_database(observed, *kept);
   const auto by_address = [&observed](const verdict::Founder& a, const verdict::Founder& b) {
     return observed.address_of(a.node) < observed.address_of(b.node);
   };
@@ -111,12 +147,15 @@ bool leads_or_makes_database(const Observation& observed) {
 
 std::vector<Endpoint> patroni_hosts(const Observation& observed) {
   std::vector<Endpoint> hosts;
-  if (!observed.view.has_list()) return hosts;
+  if (!observed.view.has_list())
+    return hosts;
   const MemberId own = observed.own_member();
   for (const etcd::Member& member : observed.view.list().members) {
-    if (member.learner || member.client_urls.empty()) continue;
+    if (member.learner || member.client_urls.empty())
+      continue;
     const auto endpoint = endpoint_of_url(member.client_urls.front());
-    if (!endpoint) continue;
+    if (!endpoint)
+      continue;
     hosts.insert(member.id == own ? hosts.begin() : hosts.end(), *endpoint);
   }
   return hosts;

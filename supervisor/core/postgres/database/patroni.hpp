@@ -20,15 +20,18 @@ class Patroni {
 
   RunPatroni wanted_;
   std::vector<std::string> departed_;
-  bool may_be_unread_ = false;       // the configuration has changed while Patroni started, when it cannot reload
+  // The configuration has changed while Patroni started, when it cannot reload.
+  bool may_be_unread_ = false;
   TimePoint member_since_ = kNever;  // when this node, as a member, first could start Patroni
   TimePoint retry_at_{};
 };
 
-// The etcd hosts for Patroni: this node's own etcd first if it is a voter, then all other voters. Empty: no member list was read yet.
+// The etcd hosts for Patroni: this node's own etcd first if it is a voter, then all other voters.
+// Empty: no member list was read yet.
 std::vector<Endpoint> patroni_hosts(const Observation& observed);
-// True if PostgreSQL on this node may start first in a new cluster. The founder with the lowest address creates the database, so that the
-// founders do not race for Patroni's lock. If the bootstrap kept existing PostgreSQL data, the copy that goes furthest leads instead.
+// True if PostgreSQL on this node may start first in a new cluster. The founder with the lowest
+// address creates the database, so that the founders do not race for Patroni's lock. If the
+// bootstrap kept existing PostgreSQL data, the copy that goes furthest leads instead.
 bool leads_or_makes_database(const Observation& observed);
 
 }  // namespace fluxpg::supervisor

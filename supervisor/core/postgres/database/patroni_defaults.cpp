@@ -10,12 +10,14 @@ namespace {
 constexpr Duration kRetryDefaults = seconds(5);
 constexpr Duration kDeadline = seconds(3);
 
-// True if all live nodes have the same POSTGRES_SETTINGS. During an update they differ, and each new remover would write its own.
+// True if all live nodes have the same POSTGRES_SETTINGS. During an update they differ, and each
+// new remover would write its own.
 bool settings_agreed(const Observation& observed) {
   const auto& own = observed.gossip.self().postgres_settings;
   const auto& others = observed.gossip.members();
-  return own && std::ranges::all_of(
-                    others, [&](const auto& other) { return !observed.alive(other.first) || other.second.info.postgres_settings == own; });
+  return own && std::ranges::all_of(others, [&](const auto& other) {
+           return !observed.alive(other.first) || other.second.info.postgres_settings == own;
+         });
 }
 }  // namespace
 
@@ -23,36 +25,52 @@ bool settings_agreed(const Observation& observed) {
 std::uint64_t fingerprint(const std::map<std::string, std::string>& settings) {
   std::uint64_t hash = 14695981039346656037ULL;
   for (const auto& [name, value] : settings) {
-    for (const char c : name + "=" + value + "\n") hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211ULL;
+    for (const char c : name + "=" + value + "\n")
+      hash = (hash ^ static_cast<unsigned char>(c)) * 1099511628211ULL;
   }
   return hash;
 }
 
 void PatroniDefaults::tick(const Now& now, const Observation& observed, bool acts, Effects& out) {
   const auto& config = observed.view.patroni_config();
-  if (!acts || !observed.config.runs_patroni || !config || observed.instances == 0 || now.boot < next_) return;
-  if (settled_ == Basis{config->mod_revision, observed.instances, settings_agreed(observed)}) return;
+  if (!acts || !observed.config.runs_patroni || !config || observed.instances == 0 ||
+      now.boot < next_)
+    return;
+  if (settled_ == Basis{config->mod_revision, observed.instances, settings_agreed(observed)})
+    return;
   next_ = now.boot + kRetryDefaults;
-  out.ask_own(Step::kRead, etcd::Range{record::patroni_written_key(observed.config.app), false, false, 1, false}, kDeadline);
+  out.ask_own(Step::kRead,
+              etcd::Range{record::patroni_written_key(observed.config.app), false, false, 1, false},
+              kDeadline);
 }
 
-void PatroniDefaults::handle(const Observation& observed, DefaultsStep step, const etcd::Result& result, Effects& out) {
-  if (!result) return;  // tick() tries again
+void PatroniDefaults::handle(const Observation& observed, DefaultsStep step,
+                             const etcd::Result& result, Effects& out) {
+  if (!result)
+    return;  // tick() tries again
   if (step == Step::kRead) {
-    if (const auto* written = std::get_if<etcd::RangeResult>(&*result)) compare(observed, *written, out);
-  } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*result); txn != nullptr && txn->succeeded) {
-    const char* mode = observed.config.strict_commit ? "strict" : observed.config.quorum_commit ? "quorum" : "off";
-    out.info(std::string("Patroni's configuration in etcd was updated: SYNCHRONOUS=") + mode + ", " + std::to_string(observed.instances) +
-             " nodes");
+    if (const auto* written = std::get_if<etcd::RangeResult>(&*result))
+      compare(observed, *written, out);
+  } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*result);
+             txn != nullptr && txn->succeeded) {
+    const char* mode = observed.config.strict_commit   ? "strict"
+                       : observed.config.quorum_commit ? "quorum"
+                                                       : "off";
+    out.info(std::string("Patroni's configuration in etcd was updated: SYNCHRONOUS=") + mode +
+             ", " + std::to_string(observed.instances) + " nodes");
   }
 }
 
-void PatroniDefaults::compare(const Observation& observed, const etcd::RangeResult& written, Effects& out) {
+void PatroniDefaults::compare(const Observation& observed, const etcd::RangeResult& written,
+                              Effects& out) {
   const auto& config = observed.view.patroni_config();
-  if (!config) return;
+  if (!config)
+    return;
   const etcd::KeyValue last = written.kvs.empty() ? etcd::KeyValue{} : written.kvs.front();
-  record::PatroniWish wish{observed.config.quorum_commit, observed.instances, {}, observed.config.strict_commit};
-  if (settings_agreed(observed)) wish.parameters = observed.config.postgres_settings;
+  record::PatroniWish wish{
+      observed.config.quorum_commit, observed.instances, {}, observed.config.strict_commit};
+  if (settings_agreed(observed))
+    wish.parameters = observed.config.postgres_settings;
   const auto update = record::update_patroni_config(config->value, last.value, wish);
   if (!update) {
     settled_ = Basis{config->mod_revision, observed.instances, wish.parameters.has_value()};
@@ -60,11 +78,14 @@ void PatroniDefaults::compare(const Observation& observed, const etcd::RangeResu
   }
   const std::string config_key = record::patroni_config_key(observed.config.app);
   const std::string written_key = record::patroni_written_key(observed.config.app);
-  std::vector<etcd::Compare> unchanged{{etcd::Compare::What::kModRevision, written_key, last.mod_revision}};
+  std::vector<etcd::Compare> unchanged{
+      {etcd::Compare::What::kModRevision, written_key, last.mod_revision}};
   // An operator may have edited the configuration since it was read.
   unchanged.push_back({etcd::Compare::What::kModRevision, config_key, config->mod_revision});
   out.ask_own(Step::kWrite,
-              etcd::Txn{std::move(unchanged), {etcd::Put{config_key, update->config, {}}, etcd::Put{written_key, update->written, {}}}},
+              etcd::Txn{std::move(unchanged),
+                        {etcd::Put{config_key, update->config, {}},
+                         etcd::Put{written_key, update->written, {}}}},
               kDeadline);
 }
 

@@ -1,4 +1,5 @@
-// Keeps fluxpg's defaults in Patroni's dynamic configuration. Patroni reads its own file only when it creates the database.
+// Keeps fluxpg's defaults in Patroni's dynamic configuration. Patroni reads its own file only when
+// it creates the database.
 #pragma once
 
 #include <map>
@@ -18,13 +19,15 @@ class PatroniDefaults {
  public:
   // `acts`: this node is the remover.
   void tick(const Now& now, const Observation& observed, bool acts, Effects& out);
-  void handle(const Observation& observed, DefaultsStep step, const etcd::Result& result, Effects& out);
+  void handle(const Observation& observed, DefaultsStep step, const etcd::Result& result,
+              Effects& out);
 
  private:
   using Step = DefaultsStep;
   void compare(const Observation& observed, const etcd::RangeResult& written, Effects& out);
 
-  // Revision of Patroni's configuration, number of instances, and whether all nodes have the same POSTGRES_SETTINGS.
+  // Revision of Patroni's configuration, number of instances, and whether all nodes have the same
+  // POSTGRES_SETTINGS.
   using Basis = std::tuple<std::int64_t, std::uint32_t, bool>;
   std::optional<Basis> settled_;  // with this, nothing has to change
   TimePoint next_{};

@@ -21,13 +21,16 @@ class CircleBrake {
       in_a_row_ = std::clamp<std::int64_t>(last.sick_in_a_row, 0, kWithoutWait + kMostDoublings);
       seen_at_ = sick_at_ = now;
     }
-    if (primary_is_sick) sick_at_ = now;
-    if (now - sick_at_ >= kHasHelpedAfter) in_a_row_ = 0;
+    if (primary_is_sick)
+      sick_at_ = now;
+    if (now - sick_at_ >= kHasHelpedAfter)
+      in_a_row_ = 0;
   }
   std::int64_t in_a_row() const { return in_a_row_; }
   // Until then a sick primary stays.
   TimePoint holds_until() const {
-    return in_a_row_ < kWithoutWait ? TimePoint{} : seen_at_ + kFirstWait * (1 << (in_a_row_ - kWithoutWait));
+    return in_a_row_ < kWithoutWait ? TimePoint{}
+                                    : seen_at_ + kFirstWait * (1 << (in_a_row_ - kWithoutWait));
   }
 
  private:

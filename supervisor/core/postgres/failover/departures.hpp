@@ -1,7 +1,8 @@
 // Cleans up after nodes that are gone for good.
 //
-// Each node writes its key in `promises/` when it starts. The remover deletes that key when the node is dead, unlisted and no member of
-// etcd. That tells all others to drop its host names, routes, fences and replication slots. A node that returns writes its key again.
+// Each node writes its key in `promises/` when it starts. The remover deletes that key when the
+// node is dead, unlisted and no member of etcd. That tells all others to drop its host names,
+// routes, fences and replication slots. A node that returns writes its key again.
 #pragma once
 
 #include <set>
@@ -19,7 +20,8 @@ class Departures {
  public:
   // Call it after each reading of the keys.
   void take_keys(const Now& now, const Observation& observed, const FailoverKeys& keys);
-  void tick(const Now& now, const Observation& observed, const FailoverKeys& keys, bool is_remover, Effects& out);
+  void tick(const Now& now, const Observation& observed, const FailoverKeys& keys, bool is_remover,
+            Effects& out);
 
   // Those that gossip still remembers.
   const std::set<NodeId>& nodes() const { return nodes_; }
@@ -27,7 +29,8 @@ class Departures {
   const std::vector<std::string>& slot_holders() const { return slot_holders_; }
   // True if this remover waits for the list to drop a silent node.
   bool awaits_list() const { return awaits_list_; }
-  static void describe(const Now& now, const Observation& observed, const FailoverKeys& keys, NodeStatus& out);
+  static void describe(const Now& now, const Observation& observed, const FailoverKeys& keys,
+                       NodeStatus& out);
 
  private:
   std::set<NodeId> nodes_;

@@ -8,22 +8,25 @@
 namespace fluxpg::supervisor {
 
 namespace {
-constexpr Duration kCalm = seconds(5);           // between two reads of Patroni's keys
-constexpr Duration kAlert = seconds(1);          // the same, while a fence stands or there is no primary
+constexpr Duration kCalm = seconds(5);   // between two reads of Patroni's keys
+constexpr Duration kAlert = seconds(1);  // the same, while a fence stands or there is no primary
 constexpr Duration kUrgent = milliseconds(200);  // while the primary is in doubt
 constexpr Duration kHurried = milliseconds(50);  // from the fence to the next leader
 constexpr Duration kHurryLasts = seconds(10);
 constexpr Duration kRequestTakes = seconds(1);
-// etcd loses a write that it sends to a dead leader. A write that is only slow still arrives, and the next read shows it.
+// etcd loses a write that it sends to a dead leader. A write that is only slow still arrives, and
+// the next read shows it.
 constexpr Duration kPromiseAgain = milliseconds(200);
-// A live standby has this time to join the others against a sick primary. If it is left out, it may need a rewind.
+// A live standby has this time to join the others against a sick primary. If it is left out, it may
+// need a rewind.
 constexpr Duration kLatePromise = seconds(2);
 constexpr Duration kFenceAgain = seconds(3);
 }  // namespace
 
 void Failover::tick(const Now& now, const Observation& observed, Effects& out) {
   // A twin would write the promises of the node whose name it has.
-  if (observed.config.runs_patroni && observed.view.has_list() && observed.standing(observed.self()) != Standing::kTwin) {
+  if (observed.config.runs_patroni && observed.view.has_list() &&
+      observed.standing(observed.self()) != Standing::kTwin) {
     look(now, observed, out);
   } else {
     read_at_ = observed.config.runs_patroni ? now.boot + kUrgent : kNever;
@@ -34,22 +37,29 @@ void Failover::tick(const Now& now, const Observation& observed, Effects& out) {
 void Failover::look(const Now& now, const Observation& observed, Effects& out) {
   const bool doubted = doubts();
   judge(now, observed, out);
-  if (phase::is_attempt(phase_) && !doubts()) phase_ = phase::end_attempt(phase_);
+  if (phase::is_attempt(phase_) && !doubts())
+    phase_ = phase::end_attempt(phase_);
   const bool news = keys_.cluster().quorum_commit && watch_.gossip_has_news(observed, primary());
   if (news || (!doubted && doubts())) {
     read_at_ = now.boot;
     hurry_until_ = now.boot + kHurryLasts;
   }
-  if (waits()) return;
-  if (now.boot >= read_at_) return read(now, observed, Step::kCluster, out);
-  if (ready()) decide(now, observed, out);
-  if (!waits() && stopwatch_.awaits_result(now.boot)) record_times(observed, out);
+  if (waits())
+    return;
+  if (now.boot >= read_at_)
+    return read(now, observed, Step::kCluster, out);
+  if (ready())
+    decide(now, observed, out);
+  if (!waits() && stopwatch_.awaits_result(now.boot))
+    record_times(observed, out);
 }
 
-// A primary behind a closed router still gossips, so it is never dead. While old connections serve its standbys, it hands over by itself.
+// A primary behind a closed router still gossips, so it is never dead. While old connections serve
+// its standbys, it hands over by itself.
 std::string Failover::sickness(const Now& now, const Observation& observed) const {
   const bool is_out_of_reach = !streams_ && PrimaryWatch::is_unreachable(observed, primary());
-  if (is_out_of_reach) return "most voters cannot reach it";
+  if (is_out_of_reach)
+    return "most voters cannot reach it";
   return watch_.sickness(now, observed, primary());
 }
 
@@ -57,35 +67,53 @@ void Failover::judge(const Now& now, const Observation& observed, Effects& out) 
   watch_.tick(now, observed, primary(), out);
   sickness_ = sickness(now, observed);
   brake_.tick(now.boot, observed.view.replaced(), !sickness_.empty());
-  if (sickness_.empty()) return;
+  if (sickness_.empty())
+    return;
   // A fence that leads to no failover would only keep the primary from getting well.
-  const bool has_a_say = contains(keys_.cluster().standbys, observed.config.name) && observed.unwell.empty();
-  if (!has_a_say || !obstacle_if_sick(now, observed).empty()) sickness_.clear();
+  const bool has_a_say =
+      contains(keys_.cluster().standbys, observed.config.name) && observed.unwell.empty();
+  if (!has_a_say || !obstacle_if_sick(now, observed).empty())
+    sickness_.clear();
 }
 
 void Failover::decide(const Now& now, const Observation& observed, Effects& out) {
   for (const std::string& node : fenced_) {
-    if (may_end_fence(now, observed, node)) return end_fence(now, observed, node, out);
+    if (may_end_fence(now, observed, node))
+      return end_fence(now, observed, node, out);
   }
   const std::string& self = observed.config.name;
-  if ((!watch_.is_dead(now) && sickness_.empty()) || !obstacle(observed).empty() || !contains(keys_.cluster().standbys, self)) return;
-  if (phase::is<phase::Promised, phase::Agreed>(phase_) && !keys_.has_promised(self)) phase_ = phase::end_attempt(phase_);
+  if ((!watch_.is_dead(now) && sickness_.empty()) || !obstacle(observed).empty() ||
+      !contains(keys_.cluster().standbys, self))
+    return;
+  if (phase::is<phase::Promised, phase::Agreed>(phase_) && !keys_.has_promised(self))
+    phase_ = phase::end_attempt(phase_);
   // One step passes all phases that have nothing to wait for.
-  if (phase::is<phase::Watching>(phase_)) fence(now, observed, out);
-  if (phase::is<phase::Fenced>(phase_)) promise(now, observed, out);
-  if (phase::is<phase::Promised, phase::Agreed>(phase_) && keys_.enough_have_promised()) hand_over(now, observed, out);
+  if (phase::is<phase::Watching>(phase_))
+    fence(now, observed, out);
+  if (phase::is<phase::Fenced>(phase_))
+    promise(now, observed, out);
+  if (phase::is<phase::Promised, phase::Agreed>(phase_) && keys_.enough_have_promised())
+    hand_over(now, observed, out);
 }
 
 std::string Failover::obstacle(const Observation& observed) const {
-  if (!observed.config.fast_failover) return "FAILOVER=expiry";
-  if (!ready()) return "Patroni's keys in etcd were not read yet";
+  if (!observed.config.fast_failover)
+    return "FAILOVER=expiry";
+  if (!ready())
+    return "Patroni's keys in etcd were not read yet";
   const record::PatroniCluster& c = keys_.cluster();
-  if (c.primary.empty()) return "there is no primary";
-  if (!c.quorum_commit) return "commits do not wait for a standby";
-  if (c.paused) return "Patroni is paused";
-  if (observed.view.paused()) return "evictions are paused";
-  if (c.sync_primary != c.primary || c.standbys.empty()) return "no standby confirms commits";
-  if (keys_.has_older_patroni()) return "a node runs an older release";
+  if (c.primary.empty())
+    return "there is no primary";
+  if (!c.quorum_commit)
+    return "commits do not wait for a standby";
+  if (c.paused)
+    return "Patroni is paused";
+  if (observed.view.paused())
+    return "evictions are paused";
+  if (c.sync_primary != c.primary || c.standbys.empty())
+    return "no standby confirms commits";
+  if (keys_.has_older_patroni())
+    return "a node runs an older release";
   const auto member = c.members.find(c.primary);
   const bool named = member != c.members.end() && member->second.host == c.primary;
   if (fenced_.count(c.primary) == 0 && !(named && keys_.all_use_names()))
@@ -94,8 +122,10 @@ std::string Failover::obstacle(const Observation& observed) const {
 }
 
 std::string Failover::obstacle_if_sick(const Now& now, const Observation& observed) const {
-  if (std::string general = obstacle(observed); !general.empty()) return general;
-  if (now.boot >= brake_.holds_until()) return "";
+  if (std::string general = obstacle(observed); !general.empty())
+    return general;
+  if (now.boot >= brake_.holds_until())
+    return "";
   return "the primaries before it fell sick too, so look for a common cause. The next try is in " +
          whole_seconds(brake_.holds_until() - now.boot);
 }
@@ -107,26 +137,33 @@ std::string Failover::problem(const Now& now, const Observation& observed) const
 
 // ---- requests to etcd ----
 
-// In a hurry one member answers alone, which needs no round trip and no leader. Each write compares what was read.
+// In a hurry one member answers alone, which needs no round trip and no leader. Each write compares
+// what was read.
 void Failover::read(const Now& now, const Observation& observed, Step step, Effects& out) {
   const std::string& app = observed.config.app;
-  const std::string prefix = step == Step::kCluster ? record::patroni_prefix(app) : record::promises_prefix(app);
+  const std::string prefix =
+      step == Step::kCluster ? record::patroni_prefix(app) : record::promises_prefix(app);
   may_be_stale_ = ready() && now.boot < hurry_until_;
   ask(observed, step, etcd::Range{prefix, true, may_be_stale_}, out);
 }
 
 Duration Failover::pause_between_reads(const Now& now) const {
   const bool elects = primary().empty() && !keys_.cluster().sync.empty();
-  if (now.boot < hurry_until_ && (phase::is_attempt(phase_) || (elects && stopwatch_.awaits_result(now.boot)))) return kHurried;
-  if (!ready() || doubts()) return kUrgent;
+  if (now.boot < hurry_until_ &&
+      (phase::is_attempt(phase_) || (elects && stopwatch_.awaits_result(now.boot))))
+    return kHurried;
+  if (!ready() || doubts())
+    return kUrgent;
   return elects || !fenced_.empty() || stopwatch_.awaits_result(now.boot) ? kAlert : kCalm;
 }
 
 void Failover::ask(const Observation& observed, Step step, etcd::Call call, Effects& out) {
   CHECK(!waits());
   asked_ = step;
-  const bool repeats = step == Step::kPromise && observed.view.own_is_voter() && read_at_ < hurry_until_;
-  const Duration patience = std::holds_alternative<etcd::Txn>(call) ? kRequestTakes * 2 : kRequestTakes;
+  const bool repeats =
+      step == Step::kPromise && observed.view.own_is_voter() && read_at_ < hurry_until_;
+  const Duration patience =
+      std::holds_alternative<etcd::Txn>(call) ? kRequestTakes * 2 : kRequestTakes;
   out.ask(step, observed.view.voter(), std::move(call), repeats ? kPromiseAgain : patience);
 }
 
@@ -136,34 +173,45 @@ void Failover::handle(FailoverStep step, const EtcdReply& reply, Effects& out) {
   read_at_ = reply.now.boot + pause_between_reads(reply.now);
   const etcd::Answer* answer = reply.result ? &*reply.result : nullptr;
   if (step == Step::kCluster || step == Step::kPromises) {
-    if (const auto* range = std::get_if<etcd::RangeResult>(answer)) took_keys(step, reply, *range, out);
+    if (const auto* range = std::get_if<etcd::RangeResult>(answer))
+      took_keys(step, reply, *range, out);
   } else if (const auto* txn = std::get_if<etcd::TxnResult>(answer)) {
     read_at_ = reply.now.boot;
-    if (txn->succeeded) wrote(step, out);
+    if (txn->succeeded)
+      wrote(step, out);
   }
-  if (step == Step::kPromise && !reply.result && reply.result.error().kind == etcd::ErrorKind::kTimeout) read_at_ = reply.now.boot;
-  if (step == Step::kEndFence) phase_ = phase::finish_unfence(phase_);
+  if (step == Step::kPromise && !reply.result &&
+      reply.result.error().kind == etcd::ErrorKind::kTimeout)
+    read_at_ = reply.now.boot;
+  if (step == Step::kEndFence)
+    phase_ = phase::finish_unfence(phase_);
 }
 
-void Failover::took_keys(Step step, const EtcdReply& reply, const etcd::RangeResult& range, Effects& out) {
+void Failover::took_keys(Step step, const EtcdReply& reply, const etcd::RangeResult& range,
+                         Effects& out) {
   const std::string& app = reply.observed.config.app;
-  if (may_be_stale_ && keys_.is_outdated(range)) return;
+  if (may_be_stale_ && keys_.is_outdated(range))
+    return;
   if (step == Step::kCluster) {
     const bool other_leader = keys_.take_cluster(reply.now, app, range);
-    if (other_leader && phase::is_attempt(phase_)) phase_ = phase::end_attempt(phase_);
-    if (other_leader) stopwatch_.key_changed(reply.now.boot);
+    if (other_leader && phase::is_attempt(phase_))
+      phase_ = phase::end_attempt(phase_);
+    if (other_leader)
+      stopwatch_.key_changed(reply.now.boot);
     return read(reply.now, reply.observed, Step::kPromises, out);
   }
   keys_.take_promises(app, range);
   departures_.take_keys(reply.now, reply.observed, keys_);
   // The key is missing if this node was taken for departed.
-  if (!ready() || !keys_.has_key(reply.observed.config.name)) renew(reply.now, reply.observed, out);
+  if (!ready() || !keys_.has_key(reply.observed.config.name))
+    renew(reply.now, reply.observed, out);
 }
 
 void Failover::wrote(Step step, Effects& out) {
   switch (step) {
     case Step::kRenew:
-      if (!ready()) phase_ = phase::finish_start(phase_);
+      if (!ready())
+        phase_ = phase::finish_start(phase_);
       return;
     case Step::kPromise:
     case Step::kTimes:
@@ -174,7 +222,8 @@ void Failover::wrote(Step step, Effects& out) {
     case Step::kEndFence:
       CHECK(phase::is<phase::Unfencing>(phase_));
       fenced_.erase(std::get<phase::Unfencing>(phase_).node);
-      return out.info("PostgreSQL may receive from " + std::get<phase::Unfencing>(phase_).node + " again");
+      return out.info("PostgreSQL may receive from " + std::get<phase::Unfencing>(phase_).node +
+                      " again");
     case Step::kCluster:
     case Step::kPromises:
       CHECK(false);
@@ -188,18 +237,22 @@ record::Promise Failover::own_key(const Now& now, std::int64_t leader_revision) 
 
 // ---- the phases ----
 
-// Fences from before a restart still count. The promise is taken back, because this process has not seen that the fence holds. An older
-// write that is still on its way to etcd then finds another revision and changes nothing.
+// Fences from before a restart still count. The promise is taken back, because this process has not
+// seen that the fence holds. An older write that is still on its way to etcd then finds another
+// revision and changes nothing.
 void Failover::renew(const Now& now, const Observation& observed, Effects& out) {
   const record::Promise own = keys_.promise_of(observed.config.name);
   fenced_.insert(own.fenced.begin(), own.fenced.end());
   ask(observed, Step::kRenew, keys_.put_promise(observed.config, own_key(now, 0), false), out);
 }
 
-// Each attempt checks its fence, also one that stands already: PostgreSQL may have found another way to the primary since.
+// Each attempt checks its fence, also one that stands already: PostgreSQL may have found another
+// way to the primary since.
 void Failover::fence(const Now& now, const Observation& observed, Effects& out) {
-  if (now.boot < fence_again_) return;
-  stopwatch_.start(now.boot, keys_.cluster().leader_revision, sickness_.empty() ? watch_.silence(now) : std::nullopt);
+  if (now.boot < fence_again_)
+    return;
+  stopwatch_.start(now.boot, keys_.cluster().leader_revision,
+                   sickness_.empty() ? watch_.silence(now) : std::nullopt);
   hurry_until_ = now.boot + kHurryLasts;
   phase_ = phase::begin_fence(phase_, fenced_.count(primary()) == 0);
   fenced_.insert(primary());
@@ -209,14 +262,17 @@ void Failover::fence(const Now& now, const Observation& observed, Effects& out) 
 }
 
 void Failover::handle(const Now& now, const WalReceiverEnded& ended, Effects& out) {
-  if (!phase::is<phase::Fencing>(phase_)) return;  // this node has changed its cluster since it asked
+  if (!phase::is<phase::Fencing>(phase_))
+    return;  // this node has changed its cluster since it asked
   if (ended.error.empty()) {
     out.info(verdict() + " for this node, so PostgreSQL receives nothing from it any more");
     phase_ = phase::confirm_fence(phase_);
     return;
   }
-  out.warn("PostgreSQL may still receive from " + primary() + ", so this node makes no promise: " + ended.error);
-  if (std::get<phase::Fencing>(phase_).is_new) fenced_.erase(primary());
+  out.warn("PostgreSQL may still receive from " + primary() +
+           ", so this node makes no promise: " + ended.error);
+  if (std::get<phase::Fencing>(phase_).is_new)
+    fenced_.erase(primary());
   fence_again_ = now.boot + kFenceAgain;
   phase_ = phase::fail_fence(phase_);
 }
@@ -227,23 +283,34 @@ void Failover::promise(const Now& now, const Observation& observed, Effects& out
     phase_ = phase::confirm_promise(phase_);
     return;
   }
-  ask(observed, Step::kPromise, keys_.put_promise(observed.config, own_key(now, keys_.cluster().leader_revision), true), out);
+  ask(observed, Step::kPromise,
+      keys_.put_promise(observed.config, own_key(now, keys_.cluster().leader_revision), true), out);
 }
 
 void Failover::hand_over(const Now& now, const Observation& observed, Effects& out) {
-  if (phase::is<phase::Promised>(phase_)) phase_ = phase::agree(phase_, now.boot);
-  const auto lives = [&observed](const std::string& standby) { return PrimaryWatch::is_heard(observed, standby); };
+  if (phase::is<phase::Promised>(phase_))
+    phase_ = phase::agree(phase_, now.boot);
+  const auto lives = [&observed](const std::string& standby) {
+    return PrimaryWatch::is_heard(observed, standby);
+  };
   // A live standby that does not call the primary dead may still hear it.
-  const bool is_patient = sickness_.empty() || now.boot - std::get<phase::Agreed>(phase_).since < kLatePromise;
-  if (is_patient && std::ranges::any_of(keys_.without_promise(), lives)) return;
-  ask(observed, Step::kHandOver, keys_.delete_leader(now, observed.config.app, sickness_, sickness_.empty() ? 0 : brake_.in_a_row() + 1),
+  const bool is_patient =
+      sickness_.empty() || now.boot - std::get<phase::Agreed>(phase_).since < kLatePromise;
+  if (is_patient && std::ranges::any_of(keys_.without_promise(), lives))
+    return;
+  ask(observed, Step::kHandOver,
+      keys_.delete_leader(now, observed.config.app, sickness_,
+                          sickness_.empty() ? 0 : brake_.in_a_row() + 1),
       out);
 }
 
 void Failover::record_times(const Observation& observed, Effects& out) {
-  if (!primary().empty() && !holds_leader_key(observed)) return stopwatch_.stop();
-  const auto replaced = stopwatch_.result(keys_.cluster(), observed.view.replaced(), observed.config.name);
-  if (!replaced) return;
+  if (!primary().empty() && !holds_leader_key(observed))
+    return stopwatch_.stop();
+  const auto replaced =
+      stopwatch_.result(keys_.cluster(), observed.view.replaced(), observed.config.name);
+  if (!replaced)
+    return;
   stopwatch_.stop();
   out.info("failover took " + record::to_text(replaced->parts));
   ask(observed, Step::kTimes, keys_.put_replaced(observed.config.app, *replaced), out);
@@ -251,23 +318,31 @@ void Failover::record_times(const Observation& observed, Effects& out) {
 
 // The old primary may still run. It acknowledges a commit as soon as this node confirms it, and the
 // new primary would lack that commit.
-bool Failover::may_end_fence(const Now& now, const Observation& observed, const std::string& node) const {
-  if (primary().empty()) return false;
-  if (primary() == node) return sickness_.empty() && watch_.answers(now, observed, node);
-  // Behind its fence, PostgreSQL can only stream from another primary. Once it does, it no longer looks for the old one.
-  const bool has_moved_on = streams_ || (holds_leader_key(observed) && observed.postgres.role == PostgresRole::kPrimary);
-  if (keys_.has_departed(node) && has_moved_on) return true;
+bool Failover::may_end_fence(const Now& now, const Observation& observed,
+                             const std::string& node) const {
+  if (primary().empty())
+    return false;
+  if (primary() == node)
+    return sickness_.empty() && watch_.answers(now, observed, node);
+  // Behind its fence, PostgreSQL can only stream from another primary. Once it does, it no longer
+  // looks for the old one.
+  const bool has_moved_on =
+      streams_ || (holds_leader_key(observed) && observed.postgres.role == PostgresRole::kPrimary);
+  if (keys_.has_departed(node) && has_moved_on)
+    return true;
   const auto& members = keys_.cluster().members;
   const auto old = members.find(node);
   return old != members.end() && old->second.replica;
 }
 
-void Failover::end_fence(const Now& now, const Observation& observed, const std::string& node, Effects& out) {
+void Failover::end_fence(const Now& now, const Observation& observed, const std::string& node,
+                         Effects& out) {
   phase_ = phase::begin_unfence(phase_, node);
   record::Promise without = own_key(now, 0);
   std::erase(without.fenced, node);
   // If the old primary still leads, its fence may only end while that is still true.
-  ask(observed, Step::kEndFence, keys_.put_promise(observed.config, without, node == primary()), out);
+  ask(observed, Step::kEndFence, keys_.put_promise(observed.config, without, node == primary()),
+      out);
 }
 
 }  // namespace fluxpg::supervisor

@@ -7,7 +7,8 @@
 // 3. Promise: the standby writes to etcd that it is fenced.
 // 4. Hand over: once enough have promised, one of them deletes Patroni's leader key. Patroni elects
 //    the next primary.
-// 5. The fence ends when the old primary is a standby, still leads and answers again, or has departed.
+// 5. The fence ends when the old primary is a standby, still leads and answers again, or has
+//    departed.
 //
 // If anything is missing, nothing is deleted, and Patroni waits for its leader key to expire.
 #pragma once
@@ -50,7 +51,9 @@ class Failover {
   bool ready() const { return !phase::is<phase::Starting>(phase_); }
   const FailoverKeys& keys() const { return keys_; }
   // True if Patroni's leader key names this node.
-  bool holds_leader_key(const Observation& observed) const { return primary() == observed.config.name; }
+  bool holds_leader_key(const Observation& observed) const {
+    return primary() == observed.config.name;
+  }
   // PostgreSQL on this node must not reach these nodes.
   const std::set<std::string>& fenced() const { return fenced_; }
   // Why the next failover waits for Patroni's leader key to expire; empty: it does not.
@@ -61,10 +64,13 @@ class Failover {
  private:
   using Step = FailoverStep;
   const std::string& primary() const { return keys_.cluster().primary; }
-  // True while an answer of etcd or the end of the WAL receiver is due. Nothing is read or decided meanwhile.
+  // True while an answer of etcd or the end of the WAL receiver is due. Nothing is read or decided
+  // meanwhile.
   bool waits() const { return asked_ || phase::is<phase::Fencing>(phase_); }
   bool doubts() const { return watch_.suspects() || !sickness_.empty(); }
-  std::string verdict() const { return "the primary " + primary() + (sickness_.empty() ? " is dead" : " is sick"); }
+  std::string verdict() const {
+    return "the primary " + primary() + (sickness_.empty() ? " is dead" : " is sick");
+  }
   std::string sickness(const Now& now, const Observation& observed) const;
   std::string obstacle_if_sick(const Now& now, const Observation& observed) const;
   Duration pause_between_reads(const Now& now) const;
@@ -81,14 +87,16 @@ class Failover {
   void promise(const Now& now, const Observation& observed, Effects& out);
   void hand_over(const Now& now, const Observation& observed, Effects& out);
   bool may_end_fence(const Now& now, const Observation& observed, const std::string& node) const;
-  void end_fence(const Now& now, const Observation& observed, const std::string& node, Effects& out);
+  void end_fence(const Now& now, const Observation& observed, const std::string& node,
+                 Effects& out);
   record::Promise own_key(const Now& now, std::int64_t leader_revision) const;
 
   phase::Phase phase_;            // changed by the functions of phase.hpp only
   std::set<std::string> fenced_;  // a fence outlives its attempt
   FailoverKeys keys_;
   PrimaryWatch watch_;
-  std::string sickness_;  // why this standby wants to replace a primary that lives; empty: it does not
+  // Why this standby wants to replace a primary that lives; empty: it does not.
+  std::string sickness_;
   CircleBrake brake_;
   FailoverStopwatch stopwatch_;
   HostsFile hosts_;

@@ -10,25 +10,34 @@ namespace fluxpg::supervisor {
 constexpr auto kModRevision = etcd::Compare::What::kModRevision;
 
 namespace {
-constexpr Duration kRaceLasts = seconds(30);  // a Patroni that stalls in a race loses its member key before that
+// A Patroni that stalls in a race loses its member key before that.
+constexpr Duration kRaceLasts = seconds(30);
 }  // namespace
 
-bool FailoverKeys::is_outdated(const etcd::RangeResult& range) const { return range.header.revision < revision_; }
+bool FailoverKeys::is_outdated(const etcd::RangeResult& range) const {
+  return range.header.revision < revision_;
+}
 
-bool FailoverKeys::take_cluster(const Now& now, const std::string& app, const etcd::RangeResult& range) {
+bool FailoverKeys::take_cluster(const Now& now, const std::string& app,
+                                const etcd::RangeResult& range) {
   const std::int64_t before = std::exchange(cluster_, {}).leader_revision;
   const std::size_t prefix = record::patroni_prefix(app).size();
-  for (const etcd::KeyValue& kv : range.kvs) cluster_.take(std::string_view(kv.key).substr(prefix), kv.value, kv.mod_revision);
+  for (const etcd::KeyValue& kv : range.kvs)
+    cluster_.take(std::string_view(kv.key).substr(prefix), kv.value, kv.mod_revision);
   revision_ = range.header.revision;
-  if (older_patroni_at_ && now.boot - *older_patroni_at_ >= kRaceLasts) older_patroni_at_.reset();
-  if (std::ranges::any_of(cluster_.members, [](const auto& member) { return !member.second.knows_absent; })) older_patroni_at_ = now.boot;
+  if (older_patroni_at_ && now.boot - *older_patroni_at_ >= kRaceLasts)
+    older_patroni_at_.reset();
+  if (std::ranges::any_of(cluster_.members,
+                          [](const auto& member) { return !member.second.knows_absent; }))
+    older_patroni_at_ = now.boot;
   return cluster_.leader_revision != before;
 }
 
 void FailoverKeys::take_promises(const std::string& app, const etcd::RangeResult& range) {
   promises_.clear();
   const std::size_t prefix = record::promises_prefix(app).size();
-  for (const etcd::KeyValue& kv : range.kvs) promises_[kv.key.substr(prefix)] = {record::promise_from_json(kv.value), kv.mod_revision};
+  for (const etcd::KeyValue& kv : range.kvs)
+    promises_[kv.key.substr(prefix)] = {record::promise_from_json(kv.value), kv.mod_revision};
 }
 
 FailoverKeys::Written FailoverKeys::written_by(const std::string& standby) const {
@@ -48,39 +57,50 @@ std::vector<std::string> FailoverKeys::without_promise() const {
 
 bool FailoverKeys::enough_have_promised() const {
   const std::int64_t missing = std::ssize(without_promise());
-  if (missing == 0) return true;
+  if (missing == 0)
+    return true;
   const std::int64_t promised = std::ssize(cluster_.standbys) - missing;
-  // The majority is not needed for safety. It keeps one standby with a bad link from replacing the primary.
+  // The majority is not needed for safety. It keeps one standby with a bad link from replacing the
+  // primary.
   return promised > cluster_.quorum && promised > missing;
 }
 
-bool FailoverKeys::has_older_patroni() const { return older_patroni_at_.has_value(); }
+bool FailoverKeys::has_older_patroni() const {
+  return older_patroni_at_.has_value();
+}
 
 bool FailoverKeys::all_use_names() const {
-  return std::ranges::all_of(cluster_.members, [this](const auto& member) { return promises_.count(member.first) > 0; });
+  return std::ranges::all_of(
+      cluster_.members, [this](const auto& member) { return promises_.count(member.first) > 0; });
 }
 
 std::vector<std::string> FailoverKeys::names() const {
   std::vector<std::string> result;
-  for (const auto& [name, written] : promises_) result.push_back(name);
+  for (const auto& [name, written] : promises_)
+    result.push_back(name);
   return result;
 }
 
 bool FailoverKeys::patroni_knows(const std::string& name) const {
-  return cluster_.members.contains(name) || name == cluster_.sync_primary || std::ranges::binary_search(cluster_.standbys, name);
+  return cluster_.members.contains(name) || name == cluster_.sync_primary ||
+         std::ranges::binary_search(cluster_.standbys, name);
 }
 
 // It changes nothing if the node's daemon or Patroni has come back meanwhile.
 etcd::Txn FailoverKeys::delete_promise(const std::string& app, const std::string& name) const {
   const std::string key = record::promise_key(app, name);
-  return {{{kModRevision, key, written_by(name).revision}, {kModRevision, record::patroni_prefix(app) + "members/" + name, 0}},
+  return {{{kModRevision, key, written_by(name).revision},
+           {kModRevision, record::patroni_prefix(app) + "members/" + name, 0}},
           {etcd::Delete{key}}};
 }
 
-etcd::Txn FailoverKeys::put_promise(const AgentConfig& config, const record::Promise& promise, bool same_leader) const {
+etcd::Txn FailoverKeys::put_promise(const AgentConfig& config, const record::Promise& promise,
+                                    bool same_leader) const {
   const std::string key = record::promise_key(config.app, config.name);
   std::vector<etcd::Compare> compares{{kModRevision, key, written_by(config.name).revision}};
-  if (same_leader) compares.push_back({kModRevision, record::patroni_prefix(config.app) + "leader", cluster_.leader_revision});
+  if (same_leader)
+    compares.push_back(
+        {kModRevision, record::patroni_prefix(config.app) + "leader", cluster_.leader_revision});
   return {std::move(compares), {etcd::Put{key, record::to_json(promise), {}}}};
 }
 
@@ -92,12 +112,15 @@ std::vector<etcd::Compare> FailoverKeys::unchanged(const std::string& app) const
   result.push_back({kModRevision, patroni + "sync", cluster_.sync_revision});
   result.push_back({kModRevision, patroni + "config", cluster_.config_revision});
   for (const std::string& standby : cluster_.standbys) {
-    if (has_promised(standby)) result.push_back({kModRevision, record::promise_key(app, standby), written_by(standby).revision});
+    if (has_promised(standby))
+      result.push_back(
+          {kModRevision, record::promise_key(app, standby), written_by(standby).revision});
   }
   return result;
 }
 
-etcd::Txn FailoverKeys::delete_leader(const Now& now, const std::string& app, const std::string& sickness,
+etcd::Txn FailoverKeys::delete_leader(const Now& now, const std::string& app,
+                                      const std::string& sickness,
                                       std::int64_t sick_in_a_row) const {
   const std::string patroni = record::patroni_prefix(app);
   // Also writes /sync again. The old primary only knows its old revision, so it cannot reduce the
@@ -112,12 +135,14 @@ etcd::Txn FailoverKeys::delete_leader(const Now& now, const std::string& app, co
   writes.emplace_back(etcd::Delete{patroni + "members/" + cluster_.primary});
   record::ReplacedPrimary replaced{cluster_.primary,         cluster_.standbys, unix_ms(now.wall),
                                    cluster_.leader_revision, sickness,          sick_in_a_row};
-  std::erase_if(replaced.promised_by, [this](const auto& standby) { return !has_promised(standby); });
+  std::erase_if(replaced.promised_by,
+                [this](const auto& standby) { return !has_promised(standby); });
   writes.emplace_back(etcd::Put{record::replaced_key(app), record::to_json(replaced), {}});
   return {unchanged(app), std::move(writes)};
 }
 
-etcd::Txn FailoverKeys::put_replaced(const std::string& app, const record::ReplacedPrimary& replaced) const {
+etcd::Txn FailoverKeys::put_replaced(const std::string& app,
+                                     const record::ReplacedPrimary& replaced) const {
   return {{{kModRevision, record::patroni_prefix(app) + "leader", cluster_.leader_revision}},
           {etcd::Put{record::replaced_key(app), record::to_json(replaced), {}}}};
 }

@@ -1,4 +1,5 @@
-// Holds Patroni's keys and the standbys' promises as last read, and makes the transactions that rest on them.
+// Holds Patroni's keys and the standbys' promises as last read, and makes the transactions that
+// rest on them.
 #pragma once
 
 #include <map>
@@ -21,10 +22,13 @@ class FailoverKeys {
 
   // Empty before the first reading.
   const record::PatroniCluster& cluster() const { return cluster_; }
-  record::Promise promise_of(const std::string& standby) const { return written_by(standby).promise; }
+  record::Promise promise_of(const std::string& standby) const {
+    return written_by(standby).promise;
+  }
   bool has_promised(const std::string& standby) const;
   std::vector<std::string> without_promise() const;  // of the standbys in /sync
-  // True if the other standbys can confirm no commit by themselves, and the election does not need them.
+  // True if the other standbys can confirm no commit by themselves, and the election does not need
+  // them.
   bool enough_have_promised() const;
   // True if a Patroni without the present election rules is a member, or was one lately.
   bool has_older_patroni() const;
@@ -33,12 +37,16 @@ class FailoverKeys {
   std::vector<std::string> names() const;  // of the nodes that have a key for promises
   bool has_key(const std::string& name) const { return promises_.contains(name); }
   bool patroni_knows(const std::string& name) const;  // as a member, or in /sync
-  bool has_departed(const std::string& name) const { return !has_key(name) && !patroni_knows(name); }
+  bool has_departed(const std::string& name) const {
+    return !has_key(name) && !patroni_knows(name);
+  }
 
   // Writes this node's own key. `same_leader`: only while the leader key is as it was read.
-  etcd::Txn put_promise(const AgentConfig& config, const record::Promise& promise, bool same_leader) const;
+  etcd::Txn put_promise(const AgentConfig& config, const record::Promise& promise,
+                        bool same_leader) const;
   etcd::Txn delete_promise(const std::string& app, const std::string& name) const;
-  etcd::Txn delete_leader(const Now& now, const std::string& app, const std::string& sickness, std::int64_t sick_in_a_row) const;
+  etcd::Txn delete_leader(const Now& now, const std::string& app, const std::string& sickness,
+                          std::int64_t sick_in_a_row) const;
   etcd::Txn put_replaced(const std::string& app, const record::ReplacedPrimary& replaced) const;
 
  private:

@@ -1,6 +1,7 @@
 // Writes the names of all nodes to /etc/hosts.
 //
-// Each node has one name for etcd and one for PostgreSQL. So PostgreSQL alone can be kept from reaching a node.
+// Each node has one name for etcd and one for PostgreSQL. So PostgreSQL alone can be kept from
+// reaching a node.
 #pragma once
 
 #include <set>
@@ -14,9 +15,11 @@ namespace fluxpg::supervisor {
 
 class HostsFile {
  public:
-  // `ready`: it is known which nodes are fenced. Before that, the names for PostgreSQL stay as they are.
+  // `ready`: it is known which nodes are fenced. Before that, the names for PostgreSQL stay as they
+  // are.
   // `fenced`: nodes that PostgreSQL on this node must not reach.
-  void tick(const Observation& observed, bool ready, const std::set<std::string>& fenced, const std::set<NodeId>& departed, Effects& out);
+  void tick(const Observation& observed, bool ready, const std::set<std::string>& fenced,
+            const std::set<NodeId>& departed, Effects& out);
 
  private:
   std::vector<Host> written_;

@@ -15,6 +15,8 @@ void Patience::tick(TimePoint now, const gossip::Node& gossip) {
   std::erase_if(refuted_, [now](TimePoint at) { return now - at >= kRemembered; });
 }
 
-int Patience::level() const { return std::min(kMost, static_cast<int>(refuted_.size())); }
+int Patience::level() const {
+  return std::min(kMost, static_cast<int>(refuted_.size()));
+}
 
 }  // namespace fluxpg::supervisor

@@ -2,8 +2,8 @@
 //
 //   Starting -> Watching -> Fencing -> Fenced -> Promised -> Agreed
 //
-// Each phase can return to Watching, through Unfencing if a fence ends. Each function ends the process if `from` is a phase that it does
-// not lead from.
+// Each phase can return to Watching, through Unfencing if a fence ends. Each function ends the
+// process if `from` is a phase that it does not lead from.
 #pragma once
 
 #include <string>
@@ -19,7 +19,8 @@ struct Starting {};
 struct Watching {};
 // /etc/hosts has the fence. The WAL receiver may still run.
 struct Fencing {
-  bool is_new = true;  // false: an earlier promise rests on this fence, so it stays even if the check fails
+  // false: an earlier promise rests on this fence, so it stays even if the check fails.
+  bool is_new = true;
 };
 // PostgreSQL receives nothing from the primary. Only in this phase does the node write a promise.
 struct Fenced {};
@@ -40,7 +41,9 @@ bool is(const Phase& phase) {
   return (std::holds_alternative<Phases>(phase) || ...);
 }
 // True if the phase rests on a confirmed fence against the present holder of the leader key.
-inline bool is_attempt(const Phase& phase) { return is<Fenced, Promised, Agreed>(phase); }
+inline bool is_attempt(const Phase& phase) {
+  return is<Fenced, Promised, Agreed>(phase);
+}
 
 Phase finish_start(const Phase& from);
 Phase begin_fence(const Phase& from, bool is_new);
@@ -48,7 +51,8 @@ Phase fail_fence(const Phase& from);
 Phase confirm_fence(const Phase& from);
 Phase confirm_promise(const Phase& from);
 Phase agree(const Phase& from, TimePoint now);
-// The leader key has changed, the primary is no longer silent or sick, or this node's promise is gone. The fence stays.
+// The leader key has changed, the primary is no longer silent or sick, or this node's promise is
+// gone. The fence stays.
 Phase end_attempt(const Phase& from);
 Phase begin_unfence(const Phase& from, std::string node);
 // etcd has answered, with or without success.

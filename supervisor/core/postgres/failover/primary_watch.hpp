@@ -1,5 +1,5 @@
-// Decides whether the primary is dead for this node: its gossip, its etcd and its Patroni are all silent. Also keeps a report that it is
-// sick.
+// Decides whether the primary is dead for this node: its gossip, its etcd and its Patroni are all
+// silent. Also keeps a report that it is sick.
 #pragma once
 
 #include <optional>
@@ -22,13 +22,18 @@ class PrimaryWatch {
   // True while gossip does not hear the primary.
   bool suspects() const { return suspicion_.has_value(); }
   bool is_dead(const Now& now) const;
-  // True if there is a sign of life. A primary that gossip has never heard of neither answers nor is dead.
+  // True if there is a sign of life. A primary that gossip has never heard of neither answers nor
+  // is dead.
   bool answers(const Now& now, const Observation& observed, const std::string& primary) const;
   // Of the present suspicion.
-  std::optional<Duration> silence(const Now& now) const { return suspicion_ ? std::optional(now.boot - suspicion_->since) : std::nullopt; }
+  std::optional<Duration> silence(const Now& now) const {
+    return suspicion_ ? std::optional(now.boot - suspicion_->since) : std::nullopt;
+  }
   // Why the primary cannot commit; empty: there is no such report.
-  std::string sickness(const Now& now, const Observation& observed, const std::string& primary) const;
-  // True once after a node has fallen silent, or has begun to call itself the primary. Then Patroni's keys may have changed.
+  std::string sickness(const Now& now, const Observation& observed,
+                       const std::string& primary) const;
+  // True once after a node has fallen silent, or has begun to call itself the primary. Then
+  // Patroni's keys may have changed.
   bool gossip_has_news(const Observation& observed, const std::string& primary);
   static bool is_heard(const Observation& observed, const std::string& name);
   static bool is_unreachable(const Observation& observed, const std::string& name);

@@ -1,4 +1,5 @@
-// Measures a standby's parts of a failover, and joins them with Patroni's if that standby wins. All times are of one machine.
+// Measures a standby's parts of a failover, and joins them with Patroni's if that standby wins. All
+// times are of one machine.
 #pragma once
 
 #include <optional>
@@ -15,7 +16,8 @@ class FailoverStopwatch {
   void start(TimePoint now, std::int64_t leader_revision, std::optional<Duration> notice);
   void key_changed(TimePoint now);
   // The record with its parts, once they are known and `self` is the next primary.
-  std::optional<record::ReplacedPrimary> result(const record::PatroniCluster& cluster, const record::ReplacedPrimary& replaced,
+  std::optional<record::ReplacedPrimary> result(const record::PatroniCluster& cluster,
+                                                const record::ReplacedPrimary& replaced,
                                                 const std::string& self) const;
   // The parts are written, or another node has won.
   void stop() { *this = {}; }

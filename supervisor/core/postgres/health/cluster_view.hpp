@@ -1,4 +1,5 @@
-// Combines the reports of all nodes: can the cluster commit, how far behind is each standby, and is the primary sick? No I/O.
+// Combines the reports of all nodes: can the cluster commit, how far behind is each standby, and is
+// the primary sick? No I/O.
 #pragma once
 
 #include <map>
@@ -13,7 +14,8 @@ namespace fluxpg::runtime::vitals {
 
 constexpr Duration kFresh = seconds(6);  // an older report says nothing; it is repeated every 2 s
 
-// The report without the figures that change all the time on a sound node. A change of the rest is news.
+// The report without the figures that change all the time on a sound node. A change of the rest is
+// news.
 Report gist_of(Report report);
 
 class ClusterView {
@@ -30,13 +32,15 @@ class ClusterView {
   // True if this member's daemon is silent, and its PostgreSQL may be the primary.
   bool needs_opinion(const supervisor::MemberRow& member) const;
   supervisor::PrimarySick verdict(const NodeId& self, Duration patience) const;
-  // True if the nodes that can take further writes are no majority. These would end the others' PostgreSQL and etcd.
+  // True if the nodes that can take further writes are no majority. These would end the others'
+  // PostgreSQL and etcd.
   bool too_many_are_full() const;
   // The highest position after which a standby needs a checkpoint; 0: none does.
   std::uint64_t wanted_checkpoint() const;
   // All nodes that have reported lately.
   std::vector<std::pair<NodeId, const Report*>> reports() const;
-  // What all nodes must read their pages for: each Report::damage_id and Report::wants_sound_copy, sorted.
+  // What all nodes must read their pages for: each Report::damage_id and Report::wants_sound_copy,
+  // sorted.
   std::vector<std::uint64_t> damage_ids() const;
   // True if `source` has read all its pages since `node` found its damage, and has none.
   bool is_verified(const NodeId& source, const NodeId& node) const;

@@ -8,12 +8,17 @@ namespace fluxpg::runtime::vitals {
 namespace {
 
 constexpr Duration kReplySlack = milliseconds(1500);
-constexpr Duration kSenderEnds = seconds(2);  // a working WAL sender ends this soon after wal_sender_timeout
+// A working WAL sender ends this soon after wal_sender_timeout.
+constexpr Duration kSenderEnds = seconds(2);
 // With so many sessions that compute for each core, a statement takes ten times as long as usual.
 constexpr double kBusyPerCore = 10;
 
 // Whether another primary would help.
-enum class Cure : std::uint8_t { kNone, kPerhaps, kFailover };
+enum class Cure : std::uint8_t {
+  kNone,
+  kPerhaps,
+  kFailover
+};
 
 struct Symptom {
   std::string text;
@@ -23,31 +28,42 @@ struct Symptom {
 using Symptoms = std::vector<Symptom>;
 
 void add_wait(Symptoms& out, const std::string& text, Duration length, Cure cure) {
-  if (length >= kTooLong) out.push_back({text + " for " + whole_seconds(length), length, cure});
+  if (length >= kTooLong)
+    out.push_back({text + " for " + whole_seconds(length), length, cure});
 }
 
-// A device that still completes writes is slow, and would be as slow on the next node under the same load.
+// A device that still completes writes is slow, and would be as slow on the next node under the
+// same load.
 Cure cure_of_stall(const Findings& f, TimePoint now, Duration patience) {
-  if (!f.device_counts) return Cure::kPerhaps;
+  if (!f.device_counts)
+    return Cure::kPerhaps;
   return now - f.device_wrote_at < patience * 3 / 4 ? Cure::kPerhaps : Cure::kFailover;
 }
 
 void examine_disk(const Findings& f, TimePoint now, Duration patience, Symptoms& out) {
   const Duration length = f.disk_waits.length(now);
-  if (!f.disk_error.empty()) return out.push_back({"its disk cannot be written: " + f.disk_error, length, Cure::kFailover});
-  add_wait(out, "its disk has not answered", std::min(length, now - f.flushed_at), cure_of_stall(f, now, patience));
+  if (!f.disk_error.empty())
+    return out.push_back({"its disk cannot be written: " + f.disk_error, length, Cure::kFailover});
+  add_wait(out, "its disk has not answered", std::min(length, now - f.flushed_at),
+           cure_of_stall(f, now, patience));
 }
 
 void examine_login(const Findings& f, TimePoint now, Symptoms& out) {
   if (f.postmaster_answers && f.stopped.empty()) {
-    add_wait(out, "new sessions have waited, probably behind a lock on a catalog,", f.login_waits.length(now), Cure::kNone);
+    add_wait(out, "new sessions have waited, probably behind a lock on a catalog,",
+             f.login_waits.length(now), Cure::kNone);
   } else {
-    add_wait(out, "PostgreSQL has not answered a new session", f.login_waits.length(now), Cure::kFailover);
+    add_wait(out, "PostgreSQL has not answered a new session", f.login_waits.length(now),
+             Cure::kFailover);
   }
-  if (f.login == Login::kAccepted || f.login == Login::kCrowded) return;
+  if (f.login == Login::kAccepted || f.login == Login::kCrowded)
+    return;
   const bool stays_down = f.login == Login::kDown && !f.restart_is_planned;
-  const Cure cure = f.login == Login::kDamaged ? Cure::kFailover : stays_down ? Cure::kPerhaps : Cure::kNone;
-  out.push_back({"PostgreSQL takes no new session: " + f.login_error, f.login_fails.length(now), cure});
+  const Cure cure = f.login == Login::kDamaged ? Cure::kFailover
+                    : stays_down               ? Cure::kPerhaps
+                                               : Cure::kNone;
+  out.push_back(
+      {"PostgreSQL takes no new session: " + f.login_error, f.login_fails.length(now), cure});
 }
 
 // Missing standbys never make a primary sick: a fence looks the same. Its own stuck WAL senders do.
@@ -58,50 +74,71 @@ void examine_senders(const Findings& f, Symptoms& out) {
   Duration stuck_for = Duration::max();
   for (const auto& [pid, at] : f.replied_at) {
     const Duration silence = f.sampled_at - at;
-    if (f.stopped.contains(pid) || (s.sender_timeout != Duration{} && silence > s.sender_timeout + kSenderEnds)) {
+    if (f.stopped.contains(pid) ||
+        (s.sender_timeout != Duration{} && silence > s.sender_timeout + kSenderEnds)) {
       ++stuck;
       stuck_for = std::min(stuck_for, silence);
-    } else if (s.replies_every == Duration{} || silence < std::max(kTooLong, s.replies_every) + kReplySlack) {
+    } else if (s.replies_every == Duration{} ||
+               silence < std::max(kTooLong, s.replies_every) + kReplySlack) {
       ++confirming;
     }
   }
-  if (confirming >= s.needed) return;
-  if (confirming + stuck >= s.needed) return out.push_back({"its WAL senders hang", stuck_for, Cure::kFailover});
-  out.push_back({"commits need " + std::to_string(s.needed) + " of its standbys, and it hears " + std::to_string(confirming)});
+  if (confirming >= s.needed)
+    return;
+  if (confirming + stuck >= s.needed)
+    return out.push_back({"its WAL senders hang", stuck_for, Cure::kFailover});
+  out.push_back({"commits need " + std::to_string(s.needed) + " of its standbys, and it hears " +
+                 std::to_string(confirming)});
 }
 
 void examine_commits(const Findings& f, TimePoint now, Duration patience, Symptoms& out) {
   add_wait(out, "its HAProxy has not answered", f.proxy_is_silent.length(now), Cure::kFailover);
-  const Duration crowded = std::max(f.crowded.length(f.sampled_at), f.login == Login::kCrowded ? f.login_fails.length(now) : Duration{});
+  const Duration crowded =
+      std::max(f.crowded.length(f.sampled_at),
+               f.login == Login::kCrowded ? f.login_fails.length(now) : Duration{});
   add_wait(out, "all sessions (max_connections) have been in use", crowded, Cure::kNone);
-  if (now - f.sampled_at > kTooLong + kReplySlack) return out.push_back({"PostgreSQL does not answer a query about its state"});
+  if (now - f.sampled_at > kTooLong + kReplySlack)
+    return out.push_back({"PostgreSQL does not answer a query about its state"});
   add_wait(out, "it has not been able to write WAL", f.wal_stalls.length(f.sampled_at),
            f.stopped.empty() ? cure_of_stall(f, now, patience) : Cure::kFailover);
-  if (f.sample.read_only) out.push_back({"default_transaction_read_only is on"});
-  if (f.sample.out_of_ids) out.push_back({"its transaction ids are used up. End old transactions, and run VACUUM in every database"});
+  if (f.sample.read_only)
+    out.push_back({"default_transaction_read_only is on"});
+  if (f.sample.out_of_ids)
+    out.push_back(
+        {"its transaction ids are used up. End old transactions, and run VACUUM in every "
+         "database"});
   examine_senders(f, out);
-  add_wait(out, "the standbys have not confirmed a commit", f.unconfirmed.length(f.sampled_at), Cure::kNone);
+  add_wait(out, "the standbys have not confirmed a commit", f.unconfirmed.length(f.sampled_at),
+           Cure::kNone);
   // In a queue of commits, none is the oldest for long.
-  if (f.sample.late_standbys > 0 && f.sample.replies.size() < f.sample.needed + f.sample.late_standbys)
+  if (f.sample.late_standbys > 0 &&
+      f.sample.replies.size() < f.sample.needed + f.sample.late_standbys)
     out.push_back({"its standbys lag, so each commit waits for over 5 s"});
 }
 
 }  // namespace
 
 Login login_from(const std::string& sql_state) {
-  if (sql_state == "53300") return Login::kCrowded;
-  if (sql_state.empty() || sql_state.starts_with("57P")) return Login::kDown;
-  return sql_state.starts_with("58") || sql_state.starts_with("XX") ? Login::kDamaged : Login::kDenied;
+  if (sql_state == "53300")
+    return Login::kCrowded;
+  if (sql_state.empty() || sql_state.starts_with("57P"))
+    return Login::kDown;
+  return sql_state.starts_with("58") || sql_state.starts_with("XX") ? Login::kDamaged
+                                                                    : Login::kDenied;
 }
 
 void Findings::take(TimePoint now, Sample next) {
   // A condition that two distant samples show may have ended between them.
-  if (now - sampled_at > kTooLong) wal_stalls = unconfirmed = crowded = overloaded = {};
+  if (now - sampled_at > kTooLong)
+    wal_stalls = unconfirmed = crowded = overloaded = {};
   std::map<int, TimePoint> replied;
-  for (const auto& [pid, reply] : next.replies) replied[pid] = sample.replies[pid] == reply ? replied_at[pid] : now;
+  for (const auto& [pid, reply] : next.replies)
+    replied[pid] = sample.replies[pid] == reply ? replied_at[pid] : now;
   replied_at = std::move(replied);
-  if (next.flushed != sample.flushed) flushed_at = now, wal_stalls = {};
-  if (next.unconfirmed != sample.unconfirmed) unconfirmed = {};
+  if (next.flushed != sample.flushed)
+    flushed_at = now, wal_stalls = {};
+  if (next.unconfirmed != sample.unconfirmed)
+    unconfirmed = {};
   wal_stalls.set(next.waits_for_wal, now);
   unconfirmed.set(!next.unconfirmed.empty(), now);
   crowded.set(next.crowded, now);
@@ -112,7 +149,9 @@ void Findings::take(TimePoint now, Sample next) {
 }
 
 bool Findings::hears_no_standby() const {
-  const auto is_silent = [this](const auto& sender) { return sampled_at - sender.second > sample.replies_every + kReplySlack / 3; };
+  const auto is_silent = [this](const auto& sender) {
+    return sampled_at - sender.second > sample.replies_every + kReplySlack / 3;
+  };
   return primary && sample.needed > 0 && std::ranges::all_of(replied_at, is_silent);
 }
 
@@ -121,19 +160,29 @@ Diagnosis diagnose(const Findings& f, TimePoint now, Duration patience) {
   examine_disk(f, now, patience, symptoms);
   examine_login(f, now, symptoms);
   Diagnosis out;
-  out.answers = f.login != Login::kDown && f.login != Login::kDamaged && f.login_waits.length(now) < kTooLong;
+  out.answers =
+      f.login != Login::kDown && f.login != Login::kDamaged && f.login_waits.length(now) < kTooLong;
   out.fit = symptoms.empty();
   out.busy = f.overloaded.length(f.sampled_at) >= kTooLong && now - f.sampled_at < kTooLong;
-  if (f.primary) examine_commits(f, now, patience, symptoms);
-  if (!symptoms.empty()) out.fault = symptoms.front().text;
-  if (!f.primary) return out;
-  // Commits go on without these two, but WAL piles up, and asynchronous commits do not reach the disk.
-  add_wait(symptoms, "its checkpointer or WAL writer has been stopped", f.upkeep_is_stopped.length(now), Cure::kPerhaps);
+  if (f.primary)
+    examine_commits(f, now, patience, symptoms);
+  if (!symptoms.empty())
+    out.fault = symptoms.front().text;
+  if (!f.primary)
+    return out;
+  // Commits go on without these two, but WAL piles up, and asynchronous commits do not reach the
+  // disk.
+  add_wait(symptoms, "its checkpointer or WAL writer has been stopped",
+           f.upkeep_is_stopped.length(now), Cure::kPerhaps);
   for (const Symptom& symptom : symptoms) {
-    if (symptom.cure == Cure::kNone) continue;
+    if (symptom.cure == Cure::kNone)
+      continue;
     const Duration watched = std::min(symptom.length, now - f.awake_since);
-    if (symptom.cure == Cure::kFailover) out.ailing = std::max(out.ailing, watched);
-    if (out.sick.empty() && watched >= patience * (symptom.cure == Cure::kFailover ? 1 : kLongPatience)) out.sick = symptom.text;
+    if (symptom.cure == Cure::kFailover)
+      out.ailing = std::max(out.ailing, watched);
+    if (out.sick.empty() &&
+        watched >= patience * (symptom.cure == Cure::kFailover ? 1 : kLongPatience))
+      out.sick = symptom.text;
   }
   return out;
 }
@@ -142,7 +191,8 @@ Report report_of(Findings& f, TimePoint now, Duration patience) {
   const Diagnosis diagnosis = diagnose(f, now, patience);
   const bool down = f.login == Login::kDown;
   // A sick primary is not cured by going down.
-  if (!down || !f.primary || !diagnosis.sick.empty()) f.sick = diagnosis.sick;
+  if (!down || !f.primary || !diagnosis.sick.empty())
+    f.sick = diagnosis.sick;
   Report out;
   out.primary = f.primary;
   out.timeline = f.sample.timeline;

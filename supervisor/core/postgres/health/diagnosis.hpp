@@ -1,4 +1,5 @@
-// Decides from a node's own findings whether it can commit, and whether it is sick or only busy. No I/O.
+// Decides from a node's own findings whether it can commit, and whether it is sick or only busy. No
+// I/O.
 #pragma once
 
 #include <algorithm>
@@ -11,13 +12,21 @@
 
 namespace fluxpg::runtime::vitals {
 
-// A wait becomes a fault after this time. With the periods of the checks, every node knows of it within 10 s.
+// A wait becomes a fault after this time. With the periods of the checks, every node knows of it
+// within 10 s.
 constexpr Duration kTooLong = seconds(5);
-// A fault that may be honest work, such as a slow disk or a crash recovery, gets so many times the patience.
+// A fault that may be honest work, such as a slow disk or a crash recovery, gets so many times the
+// patience.
 constexpr int kLongPatience = 6;
 
 // What PostgreSQL last answered to a new session.
-enum class Login : std::uint8_t { kAccepted, kCrowded, kDown, kDamaged, kDenied };
+enum class Login : std::uint8_t {
+  kAccepted,
+  kCrowded,
+  kDown,
+  kDamaged,
+  kDenied
+};
 Login login_from(const std::string& sql_state);
 
 struct Findings {
@@ -41,9 +50,10 @@ struct Findings {
   TimePoint device_wrote_at;
   bool device_counts = true;  // btrfs, ZFS and NFS have no device whose writes could be read
 
-  std::map<int, std::string> stopped;  // kinds of PostgreSQL's processes that a signal or a debugger holds, by process id
-  Spell upkeep_is_stopped;             // the checkpointer or the WAL writer
-  TimePoint awake_since;               // the daemon has not been held up since
+  // Kinds of PostgreSQL's processes that a signal or a debugger holds, by process id.
+  std::map<int, std::string> stopped;
+  Spell upkeep_is_stopped;  // the checkpointer or the WAL writer
+  TimePoint awake_since;    // the daemon has not been held up since
   bool restart_is_planned = false;
   std::string sick;  // as last reported
 

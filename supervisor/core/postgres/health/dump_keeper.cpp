@@ -16,12 +16,13 @@ constexpr int kDumpRestGrowsBy = 4;
 constexpr std::chrono::hours kDumpIsLateAfter{12};
 constexpr Duration kDumpsAreVerifiedEvery = std::chrono::hours(24);
 constexpr DumpTime kUnwantedDumpsStay = DumpTime{7} * 86400;  // seconds
-constexpr std::ptrdiff_t kDumpCopies = 5;                     // each takes room, and is read from another node
+constexpr std::ptrdiff_t kDumpCopies = 5;  // each takes room, and is read from another node
 
 // Less than may stay, so that a dump is not copied and deleted in turn while the free space wavers.
 void allot_room(const DumpFacts& facts, DumpPlan& plan) {
   Space space = facts.space;
-  if (lacking(space, false) != 0) return;
+  if (lacking(space, false) != 0)
+    return;
   space.free -= std::min(space.free, full_mark(space.size) / 2);
   plan.room = room_for_dumps(space, facts.shelf.bytes()) / kMb * kMb;
   plan.spare = std::min(spare_for_dumps(space, facts.shelf.bytes()) / kMb * kMb, 2 * plan.room);
@@ -35,7 +36,8 @@ Dumps intact_dumps(const DumpShelf& shelf) {
 
 bool is_flawed(const DumpFacts& facts, DumpTime time) {
   const auto says_so = [time](const auto& other) { return other.second.flawed.contains(time); };
-  return facts.shelf.grade(time) == DumpGrade::kFlawed || std::ranges::any_of(facts.others, says_so);
+  return facts.shelf.grade(time) == DumpGrade::kFlawed ||
+         std::ranges::any_of(facts.others, says_so);
 }
 
 // A good dump expires only for good ones.
@@ -53,19 +55,26 @@ bool copy_fits(DumpTime time, std::uint64_t size, const DumpFacts& facts, const 
   after[time] = size;
   for (const DumpTime other : plan.expendable) {
     const bool is_better = is_flawed(facts, time) && facts.shelf.grade(other) > DumpGrade::kFlawed;
-    if (other < time && !is_better) after.erase(other);
+    if (other < time && !is_better)
+      after.erase(other);
   }
   return DumpShelf{after}.bytes() <= plan.room;
 }
 
 std::vector<DumpTime> expired_dumps(const DumpFacts& facts, const Dumps& all, DumpTime now) {
-  // A node that clones does not know yet whether dumps are on, and pg_rewind fails if a file vanishes.
-  if (facts.server == DumpServer::kDown) return {};
-  // A node that leaves the copies to others gets no newer dumps, so those of the others must make its old ones expire.
+  // A node that clones does not know yet whether dumps are on, and pg_rewind fails if a file
+  // vanishes.
+  if (facts.server == DumpServer::kDown)
+    return {};
+  // A node that leaves the copies to others gets no newer dumps, so those of the others must make
+  // its old ones expire.
   Dumps safe = intact_dumps(facts.shelf);
   for (const auto& dump : all) {
-    const auto copies = std::ranges::count_if(facts.others, [&dump](const auto& other) { return other.second.dumps.contains(dump.first); });
-    if (copies >= kDumpCopies) safe.insert(dump);
+    const auto copies = std::ranges::count_if(facts.others, [&dump](const auto& other) {
+      return other.second.dumps.contains(dump.first);
+    });
+    if (copies >= kDumpCopies)
+      safe.insert(dump);
   }
   Dumps kept = dumps_to_keep(facts, safe, now);
   kept.merge(facts.shelf.of_grade(DumpGrade::kUnverified));
@@ -74,9 +83,11 @@ std::vector<DumpTime> expired_dumps(const DumpFacts& facts, const Dumps& all, Du
   kept.merge(worth_keeping(safe, now));
   std::vector<DumpTime> expired;
   for (const auto& [time, size] : facts.shelf.whole) {
-    if (!kept.contains(time) || (!facts.is_on && now - time > kUnwantedDumpsStay)) expired.push_back(time);
+    if (!kept.contains(time) || (!facts.is_on && now - time > kUnwantedDumpsStay))
+      expired.push_back(time);
   }
-  if (!facts.is_on && facts.shelf.unfinished != 0) expired.push_back(kUnfinishedDump);
+  if (!facts.is_on && facts.shelf.unfinished != 0)
+    expired.push_back(kUnfinishedDump);
   return expired;
 }
 
@@ -85,41 +96,55 @@ std::vector<DumpTime> expired_dumps(const DumpFacts& facts, const Dumps& all, Du
 DumpPlan DumpKeeper::look(const Now& now, const DumpFacts& facts) {
   const DumpTime time = dump_time(now.wall);
   Dumps all = intact_dumps(facts.shelf);
-  for (const auto& [node, report] : facts.others) all.insert(report.dumps.begin(), report.dumps.end());
+  for (const auto& [node, report] : facts.others)
+    all.insert(report.dumps.begin(), report.dumps.end());
   DumpPlan plan;
   plan.expired = expired_dumps(facts, all, time);
   allot_room(facts, plan);
   plan.expendable = expendable_dumps(facts.shelf, time);
-  if (!all.empty()) plan.newest = oldest_first(all, time).back();
+  if (!all.empty())
+    plan.newest = oldest_first(all, time).back();
 
-  const bool is_due = all.empty() || is_dated_ahead(plan.newest, time) || dump_period(plan.newest, every_) < dump_period(time, every_);
+  const bool is_due = all.empty() || is_dated_ahead(plan.newest, time) ||
+                      dump_period(plan.newest, every_) < dump_period(time, every_);
   due_.set(facts.is_on && is_due, now.boot);
   std::erase_if(setbacks_, [&](const auto& entry) {
     const DumpTime task = entry.first;
-    if (task == kUnfinishedDump) return !is_due;
-    const bool has_succeeded = entry.second.error.empty() && facts.shelf.grade(task) == DumpGrade::kGood;
+    if (task == kUnfinishedDump)
+      return !is_due;
+    const bool has_succeeded =
+        entry.second.error.empty() && facts.shelf.grade(task) == DumpGrade::kGood;
     return has_succeeded || (!all.contains(task) && !facts.shelf.whole.contains(task));
   });
-  const bool is_calm = works_.holds_for(facts.server != DumpServer::kDown, now.boot, std::min(every_, kCalmBeforeDump));
-  const bool is_able = facts.is_on && facts.server >= DumpServer::kStandby && !facts.is_upgraded && !running_;
+  const bool is_calm = works_.holds_for(facts.server != DumpServer::kDown, now.boot,
+                                        std::min(every_, kCalmBeforeDump));
+  const bool is_able =
+      facts.is_on && facts.server >= DumpServer::kStandby && !facts.is_upgraded && !running_;
   plan.report.is_ready = is_able && is_calm && !rests(now, kUnfinishedDump);
   if (is_able) {
     plan.task = to_verify(now, facts.shelf);
     plan.verifies = plan.task.has_value();
-    if (!plan.task) plan.task = is_due && plan.report.is_ready && has_turn(facts) ? kUnfinishedDump : to_copy(now, facts, all, plan);
+    if (!plan.task)
+      plan.task = is_due && plan.report.is_ready && has_turn(facts)
+                      ? kUnfinishedDump
+                      : to_copy(now, facts, all, plan);
     running_ = plan.task;
   }
 
-  if (facts.server != DumpServer::kDown) plan.report.dumps = intact_dumps(facts.shelf);
-  for (const auto& dump : facts.shelf.of_grade(DumpGrade::kFlawed)) plan.report.flawed.insert(dump.first);
+  if (facts.server != DumpServer::kDown)
+    plan.report.dumps = intact_dumps(facts.shelf);
+  for (const auto& dump : facts.shelf.of_grade(DumpGrade::kFlawed))
+    plan.report.flawed.insert(dump.first);
   plan.report.is_standby = facts.is_on && facts.server == DumpServer::kStandby;
   plan.report.makes = running_ == kUnfinishedDump;
-  if (facts.is_on) plan.report.trouble = trouble(now, facts, all, plan);
+  if (facts.is_on)
+    plan.report.trouble = trouble(now, facts, all, plan);
   return plan;
 }
 
 void DumpKeeper::ended(const Now& now, const std::string& error) {
-  if (!running_) return;
+  if (!running_)
+    return;
   // A success rests, too, in case it has left no dump.
   Setback& setback = setbacks_[*running_];
   const Duration shortest = running_ == kUnfinishedDump ? kFailedDumpRests : kFailedCopyRests;
@@ -137,16 +162,21 @@ bool DumpKeeper::rests(const Now& now, DumpTime task) const {
 bool DumpKeeper::has_turn(const DumpFacts& facts) const {
   return std::ranges::none_of(facts.others, [&](const auto& entry) {
     const DumpReport& other = entry.second;
-    if (other.makes) return true;
-    if (facts.server == DumpServer::kPrimary) return other.is_standby;
+    if (other.makes)
+      return true;
+    if (facts.server == DumpServer::kPrimary)
+      return other.is_standby;
     return other.is_standby && other.is_ready && entry.first < self_;
   });
 }
 
-// The standbys step in by their ids, so that not all copy at once. The primary has each dump, because a cluster shrinks towards it.
+// The standbys step in by their ids, so that not all copy at once. The primary has each dump,
+// because a cluster shrinks towards it.
 bool DumpKeeper::needs_copy(const DumpFacts& facts, DumpTime time) const {
-  if (facts.shelf.whole.contains(time)) return facts.shelf.grade(time) == DumpGrade::kDamaged;
-  if (facts.server == DumpServer::kPrimary) return true;
+  if (facts.shelf.whole.contains(time))
+    return facts.shelf.grade(time) == DumpGrade::kDamaged;
+  if (facts.server == DumpServer::kPrimary)
+    return true;
   const auto keeps_it = [&](const auto& entry) {
     const DumpReport& other = entry.second;
     const bool steps_in = other.is_standby && other.trouble.empty() && entry.first < self_;
@@ -155,42 +185,57 @@ bool DumpKeeper::needs_copy(const DumpFacts& facts, DumpTime time) const {
   return std::ranges::count_if(facts.others, keeps_it) < kDumpCopies;
 }
 
-// The newest one that is due. A damaged file is read again, too, because the fault may have been the reader's.
+// The newest one that is due. A damaged file is read again, too, because the fault may have been
+// the reader's.
 std::optional<DumpTime> DumpKeeper::to_verify(const Now& now, const DumpShelf& shelf) const {
   std::optional<DumpTime> found;
   for (const auto& [time, size] : shelf.whole) {
-    const DumpTime age = dump_time(now.wall) - (shelf.notes.contains(time) ? shelf.notes.at(time).verified_at : 0);
+    const DumpTime age =
+        dump_time(now.wall) - (shelf.notes.contains(time) ? shelf.notes.at(time).verified_at : 0);
     const bool is_due = age < 0 || age >= kDumpsAreVerifiedEvery / seconds(1);
-    if (is_due && !rests(now, time)) found = time;
+    if (is_due && !rests(now, time))
+      found = time;
   }
   return found;
 }
 
 // The newest one that this node lacks.
-std::optional<DumpTime> DumpKeeper::to_copy(const Now& now, const DumpFacts& facts, const Dumps& all, const DumpPlan& plan) const {
+std::optional<DumpTime> DumpKeeper::to_copy(const Now& now, const DumpFacts& facts,
+                                            const Dumps& all, const DumpPlan& plan) const {
   std::optional<DumpTime> found;
   for (const auto& [time, size] : dumps_to_keep(facts, all, dump_time(now.wall))) {
     const bool is_wanted = needs_copy(facts, time) && !is_dated_ahead(time, dump_time(now.wall));
-    if (is_wanted && !rests(now, time) && copy_fits(time, size, facts, plan)) found = time;
+    if (is_wanted && !rests(now, time) && copy_fits(time, size, facts, plan))
+      found = time;
   }
   return found;
 }
 
-std::string DumpKeeper::trouble(const Now& now, const DumpFacts& facts, const Dumps& all, const DumpPlan& plan) const {
-  const auto error_of = [this](DumpTime task) { return setbacks_.contains(task) ? setbacks_.at(task).error : ""; };
-  if (!error_of(kUnfinishedDump).empty()) return "could not make the nightly dump: " + error_of(kUnfinishedDump);
+std::string DumpKeeper::trouble(const Now& now, const DumpFacts& facts, const Dumps& all,
+                                const DumpPlan& plan) const {
+  const auto error_of = [this](DumpTime task) {
+    return setbacks_.contains(task) ? setbacks_.at(task).error : "";
+  };
+  if (!error_of(kUnfinishedDump).empty())
+    return "could not make the nightly dump: " + error_of(kUnfinishedDump);
   if (due_.length(now.boot) >= kDumpIsLateAfter && facts.server == DumpServer::kPrimary)
-    return "has waited " + std::to_string(kDumpIsLateAfter.count()) + " hours or more for the nightly dump";
+    return "has waited " + std::to_string(kDumpIsLateAfter.count()) +
+           " hours or more for the nightly dump";
   if (facts.shelf.grade(plan.newest) == DumpGrade::kFlawed)
     return "had trouble with the nightly dump: " + facts.shelf.notes.at(plan.newest).flaw;
   for (const auto& [time, size] : facts.shelf.whole) {
     const DumpGrade grade = facts.shelf.grade(time);
-    if (grade == DumpGrade::kDamaged) return "has a damaged dump: see `fluxpgctl backup list --dumps`";
-    if (grade == DumpGrade::kUnverified && !error_of(time).empty()) return "could not verify a dump: " + error_of(time);
+    if (grade == DumpGrade::kDamaged)
+      return "has a damaged dump: see `fluxpgctl backup list --dumps`";
+    if (grade == DumpGrade::kUnverified && !error_of(time).empty())
+      return "could not verify a dump: " + error_of(time);
   }
-  if (all.empty() || !needs_copy(facts, plan.newest)) return "";
-  if (!copy_fits(plan.newest, all.at(plan.newest), facts, plan)) return "has no room for a copy of the newest dump";
-  return error_of(plan.newest).empty() ? "" : "could not copy the newest dump: " + error_of(plan.newest);
+  if (all.empty() || !needs_copy(facts, plan.newest))
+    return "";
+  if (!copy_fits(plan.newest, all.at(plan.newest), facts, plan))
+    return "has no room for a copy of the newest dump";
+  return error_of(plan.newest).empty() ? ""
+                                       : "could not copy the newest dump: " + error_of(plan.newest);
 }
 
 }  // namespace fluxpg::runtime::vitals

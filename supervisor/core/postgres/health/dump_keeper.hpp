@@ -1,6 +1,8 @@
-// Decides when this node makes a nightly dump, copies one from another node, verifies one, or deletes one. No I/O.
+// Decides when this node makes a nightly dump, copies one from another node, verifies one, or
+// deletes one. No I/O.
 //
-// The nodes only tell each other what they have and do. If they do not hear each other, the worst result is a second dump.
+// The nodes only tell each other what they have and do. If they do not hear each other, the worst
+// result is a second dump.
 #pragma once
 
 #include <optional>
@@ -15,7 +17,7 @@ namespace fluxpg::runtime::vitals {
 
 // What a node tells the others.
 struct DumpReport {
-  Dumps dumps;                // verified ones, and only while its PostgreSQL runs, through which they are copied
+  Dumps dumps;  // verified ones, and only while its PostgreSQL runs, through which they are copied
   std::set<DumpTime> flawed;  // among them
   bool is_standby = false;    // and its dumps are on
   bool is_ready = false;      // to make one
@@ -25,7 +27,12 @@ struct DumpReport {
 };
 
 struct DumpFacts {
-  enum class Server : std::uint8_t { kDown, kLoneStandby, kStandby, kPrimary } server = Server::kDown;
+  enum class Server : std::uint8_t {
+    kDown,
+    kLoneStandby,
+    kStandby,
+    kPrimary
+  } server = Server::kDown;
   bool is_on = false;
   bool is_upgraded = false;  // right now
   Space space;
@@ -34,8 +41,9 @@ struct DumpFacts {
 };
 
 struct DumpPlan {
-  std::optional<DumpTime> task;  // the dump to copy; kUnfinishedDump: make one. The answer is DumpKeeper::ended()
-  bool verifies = false;         // the task is to read the checksums of this node's file instead
+  // The dump to copy; kUnfinishedDump: make one. The answer is DumpKeeper::ended().
+  std::optional<DumpTime> task;
+  bool verifies = false;  // the task is to read the checksums of this node's file instead
   std::vector<DumpTime> expired;
   // For any dump that is written, also at an operator's command.
   std::uint64_t room = 0;   // for all dumps together
@@ -61,8 +69,10 @@ class DumpKeeper {
   bool needs_copy(const DumpFacts& facts, DumpTime time) const;
   bool has_turn(const DumpFacts& facts) const;
   std::optional<DumpTime> to_verify(const Now& now, const DumpShelf& shelf) const;
-  std::optional<DumpTime> to_copy(const Now& now, const DumpFacts& facts, const Dumps& all, const DumpPlan& plan) const;
-  std::string trouble(const Now& now, const DumpFacts& facts, const Dumps& all, const DumpPlan& plan) const;
+  std::optional<DumpTime> to_copy(const Now& now, const DumpFacts& facts, const Dumps& all,
+                                  const DumpPlan& plan) const;
+  std::string trouble(const Now& now, const DumpFacts& facts, const Dumps& all,
+                      const DumpPlan& plan) const;
 
   NodeId self_;
   Duration every_;

@@ -17,14 +17,17 @@ constexpr std::size_t kNewestDumps = 3;
 
 std::uint64_t DumpShelf::bytes() const {
   std::uint64_t sum = unfinished;
-  for (const auto& [time, size] : whole) sum += size;
+  for (const auto& [time, size] : whole)
+    sum += size;
   return sum;
 }
 
 DumpGrade DumpShelf::grade(DumpTime time) const {
   const auto note = notes.find(time);
-  if (note == notes.end()) return DumpGrade::kUnverified;
-  if (note->second.is_damaged) return DumpGrade::kDamaged;
+  if (note == notes.end())
+    return DumpGrade::kUnverified;
+  if (note->second.is_damaged)
+    return DumpGrade::kDamaged;
   return note->second.flaw.empty() ? DumpGrade::kGood : DumpGrade::kFlawed;
 }
 
@@ -34,14 +37,20 @@ Dumps DumpShelf::of_grade(DumpGrade wanted) const {
   return found;
 }
 
-std::int64_t dump_period(DumpTime time, Duration length) { return (time - kDumpDayBegins / seconds(1)) / (length / seconds(1)); }
+std::int64_t dump_period(DumpTime time, Duration length) {
+  return (time - kDumpDayBegins / seconds(1)) / (length / seconds(1));
+}
 
-bool is_dated_ahead(DumpTime time, DumpTime now) { return time > now + FLUXPG_DUMP_AHEAD_SECONDS; }
+bool is_dated_ahead(DumpTime time, DumpTime now) {
+  return time > now + FLUXPG_DUMP_AHEAD_SECONDS;
+}
 
 std::vector<DumpTime> oldest_first(const Dumps& dumps, DumpTime now) {
   std::vector<DumpTime> times;
-  for (const auto& [time, size] : dumps) times.push_back(time);
-  const auto ahead = std::ranges::find_if(times, [now](DumpTime time) { return is_dated_ahead(time, now); });
+  for (const auto& [time, size] : dumps)
+    times.push_back(time);
+  const auto ahead =
+      std::ranges::find_if(times, [now](DumpTime time) { return is_dated_ahead(time, now); });
   std::rotate(times.begin(), ahead, times.end());
   return times;
 }
@@ -52,9 +61,12 @@ Dumps worth_keeping(const Dumps& dumps, DumpTime now) {
   std::size_t days = 0;
   for (std::size_t newer = 0; newer < times.size(); ++newer) {
     const std::size_t at = times.size() - 1 - newer;
-    const bool begins_day = at == 0 || dump_period(times[at - 1], kDumpDay) != dump_period(times[at], kDumpDay);
-    if (begins_day) ++days;
-    if (newer < kNewestDumps || (begins_day && days <= kDaysOfDumps)) kept[times[at]] = dumps.at(times[at]);
+    const bool begins_day =
+        at == 0 || dump_period(times[at - 1], kDumpDay) != dump_period(times[at], kDumpDay);
+    if (begins_day)
+      ++days;
+    if (newer < kNewestDumps || (begins_day && days <= kDaysOfDumps))
+      kept[times[at]] = dumps.at(times[at]);
   }
   return kept;
 }
@@ -65,7 +77,8 @@ Dumps last_dumps(const DumpShelf& shelf, DumpTime now) {
   for (const DumpTime time : oldest_first(shelf.whole, now)) {
     const DumpGrade grade = shelf.grade(time);
     if (grade != DumpGrade::kUnverified) {
-      if (grade < best) continue;
+      if (grade < best)
+        continue;
       best = grade;
       std::erase_if(last, [&](const auto& older) { return shelf.grade(older.first) <= grade; });
     }
@@ -76,20 +89,27 @@ Dumps last_dumps(const DumpShelf& shelf, DumpTime now) {
 
 std::vector<DumpTime> expendable_dumps(const DumpShelf& shelf, DumpTime now) {
   std::vector<DumpTime> times = oldest_first(shelf.whole, now);
-  std::erase_if(times, [last = last_dumps(shelf, now)](DumpTime time) { return last.contains(time); });
-  std::stable_partition(times.begin(), times.end(), [&shelf](DumpTime time) { return shelf.grade(time) <= DumpGrade::kFlawed; });
+  std::erase_if(times,
+                [last = last_dumps(shelf, now)](DumpTime time) { return last.contains(time); });
+  std::stable_partition(times.begin(), times.end(), [&shelf](DumpTime time) {
+    return shelf.grade(time) <= DumpGrade::kFlawed;
+  });
   return times;
 }
 
 std::vector<DumpTime> dumps_in_the_way(const DumpShelf& shelf, const Space& space, DumpTime now) {
-  if (space.size == 0) return {};
+  if (space.size == 0)
+    return {};
   std::vector<DumpTime> in_the_way;
-  // An unfinished dump displaces no other. It may exceed the dumps' share, but not what the disk can spare.
-  if (shelf.unfinished != 0 && shelf.bytes() > spare_for_dumps(space, shelf.bytes())) in_the_way.push_back(kUnfinishedDump);
+  // An unfinished dump displaces no other. It may exceed the dumps' share, but not what the disk
+  // can spare.
+  if (shelf.unfinished != 0 && shelf.bytes() > spare_for_dumps(space, shelf.bytes()))
+    in_the_way.push_back(kUnfinishedDump);
   const std::uint64_t room = room_for_dumps(space, shelf.bytes());
   std::uint64_t held = shelf.bytes() - shelf.unfinished;
   for (const DumpTime time : expendable_dumps(shelf, now)) {
-    if (held <= room) break;
+    if (held <= room)
+      break;
     held -= shelf.whole.at(time);
     in_the_way.push_back(time);
   }

@@ -23,7 +23,12 @@ struct DumpNote {
   std::string flaw = {};  // of all its copies, as a sentence: it may lack rows, or does not load
 };
 // From worst to best.
-enum class DumpGrade : std::uint8_t { kDamaged, kFlawed, kUnverified, kGood };
+enum class DumpGrade : std::uint8_t {
+  kDamaged,
+  kFlawed,
+  kUnverified,
+  kGood
+};
 
 // One node's files.
 struct DumpShelf {
@@ -36,16 +41,20 @@ struct DumpShelf {
   Dumps of_grade(DumpGrade wanted) const;
 };
 
-inline DumpTime dump_time(WallPoint wall) { return unix_ms(wall) / 1000; }
+inline DumpTime dump_time(WallPoint wall) {
+  return unix_ms(wall) / 1000;
+}
 // Periods of a day begin at 03:00 UTC.
 std::int64_t dump_period(DumpTime time, Duration length);
 // A clock was wrong, or is. Such a dump must neither hold back nor displace later ones.
 bool is_dated_ahead(DumpTime time, DumpTime now);
 // Those that are dated ahead count as the oldest.
 std::vector<DumpTime> oldest_first(const Dumps& dumps, DumpTime now);
-// The first dump of each of the last seven days that have one, and the three newest. So only newer dumps make one expire, and no clock.
+// The first dump of each of the last seven days that have one, and the three newest. So only newer
+// dumps make one expire, and no clock.
 Dumps worth_keeping(const Dumps& dumps, DumpTime now);
-// The last way back: the newest dump of the best grade, and later ones that may yet prove good. Only the WayBackKeeper gives these up.
+// The last way back: the newest dump of the best grade, and later ones that may yet prove good.
+// Only the WayBackKeeper gives these up.
 Dumps last_dumps(const DumpShelf& shelf, DumpTime now);
 // All others, in the order in which they may be deleted.
 std::vector<DumpTime> expendable_dumps(const DumpShelf& shelf, DumpTime now);

@@ -6,23 +6,30 @@ namespace fluxpg::runtime::vitals {
 
 namespace {
 
-constexpr Duration kPortIsTriedEvery = seconds(30);  // each login derives a key, and costs a handshake and a process of PostgreSQL
-constexpr Duration kPortMayFailFor = seconds(8);     // the route follows a new primary within seconds
+// Each login derives a key, and costs a handshake and a process of PostgreSQL.
+constexpr Duration kPortIsTriedEvery = seconds(30);
+constexpr Duration kPortMayFailFor = seconds(8);  // the route follows a new primary within seconds
 
 std::string fault_in(const PortAnswer& answer, bool for_writes, std::uint64_t primary) {
   using From = PortAnswer::From;
-  if (answer.from == From::kNobody) return "leads to no server: " + answer.error;
-  if (answer.from == From::kStandby && for_writes) return "leads to a standby instead of the primary";
-  if (answer.from == From::kPrimary && primary != 0 && answer.timeline != primary) return "leads to another primary than the cluster's";
+  if (answer.from == From::kNobody)
+    return "leads to no server: " + answer.error;
+  if (answer.from == From::kStandby && for_writes)
+    return "leads to a standby instead of the primary";
+  if (answer.from == From::kPrimary && primary != 0 && answer.timeline != primary)
+    return "leads to another primary than the cluster's";
   return "";
 }
 
 }  // namespace
 
 bool PortCheck::is_due(TimePoint now, bool cluster_commits, std::uint64_t primary) {
-  if (std::exchange(primary_, primary) != primary || !cluster_commits) next_ = now;
-  if (!cluster_commits) unserved_ = {};
-  if (!cluster_commits || now < next_) return false;
+  if (std::exchange(primary_, primary) != primary || !cluster_commits)
+    next_ = now;
+  if (!cluster_commits)
+    unserved_ = {};
+  if (!cluster_commits || now < next_)
+    return false;
   unserved_.set(true, now);
   return !std::exchange(tries_, true);
 }
@@ -30,22 +37,27 @@ bool PortCheck::is_due(TimePoint now, bool cluster_commits, std::uint64_t primar
 void PortCheck::take(TimePoint now, const PortAnswer& answer) {
   tries_ = false;
   fault_ = fault_in(answer, for_writes_, primary_);
-  if (!fault_.empty()) return;
+  if (!fault_.empty())
+    return;
   has_served_ = true;
   unserved_ = {};
   next_ = now + kPortIsTriedEvery;
 }
 
 std::string PortCheck::fault(TimePoint now) const {
-  if (unserved_.length(now) < kPortMayFailFor) return "";
+  if (unserved_.length(now) < kPortMayFailFor)
+    return "";
   return fault_.empty() ? "leads to no server: no answer in time" : fault_;
 }
 
 void describe_ports(const std::string& name, const Report& report, supervisor::NodeStatus& status) {
   for (const auto& [port, fault] : report.ports) {
-    if (fault.empty()) continue;
-    status.add({"port-fails", name, std::string("port ").append(port).append(" of ").append(name).append(" ").append(fault),
-                supervisor::Severity::kError, port});
+    if (fault.empty())
+      continue;
+    status.add(
+        {"port-fails", name,
+         std::string("port ").append(port).append(" of ").append(name).append(" ").append(fault),
+         supervisor::Severity::kError, port});
   }
 }
 

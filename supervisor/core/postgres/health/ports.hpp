@@ -11,9 +11,15 @@ namespace fluxpg::runtime::vitals {
 
 // What a login and one query have found.
 struct PortAnswer {
-  enum class From : std::uint8_t { kNobody, kUnknownServer, kStandby, kPrimary } from = From::kNobody;  // unknown: it refuses the login
-  std::uint64_t timeline = 0;                                                                           // of a primary
-  std::string error = {};                                                                               // if nobody has answered
+  // Unknown: it refuses the login.
+  enum class From : std::uint8_t {
+    kNobody,
+    kUnknownServer,
+    kStandby,
+    kPrimary
+  } from = From::kNobody;
+  std::uint64_t timeline = 0;  // of a primary
+  std::string error = {};      // if nobody has answered
 };
 
 class PortCheck {
@@ -21,8 +27,8 @@ class PortCheck {
   // `for_writes`: the port must lead to the primary.
   explicit PortCheck(bool for_writes) : for_writes_(for_writes) {}
 
-  // Call it once a second. `primary` is the timeline of the primary, or 0 if that is not known. Without a primary that commits, no port
-  // is to blame. True if a login should begin now.
+  // Call it once a second. `primary` is the timeline of the primary, or 0 if that is not known.
+  // Without a primary that commits, no port is to blame. True if a login should begin now.
   bool is_due(TimePoint now, bool cluster_commits, std::uint64_t primary);
   void take(TimePoint now, const PortAnswer& answer);
 

@@ -1,4 +1,5 @@
-// Decides when a disk counts as full, how much of it is held in reserve, and what gives way before writes do. No I/O.
+// Decides when a disk counts as full, how much of it is held in reserve, and what gives way before
+// writes do. No I/O.
 #pragma once
 
 #include <cstdint>
@@ -16,10 +17,12 @@ struct Space {
   std::uint64_t reserve = 0;  // held in a file
 };
 
-// With less room than this, writes are refused. It takes up running transactions, and the WAL of a DROP.
+// With less room than this, writes are refused. It takes up running transactions, and the WAL of a
+// DROP.
 std::uint64_t full_mark(std::uint64_t size);
 std::uint64_t whole_reserve(std::uint64_t size);
-// How large PostgreSQL's reserve should be now. Half of it is kept for a crash recovery, so that a client cannot use it up.
+// How large PostgreSQL's reserve should be now. Half of it is kept for a crash recovery, so that a
+// client cannot use it up.
 std::uint64_t wanted_reserve(const Space& space, bool postgres_is_up);
 std::uint64_t wanted_etcd_reserve(const Space& space, bool etcd_runs);
 // How much must be freed before writes return; 0: the disk is not full.
@@ -29,7 +32,8 @@ std::uint64_t least_gain(std::uint64_t size);
 // True early enough for a person to act.
 bool is_low(const Space& space);
 bool is_roomy(const Space& space);
-// True early enough that neither a clone nor the application runs out of room because of an old copy.
+// True early enough that neither a clone nor the application runs out of room because of an old
+// copy.
 bool needs_room_of_old_copy(const Space& space);
 // What the disk can spare for dumps, which now take `held`, before anything else has to give way.
 std::uint64_t spare_for_dumps(const Space& space, std::uint64_t held);
@@ -61,7 +65,8 @@ struct Budget {
 // WAL gets half of the room that would be left without it.
 Budget budget_of(const Space& space, const Holdings& held, const Budget& before);
 
-// Notices writes that go on although they are refused: a transaction that began before, or a client that asks for READ WRITE.
+// Notices writes that go on although they are refused: a transaction that began before, or a client
+// that asks for READ WRITE.
 class Overdraft {
  public:
   // True if the writers should be ended now.

@@ -32,9 +32,11 @@ struct Sample {
   std::uint64_t max_wal_senders = 0;
   std::uint64_t changes = 0;  // see RouteReport
   bool lacks_module = false;
-  std::string settings_read;    // when they were read
-  std::string checksum_failed;  // when a page last had a wrong one; "0": never; empty: the pages have none
-  // The time of the last reply, on the standby's clock, by the process id of each WAL sender that can confirm commits.
+  std::string settings_read;  // when they were read
+  // When a page last had a wrong one; "0": never; empty: the pages have none.
+  std::string checksum_failed;
+  // The time of the last reply, on the standby's clock, by the process id of each WAL sender that
+  // can confirm commits.
   std::map<int, std::string> replies;
 };
 

@@ -1,7 +1,9 @@
-// Decides which node may go down. Switchovers, restarts, upgrades, new secrets, full disks, damage, leaves and repairs all ask here.
+// Decides which node may go down. Switchovers, restarts, upgrades, new secrets, full disks, damage,
+// leaves and repairs all ask here.
 //
-// While there is work, a round reads the turn, Patroni's keys and the primary's standbys, and makes at most one move. The turn is taken a
-// round before the first move, and kept until the node that went down is back.
+// While there is work, a round reads the turn, Patroni's keys and the primary's standbys, and makes
+// at most one move. The turn is taken a round before the first move, and kept until the node that
+// went down is back.
 #pragma once
 
 #include <map>
@@ -24,18 +26,21 @@ class Maintenance {
   void take(const Now& now, const WorkOrdered& order);
   void take(const Now& now, const WorkWanted& wish);
   void take(const Now& now, const PatroniAnswered& answer, Effects& out);
-  void take(const Now& now, const Observation& observed, const PostgresReplied& reply, Effects& out);
+  void take(const Now& now, const Observation& observed, const PostgresReplied& reply,
+            Effects& out);
   void take(TurnStep step, const EtcdReply& reply, Effects& out);
   // `leaves`: Leave asks whether this node's PostgreSQL may stop.
   void tick(const Now& now, const Observation& observed, bool leaves, Effects& out);
   TimePoint next_deadline() const { return hurries() && !in_round_ ? next_round_ : kNever; }
   void forget_cluster(Effects& out) {
-    if (announced_) out.push(AnnounceWork{});
+    if (announced_)
+      out.push(AnnounceWork{});
     *this = Maintenance(*judge_, *sound_);
   }
 
   // Call it before tick(). `patroni_is_silent`: it should run, and has no key in etcd.
-  void look_after_node(const Now& now, const Observation& observed, bool patroni_is_silent, Effects& out) {
+  void look_after_node(const Now& now, const Observation& observed, bool patroni_is_silent,
+                       Effects& out) {
     repair_.look(now, observed, patroni_is_silent, out);
   }
   // A grant or a refusal is given once.
@@ -45,7 +50,9 @@ class Maintenance {
   // Call it before tick(). `must_hand_over`: this node has been ineligible for long enough.
   void follow_standing(bool must_hand_over) { must_hand_over_ = must_hand_over; }
   // It is given once.
-  std::optional<UpgradeTurn> turn_for_upgrade() { return std::exchange(upgrade_turn_, std::nullopt); }
+  std::optional<UpgradeTurn> turn_for_upgrade() {
+    return std::exchange(upgrade_turn_, std::nullopt);
+  }
   Repair& repair() { return repair_; }
   Placement& placement() { return placement_; }
   void describe(NodeStatus& out) const;

@@ -10,29 +10,37 @@ constexpr auto kSameRevision = etcd::Compare::What::kModRevision;
 
 void MoveRest::add_to(etcd::Txn& txn, const Observation& observed, Work work) {
   const std::string key = record::moved_key(observed.config.app);
-  if (work == Work::kPlacement) txn.compares.push_back({kSameRevision, key, 0});
+  if (work == Work::kPlacement)
+    txn.compares.push_back({kSameRevision, key, 0});
   txn.writes.emplace_back(etcd::Put{key, to_text(work), {}});
 }
 
 void MoveRest::tick(const Now& now, const Observation& observed, Effects& out) {
-  if (now.boot < next_request_ || !observed.view.has_list()) return;
+  if (now.boot < next_request_ || !observed.view.has_list())
+    return;
   next_request_ = now.boot + kRestIsReadEvery;
   const std::string key = record::moved_key(observed.config.app);
   const bool rests = revision_.value_or(0) != 0;
-  const bool has_ended = rests && (revision_ == in_vain_ || now.boot - seen_since_ >= observed.config.placement.move_rest);
-  if (!has_ended && !(must_begin_ && revision_)) return out.ask(RestStep::kRead, observed.view.voter(), etcd::Range{key}, kRestAnswer);
-  const etcd::Write write = must_begin_ ? etcd::Write(etcd::Put{key, to_text(Work::kSwitchover), {}}) : etcd::Delete{key};
-  out.ask(must_begin_ ? RestStep::kBegin : RestStep::kEnd, observed.view.voter(), etcd::Txn{{{kSameRevision, key, *revision_}}, {write}},
-          kRestAnswer);
+  const bool has_ended = rests && (revision_ == in_vain_ ||
+                                   now.boot - seen_since_ >= observed.config.placement.move_rest);
+  if (!has_ended && !(must_begin_ && revision_))
+    return out.ask(RestStep::kRead, observed.view.voter(), etcd::Range{key}, kRestAnswer);
+  const etcd::Write write =
+      must_begin_ ? etcd::Write(etcd::Put{key, to_text(Work::kSwitchover), {}}) : etcd::Delete{key};
+  out.ask(must_begin_ ? RestStep::kBegin : RestStep::kEnd, observed.view.voter(),
+          etcd::Txn{{{kSameRevision, key, *revision_}}, {write}}, kRestAnswer);
 }
 
 void MoveRest::take(RestStep step, const EtcdReply& reply) {
-  if (!reply.result) return;
+  if (!reply.result)
+    return;
   if (const auto* range = std::get_if<etcd::RangeResult>(&*reply.result)) {
     const std::int64_t revision = range->kvs.empty() ? 0 : range->kvs.front().mod_revision;
-    if (std::exchange(revision_, revision) != revision) seen_since_ = reply.now.boot;
+    if (std::exchange(revision_, revision) != revision)
+      seen_since_ = reply.now.boot;
   } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*reply.result)) {
-    if (step == RestStep::kBegin && txn->succeeded) must_begin_ = false;
+    if (step == RestStep::kBegin && txn->succeeded)
+      must_begin_ = false;
     revision_.reset();
     next_request_ = reply.now.boot;
   }

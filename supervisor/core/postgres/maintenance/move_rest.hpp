@@ -1,6 +1,7 @@
 // The key in etcd that keeps the primary in its place for hours after a planned switchover.
 //
-// It is written with the turn. The primary deletes it when it has seen one revision for the whole time, so no two clocks are compared.
+// It is written with the turn. The primary deletes it when it has seen one revision for the whole
+// time, so no two clocks are compared.
 #pragma once
 
 #include "supervisor/core/interface/effects.hpp"
@@ -15,7 +16,8 @@ class MoveRest {
   void take(RestStep step, const EtcdReply& reply);
   bool is_over() const { return revision_ == 0 && !must_begin_; }
 
-  // Makes the turn's transaction for a switchover begin the rest. That of an automatic move fails during a rest.
+  // Makes the turn's transaction for a switchover begin the rest. That of an automatic move fails
+  // during a rest.
   static void add_to(etcd::Txn& txn, const Observation& observed, Work work);
   // For a switchover that was made without the turn.
   void begin() { must_begin_ = true; }

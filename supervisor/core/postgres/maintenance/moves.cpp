@@ -11,10 +11,12 @@ namespace {
 
 using MoveKind = Move::Kind;
 
-// Clients wait while the next primary replays the rest. A standby that a long read holds up is late, but may have little to replay.
+// Clients wait while the next primary replays the rest. A standby that a long read holds up is
+// late, but may have little to replay.
 constexpr double kSuccessorLagSeconds = 5;
 constexpr std::uint64_t kReplayedAtOnce = 64 << 20;
-constexpr std::uint64_t kHasUsedItsRoom = 16 << 20;  // a standby that lags more may still fill its disk
+// A standby that lags more may still fill its disk.
+constexpr std::uint64_t kHasUsedItsRoom = 16 << 20;
 constexpr std::uint64_t kUnknownLag = std::numeric_limits<std::uint64_t>::max();
 
 record::PatroniCluster::Member member_called(const Situation& s, const std::string& name) {
@@ -38,70 +40,94 @@ bool may_follow(const Situation& s, const std::string& name, Work work) {
   return next < Standing::kUnreachable && (next <= present || flees(work) || work == Work::kLeave);
 }
 
-// A WAL sender outlives a vanished standby by seconds, so gossip and the standby's own report must agree.
+// A WAL sender outlives a vanished standby by seconds, so gossip and the standby's own report must
+// agree.
 bool is_dependable(const Situation& s, const std::string& name) {
   const gossip::NodeInfo* node = node_called(s.observed, name);
-  if (node == nullptr || !s.is_ready(name) || !member_called(s, name).may_confirm) return false;
+  if (node == nullptr || !s.is_ready(name) || !member_called(s, name).may_confirm)
+    return false;
   const gossip::MemberView* heard = s.observed.heard(node->id);
   const auto vitals = s.vitals.vitals_of(node->id);
-  return (heard == nullptr || heard->state == gossip::State::kAlive) && !node->stopping && (!vitals || vitals->answers);
+  return (heard == nullptr || heard->state == gossip::State::kAlive) && !node->stopping &&
+         (!vitals || vitals->answers);
 }
 
-// What must happen before this standby may stop; empty: nothing. A cluster of two has no other standby to wait for.
+// What must happen before this standby may stop; empty: nothing. A cluster of two has no other
+// standby to wait for.
 std::string missing_standby(const Situation& s, const std::string& name) {
   const record::PatroniCluster& c = s.patroni;
   const bool of_two = s.observed.instances != 0 && s.observed.instances <= 2;
-  if (!c.quorum_commit || name == c.primary) return "";
-  if (!s.primary_runs()) return name == c.sync_primary || contains(c.standbys, name) ? "a primary" : "";
-  if (of_two || !s.primary.standbys.contains(name) || c.is_in_reserve(name)) return "";
+  if (!c.quorum_commit || name == c.primary)
+    return "";
+  if (!s.primary_runs())
+    return name == c.sync_primary || contains(c.standbys, name) ? "a primary" : "";
+  if (of_two || !s.primary.standbys.contains(name) || c.is_in_reserve(name))
+    return "";
   const auto others = std::ranges::count_if(s.primary.standbys, [&](const auto& each) {
     return each.first != name && !c.is_in_reserve(each.first) && is_dependable(s, each.first);
   });
-  return others >= std::max<std::int64_t>(1, std::ssize(c.standbys) - c.quorum) ? "" : "another standby, because commits need " + name;
+  return others >= std::max<std::int64_t>(1, std::ssize(c.standbys) - c.quorum)
+             ? ""
+             : "another standby, because commits need " + name;
 }
 
-// Nothing depends on such a node yet. It may itself wait for a restart, which brings more replication slots.
+// Nothing depends on such a node yet. It may itself wait for a restart, which brings more
+// replication slots.
 bool awaits_first_clone(const record::PatroniCluster& cluster, const std::string& name) {
-  return name != cluster.primary && cluster.is_in_reserve(name) && !cluster.members.at(name).replica;
+  return name != cluster.primary && cluster.is_in_reserve(name) &&
+         !cluster.members.at(name).replica;
 }
 
 // What a restart waits for; empty: nothing. Unlike a switchover it is never urgent.
 std::string late_node(const Situation& s) {
   for (const auto& [name, member] : s.patroni.members) {
-    if (awaits_first_clone(s.patroni, name)) continue;
-    if (!s.is_ready(name)) return name + " to catch up with the primary";
+    if (awaits_first_clone(s.patroni, name))
+      continue;
+    if (!s.is_ready(name))
+      return name + " to catch up with the primary";
   }
   return "";
 }
 
 std::string absent_voter(const Situation& s) {
   for (const MemberId voter : s.observed.view.electorate().voters) {
-    if (!s.observed.alive(s.observed.node_of(voter))) return s.observed.name_of(voter) + " to come back";
+    if (!s.observed.alive(s.observed.node_of(voter)))
+      return s.observed.name_of(voter) + " to come back";
   }
   return "";
 }
 
 Move hand_over(const Job& job, const Situation& s) {
   const std::string& primary = s.patroni.primary;
-  if (primary == job.first_primary) return {MoveKind::kWait, primary + " to hand over"};
-  if (primary == job.successor || (job.successor.empty() && job.begun())) return {MoveKind::kDone, primary + " is the primary"};
-  if (job.begun()) return {MoveKind::kFail, primary + " became the primary instead of " + job.successor};
-  if (job.ordered && s.patroni.members.size() == 1) return {MoveKind::kFail, "there is no standby"};
+  if (primary == job.first_primary)
+    return {MoveKind::kWait, primary + " to hand over"};
+  if (primary == job.successor || (job.successor.empty() && job.begun()))
+    return {MoveKind::kDone, primary + " is the primary"};
+  if (job.begun())
+    return {MoveKind::kFail, primary + " became the primary instead of " + job.successor};
+  if (job.ordered && s.patroni.members.size() == 1)
+    return {MoveKind::kFail, "there is no standby"};
   if (!job.successor.empty() && !may_follow(s, job.successor, job.work))
-    return {MoveKind::kFail, job.successor + " is " + to_text(standing_called(s, job.successor)) + ", so it must not become the primary"};
-  if (std::string next = successor(s, job.successor, job.work); !next.empty()) return {MoveKind::kSwitchOver, std::move(next), primary};
+    return {MoveKind::kFail, job.successor + " is " + to_text(standing_called(s, job.successor)) +
+                                 ", so it must not become the primary"};
+  if (std::string next = successor(s, job.successor, job.work); !next.empty())
+    return {MoveKind::kSwitchOver, std::move(next), primary};
   const char* lacks = job.work == Work::kFullDisk       ? " with free space"
                       : job.work == Work::kDamagedPages ? " whose pages are all verified"
                                                         : " to catch up with the primary";
-  return {MoveKind::kWaitForSuccessor, (job.successor.empty() ? "a standby" : job.successor) + lacks};
+  return {MoveKind::kWaitForSuccessor,
+          (job.successor.empty() ? "a standby" : job.successor) + lacks};
 }
 
-// A standby needs a higher limit, such as max_connections, before the primary, and can take a lower one only after it.
+// A standby needs a higher limit, such as max_connections, before the primary, and can take a lower
+// one only after it.
 std::deque<Job::Restart> all_restarts(const record::PatroniCluster& cluster, bool only_pending) {
   std::deque<Job::Restart> all;
-  for (const auto& [leads, if_pending] : {std::pair(false, only_pending), std::pair(true, only_pending), std::pair(false, true)}) {
+  for (const auto& [leads, if_pending] :
+       {std::pair(false, only_pending), std::pair(true, only_pending), std::pair(false, true)}) {
     for (const auto& [name, member] : cluster.members) {
-      if ((name == cluster.primary) == leads && !awaits_first_clone(cluster, name)) all.push_back({name, if_pending});
+      if ((name == cluster.primary) == leads && !awaits_first_clone(cluster, name))
+        all.push_back({name, if_pending});
     }
   }
   return all;
@@ -109,35 +135,50 @@ std::deque<Job::Restart> all_restarts(const record::PatroniCluster& cluster, boo
 
 // The primary restarts in its place. That needs no election, and only so can it take a lower limit.
 Move restart_next(Job& job, const Situation& s) {
-  if (std::string late = late_node(s); !late.empty()) return {MoveKind::kWait, std::move(late)};
-  if (!job.begun()) job.restarts = all_restarts(s.patroni, job.only_pending);
-  if (!job.begun() && job.only_here) job.restarts = {{s.observed.config.name, false}};
-  // Settings that a node has refused are tried on no other one. An operator's restart tries them there again.
-  const auto* refusing = find_where(s.patroni.members, [](const auto& member) { return member.second.refuses_settings; });
+  if (std::string late = late_node(s); !late.empty())
+    return {MoveKind::kWait, std::move(late)};
+  if (!job.begun())
+    job.restarts = all_restarts(s.patroni, job.only_pending);
+  if (!job.begun() && job.only_here)
+    job.restarts = {{s.observed.config.name, false}};
+  // Settings that a node has refused are tried on no other one. An operator's restart tries them
+  // there again.
+  const auto* refusing = find_where(
+      s.patroni.members, [](const auto& member) { return member.second.refuses_settings; });
   if (!job.begun() && !job.only_here && refusing != nullptr) {
-    if (!job.ordered) return {MoveKind::kWait, "other settings than those that " + refusing->first + " has refused"};
-    if (!job.only_pending) job.restarts.erase(std::ranges::find(job.restarts, refusing->first, &Job::Restart::node));
+    if (!job.ordered)
+      return {MoveKind::kWait,
+              "other settings than those that " + refusing->first + " has refused"};
+    if (!job.only_pending)
+      job.restarts.erase(std::ranges::find(job.restarts, refusing->first, &Job::Restart::node));
     job.restarts.push_front({refusing->first, false});
   }
   for (const Job::Restart& each : job.restarts) {
-    if (!s.patroni.members.contains(each.node)) return {MoveKind::kWait, each.node + " to come back"};
+    if (!s.patroni.members.contains(each.node))
+      return {MoveKind::kWait, each.node + " to come back"};
   }
   for (; !job.restarts.empty(); job.restarts.pop_front()) {
     const Job::Restart& next = job.restarts.front();
     std::string missing = missing_standby(s, next.node);
-    if (missing.empty()) return {MoveKind::kRestart, "", next.node};
-    if (!next.if_pending || member_called(s, next.node).needs_restart) return {MoveKind::kWait, std::move(missing)};
+    if (missing.empty())
+      return {MoveKind::kRestart, "", next.node};
+    if (!next.if_pending || member_called(s, next.node).needs_restart)
+      return {MoveKind::kWait, std::move(missing)};
   }
-  return {MoveKind::kDone, job.has_restarted ? "PostgreSQL has restarted, and all standbys stream" : "No node needs a restart"};
+  return {MoveKind::kDone, job.has_restarted ? "PostgreSQL has restarted, and all standbys stream"
+                                             : "No node needs a restart"};
 }
 
 Move change_secret(const Job& job, const Situation& s) {
   const std::string& self = s.observed.config.name;
   const std::string next = s.patroni.primary == self ? successor(s, "", job.work) : "";
   if (!job.despite_unwell) {
-    // etcd restarts, too. A primary hands over only if it may stop afterwards. It then has the successor's place.
-    for (std::string missing : {absent_voter(s), late_node(s), missing_standby(s, next.empty() ? self : next)}) {
-      if (!missing.empty()) return {MoveKind::kWait, std::move(missing)};
+    // etcd restarts, too. A primary hands over only if it may stop afterwards. It then has the
+    // successor's place.
+    for (std::string missing :
+         {absent_voter(s), late_node(s), missing_standby(s, next.empty() ? self : next)}) {
+      if (!missing.empty())
+        return {MoveKind::kWait, std::move(missing)};
     }
   }
   return !next.empty() ? hand_over(job, s) : Move{MoveKind::kRestartPrograms, "", self};
@@ -146,34 +187,41 @@ Move change_secret(const Job& job, const Situation& s) {
 // Nothing forces this move, so it takes the primary down only in a whole cluster.
 Move move_to_better_place(const Job& job, const Situation& s) {
   for (std::string missing : {absent_voter(s), late_node(s)}) {
-    if (!missing.empty()) return {MoveKind::kWait, std::move(missing)};
+    if (!missing.empty())
+      return {MoveKind::kWait, std::move(missing)};
   }
   return hand_over(job, s);
 }
 
 Move stop_for_upgrade(const Situation& s) {
   for (std::string missing : {absent_voter(s), late_node(s)}) {
-    if (!missing.empty()) return {MoveKind::kWait, std::move(missing)};
+    if (!missing.empty())
+      return {MoveKind::kWait, std::move(missing)};
   }
   std::string second = successor(s, "", Work::kUpgrade);
   const bool is_single = s.observed.instances == 1 && s.patroni.members.size() == 1;
-  if (second.empty() && !is_single) return {MoveKind::kWait, "a standby that may become the primary"};
+  if (second.empty() && !is_single)
+    return {MoveKind::kWait, "a standby that may become the primary"};
   return {MoveKind::kUpgrade, std::move(second), s.patroni.primary};
 }
 
 Move let_go(const Situation& s) {
   const std::string& self = s.observed.config.name;
-  if (s.observed.postgres.role == PostgresRole::kPrimary) return {MoveKind::kWait, "this node to become a standby"};
+  if (s.observed.postgres.role == PostgresRole::kPrimary)
+    return {MoveKind::kWait, "this node to become a standby"};
   // Whoever tells the second of two nodes to leave wants a cluster of one.
-  const std::size_t other_voters = s.observed.view.electorate().voters.size() - (s.observed.votes(s.observed.self()) ? 1 : 0);
+  const std::size_t other_voters =
+      s.observed.view.electorate().voters.size() - (s.observed.votes(s.observed.self()) ? 1 : 0);
   // The key of a node that has just left outlives it.
   const auto staying = std::ranges::count_if(s.patroni.members, [&](const auto& member) {
     const gossip::NodeInfo* node = node_called(s.observed, member.first);
     return member.first != self && (node == nullptr || !node->leaving);
   });
-  const bool leaves_one = other_voters == 1 && staying <= 1 && s.primary_runs() && !s.patroni.strict_commit;
+  const bool leaves_one =
+      other_voters == 1 && staying <= 1 && s.primary_runs() && !s.patroni.strict_commit;
   std::string missing = leaves_one ? "" : missing_standby(s, self);
-  return missing.empty() ? Move{MoveKind::kLetGo, "", self} : Move{MoveKind::kWait, std::move(missing)};
+  return missing.empty() ? Move{MoveKind::kLetGo, "", self}
+                         : Move{MoveKind::kWait, std::move(missing)};
 }
 
 }  // namespace
@@ -184,28 +232,37 @@ std::size_t preference_of(const Preferences& preferences, const std::string& nam
 }
 
 bool is_late(const Vitals& standby) {
-  return standby.lag_seconds.value_or(0) > kSuccessorLagSeconds && standby.lag_bytes.value_or(kUnknownLag) > kReplayedAtOnce;
+  return standby.lag_seconds.value_or(0) > kSuccessorLagSeconds &&
+         standby.lag_bytes.value_or(kUnknownLag) > kReplayedAtOnce;
 }
 
 bool Situation::is_ready(const std::string& name) const {
-  if (!primary_runs() || name == patroni.primary) return primary_runs();
+  if (!primary_runs() || name == patroni.primary)
+    return primary_runs();
   const auto found = primary.standbys.find(name);
-  if (found == primary.standbys.end()) return false;
-  if (patroni.is_in_reserve(name)) return true;
-  return !patroni.quorum_commit || !member_called(*this, name).may_confirm || (found->second && contains(patroni.standbys, name));
+  if (found == primary.standbys.end())
+    return false;
+  if (patroni.is_in_reserve(name))
+    return true;
+  return !patroni.quorum_commit || !member_called(*this, name).may_confirm ||
+         (found->second && contains(patroni.standbys, name));
 }
 
 const gossip::NodeInfo* node_called(const Observation& observed, const std::string& name) {
   const gossip::NodeInfo* found = name == observed.config.name ? &observed.gossip.self() : nullptr;
   for (const auto& [id, member] : observed.gossip.members()) {
-    if (standing_of(member.info) == Standing::kTwin) continue;
-    if (member.info.name == name && (found == nullptr || !observed.alive(found->id))) found = &member.info;
+    if (standing_of(member.info) == Standing::kTwin)
+      continue;
+    if (member.info.name == name && (found == nullptr || !observed.alive(found->id)))
+      found = &member.info;
   }
   return found;
 }
 
-bool is_better_primary(const Observation& observed, const gossip::NodeInfo& node, const gossip::NodeInfo& other) {
-  if (standing_of(node) != Standing::kSurplus || standing_of(other) != Standing::kSurplus) return standing_of(node) < standing_of(other);
+bool is_better_primary(const Observation& observed, const gossip::NodeInfo& node,
+                       const gossip::NodeInfo& other) {
+  if (standing_of(node) != Standing::kSurplus || standing_of(other) != Standing::kSurplus)
+    return standing_of(node) < standing_of(other);
   const auto since = observed.listing.running_since(node.address);
   const auto other_since = observed.listing.running_since(other.address);
   return since && other_since && *since < *other_since;
@@ -215,22 +272,32 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
   std::string best;
   std::tuple<bool, bool, Standing, bool, std::size_t, bool, WallPoint, std::uint64_t> least;
   for (const auto& [name, confirms] : s.primary.standbys) {
-    if (!is_dependable(s, name) || !member_called(s, name).may_lead || (!wanted.empty() && name != wanted)) continue;
-    if (!may_follow(s, name, work)) continue;
+    if (!is_dependable(s, name) || !member_called(s, name).may_lead ||
+        (!wanted.empty() && name != wanted))
+      continue;
+    if (!may_follow(s, name, work))
+      continue;
     const gossip::NodeInfo& node = *node_called(s.observed, name);
     const Vitals vitals = s.vitals.vitals_of(node.id).value_or(Vitals{});
     const runtime::vitals::Report* report = s.vitals.report_of(node.id);
     const std::uint64_t lag = vitals.lag_bytes.value_or(kUnknownLag);
-    const bool has_room = report != nullptr && report->roomy && report->fit && lag < kHasUsedItsRoom;
-    if (is_late(vitals) || node.leaving || (work == Work::kFullDisk && !has_room)) continue;
+    const bool has_room =
+        report != nullptr && report->roomy && report->fit && lag < kHasUsedItsRoom;
+    if (is_late(vitals) || node.leaving || (work == Work::kFullDisk && !has_room))
+      continue;
     const bool damaged = report != nullptr && report->damage_id != 0;
-    const bool unproved = work == Work::kDamagedPages && (vitals.disk_full || !s.vitals.is_verified(node.id, s.observed.self()));
-    if (unproved) continue;
+    const bool unproved = work == Work::kDamagedPages &&
+                          (vitals.disk_full || !s.vitals.is_verified(node.id, s.observed.self()));
+    if (unproved)
+      continue;
     // A newer node may be surplus, too, and not know it yet.
-    const auto since = work == Work::kIneligible ? s.observed.listing.running_since(node.address) : std::nullopt;
-    const std::tuple rank(damaged, vitals.disk_full, standing_of(node), lag > kReplayedAtOnce, preference_of(s.preferences, name),
-                          !s.observed.votes(node.id), since.value_or(WallPoint::max()), lag);
-    if (best.empty() || rank < least) best = name, least = rank;
+    const auto since =
+        work == Work::kIneligible ? s.observed.listing.running_since(node.address) : std::nullopt;
+    const std::tuple rank(damaged, vitals.disk_full, standing_of(node), lag > kReplayedAtOnce,
+                          preference_of(s.preferences, name), !s.observed.votes(node.id),
+                          since.value_or(WallPoint::max()), lag);
+    if (best.empty() || rank < least)
+      best = name, least = rank;
   }
   return best;
 }
@@ -238,20 +305,28 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
 std::string missing_for_repair(const Situation& s, bool for_pages) {
   const gossip::NodeInfo* primary = node_called(s.observed, s.patroni.primary);
   const bool verified = primary != nullptr && s.vitals.is_verified(primary->id, s.observed.self());
-  if (for_pages && !verified) return "a primary whose pages are all verified";
+  if (for_pages && !verified)
+    return "a primary whose pages are all verified";
   return missing_standby(s, s.observed.config.name);
 }
 
 Move next_move(Job& job, const Situation& s) {
   const bool leads = s.patroni.primary == s.observed.config.name;
-  if (job.work == Work::kLeave && !job.begun() && !leads) return let_go(s);
-  const bool moves_itself = flees(job.work) || job.work == Work::kPlacement || job.work == Work::kUpgrade;
-  if (moves_itself && !job.begun() && !leads) return {MoveKind::kWait, "Patroni's leader key"};
+  if (job.work == Work::kLeave && !job.begun() && !leads)
+    return let_go(s);
+  const bool moves_itself =
+      flees(job.work) || job.work == Work::kPlacement || job.work == Work::kUpgrade;
+  if (moves_itself && !job.begun() && !leads)
+    return {MoveKind::kWait, "Patroni's leader key"};
   if (!s.primary_runs() && !(job.despite_unwell && !job.begun()))
-    return {MoveKind::kWait, s.patroni.primary.empty() ? "a primary" : s.patroni.primary + " to run as the primary"};
-  if (job.work == Work::kUpgrade) return stop_for_upgrade(s);
-  if (job.work == Work::kRestart) return restart_next(job, s);
-  if (job.work == Work::kPlacement && !job.begun()) return move_to_better_place(job, s);
+    return {MoveKind::kWait,
+            s.patroni.primary.empty() ? "a primary" : s.patroni.primary + " to run as the primary"};
+  if (job.work == Work::kUpgrade)
+    return stop_for_upgrade(s);
+  if (job.work == Work::kRestart)
+    return restart_next(job, s);
+  if (job.work == Work::kPlacement && !job.begun())
+    return move_to_better_place(job, s);
   return job.work == Work::kSecret && !job.begun() ? change_secret(job, s) : hand_over(job, s);
 }
 

@@ -1,4 +1,5 @@
-// Finds the next move of a piece of planned work: which node may go down, and who follows a primary.
+// Finds the next move of a piece of planned work: which node may go down, and who follows a
+// primary.
 #pragma once
 
 #include <deque>
@@ -18,25 +19,35 @@ bool is_late(const Vitals& standby);
 struct Situation {
   const Observation& observed;
   const record::PatroniCluster& patroni;
-  const PostgresReplied& primary;  // Patroni's keys are seconds old, so the primary itself says who streams
+  // Patroni's keys are seconds old, so the primary itself says who streams.
+  const PostgresReplied& primary;
   const runtime::vitals::ClusterView& vitals;
   const Preferences& preferences;
 
-  bool primary_runs() const { return primary.place && primary.place->role == PostgresRole::kPrimary; }
-  // True for the running primary, and for a standby that streams and, if it should, confirms commits.
+  bool primary_runs() const {
+    return primary.place && primary.place->role == PostgresRole::kPrimary;
+  }
+  // True for the running primary, and for a standby that streams and, if it should, confirms
+  // commits.
   bool is_ready(const std::string& name) const;
 };
 
 // After a lost disk two nodes have one name, so a live one comes first. nullptr: gossip knows none.
 const gossip::NodeInfo* node_called(const Observation& observed, const std::string& name);
-// True if `node` has a better standing than `other`, or if both are surplus and Flux removes `other` first.
-bool is_better_primary(const Observation& observed, const gossip::NodeInfo& node, const gossip::NodeInfo& other);
-// The ready standby that is preferred or has the least to replay, or `wanted` if that one is fit. Empty: there is none.
+// True if `node` has a better standing than `other`, or if both are surplus and Flux removes
+// `other` first.
+bool is_better_primary(const Observation& observed, const gossip::NodeInfo& node,
+                       const gossip::NodeInfo& other);
+// The ready standby that is preferred or has the least to replay, or `wanted` if that one is fit.
+// Empty: there is none.
 std::string successor(const Situation& situation, const std::string& wanted, Work work);
-// What this standby waits for before a repair takes it down although it works; empty: nothing. `for_pages`: it replaces its database.
+// What this standby waits for before a repair takes it down although it works; empty: nothing.
+// `for_pages`: it replaces its database.
 std::string missing_for_repair(const Situation& situation, bool for_pages);
 // True if the primary itself asks to go, because of its disk or its standing.
-constexpr bool flees(Work work) { return work == Work::kFullDisk || work == Work::kDamagedPages || work == Work::kIneligible; }
+constexpr bool flees(Work work) {
+  return work == Work::kFullDisk || work == Work::kDamagedPages || work == Work::kIneligible;
+}
 
 struct Job {
   Work work = Work::kRepair;
@@ -72,7 +83,8 @@ struct Move {
     kRepair,
     kUpgrade
   } kind;
-  std::string text = {};  // what it waits for, or why it ends; of a switchover or an upgrade: the chosen standby
+  // What it waits for, or why it ends; of a switchover or an upgrade: the chosen standby.
+  std::string text = {};
   std::string node = {};
   bool operator==(const Move&) const = default;
 };
@@ -81,7 +93,7 @@ struct Move {
 struct UpgradeTurn {
   etcd::LeaseId lease;
   record::PatroniCluster patroni;  // as it was when the turn was written
-  std::string second;              // the standby that gets the first copy; empty: the cluster has one node
+  std::string second;  // the standby that gets the first copy; empty: the cluster has one node
 };
 
 // Not for a repair. Leaves the next restart at the front of `job.restarts`.

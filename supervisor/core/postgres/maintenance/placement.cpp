@@ -14,64 +14,86 @@ constexpr Duration kSessionsAreFresh = seconds(3);
 constexpr Duration kObstacleOfAJob = seconds(30);
 constexpr double kCostStepMs = 5;  // between successors whose costs differ less, the lag decides
 
-std::string in_ms(double ms) { return std::to_string(std::llround(ms)) + " ms"; }
+std::string in_ms(double ms) {
+  return std::to_string(std::llround(ms)) + " ms";
+}
 
 bool runs_undisturbed(const Observation& observed, const NodeId& node) {
   const gossip::MemberView* heard = observed.heard(node);
-  return heard != nullptr ? heard->state == gossip::State::kAlive && !heard->info.stopping : node == observed.self();
+  return heard != nullptr ? heard->state == gossip::State::kAlive && !heard->info.stopping
+                          : node == observed.self();
 }
 
 }  // namespace
 
 bool Placement::has_long_local_transaction() const {
-  return std::ranges::any_of(heard_, [](const auto& each) { return each.second.oldest_local_transaction > kLongTransaction; });
+  return std::ranges::any_of(heard_, [](const auto& each) {
+    return each.second.oldest_local_transaction > kLongTransaction;
+  });
 }
 
 void Placement::take(SessionsSeen seen) {
-  // The primary does not see a transaction that is still on a standby, but a switchover would end that transaction too.
-  if (seen.obstacle.empty() && has_long_local_transaction()) seen.obstacle = "a moment without a long transaction on a standby";
-  if (seen.obstacle.empty() && obstructed_.length(seen.asked_at) >= kObstacleOfAJob) job_ended_at_ = seen.asked_at;
+  // The primary does not see a transaction that is still on a standby, but a switchover would end
+  // that transaction too.
+  if (seen.obstacle.empty() && has_long_local_transaction())
+    seen.obstacle = "a moment without a long transaction on a standby";
+  if (seen.obstacle.empty() && obstructed_.length(seen.asked_at) >= kObstacleOfAJob)
+    job_ended_at_ = seen.asked_at;
   obstructed_.set(!seen.obstacle.empty(), seen.asked_at);
   sessions_ = std::move(seen);
 }
 
-void Placement::tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) {
-  if (now.boot < next_look_ || (heard_.empty() && nodes_.empty())) return;
+void Placement::tick(const Now& now, const Observation& observed,
+                     const record::PatroniCluster& patroni, Effects& out) {
+  if (now.boot < next_look_ || (heard_.empty() && nodes_.empty()))
+    return;
   next_look_ = now.boot + kPlacementLooksEvery;
-  std::erase_if(heard_, [&now](const auto& each) { return now.boot - each.second.at > kPlacementReportLasts; });
-  if (job_ended_at_ && now.boot - *job_ended_at_ > observed.config.placement.traffic_window()) job_ended_at_.reset();
+  std::erase_if(heard_, [&now](const auto& each) {
+    return now.boot - each.second.at > kPlacementReportLasts;
+  });
+  if (job_ended_at_ && now.boot - *job_ended_at_ > observed.config.placement.traffic_window())
+    job_ended_at_.reset();
   follow_primary(observed);
   survey(now, observed, patroni);
   rank(observed);
   choose(now, observed, patroni);
-  if (leads_) rest_.tick(now, observed, out);
+  if (leads_)
+    rest_.tick(now, observed, out);
 }
 
 void Placement::follow_primary(const Observation& observed) {
   const NodeId primary = vitals_->primary();
   primary_ = primary ? observed.name_of(primary) : "";
   leads_ = primary == observed.self();
-  if (!primary || primary == last_primary_) return;
+  if (!primary || primary == last_primary_)
+    return;
   rest_.forget();
-  // A node that still runs has lost the role to `patronictl switchover`, or because it was sick. Neither is to be undone soon.
-  if (leads_ && last_primary_ && runs_undisturbed(observed, last_primary_)) rest_.begin();
+  // A node that still runs has lost the role to `patronictl switchover`, or because it was sick.
+  // Neither is to be undone soon.
+  if (leads_ && last_primary_ && runs_undisturbed(observed, last_primary_))
+    rest_.begin();
   last_primary_ = primary;
 }
 
-void Placement::survey(const Now& now, const Observation& observed, const record::PatroniCluster& patroni) {
+void Placement::survey(const Now& now, const Observation& observed,
+                       const record::PatroniCluster& patroni) {
   std::map<NodeId, std::string> live{{observed.self(), observed.config.name}};
   for (const auto& [id, member] : observed.gossip.members()) {
-    if (observed.alive(id)) live[id] = member.info.name;
+    if (observed.alive(id))
+      live[id] = member.info.name;
   }
   nodes_.clear();
-  for (const auto& [id, name] : live) nodes_.insert(name);
+  for (const auto& [id, name] : live)
+    nodes_.insert(name);
   traffic_.reset();
   disagreement_.clear();
   bool all_are_linked = true;
   std::set<std::string> confirming;
   for (const auto& [id, name] : live) {
     const auto member = patroni.members.find(name);
-    if (member != patroni.members.end() && member->second.may_confirm && !patroni.is_in_reserve(name)) confirming.insert(name);
+    if (member != patroni.members.end() && member->second.may_confirm &&
+        !patroni.is_in_reserve(name))
+      confirming.insert(name);
     const auto heard = heard_.find(id);
     if (heard == heard_.end()) {
       disagreement_ = "the update of " + name + ", which reports no round trips";
@@ -79,9 +101,12 @@ void Placement::survey(const Now& now, const Observation& observed, const record
     }
     const PlacementReport& report = heard->second.report;
     distances_.take(now.boot, name, report.round_trips_ms);
-    for (const std::string& other : nodes_) all_are_linked = all_are_linked && (other == name || report.round_trips_ms.contains(other));
-    if (name == primary_) traffic_ = report.traffic;
-    if (report.primary_on != observed.config.placement.primary_on) disagreement_ = "the same PRIMARY_ON on " + name;
+    for (const std::string& other : nodes_)
+      all_are_linked = all_are_linked && (other == name || report.round_trips_ms.contains(other));
+    if (name == primary_)
+      traffic_ = report.traffic;
+    if (report.primary_on != observed.config.placement.primary_on)
+      disagreement_ = "the same PRIMARY_ON on " + name;
   }
   const bool is_known = traffic_ && all_are_linked;
   costs_ = is_known ? costs_of(*traffic_, distances_, nodes_, confirming) : Costs{};
@@ -92,93 +117,128 @@ void Placement::rank(const Observation& observed) {
   by_name_ = !wish.empty() && wish != kOnClients && wish != kOnAnyNode;
   moves_ = !wish.empty() || (traffic_ && traffic_->moves_by_default);
   preferences_.clear();
-  if (wish == kOnAnyNode) return;
+  if (wish == kOnAnyNode)
+    return;
   if (!by_name_) {
-    for (const auto& [name, ms] : costs_) preferences_[name] = static_cast<std::size_t>(ms / kCostStepMs);
+    for (const auto& [name, ms] : costs_)
+      preferences_[name] = static_cast<std::size_t>(ms / kCostStepMs);
     return;
   }
   std::istringstream entries(wish);
   for (std::string entry; std::getline(entries, entry, ',');) {
     for (const std::string& name : nodes_) {
-      if (entry == name || entry == node_called(observed, name)->address) preferences_.try_emplace(name, preferences_.size());
+      if (entry == name || entry == node_called(observed, name)->address)
+        preferences_.try_emplace(name, preferences_.size());
     }
   }
 }
 
 // Stricter than successor(), because nothing forces this move.
-bool Placement::is_fit(const Observation& observed, const record::PatroniCluster& patroni, const std::string& name) const {
+bool Placement::is_fit(const Observation& observed, const record::PatroniCluster& patroni,
+                       const std::string& name) const {
   const gossip::NodeInfo& node = *node_called(observed, name);
   const runtime::vitals::Report* report = vitals_->report_of(node.id);
   const auto member = patroni.members.find(name);
-  if (report == nullptr || member == patroni.members.end() || !runs_undisturbed(observed, node.id) || node.leaving) return false;
-  if (standing_of(node) != Standing::kEligible) return false;
-  const bool serves = report->fit && report->streams && report->roomy && report->damage_id == 0 && !report->lacks_module;
-  return serves && member->second.may_lead && member->second.may_confirm && !is_late(vitals_->vitals_of(node.id).value_or(Vitals{}));
+  if (report == nullptr || member == patroni.members.end() ||
+      !runs_undisturbed(observed, node.id) || node.leaving)
+    return false;
+  if (standing_of(node) != Standing::kEligible)
+    return false;
+  const bool serves = report->fit && report->streams && report->roomy && report->damage_id == 0 &&
+                      !report->lacks_module;
+  return serves && member->second.may_lead && member->second.may_confirm &&
+         !is_late(vitals_->vitals_of(node.id).value_or(Vitals{}));
 }
 
 bool Placement::is_better(const std::string& name) const {
-  if (!nodes_.contains(primary_) || !preferences_.contains(name)) return false;
-  if (by_name_) return preference_of(preferences_, name) < preference_of(preferences_, primary_);
+  if (!nodes_.contains(primary_) || !preferences_.contains(name))
+    return false;
+  if (by_name_)
+    return preference_of(preferences_, name) < preference_of(preferences_, primary_);
   return is_worth_a_move(costs_.at(primary_), costs_.at(name));
 }
 
 // True if the primary, once it is on this node, would soon want to move on.
 bool Placement::is_outdone(const std::string& name) const {
   return std::ranges::any_of(better_since_, [&](const auto& other) {
-    return by_name_ ? preferences_.at(other.first) < preferences_.at(name) : is_worth_a_move(costs_.at(name), costs_.at(other.first));
+    return by_name_ ? preferences_.at(other.first) < preferences_.at(name)
+                    : is_worth_a_move(costs_.at(name), costs_.at(other.first));
   });
 }
 
-// Each node has its own time, so two that are about equally good do not keep each other from lasting. A second choice needs twice as long.
-void Placement::choose(const Now& now, const Observation& observed, const record::PatroniCluster& patroni) {
-  const auto order = [this](const std::string& name) { return by_name_ ? static_cast<double>(preferences_.at(name)) : costs_.at(name); };
+// Each node has its own time, so two that are about equally good do not keep each other from
+// lasting. A second choice needs twice as long.
+void Placement::choose(const Now& now, const Observation& observed,
+                       const record::PatroniCluster& patroni) {
+  const auto order = [this](const std::string& name) {
+    return by_name_ ? static_cast<double>(preferences_.at(name)) : costs_.at(name);
+  };
   std::map<std::string, Spell> since;
   for (const std::string& name : nodes_) {
-    if (is_better(name) && is_fit(observed, patroni, name)) since[name] = better_since_[name];
+    if (is_better(name) && is_fit(observed, patroni, name))
+      since[name] = better_since_[name];
   }
   better_since_ = std::move(since);
   better_.clear();
   for (auto& [name, spell] : better_since_) {
     const Duration needed = observed.config.placement.move_after * (is_outdone(name) ? 2 : 1);
     const bool lasts = spell.holds_for(true, now.boot, needed);
-    if (lasts && (better_.empty() || order(name) < order(better_))) better_ = name;
+    if (lasts && (better_.empty() || order(name) < order(better_)))
+      better_ = name;
   }
 }
 
 std::string Placement::obstacle(const Now& now) const {
-  if (!disagreement_.empty()) return disagreement_;
-  if (!rest_.is_over()) return "the end of the hours of rest after the last switchover";
+  if (!disagreement_.empty())
+    return disagreement_;
+  if (!rest_.is_over())
+    return "the end of the hours of rest after the last switchover";
   const bool is_fresh = sessions_ && now.boot - sessions_->asked_at <= kSessionsAreFresh;
-  if (sessions_ && !sessions_->obstacle.empty()) return sessions_->obstacle;
+  if (sessions_ && !sessions_->obstacle.empty())
+    return sessions_->obstacle;
   // The job that held the move up may also have made the traffic that asks for it.
-  if (job_ended_at_) return "a new count of the traffic, because a long job has just ended";
+  if (job_ended_at_)
+    return "a new count of the traffic, because a long job has just ended";
   return is_fresh ? "" : "a look at the primary's sessions and tables";
 }
 
 std::string Placement::saving() const {
-  return "an average statement waits " + in_ms(costs_.at(better_)) + " for the network instead of " + in_ms(costs_.at(primary_));
+  return "an average statement waits " + in_ms(costs_.at(better_)) +
+         " for the network instead of " + in_ms(costs_.at(primary_));
 }
 
 std::string Placement::reason() const {
-  return "the primary moves from " + primary_ + " to " + better_ + (by_name_ ? ", which PRIMARY_ON prefers" : ", where " + saving());
+  return "the primary moves from " + primary_ + " to " + better_ +
+         (by_name_ ? ", which PRIMARY_ON prefers" : ", where " + saving());
 }
 
 void Placement::suggest(NodeStatus& out) const {
   if (by_name_ && preferences_.empty())
-    out.suggestions.push_back({"unknown-primary-on", "", "PRIMARY_ON names no running node. `fluxpgctl members` shows the names"});
+    out.suggestions.push_back(
+        {"unknown-primary-on", "",
+         "PRIMARY_ON names no running node. `fluxpgctl members` shows the names"});
   if (!moves_ && !better_.empty()) {
     out.suggestions.push_back({"move-primary", better_,
-                               "with the primary on " + better_ + ", " + saving() + ". Run `fluxpgctl switchover " + better_ +
+                               "with the primary on " + better_ + ", " + saving() +
+                                   ". Run `fluxpgctl switchover " + better_ +
                                    "`, or set PRIMARY_ON=clients on all nodes"});
   }
   for (const MemberRow& row : out.members) {
     const auto heard = heard_.find(row.node);
-    if (!traffic_ || !traffic_->loads.contains(row.name) || !row.round_trip_ms || heard == heard_.end()) continue;
-    if (heard->second.report.reads_locally || (moves_ && better_since_.contains(row.name) && better_.empty())) continue;
-    if (!is_worth_local_reads(traffic_->loads.at(row.name), *row.round_trip_ms)) continue;
+    if (!traffic_ || !traffic_->loads.contains(row.name) || !row.round_trip_ms ||
+        heard == heard_.end())
+      continue;
+    if (heard->second.report.reads_locally ||
+        (moves_ && better_since_.contains(row.name) && better_.empty()))
+      continue;
+    if (!is_worth_local_reads(traffic_->loads.at(row.name), *row.round_trip_ms))
+      continue;
     out.suggestions.push_back({"local-reads", row.name,
-                               "the clients of " + row.name + " mostly read, and each statement waits " + in_ms(*row.round_trip_ms) +
-                                   " for the primary. With LOCAL_READS=on and port 6432, that node answers their reads itself"});
+                               "the clients of " + row.name +
+                                   " mostly read, and each statement waits " +
+                                   in_ms(*row.round_trip_ms) +
+                                   " for the primary. With LOCAL_READS=on and port 6432, that node "
+                                   "answers their reads itself"});
   }
 }
 
@@ -186,7 +246,8 @@ void Placement::describe(NodeStatus& out) const {
   out.awaits_calm = !target().empty() && disagreement_.empty() && rest_.is_over();
   for (MemberRow& row : out.members) {
     const bool lives = row.gossip && !gossip::is_gone(*row.gossip);
-    if (lives && !primary_.empty()) row.round_trip_ms = distances_.ms(row.name, primary_);
+    if (lives && !primary_.empty())
+      row.round_trip_ms = distances_.ms(row.name, primary_);
   }
   suggest(out);
 }

@@ -1,6 +1,8 @@
-// Decides where the primary belongs: on a node that PRIMARY_ON names, or where its clients wait least. Maintenance moves it.
+// Decides where the primary belongs: on a node that PRIMARY_ON names, or where its clients wait
+// least. Maintenance moves it.
 //
-// Every node judges, so that each can choose a successor and make suggestions. Only the primary asks for a move.
+// Every node judges, so that each can choose a successor and make suggestions. Only the primary
+// asks for a move.
 #pragma once
 
 #include "base/spell.hpp"
@@ -17,7 +19,8 @@ class Placement {
 
   void take(const PlacementHeard& heard) { heard_[heard.node] = heard; }
   void take(SessionsSeen seen);
-  void tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out);
+  void tick(const Now& now, const Observation& observed, const record::PatroniCluster& patroni,
+            Effects& out);
 
   // The node to which this one should hand the primary over; empty: none.
   std::string target() const { return leads_ && moves_ ? better_ : ""; }
@@ -34,7 +37,8 @@ class Placement {
   void follow_primary(const Observation& observed);
   void survey(const Now& now, const Observation& observed, const record::PatroniCluster& patroni);
   void rank(const Observation& observed);
-  bool is_fit(const Observation& observed, const record::PatroniCluster& patroni, const std::string& name) const;
+  bool is_fit(const Observation& observed, const record::PatroniCluster& patroni,
+              const std::string& name) const;
   bool is_better(const std::string& name) const;
   bool is_outdone(const std::string& name) const;
   void choose(const Now& now, const Observation& observed, const record::PatroniCluster& patroni);
@@ -45,7 +49,8 @@ class Placement {
   std::map<NodeId, PlacementHeard> heard_;
   std::optional<SessionsSeen> sessions_;
   Spell obstructed_;
-  std::optional<TimePoint> job_ended_at_;  // of an obstacle that had lasted, while the rates still include that time
+  // Of an obstacle that had lasted, while the rates still include that time.
+  std::optional<TimePoint> job_ended_at_;
   Distances distances_;
   MoveRest rest_;
   TimePoint next_look_{};

@@ -1,6 +1,7 @@
 // The key in etcd that lets one node at a time do planned work.
 //
-// Its value is "NODE_ID WORK NAME DOWN": the holder, what it does, its name, and the node that it last took down.
+// Its value is "NODE_ID WORK NAME DOWN": the holder, what it does, its name, and the node that it
+// last took down.
 #pragma once
 
 #include "supervisor/core/observation/observation.hpp"
@@ -15,12 +16,14 @@ class Turn {
   bool is_for(Work work) const { return work_ == to_text(work); }
   const std::string& down() const { return down_; }  // empty: no node yet
   etcd::LeaseId lease() const { return lease_; }
-  // Such as "the maintenance lock, which node-198-18-0-11 has for: restart"; empty: the turn is free.
+  // Such as "the maintenance lock, which node-198-18-0-11 has for: restart"; empty: the turn is
+  // free.
   std::string obstacle() const;
 
-  // Takes or continues the turn, unless it, the primary, its standbys or a pause has changed since they were read.
-  etcd::Txn write(const Observation& observed, const record::PatroniCluster& patroni, etcd::LeaseId lease, Work work,
-                  const std::string& down) const;
+  // Takes or continues the turn, unless it, the primary, its standbys or a pause has changed since
+  // they were read.
+  etcd::Txn write(const Observation& observed, const record::PatroniCluster& patroni,
+                  etcd::LeaseId lease, Work work, const std::string& down) const;
 
  private:
   std::string holder_, work_, name_, down_;

@@ -1,6 +1,8 @@
-// Decides on the remedies that keep all data. Each is tried once for one ailment, the mildest first.
+// Decides on the remedies that keep all data. Each is tried once for one ailment, the mildest
+// first.
 //
-// They need no etcd and no turn, because they take no node down that works. The restart of a frozen standby does, so Repair makes it.
+// They need no etcd and no turn, because they take no node down that works. The restart of a frozen
+// standby does, so Repair makes it.
 #pragma once
 
 #include <map>
@@ -18,7 +20,7 @@ class FirstAid {
     const DataSeen& data;
     const runtime::vitals::Report* report = nullptr;  // this node's
     bool patroni_is_silent = false;                   // it has no key in etcd
-    bool failure_is_seen = false;                     // neither the daemon nor Patroni can use PostgreSQL
+    bool failure_is_seen = false;  // neither the daemon nor Patroni can use PostgreSQL
     bool replay_is_late = false;
   };
   void tick(const Now& now, const Observation& observed, const Signs& signs, Effects& out);
@@ -33,8 +35,9 @@ class FirstAid {
 
  private:
   struct Ailment {
-    std::string text;                                                         // empty: there is none
-    std::optional<GiveFirstAid::Kind> second = GiveFirstAid::Kind::kRestart;  // nullopt: only clearing is tried
+    std::string text;  // empty: there is none
+    // nullopt: only clearing is tried.
+    std::optional<GiveFirstAid::Kind> second = GiveFirstAid::Kind::kRestart;
     bool takes_turn = false;
   };
   Ailment find(const Now& now, const Observation& observed, const Signs& signs);

@@ -1,7 +1,9 @@
-// Decides what a node tries when it is no useful standby and makes no progress, whatever the cause: a restart, a rewind, and a clone.
+// Decides what a node tries when it is no useful standby and makes no progress, whatever the cause:
+// a restart, a rewind, and a clone.
 //
-// No message has to be known for that. What is known only shortens the way: a rung that cannot help is left out. Time counts only while
-// the primary would serve this node, because otherwise the cause lies outside it. Repair adds the rules for each loss of a copy.
+// No message has to be known for that. What is known only shortens the way: a rung that cannot help
+// is left out. Time counts only while the primary would serve this node, because otherwise the
+// cause lies outside it. Repair adds the rules for each loss of a copy.
 #pragma once
 
 #include <map>
@@ -15,13 +17,18 @@ namespace fluxpg::supervisor {
 
 class Ladder {
  public:
-  enum class Rung : std::uint8_t { kRestart, kRewind, kClone };
+  enum class Rung : std::uint8_t {
+    kRestart,
+    kRewind,
+    kClone
+  };
 
   struct Signs {
     const DataSeen& data;
     const runtime::vitals::Report* report = nullptr;  // this node's
     NodeId primary;                                   // zero: there is none
-    std::string damage;                               // keeps ending PostgreSQL's start, also after first aid; empty: nothing does
+    // Keeps ending PostgreSQL's start, also after first aid; empty: nothing does.
+    std::string damage;
   };
   void tick(const Now& now, const Observation& observed, const Signs& signs, Effects& out);
   void take(const Now& now, const ReplicaSeen& seen);

@@ -10,17 +10,20 @@ namespace {
 constexpr Duration kActionTakes = seconds(20);
 constexpr Duration kFirstRepairDelay = seconds(30);
 constexpr std::ptrdiff_t kMostDoublings = 10;
-constexpr Duration kVouchedLately = seconds(25);     // each voter is asked every 10 s
-constexpr Duration kFailureCountsFor = seconds(30);  // a standby may take sessions between two failures at the same record
+constexpr Duration kVouchedLately = seconds(25);  // each voter is asked every 10 s
+// A standby may take sessions between two failures at the same record.
+constexpr Duration kFailureCountsFor = seconds(30);
 constexpr Duration kOldVersionStays = std::chrono::hours(7 * 24);
 constexpr double kReplayIsLateSeconds = 30;
 
 bool majority_is_healthy(const Now& now, const Observation& observed, bool own_vote_counts) {
-  if (!observed.view.list_is_current(now)) return false;
+  if (!observed.view.list_is_current(now))
+    return false;
   const verdict::Electorate electorate = observed.view.electorate();
   const auto healthy = std::ranges::count_if(electorate.voters, [&](MemberId voter) {
     const NodeId node = observed.node_of(voter);
-    if (node == observed.self()) return own_vote_counts && observed.view.own_answers(now);
+    if (node == observed.self())
+      return own_vote_counts && observed.view.own_answers(now);
     return observed.alive(node) && !observed.liveness.refuses(node, now.boot) &&
            observed.liveness.last(node, now.boot - kVouchedLately) > now.boot - kVouchedLately;
   });
@@ -29,10 +32,14 @@ bool majority_is_healthy(const Now& now, const Observation& observed, bool own_v
 
 // nullopt: the node of this name does not run as the primary.
 std::optional<NodeId> running_primary(const Observation& observed, const std::string& name) {
-  if (name == observed.config.name) return observed.postgres.role == PostgresRole::kPrimary ? std::optional(observed.self()) : std::nullopt;
+  if (name == observed.config.name)
+    return observed.postgres.role == PostgresRole::kPrimary ? std::optional(observed.self())
+                                                            : std::nullopt;
   for (const auto& [id, member] : observed.gossip.members()) {
     const gossip::NodeInfo& info = member.info;
-    if (member.state == gossip::State::kAlive && info.name == name && info.postgres_role == to_text(PostgresRole::kPrimary)) return id;
+    if (member.state == gossip::State::kAlive && info.name == name &&
+        info.postgres_role == to_text(PostgresRole::kPrimary))
+      return id;
   }
   return std::nullopt;
 }
@@ -43,61 +50,85 @@ Duration repair_delay(WallPoint now, const std::vector<WallPoint>& repairs) {
   std::ptrdiff_t count = 0;
   WallPoint last;
   for (const WallPoint at : repairs) {
-    if (at > now || now - at >= kRepairsCountFor) continue;  // the clock may have been set back
+    if (at > now || now - at >= kRepairsCountFor)
+      continue;  // the clock may have been set back
     ++count;
     last = std::max(last, at);
   }
-  if (count == 0) return {};
-  return std::max(Duration::zero(), last + kFirstRepairDelay * (1 << std::min(count - 1, kMostDoublings)) - now);
+  if (count == 0)
+    return {};
+  return std::max(Duration::zero(),
+                  last + kFirstRepairDelay * (1 << std::min(count - 1, kMostDoublings)) - now);
 }
 
-void Repair::rest(const Now& now) { rests_until_ = now.boot + kActionTakes; }
+void Repair::rest(const Now& now) {
+  rests_until_ = now.boot + kActionTakes;
+}
 
-bool Repair::take(const DataSeen& seen) { return std::exchange(seen_, seen) != seen; }
+bool Repair::take(const DataSeen& seen) {
+  return std::exchange(seen_, seen) != seen;
+}
 
 // Empty: there is none, or first aid may still help.
 std::string Repair::lasting_damage(const Now& now) const {
-  if (seen_.database_works) return "";
-  if (now.boot >= failure_counts_until_) return "";
+  if (seen_.database_works)
+    return "";
+  if (now.boot >= failure_counts_until_)
+    return "";
   const bool aid_is_left = !seen_.failure.empty() && !aid_.has_failed(seen_.failure);
   return aid_is_left ? "" : seen_.database.damage;
 }
 
-void Repair::look(const Now& now, const Observation& observed, bool patroni_is_silent, Effects& out) {
+void Repair::look(const Now& now, const Observation& observed, bool patroni_is_silent,
+                  Effects& out) {
   const runtime::vitals::Report* own = view_->report_of(observed.self());
   pages_are_damaged_ = own != nullptr && own->damage_id != 0 && !own->primary;
   streams_ = own != nullptr && own->streams;
-  const bool is_old = seen_.old_copy && seen_.database_works && now.wall - *seen_.old_copy > kRepairsCountFor;
+  const bool is_old =
+      seen_.old_copy && seen_.database_works && now.wall - *seen_.old_copy > kRepairsCountFor;
   old_copy_must_go_ = is_old || (seen_.old_copy && seen_.short_of_room);
-  old_version_must_go_ = seen_.old_version && ((seen_.ran_out_of_room && !seen_.database_works) ||
-                                               (seen_.database_works && now.wall - *seen_.old_version > kOldVersionStays));
-  // What PostgreSQL says of itself is one fact. The second is that two other programs get no session.
-  const bool is_unusable = own != nullptr && !own->fit && observed.postgres.role == PostgresRole::kUnknown;
-  if (is_unusable) failure_counts_until_ = now.boot + kFailureCountsFor;
+  old_version_must_go_ =
+      seen_.old_version &&
+      ((seen_.ran_out_of_room && !seen_.database_works) ||
+       (seen_.database_works && now.wall - *seen_.old_version > kOldVersionStays));
+  // What PostgreSQL says of itself is one fact. The second is that two other programs get no
+  // session.
+  const bool is_unusable =
+      own != nullptr && !own->fit && observed.postgres.role == PostgresRole::kUnknown;
+  if (is_unusable)
+    failure_counts_until_ = now.boot + kFailureCountsFor;
   const bool is_late =
-      own != nullptr && !own->stopped.empty() && view_->vitals_of(observed.self())->lag_seconds.value_or(0) > kReplayIsLateSeconds;
+      own != nullptr && !own->stopped.empty() &&
+      view_->vitals_of(observed.self())->lag_seconds.value_or(0) > kReplayIsLateSeconds;
   if (now.boot >= std::max(acts_until_, rests_until_) && observed.config.damage.empty())
-    aid_.tick(now, observed, {seen_, own, patroni_is_silent, now.boot < failure_counts_until_, is_late}, out);
+    aid_.tick(now, observed,
+              {seen_, own, patroni_is_silent, now.boot < failure_counts_until_, is_late}, out);
   ladder_.tick(now, observed, {seen_, own, view_->primary(), lasting_damage(now)}, out);
   const bool gives_up = !aid_.gave_up_on().empty() && seen_.database.damage.empty();
   needs_operator_ = gives_up ? "clearing and a restart have not helped: " + aid_.gave_up_on() : "";
   for (const Job job : {Job::kDatabase, Job::kMembership}) {
-    if (!has_not_helped(job, observed)) continue;
-    if (const std::string why = cause(job, now, observed); !why.empty()) needs_operator_ = "its new data fails as well: " + why;
+    if (!has_not_helped(job, observed))
+      continue;
+    if (const std::string why = cause(job, now, observed); !why.empty())
+      needs_operator_ = "its new data fails as well: " + why;
   }
 }
 
 // WAL that was deleted during a clone says nothing about the next one.
 bool Repair::has_not_helped(Job job, const Observation& observed) const {
-  if (job == Job::kMembership) return seen_.membership.never_worked;
+  if (job == Job::kMembership)
+    return seen_.membership.never_worked;
   const bool clones = job == Job::kDatabase || job == Job::kPages;
-  return clones && seen_.database.never_worked && !ladder_.lacks_wal() && !observed.state.clones_postgres;
+  return clones && seen_.database.never_worked && !ladder_.lacks_wal() &&
+         !observed.state.clones_postgres;
 }
 
 // True if the ladder asks for this job.
 bool Repair::is_rung(Job job) const {
-  if (job == Job::kStuck) return ladder_.due() == Ladder::Rung::kRestart;
-  if (job == Job::kRewind) return ladder_.due() == Ladder::Rung::kRewind;
+  if (job == Job::kStuck)
+    return ladder_.due() == Ladder::Rung::kRestart;
+  if (job == Job::kRewind)
+    return ladder_.due() == Ladder::Rung::kRewind;
   return job == Job::kDatabase && ladder_.due() == Ladder::Rung::kClone;
 }
 
@@ -109,11 +140,14 @@ bool Repair::takes_down_a_standby() const {
 // Empty: the job is not due.
 std::string Repair::cause(Job job, const Now& now, const Observation& observed) const {
   if (job == Job::kMembership) {
-    if (!observed.config.damage.empty()) return observed.config.damage;
+    if (!observed.config.damage.empty())
+      return observed.config.damage;
     return observed.view.own_answers(now) ? "" : seen_.membership.damage;
   }
-  if (job == Job::kFrozen) return aid_.needs_restart();
-  if (job == Job::kPages) return pages_are_damaged_ ? "it has damaged pages" : "";
+  if (job == Job::kFrozen)
+    return aid_.needs_restart();
+  if (job == Job::kPages)
+    return pages_are_damaged_ ? "it has damaged pages" : "";
   if (observed.state.clones_postgres && observed.config.runs_patroni)
     return job == Job::kDatabase ? "it may hold commits that the primary lacks" : "";
   return is_rung(job) ? ladder_.reason() : "";
@@ -123,44 +157,61 @@ std::string Repair::obstacle(Job job, const Now& now, const Observation& observe
   const NodeState& state = observed.state;
   const EtcdView& view = observed.view;
   const bool membership = job == Job::kMembership;
-  const bool busy = observed.stopping || state.leave || state.restore_order() != nullptr || state.is<life::Bootstrapping>() ||
-                    state.is<life::Abandoning>();
-  if (busy) return "the end of this node's stop, leave, bootstrap or recovery";
+  const bool busy = observed.stopping || state.leave || state.restore_order() != nullptr ||
+                    state.is<life::Bootstrapping>() || state.is<life::Abandoning>();
+  if (busy)
+    return "the end of this node's stop, leave, bootstrap or recovery";
   if (!(majority_is_healthy(now, observed, !membership) && view.keys_are_current(now)))
-    return "a healthy majority of the voters: without it, the data here may be the last or the newest copy";
+    return "a healthy majority of the voters: without it, the data here may be the last or the "
+           "newest copy";
   if (!seen_.system_id.empty() && seen_.system_id != view.database())
     return "an operator, because the PostgreSQL data here is not a copy of the cluster's database";
-  if (membership && observed.config.shadow) return "evictions, which are in shadow mode";
-  if (job == Job::kOldCopy || job == Job::kRewind || restarts(job)) return "";
-  const Duration delay = repair_delay(now.wall, (membership ? seen_.membership : seen_.database).repairs);
-  return delay == Duration::zero() ? "" : "another " + whole_seconds(delay) + ", because this is not its first repair. Check the disk";
+  if (membership && observed.config.shadow)
+    return "evictions, which are in shadow mode";
+  if (job == Job::kOldCopy || job == Job::kRewind || restarts(job))
+    return "";
+  const Duration delay =
+      repair_delay(now.wall, (membership ? seen_.membership : seen_.database).repairs);
+  return delay == Duration::zero() ? ""
+                                   : "another " + whole_seconds(delay) +
+                                         ", because this is not its first repair. Check the disk";
 }
 
-// Patroni names a leader in /sync only after an election, which a node without all acknowledged commits cannot win.
-std::string Repair::missing_source(Job job, const Observation& observed, const record::PatroniCluster& patroni) const {
-  if (!observed.config.runs_patroni) return "";
+// Patroni names a leader in /sync only after an election, which a node without all acknowledged
+// commits cannot win.
+std::string Repair::missing_source(Job job, const Observation& observed,
+                                   const record::PatroniCluster& patroni) const {
+  if (!observed.config.runs_patroni)
+    return "";
   const std::string& primary = patroni.primary;
   if (job != Job::kMembership && job != Job::kOldCopy && primary == observed.config.name)
     return "another node to become the primary: until then, the data here is the newest copy";
   const std::optional<NodeId> source = running_primary(observed, primary);
-  if (!source) return "a running primary: without it, the data here may be the last or the newest copy";
-  if (patroni.quorum_commit && patroni.sync_primary != primary) return "a primary that is known to have all acknowledged commits";
+  if (!source)
+    return "a running primary: without it, the data here may be the last or the newest copy";
+  if (patroni.quorum_commit && patroni.sync_primary != primary)
+    return "a primary that is known to have all acknowledged commits";
   // Damaged pages are a request of their own, which Maintenance checks.
   const bool replaces = job == Job::kDatabase || job == Job::kRewind;
   const bool loses_copy = replaces || job == Job::kOldCopy;
   if (loses_copy && source && !sound_->is_on(*source))
-    return "a primary whose pages are all verified: until then, the data here may be the only intact copy";
+    return "a primary whose pages are all verified: until then, the data here may be the only "
+           "intact copy";
   return is_rung(job) && !observed.state.clones_postgres ? ladder_.obstacle() : "";
 }
 
 // A job that must wait does not hold up the others.
 bool Repair::is_due(const Now& now, const Observation& observed) {
-  if (now.boot < std::max(acts_until_, rests_until_)) return false;
+  if (now.boot < std::max(acts_until_, rests_until_))
+    return false;
   job_ = Job::kNone;
-  for (const Job job : {Job::kMembership, Job::kFrozen, Job::kStuck, Job::kRewind, Job::kDatabase, Job::kPages}) {
-    if (cause(job, now, observed).empty() || has_not_helped(job, observed)) continue;
+  for (const Job job :
+       {Job::kMembership, Job::kFrozen, Job::kStuck, Job::kRewind, Job::kDatabase, Job::kPages}) {
+    if (cause(job, now, observed).empty() || has_not_helped(job, observed))
+      continue;
     job_ = job;
-    if (obstacle(job, now, observed).empty()) break;
+    if (obstacle(job, now, observed).empty())
+      break;
   }
   return job_ != Job::kNone;
 }
@@ -168,14 +219,17 @@ bool Repair::is_due(const Now& now, const Observation& observed) {
 void Repair::act(const Now& now, const Observation& observed, Effects& out) {
   acts_until_ = now.boot + kActionTakes;
   done_ = job_;
-  if (job_ == Job::kFrozen) return aid_.restart(now, out);
+  if (job_ == Job::kFrozen)
+    return aid_.restart(now, out);
   if (job_ == Job::kMembership) {
-    out.warn("this node sets its etcd data and its identity aside, and joins as a new member: " + cause(job_, now, observed));
+    out.warn("this node sets its etcd data and its identity aside, and joins as a new member: " +
+             cause(job_, now, observed));
     return out.push(SetMembershipAside{});
   }
   const std::string why = cause(job_, now, observed);
   const bool has_own_commits = ladder_.has_own_commits();
-  if (is_rung(job_)) ladder_.climb(now);
+  if (is_rung(job_))
+    ladder_.climb(now);
   if (job_ == Job::kStuck) {
     out.warn("this node restarts Patroni and PostgreSQL: " + why);
     return out.push(GiveFirstAid{GiveFirstAid::Kind::kRestart});
@@ -198,11 +252,15 @@ bool Repair::goes_on(const Now& now, const Observation& observed) const {
   return now.boot < acts_until_ || (clones && observed.config.damage.empty());
 }
 
-void Repair::delete_old_copy(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) const {
-  if (!old_copy_must_go() || !obstacle(Job::kOldCopy, now, observed).empty()) return;
-  if (!missing_source(Job::kOldCopy, observed, patroni).empty()) return;
+void Repair::delete_old_copy(const Now& now, const Observation& observed,
+                             const record::PatroniCluster& patroni, Effects& out) const {
+  if (!old_copy_must_go() || !obstacle(Job::kOldCopy, now, observed).empty())
+    return;
+  if (!missing_source(Job::kOldCopy, observed, patroni).empty())
+    return;
   const bool is_for_clone = !old_copy_must_go_ && !seen_.database_works;
-  if (is_for_clone) return out.push(GiveUpWayBack{WayBack::kOldVersion});
+  if (is_for_clone)
+    return out.push(GiveUpWayBack{WayBack::kOldVersion});
   out.push(DeleteOldCopy{.of_old_version = !old_copy_must_go_});
 }
 

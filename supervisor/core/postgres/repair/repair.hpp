@@ -1,7 +1,8 @@
-// Decides when this node sets aside data with which etcd, PostgreSQL or the daemon cannot start, or that cannot follow the primary.
+// Decides when this node sets aside data with which etcd, PostgreSQL or the daemon cannot start, or
+// that cannot follow the primary.
 //
-// A node with a damaged membership returns under a new id, because the old one may have given votes that it no longer knows of. The
-// other nodes evict the old id, as after a lost disk.
+// A node with a damaged membership returns under a new id, because the old one may have given votes
+// that it no longer knows of. The other nodes evict the old id, as after a lost disk.
 #pragma once
 
 #include "supervisor/core/interface/effects.hpp"
@@ -12,14 +13,16 @@
 
 namespace fluxpg::supervisor {
 
-// How long the next repair must still wait after these. A disk that damages each new copy must not keep the primary busy with clones.
+// How long the next repair must still wait after these. A disk that damages each new copy must not
+// keep the primary busy with clones.
 Duration repair_delay(WallPoint now, const std::vector<WallPoint>& repairs);
 
 // Maintenance gives it the turn, and Patroni's keys as it has just read them.
 class Repair {
  public:
   // Both must outlive this object.
-  Repair(const runtime::vitals::ClusterView& view, const SoundCopy& sound) : view_(&view), sound_(&sound) {}
+  Repair(const runtime::vitals::ClusterView& view, const SoundCopy& sound)
+      : view_(&view), sound_(&sound) {}
 
   bool take(const DataSeen& seen);  // true if it is news
   void take(const Now& now, const ReplicaSeen& seen) { ladder_.take(now, seen); }
@@ -27,15 +30,20 @@ class Repair {
   // PostgreSQL is down on purpose, so what it shows now and in the next seconds needs no remedy.
   void rest(const Now& now);
   void look(const Now& now, const Observation& observed, bool patroni_is_silent, Effects& out);
-  bool needs_sound_copy() const { return job_ == Job::kRewind || job_ == Job::kDatabase || old_copy_must_go(); }
+  bool needs_sound_copy() const {
+    return job_ == Job::kRewind || job_ == Job::kDatabase || old_copy_must_go();
+  }
   // What only an operator can mend; empty: nothing.
   const std::string& needs_operator() const { return needs_operator_; }
   const Ladder& ladder() const { return ladder_; }
 
   // True if something here must be set aside or restarted. The next five functions speak of that.
   bool is_due(const Now& now, const Observation& observed);
-  std::string obstacle(const Now& now, const Observation& observed) const { return obstacle(job_, now, observed); }
-  std::string missing_source(const Observation& observed, const record::PatroniCluster& patroni) const {
+  std::string obstacle(const Now& now, const Observation& observed) const {
+    return obstacle(job_, now, observed);
+  }
+  std::string missing_source(const Observation& observed,
+                             const record::PatroniCluster& patroni) const {
     return missing_source(job_, observed, patroni);
   }
   // The database works, so it may go only as a healthy standby may.
@@ -47,14 +55,26 @@ class Repair {
 
   // A clone that fails gives up its turn, so that it does not block the other nodes.
   bool goes_on(const Now& now, const Observation& observed) const;
-  bool keeps_etcd_down(const Now& now) const { return job_ == Job::kMembership && now.boot < acts_until_; }
+  bool keeps_etcd_down(const Now& now) const {
+    return job_ == Job::kMembership && now.boot < acts_until_;
+  }
 
   // Deleting an old copy takes no node down, so it needs no turn. The clone may need its room.
   bool old_copy_must_go() const { return old_copy_must_go_ || old_version_must_go_; }
-  void delete_old_copy(const Now& now, const Observation& observed, const record::PatroniCluster& patroni, Effects& out) const;
+  void delete_old_copy(const Now& now, const Observation& observed,
+                       const record::PatroniCluster& patroni, Effects& out) const;
 
  private:
-  enum class Job : std::uint8_t { kNone, kMembership, kFrozen, kStuck, kRewind, kDatabase, kPages, kOldCopy };
+  enum class Job : std::uint8_t {
+    kNone,
+    kMembership,
+    kFrozen,
+    kStuck,
+    kRewind,
+    kDatabase,
+    kPages,
+    kOldCopy
+  };
 
   static bool restarts(Job job) { return job == Job::kFrozen || job == Job::kStuck; }
   bool is_rung(Job job) const;
@@ -63,7 +83,8 @@ class Repair {
   std::string cause(Job job, const Now& now, const Observation& observed) const;
   std::string obstacle(Job job, const Now& now, const Observation& observed) const;
   bool has_not_helped(Job job, const Observation& observed) const;
-  std::string missing_source(Job job, const Observation& observed, const record::PatroniCluster& patroni) const;
+  std::string missing_source(Job job, const Observation& observed,
+                             const record::PatroniCluster& patroni) const;
 
   const runtime::vitals::ClusterView* view_;
   const SoundCopy* sound_;

@@ -1,7 +1,9 @@
-// Decides what frees room on PostgreSQL's volume: the end of a query, a checkpoint, or discarding WAL.
+// Decides what frees room on PostgreSQL's volume: the end of a query, a checkpoint, or discarding
+// WAL.
 //
-// WAL is discarded only beside a sound copy, or if a write would otherwise be refused. One holder loses its WAL at a time, and the next
-// step needs a measurement that began after the last one has ended.
+// WAL is discarded only beside a sound copy, or if a write would otherwise be refused. One holder
+// loses its WAL at a time, and the next step needs a measurement that began after the last one has
+// ended.
 #pragma once
 
 #include <deque>
@@ -15,7 +17,8 @@ namespace fluxpg::supervisor {
 class RoomKeeper {
  public:
   // Both must outlive this object.
-  RoomKeeper(const runtime::vitals::ClusterView& view, const SoundCopy& sound) : view_(&view), sound_(&sound) {}
+  RoomKeeper(const runtime::vitals::ClusterView& view, const SoundCopy& sound)
+      : view_(&view), sound_(&sound) {}
 
   void take(const Now& now, const NodeId& self, const DiskSeen& seen, Effects& out);
   void take(const Now& now, const WalFreed&) { measured_from_ = now.boot; }
@@ -33,7 +36,8 @@ class RoomKeeper {
   std::uint64_t deleted_lately(const Now& now, const DiskSeen& seen);
   // Returns the bytes that queries are about to free.
   std::uint64_t end_queries(const Now& now, const DiskSeen& seen, Effects& out);
-  std::optional<FreeWal> discard(const NodeId& self, const DiskSeen& seen, bool last_resort, Effects& out);
+  std::optional<FreeWal> discard(const NodeId& self, const DiskSeen& seen, bool last_resort,
+                                 Effects& out);
   bool checkpoint_frees_wal(const Now& now, const DiskSeen& seen);
   bool grants_checkpoint(const Now& now, const NodeId& self, const DiskSeen& seen);
 

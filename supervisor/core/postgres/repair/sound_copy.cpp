@@ -7,24 +7,30 @@
 namespace fluxpg::supervisor {
 
 namespace {
-constexpr Duration kAnswerServesFor = minutes(10);  // one loss often follows another, and each request makes all nodes read everything
+// One loss often follows another, and each request makes all nodes read everything.
+constexpr Duration kAnswerServesFor = minutes(10);
 }  // namespace
 
 void SoundCopy::tick(const Now& now, bool needed, Effects& out) {
-  if (needed) needed_at_ = now.boot;
-  if (needed ? id_ != 0 : id_ == 0 || now.boot - needed_at_ < kAnswerServesFor) return;
+  if (needed)
+    needed_at_ = now.boot;
+  if (needed ? id_ != 0 : id_ == 0 || now.boot - needed_at_ < kAnswerServesFor)
+    return;
   id_ = needed ? out.random().next() | 1 : 0;
   out.push(AskForSoundCopy{id_});
 }
 
 bool SoundCopy::is_on(const NodeId& node) const {
   const runtime::vitals::Report* report = view_->report_of(node);
-  if (report == nullptr || !(report->primary || report->streams) || report->damage_id != 0 || report->doubts_pages) return false;
+  if (report == nullptr || !(report->primary || report->streams) || report->damage_id != 0 ||
+      report->doubts_pages)
+    return false;
   return contains(report->verified_for, id_) || !report->reads_on_request;
 }
 
 bool SoundCopy::is_beside(const NodeId& self) const {
-  return std::ranges::any_of(view_->reports(), [&](const auto& each) { return each.first != self && is_on(each.first); });
+  return std::ranges::any_of(
+      view_->reports(), [&](const auto& each) { return each.first != self && is_on(each.first); });
 }
 
 }  // namespace fluxpg::supervisor

@@ -1,7 +1,8 @@
 // The rule for every loss of a copy: another node must be known to have a sound one.
 //
-// A damaged page goes unnoticed until something reads it. So a copy counts as sound only if its node has read all pages since this node
-// asked. Repair sets a database aside and deletes an old copy by this rule, and RoomKeeper discards WAL by it.
+// A damaged page goes unnoticed until something reads it. So a copy counts as sound only if its
+// node has read all pages since this node asked. Repair sets a database aside and deletes an old
+// copy by this rule, and RoomKeeper discards WAL by it.
 #pragma once
 
 #include "supervisor/core/interface/effects.hpp"

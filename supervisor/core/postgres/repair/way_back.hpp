@@ -1,7 +1,8 @@
 // Decides when this node gives up a last way back for the sake of writes. No I/O.
 //
-// The mistake that fills the disks is often the one to undo, and it fills all of them alike. So a way back goes after all else, only if
-// that keeps writes going, and at another mark on each node. No node waits for another, because a disk can fill within seconds.
+// The mistake that fills the disks is often the one to undo, and it fills all of them alike. So a
+// way back goes after all else, only if that keeps writes going, and at another mark on each node.
+// No node waits for another, because a disk can fill within seconds.
 #pragma once
 
 #include "base/spell.hpp"

@@ -25,15 +25,21 @@ void UpgradeAttempt::enter(const Now& now, UpgradeStage stage) {
   since_ = now.boot;
 }
 
-void UpgradeAttempt::tick(const Now& now, const Observation& observed, const record::PatroniCluster& cluster, Effects& out) {
-  if (stage_ <= UpgradeStage::kChecked) return prepare(now, observed, cluster, out);
+void UpgradeAttempt::tick(const Now& now, const Observation& observed,
+                          const record::PatroniCluster& cluster, Effects& out) {
+  if (stage_ <= UpgradeStage::kChecked)
+    return prepare(now, observed, cluster, out);
   // The answer to the decision may have been lost.
-  const bool is_decided = !shop_->disk.ready.empty() && observed.view.database() == shop_->disk.ready;
-  if (is_decided && stage_ != UpgradeStage::kOpens) enter(now, UpgradeStage::kOpens);
-  if (stage_ >= UpgradeStage::kOpens) return await_primary(now, observed, cluster);
+  const bool is_decided =
+      !shop_->disk.ready.empty() && observed.view.database() == shop_->disk.ready;
+  if (is_decided && stage_ != UpgradeStage::kOpens)
+    enter(now, UpgradeStage::kOpens);
+  if (stage_ >= UpgradeStage::kOpens)
+    return await_primary(now, observed, cluster);
 
   const std::string reason = reason_to_give_up(now, observed, cluster);
-  if (reason.empty()) return advance(now, observed, out);
+  if (reason.empty())
+    return advance(now, observed, out);
   shop_->fail(reason);
   out.warn("the upgrade is given up: " + reason);
   enter(now, UpgradeStage::kReturns);
@@ -41,95 +47,125 @@ void UpgradeAttempt::tick(const Now& now, const Observation& observed, const rec
 
 // ---- Before the turn ----
 
-void UpgradeAttempt::prepare(const Now& now, const Observation& observed, const record::PatroniCluster& cluster, Effects& out) {
-  if (stage_ == UpgradeStage::kChecks) return;
-  const bool leads = cluster.primary == observed.config.name && observed.postgres.role == PostgresRole::kPrimary;
+void UpgradeAttempt::prepare(const Now& now, const Observation& observed,
+                             const record::PatroniCluster& cluster, Effects& out) {
+  if (stage_ == UpgradeStage::kChecks)
+    return;
+  const bool leads =
+      cluster.primary == observed.config.name && observed.postgres.role == PostgresRole::kPrimary;
   const bool is_wanted = shop_->disk.major != 0 && observed.config.upgrade.wish > shop_->disk.major;
   const bool is_allowed = !shop_->attempts.needs_person();
-  if (!leads || shop_->attempts.excused != refused_while_excused_) refusal_.clear();
+  if (!leads || shop_->attempts.excused != refused_while_excused_)
+    refusal_.clear();
   const bool is_due = leads && is_wanted && is_allowed && !observed.stopping;
   if (!is_due || shop_->running || !shop_->reports.obstacle(now, observed, cluster).empty()) {
     stage_ = UpgradeStage::kNone;
     return;
   }
   const bool has_result = stage_ == UpgradeStage::kChecked || !refusal_.empty();
-  if (has_result && now.boot - since_ < kRehearsalLasts) return;
+  if (has_result && now.boot - since_ < kRehearsalLasts)
+    return;
   enter(now, UpgradeStage::kChecks);
   refused_while_excused_ = shop_->attempts.excused;
   shop_->run({UpgradeStep::kCheck}, out);
 }
 
-void UpgradeAttempt::take(const Now& now, const Observation& observed, UpgradeTurn turn, Effects& out) {
-  if (stage_ != UpgradeStage::kChecked) return;
+void UpgradeAttempt::take(const Now& now, const Observation& observed, UpgradeTurn turn,
+                          Effects& out) {
+  if (stage_ != UpgradeStage::kChecked)
+    return;
   turn_ = std::move(turn);
   standbys_.clear();
   second_ = {};
   for (const gossip::NodeInfo* node : upgrade_participants(now, observed, turn_.patroni)) {
-    if (node->id != observed.self()) standbys_.push_back(node->id);
-    if (node->name == turn_.second) second_ = node->id;
+    if (node->id != observed.self())
+      standbys_.push_back(node->id);
+    if (node->name == turn_.second)
+      second_ = node->id;
   }
   // The standby has died since it was chosen.
-  if (!turn_.second.empty() && !second_) return;
+  if (!turn_.second.empty() && !second_)
+    return;
   held_revision_ = 0;
   second_has_all_ = false;
   writes_from_ = {};
   UpgradeAttempts& attempts = shop_->attempts;
   attempts.begun = std::max(attempts.begun, attempts.excused) + 1;
   attempts.failure.clear();
-  out.info("the upgrade to PostgreSQL " + std::to_string(observed.config.upgrade.wish) + " begins, with a pause of about " +
-           whole_seconds(pause_));
+  out.info("the upgrade to PostgreSQL " + std::to_string(observed.config.upgrade.wish) +
+           " begins, with a pause of about " + whole_seconds(pause_));
   enter(now, UpgradeStage::kNotes);
 }
 
 // ---- Up to the decision ----
 
 void UpgradeAttempt::take(const Now& now, const UpgradeStepEnded& ended, Effects& out) {
-  if (ended.step != UpgradeStep::kCheck || stage_ != UpgradeStage::kChecks) return;
-  if (!ended.error.empty() && ended.error != refusal_) out.warn("the rehearsal of the upgrade has failed: " + ended.error);
+  if (ended.step != UpgradeStep::kCheck || stage_ != UpgradeStage::kChecks)
+    return;
+  if (!ended.error.empty() && ended.error != refusal_)
+    out.warn("the rehearsal of the upgrade has failed: " + ended.error);
   refusal_ = ended.error;
   pause_ = ended.pause;
   enter(now, refusal_.empty() ? UpgradeStage::kChecked : UpgradeStage::kNone);
 }
 
 // These only end a lost attempt early. The decision's own comparisons make it safe.
-std::string UpgradeAttempt::reason_to_give_up(const Now& now, const Observation& observed, const record::PatroniCluster& cluster) const {
+std::string UpgradeAttempt::reason_to_give_up(const Now& now, const Observation& observed,
+                                              const record::PatroniCluster& cluster) const {
   const std::string& name = observed.config.name;
-  if (!shop_->attempts.failure.empty()) return shop_->attempts.failure;
-  if (observed.stopping) return name + " was stopped";
-  if (cluster.primary != name) return name + " lost Patroni's leader key";
-  if (observed.view.database_revision() > turn_.patroni.database_revision) return "a standby was interrupted, or did not hear " + name;
-  if (second_ && shop_->reports.of(second_) == nullptr) return turn_.second + " did not answer";
+  if (!shop_->attempts.failure.empty())
+    return shop_->attempts.failure;
+  if (observed.stopping)
+    return name + " was stopped";
+  if (cluster.primary != name)
+    return name + " lost Patroni's leader key";
+  if (observed.view.database_revision() > turn_.patroni.database_revision)
+    return "a standby was interrupted, or did not hear " + name;
+  if (second_ && shop_->reports.of(second_) == nullptr)
+    return turn_.second + " did not answer";
   const bool is_unconfirmed = stage_ > UpgradeStage::kStops && !second_has_all_;
-  if (is_unconfirmed && now.boot - since_ >= kNodesAnswerWithin) return "the standbys did not confirm the last WAL of " + name;
+  if (is_unconfirmed && now.boot - since_ >= kNodesAnswerWithin)
+    return "the standbys did not confirm the last WAL of " + name;
 
   const bool only_waits = stage_ == UpgradeStage::kNotes || stage_ == UpgradeStage::kDecides;
   const Duration limit = only_waits ? kNodesAnswerWithin : kToolTakes + kTimesTheEstimate * pause_;
-  if (now.boot - since_ < limit) return "";
-  if (stage_ == UpgradeStage::kNotes) return "a node could not note the attempt on its data volume";
-  if (stage_ != UpgradeStage::kDecides) return "a step took more than " + whole_seconds(limit);
+  if (now.boot - since_ < limit)
+    return "";
+  if (stage_ == UpgradeStage::kNotes)
+    return "a node could not note the attempt on its data volume";
+  if (stage_ != UpgradeStage::kDecides)
+    return "a step took more than " + whole_seconds(limit);
   return "etcd did not take the decision";
 }
 
 void UpgradeAttempt::advance(const Now& now, const Observation& observed, Effects& out) {
-  if (stage_ > UpgradeStage::kStops && second_is_furthest()) second_has_all_ = true;
-  if (shop_->running) return;
+  if (stage_ > UpgradeStage::kStops && second_is_furthest())
+    second_has_all_ = true;
+  if (shop_->running)
+    return;
   const auto run = [&](UpgradeStage stage, UpgradeStep step) {
     enter(now, stage);
     shop_->run({step}, out);
   };
   const bool needs_copy = static_cast<bool>(second_);
   if (stage_ == UpgradeStage::kNotes) {
-    if (all_have_noted()) run(UpgradeStage::kStops, UpgradeStep::kStop);
+    if (all_have_noted())
+      run(UpgradeStage::kStops, UpgradeStep::kStop);
   } else if (stage_ == UpgradeStage::kStops) {
-    held_revision_ == 0 ? write(now, observed, UpgradeWrite::kHold, out) : run(UpgradeStage::kBuilds, UpgradeStep::kBuild);
+    held_revision_ == 0 ? write(now, observed, UpgradeWrite::kHold, out)
+                        : run(UpgradeStage::kBuilds, UpgradeStep::kBuild);
   } else if (stage_ == UpgradeStage::kBuilds && needs_copy) {
     enter(now, UpgradeStage::kCopies);
   } else if (stage_ <= UpgradeStage::kCopies) {
-    if (!needs_copy || !ready_on_second().empty()) run(UpgradeStage::kSeals, UpgradeStep::kSeal);
+    if (!needs_copy || !ready_on_second().empty())
+      run(UpgradeStage::kSeals, UpgradeStep::kSeal);
   } else {
-    if (stage_ == UpgradeStage::kSeals) enter(now, UpgradeStage::kDecides);
-    const bool is_ready = !shop_->disk.ready.empty() && (!needs_copy || ready_on_second() == shop_->disk.ready);
-    if (is_ready && second_has_all_) write(now, observed, UpgradeWrite::kDecide, out);
+    if (stage_ == UpgradeStage::kSeals)
+      enter(now, UpgradeStage::kDecides);
+    const bool is_ready =
+        !shop_->disk.ready.empty() && (!needs_copy || ready_on_second() == shop_->disk.ready);
+    if (is_ready && second_has_all_)
+      write(now, observed, UpgradeWrite::kDecide, out);
   }
 }
 
@@ -142,10 +178,14 @@ bool UpgradeAttempt::all_have_noted() const {
   return shop_->disk.attempts.begun == attempt && std::ranges::all_of(standbys_, has_noted);
 }
 
-// If this node and etcd are lost before that standby has switched, its old data may be the only copy left.
+// If this node and etcd are lost before that standby has switched, its old data may be the only
+// copy left.
 bool UpgradeAttempt::second_is_furthest() const {
-  if (!second_) return true;
-  const auto end_of = [](const runtime::vitals::Report* report) { return std::max(report->received, report->replayed); };
+  if (!second_)
+    return true;
+  const auto end_of = [](const runtime::vitals::Report* report) {
+    return std::max(report->received, report->replayed);
+  };
   const runtime::vitals::Report* second = vitals_->report_of(second_);
   return second != nullptr && std::ranges::all_of(standbys_, [&](const NodeId& node) {
            const runtime::vitals::Report* other = vitals_->report_of(node);
@@ -161,43 +201,56 @@ std::string UpgradeAttempt::ready_on_second() const {
 
 // ---- etcd ----
 
-void UpgradeAttempt::write(const Now& now, const Observation& observed, UpgradeWrite write, Effects& out) {
-  if (now.boot < writes_from_) return;
+void UpgradeAttempt::write(const Now& now, const Observation& observed, UpgradeWrite write,
+                           Effects& out) {
+  if (now.boot < writes_from_)
+    return;
   writes_from_ = kNever;
-  etcd::Txn txn = write == UpgradeWrite::kHold ? holding(observed.config) : decision(observed.config);
+  etcd::Txn txn =
+      write == UpgradeWrite::kHold ? holding(observed.config) : decision(observed.config);
   out.ask(write, observed.view.voter(), std::move(txn), kUpgradeWriteTakes);
 }
 
-// Without the member key, no Patroni knows an address from which it could clone the undecided version.
+// Without the member key, no Patroni knows an address from which it could clone the undecided
+// version.
 etcd::Txn UpgradeAttempt::holding(const AgentConfig& config) const {
   const std::string prefix = record::patroni_prefix(config.app);
   return {{unchanged_key(prefix + "leader", turn_.patroni.leader_revision)},
-          {etcd::Put{prefix + "leader", config.name, turn_.lease}, etcd::Delete{prefix + "members/" + config.name}}};
+          {etcd::Put{prefix + "leader", config.name, turn_.lease},
+           etcd::Delete{prefix + "members/" + config.name}}};
 }
 
-// The leader key stays, so this node's Patroni needs no election. `initialize` is never absent, because an empty node would then make a
-// new database.
+// The leader key stays, so this node's Patroni needs no election. `initialize` is never absent,
+// because an empty node would then make a new database.
 etcd::Txn UpgradeAttempt::decision(const AgentConfig& config) const {
   const std::string prefix = record::patroni_prefix(config.app);
   etcd::Txn txn{{unchanged_key(prefix + "initialize", turn_.patroni.database_revision)},
                 {etcd::Put{prefix + "initialize", shop_->disk.ready, {}}}};
   txn.compares.push_back(unchanged_key(prefix + "leader", held_revision_));
   // Both copies are complete, so either can be elected without a vote.
-  if (turn_.patroni.quorum_commit) txn.writes.emplace_back(etcd::Put{prefix + "sync", record::sync_of_two(config.name, turn_.second), {}});
+  if (turn_.patroni.quorum_commit)
+    txn.writes.emplace_back(
+        etcd::Put{prefix + "sync", record::sync_of_two(config.name, turn_.second), {}});
   // These describe the old version's WAL and backups.
-  for (const char* name : {"status", "history", "failover"}) txn.writes.emplace_back(etcd::Delete{prefix + name});
-  for (const char* name : {"backups", "backup-proof"}) txn.writes.emplace_back(etcd::Delete{record::prefix(config.app) + name});
+  for (const char* name : {"status", "history", "failover"})
+    txn.writes.emplace_back(etcd::Delete{prefix + name});
+  for (const char* name : {"backups", "backup-proof"})
+    txn.writes.emplace_back(etcd::Delete{record::prefix(config.app) + name});
   return txn;
 }
 
 void UpgradeAttempt::take(UpgradeWrite write, const EtcdReply& reply) {
-  if (stage_ != (write == UpgradeWrite::kHold ? UpgradeStage::kStops : UpgradeStage::kDecides)) return;
+  if (stage_ != (write == UpgradeWrite::kHold ? UpgradeStage::kStops : UpgradeStage::kDecides))
+    return;
   const auto* txn = reply.result ? std::get_if<etcd::TxnResult>(&*reply.result) : nullptr;
   writes_from_ = reply.now.boot + kUpgradeWriteRests;
-  if (txn == nullptr) return;
+  if (txn == nullptr)
+    return;
   if (write == UpgradeWrite::kDecide) {
-    // A failed repetition does not tell whether the first one has succeeded. The next reading of the keys does.
-    if (txn->succeeded) enter(reply.now, UpgradeStage::kOpens);
+    // A failed repetition does not tell whether the first one has succeeded. The next reading of
+    // the keys does.
+    if (txn->succeeded)
+      enter(reply.now, UpgradeStage::kOpens);
   } else if (txn->succeeded) {
     held_revision_ = txn->header.revision;
     writes_from_ = {};
@@ -208,12 +261,16 @@ void UpgradeAttempt::take(UpgradeWrite write, const EtcdReply& reply) {
 
 // ---- Afterwards ----
 
-// The turn, and with it the leader key, is kept until PostgreSQL runs here again. If that fails, a standby takes over.
-void UpgradeAttempt::await_primary(const Now& now, const Observation& observed, const record::PatroniCluster& cluster) {
+// The turn, and with it the leader key, is kept until PostgreSQL runs here again. If that fails, a
+// standby takes over.
+void UpgradeAttempt::await_primary(const Now& now, const Observation& observed,
+                                   const record::PatroniCluster& cluster) {
   const runtime::vitals::Report* own = vitals_->report_of(observed.self());
-  const bool is_back = !shop_->has_work() && own != nullptr && own->primary && own->answers && own->sick.empty();
+  const bool is_back =
+      !shop_->has_work() && own != nullptr && own->primary && own->answers && own->sick.empty();
   const bool is_replaced = cluster.primary != observed.config.name;
-  if (is_back || is_replaced || now.boot - since_ > kPrimaryStartsWithin) enter(now, UpgradeStage::kNone);
+  if (is_back || is_replaced || now.boot - since_ > kPrimaryStartsWithin)
+    enter(now, UpgradeStage::kNone);
 }
 
 }  // namespace fluxpg::supervisor

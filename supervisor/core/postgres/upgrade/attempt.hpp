@@ -1,7 +1,8 @@
 // The primary's part of an upgrade, from the rehearsal to the decision.
 //
-// The primary stops, but keeps Patroni's leader key. The deciding transaction fails if that key has changed, so no commit can have come
-// after the stop. If this node vanishes, the key goes, and a usual failover brings the old version back.
+// The primary stops, but keeps Patroni's leader key. The deciding transaction fails if that key has
+// changed, so no commit can have come after the stop. If this node vanishes, the key goes, and a
+// usual failover brings the old version back.
 #pragma once
 
 #include "supervisor/core/postgres/maintenance/moves.hpp"
@@ -12,9 +13,11 @@ namespace fluxpg::supervisor {
 class UpgradeAttempt {
  public:
   // Both must outlive this object.
-  UpgradeAttempt(Workshop& shop, const runtime::vitals::ClusterView& vitals) : shop_(&shop), vitals_(&vitals) {}
+  UpgradeAttempt(Workshop& shop, const runtime::vitals::ClusterView& vitals)
+      : shop_(&shop), vitals_(&vitals) {}
 
-  void tick(const Now& now, const Observation& observed, const record::PatroniCluster& cluster, Effects& out);
+  void tick(const Now& now, const Observation& observed, const record::PatroniCluster& cluster,
+            Effects& out);
   void take(const Now& now, const Observation& observed, UpgradeTurn turn, Effects& out);
   void take(const Now& now, const UpgradeStepEnded& ended, Effects& out);
   void take(UpgradeWrite write, const EtcdReply& reply);
@@ -25,10 +28,13 @@ class UpgradeAttempt {
 
  private:
   void enter(const Now& now, UpgradeStage stage);
-  void prepare(const Now& now, const Observation& observed, const record::PatroniCluster& cluster, Effects& out);
-  std::string reason_to_give_up(const Now& now, const Observation& observed, const record::PatroniCluster& cluster) const;
+  void prepare(const Now& now, const Observation& observed, const record::PatroniCluster& cluster,
+               Effects& out);
+  std::string reason_to_give_up(const Now& now, const Observation& observed,
+                                const record::PatroniCluster& cluster) const;
   void advance(const Now& now, const Observation& observed, Effects& out);
-  void await_primary(const Now& now, const Observation& observed, const record::PatroniCluster& cluster);
+  void await_primary(const Now& now, const Observation& observed,
+                     const record::PatroniCluster& cluster);
 
   bool all_have_noted() const;
   bool second_is_furthest() const;

@@ -9,34 +9,47 @@ namespace {
 // A report is repeated every 2 s. A copy may fill the link or the disk, so some can be late.
 constexpr Duration kUpgradeReportLasts = seconds(15);
 
-std::string lack_of(const std::string& name, const UpgradeReport& report, const UpgradeSettings& settings) {
+std::string lack_of(const std::string& name, const UpgradeReport& report,
+                    const UpgradeSettings& settings) {
   const std::string major = std::to_string(settings.wish);
-  if (report.wish != settings.wish) return "POSTGRES_VERSION=" + major + " on " + name;
-  if (report.wish != settings.wish) return "";
-  if (!report.has_programs) return "an image with PostgreSQL " + major + " on " + name;
-  if (!report.is_calm) return "PostgreSQL on " + name + " to work for " + whole_seconds(settings.calm_for) + " without a break";
-  if (report.is_busy && report.stage == UpgradeStage::kNone) return name + " to clear the last attempt away";
+  if (report.wish != settings.wish)
+    return "POSTGRES_VERSION=" + major + " on " + name;
+  if (report.wish != settings.wish)
+    return "";
+  if (!report.has_programs)
+    return "an image with PostgreSQL " + major + " on " + name;
+  if (!report.is_calm)
+    return "PostgreSQL on " + name + " to work for " + whole_seconds(settings.calm_for) +
+           " without a break";
+  if (report.is_busy && report.stage == UpgradeStage::kNone)
+    return name + " to clear the last attempt away";
   return "";
 }
 
 }  // namespace
 
 UpgradeAttempts merged(UpgradeAttempts own, const UpgradeAttempts& other) {
-  if (other.database != own.database) return own;
-  if (other.begun > own.begun) own.failure = other.failure;
-  if (other.begun == own.begun) own.failure = std::max(own.failure, other.failure);
+  if (other.database != own.database)
+    return own;
+  if (other.begun > own.begun)
+    own.failure = other.failure;
+  if (other.begun == own.begun)
+    own.failure = std::max(own.failure, other.failure);
   own.begun = std::max(own.begun, other.begun);
   own.excused = std::max(own.excused, other.excused);
   return own;
 }
 
-std::vector<const gossip::NodeInfo*> upgrade_participants(const Now& now, const Observation& observed,
+std::vector<const gossip::NodeInfo*> upgrade_participants(const Now& now,
+                                                          const Observation& observed,
                                                           const record::PatroniCluster& cluster) {
   const auto listed = observed.listing.listed(now);
   std::vector<const gossip::NodeInfo*> nodes{&observed.gossip.self()};
   for (const auto& [id, member] : observed.gossip.members()) {
-    const bool belongs = listed.contains(member.info.address) || cluster.members.contains(member.info.name);
-    if (belongs && observed.alive(id)) nodes.push_back(&member.info);
+    const bool belongs =
+        listed.contains(member.info.address) || cluster.members.contains(member.info.name);
+    if (belongs && observed.alive(id))
+      nodes.push_back(&member.info);
   }
   return nodes;
 }
@@ -48,7 +61,9 @@ bool UpgradeReports::take(const UpgradeHeard& heard) {
 }
 
 void UpgradeReports::forget_old(const Now& now) {
-  std::erase_if(heard_, [&now](const auto& entry) { return now.boot - entry.second.at > kUpgradeReportLasts; });
+  std::erase_if(heard_, [&now](const auto& entry) {
+    return now.boot - entry.second.at > kUpgradeReportLasts;
+  });
 }
 
 const UpgradeReport* UpgradeReports::of(const NodeId& node) const {
@@ -57,20 +72,28 @@ const UpgradeReport* UpgradeReports::of(const NodeId& node) const {
 }
 
 const UpgradeHeard* UpgradeReports::leading() const {
-  const auto found = std::ranges::max_element(heard_, {}, [](const auto& entry) { return entry.second.report.stage; });
-  return found == heard_.end() || found->second.report.stage == UpgradeStage::kNone ? nullptr : &found->second;
+  const auto found = std::ranges::max_element(
+      heard_, {}, [](const auto& entry) { return entry.second.report.stage; });
+  return found == heard_.end() || found->second.report.stage == UpgradeStage::kNone
+             ? nullptr
+             : &found->second;
 }
 
-std::string UpgradeReports::obstacle(const Now& now, const Observation& observed, const record::PatroniCluster& cluster) const {
-  if (!observed.listing.has_good_answer() || observed.instances == 0) return "the list of nodes";
+std::string UpgradeReports::obstacle(const Now& now, const Observation& observed,
+                                     const record::PatroniCluster& cluster) const {
+  if (!observed.listing.has_good_answer() || observed.instances == 0)
+    return "the list of nodes";
   auto silent = observed.listing.listed(now);
   for (const gossip::NodeInfo* node : upgrade_participants(now, observed, cluster)) {
     silent.erase(node->address);
     const UpgradeReport* report = of(node->id);
-    std::string lack = lack_of(node->name, report == nullptr ? UpgradeReport{} : *report, observed.config.upgrade);
-    if (!lack.empty()) return lack;
+    std::string lack =
+        lack_of(node->name, report == nullptr ? UpgradeReport{} : *report, observed.config.upgrade);
+    if (!lack.empty())
+      return lack;
   }
-  if (!silent.empty()) return "the listed node " + *silent.begin() + " to answer";
+  if (!silent.empty())
+    return "the listed node " + *silent.begin() + " to answer";
   return "";
 }
 

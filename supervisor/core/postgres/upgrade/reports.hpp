@@ -9,11 +9,13 @@
 
 namespace fluxpg::supervisor {
 
-// All nodes arrive at the same result, in whatever order they hear each other. Attempts on another database are ignored.
+// All nodes arrive at the same result, in whatever order they hear each other. Attempts on another
+// database are ignored.
 UpgradeAttempts merged(UpgradeAttempts own, const UpgradeAttempts& other);
 
 // The live nodes that are listed, or whose Patroni is in the cluster.
-std::vector<const gossip::NodeInfo*> upgrade_participants(const Now& now, const Observation& observed,
+std::vector<const gossip::NodeInfo*> upgrade_participants(const Now& now,
+                                                          const Observation& observed,
                                                           const record::PatroniCluster& cluster);
 
 class UpgradeReports {
@@ -26,10 +28,13 @@ class UpgradeReports {
   const UpgradeReport* of(const NodeId& node) const;  // nullptr: it has said nothing lately
   // The node whose attempt has come furthest. nullptr: none makes one.
   const UpgradeHeard* leading() const;
-  UpgradeStage stage() const { return leading() == nullptr ? UpgradeStage::kNone : leading()->report.stage; }
+  UpgradeStage stage() const {
+    return leading() == nullptr ? UpgradeStage::kNone : leading()->report.stage;
+  }
 
   // What an attempt must wait for. Empty: nothing.
-  std::string obstacle(const Now& now, const Observation& observed, const record::PatroniCluster& cluster) const;
+  std::string obstacle(const Now& now, const Observation& observed,
+                       const record::PatroniCluster& cluster) const;
 
  private:
   std::map<NodeId, UpgradeHeard> heard_;

@@ -1,7 +1,8 @@
 // Takes this node through a major upgrade of PostgreSQL: see docs/internals/protocols/upgrade.md.
 //
-// The new version is made in a folder beside the data. What a node does with both follows from its disk, and from the database that
-// Patroni's key `initialize` names. So it does the same after any crash.
+// The new version is made in a folder beside the data. What a node does with both follows from its
+// disk, and from the database that Patroni's key `initialize` names. So it does the same after any
+// crash.
 #pragma once
 
 #include "base/spell.hpp"
@@ -12,7 +13,10 @@ namespace fluxpg::supervisor {
 class Upgrade {
  public:
   // `vitals` must outlive this object.
-  Upgrade(const UpgradeSettings& settings, const runtime::vitals::ClusterView& vitals) : vitals_(&vitals) { shop_.disk = settings.disk; }
+  Upgrade(const UpgradeSettings& settings, const runtime::vitals::ClusterView& vitals)
+      : vitals_(&vitals) {
+    shop_.disk = settings.disk;
+  }
   Upgrade(const Upgrade&) = delete;
   Upgrade& operator=(const Upgrade&) = delete;
 
@@ -20,16 +24,19 @@ class Upgrade {
   bool take(const UpgradeDiskSeen& seen) { return std::exchange(shop_.disk, seen) != seen; }
   bool take(const UpgradeHeard& heard) { return shop_.reports.take(heard); }
   void take(const UpgradeOrdered& order);
-  void take(const Now& now, const Observation& observed, const UpgradeStepEnded& ended, Effects& out);
+  void take(const Now& now, const Observation& observed, const UpgradeStepEnded& ended,
+            Effects& out);
   void take(const Now& now, const Observation& observed, UpgradeTurn turn, Effects& out) {
     attempt_.take(now, observed, std::move(turn), out);
   }
   void take(UpgradeWrite write, const EtcdReply& reply, Effects& out);
-  void tick(const Now& now, const Observation& observed, const record::PatroniCluster& cluster, Effects& out);
+  void tick(const Now& now, const Observation& observed, const record::PatroniCluster& cluster,
+            Effects& out);
   void forget_cluster();
 
   UpgradeStage own_stage() const { return attempt_.stage(); }
-  // True while some primary is down for an upgrade. It is not sick then, and no node needs a repair.
+  // True while some primary is down for an upgrade. It is not sick then, and no node needs a
+  // repair.
   bool pauses_cluster() const { return shop_.reports.stage() >= UpgradeStage::kStops; }
   // True if Patroni must not start here.
   bool holds_patroni(const Observation& observed) const;
@@ -37,7 +44,8 @@ class Upgrade {
   bool doubts_database() { return std::exchange(doubts_database_, false); }
 
   // upgrade_status.cpp
-  void describe(const Now& now, const Observation& observed, const record::PatroniCluster& cluster, NodeStatus& out) const;
+  void describe(const Now& now, const Observation& observed, const record::PatroniCluster& cluster,
+                NodeStatus& out) const;
 
  private:
   void follow_database(const Observation& observed, Effects& out);

@@ -21,7 +21,8 @@ std::string upgrade_step_of(const std::string& node, const UpgradeReport& report
     case UpgradeStage::kCopies:
     case UpgradeStage::kSeals:
     case UpgradeStage::kDecides:
-      return (report.second.empty() ? node + " saves" : report.second + " copies") + " the result (step 4 of 5)";
+      return (report.second.empty() ? node + " saves" : report.second + " copies") +
+             " the result (step 4 of 5)";
     case UpgradeStage::kOpens:
       return node + " starts the new version (step 5 of 5)";
     case UpgradeStage::kReturns:
@@ -32,66 +33,88 @@ std::string upgrade_step_of(const std::string& node, const UpgradeReport& report
 
 // The major of the cluster's database. 0: no node has told it.
 std::uint32_t major_of_cluster(const Observation& observed, const Workshop& shop) {
-  if (shop.disk.major != 0 && shop.disk.system_id == observed.view.database()) return shop.disk.major;
+  if (shop.disk.major != 0 && shop.disk.system_id == observed.view.database())
+    return shop.disk.major;
   std::uint32_t major = 0;
   for (const auto& [node, heard] : shop.reports.all()) {
     const gossip::NodeInfo* info = observed.info(node);
-    if (info != nullptr && info->system_id == observed.view.database()) major = std::max(major, heard.report.major);
+    if (info != nullptr && info->system_id == observed.view.database())
+      major = std::max(major, heard.report.major);
   }
   return major;
 }
 
-void tell_of_versions(const UpgradeSettings& settings, const UpgradeDiskSeen& disk, NodeStatus& out) {
+void tell_of_versions(const UpgradeSettings& settings, const UpgradeDiskSeen& disk,
+                      NodeStatus& out) {
   const std::string cluster = "the cluster runs PostgreSQL " + std::to_string(out.postgres_major);
-  if (out.postgres_major != 0 && out.postgres_major != disk.major && !contains(settings.carried, out.postgres_major))
-    out.add({"other-version", out.self_name, cluster + ", which the image of " + out.self_name + " lacks", Severity::kError, "cluster"});
+  if (out.postgres_major != 0 && out.postgres_major != disk.major &&
+      !contains(settings.carried, out.postgres_major))
+    out.add({"other-version", out.self_name,
+             cluster + ", which the image of " + out.self_name + " lacks", Severity::kError,
+             "cluster"});
   if (settings.wish != 0 && settings.wish < out.postgres_major) {
-    const std::string text = "POSTGRES_VERSION=" + std::to_string(settings.wish) + " has no effect, because " + cluster;
+    const std::string text =
+        "POSTGRES_VERSION=" + std::to_string(settings.wish) + " has no effect, because " + cluster;
     out.add({"variable-unused", out.self_name, text, Severity::kWarning, "POSTGRES_VERSION"});
   }
 }
 
 // One line explains the pause better than its many symptoms.
 void tell_of_pause(const std::string& wanted, NodeStatus& out) {
-  for (const Code code : std::initializer_list<Code>{"primary-sick", "cannot-commit", "commits-wait", "one-disk", "patroni-down",
-                                                     "no-primary", "not-confirming", "standby-fails", "standby-stuck", "port-fails"})
+  for (const Code code : std::initializer_list<Code>{
+           "primary-sick", "cannot-commit", "commits-wait", "one-disk", "patroni-down",
+           "no-primary", "not-confirming", "standby-fails", "standby-stuck", "port-fails"})
     out.withdraw(code);
   out.add({"upgrading", "", "writes pause for the upgrade to " + wanted});
 }
 
 }  // namespace
 
-void Upgrade::describe(const Now& now, const Observation& observed, const record::PatroniCluster& cluster, NodeStatus& out) const {
+void Upgrade::describe(const Now& now, const Observation& observed,
+                       const record::PatroniCluster& cluster, NodeStatus& out) const {
   const UpgradeSettings& settings = observed.config.upgrade;
   out.postgres_major = major_of_cluster(observed, shop_);
   tell_of_versions(settings, shop_.disk, out);
-  if (!trouble_.empty()) out.add({"upgrade-failed", out.self_name, out.self_name + " cannot end its part of the upgrade: " + trouble_});
-  if (is_outdated(observed) || pauses_cluster()) out.withdraw("other-database");
+  if (!trouble_.empty())
+    out.add({"upgrade-failed", out.self_name,
+             out.self_name + " cannot end its part of the upgrade: " + trouble_});
+  if (is_outdated(observed) || pauses_cluster())
+    out.withdraw("other-database");
   if (is_outdated(observed) && !pauses_cluster()) {
     out.withdraw("patroni-down");
-    out.add({"upgrading", out.self_name, out.self_name + " has the data from before the upgrade, and will clone the primary"});
+    out.add({"upgrading", out.self_name,
+             out.self_name + " has the data from before the upgrade, and will clone the primary"});
   }
 
   const UpgradeHeard* leading = shop_.reports.leading();
-  if (leading == nullptr && (out.postgres_major == 0 || settings.wish <= out.postgres_major)) return;
-  out.upgrade = {leading == nullptr ? settings.wish : leading->report.wish, shop_.reports.stage(), "", ""};
+  if (leading == nullptr && (out.postgres_major == 0 || settings.wish <= out.postgres_major))
+    return;
+  out.upgrade = {leading == nullptr ? settings.wish : leading->report.wish, shop_.reports.stage(),
+                 "", ""};
   const std::string wanted = "PostgreSQL " + std::to_string(out.upgrade->to);
   std::string progress, refusal;
   for (const auto& [node, heard] : shop_.reports.all()) {
-    if (!heard.report.progress.empty()) progress = ": " + heard.report.progress;
-    if (!heard.report.refusal.empty()) refusal = heard.report.refusal;
+    if (!heard.report.progress.empty())
+      progress = ": " + heard.report.progress;
+    if (!heard.report.refusal.empty())
+      refusal = heard.report.refusal;
   }
-  if (!refusal.empty()) out.warn("upgrade-refused", "", "the upgrade to " + wanted + " does not begin: " + refusal);
-  if (pauses_cluster()) tell_of_pause(wanted, out);
+  if (!refusal.empty())
+    out.warn("upgrade-refused", "", "the upgrade to " + wanted + " does not begin: " + refusal);
+  if (pauses_cluster())
+    tell_of_pause(wanted, out);
 
   if (leading != nullptr) {
     out.upgrade->second = leading->report.second;
-    out.upgrade->step = "upgrading to " + wanted + ": " + upgrade_step_of(observed.name_of(leading->node), leading->report);
+    out.upgrade->step = "upgrading to " + wanted + ": " +
+                        upgrade_step_of(observed.name_of(leading->node), leading->report);
     out.doing.push_back({out.upgrade->step + progress, ""});
   } else if (shop_.attempts.needs_person()) {
-    const std::string why = shop_.attempts.failure.empty() ? "the primary was interrupted" : shop_.attempts.failure;
+    const std::string why =
+        shop_.attempts.failure.empty() ? "the primary was interrupted" : shop_.attempts.failure;
     out.warn("upgrade-failed", "",
-             "the upgrade to " + wanted + " was given up, and the cluster stays on " + std::to_string(out.postgres_major) + ": " + why);
+             "the upgrade to " + wanted + " was given up, and the cluster stays on " +
+                 std::to_string(out.postgres_major) + ": " + why);
   } else if (refusal.empty()) {
     const std::string obstacle = shop_.reports.obstacle(now, observed, cluster);
     out.doing.push_back({"upgrading to " + wanted, obstacle.empty() ? "the primary" : obstacle});

@@ -1,4 +1,5 @@
-// This node's means for an upgrade: its disk, the step that runs on it, and what it knows of the attempts.
+// This node's means for an upgrade: its disk, the step that runs on it, and what it knows of the
+// attempts.
 #pragma once
 
 #include <optional>
@@ -23,9 +24,11 @@ struct Workshop {
   }
   // The first reason stays. The primary gives up when it hears of one.
   void fail(const std::string& why) {
-    if (attempts.failure.empty()) attempts.failure = why;
+    if (attempts.failure.empty())
+      attempts.failure = why;
   }
-  // A rehearsal leaves nothing behind. Any other step counts at once, because the disk is seen only later.
+  // A rehearsal leaves nothing behind. Any other step counts at once, because the disk is seen only
+  // later.
   bool has_work() const { return disk.has_work || (running && running != UpgradeStep::kCheck); }
 };
 

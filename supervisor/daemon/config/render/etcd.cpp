@@ -12,8 +12,8 @@ std::string url(const char* scheme, const std::string& address, std::uint16_t po
 }
 
 // etcd also listens on the host's client port, unless the peers' port has the same number.
-// The advertised client URL has the host's port. In this container its name leads to the container's own interface, and
-// Patroni uses this URL for its own etcd.
+// The advertised client URL has the host's port. In this container its name leads to the
+// container's own interface, and Patroni uses this URL for its own etcd.
 std::string client_listeners(const EtcdInputs& in) {
   std::string urls = url("http", in.loopback_address, in.client_port);
   urls.append(",").append(url("https", in.interface_address, in.client_port));
@@ -28,7 +28,8 @@ void security(YAML::Emitter& out, const char* section, const TlsFiles& tls, bool
   text(out, "cert-file", tls.server_certificate);
   text(out, "key-file", tls.server_key);
   if (peers) {
-    // etcd 3.4 ignores these two, and uses the server's pair. It then only accepts a peer whose address is in its certificate.
+    // etcd 3.4 ignores these two, and uses the server's pair. It then only accepts a peer whose
+    // address is in its certificate.
     text(out, "client-cert-file", tls.client_certificate);
     text(out, "client-key-file", tls.client_key);
   }
@@ -41,7 +42,8 @@ void security(YAML::Emitter& out, const char* section, const TlsFiles& tls, bool
 std::string etcd_yml(const EtcdInputs& in) {
   std::string initial_cluster;
   for (const auto& [name, peer_url] : in.initial_cluster) {
-    if (!initial_cluster.empty()) initial_cluster += ',';
+    if (!initial_cluster.empty())
+      initial_cluster += ',';
     initial_cluster.append(name).append("=").append(peer_url);
   }
   YAML::Emitter out;
@@ -65,7 +67,8 @@ std::string etcd_yml(const EtcdInputs& in) {
   out << YAML::Key << "heartbeat-interval" << YAML::Value << to_ms(in.heartbeat);
   out << YAML::Key << "election-timeout" << YAML::Value << to_ms(in.election);
   text(out, "logger", "zap");
-  out << YAML::Key << "log-outputs" << YAML::Value << YAML::Flow << YAML::BeginSeq << "stderr" << YAML::EndSeq;
+  out << YAML::Key << "log-outputs" << YAML::Value << YAML::Flow << YAML::BeginSeq << "stderr"
+      << YAML::EndSeq;
   security(out, "client-transport-security", in.tls, false);
   security(out, "peer-transport-security", in.tls, true);
   out << YAML::EndMap;

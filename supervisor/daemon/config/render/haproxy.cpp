@@ -16,45 +16,60 @@ constexpr const char* kPrivateNetworks = "10.0.0.0/8 100.64.0.0/10 172.16.0.0/12
 struct Backend {
   const char* name;
   const char* settings;
-  const char* own;                // how this node's server is reached
-  const char* alpn;               // tells the other node's HAProxy what the connection is for; an older one knows only the first
+  const char* own;  // how this node's server is reached
+  // Tells the other node's HAProxy what the connection is for; an older one knows only the first.
+  const char* alpn;
   const char* choice = nullptr;   // the action of route.lua that waits for a server
   const char* waiting = nullptr;  // where a client waits whose server did not answer
 };
 
 constexpr const char* kOfPrimary = "  default-server weight 0\n";
-constexpr const char* kOfReaders = "  use-server %[dst_port,lua.server_name] if { fc_rcvd_proxy }\n  default-server weight 0 tcp-ut 10s\n";
-constexpr const char* kAsStranger = "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_STRANGERS_OF_NODES;
+constexpr const char* kOfReaders =
+    "  use-server %[dst_port,lua.server_name] if { fc_rcvd_proxy }\n  default-server weight 0 "
+    "tcp-ut 10s\n";
+constexpr const char* kAsStranger =
+    "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_STRANGERS_OF_NODES;
 constexpr const char* kOfStranger = "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_STRANGER;
-constexpr const char* kOwnPatroni = "\"" FLUXPG_PATRONI_ADDRESS ":${PATRONI_API_PORT}\" ssl verify none";
+constexpr const char* kOwnPatroni =
+    "\"" FLUXPG_PATRONI_ADDRESS ":${PATRONI_API_PORT}\" ssl verify none";
 constexpr const char* kForPool = "await_open \"${POSTGRES_PORT}\"";
 
-// database/proxy/route.lua chooses the servers. The checks of `is_replica` always run, because they also show this node's certificate.
+// database/proxy/route.lua chooses the servers. The checks of `is_replica` always run, because they
+// also show this node's certificate.
 constexpr Backend kBackends[] = {
-    {"is_primary", "  option httpchk OPTIONS /primary\n  default-server check inter 1s downinter 500ms fastinter 200ms fall 1 rise 2\n",
+    {"is_primary",
+     "  option httpchk OPTIONS /primary\n  default-server check inter 1s downinter 500ms fastinter "
+     "200ms fall 1 rise 2\n",
      kOwnPatroni, "check-alpn http/1.1"},
-    {"is_replica", "  option httpchk OPTIONS /replica\n  default-server check inter 10s fall 1 rise 1\n", kOwnPatroni,
-     "check-alpn http/1.1"},
-    {"primary", kOfPrimary, "\"127.0.0.1:${POSTGRES_PORT}\"", "alpn " FLUXPG_AS_NODE, "await primary", "abns@fluxpg-wait-primary"},
-    {"primary_for_strangers", kOfPrimary, kAsStranger, kOfStranger, "await primary", "abns@fluxpg-wait-primary-stranger"},
-    {"pooled", kOfPrimary, "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_POOLS, "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_POOL, kForPool,
-     FLUXPG_POOL_RUN "/wait"},
-    {"logins", kOfPrimary, "\"" FLUXPG_POSTGRES_RUN "/.s.PGSQL.${POSTGRES_PORT}\"", "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_POOL_LOGIN,
-     kForPool, FLUXPG_POOL_RUN "/wait-logins"},
-    {"replica_for_strangers", kOfReaders, kAsStranger, kOfStranger, "await reader", "abns@fluxpg-wait-replica-stranger"},
-    {"replica", kOfReaders, "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_NODES, "alpn " FLUXPG_AS_NODE, "await reader",
-     "abns@fluxpg-wait-replica"}};
+    {"is_replica",
+     "  option httpchk OPTIONS /replica\n  default-server check inter 10s fall 1 rise 1\n",
+     kOwnPatroni, "check-alpn http/1.1"},
+    {"primary", kOfPrimary, "\"127.0.0.1:${POSTGRES_PORT}\"", "alpn " FLUXPG_AS_NODE,
+     "await primary", "abns@fluxpg-wait-primary"},
+    {"primary_for_strangers", kOfPrimary, kAsStranger, kOfStranger, "await primary",
+     "abns@fluxpg-wait-primary-stranger"},
+    {"pooled", kOfPrimary, "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_POOLS,
+     "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_POOL, kForPool, FLUXPG_POOL_RUN "/wait"},
+    {"logins", kOfPrimary, "\"" FLUXPG_POSTGRES_RUN "/.s.PGSQL.${POSTGRES_PORT}\"",
+     "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_POOL_LOGIN, kForPool, FLUXPG_POOL_RUN "/wait-logins"},
+    {"replica_for_strangers", kOfReaders, kAsStranger, kOfStranger, "await reader",
+     "abns@fluxpg-wait-replica-stranger"},
+    {"replica", kOfReaders, "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_NODES,
+     "alpn " FLUXPG_AS_NODE, "await reader", "abns@fluxpg-wait-replica"}};
 
-std::string server(std::size_t slot) { return "node" + std::to_string(slot + 1); }
+std::string server(std::size_t slot) {
+  return "node" + std::to_string(slot + 1);
+}
 
 std::string backend_text(const Backend& backend, const ProxySlots& slots) {
   std::string text = std::string("\nbackend ") + backend.name + " from common\n";
   if (backend.choice != nullptr) {
-    text += std::string("  tcp-request inspect-delay 2h\n  tcp-request content lua.") + backend.choice + "\n  server wait " +
-            backend.waiting + " backup\n";
+    text += std::string("  tcp-request inspect-delay 2h\n  tcp-request content lua.") +
+            backend.choice + "\n  server wait " + backend.waiting + " backup\n";
   }
   text += std::string(backend.settings) + "  server own " + backend.own +
-          "\n  default-server ssl crt \"${CERTIFICATE}\" ca-file \"${CA}\" verify required " + backend.alpn + "\n";
+          "\n  default-server ssl crt \"${CERTIFICATE}\" ca-file \"${CA}\" verify required " +
+          backend.alpn + "\n";
   for (std::size_t i = 0; i < slots.size(); ++i) {
     const auto& slot = slots[i];
     text += "  server " + server(i) + " " + (slot ? to_text(*slot) + "\n" : "0.0.0.0:1 disabled\n");
@@ -62,12 +77,14 @@ std::string backend_text(const Backend& backend, const ProxySlots& slots) {
   return text;
 }
 
-// The networks without a limit of sessions. Trusting the whole Internet with the superuser's login does not lift its limits.
+// The networks without a limit of sessions. Trusting the whole Internet with the superuser's login
+// does not lift its limits.
 std::string applications(const std::string& trusted_networks) {
   std::string result = "127.0.0.1";
   std::istringstream networks(trusted_networks);
   for (std::string network; networks >> network;)
-    result += " " + (network.ends_with("/0") ? std::string(kPrivateNetworks) + " 198.18.0.0/15" : network);
+    result += " " + (network.ends_with("/0") ? std::string(kPrivateNetworks) + " 198.18.0.0/15"
+                                             : network);
   return result;
 }
 
@@ -87,14 +104,16 @@ ProxySlots place(const ProxySlots& present, const std::vector<ProxyServer>& want
   auto slot = slots.begin();
   for (const ProxyServer& server : others) {
     slot = std::find(slot, slots.end(), std::nullopt);
-    if (slot == slots.end()) break;
+    if (slot == slots.end())
+      break;
     *slot = server;
   }
   return slots;
 }
 
 std::string haproxy_cfg(const HaproxyInputs& in) {
-  std::string text = "# Written by fluxpgd for " + in.address + ", for the next start of HAProxy. node.cfg uses the variables.\nglobal\n";
+  std::string text = "# Written by fluxpgd for " + in.address +
+                     ", for the next start of HAProxy. node.cfg uses the variables.\nglobal\n";
   const auto set = [&text](const char* name, const std::string& value) {
     text += std::string("  setenv ") + name + " \"" + value + "\"\n";
   };
@@ -113,7 +132,8 @@ std::string haproxy_cfg(const HaproxyInputs& in) {
   set("SESSIONS_OF_STRANGERS", std::to_string(in.max_connections / 10));
   set("CA", in.ca);
   set("CERTIFICATE", in.certificate);
-  for (const Backend& backend : kBackends) text += backend_text(backend, in.slots);
+  for (const Backend& backend : kBackends)
+    text += backend_text(backend, in.slots);
   return text;
 }
 
@@ -122,8 +142,8 @@ bool needs_restart(std::string_view before, std::string_view after) {
   return before.substr(0, before.find(kServers)) != after.substr(0, after.find(kServers));
 }
 
-// A line begins with "4 primary 2 node1 198.18.0.12". Field 4 is the name, 5 the address, 7 the state that an
-// operator or fluxpgd has set, and 19 the port.
+// A line begins with "4 primary 2 node1 198.18.0.12". Field 4 is the name, 5 the address, 7 the
+// state that an operator or fluxpgd has set, and 19 the port.
 ProxySlots slots_from_haproxy(std::string_view answer) {
   constexpr std::size_t kName = 3, kAddress = 4, kSet = 6, kPort = 18;
   constexpr std::uint64_t kInMaintenance = 1;
@@ -132,12 +152,15 @@ ProxySlots slots_from_haproxy(std::string_view answer) {
   for (std::string line; std::getline(lines, line);) {
     std::istringstream words(line);
     std::vector<std::string> fields;
-    for (std::string word; words >> word;) fields.push_back(word);
-    if (fields.size() <= kPort || fields[kName].rfind("node", 0) != 0) continue;
+    for (std::string word; words >> word;)
+      fields.push_back(word);
+    if (fields.size() <= kPort || fields[kName].rfind("node", 0) != 0)
+      continue;
     const auto slot = number_from_decimal(fields[kName].substr(4));
     const auto set = number_from_decimal(fields[kSet]);
     const auto port = number_from_decimal(fields[kPort]);
-    if (!slot || *slot == 0 || *slot > kProxySlots || !set || !port || (*set & kInMaintenance) != 0) continue;
+    if (!slot || *slot == 0 || *slot > kProxySlots || !set || !port || (*set & kInMaintenance) != 0)
+      continue;
     slots[*slot - 1] = {fields[kAddress], static_cast<std::uint16_t>(*port)};
   }
   return slots;
@@ -146,17 +169,20 @@ ProxySlots slots_from_haproxy(std::string_view answer) {
 std::vector<std::string> haproxy_commands(const ProxySlots& present, const ProxySlots& wanted) {
   std::vector<std::string> commands;
   for (std::size_t i = 0; i < wanted.size(); ++i) {
-    if (present[i] == wanted[i]) continue;
+    if (present[i] == wanted[i])
+      continue;
     for (const Backend& backend : kBackends) {
       const std::string name = std::string(backend.name) + "/" + server(i);
       const std::string set = "set server " + name + " ";
       std::string line = set + "state maint;shutdown sessions server ";
       line += name;
-      if (name.starts_with("pooled/")) line += ";shutdown sessions server direct/" + server(i);  // see database/proxy/pool.cfg
+      if (name.starts_with("pooled/"))
+        line += ";shutdown sessions server direct/" + server(i);  // see database/proxy/pool.cfg
       if (const auto& to = wanted[i]) {
         line += ";" + set + "addr " + to->address + " port " + std::to_string(to->port);
         line += ";" + set + "state ready";
-        if (name.starts_with("is_")) line += ";" + set + "health down";  // until a check succeeds
+        if (name.starts_with("is_"))
+          line += ";" + set + "health down";  // until a check succeeds
       }
       commands.push_back(std::move(line));
     }

@@ -1,4 +1,5 @@
-// Writes HAProxy's variables and servers: as a file for its start, and as commands for a running HAProxy.
+// Writes HAProxy's variables and servers: as a file for its start, and as commands for a running
+// HAProxy.
 #pragma once
 
 #include <cstdint>
@@ -12,21 +13,25 @@
 
 namespace fluxpg::render {
 
-// Another node's HAProxy. Its port for Patroni's REST API also accepts SQL connections of other nodes.
+// Another node's HAProxy. Its port for Patroni's REST API also accepts SQL connections of other
+// nodes.
 using ProxyServer = Endpoint;
 
-// HAProxy starts with this number of servers. Later, only their addresses change. ProxySlots always has this length.
+// HAProxy starts with this number of servers. Later, only their addresses change. ProxySlots always
+// has this length.
 constexpr std::size_t kProxySlots = 31;
 using ProxySlots = std::vector<std::optional<ProxyServer>>;
 
-// Gives each wanted server a slot. A server keeps the slot that it has, because moving it would end its sessions.
+// Gives each wanted server a slot. A server keeps the slot that it has, because moving it would end
+// its sessions.
 ProxySlots place(const ProxySlots& present, const std::vector<ProxyServer>& wanted);
 
 struct HaproxyInputs {
-  std::string address;                // of this node, as peers reach it
-  std::string listen = "127.0.0.1";   // address of its interface
-  std::string gateway = "127.0.0.1";  // of its network; the machine's own connections come from there
-  std::string anybody;                // this and the next two: see runtime::Trust
+  std::string address;               // of this node, as peers reach it
+  std::string listen = "127.0.0.1";  // address of its interface
+  // Of its network; the machine's own connections come from there.
+  std::string gateway = "127.0.0.1";
+  std::string anybody;  // this and the next two: see runtime::Trust
   bool exposed = false;
   std::string trusted_networks;                     // with spaces between them
   std::uint64_t max_connections = kMaxConnections;  // of PostgreSQL
@@ -42,8 +47,8 @@ std::string haproxy_cfg(const HaproxyInputs& inputs);
 // True if the variables differ, because only the servers of a running HAProxy can change.
 bool needs_restart(std::string_view before, std::string_view after);
 
-// The slots of a running HAProxy, from its answer to kShowSlots. haproxy_commands() changes `replica` last, so the others are then right,
-// too.
+// The slots of a running HAProxy, from its answer to kShowSlots. haproxy_commands() changes
+// `replica` last, so the others are then right, too.
 constexpr const char* kShowSlots = "show servers state replica";
 ProxySlots slots_from_haproxy(std::string_view answer);
 // Commands that change a running HAProxy from `present` to `wanted`. Each is one line.

@@ -11,7 +11,9 @@ namespace {
 
 class Map {
  public:
-  Map(YAML::Emitter& out, const char* key) : out_(out) { out_ << YAML::Key << key << YAML::Value << YAML::BeginMap; }
+  Map(YAML::Emitter& out, const char* key) : out_(out) {
+    out_ << YAML::Key << key << YAML::Value << YAML::BeginMap;
+  }
   ~Map() { out_ << YAML::EndMap; }
   Map(const Map&) = delete;
   Map& operator=(const Map&) = delete;
@@ -27,14 +29,18 @@ void plain(YAML::Emitter& out, const char* key, T value) {
 
 void list(YAML::Emitter& out, const char* key, const std::vector<std::string>& values) {
   out << YAML::Key << key << YAML::Value << YAML::BeginSeq;
-  for (const std::string& value : values) out << YAML::DoubleQuoted << value;
+  for (const std::string& value : values)
+    out << YAML::DoubleQuoted << value;
   out << YAML::EndSeq;
 }
 
-std::string at(const std::string& address, std::uint16_t port) { return to_text(Endpoint{address, port}); }
+std::string at(const std::string& address, std::uint16_t port) {
+  return to_text(Endpoint{address, port});
+}
 
-// Patroni's REST API is behind HAProxy (database/proxy/node.cfg), which has the same port on the other addresses. Patroni needs a
-// certificate, because otherwise it tells its peers to use plain HTTP.
+// Patroni's REST API is behind HAProxy (database/proxy/node.cfg), which has the same port on the
+// other addresses. Patroni needs a certificate, because otherwise it tells its peers to use plain
+// HTTP.
 void rest_api(YAML::Emitter& out, const PatroniInputs& in) {
   {
     const Map section(out, "restapi");
@@ -55,7 +61,8 @@ void rest_api(YAML::Emitter& out, const PatroniInputs& in) {
 void etcd(YAML::Emitter& out, const PatroniInputs& in) {
   const Map section(out, "etcd3");
   std::vector<std::string> hosts;
-  for (const Endpoint& host : in.etcd_hosts) hosts.push_back(to_text(host));
+  for (const Endpoint& host : in.etcd_hosts)
+    hosts.push_back(to_text(host));
   list(out, "hosts", hosts);
   text(out, "protocol", "https");
   text(out, "cacert", in.tls.ca);
@@ -63,20 +70,23 @@ void etcd(YAML::Emitter& out, const PatroniInputs& in) {
   text(out, "key", in.tls.client_key);
 }
 
-// Patroni reads this section only when it creates the cluster. Later the values are in etcd, where `patronictl edit-config` changes them.
-// The remover keeps some of them up to date (supervisor/core/record/patroni_config.hpp).
+// Patroni reads this section only when it creates the cluster. Later the values are in etcd, where
+// `patronictl edit-config` changes them. The remover keeps some of them up to date
+// (supervisor/core/record/patroni_config.hpp).
 void bootstrap(YAML::Emitter& out, const PatroniInputs& in) {
   const Map section(out, "bootstrap");
   {
     const Map dcs(out, "dcs");
-    // Without a fast failover, a dead primary is replaced when its leader key expires. Patroni's defaults (30, 10
-    // and 10) would make that 10 s longer.
+    // Without a fast failover, a dead primary is replaced when its leader key expires. Patroni's
+    // defaults (30, 10 and 10) would make that 10 s longer.
     // `ttl` must be at least loop_wait + 2 × retry_timeout.
     plain(out, "ttl", 20);
     plain(out, "loop_wait", 5);
     plain(out, "retry_timeout", 5);
-    if (in.quorum_commit) text(out, "synchronous_mode", "quorum");
-    if (in.strict_commit) plain(out, "synchronous_mode_strict", true);
+    if (in.quorum_commit)
+      text(out, "synchronous_mode", "quorum");
+    if (in.strict_commit)
+      plain(out, "synchronous_mode_strict", true);
     plain(out, "maximum_lag_on_failover", record::maximum_lag_on_failover(in.quorum_commit));
     const Map postgresql(out, "postgresql");
     plain(out, "use_pg_rewind", true);
@@ -85,12 +95,16 @@ void bootstrap(YAML::Emitter& out, const PatroniInputs& in) {
     text(out, "wal_level", "replica");
     text(out, "hot_standby", "on");
     text(out, "wal_log_hints", "on");
-    // A client occupies a connection even before it has proved its password. HAProxy keeps some of them free (database/proxy/node.cfg).
+    // A client occupies a connection even before it has proved its password. HAProxy keeps some of
+    // them free (database/proxy/node.cfg).
     text(out, "max_connections", std::to_string(kMaxConnections));
-    for (const char* name : record::kReplicationLimits) text(out, name, record::kAmpleReplication);
-    for (const auto& [name, value] : in.parameters) text(out, name.c_str(), value);
+    for (const char* name : record::kReplicationLimits)
+      text(out, name, record::kAmpleReplication);
+    for (const auto& [name, value] : in.parameters)
+      text(out, name.c_str(), value);
   }
-  if (!in.after_creation.empty()) text(out, "post_bootstrap", in.after_creation);
+  if (!in.after_creation.empty())
+    text(out, "post_bootstrap", in.after_creation);
   out << YAML::Key << "initdb" << YAML::Value << YAML::BeginSeq;
   out << YAML::BeginMap;
   text(out, "encoding", "UTF8");
@@ -99,9 +113,10 @@ void bootstrap(YAML::Emitter& out, const PatroniInputs& in) {
   out << YAML::EndMap << "data-checksums" << YAML::EndSeq;
 }
 
-// With these settings, a login at a fake server fails before that server gets anything that depends on the password.
-void account(YAML::Emitter& out, const char* key, const char* user, const std::string& password, const PatroniInputs& in,
-             const char* channel_binding) {
+// With these settings, a login at a fake server fails before that server gets anything that depends
+// on the password.
+void account(YAML::Emitter& out, const char* key, const char* user, const std::string& password,
+             const PatroniInputs& in, const char* channel_binding) {
   const Map section(out, key);
   text(out, "username", user);
   text(out, "password", password);
@@ -109,27 +124,37 @@ void account(YAML::Emitter& out, const char* key, const char* user, const std::s
   text(out, "sslrootcert", in.postgres_ca);
   text(out, "channel_binding", channel_binding);
   // Saves a round trip when a standby turns to a new primary.
-  if (std::string(key) == "replication" && in.pg_major >= "17") text(out, "sslnegotiation", "direct");
+  if (std::string(key) == "replication" && in.pg_major >= "17")
+    text(out, "sslnegotiation", "direct");
 }
 
 // Who may log in:
-// - Over the socket, root and postgres of this container are the superuser without a password, because the kernel proves who they are.
-//   `docker exec CONTAINER psql -U postgres` uses this.
+// - Over the socket, root and postgres of this container are the superuser without a password,
+//   because the kernel proves who they are. `docker exec CONTAINER psql -U postgres` uses this.
 // - HAProxy is the role fluxpg_pool there, with which the pools look up passwords.
-// - The router of local reads shows a ticket, which the module checks. It runs as pgbouncer, and looks up passwords as fluxpg_pool.
+// - The router of local reads shows a ticket, which the module checks. It runs as pgbouncer, and
+//   looks up passwords as fluxpg_pool.
 // - All other logins need a password, also for replication.
-// - HAProxy connects from addresses of its own for clients that are neither nodes nor in a trusted network. They cannot be the superuser.
+// - HAProxy connects from addresses of its own for clients that are neither nodes nor in a trusted
+//   network. They cannot be the superuser.
 void access(YAML::Emitter& out, const PatroniInputs& in) {
-  const auto rejects = [](const std::string& address) { return "host all postgres " + address + "/32 reject"; };
+  const auto rejects = [](const std::string& address) {
+    return "host all postgres " + address + "/32 reject";
+  };
   std::vector<std::string> rules(
-      {"local all postgres peer map=fluxpg", "local postgres fluxpg_pool peer map=fluxpg", "local all fluxpg_pool reject",
-       "local all all scram-sha-256", "local replication postgres peer map=fluxpg", "local replication all scram-sha-256",
-       "host all fluxpg_pool all reject", rejects(FLUXPG_FROM_STRANGERS), rejects(FLUXPG_FROM_STRANGERS_OF_NODES),
-       "host replication replicator all scram-sha-256", "host all all all scram-sha-256"});
-  if (in.local_reads) rules.insert(rules.begin(), "local all " FLUXPG_TICKET_ROLE " trust");
+      {"local all postgres peer map=fluxpg", "local postgres fluxpg_pool peer map=fluxpg",
+       "local all fluxpg_pool reject", "local all all scram-sha-256",
+       "local replication postgres peer map=fluxpg", "local replication all scram-sha-256",
+       "host all fluxpg_pool all reject", rejects(FLUXPG_FROM_STRANGERS),
+       rejects(FLUXPG_FROM_STRANGERS_OF_NODES), "host replication replicator all scram-sha-256",
+       "host all all all scram-sha-256"});
+  if (in.local_reads)
+    rules.insert(rules.begin(), "local all " FLUXPG_TICKET_ROLE " trust");
   list(out, "pg_hba", rules);
-  std::vector<std::string> identities{"fluxpg root postgres", "fluxpg postgres postgres", "fluxpg haproxy fluxpg_pool"};
-  if (in.local_reads) identities.emplace_back("fluxpg pgbouncer fluxpg_pool");
+  std::vector<std::string> identities{"fluxpg root postgres", "fluxpg postgres postgres",
+                                      "fluxpg haproxy fluxpg_pool"};
+  if (in.local_reads)
+    identities.emplace_back("fluxpg pgbouncer fluxpg_pool");
   list(out, "pg_ident", identities);
 }
 
@@ -145,18 +170,24 @@ void postgresql(YAML::Emitter& out, const PatroniInputs& in) {
   }
   text(out, "pgpass", FLUXPG_POSTGRES_HOME "/.pgpass_patroni");
   plain(out, "use_unix_socket", true);
-  plain(out, "remove_data_directory_on_rewind_failure", !in.keeps_data);  // otherwise the node would stay down
-  if (in.keeps_data) plain(out, "use_pg_rewind", false), plain(out, "remove_data_directory_on_diverged_timelines", false);
+  // Otherwise the node would stay down.
+  plain(out, "remove_data_directory_on_rewind_failure", !in.keeps_data);
+  if (in.keeps_data)
+    plain(out, "use_pg_rewind", false),
+        plain(out, "remove_data_directory_on_diverged_timelines", false);
   text(out, "custom_conf", in.postgresql_conf);
   {
     const Map basebackup(out, "basebackup");
-    text(out, "checkpoint", "fast");  // otherwise a new replica waits for half a minute before it copies anything
+    // Otherwise a new replica waits for half a minute before it copies anything.
+    text(out, "checkpoint", "fast");
   }
   {
     const Map authentication(out, "authentication");
-    account(out, "superuser", "postgres", in.superuser_password, in, "prefer");  // it also logs in over the socket, without TLS
+    // It also logs in over the socket, without TLS.
+    account(out, "superuser", "postgres", in.superuser_password, in, "prefer");
     account(out, "replication", "replicator", in.replication_password, in, "require");
-    // pg_rewind's role can read any file of the database, like the replication role. So it has the same password.
+    // pg_rewind's role can read any file of the database, like the replication role. So it has the
+    // same password.
     account(out, "rewind", "rewind", in.replication_password, in, "require");
   }
   {
@@ -186,10 +217,12 @@ std::string patroni_yml(const PatroniInputs& in) {
     const Map section(out, "tags");
     text(out, "standing", in.standing);
   }
-  if (!in.departed.empty()) list(out, "departed", in.departed);
+  if (!in.departed.empty())
+    list(out, "departed", in.departed);
   if (!in.creation.empty()) {
     const Map section(out, "fluxpg");
-    for (const auto& [name, value] : in.creation) text(out, name.c_str(), value);
+    for (const auto& [name, value] : in.creation)
+      text(out, name.c_str(), value);
   }
   {
     const Map watchdog(out, "watchdog");

@@ -1,4 +1,5 @@
-// Writes Patroni's configuration file, for Patroni 3 and 4. It has passwords, so it needs mode 0600 and the owner postgres.
+// Writes Patroni's configuration file, for Patroni 3 and 4. It has passwords, so it needs mode 0600
+// and the owner postgres.
 #pragma once
 
 #include <fluxpg/contract.h>
@@ -33,14 +34,16 @@ struct PatroniInputs {
   bool quorum_commit = true;
   bool strict_commit = false;
   bool local_reads = false;
-  bool keeps_data = false;                             // Patroni must not rewind or delete it
-  std::string postgresql_conf;                         // path of the file with PostgreSQL's settings for this machine
+  bool keeps_data = false;      // Patroni must not rewind or delete it
+  std::string postgresql_conf;  // path of the file with PostgreSQL's settings for this machine
   std::map<std::string, std::string> parameters = {};  // PostgreSQL's settings in a new cluster
   std::string data_dir = FLUXPG_DATA_VOLUME;
-  std::map<std::string, std::string> creation = {};  // for make-database; empty: plain initdb is enough
-  std::string standing = {};                         // empty: an eligible voter
-  std::vector<std::string> departed = {};            // nodes whose replication slots may go
-  std::string after_creation = {};  // a command that Patroni runs in a new database, before any client or standby can reach it
+  // For make-database; empty: plain initdb is enough.
+  std::map<std::string, std::string> creation = {};
+  std::string standing = {};               // empty: an eligible voter
+  std::vector<std::string> departed = {};  // nodes whose replication slots may go
+  // A command that Patroni runs in a new database, before any client or standby can reach it.
+  std::string after_creation = {};
 };
 
 std::string patroni_yml(const PatroniInputs& inputs);

@@ -1,4 +1,5 @@
-// Chooses PostgreSQL's settings for this machine, by its memory and the size of the data volume. Patroni's settings override them.
+// Chooses PostgreSQL's settings for this machine, by its memory and the size of the data volume.
+// Patroni's settings override them.
 #pragma once
 
 #include <cstdint>
@@ -8,7 +9,8 @@ namespace fluxpg::render {
 
 constexpr std::uint64_t kMaxConnections = 300;  // in a new cluster; POSTGRES_SETTINGS can change it
 
-// Lies beside the rendered file. While room is short it limits WAL, or makes transactions read-only. Patroni includes it last.
+// Lies beside the rendered file. While room is short it limits WAL, or makes transactions
+// read-only. Patroni includes it last.
 constexpr const char* kFullDiskFile = "full-disk.conf";
 
 struct PostgresqlInputs {

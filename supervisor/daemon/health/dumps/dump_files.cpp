@@ -17,7 +17,8 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DumpNote, verified_at, is_damage
 namespace {
 
 std::string dump_file(const std::string& data_dir, DumpTime time) {
-  return data_dir + "/" FLUXPG_DUMPS "/" + (time == kUnfinishedDump ? FLUXPG_UNFINISHED_DUMP : std::to_string(time) + ".zip");
+  return data_dir + "/" FLUXPG_DUMPS "/" +
+         (time == kUnfinishedDump ? FLUXPG_UNFINISHED_DUMP : std::to_string(time) + ".zip");
 }
 
 std::uint64_t dump_bytes(const std::string& file) {
@@ -30,7 +31,8 @@ std::uint64_t dump_bytes(const std::string& file) {
 std::optional<DumpNote> note_about(const std::string& dump) {
   const std::string note = dump + FLUXPG_DUMP_NOTE;
   std::error_code error;
-  if (std::filesystem::last_write_time(note, error) < std::filesystem::last_write_time(dump, error)) return std::nullopt;
+  if (std::filesystem::last_write_time(note, error) < std::filesystem::last_write_time(dump, error))
+    return std::nullopt;
   const auto text = read_file(note);
   return text ? value_from_json<nlohmann::json, DumpNote>(*text) : std::nullopt;
 }
@@ -40,12 +42,16 @@ std::optional<DumpNote> note_about(const std::string& dump) {
 DumpShelf read_dump_shelf(const std::string& data_dir) {
   DumpShelf shelf;
   std::error_code error;
-  for (std::filesystem::directory_iterator it(data_dir + "/" FLUXPG_DUMPS, error), end; !error && it != end; it.increment(error)) {
+  for (std::filesystem::directory_iterator it(data_dir + "/" FLUXPG_DUMPS, error), end;
+       !error && it != end; it.increment(error)) {
     const DumpTime time = std::strtoll(it->path().filename().c_str(), nullptr, 10);
-    const std::uint64_t bytes = time > 0 && !shelf.whole.contains(time) ? dump_bytes(dump_file(data_dir, time)) : 0;
-    if (bytes == 0) continue;
+    const std::uint64_t bytes =
+        time > 0 && !shelf.whole.contains(time) ? dump_bytes(dump_file(data_dir, time)) : 0;
+    if (bytes == 0)
+      continue;
     shelf.whole[time] = bytes;
-    if (auto note = note_about(dump_file(data_dir, time))) shelf.notes[time] = std::move(*note);
+    if (auto note = note_about(dump_file(data_dir, time)))
+      shelf.notes[time] = std::move(*note);
   }
   // Last, so that a dump which gets its name meanwhile does not count twice.
   shelf.unfinished = dump_bytes(dump_file(data_dir, kUnfinishedDump));
@@ -57,7 +63,8 @@ std::uint64_t delete_dumps(const std::string& data_dir, const std::vector<DumpTi
   for (const DumpTime time : times) {
     const std::string file = dump_file(data_dir, time);
     const std::uint64_t bytes = dump_bytes(file);
-    if (::unlink(file.c_str()) == 0) freed += bytes;
+    if (::unlink(file.c_str()) == 0)
+      freed += bytes;
     ::unlink((file + FLUXPG_DUMP_NOTE).c_str());
   }
   return freed;

@@ -8,7 +8,8 @@
 namespace fluxpg::runtime::vitals {
 
 DumpShelf read_dump_shelf(const std::string& data_dir);
-// Returns the bytes that become free. A program that uses such a file notices that within moments, and closes it.
+// Returns the bytes that become free. A program that uses such a file notices that within moments,
+// and closes it.
 std::uint64_t delete_dumps(const std::string& data_dir, const std::vector<DumpTime>& times);
 
 }  // namespace fluxpg::runtime::vitals

@@ -1,4 +1,5 @@
-// Carries out what the DumpKeeper decides, with the program in database/tools/fluxpg/backup/dumps, and shows the dumps in `status`.
+// Carries out what the DumpKeeper decides, with the program in database/tools/fluxpg/backup/dumps,
+// and shows the dumps in `status`.
 #include <fluxpg/contract.h>
 #include <unistd.h>
 
@@ -17,7 +18,8 @@
 #include "supervisor/daemon/status/event.hpp"
 
 namespace fluxpg::runtime::vitals {
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DumpReport, dumps, flawed, is_standby, is_ready, makes, trouble, loss)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DumpReport, dumps, flawed, is_standby, is_ready,
+                                                makes, trouble, loss)
 }  // namespace fluxpg::runtime::vitals
 
 namespace fluxpg::runtime {
@@ -31,24 +33,30 @@ constexpr Duration kLookAtDumpsEvery = seconds(2);
 constexpr Duration kDumpDeadline = std::chrono::hours(12);
 constexpr std::size_t kMostDumpError = 500;
 
-// nullopt: no variable decides. A wrong BACKUP_ENABLED must not stop a node, because earlier releases ignored it.
+// nullopt: no variable decides. A wrong BACKUP_ENABLED must not stop a node, because earlier
+// releases ignored it.
 std::optional<bool> dumps_are_wished(const Settings& settings) {
-  return spelling::flag(spelling::lower(settings.dumps == "auto" ? settings.dumps_of_flux : settings.dumps));
+  return spelling::flag(
+      spelling::lower(settings.dumps == "auto" ? settings.dumps_of_flux : settings.dumps));
 }
 
 class DumpsService final : public Service {
  public:
-  explicit DumpsService(const Surroundings& around) : around_(around), context_(around.context), errand_(context_.timers) {}
+  explicit DumpsService(const Surroundings& around)
+      : around_(around), context_(around.context), errand_(context_.timers) {}
 
   void look(const supervisor::NodeStatus& status) override {
-    if (!status.self || context_.now().boot < look_at_) return;
+    if (!status.self || context_.now().boot < look_at_)
+      return;
     look_at_ = context_.now().boot + kLookAtDumpsEvery;
     self_ = status.self;
     facts_.is_upgraded = status.upgrade && status.upgrade->stage != supervisor::UpgradeStage::kNone;
-    const auto work = [disk = postgres_reserve(context_.settings), expired = std::exchange(plan_.expired, {})] {
+    const auto work = [disk = postgres_reserve(context_.settings),
+                       expired = std::exchange(plan_.expired, {})] {
       delete_dumps(disk.volume, expired);
       const DumpShelf shelf = read_dump_shelf(disk.volume);
-      return Seen{disk.measure(), shelf, !is_absent(disk.volume + "/" FLUXPG_KEEPS_DUMPS), recent_loss(disk.volume, !shelf.whole.empty())};
+      return Seen{disk.measure(), shelf, !is_absent(disk.volume + "/" FLUXPG_KEEPS_DUMPS),
+                  recent_loss(disk.volume, !shelf.whole.empty())};
     };
     // The keeper learns of a task's end together with files that were listed after it.
     errand_.run(work, [this, error = task_error_](const Seen& seen) { decide(seen, error); });
@@ -56,23 +64,32 @@ class DumpsService final : public Service {
 
   void describe(supervisor::NodeStatus& status) const override {
     if (!wish_ && !context_.settings.dumps_of_flux.empty()) {
-      status.add({"variable-unused", status.self_name, "BACKUP_ENABLED has no effect: it takes true or false",
+      status.add({"variable-unused", status.self_name,
+                  "BACKUP_ENABLED has no effect: it takes true or false",
                   supervisor::Severity::kWarning, "BACKUP_ENABLED"});
     }
     if (!facts_.is_on && !wish_ && !has_bucket_ && facts_.server != DumpFacts::Server::kDown)
-      status.suggestions.push_back(
-          {"dumps", "", "deleted rows cannot be brought back. Set DUMPS=on for nightly dumps, or name a bucket in BACKUP_URL"});
+      status.suggestions.push_back({"dumps", "",
+                                    "deleted rows cannot be brought back. Set DUMPS=on for nightly "
+                                    "dumps, or name a bucket in BACKUP_URL"});
     supervisor::DumpsView view{plan_.newest, dump_time(context_.now().wall) - plan_.newest, 0};
     for (const supervisor::MemberRow& row : status.members) {
-      if (row.node != self_ && !facts_.others.contains(row.node)) continue;
+      if (row.node != self_ && !facts_.others.contains(row.node))
+        continue;
       const DumpReport& report = row.node == self_ ? plan_.report : facts_.others.at(row.node);
-      const bool is_good_here = row.node == self_ && facts_.shelf.grade(plan_.newest) == DumpGrade::kGood;
-      if (is_good_here || report.dumps.contains(plan_.newest)) ++view.copies;
-      if (!report.loss.empty()) status.warn("way-back-lost", row.name, row.name + " " + report.loss);
-      if (report.makes) status.doing.push_back({row.name + " makes the nightly dump", ""});
-      if (!report.trouble.empty()) status.warn("dumps-fail", row.name, row.name + " " + report.trouble);
+      const bool is_good_here =
+          row.node == self_ && facts_.shelf.grade(plan_.newest) == DumpGrade::kGood;
+      if (is_good_here || report.dumps.contains(plan_.newest))
+        ++view.copies;
+      if (!report.loss.empty())
+        status.warn("way-back-lost", row.name, row.name + " " + report.loss);
+      if (report.makes)
+        status.doing.push_back({row.name + " makes the nightly dump", ""});
+      if (!report.trouble.empty())
+        status.warn("dumps-fail", row.name, row.name + " " + report.trouble);
     }
-    if (facts_.is_on) status.dumps = view;
+    if (facts_.is_on)
+      status.dumps = view;
   }
 
  private:
@@ -84,39 +101,54 @@ class DumpsService final : public Service {
   };
 
   DumpFacts::Server server() const {
-    if (around_.server.state() == ServerState::kPrimary) return DumpFacts::Server::kPrimary;
-    if (around_.server.state() != ServerState::kStandby) return DumpFacts::Server::kDown;
-    return around_.server.sample().streams ? DumpFacts::Server::kStandby : DumpFacts::Server::kLoneStandby;
+    if (around_.server.state() == ServerState::kPrimary)
+      return DumpFacts::Server::kPrimary;
+    if (around_.server.state() != ServerState::kStandby)
+      return DumpFacts::Server::kDown;
+    return around_.server.sample().streams ? DumpFacts::Server::kStandby
+                                           : DumpFacts::Server::kLoneStandby;
   }
 
   void decide(const Seen& seen, const std::optional<std::string>& task_error) {
-    if (!keeper_) keeper_.emplace(self_, context_.settings.dumps_every);
+    if (!keeper_)
+      keeper_.emplace(self_, context_.settings.dumps_every);
     if (task_error) {
       keeper_->ended(context_.now(), *task_error);
       task_error_.reset();
     }
-    facts_ = {server(), wish_.value_or(seen.is_marked && !has_bucket_), facts_.is_upgraded, seen.space, seen.shelf, {}};
+    facts_ = {server(),           wish_.value_or(seen.is_marked && !has_bucket_),
+              facts_.is_upgraded, seen.space,
+              seen.shelf,         {}};
     for (const Posting& posting : around_.board.read(kDumpsTopic, kDumpsHeardWithin)) {
       if (posting.node != self_)
-        facts_.others[posting.node] = value_from_json<nlohmann::json, DumpReport>(posting.text).value_or(DumpReport{});
+        facts_.others[posting.node] =
+            value_from_json<nlohmann::json, DumpReport>(posting.text).value_or(DumpReport{});
     }
     plan_ = keeper_->look(context_.now(), facts_);
     plan_.report.loss = seen.loss;
-    if (!facts_.is_on) plan_.report.dumps.clear();
-    around_.board.post(kDumpsTopic, facts_.is_on || !seen.loss.empty() ? json_without_defaults<nlohmann::json>(plan_.report) : "");
+    if (!facts_.is_on)
+      plan_.report.dumps.clear();
+    around_.board.post(kDumpsTopic, facts_.is_on || !seen.loss.empty()
+                                        ? json_without_defaults<nlohmann::json>(plan_.report)
+                                        : "");
     permit_and_run(plan_.task);
   }
 
   void permit_and_run(std::optional<DumpTime> task) {
     const std::string text = permit();
-    if (text == permit_ && !task) return;
+    if (text == permit_ && !task)
+      return;
     const auto done = [this, text, task](const Done& written) {
       permit_ = written ? text : "";
-      if (task && written) run(*task);
-      if (task && !written) task_error_ = written.error();
+      if (task && written)
+        run(*task);
+      if (task && !written)
+        task_error_ = written.error();
     };
-    const bool has_begun = errand_.run([text] { return write_atomically(FLUXPG_DUMPS_PERMIT, text, 0644); }, done);
-    if (task && !has_begun) task_error_ = "the machine allows no further thread";
+    const bool has_begun =
+        errand_.run([text] { return write_atomically(FLUXPG_DUMPS_PERMIT, text, 0644); }, done);
+    if (task && !has_begun)
+      task_error_ = "the machine allows no further thread";
   }
 
   std::string permit() const {
@@ -134,13 +166,17 @@ class DumpsService final : public Service {
 
   void run(DumpTime task) {
     std::vector<std::string> command{"backup", "make-dump"};
-    if (task != kUnfinishedDump) command = {"backup", plan_.verifies ? "verify-dump" : "copy-dump", std::to_string(task)};
+    if (task != kUnfinishedDump)
+      command = {"backup", plan_.verifies ? "verify-dump" : "copy-dump", std::to_string(task)};
     ::unlink(kDumpOutput);
     run_child(context_, {std::move(command), kDumpOutput, kDumpDeadline}, [this](const Done& done) {
-      const std::vector<std::string> lines = spelling::words(read_file(kDumpOutput).value_or(""), "\n");
+      const std::vector<std::string> lines =
+          spelling::words(read_file(kDumpOutput).value_or(""), "\n");
       std::string said = lines.empty() ? "" : timeline::plain(lines.back(), kMostDumpError);
-      if (!done && said.empty()) said = done.error();
-      context_.log.write(done ? Level::kInfo : Level::kWarning, done ? said : "The work on a dump has failed: " + said);
+      if (!done && said.empty())
+        said = done.error();
+      context_.log.write(done ? Level::kInfo : Level::kWarning,
+                         done ? said : "The work on a dump has failed: " + said);
       task_error_ = done ? "" : said;
     });
   }
@@ -162,6 +198,8 @@ class DumpsService final : public Service {
 }  // namespace
 }  // namespace vitals
 
-std::unique_ptr<Service> make_dumps(const Surroundings& around) { return std::make_unique<vitals::DumpsService>(around); }
+std::unique_ptr<Service> make_dumps(const Surroundings& around) {
+  return std::make_unique<vitals::DumpsService>(around);
+}
 
 }  // namespace fluxpg::runtime

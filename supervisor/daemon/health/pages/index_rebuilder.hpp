@@ -1,4 +1,5 @@
-// On the primary, rebuilds the indexes in which any node has found a damaged page. Every node then gets a new file through the WAL.
+// On the primary, rebuilds the indexes in which any node has found a damaged page. Every node then
+// gets a new file through the WAL.
 #pragma once
 
 #include <optional>

@@ -25,14 +25,17 @@ constexpr Duration kSaveEvery = minutes(10);
 constexpr Duration kSearchRests = seconds(10);
 constexpr Duration kRebuildBegins = seconds(30);  // or its result has arrived
 
-constexpr const char* kWrittenUpTo = "CHECKPOINT; SELECT redo_lsn - '0/0' FROM pg_control_checkpoint()";
+constexpr const char* kWrittenUpTo =
+    "CHECKPOINT; SELECT redo_lsn - '0/0' FROM pg_control_checkpoint()";
 // Long values lie in a table of their own.
 constexpr const char* kTableName = R"(
 SELECT format('%s of the database %I', coalesce((SELECT oid::regclass FROM pg_class WHERE reltoastrelid = found), found), current_database()),
   (SELECT relkind = 'i' FROM pg_class WHERE oid = found)
 FROM pg_filenode_relation($1::oid, $2::oid) found WHERE found IS NOT NULL)";
 
-std::string progress_file(const Settings& settings) { return settings.data_dir + "/checked-pages"; }
+std::string progress_file(const Settings& settings) {
+  return settings.data_dir + "/checked-pages";
+}
 
 }  // namespace
 
@@ -43,8 +46,8 @@ PageChecker::PageChecker(const Surroundings& around)
       saving_(around.context.timers),
       session_(around.context) {}
 
-// The file has the last failure that was searched for, and the place of the slow walk. With known damage it has no failure, so that the
-// next daemon searches again.
+// The file has the last failure that was searched for, and the place of the slow walk. With known
+// damage it has no failure, so that the next daemon searches again.
 void PageChecker::load() {
   loaded_ = true;
   std::istringstream words(read_file(progress_file(around_.context.settings)).value_or("0"));
@@ -55,34 +58,46 @@ void PageChecker::load() {
 }
 
 void PageChecker::save() {
-  const std::string text =
-      (suspects_.empty() ? handled_failure_ : "damaged") + " " + std::to_string(slow_.place.offset) + " " + slow_.place.path + "\n";
-  const auto write = [file = progress_file(around_.context.settings), text] { return write_atomically(file, text, 0600).has_value(); };
-  if (saving_.run(write, [](bool) {})) save_at_ = now() + kSaveEvery;
+  const std::string text = (suspects_.empty() ? handled_failure_ : "damaged") + " " +
+                           std::to_string(slow_.place.offset) + " " + slow_.place.path + "\n";
+  const auto write = [file = progress_file(around_.context.settings), text] {
+    return write_atomically(file, text, 0600).has_value();
+  };
+  if (saving_.run(write, [](bool) {}))
+    save_at_ = now() + kSaveEvery;
 }
 
 void PageChecker::look() {
-  const bool readable = around_.server.answers() && !around_.server.sample().checksum_failed.empty();
-  if (readable && !loaded_) load();
-  if (!suspects_.empty()) examine_suspects();
-  if (!around_.server.answers() && around_.server.state() == ServerState::kUnknown) return;  // it is only slow
-  if (!readable) {                                                                           // a rewind or a clone may replace the files
+  const bool readable =
+      around_.server.answers() && !around_.server.sample().checksum_failed.empty();
+  if (readable && !loaded_)
+    load();
+  if (!suspects_.empty())
+    examine_suspects();
+  if (!around_.server.answers() && around_.server.state() == ServerState::kUnknown)
+    return;         // it is only slow
+  if (!readable) {  // a rewind or a clone may replace the files
     search_.reset();
     // Without checksums there is nothing to read, and no repair may wait for that.
-    searched_for_ = around_.server.answers() ? around_.vitals().damage_ids() : std::vector<std::uint64_t>{};
+    searched_for_ =
+        around_.server.answers() ? around_.vitals().damage_ids() : std::vector<std::uint64_t>{};
     return;
   }
-  if (!search_) begin_search();
+  if (!search_)
+    begin_search();
   search_ ? search() : walk_slowly();
-  if (now() >= save_at_) save();
+  if (now() >= save_at_)
+    save();
 }
 
 void PageChecker::begin_search() {
   std::vector<std::uint64_t> damage = around_.vitals().damage_ids();
   const std::string& failure = around_.server.sample().checksum_failed;
-  const bool has_failed = failure != handled_failure_ && (failure != "0" || handled_failure_ == "damaged");
+  const bool has_failed =
+      failure != handled_failure_ && (failure != "0" || handled_failure_ == "damaged");
   const bool is_asked = !std::ranges::includes(searched_for_, damage);
-  if (!is_asked && !(has_failed && now() >= search_again_at_)) return;
+  if (!is_asked && !(has_failed && now() >= search_again_at_))
+    return;
   search_.emplace();
   searches_for_ = std::move(damage);
   search_began_ = now();
@@ -97,24 +112,30 @@ void PageChecker::search() {
     return walk;
   };
   reading_.run(step, [this, from = search_->place](const PageWalk& walk) {
-    if (!search_ || search_->place != from) return;
+    if (!search_ || search_->place != from)
+      return;
     suspect(walk.found);
     search_ = walk;
-    if (!walk.ended) return walk.place == from ? void() : search();
+    if (!walk.ended)
+      return walk.place == from ? void() : search();
     search_.reset();
     searched_for_ = searches_for_;
     handled_failure_ = failure_;
-    search_again_at_ = now() + std::max(kSearchRests, 10 * (now() - search_began_));  // a client may read that page again and again
+    // A client may read that page again and again.
+    search_again_at_ = now() + std::max(kSearchRests, 10 * (now() - search_began_));
     save_at_ = {};
   });
 }
 
 void PageChecker::walk_slowly() {
-  const double share = to_seconds(now() - std::exchange(walked_at_, now())) / to_seconds(around_.context.settings.check_pages_every);
+  const double share = to_seconds(now() - std::exchange(walked_at_, now())) /
+                       to_seconds(around_.context.settings.check_pages_every);
   credit_ = std::min<double>(credit_ + share * static_cast<double>(slow_.total), 16 * kFastStep);
-  if (slow_.files && credit_ < kSlowStep) return;
+  if (slow_.files && credit_ < kSlowStep)
+    return;
   const auto bytes = static_cast<std::uint64_t>(credit_);
-  const auto step = [before = slow_, directory = around_.context.settings.postgres_data_dir, bytes] {
+  const auto step = [before = slow_, directory = around_.context.settings.postgres_data_dir,
+                     bytes] {
     PageWalk walk = before;
     walk.step(directory, bytes);
     return walk;
@@ -129,32 +150,41 @@ void PageChecker::walk_slowly() {
 void PageChecker::suspect(const std::vector<BadPage>& pages) {
   for (const BadPage& page : pages) {
     // Those that no copy mends must not crowd out the others.
-    if (suspects_.size() < (page.unlogged ? kMostSuspects / 2 : kMostSuspects)) suspects_.try_emplace(page.place.path, Suspect{page});
+    if (suspects_.size() < (page.unlogged ? kMostSuspects / 2 : kMostSuspects))
+      suspects_.try_emplace(page.place.path, Suspect{page});
   }
 }
 
 void PageChecker::examine_suspects() {
-  if (std::exchange(examines_, true)) return;
-  const bool waits = std::ranges::any_of(suspects_, [](const auto& each) { return !each.second.damaged && each.second.seen_at != 0; });
-  if (!waits || !around_.server.answers()) return read_again(0);
-  session_.run({kWrittenUpTo, {}, minutes(10)},
-               [this](const SqlResult& rows) { read_again(rows ? number_from_decimal(rows->at(0).at(0)).value_or(0) : 0); });
+  if (std::exchange(examines_, true))
+    return;
+  const bool waits = std::ranges::any_of(
+      suspects_, [](const auto& each) { return !each.second.damaged && each.second.seen_at != 0; });
+  if (!waits || !around_.server.answers())
+    return read_again(0);
+  session_.run({kWrittenUpTo, {}, minutes(10)}, [this](const SqlResult& rows) {
+    read_again(rows ? number_from_decimal(rows->at(0).at(0)).value_or(0) : 0);
+  });
 }
 
-// A search ends a file at its first bad page. So if that one has changed, the rest of the file is read.
+// A search ends a file at its first bad page. So if that one has changed, the rest of the file is
+// read.
 void PageChecker::read_again(std::uint64_t written_up_to) {
   std::vector<Place> places;
   std::vector<std::string> maps;
   for (auto& [path, each] : suspects_) {
     places.push_back(each.page.place);
-    if (each.damaged && is_map(path) && !std::exchange(each.cleared, true)) maps.push_back(path);
+    if (each.damaged && is_map(path) && !std::exchange(each.cleared, true))
+      maps.push_back(path);
   }
   const auto read = [places, maps, directory = around_.context.settings.postgres_data_dir] {
-    for (const std::string& path : maps) clear_bad_pages(directory, path);
+    for (const std::string& path : maps)
+      clear_bad_pages(directory, path);
     std::map<std::string, PagesRead> again;
     for (const Place& place : places) {
       PagesRead& result = again[place.path] = read_pages(directory, place, kPageSize);
-      if (!result.bad) result = read_pages(directory, place, 1024 * kMb);
+      if (!result.bad)
+        result = read_pages(directory, place, 1024 * kMb);
     }
     return again;
   };
@@ -162,24 +192,32 @@ void PageChecker::read_again(std::uint64_t written_up_to) {
     examines_ = false;
     for (const auto& [path, again] : result) {
       Suspect& each = suspects_.at(path);
-      if (again.failed) continue;
+      if (again.failed)
+        continue;
       if (!again.bad) {
         suspects_.erase(path);
       } else if (*again.bad != each.page) {
         each = {*again.bad};
       } else if (each.seen_at == 0) {
-        if (around_.server.answers()) each.seen_at = around_.server.sample().replayed;
+        if (around_.server.answers())
+          each.seen_at = around_.server.sample().replayed;
       } else if (written_up_to >= each.seen_at && !std::exchange(each.damaged, true)) {
-        around_.context.log.write(Level::kWarning, "The file " + path + " has a damaged page at byte " +
-                                                       std::to_string(each.page.place.offset) +
-                                                       (is_map(path) ? ". It is cleared, because PostgreSQL fills this map again." : "."));
+        around_.context.log.write(
+            Level::kWarning,
+            "The file " + path + " has a damaged page at byte " +
+                std::to_string(each.page.place.offset) +
+                (is_map(path) ? ". It is cleared, because PostgreSQL fills this map again." : "."));
         save_at_ = {};
       }
     }
     judge_damage();
-    if (suspects_.empty()) save_at_ = {};
-    const auto unnamed = std::ranges::find_if(suspects_, [](const auto& each) { return each.second.damaged && each.second.table.empty(); });
-    if (unnamed != suspects_.end() && !of_table_ && around_.server.answers()) look_up_table(unnamed->first);
+    if (suspects_.empty())
+      save_at_ = {};
+    const auto unnamed = std::ranges::find_if(suspects_, [](const auto& each) {
+      return each.second.damaged && each.second.table.empty();
+    });
+    if (unnamed != suspects_.end() && !of_table_ && around_.server.answers())
+      look_up_table(unnamed->first);
   });
 }
 
@@ -188,15 +226,23 @@ void PageChecker::judge_damage() {
   const bool is_rebuilding = primary != nullptr && primary->rebuilds;
   bool needs_copy = false;
   for (auto& [path, each] : suspects_) {
-    if (!each.damaged) continue;
-    if (each.not_rebuilt.holds_for(!is_rebuilding, now(), kRebuildBegins) || (primary != nullptr && primary->damage_id != 0))
+    if (!each.damaged)
+      continue;
+    if (each.not_rebuilt.holds_for(!is_rebuilding, now(), kRebuildBegins) ||
+        (primary != nullptr && primary->damage_id != 0))
       each.awaits_rebuild = false;
-    const bool may_be_mended = is_map(path) ? !each.cleared : each.awaits_rebuild || (each.table.empty() && around_.server.answers());
+    const bool may_be_mended =
+        is_map(path) ? !each.cleared
+                     : each.awaits_rebuild || (each.table.empty() && around_.server.answers());
     needs_copy = needs_copy || (!may_be_mended && !each.page.unlogged);
   }
   auto backups = needs_copy ? around_.status().backup_figures : supervisor::Figures{};
-  intact_backup_ = backups["intact"] > 0 ? report::iso_date(static_cast<std::int64_t>(backups["intact"]) * 1000) : "";
-  damage_id_ = !needs_copy ? 0 : damage_id_ != 0 ? damage_id_ : std::uint64_t{std::random_device()()} + 1;
+  intact_backup_ = backups["intact"] > 0
+                       ? report::iso_date(static_cast<std::int64_t>(backups["intact"]) * 1000)
+                       : "";
+  damage_id_ = !needs_copy       ? 0
+               : damage_id_ != 0 ? damage_id_
+                                 : std::uint64_t{std::random_device()()} + 1;
 }
 
 void PageChecker::look_up_table(const std::string& path) {
@@ -215,21 +261,30 @@ void PageChecker::fill(Report& report) const {
   bool waits = false, is_unsound = false;
   for (const auto& [path, each] : suspects_) {
     is_unsound = is_unsound || !each.damaged || !each.page.unlogged;
-    if (each.awaits_rebuild && report.damaged_indexes.size() < kMostNames) report.damaged_indexes.push_back(path);
-    if (each.damaged) tables.insert(each.table.empty() ? "the file " + path : each.table + (each.page.unlogged ? " (unlogged)" : ""));
+    if (each.awaits_rebuild && report.damaged_indexes.size() < kMostNames)
+      report.damaged_indexes.push_back(path);
+    if (each.damaged)
+      tables.insert(each.table.empty() ? "the file " + path
+                                       : each.table + (each.page.unlogged ? " (unlogged)" : ""));
     waits = waits || !each.damaged;
-    if (!each.damaged && !report.primary) report.wants_checkpoint = std::max(report.wants_checkpoint, each.seen_at);
+    if (!each.damaged && !report.primary)
+      report.wants_checkpoint = std::max(report.wants_checkpoint, each.seen_at);
   }
   std::size_t named = 0;
   for (const std::string& table : tables) {
-    if (named++ < kMostNames) report.damaged += (report.damaged.empty() ? "" : ", ") + table;
+    if (named++ < kMostNames)
+      report.damaged += (report.damaged.empty() ? "" : ", ") + table;
   }
-  if (named > kMostNames) report.damaged += " and " + std::to_string(named - kMostNames) + " more";
+  if (named > kMostNames)
+    report.damaged += " and " + std::to_string(named - kMostNames) + " more";
   const std::string& failure = around_.server.sample().checksum_failed;
-  report.doubts_pages = loaded_ && tables.empty() && failure.size() > 1 && (failure != handled_failure_ || (waits && failure == failure_));
+  report.doubts_pages = loaded_ && tables.empty() && failure.size() > 1 &&
+                        (failure != handled_failure_ || (waits && failure == failure_));
   report.damage_id = damage_id_;
-  if (damage_id_ != 0) report.intact_backup = intact_backup_;
-  if (!is_unsound) report.verified_for = searched_for_;
+  if (damage_id_ != 0)
+    report.intact_backup = intact_backup_;
+  if (!is_unsound)
+    report.verified_for = searched_for_;
   report.reads_on_request = true;
 }
 

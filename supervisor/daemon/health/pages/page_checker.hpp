@@ -1,8 +1,10 @@
-// Finds this node's damaged pages. It reads all files slowly, and at full speed after a wrong checksum here or on another node.
+// Finds this node's damaged pages. It reads all files slowly, and at full speed after a wrong
+// checksum here or on another node.
 //
-// A page may be half written, and after a crash it may wait in memory for its next write. So it counts as damaged only if a checkpoint has
-// left it as it was. What PostgreSQL can rebuild is then mended in place: a map here, and an index on the primary. Only if that does not
-// help, or for a table, the node reports damage that needs a new copy.
+// A page may be half written, and after a crash it may wait in memory for its next write. So it
+// counts as damaged only if a checkpoint has left it as it was. What PostgreSQL can rebuild is then
+// mended in place: a map here, and an index on the primary. Only if that does not help, or for a
+// table, the node reports damage that needs a new copy.
 #pragma once
 
 #include <map>
@@ -55,7 +57,8 @@ class PageChecker {
   TimePoint walked_at_{}, save_at_{};
   std::optional<PageWalk> search_;
   std::vector<std::uint64_t> searches_for_, searched_for_;  // the damage of any node
-  std::string failure_, handled_failure_;                   // Sample::checksum_failed, when the last search began and ended
+  // Sample::checksum_failed, when the last search began and ended.
+  std::string failure_, handled_failure_;
   TimePoint search_began_{}, search_again_at_{};
   std::map<std::string, Suspect> suspects_;  // by file
   std::uint64_t damage_id_ = 0;

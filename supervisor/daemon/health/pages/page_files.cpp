@@ -28,42 +28,55 @@ constexpr const char* kDigits = "0123456789";
 bool holds_pages(std::string_view name) {
   const std::size_t number = std::min(name.find_first_not_of(kDigits), name.size());
   std::string_view rest = name.substr(number);
-  for (const std::string_view fork : {"_fsm", "_vm", "_init"}) rest.remove_prefix(rest.starts_with(fork) ? fork.size() : 0);
+  for (const std::string_view fork : {"_fsm", "_vm", "_init"})
+    rest.remove_prefix(rest.starts_with(fork) ? fork.size() : 0);
   return number > 0 &&
-         (rest.empty() || (rest.size() > 1 && rest[0] == '.' && rest.find_first_not_of(kDigits, 1) == std::string_view::npos));
+         (rest.empty() || (rest.size() > 1 && rest[0] == '.' &&
+                           rest.find_first_not_of(kDigits, 1) == std::string_view::npos));
 }
 
 // Descends so many levels, and takes the files there.
-bool add_files(const std::string& data_dir, const std::string& folder, int levels, std::vector<PageFile>& files) {
+bool add_files(const std::string& data_dir, const std::string& folder, int levels,
+               std::vector<PageFile>& files) {
   std::error_code error;
   bool complete = true;
-  for (std::filesystem::directory_iterator it(data_dir + "/" + folder, error), end; !error && it != end; it.increment(error)) {
+  for (std::filesystem::directory_iterator it(data_dir + "/" + folder, error), end;
+       !error && it != end; it.increment(error)) {
     const std::string name = it->path().filename();
     const std::string path = std::string(folder).append("/").append(name);
     std::error_code gone;
-    if (levels > 0 && !name.starts_with("pgsql_tmp")) complete = add_files(data_dir, path, levels - 1, files) && complete;
-    if (levels > 0 || !holds_pages(name)) continue;
-    if (const std::uint64_t bytes = it->file_size(gone); !gone && bytes > 0) files.push_back({path, bytes});
+    if (levels > 0 && !name.starts_with("pgsql_tmp"))
+      complete = add_files(data_dir, path, levels - 1, files) && complete;
+    if (levels > 0 || !holds_pages(name))
+      continue;
+    if (const std::uint64_t bytes = it->file_size(gone); !gone && bytes > 0)
+      files.push_back({path, bytes});
   }
-  return complete && (!error || error == std::errc::no_such_file_or_directory || error == std::errc::not_a_directory);
+  return complete && (!error || error == std::errc::no_such_file_or_directory ||
+                      error == std::errc::not_a_directory);
 }
 
 // PostgreSQL adds pages of zeros to a file, and fills them later.
 bool is_sound(char* page, std::uint32_t block) {
   std::uint16_t stored = 0;
   std::memcpy(&stored, page + kChecksumAt, sizeof stored);
-  return stored == 0 ? std::all_of(page, page + kPageSize, [](char c) { return c == 0; }) : stored == pg_checksum_page(page, block);
+  return stored == 0 ? std::all_of(page, page + kPageSize, [](char c) { return c == 0; })
+                     : stored == pg_checksum_page(page, block);
 }
 
 // Some file systems refuse to read past their cache.
-ssize_t read_directly(const std::string& file, char* into, std::size_t bytes, std::uint64_t offset) {
+ssize_t read_directly(const std::string& file, char* into, std::size_t bytes,
+                      std::uint64_t offset) {
   ssize_t got = -EINVAL;
   for (const int direct : {O_DIRECT, 0}) {
-    if (got != -EINVAL) break;
+    if (got != -EINVAL)
+      break;
     const int fd = ::open(file.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | direct);
     got = fd < 0 ? -1 : ::pread(fd, into, bytes, static_cast<off_t>(offset));
-    if (got < 0) got = -errno;
-    if (fd >= 0) ::close(fd);
+    if (got < 0)
+      got = -errno;
+    if (fd >= 0)
+      ::close(fd);
   }
   return got;
 }
@@ -72,7 +85,8 @@ ssize_t read_directly(const std::string& file, char* into, std::size_t bytes, st
 
 std::optional<std::vector<PageFile>> page_files(const std::string& data_dir) {
   std::vector<PageFile> files;
-  if (!add_files(data_dir, "base", 1, files) || !add_files(data_dir, "global", 0, files) || !add_files(data_dir, "pg_tblspc", 3, files))
+  if (!add_files(data_dir, "base", 1, files) || !add_files(data_dir, "global", 0, files) ||
+      !add_files(data_dir, "pg_tblspc", 3, files))
     return std::nullopt;
   std::ranges::sort(files, {}, &PageFile::path);
   return files.empty() ? std::nullopt : std::optional(std::move(files));
@@ -81,8 +95,11 @@ std::optional<std::vector<PageFile>> page_files(const std::string& data_dir) {
 PagesRead read_pages(const std::string& data_dir, const Place& from, std::uint64_t bytes) {
   const std::string file = data_dir + "/" + from.path;
   const std::size_t name = file.rfind('/'), dot = file.find('.', name);
-  const auto first = dot == std::string::npos ? 0 : static_cast<std::uint32_t>(std::atoi(&file[dot + 1])) * kPagesOfAFile;
-  const std::unique_ptr<char, void (*)(void*)> buffer(static_cast<char*>(std::aligned_alloc(kPageSize, kReadAtOnce)), std::free);
+  const auto first = dot == std::string::npos
+                         ? 0
+                         : static_cast<std::uint32_t>(std::atoi(&file[dot + 1])) * kPagesOfAFile;
+  const std::unique_ptr<char, void (*)(void*)> buffer(
+      static_cast<char*>(std::aligned_alloc(kPageSize, kReadAtOnce)), std::free);
   PagesRead out;
   out.failed = buffer == nullptr;
   const auto blame = [&](std::size_t content) {
@@ -96,14 +113,18 @@ PagesRead read_pages(const std::string& data_dir, const Place& from, std::uint64
       step = kPageSize;
       continue;
     }
-    if (got == -EIO) blame(0), out.bytes += kPageSize;
+    if (got == -EIO)
+      blame(0), out.bytes += kPageSize;
     out.failed = got < 0 && got != -EIO && got != -ENOENT;
-    for (std::size_t at = 0; static_cast<ssize_t>(at + kPageSize) <= got && !out.bad; at += kPageSize, out.bytes += kPageSize) {
+    for (std::size_t at = 0; static_cast<ssize_t>(at + kPageSize) <= got && !out.bad;
+         at += kPageSize, out.bytes += kPageSize) {
       char* page = buffer.get() + at;
-      if (!is_sound(page, first + static_cast<std::uint32_t>((from.offset + out.bytes) / kPageSize)))
+      if (!is_sound(page,
+                    first + static_cast<std::uint32_t>((from.offset + out.bytes) / kPageSize)))
         blame(std::hash<std::string_view>()({page, kPageSize}));
     }
-    if (got < static_cast<ssize_t>(wanted)) break;
+    if (got < static_cast<ssize_t>(wanted))
+      break;
   }
   return out;
 }
@@ -119,11 +140,16 @@ bool is_map(const std::string& path) {
 }
 
 void clear_bad_pages(const std::string& data_dir, const std::string& path) {
-  const int fd = is_map(path) ? ::open((data_dir + "/" + path).c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW) : -1;
-  if (fd < 0) return;
+  const int fd = is_map(path)
+                     ? ::open((data_dir + "/" + path).c_str(), O_WRONLY | O_CLOEXEC | O_NOFOLLOW)
+                     : -1;
+  if (fd < 0)
+    return;
   const std::array<char, kPageSize> zeros{};
-  for (Place from{path, 0}; const auto bad = read_pages(data_dir, from, kPagesOfAFile * kPageSize).bad;) {
-    if (::pwrite(fd, zeros.data(), zeros.size(), static_cast<off_t>(bad->place.offset)) < 0) break;
+  for (Place from{path, 0};
+       const auto bad = read_pages(data_dir, from, kPagesOfAFile * kPageSize).bad;) {
+    if (::pwrite(fd, zeros.data(), zeros.size(), static_cast<off_t>(bad->place.offset)) < 0)
+      break;
     from.offset = bad->place.offset + kPageSize;
   }
   ::fsync(fd);
@@ -133,7 +159,8 @@ void clear_bad_pages(const std::string& data_dir, const std::string& path) {
 Relation relation_of(const std::string& path) {
   const std::vector<std::string> parts = spelling::words(path, "/");
   const std::string file = parts.back().substr(0, parts.back().find_first_not_of(kDigits));
-  if (parts.front() == "global") return {"1664", "0", file};
+  if (parts.front() == "global")
+    return {"1664", "0", file};
   return {parts.front() == "base" ? "0" : parts.at(1), parts.at(parts.size() - 2), file};
 }
 

@@ -1,4 +1,5 @@
-// Reads the files of tables and indexes, and compares each page with its checksum. Each call may hang with the disk.
+// Reads the files of tables and indexes, and compares each page with its checksum. Each call may
+// hang with the disk.
 #pragma once
 
 #include <cstdint>
@@ -39,12 +40,15 @@ struct PagesRead {
 // Ends after the first bad page. It reads the disk, and leaves the cache alone.
 PagesRead read_pages(const std::string& data_dir, const Place& from, std::uint64_t bytes);
 
-// The parts of a path, as numbers in text. 0 stands for the default tablespace, and for no database.
+// The parts of a path, as numbers in text. 0 stands for the default tablespace, and for no
+// database.
 // True if relation_of() can read this path, which another node may have sent.
 bool is_page_file(const std::string& path);
-// True for a free space map and a visibility map. PostgreSQL takes a page of zeros there for "not known", and fills it again.
+// True for a free space map and a visibility map. PostgreSQL takes a page of zeros there for "not
+// known", and fills it again.
 bool is_map(const std::string& path);
-// Overwrites the bad pages of such a file with zeros. That is safe at any moment, even over a page that PostgreSQL has just written.
+// Overwrites the bad pages of such a file with zeros. That is safe at any moment, even over a page
+// that PostgreSQL has just written.
 void clear_bad_pages(const std::string& data_dir, const std::string& path);
 
 struct Relation {

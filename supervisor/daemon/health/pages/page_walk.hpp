@@ -1,4 +1,5 @@
-// One pass over all pages of a database, in steps. It is a value, so that each step can run in an Errand.
+// One pass over all pages of a database, in steps. It is a value, so that each step can run in an
+// Errand.
 #pragma once
 
 #include <memory>
@@ -8,7 +9,7 @@
 namespace fluxpg::runtime::vitals {
 
 struct PageWalk {
-  Place place = {};                                         // of the next page; an empty path: the start
+  Place place = {};  // of the next page; an empty path: the start
   std::shared_ptr<const std::vector<PageFile>> files = {};  // as they were at the first step
   std::uint64_t total = 0;                                  // their size
   bool ended = false;

@@ -9,7 +9,8 @@
 namespace fluxpg::runtime::vitals {
 
 // Opens `session` there, and runs `query` with the file's tablespace as $1 and its number as $2.
-inline void ask_about_file(const Context& context, std::optional<SqlSession>& session, const std::string& path, const char* query,
+inline void ask_about_file(const Context& context, std::optional<SqlSession>& session,
+                           const std::string& path, const char* query,
                            const std::function<void(const SqlResult&)>& done) {
   const Relation relation = relation_of(path);
   session.emplace(context);
@@ -18,7 +19,8 @@ inline void ask_about_file(const Context& context, std::optional<SqlSession>& se
                  SqlLogin login = own_postgres(context.settings);
                  // Under another name, its work has no precedence over that of clients.
                  login["application_name"] = "fluxpg repair";
-                 if (rows && !rows->empty()) login["dbname"] = rows->front().at(0);
+                 if (rows && !rows->empty())
+                   login["dbname"] = rows->front().at(0);
                  session.emplace(context, login);
                  session->run({query, {relation.tablespace, relation.file}}, done);
                });

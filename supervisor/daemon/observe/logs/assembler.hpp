@@ -9,12 +9,14 @@ namespace fluxpg::runtime::logs {
 
 class Assembler {
  public:
-  static constexpr std::size_t kMostLines = 100;  // a longer message loses its middle, because a traceback ends with its cause
+  // A longer message loses its middle, because a traceback ends with its cause.
+  static constexpr std::size_t kMostLines = 100;
 
   explicit Assembler(std::string owner) : owner_(std::move(owner)) {}
   // Returns the previous message if this line begins a new one.
   std::optional<Entry> take(const std::string& whole_line);
-  // Call it after each reading of the file. Returns the last message if no line has come since the previous call.
+  // Call it after each reading of the file. Returns the last message if no line has come since the
+  // previous call.
   std::optional<Entry> pause();
 
  private:

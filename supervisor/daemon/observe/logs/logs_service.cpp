@@ -1,4 +1,5 @@
-// Repeats the warnings and errors of the other programs on standard output, which is the container's log.
+// Repeats the warnings and errors of the other programs on standard output, which is the
+// container's log.
 #include <unistd.h>
 
 #include <filesystem>
@@ -16,25 +17,30 @@ constexpr Duration kCollectorPeriod = seconds(3);
 
 std::vector<std::string> secrets_to_strike(const Settings& s) {
   std::vector<std::string> secrets = s.secrets;
-  secrets.insert(secrets.end(),
-                 {s.superuser_password, s.replication_password, s.kept_replication_password, s.user_password, s.alert_webhook});
+  secrets.insert(secrets.end(), {s.superuser_password, s.replication_password,
+                                 s.kept_replication_password, s.user_password, s.alert_webhook});
   for (char** each = environ; *each != nullptr; ++each) {
     const std::string variable = *each;
     const std::string name = variable.substr(0, variable.find('=') + 1);
-    if (name.starts_with("BACKUP_") && mentions(name, {"KEY=", "SECRET=", "PASS=", "PASSPHRASE=", "TOKEN="}))
+    if (name.starts_with("BACKUP_") &&
+        mentions(name, {"KEY=", "SECRET=", "PASS=", "PASSPHRASE=", "TOKEN="}))
       secrets.push_back(variable.substr(name.size()));
   }
-  std::ranges::sort(secrets, std::greater(), [](const std::string& secret) { return secret.size(); });  // one may contain another
+  // One may contain another.
+  std::ranges::sort(secrets, std::greater(),
+                    [](const std::string& secret) { return secret.size(); });
   return secrets;
 }
 
-// One write for each line: a pipe does not mix it with the daemon's own, and no lock is shared with the daemon's thread.
+// One write for each line: a pipe does not mix it with the daemon's own, and no lock is shared with
+// the daemon's thread.
 bool show(const std::vector<Entry>& entries, WallPoint now) {
   const std::string date = report::iso_date(unix_ms(now));
   for (const Entry& entry : entries) {
     for (std::string& line : to_lines(entry, date.substr(0, date.find('Z')))) {
       line += '\n';
-      if (::write(STDOUT_FILENO, line.data(), line.size()) < 0) return false;
+      if (::write(STDOUT_FILENO, line.data(), line.size()) < 0)
+        return false;
     }
   }
   return true;
@@ -43,8 +49,10 @@ bool show(const std::vector<Entry>& entries, WallPoint now) {
 class LogsService : public Service {
  public:
   explicit LogsService(const Context& context) : context_(context) {
-    const std::filesystem::path folder = std::filesystem::path(context.settings.log_file).parent_path();
-    for (const std::string program : {"etcd", "patroni", "postgres", "haproxy", "pgbouncer", "backup"})
+    const std::filesystem::path folder =
+        std::filesystem::path(context.settings.log_file).parent_path();
+    for (const std::string program :
+         {"etcd", "patroni", "postgres", "haproxy", "pgbouncer", "backup"})
       files_[program] = folder / (program + ".out.log");
     files_["supervisord"] = folder / "supervisord.log";
   }
@@ -52,8 +60,11 @@ class LogsService : public Service {
   void look(const supervisor::NodeStatus& status) override {
     tell_primary(status.leader_key.value_or(""));
     const Now now = context_.now();
-    errand_.run([relay = relay_, files = files_, now] { return show(relay->collect(files, now.boot), now.wall); }, [](bool) {});
-    if (now.boot < collector_at_) return;
+    errand_.run([relay = relay_, files = files_,
+                 now] { return show(relay->collect(files, now.boot), now.wall); },
+                [](bool) {});
+    if (now.boot < collector_at_)
+      return;
     collector_at_ = now.boot + kCollectorPeriod;
     const auto work = [relay = collector_relay_, data = context_.settings.postgres_data_dir, now] {
       return show(relay->collect({{"postgres", collected_log(data)}}, now.boot), now.wall);
@@ -64,15 +75,17 @@ class LogsService : public Service {
  private:
   // Without this line, the errors of a failover would have no end.
   void tell_primary(const std::string& name) {
-    if (name.empty() || name == primary_) return;
+    if (name.empty() || name == primary_)
+      return;
     primary_ = name;
     context_.log.write(Level::kInfo, "The primary is now " + name + ".");
   }
 
   std::shared_ptr<LogRelay> make_relay(const char* bookmarks) const {
     const Settings& s = context_.settings;
-    return std::make_shared<LogRelay>(std::filesystem::path(s.status_socket).replace_filename(bookmarks), secrets_to_strike(s),
-                                      s.log_level == "error" ? Level::kError : Level::kWarning);
+    return std::make_shared<LogRelay>(
+        std::filesystem::path(s.status_socket).replace_filename(bookmarks), secrets_to_strike(s),
+        s.log_level == "error" ? Level::kError : Level::kWarning);
   }
 
   const Context& context_;
@@ -80,7 +93,8 @@ class LogsService : public Service {
   LogFiles files_;
   std::shared_ptr<LogRelay> relay_ = make_relay("log-bookmarks");
   vitals::Errand errand_{context_.timers};
-  // With `logging_collector`, PostgreSQL's log is on its volume. If that hangs, the other logs matter most.
+  // With `logging_collector`, PostgreSQL's log is on its volume. If that hangs, the other logs
+  // matter most.
   std::shared_ptr<LogRelay> collector_relay_ = make_relay("collector-bookmarks");
   vitals::Errand collector_errand_{context_.timers};
   TimePoint collector_at_;
@@ -93,7 +107,8 @@ class LogsService : public Service {
 namespace fluxpg::runtime {
 
 std::unique_ptr<Service> make_logs(const Surroundings& surroundings) {
-  if (surroundings.context.settings.log_file.empty()) return std::make_unique<Service>();  // the other logs lie beside that file
+  if (surroundings.context.settings.log_file.empty())
+    return std::make_unique<Service>();  // the other logs lie beside that file
   return std::make_unique<logs::LogsService>(surroundings.context);
 }
 

@@ -1,4 +1,5 @@
-// The warnings that a cluster without faults writes, too. A message that is not named here is shown.
+// The warnings that a cluster without faults writes, too. A message that is not named here is
+// shown.
 #include "supervisor/daemon/observe/logs/entry.hpp"
 
 namespace fluxpg::runtime::logs {
@@ -27,7 +28,8 @@ constexpr Habit kHabits[] = {
     // At a stop, etcd only gets the time to hand over.
     {"supervisord", kAlways, "killing 'etcd'"},
     {"supervisord", kAlways, "stopped: etcd (terminated by SIGKILL)"},
-    // HAProxy learns the role of a server from the check that fails, and fluxpgd turns servers on and off.
+    // HAProxy learns the role of a server from the check that fails, and fluxpgd turns servers on
+    // and off.
     {"haproxy", kAlways, "Server is_"},
     {"haproxy", kAlways, "backend 'is_"},
     {"haproxy", kAlways, "maintenance"},
@@ -38,7 +40,8 @@ constexpr Habit kHabits[] = {
     {"postgres", kAlways, "LOG: could not accept SSL connection: Connection reset"},
     {"postgres", kPassing, "FATAL: connection to client lost"},
     {"etcd", kAlways, "transport is closing"},
-    {"patroni", kAlways, "Exception happened during processing of request"},  // its traceback is a message of its own
+    // Its traceback is a message of its own.
+    {"patroni", kAlways, "Exception happened during processing of request"},
     {"patroni", kPassing, "BrokenPipeError"},
     {"patroni", kPassing, "ConnectionResetError"},
     {"patroni", kPassing, "SSLEOFError"},
@@ -46,7 +49,8 @@ constexpr Habit kHabits[] = {
     {"etcd", kPassing, "endpoint; error=read tcp"},
     // A read takes a round trip to the leader, which may be far away.
     {"etcd", kAlways, "prefix=read-only range"},
-    // etcd tells of a slow request twice, and of a silent peer in many ways. fluxpgd names that node.
+    // etcd tells of a slow request twice, and of a silent peer in many ways. fluxpgd names that
+    // node.
     {"etcd", kAlways, "request stats"},
     {"etcd", kAlways, "use of closed network connection"},
     {"etcd", kAlways, "TCP streaming connection with remote peer"},
@@ -62,7 +66,8 @@ constexpr Habit kHabits[] = {
     // Starts, stops and changes of the primary.
     {"postgres", kAlways, "LOG: background worker \"logical replication launcher\""},
     {"postgres", kAlways, "terminating walreceiver process due to administrator command"},
-    {"postgres", kAlways, "(255.255.255.255)"},  // fluxpgd keeps this standby from a dead primary, and has said so
+    // Fluxpgd keeps this standby from a dead primary, and has said so.
+    {"postgres", kAlways, "(255.255.255.255)"},
     {"postgres", kAlways, "specified neither \"primary_conninfo\""},
     {"postgres", kPassing, "LOG: record with incorrect prev-link"},
     {"postgres", kPassing, "FATAL: the database system is "},
@@ -74,10 +79,14 @@ constexpr Habit kHabits[] = {
 }  // namespace
 
 Routine routine_of(const Entry& entry) {
-  if (entry.level < Level::kWarning) return Routine::kAlways;
-  const std::string& gist = entry.text.starts_with("Traceback ") && !entry.further.empty() ? entry.further.back() : entry.text;
+  if (entry.level < Level::kWarning)
+    return Routine::kAlways;
+  const std::string& gist = entry.text.starts_with("Traceback ") && !entry.further.empty()
+                                ? entry.further.back()
+                                : entry.text;
   for (const Habit& habit : kHabits) {
-    if (habit.program == entry.program && mentions(gist, {habit.words})) return habit.routine;
+    if (habit.program == entry.program && mentions(gist, {habit.words}))
+      return habit.routine;
   }
   return Routine::kNo;
 }

@@ -1,4 +1,5 @@
-// Decides which messages are shown, so that a flood neither fills the container's log nor hides another fault. No I/O.
+// Decides which messages are shown, so that a flood neither fills the container's log nor hides
+// another fault. No I/O.
 #pragma once
 
 #include <map>
@@ -10,13 +11,17 @@ namespace fluxpg::runtime::logs {
 
 class Throttle {
  public:
-  static constexpr Duration kFirstRest = minutes(1);  // until the repeats of a message are summed up; doubles while they go on
+  // Until the repeats of a message are summed up; doubles while they go on.
+  static constexpr Duration kFirstRest = minutes(1);
   static constexpr Duration kLongestRest = minutes(60);
-  static constexpr Duration kPasses = seconds(30);  // a passing message is shown if it has come kOften times, and for so long
+  // A passing message is shown if it has come kOften times, and for so long.
+  static constexpr Duration kPasses = seconds(30);
   static constexpr std::uint64_t kOften = 5;
-  static constexpr std::size_t kVariants = 3;  // of PostgreSQL's messages that differ only in numbers
+  // Of PostgreSQL's messages that differ only in numbers.
+  static constexpr std::size_t kVariants = 3;
   static constexpr std::size_t kMostKinds = 200;
-  // For each program and level. Flux keeps 20 MB of a container's log, and this is less than 2 MB a day.
+  // For each program and level. Flux keeps 20 MB of a container's log, and this is less than 2 MB a
+  // day.
   static constexpr double kBurstBytes = 24 << 10;
   static constexpr double kBytesPerSecond = 20;
 

@@ -17,8 +17,10 @@ class WaitLog {
   static constexpr Duration kToldAfter = seconds(15);
   static constexpr Duration kToldAgainAfter = minutes(10);
 
-  // Call it once a second. Returns the reasons that are new, or were last told long ago. `causes` count only if the status has a problem.
-  std::vector<std::string> take(TimePoint now, const supervisor::NodeStatus& status, const std::vector<Advice>& causes);
+  // Call it once a second. Returns the reasons that are new, or were last told long ago. `causes`
+  // count only if the status has a problem.
+  std::vector<std::string> take(TimePoint now, const supervisor::NodeStatus& status,
+                                const std::vector<Advice>& causes);
   // True once, when a node that has told a reason is healthy again.
   bool has_ended();
 
@@ -29,7 +31,8 @@ class WaitLog {
   bool is_healthy_ = false;
 };
 
-// Keeps a line that comes many times a minute from burying the reasons, as those about a node that is half reachable do.
+// Keeps a line that comes many times a minute from burying the reasons, as those about a node that
+// is half reachable do.
 class RepeatFilter {
  public:
   static constexpr std::size_t kMostInAMinute = 10;

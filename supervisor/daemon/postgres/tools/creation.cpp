@@ -18,12 +18,14 @@ constexpr Duration kCreationReportLasts = seconds(30);  // bridges the time betw
 constexpr Duration kCreationHeardWithin = seconds(10);
 constexpr Duration kLogProgressEvery = seconds(30);
 constexpr std::size_t kMostCreationReport = 2500;
-constexpr const char* kNotImported = "IMPORT_FROM has no effect, because the cluster already has a database";
+constexpr const char* kNotImported =
+    "IMPORT_FROM has no effect, because the cluster already has a database";
 
 std::string own_creation_report() {
   std::error_code error;
   const auto written = std::filesystem::last_write_time(FLUXPG_CREATION_REPORT, error);
-  if (error || std::filesystem::file_time_type::clock::now() - written > kCreationReportLasts) return "";
+  if (error || std::filesystem::file_time_type::clock::now() - written > kCreationReportLasts)
+    return "";
   return tool_bulletin(read_file(FLUXPG_CREATION_REPORT, kMostCreationReport).value_or(""));
 }
 
@@ -33,31 +35,44 @@ class Creation : public Service {
     const Settings& s = around.context.settings;
     const bool has_data = has_postgres_data(s.postgres_data_dir).value_or(false);
     over_ = has_data || (s.import_from.empty() && s.initdb_args.empty());
-    if (has_data && !s.import_from.empty() && !read_file(s.postgres_data_dir + "/" FLUXPG_IMPORTED)) warnings_.emplace_back(kNotImported);
-    if (s.import_follow && s.import_from.empty() && !has_data) warnings_.emplace_back("IMPORT_FOLLOW has no effect without IMPORT_FROM");
-    for (const std::string& warning : warnings_) around.context.log.write(Level::kWarning, warning);
+    if (has_data && !s.import_from.empty() && !read_file(s.postgres_data_dir + "/" FLUXPG_IMPORTED))
+      warnings_.emplace_back(kNotImported);
+    if (s.import_follow && s.import_from.empty() && !has_data)
+      warnings_.emplace_back("IMPORT_FOLLOW has no effect without IMPORT_FROM");
+    for (const std::string& warning : warnings_)
+      around.context.log.write(Level::kWarning, warning);
   }
 
   void look(const supervisor::NodeStatus& status) override {
-    if (over_) return;
-    over_ = std::ranges::any_of(status.members, [](const auto& member) { return member.postgres == supervisor::PostgresRole::kPrimary; });
+    if (over_)
+      return;
+    over_ = std::ranges::any_of(status.members, [](const auto& member) {
+      return member.postgres == supervisor::PostgresRole::kPrimary;
+    });
     around_.board.post(kCreationTopic, over_ ? "" : own_creation_report());
     progress_ = error_ = "";
-    if (over_) return;
+    if (over_)
+      return;
     for (const Posting& posting : around_.board.read(kCreationTopic, kCreationHeardWithin)) {
-      const auto* member = find_where(status.members, [&](const auto& row) { return row.node == posting.node; });
+      const auto* member =
+          find_where(status.members, [&](const auto& row) { return row.node == posting.node; });
       const ToolReport said = tool_report_from(posting.text);
-      if (member != nullptr && !said.progress.empty()) progress_ = member->name + " is " + said.progress;
-      if (error_.empty() && !said.conditions.empty()) error_ = said.conditions.front().text;
+      if (member != nullptr && !said.progress.empty())
+        progress_ = member->name + " is " + said.progress;
+      if (error_.empty() && !said.conditions.empty())
+        error_ = said.conditions.front().text;
     }
     log();
   }
 
   void describe(supervisor::NodeStatus& status) const override {
     status.add({"creation-failed", "", error_});
-    if (!progress_.empty()) status.doing.push_back({progress_, ""});
-    if (progress_.empty() && !error_.empty()) status.doing.push_back({"creating the database", "the next attempt"});
-    for (const std::string& warning : warnings_) status.warn("variable-unused", status.self_name, warning);
+    if (!progress_.empty())
+      status.doing.push_back({progress_, ""});
+    if (progress_.empty() && !error_.empty())
+      status.doing.push_back({"creating the database", "the next attempt"});
+    for (const std::string& warning : warnings_)
+      status.warn("variable-unused", status.self_name, warning);
   }
 
  private:
@@ -84,6 +99,8 @@ class Creation : public Service {
 
 }  // namespace
 
-std::unique_ptr<Service> make_creation(const Surroundings& surroundings) { return std::make_unique<Creation>(surroundings); }
+std::unique_ptr<Service> make_creation(const Surroundings& surroundings) {
+  return std::make_unique<Creation>(surroundings);
+}
 
 }  // namespace fluxpg::runtime

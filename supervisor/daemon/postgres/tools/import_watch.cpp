@@ -1,4 +1,5 @@
-// Shows on every node how an imported database follows its source. The primary asks the image's program, which also keeps that going.
+// Shows on every node how an imported database follows its source. The primary asks the image's
+// program, which also keeps that going.
 #include <fluxpg/contract.h>
 
 #include <algorithm>
@@ -22,8 +23,9 @@ class ImportWatch : public Service {
   explicit ImportWatch(const Surroundings& around) : around_(around) {}
 
   void look(const supervisor::NodeStatus& status) override {
-    const bool primary = std::ranges::any_of(
-        status.members, [&](const auto& row) { return row.node == status.self && row.postgres == supervisor::PostgresRole::kPrimary; });
+    const bool primary = std::ranges::any_of(status.members, [&](const auto& row) {
+      return row.node == status.self && row.postgres == supervisor::PostgresRole::kPrimary;
+    });
     if (primary) {
       ask();
     } else {
@@ -31,31 +33,39 @@ class ImportWatch : public Service {
       over_ = false;
     }
     said_ = {};
-    for (const Posting& posting : around_.board.read(kImportTopic, kImportHeardWithin)) said_ = tool_report_from(posting.text);
+    for (const Posting& posting : around_.board.read(kImportTopic, kImportHeardWithin))
+      said_ = tool_report_from(posting.text);
   }
 
   void describe(supervisor::NodeStatus& status) const override {
-    if (!said_.progress.empty()) status.doing.push_back({said_.progress, ""});
+    if (!said_.progress.empty())
+      status.doing.push_back({said_.progress, ""});
     said_.add_conditions(status);
   }
 
  private:
   void ask() {
     const Context& context = around_.context;
-    if (over_ || asking_ || context.now().boot < ask_at_) return;
+    if (over_ || asking_ || context.now().boot < ask_at_)
+      return;
     std::error_code error;
-    over_ = !std::filesystem::exists(context.settings.postgres_data_dir + "/" FLUXPG_IMPORT_RECORD, error) && !error;
-    if (over_) return;
+    over_ = !std::filesystem::exists(context.settings.postgres_data_dir + "/" FLUXPG_IMPORT_RECORD,
+                                     error) &&
+            !error;
+    if (over_)
+      return;
     std::filesystem::remove(kImportAnswer, error);
     asking_ = true;
-    run_child(context, {{"database-import", "look"}, kImportAnswer, minutes(2)}, [this](const Done& done) {
-      asking_ = false;
-      ask_at_ = around_.context.now().boot + kAskImportEvery;
-      const std::string answer = tool_bulletin(read_file(kImportAnswer).value_or(""));
-      if (!done || answer.empty()) return;  // PostgreSQL restarts, which others tell
-      over_ = tool_report_from(answer).figures.contains("over");
-      around_.board.post(kImportTopic, answer);
-    });
+    run_child(context, {{"database-import", "look"}, kImportAnswer, minutes(2)},
+              [this](const Done& done) {
+                asking_ = false;
+                ask_at_ = around_.context.now().boot + kAskImportEvery;
+                const std::string answer = tool_bulletin(read_file(kImportAnswer).value_or(""));
+                if (!done || answer.empty())
+                  return;  // PostgreSQL restarts, which others tell
+                over_ = tool_report_from(answer).figures.contains("over");
+                around_.board.post(kImportTopic, answer);
+              });
   }
 
   const Surroundings& around_;
@@ -67,6 +77,8 @@ class ImportWatch : public Service {
 
 }  // namespace
 
-std::unique_ptr<Service> make_import_watch(const Surroundings& around) { return std::make_unique<ImportWatch>(around); }
+std::unique_ptr<Service> make_import_watch(const Surroundings& around) {
+  return std::make_unique<ImportWatch>(around);
+}
 
 }  // namespace fluxpg::runtime

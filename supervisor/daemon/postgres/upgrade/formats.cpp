@@ -18,19 +18,23 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE(Predecessor, system_id, timeline)
 
 namespace fluxpg::supervisor {
 
-inline void to_json(nlohmann::json& json, UpgradeStage stage) { json = to_text(stage); }
+inline void to_json(nlohmann::json& json, UpgradeStage stage) {
+  json = to_text(stage);
+}
 
 // Nothing rests on a stage that this release does not know.
 inline void from_json(const nlohmann::json& json, UpgradeStage& stage) {
   stage = UpgradeStage::kNone;
   for (int each = 0; each <= static_cast<int>(UpgradeStage::kReturns); ++each) {
-    if (json == to_text(static_cast<UpgradeStage>(each))) stage = static_cast<UpgradeStage>(each);
+    if (json == to_text(static_cast<UpgradeStage>(each)))
+      stage = static_cast<UpgradeStage>(each);
   }
 }
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(UpgradeAttempts, database, begun, excused, failure)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(UpgradeReport, major, wish, has_programs, is_calm, is_busy, ready, attempts, saved,
-                                                progress, stage, second, refusal)
+NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(UpgradeReport, major, wish, has_programs, is_calm,
+                                                is_busy, ready, attempts, saved, progress, stage,
+                                                second, refusal)
 
 }  // namespace fluxpg::supervisor
 
@@ -38,16 +42,21 @@ namespace fluxpg::runtime {
 
 namespace {
 
-bool is_system_id(const std::string& text) { return number_from_decimal(text).value_or(0) != 0; }
+bool is_system_id(const std::string& text) {
+  return number_from_decimal(text).value_or(0) != 0;
+}
 
-// The tools work in these folders as PostgreSQL's user. This may run beside the daemon's own thread.
+// The tools work in these folders as PostgreSQL's user. This may run beside the daemon's own
+// thread.
 bool make_folder_for(const std::string& owner, const std::string& folder) {
-  if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST) return false;
+  if (::mkdir(folder.c_str(), 0700) != 0 && errno != EEXIST)
+    return false;
   passwd account{};
   passwd* found = nullptr;
   std::array<char, 4096> texts{};
   ::getpwnam_r(owner.c_str(), &account, texts.data(), texts.size(), &found);
-  return ::geteuid() != 0 || found == nullptr || ::lchown(folder.c_str(), account.pw_uid, account.pw_gid) == 0;
+  return ::geteuid() != 0 || found == nullptr ||
+         ::lchown(folder.c_str(), account.pw_uid, account.pw_gid) == 0;
 }
 
 }  // namespace
@@ -59,21 +68,28 @@ supervisor::UpgradeDiskSeen read_upgrade_disk(const Settings& settings) {
   if (disk.has_work) {
     const std::string text = read_file(data + FLUXPG_UPGRADE_READY).value_or("");
     const std::string ready = text.substr(0, text.find('\n'));
-    if (is_system_id(ready)) disk.ready = ready;
+    if (is_system_id(ready))
+      disk.ready = ready;
     disk.switching = is_there(data + FLUXPG_UPGRADE_SWITCHING);
   }
   disk.system_id = postgres_system_id(settings.postgres_data_dir);
-  if (!disk.system_id.empty()) disk.major = major_of_data(settings);
+  if (!disk.system_id.empty())
+    disk.major = major_of_data(settings);
   if (const auto text = read_file(data + FLUXPG_UPGRADE_ATTEMPTS))
-    disk.attempts = value_from_json<nlohmann::json, supervisor::UpgradeAttempts>(*text).value_or(supervisor::UpgradeAttempts{});
+    disk.attempts = value_from_json<nlohmann::json, supervisor::UpgradeAttempts>(*text).value_or(
+        supervisor::UpgradeAttempts{});
   return disk;
 }
 
-Done save_upgrade_attempts(const std::string& data_dir, const std::string& owner, const supervisor::UpgradeAttempts& attempts) {
-  for (const std::string& folder : {data_dir + "/" FLUXPG_SET_ASIDE, data_dir + "/" FLUXPG_UPGRADE}) {
-    if (!make_folder_for(owner, folder)) return unexpected(folder + " cannot be made.");
+Done save_upgrade_attempts(const std::string& data_dir, const std::string& owner,
+                           const supervisor::UpgradeAttempts& attempts) {
+  for (const std::string& folder :
+       {data_dir + "/" FLUXPG_SET_ASIDE, data_dir + "/" FLUXPG_UPGRADE}) {
+    if (!make_folder_for(owner, folder))
+      return unexpected(folder + " cannot be made.");
   }
-  return write_atomically(data_dir + "/" FLUXPG_UPGRADE_ATTEMPTS, ascii_json(nlohmann::json(attempts)), 0644);
+  return write_atomically(data_dir + "/" FLUXPG_UPGRADE_ATTEMPTS,
+                          ascii_json(nlohmann::json(attempts)), 0644);
 }
 
 std::optional<gossip::Predecessor> read_predecessor(const std::string& data_dir) {
@@ -82,7 +98,9 @@ std::optional<gossip::Predecessor> read_predecessor(const std::string& data_dir)
   return found && is_system_id(found->system_id) ? found : std::nullopt;
 }
 
-std::string to_bulletin(const supervisor::UpgradeReport& report) { return json_without_defaults<nlohmann::json>(report); }
+std::string to_bulletin(const supervisor::UpgradeReport& report) {
+  return json_without_defaults<nlohmann::json>(report);
+}
 
 std::optional<supervisor::UpgradeReport> upgrade_report_from(const std::string& bulletin) {
   return value_from_json<nlohmann::json, supervisor::UpgradeReport>(bulletin);

@@ -13,7 +13,8 @@ namespace fluxpg::runtime {
 
 supervisor::UpgradeDiskSeen read_upgrade_disk(const Settings& settings);
 // `owner` is PostgreSQL's user.
-Done save_upgrade_attempts(const std::string& data_dir, const std::string& owner, const supervisor::UpgradeAttempts& attempts);
+Done save_upgrade_attempts(const std::string& data_dir, const std::string& owner,
+                           const supervisor::UpgradeAttempts& attempts);
 // nullopt: no upgrade has made this database.
 std::optional<gossip::Predecessor> read_predecessor(const std::string& data_dir);
 

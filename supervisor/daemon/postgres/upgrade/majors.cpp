@@ -21,7 +21,8 @@ std::uint32_t major_named(const std::string& text) {
 
 std::string what_image_has(const Settings& settings) {
   std::string majors;
-  for (const std::uint32_t major : carried_majors(settings)) majors += (majors.empty() ? "" : " and ") + std::to_string(major);
+  for (const std::uint32_t major : carried_majors(settings))
+    majors += (majors.empty() ? "" : " and ") + std::to_string(major);
   return "this image has PostgreSQL " + majors;
 }
 
@@ -31,19 +32,27 @@ std::vector<std::uint32_t> carried_majors(const Settings& settings) {
   // Outside the image there is no module, and the settings name the only major.
   std::set<std::uint32_t> majors;
   std::error_code error;
-  for (std::filesystem::directory_iterator it(kMajorsFolder, error), end; !error && it != end; it.increment(error)) {
-    if (is_there(it->path() / "bin/postgres-with-module")) majors.insert(major_named(it->path().filename()));
+  for (std::filesystem::directory_iterator it(kMajorsFolder, error), end; !error && it != end;
+       it.increment(error)) {
+    if (is_there(it->path() / "bin/postgres-with-module"))
+      majors.insert(major_named(it->path().filename()));
   }
-  if (majors.empty()) return {settings.postgres_major};
+  if (majors.empty())
+    return {settings.postgres_major};
   return {majors.begin(), majors.end()};
 }
 
-std::uint32_t wished_major(const Settings& settings) { return major_named(settings.postgres_version); }
+std::uint32_t wished_major(const Settings& settings) {
+  return major_named(settings.postgres_version);
+}
 
-std::uint32_t major_of_data(const Settings& settings) { return major_named(postgres_version(settings.postgres_data_dir)); }
+std::uint32_t major_of_data(const Settings& settings) {
+  return major_named(postgres_version(settings.postgres_data_dir));
+}
 
 std::uint32_t major_for_creation(const Settings& settings) {
-  return contains(carried_majors(settings), wished_major(settings)) ? wished_major(settings) : settings.postgres_major;
+  return contains(carried_majors(settings), wished_major(settings)) ? wished_major(settings)
+                                                                    : settings.postgres_major;
 }
 
 std::uint32_t running_major(const Settings& settings) {
@@ -53,22 +62,28 @@ std::uint32_t running_major(const Settings& settings) {
 
 std::string running_programs(const Settings& settings) {
   const std::uint32_t major = running_major(settings);
-  return major == settings.postgres_major ? settings.postgres_bin_dir : kMajorsFolder + std::to_string(major) + "/bin";
+  return major == settings.postgres_major ? settings.postgres_bin_dir
+                                          : kMajorsFolder + std::to_string(major) + "/bin";
 }
 
 std::string other_postgres_version(const Settings& s) {
   const std::string found = postgres_version(s.postgres_data_dir);
-  if (found.empty() || contains(carried_majors(s), major_named(found))) return "";
-  return "PostgreSQL " + found + " wrote the data in " + s.postgres_data_dir + ", and " + what_image_has(s) +
-         ". PostgreSQL is not started, and nothing is changed. Use an image with PostgreSQL " + found + ".";
+  if (found.empty() || contains(carried_majors(s), major_named(found)))
+    return "";
+  return "PostgreSQL " + found + " wrote the data in " + s.postgres_data_dir + ", and " +
+         what_image_has(s) +
+         ". PostgreSQL is not started, and nothing is changed. Use an image with PostgreSQL " +
+         found + ".";
 }
 
-// An older version only gets a warning, because that variable may be left from another image, and release 0.4.0 has ignored it.
+// An older version only gets a warning, because that variable may be left from another image, and
+// release 0.4.0 has ignored it.
 std::string missing_wished_version(const Settings& s) {
   const std::uint32_t wish = wished_major(s);
-  if (wish <= s.postgres_major || contains(carried_majors(s), wish)) return "";
-  return "POSTGRES_VERSION is " + std::to_string(wish) + ", but " + what_image_has(s) + ", so no database is made. Use an image with " +
-         "that version, or change the variable";
+  if (wish <= s.postgres_major || contains(carried_majors(s), wish))
+    return "";
+  return "POSTGRES_VERSION is " + std::to_string(wish) + ", but " + what_image_has(s) +
+         ", so no database is made. Use an image with " + "that version, or change the variable";
 }
 
 }  // namespace fluxpg::runtime

@@ -8,7 +8,8 @@ namespace {
 
 std::string between(char quote, const std::string& text) {
   std::string result(1, quote);
-  for (const char c : text) result.append(c == quote ? 2 : 1, c);
+  for (const char c : text)
+    result.append(c == quote ? 2 : 1, c);
   return result + quote;
 }
 
@@ -20,7 +21,8 @@ std::string new_password(const std::string& role, const std::string& verifier) {
 
 // The standbys may need this very change to connect.
 std::string own_transaction(const std::string& statements) {
-  return "SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '3s'; SET LOCAL pg_stat_statements.track_utility = off; " +
+  return "SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '3s'; SET LOCAL "
+         "pg_stat_statements.track_utility = off; " +
          statements;
 }
 
@@ -42,27 +44,40 @@ FROM (VALUES ('replicator'), ('rewind')) own (name) LEFT JOIN pg_authid ON rolna
 }
 
 std::vector<Account> accounts_of(const Settings& s) {
-  std::vector<Account> accounts{
-      {"POSTGRES_REPLICATION_PASSWORD", s.replication_password, {"replicator", "rewind"}, "fluxpg_last_replication_password"},
-      {"POSTGRES_SUPERUSER_PASSWORD", s.superuser_password, {"postgres"}, "fluxpg_last_superuser_password"}};
-  const bool ordinary = !s.user.empty() && s.user != "postgres" && s.user != "replicator" && s.user != "rewind";
-  if (ordinary && !s.user_password.empty()) accounts.push_back({"POSTGRES_PASSWORD", s.user_password, {s.user}, "fluxpg_last_password"});
+  std::vector<Account> accounts{{"POSTGRES_REPLICATION_PASSWORD",
+                                 s.replication_password,
+                                 {"replicator", "rewind"},
+                                 "fluxpg_last_replication_password"},
+                                {"POSTGRES_SUPERUSER_PASSWORD",
+                                 s.superuser_password,
+                                 {"postgres"},
+                                 "fluxpg_last_superuser_password"}};
+  const bool ordinary =
+      !s.user.empty() && s.user != "postgres" && s.user != "replicator" && s.user != "rewind";
+  if (ordinary && !s.user_password.empty())
+    accounts.push_back({"POSTGRES_PASSWORD", s.user_password, {s.user}, "fluxpg_last_password"});
   return accounts;
 }
 
 PasswordStep password_step(Stored role, Stored record, bool agreed, bool of_replication) {
-  if (role == Stored::kMissing || record == Stored::kSame) return PasswordStep::kNone;
-  if (role == Stored::kSame && record == Stored::kMissing) return PasswordStep::kRecord;
-  if (!agreed) return PasswordStep::kWait;
-  // Without a record the role's password may be an operator's. But replication works only with that of the variable.
+  if (role == Stored::kMissing || record == Stored::kSame)
+    return PasswordStep::kNone;
+  if (role == Stored::kSame && record == Stored::kMissing)
+    return PasswordStep::kRecord;
+  if (!agreed)
+    return PasswordStep::kWait;
+  // Without a record the role's password may be an operator's. But replication works only with that
+  // of the variable.
   return record == Stored::kOther || of_replication ? PasswordStep::kApply : PasswordStep::kRecord;
 }
 
 std::string password_statements(const Account& account, PasswordStep step, Stored record) {
   std::string sql;
-  if (record == Stored::kMissing) sql += "CREATE ROLE " + account.record + " NOLOGIN; ";
+  if (record == Stored::kMissing)
+    sql += "CREATE ROLE " + account.record + " NOLOGIN; ";
   if (step == PasswordStep::kApply) {
-    for (const std::string& role : account.roles) sql += new_password(role, scram::for_login(account.password));
+    for (const std::string& role : account.roles)
+      sql += new_password(role, scram::for_login(account.password));
   }
   return own_transaction(sql + new_password(account.record, scram::of_bytes(account.password)));
 }

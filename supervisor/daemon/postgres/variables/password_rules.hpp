@@ -1,6 +1,7 @@
 // Decides when a role gets the password of its variable.
 //
-// A role without a login, the record, has the password that the variable had last. It tells a changed variable from ALTER ROLE.
+// A role without a login, the record, has the password that the variable had last. It tells a
+// changed variable from ALTER ROLE.
 // It is replicated and restored with the real password, and as well protected.
 #pragma once
 
@@ -20,8 +21,17 @@ struct Account {
 // That of replication is first.
 std::vector<Account> accounts_of(const Settings& settings);
 
-enum class Stored : std::uint8_t { kMissing, kSame, kOther };  // compared with the variable
-enum class PasswordStep : std::uint8_t { kNone, kWait, kRecord, kApply };
+enum class Stored : std::uint8_t {
+  kMissing,
+  kSame,
+  kOther
+};  // compared with the variable
+enum class PasswordStep : std::uint8_t {
+  kNone,
+  kWait,
+  kRecord,
+  kApply
+};
 PasswordStep password_step(Stored role, Stored record, bool agreed, bool of_replication);
 
 // One transaction. It has verifiers instead of the password.
@@ -29,7 +39,8 @@ std::string password_statements(const Account& account, PasswordStep step, Store
 // The same for statements that mend the roles of replication.
 std::string own_transaction(const std::string& statements);
 std::string new_password(const std::string& role, const std::string& verifier);
-// Returns the statements that give the roles of replication what they need, apart from their password; empty: they have it.
+// Returns the statements that give the roles of replication what they need, apart from their
+// password; empty: they have it.
 std::string role_faults_query();
 
 }  // namespace fluxpg::runtime::variables

@@ -1,4 +1,5 @@
-// Compares the roles' passwords with the variables, and changes them on the primary. It also keeps the roles of replication working.
+// Compares the roles' passwords with the variables, and changes them on the primary. It also keeps
+// the roles of replication working.
 #pragma once
 
 #include "supervisor/daemon/postgres/sql_session.hpp"

@@ -8,7 +8,8 @@ namespace fluxpg::runtime::scram {
 std::string hmac(const std::string& key, const std::string& text);
 std::string base64(const std::string& bytes);
 
-// For a role that logs in. libpq first normalises a password that is not ASCII, as clients do. A verifier stays as it is.
+// For a role that logs in. libpq first normalises a password that is not ASCII, as clients do. A
+// verifier stays as it is.
 std::string for_login(const std::string& password);
 // Of exactly these bytes.
 std::string of_bytes(const std::string& password);

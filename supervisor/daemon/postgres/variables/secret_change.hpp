@@ -1,7 +1,8 @@
-// Decides when a node asks for its next step to the cluster secret of a changed replication password.
+// Decides when a node asks for its next step to the cluster secret of a changed replication
+// password.
 //
-// The steps are those of a rotation by hand: OLD,NEW, then NEW,OLD, then NEW. Nodes work together while they are at most one step
-// apart. Each step restarts the node's programs.
+// The steps are those of a rotation by hand: OLD,NEW, then NEW,OLD, then NEW. Nodes work together
+// while they are at most one step apart. Each step restarts the node's programs.
 #pragma once
 
 #include <optional>
@@ -11,7 +12,8 @@
 namespace fluxpg::runtime::variables {
 
 constexpr Duration kCalm = seconds(5);
-// A new node knows only the new secret, and cannot get well before the others use it. So the first step does not wait for ever.
+// A new node knows only the new secret, and cannot get well before the others use it. So the first
+// step does not wait for ever.
 constexpr Duration kPatienceWithUnwell = minutes(3);
 
 // "1": the wanted secret is accepted. "2": it is used. "3": it is the only one.

@@ -25,7 +25,9 @@ class SecretKeeper {
   const Settings& settings_ = context_.settings;
   std::function<void(const std::string&)> replicate_with_;
   KeptSecrets kept_ = read_kept_secrets(settings_);  // as on disk
-  std::string in_use_ = settings_.kept_replication_password.empty() ? settings_.replication_password : settings_.kept_replication_password;
+  std::string in_use_ = settings_.kept_replication_password.empty()
+                            ? settings_.replication_password
+                            : settings_.kept_replication_password;
   Trouble unsaved_{context_.log, "This node can keep its secrets again."};
   SecretStep step_;
   Spell turn_;

@@ -1,4 +1,5 @@
-// Sees POSTGRES_SETTINGS through: asks the agent for the restarts that it needs, and names what overrides it.
+// Sees POSTGRES_SETTINGS through: asks the agent for the restarts that it needs, and names what
+// overrides it.
 #pragma once
 
 #include <set>
@@ -10,8 +11,10 @@
 
 namespace fluxpg::runtime::variables {
 
-// Maps each wanted setting that PostgreSQL's files do not end with to the reason. A row has the name, the value and the file.
-std::map<std::string, std::string> overridden(const PostgresSettings& wanted, const SqlRows& in_files);
+// Maps each wanted setting that PostgreSQL's files do not end with to the reason. A row has the
+// name, the value and the file.
+std::map<std::string, std::string> overridden(const PostgresSettings& wanted,
+                                              const SqlRows& in_files);
 
 class SettingsWatch {
  public:
@@ -28,12 +31,14 @@ class SettingsWatch {
   const Surroundings& around_;
   SqlSession session_;
   PostgresSettings wanted_;
-  std::set<std::string> names_;  // also those of the previous value, because taking one out can need a restart
+  // Also those of the previous value, because taking one out can need a restart.
+  std::set<std::string> names_;
   std::map<std::string, std::string> overridden_;
   std::string pending_;  // names, with commas
   Spell agreed_, restart_due_;
-  bool is_large_ = false;  // the remover raises the limits of replication that an older release has left low
-  bool settled_ = false;   // Patroni has had the time to write the wanted values
+  // The remover raises the limits of replication that an older release has left low.
+  bool is_large_ = false;
+  bool settled_ = false;  // Patroni has had the time to write the wanted values
   TimePoint next_read_{};
 };
 

@@ -1,4 +1,5 @@
-// Reads and writes the texts from which the nodes learn where the clients are. A malformed text counts as missing.
+// Reads and writes the texts from which the nodes learn where the clients are. A malformed text
+// counts as missing.
 #pragma once
 
 #include "supervisor/core/postgres/health/traffic_meter.hpp"
@@ -16,9 +17,12 @@ std::optional<supervisor::LocalReads> reads_from_bulletin(const std::string& tex
 void post(BulletinBoard& board, const supervisor::PlacementReport& report);
 void post(BulletinBoard& board, const supervisor::LocalReads& reads);
 
-// `counters` is the setting fluxpg.traffic, and `origins` the answer of route.lua's command of that name. `addresses` are by name.
-// Of the round trips of `self`, only those count that would remain if the primary were on another node.
-vitals::TrafficMeter::Counts counts_from(const std::string& counters, const std::string& origins, const std::string& self,
+// `counters` is the setting fluxpg.traffic, and `origins` the answer of route.lua's command of that
+// name. `addresses` are by name.
+// Of the round trips of `self`, only those count that would remain if the primary were on another
+// node.
+vitals::TrafficMeter::Counts counts_from(const std::string& counters, const std::string& origins,
+                                         const std::string& self,
                                          const std::map<std::string, std::string>& addresses);
 
 }  // namespace fluxpg::runtime::placement

@@ -5,13 +5,16 @@
 
 namespace fluxpg::runtime::placement {
 
-constexpr const char* kCounters = "SELECT pg_postmaster_start_time(), current_setting('fluxpg.traffic', true)";
+constexpr const char* kCounters =
+    "SELECT pg_postmaster_start_time(), current_setting('fluxpg.traffic', true)";
 
-// Returns what a move must wait for, or NULL. A switchover keeps only what the WAL has, so all else counts that the server can tell of.
+// Returns what a move must wait for, or NULL. A switchover keeps only what the WAL has, so all else
+// counts that the server can tell of.
 //
-// Each unlogged table has a file that ends with _init, and each temporary one a file that begins with t. So this finds those of all
-// databases without a session in each. Without track_activities, nothing has an age. A process that is not known to do the server's own
-// upkeep counts like a client.
+// Each unlogged table has a file that ends with _init, and each temporary one a file that begins
+// with t. So this finds those of all databases without a session in each. Without track_activities,
+// nothing has an age. A process that is not known to do the server's own upkeep counts like a
+// client.
 constexpr const char* kObstacle = R"(
 WITH folders (path) AS (
   SELECT 'base'
@@ -21,7 +24,8 @@ sessions AS (
   SELECT * FROM pg_stat_get_activity(NULL)
   WHERE pid <> pg_backend_pid() AND backend_type NOT IN ('autovacuum worker', 'autovacuum launcher', 'walsender'))
 SELECT coalesce(
-  (SELECT 'the end of the import' FROM pg_subscription WHERE subname = ')" FLUXPG_IMPORT_SUBSCRIPTION R"(' LIMIT 1),
+  (SELECT 'the end of the import' FROM pg_subscription WHERE subname = ')" FLUXPG_IMPORT_SUBSCRIPTION
+                                  R"(' LIMIT 1),
   (SELECT 'the end of a prepared transaction' FROM pg_prepared_xact() LIMIT 1),
   (SELECT format('the slot %I to have the option failover, because a move would delete it', slot_name) FROM pg_get_replication_slots()
    WHERE slot_type = 'logical' AND NOT failover AND NOT temporary LIMIT 1),

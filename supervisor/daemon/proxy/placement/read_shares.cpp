@@ -12,12 +12,14 @@ class ReadShares final : public Service {
 
   void look(const supervisor::NodeStatus&) override {
     of_nodes_.clear();
-    for (const Posting& posting : board_.read(kReadSharesTopic, seconds(7))) of_nodes_[posting.node] = reads_from_bulletin(posting.text);
+    for (const Posting& posting : board_.read(kReadSharesTopic, seconds(7)))
+      of_nodes_[posting.node] = reads_from_bulletin(posting.text);
   }
 
   void describe(supervisor::NodeStatus& status) const override {
     for (supervisor::MemberRow& row : status.members) {
-      if (const auto found = of_nodes_.find(row.node); found != of_nodes_.end()) row.reads = found->second;
+      if (const auto found = of_nodes_.find(row.node); found != of_nodes_.end())
+        row.reads = found->second;
     }
   }
 
@@ -29,6 +31,8 @@ class ReadShares final : public Service {
 }  // namespace
 }  // namespace placement
 
-std::unique_ptr<Service> make_read_shares(const Surroundings& around) { return std::make_unique<placement::ReadShares>(around.board); }
+std::unique_ptr<Service> make_read_shares(const Surroundings& around) {
+  return std::make_unique<placement::ReadShares>(around.board);
+}
 
 }  // namespace fluxpg::runtime

@@ -12,7 +12,8 @@ Counts with_earlier_names(const Counts& counters) {
   Counts all = counters;
   for (const auto& [key, value] : counters) {
     const auto earlier = kEarlier.find(key.substr(0, key.find('.')));
-    if (earlier != kEarlier.end()) all[earlier->second + key.substr(earlier->first.size())] = value;
+    if (earlier != kEarlier.end())
+      all[earlier->second + key.substr(earlier->first.size())] = value;
   }
   return all;
 }

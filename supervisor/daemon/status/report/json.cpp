@@ -21,15 +21,22 @@ Json id(const Id& value) {
   return value ? Json(to_text(value)) : Json(nullptr);
 }
 
-Json when(std::int64_t unix_ms) { return unix_ms == 0 ? Json(nullptr) : Json(iso_date(unix_ms)); }
+Json when(std::int64_t unix_ms) {
+  return unix_ms == 0 ? Json(nullptr) : Json(iso_date(unix_ms));
+}
 
-std::string dump(const Json& json) { return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n"; }
+std::string dump(const Json& json) {
+  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+}
 
-const char* link_state(gossip::LinkState state) { return fluxpg::name_of(state, {"unknown", "ok", "suspect", "cut", "refused"}); }
+const char* link_state(gossip::LinkState state) {
+  return fluxpg::name_of(state, {"unknown", "ok", "suspect", "cut", "refused"});
+}
 
 Json evidence(const verdict::Vote& vote) {
   Json result = Json::array();
-  for (const verdict::Evidence& e : vote.evidence) result.push_back({{"kind", e.kind}, {"outcome", e.outcome}, {"ms", e.ms}});
+  for (const verdict::Evidence& e : vote.evidence)
+    result.push_back({{"kind", e.kind}, {"outcome", e.outcome}, {"ms", e.ms}});
   return result;
 }
 
@@ -62,9 +69,11 @@ Json member(const supervisor::MemberRow& row) {
           {"gossip", gossip_text(row)},
           {"gossip_for_seconds", row.gossip_for_seconds},
           {"incarnation", row.incarnation.value},
-          {"etcd", {{"member_id", id(row.member)}, {"role", to_text(row.role)}, {"leader", row.leader}}},
+          {"etcd",
+           {{"member_id", id(row.member)}, {"role", to_text(row.role)}, {"leader", row.leader}}},
           {"postgres", to_text(row.postgres)},
-          {"listed", row.listed == Presence::kUnknown ? Json(nullptr) : Json(row.listed == Presence::kListed)},
+          {"listed", row.listed == Presence::kUnknown ? Json(nullptr)
+                                                      : Json(row.listed == Presence::kListed)},
           {"version", row.version},
           {"standing", to_text(row.standing)},
           {"note", row.note}};
@@ -84,8 +93,12 @@ Json measured(const supervisor::Vitals& v) {
 }
 
 Json local_reads(const supervisor::LocalReads& r) {
-  Json all = {{"local", r.local}, {"primary", r.primary}, {"share", r.share ? Json(*r.share) : Json(nullptr)}, {"why", r.why}};
-  if (!r.trips) return all;
+  Json all = {{"local", r.local},
+              {"primary", r.primary},
+              {"share", r.share ? Json(*r.share) : Json(nullptr)},
+              {"why", r.why}};
+  if (!r.trips)
+    return all;
   all["round_trips"] = {{"local", r.trips->local},
                         {"primary", r.trips->primary},
                         {"share", r.trips->share ? Json(*r.trips->share) : Json(nullptr)},
@@ -95,7 +108,8 @@ Json local_reads(const supervisor::LocalReads& r) {
 }
 
 Json replaced_json(const record::ReplacedPrimary& replaced) {
-  if (replaced.name.empty()) return nullptr;
+  if (replaced.name.empty())
+    return nullptr;
   Json parts = Json::array();
   for (const record::TimePart& part : replaced.parts)
     parts.push_back({{"name", part.name}, {"seconds", static_cast<double>(part.ms) / 1000}});
@@ -111,9 +125,12 @@ Json overview(const NodeStatus& s) {
   Json members = Json::array();
   for (const supervisor::MemberRow& row : s.members) {
     members.push_back(member(row));
-    if (row.vitals) members.back()["vitals"] = measured(*row.vitals);
-    if (row.round_trip_ms) members.back()["primary_rtt_ms"] = *row.round_trip_ms;
-    if (row.reads) members.back()["local_reads"] = local_reads(*row.reads);
+    if (row.vitals)
+      members.back()["vitals"] = measured(*row.vitals);
+    if (row.round_trip_ms)
+      members.back()["primary_rtt_ms"] = *row.round_trip_ms;
+    if (row.reads)
+      members.back()["local_reads"] = local_reads(*row.reads);
   }
   return {{"app", s.app},
           {"health", to_text(s.health())},
@@ -135,9 +152,11 @@ Json overview(const NodeStatus& s) {
 
 Json ballot(const supervisor::BallotView& b) {
   Json votes = Json::array();
-  for (const verdict::Vote& v : b.votes) votes.push_back(vote(v));
-  return {{"member_id", id(b.victim)}, {"name", b.victim_name}, {"state", to_text(b.state)},    {"dead_votes", b.dead_votes},
-          {"needed", b.needed},        {"detail", b.detail},    {"seconds_ago", b.seconds_ago}, {"votes", std::move(votes)}};
+  for (const verdict::Vote& v : b.votes)
+    votes.push_back(vote(v));
+  return {{"member_id", id(b.victim)},    {"name", b.victim_name},    {"state", to_text(b.state)},
+          {"dead_votes", b.dead_votes},   {"needed", b.needed},       {"detail", b.detail},
+          {"seconds_ago", b.seconds_ago}, {"votes", std::move(votes)}};
 }
 
 Json condition(const supervisor::Problem& p) {
@@ -147,21 +166,30 @@ Json condition(const supervisor::Problem& p) {
 }
 
 Json leave(const supervisor::LeaveView& l) {
-  return {{"state", to_text(l.state)}, {"waits_for", l.detail.empty() ? Json(nullptr) : Json(l.detail)}, {"since", when(l.since_ms)}};
+  return {{"state", to_text(l.state)},
+          {"waits_for", l.detail.empty() ? Json(nullptr) : Json(l.detail)},
+          {"since", when(l.since_ms)}};
 }
 
 }  // namespace
 
-std::string leave_json(const NodeStatus& s) { return dump(s.leave ? leave(*s.leave) : Json{{"state", "stays"}}); }
+std::string leave_json(const NodeStatus& s) {
+  return dump(s.leave ? leave(*s.leave) : Json{{"state", "stays"}});
+}
 
 std::string status_json(const NodeStatus& s) {
   Json json = overview(s);
-  if (s.writable) json["writable"] = *s.writable;
+  if (s.writable)
+    json["writable"] = *s.writable;
   json["version"] = s.version;
-  if (s.postgres_major != 0) json["postgres_version"] = s.postgres_major;
-  if (s.upgrade) json["upgrade"] = {{"to", s.upgrade->to}, {"stage", to_text(s.upgrade->stage)}};
-  if (s.upgrade && !s.upgrade->second.empty()) json["upgrade"]["second"] = s.upgrade->second;
-  for (const char* list : {"problems", "conditions"}) json[list] = Json::array();
+  if (s.postgres_major != 0)
+    json["postgres_version"] = s.postgres_major;
+  if (s.upgrade)
+    json["upgrade"] = {{"to", s.upgrade->to}, {"stage", to_text(s.upgrade->stage)}};
+  if (s.upgrade && !s.upgrade->second.empty())
+    json["upgrade"]["second"] = s.upgrade->second;
+  for (const char* list : {"problems", "conditions"})
+    json[list] = Json::array();
   for (const auto* list : {&s.problems, &s.warnings}) {
     for (const supervisor::Problem& problem : *list) {
       json[list == &s.problems ? "problems" : "warnings"].push_back(problem.text);
@@ -169,35 +197,47 @@ std::string status_json(const NodeStatus& s) {
     }
   }
   for (const supervisor::Suggestion& each : s.suggestions)
-    json["suggestions"].push_back(
-        {{"code", each.code}, {"node", each.node.empty() ? Json(nullptr) : Json(each.node)}, {"text", each.text}});
-  if (s.dumps) json["dumps"] = {{"newest", s.dumps->newest}, {"copies", s.dumps->copies}};
-  if (s.dumps && s.dumps->newest != 0) json["dumps"]["age"] = s.dumps->age;
+    json["suggestions"].push_back({{"code", each.code},
+                                   {"node", each.node.empty() ? Json(nullptr) : Json(each.node)},
+                                   {"text", each.text}});
+  if (s.dumps)
+    json["dumps"] = {{"newest", s.dumps->newest}, {"copies", s.dumps->copies}};
+  if (s.dumps && s.dumps->newest != 0)
+    json["dumps"]["age"] = s.dumps->age;
   json["backups"] = s.backups.empty() ? Json(nullptr) : Json(s.backups);
-  for (const auto& [name, value] : s.backup_figures) json["backup_figures"][name] = std::llround(value);
+  for (const auto& [name, value] : s.backup_figures)
+    json["backup_figures"][name] = std::llround(value);
   json["doing"] = Json::array();
   for (const supervisor::Activity& doing : s.doing) {
-    json["doing"].push_back({{"what", doing.what},
-                             {"waits_for", doing.waits_for.empty() ? Json(nullptr) : Json(doing.waits_for)},
-                             {"node", doing.node.empty() ? Json(nullptr) : Json(doing.node)},
-                             {"waited_seconds", doing.waited ? Json(to_ms(*doing.waited) / 1000) : Json(nullptr)}});
+    json["doing"].push_back(
+        {{"what", doing.what},
+         {"waits_for", doing.waits_for.empty() ? Json(nullptr) : Json(doing.waits_for)},
+         {"node", doing.node.empty() ? Json(nullptr) : Json(doing.node)},
+         {"waited_seconds", doing.waited ? Json(to_ms(*doing.waited) / 1000) : Json(nullptr)}});
   }
-  if (s.loss) json["majority_loss"] = Json::parse(loss_json(*s.loss));
+  if (s.loss)
+    json["majority_loss"] = Json::parse(loss_json(*s.loss));
   json["ballot"] = s.ballot ? ballot(*s.ballot) : Json(nullptr);
-  if (s.leave) json["leave"] = leave(*s.leave);
+  if (s.leave)
+    json["leave"] = leave(*s.leave);
   for (const supervisor::Volume& volume : s.volumes)
-    json["volumes"].push_back({{"path", volume.path}, {"free_bytes", volume.free_bytes}, {"bytes", volume.bytes}});
+    json["volumes"].push_back(
+        {{"path", volume.path}, {"free_bytes", volume.free_bytes}, {"bytes", volume.bytes}});
   json["last_decision"] = s.history.empty() ? Json(nullptr) : decision(s.history.front());
   json["counters"] = Json::object();
-  for (const auto& [name, value] : with_earlier_names(s.counters)) json["counters"][name] = value;
+  for (const auto& [name, value] : with_earlier_names(s.counters))
+    json["counters"][name] = value;
   return dump(json);
 }
 
-std::string members_json(const NodeStatus& snapshot) { return dump(overview(snapshot)); }
+std::string members_json(const NodeStatus& snapshot) {
+  return dump(overview(snapshot));
+}
 
 std::string matrix_json(const NodeStatus& snapshot) {
   Json nodes = Json::array();
-  for (const NodeId& node : snapshot.nodes) nodes.push_back(id(node));
+  for (const NodeId& node : snapshot.nodes)
+    nodes.push_back(id(node));
   Json links = Json::array();
   for (const supervisor::MatrixLink& link : snapshot.links) {
     const bool measured = link.state == gossip::LinkState::kOk;
@@ -211,20 +251,27 @@ std::string matrix_json(const NodeStatus& snapshot) {
 
 std::string decisions_json(const NodeStatus& snapshot) {
   Json decisions = Json::array();
-  for (const record::Record& r : all_decisions(snapshot)) decisions.push_back(decision(r));
+  for (const record::Record& r : all_decisions(snapshot))
+    decisions.push_back(decision(r));
   return dump({{"app", snapshot.app}, {"decisions", std::move(decisions)}});
 }
 
-std::string explain_json(const record::Record& record, const Signing& verifier, const record::ReplacedPrimary& replaced) {
+std::string explain_json(const record::Record& record, const Signing& verifier,
+                         const record::ReplacedPrimary& replaced) {
   const CertificateCheck checked = check(record, verifier);
   Json json = decision(record);
-  if (!replaced.name.empty()) json["replaced_primary"] = replaced_json(replaced);
+  if (!replaced.name.empty())
+    json["replaced_primary"] = replaced_json(replaced);
   Json voters = Json::array();
-  for (const MemberId voter : record.electorate.voters) voters.push_back(id(voter));
+  for (const MemberId voter : record.electorate.voters)
+    voters.push_back(id(voter));
   json["peer_url"] = record.change.peer_url;
-  json["electorate"] = {{"cluster_id", id(record.electorate.cluster)}, {"voters", std::move(voters)}};
+  json["electorate"] = {{"cluster_id", id(record.electorate.cluster)},
+                        {"voters", std::move(voters)}};
   const bool has_certificate = record.certificate != verdict::Certificate{};
-  json["certificate_valid"] = has_certificate || record.change.kind == record::Kind::kRemove ? Json(checked.valid) : Json(nullptr);
+  json["certificate_valid"] = has_certificate || record.change.kind == record::Kind::kRemove
+                                  ? Json(checked.valid)
+                                  : Json(nullptr);
   json["certificate_detail"] = checked.why;
   json["votes"] = Json::array();
   for (std::size_t i = 0; i < record.certificate.votes.size(); ++i) {

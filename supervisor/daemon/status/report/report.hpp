@@ -18,7 +18,8 @@ struct TextOptions {
   bool color = false;       // ANSI colours
 };
 
-// The functions for JSON return one indented object and a line break. Later versions may add fields.
+// The functions for JSON return one indented object and a line break. Later versions may add
+// fields.
 std::string status_text(const NodeStatus& snapshot, const TextOptions& options = {});
 std::string status_json(const NodeStatus& snapshot);
 std::string members_text(const NodeStatus& snapshot, const TextOptions& options = {});
@@ -30,7 +31,8 @@ std::string decisions_json(const NodeStatus& snapshot);
 
 // Shows what is left and what is missing after the majority was lost. `obstacle` says why `recover`
 // would be refused; empty if it would not.
-std::string recover_text(const NodeStatus& snapshot, const std::string& obstacle, const TextOptions& options = {});
+std::string recover_text(const NodeStatus& snapshot, const std::string& obstacle,
+                         const TextOptions& options = {});
 std::string recover_json(const NodeStatus& snapshot, const std::string& obstacle);
 // The object `majority_loss` in the JSON of `status` and `recover`.
 std::string loss_json(const supervisor::MajorityLoss& loss);
@@ -38,18 +40,23 @@ std::string loss_json(const supervisor::MajorityLoss& loss);
 // Names of nodes for explain_text. It shows other nodes by the beginning of their ids.
 using Names = std::map<NodeId, std::string>;
 Names names(const NodeStatus& snapshot);
-std::string explain_text(const record::Record& record, const Signing& verifier, const Names& names = {}, const TextOptions& options = {});
-std::string explain_json(const record::Record& record, const Signing& verifier, const record::ReplacedPrimary& replaced = {});
+std::string explain_text(const record::Record& record, const Signing& verifier,
+                         const Names& names = {}, const TextOptions& options = {});
+std::string explain_json(const record::Record& record, const Signing& verifier,
+                         const record::ReplacedPrimary& replaced = {});
 std::string explain_text(const record::ReplacedPrimary& replaced, const TextOptions& options = {});
 
 // The open decision, if there is one, then the closed ones, newest first.
 std::vector<record::Record> all_decisions(const NodeStatus& snapshot);
 // Returns the decisions about MEMBER, in the same order. MEMBER is one of these:
 // - a node name
-// - a node id, or at least its first 6 digits if no other node's id begins with them; "n-" before it is allowed
+// - a node id, or at least its first 6 digits if no other node's id begins with them; "n-" before
+//   it is allowed
 // - an etcd member id in hex
-std::vector<record::Record> select(const std::vector<record::Record>& history, std::string_view member);
-// True if the snapshot or a decision in it mentions MEMBER. Otherwise `explain` answers that there is no such member.
+std::vector<record::Record> select(const std::vector<record::Record>& history,
+                                   std::string_view member);
+// True if the snapshot or a decision in it mentions MEMBER. Otherwise `explain` answers that there
+// is no such member.
 bool knows(const NodeStatus& snapshot, std::string_view member);
 // True if MEMBER means the node with this name.
 bool is_called(const NodeStatus& snapshot, std::string_view member, const std::string& name);
@@ -65,6 +72,7 @@ std::string metrics(const NodeStatus& snapshot);
 int exit_code(const NodeStatus& snapshot);
 
 // What the cluster waits for about this member; empty: nothing.
-std::string waits_text(const NodeStatus& snapshot, const std::string& member, const TextOptions& options);
+std::string waits_text(const NodeStatus& snapshot, const std::string& member,
+                       const TextOptions& options);
 
 }  // namespace fluxpg::report

@@ -10,7 +10,8 @@ namespace {
 
 constexpr std::size_t kGap = 2;
 constexpr std::size_t kNoteIndent = 6;  // for a last cell that is printed below its row
-constexpr std::size_t kNarrowest = 24;  // narrower text is hard to read, so the line gets longer than the terminal instead
+// Narrower text is hard to read, so the line gets longer than the terminal instead.
+constexpr std::size_t kNarrowest = 24;
 
 }  // namespace
 
@@ -18,16 +19,19 @@ std::string printable(std::string_view text) {
   std::string result;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const auto byte = static_cast<unsigned char>(text[i]);
-    const bool c1 = byte == 0xc2 && i + 1 < text.size() && static_cast<unsigned char>(text[i + 1]) < 0xa0;
-    if (c1) ++i;
+    const bool c1 =
+        byte == 0xc2 && i + 1 < text.size() && static_cast<unsigned char>(text[i + 1]) < 0xa0;
+    if (c1)
+      ++i;
     result.push_back(c1 || byte < 0x20 || byte == 0x7f ? '?' : text[i]);
   }
   return result;
 }
 
 std::size_t columns(std::string_view text) {
-  return static_cast<std::size_t>(
-      std::count_if(text.begin(), text.end(), [](char c) { return (static_cast<unsigned char>(c) & 0xc0) != 0x80; }));
+  return static_cast<std::size_t>(std::count_if(text.begin(), text.end(), [](char c) {
+    return (static_cast<unsigned char>(c) & 0xc0) != 0x80;
+  }));
 }
 
 std::string wrapped(std::string_view text, std::size_t width, std::size_t indent) {
@@ -66,17 +70,21 @@ std::string iso_date(std::int64_t unix_ms) {
   const std::chrono::year_month_day date{std::chrono::sys_days(day)};
   const auto ms = static_cast<int>((milliseconds(unix_ms) - day).count());
   char buffer[64];
-  std::snprintf(buffer, sizeof buffer, "%04d-%02u-%02uT%02d:%02d:%02d.%03dZ", static_cast<int>(date.year()),
-                static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()), ms / 3'600'000, ms / 60'000 % 60, ms / 1000 % 60,
+  std::snprintf(buffer, sizeof buffer, "%04d-%02u-%02uT%02d:%02d:%02d.%03dZ",
+                static_cast<int>(date.year()), static_cast<unsigned>(date.month()),
+                static_cast<unsigned>(date.day()), ms / 3'600'000, ms / 60'000 % 60, ms / 1000 % 60,
                 ms % 1000);
   return buffer;
 }
 
 std::string span(double seconds) {
   const auto whole = [](double value) { return std::to_string(std::llround(std::floor(value))); };
-  if (seconds < 120) return whole(seconds) + " s";
-  if (seconds < 7200) return whole(seconds / 60) + " min";
-  if (seconds < 172800) return whole(seconds / 3600) + " h";
+  if (seconds < 120)
+    return whole(seconds) + " s";
+  if (seconds < 7200)
+    return whole(seconds / 60) + " min";
+  if (seconds < 172800)
+    return whole(seconds / 3600) + " h";
   return whole(seconds / 86400) + " d";
 }
 
@@ -86,21 +94,26 @@ std::string gigabytes(std::uint64_t bytes) {
 }
 
 std::string paint(std::string_view text, Color color, const TextOptions& options) {
-  static constexpr const char* kCodes[] = {"", "32", "33", "1;31", "1", "2"};  // in the order of Color
+  // In the order of Color.
+  static constexpr const char* kCodes[] = {"", "32", "33", "1;31", "1", "2"};
   std::string plain(text);
-  if (!options.color || color == Color::kNone) return plain;
+  if (!options.color || color == Color::kNone)
+    return plain;
   return std::string("\033[") + kCodes[static_cast<std::size_t>(color)] + "m" + plain + "\033[0m";
 }
 
 std::string Table::text(const TextOptions& options) const {
   std::vector<std::size_t> widths(rows_.front().size(), 0);
   for (const auto& row : rows_) {
-    for (std::size_t i = 0; i < row.size(); ++i) widths[i] = std::max(widths[i], columns(printable(row[i])));
+    for (std::size_t i = 0; i < row.size(); ++i)
+      widths[i] = std::max(widths[i], columns(printable(row[i])));
   }
   std::size_t before_last = kGap;
-  for (std::size_t i = 0; i + 1 < widths.size(); ++i) before_last += widths[i] + kGap;
+  for (std::size_t i = 0; i + 1 < widths.size(); ++i)
+    before_last += widths[i] + kGap;
   const std::size_t left = options.width > before_last ? options.width - before_last : 0;
-  const std::size_t below = options.width > kNoteIndent + kNarrowest ? options.width - kNoteIndent : kNarrowest;
+  const std::size_t below =
+      options.width > kNoteIndent + kNarrowest ? options.width - kNoteIndent : kNarrowest;
   std::string result;
   for (const auto& row : rows_) {
     std::string line(kGap, ' ');
@@ -110,9 +123,11 @@ std::string Table::text(const TextOptions& options) const {
     }
     const std::string last = printable(row.back());
     const bool fits = columns(last) <= left;
-    if (fits) line += last;
+    if (fits)
+      line += last;
     line.erase(line.find_last_not_of(' ') + 1);
-    if (!fits) line.append("\n").append(kNoteIndent, ' ').append(wrapped(last, below, kNoteIndent));
+    if (!fits)
+      line.append("\n").append(kNoteIndent, ' ').append(wrapped(last, below, kNoteIndent));
     result += paint(line, &row == &rows_.front() ? Color::kFaint : Color::kNone, options) + "\n";
   }
   return result;
