@@ -298,7 +298,8 @@ const std::map<std::string, OnHost> kOnHosts = {
     {"postgres-leads", [](Sim& s, std::size_t h, const ResolvedFault&) { s.make_primary(h); }},
     {"found-without",
      [](Sim& s, std::size_t h, const ResolvedFault& d) {
-       for (const std::size_t silent : d.to) say_to(s, h, What::kFoundWithout, s.host(silent).address);
+       for (const std::size_t silent : d.to)
+         say_to(s, h, What::kFoundWithout, s.host(silent).address);
      }},
     {"recover",
      [](Sim& s, std::size_t h, const ResolvedFault& d) {
@@ -311,7 +312,8 @@ const std::map<std::string, OnHost> kOnHosts = {
      [](Sim& s, std::size_t h, const ResolvedFault&) { say_to(s, h, What::kRejoin, ""); }},
     {"removed-by-hand",
      [](Sim& s, std::size_t h, const ResolvedFault&) {
-       if (const auto identity = s.etcd().identity(h)) ask_leader(s, etcd::RemoveMember{identity->second});
+       if (const auto identity = s.etcd().identity(h))
+         ask_leader(s, etcd::RemoveMember{identity->second});
      }},
     {"clients-work",
      [](Sim& s, std::size_t h, const ResolvedFault& d) {

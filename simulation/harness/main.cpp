@@ -126,33 +126,7 @@ CLI::App* define_storm(CLI::App& app, Storm& storm, RunOptions& options) {
   return command;
 }
 
-int run_program(int argc, char** argv) {
-  Wanted wanted;
-  bool original = false;
-  CLI::App app(
-      "Runs scenarios on real containers while clients write, and checks that no acknowledged row "
-      "is lost.",
-      "fluxpg-harness");
-  app.require_subcommand(1);
-  app.set_version_flag("--version", std::string("fluxpg-harness ") + version());
-  app.footer(
-      "Exit codes: 0 passed, 1 a violation, 64 a mistake in a file or in the command, 69 Docker, "
-      "image, memory or permission is missing.");
-  if (const char* image = std::getenv("FLUXPG_IMAGE"); image != nullptr && *image != 0)
-    wanted.options.image = image;
-  const auto add_options = [&wanted](CLI::App* command) {
-    command->add_option("--image", wanted.options.image, "image of the nodes")
-        ->capture_default_str();
-    command
-        ->add_option("--set", wanted.options.environment,
-                     "environment of every node, such as SYNCHRONOUS=off; may be repeated")
-        ->type_name("NAME=VALUE")
-        ->allow_extra_args(false);  // otherwise it would take the scenario files, too
-    command->add_flag_callback(
-        "--local-reads", [&wanted] { wanted.options.environment.emplace_back(kLocalReads); },
-        "starts the nodes with LOCAL_READS=on; clients then read each new row through the other "
-        "nodes' pools");
-  };
+CLI::App* define_run(CLI::App& app, Wanted& wanted, bool& original) {
   CLI::App* const run = app.add_subcommand(
       "run", "runs scenario files one after the other, on the same cluster if possible");
   run->add_option("FILE", wanted.files,
@@ -191,7 +165,37 @@ int run_program(int argc, char** argv) {
   run->add_flag("--original-updater", original,
                 "fluxpgd evicts as the original updater did: at once, if one answer of the Flux "
                 "API lacks a member");
-  add_options(run);
+  return run;
+}
+
+int run_program(int argc, char** argv) {
+  Wanted wanted;
+  bool original = false;
+  CLI::App app(
+      "Runs scenarios on real containers while clients write, and checks that no acknowledged row "
+      "is lost.",
+      "fluxpg-harness");
+  app.require_subcommand(1);
+  app.set_version_flag("--version", std::string("fluxpg-harness ") + version());
+  app.footer(
+      "Exit codes: 0 passed, 1 a violation, 64 a mistake in a file or in the command, 69 Docker, "
+      "image, memory or permission is missing.");
+  if (const char* image = std::getenv("FLUXPG_IMAGE"); image != nullptr && *image != 0)
+    wanted.options.image = image;
+  const auto add_options = [&wanted](CLI::App* command) {
+    command->add_option("--image", wanted.options.image, "image of the nodes")
+        ->capture_default_str();
+    command
+        ->add_option("--set", wanted.options.environment,
+                     "environment of every node, such as SYNCHRONOUS=off; may be repeated")
+        ->type_name("NAME=VALUE")
+        ->allow_extra_args(false);  // otherwise it would take the scenario files, too
+    command->add_flag_callback(
+        "--local-reads", [&wanted] { wanted.options.environment.emplace_back(kLocalReads); },
+        "starts the nodes with LOCAL_READS=on; clients then read each new row through the other "
+        "nodes' pools");
+  };
+  add_options(define_run(app, wanted, original));
   Storm storm;
   add_options(define_storm(app, storm, wanted.options));
   CLI::App* const list = app.add_subcommand("list", "lists the faults that the harness supports");

@@ -3,10 +3,8 @@
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
-#include <fstream>
 #include <initializer_list>
 #include <set>
-#include <sstream>
 
 #include "base/ids.hpp"
 #include "simulation/scenario/observations.hpp"
@@ -495,14 +493,6 @@ Expected<Scenario, std::string> parse(const std::string& yaml, const std::string
   } catch (const YAML::Exception& wrong) {
     return sentence(std::max(wrong.mark.line, 0) + 1, "not YAML: " + wrong.msg);
   }
-}
-
-Expected<Scenario, std::string> load(const std::string& file, const Known& known) {
-  std::ifstream in(file);
-  std::stringstream content;
-  if (!in || !(content << in.rdbuf()))
-    return unexpected(file + ":1: the file cannot be read, or is empty");
-  return parse(content.str(), file, known);
 }
 
 }  // namespace fluxpg::scenario

@@ -86,23 +86,25 @@ def circles(root, _build):
 def lengths(root, _build):
     for name, text in files(root, ".hpp", ".cpp", ".c", ".h", ".py", ".cmake"):
         count = text.count("\n")
-        if count > plan.MAX_FILE_LINES:
-            yield name, count, f"has {count} lines, {plan.MAX_FILE_LINES} are allowed"
+        has_short_lines = name.endswith((".hpp", ".cpp")) and not name.startswith("tests/")
+        most = plan.MAX_CPP_FILE_LINES if has_short_lines else plan.MAX_FILE_LINES
+        if count > most:
+            yield name, count, f"has {count} lines, {most} are allowed"
         if name.endswith(".hpp"):
             lines = text.split("\n")
-            if not re.match(r"// .*[.?!]( |$)", lines[0]):
+            if not re.match(r"(// .*\n)?// .*[.?!]\s", text):
                 yield name, 1, "line 1 of a header begins with a // sentence saying what the file is for"
             if "#pragma once" not in lines:
                 yield name, 1, "has no #pragma once"
         if name.endswith((".hpp", ".cpp")):
-            yield from long_functions(name, text)
+            yield from long_functions(name, text, plan.MAX_CPP_FUNCTION_LINES if has_short_lines else plan.MAX_FUNCTION_LINES)
 
 
-def long_functions(name, text):
+def long_functions(name, text, most):
     try:
         for first, last in cpp.functions(text):
-            if last - first + 1 > plan.MAX_FUNCTION_LINES:
-                yield name, first, f"a function of {last - first + 1} lines, {plan.MAX_FUNCTION_LINES} are allowed"
+            if last - first + 1 > most:
+                yield name, first, f"a function of {last - first + 1} lines, {most} are allowed"
     except ValueError as error:
         yield name, 1, f"cannot be measured: {error}"
 

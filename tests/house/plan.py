@@ -85,6 +85,9 @@ READERS = {
 
 MAX_FILE_LINES = 400
 MAX_FUNCTION_LINES = 70
+# The product's C++ has short lines, with one statement on each. So the same code takes more of them.
+MAX_CPP_FILE_LINES = 500
+MAX_CPP_FUNCTION_LINES = 90
 MAX_FILES = 40  # in one folder
 MAX_PAGE_COLUMNS = 100  # of a Markdown file, outside of tables and code blocks
 

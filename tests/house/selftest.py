@@ -76,8 +76,9 @@ class Checks(unittest.TestCase):
     # lengths
 
     def test_a_file_of_401_lines_is_too_long(self):
-        self.accepted("lengths", {"base/a.cpp": "// x\n" * 400})
-        self.refused("lengths", {"base/a.cpp": "// x\n" * 401}, "has 401 lines")
+        self.accepted("lengths", {"tests/a.cpp": "// x\n" * 400, "base/a.cpp": "// x\n" * 500})
+        self.refused("lengths", {"tests/a.cpp": "// x\n" * 401}, "has 401 lines")
+        self.refused("lengths", {"base/a.cpp": "// x\n" * 501}, "has 501 lines")
 
     def test_a_header_begins_with_a_sentence_and_pragma_once(self):
         self.accepted("lengths", {"base/a.hpp": HEADER})
@@ -92,11 +93,11 @@ class Checks(unittest.TestCase):
                       "namespace n {\nstruct S {\n  S() : a_{1}, b_{2}\n  {\n%s}\n  int a_, b_;\n};\n}\n",
                       'TEST(A, B) {\n%s}\n',
                       "namespace { auto h() -> std::vector<int> {\n%s} }\n"):
-            self.accepted("lengths", {"base/a.cpp": shape % body[:-7]})
-            self.refused("lengths", {"base/a.cpp": shape % body}, "a function of 71 lines")
+            self.accepted("lengths", {"tests/a.cpp": shape % body[:-7]})
+            self.refused("lengths", {"tests/a.cpp": shape % body}, "a function of 71 lines")
 
     def test_a_lambda_counts_as_part_of_its_function_and_a_table_as_none(self):
-        self.refused("lengths", {"base/a.cpp": "void f() {\n  auto l = [] {\n" + "    g();\n" * 40 + "  };\n" + "  l();\n" * 40 + "}\n"}, "of 84 lines")
+        self.refused("lengths", {"base/a.cpp": "void f() {\n  auto l = [] {\n" + "    g();\n" * 47 + "  };\n" + "  l();\n" * 40 + "}\n"}, "of 91 lines")
         self.accepted("lengths", {"base/a.cpp": "const char* kT[] = {\n" + '  "}",\n' * 90 + "};\nconstexpr std::array kU{\n" + "  1,\n" * 90 + "};\n"})
 
     def test_unbalanced_braces_are_said_and_not_passed_over(self):

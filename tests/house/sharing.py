@@ -40,7 +40,7 @@ def repeated_facts(files):
 
 def unknown_codes(files):
     """C++ checks its own when it compiles."""
-    codes = set(re.findall(r'^    \{"([a-z-]+)", ', files.get(PROBLEMS, ""), re.M))
+    codes = set(re.findall(r'^    \{"([a-z-]+)",', files.get(PROBLEMS, ""), re.M))
     for name, number, line in code_lines(files):
         for listed in re.findall(r"\bCondition\((\"[^\"]*\")|\bproblemOf\(\w+, ('.*?')\)", line):
             for code in set(re.findall(r"[\w-]+", "".join(listed))) - codes:
