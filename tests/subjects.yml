@@ -498,7 +498,7 @@ simulator:
     - discovery
     - etcdctl-adapter
     - gossip
-    - simulation/report
+    - simulation/timeline
     - simulation/scenario
     - "!simulation/scenario/files"
     - supervisor/core
@@ -529,9 +529,9 @@ models:
 
 harness:
   code:
-    - simulation/containers
+    - simulation/harness/containers
     - simulation/harness
-    - simulation/report
+    - simulation/timeline
     - simulation/scenario
     - "!simulation/scenario/files"
     - tests/harness

@@ -66,7 +66,7 @@ void move_clients(Simulation& sim, std::size_t nodes, TimePoint until) {
 
 // Faults would keep most upgrades from beginning, so they start at a random moment of the attempt.
 void begin_upgrade(Simulation& sim, const Chaos& chaos) {
-  using runtime::vitals::kMb;
+  using supervisor::health::kMb;
   for (std::size_t i = 0; i < chaos.nodes; ++i)
     sim.replication()->upgrading(i).wish = kNewMajor;
   sim.run_until(

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "simulation/containers/failure.hpp"
+#include "simulation/harness/containers/failure.hpp"
 #include "simulation/harness/traces.hpp"
 
 namespace fluxpg::harness {

@@ -7,7 +7,7 @@
 #include <thread>
 #include <vector>
 
-#include "simulation/containers/postgres.hpp"
+#include "simulation/harness/containers/postgres.hpp"
 #include "simulation/harness/result.hpp"
 #include "simulation/harness/writers.hpp"
 

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "simulation/containers/containers.hpp"
-#include "simulation/containers/flux_api.hpp"
-#include "simulation/containers/observer.hpp"
+#include "simulation/harness/containers/containers.hpp"
+#include "simulation/harness/containers/flux_api.hpp"
+#include "simulation/harness/containers/observer.hpp"
 #include "simulation/scenario/world.hpp"
 
 namespace fluxpg::harness {

@@ -1,8 +1,8 @@
 // What applications do to the database, and what happens to them.
 #include <memory>
 
-#include "simulation/containers/postgres.hpp"
-#include "simulation/containers/processes.hpp"
+#include "simulation/harness/containers/postgres.hpp"
+#include "simulation/harness/containers/processes.hpp"
 #include "simulation/harness/effects.hpp"
 
 namespace fluxpg::harness {

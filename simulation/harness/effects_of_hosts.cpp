@@ -1,8 +1,8 @@
 // What Flux hosts do to an app when it is installed, renewed, restarted, changed or removed.
 #include <future>
 
-#include "simulation/containers/failure.hpp"
-#include "simulation/containers/processes.hpp"
+#include "simulation/harness/containers/failure.hpp"
+#include "simulation/harness/containers/processes.hpp"
 #include "simulation/harness/effects.hpp"
 #include "simulation/harness/result.hpp"
 

@@ -4,8 +4,8 @@
 #include <cerrno>
 #include <memory>
 
-#include "simulation/containers/failure.hpp"
-#include "simulation/containers/processes.hpp"
+#include "simulation/harness/containers/failure.hpp"
+#include "simulation/harness/containers/processes.hpp"
 #include "simulation/harness/effects.hpp"
 
 namespace fluxpg::harness {

@@ -1,6 +1,6 @@
 // Wrong or missing answers of the Flux API.
 #include "base/ids.hpp"
-#include "simulation/containers/processes.hpp"
+#include "simulation/harness/containers/processes.hpp"
 #include "simulation/harness/effects.hpp"
 
 namespace fluxpg::harness {

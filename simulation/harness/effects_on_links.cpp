@@ -2,7 +2,7 @@
 #include <algorithm>
 #include <memory>
 
-#include "simulation/containers/packet_delay.hpp"
+#include "simulation/harness/containers/packet_delay.hpp"
 #include "simulation/harness/effects.hpp"
 
 namespace fluxpg::harness {

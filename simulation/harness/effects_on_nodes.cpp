@@ -6,7 +6,7 @@
 #include <memory>
 
 #include "base/ids.hpp"
-#include "simulation/containers/processes.hpp"
+#include "simulation/harness/containers/processes.hpp"
 #include "simulation/harness/effects.hpp"
 
 namespace fluxpg::harness {

@@ -6,7 +6,7 @@
 #include <thread>
 
 #include "base/ids.hpp"
-#include "simulation/containers/postgres.hpp"
+#include "simulation/harness/containers/postgres.hpp"
 
 namespace fluxpg::harness {
 

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "simulation/containers/observer.hpp"
+#include "simulation/harness/containers/observer.hpp"
 #include "simulation/harness/writers.hpp"
 
 namespace fluxpg::harness {

@@ -2,8 +2,8 @@
 
 #include <utility>
 
-#include "simulation/containers/postgres.hpp"
-#include "simulation/containers/processes.hpp"
+#include "simulation/harness/containers/postgres.hpp"
+#include "simulation/harness/containers/processes.hpp"
 #include "simulation/harness/result.hpp"
 
 namespace fluxpg::harness {

@@ -4,7 +4,7 @@
 #include <future>
 #include <list>
 
-#include "simulation/containers/observer.hpp"
+#include "simulation/harness/containers/observer.hpp"
 #include "simulation/harness/writers.hpp"
 
 namespace fluxpg::harness {

@@ -9,8 +9,8 @@
 
 #include "base/random.hpp"
 #include "base/version.hpp"
-#include "simulation/containers/failure.hpp"
-#include "simulation/containers/interrupt.hpp"
+#include "simulation/harness/containers/failure.hpp"
+#include "simulation/harness/containers/interrupt.hpp"
 #include "simulation/harness/scenario_run.hpp"
 #include "simulation/harness/selftest.hpp"
 #include "simulation/harness/storm.hpp"

@@ -1,8 +1,8 @@
 // Compares the voters and standbys with what the present nodes and `instances` call for.
 #pragma once
 
-#include "simulation/containers/flux_api.hpp"
-#include "simulation/containers/observer.hpp"
+#include "simulation/harness/containers/flux_api.hpp"
+#include "simulation/harness/containers/observer.hpp"
 
 namespace fluxpg::harness {
 

@@ -1,7 +1,7 @@
 #include "simulation/harness/readers.hpp"
 
 #include "base/ids.hpp"
-#include "simulation/containers/postgres.hpp"
+#include "simulation/harness/containers/postgres.hpp"
 
 namespace fluxpg::harness {
 

@@ -2,7 +2,7 @@
 
 #include <filesystem>
 
-#include "simulation/containers/failure.hpp"
+#include "simulation/harness/containers/failure.hpp"
 
 namespace fluxpg::harness {
 

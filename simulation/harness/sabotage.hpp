@@ -1,7 +1,7 @@
 // Breaks the daemons of a healthy cluster, to check that the harness notices it.
 #pragma once
 
-#include "simulation/containers/containers.hpp"
+#include "simulation/harness/containers/containers.hpp"
 #include "simulation/harness/scenario_run.hpp"
 
 namespace fluxpg::harness {

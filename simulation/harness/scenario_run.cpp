@@ -8,10 +8,10 @@
 #include <utility>
 
 #include "base/ids.hpp"
-#include "simulation/containers/failure.hpp"
-#include "simulation/containers/interrupt.hpp"
-#include "simulation/containers/processes.hpp"
 #include "simulation/harness/container_world.hpp"
+#include "simulation/harness/containers/failure.hpp"
+#include "simulation/harness/containers/interrupt.hpp"
+#include "simulation/harness/containers/processes.hpp"
 #include "simulation/harness/cross_readers.hpp"
 #include "simulation/harness/final_check.hpp"
 #include "simulation/harness/health_oracle.hpp"

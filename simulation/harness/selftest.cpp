@@ -4,8 +4,8 @@
 #include <iostream>
 
 #include "base/check.hpp"
-#include "simulation/containers/failure.hpp"
-#include "simulation/containers/sandbox.hpp"
+#include "simulation/harness/containers/failure.hpp"
+#include "simulation/harness/containers/sandbox.hpp"
 #include "simulation/scenario/parse.hpp"
 
 namespace fluxpg::harness {

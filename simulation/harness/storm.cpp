@@ -5,7 +5,7 @@
 #include <fstream>
 
 #include "base/check.hpp"
-#include "simulation/containers/failure.hpp"
+#include "simulation/harness/containers/failure.hpp"
 #include "simulation/scenario/parse.hpp"
 #include "simulation/scenario/storm.hpp"
 

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <fstream>
 
-#include "simulation/report/fault_text.hpp"
+#include "simulation/timeline/fault_text.hpp"
 
 namespace fluxpg::harness {
 

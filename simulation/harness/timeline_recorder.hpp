@@ -5,10 +5,10 @@
 #include <set>
 #include <string>
 
-#include "simulation/containers/observer.hpp"
+#include "simulation/harness/containers/observer.hpp"
 #include "simulation/harness/result.hpp"
 #include "simulation/harness/writers.hpp"
-#include "simulation/report/timeline.hpp"
+#include "simulation/timeline/timeline.hpp"
 
 namespace fluxpg::harness {
 

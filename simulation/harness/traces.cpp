@@ -6,8 +6,8 @@
 #include <fstream>
 #include <sstream>
 
-#include "simulation/containers/command.hpp"
-#include "simulation/containers/processes.hpp"
+#include "simulation/harness/containers/command.hpp"
+#include "simulation/harness/containers/processes.hpp"
 
 namespace fluxpg::harness {
 

@@ -1,7 +1,7 @@
 // Looks for what the cluster still has of a node that has left for good.
 #pragma once
 
-#include "simulation/containers/observer.hpp"
+#include "simulation/harness/containers/observer.hpp"
 
 namespace fluxpg::harness {
 

@@ -1,6 +1,6 @@
 #include "simulation/harness/writers.hpp"
 
-#include "simulation/containers/postgres.hpp"
+#include "simulation/harness/containers/postgres.hpp"
 
 namespace fluxpg::harness {
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/time.hpp"
-#include "simulation/containers/machines.hpp"
+#include "simulation/harness/containers/machines.hpp"
 
 namespace fluxpg::harness {
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "simulation/report/fault_text.hpp"
+#include "simulation/timeline/fault_text.hpp"
 
 namespace fluxpg::simulation {
 

@@ -4,7 +4,7 @@
 #include <cmath>
 #include <set>
 
-#include "simulation/report/fault_text.hpp"
+#include "simulation/timeline/fault_text.hpp"
 
 namespace fluxpg::simulation {
 

@@ -7,8 +7,8 @@
 #include <vector>
 
 #include "simulation/program/conditions.hpp"
-#include "simulation/report/timeline.hpp"
 #include "simulation/sim/simulation.hpp"
+#include "simulation/timeline/timeline.hpp"
 
 namespace fluxpg::simulation {
 

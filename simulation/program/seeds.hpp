@@ -10,9 +10,9 @@
 
 #include "simulation/faults/chaos.hpp"
 #include "simulation/life/life.hpp"
-#include "simulation/report/timeline.hpp"
 #include "simulation/scenario/scenario.hpp"
 #include "simulation/sim/simulation.hpp"
+#include "simulation/timeline/timeline.hpp"
 
 namespace fluxpg::simulation {
 

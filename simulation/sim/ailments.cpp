@@ -4,7 +4,7 @@
 
 namespace fluxpg::simulation {
 
-namespace vitals = runtime::vitals;
+namespace health = supervisor::health;
 
 namespace {
 constexpr Duration kErrorLasts = seconds(10);
@@ -172,7 +172,7 @@ void Replication::check_repair(std::size_t host) {
 
 // Each damage and each request that is heard of starts a search, which finds this node's own
 // damage.
-void Replication::report_pages(std::size_t host, vitals::Report& report) {
+void Replication::report_pages(std::size_t host, health::Report& report) {
   Node& node = nodes_[host];
   const std::vector<std::uint64_t> heard = seen_.host(host).daemon->agent.vitals().damage_ids();
   if (node.role == Role::kDown)

@@ -41,7 +41,7 @@ struct Daemon {
   supervisor::PortsSeen failed_ports;  // at the last try
   supervisor::PortsSeen closed_ports;  // as the agent was told
   struct ToldVitals {
-    runtime::vitals::Report report;
+    supervisor::health::Report report;
     TimePoint at{}, news_at{}, due_at{};
     std::uint64_t life = 0;  // of the reader
   };

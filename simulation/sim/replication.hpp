@@ -167,7 +167,7 @@ class Replication {
     std::uint64_t grown = 0, grows_to = 0;  // the data
     TimePoint wal_piles_until{}, archive_stops_until{};
     bool query_runs = false;
-    runtime::vitals::Budget budget;
+    supervisor::health::Budget budget;
     // For the invariant: writes needed the room, even without the temporary files.
     TimePoint was_short_at{};
     bool frees_wal = false;
@@ -206,9 +206,9 @@ class Replication {
     Room room;
     // Clients.
     TimePoint clients_work_until{};
-    runtime::vitals::TrafficMeter::Counts counts;
+    supervisor::health::TrafficMeter::Counts counts;
     std::uint64_t counted_run = 0;
-    std::optional<runtime::vitals::TrafficMeter> meter;
+    std::optional<supervisor::health::TrafficMeter> meter;
     bool awaits_calm = false;
     // Only for the invariants.
     TimePoint taken_down_at{};  // by planned work; TimePoint{}: it is back
@@ -218,8 +218,8 @@ class Replication {
     // What its daemon has measured.
     std::uint64_t daemon_life = 0;  // 0 also while it hangs
     std::uint64_t agent_life = 0;
-    runtime::vitals::Findings findings;
-    runtime::vitals::Report report;
+    supervisor::health::Findings findings;
+    supervisor::health::Report report;
     // PostgreSQL.
     Role role = Role::kDown;
     std::uint64_t run = 0;                // changes when PostgreSQL ends
@@ -313,12 +313,12 @@ class Replication {
   void tell_of_data(std::size_t host);
   void check_repair(std::size_t host);
   void rewind_for_agent(std::size_t host);
-  void report_pages(std::size_t host, runtime::vitals::Report& report);
+  void report_pages(std::size_t host, supervisor::health::Report& report);
   bool has_sound_copy_beside(std::size_t host) const;
 
   // room.cpp
   void use_room(std::size_t host);
-  void report_room(std::size_t host, runtime::vitals::Report& report);
+  void report_room(std::size_t host, supervisor::health::Report& report);
   supervisor::WaysBackSeen ways_back(std::size_t host) const;
   void check_discard(std::size_t host, const supervisor::FreeWal& step);
 

@@ -5,7 +5,7 @@ namespace fluxpg::simulation {
 
 namespace {
 
-using runtime::vitals::kMb;
+using supervisor::health::kMb;
 using Holder = supervisor::DiskSeen::Holder;
 
 constexpr std::uint64_t kVolume = 10'000 * kMb;
@@ -57,7 +57,7 @@ void Replication::dump_and_grow(std::uint64_t dump, std::uint64_t growth) {
 
 supervisor::WaysBackSeen Replication::ways_back(std::size_t host) const {
   const Node& node = nodes_[host];
-  const runtime::vitals::Holdings held{wal_in(node.room), 0, node.room.temporary};
+  const supervisor::health::Holdings held{wal_in(node.room), 0, node.room.temporary};
   supervisor::WaysBackSeen seen{{}, kVolume, 0, held.yields()};
   if (node.room.dump != 0)
     seen.ways[supervisor::WayBack::kDump] = node.room.dump;
@@ -82,10 +82,11 @@ void Replication::give_up(std::size_t host, supervisor::WayBack way) {
   std::uint64_t freed = 0;
   for (const auto& [each, bytes] : seen.ways)
     freed += bytes;
-  const bool is_short = runtime::vitals::budget_of({kVolume, seen.unused}, {}, {}).shortfall != 0;
+  const bool is_short =
+      supervisor::health::budget_of({kVolume, seen.unused}, {}, {}).shortfall != 0;
   const bool helps =
       freed >= 100 * kMb &&
-      runtime::vitals::lacking({kVolume, seen.unused + seen.yields + freed}, false) == 0;
+      supervisor::health::lacking({kVolume, seen.unused + seen.yields + freed}, false) == 0;
   const bool is_for_clone = way == supervisor::WayBack::kOldVersion && !nodes_[host].receives &&
                             nodes_[host].role != Role::kPrimary;
   if (!is_for_clone && !(is_short && helps))
@@ -99,16 +100,16 @@ void Replication::give_up(std::size_t host, supervisor::WayBack way) {
   });
 }
 
-void Replication::report_room(std::size_t host, runtime::vitals::Report& report) {
+void Replication::report_room(std::size_t host, supervisor::health::Report& report) {
   use_room(host);
   Node& node = nodes_[host];
   Room& room = node.room;
   const bool is_full = sim_.now() < node.full_until;
   const std::uint64_t wal = wal_in(room);
   const supervisor::WaysBackSeen kept = ways_back(host);
-  const runtime::vitals::Space space{kVolume, kept.unused, 0};
+  const supervisor::health::Space space{kVolume, kept.unused, 0};
   const std::uint64_t lacked = room.budget.lacks;
-  room.budget = runtime::vitals::budget_of(space, {wal, 0, room.temporary}, room.budget);
+  room.budget = supervisor::health::budget_of(space, {wal, 0, room.temporary}, room.budget);
   if (room.budget.shortfall > room.temporary)
     room.was_short_at = sim_.now();
   const bool only_absent = std::ranges::none_of(
@@ -122,8 +123,8 @@ void Replication::report_room(std::size_t host, runtime::vitals::Report& report)
     }
   }
   report.lacks_mb = room.budget.lacks / kMb;
-  report.has_margin = runtime::vitals::has_margin(space);
-  report.roomy = runtime::vitals::is_roomy(space);
+  report.has_margin = supervisor::health::has_margin(space);
+  report.roomy = supervisor::health::is_roomy(space);
   if (!kept.ways.empty())
     sim_.input(host, kept);
   if (node.role == Role::kDown)

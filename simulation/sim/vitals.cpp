@@ -5,7 +5,7 @@
 
 namespace fluxpg::simulation {
 
-namespace vitals = runtime::vitals;
+namespace health = supervisor::health;
 
 namespace {
 constexpr std::uint64_t kRecordSize = 100;
@@ -13,7 +13,7 @@ constexpr std::uint64_t kRecordSize = 100;
 
 void Replication::examine(std::size_t host) {
   Node& node = nodes_[host];
-  vitals::Findings& found = node.findings;
+  health::Findings& found = node.findings;
   const TimePoint now = sim_.now() + seen_.host(host).boot_offset;
   const bool hangs = sim_.now() < node.sick_until && node.role != Role::kDown;
   found.login_waits.set(hangs, now);
@@ -25,14 +25,14 @@ void Replication::examine(std::size_t host) {
   }
   if (hangs)
     return;
-  found.login = node.role == Role::kDown ? vitals::Login::kDown : vitals::Login::kAccepted;
+  found.login = node.role == Role::kDown ? health::Login::kDown : health::Login::kAccepted;
   found.login_error = "it does not run";
   found.login_fails.set(node.role == Role::kDown, now);
   if (node.role == Role::kDown) {
     found.primary = found.primary && (node.crashed_as_primary || node.upgrading.work);
     return;
   }
-  vitals::Sample sample;
+  health::Sample sample;
   sample.timeline = node.role == Role::kPrimary ? node.wal.timeline() : 0;
   sample.flushed = node.flushed * kRecordSize;
   sample.replayed = node.replayed * kRecordSize;
@@ -119,8 +119,8 @@ void Replication::look_around(std::size_t host) {
   if (std::exchange(node.agent_life, machine.life) != machine.life)
     node.wants_sound_copy = 0, node.room.frees_wal = false;
   examine(host);
-  vitals::Report report =
-      vitals::report_of(node.findings, now, supervisor::AgentConfig{}.sick_after);
+  health::Report report =
+      health::report_of(node.findings, now, supervisor::AgentConfig{}.sick_after);
   report.streams = node.receives;
   if (sim_.now() < node.starts_from)
     report.marks["recovery"] = ticks_;

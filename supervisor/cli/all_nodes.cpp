@@ -5,7 +5,7 @@
 
 #include "supervisor/cli/connection.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -63,18 +63,18 @@ Expected<std::unique_ptr<AllNodes>, Failure> AllNodes::open(const Target& target
   return nodes;
 }
 
-void AllNodes::send(const runtime::StatusRequest& request) {
+void AllNodes::send(const daemon::StatusRequest& request) {
   for (const Endpoint& to : roster_.to_ask())
     send(to, request);
 }
 
-void AllNodes::send(const Endpoint& to, const runtime::StatusRequest& request) {
+void AllNodes::send(const Endpoint& to, const daemon::StatusRequest& request) {
   if (!owed_.emplace(to, request.verb).second)
     return;
   if (to.port == 0) {
     local_.push_back(std::async(std::launch::async, [socket = target_.socket, to, request] {
       Answer answer{to, std::nullopt, "", request};
-      answer.reply = ctl::ask(socket, request, answer.why);
+      answer.reply = cli::ask(socket, request, answer.why);
       return answer;
     }));
   } else if (!no_keys_.empty()) {
@@ -129,7 +129,7 @@ std::vector<NodeAnswer> AllNodes::collect(Duration at_most) {
   return result;
 }
 
-std::vector<NodeAnswer> AllNodes::ask(const runtime::StatusRequest& request) {
+std::vector<NodeAnswer> AllNodes::ask(const daemon::StatusRequest& request) {
   std::set<Endpoint> asked;
   std::map<Endpoint, Answer> answers;
   while (true) {
@@ -155,4 +155,4 @@ std::vector<NodeAnswer> AllNodes::ask(const runtime::StatusRequest& request) {
   return result;
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -13,7 +13,7 @@
 #include "supervisor/cli/remote.hpp"
 #include "supervisor/cli/roster.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 // The cluster, as the command line names it.
 struct Target {
@@ -36,13 +36,13 @@ class AllNodes {
 
   // Waits until each node has answered or failed, which takes seconds if one is silent. Returns one
   // entry per node, sorted by name.
-  std::vector<NodeAnswer> ask(const runtime::StatusRequest& request);
+  std::vector<NodeAnswer> ask(const daemon::StatusRequest& request);
 
   // For programs that keep running, and must not wait for a silent node. send() skips a node that
   // still owes an answer to the same verb. Send status_as_json() regularly, because its answers
   // name new and removed nodes.
-  void send(const runtime::StatusRequest& request);
-  void send(const Endpoint& to, const runtime::StatusRequest& request);
+  void send(const daemon::StatusRequest& request);
+  void send(const Endpoint& to, const daemon::StatusRequest& request);
   // Returns as soon as there are answers or failures, at the latest after `at_most`.
   std::vector<NodeAnswer> collect(Duration at_most);
 
@@ -65,4 +65,4 @@ class AllNodes {
   TimePoint looked_up_ = boot_now();
 };
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

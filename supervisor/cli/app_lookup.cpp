@@ -7,7 +7,7 @@
 #include "discovery/poll.hpp"
 #include "supervisor/daemon/config/advice.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -80,7 +80,7 @@ Expected<std::vector<Endpoint>, std::string> find_nodes(const std::string& app,
                       ".");
   }
   if (port == 0)
-    port = runtime::specified_ports(ask_specification(app, api_url)).gossip;
+    port = daemon::specified_ports(ask_specification(app, api_url)).gossip;
   if (port == 0)
     port = gossip::Ports{}.gossip;
   std::vector<Endpoint> nodes;
@@ -89,4 +89,4 @@ Expected<std::vector<Endpoint>, std::string> find_nodes(const std::string& app,
   return nodes;
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -9,7 +9,7 @@
 #include "base/expected.hpp"
 #include "base/http/client.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 // Returns the gossip endpoints of all listed nodes. If `port` is 0, the port comes from the app's
 // specification. The error is one sentence.
@@ -23,4 +23,4 @@ std::string ask_specification(const std::string& app, const std::string& api_url
 // Waits for the answer. Of its headers, the result has only the date.
 http::Result http_get(const std::string& url, Duration deadline);
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

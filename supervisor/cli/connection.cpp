@@ -13,7 +13,7 @@
 
 #include "supervisor/cli/environment.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -54,7 +54,7 @@ bool send_all(int fd, const std::string& line, Clock::time_point until) {
 std::string read_all(int fd, Clock::time_point until) {
   std::string line;
   std::array<char, 65536> buffer;
-  while (line.size() <= runtime::kMaxReplyBytes && (line.empty() || line.back() != '\n') &&
+  while (line.size() <= daemon::kMaxReplyBytes && (line.empty() || line.back() != '\n') &&
          ready(fd, POLLIN, until)) {
     const ssize_t n = ::read(fd, buffer.data(), buffer.size());
     if (n <= 0)
@@ -67,7 +67,7 @@ std::string read_all(int fd, Clock::time_point until) {
 Expected<std::string, int> read_until_closed(int fd, Clock::time_point until) {
   std::string all;
   std::array<char, 65536> buffer;
-  while (all.size() <= runtime::kMaxReplyBytes) {
+  while (all.size() <= daemon::kMaxReplyBytes) {
     if (!ready(fd, POLLIN, until))
       return unexpected(ETIMEDOUT);
     const ssize_t n = ::read(fd, buffer.data(), buffer.size());
@@ -82,11 +82,11 @@ Expected<std::string, int> read_until_closed(int fd, Clock::time_point until) {
 
 }  // namespace
 
-std::optional<runtime::StatusReply> ask(const std::string& socket,
-                                        const runtime::StatusRequest& request, std::string& why) {
+std::optional<daemon::StatusReply> ask(const std::string& socket,
+                                       const daemon::StatusRequest& request, std::string& why) {
   const auto until = Clock::now() + kPatience;
   const int fd = ::socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-  std::optional<runtime::StatusReply> reply;
+  std::optional<daemon::StatusReply> reply;
   if (fd < 0 || !connect_to(fd, socket)) {
     why = "fluxpgd cannot be reached on " + socket + ": " + std::strerror(errno) + ".";
     if (const std::string fault = settings_fault(); !fault.empty())
@@ -95,7 +95,7 @@ std::optional<runtime::StatusReply> ask(const std::string& socket,
              send_all(fd, to_line(request), until) && !(line = read_all(fd, until)).empty()) {
     if (line.back() == '\n')
       line.pop_back();
-    reply = runtime::reply_from_line(line);
+    reply = daemon::reply_from_line(line);
     if (!reply)
       why = "fluxpgd's answer on " + socket + " is cut off or not understood.";
   } else {
@@ -117,4 +117,4 @@ Expected<std::string, int> ask_console(const std::string& socket, const std::str
   return answer;
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -8,26 +8,26 @@
 #include "supervisor/daemon/config/variables.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
 constexpr const char* kSettingsOfImage = FLUXPG_DAEMON_CONFIG;
 
-runtime::Environment own_environment() {
-  return runtime::environment_of(runtime::clean_own_environment());
+daemon::Environment own_environment() {
+  return daemon::environment_of(daemon::clean_own_environment());
 }
 
 }  // namespace
 
 void clean_environment() {
-  runtime::clean_own_environment();
+  daemon::clean_own_environment();
 }
 
 std::string credential_fault() {
   for (const char* name :
        {"CLUSTER_READER_KEY", "CLUSTER_SECRET", "POSTGRES_REPLICATION_PASSWORD"}) {
-    const auto value = runtime::read_variable(name, own_environment());
+    const auto value = daemon::read_variable(name, own_environment());
     if (!value)
       return value.error();
     if (!value->empty())
@@ -39,12 +39,12 @@ std::string credential_fault() {
 std::string settings_fault() {
   if (::access(kSettingsOfImage, R_OK) != 0)
     return "";
-  const auto loaded = runtime::load_settings(kSettingsOfImage, own_environment());
+  const auto loaded = daemon::load_settings(kSettingsOfImage, own_environment());
   return loaded ? "" : loaded.error();
 }
 
 std::vector<std::string> secrets_of_password(const std::string& password) {
-  auto loaded = runtime::load_settings(kSettingsOfImage, own_environment());
+  auto loaded = daemon::load_settings(kSettingsOfImage, own_environment());
   if (!loaded)
     return {password};
   continue_with(read_kept_secrets(loaded->settings), loaded->settings);
@@ -54,8 +54,8 @@ std::vector<std::string> secrets_of_password(const std::string& password) {
 // database/tools/fluxpg/data_directory.py writes that file. PGDATA is only a wish.
 std::string data_directory_in_use() {
   const std::string noted =
-      runtime::spelling::trimmed(runtime::read_file(FLUXPG_DATA_DIRECTORY_IN_USE).value_or(""));
+      daemon::spelling::trimmed(daemon::read_file(FLUXPG_DATA_DIRECTORY_IN_USE).value_or(""));
   return noted.empty() ? FLUXPG_DATA_VOLUME : noted;
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 // Call it before anything reads a variable.
 void clean_environment();
@@ -18,4 +18,4 @@ std::vector<std::string> secrets_of_password(const std::string& password);
 // The folder of this node's database.
 std::string data_directory_in_use();
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

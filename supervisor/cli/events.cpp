@@ -8,7 +8,7 @@
 
 #include "supervisor/cli/terminal.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -21,7 +21,7 @@ std::int64_t readers_time_ms() {
 std::optional<Duration> age_from_text(std::string_view text) {
   const std::map<std::string_view, std::uint64_t> units{{"s", 1},    {"m", 60},     {"min", 60},
                                                         {"h", 3600}, {"d", 86'400}, {"w", 604'800}};
-  const auto longest = static_cast<std::uint64_t>(to_ms(timeline::kAllEvents) / 1000);
+  const auto longest = static_cast<std::uint64_t>(to_ms(daemon::timeline::kAllEvents) / 1000);
   std::uint64_t sum = 0;
   do {
     const std::string_view digits = text.substr(0, text.find_first_not_of("0123456789"));
@@ -37,14 +37,14 @@ std::optional<Duration> age_from_text(std::string_view text) {
 }
 
 int show_events(const Target& target, const std::string& since, bool json) {
-  const auto age = since.empty() ? timeline::kAllEvents : age_from_text(since);
+  const auto age = since.empty() ? daemon::timeline::kAllEvents : age_from_text(since);
   if (!age)
     return fail(
         {kExitUsage, "--since needs a whole number with a unit, such as 90s, 30m, 12h or 7d."});
   const auto nodes = AllNodes::open(target);
   if (!nodes)
     return fail(nodes.error());
-  timeline::Timeline merged(*age);
+  daemon::timeline::Timeline merged(*age);
   std::string missing;
   bool any = false;
   for (const NodeAnswer& answer : (*nodes)->ask(merged.request())) {
@@ -52,14 +52,14 @@ int show_events(const Target& target, const std::string& since, bool json) {
         answer.reply &&
         merged.take(*answer.reply, readers_time_ms() - to_ms(boot_now() - answer.arrived));
     if (!taken)
-      missing += timeline::plain("The journal of " + answer.name + " is missing. " +
-                                     (answer.reply ? answer.reply->body : answer.why),
-                                 500) +
+      missing += daemon::timeline::plain("The journal of " + answer.name + " is missing. " +
+                                             (answer.reply ? answer.reply->body : answer.why),
+                                         500) +
                  "\n";
     any = any || taken;
   }
   for (const std::string& name : (*nodes)->roster().without_address())
-    missing += "The journal of " + timeline::plain(name, 64) +
+    missing += "The journal of " + daemon::timeline::plain(name, 64) +
                " is missing. No node that answers hears it.\n";
   const std::string text = json ? merged.json() : merged.text();
   if (any)
@@ -78,21 +78,21 @@ std::vector<std::string> JournalNews::fetch(const Ask& ask) {
   if (!reply || !timeline_.take(*reply, readers_time_ms()))
     return {};
   std::vector<std::string> texts;
-  std::vector<timeline::Event> current;
-  for (const timeline::Happening& happening : timeline_.happenings()) {
-    const timeline::Event& event = happening.event;
+  std::vector<daemon::timeline::Event> current;
+  for (const daemon::timeline::Happening& happening : timeline_.happenings()) {
+    const daemon::timeline::Event& event = happening.event;
     if (event.draft || event.at_ms < began_ms_ || kInViews.contains(event.kind))
       continue;
-    const auto is_same = [&event](const timeline::Event& old) {
+    const auto is_same = [&event](const daemon::timeline::Event& old) {
       return old.key == event.key &&
-             (event.unique || std::abs(old.at_ms - event.at_ms) <= timeline::kSameWithinMs);
+             (event.unique || std::abs(old.at_ms - event.at_ms) <= daemon::timeline::kSameWithinMs);
     };
     if (std::ranges::none_of(shown_, is_same))
-      texts.push_back(timeline::plain(event.text, 1000));
+      texts.push_back(daemon::timeline::plain(event.text, 1000));
     current.push_back(event);
   }
   shown_ = std::move(current);
   return texts;
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

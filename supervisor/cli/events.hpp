@@ -9,7 +9,7 @@
 #include "supervisor/cli/verbs.hpp"
 #include "supervisor/daemon/status/timeline.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 // Reads "90s", "30m", "12h", "7d", "2w", or a sum such as "1h30m".
 std::optional<Duration> age_from_text(std::string_view text);
@@ -24,9 +24,9 @@ class JournalNews {
   std::vector<std::string> fetch(const Ask& ask);
 
  private:
-  timeline::Timeline timeline_{minutes(10)};
-  std::vector<timeline::Event> shown_;
+  daemon::timeline::Timeline timeline_{minutes(10)};
+  std::vector<daemon::timeline::Event> shown_;
   std::int64_t began_ms_ = 0;
 };
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -8,7 +8,7 @@
 #include "base/http/server.hpp"
 #include "supervisor/cli/terminal.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -107,4 +107,4 @@ Failure export_metrics(const Target& target, const std::string& listen) {
   }
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -4,7 +4,7 @@
 
 #include "supervisor/cli/all_nodes.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 // One page in Prometheus' text format, in which fluxpg_up tells which nodes have answered.
 std::string merged_metrics(const std::vector<NodeAnswer>& answers);
@@ -12,4 +12,4 @@ std::string merged_metrics(const std::vector<NodeAnswer>& answers);
 // Returns only if it cannot start. SIGINT and SIGTERM end the process with exit code 0.
 Failure export_metrics(const Target& target, const std::string& listen);
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

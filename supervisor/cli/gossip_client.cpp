@@ -10,7 +10,7 @@
 #include "gossip/wire/codec.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -40,7 +40,7 @@ GossipClient::GossipClient(std::vector<net::CurveKeys> keys, std::string app, Du
   config_.waiting_age = config_.connect_timeout = config_.handshake_timeout = 2 * kLongestWait;
 }
 
-void GossipClient::send(const Endpoint& to, const runtime::StatusRequest& request) {
+void GossipClient::send(const Endpoint& to, const daemon::StatusRequest& request) {
   // A connection that broke while it was idle must not fail this request.
   wait({});
   progress_all();
@@ -49,7 +49,7 @@ void GossipClient::send(const Endpoint& to, const runtime::StatusRequest& reques
     daemon = std::make_unique<Daemon>(*this, to);
   const Nonce question = random_.nonce();
   daemon->open[question] = {request, boot_now(), ""};
-  daemon->peer.send(wire::encode(runtime::to_message(question, request)));
+  daemon->peer.send(wire::encode(daemon::to_message(question, request)));
 }
 
 std::vector<Answer> GossipClient::collect(Duration at_most) {
@@ -61,7 +61,7 @@ std::vector<Answer> GossipClient::collect(Duration at_most) {
 }
 
 std::vector<Answer> GossipClient::ask(const std::vector<Endpoint>& daemons,
-                                      const runtime::StatusRequest& request, std::size_t enough) {
+                                      const daemon::StatusRequest& request, std::size_t enough) {
   // A dead node and its replacement can have the same address.
   std::set<Endpoint> waiting(daemons.begin(), daemons.end());
   for (const Endpoint& at : waiting)
@@ -97,9 +97,9 @@ bool GossipClient::progress(Daemon& daemon, const Endpoint& at) {
     Question& question = daemon.open.at(line->question);
     question.text += line->text;
     question.heard = boot_now();
-    if (line->following > 0 && question.text.size() <= runtime::kMaxReplyBytes)
+    if (line->following > 0 && question.text.size() <= daemon::kMaxReplyBytes)
       continue;
-    Answer answer{at, runtime::reply_from_line(question.text), "", question.request};
+    Answer answer{at, daemon::reply_from_line(question.text), "", question.request};
     if (!answer.reply)
       answer.why = "The answer of " + to_text(at) + " is cut off or not understood.";
     ended_.push_back(std::move(answer));
@@ -162,4 +162,4 @@ void GossipClient::wait(Duration at_most) const {
                              left, 0, settled ? kSettledTickMs : kTickMs)));
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

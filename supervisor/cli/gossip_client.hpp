@@ -14,16 +14,16 @@
 #include "gossip/net/peer.hpp"
 #include "supervisor/daemon/status/status_protocol.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 TimePoint boot_now();
 
 // The answer of one daemon. Without one, `why` says in one sentence what went wrong.
 struct Answer {
   Endpoint from;
-  std::optional<runtime::StatusReply> reply;
+  std::optional<daemon::StatusReply> reply;
   std::string why;
-  runtime::StatusRequest request = {};  // what was asked
+  daemon::StatusRequest request = {};  // what was asked
   TimePoint arrived = boot_now();
   bool is_of_other_secret = false;  // the handshake has failed with each key
 };
@@ -43,17 +43,17 @@ class GossipClient {
   // or failed, or when the time is up.
   // The result has the answers in the order of their arrival, then the failures.
   std::vector<Answer> ask(const std::vector<Endpoint>& daemons,
-                          const runtime::StatusRequest& request, std::size_t enough);
+                          const daemon::StatusRequest& request, std::size_t enough);
 
   // Returns at once. collect() later returns one Answer for the request. Do not call ask()
   // meanwhile.
-  void send(const Endpoint& to, const runtime::StatusRequest& request);
+  void send(const Endpoint& to, const daemon::StatusRequest& request);
   // Returns as soon as a request has been answered or has failed, at the latest after `at_most`.
   std::vector<Answer> collect(Duration at_most);
 
  private:
   struct Question {
-    runtime::StatusRequest request;
+    daemon::StatusRequest request;
     TimePoint heard;   // when it was sent, or when the last part of its answer arrived
     std::string text;  // the parts so far
   };
@@ -83,4 +83,4 @@ class GossipClient {
   std::vector<Answer> ended_;
 };
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <utility>
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -78,14 +78,14 @@ std::vector<LogLine> ProgramLog::read(std::uintmax_t most) {
     const std::uintmax_t of_present = size_of_log(path_);
     const std::uintmax_t of_newer = of_present + size_of_log(path_ + ".1");
     if (most > of_newer)
-      runtime::LogTail().follow(path_ + ".2", most - of_newer, take);
+      daemon::LogTail().follow(path_ + ".2", most - of_newer, take);
     if (most > of_present)
-      runtime::LogTail().follow(path_ + ".1", most - of_present, take);
+      daemon::LogTail().follow(path_ + ".1", most - of_present, take);
   }
   tail_.follow(path_, most, take);
   if (program_ == "postgres")
-    collected_.follow(runtime::collected_log(data_dir_), most, take);
+    collected_.follow(daemon::collected_log(data_dir_), most, take);
   return lines;
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -8,7 +8,7 @@
 
 #include "supervisor/daemon/os/log_tail.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 struct LogLine {
   std::string program;
@@ -39,10 +39,10 @@ class ProgramLog {
   std::string program_;
   std::string path_;
   std::string data_dir_;
-  runtime::LogTail tail_;
-  runtime::LogTail collected_;
+  daemon::LogTail tail_;
+  daemon::LogTail collected_;
   std::int64_t last_ms_ = 0;
   bool has_begun_ = false;
 };
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -14,7 +14,7 @@
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -25,7 +25,7 @@ constexpr std::size_t kLongestPrintedLine = 1 << 20;
 constexpr std::size_t kProgramColumn = 13;
 
 std::string program_called(const std::string& typed) {
-  const std::string name = runtime::spelling::lower(typed);
+  const std::string name = daemon::spelling::lower(typed);
   if (name == "updater")
     return "fluxpgd";
   if (name == "pool")
@@ -58,13 +58,14 @@ void print_log_line(const LogLine& line, const LogsRequest& request) {
           ? line.program + std::string(kProgramColumn - line.program.size(), ' ')
           : "";
   // Any client can put text into a log.
-  print(stdout, name + timeline::plain(text, kLongestPrintedLine) + "\n");
+  print(stdout, name + daemon::timeline::plain(text, kLongestPrintedLine) + "\n");
 }
 
 }  // namespace
 
 int show_logs(const LogsRequest& request) {
-  const auto age = request.since.empty() ? timeline::kAllEvents : age_from_text(request.since);
+  const auto age =
+      request.since.empty() ? daemon::timeline::kAllEvents : age_from_text(request.since);
   if (!age)
     return fail(
         {kExitUsage, "--since needs a whole number with a unit, such as 90s, 30m, 12h or 7d."});
@@ -76,7 +77,7 @@ int show_logs(const LogsRequest& request) {
   }
   if (logs.empty())
     return fail({kExitUsage, "`logs` knows these programs: " +
-                                 runtime::spelling::joined(logging_programs(), ", ") + "."});
+                                 daemon::spelling::joined(logging_programs(), ", ") + "."});
   if (::access(FLUXPG_LOGS "/supervisord.log", R_OK) != 0)
     return fail(
         {kExitUnreachable,
@@ -99,4 +100,4 @@ int show_logs(const LogsRequest& request) {
   }
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

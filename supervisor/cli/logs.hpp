@@ -3,7 +3,7 @@
 
 #include <string>
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 struct LogsRequest {
   std::string program;  // empty: all
@@ -15,4 +15,4 @@ struct LogsRequest {
 // Returns the exit code.
 int show_logs(const LogsRequest& request);
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

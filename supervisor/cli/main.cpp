@@ -25,10 +25,10 @@
 #include "supervisor/cli/ui/ui.hpp"
 #include "supervisor/cli/verbs.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 namespace {
 
-using runtime::StatusRequest;
+using daemon::StatusRequest;
 
 constexpr const char* kFooter =
     R"(Exit codes of status and members: 0 healthy, 1 degraded, 2 majority lost. Of leave: 0 left, 1 refused.
@@ -436,10 +436,10 @@ int compare_all_from_here(const Ask& ask, const Options& o) {
 }
 
 }  // namespace
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli
 
 int main(int argc, char** argv) {
-  using namespace fluxpg::ctl;
+  using namespace fluxpg::cli;
   clean_environment();
   // The parser would take psql's -h for its own.
   if (argc > 1 && std::string_view(argv[1]) == "psql")
@@ -487,8 +487,8 @@ int main(int argc, char** argv) {
     return show_events(options.target(), options.argument, options.request.json);
   if (options.is_remote())
     return run_remote(options);
-  const Ask ask = [&](const fluxpg::runtime::StatusRequest& request, std::string& why) {
-    return fluxpg::ctl::ask(options.socket, request, why);
+  const Ask ask = [&](const fluxpg::daemon::StatusRequest& request, std::string& why) {
+    return fluxpg::cli::ask(options.socket, request, why);
   };
   return options.all ? compare_all_from_here(ask, options) : run(ask, options.request);
 }

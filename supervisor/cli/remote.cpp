@@ -17,7 +17,7 @@
 #include "supervisor/cli/environment.hpp"
 #include "supervisor/cli/terminal.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -170,8 +170,8 @@ Expected<std::vector<Endpoint>, Failure> find_daemons(const std::string& host,
   return std::move(*nodes);
 }
 
-runtime::StatusRequest status_as_json() {
-  runtime::StatusRequest request;
+daemon::StatusRequest status_as_json() {
+  daemon::StatusRequest request;
   request.verb = "status";
   request.json = true;
   return request;
@@ -186,8 +186,8 @@ Expected<Remote, Failure> Remote::open(std::vector<Endpoint> daemons, const std:
                 std::move(daemons));
 }
 
-std::optional<runtime::StatusReply> Remote::ask(const runtime::StatusRequest& request,
-                                                std::string& why) {
+std::optional<daemon::StatusReply> Remote::ask(const daemon::StatusRequest& request,
+                                               std::string& why) {
   const bool known = asked_.port != 0;
   auto answers = client_->ask(known ? std::vector<Endpoint>{asked_} : daemons_, request, 1);
   if (!answers.front().reply && known) {
@@ -208,7 +208,7 @@ std::optional<runtime::StatusReply> Remote::ask(const runtime::StatusRequest& re
   return answers.front().reply;
 }
 
-void Survey::add(const runtime::StatusReply& reply) {
+void Survey::add(const daemon::StatusReply& reply) {
   auto view = view_from_json(reply.body);
   const auto same = [&](const View& other) { return other.self == view->self; };
   if (!view || std::any_of(views.begin(), views.end(), same))
@@ -240,4 +240,4 @@ Survey Remote::survey(Survey known) {
   return known;
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -8,7 +8,7 @@
 #include "supervisor/cli/gossip_client.hpp"
 #include "supervisor/cli/view.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 constexpr int kExitUnreachable = 3;
 constexpr int kExitUsage = 64;
@@ -46,7 +46,7 @@ struct Survey {
   std::vector<std::string> silent;
   int exit = kExitUnreachable;  // exit code of the healthiest view
 
-  void add(const runtime::StatusReply& reply);
+  void add(const daemon::StatusReply& reply);
 };
 
 class Remote {
@@ -56,7 +56,7 @@ class Remote {
 
   // Asks the daemon that answered last. If it is silent, asks all others, and returns the first
   // answer.
-  std::optional<runtime::StatusReply> ask(const runtime::StatusRequest& request, std::string& why);
+  std::optional<daemon::StatusReply> ask(const daemon::StatusRequest& request, std::string& why);
   const Endpoint& asked() const { return asked_; }
   // Restricts later requests to the daemon that answered last.
   void stay() { daemons_ = {asked_}; }
@@ -75,6 +75,6 @@ class Remote {
 };
 
 // The request for the status as JSON.
-runtime::StatusRequest status_as_json();
+daemon::StatusRequest status_as_json();
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -4,7 +4,7 @@
 #include <set>
 #include <utility>
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -106,4 +106,4 @@ std::vector<std::string> Roster::without_address() const {
   return {unknown.begin(), unknown.end()};
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -9,7 +9,7 @@
 
 #include "supervisor/cli/view.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 class Roster {
  public:
@@ -40,4 +40,4 @@ class Roster {
   std::map<Endpoint, Entry> entries_;
 };
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -12,7 +12,7 @@
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/daemon/status/round_trips.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -49,7 +49,7 @@ Failure router_failure(int error) {
 }  // namespace
 
 Expected<std::string, Failure> list_round_trips(const Ask& ask,
-                                                const runtime::StatusRequest& request,
+                                                const daemon::StatusRequest& request,
                                                 const RouterPaths& paths) {
   std::optional<Duration> counted_for;
   if (!request.args.empty()) {
@@ -69,7 +69,7 @@ Expected<std::string, Failure> list_round_trips(const Ask& ask,
                 reply ? "fluxpgd has no status yet; try again when it has started." : why});
 
   const auto only_note = [&](const std::string& note) {
-    return runtime::render_crossings({view->self, {}, note}, request);
+    return daemon::render_crossings({view->self, {}, note}, request);
   };
   const bool is_off = ::access(paths.mark.c_str(), F_OK) != 0 && errno == ENOENT;
   if (is_off)
@@ -81,7 +81,7 @@ Expected<std::string, Failure> list_round_trips(const Ask& ask,
         " runs the primary, so the statements of its clients do not cross the network.");
 
   std::string question = "round-trips";
-  std::string period = runtime::Crossings{}.period;
+  std::string period = daemon::Crossings{}.period;
   if (counted_for) {
     const auto mark = ask_console(paths.console, "mark\n");
     if (!mark)
@@ -92,11 +92,11 @@ Expected<std::string, Failure> list_round_trips(const Ask& ask,
   const auto answer = ask_console(paths.console, question + "\n");
   if (!answer)
     return unexpected(router_failure(answer.error()));
-  const auto crossings = runtime::crossings_from(view->self, *answer, period);
+  const auto crossings = daemon::crossings_from(view->self, *answer, period);
   if (!crossings)
     return unexpected(
         Failure{kExitUnreachable, "The router's answer is cut off or not understood; try again."});
-  return runtime::render_crossings(*crossings, request);
+  return daemon::render_crossings(*crossings, request);
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -8,7 +8,7 @@
 
 #include "supervisor/cli/verbs.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 struct RouterPaths {
   std::string mark = FLUXPG_LOCAL_READS_MARK;
@@ -17,7 +17,7 @@ struct RouterPaths {
 
 // Returns what to print. `ask` must lead to the daemon of this container.
 Expected<std::string, Failure> list_round_trips(const Ask& ask,
-                                                const runtime::StatusRequest& request,
+                                                const daemon::StatusRequest& request,
                                                 const RouterPaths& paths = {});
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -6,7 +6,7 @@
 
 #include <memory>
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -60,4 +60,4 @@ std::optional<bool> ask_yes(const std::string& question) {
   return answer == "y" || answer == "Y" || answer == "yes";
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

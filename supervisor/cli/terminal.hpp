@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 // Prints the text, and a line break if it does not end with one.
 void print(std::FILE* to, const std::string& text);
@@ -14,4 +14,4 @@ std::optional<std::string> ask_secret(const std::string& question);
 // True if the person types y or yes. nullopt: there is no terminal.
 std::optional<bool> ask_yes(const std::string& question);
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

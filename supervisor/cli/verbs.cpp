@@ -10,11 +10,11 @@
 #include "supervisor/cli/events.hpp"
 #include "supervisor/cli/terminal.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
-using runtime::StatusRequest;
+using daemon::StatusRequest;
 
 std::string now_utc() {
   const std::time_t now = ::time(nullptr);
@@ -53,7 +53,7 @@ int follow(const Ask& ask, StatusRequest request) {
       return fail({kExitUnreachable, why + (began ? goes_on : "")});
     if (reply) {
       silent = 0;
-      const bool over = reply->exit != runtime::kUnderWay;
+      const bool over = reply->exit != daemon::kUnderWay;
       // As JSON, only the result is printed, so that the output is one object.
       if (over || (!request.json && reply->body != before))
         print(over && reply->exit != 0 && !request.json ? stderr : stdout, reply->body);
@@ -146,4 +146,4 @@ std::optional<int> confirm(Remote& remote, const StatusRequest& change, bool yes
   return answer ? 1 : kExitUsage;
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

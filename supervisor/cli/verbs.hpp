@@ -7,16 +7,16 @@
 
 #include "supervisor/cli/remote.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 // Sends a request to a daemon. Without an answer, `why` says in one sentence what is wrong.
-using Ask = std::function<std::optional<runtime::StatusReply>(const runtime::StatusRequest&,
-                                                              std::string& why)>;
+using Ask = std::function<std::optional<daemon::StatusReply>(const daemon::StatusRequest&,
+                                                             std::string& why)>;
 
-int once(const Ask& ask, const runtime::StatusRequest& request);
+int once(const Ask& ask, const daemon::StatusRequest& request);
 // Waits until a leave, a switchover or a restart has ended. Prints a line each time it waits for
 // something else.
-int follow(const Ask& ask, runtime::StatusRequest request);
+int follow(const Ask& ask, daemon::StatusRequest request);
 // Prints a line for each change in the cluster, until Ctrl-C. With `json`, prints the whole new
 // status instead.
 int watch(const Ask& ask, bool json);
@@ -25,6 +25,6 @@ int compare_all(const Survey& survey, bool json);
 
 // Names the node that a change from another machine affects, and asks for confirmation. Returns an
 // exit code if the change must not be made.
-std::optional<int> confirm(Remote& remote, const runtime::StatusRequest& change, bool yes);
+std::optional<int> confirm(Remote& remote, const daemon::StatusRequest& change, bool yes);
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -8,7 +8,7 @@
 
 #include "base/search.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 namespace {
 
@@ -210,4 +210,4 @@ std::string compare(const std::vector<View>& views) {
   return text;
 }
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -8,7 +8,7 @@
 
 #include "base/endpoint.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 
 // A membership change that the remover has decided.
 struct Decision {
@@ -60,4 +60,4 @@ std::string compare(const std::vector<View>& views);
 // True if all views have the same live members, the same etcd cluster and the same primary.
 bool agree(const std::vector<View>& views);
 
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -96,7 +96,7 @@ Names metric_names(const std::string& text) {
 }
 
 TEST(Compatibility, MetricsKeepNameTypeAndLabels) {
-  using namespace runtime::metrics;
+  using namespace daemon::metrics;
   Readings readings = backup_readings(full_status());
   for (const Readings& part : {postgres_readings({std::vector<std::string>(8, "0")}), pool_readings({}, {{"0", "0", "0", "0"}})})
     readings.insert(readings.end(), part.begin(), part.end());
@@ -114,7 +114,7 @@ TEST(Compatibility, DaemonStillNamesEachCounterAndEvent) {
   std::string code;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(in_repository("supervisor"))) {
     const std::filesystem::path& path = entry.path();
-    if (path.string().ends_with("pp") && path.parent_path().filename() != "report") code += runtime::read_file(path).value();
+    if (path.string().ends_with("pp") && path.parent_path().filename() != "report") code += daemon::read_file(path).value();
   }
   const auto says = [&code](const std::string& text) { return code.find('"' + text + '"') != std::string::npos; };
   auto named = counters_of_last_release();
@@ -130,12 +130,12 @@ TEST(Compatibility, DaemonStillNamesEachCounterAndEvent) {
 }
 
 TEST(Compatibility, JournalsOpenAndPrintAsBefore) {
-  timeline::Timeline merged;
+  daemon::timeline::Timeline merged;
   for (const Sample& sample : samples_of("journal")) {
-    runtime::events::Journal journal;
+    daemon::events::Journal journal;
     journal.load(sample.text);
     EXPECT_EQ(journal.stored(), sample.text) << sample.path;
-    ASSERT_TRUE(merged.take({0, timeline::reply_head(sample.commit, "1", 0) + journal.lines_since(0)}, 0));
+    ASSERT_TRUE(merged.take({0, daemon::timeline::reply_head(sample.commit, "1", 0) + journal.lines_since(0)}, 0));
   }
   Names now;
   add_fields(json::parse(merged.json()), "", now);

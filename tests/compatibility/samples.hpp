@@ -27,7 +27,7 @@ inline std::vector<Sample> samples_of(const std::string& kind) {
   for (const auto& entry : std::filesystem::recursive_directory_iterator(in_repository("tests/compatibility/samples"))) {
     const std::filesystem::path& path = entry.path();
     if (path.parent_path().filename() != kind) continue;
-    found.push_back({path.parent_path().parent_path().filename(), path.stem(), path, runtime::read_file(path).value()});
+    found.push_back({path.parent_path().parent_path().filename(), path.stem(), path, daemon::read_file(path).value()});
   }
   EXPECT_FALSE(found.empty()) << "no sample of " << kind;
   return found;

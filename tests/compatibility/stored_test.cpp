@@ -37,10 +37,10 @@ TEST(Compatibility, StateFilesKeepTheirContent) {
   for (const Sample& sample : samples_of("state")) {
     SCOPED_TRACE(sample.path);
     const json old = json::parse(sample.text);
-    const auto state = runtime::load_state(sample.path, old.at("app"));
+    const auto state = daemon::load_state(sample.path, old.at("app"));
     ASSERT_TRUE(state) << state.error();
     EXPECT_EQ(supervisor::to_text(state->life), sample.first_word());
-    const json now = json::parse(runtime::state_to_json(*state));
+    const json now = json::parse(daemon::state_to_json(*state));
     if (old.at("format") == 1) {
       expect_converted_from_format_1(old, now);
     } else {
@@ -55,7 +55,7 @@ TEST(Compatibility, EverySettingIsStillAccepted) {
     std::string text = sample.text;
     while (text.find("***") != std::string::npos) text.replace(text.find("***"), 3, "in-place-of-a-hidden-secret");
     scratch.write("fluxpg.yml", text);
-    const auto loaded = runtime::load_settings(scratch / "fluxpg.yml", [](const std::string&) { return std::nullopt; });
+    const auto loaded = daemon::load_settings(scratch / "fluxpg.yml", [](const std::string&) { return std::nullopt; });
     ASSERT_TRUE(loaded) << sample.path << ": " << loaded.error();
     EXPECT_EQ(loaded->settings.app, "shop");
   }

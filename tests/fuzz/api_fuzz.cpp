@@ -26,7 +26,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   CHECK(instances ? *instances >= 1 && *instances <= 100 : fuzz::is_one_line(instances.error().detail));
   const auto address = discovery::parse_hostinfo(200, body);
   CHECK(address ? is_ipv4(*address) : fuzz::is_one_line(address.error()));
-  const std::string published = runtime::published_secret(std::string(body));
+  const std::string published = daemon::published_secret(std::string(body));
   CHECK(published.empty() || fuzz::is_one_line(published));
   return 0;
 }

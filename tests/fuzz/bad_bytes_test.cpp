@@ -8,7 +8,7 @@
 #include "supervisor/daemon/status/status_protocol.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 using testing::HasSubstr;
@@ -56,4 +56,4 @@ TEST(BadBytes, StatusRefusesNumbersThatDoNotFit) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -20,7 +20,7 @@ std::string as_file(const std::string& text) {
 
 void load(const std::string& file, const std::string& variables) {
   const std::string lines = "\n" + variables + "\n";
-  const auto loaded = runtime::load_settings(file, [&](const std::string& name) -> std::optional<std::string> {
+  const auto loaded = daemon::load_settings(file, [&](const std::string& name) -> std::optional<std::string> {
     const std::size_t found = lines.find("\n" + name + "=");
     if (found == std::string::npos) return std::nullopt;
     const std::size_t start = found + name.size() + 2;
@@ -35,7 +35,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   const std::string text(reinterpret_cast<const char*>(data), size);
   load(as_file(text), "");
   load("", text);
-  const auto parameters = runtime::postgres_settings(" " + text);  // with the space it is never a path
+  const auto parameters = daemon::postgres_settings(" " + text);  // with the space it is never a path
   CHECK(parameters ? !parameters->contains("synchronous_standby_names") : fuzz::is_one_line(parameters.error()));
   return 0;
 }

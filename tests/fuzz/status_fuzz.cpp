@@ -9,13 +9,13 @@ using namespace fluxpg;
 
 namespace {
 
-void check_delivery(const runtime::StatusReply& reply) {
+void check_delivery(const daemon::StatusReply& reply) {
   std::string line;
-  for (const gossip::StatusLine& part : runtime::to_messages({}, reply)) {
+  for (const gossip::StatusLine& part : daemon::to_messages({}, reply)) {
     CHECK(wire::decode(wire::encode(part)));
     line += part.text;
   }
-  CHECK(runtime::reply_from_line(line) == reply);
+  CHECK(daemon::reply_from_line(line) == reply);
 }
 
 }  // namespace
@@ -23,10 +23,10 @@ void check_delivery(const runtime::StatusReply& reply) {
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   static const supervisor::NodeStatus kStatus = report::degraded();
   const std::string line(reinterpret_cast<const char*>(data), size);
-  if (const auto reply = runtime::reply_from_line(line)) check_delivery(*reply);
-  const auto request = runtime::request_from_line(line);
+  if (const auto reply = daemon::reply_from_line(line)) check_delivery(*reply);
+  const auto request = daemon::request_from_line(line);
   if (!request) return 0;
-  CHECK(runtime::request_from_line(to_line(*request)) == request);
-  check_delivery(runtime::answer(*request, kStatus, report::kVerifier, [&](const auto&) { CHECK(!only_reads(*request)); }));
+  CHECK(daemon::request_from_line(to_line(*request)) == request);
+  check_delivery(daemon::answer(*request, kStatus, report::kVerifier, [&](const auto&) { CHECK(!only_reads(*request)); }));
   return 0;
 }

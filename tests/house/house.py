@@ -202,6 +202,16 @@ def folders(root, _build):
             yield folder, 1, f"holds {count} files, {plan.MAX_FILES} are allowed"
 
 
+def namespaces(root, _build):
+    """Within fluxpg, a file opens the namespace of one of its folders. Others may be nested in that one."""
+    for name, text in files(root, ".hpp", ".cpp"):
+        allowed = {plan.NAMESPACES.get(folder, folder.replace("-", "_")) for folder in name.split("/")[:-1]}
+        for line, words in enumerate(cpp.code(text).split("\n"), 1):
+            opened = re.match(r"namespace fluxpg::(\w+)", words)
+            if opened and not name.startswith("tests/") and opened[1] not in allowed | plan.FOREIGN_NAMESPACES.get(name, {"embedded"}):
+                yield name, line, f"opens the namespace {opened[1]}, which is the name of none of its folders"
+
+
 def product(root):
     """Simulator and harness are left out: a scenario says which sentence it expects."""
     return {name: text for name, text in files(root) if name.split("/")[0] in plan.PRODUCT and not name.endswith(".md")}
@@ -240,7 +250,8 @@ def symbols(root, build):
 
 
 CHECKS = {check.__name__: check
-          for check in (arrows, circles, lengths, purity, pages, messages, problems, folders, contract, sentences, symbols)}
+          for check in (arrows, circles, lengths, purity, pages, messages, problems, folders, namespaces, contract, sentences,
+                        symbols)}
 
 
 def main():

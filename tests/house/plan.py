@@ -61,9 +61,13 @@ ARROWS = {
                        "supervisor/daemon/status/report/text.hpp",
                        *(f"supervisor/daemon/os/{name}.hpp" for name in ("descriptor", "files", "json", "log_tail"))],
     "simulation": [*FACTS, *AGENT, "supervisor/daemon/status/report"],
-    "simulation/containers": ["simulation", "base/http"],
-    "simulation/harness": ["simulation", "simulation/containers"],
+    "simulation/harness/containers": ["simulation", "base/http"],
+    "simulation/harness": ["simulation", "simulation/harness/containers"],
 }
+
+NAMESPACES = {"etcdctl-adapter": "etcd"}  # of the folders whose name would make a poor one
+# nlohmann/json looks for the conversion of a type in the namespace of that type.
+FOREIGN_NAMESPACES = {"supervisor/daemon/postgres/upgrade/formats.cpp": {"gossip"}}
 
 PRODUCT = ["base", "gossip", "discovery", "etcdctl-adapter", "supervisor", "database", "docker"]
 

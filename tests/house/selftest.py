@@ -180,6 +180,10 @@ class Checks(unittest.TestCase):
 
     # contract, sentences
 
+    def test_a_namespace_has_the_name_of_a_folder(self):
+        self.accepted("namespaces", {"gossip/wire/a.cpp": "namespace fluxpg::wire::detail {\n}\nnamespace fluxpg::gossip {\n}\n"})
+        self.refused("namespaces", {"gossip/wire/a.cpp": "namespace fluxpg::codec {\n}\n"}, "opens the namespace codec")
+
     def test_a_shared_fact_is_written_once(self):
         contract = {"database/tools/fluxpg/contract.py": 'RUN = "/run/pool"\nHOLD = f"{RUN}/hold"\nFROM = "127.0.0.2"\n'}
         self.accepted("contract", {**contract, "supervisor/a.cpp": '// in /run/pool\nf("/run/pools", "127.0.0.25", FLUXPG_HOLD);\n'})

@@ -326,7 +326,7 @@ TEST(Upgrade, OldVersionStaysAWeekIfThereIsRoom) {
   run.sim.run_for(minutes(3));
   run.on_all([&](std::size_t i) { EXPECT_EQ(run.node(i).old_version.has_value(), i != (leader + 1) % 3) << i; });
 
-  run.database().dump_and_grow(0, 1000 * runtime::vitals::kMb);
+  run.database().dump_and_grow(0, 1000 * supervisor::health::kMb);
   run.sim.run_for(minutes(2));
   run.on_all([&](std::size_t i) { EXPECT_EQ(run.node(i).old_version.has_value(), i == (leader + 2) % 3) << i; });
 }

@@ -77,7 +77,7 @@ Finding lateness(Check check, const std::string& what, const char* cure) {
 }
 
 void start_checks(Examination& all, const Request& request,
-                  const std::optional<runtime::Settings>& settings, const Tell& tell) {
+                  const std::optional<daemon::Settings>& settings, const Tell& tell) {
   all.start(lateness(Check::kVolumes, "A volume does not answer", "Check the host's disk"),
             [&tell] { check_volumes(tell); });
   all.start(std::nullopt, [&] { check_daemon(request.socket, tell); });
@@ -91,8 +91,8 @@ void start_checks(Examination& all, const Request& request,
             [&] { check_network(*settings, tell); });
 }
 
-void start_report(Examination& all, const Request& request, const runtime::Variables& variables,
-                  const std::optional<runtime::Settings>& settings) {
+void start_report(Examination& all, const Request& request, const daemon::Variables& variables,
+                  const std::optional<daemon::Settings>& settings) {
   int places = 0;
   const auto add = [&](std::function<Section()> make) {
     all.start(std::nullopt, [&all, place = places++, make = std::move(make)] {
@@ -104,10 +104,10 @@ void start_report(Examination& all, const Request& request, const runtime::Varia
   add([&] { return names_of_variables(variables, settings.has_value()); });
   add([&request] { return outline_of_status(request.socket); });
   add([&request] { return outline_of_events(request.socket); });
-  for (const std::string& program : ctl::logging_programs())
+  for (const std::string& program : cli::logging_programs())
     add([&program] { return outline_of_log(program); });
   all.start(std::nullopt, [&] {
-    runtime::Settings own = settings.value_or(runtime::Settings{});
+    daemon::Settings own = settings.value_or(daemon::Settings{});
     continue_with(read_kept_secrets(own), own);
     all.change([&own](Results& results) { results.kept_secrets = all_secrets(own); });
   });
@@ -145,7 +145,7 @@ void withhold_remedies_of_consequences(std::vector<Finding>& findings) {
 
 // Other hosts and programs choose parts of these texts.
 std::string as_sentence(const std::string& text) {
-  const std::string plain = timeline::plain(text, kLongestSentence);
+  const std::string plain = daemon::timeline::plain(text, kLongestSentence);
   return plain.empty() || std::string_view(".?]").find(plain.back()) != std::string_view::npos
              ? plain
              : plain + ".";
@@ -158,7 +158,7 @@ void redact(Results& results, const SecretFilter& filter) {
   }
   for (auto& [place, section] : results.sections) {
     for (std::string& line : section.lines)
-      line = timeline::plain(filter(line), kLongestSentence);
+      line = daemon::timeline::plain(filter(line), kLongestSentence);
   }
 }
 
@@ -212,14 +212,14 @@ std::string results_as_json(const Results& results, std::size_t failures) {
 void run(const Request& request) {
   if (::access(FLUXPG_DAEMON_CONFIG, F_OK) != 0 || ::geteuid() != 0)
     std::_Exit(
-        ctl::fail({ctl::kExitUsage, "Run `fluxpgctl doctor` as root in the container of a node."}));
-  const runtime::Variables variables = runtime::clean_own_environment();
-  ctl::shorten_name_lookups();
+        cli::fail({cli::kExitUsage, "Run `fluxpgctl doctor` as root in the container of a node."}));
+  const daemon::Variables variables = daemon::clean_own_environment();
+  cli::shorten_name_lookups();
   Examination all;
   const Tell tell = [&all](Finding finding) {
     all.change([&finding](Results& results) { results.findings.push_back(std::move(finding)); });
   };
-  const std::optional<runtime::Settings> settings = check_variables(variables, tell);
+  const std::optional<daemon::Settings> settings = check_variables(variables, tell);
   start_checks(all, request, settings, tell);
   if (request.reports)
     start_report(all, request, variables, settings);
@@ -231,7 +231,7 @@ void run(const Request& request) {
     redact(results, SecretFilter(variables, settings.has_value(), results.kept_secrets));
   const auto failures = static_cast<std::size_t>(
       std::ranges::count(results.findings, Outcome::kFailed, &Finding::outcome));
-  ctl::print(stdout, request.json ? results_as_json(results, failures)
+  cli::print(stdout, request.json ? results_as_json(results, failures)
                                   : results_as_text(results, request, failures));
   std::fflush(stdout);
   std::_Exit(failures == 0 ? 0 : 1);

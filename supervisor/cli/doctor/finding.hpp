@@ -48,7 +48,7 @@ struct Finding {
   std::string for_report = {};
 };
 
-inline Finding failure(Check check, const runtime::Advice& advice) {
+inline Finding failure(Check check, const daemon::Advice& advice) {
   return {check, Outcome::kFailed, advice.cause, advice.cure};
 }
 

@@ -37,15 +37,15 @@ std::string why_not_lasting(const std::string& folder) {
   constexpr std::size_t kAnonymousName = 64;
   std::string deepest;
   std::string why;
-  std::istringstream mounts(runtime::read_file("/proc/self/mountinfo").value_or(""));
+  std::istringstream mounts(daemon::read_file("/proc/self/mountinfo").value_or(""));
   for (std::string line; std::getline(mounts, line);) {
-    const std::vector<std::string> fields = runtime::spelling::words(line, " ");
+    const std::vector<std::string> fields = daemon::spelling::words(line, " ");
     if (fields.size() <= kMountPoint || !(folder + "/").starts_with(fields[kMountPoint] + "/"))
       continue;
     if (fields[kMountPoint].size() < deepest.size())
       continue;
     deepest = fields[kMountPoint];
-    const std::vector<std::string> root = runtime::spelling::words(fields[kRoot], "/");
+    const std::vector<std::string> root = daemon::spelling::words(fields[kRoot], "/");
     const bool is_anonymous = root.size() >= 2 && root.back() == "_data" &&
                               root[root.size() - 2].size() == kAnonymousName;
     why = is_anonymous                                  ? "it is a volume without a name"
@@ -57,7 +57,7 @@ std::string why_not_lasting(const std::string& folder) {
 
 // The file has no name, so nothing is left behind, and the folder stays empty for a clone.
 int error_of_writing(const std::string& folder) {
-  const runtime::Descriptor file(::open(folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
+  const daemon::Descriptor file(::open(folder.c_str(), O_TMPFILE | O_WRONLY | O_CLOEXEC, 0600));
   if (!file)
     return errno == EOPNOTSUPP ? 0 : errno;
   const std::string page(8192, '\0');
@@ -68,7 +68,7 @@ Finding examine_volume(const std::string& folder) {
   const auto found = [](Outcome outcome, const std::string& text, const char* cure) {
     return Finding{Check::kVolumes, outcome, text, cure};
   };
-  const TimePoint began = ctl::boot_now();
+  const TimePoint began = cli::boot_now();
   struct statvfs space {};
   if (const int error = ::statvfs(folder.c_str(), &space) != 0 ? errno : error_of_writing(folder);
       error != 0) {
@@ -77,7 +77,7 @@ Finding examine_volume(const std::string& folder) {
                  is_full ? "Free space there, or enlarge the disk, which is hdd on Flux"
                          : "Mount that volume for writing. If it is, check its disk");
   }
-  const Duration took = ctl::boot_now() - began;
+  const Duration took = cli::boot_now() - began;
   const std::uint64_t free = std::uint64_t{space.f_bavail} * space.f_frsize;
   if (free < kLeastFreeBytes) {
     return found(Outcome::kFailed, folder + " has only " + std::to_string(free >> 20) + " MB free",
@@ -98,7 +98,7 @@ Finding examine_volume(const std::string& folder) {
 
 std::string cure_of_variable(const std::string& name) {
   std::string cure = "Correct that variable, and start the container again";
-  for (const runtime::Row& row : runtime::table()) {
+  for (const daemon::Row& row : daemon::table()) {
     if (row.env == name)
       cure.append(". Its meaning: ").append(row.help);
   }
@@ -109,8 +109,8 @@ std::string cure_of_variable(const std::string& name) {
 Finding silence_of_daemon(const std::string& why) {
   constexpr std::string_view kError = " error ";
   const std::string cause = "fluxpgd does not answer";
-  const std::vector<ctl::LogLine> lines =
-      ctl::ProgramLog("fluxpgd", FLUXPG_LOGS, "").read(16 << 10);
+  const std::vector<cli::LogLine> lines =
+      cli::ProgramLog("fluxpgd", FLUXPG_LOGS, "").read(16 << 10);
   for (std::size_t i = lines.size() - std::min<std::size_t>(lines.size(), 2); i < lines.size();
        ++i) {
     const std::size_t at = lines[i].text.find(kError);
@@ -132,26 +132,26 @@ Output output_of(const char* command) {
     return {false, std::strerror(errno)};
   std::string text(64 << 10, '\0');
   text.resize(std::fread(text.data(), 1, text.size(), pipe));
-  return {::pclose(pipe) == 0, runtime::spelling::trimmed(text)};
+  return {::pclose(pipe) == 0, daemon::spelling::trimmed(text)};
 }
 
-std::optional<runtime::Settings> check_variables(const runtime::Variables& variables,
-                                                 const Tell& tell) {
+std::optional<daemon::Settings> check_variables(const daemon::Variables& variables,
+                                                const Tell& tell) {
   // Such a sentence begins with the variable's name, and may go on with its value.
   const auto found = [&tell](Outcome outcome, const std::string& sentence) {
     tell({Check::kVariables, outcome, sentence,
           cure_of_variable(sentence.substr(0, sentence.find(' '))), own_words(sentence)});
   };
-  const std::vector<std::string> warnings = runtime::variable_warnings(variables);
+  const std::vector<std::string> warnings = daemon::variable_warnings(variables);
   for (const std::string& warning : warnings)
     found(Outcome::kWarning, warning);
   const auto loaded =
-      runtime::load_settings(FLUXPG_DAEMON_CONFIG, runtime::environment_of(variables));
+      daemon::load_settings(FLUXPG_DAEMON_CONFIG, daemon::environment_of(variables));
   if (!loaded) {
     found(Outcome::kFailed, loaded.error());
     return std::nullopt;
   }
-  const auto parameters = runtime::postgres_settings(loaded->settings.postgres_settings);
+  const auto parameters = daemon::postgres_settings(loaded->settings.postgres_settings);
   if (!parameters)
     found(Outcome::kWarning, "POSTGRES_SETTINGS is not used: " + parameters.error());
   if (parameters && warnings.empty())
@@ -161,12 +161,12 @@ std::optional<runtime::Settings> check_variables(const runtime::Variables& varia
 
 void check_volumes(const Tell& tell) {
   tell(examine_volume(FLUXPG_ETCD_VOLUME));
-  const std::string data = ctl::data_directory_in_use();
-  tell(examine_volume(runtime::is_there(data) ? data : FLUXPG_DATA_VOLUME));
+  const std::string data = cli::data_directory_in_use();
+  tell(examine_volume(daemon::is_there(data) ? data : FLUXPG_DATA_VOLUME));
 }
 
 void check_backups(const Tell& tell) {
-  if (!runtime::is_there(FLUXPG_BACKUP_SETTINGS))
+  if (!daemon::is_there(FLUXPG_BACKUP_SETTINGS))
     return tell({Check::kBackups, Outcome::kSkipped, "No backup repository is set up"});
   const Output output = output_of("timeout -k 1 20 /usr/local/bin/backup reach");
   if (output.succeeded)
@@ -181,38 +181,38 @@ void check_backups(const Tell& tell) {
 
 void check_daemon(const std::string& socket, const Tell& tell) {
   std::string why;
-  auto reply = ctl::ask(socket, ctl::status_as_json(), why);
+  auto reply = cli::ask(socket, cli::status_as_json(), why);
   // A busy daemon may need longer than one question waits.
   if (!reply)
-    reply = ctl::ask(socket, ctl::status_as_json(), why);
+    reply = cli::ask(socket, cli::status_as_json(), why);
   const nlohmann::json status = nlohmann::json::parse(reply ? reply->body : "", nullptr, false);
   if (!status.is_object())
     return tell(silence_of_daemon(why));
   tell({Check::kDaemon, Outcome::kOk, "fluxpgd answers"});
 
-  const bool is_healthy = runtime::text_at(status, "health") == "healthy";
+  const bool is_healthy = daemon::text_at(status, "health") == "healthy";
   if (is_healthy)
     tell({Check::kCluster, Outcome::kOk, "The cluster is healthy"});
   for (const nlohmann::json& condition : status.value("conditions", nlohmann::json::array())) {
-    const std::string code = runtime::text_at(condition, "code");
+    const std::string code = daemon::text_at(condition, "code");
     if (code == "variable-unused")
       continue;  // check_variables() tells it
-    const std::string text = runtime::text_at(condition, "text");
+    const std::string text = daemon::text_at(condition, "text");
     const Outcome outcome =
-        runtime::text_at(condition, "severity") == "warning" ? Outcome::kWarning : Outcome::kFailed;
-    const std::string without_text = runtime::text_at(condition, "node") + " [" + code + "]";
-    tell({Check::kCluster, outcome, text + " [" + code + "]", runtime::text_at(condition, "remedy"),
-          quotes_nothing(code) ? "" : runtime::spelling::trimmed(without_text)});
+        daemon::text_at(condition, "severity") == "warning" ? Outcome::kWarning : Outcome::kFailed;
+    const std::string without_text = daemon::text_at(condition, "node") + " [" + code + "]";
+    tell({Check::kCluster, outcome, text + " [" + code + "]", daemon::text_at(condition, "remedy"),
+          quotes_nothing(code) ? "" : daemon::spelling::trimmed(without_text)});
   }
   // A healthy node has lasting activities too, such as that of a spare one.
   if (is_healthy)
     return;
   for (const nlohmann::json& doing : status.value("doing", nlohmann::json::array())) {
-    const std::string waits_for = runtime::text_at(doing, "waits_for");
+    const std::string waits_for = daemon::text_at(doing, "waits_for");
     if (waits_for.empty())
       continue;
     const std::string what =
-        "Under way: " + own_words(runtime::text_at(doing, "what")) + ". It waits for: ";
+        "Under way: " + own_words(daemon::text_at(doing, "what")) + ". It waits for: ";
     tell({Check::kCluster, Outcome::kWarning, what + waits_for, "", what + own_words(waits_for)});
   }
 }

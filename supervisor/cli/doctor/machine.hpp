@@ -9,8 +9,8 @@
 namespace fluxpg::doctor {
 
 // Returns the settings, unless the daemon would refuse them.
-std::optional<runtime::Settings> check_variables(const runtime::Variables& variables,
-                                                 const Tell& tell);
+std::optional<daemon::Settings> check_variables(const daemon::Variables& variables,
+                                                const Tell& tell);
 void check_volumes(const Tell& tell);
 void check_backups(const Tell& tell);
 // Also tells the problems that the daemon knows.

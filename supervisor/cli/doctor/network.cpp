@@ -23,11 +23,11 @@ constexpr Duration kApiAnswersWithin = seconds(8);
 using Addresses = std::set<std::string>;
 
 // With NODES, the daemon finds its entry with the help of the others, so only it knows.
-std::string address_in_nodes(const runtime::Settings& settings, const Tell& tell) {
+std::string address_in_nodes(const daemon::Settings& settings, const Tell& tell) {
   std::string why;
-  const auto reply = ctl::ask(settings.status_socket, ctl::status_as_json(), why);
-  const auto view = reply ? ctl::view_from_json(reply->body) : std::nullopt;
-  for (const ctl::Member& member : view ? view->members : std::vector<ctl::Member>()) {
+  const auto reply = cli::ask(settings.status_socket, cli::status_as_json(), why);
+  const auto view = reply ? cli::view_from_json(reply->body) : std::nullopt;
+  for (const cli::Member& member : view ? view->members : std::vector<cli::Member>()) {
     const auto endpoint = endpoint_from_text(member.address);
     if (member.name != view->self || !endpoint)
       continue;
@@ -45,13 +45,13 @@ std::string address_in_nodes(const runtime::Settings& settings, const Tell& tell
 }
 
 // Empty if it is not known.
-std::string find_own_address(const runtime::Settings& settings, const Tell& tell) {
+std::string find_own_address(const daemon::Settings& settings, const Tell& tell) {
   if (!settings.nodes.empty() && settings.advertise_address.empty())
     return address_in_nodes(settings, tell);
   discovery::AddressSources sources{settings.advertise_address, settings.flux_node_host_ip,
                                     std::nullopt};
   if (sources.advertise.empty()) {
-    const http::Result answer = ctl::http_get(settings.hostinfo_url, kHostAnswersWithin);
+    const http::Result answer = cli::http_get(settings.hostinfo_url, kHostAnswersWithin);
     using Told = Expected<std::string, std::string>;
     sources.hostinfo = answer ? discovery::parse_hostinfo(answer->status, answer->body)
                               : Told(unexpected(answer.error().message));
@@ -66,10 +66,10 @@ std::string find_own_address(const runtime::Settings& settings, const Tell& tell
   return own->address;
 }
 
-Addresses addresses_in_nodes(const runtime::Settings& settings, const Tell& tell) {
-  std::map<std::string, std::future<Expected<std::vector<Endpoint>, ctl::Failure>>> lookups;
-  for (const std::string& entry : runtime::spelling::words(settings.nodes, ","))
-    lookups[entry] = std::async(ctl::find_host, entry);
+Addresses addresses_in_nodes(const daemon::Settings& settings, const Tell& tell) {
+  std::map<std::string, std::future<Expected<std::vector<Endpoint>, cli::Failure>>> lookups;
+  for (const std::string& entry : daemon::spelling::words(settings.nodes, ","))
+    lookups[entry] = std::async(cli::find_host, entry);
   Addresses found;
   for (auto& [entry, lookup] : lookups) {
     const auto endpoints = lookup.get();
@@ -83,7 +83,7 @@ Addresses addresses_in_nodes(const runtime::Settings& settings, const Tell& tell
     }
   }
   tell({Check::kList, Outcome::kOk,
-        "NODES has " + runtime::spelling::joined({found.begin(), found.end()}, ", ")});
+        "NODES has " + daemon::spelling::joined({found.begin(), found.end()}, ", ")});
   return found;
 }
 
@@ -97,10 +97,10 @@ void compare_with_date(const http::Result& answer, const Tell& tell) {
 }
 
 // One of the URLs must work. A failure of the others is only a warning.
-Addresses addresses_on_flux(const runtime::Settings& settings,
+Addresses addresses_on_flux(const daemon::Settings& settings,
                             const std::shared_future<std::string>& own, const Tell& tell) {
   const auto ask = [&settings](const std::string& url, const char* route) {
-    return std::async(std::launch::async, ctl::http_get,
+    return std::async(std::launch::async, cli::http_get,
                       discovery::question_url(url, route, settings.app), kApiAnswersWithin);
   };
   std::vector<std::future<http::Result>> lists;
@@ -110,7 +110,7 @@ Addresses addresses_on_flux(const runtime::Settings& settings,
     specifications.push_back(ask(url, "appspecifications"));
   }
   Addresses found;
-  std::vector<runtime::Advice> faults;
+  std::vector<daemon::Advice> faults;
   std::string specification;
   for (std::size_t i = 0; i < lists.size(); ++i) {
     const http::Result result = lists[i].get();
@@ -119,7 +119,7 @@ Addresses addresses_on_flux(const runtime::Settings& settings,
     const discovery::Answer answer =
         discovery::answer_of(result, settings.app, settings.flux_urls[i], {});
     const auto* good = std::get_if<discovery::Good>(&answer);
-    const auto advice = runtime::advice_on_list(settings, answer, own.get());
+    const auto advice = daemon::advice_on_list(settings, answer, own.get());
     if (advice && (good == nullptr || !own.get().empty()))
       faults.push_back(*advice);
     for (const discovery::Row& row : good != nullptr ? good->rows : std::vector<discovery::Row>())
@@ -128,19 +128,19 @@ Addresses addresses_on_flux(const runtime::Settings& settings,
       specification = specified->body;
   }
   const bool one_works = faults.size() < lists.size();
-  for (const runtime::Advice& fault : faults)
+  for (const daemon::Advice& fault : faults)
     tell({Check::kList, one_works ? Outcome::kWarning : Outcome::kFailed, fault.cause, fault.cure});
   if (one_works)
     tell({Check::kList, Outcome::kOk,
-          "The Flux API lists " + runtime::spelling::joined({found.begin(), found.end()}, ", ")});
-  for (const runtime::Advice& advice : runtime::advice_on_specification(settings, specification))
+          "The Flux API lists " + daemon::spelling::joined({found.begin(), found.end()}, ", ")});
+  for (const daemon::Advice& advice : daemon::advice_on_specification(settings, specification))
     tell(failure(Check::kPorts, advice));
   return found;
 }
 
 }  // namespace
 
-void check_network(const runtime::Settings& settings, const Tell& tell) {
+void check_network(const daemon::Settings& settings, const Tell& tell) {
   const std::shared_future<std::string> own =
       std::async(std::launch::async, [&] { return find_own_address(settings, tell); });
   Addresses peers = settings.nodes.empty() ? addresses_on_flux(settings, own, tell)
@@ -149,12 +149,12 @@ void check_network(const runtime::Settings& settings, const Tell& tell) {
     tell({Check::kList, Outcome::kWarning, "NODES lacks this node's address " + own.get(),
           "Add it to NODES, or correct ADVERTISE_ADDRESS"});
   // With NODES and without the daemon, any of them may be this node, whose ports are then closed.
-  if (!settings.nodes.empty() && own.get().empty() && !runtime::is_there(settings.status_socket))
+  if (!settings.nodes.empty() && own.get().empty() && !daemon::is_there(settings.status_socket))
     return tell({Check::kPorts, Outcome::kSkipped, "With NODES, this needs the daemon"});
   // Behind a home router, a host often cannot reach its own public address.
   peers.erase(own.get());
-  if (const std::string weak = runtime::weak_secret(settings);
-      !weak.empty() && runtime::is_public(own.get())) {
+  if (const std::string weak = daemon::weak_secret(settings);
+      !weak.empty() && daemon::is_public(own.get())) {
     tell({Check::kSecret, Outcome::kFailed,
           weak + " can be guessed, so a new node with a public address does not start",
           "Give all nodes a value from `openssl rand -hex 24`"});

@@ -5,6 +5,6 @@
 
 namespace fluxpg::doctor {
 
-void check_network(const runtime::Settings& settings, const Tell& tell);
+void check_network(const daemon::Settings& settings, const Tell& tell);
 
 }  // namespace fluxpg::doctor

@@ -32,22 +32,22 @@ using PortStates = std::map<Endpoint, PortState>;
 // Sends nothing, so that HAProxy neither logs the connection nor passes it on.
 PortStates try_ports(const std::vector<Endpoint>& endpoints) {
   PortStates states;
-  std::vector<runtime::Descriptor> sockets;
+  std::vector<daemon::Descriptor> sockets;
   for (const Endpoint& to : endpoints) {
     const sockaddr_in address{AF_INET, htons(to.port), {::inet_addr(to.address.c_str())}, {}};
-    runtime::Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+    daemon::Descriptor socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     const bool has_begun =
         ::connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) == 0 ||
         errno == EINPROGRESS;
     states[to] = !has_begun && errno == ECONNREFUSED ? PortState::kRefused : PortState::kSilent;
-    sockets.push_back(has_begun ? std::move(socket) : runtime::Descriptor());
+    sockets.push_back(has_begun ? std::move(socket) : daemon::Descriptor());
   }
-  const TimePoint deadline = ctl::boot_now() + kPortAnswersWithin;
+  const TimePoint deadline = cli::boot_now() + kPortAnswersWithin;
   for (std::size_t i = 0; i < sockets.size(); ++i) {
     pollfd wait{sockets[i].get(), POLLOUT, 0};
     if (!sockets[i] ||
         ::poll(&wait, 1,
-               static_cast<int>(std::max<std::int64_t>(to_ms(deadline - ctl::boot_now()), 0))) != 1)
+               static_cast<int>(std::max<std::int64_t>(to_ms(deadline - cli::boot_now()), 0))) != 1)
       continue;
     int error = 0;
     socklen_t size = sizeof error;
@@ -65,14 +65,14 @@ struct Peer {
   bool accepts_secret = false;
   bool has_other_secret = false;
   std::string silence;  // why there is no answer
-  std::optional<ctl::View> view;
+  std::optional<cli::View> view;
   std::optional<Duration> clock_ahead;
 };
 
-std::optional<Duration> lead_of_clock(const ctl::Answer& answer) {
-  timeline::Timeline journal;
+std::optional<Duration> lead_of_clock(const cli::Answer& answer) {
+  daemon::timeline::Timeline journal;
   const Duration arrived =
-      std::chrono::system_clock::now().time_since_epoch() - (ctl::boot_now() - answer.arrived);
+      std::chrono::system_clock::now().time_since_epoch() - (cli::boot_now() - answer.arrived);
   if (!journal.take(*answer.reply, to_ms(arrived)))
     return std::nullopt;
   return seconds(nlohmann::json::parse(journal.json())
@@ -82,7 +82,7 @@ std::optional<Duration> lead_of_clock(const ctl::Answer& answer) {
                      .get<std::int64_t>());
 }
 
-std::map<std::string, Peer> ask_daemons(const runtime::Settings& settings,
+std::map<std::string, Peer> ask_daemons(const daemon::Settings& settings,
                                         const std::vector<std::string>& addresses) {
   std::vector<net::CurveKeys> keys;
   for (const std::string& secret : settings.secrets) {
@@ -92,22 +92,23 @@ std::map<std::string, Peer> ask_daemons(const runtime::Settings& settings,
   std::map<std::string, Peer> peers;
   if (keys.empty())
     return peers;
-  ctl::GossipClient client(keys, settings.app, ctl::kPatienceOnFlux);
+  cli::GossipClient client(keys, settings.app, cli::kPatienceOnFlux);
   for (const std::string& address : addresses) {
     // The head of a journal has its node's time.
-    client.send({address, settings.host_ports.gossip}, timeline::Timeline(seconds(1)).request());
-    client.send({address, settings.host_ports.gossip}, ctl::status_as_json());
+    client.send({address, settings.host_ports.gossip},
+                daemon::timeline::Timeline(seconds(1)).request());
+    client.send({address, settings.host_ports.gossip}, cli::status_as_json());
   }
-  const TimePoint deadline = ctl::boot_now() + 2 * ctl::kPatienceOnFlux;
-  for (std::size_t owed = 2 * addresses.size(); owed > 0 && ctl::boot_now() < deadline;) {
-    for (const ctl::Answer& answer : client.collect(milliseconds(100))) {
+  const TimePoint deadline = cli::boot_now() + 2 * cli::kPatienceOnFlux;
+  for (std::size_t owed = 2 * addresses.size(); owed > 0 && cli::boot_now() < deadline;) {
+    for (const cli::Answer& answer : client.collect(milliseconds(100))) {
       --owed;
       Peer& peer = peers[answer.from.address];
       peer.accepts_secret = peer.accepts_secret || answer.reply;
       peer.has_other_secret = peer.has_other_secret || answer.is_of_other_secret;
       peer.silence = answer.why;
       if (answer.reply && answer.request.verb == "status")
-        peer.view = ctl::view_from_json(answer.reply->body);
+        peer.view = cli::view_from_json(answer.reply->body);
       if (answer.reply && answer.request.verb != "status")
         peer.clock_ahead = lead_of_clock(answer);
     }
@@ -120,28 +121,28 @@ std::map<std::string, Peer> ask_daemons(const runtime::Settings& settings,
 bool should_run_etcd(const Peer& peer, bool own_etcd_runs) {
   if (!peer.view)
     return false;
-  const auto is_its_member = [&peer](const ctl::Member& member) {
+  const auto is_its_member = [&peer](const cli::Member& member) {
     return member.name == peer.view->self && member.role != "none";
   };
   return std::ranges::any_of(peer.view->members, is_its_member) ||
          (peer.view->voters == 0 && own_etcd_runs);
 }
 
-void judge_ports(const runtime::Settings& settings, const std::string& address,
+void judge_ports(const daemon::Settings& settings, const std::string& address,
                  const PortStates& states, bool expects_etcd, const Tell& tell) {
-  const auto state_of = [&](const runtime::PublishedPort& port) {
+  const auto state_of = [&](const daemon::PublishedPort& port) {
     return states.at({address, settings.host_ports.*port.field});
   };
-  const PortState of_gossip = state_of(runtime::kGossipPort);
-  const auto is_like_gossip = [&](const runtime::PublishedPort& port) {
+  const PortState of_gossip = state_of(daemon::kGossipPort);
+  const auto is_like_gossip = [&](const daemon::PublishedPort& port) {
     return state_of(port) == of_gossip;
   };
   if (of_gossip != PortState::kOpen &&
-      std::ranges::all_of(runtime::kPublishedPorts, is_like_gossip)) {
+      std::ranges::all_of(daemon::kPublishedPorts, is_like_gossip)) {
     std::vector<std::string> numbers;
-    for (const runtime::PublishedPort& port : runtime::kPublishedPorts)
+    for (const daemon::PublishedPort& port : daemon::kPublishedPorts)
       numbers.push_back(std::to_string(settings.host_ports.*port.field));
-    const std::string ports = runtime::spelling::joined(numbers, ", ");
+    const std::string ports = daemon::spelling::joined(numbers, ", ");
     if (of_gossip == PortState::kSilent) {
       return tell({Check::kPorts, Outcome::kFailed,
                    address + " does not answer at any of the ports " + ports,
@@ -155,7 +156,7 @@ void judge_ports(const runtime::Settings& settings, const std::string& address,
   }
   std::vector<std::string> open;
   bool lacks_etcd = false;
-  for (const runtime::PublishedPort& port : runtime::kPublishedPorts) {
+  for (const daemon::PublishedPort& port : daemon::kPublishedPorts) {
     const bool is_of_etcd =
         port.field == &gossip::Ports::etcd_client || port.field == &gossip::Ports::etcd_peer;
     if (state_of(port) == PortState::kOpen) {
@@ -170,11 +171,11 @@ void judge_ports(const runtime::Settings& settings, const std::string& address,
   if (open.empty())
     return;
   tell({Check::kPorts, Outcome::kOk,
-        address + " is reached at " + runtime::spelling::joined(open, ", ") +
+        address + " is reached at " + daemon::spelling::joined(open, ", ") +
             (lacks_etcd ? ". It runs no etcd at present" : "")});
 }
 
-void judge_secrets(const runtime::Settings& settings, const std::map<std::string, Peer>& peers,
+void judge_secrets(const daemon::Settings& settings, const std::map<std::string, Peer>& peers,
                    const PortStates& states, const Tell& tell) {
   std::vector<std::string> accepting;
   for (const auto& [address, peer] : peers) {
@@ -189,7 +190,7 @@ void judge_secrets(const runtime::Settings& settings, const std::map<std::string
   }
   if (!accepting.empty())
     tell({Check::kSecret, Outcome::kOk,
-          "It is accepted by " + runtime::spelling::joined(accepting, ", ")});
+          "It is accepted by " + daemon::spelling::joined(accepting, ", ")});
 }
 
 }  // namespace
@@ -205,14 +206,14 @@ Finding judge_clock(const std::string& other, Duration ahead) {
           "host"};
 }
 
-void check_peers(runtime::Settings settings, const std::vector<std::string>& addresses,
+void check_peers(daemon::Settings settings, const std::vector<std::string>& addresses,
                  const Tell& tell) {
   if (addresses.empty())
     return;
   const Endpoint own_etcd{settings.etcd_local_address, settings.ports.etcd_client};
   std::vector<Endpoint> endpoints = {own_etcd};
   for (const std::string& address : addresses) {
-    for (const runtime::PublishedPort& port : runtime::kPublishedPorts)
+    for (const daemon::PublishedPort& port : daemon::kPublishedPorts)
       endpoints.push_back({address, settings.host_ports.*port.field});
   }
   auto tried = std::async(std::launch::async, try_ports, endpoints);
@@ -232,7 +233,7 @@ void check_peers(runtime::Settings settings, const std::vector<std::string>& add
     finding.outcome == Outcome::kOk ? agreeing.push_back(address) : tell(finding);
   }
   if (!agreeing.empty())
-    tell(judge_clock(runtime::spelling::joined(agreeing, ", "), {}));
+    tell(judge_clock(daemon::spelling::joined(agreeing, ", "), {}));
 }
 
 }  // namespace fluxpg::doctor

@@ -8,7 +8,7 @@
 
 namespace fluxpg::doctor {
 
-void check_peers(runtime::Settings settings, const std::vector<std::string>& addresses,
+void check_peers(daemon::Settings settings, const std::vector<std::string>& addresses,
                  const Tell& tell);
 
 // `ahead` is the other clock's lead over this node's.

@@ -20,7 +20,7 @@ constexpr std::size_t kLongestOwnWords = 200;
 constexpr const char* kBetweenParts = " \t\r\n:/@?&=,;#'\"\\";
 
 bool is_among(const std::string& word, const char* words) {
-  return std::ranges::count(runtime::spelling::words(words, " "), word) != 0;
+  return std::ranges::count(daemon::spelling::words(words, " "), word) != 0;
 }
 
 std::string percent_decoded(const std::string& text) {
@@ -65,7 +65,7 @@ bool is_of_image(const std::string& name) {
 
 // The first word that is a severity, in any of the programs' spellings.
 std::string severity_in(const std::string& line) {
-  for (const std::string& word : runtime::spelling::words(line.substr(0, 400), " :[]")) {
+  for (const std::string& word : daemon::spelling::words(line.substr(0, 400), " :[]")) {
     if (is_among(word,
                  "DEBUG INFO NOTICE LOG WARN WARNING ERRO ERROR FATAL PANIC ALERT CRIT CRITICAL "
                  "DETAIL HINT CONTEXT STATEMENT QUERY"))
@@ -84,7 +84,7 @@ std::string own_words(const std::string& sentence) {
   if (sentence.starts_with('\''))
     end = 0;
   return end >= sentence.size() ? sentence
-                                : runtime::spelling::trimmed(sentence.substr(0, end)) + " ...";
+                                : daemon::spelling::trimmed(sentence.substr(0, end)) + " ...";
 }
 
 bool quotes_nothing(const std::string& code) {
@@ -101,7 +101,7 @@ bool quotes_nothing(const std::string& code) {
 
 bool is_harmless_variable(const std::string& name) {
   const bool is_port =
-      name.ends_with("_PORT") && std::ranges::count(runtime::variable_names(), name) != 0;
+      name.ends_with("_PORT") && std::ranges::count(daemon::variable_names(), name) != 0;
   return is_port || is_among(name,
                              "APP_NAME FLUX_APP_NAME FLUX_NODE_HOST_IP ADVERTISE_ADDRESS NODES "
                              "EXPECTED_NODES TARGET_VOTERS SYNCHRONOUS "
@@ -109,12 +109,12 @@ bool is_harmless_variable(const std::string& name) {
                              "DUMPS DUMPS_EVERY IMPORT_FOLLOW");
 }
 
-SecretFilter::SecretFilter(const runtime::Variables& variables, bool are_valid,
+SecretFilter::SecretFilter(const daemon::Variables& variables, bool are_valid,
                            const std::vector<std::string>& more) {
   std::string shown;
   for (const auto& [name, value] : variables) {
     if (are_valid && is_harmless_variable(name)) {
-      shown += runtime::spelling::lower(value) + "\n";
+      shown += daemon::spelling::lower(value) + "\n";
     } else if (!is_of_image(name)) {
       add(value);
     }
@@ -134,17 +134,17 @@ void SecretFilter::add(const std::string& value) {
   // A URL is split before and after its decoding, because a password in it may have an encoded
   // separator.
   std::vector<std::string> parts =
-      runtime::spelling::words(value + " " + percent_decoded(value), kBetweenParts);
+      daemon::spelling::words(value + " " + percent_decoded(value), kBetweenParts);
   std::erase_if(parts, [](const std::string& part) { return part.size() < kShortestPart; });
   parts.push_back(value);
   for (const std::string& part : parts) {
     for (const std::string& form : {part, percent_decoded(part), percent_encoded(part)})
-      secrets_.push_back(runtime::spelling::lower(form));
+      secrets_.push_back(daemon::spelling::lower(form));
   }
 }
 
 std::string SecretFilter::operator()(std::string text) const {
-  std::string lower = runtime::spelling::lower(text);
+  std::string lower = daemon::spelling::lower(text);
   for (const std::string& secret : secrets_) {
     for (std::size_t at = lower.find(secret); at != std::string::npos;
          at = lower.find(secret, at + 3)) {
@@ -156,13 +156,13 @@ std::string SecretFilter::operator()(std::string text) const {
 }
 
 std::string outline_of_postgres_line(const std::string& line) {
-  const auto time = ctl::time_of_log_line(line);
+  const auto time = cli::time_of_log_line(line);
   if (!time)
     return "";
   // The code follows the date, the time, the zone and the process in our log_line_prefix. In
   // another one, a name may stand there.
   constexpr std::size_t kProcess = 3, kCode = 4;
-  const std::vector<std::string> words = runtime::spelling::words(line.substr(0, 100), " ");
+  const std::vector<std::string> words = daemon::spelling::words(line.substr(0, 100), " ");
   const auto is_code = [](const std::string& word) {
     return word.size() == 5 &&
            word.find_first_not_of("0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ") == std::string::npos &&
@@ -184,15 +184,15 @@ std::string outline_of_postgres_line(const std::string& line) {
 }
 
 std::string outline_of_line(const std::string& program, const std::string& line) {
-  const auto time = ctl::time_of_log_line(line);
+  const auto time = cli::time_of_log_line(line);
   if (!time)
     return "";
   const std::string date = report::iso_date(*time) + " ";
   if (program == "etcd") {
     // Its message is a constant, and all values have fields of their own.
     const nlohmann::json fields = nlohmann::json::parse(line, nullptr, false);
-    return date + runtime::text_at(fields, "level") + " " +
-           own_words(runtime::text_at(fields, "msg"));
+    return date + daemon::text_at(fields, "level") + " " +
+           own_words(daemon::text_at(fields, "msg"));
   }
   if (program == "fluxpgd")
     return date + own_words(line.substr(line.find(' ') + 1));
@@ -204,7 +204,7 @@ std::string outline_of_line(const std::string& program, const std::string& line)
   if (!is_of_python || (program != "patroni" && program != "supervisord"))
     return date + severity;
   const std::string message =
-      runtime::spelling::trimmed(line.substr(kAfterTime + severity.size() + 1));
+      daemon::spelling::trimmed(line.substr(kAfterTime + severity.size() + 1));
   // supervisord's messages are about our own programs.
   return date + severity + " " + (program == "supervisord" ? message : own_words(message));
 }

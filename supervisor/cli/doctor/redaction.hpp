@@ -26,7 +26,7 @@ class SecretFilter {
  public:
   // With `are_valid`, the daemon has accepted the variables, and the harmless ones stay. `more` are
   // secrets from other places.
-  SecretFilter(const runtime::Variables& variables, bool are_valid,
+  SecretFilter(const daemon::Variables& variables, bool are_valid,
                const std::vector<std::string>& more = {});
   std::string operator()(std::string text) const;
 

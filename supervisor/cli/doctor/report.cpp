@@ -34,7 +34,7 @@ void keep_last(std::vector<std::string>& lines, std::size_t count) {
 // Such as "health=healthy voters=3".
 std::string fields_of(const nlohmann::json& object, const char* names) {
   std::string text;
-  for (const std::string& name : runtime::spelling::words(names, " ")) {
+  for (const std::string& name : daemon::spelling::words(names, " ")) {
     const nlohmann::json value =
         object.is_object() ? object.value(name, nlohmann::json()) : nlohmann::json();
     if (value.is_primitive() && !value.is_null())
@@ -52,19 +52,19 @@ Section versions() {
       "for server in /usr/lib/postgresql/*/bin/postgres; do $server --version; done; pgbouncer "
       "--version | head -n 1;"
       "dpkg-query -W -f '${Package} ${Version}\\n' patroni etcd-server haproxy pgbackrest");
-  Section section{"Versions", runtime::spelling::words(output.text, "\n")};
+  Section section{"Versions", daemon::spelling::words(output.text, "\n")};
   section.lines.insert(section.lines.begin(), std::string("fluxpg ") + version());
   return section;
 }
 
-Section names_of_variables(const runtime::Variables& variables, bool are_valid) {
+Section names_of_variables(const daemon::Variables& variables, bool are_valid) {
   Section section{"Variables", {}};
   for (const auto& [name, value] : variables) {
     const bool is_ours =
-        std::ranges::count(runtime::variable_names(), name) != 0 || name.starts_with("BACKUP_");
+        std::ranges::count(daemon::variable_names(), name) != 0 || name.starts_with("BACKUP_");
     if (!is_ours || value.empty())
       continue;
-    section.lines.push_back(runtime::shown_variable(name) +
+    section.lines.push_back(daemon::shown_variable(name) +
                             (are_valid && is_harmless_variable(name) ? "=" + value : " is set"));
   }
   return section;
@@ -72,7 +72,7 @@ Section names_of_variables(const runtime::Variables& variables, bool are_valid) 
 
 Section outline_of_status(const std::string& socket) {
   std::string why;
-  const auto reply = ctl::ask(socket, ctl::status_as_json(), why);
+  const auto reply = cli::ask(socket, cli::status_as_json(), why);
   const nlohmann::json status = nlohmann::json::parse(reply ? reply->body : "", nullptr, false);
   if (!status.is_object())
     return {"Status", {"fluxpgd does not answer"}};
@@ -82,8 +82,8 @@ Section outline_of_status(const std::string& socket) {
                  "health voters voters_live commits writable evictions epoch postgres_version")
            .substr(1)}};
   for (const nlohmann::json& member : status.value("members", nlohmann::json::array())) {
-    const bool is_self = runtime::text_at(member, "node_id") == runtime::text_at(status, "self");
-    section.lines.push_back(runtime::text_at(member, "name") + (is_self ? " (this node)" : "") +
+    const bool is_self = daemon::text_at(member, "node_id") == daemon::text_at(status, "self");
+    section.lines.push_back(daemon::text_at(member, "name") + (is_self ? " (this node)" : "") +
                             fields_of(member, "address version gossip postgres listed standing") +
                             fields_of(member.value("etcd", nlohmann::json()), "role leader") +
                             fields_of(member.value("vitals", nlohmann::json()),
@@ -93,13 +93,13 @@ Section outline_of_status(const std::string& socket) {
 }
 
 Section outline_of_events(const std::string& socket) {
-  timeline::Timeline journal;
+  daemon::timeline::Timeline journal;
   std::string why;
-  if (const auto reply = ctl::ask(socket, journal.request(), why))
+  if (const auto reply = cli::ask(socket, journal.request(), why))
     journal.take(*reply, to_ms(std::chrono::system_clock::now().time_since_epoch()));
   Section section{"Events of this node", {}};
-  for (const timeline::Happening& happening : journal.happenings()) {
-    const timeline::Event& event = happening.event;
+  for (const daemon::timeline::Happening& happening : journal.happenings()) {
+    const daemon::timeline::Event& event = happening.event;
     // The others may begin with the sentence of a problem.
     constexpr std::string_view kInOwnWords[] = {"start",   "dead",     "alive",      "replica",
                                                 "primary", "failover", "switchover", "join",
@@ -117,8 +117,8 @@ Section outline_of_events(const std::string& socket) {
 Section outline_of_log(const std::string& program) {
   Section section{"Log of " + program, {}};
   std::string previous;
-  for (const ctl::LogLine& line :
-       ctl::ProgramLog(program, FLUXPG_LOGS, ctl::data_directory_in_use()).read(kBytesOfEachLog)) {
+  for (const cli::LogLine& line :
+       cli::ProgramLog(program, FLUXPG_LOGS, cli::data_directory_in_use()).read(kBytesOfEachLog)) {
     const std::string outline = program == "postgres" ? outline_of_postgres_line(line.text)
                                                       : outline_of_line(program, line.text);
     if (outline.empty())

@@ -16,7 +16,7 @@ struct Section {
 
 Section versions();
 // With `are_valid`, the daemon has accepted the variables.
-Section names_of_variables(const runtime::Variables& variables, bool are_valid);
+Section names_of_variables(const daemon::Variables& variables, bool are_valid);
 Section outline_of_status(const std::string& socket);
 Section outline_of_events(const std::string& socket);
 Section outline_of_log(const std::string& program);

@@ -40,7 +40,7 @@ std::string shown_name(const std::string& name, const char* placeholder) {
 
 // No value of sslmode means the same to libpq and to Node's pg. The node is on the application's
 // own host, and encrypts from there on.
-std::string how_to_connect(const runtime::Settings& settings, const std::string& host) {
+std::string how_to_connect(const daemon::Settings& settings, const std::string& host) {
   const bool has_role = !settings.user.empty();
   // An imported database keeps its name.
   const char* unnamed = settings.import_from.empty() ? "postgres" : "DATABASE";
@@ -52,12 +52,12 @@ std::string how_to_connect(const runtime::Settings& settings, const std::string&
          (has_role ? "POSTGRES_PASSWORD." : "POSTGRES_SUPERUSER_PASSWORD.");
 }
 
-Expected<Deployment, std::string> make_deployment(runtime::Variables defaults,
+Expected<Deployment, std::string> make_deployment(daemon::Variables defaults,
                                                   const Request& request) {
   if (!is_word(request.image, "._-/:@") || request.image.find("//") != std::string::npos)
     return unexpected("--image " + request.image +
                       " is no image name such as registry.example.com/fluxpg:1.");
-  runtime::Variables variables = std::move(defaults);
+  daemon::Variables variables = std::move(defaults);
   for (const char* name : {"CLUSTER_SECRET", "POSTGRES_SUPERUSER_PASSWORD",
                            "POSTGRES_REPLICATION_PASSWORD", "POSTGRES_PASSWORD"})
     variables[name] = new_secret();
@@ -71,24 +71,24 @@ Expected<Deployment, std::string> make_deployment(runtime::Variables defaults,
       return unexpected(name +
                         " cannot be set with --set, because all nodes get the same variables.");
     const std::string value = assignment.substr(name.size() + 1);
-    if (!runtime::spelling::is_utf8(value) || value.find_first_of("\r\n") != std::string::npos)
+    if (!daemon::spelling::is_utf8(value) || value.find_first_of("\r\n") != std::string::npos)
       return unexpected(name + " must be one line of text in UTF-8.");
     variables[name] = value;
     if (value.empty())
       variables.erase(name);
   }
-  if (const auto warnings = runtime::variable_warnings(variables); !warnings.empty())
+  if (const auto warnings = daemon::variable_warnings(variables); !warnings.empty())
     return unexpected(warnings.front());
   if (const auto url = variables.find("BACKUP_URL"); url != variables.end()) {
     const auto parts =
-        runtime::variables_of_backup_url(runtime::spelling::unquoted(url->second), variables);
+        daemon::variables_of_backup_url(daemon::spelling::unquoted(url->second), variables);
     if (!parts)
       return unexpected(parts.error());
   }
-  auto loaded = runtime::load_settings("", runtime::environment_of(variables));
+  auto loaded = daemon::load_settings("", daemon::environment_of(variables));
   if (!loaded)
     return unexpected(loaded.error());
-  if (const std::string weak = runtime::weak_secret(loaded->settings); !weak.empty())
+  if (const std::string weak = daemon::weak_secret(loaded->settings); !weak.empty())
     return unexpected(weak + " can be guessed: leave it out, and init makes a strong one.");
   return Deployment{std::move(variables), std::move(loaded->settings)};
 }

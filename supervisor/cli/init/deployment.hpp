@@ -17,20 +17,20 @@ bool is_word(const std::string& text, std::string_view signs);
 std::string shown_name(const std::string& name, const char* placeholder);
 
 struct Deployment {
-  runtime::Variables variables;
-  runtime::Settings settings;  // what a node makes of them
+  daemon::Variables variables;
+  daemon::Settings settings;  // what a node makes of them
 };
 
 // Adds new secrets to the defaults, then the request's assignments. Refuses what a node would
 // refuse, or warn of.
-Expected<Deployment, std::string> make_deployment(runtime::Variables defaults,
+Expected<Deployment, std::string> make_deployment(daemon::Variables defaults,
                                                   const Request& request);
 
 struct Output {
   std::string text;
   std::string advice;  // how applications connect
 };
-std::string how_to_connect(const runtime::Settings& settings, const std::string& host);
+std::string how_to_connect(const daemon::Settings& settings, const std::string& host);
 
 // The text of .env for the user's own hosts.
 Expected<Output, std::string> env_file(const Request& request);

@@ -49,7 +49,7 @@ std::string misread_image(const std::string& image) {
     return "Flux needs a dot in the registry's name in --image.";
   const std::string name = image.substr(has_registry ? slash + 1 : 0);
   const std::string path = name.substr(0, name.find(':'));
-  if (path != runtime::spelling::lower(path))
+  if (path != daemon::spelling::lower(path))
     return "Flux misreads capital letters in the path of --image: use lower case.";
   if (std::ranges::count(path, '/') >= kDeepestImage)
     return "Flux allows " + std::to_string(kDeepestImage) + " parts in the path of --image.";
@@ -91,7 +91,7 @@ std::string broken_limit(const Request& request, const Deployment& deployment) {
 
 Expected<Deployment, std::string> fill_in_component(nlohmann::json& component,
                                                     const Request& request) {
-  runtime::Variables defaults;
+  daemon::Variables defaults;
   for (const std::string& each :
        component.at("environmentParameters").get<std::vector<std::string>>())
     defaults[each.substr(0, each.find('='))] = each.substr(each.find('=') + 1);
@@ -145,8 +145,8 @@ Expected<Output, std::string> successor_component(nlohmann::json& component, Req
 }  // namespace
 
 gossip::Ports usual_ports_on_flux() {
-  return runtime::specified_ports(R"({"data": {"compose": [)" +
-                                  std::string(embedded::kFluxComponent) + "]}}");
+  return daemon::specified_ports(R"({"data": {"compose": [)" +
+                                 std::string(embedded::kFluxComponent) + "]}}");
 }
 
 Expected<Output, std::string> flux_component(const Request& request) {

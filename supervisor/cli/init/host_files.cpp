@@ -68,7 +68,7 @@ Expected<void, std::string> write_new(const std::filesystem::path& path, std::st
 Expected<Output, std::string> env_file(const Request& request) {
   std::string nodes;
   for (const std::string& argument : request.nodes) {
-    for (const std::string& node : runtime::spelling::words(argument, ", \t\r\n"))
+    for (const std::string& node : daemon::spelling::words(argument, ", \t\r\n"))
       nodes += (nodes.empty() ? "" : ",") + node;
   }
   if (nodes.empty())
@@ -88,7 +88,7 @@ Expected<Output, std::string> env_file(const Request& request) {
   if (is_ipv4(nodes))
     deployment->variables.emplace("EXPECTED_NODES", "1");
   if (const auto port = deployment->settings.metrics_port;
-      port != 0 && port != runtime::Settings().metrics_port)
+      port != 0 && port != daemon::Settings().metrics_port)
     deployment->variables.emplace("PUBLISHED_METRICS_PORT", std::to_string(port));
   std::string text =
       "# The same on every host. It holds the cluster's secrets, so keep it private, and keep a "

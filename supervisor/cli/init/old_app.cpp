@@ -36,7 +36,7 @@ Expected<std::string, std::string> bytes_of_specification(const std::string& pat
   if (bytes.size() > kLargestOldSpecification)
     return unexpected(
         std::string("--from has more than 1 MB: give it the specification of one app."));
-  if (runtime::spelling::trimmed(bytes).empty())
+  if (daemon::spelling::trimmed(bytes).empty())
     return unexpected(
         std::string("--from is empty: give it the old app's specification, and add -i if `docker "
                     "run` passes it on."));
@@ -48,7 +48,7 @@ Expected<std::string, std::string> bytes_of_specification(const std::string& pat
 std::string json_without_utf16(const std::string& bytes) {
   const bool low_first = bytes.starts_with("\xFF\xFE");
   if (!low_first && !bytes.starts_with("\xFE\xFF"))
-    return runtime::spelling::without_byte_order_mark(bytes);
+    return daemon::spelling::without_byte_order_mark(bytes);
   std::string text;
   for (std::size_t at = 2; at + 1 < bytes.size(); at += 2) {
     const unsigned low = static_cast<unsigned char>(bytes[low_first ? at : at + 1]);

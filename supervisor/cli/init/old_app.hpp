@@ -12,7 +12,7 @@ namespace fluxpg::init {
 
 struct OldComponent {
   std::string name;
-  runtime::Variables variables;
+  daemon::Variables variables;
   std::map<std::string, std::string> published;  // the host's port for each port of the container
   std::map<std::string, double> resources;       // cpu, ram and hdd
 

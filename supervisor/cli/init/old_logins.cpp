@@ -14,11 +14,10 @@ using OldServerNames = std::vector<std::string>;  // in lower case
 
 // `places` is HOST or HOST:PORT, or several with commas between them.
 bool leads_to_old_server(const std::string& places, const OldServerNames& names) {
-  return std::ranges::any_of(runtime::spelling::words(runtime::spelling::lower(places), ","),
-                             [&](const std::string& place) {
-                               return std::ranges::count(names, place.substr(0, place.find(':'))) !=
-                                      0;
-                             });
+  return std::ranges::any_of(
+      daemon::spelling::words(daemon::spelling::lower(places), ","), [&](const std::string& place) {
+        return std::ranges::count(names, place.substr(0, place.find(':'))) != 0;
+      });
 }
 
 // A % without two hexadecimal digits stays, as in most drivers.
@@ -47,12 +46,12 @@ OldLogin login_of_url_parts(const std::string& credentials, const std::string& a
   const auto [location, query] = cut_url_at(address, '?');
   const auto [place, database] = cut_url_at(location, '/');
   const auto [user, password] = cut_url_at(credentials, ':');
-  OldLogin login{"", runtime::spelling::lower(place), decoded_url_part(database),
+  OldLogin login{"", daemon::spelling::lower(place), decoded_url_part(database),
                  decoded_url_part(user), decoded_url_part(password)};
-  for (const std::string& parameter : runtime::spelling::words(query, "&")) {
+  for (const std::string& parameter : daemon::spelling::words(query, "&")) {
     const auto [name, value] = cut_url_at(parameter, '=');
     if (name == "host")
-      login.place = runtime::spelling::lower(decoded_url_part(value));
+      login.place = daemon::spelling::lower(decoded_url_part(value));
     if (name == "dbname")
       login.database = decoded_url_part(value);
     if (name == "user")
@@ -65,11 +64,11 @@ OldLogin login_of_url_parts(const std::string& credentials, const std::string& a
 
 // Also reads the schemes of drivers, such as jdbc:postgresql and postgresql+asyncpg.
 std::optional<OldLogin> old_login_in_url(const std::string& value, const OldServerNames& names) {
-  const std::string url = runtime::spelling::unquoted(value);
+  const std::string url = daemon::spelling::unquoted(value);
   const std::size_t end_of_scheme = url.find("://");
   if (end_of_scheme == std::string::npos)
     return std::nullopt;
-  const std::string scheme = runtime::spelling::lower(url.substr(0, end_of_scheme));
+  const std::string scheme = daemon::spelling::lower(url.substr(0, end_of_scheme));
   const bool is_postgres = scheme.find("postg") != std::string::npos || scheme == "pgsql" ||
                            scheme == "psql" || scheme == "ecto";
   if (!is_postgres)
@@ -92,12 +91,12 @@ std::optional<OldLogin> old_login_in_url(const std::string& value, const OldServ
 }
 
 // The variables whose names are the prefix and one of the endings, in any letter case.
-runtime::Variables members_of_group(const OldComponent& client, const std::string& prefix,
-                                    const char* endings) {
-  const auto known = runtime::spelling::words(endings, " ");
-  runtime::Variables found;
+daemon::Variables members_of_group(const OldComponent& client, const std::string& prefix,
+                                   const char* endings) {
+  const auto known = daemon::spelling::words(endings, " ");
+  daemon::Variables found;
   for (const auto& [name, value] : client.variables) {
-    const std::string lower = runtime::spelling::lower(name);
+    const std::string lower = daemon::spelling::lower(name);
     const bool is_member =
         lower.starts_with(prefix) && std::ranges::count(known, lower.substr(prefix.size())) != 0;
     if (is_member && !value.empty())
@@ -110,8 +109,8 @@ runtime::Variables members_of_group(const OldComponent& client, const std::strin
 // them shows.
 std::vector<OldLogin> old_logins_in_group(const OldComponent& client,
                                           const std::string& host_variable) {
-  const std::string lower = runtime::spelling::lower(host_variable);
-  const auto endings = runtime::spelling::words("host hostname server addr address", " ");
+  const std::string lower = daemon::spelling::lower(host_variable);
+  const auto endings = daemon::spelling::words("host hostname server addr address", " ");
   const auto ending =
       std::ranges::find_if(endings, [&](const std::string& each) { return lower.ends_with(each); });
   if (ending == endings.end())
@@ -122,7 +121,7 @@ std::vector<OldLogin> old_logins_in_group(const OldComponent& client,
     return found.empty() ? std::string() : found.begin()->second;
   };
   OldLogin login{host_variable,
-                 runtime::spelling::lower(runtime::spelling::unquoted(client.value(host_variable))),
+                 daemon::spelling::lower(daemon::spelling::unquoted(client.value(host_variable))),
                  "", first("user username"), first("password pass passwd pwd")};
   if (const std::string port = first("port"); !port.empty())
     login.place += ":" + port;
@@ -152,7 +151,7 @@ std::vector<OldLogin> old_logins_of_client(const OldComponent& client,
     if (auto login = old_login_in_url(value, names)) {
       login->origin = name;
       logins.push_back(*login);
-    } else if (leads_to_old_server(runtime::spelling::unquoted(value), names)) {
+    } else if (leads_to_old_server(daemon::spelling::unquoted(value), names)) {
       const auto group = old_logins_in_group(client, name);
       logins.insert(logins.end(), group.begin(), group.end());
     }
@@ -167,7 +166,7 @@ std::vector<OldLogin> find_old_logins(const OldApp& app, const std::vector<std::
   names.push_back(app.server.name);
   for (const char* prefix : {"flux", "zel"})
     names.push_back(prefix + app.server.name + "_" + app.name);  // the name of its container
-  std::ranges::transform(names, names.begin(), runtime::spelling::lower);
+  std::ranges::transform(names, names.begin(), daemon::spelling::lower);
   std::vector<OldLogin> logins;
   for (const OldComponent& client : app.clients) {
     for (OldLogin& login : old_logins_of_client(client, names)) {

@@ -43,7 +43,7 @@ Expected<std::vector<std::string>, std::string> hosts_of_old_app(const Request& 
                                                                  const std::string& published) {
   std::vector<std::string> hosts;
   for (const std::string& each :
-       runtime::spelling::words(runtime::spelling::joined(request.old_hosts, ","), ", \t\r\n")) {
+       daemon::spelling::words(daemon::spelling::joined(request.old_hosts, ","), ", \t\r\n")) {
     const std::string host = each.substr(0, each.find(':'));
     const std::string port = each.substr(host.size());
     const bool is_of_api = port.size() == 6 && port.starts_with(":161");
@@ -64,7 +64,7 @@ Expected<std::vector<std::string>, std::string> hosts_of_old_app(const Request& 
 std::string url_of_old_database(const OldSource& source, const std::vector<std::string>& hosts,
                                 const std::string& port, bool has_tls) {
   const std::string places =
-      runtime::spelling::joined(hosts, (":" + port + ",").c_str()) + ":" + port;
+      daemon::spelling::joined(hosts, (":" + port + ",").c_str()) + ":" + port;
   return "postgresql://postgres:" +
          encoded_url_part(source.server.value("POSTGRES_SUPERUSER_PASSWORD")) + "@" + places + "/" +
          encoded_url_part(source.database) + "?target_session_attrs=primary" +
@@ -89,7 +89,7 @@ Expected<std::string, std::string> only_old_database(const OldComponent& server,
     for (const auto& [database, origin] : named)
       list.push_back(shown_name(database, "DATABASE") + " in " + origin);
     return unexpected("The application uses several databases (" +
-                      runtime::spelling::joined(list, ", ") +
+                      daemon::spelling::joined(list, ", ") +
                       "), and an import moves one: choose it with --database NAME.");
   }
   const std::string made = server.value("POSTGRES_DB");
@@ -155,7 +155,7 @@ Expected<OldSource, std::string> find_old_source(const Request& request) {
     return !login.database.empty() && login.database != source.database;
   });
   source.notes = notes_on_old_databases(request, source, logins);
-  const bool has_tls = runtime::spelling::flag(source.server.value("SSL_ENABLED")).value_or(false);
+  const bool has_tls = daemon::spelling::flag(source.server.value("SSL_ENABLED")).value_or(false);
   if (!has_tls)
     source.notes.emplace_back(
         "The old server does not have SSL_ENABLED=true, so the data crosses the Internet "

@@ -13,13 +13,13 @@ namespace {
 
 // False for a password that init would refuse.
 bool may_keep_old_password(const std::string& password) {
-  const bool is_plain = runtime::spelling::is_utf8(password) &&
-                        as_one_line(runtime::spelling::unquoted(password)) == password;
-  runtime::Settings trial;
+  const bool is_plain = daemon::spelling::is_utf8(password) &&
+                        as_one_line(daemon::spelling::unquoted(password)) == password;
+  daemon::Settings trial;
   trial.patroni_manage = true;
   trial.superuser_password = password;
   trial.replication_password = password;
-  return is_plain && runtime::weak_secret(trial).empty();
+  return is_plain && daemon::weak_secret(trial).empty();
 }
 
 // The import renames such a role.
@@ -36,7 +36,7 @@ bool can_be_postgres_user(const OldLogin& login) {
 }
 
 std::string advice_on_old_password(const OldSource& source, const OldLogin& login,
-                                   const runtime::Settings& settings) {
+                                   const daemon::Settings& settings) {
   const std::string role = "The role " + shown_name(login.user, "USER");
   const bool is_superuser = login.user == "postgres";
   if (is_role_of_new_cluster(login.user))
@@ -99,7 +99,7 @@ Expected<std::vector<std::string>, std::string> assignments_of_successor(
   return all;
 }
 
-std::string advice_for_successor(const OldSource& source, const runtime::Settings& settings) {
+std::string advice_for_successor(const OldSource& source, const daemon::Settings& settings) {
   std::vector<std::string> lines;
   const auto say = [&](const std::string& line) {
     if (std::ranges::count(lines, as_one_line(line)) == 0)
@@ -107,7 +107,7 @@ std::string advice_for_successor(const OldSource& source, const runtime::Setting
   };
   std::ranges::for_each(source.notes, say);
   // The old image's port works too, but only the pool's clients outlast a switchover.
-  const bool has_pool = !runtime::is_port_of_cluster(settings, settings.pool_port);
+  const bool has_pool = !daemon::is_port_of_cluster(settings, settings.pool_port);
   const std::string port = std::to_string(has_pool ? settings.pool_port : settings.primary_port);
   // The name of a container has the old app's name in it.
   const std::string place = source.server.name + ":" + port;
@@ -117,13 +117,13 @@ std::string advice_for_successor(const OldSource& source, const runtime::Setting
     say(unknown);
   for (const OldLogin& login : source.logins) {
     say(login.user.empty() ? unknown : advice_on_old_password(source, login, settings));
-    if (login.place != runtime::spelling::lower(place))
+    if (login.place != daemon::spelling::lower(place))
       say(advice_on_place(login, source.server.name, port));
   }
   say("Applications connect to the database " +
       shown_name(settings.database.empty() ? source.database : settings.database, "DATABASE") +
       " at " + place + ".");
-  return runtime::spelling::joined(lines, "\n");
+  return daemon::spelling::joined(lines, "\n");
 }
 
 }  // namespace fluxpg::init

@@ -14,6 +14,6 @@ Expected<std::vector<std::string>, std::string> assignments_of_successor(
     const OldSource& source, const std::vector<std::string>& own);
 
 // Lines without a secret. They are computed from the final settings, so they also hold after --set.
-std::string advice_for_successor(const OldSource& source, const runtime::Settings& settings);
+std::string advice_for_successor(const OldSource& source, const daemon::Settings& settings);
 
 }  // namespace fluxpg::init

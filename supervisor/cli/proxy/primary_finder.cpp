@@ -15,7 +15,7 @@ constexpr Duration kUnlistedNodeStays = minutes(1);
 
 Expected<bool, ConnectError> ask_if_primary(const NodePorts& node, const Authority& authority) {
   constexpr std::string_view kYes = "HTTP/1.x 200";
-  const TimePoint deadline = ctl::boot_now() + kQuestionTakes;
+  const TimePoint deadline = cli::boot_now() + kQuestionTakes;
   auto stream = Stream::connect({node.address, node.patroni}, authority, {}, deadline);
   if (!stream)
     return unexpected(stream.error());
@@ -40,7 +40,7 @@ void PrimaryFinder::list(const std::vector<NodePorts>& nodes) {
 
 void PrimaryFinder::watch(const NodePorts& node) {
   while (true) {
-    const TimePoint began = ctl::boot_now();
+    const TimePoint began = cli::boot_now();
     const auto answer = ask_if_primary(node, authority_);
     {
       const std::lock_guard lock(mutex_);
@@ -58,7 +58,7 @@ void PrimaryFinder::watch(const NodePorts& node) {
         return;
       }
     }
-    std::this_thread::sleep_for(began + kAskEvery - ctl::boot_now());
+    std::this_thread::sleep_for(began + kAskEvery - cli::boot_now());
   }
 }
 
@@ -85,7 +85,7 @@ std::optional<Endpoint> PrimaryFinder::await(TimePoint confirmed_after, TimePoin
     const auto* found = newest_primary();
     if (found != nullptr && found->second.answered_at >= confirmed_after)
       return Endpoint{found->first.address, found->first.postgres};
-    if (ctl::boot_now() >= deadline)
+    if (cli::boot_now() >= deadline)
       return std::nullopt;
     changed_.wait_for(lock, kAskEvery);
   }

@@ -28,19 +28,19 @@ constexpr int kMostClients = 400;
 // Finds the nodes, and remembers their ports in case the Flux API does not tell them the next time.
 class Directory {
  public:
-  Directory(ctl::Target target, Request request)
+  Directory(cli::Target target, Request request)
       : target_(std::move(target)), request_(std::move(request)) {
     if (is_on_flux())
       ports_ = init::usual_ports_on_flux();
   }
 
-  Expected<std::vector<NodePorts>, ctl::Failure> look_up() {
+  Expected<std::vector<NodePorts>, cli::Failure> look_up() {
     const auto addresses = find_addresses();
     if (!addresses)
       return unexpected(addresses.error());
     if (is_on_flux() && (request_.postgres_port == 0 || request_.patroni_port == 0)) {
       const gossip::Ports specified =
-          runtime::specified_ports(ctl::ask_specification(target_.app, ctl::flux_api_url()));
+          daemon::specified_ports(cli::ask_specification(target_.app, cli::flux_api_url()));
       if (specified.postgres != 0)
         ports_.postgres = specified.postgres;
       if (specified.patroni != 0)
@@ -62,13 +62,13 @@ class Directory {
   }
 
   // The ports of the result mean nothing.
-  Expected<std::vector<Endpoint>, ctl::Failure> find_addresses() const {
+  Expected<std::vector<Endpoint>, cli::Failure> find_addresses() const {
     if (target_.connect.empty())
-      return ctl::find_daemons("", target_.app, gossip::Ports{}.gossip);
+      return cli::find_daemons("", target_.app, gossip::Ports{}.gossip);
     std::vector<Endpoint> all;
-    ctl::Failure failure{ctl::kExitUsage, "--connect needs a host."};
-    for (const std::string& host : runtime::spelling::words(target_.connect, ", ")) {
-      const auto found = ctl::find_host(host);
+    cli::Failure failure{cli::kExitUsage, "--connect needs a host."};
+    for (const std::string& host : daemon::spelling::words(target_.connect, ", ")) {
+      const auto found = cli::find_host(host);
       if (!found)
         failure = found.error();
       if (found)
@@ -79,13 +79,13 @@ class Directory {
     return all;
   }
 
-  ctl::Target target_;
+  cli::Target target_;
   Request request_;
   gossip::Ports ports_;
 };
 
-Expected<runtime::Descriptor, std::string> listen_at(Endpoint& where) {
-  runtime::Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
+Expected<daemon::Descriptor, std::string> listen_at(Endpoint& where) {
+  daemon::Descriptor listener(::socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const int yes = 1;
   ::setsockopt(listener.get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   sockaddr_in address{AF_INET, htons(where.port), {::inet_addr(where.address.c_str())}, {}};
@@ -100,13 +100,13 @@ Expected<runtime::Descriptor, std::string> listen_at(Endpoint& where) {
 }
 
 [[noreturn]] void keep_list(Directory& directory, PrimaryFinder& finder) {
-  for (TimePoint looked = ctl::boot_now();; std::this_thread::sleep_for(seconds(1))) {
-    if (ctl::boot_now() - looked <
+  for (TimePoint looked = cli::boot_now();; std::this_thread::sleep_for(seconds(1))) {
+    if (cli::boot_now() - looked <
         (finder.primary() ? kListIsRenewedEvery : kListIsRenewedWithoutPrimary))
       continue;
     if (const auto nodes = directory.look_up())
       finder.list(*nodes);
-    looked = ctl::boot_now();
+    looked = cli::boot_now();
   }
 }
 
@@ -116,17 +116,17 @@ Expected<runtime::Descriptor, std::string> listen_at(Endpoint& where) {
     const std::string state =
         primary ? "The primary is at " + to_text(*primary) + "." : finder.why_none();
     if (std::exchange(told, state) != state)
-      ctl::print(stderr, state);
+      cli::print(stderr, state);
   }
 }
 
-[[noreturn]] void accept_clients(const runtime::Descriptor& listener, const PrimaryFinder& finder) {
+[[noreturn]] void accept_clients(const daemon::Descriptor& listener, const PrimaryFinder& finder) {
   std::atomic<int> clients = 0;
   while (true) {
     // Further clients wait in the kernel's queue.
-    runtime::Descriptor socket(clients < kMostClients ? ::accept4(listener.get(), nullptr, nullptr,
-                                                                  SOCK_NONBLOCK | SOCK_CLOEXEC)
-                                                      : -1);
+    daemon::Descriptor socket(clients < kMostClients ? ::accept4(listener.get(), nullptr, nullptr,
+                                                                 SOCK_NONBLOCK | SOCK_CLOEXEC)
+                                                     : -1);
     if (!socket) {
       std::this_thread::sleep_for(milliseconds(50));
       continue;
@@ -141,19 +141,19 @@ Expected<runtime::Descriptor, std::string> listen_at(Endpoint& where) {
 
 }  // namespace
 
-ctl::Failure serve(const ctl::Target& target, const Request& request) {
+cli::Failure serve(const cli::Target& target, const Request& request) {
   std::signal(SIGPIPE, SIG_IGN);
   for (const int signal : {SIGINT, SIGTERM})
     std::signal(signal, [](int) { std::_Exit(0); });  // PID 1 has no default action
   auto where = http::listen_endpoint(request.listen);
   if (!where)
-    return {ctl::kExitUsage, where.error()};
+    return {cli::kExitUsage, where.error()};
   const auto authority = load_authority(request.authority);
   if (!authority)
-    return {ctl::kExitUsage, authority.error()};
+    return {cli::kExitUsage, authority.error()};
   const auto listener = listen_at(*where);
   if (!listener)
-    return {ctl::kExitUsage, listener.error()};
+    return {cli::kExitUsage, listener.error()};
   Directory directory(target, request);
   const auto nodes = directory.look_up();
   if (!nodes)
@@ -164,13 +164,13 @@ ctl::Failure serve(const ctl::Target& target, const Request& request) {
   finder.list(*nodes);
   finder.await_first_answers();
   if (finder.has_only_strangers())
-    std::_Exit(ctl::fail({ctl::kExitUnreachable, finder.why_none()}));
+    std::_Exit(cli::fail({cli::kExitUnreachable, finder.why_none()}));
   const bool is_local = where->address.starts_with("127.");
   const Endpoint shown{where->address == "0.0.0.0" ? "127.0.0.1" : where->address, where->port};
-  ctl::print(stdout, "Until Ctrl-C, connect to postgresql://USER:PASSWORD@" + to_text(shown) +
+  cli::print(stdout, "Until Ctrl-C, connect to postgresql://USER:PASSWORD@" + to_text(shown) +
                          "/DATABASE, without TLS.");
   if (!is_local)
-    ctl::print(stdout,
+    cli::print(stdout,
                "Only the way from here to the nodes is encrypted, so keep other machines away from "
                "this port.");
   std::fflush(stdout);

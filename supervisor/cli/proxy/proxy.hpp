@@ -17,6 +17,6 @@ struct Request {
 };
 
 // Returns only if it cannot begin.
-ctl::Failure serve(const ctl::Target& target, const Request& request);
+cli::Failure serve(const cli::Target& target, const Request& request);
 
 }  // namespace fluxpg::proxy

@@ -45,7 +45,7 @@ std::string message_of(char type, const std::string& body) {
 
 // Reads a length, which counts itself, and that many bytes.
 std::optional<std::string> read_with_length(Stream& stream) {
-  const TimePoint deadline = ctl::boot_now() + kLoginStepTakes;
+  const TimePoint deadline = cli::boot_now() + kLoginStepTakes;
   const auto length = stream.read(4, deadline);
   if (!length || number_at(*length, 0) < 8 || number_at(*length, 0) > kLongestLoginMessage)
     return std::nullopt;
@@ -61,7 +61,7 @@ std::optional<std::string> read_opening(Stream& client) {
     if (!opening ||
         (number_at(*opening, 4) != kTlsRequest && number_at(*opening, 4) != kGssRequest))
       return opening;
-    if (!client.write("N", ctl::boot_now() + kLoginStepTakes))
+    if (!client.write("N", cli::boot_now() + kLoginStepTakes))
       break;
   }
   return std::nullopt;
@@ -72,7 +72,7 @@ void refuse_client(Stream& client, const std::string& sentence) {
   for (const std::string& field : {std::string("SFATAL"), std::string("VFATAL"),
                                    std::string("C57P03"), "Mfluxpgctl proxy: " + sentence})
     fields += field + '\0';
-  client.write(message_of('E', fields + '\0'), ctl::boot_now() + kLoginStepTakes);
+  client.write(message_of('E', fields + '\0'), cli::boot_now() + kLoginStepTakes);
 }
 
 // While no primary is known, the last one counts: perhaps only the questions get lost.
@@ -97,12 +97,12 @@ struct Upstream {
 
 // A primary that fails twice, and calls itself the primary in between, has turned this client away.
 Expected<Upstream, std::string> connect_to_primary(const PrimaryFinder& finder) {
-  const TimePoint deadline = ctl::boot_now() + kClientWaitsForPrimary;
+  const TimePoint deadline = cli::boot_now() + kClientWaitsForPrimary;
   TimePoint confirmed_after{};
   std::optional<Endpoint> failed;
   while (const auto primary = finder.await(confirmed_after, deadline)) {
     auto stream = Stream::connect(*primary, finder.authority(), handshake_with(*primary, finder),
-                                  ctl::boot_now() + kConnectingTakes);
+                                  cli::boot_now() + kConnectingTakes);
     if (stream)
       return Upstream{std::move(*stream), *primary};
     if (is_replaced(*primary, finder))
@@ -117,7 +117,7 @@ Expected<Upstream, std::string> connect_to_primary(const PrimaryFinder& finder) 
                         "--postgres-port is wrong.");
     }
     failed = primary;
-    confirmed_after = ctl::boot_now() + kFailureIsNoticedWithin;
+    confirmed_after = cli::boot_now() + kFailureIsNoticedWithin;
   }
   return unexpected(finder.why_none());
 }
@@ -125,7 +125,7 @@ Expected<Upstream, std::string> connect_to_primary(const PrimaryFinder& finder) 
 // Passes the server's messages on, up to the one that asks for the password.
 bool begin_login(Stream& client, Stream& server) {
   while (true) {
-    const TimePoint deadline = ctl::boot_now() + kLoginStepTakes;
+    const TimePoint deadline = cli::boot_now() + kLoginStepTakes;
     const auto type = server.read(1, deadline);
     const auto rest = type ? read_with_length(server) : std::nullopt;
     if (!rest || !client.write(without_channel_binding(*type + *rest), deadline))
@@ -181,8 +181,8 @@ void relay(Stream& client, Upstream& upstream, const PrimaryFinder& finder) {
 // server's last message.
 void part_from(Stream& client) {
   ::shutdown(client.descriptor(), SHUT_WR);
-  const TimePoint deadline = ctl::boot_now() + kClientLeavesWithin;
-  while (ctl::boot_now() < deadline && client.read(kBytesInTransit, deadline))
+  const TimePoint deadline = cli::boot_now() + kClientLeavesWithin;
+  while (cli::boot_now() < deadline && client.read(kBytesInTransit, deadline))
     continue;
 }
 
@@ -208,7 +208,7 @@ void serve_client(Stream client, const PrimaryFinder& finder) {
     return refuse_client(client, upstream.error());
   Stream& server = upstream->stream;
   // After a request to cancel, the server only closes the connection.
-  if (!server.write(*opening, ctl::boot_now() + kLoginStepTakes) || !begin_login(client, server))
+  if (!server.write(*opening, cli::boot_now() + kLoginStepTakes) || !begin_login(client, server))
     return;
 
   relay(client, *upstream, finder);

@@ -51,7 +51,7 @@ Expected<Authority, std::string> load_authority(const std::string& file) {
 }
 
 // A host that vanishes is noticed within 20 s, as by the nodes.
-Stream::Stream(runtime::Descriptor socket) : socket_(std::move(socket)) {
+Stream::Stream(daemon::Descriptor socket) : socket_(std::move(socket)) {
   set_option(descriptor(), IPPROTO_TCP, TCP_NODELAY, 1);
   set_option(descriptor(), SOL_SOCKET, SO_KEEPALIVE, 1);
   set_option(descriptor(), IPPROTO_TCP, TCP_KEEPIDLE, 10);
@@ -63,15 +63,15 @@ Expected<Stream, ConnectError> Stream::connect(const Endpoint& to, const Authori
                                                const Handshake& handshake, TimePoint deadline) {
   const auto failure = [](const char* reason) { return unexpected(ConnectError{reason}); };
   Stream stream(
-      runtime::Descriptor(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)));
+      daemon::Descriptor(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0)));
   sockaddr_in address{AF_INET, htons(to.port), {::inet_addr(to.address.c_str())}, {}};
   if (::connect(stream.descriptor(), reinterpret_cast<const sockaddr*>(&address), sizeof address) !=
           0 &&
       errno != EINPROGRESS)
     return failure(std::strerror(errno));
   const auto answers = [&](short events) {
-    while (ctl::boot_now() < deadline && !handshake.is_given_up()) {
-      if (stream.wait(events, ctl::boot_now() + milliseconds(200)))
+    while (cli::boot_now() < deadline && !handshake.is_given_up()) {
+      if (stream.wait(events, cli::boot_now() + milliseconds(200)))
         return true;
     }
     return false;
@@ -153,7 +153,7 @@ bool Stream::write(std::string_view bytes, TimePoint deadline) {
 
 bool Stream::wait(short events, TimePoint deadline) const {
   pollfd waited{descriptor(), events, 0};
-  const std::int64_t left = to_ms(deadline - ctl::boot_now());
+  const std::int64_t left = to_ms(deadline - cli::boot_now());
   return left > 0 && ::poll(&waited, 1, static_cast<int>(left)) != 0;
 }
 

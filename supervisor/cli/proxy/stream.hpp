@@ -36,7 +36,7 @@ struct ConnectError {
 
 class Stream {
  public:
-  explicit Stream(runtime::Descriptor socket);
+  explicit Stream(daemon::Descriptor socket);
   static Expected<Stream, ConnectError> connect(const Endpoint& to, const Authority& authority,
                                                 const Handshake& handshake, TimePoint deadline);
 
@@ -55,7 +55,7 @@ class Stream {
   std::optional<std::size_t> outcome_of_tls(int result) const;
   bool wait(short events, TimePoint deadline) const;
 
-  runtime::Descriptor socket_;
+  daemon::Descriptor socket_;
   std::shared_ptr<ssl_st> tls_;
 };
 

@@ -2,7 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
-namespace fluxpg::ctl::ui {
+namespace fluxpg::cli::ui {
 
 namespace {
 
@@ -65,4 +65,4 @@ std::string ClusterState::json(const Now& now) const {
   return state.dump(-1, ' ', true, nlohmann::json::error_handler_t::replace);
 }
 
-}  // namespace fluxpg::ctl::ui
+}  // namespace fluxpg::cli::ui

@@ -7,7 +7,7 @@
 #include "supervisor/cli/all_nodes.hpp"
 #include "supervisor/daemon/status/timeline.hpp"
 
-namespace fluxpg::ctl::ui {
+namespace fluxpg::cli::ui {
 
 class ClusterState {
  public:
@@ -18,7 +18,7 @@ class ClusterState {
 
   // The type `State` of page/types.js.
   std::string json(const Now& now) const;
-  const timeline::Timeline& events() const { return events_; }
+  const daemon::timeline::Timeline& events() const { return events_; }
 
  private:
   struct Report {
@@ -30,7 +30,7 @@ class ClusterState {
   };
 
   std::map<Endpoint, Report> reports_;
-  timeline::Timeline events_;
+  daemon::timeline::Timeline events_;
 };
 
-}  // namespace fluxpg::ctl::ui
+}  // namespace fluxpg::cli::ui

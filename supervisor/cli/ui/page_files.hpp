@@ -3,9 +3,9 @@
 
 #include <string_view>
 
-namespace fluxpg::ctl::ui {
+namespace fluxpg::cli::ui {
 
 // `path` is such as "/index.html". Empty if there is no such file.
 std::string_view page_file(std::string_view path);
 
-}  // namespace fluxpg::ctl::ui
+}  // namespace fluxpg::cli::ui

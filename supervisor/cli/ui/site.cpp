@@ -4,7 +4,7 @@
 
 #include "supervisor/cli/ui/page_files.hpp"
 
-namespace fluxpg::ctl::ui {
+namespace fluxpg::cli::ui {
 
 namespace {
 
@@ -59,4 +59,4 @@ http::Page respond(const http::Visit& visit, const ClusterState& state, const No
   return page;
 }
 
-}  // namespace fluxpg::ctl::ui
+}  // namespace fluxpg::cli::ui

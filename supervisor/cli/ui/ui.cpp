@@ -6,7 +6,7 @@
 #include "supervisor/cli/terminal.hpp"
 #include "supervisor/cli/ui/site.hpp"
 
-namespace fluxpg::ctl::ui {
+namespace fluxpg::cli::ui {
 
 namespace {
 
@@ -93,4 +93,4 @@ Failure serve_page(const Target& target, const std::string& listen) {
   }
 }
 
-}  // namespace fluxpg::ctl::ui
+}  // namespace fluxpg::cli::ui

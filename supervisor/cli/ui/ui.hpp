@@ -5,11 +5,11 @@
 
 #include "supervisor/cli/all_nodes.hpp"
 
-namespace fluxpg::ctl::ui {
+namespace fluxpg::cli::ui {
 
 constexpr const char* kDefaultListen = "127.0.0.1:8432";
 
 // Returns only if it cannot start. SIGINT and SIGTERM end the program with exit code 0.
 Failure serve_page(const Target& target, const std::string& listen);
 
-}  // namespace fluxpg::ctl::ui
+}  // namespace fluxpg::cli::ui

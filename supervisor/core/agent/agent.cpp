@@ -44,7 +44,7 @@ class Agent::Impl {
   Actions handle(const Now& now, const Input& input);
   TimePoint next_deadline() const { return std::min(step_due(), observer_.next_tick()); }
   NodeStatus snapshot(const Now& now) const;
-  const runtime::vitals::ClusterView& vitals() const { return judge_.view(); }
+  const health::ClusterView& vitals() const { return judge_.view(); }
   bool awaits_list() const { return awaits_list_; }
   bool stopped() const { return announcement_.says_that_it_stops(); }
 
@@ -366,7 +366,7 @@ void Agent::Impl::tend_standing(const Now& now, const Observation& observed) {
   announcement_.set_roles(
       {static_cast<std::uint32_t>(standing), step_down_.consents(), eligibility_.unreached()});
   work_.follow_standing(eligibility_.must_hand_over(now));
-  const runtime::vitals::Report* own = judge_.view().report_of(observed.self());
+  const health::Report* own = judge_.view().report_of(observed.self());
   database_.note_streaming(own != nullptr && own->streams);
 }
 
@@ -444,7 +444,7 @@ TimePoint Agent::next_deadline() const {
 NodeStatus Agent::snapshot(const Now& now) const {
   return impl_->snapshot(now);
 }
-const runtime::vitals::ClusterView& Agent::vitals() const {
+const health::ClusterView& Agent::vitals() const {
   return impl_->vitals();
 }
 bool Agent::awaits_list() const {

@@ -25,7 +25,7 @@ class Agent {
   // When handle(Tick) is due. If the call is late, this node abstains from votes for a while.
   TimePoint next_deadline() const;
   NodeStatus snapshot(const Now& now) const;
-  const runtime::vitals::ClusterView& vitals() const;
+  const health::ClusterView& vitals() const;
   bool awaits_list() const;  // a decision depends on the Flux API, so that is asked more often
   bool stopped() const;      // the stop was announced, so the runtime may exit
 

@@ -31,7 +31,7 @@ struct AgentConfig {
   bool quorum_commit = true;                             // SYNCHRONOUS=quorum or strict
   bool strict_commit = false;                            // SYNCHRONOUS=strict
   bool fast_failover = true;                             // FAILOVER=verdict
-  Duration sick_after = seconds(8);                      // see vitals::diagnose
+  Duration sick_after = seconds(8);                      // see health::diagnose
   std::vector<SetupStep> setup;                          // as they were when the daemon started
   std::map<std::string, std::string> postgres_settings;  // POSTGRES_SETTINGS
   bool automatic_recovery = true;                        // RECOVERY=automatic

@@ -122,13 +122,13 @@ struct PostgresSettingsChecked {
 struct VitalsHeard {
   NodeId node;
   TimePoint at;
-  runtime::vitals::Report report;
+  health::Report report;
   // Of its figures at that time. In a large cluster, most reports are repeated rarely.
   Duration age = {};
 };
 struct OpinionHeard {
   NodeId node;
-  runtime::vitals::SecondOpinion opinion;
+  health::SecondOpinion opinion;
 };
 // The live nodes at which this node has failed several times in a row to open a port. Each input
 // replaces the one before.

@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 // Values of Report::work.
 constexpr const char* kClones = "clones the database";
@@ -92,4 +92,4 @@ struct SecondOpinion {
   std::uint32_t postmaster_ms = 0;  // for how long it has not answered
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

@@ -6,7 +6,7 @@
 #include "discovery/specification.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -134,4 +134,4 @@ Advice advice_on_other_secret(const Settings& settings, const std::string& addre
               "half an hour after the others"};
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -10,7 +10,7 @@
 #include "discovery/types.hpp"
 #include "supervisor/daemon/config/config.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // Two sentences without their full stops.
 struct Advice {
@@ -47,4 +47,4 @@ Advice advice_on_closed_port(const Settings& settings, const std::string& addres
                              const PublishedPort& port, bool is_refused);
 Advice advice_on_other_secret(const Settings& settings, const std::string& address);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -7,7 +7,7 @@
 
 #include "supervisor/daemon/config/spelling.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -129,4 +129,4 @@ Expected<Variables, std::string> variables_of_backup_url(const std::string& url,
   return parts;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

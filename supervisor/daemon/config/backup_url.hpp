@@ -6,7 +6,7 @@
 
 #include "supervisor/daemon/config/variables.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // The variables for s3://KEY:SECRET@ENDPOINT/BUCKET[/PATH][?NAME=VALUE&...]. `beside` has the
 // variables that are set on their own.
@@ -14,4 +14,4 @@ namespace fluxpg::runtime {
 Expected<Variables, std::string> variables_of_backup_url(const std::string& url,
                                                          const Variables& beside);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

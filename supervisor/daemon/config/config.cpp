@@ -13,7 +13,7 @@
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/variables.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -295,4 +295,4 @@ std::vector<std::string> all_secrets(const Settings& settings) {
   return secrets;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

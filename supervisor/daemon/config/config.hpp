@@ -18,7 +18,7 @@
 #include "supervisor/core/interface/settings.hpp"
 #include "supervisor/core/interface/upgrade.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // A new object has the default values. config_table.cpp has a row for each setting, with its names,
 // range and meaning.
@@ -139,4 +139,4 @@ std::string reference_text();
 // What no log and no status may show.
 std::vector<std::string> all_secrets(const Settings& settings);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -2,7 +2,7 @@
 // disagree.
 #include "supervisor/daemon/config/config_table.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -339,4 +339,4 @@ bool is_secret(const Row& row) {
   return row.kind == Kind::kPassword || row.kind == Kind::kSecrets;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

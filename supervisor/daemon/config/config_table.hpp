@@ -8,7 +8,7 @@
 
 #include "supervisor/daemon/config/config.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 enum class Kind : std::uint8_t {
   kName,
@@ -58,4 +58,4 @@ std::string get(const Settings& settings, const Row& row);
 std::optional<Duration> duration_from_text(const std::string& text);
 std::string to_text(Duration duration);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -3,7 +3,7 @@
 
 #include "supervisor/daemon/config/config_table.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -69,4 +69,4 @@ std::string reference_text() {
   return out.str();
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

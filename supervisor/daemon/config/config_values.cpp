@@ -11,7 +11,7 @@
 #include "supervisor/daemon/config/config_table.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -244,4 +244,4 @@ std::string get(const Settings& settings, const Row& row) {
   return std::visit([&](auto at) { return Getter{}(at(copy)); }, row.field);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 #include "base/ids.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 std::string kept_secrets_path(const Settings& settings) {
   return settings.data_dir + "/kept-secrets";
@@ -42,4 +42,4 @@ void continue_with(const KeptSecrets& kept, Settings& settings) {
     settings.secrets.push_back(settings.replication_password);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -7,7 +7,7 @@
 
 #include "supervisor/daemon/config/config.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 struct KeptSecrets {
   std::string replication_password;  // that the database accepts
@@ -22,4 +22,4 @@ KeptSecrets read_kept_secrets(const Settings& settings);
 // Goes on with what is kept, and also accepts the new secret.
 void continue_with(const KeptSecrets& kept, Settings& settings);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -11,7 +11,7 @@
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -193,4 +193,4 @@ Expected<PostgresSettings, std::string> postgres_settings(const std::string& tex
   return settings;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 
 #include "base/expected.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 using PostgresSettings = std::map<std::string, std::string>;
 
@@ -14,4 +14,4 @@ using PostgresSettings = std::map<std::string, std::string>;
 // like postgresql.conf. The error is one sentence.
 Expected<PostgresSettings, std::string> postgres_settings(const std::string& text);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -9,7 +9,7 @@
 #include "base/input.hpp"
 #include "discovery/node_list.hpp"
 
-namespace fluxpg::runtime::spelling {
+namespace fluxpg::daemon::spelling {
 
 namespace {
 
@@ -226,4 +226,4 @@ std::string ambiguity(const Row& row, const std::string& text) {
   return duration(plain) ? "its number could have a fraction or thousands" : "";
 }
 
-}  // namespace fluxpg::runtime::spelling
+}  // namespace fluxpg::daemon::spelling

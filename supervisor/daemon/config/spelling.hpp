@@ -7,7 +7,7 @@
 
 #include "supervisor/daemon/config/config_table.hpp"
 
-namespace fluxpg::runtime::spelling {
+namespace fluxpg::daemon::spelling {
 
 std::string lower(std::string text);
 // Without blanks, line ends and byte order marks at either end.
@@ -32,4 +32,4 @@ std::string clean(const Row& row, const std::string& text);
 // Why a refused value could mean several things; empty if that is not its fault.
 std::string ambiguity(const Row& row, const std::string& text);
 
-}  // namespace fluxpg::runtime::spelling
+}  // namespace fluxpg::daemon::spelling

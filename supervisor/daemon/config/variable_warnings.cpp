@@ -6,7 +6,7 @@
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/config/variables.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -114,4 +114,4 @@ std::vector<std::string> variable_warnings(const Variables& variables) {
   return warnings;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -12,7 +12,7 @@
 #include "supervisor/daemon/config/backup_url.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -188,4 +188,4 @@ Variables clean_own_environment() {
   return clean;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

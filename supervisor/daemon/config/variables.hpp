@@ -8,7 +8,7 @@
 
 #include "supervisor/daemon/config/config.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 using Variables = std::map<std::string, std::string>;
 
@@ -33,4 +33,4 @@ const std::vector<std::string>& variable_names();
 bool is_verbatim_variable(const std::string& name);
 bool may_come_from_file(const std::string& name);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -4,7 +4,7 @@
 #include <cctype>
 #include <set>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -98,4 +98,4 @@ std::vector<std::string> networks_without_strangers(const std::vector<std::strin
   return attached;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

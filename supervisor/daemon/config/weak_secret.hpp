@@ -5,7 +5,7 @@
 
 #include "supervisor/daemon/config/config.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // Returns the name of a setting whose secret is easy to guess; empty if there is none.
 // The cluster secret must be the strongest. After one TLS handshake, a stranger can test guesses
@@ -28,4 +28,4 @@ bool is_public(const std::string& address);
 std::vector<std::string> networks_without_strangers(const std::vector<std::string>& interfaces,
                                                     std::vector<std::string> attached);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -10,7 +10,7 @@
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/state_file.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -153,4 +153,4 @@ std::optional<WallPoint> old_version_since(const std::string& data_dir) {
   return last_changed(data_dir + "/" FLUXPG_BEFORE_UPGRADE);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

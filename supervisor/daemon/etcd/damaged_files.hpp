@@ -12,7 +12,7 @@
 #include "supervisor/daemon/config/config.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // Where a damaged database is kept, inside its data directory. That is a mount point, so a rename
 // cannot leave it.
@@ -47,4 +47,4 @@ Done note_repair(const Settings& settings, Repaired part, WallPoint now);
 bool is_on_trial(const Settings& settings, Repaired part);
 void set_on_trial(const Settings& settings, Repaired part, bool on_trial);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

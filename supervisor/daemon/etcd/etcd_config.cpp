@@ -1,6 +1,6 @@
 #include "supervisor/daemon/etcd/etcd_config.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 Expected<bool, std::string> write_etcd_config(const Settings& settings, const Self& self,
                                               const supervisor::RunEtcd& run) {
@@ -30,4 +30,4 @@ bool etcd_listens_on(const Settings& settings, const std::string& interface_addr
                                    std::to_string(settings.ports.etcd_peer)) != std::string::npos;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

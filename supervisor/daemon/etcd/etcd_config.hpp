@@ -3,7 +3,7 @@
 
 #include "supervisor/daemon/os/node_files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // Returns true if the file has changed.
 Expected<bool, std::string> write_etcd_config(const Settings& settings, const Self& self,
@@ -11,4 +11,4 @@ Expected<bool, std::string> write_etcd_config(const Settings& settings, const Se
 // True if etcd's current configuration lets it listen on this address.
 bool etcd_listens_on(const Settings& settings, const std::string& interface_address);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

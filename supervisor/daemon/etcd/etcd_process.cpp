@@ -8,7 +8,7 @@
 #include "supervisor/daemon/etcd/etcd_config.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 using supervisor::Process;
 
@@ -188,4 +188,4 @@ void EtcdProcess::rename(const std::string& why) {
   finish();
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -12,7 +12,7 @@
 #include "supervisor/daemon/os/node_files.hpp"
 #include "supervisor/daemon/os/process_control.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class EtcdProcess {
  public:
@@ -61,4 +61,4 @@ constexpr std::size_t kMostAside = 10;
 // Returns a name such as "data.set-aside-20261123T105000Z-removed-while-away".
 std::string aside_name(const std::string& data_dir, WallPoint now, const std::string& why);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

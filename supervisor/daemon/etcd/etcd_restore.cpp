@@ -8,7 +8,7 @@
 #include "supervisor/daemon/etcd/etcd_process.hpp"
 #include "supervisor/daemon/os/child.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 constexpr Duration kSnapshotTakes = seconds(15);
@@ -142,4 +142,4 @@ void EtcdRestore::fail(const std::string& sentence) {
   done_(unexpected(sentence));
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

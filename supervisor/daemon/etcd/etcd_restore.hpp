@@ -13,7 +13,7 @@
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class EtcdRestore {
  public:
@@ -47,4 +47,4 @@ class EtcdRestore {
   OnDone done_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

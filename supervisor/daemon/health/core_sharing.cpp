@@ -10,7 +10,7 @@
 #include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/os/service.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 namespace {
 
@@ -62,4 +62,4 @@ std::unique_ptr<Service> make_core_sharing(const Surroundings& around) {
   return std::make_unique<CoreSharing>(around.context);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

@@ -7,7 +7,7 @@
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 namespace {
 
@@ -59,4 +59,4 @@ DataDirectory inspect_data_directory(const std::string& path, std::uint32_t majo
   return found;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

@@ -4,7 +4,7 @@
 
 #include "supervisor/daemon/health/symptom.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 struct DataDirectory {
   bool has_database = false;  // false also while it is being created or cloned
@@ -13,4 +13,4 @@ struct DataDirectory {
 };
 DataDirectory inspect_data_directory(const std::string& path, std::uint32_t major_version);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

@@ -17,7 +17,7 @@
 #include "supervisor/daemon/postgres/patroni_client.hpp"
 #include "supervisor/daemon/postgres/upgrade/majors.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 namespace {
 
@@ -173,7 +173,8 @@ class Diagnosis final : public Service {
 
   bool is_short_of_room() const {
     const auto volume = volume_of(settings_.postgres_data_dir);
-    return volume && vitals::needs_room_of_old_copy({volume->bytes, volume->free_bytes});
+    return volume &&
+           supervisor::health::needs_room_of_old_copy({volume->bytes, volume->free_bytes});
   }
 
   void publish(const NodeStatus& status, const std::optional<Finding>& etcd,
@@ -216,4 +217,4 @@ std::unique_ptr<Service> make_diagnosis(const Surroundings& surroundings) {
   return std::make_unique<Diagnosis>(surroundings);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

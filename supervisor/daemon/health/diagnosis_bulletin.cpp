@@ -5,7 +5,7 @@
 #include "base/search.hpp"
 #include "supervisor/daemon/os/json.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 namespace {
 
@@ -90,4 +90,4 @@ void tell_diagnoses(const BulletinBoard& board, NodeStatus& status) {
   }
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

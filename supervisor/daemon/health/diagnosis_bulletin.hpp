@@ -5,7 +5,7 @@
 #include "supervisor/daemon/health/symptom.hpp"
 #include "supervisor/daemon/os/bulletin_board.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 struct OwnDiagnosis {
   std::map<std::string, Symptom> failing;  // by program, without secrets
@@ -16,4 +16,4 @@ void post_diagnosis(BulletinBoard& board, const OwnDiagnosis& own,
                     const supervisor::NodeStatus& status);
 void tell_diagnoses(const BulletinBoard& board, supervisor::NodeStatus& status);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

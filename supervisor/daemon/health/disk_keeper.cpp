@@ -13,7 +13,24 @@
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::budget_of;
+using supervisor::health::dump_time;
+using supervisor::health::dumps_in_the_way;
+using supervisor::health::DumpShelf;
+using supervisor::health::full_mark;
+using supervisor::health::has_margin;
+using supervisor::health::Holdings;
+using supervisor::health::is_low;
+using supervisor::health::is_roomy;
+using supervisor::health::kMb;
+using supervisor::health::lacking;
+using supervisor::health::last_dumps;
+using supervisor::health::look_again_after;
+using supervisor::health::oldest_first;
+using supervisor::health::wanted_etcd_reserve;
+using supervisor::health::wanted_reserve;
 
 namespace {
 
@@ -213,4 +230,4 @@ void DiskKeeper::end_writers() {
   });
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -12,7 +12,12 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::Budget;
+using supervisor::health::Overdraft;
+using supervisor::health::Report;
+using supervisor::health::Space;
 
 class DiskKeeper {
  public:
@@ -65,4 +70,4 @@ class DiskKeeper {
   TimePoint survey_at_{};
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -11,7 +11,9 @@
 
 #include "supervisor/daemon/etcd/damaged_files.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::kMb;
 
 namespace {
 
@@ -106,4 +108,4 @@ std::string what_fills(const std::string& data_dir, const Space& space) {
   return text;
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -6,7 +6,9 @@
 
 #include "supervisor/core/postgres/health/room.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::Space;
 
 std::uint64_t wal_bytes(const std::string& data_dir);
 // Of the data from before an upgrade; 0: there is none. It hardly changes, so it is only measured
@@ -17,4 +19,4 @@ std::map<int, std::uint64_t> temporary_bytes(const std::string& data_dir);
 // Such as "700 MB of tables and indexes, 96 MB of WAL", the largest first. Reads all directories.
 std::string what_fills(const std::string& data_dir, const Space& space);
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 namespace {
 constexpr Duration kErrorIsRecent = seconds(45);  // etcd is started again after at most 30 s
@@ -56,4 +56,4 @@ std::optional<Finding> Evidence::finding(TimePoint now) const {
   return best;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

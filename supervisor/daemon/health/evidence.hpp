@@ -7,7 +7,7 @@
 #include "base/time.hpp"
 #include "supervisor/daemon/health/symptom.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 struct Finding {
   Symptom symptom;
@@ -44,4 +44,4 @@ class Evidence {
   std::uint64_t lines_ = 0;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

@@ -13,7 +13,13 @@
 #include "supervisor/daemon/os/process_title.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::kMb;
+using supervisor::health::Login;
+using supervisor::health::login_from;
+using supervisor::health::report_of;
+using supervisor::health::Sample;
 
 namespace {
 
@@ -246,4 +252,4 @@ Report Examiner::report() {
   return out;
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

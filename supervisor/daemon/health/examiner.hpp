@@ -8,7 +8,10 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::Findings;
+using supervisor::health::Report;
 
 class Examiner {
  public:
@@ -49,4 +52,4 @@ class Examiner {
   TimePoint looked_at_;
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -4,7 +4,7 @@
 
 #include "supervisor/daemon/os/child.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 
 namespace {
 
@@ -114,4 +114,4 @@ void GivingWay::make_checkpoint(bool has_failed) {
   });
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

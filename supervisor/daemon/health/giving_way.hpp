@@ -7,7 +7,7 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 
 class GivingWay {
  public:
@@ -32,4 +32,4 @@ class GivingWay {
   std::string users_slot_;
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

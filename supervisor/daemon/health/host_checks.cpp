@@ -18,7 +18,7 @@
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/tool_report.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 
 namespace {
 
@@ -154,4 +154,4 @@ std::string title_of(int pid) {
   return words.substr(0, words.find('\0'));
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 
 // Changes the directory's time and waits until the disk has that, which needs no room and leaves no
 // file. Returns the error, or "".
@@ -39,4 +39,4 @@ std::vector<ProcessState> all_processes();
 // Such as "postgres: shop: checkpointer".
 std::string title_of(int pid);
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -4,7 +4,9 @@
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/proxy/pool_rules.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::PortAnswer;
 
 namespace {
 
@@ -85,4 +87,4 @@ void PortProbes::describe(supervisor::NodeStatus& status) const {
   }
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

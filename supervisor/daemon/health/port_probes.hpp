@@ -8,7 +8,10 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::PortCheck;
+using supervisor::health::Report;
 
 class PortProbes {
  public:
@@ -34,4 +37,4 @@ class PortProbes {
   std::deque<Port> ports_;
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 namespace {
 
@@ -167,4 +167,4 @@ std::vector<PortSchedule::Target> PortSchedule::closed() const {
   return found;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

@@ -7,7 +7,7 @@
 
 #include "supervisor/core/interface/status.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 class PortSchedule {
  public:
@@ -67,4 +67,4 @@ class PortSchedule {
   std::map<NodeId, Remote> remotes_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

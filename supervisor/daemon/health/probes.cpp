@@ -8,7 +8,7 @@
 #include "supervisor/daemon/postgres/upgrade/majors.hpp"
 #include "supervisor/daemon/postgres/wal_end.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 using supervisor::HostStatus;
 using supervisor::PostgresSeen;
@@ -142,4 +142,4 @@ void Probes::patroni_seen(PostgresSeen seen) {
   context_.feed(seen);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

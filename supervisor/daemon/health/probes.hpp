@@ -8,7 +8,7 @@
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/process_control.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 class Probes {
  public:
@@ -41,4 +41,4 @@ class Probes {
   TimePoint postgres_told_{};
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

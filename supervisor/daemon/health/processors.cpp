@@ -8,7 +8,7 @@
 #include <fstream>
 #include <thread>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 // Without a quota, version 2 of the control groups writes "max", and version 1 writes -1.
 double processor_quota(const std::string& cgroup) {
@@ -35,4 +35,4 @@ void yield_like_a_client() {
   ::setpriority(PRIO_PROCESS, 0, FLUXPG_PRIORITY_OF_CLIENTS);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

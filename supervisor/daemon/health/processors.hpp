@@ -3,7 +3,7 @@
 
 #include <string>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 // The quota of the control group in cores, or 0 if it has none. `cgroup` is the mount point.
 double processor_quota(const std::string& cgroup = "/sys/fs/cgroup");
@@ -13,4 +13,4 @@ double processor_limit();
 // Gives the calling thread the priority of the clients' sessions, for good.
 void yield_like_a_client();
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

@@ -14,7 +14,10 @@
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/process_title.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::kClones;
+using supervisor::health::kRestores;
 
 namespace {
 
@@ -109,4 +112,4 @@ Progress progress_in(const std::string& data_dir) {
   return progress;
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

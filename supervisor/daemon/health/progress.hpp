@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 
 struct Progress {
   std::string work;  // empty: none
@@ -17,4 +17,4 @@ struct Progress {
 // For a node whose PostgreSQL takes no sessions.
 Progress progress_in(const std::string& data_dir);
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -9,7 +9,7 @@
 #include "supervisor/daemon/os/child.hpp"
 #include "supervisor/daemon/os/json.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 namespace {
 
@@ -51,4 +51,4 @@ void ReplicaCheck::compare() {
       });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

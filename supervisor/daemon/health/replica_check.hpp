@@ -4,7 +4,7 @@
 
 #include "supervisor/daemon/os/context.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 class ReplicaCheck {
  public:
@@ -18,4 +18,4 @@ class ReplicaCheck {
   bool compares_ = false;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

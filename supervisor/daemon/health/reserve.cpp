@@ -7,7 +7,9 @@
 
 #include "supervisor/daemon/os/disk.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::kMb;
 
 Space Reserve::measure() const {
   const auto found = volume_of(volume);
@@ -50,4 +52,4 @@ void make_room_to_start(const Settings& settings) {
   }
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -7,7 +7,9 @@
 #include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/daemon/config/config.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::Space;
 
 struct Reserve {
   std::string volume;  // a directory that always exists
@@ -24,4 +26,4 @@ Reserve etcd_reserve(const Settings& settings);
 // Lets a daemon that starts on a full disk save its state.
 void make_room_to_start(const Settings& settings);
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

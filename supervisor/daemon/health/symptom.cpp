@@ -8,7 +8,7 @@
 #include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/os/log.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 namespace {
 
@@ -213,4 +213,4 @@ std::string for_publication(std::string text, std::vector<std::string> secrets) 
   return text;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 
 // A later cause explains the earlier ones: a file on a full disk can look damaged.
 enum class Cause : std::uint8_t {
@@ -53,4 +53,4 @@ const char* to_text(Cause cause);
 // connection string.
 std::string for_publication(std::string text, std::vector<std::string> secrets);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

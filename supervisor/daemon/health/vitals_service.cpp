@@ -15,8 +15,7 @@
 #include "supervisor/daemon/postgres/planned_changes.hpp"
 #include "supervisor/daemon/postgres/report.hpp"
 
-namespace fluxpg::runtime {
-namespace vitals {
+namespace fluxpg::daemon::health {
 namespace {
 
 constexpr const char* kTopic = "vitals";
@@ -35,7 +34,7 @@ class VitalsService : public Service {
 
   void look(const supervisor::NodeStatus& status) override {
     self_ = status.self;
-    for (const Posting& posting : around_.board.read(kTopic, kFresh)) {
+    for (const Posting& posting : around_.board.read(kTopic, supervisor::health::kFresh)) {
       if (posting.node != self_)
         heard(posting);
     }
@@ -101,7 +100,8 @@ class VitalsService : public Service {
     const int level = lag_level();
     const bool has_new_lag = std::exchange(lag_level_, level) != level;
     if (std::exchange(own_, report) != report || has_new_lag)
-      around_.board.post(kTopic, to_text(report), to_text(gist_of(report)) + std::to_string(level));
+      around_.board.post(kTopic, daemon::to_text(report),
+                         daemon::to_text(gist_of(report)) + std::to_string(level));
   }
 
   // Grows by one with each doubling of this standby's lag. That is news, because others choose
@@ -143,10 +143,9 @@ class VitalsService : public Service {
 };
 
 }  // namespace
-}  // namespace vitals
 
 std::unique_ptr<Service> make_vitals(const Surroundings& around) {
-  return std::make_unique<vitals::VitalsService>(around);
+  return std::make_unique<VitalsService>(around);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

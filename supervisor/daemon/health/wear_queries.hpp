@@ -2,7 +2,7 @@
 // a sentence.
 #pragma once
 
-namespace fluxpg::runtime::wear {
+namespace fluxpg::daemon::health::wear {
 
 // Also returns each database that can be asked, as the kind `database`.
 constexpr const char* kOfServer = R"(
@@ -62,4 +62,4 @@ SELECT 'collation', current_database(), format('the library that sorts text has 
   string_agg(cure, '; '))
 FROM changed HAVING count(*) > 0)";
 
-}  // namespace fluxpg::runtime::wear
+}  // namespace fluxpg::daemon::health::wear

@@ -11,7 +11,7 @@
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/status/event.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 namespace wear {
 namespace {
 
@@ -170,4 +170,4 @@ std::unique_ptr<Service> make_wear(const Surroundings& around) {
   return std::make_unique<wear::WearService>(around);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

@@ -5,7 +5,7 @@
 
 #include "base/search.hpp"
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 
 using supervisor::NodeStatus;
 
@@ -190,4 +190,4 @@ bool Alerter::sent(TimePoint now, const Delivery& delivery) {
   return false;
 }
 
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

@@ -7,7 +7,7 @@
 #include "supervisor/daemon/observe/turn.hpp"
 #include "supervisor/daemon/observe/webhook.hpp"
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 
 // A message is due while the cluster differs from what was told. So there is no queue that a dying
 // node could take along.
@@ -59,4 +59,4 @@ class Alerter {
   TimePoint limited_until_{};
 };
 
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

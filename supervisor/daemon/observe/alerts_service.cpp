@@ -9,7 +9,7 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace alerts {
 namespace {
 
@@ -169,4 +169,4 @@ std::unique_ptr<Service> make_alerts(const Surroundings& around) {
   return std::make_unique<alerts::AlertsService>(around);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

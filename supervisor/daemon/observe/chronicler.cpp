@@ -6,7 +6,7 @@
 #include "base/search.hpp"
 #include "supervisor/daemon/observe/details.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 
 using supervisor::MemberRow;
 using supervisor::NodeStatus;
@@ -210,4 +210,4 @@ std::vector<timeline::Event> Chronicler::look(const Now& now, const NodeStatus& 
   return std::exchange(noted_, {});
 }
 
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

@@ -9,7 +9,7 @@
 #include "supervisor/daemon/observe/problems.hpp"
 #include "supervisor/daemon/status/event.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 
 class Chronicler {
  public:
@@ -53,4 +53,4 @@ class Chronicler {
   std::set<std::string> named_;  // problems that an event has told
 };
 
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

@@ -6,7 +6,7 @@
 #include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/status/report/decision.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 
 namespace {
 
@@ -123,4 +123,4 @@ std::optional<timeline::Event> backup_event(supervisor::Figures figures, std::in
   return event;
 }
 
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

@@ -8,7 +8,7 @@
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/daemon/status/event.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 
 struct Succession {
   enum class Kind : std::uint8_t {
@@ -32,4 +32,4 @@ timeline::Event decision_event(const record::Record& decision,
 std::optional<timeline::Event> backup_event(supervisor::Figures figures, std::int64_t now_ms,
                                             bool on_primary);
 
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

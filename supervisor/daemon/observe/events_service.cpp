@@ -20,7 +20,7 @@
 #include "supervisor/daemon/status/status_answers.hpp"
 #include "supervisor/daemon/status/timeline.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace events {
 namespace {
 
@@ -157,7 +157,7 @@ class EventsService final : public Service {
   std::uint64_t timeline_of(const NodeId& node) const {
     for (const Posting& posting : around_.board.read("vitals", BulletinBoard::kKeep)) {
       if (posting.node == node)
-        return vitals::report_from(posting.text).value_or(vitals::Report{}).timeline;
+        return report_from(posting.text).value_or(supervisor::health::Report{}).timeline;
     }
     return 0;
   }
@@ -182,4 +182,4 @@ std::unique_ptr<Service> make_events(const Surroundings& around) {
   return std::make_unique<events::EventsService>(around);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

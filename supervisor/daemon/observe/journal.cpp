@@ -8,7 +8,7 @@
 
 #include "base/search.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 
 namespace {
 constexpr int kJournalFormat = 1;  // new fields and kinds need no new format
@@ -98,4 +98,4 @@ Journal::Loaded Journal::load(const std::string& stored) {
   return loaded;
 }
 
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

@@ -6,7 +6,7 @@
 
 #include "supervisor/daemon/status/event.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 
 class Journal {
  public:
@@ -42,4 +42,4 @@ class Journal {
   std::size_t bytes_ = 0;
 };
 
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

@@ -5,7 +5,7 @@
 
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 
 namespace {
 constexpr Duration kWriteAgain = seconds(30);
@@ -62,4 +62,4 @@ void KeptFile::write() {
   changed_ = false;
 }
 
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

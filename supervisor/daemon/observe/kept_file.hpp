@@ -7,7 +7,7 @@
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/errand.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 
 class KeptFile {
  public:
@@ -28,7 +28,7 @@ class KeptFile {
   const Context& context_;
   std::string path_;
   Owner owner_;
-  vitals::Errand errand_;
+  Errand errand_;
   Trouble trouble_;
   enum class State : std::uint8_t {
     kUnread,
@@ -40,4 +40,4 @@ class KeptFile {
   TimePoint retry_at_{};
 };
 
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

@@ -2,7 +2,7 @@
 
 #include "supervisor/daemon/status/report/text.hpp"
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 
 using supervisor::NodeStatus;
 
@@ -96,4 +96,4 @@ Message test_message(const NodeStatus& status, std::int64_t now_ms) {
   return message;
 }
 
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

@@ -4,7 +4,7 @@
 #include "supervisor/daemon/observe/notice.hpp"
 #include "supervisor/daemon/status/event.hpp"
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 
 struct Message {
   std::string id;     // the same in each attempt, on each node
@@ -24,4 +24,4 @@ Message failover_message(const std::vector<timeline::Event>& failovers,
                          const supervisor::NodeStatus& status);
 Message test_message(const supervisor::NodeStatus& status, std::int64_t now_ms);
 
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

@@ -11,7 +11,7 @@
 #include "supervisor/daemon/proxy/trust.hpp"
 #include "supervisor/daemon/status/gauges.hpp"
 
-namespace fluxpg::runtime::metrics {
+namespace fluxpg::daemon::metrics {
 
 namespace {
 
@@ -153,12 +153,12 @@ class MetricsService : public Service {
 
 }  // namespace
 
-}  // namespace fluxpg::runtime::metrics
+}  // namespace fluxpg::daemon::metrics
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 std::unique_ptr<Service> make_metrics(const Surroundings& surroundings) {
   return std::make_unique<metrics::MetricsService>(surroundings);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 
 #include "supervisor/daemon/os/json.hpp"
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Told, serial, gravity, problems)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(Notice, name, gravity, lasting, heard, commits,
@@ -32,4 +32,4 @@ std::optional<Notice> notice_from(const std::string& text) {
   return notice;
 }
 
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

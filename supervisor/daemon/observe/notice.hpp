@@ -10,7 +10,7 @@
 
 #include "supervisor/daemon/observe/problems.hpp"
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 
 using events::Gravity;
 
@@ -49,4 +49,4 @@ std::string notice_text(const Notice& notice);
 // Missing fields keep their defaults, and unknown ones are ignored.
 std::optional<Notice> notice_from(const std::string& text);
 
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

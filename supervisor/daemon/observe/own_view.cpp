@@ -5,7 +5,7 @@
 
 #include "supervisor/daemon/status/event.hpp"
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 
 namespace {
 // JSON in ASCII can triple a text, and all must fit into one bulletin.
@@ -50,4 +50,4 @@ void OwnView::look(TimePoint now, const supervisor::NodeStatus& status, Notice& 
     own.lasting = Gravity::kMajorityLost;
 }
 
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

@@ -3,7 +3,7 @@
 
 #include "supervisor/daemon/observe/notice.hpp"
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 
 class OwnView {
  public:
@@ -20,4 +20,4 @@ class OwnView {
   events::Lasting lasting_;
 };
 
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

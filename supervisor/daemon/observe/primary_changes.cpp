@@ -2,7 +2,7 @@
 
 #include "base/search.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 
 using supervisor::MemberRow;
 using supervisor::NodeStatus;
@@ -115,4 +115,4 @@ std::vector<timeline::Event> PrimaryChanges::look(const Now& now, const NodeStat
   return out;
 }
 
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

@@ -7,7 +7,7 @@
 
 #include "supervisor/daemon/observe/details.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 
 // Each witness of a failover posts its event for a minute, so that any node can send the alert.
 constexpr const char* kFailoverTopic = "failover";
@@ -46,4 +46,4 @@ class PrimaryChanges {
   std::int64_t opened_ms_ = 0;
 };
 
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

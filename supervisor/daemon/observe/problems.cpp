@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <utility>
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 
 namespace {
 // A daemon that was suspended has not seen the time between.
@@ -45,4 +45,4 @@ bool Lasting::lasts(const std::string& condition) const {
   return found != accounts_.end() && found->second.lasts;
 }
 
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

@@ -7,7 +7,7 @@
 
 #include "supervisor/core/interface/status.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 
 // The numbers are stored, and sent to other nodes.
 enum class Gravity : std::uint8_t {
@@ -44,4 +44,4 @@ class Lasting {
   TimePoint now_{};
 };
 
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 
 bool Turn::take(TimePoint now, Notice& own, const std::vector<Notice>& others) {
   const auto rank = [](const Notice& notice) {
@@ -26,4 +26,4 @@ bool Turn::take(TimePoint now, Notice& own, const std::vector<Notice>& others) {
                              [&own](const Notice& other) { return other.backs == own.name; });
 }
 
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

@@ -3,7 +3,7 @@
 
 #include "supervisor/daemon/observe/notice.hpp"
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 
 // Each node backs the one that sends, or else the first one that wants to. A node sends when all
 // that it hears back it.
@@ -19,4 +19,4 @@ class Turn {
   std::optional<TimePoint> first_since_;
 };
 
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

@@ -6,7 +6,7 @@
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 
 namespace {
 
@@ -158,4 +158,4 @@ Delivery delivery_of(const http::Result& result) {
   return delivery;
 }
 
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

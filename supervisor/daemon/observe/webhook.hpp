@@ -4,7 +4,7 @@
 #include "base/http/client.hpp"
 #include "supervisor/daemon/observe/message.hpp"
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 
 struct Webhook {
   enum class Format : std::uint8_t {
@@ -26,4 +26,4 @@ struct Delivery {
 };
 Delivery delivery_of(const http::Result& result);
 
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 // A reader that misses a withdrawal would believe the old text until the end of its grace.
@@ -125,4 +125,4 @@ bool BulletinBoard::reaches(const NodeId& node) const {
   return reader != readers_.end() && !reader->second.member.is_cut;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

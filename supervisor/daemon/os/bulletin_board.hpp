@@ -9,7 +9,7 @@
 #include "gossip/core/message.hpp"
 #include "supervisor/core/interface/bulletin_pace.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 struct Posting {
   NodeId node;
@@ -93,4 +93,4 @@ class BulletinBoard {
   std::multimap<std::string, std::function<void(const Posting&)>> listeners_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

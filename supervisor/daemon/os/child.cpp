@@ -9,7 +9,7 @@
 
 #include "supervisor/daemon/config/spelling.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -81,4 +81,4 @@ void run_child(const Context& context, const Child& child, std::function<void(Do
   });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -8,7 +8,7 @@
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 struct Child {
   std::vector<std::string> command;
@@ -23,4 +23,4 @@ struct Child {
 // case it is killed.
 void run_child(const Context& context, const Child& child, std::function<void(Done)> done);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -2,7 +2,7 @@
 
 #include <ctime>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -19,4 +19,4 @@ Now read_clocks() {
           WallPoint(read(CLOCK_REALTIME))};
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

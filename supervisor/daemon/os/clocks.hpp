@@ -3,8 +3,8 @@
 
 #include "base/time.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 Now read_clocks();
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

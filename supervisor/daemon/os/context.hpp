@@ -10,7 +10,7 @@
 #include "supervisor/daemon/os/log.hpp"
 #include "supervisor/daemon/os/timers.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 struct Context {
   const Settings& settings;
@@ -45,4 +45,4 @@ class Trouble {
   std::string sentence_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

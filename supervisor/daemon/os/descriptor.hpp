@@ -5,7 +5,7 @@
 
 #include <utility>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class Descriptor {
  public:
@@ -26,4 +26,4 @@ class Descriptor {
   int fd_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -11,7 +11,7 @@
 #include "supervisor/core/postgres/health/room.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace fs = std::filesystem;
 
@@ -91,7 +91,7 @@ std::optional<supervisor::Volume> volume_of(const std::string& directory) {
 std::string disk_problem(const std::vector<supervisor::Volume>& volumes) {
   std::string full;
   for (const supervisor::Volume& volume : volumes) {
-    if (vitals::is_low({volume.bytes, volume.free_bytes}))
+    if (supervisor::health::is_low({volume.bytes, volume.free_bytes}))
       full += (full.empty() ? "" : " and ") + volume.path;
   }
   return full.empty() ? ""
@@ -131,4 +131,4 @@ Expected<int, std::string> postmaster_of(const std::string& data_dir, const std:
   return pid;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -9,7 +9,7 @@
 #include "base/expected.hpp"
 #include "supervisor/core/interface/status.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // True if there is a write-ahead log of etcd, or PostgreSQL's PG_VERSION. If that cannot be
 // checked, the result is an error, and never "no data".
@@ -33,4 +33,4 @@ std::string postgres_system_id(const std::string& data_dir);
 Expected<int, std::string> postmaster_of(const std::string& data_dir,
                                          const std::string& proc = "/proc");
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

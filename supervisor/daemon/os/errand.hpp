@@ -14,7 +14,7 @@
 #include "base/check.hpp"
 #include "supervisor/daemon/os/timers.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon {
 
 class Errand {
  public:
@@ -74,4 +74,4 @@ class Errand {
   bool busy_ = false;
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon

@@ -12,7 +12,7 @@
 
 #include "supervisor/daemon/os/descriptor.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -151,4 +151,4 @@ Done rename_durably(const std::string& from, const std::string& to) {
   return {};
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

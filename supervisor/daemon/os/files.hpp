@@ -8,7 +8,7 @@
 
 #include "base/expected.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 using Done = Expected<void, std::string>;  // the error is one sentence that names the file
 
@@ -32,4 +32,4 @@ Done make_directories(const std::string& path, mode_t mode);
 // Renames `from`. `to` must not exist. The new name is on disk when this returns.
 Done rename_durably(const std::string& from, const std::string& to);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

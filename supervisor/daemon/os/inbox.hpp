@@ -6,7 +6,7 @@
 
 #include "supervisor/core/interface/input.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 using Inbox = std::deque<supervisor::Input>;
 constexpr std::size_t kMaxInbox = 10'000;  // more means a flood
@@ -21,4 +21,4 @@ inline void enqueue(Inbox& inbox, supervisor::Input input) {
     inbox.push_back(std::move(input));
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

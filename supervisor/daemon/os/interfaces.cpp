@@ -10,7 +10,7 @@
 #include <bit>
 #include <sstream>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -88,4 +88,4 @@ Expected<std::string, std::string> listen_address(const std::string& configured,
                   "listen_address in the configuration file."));
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

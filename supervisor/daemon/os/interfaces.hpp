@@ -6,7 +6,7 @@
 
 #include "base/expected.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // IPv4 addresses of all interfaces, loopback last.
 std::vector<std::string> interface_addresses();
@@ -23,4 +23,4 @@ Expected<std::string, std::string> listen_address(const std::string& configured,
                                                   const std::string& advertised,
                                                   const std::vector<std::string>& interfaces);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

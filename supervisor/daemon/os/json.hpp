@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // Empty if the field is missing or not a text.
 template <class Json>
@@ -39,4 +39,4 @@ std::string json_without_defaults(const Value& value) {
   return ascii_json(json);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

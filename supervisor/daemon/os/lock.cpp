@@ -6,7 +6,7 @@
 #include <cerrno>
 #include <cstring>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 Expected<Lock, Lock::Refused> Lock::take(const std::string& path) {
   Descriptor file(::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
@@ -22,4 +22,4 @@ Expected<Lock, Lock::Refused> Lock::take(const std::string& path) {
   return unexpected(Refused{path + " cannot be locked: " + why + "."});
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 #include "base/expected.hpp"
 #include "supervisor/daemon/os/descriptor.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class Lock {
  public:
@@ -23,4 +23,4 @@ class Lock {
   Descriptor file_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 
 #include <array>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -62,4 +62,4 @@ std::string without_secrets(std::string text, const std::vector<std::string>& se
   return text;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -9,7 +9,7 @@ namespace spdlog {
 class logger;
 }
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 enum class Level {
   kDebug,
@@ -38,4 +38,4 @@ class Log {
 // words.
 std::string without_secrets(std::string text, const std::vector<std::string>& secrets);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

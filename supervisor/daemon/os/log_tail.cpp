@@ -8,7 +8,7 @@
 
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -88,4 +88,4 @@ std::string collected_log(const std::string& data_dir) {
       .string();
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

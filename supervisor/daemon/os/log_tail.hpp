@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class LogTail {
  public:
@@ -41,4 +41,4 @@ class LogTail {
 // The file to which PostgreSQL writes with `logging_collector`. Empty: it does not.
 std::string collected_log(const std::string& data_dir);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

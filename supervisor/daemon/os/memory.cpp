@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <fstream>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 std::uint64_t memory_limit(const std::string& cgroup) {
   auto limit = static_cast<std::uint64_t>(::sysconf(_SC_PHYS_PAGES)) *
@@ -32,4 +32,4 @@ std::uint64_t memory_kills(const std::string& cgroup) {
   return 0;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

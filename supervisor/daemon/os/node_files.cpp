@@ -10,7 +10,7 @@
 #include "supervisor/daemon/config/render/hosts.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -149,4 +149,4 @@ Done write_hosts(const Settings& settings, const supervisor::WriteHosts& wanted)
   return content == *old ? Done() : write_in_place(settings.hosts_file, content);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

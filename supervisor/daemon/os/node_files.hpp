@@ -11,7 +11,7 @@
 #include "supervisor/daemon/config/render/etcd.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // This node. Created once its address is known.
 struct Self {
@@ -47,4 +47,4 @@ Done write_certificates(const Settings& settings, const ClusterKeys& keys, const
 
 Done write_hosts(const Settings& settings, const supervisor::WriteHosts& wanted);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

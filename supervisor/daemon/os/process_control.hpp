@@ -6,7 +6,7 @@
 
 #include "supervisor/daemon/os/supervisord_xml.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 constexpr const char* kEtcdProgram = "etcd";
 constexpr const char* kPatroniProgram = "patroni";
@@ -27,4 +27,4 @@ class ProcessControl {
   virtual void signal(const std::string& program, const std::string& signal, OnDone done) = 0;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -4,7 +4,7 @@
 
 #include <string_view>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // Such as "checkpointer" or "startup recovering 000000010000000000000007". Empty: the process
 // serves a client, or is not PostgreSQL's.
@@ -18,4 +18,4 @@ inline std::string_view background_work(std::string_view title) {
   return cluster_name == std::string_view::npos ? title : title.substr(cluster_name + 2);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

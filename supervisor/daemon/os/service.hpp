@@ -13,7 +13,7 @@
 #include "supervisor/daemon/os/process_control.hpp"
 #include "supervisor/daemon/status/status_protocol.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class OwnServer;
 
@@ -26,7 +26,7 @@ struct Surroundings {
   // The agent's view at this moment, with what the services add. Not for constructors or
   // describe().
   std::function<supervisor::NodeStatus()> status;
-  std::function<const runtime::vitals::ClusterView&()> vitals;  // as the agent has them
+  std::function<const supervisor::health::ClusterView&()> vitals;  // as the agent has them
   OwnServer& server;
   // Like `status`, with volumes and all problems: what `fluxpgctl status` shows.
   std::function<supervisor::NodeStatus()> whole_status = {};
@@ -67,4 +67,4 @@ MakeService make_alerts, make_capture, make_core_sharing, make_creation, make_di
 std::unique_ptr<Service> make_variables(const Surroundings& surroundings, const ClusterKeys& keys,
                                         std::function<void(const std::string&)> replicate_with);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

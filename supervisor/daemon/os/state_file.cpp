@@ -6,7 +6,7 @@
 #include "base/input.hpp"
 #include "base/names.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -368,4 +368,4 @@ Done save_state(const std::string& path, const supervisor::NodeState& state) {
   return write_atomically(path, state_to_json(state), 0600);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -8,7 +8,7 @@
 #include "supervisor/core/interface/node_state.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 std::string state_to_json(const supervisor::NodeState& state);
 // The error is one sentence: damaged, written by a newer version, or of another app.
@@ -25,4 +25,4 @@ Expected<supervisor::NodeState, std::string> load_state(const std::string& path,
 // The state is on disk when this returns.
 Done save_state(const std::string& path, const supervisor::NodeState& state);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -1,6 +1,6 @@
 #include "supervisor/daemon/os/supervisord.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -56,4 +56,4 @@ void Supervisord::signal(const std::string& program, const std::string& signal, 
   ask(method_call("signalProcess", {program, signal}, false), as_flag(std::move(done)));
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 #include "base/http/client.hpp"
 #include "supervisor/daemon/os/process_control.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class Supervisord final : public ProcessControl {
  public:
@@ -25,4 +25,4 @@ class Supervisord final : public ProcessControl {
   std::string socket_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -2,7 +2,7 @@
 
 #include <tinyxml2.h>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -137,4 +137,4 @@ Expected<bool, RpcError> parse_flag(const std::string& body) {
   return scalar(*value) == "1";
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

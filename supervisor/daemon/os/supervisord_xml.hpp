@@ -9,7 +9,7 @@
 #include "base/expected.hpp"
 #include "supervisor/core/interface/input.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // The fault codes of supervisord that fluxpgd handles.
 constexpr int kAlreadyStarted = 60;
@@ -29,4 +29,4 @@ Expected<Programs, RpcError> parse_programs(const std::string& body);
 // Reads the answer of startProcess, stopProcess or signalProcess.
 Expected<bool, RpcError> parse_flag(const std::string& body);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

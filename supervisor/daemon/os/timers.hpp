@@ -6,7 +6,7 @@
 
 #include "base/time.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class Timers {
  public:
@@ -41,4 +41,4 @@ class Timers {
   std::multimap<TimePoint, std::function<void()>> waiting_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -5,7 +5,7 @@
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/json.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -74,4 +74,4 @@ std::string tool_bulletin(const std::string& text) {
   return said.dump(-1, ' ', true);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

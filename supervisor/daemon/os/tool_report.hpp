@@ -7,7 +7,7 @@
 
 #include "supervisor/core/interface/status.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 struct ToolReport {
   std::vector<supervisor::Problem> conditions;  // without a node
@@ -28,4 +28,4 @@ ToolReport read_tool_report(const std::string& file);
 // report.
 std::string tool_bulletin(const std::string& text);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -7,7 +7,7 @@
 #include "supervisor/daemon/postgres/slots.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -104,4 +104,4 @@ std::unique_ptr<Service> make_capture(const Surroundings& surroundings) {
   return std::make_unique<Capture>(surroundings);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -5,7 +5,7 @@
 #include "supervisor/daemon/etcd/damaged_files.hpp"
 #include "supervisor/daemon/os/child.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 constexpr Duration kAsideDeadline = minutes(30);
@@ -76,4 +76,4 @@ void DatabaseAside::run(bool& running, std::vector<std::string> command, const s
             });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

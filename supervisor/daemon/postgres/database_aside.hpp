@@ -4,7 +4,7 @@
 
 #include "supervisor/daemon/os/context.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class DatabaseAside {
  public:
@@ -28,4 +28,4 @@ class DatabaseAside {
   bool deletes_ = false;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -18,7 +18,7 @@
 #include "supervisor/daemon/postgres/patroni_config.hpp"
 #include "supervisor/daemon/postgres/upgrade/majors.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -208,4 +208,4 @@ void run_setup_step(const Context& context, const supervisor::RunSetupStep& step
             });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

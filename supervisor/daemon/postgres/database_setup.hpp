@@ -8,7 +8,7 @@
 #include "supervisor/core/interface/agent_config.hpp"
 #include "supervisor/daemon/os/context.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // POSTGRES_DB and POSTGRES_USER, if one is set, then the files of the setup directory, sorted by
 // name.
@@ -26,4 +26,4 @@ std::vector<std::string> as_postgres(const Settings& settings, std::vector<std::
 // The result arrives as SetupStepEnded.
 void run_setup_step(const Context& context, const supervisor::RunSetupStep& step);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

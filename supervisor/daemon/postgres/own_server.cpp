@@ -4,7 +4,7 @@
 
 #include <utility>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -31,12 +31,12 @@ void OwnServer::look(bool hurry) {
   if (std::exchange(asking_, true))
     return;
   const std::string prepare =
-      prepared_ ? "" : "DEALLOCATE ALL; PREPARE vitals AS " + vitals::sample_query() + "; ";
+      prepared_ ? "" : "DEALLOCATE ALL; PREPARE vitals AS " + sample_query() + "; ";
   session_.run({prepare + "EXECUTE vitals"}, [this](const SqlResult& result) { take(result); });
 }
 
 void OwnServer::take(const SqlResult& result) {
-  auto sample = result ? vitals::sample_from(*result) : std::nullopt;
+  auto sample = result ? sample_from(*result) : std::nullopt;
   prepared_ = sample.has_value();
   error_ = result ? SqlError{} : result.error();
   if (sample) {
@@ -80,4 +80,4 @@ void OwnServer::end_idle_readers(std::function<void(std::size_t)> tell_count) {
                });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -8,7 +8,7 @@
 #include "supervisor/daemon/postgres/sample.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 enum class ServerState : std::uint8_t {
   kUnknown,
@@ -22,14 +22,14 @@ class OwnServer {
   explicit OwnServer(const Context& context);
   // `changed` is called when the state or the version changes, and `sampled` after each answer.
   void when_changed(std::function<void()> changed) { changed_ = std::move(changed); }
-  void when_sampled(std::function<void(const vitals::Sample&)> sampled) {
+  void when_sampled(std::function<void(const supervisor::health::Sample&)> sampled) {
     sampled_ = std::move(sampled);
   }
 
   ServerState state() const { return state_; }
   bool answers() const { return prepared_; }
   const SqlError& error() const { return error_; }  // of the last attempt, unless it answers
-  const vitals::Sample& sample() const { return sample_; }
+  const supervisor::health::Sample& sample() const { return sample_; }
   std::uint64_t max_connections() const { return sample_.max_connections; }
   // Of a primary; otherwise 0 and empty. The first is RouteReport::changes. The second also changes
   // when the settings are read again.
@@ -52,14 +52,14 @@ class OwnServer {
 
   const Context& context_;
   std::function<void()> changed_;
-  std::function<void(const vitals::Sample&)> sampled_;
+  std::function<void(const supervisor::health::Sample&)> sampled_;
   SqlSession session_;
   ServerState state_ = ServerState::kUnknown;
-  vitals::Sample sample_;
+  supervisor::health::Sample sample_;
   SqlError error_;
   bool prepared_ = false;
   bool hurry_ = false;
   bool asking_ = false;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

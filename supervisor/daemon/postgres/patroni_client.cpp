@@ -10,7 +10,7 @@
 #include "supervisor/daemon/postgres/report.hpp"
 #include "supervisor/daemon/postgres/variables/scram.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 using supervisor::PostgresSeen;
 
@@ -141,10 +141,10 @@ http::Ticket PatroniClient::ask_overview(
 
 void PatroniClient::ask_opinion(
     const Endpoint& at,
-    std::function<void(const std::optional<vitals::SecondOpinion>&)> done) const {
+    std::function<void(const std::optional<supervisor::health::SecondOpinion>&)> done) const {
   context_.http.start(request(at, "/vitals", seconds(4)),
                       [done = std::move(done)](const http::Result& result) {
-                        done(vitals::opinion_from(result ? result->body : ""));
+                        done(opinion_from(result ? result->body : ""));
                       });
 }
 
@@ -181,4 +181,4 @@ void PatroniClient::post(const std::string& node, http::Request request, std::st
   });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 
 #include "supervisor/daemon/os/context.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // GET /cluster.
 struct PatroniOverview {
@@ -25,8 +25,9 @@ class PatroniClient {
   void ask_leadership(std::function<void(bool is_primary_with_key)> done) const;
   http::Ticket ask_overview(Duration deadline,
                             std::function<void(const std::optional<PatroniOverview>&)> done) const;
-  void ask_opinion(const Endpoint& at,
-                   std::function<void(const std::optional<vitals::SecondOpinion>&)> done) const;
+  void ask_opinion(
+      const Endpoint& at,
+      std::function<void(const std::optional<supervisor::health::SecondOpinion>&)> done) const;
   // The agent gets these answers.
   void handle(const supervisor::AskPostgres& ask) const;
   void handle(const supervisor::SwitchOver& order) const;
@@ -52,4 +53,4 @@ std::optional<PatroniOverview> overview_from_patroni(const std::string& body);
 supervisor::PatroniAnswered outcome_from_patroni(const std::string& node,
                                                  const http::Result& result);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

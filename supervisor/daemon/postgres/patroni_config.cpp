@@ -12,7 +12,7 @@
 #include "supervisor/daemon/postgres/database_setup.hpp"
 #include "supervisor/daemon/postgres/upgrade/majors.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 std::string setup_fault(const Settings& s) {
   const std::string& database = s.database.empty() ? s.user : s.database;
@@ -90,4 +90,4 @@ bool is_reached_by_name(const Settings& settings, const std::string& name) try {
   return false;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -3,7 +3,7 @@
 
 #include "supervisor/daemon/os/node_files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // Returns true if the file has changed.
 Expected<bool, std::string> write_patroni_config(const Settings& settings, const Self& self,
@@ -16,4 +16,4 @@ std::string setup_fault(const Settings& settings);
 // What make-database needs to know. Empty if plain initdb can make the data.
 std::map<std::string, std::string> creation_settings(const Settings& settings);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

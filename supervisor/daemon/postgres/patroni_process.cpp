@@ -5,7 +5,7 @@
 #include "supervisor/daemon/postgres/patroni_config.hpp"
 #include "supervisor/daemon/postgres/upgrade/majors.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 using supervisor::Process;
 
@@ -122,4 +122,4 @@ void PatroniProcess::reload() {
   });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

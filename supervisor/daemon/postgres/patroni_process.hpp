@@ -11,7 +11,7 @@
 #include "supervisor/daemon/os/node_files.hpp"
 #include "supervisor/daemon/os/process_control.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class PatroniProcess {
  public:
@@ -46,4 +46,4 @@ class PatroniProcess {
   bool unread_ = false;  // Patroni has not read the latest file yet
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -10,7 +10,7 @@
 #include "supervisor/daemon/status/report/report.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -114,4 +114,4 @@ std::unique_ptr<Service> make_planned_changes(const Surroundings& around) {
   return std::make_unique<PlannedChanges>(around);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -4,9 +4,9 @@
 #include "supervisor/core/interface/work.hpp"
 #include "supervisor/daemon/os/bulletin_board.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 void announce(BulletinBoard& board, const supervisor::AnnounceWork& announced);
 bool restart_is_announced(const BulletinBoard& board);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -4,8 +4,7 @@
 
 #include "supervisor/daemon/os/json.hpp"
 
-namespace fluxpg::runtime::vitals {
-
+namespace fluxpg::supervisor::health {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(
     Report, primary, timeline, answers, fit, fault, sick, ailing_ms, streams, alone, received,
     replayed, free_mb, lacks_mb, roomy, refuses, down, stopped, overridden, work, done_mb, total_mb,
@@ -15,16 +14,19 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(
     login_is_damaged, lacks_module, ports, busy)
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(SecondOpinion, name, primary, disk, disk_ms,
                                                 postmaster_ms)
+}  // namespace fluxpg::supervisor::health
 
-std::string to_text(const Report& report) {
+namespace fluxpg::daemon {
+
+std::string to_text(const supervisor::health::Report& report) {
   return json_without_defaults<nlohmann::json>(report);
 }
 
-std::optional<Report> report_from(const std::string& text) {
-  return value_from_json<nlohmann::json, Report>(text);
+std::optional<supervisor::health::Report> report_from(const std::string& text) {
+  return value_from_json<nlohmann::json, supervisor::health::Report>(text);
 }
-std::optional<SecondOpinion> opinion_from(const std::string& text) {
-  return value_from_json<nlohmann::json, SecondOpinion>(text);
+std::optional<supervisor::health::SecondOpinion> opinion_from(const std::string& text) {
+  return value_from_json<nlohmann::json, supervisor::health::SecondOpinion>(text);
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon

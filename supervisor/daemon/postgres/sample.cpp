@@ -6,7 +6,7 @@
 
 #include "base/ids.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon {
 
 // Uses the functions behind the views, which join catalogs that a user can lock.
 std::string sample_query() {
@@ -53,13 +53,14 @@ FROM (SELECT pg_is_in_recovery() AS standby,
       FROM pg_stat_get_activity(NULL)) AS server)";
 }
 
-std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& rows) {
+std::optional<supervisor::health::Sample> sample_from(
+    const std::vector<std::vector<std::string>>& rows) {
   if (rows.size() != 1 || rows.front().size() != 24)
     return std::nullopt;
   auto field = rows.front().begin();
   const auto number = [&field] { return number_from_decimal(*field++).value_or(0); };
   const auto flag = [&field] { return *field++ == "t"; };
-  Sample sample;
+  supervisor::health::Sample sample;
   sample.timeline = number_from_hex(*field++).value_or(0);
   sample.flushed = number();
   sample.replayed = number();
@@ -101,4 +102,4 @@ std::size_t standbys_needed(const std::string& names) {
       .value_or(1);
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon

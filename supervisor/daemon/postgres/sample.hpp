@@ -6,11 +6,12 @@
 
 #include "supervisor/core/postgres/health/sample.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon {
 
 std::string sample_query();
-std::optional<Sample> sample_from(const std::vector<std::vector<std::string>>& rows);
+std::optional<supervisor::health::Sample> sample_from(
+    const std::vector<std::vector<std::string>>& rows);
 // Reads a value of synchronous_standby_names.
 std::size_t standbys_needed(const std::string& names);
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 #include "supervisor/daemon/postgres/database_setup.hpp"
 #include "supervisor/daemon/postgres/upgrade/majors.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -40,4 +40,4 @@ void check_postgres_settings(const Context& context) {
             });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

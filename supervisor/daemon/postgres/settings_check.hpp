@@ -6,9 +6,9 @@
 #include "supervisor/daemon/config/postgres_settings.hpp"
 #include "supervisor/daemon/os/context.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // The result arrives as PostgresSettingsChecked.
 void check_postgres_settings(const Context& context);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -10,7 +10,7 @@
 #include "supervisor/daemon/postgres/database_setup.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -104,4 +104,4 @@ std::unique_ptr<Service> make_setup_watch(const Surroundings& surroundings) {
   return std::make_unique<SetupWatch>(surroundings);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -1,6 +1,6 @@
 #include "supervisor/daemon/postgres/slots.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 std::vector<supervisor::Problem> judge_slots(const std::vector<LogicalSlot>& slots,
                                              const SlotCopies& copies) {
@@ -33,4 +33,4 @@ std::vector<supervisor::Problem> judge_slots(const std::vector<LogicalSlot>& slo
   return found;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

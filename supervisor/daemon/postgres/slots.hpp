@@ -8,7 +8,7 @@
 
 #include "supervisor/core/interface/problem.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 struct LogicalSlot {
   std::string name;
@@ -24,4 +24,4 @@ using SlotCopies = std::map<std::string, std::set<std::string>>;
 std::vector<supervisor::Problem> judge_slots(const std::vector<LogicalSlot>& slots,
                                              const SlotCopies& copies);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

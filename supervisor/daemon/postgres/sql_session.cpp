@@ -7,7 +7,7 @@
 #include <deque>
 #include <utility>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -255,4 +255,4 @@ void SqlSession::close() {
   impl_->close();
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -9,7 +9,7 @@
 
 #include "supervisor/daemon/os/context.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 struct SqlError {
   enum class Kind : std::uint8_t {
@@ -65,4 +65,4 @@ class SqlSession {
   std::shared_ptr<Impl> impl_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -10,7 +10,7 @@
 #include "base/ids.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -198,4 +198,4 @@ std::optional<LogEnd> end_of_log(const std::string& data_dir) {
   return WriteAheadLog(data_dir + "/pg_wal", system_id).end(checkpoint);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

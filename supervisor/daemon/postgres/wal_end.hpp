@@ -10,7 +10,7 @@
 #include <optional>
 #include <string>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 struct LogEnd {
   std::uint32_t timeline = 0;
@@ -21,4 +21,4 @@ struct LogEnd {
 // nullopt: there is no data, or its format is not that of PostgreSQL 11 or later.
 std::optional<LogEnd> end_of_log(const std::string& data_dir);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -8,7 +8,7 @@
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/process_title.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 constexpr Duration kEndsWithin = seconds(2);
@@ -127,4 +127,4 @@ void WalReceiver::wait(const std::vector<int>& processes, TimePoint until) {
   context_.later(kReceiverPoll, [this, processes, until] { wait(processes, until); });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -7,7 +7,7 @@
 
 #include "supervisor/daemon/os/context.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class WalReceiver {
  public:
@@ -30,4 +30,4 @@ class WalReceiver {
 // True if postgresql.conf lets a standby follow `host`.
 bool follows(const std::string& postgresql_conf, const std::string& host);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

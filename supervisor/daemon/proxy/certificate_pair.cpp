@@ -10,7 +10,7 @@
 
 #include "supervisor/daemon/config/spelling.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -87,4 +87,4 @@ Expected<CertificatePair, std::string> certificate_pair(const std::string& certi
   return pair;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

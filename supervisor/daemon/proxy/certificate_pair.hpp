@@ -8,7 +8,7 @@
 
 #include "base/expected.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // PostgreSQL's module and the pool read this: a line with the node's name, the key, and the chain.
 constexpr const char* kOwnCertificateFile = FLUXPG_OWN_CERTIFICATE;
@@ -23,4 +23,4 @@ struct CertificatePair {
 Expected<CertificatePair, std::string> certificate_pair(const std::string& certificate,
                                                         const std::string& key);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -2,7 +2,7 @@
 
 #include "supervisor/daemon/proxy/vanished_clients.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 ClientWatch::ClientWatch(const Context& context, PoolProcess& pool)
     : context_(context),
@@ -49,4 +49,4 @@ void ClientWatch::end_in_haproxy(std::set<std::string> peers) {
              [this, peers](const Expected<std::string, std::string>&) { end_in_haproxy(peers); });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -4,7 +4,7 @@
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 #include "supervisor/daemon/proxy/pool_process.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class ClientWatch {
  public:
@@ -21,4 +21,4 @@ class ClientWatch {
   std::uint64_t looks_ = 0;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

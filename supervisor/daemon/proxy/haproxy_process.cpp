@@ -8,7 +8,7 @@
 #include "supervisor/daemon/os/interfaces.hpp"
 #include "supervisor/daemon/proxy/trust.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 using supervisor::Process;
 
@@ -147,4 +147,4 @@ void HaproxyProcess::send() {
   });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -15,7 +15,7 @@
 #include "supervisor/daemon/os/node_files.hpp"
 #include "supervisor/daemon/os/process_control.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class HaproxyProcess {
  public:
@@ -57,4 +57,4 @@ HaproxyProcess::Ask haproxy_socket(const Context& context);
 void ask_socket(const Context& context, const std::string& path, const std::string& command,
                 std::function<void(Expected<std::string, std::string>)> done);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -8,7 +8,7 @@
 #include "supervisor/daemon/os/descriptor.hpp"
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -79,4 +79,4 @@ HaproxyProcess::Ask haproxy_socket(const Context& context) {
   };
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -11,7 +11,7 @@
 #include <cstring>
 #include <utility>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 HoldSocket::HoldSocket(const Context& context, const std::string& path, std::function<void()> asked)
     : context_(context),
@@ -60,4 +60,4 @@ void HoldSocket::await_caller() {
   });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 
 #include "supervisor/daemon/os/context.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // A connection is the request, and its end is the answer. So Patroni also goes on if the daemon
 // dies.
@@ -28,4 +28,4 @@ class HoldSocket {
   int caller_ = -1;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -10,7 +10,7 @@
 #include "supervisor/daemon/postgres/patroni_config.hpp"
 #include "supervisor/daemon/proxy/certificate_pair.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -132,7 +132,7 @@ class CertificateService : public Service {
 
  private:
   const Surroundings& around_;
-  vitals::Errand errand_;
+  Errand errand_;
   Trouble trouble_;
   OwnCertificate found_;
   TimePoint read_at_{};
@@ -144,4 +144,4 @@ std::unique_ptr<Service> make_own_certificate(const Surroundings& around) {
   return std::make_unique<CertificateService>(around);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -2,7 +2,7 @@
 
 #include <fluxpg/contract.h>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 // Flux kills a container 10 s after it asked it to stop, and Patroni needs half of that.
@@ -62,4 +62,4 @@ void PlannedStop::let_primary_stop(const std::string& why) {
     std::exchange(stop_, nullptr)();
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

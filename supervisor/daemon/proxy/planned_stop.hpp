@@ -6,7 +6,7 @@
 #include "supervisor/daemon/proxy/hold_socket.hpp"
 #include "supervisor/daemon/proxy/route_rules.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class PlannedStop {
  public:
@@ -34,4 +34,4 @@ class PlannedStop {
   bool draining_ = false;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -1,6 +1,6 @@
 #include "supervisor/daemon/proxy/pool.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 void Pool::look(const supervisor::NodeStatus& status, const std::vector<RouteNode>& nodes,
                 const std::string& primary, bool haproxy_ran) {
@@ -38,4 +38,4 @@ void Pool::describe(const std::vector<RouteNode>& nodes, supervisor::NodeStatus&
   }
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

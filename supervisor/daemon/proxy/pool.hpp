@@ -6,7 +6,7 @@
 #include "supervisor/daemon/proxy/pool_server.hpp"
 #include "supervisor/daemon/proxy/router_process.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class Pool {
  public:
@@ -27,4 +27,4 @@ class Pool {
   bool is_beside_primary_ = false;  // where the router would only cost time
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -9,7 +9,7 @@
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 #include "supervisor/daemon/status/gauges.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -139,4 +139,4 @@ void PoolProcess::end_clients(const std::set<std::string>& peers) {
   });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -7,7 +7,7 @@
 #include "supervisor/daemon/proxy/pool_rules.hpp"
 #include "supervisor/daemon/proxy/route_rules.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class PoolProcess {
  public:
@@ -46,4 +46,4 @@ class PoolProcess {
   bool has_only_pinned_ = false;  // in that hold
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -4,7 +4,7 @@
 
 #include "supervisor/core/record/patroni_config.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -103,7 +103,7 @@ std::uint64_t pool_budget(std::uint64_t max_connections, std::uint64_t nodes) {
                                    1, 2000);
 }
 
-std::vector<supervisor::Problem> settings_too_low(const vitals::Sample& server,
+std::vector<supervisor::Problem> settings_too_low(const supervisor::health::Sample& server,
                                                   std::uint64_t nodes) {
   std::vector<supervisor::Problem> found;
   if (server.max_connections == 0 || nodes < 2)
@@ -128,4 +128,4 @@ std::vector<supervisor::Problem> settings_too_low(const vitals::Sample& server,
   return found;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

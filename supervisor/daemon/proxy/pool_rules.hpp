@@ -12,7 +12,7 @@
 #include "supervisor/core/postgres/health/sample.hpp"
 #include "supervisor/daemon/proxy/trust.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 constexpr const char* kPoolDirectory = FLUXPG_POOL_RUN;
 
@@ -36,7 +36,7 @@ std::map<std::string, std::string> pool_files(const PoolInputs& in);
 std::uint64_t pool_budget(std::uint64_t max_connections, std::uint64_t nodes);
 // A warning for each limit of this server that the pools or the replication of so many nodes would
 // exceed.
-std::vector<supervisor::Problem> settings_too_low(const vitals::Sample& server,
+std::vector<supervisor::Problem> settings_too_low(const supervisor::health::Sample& server,
                                                   std::uint64_t nodes);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

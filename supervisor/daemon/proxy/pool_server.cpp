@@ -1,6 +1,6 @@
 #include "supervisor/daemon/proxy/pool_server.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -49,4 +49,4 @@ void PoolServer::look(const std::string& version) {
   });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

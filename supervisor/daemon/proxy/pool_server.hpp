@@ -5,7 +5,7 @@
 
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class PoolServer {
  public:
@@ -24,4 +24,4 @@ class PoolServer {
   TimePoint failed_at_{};
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

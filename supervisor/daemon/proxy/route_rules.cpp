@@ -10,7 +10,7 @@
 #include "base/endpoint.hpp"
 #include "base/names.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -137,4 +137,4 @@ std::string route_command(const ClientRoute& route, const std::string& self,
          routed_address(route.reader, self, addresses);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -12,7 +12,7 @@
 #include "supervisor/core/interface/vitals.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 constexpr const char* kRouteTopic = "route";
 
@@ -80,4 +80,4 @@ bool all_drained(const std::vector<RouteNode>& nodes, std::uint64_t hold);
 std::string route_command(const ClientRoute& route, const std::string& self,
                           const std::map<std::string, std::string>& addresses);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -2,7 +2,7 @@
 
 #include <sstream>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 std::optional<double> RouterCounts::ByServer::share_since(const ByServer& earlier) const {
   const std::uint64_t here = local - earlier.local;
@@ -44,4 +44,4 @@ supervisor::LocalReads RouterCounts::without_router() const {
   return result;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

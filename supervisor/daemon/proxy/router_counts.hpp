@@ -5,7 +5,7 @@
 
 #include "supervisor/core/interface/placement.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class RouterCounts {
  public:
@@ -35,4 +35,4 @@ class RouterCounts {
   std::deque<Sample> last_minute_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

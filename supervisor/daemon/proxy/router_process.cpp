@@ -6,7 +6,7 @@
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 #include "supervisor/daemon/proxy/placement/formats.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -80,4 +80,4 @@ void RouterProcess::take(const std::string& answer) {
     placement::post(around_.board, *reads);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 #include "supervisor/daemon/proxy/route_rules.hpp"
 #include "supervisor/daemon/proxy/router_counts.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class RouterProcess {
  public:
@@ -36,4 +36,4 @@ class RouterProcess {
   RouterCounts counts_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

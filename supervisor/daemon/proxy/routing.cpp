@@ -11,7 +11,7 @@
 #include "supervisor/daemon/proxy/planned_stop.hpp"
 #include "supervisor/daemon/proxy/pool.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -214,4 +214,4 @@ std::unique_ptr<Service> make_routing(const Surroundings& around) {
   return std::make_unique<Routing>(around);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

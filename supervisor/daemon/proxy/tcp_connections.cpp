@@ -14,7 +14,7 @@
 #include <cstring>
 #include <string_view>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -94,4 +94,4 @@ Expected<std::vector<TcpConnection>, std::string> tcp_connections() {
   return all;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -9,7 +9,7 @@
 #include "base/expected.hpp"
 #include "base/time.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 struct TcpConnection {
   std::uint16_t own_port = 0;
@@ -23,4 +23,4 @@ struct TcpConnection {
 // The established ones of IPv4. The error is the system's text.
 Expected<std::vector<TcpConnection>, std::string> tcp_connections();
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

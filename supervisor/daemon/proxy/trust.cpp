@@ -9,7 +9,7 @@
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "supervisor/daemon/os/interfaces.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -82,4 +82,4 @@ std::vector<std::string> nodes_in(const std::string& table) {
   return nodes;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

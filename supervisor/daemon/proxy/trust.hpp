@@ -6,7 +6,7 @@
 
 #include "supervisor/daemon/config/config.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 struct Trust {
   struct Rule {
@@ -35,4 +35,4 @@ constexpr const char* kShowNodes = "show table nodes";
 // The addresses in HAProxy's answer to kShowNodes, sorted.
 std::vector<std::string> nodes_in(const std::string& table);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

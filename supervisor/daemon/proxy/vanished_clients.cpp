@@ -1,6 +1,6 @@
 #include "supervisor/daemon/proxy/vanished_clients.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -31,4 +31,4 @@ std::set<std::string> vanished_clients(const std::vector<TcpConnection>& connect
   return vanished;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -11,7 +11,7 @@
 
 #include "supervisor/daemon/proxy/tcp_connections.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // Returns ADDRESS:PORT of the vanished peers that are connected to one of `ports`. `nodes` are the
 // addresses of the other nodes.
@@ -19,4 +19,4 @@ std::set<std::string> vanished_clients(const std::vector<TcpConnection>& connect
                                        const std::set<std::uint16_t>& ports,
                                        const std::set<std::string>& nodes);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -3,7 +3,7 @@
 #include "discovery/parse.hpp"
 #include "supervisor/daemon/os/interfaces.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -97,4 +97,4 @@ void AddressFinder::again(Duration wait) {
   context_.later(wait, [this] { look(); });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -7,7 +7,7 @@
 #include "discovery/own_address.hpp"
 #include "supervisor/daemon/os/context.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class AddressFinder {
  public:
@@ -42,4 +42,4 @@ class AddressFinder {
   std::string other_listen_;  // seen once instead of listen_
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

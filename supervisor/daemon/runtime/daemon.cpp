@@ -13,7 +13,7 @@
 #include "supervisor/daemon/os/state_file.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -53,7 +53,7 @@ int Daemon::run() {
 }
 
 void Daemon::begin() {
-  vitals::make_room_to_start(settings_);
+  health::make_room_to_start(settings_);
   const auto failure = open();
   if (failure && failure->exit != 0)
     return end(failure->exit, failure->sentence);
@@ -257,4 +257,4 @@ void Daemon::work() {
   }
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -13,7 +13,7 @@
 #include "supervisor/daemon/runtime/signals.hpp"
 #include "supervisor/daemon/status/status_socket.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 constexpr int kExitBadConfiguration = 78;
 
@@ -73,4 +73,4 @@ class Daemon {
   std::optional<int> exit_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

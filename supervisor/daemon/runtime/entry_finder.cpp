@@ -5,7 +5,7 @@
 
 #include "supervisor/daemon/os/interfaces.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 EntryFinder::EntryFinder(const Context& context, OwnList& list, net::TransportConfig config,
                          Past past, Tell tell)
@@ -104,4 +104,4 @@ std::string EntryFinder::trouble(const discovery::Clues& seen) const {
   return text + discovery::missing_entry(seen, context_.settings.host_ports.gossip);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

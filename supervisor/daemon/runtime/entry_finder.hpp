@@ -7,7 +7,7 @@
 
 #include "supervisor/daemon/runtime/own_list.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class EntryFinder {
  public:
@@ -38,4 +38,4 @@ class EntryFinder {
   TimePoint call_at_{};
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -2,7 +2,7 @@
 
 #include <set>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 void FluxWatch::take(const discovery::Answer& answer) {
   of_list_ = advice_on_list(settings_, answer, address_);
@@ -44,4 +44,4 @@ std::vector<Advice> FluxWatch::advice(const supervisor::NodeStatus& status,
   return found;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

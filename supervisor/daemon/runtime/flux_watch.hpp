@@ -8,7 +8,7 @@
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/daemon/config/advice.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class FluxWatch {
  public:
@@ -33,4 +33,4 @@ class FluxWatch {
   std::vector<discovery::Row> rows_;  // of the last good answer
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -4,7 +4,7 @@
 #include "supervisor/core/interface/node_name.hpp"
 #include "supervisor/daemon/os/disk.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -40,4 +40,4 @@ Done keep_name(const Settings& settings, const std::string& name) {
              : write_atomically(name_file(settings), name + "\n", 0600);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -5,7 +5,7 @@
 #include "supervisor/daemon/config/config.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // A node that has no data yet is named after its address. One of an earlier release is named after
 // the last address in its state.
@@ -13,4 +13,4 @@ std::string kept_name(const Settings& settings, const supervisor::NodeState& sta
                       const NodeId& self, const std::string& address);
 Done keep_name(const Settings& settings, const std::string& name);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -4,7 +4,7 @@
 
 #include "base/search.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 constexpr Duration kCompareListEvery = seconds(2);
@@ -81,4 +81,4 @@ void ListWatch::describe(supervisor::NodeStatus& status) const {
     status.add({"list-flaw", "", finding, severity});
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -10,7 +10,7 @@
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/daemon/runtime/own_list.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class ListWatch {
  public:
@@ -39,4 +39,4 @@ class ListWatch {
   std::vector<std::string> findings_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -25,7 +25,7 @@ Examples:
 }  // namespace
 
 int main(int argc, char** argv) {
-  const auto variables = fluxpg::runtime::clean_own_environment();
+  const auto variables = fluxpg::daemon::clean_own_environment();
   if (argc > 2 && std::string_view(argv[1]) == "--run") {
     ::execvp(argv[2], argv + 2);
     std::perror(argv[2]);
@@ -48,27 +48,27 @@ int main(int argc, char** argv) {
     return app.exit(e) == 0 ? 0 : 64;
   }
   if (reference)
-    return std::fputs(fluxpg::runtime::reference_text().c_str(), stdout) < 0 ? 1 : 0;
-  auto loaded = fluxpg::runtime::load_settings(file, fluxpg::runtime::environment_of(variables));
-  const auto warnings = fluxpg::runtime::variable_warnings(variables);
+    return std::fputs(fluxpg::daemon::reference_text().c_str(), stdout) < 0 ? 1 : 0;
+  auto loaded = fluxpg::daemon::load_settings(file, fluxpg::daemon::environment_of(variables));
+  const auto warnings = fluxpg::daemon::variable_warnings(variables);
   for (const std::string& warning : warnings)
     std::fprintf(stderr, "warning: %s\n", warning.c_str());
   if (!loaded) {
     std::fprintf(stderr, "%s\n", loaded.error().c_str());
-    return fluxpg::runtime::kExitBadConfiguration;
+    return fluxpg::daemon::kExitBadConfiguration;
   }
-  const fluxpg::runtime::Settings& settings = loaded->settings;
+  const fluxpg::daemon::Settings& settings = loaded->settings;
   if (!settings.nodes.empty() && !loaded->sources.contains("postgres.trusted_networks"))
-    loaded->settings.trusted_networks = fluxpg::runtime::own_networks();
+    loaded->settings.trusted_networks = fluxpg::daemon::own_networks();
   const std::string address =
       settings.advertise_address.empty() ? settings.flux_node_host_ip : settings.advertise_address;
   if (const std::string refusal =
           check && !address.empty() ? refuse_weak_secret(settings, address) : "";
       !refusal.empty()) {
     std::fprintf(stderr, "%s\n", refusal.c_str());
-    return fluxpg::runtime::kExitBadConfiguration;
+    return fluxpg::daemon::kExitBadConfiguration;
   }
-  if (const auto parameters = fluxpg::runtime::postgres_settings(settings.postgres_settings);
+  if (const auto parameters = fluxpg::daemon::postgres_settings(settings.postgres_settings);
       !parameters && check)
     std::fprintf(stderr, "warning: POSTGRES_SETTINGS is not used: %s\n",
                  parameters.error().c_str());
@@ -80,5 +80,5 @@ int main(int argc, char** argv) {
     return 0;
   loaded->settings.warnings = warnings;
   continue_with(read_kept_secrets(settings), loaded->settings);
-  return fluxpg::runtime::Daemon(settings).run();
+  return fluxpg::daemon::Daemon(settings).run();
 }

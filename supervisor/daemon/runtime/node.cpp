@@ -6,7 +6,7 @@
 #include "supervisor/daemon/os/state_file.hpp"
 #include "supervisor/daemon/runtime/kept_name.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -133,4 +133,4 @@ void Node::perform(const supervisor::Say& say) {
   context_.log.write(is_repeated ? Level::kDebug : level, say.text);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

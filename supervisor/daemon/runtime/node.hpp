@@ -30,7 +30,7 @@
 #include "supervisor/daemon/runtime/services.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // Without the address to listen on.
 net::TransportConfig gossip_config(const ClusterKeys& keys);
@@ -137,7 +137,7 @@ class Node {
   EtcdProcess etcd_;
   PatroniProcess patroni_;
   HaproxyProcess haproxy_;
-  Probes probes_;
+  health::Probes probes_;
   PatroniClient patroni_api_{context_};
   WalReceiver wal_receiver_;
   DatabaseAside aside_{context_};
@@ -161,4 +161,4 @@ class Node {
   bool failed_ = false;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

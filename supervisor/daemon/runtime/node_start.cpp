@@ -10,7 +10,7 @@
 #include "supervisor/daemon/runtime/kept_name.hpp"
 #include "supervisor/daemon/runtime/node.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -69,7 +69,7 @@ Node::Node(const Context& context, ProcessControl& control, Parts parts)
            },
            parts_.keys, [this](const std::string& password) { patroni_.replicate_with(password); },
            [this](supervisor::NodeStatus status) { return completed(std::move(status)); },
-           [this]() -> const vitals::ClusterView& { return agent_->vitals(); },
+           [this]() -> const supervisor::health::ClusterView& { return agent_->vitals(); },
            [this](const supervisor::NodeStatus& status) { tell_waits(status); }}),
       hosts_trouble_(context.log, context.settings.hosts_file + " can be written again.") {}
 
@@ -214,4 +214,4 @@ void Node::open_list() {
   source_ = &list.lookup();
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

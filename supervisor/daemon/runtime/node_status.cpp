@@ -6,7 +6,7 @@
 #include "supervisor/daemon/status/report/text.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // Answers fluxpgctl on another machine. Ignores a message that is not a request. Otherwise two
 // daemons could answer each other for ever.
@@ -57,7 +57,7 @@ supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
     if (auto volume = volume_of(directory))
       snapshot.volumes.push_back(std::move(*volume));
   }
-  const vitals::Report* own = agent_->vitals().report_of(snapshot.self);
+  const supervisor::health::Report* own = agent_->vitals().report_of(snapshot.self);
   const std::string low = disk_problem(snapshot.volumes);
   snapshot.add({"disk-low", self,
                 low.empty() || own == nullptr || own->fills.empty()
@@ -78,4 +78,4 @@ supervisor::NodeStatus Node::completed(supervisor::NodeStatus snapshot) const {
   return snapshot;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

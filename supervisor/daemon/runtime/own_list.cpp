@@ -11,7 +11,7 @@
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/interfaces.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -164,4 +164,4 @@ std::vector<std::string> own_networks() {
                                     attached_networks(read_file("/proc/net/route").value_or("")));
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -13,7 +13,7 @@
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/os/errand.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class OwnList {
  public:
@@ -46,7 +46,7 @@ class OwnList {
   std::vector<std::string> entries_;
   discovery::NodeLookup lookup_;
   Line line_;
-  std::map<std::string, vitals::Errand> errands_;  // by name
+  std::map<std::string, Errand> errands_;  // by name
   std::map<std::string, TimePoint> reached_at_, known_as_;
 };
 
@@ -54,4 +54,4 @@ class OwnList {
 // strangers.
 std::vector<std::string> own_networks();
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -1,4 +1,5 @@
-// Tries the ports of the other nodes, and tells the agent which are closed. PortSchedule says when.
+// Tries the ports of the other nodes, and tells the agent which are closed. health::PortSchedule
+// says when.
 #include <arpa/inet.h>
 #include <poll.h>
 #include <sys/socket.h>
@@ -10,7 +11,7 @@
 #include "supervisor/daemon/os/descriptor.hpp"
 #include "supervisor/daemon/os/service.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -21,7 +22,7 @@ class Reach : public Service {
 
   void look(const supervisor::NodeStatus& status) override {
     for (const Target& target : schedule_.look(context_.now().boot, status)) {
-      if (PortSchedule::is_etcd(target.port)) {
+      if (health::PortSchedule::is_etcd(target.port)) {
         ask_etcd(target);
       } else {
         connect(target);
@@ -49,9 +50,9 @@ class Reach : public Service {
   }
 
  private:
-  using Outcome = PortSchedule::Outcome;
-  using Port = PortSchedule::Port;
-  using Target = PortSchedule::Target;
+  using Outcome = health::PortSchedule::Outcome;
+  using Port = health::PortSchedule::Port;
+  using Target = health::PortSchedule::Target;
 
   // Both have the same order.
   static const PublishedPort& published(Port port) {
@@ -91,7 +92,7 @@ class Reach : public Service {
       if (has_ended(*socket))
         finish();
     });
-    context_.later(PortSchedule::kDeadline, finish);
+    context_.later(health::PortSchedule::kDeadline, finish);
   }
 
   static bool has_ended(const Descriptor& socket) {
@@ -121,7 +122,7 @@ class Reach : public Service {
                   std::to_string(number_of(target.port)) + "/version";
     request.resolve_to = target.address;
     request.tls = http::Tls{tls.ca, tls.client_certificate, tls.client_key};
-    request.deadline = PortSchedule::kDeadline;
+    request.deadline = health::PortSchedule::kDeadline;
     request.max_body = 64 * 1024;
     context_.http.start(std::move(request), [this, target](const http::Result& result) {
       const auto is = [&result](http::ErrorKind kind) {
@@ -137,7 +138,8 @@ class Reach : public Service {
   void tell_agent() {
     supervisor::PortsSeen seen;
     for (const Target& target : schedule_.closed()) {
-      (PortSchedule::is_etcd(target.port) ? seen.etcd_closed : seen.closed).insert(target.node);
+      (health::PortSchedule::is_etcd(target.port) ? seen.etcd_closed : seen.closed)
+          .insert(target.node);
     }
     if (seen == told_)
       return;
@@ -146,7 +148,7 @@ class Reach : public Service {
   }
 
   const Context& context_;
-  PortSchedule schedule_;
+  health::PortSchedule schedule_;
   supervisor::PortsSeen told_;
 };
 
@@ -156,4 +158,4 @@ std::unique_ptr<Service> make_reach(const Surroundings& surroundings) {
   return std::make_unique<Reach>(surroundings.context);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

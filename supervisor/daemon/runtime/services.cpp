@@ -3,7 +3,7 @@
 #include <set>
 #include <utility>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -108,4 +108,4 @@ std::optional<StatusReply> Services::answer(const StatusRequest& request) {
   return std::nullopt;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -9,7 +9,7 @@
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/postgres/planned_changes.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class Services {
  public:
@@ -20,7 +20,7 @@ class Services {
     const ClusterKeys& keys;
     std::function<void(const std::string& password)> replicate_with;
     std::function<supervisor::NodeStatus(supervisor::NodeStatus)> completed;
-    std::function<const vitals::ClusterView&()> reports;
+    std::function<const supervisor::health::ClusterView&()> reports;
     // Once a second, with the whole status.
     std::function<void(const supervisor::NodeStatus&)> reviewed;
   };
@@ -53,4 +53,4 @@ class Services {
   std::vector<std::unique_ptr<Service>> services_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

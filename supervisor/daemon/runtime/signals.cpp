@@ -6,7 +6,7 @@
 
 #include "base/check.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 Signals::Signals() {
   ::signal(SIGHUP, SIG_IGN);
@@ -28,4 +28,4 @@ int Signals::take() {
   return count;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -3,7 +3,7 @@
 
 #include "supervisor/daemon/os/descriptor.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class Signals {
  public:
@@ -18,4 +18,4 @@ class Signals {
   Descriptor fd_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

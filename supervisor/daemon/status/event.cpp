@@ -6,7 +6,7 @@
 #include "base/input.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
-namespace fluxpg::timeline {
+namespace fluxpg::daemon::timeline {
 
 namespace {
 constexpr std::int64_t kLatestMs = std::int64_t{1} << 43;  // in the year 2248
@@ -71,4 +71,4 @@ std::string plain(std::string_view text, std::size_t bytes) {
   return result.substr(0, end) + "...";
 }
 
-}  // namespace fluxpg::timeline
+}  // namespace fluxpg::daemon::timeline

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace fluxpg::timeline {
+namespace fluxpg::daemon::timeline {
 
 // Kinds and levels are texts, so that those of a newer release pass through.
 // docs/reference/monitoring.md lists them.
@@ -32,4 +32,4 @@ std::optional<Event> event_from(std::string_view line);
 // Valid UTF-8 without control characters, of at most `bytes`. A shortened text ends with "...".
 std::string plain(std::string_view text, std::size_t bytes);
 
-}  // namespace fluxpg::timeline
+}  // namespace fluxpg::daemon::timeline

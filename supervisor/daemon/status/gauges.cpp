@@ -6,7 +6,7 @@
 #include <cmath>
 #include <cstdlib>
 
-namespace fluxpg::runtime::metrics {
+namespace fluxpg::daemon::metrics {
 
 namespace {
 
@@ -140,4 +140,4 @@ Readings backup_readings(const supervisor::NodeStatus& status) {
   return result;
 }
 
-}  // namespace fluxpg::runtime::metrics
+}  // namespace fluxpg::daemon::metrics

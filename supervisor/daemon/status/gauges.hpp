@@ -3,7 +3,7 @@
 
 #include "supervisor/daemon/status/report/metrics.hpp"
 
-namespace fluxpg::runtime::metrics {
+namespace fluxpg::daemon::metrics {
 
 using Readings = std::vector<report::Reading>;
 using Rows = std::vector<std::vector<std::string>>;
@@ -23,4 +23,4 @@ enum SessionColumn : std::uint8_t {
 Readings pool_readings(const Rows& rows, const Rows& sessions);
 Readings backup_readings(const supervisor::NodeStatus& status);
 
-}  // namespace fluxpg::runtime::metrics
+}  // namespace fluxpg::daemon::metrics

@@ -3,7 +3,7 @@
 #include "supervisor/daemon/status/report/report.hpp"
 #include "supervisor/daemon/status/status_answers.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 using supervisor::OperatorCommand;
 
@@ -37,4 +37,4 @@ StatusReply answer_leave(const StatusRequest& request, const supervisor::NodeSta
   return {leaves ? kUnderWay : kExitDegraded, body};
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -8,9 +8,9 @@
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/daemon/status/status_protocol.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 StatusReply answer_leave(const StatusRequest& request, const supervisor::NodeStatus& snapshot,
                          const std::function<void(supervisor::OperatorCommand)>& tell);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -7,7 +7,7 @@
 #include "supervisor/daemon/status/event.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -99,4 +99,4 @@ std::string render_crossings(const Crossings& crossings, const StatusRequest& re
   return text + in_trips_column(crossings.total) + "  in all\n";
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 
 #include "supervisor/daemon/status/status_protocol.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 struct Crossing {
   std::uint64_t count = 0;
@@ -30,4 +30,4 @@ std::optional<Crossings> crossings_from(const std::string& node, const std::stri
                                         const std::string& period);
 std::string render_crossings(const Crossings& crossings, const StatusRequest& request);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 #include "supervisor/daemon/status/leave_answers.hpp"
 #include "supervisor/daemon/status/report/report.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 using supervisor::NodeStatus;
 using supervisor::OperatorCommand;
@@ -172,4 +172,4 @@ StatusReply answer_while_starting(const StatusRequest& request, const std::strin
   return {kExitDegraded, body.dump(1, ' ', false, nlohmann::json::error_handler_t::replace)};
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

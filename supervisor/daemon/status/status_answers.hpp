@@ -9,7 +9,7 @@
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/daemon/status/status_protocol.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 constexpr int kExitDegraded = 1;
 constexpr int kExitUnknownMember = 4;
@@ -23,4 +23,4 @@ StatusReply answer(const StatusRequest& request, const supervisor::NodeStatus& s
 StatusReply answer_while_starting(const StatusRequest& request, const std::string& app,
                                   const std::string& why);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -2,7 +2,7 @@
 
 #include "gossip/wire/limits.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -32,4 +32,4 @@ std::vector<gossip::StatusLine> to_messages(const Nonce& question, const StatusR
   return result;
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

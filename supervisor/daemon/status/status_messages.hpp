@@ -8,7 +8,7 @@
 #include "gossip/core/message.hpp"
 #include "supervisor/daemon/status/status_protocol.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // An answer has at most this number of parts. The transport queues 64 messages per connection, and
 // drops further ones.
@@ -34,4 +34,4 @@ gossip::StatusLine to_message(const Nonce& question, const StatusRequest& reques
 // error with exit code 64.
 std::vector<gossip::StatusLine> to_messages(const Nonce& question, const StatusReply& reply);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

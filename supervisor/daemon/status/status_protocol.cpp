@@ -6,7 +6,7 @@
 
 #include "base/input.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -69,4 +69,4 @@ std::optional<StatusReply> reply_from_line(const std::string& text) {
   });
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

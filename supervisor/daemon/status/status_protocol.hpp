@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 constexpr std::size_t kMaxRequestBytes = 4096;
 constexpr std::size_t kMaxReplyBytes = 8 << 20;
@@ -38,4 +38,4 @@ std::string to_line(const StatusReply& reply);
 std::optional<StatusRequest> request_from_line(const std::string& line);
 std::optional<StatusReply> reply_from_line(const std::string& line);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -13,7 +13,7 @@
 
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -152,4 +152,4 @@ bool StatusSocket::write_some(int fd, Client& client) {
   return client.written < client.out.size();
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

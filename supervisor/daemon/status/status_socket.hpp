@@ -15,7 +15,7 @@
 #include "supervisor/daemon/os/descriptor.hpp"
 #include "supervisor/daemon/status/status_protocol.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 class StatusSocket {
  public:
@@ -61,4 +61,4 @@ class StatusSocket {
   std::map<int, Client> clients_;
 };
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

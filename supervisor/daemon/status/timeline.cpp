@@ -10,7 +10,7 @@
 #include "base/search.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
-namespace fluxpg::timeline {
+namespace fluxpg::daemon::timeline {
 
 namespace {
 
@@ -74,14 +74,14 @@ std::string reply_head(const std::string& node, const std::string& revision, std
   return nlohmann::json{{"node", node}, {"revision", revision}, {"now_ms", now_ms}}.dump() + "\n";
 }
 
-runtime::StatusRequest Timeline::request() const {
-  runtime::StatusRequest request{"events", {std::to_string(to_ms(since_) / 1000)}};
+daemon::StatusRequest Timeline::request() const {
+  daemon::StatusRequest request{"events", {std::to_string(to_ms(since_) / 1000)}};
   for (const auto& [node, source] : sources_)
     request.args.push_back(source.revision);
   return request;
 }
 
-bool Timeline::take(const runtime::StatusReply& reply, std::int64_t now_ms) {
+bool Timeline::take(const daemon::StatusReply& reply, std::int64_t now_ms) {
   std::istringstream lines(reply.body);
   std::string line, node, revision;
   std::int64_t ahead_ms = 0;
@@ -176,4 +176,4 @@ std::string Timeline::text() const {
   return text;
 }
 
-}  // namespace fluxpg::timeline
+}  // namespace fluxpg::daemon::timeline

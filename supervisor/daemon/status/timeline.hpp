@@ -10,7 +10,7 @@
 #include "supervisor/daemon/status/event.hpp"
 #include "supervisor/daemon/status/status_protocol.hpp"
 
-namespace fluxpg::timeline {
+namespace fluxpg::daemon::timeline {
 
 // The nodes notice one happening within this time.
 constexpr std::int64_t kSameWithinMs = 20'000;
@@ -29,10 +29,10 @@ class Timeline {
 
   // The arguments are the greatest age in seconds, and the revisions of the journals that are
   // known.
-  runtime::StatusRequest request() const;
+  daemon::StatusRequest request() const;
   // `now_ms` is the reader's unix time when the reply came. False if it has no journal: the node
   // starts.
-  bool take(const runtime::StatusReply& reply, std::int64_t now_ms);
+  bool take(const daemon::StatusReply& reply, std::int64_t now_ms);
 
   std::vector<Happening> happenings() const;  // oldest first
   // {"events": [{"at", "at_ms", "kind", "level", "node", "text", "seen_by", "details"}],
@@ -55,4 +55,4 @@ class Timeline {
 // The first line of a node's reply. Each further line is an event.
 std::string reply_head(const std::string& node, const std::string& revision, std::int64_t now_ms);
 
-}  // namespace fluxpg::timeline
+}  // namespace fluxpg::daemon::timeline

@@ -14,8 +14,8 @@ using Texts = std::vector<std::string>;
 const std::string kA = "198.18.0.11", kB = "198.18.0.12", kC = "198.18.0.13", kInner = "198.19.0.2";
 
 std::string setting(const std::string& typed) {
-  const auto variables = runtime::clean_variables({{"NODES", typed}, {"POSTGRES_PASSWORD", "s"}, {"POSTGRES_REPLICATION_PASSWORD", "r"}});
-  const auto loaded = runtime::load_settings("", runtime::environment_of(variables));
+  const auto variables = daemon::clean_variables({{"NODES", typed}, {"POSTGRES_PASSWORD", "s"}, {"POSTGRES_REPLICATION_PASSWORD", "r"}});
+  const auto loaded = daemon::load_settings("", daemon::environment_of(variables));
   return loaded ? loaded->settings.nodes : loaded.error();
 }
 
@@ -44,8 +44,8 @@ TEST(NodesSetting, RefusalNamesEntryAndCause) {
 }
 
 TEST(TrustedNetworks, NeighboursOfPublicHostAreStrangers) {
-  EXPECT_EQ(runtime::networks_without_strangers({"172.18.0.2", "127.0.0.1"}, {"172.18.0.0/16"}), Texts{"172.18.0.0/16"});
-  EXPECT_EQ(runtime::networks_without_strangers({"203.0.113.7", "10.0.0.7"}, {"203.0.113.0/24", "10.0.0.0/8"}), Texts{"127.0.0.1/32"});
+  EXPECT_EQ(daemon::networks_without_strangers({"172.18.0.2", "127.0.0.1"}, {"172.18.0.0/16"}), Texts{"172.18.0.0/16"});
+  EXPECT_EQ(daemon::networks_without_strangers({"203.0.113.7", "10.0.0.7"}, {"203.0.113.0/24", "10.0.0.0/8"}), Texts{"127.0.0.1/32"});
 }
 
 // The lookup of a name that is not in `dns` hangs.

@@ -7,7 +7,7 @@
 #include "supervisor/core/postgres/health/ports.hpp"
 #include "supervisor/core/postgres/health/wear.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 using supervisor::MemberRow;
 using supervisor::NodeStatus;
@@ -365,4 +365,4 @@ void ClusterView::describe_silent_primary(NodeStatus& status) const {
     status.add({"no-primary", "", "no primary reports that it can commit"});
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

@@ -10,7 +10,7 @@
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 constexpr Duration kFresh = seconds(6);  // an older report says nothing; it is repeated every 2 s
 
@@ -74,4 +74,4 @@ class ClusterView {
   std::map<std::uint64_t, TimePoint> flushed_;  // when the primary first reported each position
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

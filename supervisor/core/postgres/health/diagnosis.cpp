@@ -3,7 +3,7 @@
 #include <utility>
 #include <vector>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 namespace {
 
@@ -212,4 +212,4 @@ Report report_of(Findings& f, TimePoint now, Duration patience) {
   return out;
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

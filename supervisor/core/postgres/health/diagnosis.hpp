@@ -10,7 +10,7 @@
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/postgres/health/sample.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 // A wait becomes a fault after this time. With the periods of the checks, every node knows of it
 // within 10 s.
@@ -74,4 +74,4 @@ Diagnosis diagnose(const Findings& findings, TimePoint now, Duration patience);
 // The part of this node's report that follows from its findings.
 Report report_of(Findings& findings, TimePoint now, Duration patience);
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 namespace {
 
@@ -238,4 +238,4 @@ std::string DumpKeeper::trouble(const Now& now, const DumpFacts& facts, const Du
                                        : "could not copy the newest dump: " + error_of(plan.newest);
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

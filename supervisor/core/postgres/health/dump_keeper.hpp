@@ -13,7 +13,7 @@
 #include "base/spell.hpp"
 #include "supervisor/core/postgres/health/dump_shelf.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 // What a node tells the others.
 struct DumpReport {
@@ -81,4 +81,4 @@ class DumpKeeper {
   std::map<DumpTime, Setback> setbacks_;  // by task
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

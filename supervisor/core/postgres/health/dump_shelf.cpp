@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 namespace {
 
@@ -116,4 +116,4 @@ std::vector<DumpTime> dumps_in_the_way(const DumpShelf& shelf, const Space& spac
   return in_the_way;
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

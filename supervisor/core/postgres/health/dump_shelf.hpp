@@ -8,7 +8,7 @@
 
 #include "supervisor/core/postgres/health/room.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 // The unix time of a dump's last snapshot. It names the dump on all nodes.
 using DumpTime = std::int64_t;
@@ -61,4 +61,4 @@ std::vector<DumpTime> expendable_dumps(const DumpShelf& shelf, DumpTime now);
 // Those that must be deleted now, because the disk needs their room.
 std::vector<DumpTime> dumps_in_the_way(const DumpShelf& shelf, const Space& space, DumpTime now);
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

@@ -23,7 +23,7 @@ class Judge {
   std::optional<PrimarySick> verdict(const Now& now, const NodeId& self, const AgentConfig& config,
                                      Effects& out) {
     view_.advance(now.boot);
-    const runtime::vitals::Report* own = view_.report_of(self);
+    const health::Report* own = view_.report_of(self);
     full_.set(own != nullptr && own->primary && own->answers && own->lacks_mb != 0, now.boot);
     PrimarySick found = is_excused_ ? PrimarySick{} : view_.verdict(self, config.sick_after);
     if (found.node && found.node != sick_)
@@ -34,10 +34,10 @@ class Judge {
   // True once the standbys' reports show the last writes of this full primary.
   bool is_full(const Now& now) const { return full_.length(now.boot) >= seconds(5); }
   bool has_heard() const { return has_heard_; }  // false: this node measures no database
-  const runtime::vitals::ClusterView& view() const { return view_; }
+  const health::ClusterView& view() const { return view_; }
 
  private:
-  runtime::vitals::ClusterView view_;
+  health::ClusterView view_;
   NodeId sick_;
   Spell full_;
   bool has_heard_ = false;

@@ -2,7 +2,7 @@
 
 #include <utility>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 namespace {
 
@@ -61,4 +61,4 @@ void describe_ports(const std::string& name, const Report& report, supervisor::N
   }
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

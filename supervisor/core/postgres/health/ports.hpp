@@ -7,7 +7,7 @@
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 // What a login and one query have found.
 struct PortAnswer {
@@ -47,4 +47,4 @@ class PortCheck {
 
 void describe_ports(const std::string& name, const Report& report, supervisor::NodeStatus& status);
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <bit>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 namespace {
 
@@ -132,4 +132,4 @@ bool Overdraft::take(const Space& space, bool refuses) {
   return shrinks && space.free < floor_;
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

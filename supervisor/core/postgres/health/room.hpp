@@ -6,7 +6,7 @@
 
 #include "base/time.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 constexpr std::uint64_t kMb = 1 << 20;
 
@@ -77,4 +77,4 @@ class Overdraft {
   std::uint64_t last_free_ = 0;
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

@@ -7,7 +7,7 @@
 
 #include "base/time.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 struct Sample {
   std::uint64_t timeline = 0;  // 0: a standby
@@ -40,4 +40,4 @@ struct Sample {
   std::map<int, std::string> replies;
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

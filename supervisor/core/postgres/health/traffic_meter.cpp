@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 namespace {
 constexpr Duration kCountsLast = seconds(15);
@@ -53,4 +53,4 @@ std::optional<TrafficMeter::Loads> TrafficMeter::loads(TimePoint now) const {
   return rates;
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

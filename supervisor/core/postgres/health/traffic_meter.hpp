@@ -5,7 +5,7 @@
 
 #include "supervisor/core/interface/placement.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 class TrafficMeter {
  public:
@@ -38,4 +38,4 @@ class TrafficMeter {
   std::deque<Interval> intervals_;
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 namespace {
 
@@ -92,4 +92,4 @@ void describe_settings(const NamedReports& reports, supervisor::NodeStatus& stat
   }
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

@@ -7,11 +7,11 @@
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 
 using NamedReports = std::vector<std::pair<std::string, const Report*>>;
 
 void describe_pages(const NamedReports& reports, supervisor::NodeStatus& status);
 void describe_settings(const NamedReports& reports, supervisor::NodeStatus& status);
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

@@ -72,7 +72,7 @@ void Maintenance::want(const Now& now, Work work, bool wanted) {
 
 // A server without the module restarts alone, because settings that are pending elsewhere may wait
 // for an operator.
-void Maintenance::want_restart(const Now& now, const runtime::vitals::Report* own) {
+void Maintenance::want_restart(const Now& now, const health::Report* own) {
   const bool lacks_module = own != nullptr && own->lacks_module;
   if (own != nullptr && own->fit && !lacks_module && !jobs_.contains(Work::kRestart))
     restarted_for_module_ = false;
@@ -142,7 +142,7 @@ bool Maintenance::hurries() const {
 void Maintenance::tick(const Now& now, const Observation& observed, bool leaves, Effects& out) {
   want(now, Work::kRepair, repair_.is_due(now, observed));
   want(now, Work::kFullDisk, judge_->is_full(now));
-  const runtime::vitals::Report* own = judge_->view().report_of(observed.self());
+  const health::Report* own = judge_->view().report_of(observed.self());
   want(now, Work::kDamagedPages, own != nullptr && own->primary && own->damage_id != 0);
   want(now, Work::kLeave, leaves);
   const bool leads_against_rule = must_hand_over_ &&

@@ -70,7 +70,7 @@ class Maintenance {
 
   // maintenance.cpp: the jobs.
   void want(const Now& now, Work work, bool wanted);
-  void want_restart(const Now& now, const runtime::vitals::Report* own);
+  void want_restart(const Now& now, const health::Report* own);
   void want_move(const Now& now);
   void end(const Now& now, Work work, const Move& result, Effects& out);
   std::string standing_obstacle(const Now& now, const Observation& observed, Work work) const;

@@ -279,7 +279,7 @@ std::string successor(const Situation& s, const std::string& wanted, Work work) 
       continue;
     const gossip::NodeInfo& node = *node_called(s.observed, name);
     const Vitals vitals = s.vitals.vitals_of(node.id).value_or(Vitals{});
-    const runtime::vitals::Report* report = s.vitals.report_of(node.id);
+    const health::Report* report = s.vitals.report_of(node.id);
     const std::uint64_t lag = vitals.lag_bytes.value_or(kUnknownLag);
     const bool has_room =
         report != nullptr && report->roomy && report->fit && lag < kHasUsedItsRoom;

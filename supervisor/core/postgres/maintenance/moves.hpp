@@ -21,7 +21,7 @@ struct Situation {
   const record::PatroniCluster& patroni;
   // Patroni's keys are seconds old, so the primary itself says who streams.
   const PostgresReplied& primary;
-  const runtime::vitals::ClusterView& vitals;
+  const health::ClusterView& vitals;
   const Preferences& preferences;
 
   bool primary_runs() const {

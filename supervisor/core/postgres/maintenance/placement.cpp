@@ -137,7 +137,7 @@ void Placement::rank(const Observation& observed) {
 bool Placement::is_fit(const Observation& observed, const record::PatroniCluster& patroni,
                        const std::string& name) const {
   const gossip::NodeInfo& node = *node_called(observed, name);
-  const runtime::vitals::Report* report = vitals_->report_of(node.id);
+  const health::Report* report = vitals_->report_of(node.id);
   const auto member = patroni.members.find(name);
   if (report == nullptr || member == patroni.members.end() ||
       !runs_undisturbed(observed, node.id) || node.leaving)

@@ -15,7 +15,7 @@ namespace fluxpg::supervisor {
 class Placement {
  public:
   // `vitals` must outlive this object.
-  explicit Placement(const runtime::vitals::ClusterView& vitals) : vitals_(&vitals) {}
+  explicit Placement(const health::ClusterView& vitals) : vitals_(&vitals) {}
 
   void take(const PlacementHeard& heard) { heard_[heard.node] = heard; }
   void take(SessionsSeen seen);
@@ -45,7 +45,7 @@ class Placement {
   std::string saving() const;
   void suggest(NodeStatus& out) const;
 
-  const runtime::vitals::ClusterView* vitals_;
+  const health::ClusterView* vitals_;
   std::map<NodeId, PlacementHeard> heard_;
   std::optional<SessionsSeen> sessions_;
   Spell obstructed_;

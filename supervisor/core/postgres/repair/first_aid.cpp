@@ -17,7 +17,7 @@ constexpr std::size_t kMostAilments = 8;  // an error may have other words each 
 }  // namespace
 
 FirstAid::Ailment FirstAid::find(const Now& now, const Observation& observed, const Signs& signs) {
-  const runtime::vitals::Report* own = signs.report;
+  const health::Report* own = signs.report;
   const Duration patience = kAidPatience / observed.config.rules.repair_speedup;
   const bool etcd_works = observed.view.keys_are_current(now) && observed.view.list_is_current(now);
   // It may also end at each start.

@@ -18,9 +18,9 @@ class FirstAid {
  public:
   struct Signs {
     const DataSeen& data;
-    const runtime::vitals::Report* report = nullptr;  // this node's
-    bool patroni_is_silent = false;                   // it has no key in etcd
-    bool failure_is_seen = false;  // neither the daemon nor Patroni can use PostgreSQL
+    const health::Report* report = nullptr;  // this node's
+    bool patroni_is_silent = false;          // it has no key in etcd
+    bool failure_is_seen = false;            // neither the daemon nor Patroni can use PostgreSQL
     bool replay_is_late = false;
   };
   void tick(const Now& now, const Observation& observed, const Signs& signs, Effects& out);

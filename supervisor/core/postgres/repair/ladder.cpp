@@ -60,7 +60,7 @@ bool Ladder::has_raised(const std::string& name, std::uint64_t value) {
   return true;
 }
 
-bool Ladder::has_advanced(const runtime::vitals::Report& report) {
+bool Ladder::has_advanced(const health::Report& report) {
   bool advanced = has_raised("replayed", report.replayed);
   for (const auto& [name, value] : report.marks)
     advanced = has_raised(name, value) || advanced;
@@ -91,7 +91,7 @@ void Ladder::tick(const Now& now, const Observation& observed, const Signs& sign
   const auto scaled = [&observed](Duration time) {
     return time / observed.config.rules.repair_speedup;
   };
-  const runtime::vitals::Report* own = signs.report;
+  const health::Report* own = signs.report;
   const bool has_new_primary = std::exchange(primary_, signs.primary) != signs.primary;
   const bool follows = own != nullptr && !own->primary && primary_ && patroni_should_work(observed);
   const bool streams = works_.holds_for(signs.data.database_works, now.boot, kStreamsForGood);

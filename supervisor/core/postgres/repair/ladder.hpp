@@ -25,8 +25,8 @@ class Ladder {
 
   struct Signs {
     const DataSeen& data;
-    const runtime::vitals::Report* report = nullptr;  // this node's
-    NodeId primary;                                   // zero: there is none
+    const health::Report* report = nullptr;  // this node's
+    NodeId primary;                          // zero: there is none
     // Keeps ending PostgreSQL's start, also after first aid; empty: nothing does.
     std::string damage;
   };
@@ -52,7 +52,7 @@ class Ladder {
     int new_attempts = 0;
   };
 
-  bool has_advanced(const runtime::vitals::Report& report);
+  bool has_advanced(const health::Report& report);
   bool has_raised(const std::string& name, std::uint64_t value);
   void begin_anew(const Now& now);
   void ask_primary(const Now& now, Duration every, Effects& out);

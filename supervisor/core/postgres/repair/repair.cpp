@@ -81,7 +81,7 @@ std::string Repair::lasting_damage(const Now& now) const {
 
 void Repair::look(const Now& now, const Observation& observed, bool patroni_is_silent,
                   Effects& out) {
-  const runtime::vitals::Report* own = view_->report_of(observed.self());
+  const health::Report* own = view_->report_of(observed.self());
   pages_are_damaged_ = own != nullptr && own->damage_id != 0 && !own->primary;
   streams_ = own != nullptr && own->streams;
   const bool is_old =

@@ -21,8 +21,7 @@ Duration repair_delay(WallPoint now, const std::vector<WallPoint>& repairs);
 class Repair {
  public:
   // Both must outlive this object.
-  Repair(const runtime::vitals::ClusterView& view, const SoundCopy& sound)
-      : view_(&view), sound_(&sound) {}
+  Repair(const health::ClusterView& view, const SoundCopy& sound) : view_(&view), sound_(&sound) {}
 
   bool take(const DataSeen& seen);  // true if it is news
   void take(const Now& now, const ReplicaSeen& seen) { ladder_.take(now, seen); }
@@ -86,7 +85,7 @@ class Repair {
   std::string missing_source(Job job, const Observation& observed,
                              const record::PatroniCluster& patroni) const;
 
-  const runtime::vitals::ClusterView* view_;
+  const health::ClusterView* view_;
   const SoundCopy* sound_;
   DataSeen seen_;
   FirstAid aid_;

@@ -9,7 +9,7 @@ namespace fluxpg::supervisor {
 
 namespace {
 
-using runtime::vitals::kMb;
+using health::kMb;
 using Holder = DiskSeen::Holder;
 
 constexpr std::uint64_t kWorthEnding = 8 * kMb;
@@ -174,7 +174,7 @@ bool RoomKeeper::checkpoint_frees_wal(const Now& now, const DiskSeen& seen) {
 // A standby deletes WAL only at a checkpoint of the primary. It gets as many as it asks for only if
 // commits depend on it.
 bool RoomKeeper::grants_checkpoint(const Now& now, const NodeId& self, const DiskSeen& seen) {
-  const runtime::vitals::Report* own = view_->report_of(self);
+  const health::Report* own = view_->report_of(self);
   const std::uint64_t wanted = view_->wanted_checkpoint();
   if (own == nullptr || !own->primary || wanted <= granted_up_to_ || wanted > own->received)
     return false;

@@ -17,7 +17,7 @@ namespace fluxpg::supervisor {
 class RoomKeeper {
  public:
   // Both must outlive this object.
-  RoomKeeper(const runtime::vitals::ClusterView& view, const SoundCopy& sound)
+  RoomKeeper(const health::ClusterView& view, const SoundCopy& sound)
       : view_(&view), sound_(&sound) {}
 
   void take(const Now& now, const NodeId& self, const DiskSeen& seen, Effects& out);
@@ -41,7 +41,7 @@ class RoomKeeper {
   bool checkpoint_frees_wal(const Now& now, const DiskSeen& seen);
   bool grants_checkpoint(const Now& now, const NodeId& self, const DiskSeen& seen);
 
-  const runtime::vitals::ClusterView* view_;
+  const health::ClusterView* view_;
   const SoundCopy* sound_;
   std::map<int, EndedQuery> ended_;  // by process
   TimePoint measured_from_{};        // kNever: a step runs

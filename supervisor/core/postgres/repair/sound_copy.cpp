@@ -21,7 +21,7 @@ void SoundCopy::tick(const Now& now, bool needed, Effects& out) {
 }
 
 bool SoundCopy::is_on(const NodeId& node) const {
-  const runtime::vitals::Report* report = view_->report_of(node);
+  const health::Report* report = view_->report_of(node);
   if (report == nullptr || !(report->primary || report->streams) || report->damage_id != 0 ||
       report->doubts_pages)
     return false;

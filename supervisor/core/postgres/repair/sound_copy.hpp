@@ -13,7 +13,7 @@ namespace fluxpg::supervisor {
 class SoundCopy {
  public:
   // `view` must outlive this object.
-  explicit SoundCopy(const runtime::vitals::ClusterView& view) : view_(&view) {}
+  explicit SoundCopy(const health::ClusterView& view) : view_(&view) {}
 
   // `needed`: a loss waits for the answer.
   void tick(const Now& now, bool needed, Effects& out);
@@ -22,7 +22,7 @@ class SoundCopy {
   bool is_beside(const NodeId& self) const;
 
  private:
-  const runtime::vitals::ClusterView* view_;
+  const health::ClusterView* view_;
   std::uint64_t id_ = 0;  // of the request; 0: there is none
   TimePoint needed_at_{};
 };

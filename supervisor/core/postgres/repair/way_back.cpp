@@ -16,9 +16,8 @@ constexpr Duration kWalYieldsWithin = seconds(30);
 // The fewest that keep writes going, or none. The largest goes first, because the other one is then
 // most likely to stay.
 std::vector<WayBack> fewest_that_help(const WaysBackSeen& seen) {
-  const std::uint64_t lacks =
-      runtime::vitals::lacking({seen.size, seen.unused + seen.yields}, false);
-  const std::uint64_t needed = std::max(lacks, runtime::vitals::least_gain(seen.size));
+  const std::uint64_t lacks = health::lacking({seen.size, seen.unused + seen.yields}, false);
+  const std::uint64_t needed = std::max(lacks, health::least_gain(seen.size));
   std::multimap<std::uint64_t, WayBack, std::greater<>> by_size;
   for (const auto& [way, bytes] : seen.ways)
     by_size.emplace(bytes, way);
@@ -47,7 +46,7 @@ std::vector<WayBack> WayBackKeeper::take(TimePoint now, const NodeId& self,
 
   // Until the new version works here, the old one is this node's only copy. Repair decides about
   // such a copy.
-  const runtime::vitals::Report* own = view_->report_of(self);
+  const health::Report* own = view_->report_of(self);
   const bool works = own != nullptr && (own->primary || own->streams);
   if (!works)
     offered.ways.erase(WayBack::kOldVersion);
@@ -62,8 +61,8 @@ std::vector<WayBack> WayBackKeeper::take(TimePoint now, const NodeId& self,
 // their margin, so theirs are spread down to there. A standby that hears of no other takes the
 // lowest.
 std::uint64_t WayBackKeeper::mark_of(const NodeId& self, std::uint64_t size) const {
-  const std::uint64_t spread = runtime::vitals::full_mark(size);
-  const std::uint64_t lowest = runtime::vitals::whole_reserve(size) + spread / 2;
+  const std::uint64_t spread = health::full_mark(size);
+  const std::uint64_t lowest = health::whole_reserve(size) + spread / 2;
   if (view_->primary() == self)
     return lowest + spread;
   std::uint64_t standbys = 1;
@@ -87,7 +86,7 @@ std::uint64_t WayBackKeeper::expected_yields(TimePoint now, const WaysBackSeen& 
   for (const auto& [time, bytes] : recent_yields_)
     yields = std::max(yields, bytes);
 
-  const bool is_full = runtime::vitals::lacking({seen.size, seen.unused}, false) != 0;
+  const bool is_full = health::lacking({seen.size, seen.unused}, false) != 0;
   if (full_.holds_for(is_full, now, kWalYieldsWithin))
     return 0;
   return yields;

@@ -14,7 +14,7 @@ namespace fluxpg::supervisor {
 class WayBackKeeper {
  public:
   // `view` must outlive this object.
-  explicit WayBackKeeper(const runtime::vitals::ClusterView& view) : view_(&view) {}
+  explicit WayBackKeeper(const health::ClusterView& view) : view_(&view) {}
 
   // Returns those that must go now.
   std::vector<WayBack> take(TimePoint now, const NodeId& self, const WaysBackSeen& seen);
@@ -23,7 +23,7 @@ class WayBackKeeper {
   std::uint64_t mark_of(const NodeId& self, std::uint64_t size) const;
   std::uint64_t expected_yields(TimePoint now, const WaysBackSeen& seen);
 
-  const runtime::vitals::ClusterView* view_;
+  const health::ClusterView* view_;
   Spell full_;
   bool was_short_ = false;
   std::map<TimePoint, std::uint64_t> recent_yields_;

@@ -183,12 +183,12 @@ bool UpgradeAttempt::all_have_noted() const {
 bool UpgradeAttempt::second_is_furthest() const {
   if (!second_)
     return true;
-  const auto end_of = [](const runtime::vitals::Report* report) {
+  const auto end_of = [](const health::Report* report) {
     return std::max(report->received, report->replayed);
   };
-  const runtime::vitals::Report* second = vitals_->report_of(second_);
+  const health::Report* second = vitals_->report_of(second_);
   return second != nullptr && std::ranges::all_of(standbys_, [&](const NodeId& node) {
-           const runtime::vitals::Report* other = vitals_->report_of(node);
+           const health::Report* other = vitals_->report_of(node);
            const bool is_final = other != nullptr && other->answers && !other->streams;
            return is_final && end_of(other) <= end_of(second);
          });
@@ -265,7 +265,7 @@ void UpgradeAttempt::take(UpgradeWrite write, const EtcdReply& reply) {
 // standby takes over.
 void UpgradeAttempt::await_primary(const Now& now, const Observation& observed,
                                    const record::PatroniCluster& cluster) {
-  const runtime::vitals::Report* own = vitals_->report_of(observed.self());
+  const health::Report* own = vitals_->report_of(observed.self());
   const bool is_back =
       !shop_->has_work() && own != nullptr && own->primary && own->answers && own->sick.empty();
   const bool is_replaced = cluster.primary != observed.config.name;

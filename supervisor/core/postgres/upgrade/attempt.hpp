@@ -13,7 +13,7 @@ namespace fluxpg::supervisor {
 class UpgradeAttempt {
  public:
   // Both must outlive this object.
-  UpgradeAttempt(Workshop& shop, const runtime::vitals::ClusterView& vitals)
+  UpgradeAttempt(Workshop& shop, const health::ClusterView& vitals)
       : shop_(&shop), vitals_(&vitals) {}
 
   void tick(const Now& now, const Observation& observed, const record::PatroniCluster& cluster,
@@ -44,7 +44,7 @@ class UpgradeAttempt {
   etcd::Txn decision(const AgentConfig& config) const;
 
   Workshop* shop_;
-  const runtime::vitals::ClusterView* vitals_;
+  const health::ClusterView* vitals_;
   UpgradeStage stage_ = UpgradeStage::kNone;
   TimePoint since_{};
 

@@ -22,7 +22,7 @@ void Upgrade::tick(const Now& now, const Observation& observed,
   if (!observed.config.runs_patroni || !observed.host_known)
     return;
   shop_.reports.forget_old(now);
-  const runtime::vitals::Report* own = vitals_->report_of(observed.self());
+  const health::Report* own = vitals_->report_of(observed.self());
   works_.set(own != nullptr && own->answers && (own->primary || own->streams), now.boot);
   stopped_.set(observed.host.patroni.is_down(), now.boot);
 

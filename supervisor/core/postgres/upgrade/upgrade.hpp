@@ -13,8 +13,7 @@ namespace fluxpg::supervisor {
 class Upgrade {
  public:
   // `vitals` must outlive this object.
-  Upgrade(const UpgradeSettings& settings, const runtime::vitals::ClusterView& vitals)
-      : vitals_(&vitals) {
+  Upgrade(const UpgradeSettings& settings, const health::ClusterView& vitals) : vitals_(&vitals) {
     shop_.disk = settings.disk;
   }
   Upgrade(const Upgrade&) = delete;
@@ -59,7 +58,7 @@ class Upgrade {
   void retire(const Now& now, const Observation& observed, Effects& out);
   void announce(const Now& now, const Observation& observed, Effects& out);
 
-  const runtime::vitals::ClusterView* vitals_;
+  const health::ClusterView* vitals_;
   Workshop shop_;
   UpgradeAttempt attempt_{shop_, *vitals_};
   UpgradeReport announced_;

@@ -31,7 +31,7 @@ struct HaproxyInputs {
   std::string listen = "127.0.0.1";  // address of its interface
   // Of its network; the machine's own connections come from there.
   std::string gateway = "127.0.0.1";
-  std::string anybody;  // this and the next two: see runtime::Trust
+  std::string anybody;  // this and the next two: see daemon::Trust
   bool exposed = false;
   std::string trusted_networks;                     // with spaces between them
   std::uint64_t max_connections = kMaxConnections;  // of PostgreSQL

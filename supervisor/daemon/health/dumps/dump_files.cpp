@@ -10,9 +10,14 @@
 #include "supervisor/daemon/os/files.hpp"
 #include "supervisor/daemon/os/json.hpp"
 
-namespace fluxpg::runtime::vitals {
-
+namespace fluxpg::supervisor::health {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DumpNote, verified_at, is_damaged, flaw)
+}  // namespace fluxpg::supervisor::health
+
+namespace fluxpg::daemon::health {
+
+using supervisor::health::DumpNote;
+using supervisor::health::kUnfinishedDump;
 
 namespace {
 
@@ -70,4 +75,4 @@ std::uint64_t delete_dumps(const std::string& data_dir, const std::vector<DumpTi
   return freed;
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

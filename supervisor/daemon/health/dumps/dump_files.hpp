@@ -5,11 +5,14 @@
 
 #include "supervisor/core/postgres/health/dump_shelf.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::DumpShelf;
+using supervisor::health::DumpTime;
 
 DumpShelf read_dump_shelf(const std::string& data_dir);
 // Returns the bytes that become free. A program that uses such a file notices that within moments,
 // and closes it.
 std::uint64_t delete_dumps(const std::string& data_dir, const std::vector<DumpTime>& times);
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -17,13 +17,24 @@
 #include "supervisor/daemon/postgres/own_server.hpp"
 #include "supervisor/daemon/status/event.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(DumpReport, dumps, flawed, is_standby, is_ready,
                                                 makes, trouble, loss)
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health
 
-namespace fluxpg::runtime {
-namespace vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::dump_time;
+using supervisor::health::DumpFacts;
+using supervisor::health::DumpGrade;
+using supervisor::health::DumpKeeper;
+using supervisor::health::DumpPlan;
+using supervisor::health::DumpReport;
+using supervisor::health::DumpShelf;
+using supervisor::health::DumpTime;
+using supervisor::health::kUnfinishedDump;
+using supervisor::health::Space;
+
 namespace {
 
 constexpr const char* kDumpsTopic = "dumps";
@@ -196,10 +207,9 @@ class DumpsService final : public Service {
 };
 
 }  // namespace
-}  // namespace vitals
 
 std::unique_ptr<Service> make_dumps(const Surroundings& around) {
-  return std::make_unique<vitals::DumpsService>(around);
+  return std::make_unique<DumpsService>(around);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

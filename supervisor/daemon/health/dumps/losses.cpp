@@ -6,7 +6,7 @@
 
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 
 namespace {
 
@@ -45,4 +45,4 @@ std::string recent_loss(const std::string& data_dir, bool has_dump) {
                                                          : "";
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -5,7 +5,7 @@
 
 #include "supervisor/core/interface/disk.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 
 // It follows the node's name.
 std::string sentence_of_loss(supervisor::WayBack way);
@@ -14,4 +14,4 @@ void note_loss(const std::string& data_dir, supervisor::WayBack way);
 // The same sentence; empty: there is none. The loss of a dump ends with the next one.
 std::string recent_loss(const std::string& data_dir, bool has_dump);
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

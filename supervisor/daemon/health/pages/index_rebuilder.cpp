@@ -4,7 +4,9 @@
 #include "supervisor/daemon/health/pages/relation_session.hpp"
 #include "supervisor/daemon/status/event.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::kMb;
 
 namespace {
 
@@ -82,4 +84,4 @@ void IndexRebuilder::drop_leftovers(const std::string& index, const std::functio
   });
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

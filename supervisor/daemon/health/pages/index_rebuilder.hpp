@@ -8,7 +8,9 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::Report;
 
 class IndexRebuilder {
  public:
@@ -26,4 +28,4 @@ class IndexRebuilder {
   std::set<std::string> tried_;  // the files that are still asked for
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -13,7 +13,9 @@
 #include "supervisor/daemon/status/event.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::kMb;
 
 namespace {
 
@@ -288,4 +290,4 @@ void PageChecker::fill(Report& report) const {
   report.reads_on_request = true;
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -16,7 +16,9 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
+
+using supervisor::health::Report;
 
 class PageChecker {
  public:
@@ -66,4 +68,4 @@ class PageChecker {
   bool loaded_ = false, examines_ = false;
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -15,7 +15,7 @@
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 
 namespace {
 
@@ -164,4 +164,4 @@ Relation relation_of(const std::string& path) {
   return {parts.front() == "base" ? "0" : parts.at(1), parts.at(parts.size() - 2), file};
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 
 constexpr std::size_t kPageSize = 8192;
 
@@ -56,4 +56,4 @@ struct Relation {
 };
 Relation relation_of(const std::string& path);
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

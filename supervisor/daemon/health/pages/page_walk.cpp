@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 
 void PageWalk::step(const std::string& data_dir, std::uint64_t bytes) {
   found.clear();
@@ -31,4 +31,4 @@ void PageWalk::step(const std::string& data_dir, std::uint64_t bytes) {
   ended = file == files->end();
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -6,7 +6,7 @@
 
 #include "supervisor/daemon/health/pages/page_files.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 
 struct PageWalk {
   Place place = {};  // of the next page; an empty path: the start
@@ -19,4 +19,4 @@ struct PageWalk {
   void step(const std::string& data_dir, std::uint64_t bytes);
 };
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

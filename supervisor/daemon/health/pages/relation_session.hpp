@@ -6,7 +6,7 @@
 #include "supervisor/daemon/health/pages/page_files.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 
 // Opens `session` there, and runs `query` with the file's tablespace as $1 and its number as $2.
 inline void ask_about_file(const Context& context, std::optional<SqlSession>& session,
@@ -26,4 +26,4 @@ inline void ask_about_file(const Context& context, std::optional<SqlSession>& se
                });
 }
 
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

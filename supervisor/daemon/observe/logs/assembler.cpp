@@ -1,6 +1,6 @@
 #include "supervisor/daemon/observe/logs/assembler.hpp"
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 namespace {
 
@@ -65,4 +65,4 @@ std::optional<Entry> Assembler::pause() {
   return std::exchange(open_, std::nullopt);
 }
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

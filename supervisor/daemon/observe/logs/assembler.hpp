@@ -5,7 +5,7 @@
 
 #include "supervisor/daemon/observe/logs/entry.hpp"
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 class Assembler {
  public:
@@ -29,4 +29,4 @@ class Assembler {
   bool in_trace_ = false;  // all lines without a format belong to the open message
 };
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

@@ -12,7 +12,7 @@
 
 #include "supervisor/daemon/os/log.hpp"
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 struct Entry {
   std::string program;
@@ -54,4 +54,4 @@ Entry censored(Entry entry, const std::vector<std::string>& secrets);
 // a missing time.
 std::vector<std::string> to_lines(const Entry& entry, const std::string& now);
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

@@ -4,7 +4,7 @@
 
 #include "supervisor/daemon/observe/logs/entry.hpp"
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 namespace {
 
@@ -176,4 +176,4 @@ Entry read_plain(const std::string& owner, const std::string& line) {
   return {owner, !talks || complains ? Level::kWarning : Level::kInfo, line};
 }
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

@@ -2,7 +2,7 @@
 
 #include <fstream>
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 namespace {
 
@@ -53,4 +53,4 @@ std::vector<Entry> LogRelay::collect(const LogFiles& files, TimePoint now) {
   return result;
 }
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

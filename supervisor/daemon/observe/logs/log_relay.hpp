@@ -7,7 +7,7 @@
 #include "supervisor/daemon/observe/logs/throttle.hpp"
 #include "supervisor/daemon/os/log_tail.hpp"
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 using LogFiles = std::map<std::string, std::string>;  // the path of each program's
 
@@ -32,4 +32,4 @@ class LogRelay {
   Throttle throttle_;
 };
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

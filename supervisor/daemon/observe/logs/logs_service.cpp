@@ -9,7 +9,7 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 namespace {
 
@@ -92,19 +92,19 @@ class LogsService : public Service {
   std::string primary_;
   LogFiles files_;
   std::shared_ptr<LogRelay> relay_ = make_relay("log-bookmarks");
-  vitals::Errand errand_{context_.timers};
+  Errand errand_{context_.timers};
   // With `logging_collector`, PostgreSQL's log is on its volume. If that hangs, the other logs
   // matter most.
   std::shared_ptr<LogRelay> collector_relay_ = make_relay("collector-bookmarks");
-  vitals::Errand collector_errand_{context_.timers};
+  Errand collector_errand_{context_.timers};
   TimePoint collector_at_;
 };
 
 }  // namespace
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 std::unique_ptr<Service> make_logs(const Surroundings& surroundings) {
   if (surroundings.context.settings.log_file.empty())
@@ -112,4 +112,4 @@ std::unique_ptr<Service> make_logs(const Surroundings& surroundings) {
   return std::make_unique<logs::LogsService>(surroundings.context);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -2,7 +2,7 @@
 // shown.
 #include "supervisor/daemon/observe/logs/entry.hpp"
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 namespace {
 
@@ -91,4 +91,4 @@ Routine routine_of(const Entry& entry) {
   return Routine::kNo;
 }
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

@@ -5,7 +5,7 @@
 #include <cctype>
 #include <utility>
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 namespace {
 
@@ -112,4 +112,4 @@ std::vector<Entry> Throttle::summaries(TimePoint now) {
   return result;
 }
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

@@ -7,7 +7,7 @@
 #include "base/time.hpp"
 #include "supervisor/daemon/observe/logs/entry.hpp"
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 class Throttle {
  public:
@@ -52,4 +52,4 @@ class Throttle {
   std::map<std::string, Budget> budgets_;
 };
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

@@ -7,7 +7,7 @@
 
 #include "supervisor/daemon/config/spelling.hpp"
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 namespace {
 
@@ -112,4 +112,4 @@ bool RepeatFilter::admits(TimePoint now, const std::string& line) {
   return !is_frequent;
 }
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

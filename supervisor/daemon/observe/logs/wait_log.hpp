@@ -9,7 +9,7 @@
 #include "supervisor/daemon/config/advice.hpp"
 #include "supervisor/daemon/observe/problems.hpp"
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 class WaitLog {
  public:
@@ -43,4 +43,4 @@ class RepeatFilter {
   std::map<std::string, std::deque<TimePoint>> seen_;  // the last few times of each line
 };
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

@@ -4,7 +4,7 @@
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/observe/logs/entry.hpp"
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 
 namespace {
 
@@ -107,4 +107,4 @@ std::vector<std::string> to_lines(const Entry& entry, const std::string& now) {
   return lines;
 }
 
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

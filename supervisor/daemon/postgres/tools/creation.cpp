@@ -9,7 +9,7 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/os/tool_report.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -103,4 +103,4 @@ std::unique_ptr<Service> make_creation(const Surroundings& surroundings) {
   return std::make_unique<Creation>(surroundings);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -9,7 +9,7 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/os/tool_report.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -81,4 +81,4 @@ std::unique_ptr<Service> make_import_watch(const Surroundings& around) {
   return std::make_unique<ImportWatch>(around);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/os/tool_report.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -58,4 +58,4 @@ std::unique_ptr<Service> make_tools(const Surroundings& around) {
   return std::make_unique<ToolsService>(around.context);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

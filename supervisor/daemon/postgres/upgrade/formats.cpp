@@ -38,7 +38,7 @@ NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(UpgradeReport, major, wish, has_
 
 }  // namespace fluxpg::supervisor
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -106,4 +106,4 @@ std::optional<supervisor::UpgradeReport> upgrade_report_from(const std::string& 
   return value_from_json<nlohmann::json, supervisor::UpgradeReport>(bulletin);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -9,7 +9,7 @@
 #include "supervisor/daemon/config/config.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 supervisor::UpgradeDiskSeen read_upgrade_disk(const Settings& settings);
 // `owner` is PostgreSQL's user.
@@ -21,4 +21,4 @@ std::optional<gossip::Predecessor> read_predecessor(const std::string& data_dir)
 std::string to_bulletin(const supervisor::UpgradeReport& report);
 std::optional<supervisor::UpgradeReport> upgrade_report_from(const std::string& bulletin);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -7,7 +7,7 @@
 #include "supervisor/daemon/os/disk.hpp"
 #include "supervisor/daemon/os/files.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -86,4 +86,4 @@ std::string missing_wished_version(const Settings& s) {
          ", so no database is made. Use an image with " + "that version, or change the variable";
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

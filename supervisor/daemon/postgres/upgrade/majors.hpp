@@ -7,7 +7,7 @@
 
 #include "supervisor/daemon/config/config.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 std::vector<std::uint32_t> carried_majors(const Settings& settings);  // the oldest first
 // That of POSTGRES_VERSION. 0: it is not set, or names none.
@@ -22,4 +22,4 @@ std::string running_programs(const Settings& settings);
 std::string other_postgres_version(const Settings& settings);
 std::string missing_wished_version(const Settings& settings);
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -16,7 +16,7 @@
 #include "supervisor/daemon/status/status_answers.hpp"
 #include "supervisor/daemon/status/timeline.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 namespace {
 
@@ -184,7 +184,7 @@ class UpgradeService final : public Service {
   const Surroundings& around_;
   const Context& context_;
   const std::string missing_version_ = missing_wished_version(context_.settings);
-  vitals::Errand saving_{context_.timers};
+  Errand saving_{context_.timers};
   Trouble save_trouble_{context_.log, "The attempt of the upgrade is noted."};
   int running_ = 0;  // steps
   bool has_data_ = true;
@@ -196,4 +196,4 @@ std::unique_ptr<Service> make_upgrade(const Surroundings& around) {
   return std::make_unique<UpgradeService>(around);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -4,7 +4,7 @@
 
 #include "supervisor/daemon/postgres/variables/scram.hpp"
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 
 namespace {
 
@@ -63,4 +63,4 @@ bool Census::agreed(const std::string& name) const {
   return lead > 0 && untold().empty() && differing(name).empty();
 }
 
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

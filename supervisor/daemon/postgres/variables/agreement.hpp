@@ -8,7 +8,7 @@
 #include "base/spell.hpp"
 #include "supervisor/core/interface/status.hpp"
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 
 // One keyed hash of a value for each cluster secret that the node accepts. The reader key does not
 // lead to these keys.
@@ -53,4 +53,4 @@ struct Census {
   bool agreed(const std::string& name) const;
 };
 
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

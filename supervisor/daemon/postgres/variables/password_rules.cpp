@@ -2,7 +2,7 @@
 
 #include "supervisor/daemon/postgres/variables/scram.hpp"
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 
 namespace {
 
@@ -82,4 +82,4 @@ std::string password_statements(const Account& account, PasswordStep step, Store
   return own_transaction(sql + new_password(account.record, scram::of_bytes(account.password)));
 }
 
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

@@ -10,7 +10,7 @@
 
 #include "supervisor/daemon/config/config.hpp"
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 
 struct Account {
   std::string variable;
@@ -43,4 +43,4 @@ std::string new_password(const std::string& role, const std::string& verifier);
 // password; empty: they have it.
 std::string role_faults_query();
 
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

@@ -6,7 +6,7 @@
 #include "supervisor/daemon/postgres/patroni_client.hpp"
 #include "supervisor/daemon/postgres/variables/scram.hpp"
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 
 namespace {
 
@@ -189,4 +189,4 @@ void Passwords::describe(supervisor::NodeStatus& status) const {
   missing("POSTGRES_DB", context_.settings.database, "");
 }
 
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

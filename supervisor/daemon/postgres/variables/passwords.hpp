@@ -6,7 +6,7 @@
 #include "supervisor/daemon/postgres/variables/agreement.hpp"
 #include "supervisor/daemon/postgres/variables/password_rules.hpp"
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 
 class Passwords {
  public:
@@ -49,4 +49,4 @@ class Passwords {
   bool set_up_ = false;  // the first start has had its time
 };
 
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

@@ -13,7 +13,7 @@
 #include "base/ids.hpp"
 #include "supervisor/daemon/config/spelling.hpp"
 
-namespace fluxpg::runtime::scram {
+namespace fluxpg::daemon::scram {
 
 namespace {
 
@@ -97,4 +97,4 @@ bool matches(const std::string& verifier, const std::string& password) {
   return verifier == verifier_of(password, salt, static_cast<int>(iterations));
 }
 
-}  // namespace fluxpg::runtime::scram
+}  // namespace fluxpg::daemon::scram

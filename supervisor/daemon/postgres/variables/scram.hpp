@@ -3,7 +3,7 @@
 
 #include <string>
 
-namespace fluxpg::runtime::scram {
+namespace fluxpg::daemon::scram {
 
 std::string hmac(const std::string& key, const std::string& text);
 std::string base64(const std::string& bytes);
@@ -16,4 +16,4 @@ std::string of_bytes(const std::string& password);
 // True if the verifier is of exactly these bytes, or is the password itself.
 bool matches(const std::string& verifier, const std::string& password);
 
-}  // namespace fluxpg::runtime::scram
+}  // namespace fluxpg::daemon::scram

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 
 namespace {
 
@@ -66,4 +66,4 @@ SecretStep secret_step(const Census& census) {
           "a working database on " + unwell};
 }
 
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

@@ -9,7 +9,7 @@
 
 #include "supervisor/daemon/postgres/variables/agreement.hpp"
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 
 constexpr Duration kCalm = seconds(5);
 // A new node knows only the new secret, and cannot get well before the others use it. So the first
@@ -27,4 +27,4 @@ struct SecretStep {
 // For a node before the last stage.
 SecretStep secret_step(const Census& census);
 
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

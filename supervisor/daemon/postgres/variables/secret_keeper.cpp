@@ -2,7 +2,7 @@
 
 #include "supervisor/daemon/os/child.hpp"
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 
 void SecretKeeper::look(const Census& census, const std::string& accepted) {
   if (!accepted.empty() && std::exchange(in_use_, accepted) != accepted)
@@ -72,4 +72,4 @@ bool SecretKeeper::keep(const KeptSecrets& kept) {
   return written.has_value();
 }
 
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

@@ -5,7 +5,7 @@
 #include "supervisor/daemon/os/context.hpp"
 #include "supervisor/daemon/postgres/variables/secret_change.hpp"
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 
 class SecretKeeper {
  public:
@@ -34,4 +34,4 @@ class SecretKeeper {
   bool restarting_ = false;
 };
 
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

@@ -6,7 +6,7 @@
 #include "supervisor/daemon/config/spelling.hpp"
 #include "supervisor/daemon/postgres/patroni_client.hpp"
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 
 namespace {
 
@@ -140,4 +140,4 @@ void SettingsWatch::describe(supervisor::NodeStatus& status) const {
                     .append("."));
 }
 
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

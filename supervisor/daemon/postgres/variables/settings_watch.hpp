@@ -9,7 +9,7 @@
 #include "supervisor/daemon/postgres/sql_session.hpp"
 #include "supervisor/daemon/postgres/variables/agreement.hpp"
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 
 // Maps each wanted setting that PostgreSQL's files do not end with to the reason. A row has the
 // name, the value and the file.
@@ -42,4 +42,4 @@ class SettingsWatch {
   TimePoint next_read_{};
 };
 
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

@@ -10,7 +10,7 @@
 #include "supervisor/daemon/postgres/variables/secret_keeper.hpp"
 #include "supervisor/daemon/postgres/variables/settings_watch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace variables {
 namespace {
 
@@ -133,4 +133,4 @@ std::unique_ptr<Service> make_variables(const Surroundings& surroundings, const 
                                                        std::move(replicate_with));
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

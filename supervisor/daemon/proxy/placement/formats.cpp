@@ -8,7 +8,7 @@
 #include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/status/event.hpp"
 
-namespace fluxpg::runtime::placement {
+namespace fluxpg::daemon::placement {
 
 namespace {
 
@@ -128,15 +128,15 @@ void post(BulletinBoard& board, const supervisor::LocalReads& reads) {
              BulletinBoard::Figures::kCanWait);
 }
 
-vitals::TrafficMeter::Counts counts_from(const std::string& counters, const std::string& origins,
-                                         const std::string& self,
-                                         const std::map<std::string, std::string>& addresses) {
+supervisor::health::TrafficMeter::Counts counts_from(
+    const std::string& counters, const std::string& origins, const std::string& self,
+    const std::map<std::string, std::string>& addresses) {
   std::map<std::uint64_t, std::string> nodes{{kOwnOrigin, self}};
   std::uint64_t number = 0;
   std::istringstream numbered(origins);
   for (std::string address; numbered >> number >> address;)
     nodes.try_emplace(number, node_at(address, addresses));
-  vitals::TrafficMeter::Counts counts;
+  supervisor::health::TrafficMeter::Counts counts;
   std::istringstream counted(counters);
   for (std::uint64_t trips = 0, commits = 0, remaining = 0;
        counted >> number >> trips >> commits >> remaining;) {
@@ -146,4 +146,4 @@ vitals::TrafficMeter::Counts counts_from(const std::string& counters, const std:
   return counts;
 }
 
-}  // namespace fluxpg::runtime::placement
+}  // namespace fluxpg::daemon::placement

@@ -5,7 +5,7 @@
 #include "supervisor/core/postgres/health/traffic_meter.hpp"
 #include "supervisor/daemon/os/bulletin_board.hpp"
 
-namespace fluxpg::runtime::placement {
+namespace fluxpg::daemon::placement {
 
 constexpr const char* kPlacementTopic = "placement";
 constexpr const char* kReadSharesTopic = "reads";
@@ -21,8 +21,8 @@ void post(BulletinBoard& board, const supervisor::LocalReads& reads);
 // name. `addresses` are by name.
 // Of the round trips of `self`, only those count that would remain if the primary were on another
 // node.
-vitals::TrafficMeter::Counts counts_from(const std::string& counters, const std::string& origins,
-                                         const std::string& self,
-                                         const std::map<std::string, std::string>& addresses);
+supervisor::health::TrafficMeter::Counts counts_from(
+    const std::string& counters, const std::string& origins, const std::string& self,
+    const std::map<std::string, std::string>& addresses);
 
-}  // namespace fluxpg::runtime::placement
+}  // namespace fluxpg::daemon::placement

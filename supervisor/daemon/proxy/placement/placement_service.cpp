@@ -10,7 +10,7 @@
 #include "supervisor/daemon/proxy/placement/formats.hpp"
 #include "supervisor/daemon/proxy/placement/queries.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace placement {
 namespace {
 
@@ -109,7 +109,7 @@ class PlacementService final : public Service {
   const Context& context_;
   HaproxyProcess::Ask haproxy_;
   SqlSession session_;
-  vitals::TrafficMeter meter_;
+  supervisor::health::TrafficMeter meter_;
   bool counting_ = false;
   TimePoint next_count_{};
   TimePoint next_search_{};
@@ -122,4 +122,4 @@ std::unique_ptr<Service> make_placement(const Surroundings& around) {
   return std::make_unique<placement::PlacementService>(around);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -3,7 +3,7 @@
 
 #include <fluxpg/contract.h>
 
-namespace fluxpg::runtime::placement {
+namespace fluxpg::daemon::placement {
 
 constexpr const char* kCounters =
     "SELECT pg_postmaster_start_time(), current_setting('fluxpg.traffic', true)";
@@ -43,4 +43,4 @@ SELECT coalesce(
                ELSE format('the database %I to have no unlogged table or sequence, which a move would empty', datname) END
    FROM pg_database, folders, pg_ls_dir(path || '/' || oid, true, false) file WHERE file ~ '^t\d+_|_init$' LIMIT 1)))";
 
-}  // namespace fluxpg::runtime::placement
+}  // namespace fluxpg::daemon::placement

@@ -2,7 +2,7 @@
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/proxy/placement/formats.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace placement {
 namespace {
 
@@ -35,4 +35,4 @@ std::unique_ptr<Service> make_read_shares(const Surroundings& around) {
   return std::make_unique<placement::ReadShares>(around.board);
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

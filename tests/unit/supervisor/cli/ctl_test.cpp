@@ -17,8 +17,8 @@
 namespace fluxpg {
 namespace {
 
-using runtime::StatusReply;
-using runtime::StatusRequest;
+using daemon::StatusReply;
+using daemon::StatusRequest;
 
 struct Ran {
   int exit = -1;
@@ -38,7 +38,7 @@ Ran run(const std::string& arguments) {
 class Ctl : public testing::Test {
  protected:
   Ctl() {
-    auto opened = runtime::StatusSocket::open(path_, [this](const StatusRequest& request) {
+    auto opened = daemon::StatusSocket::open(path_, [this](const StatusRequest& request) {
       asked_ = request;
       return answers_ ? answers_(request) : reply_;
     });
@@ -60,7 +60,7 @@ class Ctl : public testing::Test {
 
   test::Scratch scratch_;
   std::string path_ = scratch_ / "status.sock";
-  std::unique_ptr<runtime::StatusSocket> socket_;
+  std::unique_ptr<daemon::StatusSocket> socket_;
   StatusReply reply_{0, "fine\n"};
   std::function<StatusReply(const StatusRequest&)> answers_;
   StatusRequest asked_;
@@ -96,16 +96,16 @@ TEST_F(Ctl, AcceptsOptionsBeforeAndAfterCommand) {
 TEST_F(Ctl, LeaveWaitsUntilItIsComplete) {
   int asked = 0;
   answers_ = [&asked](const StatusRequest& request) {
-    if (request.args.empty()) return StatusReply{runtime::kUnderWay, ""};
+    if (request.args.empty()) return StatusReply{daemon::kUnderWay, ""};
     ++asked;
-    return asked < 3 ? StatusReply{runtime::kUnderWay, "handing over"} : StatusReply{0, "left"};
+    return asked < 3 ? StatusReply{daemon::kUnderWay, "handing over"} : StatusReply{0, "left"};
   };
   const Ran ran = run(at() + "leave");
   EXPECT_EQ(ran.exit, 0);
   EXPECT_EQ(ran.output, "handing over\nleft\n") << "one line per step";
   asked = 0;
   EXPECT_EQ(run(at() + "--json leave").output, "left\n") << "JSON has only the result";
-  answers_ = [](const StatusRequest& request) { return StatusReply{request.args.empty() ? runtime::kUnderWay : 1, "refused"}; };
+  answers_ = [](const StatusRequest& request) { return StatusReply{request.args.empty() ? daemon::kUnderWay : 1, "refused"}; };
   EXPECT_EQ(run(at() + "leave").exit, 1);
 }
 
@@ -143,7 +143,7 @@ TEST(CtlAlone, MissingDaemonNamesSocket) {
 
 TEST(CtlAlone, SilentDaemonFailsWithinTwoSeconds) {
   const test::Scratch scratch;
-  const auto deaf = runtime::StatusSocket::open(scratch / "deaf.sock", [](const StatusRequest&) { return StatusReply{}; });
+  const auto deaf = daemon::StatusSocket::open(scratch / "deaf.sock", [](const StatusRequest&) { return StatusReply{}; });
   ASSERT_TRUE(deaf) << deaf.error();
   const auto begin = std::chrono::steady_clock::now();
   const Ran ran = run("--socket " + (scratch / "deaf.sock") + " status");

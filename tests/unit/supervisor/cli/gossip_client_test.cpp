@@ -10,11 +10,11 @@
 #include "supervisor/daemon/status/status_messages.hpp"
 #include "tests/unit/gossip/net/station.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 namespace {
 
-using runtime::StatusReply;
-using runtime::StatusRequest;
+using daemon::StatusReply;
+using daemon::StatusRequest;
 
 constexpr const char* kSecret = "a secret of sixteen or more";
 constexpr const char* kApp = "orders-db";
@@ -59,9 +59,9 @@ class Daemon {
   void answer(gossip::Route route, const gossip::Message& message) {
     const auto& question = std::get<gossip::StatusLine>(message);
     only_reads_ = transport_->only_reads(route);
-    verb_ = runtime::request_from_line(question.text)->verb;
+    verb_ = daemon::request_from_line(question.text)->verb;
     if (!reply_) return;
-    for (const auto& part : runtime::to_messages(question.question, *reply_)) transport_->send(route, part);
+    for (const auto& part : daemon::to_messages(question.question, *reply_)) transport_->send(route, part);
   }
   std::optional<StatusReply> reply_;
   std::string verb_;
@@ -152,4 +152,4 @@ TEST(GossipClient, EachFailureHasItsMessage) {
 }
 
 }  // namespace
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -14,10 +14,10 @@ TEST(LogTimes, EachProgramsFormatIsRead) {
   for (const char* line : {"2027-01-03T12:00:00.250+00:00 info a", "2027-01-03T13:00:00.250+01:00 info a",
                            "2027-01-03 12:00:00,250 INFO: a", "2027-01-03 12:00:00.250 UTC [1] LOG:  a",
                            "2027-01-03 09:00:00.250 -03 [1] LOG:  a", R"({"level":"info","ts":"2027-01-03T12:00:00.250123Z","msg":"a"})"})
-    EXPECT_EQ(ctl::time_of_log_line(line), kNoon + 250) << line;
-  EXPECT_EQ(ctl::time_of_log_line("2027-01-03T12:00:00Z primary: none"), kNoon);
+    EXPECT_EQ(cli::time_of_log_line(line), kNoon + 250) << line;
+  EXPECT_EQ(cli::time_of_log_line("2027-01-03T12:00:00Z primary: none"), kNoon);
   for (const char* line : {"", "\t2027-01-03 12:00:00.250 UTC in a statement", "2 rows", R"({"level":"info","ts":")"})
-    EXPECT_EQ(ctl::time_of_log_line(line), std::nullopt) << line;
+    EXPECT_EQ(cli::time_of_log_line(line), std::nullopt) << line;
 }
 
 TEST(Report, KeepsOnlyOurOwnWords) {
@@ -40,7 +40,7 @@ TEST(Report, HasOnlyTimeSeverityAndCodeOfPostgresAndThePool) {
 }
 
 TEST(Report, StrikesEachFormOfAValue) {
-  const runtime::Variables variables = {
+  const daemon::Variables variables = {
       {"IMPORT_FROM", "postgresql://postgres:p%40ss%2Fword@198.18.0.9/shop"}, {"UNKNOWN", "Top secret/1"}, {"APP_NAME", "my-shop"}};
   const SecretFilter filter(variables, true, {"a kept one"});
   EXPECT_EQ(filter("p%40ss%2fword, top secret/1, Top%20secret%2F1, a kept one"), "***, ***, ***, ***");
@@ -59,14 +59,14 @@ TEST(Doctor, JudgesClocks) {
 }
 
 TEST(Doctor, ComparesThePortsWithTheSpecification) {
-  runtime::Settings settings;
+  daemon::Settings settings;
   settings.host_ports.postgres = 35432;
-  const auto advice = runtime::advice_on_specification(
+  const auto advice = daemon::advice_on_specification(
       settings, R"({"data": {"compose": [{"containerPorts": [80], "ports": [31000]}, {"containerPorts": ["5432"], "ports": [15432.0]}]}})");
   ASSERT_EQ(advice.size(), 5U);
   EXPECT_THAT(advice[0].cause, ::testing::HasSubstr("does not publish the gossip port 7946"));
   EXPECT_EQ(advice[1].cure, "Set HOST_POSTGRES_PORT=15432");
-  EXPECT_TRUE(runtime::advice_on_specification(settings, R"({"data": {"compose": [], "enterprise": "AAAA"}})").empty());
+  EXPECT_TRUE(daemon::advice_on_specification(settings, R"({"data": {"compose": [], "enterprise": "AAAA"}})").empty());
 }
 
 TEST(LocalPort, TakesOnlyTheOfferOfChannelBindingOut) {

@@ -13,7 +13,7 @@
 #include "tests/golden/golden.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 namespace {
 
 using ::testing::HasSubstr;
@@ -34,20 +34,20 @@ class RoundTripList : public ::testing::Test {
                                R"("problems":[],"members":[{"node_id":"2","name":"node-198-18-0-12","address":"","gossip":"alive",)"
                                R"("etcd":{"role":"voter"},"note":"","postgres":")" +
                                role + "\"}]}";
-    const Ask daemon = [&status](const runtime::StatusRequest&, std::string&) { return runtime::StatusReply{0, status}; };
+    const Ask daemon = [&status](const daemon::StatusRequest&, std::string&) { return daemon::StatusReply{0, status}; };
     const auto text = list_round_trips(daemon, {"round-trips", {}, json}, paths);
     return text ? *text : "exit " + std::to_string(text.error().exit) + ": " + text.error().sentence;
   }
 
   std::string printed_for(const std::string& answer, bool json = false) const {
     std::filesystem::remove(paths.console);
-    const runtime::Descriptor listener(::socket(AF_UNIX, SOCK_STREAM, 0));
+    const daemon::Descriptor listener(::socket(AF_UNIX, SOCK_STREAM, 0));
     sockaddr_un address{AF_UNIX, {}};
     paths.console.copy(address.sun_path, sizeof(address.sun_path) - 1);
     EXPECT_EQ(::bind(listener.get(), reinterpret_cast<const sockaddr*>(&address), sizeof(address)), 0);
     EXPECT_EQ(::listen(listener.get(), 1), 0);
     const std::jthread router([&] {
-      const runtime::Descriptor client(::accept(listener.get(), nullptr, nullptr));
+      const daemon::Descriptor client(::accept(listener.get(), nullptr, nullptr));
       char question[64] = {};
       ::recv(client.get(), question, sizeof(question) - 1, 0);
       EXPECT_STREQ(question, "round-trips\n");
@@ -92,4 +92,4 @@ TEST_F(RoundTripList, MalformedAnswerIsAnError) {
 }
 
 }  // namespace
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -9,7 +9,7 @@
 #include "supervisor/daemon/config/advice.hpp"
 #include "tests/support/paths.hpp"
 
-namespace fluxpg::ctl {
+namespace fluxpg::cli {
 namespace {
 
 using testing::ElementsAre;
@@ -106,11 +106,11 @@ TEST(Compare, PartitionShowsBothSidesAndMajority) {
 TEST(HostPort, IsReadFromSpecification) {
   const std::string other = R"({"containerPorts": [8008], "ports": [31111]},)";
   const std::string specification = R"({"status":"success","data":{"name":"a","compose":[)" + other + read("docker/flux-app.json") + "]}}";
-  EXPECT_EQ(runtime::specified_ports(specification).gossip, 37946);
-  EXPECT_EQ(runtime::specified_ports(specification).patroni, 38008);
-  EXPECT_EQ(runtime::specified_ports(R"({"status":"success","data":{"name":"a","instances":3}})").gossip, 0);
-  EXPECT_EQ(runtime::specified_ports("<html>").gossip, 0);
+  EXPECT_EQ(daemon::specified_ports(specification).gossip, 37946);
+  EXPECT_EQ(daemon::specified_ports(specification).patroni, 38008);
+  EXPECT_EQ(daemon::specified_ports(R"({"status":"success","data":{"name":"a","instances":3}})").gossip, 0);
+  EXPECT_EQ(daemon::specified_ports("<html>").gossip, 0);
 }
 
 }  // namespace
-}  // namespace fluxpg::ctl
+}  // namespace fluxpg::cli

@@ -6,7 +6,7 @@
 #include "supervisor/daemon/config/weak_secret.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 using Variables = std::map<std::string, std::string>;
@@ -271,4 +271,4 @@ TEST(Config, ApplicationPortsAreChecked) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -10,7 +10,7 @@
 #include "supervisor/daemon/config/variables.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 Expected<Loaded, std::string> load_typed(Variables variables, const std::string& file = "") {
@@ -194,4 +194,4 @@ TEST(KeptSecretsFile, CountsUnlessDamagedOrOverruled) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

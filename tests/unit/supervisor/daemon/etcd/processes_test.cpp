@@ -12,7 +12,7 @@
 #include "supervisor/daemon/proxy/haproxy_process.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 using supervisor::Process;
@@ -211,7 +211,7 @@ TEST_F(Processes, PatroniNeedsDataOfItsCluster) {
 TEST_F(Processes, AgentLearnsOfChanges) {
   settings_.patroni_manage = false;
   const std::string listen = "127.0.0.1";
-  Probes probes(context_, control_, listen);
+  health::Probes probes(context_, control_, listen);
   probes.start();
   control_.deliver();
   ASSERT_EQ(fed_.size(), 1u);
@@ -241,7 +241,7 @@ TEST_F(Processes, DiskIsCheckedEveryFiveSecondsWhileProcessesRun) {
   scratch_.write("pg/PG_VERSION", "15");
   control_.state[kEtcdProgram] = control_.state[kPatroniProgram] = {Process::State::kRunning, 0};
   const std::string listen = "198.18.0.5";
-  Probes probes(context_, control_, listen);
+  health::Probes probes(context_, control_, listen);
   probes.start();
   control_.deliver();
   std::filesystem::remove_all(settings_.etcd_data_dir);
@@ -358,4 +358,4 @@ TEST_F(Haproxy, FailedStartIsReported) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -12,7 +12,7 @@
 #include "supervisor/daemon/os/state_file.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 namespace {
 
 std::optional<Cause> cause_in(const std::optional<Symptom>& symptom) { return symptom ? std::optional(symptom->cause) : std::nullopt; }
@@ -259,4 +259,4 @@ TEST_F(OwnFiles, RepairsOfOneDayAreRemembered) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

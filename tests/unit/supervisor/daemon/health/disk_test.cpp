@@ -8,8 +8,10 @@
 #include "supervisor/daemon/health/host_checks.hpp"
 #include "supervisor/daemon/health/progress.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 namespace {
+
+using namespace supervisor::health;
 
 // Its mark and its reserve are 96 MB each.
 Space gigabyte(std::uint64_t free_mb, std::uint64_t reserve_mb = 96) { return {1024 * kMb, free_mb * kMb, reserve_mb * kMb}; }
@@ -79,4 +81,4 @@ TEST(Progress, FilesTellACloneFromARestore) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

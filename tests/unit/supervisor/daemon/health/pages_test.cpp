@@ -7,8 +7,10 @@
 #include "supervisor/daemon/health/pages/page_walk.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon::health {
 namespace {
+
+using namespace supervisor::health;
 
 // The container tests compare the checksum with PostgreSQL's own.
 std::string sound_pages(std::uint32_t first, std::uint32_t count) {
@@ -73,4 +75,4 @@ TEST_F(Pages, UsageNamesTheLargestFirst) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon::health

@@ -3,7 +3,7 @@
 
 #include <gtest/gtest.h>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon::health {
 namespace {
 
 class PortScheduleTest : public testing::Test {
@@ -145,4 +145,4 @@ TEST_F(PortScheduleTest, FoundersTryThePeerPort) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon::health

@@ -7,7 +7,7 @@
 
 #include "tests/unit/supervisor/daemon/observe/statuses.hpp"
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 namespace {
 
 using testing::ElementsAre;
@@ -252,4 +252,4 @@ TEST(Notice, BadTextIsNoNotice) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

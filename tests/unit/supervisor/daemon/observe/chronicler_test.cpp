@@ -5,7 +5,7 @@
 #include "supervisor/daemon/observe/primary_changes.hpp"
 #include "tests/unit/supervisor/daemon/observe/statuses.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 namespace {
 
 using testing::Contains;
@@ -129,4 +129,4 @@ TEST(Fingerprint, IgnoresTheSentenceButNotCodeOrNode) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

@@ -7,7 +7,7 @@
 #include "supervisor/cli/events.hpp"
 #include "supervisor/daemon/status/status_messages.hpp"
 
-namespace fluxpg::runtime::events {
+namespace fluxpg::daemon::events {
 namespace {
 
 constexpr std::int64_t kNoon = 1'800'000'000'000, kHourMs = 3'600'000;
@@ -105,10 +105,10 @@ TEST(Timeline, KnownJournalStaysAndOtherRepliesAreRefused) {
 }
 
 TEST(Since, NeedsNumbersWithUnits) {
-  EXPECT_EQ(ctl::age_from_text("1h30m"), minutes(90));
-  EXPECT_EQ(ctl::age_from_text("99999999999999w"), timeline::kAllEvents);
-  for (const char* text : {"", "12", "h", "-1h", "1.5h", "1y", "yesterday"}) EXPECT_FALSE(ctl::age_from_text(text)) << text;
+  EXPECT_EQ(cli::age_from_text("1h30m"), minutes(90));
+  EXPECT_EQ(cli::age_from_text("99999999999999w"), timeline::kAllEvents);
+  for (const char* text : {"", "12", "h", "-1h", "1.5h", "1y", "yesterday"}) EXPECT_FALSE(cli::age_from_text(text)) << text;
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::events
+}  // namespace fluxpg::daemon::events

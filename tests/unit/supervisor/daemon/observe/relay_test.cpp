@@ -4,7 +4,7 @@
 #include "supervisor/daemon/observe/logs/log_relay.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 namespace {
 
 using testing::HasSubstr;
@@ -145,4 +145,4 @@ TEST_F(Relay, GoesOnWhereTheLastDaemonEnded) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

@@ -5,7 +5,7 @@
 #include "supervisor/daemon/proxy/trust.hpp"
 #include "supervisor/daemon/status/gauges.hpp"
 
-namespace fluxpg::runtime::metrics {
+namespace fluxpg::daemon::metrics {
 namespace {
 
 using testing::HasSubstr;
@@ -51,7 +51,7 @@ TEST(Readings, WhatIsNotKnownIsLeftOut) {
 }
 
 TEST(Exporter, GroupsTheLinesOfAllNodesAndShowsSilentOnes) {
-  std::vector<ctl::NodeAnswer> answers(4);
+  std::vector<cli::NodeAnswer> answers(4);
   answers[0].name = "a";
   answers[0].reply = {0, "# HELP fluxpg_x New.\n# TYPE fluxpg_x gauge\nfluxpg_x{by=\"a\"} 1\nfluxpg_x_y{by=\"a\"} 2\n"};
   answers[1].name = "b";
@@ -59,7 +59,7 @@ TEST(Exporter, GroupsTheLinesOfAllNodesAndShowsSilentOnes) {
   answers[2].name = "c";
   answers[2].reply = {1, "fluxpgd is starting"};
   answers[3].name = "d\"\n";
-  EXPECT_THAT(ctl::merged_metrics(answers), testing::EndsWith(R"(# TYPE fluxpg_up gauge
+  EXPECT_THAT(cli::merged_metrics(answers), testing::EndsWith(R"(# TYPE fluxpg_up gauge
 fluxpg_up{by="a"} 1
 fluxpg_up{by="b"} 1
 fluxpg_up{by="c"} 0
@@ -73,4 +73,4 @@ fluxpg_x_y{by="a"} 2
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::metrics
+}  // namespace fluxpg::daemon::metrics

@@ -3,7 +3,7 @@
 
 #include "supervisor/core/interface/status.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 // node-0 is the primary.
 inline supervisor::NodeStatus healthy_status(std::size_t self) {
@@ -29,4 +29,4 @@ inline void add_problem(supervisor::NodeStatus& status, const std::string& probl
   status.add({"standby-fails", "", problem, supervisor::Severity::kError, problem});
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-namespace fluxpg::runtime::logs {
+namespace fluxpg::daemon::logs {
 namespace {
 
 using ::testing::ElementsAre;
@@ -58,4 +58,4 @@ TEST(RepeatedLines, AreLeftOutOnlyWhileTheyAreFrequent) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::logs
+}  // namespace fluxpg::daemon::logs

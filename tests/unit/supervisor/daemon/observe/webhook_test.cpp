@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-namespace fluxpg::runtime::alerts {
+namespace fluxpg::daemon::alerts {
 namespace {
 
 http::Request written(const char* format, std::vector<std::string> lines) {
@@ -56,4 +56,4 @@ TEST(Webhook, RetryAfterIsBounded) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::alerts
+}  // namespace fluxpg::daemon::alerts

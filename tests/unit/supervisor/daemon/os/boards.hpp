@@ -5,7 +5,7 @@
 
 #include "supervisor/daemon/os/bulletin_board.hpp"
 
-namespace fluxpg::runtime::test {
+namespace fluxpg::daemon::test {
 
 struct Boards {
   explicit Boards(std::size_t nodes) {
@@ -36,4 +36,4 @@ struct Boards {
   std::function<bool(std::size_t from, gossip::Bulletin&)> passes = [](std::size_t, gossip::Bulletin&) { return true; };
 };
 
-}  // namespace fluxpg::runtime::test
+}  // namespace fluxpg::daemon::test

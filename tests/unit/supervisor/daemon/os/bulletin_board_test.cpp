@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 NodeId id(std::uint8_t first) {
@@ -65,4 +65,4 @@ TEST_F(Bulletins, FullBoardTakesNewTopicsWhenOldOnesHaveExpired) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

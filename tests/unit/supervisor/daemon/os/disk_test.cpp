@@ -5,7 +5,7 @@
 #include "supervisor/daemon/etcd/etcd_process.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 TEST(Disk, IncompleteEtcdDirectoryIsNoData) {
@@ -54,4 +54,4 @@ TEST(Disk, OldDirectoriesAreCounted) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -37,7 +37,7 @@ extern "C" int rename(const char* from, const char* to) noexcept {
   return static_cast<int>(::syscall(SYS_renameat, AT_FDCWD, from, AT_FDCWD, to));
 }
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 using Calls = std::vector<std::string>;
@@ -66,4 +66,4 @@ TEST_F(Durability, RenamedDirectoryIsSynced) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

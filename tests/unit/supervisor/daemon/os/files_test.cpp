@@ -9,7 +9,7 @@
 #include "supervisor/daemon/os/state_file.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 using supervisor::NodeState;
@@ -213,4 +213,4 @@ TEST(Log, SecretsAreRemoved) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

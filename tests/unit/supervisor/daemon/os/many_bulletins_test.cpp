@@ -2,7 +2,7 @@
 
 #include "tests/unit/supervisor/daemon/os/boards.hpp"
 
-namespace fluxpg::runtime::test {
+namespace fluxpg::daemon::test {
 namespace {
 
 // Thirty nodes that have had no news for long. The tests follow the bulletin of the first.
@@ -86,4 +86,4 @@ TEST_F(ManyBulletins, RestartedReaderDoesNotWaitForItsTurn) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::test
+}  // namespace fluxpg::daemon::test

@@ -2,7 +2,7 @@
 
 #include "supervisor/daemon/os/supervisord_xml.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 using supervisor::Process;
@@ -70,4 +70,4 @@ TEST(Supervisord, OtherAnswersAreErrors) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

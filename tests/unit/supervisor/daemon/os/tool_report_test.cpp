@@ -2,7 +2,7 @@
 
 #include <gmock/gmock.h>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 using supervisor::Severity;
@@ -43,4 +43,4 @@ TEST(ToolReport, BulletinsWorkWithTheLastRelease) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

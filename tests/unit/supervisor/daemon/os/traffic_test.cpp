@@ -12,7 +12,7 @@
 #include "tests/unit/gossip/core/network.hpp"
 #include "tests/unit/supervisor/daemon/os/boards.hpp"
 
-namespace fluxpg::runtime::test {
+namespace fluxpg::daemon::test {
 namespace {
 
 using gossip::test::info_of;
@@ -48,7 +48,7 @@ void add_probes(Rates& rates) {
 }
 
 void post_vitals(BulletinBoard& board, bool leads, std::uint64_t second) {
-  vitals::Report report;
+  supervisor::health::Report report;
   report.answers = report.fit = report.roomy = report.reads_on_request = true;
   report.primary = leads;
   report.streams = report.hears_primary = report.primary_commits = !leads;
@@ -116,4 +116,4 @@ TEST(GossipTraffic, TenTimesTheNodesCostAtMostThreeTimesAsMuch) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::test
+}  // namespace fluxpg::daemon::test

@@ -10,7 +10,7 @@
 #include "supervisor/daemon/postgres/variables/secret_change.hpp"
 #include "supervisor/daemon/postgres/variables/settings_watch.hpp"
 
-namespace fluxpg::runtime::variables {
+namespace fluxpg::daemon::variables {
 namespace {
 
 using Secrets = std::vector<std::string>;
@@ -120,4 +120,4 @@ TEST(ChangedSettings, OverridesAreFound) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::variables
+}  // namespace fluxpg::daemon::variables

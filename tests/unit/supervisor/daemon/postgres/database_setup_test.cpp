@@ -5,7 +5,7 @@
 #include "supervisor/daemon/postgres/patroni_config.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 std::vector<std::string> names(const std::vector<supervisor::SetupStep>& steps) {
@@ -65,4 +65,4 @@ TEST(SetupFailureIn, LastLineIsNotTakenForCause) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

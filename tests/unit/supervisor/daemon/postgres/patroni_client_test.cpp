@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 TEST(PatroniAnswers, OverviewHasLeaderAndPendingRestarts) {
@@ -34,4 +34,4 @@ TEST(PatroniAnswers, ChangeThatGoesOnIsNoFailure) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

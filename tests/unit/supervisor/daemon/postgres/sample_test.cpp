@@ -2,8 +2,10 @@
 
 #include <gtest/gtest.h>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::daemon {
 namespace {
+
+using namespace supervisor::health;
 
 TEST(Sample, EachFormOfStandbyNamesGivesItsNumber) {
   const std::map<std::string, std::size_t> forms{
@@ -30,4 +32,4 @@ TEST(Sample, RowOfPrimaryIsRead) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::daemon

@@ -6,7 +6,7 @@
 #include "supervisor/daemon/os/memory.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 TEST(PostgresSettingsText, CommasOrLinesSeparate) {
@@ -46,12 +46,12 @@ TEST(ProcessorQuota, IsReadInEachVersion) {
   scratch.write("cpu/cpu.cfs_period_us", "100000\n");
   scratch.write("cpu/cpu.cfs_quota_us", "-1\n");
   scratch.write("cpu.max", "max 100000\n");
-  EXPECT_EQ(processor_quota(scratch / ""), 0);
+  EXPECT_EQ(health::processor_quota(scratch / ""), 0);
   scratch.write("cpu/cpu.cfs_quota_us", "25000\n");
-  EXPECT_EQ(processor_quota(scratch / ""), 0.25);
+  EXPECT_EQ(health::processor_quota(scratch / ""), 0.25);
   scratch.write("cpu.max", "50000 100000\n");
-  EXPECT_EQ(processor_quota(scratch / ""), 0.5);
+  EXPECT_EQ(health::processor_quota(scratch / ""), 0.5);
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 TEST(LogicalSlots, CopiedSlotIsNotMentioned) {
@@ -28,4 +28,4 @@ TEST(LogicalSlots, UnusedPlainAndLostSlotsKeepClusterHealthy) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -12,7 +12,7 @@
 #include "supervisor/daemon/postgres/wal_end.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 std::string output_of(const std::string& command) {
@@ -85,4 +85,4 @@ TEST_F(Postgres, EndOfLogEqualsFlushedPosition) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

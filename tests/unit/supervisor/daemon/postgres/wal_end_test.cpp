@@ -10,7 +10,7 @@
 #include "supervisor/daemon/os/disk.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 constexpr std::uint64_t kSystem = 7300000000000000001;
@@ -171,4 +171,4 @@ TEST(RunningPostgres, LockFileNamesRunningProcess) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

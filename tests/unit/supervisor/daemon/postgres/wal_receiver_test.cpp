@@ -7,7 +7,7 @@
 
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 // Written by Patroni 4.0.7.
@@ -128,4 +128,4 @@ TEST_F(FenceTest, AlteredConninfoIsError) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

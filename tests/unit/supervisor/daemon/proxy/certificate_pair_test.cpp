@@ -6,7 +6,7 @@
 
 #include "supervisor/daemon/config/render/certificates.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 
 TEST(CertificatePair, IsReadHoweverItsLinesAreJoined) {
   const render::Pair pair = render::mint_postgres({1}, "shop", "db", {}, 1);
@@ -30,4 +30,4 @@ TEST(CertificatePair, IsRefusedWithoutQuotingIt) {
   }
 }
 
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

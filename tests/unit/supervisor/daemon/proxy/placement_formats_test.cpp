@@ -3,7 +3,7 @@
 #include "supervisor/daemon/proxy/placement/formats.hpp"
 #include "supervisor/daemon/proxy/router_counts.hpp"
 
-namespace fluxpg::runtime::placement {
+namespace fluxpg::daemon::placement {
 namespace {
 
 TEST(PlacementFormats, ReportSurvivesItsBulletin) {
@@ -80,4 +80,4 @@ TEST(RouterConsole, EndOfTheRouterEndsItsTransactionsAndItsMinute) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::placement
+}  // namespace fluxpg::daemon::placement

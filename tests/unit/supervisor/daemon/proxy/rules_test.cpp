@@ -3,7 +3,7 @@
 #include "supervisor/daemon/proxy/pool_rules.hpp"
 #include "supervisor/daemon/proxy/route_rules.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 constexpr const char* kP = "node-10-0-0-1";
@@ -181,7 +181,7 @@ TEST(Pools, OnFluxOnlyTheAppIsTrusted) {
 }
 
 TEST(SettingsTooLow, NameTheValueThatIsNeeded) {
-  vitals::Sample server;
+  supervisor::health::Sample server;
   EXPECT_TRUE(settings_too_low(server, 100).empty()) << "PostgreSQL has not answered yet";
   server.max_connections = server.max_wal_senders = 300;
   server.max_replication_slots = 10;
@@ -196,4 +196,4 @@ TEST(SettingsTooLow, NameTheValueThatIsNeeded) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -7,7 +7,7 @@
 
 #include <algorithm>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 constexpr const char* kNode = "198.18.0.12";
@@ -54,4 +54,4 @@ TEST(VanishedClients, KernelListsAConnection) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

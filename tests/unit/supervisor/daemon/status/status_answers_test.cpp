@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 using supervisor::OperatorCommand;
@@ -154,4 +154,4 @@ TEST(StatusAnswers, StartingDaemonExplainsDelay) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

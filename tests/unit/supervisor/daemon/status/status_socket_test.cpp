@@ -13,7 +13,7 @@
 #include "supervisor/daemon/status/status_messages.hpp"
 #include "tests/unit/supervisor/daemon/os/scratch.hpp"
 
-namespace fluxpg::runtime {
+namespace fluxpg::daemon {
 namespace {
 
 // A simple client. It never blocks, because the test runs both ends.
@@ -218,4 +218,4 @@ TEST(Timers, RunInOrder) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime
+}  // namespace fluxpg::daemon

@@ -5,7 +5,7 @@
 #include "supervisor/core/postgres/health/room.hpp"
 #include "tests/support/fake_signing.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 namespace {
 
 // Its mark is 100 MB, and its reserve 157 MB.
@@ -56,4 +56,4 @@ TEST(Budget, FullStandbyStopsWritesOnlyWithoutMargin) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

@@ -6,7 +6,7 @@
 #include "supervisor/daemon/postgres/report.hpp"
 #include "supervisor/daemon/status/report/report.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 namespace {
 
 using testing::ElementsAre;
@@ -42,7 +42,7 @@ class ThreeNodes : public testing::Test {
   supervisor::NodeStatus pass(int count) {
     for (int i = 0; i < count; ++i) {
       now += seconds(1);
-      for (const auto& [number, report] : reports) view.take(id(number), now, report_from(to_text(report)).value());
+      for (const auto& [number, report] : reports) view.take(id(number), now, daemon::report_from(daemon::to_text(report)).value());
       view.advance(now);
     }
     supervisor::NodeStatus status = agent;
@@ -179,8 +179,8 @@ TEST_F(ThreeNodes, OnlyAFullMajorityStopsWrites) {
 }
 
 TEST(VitalsReport, MalformedTextIsNoReport) {
-  for (const char* text : {"", "[]", "{", R"({"primary":"yes"})"}) EXPECT_FALSE(report_from(text)) << text;
-  EXPECT_TRUE(report_from(R"({"primary":true,"later":1})").value().primary);
+  for (const char* text : {"", "[]", "{", R"({"primary":"yes"})"}) EXPECT_FALSE(daemon::report_from(text)) << text;
+  EXPECT_TRUE(daemon::report_from(R"({"primary":true,"later":1})").value().primary);
 }
 
 TEST_F(ThreeNodes, PositionIsNewsOnlyWithoutAStream) {
@@ -214,4 +214,4 @@ TEST_F(ThreeNodes, LagShowsBetweenRareReportsOfThePrimary) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

@@ -5,7 +5,7 @@
 
 #include <functional>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 namespace {
 
 // An idle primary with two standbys, whose WAL senders are the processes 1 and 2.
@@ -130,4 +130,4 @@ TEST(Diagnosis, PlannedRestartIsNoSickness) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

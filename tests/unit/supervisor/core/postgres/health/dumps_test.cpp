@@ -4,7 +4,7 @@
 #include "supervisor/core/postgres/health/dump_keeper.hpp"
 #include "tests/support/fake_signing.hpp"
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 namespace {
 
 using std::chrono::hours;
@@ -290,4 +290,4 @@ TEST_F(NightlyDumps, StayOnANodeThatCannotCopyNewerOnes) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 namespace {
 
 using From = PortAnswer::From;
@@ -43,4 +43,4 @@ TEST(Ports, NewPrimaryIsTriedAtOnce) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

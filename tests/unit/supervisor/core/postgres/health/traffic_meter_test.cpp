@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-namespace fluxpg::runtime::vitals {
+namespace fluxpg::supervisor::health {
 namespace {
 
 class TrafficMeterTest : public ::testing::Test {
@@ -51,4 +51,4 @@ TEST_F(TrafficMeterTest, NumberOfAnotherNodeBringsNoOldCounts) {
 }
 
 }  // namespace
-}  // namespace fluxpg::runtime::vitals
+}  // namespace fluxpg::supervisor::health

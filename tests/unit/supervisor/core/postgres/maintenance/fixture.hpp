@@ -32,10 +32,10 @@ class MaintenanceFixture : public ::testing::Test {
   bool turn_is_taken() const { return core.etcd.keys.contains(record::turn_key("app")); }
 
   // Each node repeats its report, in which the primary has written 1 GB.
-  void report(std::uint8_t primary, const std::function<void(std::uint8_t, runtime::vitals::Report&)>& change) {
+  void report(std::uint8_t primary, const std::function<void(std::uint8_t, supervisor::health::Report&)>& change) {
     each_step = [=, this] {
       for (std::uint8_t node = 1; node <= 3; ++node) {
-        runtime::vitals::Report said;
+        supervisor::health::Report said;
         said.answers = said.fit = said.roomy = true;
         said.primary = node == primary;
         said.received = said.replayed = 1 << 30;

@@ -9,7 +9,7 @@ class PlacementFixture : public MaintenanceFixture {
  protected:
   PlacementFixture() {
     leads("n1", "n1");
-    report(1, [this](std::uint8_t node, runtime::vitals::Report& said) { change_vitals(node, said); });
+    report(1, [this](std::uint8_t node, supervisor::health::Report& said) { change_vitals(node, said); });
     each_step = [this, report_vitals = each_step] { report_vitals(), measure(); };
   }
 
@@ -39,7 +39,7 @@ class PlacementFixture : public MaintenanceFixture {
 
   Traffic traffic{{{"n2", {50, 5}}}, 1, true};
   std::function<std::uint32_t(int, int)> round_trip = [](int, int) { return 60U; };  // gets the lower number first
-  std::function<void(std::uint8_t, runtime::vitals::Report&)> change_vitals = [](std::uint8_t, auto&) {};
+  std::function<void(std::uint8_t, supervisor::health::Report&)> change_vitals = [](std::uint8_t, auto&) {};
   std::function<bool(std::uint8_t, PlacementReport&)> reports = [](std::uint8_t, auto&) { return true; };
   std::optional<std::string> obstacle = "";             // nullopt: PostgreSQL does not answer
   std::map<std::uint8_t, Duration> local_transactions;  // the age of each node's oldest

@@ -120,7 +120,7 @@ TEST_F(PrimarysPlace, CutLinkMovesNothing) {
 }
 
 TEST_F(PrimarysPlace, UnfitNodeIsNoCandidate) {
-  using runtime::vitals::Report;
+  using supervisor::health::Report;
   for (const auto ail : {+[](Report& r) { r.roomy = false; }, +[](Report& r) { r.damage_id = 7; }, +[](Report& r) { r.streams = false; }}) {
     change_vitals = [ail](std::uint8_t node, Report& said) { node == 2 ? ail(said) : void(); };
     EXPECT_EQ(moves(minutes(11)), "");

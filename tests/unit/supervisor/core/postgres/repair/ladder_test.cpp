@@ -7,7 +7,7 @@ namespace {
 class LadderTest : public test::MaintenanceFixture {
  protected:
   using Fit = ReplicaSeen::Fit;
-  using Report = runtime::vitals::Report;
+  using Report = supervisor::health::Report;
 
   LadderTest() {
     core.host.patroni.state = Process::State::kRunning;

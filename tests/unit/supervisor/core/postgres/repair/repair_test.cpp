@@ -38,7 +38,7 @@ class RepairTest : public MaintenanceFixture {
 
   DataSeen seen;
   bool etcd_works = false, takes_sessions = false;
-  std::function<void(runtime::vitals::Report&)> of_primary = [](auto&) {};
+  std::function<void(supervisor::health::Report&)> of_primary = [](auto&) {};
 };
 
 TEST_F(RepairTest, NeedsMajorityWithoutThisNode) {

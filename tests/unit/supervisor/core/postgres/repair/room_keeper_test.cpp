@@ -6,7 +6,7 @@
 namespace fluxpg::supervisor {
 namespace {
 
-using runtime::vitals::kMb;
+using supervisor::health::kMb;
 using Holds = DiskSeen::Holder::Kind;
 
 // This node is the primary, and has 400 MB of WAL against a budget of 200 MB.
@@ -41,10 +41,10 @@ class RoomKeeperTest : public ::testing::Test {
   }
 
   test::CoreFixture core;
-  runtime::vitals::ClusterView view;
+  supervisor::health::ClusterView view;
   SoundCopy sound{view};
   RoomKeeper keeper{view, sound};
-  std::array<runtime::vitals::Report, 3> reports;
+  std::array<supervisor::health::Report, 3> reports;
   DiskSeen seen;
   std::uint64_t asked = 0;
 };

@@ -8,7 +8,7 @@
 namespace fluxpg::supervisor {
 namespace {
 
-using runtime::vitals::kMb;
+using supervisor::health::kMb;
 
 // Three nodes with 10,000 MB each, of which the first is the primary. A disk is full with less than 756 MB unused.
 class WaysBack : public ::testing::Test {
@@ -20,7 +20,7 @@ class WaysBack : public ::testing::Test {
     for (; times > 0; --times) {
       now += seconds(1);
       for (std::uint8_t n = 1; n <= 3; ++n) {
-        runtime::vitals::Report report;
+        supervisor::health::Report report;
         report.primary = n == 1;
         report.streams = n != 1 && streams;
         view.take(testing::node_id(n), now, report);
@@ -38,7 +38,7 @@ class WaysBack : public ::testing::Test {
   std::uint8_t self = 1;
   bool streams = true;
   TimePoint now{};
-  runtime::vitals::ClusterView view;
+  supervisor::health::ClusterView view;
   WayBackKeeper keeper{view};
 };
 
