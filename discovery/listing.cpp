@@ -113,8 +113,8 @@ void Listing::forget_old(const Now& now) {
     if (addresses_.size() <= config_.max_addresses &&
         now.boot - it->second.last_seen.at <= config_.memory)
       break;
-    if (it->second.last_seen.answers > strangers_.last_seen.answers)
-      strangers_ = it->second;
+    if (it->second.last_seen.answers > forgotten_.last_seen.answers)
+      forgotten_ = it->second;
     addresses_.erase(it);
   }
 }
@@ -129,7 +129,7 @@ std::size_t Listing::listed_by(const Now& now, const std::string& address) const
 Listing::Absence Listing::absence(const Now& now, const std::string& address,
                                   Duration window) const {
   const auto known = addresses_.find(address);
-  const Address& address_known = known == addresses_.end() ? strangers_ : known->second;
+  const Address& address_known = known == addresses_.end() ? forgotten_ : known->second;
   const bool before_silence = address_known.last_seen.answers <= heard_since_.answers;
   const Mark& named = before_silence ? heard_since_ : address_known.last_seen;
   Absence result;

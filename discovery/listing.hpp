@@ -129,7 +129,7 @@ class Listing {
   ListingConfig config_;
   std::map<std::string, Address> addresses_;
   std::map<std::string, Backend> backends_;
-  Address strangers_;  // the forgotten address that was seen last; used for unknown addresses
+  Address forgotten_;  // the forgotten address that was seen last; used for unknown addresses
   Mark heard_since_;   // start of the current period without a silence longer than `fresh`
   TimePoint last_good_{};
   std::uint64_t good_answers_ = 0;

@@ -97,8 +97,8 @@ first-start:
 repair:
   code:
     - database/extension/process_log.c
-    - database/patroni/fluxpg_patroni/testimony.py
-    - database/patroni/patches/14-testimony.patch
+    - database/patroni/fluxpg_patroni/server_messages.py
+    - database/patroni/patches/14-server-messages.patch
     - database/patroni/patches/15-useless-rewind.patch
     - database/tools/bin/set-database-aside
     - database/tools/fluxpg/first_aid.py
@@ -125,7 +125,7 @@ repair:
     - containers/healing/test_first_aid.py
     - containers/healing/test_standing_still.py
     - containers/healing/test_wal_comparison.py
-    - containers/healing/test_module.py::*testimony*
+    - containers/healing/test_module.py::*server_messages*
     - containers/healing/test_pages.py::*sound*
     - containers/healing/test_starts.py
     - "!containers/healing/test_starts.py::*setting*"

@@ -1,6 +1,6 @@
 // Copies the messages of the server's own processes into a file that no session writes to.
 //
-// fluxpgd and Patroni judge a database by that file, which they call its testimony: see
+// fluxpgd and Patroni judge a database by that file: see
 // supervisor/daemon/health/symptom.hpp. It has one JSON object on each line.
 //
 // The ordinary log is no evidence, because any client can put text into it. A session, an
@@ -82,7 +82,7 @@ static void append_field(Line* line, const char* name, const char* text) {
 
 // A file that has grown too large begins again.
 static void append_to_file(const Line* line) {
-  const int file = open(FLUXPG_TESTIMONY, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
+  const int file = open(FLUXPG_SERVER_MESSAGES, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0600);
   if (file < 0)
     return;
   if (lseek(file, 0, SEEK_END) < LARGEST_FILE || ftruncate(file, 0) == 0)

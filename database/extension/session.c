@@ -301,12 +301,12 @@ static SessionKind kind_of_session(Port* port) {
     return take_startup_parameter(port, STARTUP_KEEP) != NULL ? SESSION_LOOKUP : SESSION_DIRECT;
   if (!is_from_pool(port) || am_walsender)
     return SESSION_DIRECT;
-  const char* wish = take_startup_parameter(port, STARTUP_KEEP);
-  if (wish == NULL)
+  const char* keep = take_startup_parameter(port, STARTUP_KEEP);
+  if (keep == NULL)
     ereport(FATAL, errcode(ERRCODE_FEATURE_NOT_SUPPORTED),
             errmsg("this pool works as those of fluxpg 0.3.0 do, which the primary no longer "
                    "serves; update by way of 0.4.0"));
-  return strcmp(wish, KEEP_ROUTED) == 0 ? SESSION_ROUTED : SESSION_POOLED;
+  return strcmp(keep, KEEP_ROUTED) == 0 ? SESSION_ROUTED : SESSION_POOLED;
 }
 
 // The hooks of a later part run first.

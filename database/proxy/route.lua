@@ -15,8 +15,8 @@ local CANCEL_REQUEST = 80877102
 local SHORTEST_CANCEL, LONGEST_CANCEL = 16, 268 -- bytes. With protocol 3.2, the key has up to 256
 local LOGIN = string.pack(">I4I4", 27, 3 << 16) .. "user\0fluxpg_probe\0\0"
 local ROLES = { -- by backend
-  primary = "primary", primary_for_strangers = "primary", pooled = "primary", logins = "primary", direct = "primary",
-  replica = "reader", replica_for_strangers = "reader", pool = "reader",
+  primary = "primary", primary_for_untrusted = "primary", pooled = "primary", logins = "primary", direct = "primary",
+  replica = "reader", replica_for_untrusted = "reader", pool = "reader",
 }
 
 local servers = {} -- by backend and name
@@ -200,7 +200,7 @@ core.register_action("copy_cancel", { "tcp-req" }, function(txn, backend)
   local request = txn.req:data(0, size)
   if request:sub(1, 8) ~= string.pack(">I4I4", size, CANCEL_REQUEST) then return end
   for number, name in ipairs(names) do
-    if readers[name] and name ~= chosen.reader and sessions(name, backend, backend .. "_for_strangers") > 0 then
+    if readers[name] and name ~= chosen.reader and sessions(name, backend, backend .. "_for_untrusted") > 0 then
       local copy = ("PROXY TCP4 127.0.0.1 127.0.0.1 1 %d\r\n"):format(number) .. request
       core.register_task(function() exchange(copy, "abns@fluxpg-cancel-" .. backend) end)
     end

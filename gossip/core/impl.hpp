@@ -53,7 +53,7 @@ class Node::Impl {
   void on(const Received& received) { take(received.route, received.message); }
   void on(const ConnectionLost& lost);
   void on(const Seeds& seeds);
-  void on(const ProbeNow& wish);
+  void on(const ProbeNow& request);
   void take(Route route, const Message& message);
   void send(Destination to, Message&& message);
 

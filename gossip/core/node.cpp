@@ -115,9 +115,9 @@ void Node::Impl::on(const Seeds& seeds) {
   probe_seeds();
 }
 
-void Node::Impl::on(const ProbeNow& wish) {
-  if (find(wish.target) != nullptr)
-    ask_member(wish.target, wish.wants_statement);
+void Node::Impl::on(const ProbeNow& request) {
+  if (find(request.target) != nullptr)
+    ask_member(request.target, request.wants_statement);
 }
 
 Node::Node(Config config, NodeInfo self, Incarnation incarnation_limit, std::uint64_t seed,

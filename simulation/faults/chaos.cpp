@@ -68,7 +68,7 @@ void move_clients(Simulation& sim, std::size_t nodes, TimePoint until) {
 void begin_upgrade(Simulation& sim, const Chaos& chaos) {
   using supervisor::health::kMb;
   for (std::size_t i = 0; i < chaos.nodes; ++i)
-    sim.replication()->upgrading(i).wish = kNewMajor;
+    sim.replication()->upgrading(i).wanted_major = kNewMajor;
   sim.run_until(
       [&sim] { return sim.counts().contains("happened: a primary stopped for an upgrade"); },
       minutes(10));

@@ -140,7 +140,7 @@ void Invariants::check_record() {
         parsed->change.kind == record::Kind::kRemove && !parsed->certificate.votes.empty();
     const bool leave = parsed->change.is_voluntary();
     if (parsed->change.rule == record::Rule::kLeave && host &&
-        !wishes_to_leave(*host, kWholeBallot)) {
+        !wants_to_leave(*host, kWholeBallot)) {
       sim_.violate("leaves-on-its-own-wish",
                    seen_.host(*host).name +
                        " does not leave, but its removal as a leaving node was decided");

@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "simulation/sim/simulation.hpp"
 
 namespace fluxpg::simulation {
@@ -155,7 +155,8 @@ class Invariants {
     TimePoint last_well{};
     TimePoint well_before{};                // end of the previous period in which it was healthy
     TimePoint daemon_heard_since = kNever;  // the daemon runs, and reaches a majority of the voters
-    Spell can_call;  // its daemon runs, gets true answers from the API, and reaches all other hosts
+    ConditionTimer
+        can_call;  // its daemon runs, gets true answers from the API, and reaches all other hosts
     TimePoint etcd_up{};
     bool leaves = false;             // its operator ordered a leave; a lost disk forgets it
     TimePoint stays_since = kNever;  // since when the leave is cancelled
@@ -187,7 +188,7 @@ class Invariants {
   void saw_keys(std::size_t host, const etcd::RangeResult& range);
   void check_vote(std::size_t host, const verdict::Vote& vote);
   void check_call(std::size_t host, MemberId victim);
-  bool wishes_to_leave(std::size_t host, Duration lag);
+  bool wants_to_leave(std::size_t host, Duration lag);
   void note_health();
   void see_who_works();
   void look_at_all();

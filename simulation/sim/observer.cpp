@@ -102,7 +102,7 @@ void Invariants::saw_keys(std::size_t host, const etcd::RangeResult& range) {
 
 // True if the node's operator has ordered a leave. A cancelled leave still counts for `lag`,
 // because other nodes may not know yet that it was cancelled.
-bool Invariants::wishes_to_leave(std::size_t host, Duration lag) {
+bool Invariants::wants_to_leave(std::size_t host, Duration lag) {
   const Observed& seen = observed(host);
   // An older copy of its disk can bring back a cancelled leave.
   if (seen_.host(host).persistent.leave || seen.leaves)
@@ -216,7 +216,7 @@ void Invariants::check_call(std::size_t host, MemberId victim) {
     sim_.violate("shadow-touches-nothing", seen_.host(host).name + " removes " + member->name);
   const auto where = seen_.etcd().host_of(cluster->id, victim);
   if (where && record_ && record_->open() && record_->change.rule == record::Rule::kLeave) {
-    if (wishes_to_leave(*where, kSlack))
+    if (wants_to_leave(*where, kSlack))
       return;
     if (!seen_.network().is_good(host, *where))
       return sim_.excuse("leave-just-cancelled");

@@ -193,7 +193,7 @@ class Replication {
     // Ailments.
     Hindrance hindrance = Hindrance::kNone;
     std::uint64_t hindrance_id = 0, damage_id = 0;
-    Spell fails;
+    ConditionTimer fails;
     bool on_trial = false, is_frozen = false, stays_frozen = false, refuses_setting = false;
     std::vector<std::uint64_t> searches_for, searched_for;
     TimePoint search_ends{};

@@ -158,7 +158,8 @@ void Replication::ask_for_work(std::size_t host) {
   if (node.role == Role::kPrimary && (is_pending || ticks_ % 60 < 4))
     sim_.input(host,
                supervisor::WorkWanted{.work = supervisor::Work::kRestart, .is_over = !is_pending});
-  // The real nodes ask in an order. Here all ask at once, so that only the turn keeps them apart.
+  // The real nodes ask in an order. Here all ask at once, so that only the maintenance lock keeps
+  // them apart.
   if (node.secret_steps > 0)
     sim_.input(host, supervisor::WorkWanted{supervisor::Work::kSecret});
 }

@@ -51,7 +51,7 @@ std::vector<std::string> secrets_of_password(const std::string& password) {
   return loaded->settings.secrets;
 }
 
-// database/tools/fluxpg/data_directory.py writes that file. PGDATA is only a wish.
+// database/tools/fluxpg/data_directory.py writes that file. It may refuse PGDATA.
 std::string data_directory_in_use() {
   const std::string noted =
       daemon::spelling::trimmed(daemon::read_file(FLUXPG_DATA_DIRECTORY_IN_USE).value_or(""));

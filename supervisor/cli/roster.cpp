@@ -79,8 +79,8 @@ bool Roster::counts(const Endpoint& at) const {
     return std::pair(entry.second.view ? 2 : entry.second.named ? 1 : 0, entry.first);
   };
   return std::ranges::none_of(entries_, [&](const auto& other) {
-    const bool is_stranger = !own->second.view && !own->second.named && other.second.named;
-    return is_stranger || (name(other.first) == name(at) && rank(other) > rank(*own));
+    const bool is_foreign = !own->second.view && !own->second.named && other.second.named;
+    return is_foreign || (name(other.first) == name(at) && rank(other) > rank(*own));
   });
 }
 

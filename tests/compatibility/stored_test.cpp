@@ -151,7 +151,7 @@ TEST(Compatibility, PatronisStoredDefaultsAreStillManaged) {
   for (const Sample& sample : samples_of("etcd")) {
     SCOPED_TRACE(sample.path);
     const json values = json::parse(sample.text);
-    record::PatroniWish wish;
+    record::WantedPatroniConfig wish;
     wish.nodes = 5;
     const auto update = update_patroni_config(values.value("/service/shop/config", ""), values.value("/fluxpg/shop/patroni", ""), wish);
     ASSERT_TRUE(update);

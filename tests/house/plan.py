@@ -77,7 +77,7 @@ READERS = {
     **dict.fromkeys(["supervisor/daemon/health/symptom.cpp", "supervisor/daemon/observe/logs/formats.cpp", "supervisor/daemon/observe/logs/wording.cpp",
                      "database/extension/pool/statements.c", "database/extension/process_log.c", TOOLS + "common/private_server.py",
                      *(f"database/patroni/fluxpg_patroni/{name}.py" for name in ("last_settings", "planned_stop", "scratch_server", "wal_end")),
-                     *(TOOLS + name + ".py" for name in ("backup/proof", "backup/records", "backup/recovery", "importing/errors",
+                     *(TOOLS + name + ".py" for name in ("backup/restore_test", "backup/records", "backup/recovery", "importing/errors",
                                                          "importing/following", "importing/schema", "upgrade/programs",
                                                          "upgrade/rehearsal", "common/refusals"))], "PostgreSQL and its programs"),
     **dict.fromkeys([TOOLS + "backup/pgbackrest.py", TOOLS + "backup/upkeep.py"], "pgBackRest"),

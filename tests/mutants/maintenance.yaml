@@ -19,14 +19,14 @@
   test: supervisor_test PlannedWork.WaitsForTheTurn
   changes:
     - file: supervisor/core/postgres/maintenance/rounds.cpp
-      text: '!has_turn_ || !turn_.is_for(job.work)'
-      becomes: has_turn_ && !turn_.is_for(job.work)
+      text: '!has_lock_ || !lock_.is_for(job.work)'
+      becomes: has_lock_ && !lock_.is_for(job.work)
 
 - name: works-on-old-keys
   what: takes a node down although the leader, /sync or a pause has changed since it looked
   test: supervisor_test PlannedWork.NewLeaderStopsTheMove
   changes:
-    - file: supervisor/core/postgres/maintenance/turn.cpp
+    - file: supervisor/core/postgres/maintenance/maintenance_lock.cpp
       before: >-
         txn.compares.push_back({kUnchanged, record::patroni_prefix(app) + "leader",
         patroni.leader_revision})
@@ -53,7 +53,7 @@
   test: supervisor_test PlannedWork.TurnOutlastsTheDaemon
   changes:
     - file: supervisor/core/postgres/maintenance/rounds.cpp
-      text: turn_.down()
+      text: lock_.down()
       becomes: '""'
 
 - name: works-in-a-pause
@@ -69,7 +69,7 @@
     - file: supervisor/core/postgres/maintenance/rounds.cpp
       text: if (obstacle.empty() && `patroni_.paused`)
       becomes: false
-    - file: supervisor/core/postgres/maintenance/turn.cpp
+    - file: supervisor/core/postgres/maintenance/maintenance_lock.cpp
       text: txn.compares.push_back({kUnchanged, record::paused_key(app), 0});
       becomes: ''
 
@@ -132,8 +132,8 @@
   what: moves the primary for a gain that has not lasted
   changes:
     - file: supervisor/core/postgres/maintenance/placement.cpp
-      text: spell.holds_for(true, now.boot, needed)
-      becomes: spell.holds_for(true, now.boot, needed) || true
+      text: timer.holds_for(true, now.boot, needed)
+      becomes: timer.holds_for(true, now.boot, needed) || true
     - file: supervisor/core/postgres/maintenance/placement.cpp
       text: if (`job_ended_at_`)
       becomes: false
@@ -254,7 +254,7 @@
   what: moves the primary again soon after a planned switchover
   test: supervisor_test PrimarysPlace.RestOutlastsTheDaemon
   changes:
-    - file: supervisor/core/postgres/maintenance/move_rest.cpp
+    - file: supervisor/core/postgres/maintenance/move_cooldown.cpp
       before: >-
         const std::string key = record::moved_key(observed.config.app); if (work ==
         Work::kPlacement) txn.compares.push_back({kSameRevision, key, 0});
@@ -264,7 +264,7 @@
   what: moves the primary in a rest that has begun since it read the key
   test: supervisor_test PrimarysPlace.RestThatHasJustBegunStopsTheMove
   changes:
-    - file: supervisor/core/postgres/maintenance/move_rest.cpp
+    - file: supervisor/core/postgres/maintenance/move_cooldown.cpp
       text: work == Work::kPlacement
       becomes: false
 
@@ -302,7 +302,7 @@
   test: supervisor_test PlannedWork.LaterPendingRestartTouchesOnlyItsNodes
   changes:
     - file: supervisor/core/postgres/maintenance/maintenance.cpp
-      text: if (wish.work == Work::kRestart && `is_calm`)
+      text: if (request.work == Work::kRestart && `is_calm`)
       becomes: false
 
 - name: restarts-for-module-again

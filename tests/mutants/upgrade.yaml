@@ -5,7 +5,9 @@
   test: upgrade_test Upgrade.WaitsForTheLastVariable
   changes:
     - file: supervisor/core/postgres/upgrade/reports.cpp
-      text: if (`report.wish != settings.wish`) return "POSTGRES_VERSION=" + major + " on " + name;
+      text: >-
+        if (`report.wanted_major != settings.wanted_major`) return "POSTGRES_VERSION=" + major + "
+        on " + name;
       becomes: false
 
 - name: upgrades-old-image
@@ -45,7 +47,7 @@
   test: upgrade_test Upgrade.FailedStepIsRepeatedOnlyForAPerson
   changes:
     - file: supervisor/core/postgres/upgrade/attempt.cpp
-      text: '!shop_->attempts.needs_person()'
+      text: '!state_->attempts.needs_person()'
       becomes: true
 
 - name: stops-unnoted
@@ -53,7 +55,7 @@
   test: upgrade_test Upgrade.NeedsTheNoteOnEachVolume
   changes:
     - file: supervisor/core/postgres/upgrade/attempt.cpp
-      text: shop_->disk.attempts.begun == attempt && std::ranges::all_of(standbys_, has_noted)
+      text: state_->disk.attempts.begun == attempt && std::ranges::all_of(standbys_, has_noted)
       becomes: true
 
 - name: waits-for-hung-step
@@ -93,7 +95,7 @@
   test: upgrade_test Upgrade.SecondCopyLeadsIfThePrimaryIsLost
   changes:
     - file: supervisor/core/postgres/upgrade/attempt.cpp
-      text: turn_.patroni.quorum_commit
+      text: lock_.patroni.quorum_commit
       becomes: false
 
 - name: switches-undecided
@@ -110,7 +112,7 @@
   changes:
     - file: supervisor/core/postgres/upgrade/upgrade.cpp
       before: const std::string key = record::patroni_initialize_key(observed.config.app);
-      add: return shop_.run({UpgradeStep::kDiscard}, out);
+      add: return state_.run({UpgradeStep::kDiscard}, out);
 
 - name: starts-during-upgrade
   what: starts the old version while the attempt goes on
@@ -118,7 +120,7 @@
   changes:
     - file: supervisor/core/postgres/upgrade/upgrade.cpp
       text: >-
-        return `true`; return is_outdated(observed) || (shop_.disk.system_id.empty() &&
+        return `true`; return is_outdated(observed) || (state_.disk.system_id.empty() &&
         pauses_cluster());
       becomes: false
 

@@ -77,7 +77,7 @@ class Evidence(SettingsStage):
         self.a.patroni.reload_config()
 
     @unittest.skipUnless(os.path.exists(f"{BIN}/postgres-with-module"), "the build tests Patroni before it adds the module")
-    def test_a_refusal_that_depends_on_the_data_needs_the_servers_testimony(self):
+    def test_a_refusal_that_depends_on_the_data_needs_the_servers_server_messages(self):
         self.a.postgresql.pgcommand = lambda name: f"{BIN}/{name}" + "-with-module" * (name == "postgres")
         self.append("log_min_messages = fatal")  # the module hears only what PostgreSQL logs
         self.a.sql("SELECT pg_create_physical_replication_slot('s' || n) FROM generate_series(1, 6) n")

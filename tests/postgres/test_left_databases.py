@@ -19,7 +19,7 @@ with tempfile.TemporaryDirectory() as data:
     new.initdb("--no-sync", "--locale=C.UTF-8")
     with new.running({"max_locks_per_transaction": "256"}):
         try:
-            importing.run(new, importing.Wish(arguments.address(sys.argv[2]), "left", "postgres", "new", False, {}, [], {}), len)
+            importing.run(new, importing.Request(arguments.address(sys.argv[2]), "left", "postgres", "new", False, {}, [], {}), len)
         except Failed as error:
             sys.exit(str(error))
         subprocess.run([*sys.argv[3:], "--host=/tmp/import", "new"], check=True)"""

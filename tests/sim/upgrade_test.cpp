@@ -61,7 +61,7 @@ struct UpgradeRun {
     on_all([this](std::size_t i) { sim.lose_etcd(i); });
   }
   void set_version(std::size_t host, std::uint32_t major = kNewMajor) {
-    node(host).wish = major;
+    node(host).wanted_major = major;
     restart(host);
   }
   void raise() {

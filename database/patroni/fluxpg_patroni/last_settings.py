@@ -26,7 +26,7 @@ from .setting_files import AUTO, Settings, Undo, read, write
 logger = logging.getLogger(__name__)
 
 MEMORY = "fluxpg-settings.json"
-TESTIMONY = Path(contract.TESTIMONY)
+SERVER_MESSAGES = Path(contract.SERVER_MESSAGES)
 
 Refused = dict[Undo, str]  # with PostgreSQL's errors
 
@@ -92,9 +92,9 @@ def _fewest(undos: list[Undo], error_after: Callable[[list[Undo]], str]) -> Refu
         undos = fewer
 
 
-def _named(undos: list[Undo], testimony: str) -> Refused:
+def _named(undos: list[Undo], server_messages: str) -> Refused:
     """The setting that the postmaster or the startup process has named in its last words."""
-    for said in map(_object, testimony.split("\n")):
+    for said in map(_object, server_messages.split("\n")):
         if re.search("out of (shared )?memory|could not map", said.get("message", "")):
             continue  # the hint names settings, but clients or the host may have taken the memory
         if said.get("process") in ("postmaster", "startup") and said.get("severity") in ("FATAL", "PANIC"):
@@ -124,13 +124,13 @@ class _Start:
         refused: Refused = {}
         while True:
             self._use(refused)
-            heard = read(TESTIMONY)
+            heard = read(SERVER_MESSAGES)
             started = self._start()
             if started and self._lets_patroni_in():
                 with contextlib.suppress(OSError):  # a full disk
                     self._remember()
                 return started
-            if not (more := self._find_refused(refused, read(TESTIMONY).removeprefix(heard))):
+            if not (more := self._find_refused(refused, read(SERVER_MESSAGES).removeprefix(heard))):
                 break
             for undo, error in more.items():
                 logger.warning("PostgreSQL refuses %s, so it is started without that change: %s", undo.name, error)
@@ -152,7 +152,7 @@ class _Start:
     def _is_cancelled(self) -> bool:
         return bool(self._postgresql.cancellable.is_cancelled or self._task and self._task.is_cancelled)
 
-    def _find_refused(self, known: Refused, testimony: str) -> Refused:
+    def _find_refused(self, known: Refused, server_messages: str) -> Refused:
         undos = [undo for undo in self._wanted.undos(self._last) if all(undo[:2] != other[:2] for other in known)]
         if not undos or self._postgresql.bootstrapping or self._is_cancelled():
             return {}
@@ -165,7 +165,7 @@ class _Start:
             logger.warning("The scratch server cannot tell whether a setting is at fault: %s", error)
             found = {}
         if not found and not self._postgresql.is_running():  # some refusals depend on the data
-            found = _named([undo for undo in undos if not (undo.in_auto and undo.name in self._defaults)], testimony)
+            found = _named([undo for undo in undos if not (undo.in_auto and undo.name in self._defaults)], server_messages)
         return {} if self._is_cancelled() else found
 
     def _ask_scratch_server(self, undos: list[Undo]) -> Refused:

@@ -13,7 +13,7 @@ from typing import Any, Callable, Iterator
 import psutil
 from fluxpg.contract import DRAIN_SECONDS, HOLD_SOCKET, UPGRADE_STOP
 
-from . import testimony
+from . import server_messages
 
 HOLD_SECONDS = DRAIN_SECONDS + 1
 SESSIONS_END_SECONDS = 5
@@ -65,7 +65,7 @@ def _kill_sessions(processes: list[psutil.Process]) -> None:
             if process.is_running() and _is_session(process):
                 process.kill()
                 logger.warning("Killed the session %d, which kept PostgreSQL from stopping for %d s", process.pid, SESSIONS_END_SECONDS)
-                testimony.tell_of_cancel(f"kills the session {process.pid}, which kept PostgreSQL from stopping")
+                server_messages.tell_of_cancel(f"kills the session {process.pid}, which kept PostgreSQL from stopping")
 
 
 def postmaster_ends(data_dir: str) -> bool:

@@ -11,7 +11,7 @@ from typing import Any, Callable
 
 from fluxpg.common.host import end_postgres
 
-from . import testimony
+from . import server_messages
 
 logger = logging.getLogger(__name__)
 
@@ -113,7 +113,7 @@ def end_blocking_readers(patroni: Any) -> None:
     if not patroni.api.query(STREAMS)[0][0]:
         for process, _ in patroni.api.query(END_BLOCKERS):
             logger.warning("Ended session %d, because it kept this standby from following a primary or becoming one", process)
-            testimony.tell_of_cancel(f"ends the session {process}, which kept it from following a primary or becoming one")
+            server_messages.tell_of_cancel(f"ends the session {process}, which kept it from following a primary or becoming one")
 
 
 def connect_to_voters(patroni: Any) -> None:

@@ -1,4 +1,4 @@
-// Limits what guessing passwords can cost, and how fast a stranger can guess.
+// Limits what guessing passwords can cost, and how fast an untrusted client can guess.
 //
 // PgBouncer would make a user and a pool for each name that it looks up, and keep them. So guessed
 // names would cost memory, and time in each turn of its loop. Here nothing of a login is kept until
@@ -19,7 +19,7 @@ struct Guesses {
 // ---- Wrong passwords ----
 
 // fluxpgd writes who is trusted as the rules for the superuser.
-static bool is_stranger(PgSocket* client) {
+static bool is_untrusted(PgSocket* client) {
   if (cf_max_sessions == 0 || parsed_hba == NULL || pga_family(&client->remote_addr) != AF_INET)
     return false;
   const struct HBARule* rule = hba_eval(parsed_hba, &client->remote_addr, client->sbuf.tls != NULL,
@@ -30,7 +30,7 @@ static bool is_stranger(PgSocket* client) {
 // NULL for a trusted client.
 static struct Guesses* guesses_of(PgSocket* client) {
   static struct Guesses counters[COUNTERS];
-  if (!is_stranger(client))
+  if (!is_untrusted(client))
     return NULL;
   struct Guesses* guesses = &counters[ntohl(client->remote_addr.sin.sin_addr.s_addr) % COUNTERS];
   if (get_cached_time() - guesses->since >= GUESSES_COUNT_FOR)

@@ -5,13 +5,13 @@ So each line is a comment, a whole number, or a text in which earlier names may 
 """
 # PostgreSQL sees only from which address HAProxy connects, so these decide who may log in.
 FROM_NODES = "127.0.0.2"  # other nodes, and their trusted clients
-FROM_STRANGERS = "127.0.0.3"
-FROM_STRANGERS_OF_NODES = "127.0.0.4"
+FROM_UNTRUSTED = "127.0.0.3"
+FROM_UNTRUSTED_OF_NODES = "127.0.0.4"
 FROM_POOLS = "127.0.0.5"
 PATRONI_ADDRESS = "127.0.0.2"  # HAProxy has the same port on the other addresses
 # What one node's HAProxy tells another about its client, as protocol names in the TLS handshake.
 AS_NODE = "fluxpg"
-AS_STRANGER = "fluxpg-stranger"
+AS_UNTRUSTED = "fluxpg-stranger"
 AS_POOL = "fluxpg-pooled"
 AS_POOL_LOGIN = "fluxpg-pool"
 # A client that asks for this server name gets the cluster's certificate, and not the user's own: see database/extension/own_certificate.c.
@@ -108,7 +108,7 @@ OWN_CERTIFICATE = f"{POOL_RUN}/own-certificate.pem"
 CORES = "/run/fluxpg-cores"  # the numbers of the clients' cores: see cores.py
 POSTGRES_RUN = "/var/run/postgresql"
 POSTGRES_LOG_PIPE = f"{POSTGRES_RUN}/log-pipe"  # leads to postgres.out.log: see database/extension/postgres-with-module
-TESTIMONY = f"{POSTGRES_RUN}/testimony.jsonl"
+SERVER_MESSAGES = f"{POSTGRES_RUN}/testimony.jsonl"
 UPGRADE_STOP = f"{POSTGRES_RUN}/upgrade-stop"  # while this file is locked, a Patroni that stops keeps the leader key
 
 # The reports of the tools: see common/report.py. Patroni's two lie beside PostgreSQL's socket.

@@ -22,7 +22,7 @@ NOT_LIVE = re.compile(r"^\.|set-aside|\.failed$|^lost\+found$")
 
 class Choice(NamedTuple):
     path: Path
-    why_not: str = ""  # why that is not the wished place
+    why_not: str = ""  # why that is not the wanted place
 
 
 def has_data(path: Path) -> bool:
@@ -37,24 +37,24 @@ def data_below(top: Path) -> Path | None:
     return None
 
 
-def objection(wished: Path, volumes: list[Path]) -> str:
-    if not re.fullmatch(r"/[\w./+-]+", str(wished), re.ASCII):
+def objection(wanted: Path, volumes: list[Path]) -> str:
+    if not re.fullmatch(r"/[\w./+-]+", str(wanted), re.ASCII):
         return "it must be an absolute path of letters, digits and . _ + -"
-    if any(os.path.isfile(path) for path in (wished, *wished.parents)):
+    if any(os.path.isfile(path) for path in (wanted, *wanted.parents)):
         return "it is not a directory"
-    if not any(wished.is_relative_to(volume) for volume in volumes):
+    if not any(wanted.is_relative_to(volume) for volume in volumes):
         return "it is on no volume for PostgreSQL, so a new container would lose the data"
     return ""
 
 
-def choose(wish: str, volume: Path, last_used: Path | None, other_volumes: list[Path]) -> Choice:
+def choose(pgdata: str, volume: Path, last_used: Path | None, other_volumes: list[Path]) -> Choice:
     """Changes nothing."""
-    wished = Path(os.path.normpath(wish.strip().strip("\"'") or volume))
-    why_not = objection(wished, [volume, *other_volumes])
-    place = volume if why_not else wished
+    wanted = Path(os.path.normpath(pgdata.strip().strip("\"'") or volume))
+    why_not = objection(wanted, [volume, *other_volumes])
+    place = volume if why_not else wanted
     known = (last_used, volume, place, place / "pgdata")
     if found := next((path for path in known if path and has_data(path)), None) or data_below(volume):
-        return Choice(found, "" if found == wished else "this node already has data elsewhere")
+        return Choice(found, "" if found == wanted else "this node already has data elsewhere")
     # Patroni cannot clone into a directory with foreign files, and would delete them.
     if place != last_used and os.path.isdir(place):
         if any(name != "lost+found" and not name.startswith("pgsql_tmp") for name in os.listdir(place)):
@@ -90,11 +90,11 @@ def main(_: list[str]) -> None:
     last_used = None
     with contextlib.suppress(OSError, ValueError):
         last_used = Path(text) if (text := LAST_USED.read_text()).startswith("/") else None
-    wish = os.environ.get("PGDATA", "")
-    choice = choose(wish, VOLUME, last_used, mounted_volumes())
+    pgdata = os.environ.get("PGDATA", "")
+    choice = choose(pgdata, VOLUME, last_used, mounted_volumes())
     print(choice.path)
-    warning = f"PGDATA={wish} is not used, because {choice.why_not}. PostgreSQL uses {choice.path}"
-    if choice.why_not and wish:
+    warning = f"PGDATA={pgdata} is not used, because {choice.why_not}. PostgreSQL uses {choice.path}"
+    if choice.why_not and pgdata:
         report.write(contract.DATA_DIRECTORY_REPORT, Report([Condition("variable-unused", "PGDATA", warning, "warning")]))
     try:
         IN_USE.write_text(str(choice.path))

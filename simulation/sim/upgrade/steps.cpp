@@ -18,10 +18,11 @@ Duration longest_time_of(UpgradeStep step) {
 
 // ---- What the daemon sees and says ----
 
-// Until a node wishes for an upgrade, no agent hears of versions. So the runs without one are not
+// Until a node wants an upgrade, no agent hears of versions. So the runs without one are not
 // slowed down.
 bool Replication::plays_upgrade() const {
-  return std::ranges::any_of(nodes_, [](const Node& node) { return node.upgrading.wish != 0; });
+  return std::ranges::any_of(nodes_,
+                             [](const Node& node) { return node.upgrading.wanted_major != 0; });
 }
 
 supervisor::UpgradeDiskSeen Replication::upgrade_disk(std::size_t host) const {
@@ -41,7 +42,7 @@ supervisor::UpgradeSettings Replication::upgrade_settings(std::size_t host) cons
   supervisor::UpgradeSettings settings;
   if (!plays_upgrade())
     return settings;
-  settings.wish = nodes_[host].upgrading.wish;
+  settings.wanted_major = nodes_[host].upgrading.wanted_major;
   settings.carried = {kOldMajor};
   if (nodes_[host].upgrading.has_new_programs)
     settings.carried.push_back(kNewMajor);

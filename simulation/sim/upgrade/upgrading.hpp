@@ -33,7 +33,7 @@ struct UpgradeWork {
 
 struct Upgrading {
   // The container. A daemon reads these two when it starts.
-  std::uint32_t wish = 0;
+  std::uint32_t wanted_major = 0;
   bool has_new_programs = true;
   // Faults.
   std::optional<supervisor::UpgradeStep> fails;

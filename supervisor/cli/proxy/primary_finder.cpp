@@ -99,19 +99,19 @@ void PrimaryFinder::await_first_answers() const {
   });
 }
 
-bool PrimaryFinder::has_only_strangers() const {
+bool PrimaryFinder::has_only_foreign_nodes() const {
   const std::lock_guard lock(mutex_);
   const auto is_verified = [](const auto& each) {
     return each.second.was_asked && !each.second.error;
   };
-  const auto is_stranger = [](const auto& each) {
+  const auto is_foreign = [](const auto& each) {
     return each.second.error && each.second.error->is_unverified;
   };
-  return std::ranges::none_of(nodes_, is_verified) && std::ranges::any_of(nodes_, is_stranger);
+  return std::ranges::none_of(nodes_, is_verified) && std::ranges::any_of(nodes_, is_foreign);
 }
 
 std::string PrimaryFinder::why_none() const {
-  if (has_only_strangers())
+  if (has_only_foreign_nodes())
     return "The nodes' certificates do not belong to the file of --ca: save what `fluxpgctl ca` "
            "prints in a container of this app.";
   const std::lock_guard lock(mutex_);

@@ -34,7 +34,7 @@ class PrimaryFinder {
   // Waits until there is a primary, or each node has been asked.
   void await_first_answers() const;
   // True if nodes answer, but none with a certificate of the cluster.
-  bool has_only_strangers() const;
+  bool has_only_foreign_nodes() const;
   // One sentence.
   std::string why_none() const;
 

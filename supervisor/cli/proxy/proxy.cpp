@@ -163,7 +163,7 @@ cli::Failure serve(const cli::Target& target, const Request& request) {
   PrimaryFinder finder(*authority);
   finder.list(*nodes);
   finder.await_first_answers();
-  if (finder.has_only_strangers())
+  if (finder.has_only_foreign_nodes())
     std::_Exit(cli::fail({cli::kExitUnreachable, finder.why_none()}));
   const bool is_local = where->address.starts_with("127.");
   const Endpoint shown{where->address == "0.0.0.0" ? "127.0.0.1" : where->address, where->port};

@@ -85,7 +85,7 @@ bool is_replaced(const Endpoint& primary, const PrimaryFinder& finder) {
 Handshake handshake_with(const Endpoint& primary, const PrimaryFinder& finder) {
   Handshake handshake{FLUXPG_ANY_NODE};
   handshake.is_given_up = [&finder, primary] { return is_replaced(primary, finder); };
-  for (const std::string protocol : {"postgresql", FLUXPG_AS_STRANGER})
+  for (const std::string protocol : {"postgresql", FLUXPG_AS_UNTRUSTED})
     handshake.protocols += static_cast<char>(protocol.size()) + protocol;
   return handshake;
 }

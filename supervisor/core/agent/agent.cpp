@@ -136,12 +136,12 @@ class Agent::Impl {
       forget_cluster();
     return true;
   }
-  bool deliver(TurnStep tag, const EtcdReply& reply) { return work_.take(tag, reply, out_), true; }
+  bool deliver(LockStep tag, const EtcdReply& reply) { return work_.take(tag, reply, out_), true; }
   bool deliver(UpgradeWrite tag, const EtcdReply& reply) {
     return upgrade_.take(tag, reply, out_), true;
   }
-  bool deliver(RestStep tag, const EtcdReply& reply) {
-    return work_.placement().rest().take(tag, reply), false;
+  bool deliver(CooldownStep tag, const EtcdReply& reply) {
+    return work_.placement().cooldown().take(tag, reply), false;
   }
   bool deliver(MaintenanceStep tag, const EtcdReply& reply) {
     return maintenance_.handle(reply.now, reply.observed, tag, reply.result, out_), true;
@@ -373,8 +373,8 @@ void Agent::Impl::tend_standing(const Now& now, const Observation& observed) {
 // Comes before the other parts that care for PostgreSQL, because it tells them what is down on
 // purpose.
 void Agent::Impl::tend_upgrade(const Now& now, const Observation& observed) {
-  if (auto turn = work_.turn_for_upgrade())
-    upgrade_.take(now, observed, std::move(*turn), out_);
+  if (auto lock = work_.lock_for_upgrade())
+    upgrade_.take(now, observed, std::move(*lock), out_);
   upgrade_.tick(now, observed, database_.cluster(), out_);
   const bool database_has_changed =
       database_.cluster().database_revision > observed.view.database_revision();

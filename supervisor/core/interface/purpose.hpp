@@ -78,15 +78,15 @@ enum class MaintenanceStep : std::uint8_t {
 };
 
 // ---- Maintenance ----
-enum class TurnStep : std::uint8_t {
-  kReadTurn,
+enum class LockStep : std::uint8_t {
+  kReadLock,
   kKeepAlive,
   kReadPatroni,
   kGrant,
   kWrite,
   kRevoke
 };
-enum class RestStep : std::uint8_t {
+enum class CooldownStep : std::uint8_t {
   kRead,
   kBegin,
   kEnd
@@ -123,7 +123,7 @@ struct PrimaryStatus {};
 using Purpose =
     std::variant<ViewStep, SilentVoterStatus, ViewChange, LeaseStep, ChangeStep, VoteRequest,
                  RelayRequest, LearnerStatus, SurvivorStatus, RestoreCommit, LookupRead,
-                 MaintenanceStep, TurnStep, RestStep, DefaultsStep, SetupProgressStep, FailoverStep,
-                 PrimaryStatus, UpgradeWrite>;
+                 MaintenanceStep, LockStep, CooldownStep, DefaultsStep, SetupProgressStep,
+                 FailoverStep, PrimaryStatus, UpgradeWrite>;
 
 }  // namespace fluxpg::supervisor

@@ -38,7 +38,7 @@ struct UpgradeDiskSeen {
 };
 
 struct UpgradeSettings {
-  std::uint32_t wish = 0;              // POSTGRES_VERSION; 0: it is not set
+  std::uint32_t wanted_major = 0;      // POSTGRES_VERSION; 0: it is not set
   std::vector<std::uint32_t> carried;  // the majors in this image
   // Flux restarts each container once more, soon after an update.
   Duration calm_for = minutes(3);
@@ -103,8 +103,8 @@ inline const char* to_text(UpgradeStage stage) {
 // What a node tells the others. The names of the fields are those of the bulletin's JSON.
 struct UpgradeReport {
   std::uint32_t major = 0;
-  std::uint32_t wish = 0;
-  bool has_programs = false;  // of `wish`
+  std::uint32_t wanted_major = 0;
+  bool has_programs = false;  // of `wanted_major`
   bool is_calm = false;       // its PostgreSQL has worked for UpgradeSettings::calm_for
   bool is_busy = false;       // with a step, or with the rest of one
   std::string ready;          // see UpgradeDiskSeen

@@ -24,13 +24,13 @@ enum class Work : std::uint8_t {
   kUpgrade,
   kPlacement
 };
-// The turn in etcd has these names.
+// The maintenance lock in etcd has these names.
 inline const char* to_text(Work work) {
   return name_of(work, {"repair", "full-disk", "damaged-pages", "switchover", "leave", "ineligible",
                         "restart", "secret", "upgrade", "placement"});
 }
 
-constexpr Duration kWishLasts = seconds(3);  // without a repetition
+constexpr Duration kWorkIsWantedFor = seconds(3);  // without a repetition
 // At most: a checkpoint, or a standby's replay after its start.
 constexpr Duration kStepTakes = minutes(5);
 

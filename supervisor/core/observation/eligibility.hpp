@@ -7,7 +7,7 @@
 
 #include <optional>
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "discovery/agreement.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
@@ -37,8 +37,8 @@ class Eligibility {
 
   PortsSeen ports_;
   std::vector<std::uint64_t> unreached_;
-  Spell blamed_;
-  Spell unblamed_;
+  ConditionTimer blamed_;
+  ConditionTimer unblamed_;
   bool is_unreachable_ = false;
 
   std::size_t rows_before_ = 0;  // in the last answer

@@ -65,8 +65,8 @@ std::string patroni_written_key(const std::string& app) {
 std::string paused_key(const std::string& app) {
   return prefix(app) + "paused";
 }
-// 0.2.0 has this name for the turn of its repairs.
-std::string turn_key(const std::string& app) {
+// 0.2.0 has this name for the maintenance lock of its repairs.
+std::string maintenance_lock_key(const std::string& app) {
   return prefix(app) + "clone";
 }
 std::string moved_key(const std::string& app) {

@@ -19,17 +19,17 @@ struct Setting {
 
 // From five nodes on, two standbys confirm each commit. With one, Patroni could promote no node
 // after the primary and a standby died together.
-std::vector<Setting> settings(const PatroniWish& wish, const OrderedJson& written) {
+std::vector<Setting> settings(const WantedPatroniConfig& wanted, const OrderedJson& written) {
   std::vector<Setting> result{
-      {"synchronous_mode", wish.quorum ? OrderedJson("quorum") : OrderedJson(false), {"quorum"}},
-      {"synchronous_node_count", wish.nodes < 5 ? 1 : 2, {1}},
+      {"synchronous_mode", wanted.quorum ? OrderedJson("quorum") : OrderedJson(false), {"quorum"}},
+      {"synchronous_node_count", wanted.nodes < 5 ? 1 : 2, {1}},
       {"maximum_lag_on_failover",
-       maximum_lag_on_failover(wish.quorum),
+       maximum_lag_on_failover(wanted.quorum),
        {kFirstMaximumLag, maximum_lag_on_failover(true), maximum_lag_on_failover(false)}}};
   // Until SYNCHRONOUS=strict is set for the first time, this value is the operator's.
-  if (wish.strict || written.contains("synchronous_mode_strict"))
+  if (wanted.strict || written.contains("synchronous_mode_strict"))
     result.push_back(
-        {"synchronous_mode_strict", is_strict(wish.strict, wish.nodes), {false, true}});
+        {"synchronous_mode_strict", is_strict(wanted.strict, wanted.nodes), {false, true}});
   return result;
 }
 
@@ -111,7 +111,7 @@ std::string text(const OrderedJson& json) {
 
 std::optional<PatroniUpdate> update_patroni_config(std::string_view config,
                                                    std::string_view written,
-                                                   const PatroniWish& wish) {
+                                                   const WantedPatroniConfig& wanted) {
   const OrderedJson before = OrderedJson::parse(config, nullptr, false);
   const OrderedJson written_before =
       written.empty() ? OrderedJson::object() : OrderedJson::parse(written, nullptr, false);
@@ -119,13 +119,13 @@ std::optional<PatroniUpdate> update_patroni_config(std::string_view config,
     return std::nullopt;
   OrderedJson after = before;
   OrderedJson written_after = written_before;
-  for (const Setting& setting : settings(wish, written_before)) {
+  for (const Setting& setting : settings(wanted, written_before)) {
     if (is_ours(setting, before, written_before))
       after[setting.name] = written_after[setting.name] = setting.wanted;
   }
-  if (wish.parameters)
-    update_parameters(after, written_after, *wish.parameters);
-  if (outgrows_patronis_limits(wish.nodes))
+  if (wanted.parameters)
+    update_parameters(after, written_after, *wanted.parameters);
+  if (outgrows_patronis_limits(wanted.nodes))
     add_missing_limits(after);
   if (after == before && written_after == written_before)
     return std::nullopt;

@@ -39,7 +39,7 @@ constexpr bool outgrows_patronis_limits(std::uint64_t nodes) {
   return replication_needed(nodes) > 10;
 }
 
-struct PatroniWish {
+struct WantedPatroniConfig {
   bool quorum = true;       // SYNCHRONOUS=quorum or strict
   std::uint32_t nodes = 3;  // that the cluster should have
   // PostgreSQL's parameters from POSTGRES_SETTINGS; nullopt: the nodes have different ones, so
@@ -54,13 +54,13 @@ struct PatroniUpdate {
   bool operator==(const PatroniUpdate&) const = default;
 };
 
-// Applies the wish to Patroni's configuration; nullopt if nothing changes. `written` is the value
+// Applies `wanted` to Patroni's configuration; nullopt if nothing changes. `written` is the value
 // of fluxpg's own key.
 // fluxpg changes a value only if it is missing, or if fluxpg wrote it last. Before its first write,
 // this includes the values of a new cluster. All other values belong to an operator. A parameter
 // that fluxpg wrote and that is no longer wanted is deleted.
 std::optional<PatroniUpdate> update_patroni_config(std::string_view config,
                                                    std::string_view written,
-                                                   const PatroniWish& wish);
+                                                   const WantedPatroniConfig& wanted);
 
 }  // namespace fluxpg::record

@@ -173,7 +173,7 @@ std::string decision_prefix(const std::string& app);
 std::string founded_key(const std::string& app);
 std::string setup_key(const std::string& app);
 // Exists while a replica is cloned again; the value is the node's id.
-std::string turn_key(const std::string& app);
+std::string maintenance_lock_key(const std::string& app);
 std::string moved_key(const std::string& app);  // exists for hours after a planned switchover
 std::string superseded_prefix(const std::string& app);
 std::string superseded_key(const std::string& app, ClusterId cluster);

@@ -8,7 +8,7 @@ namespace fluxpg::daemon {
 
 namespace {
 
-constexpr std::size_t kLeastSecret = 16;   // a stranger can test guesses offline
+constexpr std::size_t kLeastSecret = 16;   // an untrusted client can test guesses offline
 constexpr std::size_t kLeastPassword = 8;  // each guess needs a login
 constexpr std::size_t kLeastCharacters = 6;
 
@@ -90,8 +90,8 @@ bool is_public(const std::string& address) {
   return !is_private && !is_of_a_provider && !is_for_tests && !is_in("127.") && !is_in("169.254.");
 }
 
-std::vector<std::string> networks_without_strangers(const std::vector<std::string>& interfaces,
-                                                    std::vector<std::string> attached) {
+std::vector<std::string> private_networks(const std::vector<std::string>& interfaces,
+                                          std::vector<std::string> attached) {
   std::erase_if(attached, is_public);
   if (attached.empty() || std::ranges::any_of(interfaces, is_public))
     return {"127.0.0.1/32"};

@@ -45,7 +45,7 @@ class Diagnosis final : public Service {
         server_(surroundings.server),
         own_damage_(damage_of_own_files(settings_)) {
     etcd_log_.skip(log_of(kEtcdProgram));
-    testimony_.skip(kTestimonyFile);
+    server_messages_.skip(kServerMessagesFile);
     seen_.membership.repairs = read_repairs(settings_, Repaired::kMembership);
     seen_.membership.never_worked = is_on_trial(settings_, Repaired::kMembership);
   }
@@ -129,11 +129,11 @@ class Diagnosis final : public Service {
       if (std::exchange(on_trial_, false))
         set_on_trial(settings_, Repaired::kDatabase, false);
       postgres_.clear();
-      testimony_.skip(kTestimonyFile);
+      server_messages_.skip(kServerMessagesFile);
       return std::nullopt;
     }
     failed_at_ = now;
-    for (const std::string& line : testimony_.read(kTestimonyFile)) {
+    for (const std::string& line : server_messages_.read(kServerMessagesFile)) {
       if (const auto symptom = postgres_symptom(line))
         postgres_.note(now, *symptom);
     }
@@ -198,7 +198,7 @@ class Diagnosis final : public Service {
   std::string own_damage_;
   ReplicaCheck replica_{context_};
   LogTail etcd_log_;
-  LogTail testimony_;
+  LogTail server_messages_;
   Evidence etcd_{kEtcdRetries, settings_.rules.repair_speedup};
   Evidence postgres_{kPostgresRetries, settings_.rules.repair_speedup};
   Evidence files_{kPostgresRetries, settings_.rules.repair_speedup};

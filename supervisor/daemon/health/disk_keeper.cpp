@@ -73,9 +73,9 @@ void give_up(const std::string& data_dir, supervisor::WayBack way) {
 DiskKeeper::DiskKeeper(const Surroundings& around, std::function<void()> changed)
     : around_(around),
       changed_(std::move(changed)),
-      errand_(around.context.timers),
+      task_(around.context.timers),
       survey_(around.context.timers),
-      giving_way_(around),
+      freeing_space_(around),
       session_(around.context),
       refusal_(around.context.log, "There is space on the disks again, so writes are allowed.") {
   around.context.later({}, [this] { look(); });
@@ -98,11 +98,11 @@ void DiskKeeper::fill(Report& report) const {
   report.lacks_mb = (last_.budget.lacks + kMb - 1) / kMb;
   report.has_margin = report.lacks_mb != 0 && has_margin(last_.postgres);
   report.fills = fills_;
-  if (!fills_.empty() && giving_way_.users_wal() > last_.wal / 2)
-    report.fills += ". The slot " + giving_way_.users_slot() +
+  if (!fills_.empty() && freeing_space_.users_wal() > last_.wal / 2)
+    report.fills += ". The slot " + freeing_space_.users_slot() +
                     " holds that WAL: let its consumer catch up, or drop it";
   constexpr std::uint64_t kCheckpointEvery = 32 * kMb;
-  if (last_.budget.wal_gives_way && !report.primary)
+  if (last_.budget.wal_is_over_budget && !report.primary)
     report.wants_checkpoint = report.received / kCheckpointEvery * kCheckpointEvery;
   report.roomy = is_roomy(last_.postgres);
   report.refuses = last_.refuses;
@@ -120,8 +120,9 @@ void DiskKeeper::look() {
   const std::string file =
       std::filesystem::path(settings.patroni_config_file).replace_filename(render::kFullDiskFile);
   const auto work = [file, postgres = postgres_reserve(settings), etcd = etcd_reserve(settings),
-                     now = situation_, before = last_.budget, users_wal = giving_way_.users_wal(),
-                     going = std::exchange(going_, {}), old_version = last_.old_version,
+                     now = situation_, before = last_.budget,
+                     users_wal = freeing_space_.users_wal(), going = std::exchange(going_, {}),
+                     old_version = last_.old_version,
                      time = dump_time(around_.context.now().wall)] {
     for (const supervisor::WayBack way : going)
       give_up(postgres.volume, way);
@@ -159,7 +160,7 @@ void DiskKeeper::look() {
   const auto done = [this, began = around_.context.now().boot](const Outcome& outcome) {
     looked(began, outcome);
   };
-  if (!errand_.run(work, done))
+  if (!task_.run(work, done))
     around_.context.later(seconds(1), [this] { look(); });
 }
 
@@ -173,17 +174,17 @@ void DiskKeeper::looked(TimePoint began, const Outcome& outcome) {
                               "Dumps were deleted to free space. The last good one stays.");
   const bool is_full = outcome.budget.lacks != 0;
   if (situation_.postgres_is_up)
-    giving_way_.complete({began,
-                          outcome.wal,
-                          outcome.budget.wal,
-                          outcome.budget.shortfall,
-                          outcome.temporary,
-                          {},
-                          around_.server.sample().needed,
-                          outcome.lacks_beside_wal});
+    freeing_space_.complete({began,
+                             outcome.wal,
+                             outcome.budget.wal,
+                             outcome.budget.shortfall,
+                             outcome.temporary,
+                             {},
+                             around_.server.sample().needed,
+                             outcome.lacks_beside_wal});
   around_.context.feed(outcome.kept);
   // The user's settings come back, until WAL is over its budget again.
-  if (within_budget_.holds_for(!outcome.budget.wal_gives_way, around_.context.now().boot,
+  if (within_budget_.holds_for(!outcome.budget.wal_is_over_budget, around_.context.now().boot,
                                minutes(10)))
     last_.budget.wal_limit = 0;
   survey();

@@ -4,11 +4,11 @@
 
 #include <set>
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/postgres/health/room.hpp"
-#include "supervisor/daemon/health/giving_way.hpp"
-#include "supervisor/daemon/os/errand.hpp"
+#include "supervisor/daemon/health/freeing_space.hpp"
+#include "supervisor/daemon/os/background_task.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
@@ -31,7 +31,7 @@ class DiskKeeper {
   DiskKeeper(const Surroundings& around, std::function<void()> changed);
   void take(bool postgres_is_up, bool others_are_full);
   void fill(Report& report) const;
-  GivingWay& giving_way() { return giving_way_; }
+  FreeingSpace& freeing_space() { return freeing_space_; }
   // Deletes the dumps with the next measurement, and tells of each loss. DatabaseAside deletes an
   // old version.
   void perform(const supervisor::GiveUpWayBack& order);
@@ -57,15 +57,15 @@ class DiskKeeper {
 
   const Surroundings& around_;
   std::function<void()> changed_;
-  Errand errand_, survey_;
-  GivingWay giving_way_;
+  BackgroundTask task_, survey_;
+  FreeingSpace freeing_space_;
   SqlSession session_;
   Trouble refusal_;
   Situation situation_;
   Outcome last_;
   Overdraft overdraft_;
   std::set<supervisor::WayBack> going_;
-  Spell within_budget_;
+  ConditionTimer within_budget_;
   std::string fills_;
   TimePoint survey_at_{};
 };

@@ -4,7 +4,7 @@
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/postgres/health/diagnosis.hpp"
 #include "supervisor/daemon/health/progress.hpp"
-#include "supervisor/daemon/os/errand.hpp"
+#include "supervisor/daemon/os/background_task.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
@@ -42,10 +42,10 @@ class Examiner {
   const Surroundings& around_;
   std::function<void()> sampled_;
   SqlSession newcomer_;
-  Errand disk_, inspection_, postmaster_, proxy_, copying_;
+  BackgroundTask disk_, inspection_, postmaster_, proxy_, copying_;
   Findings findings_;
   Host host_;
-  Spell replay_works_;
+  ConditionTimer replay_works_;
   Progress progress_;
   bool wants_sample_ = false;  // one a second is enough
   std::uint64_t looks_ = 0;

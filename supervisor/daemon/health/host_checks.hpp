@@ -1,5 +1,5 @@
 // Checks the disk, the sockets and the processes of this node. Each call may hang, so it belongs
-// into an Errand.
+// into a BackgroundTask.
 #pragma once
 
 #include <cstdint>

@@ -135,8 +135,8 @@ std::optional<Symptom> symptom_of(std::optional<Cause> cause, std::string_view m
 
 }  // namespace
 
-std::optional<Symptom> postgres_symptom(std::string_view testimony) {
-  const auto fields = nlohmann::json::parse(testimony, nullptr, false);
+std::optional<Symptom> postgres_symptom(std::string_view line) {
+  const auto fields = nlohmann::json::parse(line, nullptr, false);
   const std::string process = text_at(fields, "process"), message = text_at(fields, "message");
   return symptom_of(
       cause_of(process, text_at(fields, "severity"), text_at(fields, "state"), message),

@@ -1,8 +1,8 @@
 // Tells what a message of etcd, Patroni or PostgreSQL says about a program that does not work.
 //
-// PostgreSQL's log is no evidence, because any client can write to it. The testimony is: our module
-// copies into it the messages of the server's own processes, and fluxpg_patroni/testimony.py those
-// of Patroni and its tools.
+// PostgreSQL's log is no evidence, because any client can write to it. The server_messages is: our
+// module copies into it the messages of the server's own processes, and
+// fluxpg_patroni/server_messages.py those of Patroni and its tools.
 #pragma once
 
 #include <fluxpg/contract.h>
@@ -34,11 +34,11 @@ struct Symptom {
   std::string text;  // without time and process id, so that the same error has the same text
 };
 
-constexpr const char* kTestimonyFile = FLUXPG_TESTIMONY;
+constexpr const char* kServerMessagesFile = FLUXPG_SERVER_MESSAGES;
 
 // nullopt: the line says nothing about that. Only errors that say themselves that data is corrupted
 // count as damage.
-std::optional<Symptom> postgres_symptom(std::string_view testimony);
+std::optional<Symptom> postgres_symptom(std::string_view line);
 // For the error with which PostgreSQL has answered the daemon's own session.
 std::optional<Symptom> session_symptom(std::string_view sql_state, std::string_view message);
 std::optional<Symptom> etcd_symptom(std::string_view line);

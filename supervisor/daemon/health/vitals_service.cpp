@@ -56,9 +56,9 @@ class VitalsService : public Service {
     if (const auto* ask = std::get_if<supervisor::AskForSoundCopy>(&action))
       wants_sound_copy_ = ask->id;
     if (const auto* end = std::get_if<supervisor::EndQuery>(&action))
-      keeper_.giving_way().perform(*end);
+      keeper_.freeing_space().perform(*end);
     if (const auto* step = std::get_if<supervisor::FreeWal>(&action))
-      keeper_.giving_way().perform(*step);
+      keeper_.freeing_space().perform(*step);
     if (const auto* order = std::get_if<supervisor::GiveUpWayBack>(&action))
       keeper_.perform(*order);
   }

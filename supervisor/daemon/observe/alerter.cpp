@@ -165,7 +165,7 @@ std::optional<Message> Alerter::look(TimePoint now, const NodeStatus& status,
   own_.limited = now < limited_until_;
   own_.wants = next != nullptr && now - started_ >= kListenFirst && !own_.limited &&
                std::ranges::none_of(others, &Notice::limited);
-  if (!turn_.take(now, own_, others) || next == nullptr)
+  if (!election_.take(now, own_, others) || next == nullptr)
     return std::nullopt;
   own_.sends = true;
   sending_ = *next;

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "supervisor/daemon/observe/own_view.hpp"
-#include "supervisor/daemon/observe/turn.hpp"
+#include "supervisor/daemon/observe/sender_election.hpp"
 #include "supervisor/daemon/observe/webhook.hpp"
 
 namespace fluxpg::daemon::alerts {
@@ -47,7 +47,7 @@ class Alerter {
 
   TimePoint started_;
   OwnView view_;
-  Turn turn_;
+  SenderElection election_;
   Notice own_;
   Gravity lasting_ = Gravity::kHealthy;  // of the cluster
   std::array<TimePoint, 4> reached_;     // when it was last at least so grave

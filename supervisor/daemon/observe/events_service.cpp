@@ -38,7 +38,7 @@ class EventsService final : public Service {
                [this] { return journal_.stored(); }}),
         last_(around.context.now()) {
     changed();
-    testimony_.skip(FLUXPG_TESTIMONY);
+    server_messages_.skip(FLUXPG_SERVER_MESSAGES);
     around.board.listen(kRouteTopic, [this](const Posting& posting) {
       const RouteReport report = route_report_from_json(posting.text);
       if (report.hold != 0)
@@ -113,10 +113,11 @@ class EventsService final : public Service {
       add(*event);
   }
 
-  // Patroni tells of its own in the testimony: see database/patroni/fluxpg_patroni/testimony.py.
+  // Patroni tells of its own among the server messages: see
+  // database/patroni/fluxpg_patroni/server_messages.py.
   void look_at_cancels() {
     std::vector<std::string> cancels = std::exchange(*around_.cancels, {});
-    for (const std::string& line : testimony_.read(FLUXPG_TESTIMONY)) {
+    for (const std::string& line : server_messages_.read(FLUXPG_SERVER_MESSAGES)) {
       const auto fields = nlohmann::json::parse(line, nullptr, false);
       if (text_at(fields, "process") == "cancel")
         cancels.push_back(text_at(fields, "message"));
@@ -168,7 +169,7 @@ class EventsService final : public Service {
   KeptFile file_;
   Chronicler chronicler_;
   PrimaryChanges primaries_;
-  LogTail testimony_;
+  LogTail server_messages_;
   Now last_;
   std::string revision_;
   std::string backups_;

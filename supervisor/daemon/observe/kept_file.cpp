@@ -15,7 +15,7 @@ KeptFile::KeptFile(const Context& context, std::string path, Owner owner)
     : context_(context),
       path_(std::move(path)),
       owner_(std::move(owner)),
-      errand_(context.timers),
+      task_(context.timers),
       trouble_(context.log, path_ + " can be written again.") {}
 
 void KeptFile::tick() {
@@ -41,7 +41,7 @@ void KeptFile::read() {
       context_.log.write(Level::kWarning, content.error() + " This node begins a new file.");
     state_ = owner_.load(content.value_or("")) ? State::kOpen : State::kForeign;
   };
-  if (errand_.run(work, done))
+  if (task_.run(work, done))
     state_ = State::kBusy;
 }
 
@@ -54,9 +54,9 @@ void KeptFile::write() {
     changed_ = true;
     retry_at_ = context_.now().boot + kWriteAgain;
   };
-  if (!errand_.run([path = path_,
-                    content = owner_.content()] { return write_atomically(path, content, 0600); },
-                   done))
+  if (!task_.run([path = path_,
+                  content = owner_.content()] { return write_atomically(path, content, 0600); },
+                 done))
     return;
   state_ = State::kBusy;
   changed_ = false;

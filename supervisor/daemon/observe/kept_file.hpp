@@ -4,8 +4,8 @@
 #include <functional>
 #include <string>
 
+#include "supervisor/daemon/os/background_task.hpp"
 #include "supervisor/daemon/os/context.hpp"
-#include "supervisor/daemon/os/errand.hpp"
 
 namespace fluxpg::daemon::events {
 
@@ -28,7 +28,7 @@ class KeptFile {
   const Context& context_;
   std::string path_;
   Owner owner_;
-  Errand errand_;
+  BackgroundTask task_;
   Trouble trouble_;
   enum class State : std::uint8_t {
     kUnread,

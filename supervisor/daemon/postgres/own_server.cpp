@@ -73,7 +73,7 @@ void OwnServer::end_idle_readers(std::function<void(std::size_t)> tell_count) {
     return;
   session_.run({"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pg_is_in_recovery() "
                 "AND backend_type = 'client backend' AND state = 'idle' AND client_addr IN "
-                "('" FLUXPG_FROM_NODES "', '" FLUXPG_FROM_STRANGERS_OF_NODES "')"},
+                "('" FLUXPG_FROM_NODES "', '" FLUXPG_FROM_UNTRUSTED_OF_NODES "')"},
                [tell_count = std::move(tell_count)](const SqlResult& ended) {
                  if (ended && !ended->empty())
                    tell_count(ended->size());

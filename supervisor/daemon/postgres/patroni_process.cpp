@@ -41,7 +41,7 @@ void PatroniProcess::begin(const supervisor::RunPatroni& run) {
   if (!other_postgres_version(context_.settings).empty())
     return finish();  // Probes reports it
   const bool may_create = run.system_id_expected.empty() && on_disk.empty();
-  if (may_create && !missing_wished_version(context_.settings).empty())
+  if (may_create && !missing_wanted_version(context_.settings).empty())
     return finish();  // `status` reports it
   configured_ = run;
   // A new name or address comes with new certificates, so Patroni must stop. The agent starts it

@@ -5,7 +5,7 @@
 #include <nlohmann/json.hpp>
 
 #include "supervisor/daemon/config/postgres_settings.hpp"
-#include "supervisor/daemon/os/errand.hpp"
+#include "supervisor/daemon/os/background_task.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/patroni_config.hpp"
 #include "supervisor/daemon/proxy/certificate_pair.hpp"
@@ -96,7 +96,7 @@ class CertificateService : public Service {
  public:
   explicit CertificateService(const Surroundings& around)
       : around_(around),
-        errand_(around.context.timers),
+        task_(around.context.timers),
         trouble_(around.context.log, "The own certificate is in use.") {}
 
   void look(const supervisor::NodeStatus&) override {
@@ -112,9 +112,9 @@ class CertificateService : public Service {
                     found.error);
       found_ = found;
     };
-    if (errand_.run([s = context.settings,
-                     name = around_.self.name] { return install_certificate(s, name); },
-                    done))
+    if (task_.run([s = context.settings,
+                   name = around_.self.name] { return install_certificate(s, name); },
+                  done))
       read_at_ = context.now().boot + kReadCertificateEvery;
   }
 
@@ -132,7 +132,7 @@ class CertificateService : public Service {
 
  private:
   const Surroundings& around_;
-  Errand errand_;
+  BackgroundTask task_;
   Trouble trouble_;
   OwnCertificate found_;
   TimePoint read_at_{};

@@ -63,7 +63,7 @@ Trust trust_of(const Settings& settings, const std::string& own_address,
                const std::string& routes) {
   const bool on_flux = !settings.flux_node_host_ip.empty();
   // On Flux, a private address outside the app's network is the host's owner, or a router that
-  // hides strangers.
+  // hides untrusted clients.
   const bool only_the_app = on_flux && settings.trusted_networks == Settings().trusted_networks;
   const std::string gateway = default_gateway(routes);
   return {only_the_app ? attached_networks(routes) : settings.trusted_networks,

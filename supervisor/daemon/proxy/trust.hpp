@@ -15,9 +15,9 @@ struct Trust {
   };
 
   std::vector<std::string> networks;
-  // Docker's gateway on a public host, from which strangers with IPv6 come.
+  // Docker's gateway on a public host, from which untrusted clients with IPv6 come.
   std::string anybody = {};
-  // A private address from which nodes come is a router that hides strangers, too.
+  // A private address from which nodes come is a router that hides untrusted clients, too.
   bool exposed = false;
   // Addresses from which a certificate of this cluster was shown.
   std::vector<std::string> nodes = {};

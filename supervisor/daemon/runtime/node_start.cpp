@@ -146,7 +146,7 @@ supervisor::AgentConfig Node::agent_config(std::uint64_t seed) const {
   config.rules = s.rules;
   config.placement = {s.primary_on, s.move_after, s.move_rest};
   if (s.patroni_manage)
-    config.upgrade = {wished_major(s), carried_majors(s), s.upgrade_after, read_upgrade_disk(s)};
+    config.upgrade = {wanted_major(s), carried_majors(s), s.upgrade_after, read_upgrade_disk(s)};
   config.gossip = s.gossip;
   config.listing = s.listing;
   config.seed = seed;

@@ -58,9 +58,9 @@ OwnList::OwnList(const Context& context, const NodeId& self)
 
 void OwnList::resolve(const std::string& name,
                       const std::function<void(const discovery::Resolved&)>& done) {
-  if (errands_.size() >= kMostNamesLookedUp && !errands_.contains(name))
+  if (tasks_.size() >= kMostNamesLookedUp && !tasks_.contains(name))
     return;
-  errands_.try_emplace(name, context_.timers)
+  tasks_.try_emplace(name, context_.timers)
       .first->second.run([copy = name] { return addresses_of_name(copy); }, done);
 }
 
@@ -160,8 +160,8 @@ std::string OwnList::silence_of(const std::string& address) const {
 }
 
 std::vector<std::string> own_networks() {
-  return networks_without_strangers(interface_addresses(),
-                                    attached_networks(read_file("/proc/net/route").value_or("")));
+  return private_networks(interface_addresses(),
+                          attached_networks(read_file("/proc/net/route").value_or("")));
 }
 
 }  // namespace fluxpg::daemon

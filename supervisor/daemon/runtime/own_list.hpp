@@ -10,8 +10,8 @@
 
 #include "discovery/own_entry.hpp"
 #include "gossip/net/transport.hpp"
+#include "supervisor/daemon/os/background_task.hpp"
 #include "supervisor/daemon/os/context.hpp"
-#include "supervisor/daemon/os/errand.hpp"
 
 namespace fluxpg::daemon {
 
@@ -46,12 +46,12 @@ class OwnList {
   std::vector<std::string> entries_;
   discovery::NodeLookup lookup_;
   Line line_;
-  std::map<std::string, Errand> errands_;  // by name
+  std::map<std::string, BackgroundTask> tasks_;  // by name
   std::map<std::string, TimePoint> reached_at_, known_as_;
 };
 
 // The default of TRUSTED_NETWORKS with NODES. The private ranges of a hosting company are full of
-// strangers.
+// untrusted clients.
 std::vector<std::string> own_networks();
 
 }  // namespace fluxpg::daemon

@@ -13,7 +13,7 @@ from waiting import CommandFailed, run, wait_until
 from wire import Refused, Wire
 
 HAS_MODULE = "SELECT current_setting('fluxpg.changes', true) IS NOT NULL"
-TESTIMONY = "/var/run/postgresql/testimony.jsonl"
+SERVER_MESSAGES = "/var/run/postgresql/testimony.jsonl"
 
 
 @pytest.fixture
@@ -149,35 +149,35 @@ def test_promoted_standby_waits_for_the_old_lease(box):
     assert waited == "t"
 
 
-def read_testimony(box):
-    return [json.loads(line) for line in box.shell(f"cat {TESTIMONY} || true").splitlines()]
+def read_server_messages(box):
+    return [json.loads(line) for line in box.shell(f"cat {SERVER_MESSAGES} || true").splitlines()]
 
 
-def has_testimony(box, process, severity, text):
-    return any((line["process"], line["severity"]) == (process, severity) and text in line["message"] for line in read_testimony(box))
+def has_server_messages(box, process, severity, text):
+    return any((line["process"], line["severity"]) == (process, severity) and text in line["message"] for line in read_server_messages(box))
 
 
-def test_log_level_hides_nothing_from_the_testimony(box):
+def test_log_level_hides_nothing_from_the_server_messages(box):
     box.shell("echo 'log_min_messages = panic' >> old/postgresql.conf")
     box.start("old")
     assert box.sql("old", "SHOW log_min_messages") == "panic"
-    assert has_testimony(box, "postmaster", "LOG", "ready to accept connections")
+    assert has_server_messages(box, "postmaster", "LOG", "ready to accept connections")
     box.shell("psql -p 5501 -c nonsense || pg_ctl stop -D old")
     box.shell("postgres-with-module -D old -c shared_preload_libraries=nosuch 2>> old.log || true")
-    assert has_testimony(box, "postmaster", "FATAL", "nosuch")
+    assert has_server_messages(box, "postmaster", "FATAL", "nosuch")
     assert box.shell("cat old.log") == ""
     box.shell("rm old/pg_wal/0*; postgres-with-module -D old 2>> old.log || true")
-    assert has_testimony(box, "startup", "PANIC", "could not locate a valid checkpoint record")
+    assert has_server_messages(box, "startup", "PANIC", "could not locate a valid checkpoint record")
     assert "PANIC" in box.shell("cat old.log")
 
 
-def test_statements_leave_no_testimony(box):
+def test_statements_leave_no_server_messages(box):
     forged = r"DO \$\$ BEGIN RAISE LOG 'forged'; RAISE 'forged'; END \$\$"
     box.start("old")
     box.shell(f'psql -p 5501 -c "SET exit_on_error = on" -c "{forged}" || psql -p 5501 -U forged || pg_ctl stop -m immediate -D old')
     assert "LOG:  forged" in box.shell(f'echo "{forged}" | postgres-with-module --single -D old postgres 2>&1')
-    assert has_testimony(box, "single-user", "LOG", "automatic recovery in progress")
-    assert [line for line in read_testimony(box) if "forged" in str(line)] == []
+    assert has_server_messages(box, "single-user", "LOG", "automatic recovery in progress")
+    assert [line for line in read_server_messages(box) if "forged" in str(line)] == []
 
 
 # An extension that keeps all messages to itself, and has a worker that fails.
@@ -195,7 +195,7 @@ void _PG_init(void) {
 }"""
 
 
-def test_extension_neither_hides_nor_forges_testimony(image, tmp_path):
+def test_extension_neither_hides_nor_forges_server_messages(image, tmp_path):
     shutil.copytree(ROOT / "database/extension", tmp_path / "module")
     (tmp_path / "rude.c").write_text(RUDE)
     compile_module(image, tmp_path, "gcc -shared -fPIC -D_GNU_SOURCE -isystem /headers rude.c -o rude.so")
@@ -203,8 +203,8 @@ def test_extension_neither_hides_nor_forges_testimony(image, tmp_path):
         box.shell("initdb -N old; echo \"shared_preload_libraries = '/rude.so'\" >> old/postgresql.conf")
         box.start("old")
         wait_until("the worker has failed", lambda: box.shell("grep 'forged.* exited' old.log"), step=0.1)
-        assert has_testimony(box, "postmaster", "LOG", "ready to accept connections")
-        assert [line for line in read_testimony(box) if "forged" in str(line)] == []
+        assert has_server_messages(box, "postmaster", "LOG", "ready to accept connections")
+        assert [line for line in read_server_messages(box) if "forged" in str(line)] == []
 
 
 EXTENSIONS = ("timescaledb", "pg_cron", "pgaudit", "pg_stat_statements")

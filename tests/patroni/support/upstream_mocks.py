@@ -4,7 +4,7 @@ It replaces these functions of ours, so that suite does not exercise them:
 - Postgresql.checkpoint_timeline and Postgresql.position_on_disk, and with it wal_end: the mocks have no WAL.
 - election.unless_decided and election.wait_for_leader: the mocks use etcd's API 2, which has no watched keys.
 - All of last_settings: the mocks start no PostgreSQL, and some have no data directory.
-- The writing of testimony: some tests replace `open`.
+- The writing of server messages: some tests replace `open`.
 
 Also, passwords are not hashed, a postmaster has no consumers or sessions to end, and the check right after Ha.acquire_lock always finds
 the key.
@@ -14,7 +14,7 @@ from unittest.mock import Mock
 
 import psycopg2.extensions
 import pytest
-from fluxpg_patroni import election, last_settings, planned_stop, testimony, wal_end
+from fluxpg_patroni import election, last_settings, planned_stop, server_messages, wal_end
 from patroni.postgresql import Postgresql  # first, or Patroni's imports form a circle
 from patroni.ha import Ha
 
@@ -54,7 +54,7 @@ def complete_mocks(monkeypatch):
     monkeypatch.setattr(last_settings, "refusal", lambda *_, **__: "")
     monkeypatch.setattr(planned_stop, "limit_sessions", Mock())
     monkeypatch.setattr(planned_stop, "is_for_upgrade", lambda: False)
-    monkeypatch.setattr(testimony, "_testify", Mock())
+    monkeypatch.setattr(server_messages, "_append", Mock())
     monkeypatch.setattr(Postgresql, "start", Postgresql.start.__wrapped__)
     monkeypatch.setattr(election, "unless_decided", lambda _, ask, voters: ask(voters))
     monkeypatch.setattr(election, "wait_for_leader", Mock())

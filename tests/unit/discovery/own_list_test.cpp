@@ -44,8 +44,8 @@ TEST(NodesSetting, RefusalNamesEntryAndCause) {
 }
 
 TEST(TrustedNetworks, NeighboursOfPublicHostAreStrangers) {
-  EXPECT_EQ(daemon::networks_without_strangers({"172.18.0.2", "127.0.0.1"}, {"172.18.0.0/16"}), Texts{"172.18.0.0/16"});
-  EXPECT_EQ(daemon::networks_without_strangers({"203.0.113.7", "10.0.0.7"}, {"203.0.113.0/24", "10.0.0.0/8"}), Texts{"127.0.0.1/32"});
+  EXPECT_EQ(daemon::private_networks({"172.18.0.2", "127.0.0.1"}, {"172.18.0.0/16"}), Texts{"172.18.0.0/16"});
+  EXPECT_EQ(daemon::private_networks({"203.0.113.7", "10.0.0.7"}, {"203.0.113.0/24", "10.0.0.0/8"}), Texts{"127.0.0.1/32"});
 }
 
 // The lookup of a name that is not in `dns` hangs.

@@ -87,13 +87,13 @@ def older_writer_lives(claim: Claim, tips: Mapping[str, str]) -> bool:
     return any(tips.get(timeline, last) > last for timeline, last in claim.tips.items())
 
 
-def noted_as(claim: Claim, wish: str) -> str:
-    """The last entry of `used` that means `wish`, or an empty text. Release 0.4.0 has kept a slash at the end of RESTORE_FROM."""
-    return next((each for each in reversed(claim.used) if wish in (each, each.rstrip("/"))), "")
+def noted_as(claim: Claim, restore_point: str) -> str:
+    """The last entry of `used` that means `restore_point`, or an empty text. Release 0.4.0 has kept a slash at the end of RESTORE_FROM."""
+    return next((each for each in reversed(claim.used) if restore_point in (each, each.rstrip("/"))), "")
 
 
-def has_backup_since(claim: Claim, wish: str, timelines: Iterable[int]) -> bool:
-    """True if one of the backups with these timelines was made after the restore to `wish`. Release 0.4.0 has not noted `began`."""
-    if claim.began.get(wish) == 0:  # that cluster was upgraded since, so the timelines say nothing
+def has_backup_since(claim: Claim, restore_point: str, timelines: Iterable[int]) -> bool:
+    """True if one of the backups with these timelines was made after the restore to `restore_point`. Release 0.4.0 has not noted `began`."""
+    if claim.began.get(restore_point) == 0:  # that cluster was upgraded since, so the timelines say nothing
         return True
-    return any(timeline >= claim.began.get(wish, 0) for timeline in timelines)
+    return any(timeline >= claim.began.get(restore_point, 0) for timeline in timelines)

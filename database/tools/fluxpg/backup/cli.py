@@ -39,7 +39,7 @@ from pathlib import Path
 
 from ..common.host import become_postgres
 from ..contract import SUPERVISOR_SOCKET
-from . import commands, extract, proof, restore, service, settings, wal_queue
+from . import commands, extract, restore_test, restore, service, settings, wal_queue
 from .dumps import commands as dump_commands
 from .dumps import copies, making, shelf
 from .errors import Failed
@@ -47,14 +47,14 @@ from .into import copy_back, loading
 
 Verb = Callable[[settings.Settings], None]
 VERBS: dict[str, Verb] = {
-    "run": service.run, "restore": restore.restore, "check": commands.check, "prove": proof.prove,
+    "run": service.run, "restore": restore.restore, "check": commands.check, "prove": restore_test.run,
     "check --restore": commands.check_restore, "now": functools.partial(commands.now, kind="diff"), "timeline": commands.show_timeline,
     "give-up-wal": lambda _: wal_queue.make_room(settings.WAL), "activate": commands.activate, "take-over": commands.take_over,
     **{f"now {kind}": functools.partial(commands.now, kind=kind) for kind in ("full", "diff", "incr")}}
 ON_A_NODE = Path(SUPERVISOR_SOCKET)
 
 
-def _wish(arguments: list[str]) -> extract.Wish:
+def _request(arguments: list[str]) -> extract.Request:
     try:
         options, rest = getopt.gnu_getopt(arguments, "d:t:", ["at=", "database=", "table=", "scratch=", "into=", "column="])
     except getopt.GetoptError as error:
@@ -73,7 +73,7 @@ def _wish(arguments: list[str]) -> extract.Wish:
     columns = [value for name, value in options if name == "--column"]
     if columns and (len(tables) != 1 or "--into" in given):
         sys.exit("--column needs exactly one --table, and does not work with --into")
-    return extract.Wish(given["--at"], given.get("--database", ""), tables, Path(given.get("--scratch", settings.HOME)).absolute(),
+    return extract.Request(given["--at"], given.get("--database", ""), tables, Path(given.get("--scratch", settings.HOME)).absolute(),
                         given.get("--into", ""), columns)
 
 
@@ -92,7 +92,7 @@ def _copy_back(arguments: list[str]) -> Verb:
 def _reader(arguments: list[str], conf: str) -> Verb | None:
     """These only read the store, so they also run in a container that is no node."""
     if arguments[:1] == ["extract"]:
-        return functools.partial(extract.extract, conf=conf, wish=_wish(arguments[1:]))
+        return functools.partial(extract.extract, conf=conf, request=_request(arguments[1:]))
     if arguments == ["reach"]:
         return functools.partial(commands.reach_repository, conf=conf)
     if arguments in (["list"], ["list", "--drops"]):
@@ -115,7 +115,7 @@ def _of_dumps(arguments: list[str]) -> Verb:
         case ["list"]:
             return dump_commands.show_list
         case ["extract", *options]:
-            return functools.partial(dump_commands.extract, wish=_wish(options))
+            return functools.partial(dump_commands.extract, request=_request(options))
     if (verb := " ".join(arguments)) in (*VERBS, "list --drops"):
         sys.exit(f"`backup {verb}` works only with a repository, which BACKUP_URL or BACKUP_TYPE names, and not with nightly dumps.")
     sys.exit(__doc__)

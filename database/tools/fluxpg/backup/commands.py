@@ -7,7 +7,7 @@ from ..common import majors
 from ..common.text import amount, span, utc
 from ..common.wal import SEGMENT_SIZE, parse_lsn
 from ..contract import PRIORITY_OF_CLIENTS
-from . import claim, drops, eras, listing, notes, origin, outside, peers, pgbackrest, postgres, proof, store, tenure, upkeep, writer
+from . import claim, drops, eras, listing, notes, origin, outside, peers, pgbackrest, postgres, restore_test, store, ownership, upkeep, writer
 from .claim import Role, Watch
 from .errors import OTHER_CHANGES, BadBackup, Busy, Failed, NotWriter
 from .plan import Plan
@@ -92,7 +92,7 @@ def take_over(own: Settings) -> None:
     _require_primary(own)
     watch = Watch()
     if not writer.is_owner(writer.read_claim()):
-        if why := tenure.obstacle(own):
+        if why := ownership.obstacle(own):
             raise Failed(f"this cluster cannot take the repository over: {why}")
         print(f"Making sure that the repository's writer is gone. That takes {claim.GONE} s.", flush=True)
     while not writer.is_owner(writer.read_claim()):
@@ -101,8 +101,8 @@ def take_over(own: Settings) -> None:
                 break
             raise Failed("another cluster still writes to the repository. Stop it first, or set another BACKUP_PATH here")
         if watch.silence >= claim.GONE:
-            tenure.take(own, watch, lent=False)
-        time.sleep(tenure.WHILE_WAITING)
+            ownership.take(own, watch, lent=False)
+        time.sleep(ownership.WHILE_WAITING)
     if (found := writer.read_claim()) and found.lent_by and found.cluster == origin.cluster():
         writer.write_claim(found._replace(lent_by=""))
     while writer.role() != Role.WRITES and writer.is_owner(writer.read_claim()):  # until the service has seen it, too
@@ -145,11 +145,11 @@ def check_restore(own: Settings) -> None:
     except Failed:
         replayed = ""
     try:
-        outcome, pages = proof.try_restore(own)
+        outcome, pages = restore_test.try_restore(own)
     except BadBackup as error:
-        proof.record(own, error)
+        restore_test.record(own, error)
         raise
-    proof.record(own, None)
+    restore_test.record(own, None)
     print(f"The backup of {utc(outcome.way.backup.stopped)} was restored and started in {span(time.time() - begun)}. "
           f"The checksums of its {pages} pages are right. Its rows were not compared with the live database.")
     print("; ".join(filter(None, (f"RESTORE=latest reaches {outcome.end}", outcome.way.left_out, _behind(outcome.way, replayed)))) + ".")

@@ -42,7 +42,7 @@ class Table(NamedTuple):
         return printable(f"{self.schema}.{self.name}")
 
 
-class Wish(NamedTuple):
+class Request(NamedTuple):
     """The options."""
     at: str
     database: str
@@ -79,14 +79,14 @@ def _tables(server: Server, database: str) -> list[Table]:
     return [Table(*row) for row in server.values(TABLES, database)]
 
 
-def _choose_database(own: Settings, wish: Wish, databases: list[str], tables_of: Callable[[str], list[Table]]) -> str:
+def _choose_database(own: Settings, request: Request, databases: list[str], tables_of: Callable[[str], list[Table]]) -> str:
     names = [name for name in databases if name != "template1"]
-    if wish.database:
-        if wish.database not in databases:
-            raise Failed(f"there was no database {printable(wish.database)} at that time. There were: {some(names)}")
-        return wish.database
-    if wish.typed:
-        found = [name for name in names if named(wish.typed[0], tables_of(name))]
+    if request.database:
+        if request.database not in databases:
+            raise Failed(f"there was no database {printable(request.database)} at that time. There were: {some(names)}")
+        return request.database
+    if request.typed:
+        found = [name for name in names if named(request.typed[0], tables_of(name))]
     else:
         found = [name for name in names if name != "postgres" or tables_of(name)]
     found = found or [name for name in names if name == own.database] or names[-1:]
@@ -110,10 +110,10 @@ def _choose_table(typed: str, tables: list[Table], database: str) -> Table:
     return found[0]
 
 
-def choose(own: Settings, wish: Wish, databases: list[str], tables_of: Callable[[str], list[Table]]) -> Choice:
-    database = _choose_database(own, wish, databases, tables_of)
+def choose(own: Settings, request: Request, databases: list[str], tables_of: Callable[[str], list[Table]]) -> Choice:
+    database = _choose_database(own, request, databases, tables_of)
     tables = tables_of(database)
-    return Choice(database, tables, [_choose_table(name, tables, database) for name in wish.typed])
+    return Choice(database, tables, [_choose_table(name, tables, database) for name in request.typed])
 
 
 class Progress:
@@ -176,44 +176,44 @@ def _tell_way_back(own: Settings, into: str, database: str, chosen: list[Table],
         print(command, flush=True)
 
 
-def begin(own: Settings, wish: Wish) -> float:
+def begin(own: Settings, request: Request) -> float:
     """Refuses what cannot work, and returns the moment."""
-    moment = LATEST if wish.at.strip().lower() == "latest" else moments.parse_typed(wish.at, time.time())
+    moment = LATEST if request.at.strip().lower() == "latest" else moments.parse_typed(request.at, time.time())
     reach.require_past(moment)
-    if not wish.parent.is_dir():
-        raise Failed(f"--scratch {wish.parent} is no folder")
-    if wish.into:
-        loading.require_possible(own, wish.into)
+    if not request.parent.is_dir():
+        raise Failed(f"--scratch {request.parent} is no folder")
+    if request.into:
+        loading.require_possible(own, request.into)
     elif os.isatty(1):
         raise Failed("the dump would fill the terminal. Add `> FILE` or `| psql ...`, and leave out -t after docker")
     os.nice(PRIORITY_OF_CLIENTS)
     return moment
 
 
-def _print_columns(server: Server, major: int, wish: Wish, choice: Choice, progress: Progress) -> None:
+def _print_columns(server: Server, major: int, request: Request, choice: Choice, progress: Progress) -> None:
     table, = choice.chosen
     with server.session(choice.database) as session:
         names = session.column("SELECT attname FROM pg_attribute WHERE attrelid = %s::regclass AND attnum > 0 AND NOT attisdropped",
                                table.quoted())
-    if unknown := [name for name in wish.columns if name not in names]:
+    if unknown := [name for name in request.columns if name not in names]:
         raise Failed(f"{table} had no column {some(unknown)} at that time. It had: {some(names)}")
     environment = {**server.environment(choice.database), "PGCLIENTENCODING": "UTF8"}
     environment["PGOPTIONS"] += f" -c datestyle=ISO -c intervalstyle=postgres {copy_back.OPTIONS} {owners.OPTION}"
-    statement = f"COPY (SELECT {', '.join(map(identifier, wish.columns))} FROM {table.quoted()}) TO STDOUT"
+    statement = f"COPY (SELECT {', '.join(map(identifier, request.columns))} FROM {table.quoted()}) TO STDOUT"
     print_output([f"{majors.programs(major)}/psql", "-X", f"--command={statement}"], environment, progress)
 
 
-def write(server: Server, major: int, wish: Wish, choice: Choice, progress: Progress, beat: Callable[[], None]) -> list[Defect]:
-    progress.doing = lambda: f"loading {wish.into}" if wish.into else "writing the dump"
+def write(server: Server, major: int, request: Request, choice: Choice, progress: Progress, beat: Callable[[], None]) -> list[Defect]:
+    progress.doing = lambda: f"loading {request.into}" if request.into else "writing the dump"
     part = some(list(map(str, choice.chosen))) + " of " if choice.chosen else ""
-    progress.say(f"Writing {part}the database {printable(choice.database)}" + (wish.into and f" into {wish.into}"))
-    if wish.into:
-        work = loading.Loading(server, major, wish.into, beat)
+    progress.say(f"Writing {part}the database {printable(choice.database)}" + (request.into and f" into {request.into}"))
+    if request.into:
+        work = loading.Loading(server, major, request.into, beat)
         for remark in work.run(choice.database, choice.quoted()):
             progress.say(remark)
         return [*work.refused, *work.uncomputed]
-    if wish.columns:
-        _print_columns(server, major, wish, choice, progress)
+    if request.columns:
+        _print_columns(server, major, request, choice, progress)
         return []
     with server.session(choice.database) as session:
         options = [own_encoding(session), *(f"--table-and-children={table}" for table in choice.quoted())]
@@ -223,41 +223,41 @@ def write(server: Server, major: int, wish: Wish, choice: Choice, progress: Prog
     return []
 
 
-def end(own: Settings, wish: Wish, choice: Choice, progress: Progress, reached: str, refused: list[Defect]) -> None:
+def end(own: Settings, request: Request, choice: Choice, progress: Progress, reached: str, refused: list[Defect]) -> None:
     for each in refused:
         progress.say(each.sentence())
     if columns := [printable(each.column) for each in refused if isinstance(each, Uncomputed) and each.is_asked_for]:
-        raise Failed(f"{wish.into or 'the output'} was made, but check these generated columns before you use it: {some(columns)}")
+        raise Failed(f"{request.into or 'the output'} was made, but check these generated columns before you use it: {some(columns)}")
     if refused and not choice.chosen:
-        raise Failed(f"{wish.into} was made, but it lacks the {counted(len(refused), 'object')} above")
-    if empty := [str(table) for table in choice.tables if table.unlogged and not wish.typed]:
+        raise Failed(f"{request.into} was made, but it lacks the {counted(len(refused), 'object')} above")
+    if empty := [str(table) for table in choice.tables if table.unlogged and not request.typed]:
         progress.say(f"Unlogged tables are empty, because no backup has their rows: {some(empty)}.")
     progress.say(f"Done in {span(time.monotonic() - progress.begun)}. {reached}.")
-    if wish.into:
-        _tell_way_back(own, wish.into, choice.database, choice.chosen, progress)
+    if request.into:
+        _tell_way_back(own, request.into, choice.database, choice.chosen, progress)
 
 
-def extract(own: Settings, conf: str, wish: Wish) -> None:
+def extract(own: Settings, conf: str, request: Request) -> None:
     """From the repository. dumps/commands.py does the same from a nightly dump."""
-    moment = begin(own, wish)
+    moment = begin(own, request)
     is_recent = time.time() < moment + reach.ON_ITS_WAY < LATEST
     progress = Progress()
     source = reach.find(own, conf, moment)
     advice = "Name a larger disk with --scratch, or use a container on another machine"
     with advising(NoRoom, advice):
-        scratch.require_room(own, wish.parent, source.way)
+        scratch.require_room(own, request.parent, source.way)
     if moment != LATEST:
         _await_wal(source.stanza, moment, progress)
     source = reach.find(own, conf, moment) if is_recent else source
-    progress.say(f"Restoring {wish.at if moment == LATEST else utc(moment)} into a scratch folder in {wish.parent}")
-    with advising(scratch.OutOfRoom, advice), scratch.recovery(own, source.stanza, wish.parent, progress.beat) as recovery:
+    progress.say(f"Restoring {request.at if moment == LATEST else utc(moment)} into a scratch folder in {request.parent}")
+    with advising(scratch.OutOfRoom, advice), scratch.recovery(own, source.stanza, request.parent, progress.beat) as recovery:
         progress.doing = lambda: recovery.doing()
         outcome = recovery.run(source.inventory, moment)
         if outcome.missing:
             raise Failed(f"later writes are missing: {outcome.missing}. The repository reaches {outcome.end}. Choose that time")
         with recovery.opened() as server:
-            choice = choose(own, wish, list(server.databases().values()), lambda name: _tables(server, name))
-            refused = write(server, source.inventory.major, wish, choice, progress, recovery.beat)
+            choice = choose(own, request, list(server.databases().values()), lambda name: _tables(server, name))
+            refused = write(server, source.inventory.major, request, choice, progress, recovery.beat)
     if outcome.passed_over:
         progress.say(f"An older backup was used, because {outcome.passed_over}.")
-    end(own, wish, choice, progress, f"The last transaction is from {outcome.end}", refused)
+    end(own, request, choice, progress, f"The last transaction is from {outcome.end}", refused)

@@ -129,7 +129,7 @@ def parse_typed(text: str, now: float) -> float:
                     "is no time. Give one such as '2026-12-24 18:00:00' in UTC, '2026-12-24 19:00 Europe/Berlin', '10m ago' or latest")
 
 
-def parse_wish(text: str) -> float:
+def parse_restore(text: str) -> float:
     """The value of RESTORE."""
     return _seconds(text, f"RESTORE={text}", "is not allowed: latest is, or a time such as 2026-12-24 18:00:00")
 

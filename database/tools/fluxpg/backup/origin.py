@@ -13,13 +13,14 @@ from .errors import Busy, Failed
 from .settings import DATA, RESTORED
 
 FILE = "restored-origin.json"
+KEYS = ("name", "timeline", "reached", "wish")  # of the fields of Origin in that file
 
 
 class Origin(NamedTuple):
     name: str = ""  # random; empty: this is the database's first cluster, or 0.2.0 has restored it
     timeline: int = 0  # the first of its own
     reached: float = 0  # the time of the last commit that it has got from the store
-    wish: str = ""  # see Settings.wish
+    restore_point: str = ""  # see Settings.restore_point
 
 
 class Upgrade(NamedTuple):
@@ -61,12 +62,13 @@ def stanza() -> str:
 
 def read() -> Origin:
     with contextlib.suppress(OSError, ValueError, TypeError):
-        return Origin(**{name: value for name, value in json.loads((DATA / FILE).read_text()).items() if name in Origin._fields})
+        stored = json.loads((DATA / FILE).read_text())
+        return Origin(**{field: stored[key] for field, key in zip(Origin._fields, KEYS, strict=True) if key in stored})
     return Origin("unknown" if (DATA / FILE).exists() else "")
 
 
 def write(data: Path, origin: Origin) -> None:
-    (data / FILE).write_text(json.dumps(origin._asdict()))
+    (data / FILE).write_text(json.dumps(dict(zip(KEYS, origin, strict=True))))
 
 
 def database() -> int:

@@ -83,8 +83,8 @@ def _choose(own: Settings) -> tuple[str, float, str]:
     if not own.target:
         return SOURCE, LATEST, ""
     remark = ""
-    if (found := writer.read_claim(CONF)) and (wish := claim.noted_as(found, own.wish)):
-        if not _reads_another_store() or _has_gone_on(found, wish):
+    if (found := writer.read_claim(CONF)) and (restore_point := claim.noted_as(found, own.restore_point)):
+        if not _reads_another_store() or _has_gone_on(found, restore_point):
             return CONF, LATEST, (f"that is the latest state, because RESTORE={own.restore} was used before. To go back again, restore "
                                   "with a time that differs by a fraction of a second")
         remark = "the cluster that was restored to this time before has made no backup, so its writes are lost"
@@ -93,11 +93,11 @@ def _choose(own: Settings) -> tuple[str, float, str]:
     return SOURCE, moment, remark
 
 
-def _has_gone_on(found: claim.Claim, wish: str) -> bool:
+def _has_gone_on(found: claim.Claim, restore_point: str) -> bool:
     last = writer.eras_of(found)[-1].stanza
     if last == eras.UPGRADING:
         return True
-    return claim.has_backup_since(found, wish, (each.timeline for each in store.backups_in(Stanza(CONF, last))))
+    return claim.has_backup_since(found, restore_point, (each.timeline for each in store.backups_in(Stanza(CONF, last))))
 
 
 def _reads_another_store() -> bool:
@@ -136,8 +136,8 @@ def _restore(own: Settings) -> None:
         outside.turn_off(server)
         gap = outside.gap(server, outcome.end)
         timeline = int(server.sql("SELECT timeline_id FROM pg_control_checkpoint()"))
-    wish = own.wish if moment != LATEST else ""
-    origin.write(NEW, origin.Origin(secrets.token_hex(8), timeline, outcome.reached, wish))
+    restore_point = own.restore_point if moment != LATEST else ""
+    origin.write(NEW, origin.Origin(secrets.token_hex(8), timeline, outcome.reached, restore_point))
     end = _describe(outcome, remark)
     (NEW / RESTORED).write_text(f"{time.time()}\n{end}")
     for file, text in ((INCOMPLETE, outcome.missing), (SUBSCRIPTION_GAP, gap)):

@@ -10,12 +10,12 @@ from typing import Any
 
 from ..common.report import Report
 from ..common.text import utc
-from . import drops, kept_settings, origin, peers, postgres, proof, status, upkeep, wal_queue, writer
+from . import drops, kept_settings, origin, peers, postgres, restore_test, status, upkeep, wal_queue, writer
 from .claim import Role
 from .coverage import Coverage
 from .errors import OTHER_CHANGES, Busy, Failed
 from .settings import DATA, HOME, INCOMPLETE, SUBSCRIPTION_GAP, WAL, Settings
-from .tenure import Tenure
+from .ownership import Ownership
 
 LOOK_NOW = HOME / "backup-look"  # a command touches it, so that `status` agrees with its answer
 
@@ -57,7 +57,7 @@ class Primary:
         self.look_at = self.back_up_at = 0.0
         self.pause = AGAIN
         self.unreadable = self.failed = ""
-        self.proof, self.read_proof_at = proof.Proof(), 0.0
+        self.last_test, self.read_test_at = restore_test.Result(), 0.0
         self.chores: futures.Future[None] | None = None
         self.settings_touched = 0
 
@@ -76,13 +76,13 @@ class Primary:
         if not self.look and (time.monotonic() >= self.look_at or touches != self.touches):
             self.touches, self.look_at = touches, time.monotonic() + LOOK_AT_STORE
             self.look = self.threads.submit(upkeep.mend, self.own)
-        kind = self.found and due(self.own, self.found, time.time(), self.proof.damaged_since)
+        kind = self.found and due(self.own, self.found, time.time(), self.last_test.damaged_since)
         if kind and not (self.look or self.backup or self.unreadable) and time.monotonic() >= self.back_up_at:
             self.backup = self.threads.submit(upkeep.back_up, self.own, kind, nice=True)
 
     def do_chores(self) -> None:
-        if time.monotonic() >= self.read_proof_at:
-            self.proof, self.read_proof_at = proof.read(self.own) or self.proof, time.monotonic() + AGAIN
+        if time.monotonic() >= self.read_test_at:
+            self.last_test, self.read_test_at = restore_test.read(self.own) or self.last_test, time.monotonic() + AGAIN
         if self.found and (not self.chores or self.chores.done()):
             self.chores = self.threads.submit(self._send_notes)
 
@@ -102,7 +102,7 @@ class Primary:
         try:
             self.found, self.given_up, self.unreadable = look.result(), self.touches[0], ""
             again = AGAIN if self.found.missing or self.found.resend else LOOK_AT_STORE
-            if not due(self.own, self.found, time.time(), self.proof.damaged_since):
+            if not due(self.own, self.found, time.time(), self.last_test.damaged_since):
                 self.failed, self.pause, self.back_up_at = "", AGAIN, 0.0
         except Busy:  # WAL is being archived, or the store is not ours
             pass
@@ -116,10 +116,10 @@ class Primary:
         said = status.report(status.Facts(now, self.found, postgres.archives_every(self.own),
                                           min(wal_queue.marked(WAL, "ready").values(), default=now), wal_queue.last_error(),
                                           _touched(wal_queue.GIVEN_UP) != self.given_up, self.unreadable, self.failed))
-        remark, problems = proof.lines(self.proof, self.own, now)
+        remark, problems = restore_test.lines(self.last_test, self.own, now)
         figures: dict[str, float] = {**said.figures, "interval": min(self.own.every, self.own.full_every)}
-        if self.proof.passed_at:
-            figures["verified"] = self.proof.passed_at
+        if self.last_test.passed_at:
+            figures["verified"] = self.last_test.passed_at
         summary = ". ".join(filter(None, (said.summary, "A backup is being made" if self.backup else "", remark)))
         return Report([*said.conditions, *problems], summary, figures=figures, database=str(self.term[0]))
 
@@ -131,9 +131,9 @@ class Primary:
             time.sleep(CYCLE)
 
 
-def of_restore(own: Settings, said: Report, tenure: Tenure) -> Report:
+def of_restore(own: Settings, said: Report, ownership: Ownership) -> Report:
     """Adds where this database came from."""
-    first, problems = said.summary, [*said.conditions, *filter(None, [tenure.outside()])]
+    first, problems = said.summary, [*said.conditions, *filter(None, [ownership.outside()])]
     at, end = origin.restored()
     if own.restore_problem:
         # A corrected time may differ from the one that was used. After a loss of the volumes, the cluster would then go back to it.
@@ -161,12 +161,12 @@ def of_other_store(role: Role, error: str) -> Report:
     return Report([peers.failure("store", f"backups: {error}")] if error and role == Role.WAITS else [], writer.SENTENCES[role])
 
 
-class Prover:
-    """A standby runs the proof when it is due. The primary does so only if none has for a day, or if it is alone."""
+class RestoreTester:
+    """A standby runs the restore test when it is due. The primary does so only if none has for a day, or if it is alone."""
 
     def __init__(self, own: Settings) -> None:
         self.own, self.ask_at = own, 0.0
-        self.known = (0.0, 0.0)  # the times of the upgrade and of the oldest backup. A change can make the proof due
+        self.known = (0.0, 0.0)  # the times of the upgrade and of the oldest backup. A change can make the restore test due
         self.process: subprocess.Popen[bytes] | None = None
 
     def step(self, told: peers.Told, is_primary: bool) -> None:
@@ -181,7 +181,7 @@ class Prover:
         is_overdue = time.time() - figures.get("verified", figures["oldest"]) > self.own.verify_every + 86400
         if is_primary and not is_overdue and postgres.sql(self.own, "SELECT 1 FROM pg_stat_replication LIMIT 1"):
             return
-        if proof.begin(self.own, figures):
+        if restore_test.begin(self.own, figures):
             self.process = subprocess.Popen(["/usr/local/bin/backup", "prove"])
 
 
@@ -202,16 +202,16 @@ def run(own: Settings) -> None:
         signal.pause()
     primary: Primary | None = None
     told: peers.Told | None = None
-    tenure, prover = Tenure(own), Prover(own)
-    threading.Thread(target=tenure.run, daemon=True).start()
+    ownership, tester = Ownership(own), RestoreTester(own)
+    threading.Thread(target=ownership.run, daemon=True).start()
     while True:
         try:
             current = postgres.current_segment(own)
-            tenure.follow(current is not None)
-            if current and tenure.role not in (None, Role.WRITES):
+            ownership.follow(current is not None)
+            if current and ownership.role not in (None, Role.WRITES):
                 primary = None
-                told = peers.tell_all(own, of_restore(own, of_other_store(tenure.role or Role.WAITS, tenure.error), tenure))
-                time.sleep(CYCLE / 3 if tenure.role == Role.WAITS else CYCLE)
+                told = peers.tell_all(own, of_restore(own, of_other_store(ownership.role or Role.WAITS, ownership.error), ownership))
+                time.sleep(CYCLE / 3 if ownership.role == Role.WAITS else CYCLE)
                 continue
             if current:
                 term = (origin.database(), current.timeline)
@@ -221,13 +221,13 @@ def run(own: Settings) -> None:
                     primary = Primary(own, term)
                 primary.step()
                 primary.do_chores()
-                told = peers.tell_all(own, of_restore(own, primary.report(), tenure))
-                prover.step(told, is_primary=True)
+                told = peers.tell_all(own, of_restore(own, primary.report(), ownership))
+                tester.step(told, is_primary=True)
                 primary.sleep()
                 continue
             if told := peers.last_told(own) or told:
                 peers.tell(repeated(told, time.time()))
-                prover.step(told, is_primary=False)
+                tester.step(told, is_primary=False)
         except (Failed, OSError) as error:  # PostgreSQL has just stopped
             print(error, flush=True)
         time.sleep(CYCLE)

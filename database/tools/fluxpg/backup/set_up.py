@@ -120,10 +120,10 @@ def read_options(options):
         if not given:
             raise Failed(f"{variable(name)} is not allowed: a number with min, h or d is needed, such as 12h")
         own[name] = int(given[1]) * {"min": 60, "h": 3600, "d": 86400}[given[2]]
-    wish = os.environ.get("RESTORE") or "latest"
-    if wish != "latest":
+    restore = os.environ.get("RESTORE") or "latest"
+    if restore != "latest":
         try:
-            own["target"] = moments.exact(moments.parse_wish(wish))
+            own["target"] = moments.exact(moments.parse_restore(restore))
         except Failed as error:  # a cluster that has its database must go on with its backups
             own["restore-problem"] = str(error)
     own["retention"] = retention(options, own["full-every"])

@@ -48,7 +48,7 @@ class Settings(NamedTuple):
     restore_problem: str = ""  # why RESTORE is wrong
 
     @property
-    def wish(self) -> str:
+    def restore_point(self) -> str:
         """Names a restore to a time, however that was written."""
         return self.target and f"{self.target} {self.restore_from}".strip()
 

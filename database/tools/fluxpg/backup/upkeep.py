@@ -6,7 +6,7 @@ from pathlib import Path
 
 from ..common import majors
 from ..common.wal import SEGMENT_NAME, SEGMENT_SIZE, Lineage, Segment, history_name, parse_history
-from . import drops, eras, origin, pgbackrest, postgres, proof, store, wal_queue, writer
+from . import drops, eras, origin, pgbackrest, postgres, restore_test, store, wal_queue, writer
 from .coverage import Coverage, Local, coverage
 from .errors import OTHER_DATABASE, Failed
 from .expiry import Expiry, expiry
@@ -48,14 +48,14 @@ def back_up(own: Settings, kind: str, nice: bool = False) -> None:
 
 
 def expire(own: Settings) -> None:
-    claim, proved = writer.read_claim(), proof.read(own)
-    if not claim or claim.cluster != origin.cluster() or not proved or proved.error:
+    claim, tested = writer.read_claim(), restore_test.read(own)
+    if not claim or claim.cluster != origin.cluster() or not tested or tested.error:
         return
     stanza = pgbackrest.own_stanza()
     going = expiry(store.read(stanza), own.retention, time.time(), max(claim.taken_at, origin.restored()[0]))
     _delete(stanza, going)
     known = writer.eras_of(claim)
-    is_proved = known[-1].stanza == stanza.name and proved.passed_at > known[-1].since
+    is_proved = known[-1].stanza == stanza.name and tested.passed_at > known[-1].since
     ends = {name: periods[-1][1] for name, periods in eras.periods(known).items() if name != stanza.name}
     if going.counted and is_proved:
         for name, end in ends.items():

@@ -21,16 +21,16 @@ def source_of_environment() -> str:
 
 def major_of_new_cluster() -> int:
     """Other images leave values in POSTGRES_VERSION such as 14 or `latest`, which count for nothing."""
-    wished = os.environ.get("POSTGRES_VERSION", "").strip().partition(".")[0]
-    if re.fullmatch("[0-9]{2}", wished) and int(wished) > majors.carried()[-1]:
-        raise Failed(f"POSTGRES_VERSION is {wished}, which this image lacks: use an image that has it, or remove that variable")
-    return int(wished if wished in map(str, majors.carried()) else os.environ["PG_MAJOR"])
+    wanted = os.environ.get("POSTGRES_VERSION", "").strip().partition(".")[0]
+    if re.fullmatch("[0-9]{2}", wanted) and int(wanted) > majors.carried()[-1]:
+        raise Failed(f"POSTGRES_VERSION is {wanted}, which this image lacks: use an image that has it, or remove that variable")
+    return int(wanted if wanted in map(str, majors.carried()) else os.environ["PG_MAJOR"])
 
 
-def _wish(origin: Address) -> importing.Wish:
+def _request(origin: Address) -> importing.Request:
     user, options = os.environ.get("POSTGRES_USER", ""), initdb_options(os.environ.get("POSTGRES_INITDB_ARGS", ""))
     parts = (part.partition("=") for part in re.split(r",\s*(?=[\w.]+\s*=)", os.environ.get("POSTGRES_SETTINGS", "")))
-    return importing.Wish(origin, "", user or "postgres", os.environ.get("POSTGRES_DB") or user, False, options.chosen, options.words,
+    return importing.Request(origin, "", user or "postgres", os.environ.get("POSTGRES_DB") or user, False, options.chosen, options.words,
                           {name.strip().lower(): value.strip().strip("'\"") for name, _, value in parts if value})
 
 
@@ -43,34 +43,34 @@ def _of_following(session: Session, origin: Address) -> list[str]:
     return found
 
 
-def _of_passwords(session: Session, wish: importing.Wish) -> list[str]:
+def _of_passwords(session: Session, request: importing.Request) -> list[str]:
     """This cluster accepts no MD5 hash. POSTGRES_USER and `postgres` get their passwords from variables."""
     hashes = session.pairs("SELECT rolname, rolpassword FROM pg_authid WHERE rolcanlogin AND starts_with(rolpassword, 'md5') ORDER BY 1")
     lost = [role for role, stored in hashes.items()
-            if role != wish.user and not is_reserved(role) and not is_md5_of(stored, role, wish.address.password)]
+            if role != request.user and not is_reserved(role) and not is_md5_of(stored, role, request.address.password)]
     said = [f"These roles lose their logins, because their passwords are in the old form MD5: {', '.join(lost)}. To keep a login, run "
             "`SET password_encryption = 'scram-sha-256'; ALTER ROLE ... PASSWORD '...'` in the source before the import, with the same "
             "password. Or run that here afterwards, or give one of the roles as POSTGRES_USER and POSTGRES_PASSWORD."] * bool(lost)
     password = os.environ.get("POSTGRES_PASSWORD")
-    if password and wish.user != "postgres" and wish.user in hashes and not is_md5_of(hashes[wish.user], wish.user, password):
-        said.append(f"POSTGRES_PASSWORD is not the password that {wish.user} has in the source, so its clients will need the new one.")
+    if password and request.user != "postgres" and request.user in hashes and not is_md5_of(hashes[request.user], request.user, password):
+        said.append(f"POSTGRES_PASSWORD is not the password that {request.user} has in the source, so its clients will need the new one.")
     return said
 
 
 def check(url: str, follows: bool) -> int:
-    wish, major = _wish(address(url)), major_of_new_cluster()
-    with open_source(wish.address) as session:
+    request, major = _request(address(url)), major_of_new_cluster()
+    with open_source(request.address) as session:
         found, notes = source.examine(session), []
-        print(f"{wish.address.place}: PostgreSQL {found.major}, {megabytes(found.size)} in {len(session.column(catalog.TABLES))} tables. "
+        print(f"{request.address.place}: PostgreSQL {found.major}, {megabytes(found.size)} in {len(session.column(catalog.TABLES))} tables. "
               f"Each node needs {megabytes(found.size * 4 // 3)} free.")
         print(f"Encoding {found.encoding}, locale {found.row['datcollate']}, extensions: {some(found.extensions)}.", flush=True)
-        of_following = _of_following(session, wish.address)
+        of_following = _of_following(session, request.address)
         reads_passwords, keeps_all = session.rows("SELECT has_table_privilege('pg_authid', 'SELECT'), "
                                                   "current_setting('max_slot_wal_keep_size') = '-1'")[0]
-        warnings = (_of_passwords(session, wish) if reads_passwords else []) + source.patroni_warnings(session, found.name)
-        if not (of_import := source.wrong_database(session, wish.address) + source.obstacles(session, found, major, wish.initdb)):
+        warnings = (_of_passwords(session, request) if reads_passwords else []) + source.patroni_warnings(session, found.name)
+        if not (of_import := source.wrong_database(session, request.address) + source.obstacles(session, found, major, request.initdb)):
             try:
-                notes = importing.rehearse(majors.programs(major), Path("/var/tmp"), session, found, wish, lambda _: None)
+                notes = importing.rehearse(majors.programs(major), Path("/var/tmp"), session, found, request, lambda _: None)
                 print("The schema, the roles and some rows were imported into a scratch server.")
             except (Failed, psycopg2.Error) as error:
                 of_import.append(first_error(str(error), 700))

@@ -139,11 +139,11 @@ def remove_leftovers(url: str) -> None:
 
 
 def cancel_copy(node: Node) -> None:
-    if not node.wish.get("import_from") or (node.data / "PG_VERSION").exists():
+    if not node.variables.get("import_from") or (node.data / "PG_VERSION").exists():
         raise Failed("There is no import to cancel")
     node.cancel_copy()
     print("The import is cancelled. The cluster stays without a database until you change IMPORT_FROM or IMPORT_FOLLOW.", flush=True)
-    with open_source(address(node.wish["import_from"])) as origin:
+    with open_source(address(node.variables["import_from"])) as origin:
         own, end = publisher.prefix(origin, node.app), time.monotonic() + COPY_ENDS_WITHIN
         while not publisher.take_turn(origin, own) and time.monotonic() < end:  # the copy may be just about to make its slot
             leftovers.remove(origin, own)
@@ -162,11 +162,11 @@ def _run(verb: str, options: set[str], url: str) -> int:
     imported = record.read(node.data)
     if not imported and verb == "cancel":
         cancel_copy(node)
-    elif verb == "retry" and node.wish.get("import_from") and not (node.data / "PG_VERSION").exists():
+    elif verb == "retry" and node.variables.get("import_from") and not (node.data / "PG_VERSION").exists():
         setback.lift(node)
         print("The import is tried again. `fluxpgctl status` shows its progress.")
     elif not imported:
-        raise Failed("This node has no imported database yet" if node.wish.get("import_from") and not (node.data / "PG_VERSION").exists()
+        raise Failed("This node has no imported database yet" if node.variables.get("import_from") and not (node.data / "PG_VERSION").exists()
                      else "This database was not imported, or by a release without a report")
     elif verb == "look":
         print(json.dumps(following.look(node, imported).fields()))

@@ -26,21 +26,21 @@ def require_equal_rights(source: Session, target: Session, notes: list[str]) -> 
 
 
 def _prove_rows(pair: Pair, follows: bool, notes: list[str]) -> str:
-    proof = rows.Proof()
-    differing = proof.compare(pair, found := tables.described(pair.origin))
+    compared = rows.ComparedRows()
+    differing = compared.compare(pair, found := tables.described(pair.origin))
     rewritten = set(pair.origin.column(REWRITTEN))
-    unknown = [table for table in found if table.oid in rewritten and not proof.rows[table.name]]
+    unknown = [table for table in found if table.oid in rewritten and not compared.rows[table.name]]
     if unknown and not follows:
         raise Failed(f"the source's tables have changed while they were copied: {some([table.name for table in unknown])}. Stop its "
                      "application")
     for table in (differing := [table for table in differing if table not in unknown]):
         with pair.target.transaction(), checks.suspended(pair.target):
             rows.copy_all(pair, table)
-    proof.compare(pair, differing)
-    proof.keep_only([table for table in found if table not in unknown])
-    notes += proof.notes() + [Missing("Not compared at the copy, because the source has truncated or rewritten them meanwhile: "
+    compared.compare(pair, differing)
+    compared.keep_only([table for table in found if table not in unknown])
+    notes += compared.notes() + [Missing("Not compared at the copy, because the source has truncated or rewritten them meanwhile: "
                                       f"{some([table.name for table in unknown])}.")] * bool(unknown)
-    return proof.sentence()
+    return compared.sentence()
 
 
 def compare(origin: Session, target: Session, follows: bool, notes: list[str]) -> str:

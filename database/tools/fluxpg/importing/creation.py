@@ -52,14 +52,14 @@ def keep_locale_settings(data: Path) -> None:
 def undo_earlier_attempts(node: Node) -> None:
     """While no attempt runs, a slot would keep the source's WAL for nothing."""
     with contextlib.suppress(Failed):
-        leftovers.Journal(node.app).try_to_undo(address(node.wish["import_from"]))
+        leftovers.Journal(node.app).try_to_undo(address(node.variables["import_from"]))
 
 
 def import_database(server: Server, node: Node, options: InitdbOptions, reporter: Reporter) -> None:
-    if node.wish["fault"]:
-        raise Failed(node.wish["fault"])
-    wish = importing.Wish(address(node.wish["import_from"]), node.app, node.user, node.wish["database"] or node.wish["user"],
-                          node.wish.get("follow") == "on", options.chosen, options.words, node.parameters())
+    if node.variables["fault"]:
+        raise Failed(node.variables["fault"])
+    request = importing.Request(address(node.variables["import_from"]), node.app, node.user, node.variables["database"] or node.variables["user"],
+                          node.variables.get("follow") == "on", options.chosen, options.words, node.parameters())
 
     def stop_if_cancelled() -> None:
         if node.copy_is_cancelled():
@@ -67,16 +67,16 @@ def import_database(server: Server, node: Node, options: InitdbOptions, reporter
 
     def tell(progress: str) -> None:
         stop_if_cancelled()
-        reporter.said = Report(progress=f"importing {wish.address.place}: {progress}")
+        reporter.said = Report(progress=f"importing {request.address.place}: {progress}")
 
     if node.copy_is_cancelled():
         undo_earlier_attempts(node)
     stop_if_cancelled()
-    with server.running({"config_file": node.patroni["postgresql"]["custom_conf"], **wish.server_settings()}):
-        imported = importing.run(server, wish, tell)
+    with server.running({"config_file": node.patroni["postgresql"]["custom_conf"], **request.server_settings()}):
+        imported = importing.run(server, request, tell)
         if imported.slot:
             with server.session(imported.database) as target:
-                following.subscribe(target, imported, conninfo(wish.address))
+                following.subscribe(target, imported, conninfo(request.address))
         record.write(server.data, imported)
     print(f"IMPORT_FROM: {imported.place} is now the database {imported.database}", *imported.notes, sep="\n", flush=True)
 
@@ -84,7 +84,7 @@ def import_database(server: Server, node: Node, options: InitdbOptions, reporter
 def await_person(node: Node, reporter: Reporter) -> bool:
     """Returns whether it has waited. No other node tries meanwhile."""
     waited = 0  # seconds
-    while node.wish["import_from"] and (error := setback.standing(node)):
+    while node.variables["import_from"] and (error := setback.standing(node)):
         text = f"there is no database, because IMPORT_FROM failed: {error}. Remove the cause, then run `fluxpgctl import retry`"
         reporter.said = Report([Condition("creation-failed", "", text)])
         if not waited:
@@ -104,12 +104,12 @@ def main(arguments: list[str]) -> int:
     began = time.monotonic()
     server = Server(node.programs, Path(arguments[-1]))
     server.data.mkdir(0o700)  # fails if it exists, so only this program's own files are deleted below
-    variable = "POSTGRES_INITDB_ARGS" if node.wish["initdb_args"] else "IMPORT_FROM"
+    variable = "POSTGRES_INITDB_ARGS" if node.variables["initdb_args"] else "IMPORT_FROM"
     try:
-        options = initdb_options(node.wish["initdb_args"])
+        options = initdb_options(node.variables["initdb_args"])
         server.initdb(*arguments[:-1], *options.words, "--no-sync")
         keep_locale_settings(server.data)
-        if node.wish["import_from"]:
+        if node.variables["import_from"]:
             variable = "IMPORT_FROM"
             import_database(server, node, options, reporter)
         server.initdb("--sync-only")

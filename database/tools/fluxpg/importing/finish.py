@@ -51,7 +51,7 @@ def _require_quiet(work: Rounds) -> int:
 def _changes(work: Rounds) -> list[str]:
     refreshed = sorted(work.refreshed - work.view_errors.keys())
     return work.notes + [sentence for sentence, applies in (
-        (f"Copied at the finish, because their rows differed: {some(sorted(work.proof.copied))}.", work.proof.copied),
+        (f"Copied at the finish, because their rows differed: {some(sorted(work.compared.copied))}.", work.compared.copied),
         (f"{work.changed_objects} large objects had changed, and were copied at the finish.", work.changed_objects),
         (f"Computed again at the finish, because they differed from the source's: {some(refreshed)}.", refreshed)) if applies]
 
@@ -63,12 +63,12 @@ def _keep(target: Session, notes: list[str]) -> None:
 
 
 def _outcome(work: Rounds, sequence_count: int, position: str) -> Progress:
-    checked = (f"Equal to the source at the finish: {work.proof.sentence()} at one position of its WAL, {work.objects:,} large objects "
+    checked = (f"Equal to the source at the finish: {work.compared.sentence()} at one position of its WAL, {work.objects:,} large objects "
                f"by their checksums, and {sequence_count:,} sequences by their values. {work.by_key:,} rows that changed meanwhile were "
                "copied by their keys. A dump of the source's schema, with owners and rights, equals what was restored here. The source "
                f"had no later write up to {position}. Not compared: the tables of extensions, the passwords and settings of roles, the "
                "settings of the database, and changes that were made to the schema here.")
-    return Progress("finished", False, _changes(work) + work.proof.notes() + list(map(Missing, views.notes(work.view_errors)))
+    return Progress("finished", False, _changes(work) + work.compared.notes() + list(map(Missing, views.notes(work.view_errors)))
                     + clients.notes(work.origin), checked)
 
 

@@ -194,14 +194,14 @@ def _close(node: Node, target: Session, imported: Record, now: Progress) -> bool
             clean_up(node, target, imported)
     except (Failed, psycopg2.Error) as error:
         if now.state == "opened":
-            return not node.wish.get("import_from")
+            return not node.variables.get("import_from")
         raise Failed(f"its slot and publication {imported.slot} are not removed yet, and keep its WAL: {first_error(str(error))}") from None
     return True
 
 
 def _warnings(node: Node, session: Session, imported: Record) -> list[Condition]:
     """Of an import that has ended."""
-    is_changed = bool(imported.notes + record.progress(session).notes and node.wish.get("import_from"))
+    is_changed = bool(imported.notes + record.progress(session).notes and node.variables.get("import_from"))
     return incomplete.conditions(session, imported) + [CHANGED] * is_changed
 
 

@@ -40,7 +40,7 @@ CHANGED = {
 }
 
 
-class Wish(NamedTuple):
+class Request(NamedTuple):
     address: Address
     app: str
     user: str
@@ -55,80 +55,80 @@ class Wish(NamedTuple):
                 if "." in name or name in ("shared_preload_libraries", "max_locks_per_transaction", "max_connections")}
 
 
-def _obstacles(server: Server, origin: Session, found: source.Source, wish: Wish) -> list[str]:
+def _obstacles(server: Server, origin: Session, found: source.Source, request: Request) -> list[str]:
     """Those that the catalogs show, which costs the source little."""
-    said = source.obstacles(origin, found, server.major, wish.initdb)
-    said += publisher.obstacles(origin, publisher.prefix(origin, wish.app)) if wish.follows else []
+    said = source.obstacles(origin, found, server.major, request.initdb)
+    said += publisher.obstacles(origin, publisher.prefix(origin, request.app)) if request.follows else []
     needed, free = found.size * 4 // 3, shutil.disk_usage(server.data).free
     if needed > free:
         said.append(f"the source is too large for the disk: including WAL it needs {megabytes(needed)}, and {megabytes(free)} are free")
-    return said + source.wrong_database(origin, wish.address)
+    return said + source.wrong_database(origin, request.address)
 
 
-def rehearse(programs: Path, place: Path, origin: Session, found: source.Source, wish: Wish, tell: Tell) -> list[str]:
+def rehearse(programs: Path, place: Path, origin: Session, found: source.Source, request: Request, tell: Tell) -> list[str]:
     """Imports the whole schema and a few rows into a scratch server within `place`. Returns the notes."""
     with tempfile.TemporaryDirectory(dir=place) as data, tempfile.TemporaryDirectory() as folder:
         server = Server(programs, Path(data), Path(folder))
-        server.initdb("--username=postgres", "--no-sync", "--locale=C.UTF-8", "--encoding=UTF8", *wish.initdb_words)
-        with server.running(wish.server_settings()), origin.transaction():
+        server.initdb("--username=postgres", "--no-sync", "--locale=C.UTF-8", "--encoding=UTF8", *request.initdb_words)
+        with server.running(request.server_settings()), origin.transaction():
             origin.rows("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY")
-            return _copy(server, origin, found, wish, tell, is_rehearsal=True).notes
+            return _copy(server, origin, found, request, tell, is_rehearsal=True).notes
 
 
-def run(server: Server, wish: Wish, tell: Tell) -> record.Record:
+def run(server: Server, request: Request, tell: Tell) -> record.Record:
     """After a failure, it removes what it has made in the source. If it cannot, a later attempt does."""
-    journal = leftovers.Journal(wish.app)
-    with open_source(wish.address) as origin:
+    journal = leftovers.Journal(request.app)
+    with open_source(request.address) as origin:
         found = source.examine(origin)
-        if wish.follows and not origin.value("SELECT pg_is_in_recovery()"):
-            publisher.require_alone(origin, own := publisher.prefix(origin, wish.app))
+        if request.follows and not origin.value("SELECT pg_is_in_recovery()"):
+            publisher.require_alone(origin, own := publisher.prefix(origin, request.app))
             leftovers.remove(origin, own)  # etcd may have lost the journal
         elsewhere = [Missing(f"An earlier attempt may have left the slot {name} in {place}, where it keeps WAL. Run `fluxpgctl import "
-                             "cancel` with the URL of that database.") for name, place in journal.undo(origin, wish.address).items()]
-        if said := _obstacles(server, origin, found, wish):
+                             "cancel` with the URL of that database.") for name, place in journal.undo(origin, request.address).items()]
+        if said := _obstacles(server, origin, found, request):
             raise Failed(said[0])
-        if wish.follows:
-            publisher.require_replication(wish.address)
+        if request.follows:
+            publisher.require_replication(request.address)
             for warning in source.patroni_warnings(origin, found.name):
                 print(f"IMPORT_FROM: {warning}", flush=True)
         try:
             if origin.value(SIZE_OF_ROWS) > REHEARSE_FROM:
-                rehearse(server.programs, server.data, origin, found, wish, lambda _: tell("the schema is tried in a scratch server"))
-            if wish.follows:
-                imported = _copy_with_slot(server, origin, found, wish, tell)
+                rehearse(server.programs, server.data, origin, found, request, lambda _: tell("the schema is tried in a scratch server"))
+            if request.follows:
+                imported = _copy_with_slot(server, origin, found, request, tell)
             else:
                 origin.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
-                imported = _copy(server, origin, found, wish, tell)
+                imported = _copy(server, origin, found, request, tell)
             notes = [*imported.notes, *elsewhere]
             return imported._replace(notes=notes, missing=incomplete.among(notes))
         except (Failed, psycopg2.Error) as error:
             raise Setback(first_error(str(error), 700)) from None
 
 
-def _copy_with_slot(server: Server, origin: Session, found: source.Source, wish: Wish, tell: Tell) -> record.Record:
+def _copy_with_slot(server: Server, origin: Session, found: source.Source, request: Request, tell: Tell) -> record.Record:
     tell("the slot waits for the transactions that run in the source")
-    slot, journal = publisher.new_name(publisher.prefix(origin, wish.app)), leftovers.Journal(wish.app)
-    journal.add(slot, wish.address)
+    slot, journal = publisher.new_name(publisher.prefix(origin, request.app)), leftovers.Journal(request.app)
+    journal.add(slot, request.address)
     try:
         moment = origin.value(catalog.NOW)
-        publisher.begin(origin, wish.address, slot)
-        return _copy(server, origin, found, wish, tell)._replace(
+        publisher.begin(origin, request.address, slot)
+        return _copy(server, origin, found, request, tell)._replace(
             slot=slot, schema=schema.digests(schema.read(server.programs, server.folder / "schema")), is_exact=True, moment=moment,
             memberships=list(map(list, origin.rows(catalog.MEMBERSHIPS))), tables=arrival.versions(origin, slot),
             rewritten=list(origin.pairs(comparison.REWRITTEN).values()))
     except BaseException:
-        with contextlib.suppress(Failed, psycopg2.Error), open_source(wish.address) as again:
+        with contextlib.suppress(Failed, psycopg2.Error), open_source(request.address) as again:
             publisher.remove(again, slot)  # also while etcd does not answer
-            journal.undo(again, wish.address)
+            journal.undo(again, request.address)
         raise
 
 
-def _create_database(server: Server, roles: Roles, found: source.Source, wish: Wish) -> str:
-    database = wish.database or found.name
+def _create_database(server: Server, roles: Roles, found: source.Source, request: Request) -> str:
+    database = request.database or found.name
     with server.session("template1") as session:
         roles.create(session)
         session.rows(f"DROP DATABASE IF EXISTS {identifier(database)}")  # initdb's empty `postgres`
-        options = " ".join(f"{name} {literal(value)}" for name, value in found.locale(wish.initdb).items())
+        options = " ".join(f"{name} {literal(value)}" for name, value in found.locale(request.initdb).items())
         try:
             session.rows(f"CREATE DATABASE {identifier(database)} OWNER {identifier(found.owner)} TEMPLATE template0 {options}")
         except psycopg2.ProgrammingError as error:
@@ -137,24 +137,24 @@ def _create_database(server: Server, roles: Roles, found: source.Source, wish: W
     return database
 
 
-def _copy(server: Server, origin: Session, found: source.Source, wish: Wish, tell: Tell, is_rehearsal: bool = False) -> record.Record:
-    left_out = {"Other databases are left out": source.left_out_databases(origin, wish.address)}
+def _copy(server: Server, origin: Session, found: source.Source, request: Request, tell: Tell, is_rehearsal: bool = False) -> record.Record:
+    left_out = {"Other databases are left out": source.left_out_databases(origin, request.address)}
     left_out |= {sentence: origin.column(query) for sentence, query in LEFT_OUT.items()}
     notes: list[str] = [Missing(f"{sentence}: {', '.join(names)}.") for sentence, names in left_out.items() if names]
     notes += [f"{sentence}: {some(names)}." for sentence, query in CHANGED.items() if (names := origin.column(query))]
-    if wish.follows and (names := origin.column("SELECT unnest(extconfig)::regclass::text FROM pg_extension ORDER BY 1")):
+    if request.follows and (names := origin.column("SELECT unnest(extconfig)::regclass::text FROM pg_extension ORDER BY 1")):
         notes.append(Missing(f"These belong to extensions, so they are not replicated, and stay as they were at the copy: {some(names)}."))
-    roles, settings = Roles(origin, found.owner, wish.user, notes, wish.address.password), Settings(origin, notes)
-    database, checked = _create_database(server, roles, found, wish), ""
+    roles, settings = Roles(origin, found.owner, request.user, notes, request.address.password), Settings(origin, notes)
+    database, checked = _create_database(server, roles, found, request), ""
     pins = pinning.needed(origin, settings.search_path())
     notes += [f"The function {name} now has SET search_path = {path}, because a table or index calls it." for name, path in pins.values()]
     with server.session(database, roles.bootstrap) as target:
-        transfer = Transfer(server, origin, target, wish.address, roles,
+        transfer = Transfer(server, origin, target, request.address, roles,
                             lambda size: tell(f"{megabytes(size)} of about {megabytes(found.size)}"))
         transfer.before_rows(pins)
         if not is_rehearsal:
             transfer.rows()
-            lookups.create(target, origin.column(catalog.KEYLESS) if wish.follows else [])
+            lookups.create(target, origin.column(catalog.KEYLESS) if request.follows else [])
         transfer.after_rows()
         publisher.remove(target, publisher.PREFIX)
         if not origin.value("SELECT to_regnamespace('public')"):
@@ -165,9 +165,9 @@ def _copy(server: Server, origin: Session, found: source.Source, wish: Wish, tel
             comparison.require_equal_rights(origin, target, notes)
         else:
             tell("all is copied, and is compared with the source")
-            checked = comparison.compare(origin, target, wish.follows, notes)
+            checked = comparison.compare(origin, target, request.follows, notes)
         roles.rename(target)
-        settings.apply(target, roles.names, list(wish.settings), list(wish.initdb))
+        settings.apply(target, roles.names, list(request.settings), list(request.initdb))
         if database == "postgres":  # Patroni depends on it
             owner = identifier(roles.names.here(found.owner))
             target.rows(f"ALTER DATABASE postgres OWNER TO postgres; GRANT ALL ON DATABASE postgres TO {owner}")
@@ -175,7 +175,7 @@ def _copy(server: Server, origin: Session, found: source.Source, wish: Wish, tel
     tell("all is copied, statistics are collected")
     with server.session(database) as target:
         notes += map(Missing, _compute(target, set(origin.column(catalog.FILLED_VIEWS)), is_rehearsal))
-    return record.Record(wish.address.place, database, checked, notes, roles.names.renamed)
+    return record.Record(request.address.place, database, checked, notes, roles.names.renamed)
 
 
 def _compute(target: Session, filled: set[str], is_rehearsal: bool) -> list[str]:

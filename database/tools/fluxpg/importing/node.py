@@ -42,10 +42,10 @@ class Node:
         self.patroni = cluster.patroni()
         if not self.patroni:
             raise Failed("Run this in a node that has joined its cluster")
-        self.app, self.wish = self.patroni["scope"], self.patroni.get("fluxpg", {})
+        self.app, self.variables = self.patroni["scope"], self.patroni.get("fluxpg", {})
         self.data = Path(self.patroni["postgresql"]["data_dir"])
         self.programs = majors.programs_for(self.data, Path(self.patroni["postgresql"]["bin_dir"]))
-        self.user: str = self.wish.get("user") or "postgres"
+        self.user: str = self.variables.get("user") or "postgres"
         self.port: str = self.patroni["postgresql"]["listen"].rpartition(":")[2]
 
     def session(self, database: str) -> Session:
@@ -62,8 +62,8 @@ class Node:
 
     def source(self, target: Session) -> Address:
         """The subscription remembers it if IMPORT_FROM was removed."""
-        if self.wish.get("import_from"):
-            return address(self.wish["import_from"])
+        if self.variables.get("import_from"):
+            return address(self.variables["import_from"])
         text = target.value("SELECT subconninfo FROM pg_subscription WHERE subname = %s", record.SUBSCRIPTION)
         stored = psycopg2.extensions.parse_dsn(text or "")
         if not stored:
@@ -74,8 +74,8 @@ class Node:
 
     def _cancellation(self) -> tuple[str, str]:
         """It holds until IMPORT_FROM or IMPORT_FOLLOW changes."""
-        wish = address(self.wish["import_from"]).url + self.wish.get("follow", "")
-        return f"/fluxpg/{self.app}/import-cancelled", hashlib.sha256(wish.encode()).hexdigest()[:16]
+        source = address(self.variables["import_from"]).url + self.variables.get("follow", "")
+        return f"/fluxpg/{self.app}/import-cancelled", hashlib.sha256(source.encode()).hexdigest()[:16]
 
     def cancel_copy(self) -> None:
         if not cluster.put(*self._cancellation()):

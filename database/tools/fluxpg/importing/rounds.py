@@ -33,7 +33,7 @@ class Rounds:
         self.origin, self.target, self.imported = pair.origin, pair.target, schema.imported
         self.writers = self.origin.pairs(WRITERS)
         self.versions: dict[str, str] = {}
-        self.proof = rows.Proof()
+        self.compared = rows.ComparedRows()
         self.by_key = self.objects = self.changed_objects = 0
         self.refreshed: set[str] = set()
         self.view_errors: dict[str, psycopg2.Error] = {}
@@ -83,14 +83,14 @@ class Rounds:
         for piece in self._in_pieces([table for table in found if table.oid in changes.tables]):
             with self.target.transaction(), checks.suspended(self.target):
                 stale = stale | {table.name for table in piece if not self._copy_by_key(table, changes)}
-        differing = self.proof.compare(self.pair, [table for table in found if table.name in stale])
+        differing = self.compared.compare(self.pair, [table for table in found if table.name in stale])
         for piece in self._in_pieces(differing):
             with self.target.transaction(), checks.suspended(self.target):
                 for table in piece:
                     rows.copy_all(self.pair, table)
-        self.proof.compare(self.pair, differing)
-        self.proof.copied |= {table.name for table in differing}
-        self.proof.keep_only(found)
+        self.compared.compare(self.pair, differing)
+        self.compared.copied |= {table.name for table in differing}
+        self.compared.keep_only(found)
         return stale
 
     @contextlib.contextmanager

@@ -110,7 +110,7 @@ def copy_by_key(pair: Pair, table: Table, key: Key, values: Collection[Sequence[
     return True
 
 
-class Proof:
+class ComparedRows:
     """What the checksums have shown."""
 
     def __init__(self) -> None:

@@ -19,15 +19,15 @@ def _key(node: Node) -> str:
     return f"/fluxpg/{node.app}/import-setback"
 
 
-def _wish(node: Node) -> str:
+def _digest(node: Node) -> str:
     """Other variables begin anew. The password is among them, so the digest is a slow one."""
-    return hashlib.pbkdf2_hmac("sha256", json.dumps(node.wish, sort_keys=True).encode(), node.app.encode(), 20000).hex()[:16]
+    return hashlib.pbkdf2_hmac("sha256", json.dumps(node.variables, sort_keys=True).encode(), node.app.encode(), 20000).hex()[:16]
 
 
 def _stored(node: Node) -> tuple[int, str]:
     with contextlib.suppress(ValueError, TypeError):
-        wish, tries, text = json.loads(cluster.get(_key(node)) or "")
-        if wish == _wish(node):
+        digest, tries, text = json.loads(cluster.get(_key(node)) or "")
+        if digest == _digest(node):
             return int(tries), str(text)
     return 0, ""
 
@@ -39,7 +39,7 @@ def standing(node: Node) -> str:
 
 
 def count(node: Node, text: str) -> None:
-    cluster.put(_key(node), json.dumps([_wish(node), _stored(node)[0] + 1 if may_pass(text) else MOST_TRIES, text]))
+    cluster.put(_key(node), json.dumps([_digest(node), _stored(node)[0] + 1 if may_pass(text) else MOST_TRIES, text]))
 
 
 def lift(node: Node) -> None:

@@ -15,8 +15,8 @@ OPTIONS = r"-c role=none -c event_triggers=off -c default_transaction_isolation=
 # PostgreSQL sees only from which address HAProxy connects.
 SESSIONS = f"""
 SELECT pid, usename AS user, datname AS database, application_name AS application, state,
-       CASE host(client_addr) WHEN '{contract.FROM_POOLS}' THEN 'pool' WHEN '{contract.FROM_STRANGERS}' THEN 'untrusted'
-            WHEN '{contract.FROM_STRANGERS_OF_NODES}' THEN 'untrusted'
+       CASE host(client_addr) WHEN '{contract.FROM_POOLS}' THEN 'pool' WHEN '{contract.FROM_UNTRUSTED}' THEN 'untrusted'
+            WHEN '{contract.FROM_UNTRUSTED_OF_NODES}' THEN 'untrusted'
             ELSE CASE WHEN client_addr IS NULL THEN 'socket' ELSE 'direct' END END AS way,
        round(extract(epoch FROM now() - coalesce(xact_start, state_change)), 1) AS seconds,
        wait_event_type || ': ' || wait_event AS waits_for,

@@ -69,50 +69,50 @@ def _give_folders_to_postgres(data: Path) -> None:
             os.lchown(data / name, user.pw_uid, user.pw_gid)
 
 
-def _carry_out(wish: argparse.Namespace) -> report.Report:
-    _give_folders_to_postgres(wish.data)
+def _carry_out(options: argparse.Namespace) -> report.Report:
+    _give_folders_to_postgres(options.data)
     processes.act_as_postgres()
-    if wish.verb not in KEEP_REPORT:
+    if options.verb not in KEEP_REPORT:
         progress.tell("")
-    module, function, names = STEPS[wish.verb]
+    module, function, names = STEPS[options.verb]
     step = getattr(importlib.import_module(f"{__package__}.{module}"), function)
-    if wish.verb == "check":
-        result: report.Report = step(wish.data, wish.major, progress.tell).report()
+    if options.verb == "check":
+        result: report.Report = step(options.data, options.major, progress.tell).report()
         return result
-    layout = Layout(wish.data)
+    layout = Layout(options.data)
     processes.mark_children(layout.work)
-    step(layout, *(getattr(wish, name) for name in names))
+    step(layout, *(getattr(options, name) for name in names))
     return report.Report()
 
 
-def _step(wish: argparse.Namespace) -> int:
+def _step(options: argparse.Namespace) -> int:
     with contextlib.ExitStack() as locked:
         try:
-            locked.enter_context(lock.held(wish.verb))
-            result = _carry_out(wish)
+            locked.enter_context(lock.held(options.verb))
+            result = _carry_out(options)
         except Exception as error:  # fluxpgd needs a sentence, whatever has happened
-            code = "upgrade-refused" if wish.verb == "check" else "upgrade-failed"
-            result = report.Report([report.Condition(code, wish.verb, sentences.of_error(error))])
+            code = "upgrade-refused" if options.verb == "check" else "upgrade-failed"
+            result = report.Report([report.Condition(code, options.verb, sentences.of_error(error))])
         processes.act_as_postgres()
-        if result.conditions or wish.verb not in KEEP_REPORT:
+        if result.conditions or options.verb not in KEEP_REPORT:
             report.write(contract.UPGRADE_REPORT, result)
     for condition in result.conditions:
         print(condition.text, file=sys.stderr)
     return 1 if result.conditions else 0
 
 
-def _command(wish: argparse.Namespace) -> int | str:
+def _command(options: argparse.Namespace) -> int | str:
     from .check import check
     from .extract import extract
 
     try:
         data = Path(IN_USE.read_text() if IN_USE.exists() else contract.DATA_VOLUME).resolve()
         processes.act_as_postgres()
-        if wish.command == "extract":
-            extract(Layout(data), wish.database)
+        if options.command == "extract":
+            extract(Layout(data), options.database)
             return 0
-        verdict = check(data, majors.carried()[-1] if wish.to is None else wish.to, lambda _: None)
-        print(verdict.as_json() if wish.json else verdict.as_text())
+        verdict = check(data, majors.carried()[-1] if options.to is None else options.to, lambda _: None)
+        print(verdict.as_json() if options.json else verdict.as_text())
         return 1 if verdict.refusals else 0
     except KeyboardInterrupt:
         return 130
@@ -122,7 +122,7 @@ def _command(wish: argparse.Namespace) -> int | str:
 
 def main(arguments: list[str]) -> int | str:
     is_step = arguments[:1] == ["step"]
-    wish = _parser_of_steps().parse_args(arguments[1:]) if is_step else _parser_of_users().parse_args(arguments)
+    options = _parser_of_steps().parse_args(arguments[1:]) if is_step else _parser_of_users().parse_args(arguments)
     if os.geteuid() != 0:
         return "this command needs root; run it without --user"
     # A user's shell has the container's passwords, and variables such as PGDATA that PostgreSQL's programs would follow.
@@ -130,4 +130,4 @@ def main(arguments: list[str]) -> int | str:
     os.environ.update(ENVIRONMENT)
     os.umask(0o077)
     os.chdir("/")
-    return _step(wish) if is_step else _command(wish)
+    return _step(options) if is_step else _command(options)

@@ -18,7 +18,7 @@ function voteOf({ name, vote, listing, reason, evidence = [] }) {
 }
 
 /** @param {string} kind @param {Details} details */
-function proof(kind, { promised_by: promises = [], votes = [], parts = [], needed, remover }) {
+function grounds(kind, { promised_by: promises = [], votes = [], parts = [], needed, remover }) {
   const tally = [count(votes.length, 'vote'), needed && `${needed} needed`, remover && `counted by ${remover}`];
   return [
     promises.length > 0 && [html('h4', '', 'Promises to confirm no more commits of the old primary'),
@@ -38,7 +38,7 @@ function decision({ kind, text, details }, when) {
     html('h3', '', html('span', 'pill decided', kind), html('time', '', when)),
     html('p', '', prose(sentence(text))),
     details.reason && !text.includes(details.reason) && html('p', 'quiet', prose(sentence(details.reason))),
-    proof(kind, details));
+    grounds(kind, details));
 }
 
 /** The latest ballot about each member's present absence. @param {Cluster} cluster */

@@ -4,7 +4,7 @@
 // as a new member.
 #pragma once
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "supervisor/core/etcd/membership/reconciler.hpp"
 
 namespace fluxpg::supervisor {
@@ -17,7 +17,7 @@ class StepDown {
   bool consents() const { return consents_; }
 
  private:
-  Spell too_many_;
+  ConditionTimer too_many_;
   bool consents_ = false;
   TimePoint next_transfer_{};
 };

@@ -67,13 +67,13 @@ void PatroniDefaults::compare(const Observation& observed, const etcd::RangeResu
   if (!config)
     return;
   const etcd::KeyValue last = written.kvs.empty() ? etcd::KeyValue{} : written.kvs.front();
-  record::PatroniWish wish{
+  record::WantedPatroniConfig wanted{
       observed.config.quorum_commit, observed.instances, {}, observed.config.strict_commit};
   if (settings_agreed(observed))
-    wish.parameters = observed.config.postgres_settings;
-  const auto update = record::update_patroni_config(config->value, last.value, wish);
+    wanted.parameters = observed.config.postgres_settings;
+  const auto update = record::update_patroni_config(config->value, last.value, wanted);
   if (!update) {
-    settled_ = Basis{config->mod_revision, observed.instances, wish.parameters.has_value()};
+    settled_ = Basis{config->mod_revision, observed.instances, wanted.parameters.has_value()};
     return;
   }
   const std::string config_key = record::patroni_config_key(observed.config.app);

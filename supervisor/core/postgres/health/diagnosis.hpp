@@ -6,7 +6,7 @@
 #include <map>
 #include <string>
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/core/postgres/health/sample.hpp"
 
@@ -34,26 +34,26 @@ struct Findings {
   Sample sample;
   TimePoint sampled_at;
   std::map<int, TimePoint> replied_at;  // by WAL sender
-  Spell wal_stalls, unconfirmed, crowded;
+  ConditionTimer wal_stalls, unconfirmed, crowded;
   TimePoint flushed_at;
-  double cores = 1;  // that this node may use
-  Spell overloaded;  // many more sessions compute than there are cores
+  double cores = 1;           // that this node may use
+  ConditionTimer overloaded;  // many more sessions compute than there are cores
 
   Login login = Login::kDown;
   std::string login_error = "it was not asked yet";
-  Spell login_waits, login_fails;
+  ConditionTimer login_waits, login_fails;
   bool postmaster_answers = false;  // while the login waits
-  Spell proxy_is_silent;
+  ConditionTimer proxy_is_silent;
 
-  Spell disk_waits;  // from the start of the first check that has not succeeded
+  ConditionTimer disk_waits;  // from the start of the first check that has not succeeded
   std::string disk_error;
   TimePoint device_wrote_at;
   bool device_counts = true;  // btrfs, ZFS and NFS have no device whose writes could be read
 
   // Kinds of PostgreSQL's processes that a signal or a debugger holds, by process id.
   std::map<int, std::string> stopped;
-  Spell upkeep_is_stopped;  // the checkpointer or the WAL writer
-  TimePoint awake_since;    // the daemon has not been held up since
+  ConditionTimer upkeep_is_stopped;  // the checkpointer or the WAL writer
+  TimePoint awake_since;             // the daemon has not been held up since
   bool restart_is_planned = false;
   std::string sick;  // as last reported
 

@@ -9,8 +9,8 @@
 #include <set>
 #include <string>
 
+#include "base/condition_timer.hpp"
 #include "base/ids.hpp"
-#include "base/spell.hpp"
 #include "supervisor/core/postgres/health/dump_shelf.hpp"
 
 namespace fluxpg::supervisor::health {
@@ -76,7 +76,7 @@ class DumpKeeper {
 
   NodeId self_;
   Duration every_;
-  Spell works_, due_;
+  ConditionTimer works_, due_;
   std::optional<DumpTime> running_;
   std::map<DumpTime, Setback> setbacks_;  // by task
 };

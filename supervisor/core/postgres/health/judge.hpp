@@ -1,7 +1,7 @@
 // Draws the conclusions from the nodes' reports: the primary is sick, or it is full.
 #pragma once
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "supervisor/core/interface/agent_config.hpp"
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/postgres/health/cluster_view.hpp"
@@ -39,7 +39,7 @@ class Judge {
  private:
   health::ClusterView view_;
   NodeId sick_;
-  Spell full_;
+  ConditionTimer full_;
   bool has_heard_ = false;
   bool is_excused_ = false;
 };

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 
@@ -41,7 +41,7 @@ class PortCheck {
   bool tries_ = false, has_served_ = false;
   std::uint64_t primary_ = 0;
   TimePoint next_{};
-  Spell unserved_;  // from the start of the first login that has not succeeded
+  ConditionTimer unserved_;  // from the start of the first login that has not succeeded
   std::string fault_;
 };
 

@@ -99,11 +99,11 @@ Budget budget_of(const Space& space, const Holdings& held, const Budget& before)
     return out;
   const std::uint64_t without = unused(space) + held.wal + held.temporary + held.dumps;
   out.wal = std::max(kLeastWal, (without - std::min(without, kept_unused(space))) / 2);
-  out.wal_gives_way = held.wal > out.wal;
+  out.wal_is_over_budget = held.wal > out.wal;
   const std::uint64_t safe = kept_unused(space) + full_mark(space.size) / 2;
   out.shortfall = safe - std::min(safe, unused(space));
   out.wal_limit = out.wal < 4 * before.wal_limit ? before.wal_limit : 0;
-  if (out.wal_gives_way && (out.wal_limit == 0 || out.wal < out.wal_limit))
+  if (out.wal_is_over_budget && (out.wal_limit == 0 || out.wal < out.wal_limit))
     out.wal_limit = std::bit_floor(out.wal);
   // What is about to be given up counts as room, but only while the disk outlasts the wait for it.
   if (before.lacks == 0 && has_margin(space) &&

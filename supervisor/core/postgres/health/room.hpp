@@ -56,8 +56,8 @@ struct Holdings {
 };
 
 struct Budget {
-  std::uint64_t wal = 0;        // at most so much may be held
-  bool wal_gives_way = false;   // there is more than that
+  std::uint64_t wal = 0;            // at most so much may be held
+  bool wal_is_over_budget = false;  // there is more than that
   std::uint64_t shortfall = 0;  // not 0: writes are about to be refused, unless so much is freed
   std::uint64_t wal_limit = 0;  // for PostgreSQL's settings, so it changes seldom; 0: none
   std::uint64_t lacks = 0;      // see lacking()

@@ -49,13 +49,13 @@ void Maintenance::take(const Now& now, const WorkOrdered& order) {
   next_round_ = now.boot;
 }
 
-void Maintenance::take(const Now& now, const WorkWanted& wish) {
-  if (!wish.is_over)
-    return void(wishes_[wish.work] = {now.boot + kWishLasts, wish.despite_unwell});
+void Maintenance::take(const Now& now, const WorkWanted& request) {
+  if (!request.is_over)
+    return void(requests_[request.work] = {now.boot + kWorkIsWantedFor, request.despite_unwell});
   // While a node restarts, its pending settings do not show.
   const bool is_calm = !(jobs_.contains(Work::kRestart) && jobs_.at(Work::kRestart).begun()) &&
                        now.boot >= rests_until_[Work::kRestart];
-  if (wish.work == Work::kRestart && is_calm)
+  if (request.work == Work::kRestart && is_calm)
     restart_attempts_ = 0;
 }
 
@@ -79,7 +79,7 @@ void Maintenance::want_restart(const Now& now, const health::Report* own) {
   const bool for_module = lacks_module && !restarted_for_module_;
   want(now, Work::kRestart,
        for_module ||
-           (wishes_.contains(Work::kRestart) && now.boot < wishes_.at(Work::kRestart).until));
+           (requests_.contains(Work::kRestart) && now.boot < requests_.at(Work::kRestart).until));
   const auto job = jobs_.find(Work::kRestart);
   if (job != jobs_.end() && !job->second.ordered && !job->second.begun())
     job->second.only_here = for_module;
@@ -135,7 +135,7 @@ std::string Maintenance::standing_obstacle(const Now& now, const Observation& ob
 }
 
 bool Maintenance::hurries() const {
-  return (has_turn_ && (down_.empty() || !turn_.is_for(Work::kRepair))) ||
+  return (has_lock_ && (down_.empty() || !lock_.is_for(Work::kRepair))) ||
          (order_ && order_->state == OrderView::State::kUnderWay);
 }
 
@@ -152,11 +152,11 @@ void Maintenance::tick(const Now& now, const Observation& observed, bool leaves,
   want(now, Work::kUpgrade, upgrade_ == UpgradeStage::kChecked);
   want_restart(now, own);
   want_move(now);
-  for (const auto& [work, wish] : wishes_) {
+  for (const auto& [work, request] : requests_) {
     if (work != Work::kRestart)
-      want(now, work, now.boot < wish.until);
+      want(now, work, now.boot < request.until);
     if (jobs_.contains(work))
-      jobs_.at(work).despite_unwell = wish.despite_unwell;
+      jobs_.at(work).despite_unwell = request.despite_unwell;
   }
   const auto late = std::ranges::find_if(
       jobs_, [&now](const auto& job) { return now.boot > job.second.deadline; });
@@ -164,14 +164,14 @@ void Maintenance::tick(const Now& now, const Observation& observed, bool leaves,
     end(now, late->first, {Move::Kind::kFail, "it waited in vain for " + late->second.waits_for},
         out);
 
-  bool has_work = has_turn_ || repair_.old_copy_must_go() || (!knows_turn_ && judge_->has_heard());
+  bool has_work = has_lock_ || repair_.old_copy_must_go() || (!knows_lock_ && judge_->has_heard());
   std::optional<Work> runs;
   for (auto& [work, job] : jobs_) {
     const std::string obstacle = job.begun() ? "" : standing_obstacle(now, observed, work);
     if (!obstacle.empty())
       job.waits_for = obstacle;
     has_work = has_work || obstacle.empty();
-    if (work != Work::kRepair && (job.begun() || (has_turn_ && turn_.is_for(work))))
+    if (work != Work::kRepair && (job.begun() || (has_lock_ && lock_.is_for(work))))
       runs = work;
   }
   if (std::exchange(announced_, runs) != runs)
@@ -181,7 +181,8 @@ void Maintenance::tick(const Now& now, const Observation& observed, bool leaves,
   next_round_ = now.boot + (hurries() ? kBusyRounds : kWaitingRounds);
   round_began_ = now.boot;
   if (has_work && observed.view.has_list())
-    ask(observed, TurnStep::kReadTurn, etcd::Range{record::turn_key(observed.config.app)}, out);
+    ask(observed, LockStep::kReadLock,
+        etcd::Range{record::maintenance_lock_key(observed.config.app)}, out);
 }
 
 LeaveAnswer Maintenance::answer_to_leave() {
@@ -196,7 +197,7 @@ void Maintenance::describe(NodeStatus& out) const {
     out.add(remedy_failed(out.self_name, repair_.needs_operator()));
   if (const std::string& trouble = repair_.ladder().trouble(); !trouble.empty())
     out.add(standby_stuck(out.self_name, trouble));
-  const bool repairs = has_turn_ && turn_.is_for(Work::kRepair) && !down_.empty();
+  const bool repairs = has_lock_ && lock_.is_for(Work::kRepair) && !down_.empty();
   const auto tell_repair = [&](const std::string& waits_for) {
     out.doing.push_back(
         repair_.only_restarts()
@@ -216,7 +217,7 @@ void Maintenance::describe(NodeStatus& out) const {
   // A move shows until the old primary is back, so that the journal, which looks once a second,
   // cannot miss it.
   const auto move = jobs_.find(Work::kPlacement);
-  if (has_turn_ && turn_.is_for(Work::kPlacement) && !down_.empty() && !move_reason_.empty()) {
+  if (has_lock_ && lock_.is_for(Work::kPlacement) && !down_.empty() && !move_reason_.empty()) {
     out.doing.push_back({move_reason_, "", {}, Activity::Kind::kMove, "", move_reason_});
   } else if (move != jobs_.end()) {
     out.doing.push_back({activity_of(Work::kPlacement) + (" to " + move->second.successor),

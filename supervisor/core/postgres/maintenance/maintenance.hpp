@@ -1,18 +1,18 @@
 // Decides which node may go down. Switchovers, restarts, upgrades, new secrets, full disks, damage,
 // leaves and repairs all ask here.
 //
-// While there is work, a round reads the turn, Patroni's keys and the primary's standbys, and makes
-// at most one move. The turn is taken a round before the first move, and kept until the node that
-// went down is back.
+// While there is work, a round reads the maintenance lock, Patroni's keys and the primary's
+// standbys, and makes at most one move. The maintenance lock is taken a round before the first
+// move, and kept until the node that went down is back.
 #pragma once
 
 #include <map>
 #include <optional>
 
 #include "supervisor/core/postgres/health/judge.hpp"
+#include "supervisor/core/postgres/maintenance/maintenance_lock.hpp"
 #include "supervisor/core/postgres/maintenance/moves.hpp"
 #include "supervisor/core/postgres/maintenance/placement.hpp"
-#include "supervisor/core/postgres/maintenance/turn.hpp"
 #include "supervisor/core/postgres/repair/repair.hpp"
 
 namespace fluxpg::supervisor {
@@ -24,11 +24,11 @@ class Maintenance {
       : judge_(&judge), sound_(&sound), repair_(judge.view(), sound), placement_(judge.view()) {}
 
   void take(const Now& now, const WorkOrdered& order);
-  void take(const Now& now, const WorkWanted& wish);
+  void take(const Now& now, const WorkWanted& request);
   void take(const Now& now, const PatroniAnswered& answer, Effects& out);
   void take(const Now& now, const Observation& observed, const PostgresReplied& reply,
             Effects& out);
-  void take(TurnStep step, const EtcdReply& reply, Effects& out);
+  void take(LockStep step, const EtcdReply& reply, Effects& out);
   // `leaves`: Leave asks whether this node's PostgreSQL may stop.
   void tick(const Now& now, const Observation& observed, bool leaves, Effects& out);
   TimePoint next_deadline() const { return hurries() && !in_round_ ? next_round_ : kNever; }
@@ -50,22 +50,22 @@ class Maintenance {
   // Call it before tick(). `must_hand_over`: this node has been ineligible for long enough.
   void follow_standing(bool must_hand_over) { must_hand_over_ = must_hand_over; }
   // It is given once.
-  std::optional<UpgradeTurn> turn_for_upgrade() {
-    return std::exchange(upgrade_turn_, std::nullopt);
+  std::optional<UpgradeLock> lock_for_upgrade() {
+    return std::exchange(upgrade_lock_, std::nullopt);
   }
   Repair& repair() { return repair_; }
   Placement& placement() { return placement_; }
   void describe(NodeStatus& out) const;
 
  private:
-  struct Wish {
+  struct Request {
     TimePoint until{};
     bool despite_unwell = false;
   };
   struct Choice {
     Work work = Work::kRepair;
     Move move = {};
-    bool moves = false;  // false: it only takes the turn
+    bool moves = false;  // false: it only takes the maintenance lock
   };
 
   // maintenance.cpp: the jobs.
@@ -77,8 +77,8 @@ class Maintenance {
   bool hurries() const;
 
   // rounds.cpp
-  void ask(const Observation& observed, TurnStep step, etcd::Call call, Effects& out);
-  void took_turn(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out);
+  void ask(const Observation& observed, LockStep step, etcd::Call call, Effects& out);
+  void took_lock(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out);
   void took_patroni(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out);
   Situation situation(const Observation& observed) const {
     return {observed, patroni_, primary_, judge_->view(), placement_.preferences()};
@@ -94,7 +94,7 @@ class Maintenance {
   Repair repair_;
   Placement placement_;
   std::map<Work, Job> jobs_;
-  std::map<Work, Wish> wishes_;
+  std::map<Work, Request> requests_;
   std::map<Work, TimePoint> rests_until_;
   int restart_attempts_ = 0;  // for changed settings
   bool restarted_for_module_ = false;
@@ -102,7 +102,7 @@ class Maintenance {
   bool must_hand_over_ = false;
   LeaveAnswer leave_;
   UpgradeStage upgrade_ = UpgradeStage::kNone;
-  std::optional<UpgradeTurn> upgrade_turn_;
+  std::optional<UpgradeLock> upgrade_lock_;
   std::optional<Work> announced_;
   std::string move_reason_;  // of the last move to a better place
 
@@ -110,18 +110,18 @@ class Maintenance {
   bool in_round_ = false;
   TimePoint round_began_{};
   TimePoint next_round_{};
-  Turn turn_;
+  MaintenanceLock lock_;
   record::PatroniCluster patroni_;
   PostgresReplied primary_;
   Choice choice_;
 
-  // The turn.
-  bool knows_turn_ = false;  // it may be this node's from before the daemon's start
-  bool has_turn_ = false;
+  // The maintenance lock.
+  bool knows_lock_ = false;  // it may be this node's from before the daemon's start
+  bool has_lock_ = false;
   std::optional<Work> told_;  // Patroni has not answered this job's move yet
   std::string down_;          // the node that is not back yet
   TimePoint moves_from_{};    // no move and no return counts earlier
-  TimePoint gives_up_at_{};   // the turn is not kept longer for a node that stays down
+  TimePoint gives_up_at_{};   // the maintenance lock is not kept longer for a node that stays down
 };
 
 }  // namespace fluxpg::supervisor

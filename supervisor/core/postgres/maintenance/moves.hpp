@@ -90,9 +90,9 @@ struct Move {
 };
 
 // Lets the primary stop for a major upgrade.
-struct UpgradeTurn {
+struct UpgradeLock {
   etcd::LeaseId lease;
-  record::PatroniCluster patroni;  // as it was when the turn was written
+  record::PatroniCluster patroni;  // as it was when the maintenance lock was written
   std::string second;  // the standby that gets the first copy; empty: the cluster has one node
 };
 

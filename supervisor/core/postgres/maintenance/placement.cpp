@@ -58,7 +58,7 @@ void Placement::tick(const Now& now, const Observation& observed,
   rank(observed);
   choose(now, observed, patroni);
   if (leads_)
-    rest_.tick(now, observed, out);
+    cooldown_.tick(now, observed, out);
 }
 
 void Placement::follow_primary(const Observation& observed) {
@@ -67,11 +67,11 @@ void Placement::follow_primary(const Observation& observed) {
   leads_ = primary == observed.self();
   if (!primary || primary == last_primary_)
     return;
-  rest_.forget();
+  cooldown_.forget();
   // A node that still runs has lost the role to `patronictl switchover`, or because it was sick.
   // Neither is to be undone soon.
   if (leads_ && last_primary_ && runs_undisturbed(observed, last_primary_))
-    rest_.begin();
+    cooldown_.begin();
   last_primary_ = primary;
 }
 
@@ -113,18 +113,18 @@ void Placement::survey(const Now& now, const Observation& observed,
 }
 
 void Placement::rank(const Observation& observed) {
-  const std::string& wish = observed.config.placement.primary_on;
-  by_name_ = !wish.empty() && wish != kOnClients && wish != kOnAnyNode;
-  moves_ = !wish.empty() || (traffic_ && traffic_->moves_by_default);
+  const std::string& primary_on = observed.config.placement.primary_on;
+  by_name_ = !primary_on.empty() && primary_on != kOnClients && primary_on != kOnAnyNode;
+  moves_ = !primary_on.empty() || (traffic_ && traffic_->moves_by_default);
   preferences_.clear();
-  if (wish == kOnAnyNode)
+  if (primary_on == kOnAnyNode)
     return;
   if (!by_name_) {
     for (const auto& [name, ms] : costs_)
       preferences_[name] = static_cast<std::size_t>(ms / kCostStepMs);
     return;
   }
-  std::istringstream entries(wish);
+  std::istringstream entries(primary_on);
   for (std::string entry; std::getline(entries, entry, ',');) {
     for (const std::string& name : nodes_) {
       if (entry == name || entry == node_called(observed, name)->address)
@@ -173,16 +173,16 @@ void Placement::choose(const Now& now, const Observation& observed,
   const auto order = [this](const std::string& name) {
     return by_name_ ? static_cast<double>(preferences_.at(name)) : costs_.at(name);
   };
-  std::map<std::string, Spell> since;
+  std::map<std::string, ConditionTimer> since;
   for (const std::string& name : nodes_) {
     if (is_better(name) && is_fit(observed, patroni, name))
       since[name] = better_since_[name];
   }
   better_since_ = std::move(since);
   better_.clear();
-  for (auto& [name, spell] : better_since_) {
+  for (auto& [name, timer] : better_since_) {
     const Duration needed = observed.config.placement.move_after * (is_outdone(name) ? 2 : 1);
-    const bool lasts = spell.holds_for(true, now.boot, needed);
+    const bool lasts = timer.holds_for(true, now.boot, needed);
     if (lasts && (better_.empty() || order(name) < order(better_)))
       better_ = name;
   }
@@ -191,7 +191,7 @@ void Placement::choose(const Now& now, const Observation& observed,
 std::string Placement::obstacle(const Now& now) const {
   if (!disagreement_.empty())
     return disagreement_;
-  if (!rest_.is_over())
+  if (!cooldown_.is_over())
     return "the end of the hours of rest after the last switchover";
   const bool is_fresh = sessions_ && now.boot - sessions_->asked_at <= kSessionsAreFresh;
   if (sessions_ && !sessions_->obstacle.empty())
@@ -243,7 +243,7 @@ void Placement::suggest(NodeStatus& out) const {
 }
 
 void Placement::describe(NodeStatus& out) const {
-  out.awaits_calm = !target().empty() && disagreement_.empty() && rest_.is_over();
+  out.awaits_calm = !target().empty() && disagreement_.empty() && cooldown_.is_over();
   for (MemberRow& row : out.members) {
     const bool lives = row.gossip && !gossip::is_gone(*row.gossip);
     if (lives && !primary_.empty())

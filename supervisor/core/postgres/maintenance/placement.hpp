@@ -5,9 +5,9 @@
 // asks for a move.
 #pragma once
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "supervisor/core/postgres/maintenance/costs.hpp"
-#include "supervisor/core/postgres/maintenance/move_rest.hpp"
+#include "supervisor/core/postgres/maintenance/move_cooldown.hpp"
 #include "supervisor/core/postgres/maintenance/moves.hpp"
 
 namespace fluxpg::supervisor {
@@ -29,7 +29,7 @@ class Placement {
   // What the move to target() waits for; empty: nothing.
   std::string obstacle(const Now& now) const;
   const Preferences& preferences() const { return preferences_; }
-  MoveRest& rest() { return rest_; }
+  MoveCooldown& cooldown() { return cooldown_; }
   void describe(NodeStatus& out) const;
 
  private:
@@ -48,11 +48,11 @@ class Placement {
   const health::ClusterView* vitals_;
   std::map<NodeId, PlacementHeard> heard_;
   std::optional<SessionsSeen> sessions_;
-  Spell obstructed_;
+  ConditionTimer obstructed_;
   // Of an obstacle that had lasted, while the rates still include that time.
   std::optional<TimePoint> job_ended_at_;
   Distances distances_;
-  MoveRest rest_;
+  MoveCooldown cooldown_;
   TimePoint next_look_{};
 
   // As of the last look.
@@ -66,7 +66,7 @@ class Placement {
   bool by_name_ = false;      // PRIMARY_ON names nodes
   bool moves_ = false;        // false: a move is at most suggested
   Preferences preferences_;
-  std::map<std::string, Spell> better_since_;
+  std::map<std::string, ConditionTimer> better_since_;
   std::string better_;  // the best node that has been better than the primary for long enough
 };
 

@@ -1,4 +1,4 @@
-// One round of Maintenance: read, decide, write the turn, move.
+// One round of Maintenance: read, decide, write the maintenance lock, move.
 #include <utility>
 
 #include "supervisor/core/postgres/maintenance/maintenance.hpp"
@@ -7,10 +7,10 @@ namespace fluxpg::supervisor {
 
 namespace {
 
-constexpr Duration kTurnAnswer = seconds(3);
+constexpr Duration kLockAnswer = seconds(3);
 // Without a renewal; about the time that a new member needs to join.
-constexpr Duration kTurnLives = seconds(30);
-// Then the turn still has most of its life before it.
+constexpr Duration kLockLives = seconds(30);
+// Then the maintenance lock still has most of its life before it.
 constexpr Duration kRoundIsFresh = seconds(8);
 // Of this node's work, and this node of theirs.
 constexpr Duration kOlderNodesHear = milliseconds(400);
@@ -21,48 +21,48 @@ constexpr Duration kSuccessorComesWithin = seconds(30);
 
 }  // namespace
 
-void Maintenance::ask(const Observation& observed, TurnStep step, etcd::Call call, Effects& out) {
+void Maintenance::ask(const Observation& observed, LockStep step, etcd::Call call, Effects& out) {
   in_round_ = true;
-  out.ask(step, observed.view.voter(), std::move(call), kTurnAnswer);
+  out.ask(step, observed.view.voter(), std::move(call), kLockAnswer);
 }
 
-void Maintenance::take(TurnStep step, const EtcdReply& reply, Effects& out) {
+void Maintenance::take(LockStep step, const EtcdReply& reply, Effects& out) {
   const Observation& observed = reply.observed;
   in_round_ = false;
   if (!reply.result)
     return;  // the next round reads what has happened
   if (const auto* range = std::get_if<etcd::RangeResult>(&*reply.result)) {
-    step == TurnStep::kReadTurn ? took_turn(reply, *range, out) : took_patroni(reply, *range, out);
+    step == LockStep::kReadLock ? took_lock(reply, *range, out) : took_patroni(reply, *range, out);
   } else if (const auto* lease = std::get_if<etcd::Lease>(&*reply.result);
-             lease != nullptr && step == TurnStep::kGrant) {
-    ask(observed, TurnStep::kWrite, turn_.write(observed, patroni_, lease->id, choice_.work, ""),
+             lease != nullptr && step == LockStep::kGrant) {
+    ask(observed, LockStep::kWrite, lock_.write(observed, patroni_, lease->id, choice_.work, ""),
         out);
   } else if (lease != nullptr && lease->ttl != Duration::zero()) {
-    ask(observed, TurnStep::kReadPatroni,
+    ask(observed, LockStep::kReadPatroni,
         etcd::Range{record::patroni_prefix(observed.config.app), true}, out);
   } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*reply.result);
              txn != nullptr && txn->succeeded) {
     choice_.moves ? make_move(reply.now, observed, out) : void(next_round_ = reply.now.boot);
     if (choice_.moves && choice_.work == Work::kPlacement && !told_)
-      placement_.rest().cancel(txn->header.revision);
+      placement_.cooldown().cancel(txn->header.revision);
   }
 }
 
-void Maintenance::took_turn(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out) {
+void Maintenance::took_lock(const EtcdReply& reply, const etcd::RangeResult& range, Effects& out) {
   const Observation& observed = reply.observed;
-  knows_turn_ = true;
-  turn_.take(range);
-  if (turn_.is_own(observed) && !has_turn_) {
-    down_ = turn_.down();
+  knows_lock_ = true;
+  lock_.take(range);
+  if (lock_.is_own(observed) && !has_lock_) {
+    down_ = lock_.down();
     moves_from_ = reply.now.boot + (down_.empty() ? kOlderNodesHear : kGoesDownWithin);
     gives_up_at_ = reply.now.boot + kReturnsWithin;
     next_round_ = std::min(next_round_, reply.now.boot + kOlderNodesHear);
   }
-  has_turn_ = turn_.is_own(observed);
-  if (has_turn_)
-    return ask(observed, TurnStep::kKeepAlive, etcd::KeepAlive{turn_.lease()}, out);
+  has_lock_ = lock_.is_own(observed);
+  if (has_lock_)
+    return ask(observed, LockStep::kKeepAlive, etcd::KeepAlive{lock_.lease()}, out);
   down_.clear();
-  ask(observed, TurnStep::kReadPatroni,
+  ask(observed, LockStep::kReadPatroni,
       etcd::Range{record::patroni_prefix(observed.config.app), true}, out);
 }
 
@@ -80,7 +80,7 @@ void Maintenance::took_patroni(const EtcdReply& reply, const etcd::RangeResult& 
       patroni_.primary.empty() ? nullptr : node_called(observed, patroni_.primary);
   const bool only_repairs = jobs_.size() == jobs_.count(Work::kRepair) &&
                             !repair_.takes_down_a_standby() &&
-                            (down_.empty() || turn_.is_for(Work::kRepair));
+                            (down_.empty() || lock_.is_for(Work::kRepair));
   if (primary == nullptr || only_repairs)
     return decide(reply.now, observed, out);
   in_round_ = true;
@@ -88,7 +88,7 @@ void Maintenance::took_patroni(const EtcdReply& reply, const etcd::RangeResult& 
   out.push(AskPostgres{primary_.id,
                        primary->id == observed.self(),
                        {primary->address, primary->ports.patroni},
-                       kTurnAnswer});
+                       kLockAnswer});
 }
 
 void Maintenance::take(const Now& now, const Observation& observed, const PostgresReplied& reply,
@@ -104,11 +104,11 @@ void Maintenance::await_return(const Now& now, const Situation& situation) {
   // The primary's answer must be younger than the end of the move.
   if (told_ || round_began_ < moves_from_)
     return;
-  // Patroni's leader key has the turn's lease meanwhile.
+  // Patroni's leader key has the maintenance lock's lease meanwhile.
   if (upgrade_ >= UpgradeStage::kNotes)
     return;
-  const bool gone_for_good = turn_.is_for(Work::kLeave) && situation.observed.state.left();
-  const bool over = turn_.is_for(Work::kRepair)
+  const bool gone_for_good = lock_.is_for(Work::kLeave) && situation.observed.state.left();
+  const bool over = lock_.is_for(Work::kRepair)
                         ? !repair_.goes_on(now, situation.observed)
                         : situation.is_ready(down_) || gone_for_good || now.boot >= gives_up_at_;
   if (over)
@@ -132,8 +132,8 @@ Move Maintenance::move_of(const Now& now, const Observation& observed, Job& job)
   if (obstacle.empty() && patroni_.paused)
     obstacle = "the end of Patroni's pause";
   if (obstacle.empty() && move.kind >= Move::Kind::kSwitchOver) {
-    if (!has_turn_ || !turn_.is_for(job.work))
-      obstacle = turn_.obstacle();
+    if (!has_lock_ || !lock_.is_for(job.work))
+      obstacle = lock_.obstacle();
     if (!down_.empty())
       obstacle = down_ + " to come back";
     if (told_)
@@ -145,7 +145,7 @@ Move Maintenance::move_of(const Now& now, const Observation& observed, Job& job)
 void Maintenance::decide(const Now& now, const Observation& observed, Effects& out) {
   await_return(now, situation(observed));
   std::optional<Choice> chosen;
-  bool keeps_turn = told_ || !down_.empty();
+  bool keeps_lock = told_ || !down_.empty();
   for (auto next = jobs_.begin(); next != jobs_.end();) {
     Job& job = (next++)->second;
     const Move move = move_of(now, observed, job);
@@ -157,31 +157,31 @@ void Maintenance::decide(const Now& now, const Observation& observed, Effects& o
       end(now, job.work, move, out);
     } else if (move.kind < Move::Kind::kSwitchOver) {
       job.waits_for = move.text;
-      keeps_turn = keeps_turn || (job.begun() && now.boot < gives_up_at_);
+      keeps_lock = keeps_lock || (job.begun() && now.boot < gives_up_at_);
     } else if (!chosen) {
       job.waits_for = "the maintenance lock";
-      chosen = {job.work, move, has_turn_};
+      chosen = {job.work, move, has_lock_};
     }
   }
   if (chosen)
     choice_ = *chosen;
-  if (chosen && !has_turn_) {
-    // The daemon cannot renew the turn while it restarts with all programs.
-    ask(observed, TurnStep::kGrant,
-        etcd::GrantLease{choice_.work == Work::kSecret ? kStepTakes : kTurnLives}, out);
+  if (chosen && !has_lock_) {
+    // The daemon cannot renew the maintenance lock while it restarts with all programs.
+    ask(observed, LockStep::kGrant,
+        etcd::GrantLease{choice_.work == Work::kSecret ? kStepTakes : kLockLives}, out);
   } else if (chosen && round_began_ >= moves_from_) {
     write_move(observed, out);
-  } else if (!chosen && has_turn_ && !keeps_turn) {
-    has_turn_ = false;
-    ask(observed, TurnStep::kRevoke, etcd::RevokeLease{turn_.lease()}, out);
+  } else if (!chosen && has_lock_ && !keeps_lock) {
+    has_lock_ = false;
+    ask(observed, LockStep::kRevoke, etcd::RevokeLease{lock_.lease()}, out);
   }
 }
 
 void Maintenance::write_move(const Observation& observed, Effects& out) {
-  etcd::Txn txn = turn_.write(observed, patroni_, turn_.lease(), choice_.work, choice_.move.node);
+  etcd::Txn txn = lock_.write(observed, patroni_, lock_.lease(), choice_.work, choice_.move.node);
   if (choice_.move.kind == Move::Kind::kSwitchOver)
-    MoveRest::add_to(txn, observed, choice_.work);
-  ask(observed, TurnStep::kWrite, std::move(txn), out);
+    MoveCooldown::add_to(txn, observed, choice_.work);
+  ask(observed, LockStep::kWrite, std::move(txn), out);
 }
 
 void Maintenance::make_move(const Now& now, const Observation& observed, Effects& out) {
@@ -199,7 +199,7 @@ void Maintenance::make_move(const Now& now, const Observation& observed, Effects
   if (move.kind == Move::Kind::kSwitchOver) {
     job.waits_for = move.text + " to take over from " + move.node;
     out.push(SwitchOver{move.node, move.text});
-    placement_.rest().forget();
+    placement_.cooldown().forget();
     if (job.work == Work::kPlacement)
       out.info(move_reason_ = placement_.reason());
   } else if (move.kind == Move::Kind::kRestart) {
@@ -226,8 +226,8 @@ void Maintenance::make_move(const Now& now, const Observation& observed, Effects
     if (move.kind == Move::Kind::kRestartPrograms)
       out.push(RestartPrograms{});
     if (move.kind == Move::Kind::kUpgrade)
-      upgrade_turn_ = {turn_.lease(), patroni_, move.text};
-    wishes_.erase(job.work);
+      upgrade_lock_ = {lock_.lease(), patroni_, move.text};
+    requests_.erase(job.work);
     jobs_.erase(choice_.work);
     return;
   }

@@ -61,7 +61,7 @@ void FirstAid::tick(const Now& now, const Observation& observed, const Signs& si
     return;
   if (given > 1) {
     gave_up_ = ailment.text;
-  } else if (ailment.takes_turn) {
+  } else if (ailment.needs_lock) {
     frozen_ = ailment.text;
   } else {
     give(now, ailment.text, *ailment.second, out);

@@ -1,14 +1,14 @@
 // Decides on the remedies that keep all data. Each is tried once for one ailment, the mildest
 // first.
 //
-// They need no etcd and no turn, because they take no node down that works. The restart of a frozen
-// standby does, so Repair makes it.
+// They need no etcd and no maintenance lock, because they take no node down that works. The restart
+// of a frozen standby does, so Repair makes it.
 #pragma once
 
 #include <map>
 #include <optional>
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
@@ -38,14 +38,14 @@ class FirstAid {
     std::string text;  // empty: there is none
     // nullopt: only clearing is tried.
     std::optional<GiveFirstAid::Kind> second = GiveFirstAid::Kind::kRestart;
-    bool takes_turn = false;
+    bool needs_lock = false;
   };
   Ailment find(const Now& now, const Observation& observed, const Signs& signs);
   void give(const Now& now, const std::string& ailment, GiveFirstAid::Kind kind, Effects& out);
 
   std::map<std::string, int> remedies_;  // so many were given, by ailment
   std::string frozen_, gave_up_;
-  Spell stopped_, silent_, well_;
+  ConditionTimer stopped_, silent_, well_;
   TimePoint rests_until_{};
 };
 

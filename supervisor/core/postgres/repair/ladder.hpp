@@ -9,7 +9,7 @@
 #include <map>
 #include <optional>
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
@@ -61,7 +61,7 @@ class Ladder {
   std::string describe_standstill() const;
 
   NodeId primary_;
-  Spell works_;
+  ConditionTimer works_;
   std::map<std::string, Mark> marks_;
   TimePoint advanced_at_ = kNever;
   TimePoint served_from_{};  // the primary has had no obstacle since

@@ -17,7 +17,7 @@ namespace fluxpg::supervisor {
 // keep the primary busy with clones.
 Duration repair_delay(WallPoint now, const std::vector<WallPoint>& repairs);
 
-// Maintenance gives it the turn, and Patroni's keys as it has just read them.
+// Maintenance gives it the maintenance lock, and Patroni's keys as it has just read them.
 class Repair {
  public:
   // Both must outlive this object.
@@ -52,13 +52,14 @@ class Repair {
   bool only_restarts() const { return restarts(job_ == Job::kNone ? done_ : job_); }
   void act(const Now& now, const Observation& observed, Effects& out);
 
-  // A clone that fails gives up its turn, so that it does not block the other nodes.
+  // A clone that fails gives up its maintenance lock, so that it does not block the other nodes.
   bool goes_on(const Now& now, const Observation& observed) const;
   bool keeps_etcd_down(const Now& now) const {
     return job_ == Job::kMembership && now.boot < acts_until_;
   }
 
-  // Deleting an old copy takes no node down, so it needs no turn. The clone may need its room.
+  // Deleting an old copy takes no node down, so it needs no maintenance lock. The clone may need
+  // its room.
   bool old_copy_must_go() const { return old_copy_must_go_ || old_version_must_go_; }
   void delete_old_copy(const Now& now, const Observation& observed,
                        const record::PatroniCluster& patroni, Effects& out) const;

@@ -5,7 +5,7 @@
 // No node waits for another, because a disk can fill within seconds.
 #pragma once
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "supervisor/core/interface/disk.hpp"
 #include "supervisor/core/postgres/health/cluster_view.hpp"
 
@@ -24,7 +24,7 @@ class WayBackKeeper {
   std::uint64_t expected_yields(TimePoint now, const WaysBackSeen& seen);
 
   const health::ClusterView* view_;
-  Spell full_;
+  ConditionTimer full_;
   bool was_short_ = false;
   std::map<TimePoint, std::uint64_t> recent_yields_;
   TimePoint rests_until_{};

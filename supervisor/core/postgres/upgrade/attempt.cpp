@@ -31,7 +31,7 @@ void UpgradeAttempt::tick(const Now& now, const Observation& observed,
     return prepare(now, observed, cluster, out);
   // The answer to the decision may have been lost.
   const bool is_decided =
-      !shop_->disk.ready.empty() && observed.view.database() == shop_->disk.ready;
+      !state_->disk.ready.empty() && observed.view.database() == state_->disk.ready;
   if (is_decided && stage_ != UpgradeStage::kOpens)
     enter(now, UpgradeStage::kOpens);
   if (stage_ >= UpgradeStage::kOpens)
@@ -40,12 +40,12 @@ void UpgradeAttempt::tick(const Now& now, const Observation& observed,
   const std::string reason = reason_to_give_up(now, observed, cluster);
   if (reason.empty())
     return advance(now, observed, out);
-  shop_->fail(reason);
+  state_->fail(reason);
   out.warn("the upgrade is given up: " + reason);
   enter(now, UpgradeStage::kReturns);
 }
 
-// ---- Before the turn ----
+// ---- Before the maintenance lock ----
 
 void UpgradeAttempt::prepare(const Now& now, const Observation& observed,
                              const record::PatroniCluster& cluster, Effects& out) {
@@ -53,12 +53,13 @@ void UpgradeAttempt::prepare(const Now& now, const Observation& observed,
     return;
   const bool leads =
       cluster.primary == observed.config.name && observed.postgres.role == PostgresRole::kPrimary;
-  const bool is_wanted = shop_->disk.major != 0 && observed.config.upgrade.wish > shop_->disk.major;
-  const bool is_allowed = !shop_->attempts.needs_person();
-  if (!leads || shop_->attempts.excused != refused_while_excused_)
+  const bool is_wanted =
+      state_->disk.major != 0 && observed.config.upgrade.wanted_major > state_->disk.major;
+  const bool is_allowed = !state_->attempts.needs_person();
+  if (!leads || state_->attempts.excused != refused_while_excused_)
     refusal_.clear();
   const bool is_due = leads && is_wanted && is_allowed && !observed.stopping;
-  if (!is_due || shop_->running || !shop_->reports.obstacle(now, observed, cluster).empty()) {
+  if (!is_due || state_->running || !state_->reports.obstacle(now, observed, cluster).empty()) {
     stage_ = UpgradeStage::kNone;
     return;
   }
@@ -66,33 +67,33 @@ void UpgradeAttempt::prepare(const Now& now, const Observation& observed,
   if (has_result && now.boot - since_ < kRehearsalLasts)
     return;
   enter(now, UpgradeStage::kChecks);
-  refused_while_excused_ = shop_->attempts.excused;
-  shop_->run({UpgradeStep::kCheck}, out);
+  refused_while_excused_ = state_->attempts.excused;
+  state_->run({UpgradeStep::kCheck}, out);
 }
 
-void UpgradeAttempt::take(const Now& now, const Observation& observed, UpgradeTurn turn,
+void UpgradeAttempt::take(const Now& now, const Observation& observed, UpgradeLock lock,
                           Effects& out) {
   if (stage_ != UpgradeStage::kChecked)
     return;
-  turn_ = std::move(turn);
+  lock_ = std::move(lock);
   standbys_.clear();
   second_ = {};
-  for (const gossip::NodeInfo* node : upgrade_participants(now, observed, turn_.patroni)) {
+  for (const gossip::NodeInfo* node : upgrade_participants(now, observed, lock_.patroni)) {
     if (node->id != observed.self())
       standbys_.push_back(node->id);
-    if (node->name == turn_.second)
+    if (node->name == lock_.second)
       second_ = node->id;
   }
   // The standby has died since it was chosen.
-  if (!turn_.second.empty() && !second_)
+  if (!lock_.second.empty() && !second_)
     return;
   held_revision_ = 0;
   second_has_all_ = false;
   writes_from_ = {};
-  UpgradeAttempts& attempts = shop_->attempts;
+  UpgradeAttempts& attempts = state_->attempts;
   attempts.begun = std::max(attempts.begun, attempts.excused) + 1;
   attempts.failure.clear();
-  out.info("the upgrade to PostgreSQL " + std::to_string(observed.config.upgrade.wish) +
+  out.info("the upgrade to PostgreSQL " + std::to_string(observed.config.upgrade.wanted_major) +
            " begins, with a pause of about " + whole_seconds(pause_));
   enter(now, UpgradeStage::kNotes);
 }
@@ -113,16 +114,16 @@ void UpgradeAttempt::take(const Now& now, const UpgradeStepEnded& ended, Effects
 std::string UpgradeAttempt::reason_to_give_up(const Now& now, const Observation& observed,
                                               const record::PatroniCluster& cluster) const {
   const std::string& name = observed.config.name;
-  if (!shop_->attempts.failure.empty())
-    return shop_->attempts.failure;
+  if (!state_->attempts.failure.empty())
+    return state_->attempts.failure;
   if (observed.stopping)
     return name + " was stopped";
   if (cluster.primary != name)
     return name + " lost Patroni's leader key";
-  if (observed.view.database_revision() > turn_.patroni.database_revision)
+  if (observed.view.database_revision() > lock_.patroni.database_revision)
     return "a standby was interrupted, or did not hear " + name;
-  if (second_ && shop_->reports.of(second_) == nullptr)
-    return turn_.second + " did not answer";
+  if (second_ && state_->reports.of(second_) == nullptr)
+    return lock_.second + " did not answer";
   const bool is_unconfirmed = stage_ > UpgradeStage::kStops && !second_has_all_;
   if (is_unconfirmed && now.boot - since_ >= kNodesAnswerWithin)
     return "the standbys did not confirm the last WAL of " + name;
@@ -141,11 +142,11 @@ std::string UpgradeAttempt::reason_to_give_up(const Now& now, const Observation&
 void UpgradeAttempt::advance(const Now& now, const Observation& observed, Effects& out) {
   if (stage_ > UpgradeStage::kStops && second_is_furthest())
     second_has_all_ = true;
-  if (shop_->running)
+  if (state_->running)
     return;
   const auto run = [&](UpgradeStage stage, UpgradeStep step) {
     enter(now, stage);
-    shop_->run({step}, out);
+    state_->run({step}, out);
   };
   const bool needs_copy = static_cast<bool>(second_);
   if (stage_ == UpgradeStage::kNotes) {
@@ -163,19 +164,19 @@ void UpgradeAttempt::advance(const Now& now, const Observation& observed, Effect
     if (stage_ == UpgradeStage::kSeals)
       enter(now, UpgradeStage::kDecides);
     const bool is_ready =
-        !shop_->disk.ready.empty() && (!needs_copy || ready_on_second() == shop_->disk.ready);
+        !state_->disk.ready.empty() && (!needs_copy || ready_on_second() == state_->disk.ready);
     if (is_ready && second_has_all_)
       write(now, observed, UpgradeWrite::kDecide, out);
   }
 }
 
 bool UpgradeAttempt::all_have_noted() const {
-  const std::uint32_t attempt = shop_->attempts.begun;
+  const std::uint32_t attempt = state_->attempts.begun;
   const auto has_noted = [&](const NodeId& node) {
-    const UpgradeReport* report = shop_->reports.of(node);
+    const UpgradeReport* report = state_->reports.of(node);
     return report != nullptr && report->saved == attempt;
   };
-  return shop_->disk.attempts.begun == attempt && std::ranges::all_of(standbys_, has_noted);
+  return state_->disk.attempts.begun == attempt && std::ranges::all_of(standbys_, has_noted);
 }
 
 // If this node and etcd are lost before that standby has switched, its old data may be the only
@@ -195,7 +196,7 @@ bool UpgradeAttempt::second_is_furthest() const {
 }
 
 std::string UpgradeAttempt::ready_on_second() const {
-  const UpgradeReport* report = shop_->reports.of(second_);
+  const UpgradeReport* report = state_->reports.of(second_);
   return report == nullptr ? "" : report->ready;
 }
 
@@ -215,8 +216,8 @@ void UpgradeAttempt::write(const Now& now, const Observation& observed, UpgradeW
 // version.
 etcd::Txn UpgradeAttempt::holding(const AgentConfig& config) const {
   const std::string prefix = record::patroni_prefix(config.app);
-  return {{unchanged_key(prefix + "leader", turn_.patroni.leader_revision)},
-          {etcd::Put{prefix + "leader", config.name, turn_.lease},
+  return {{unchanged_key(prefix + "leader", lock_.patroni.leader_revision)},
+          {etcd::Put{prefix + "leader", config.name, lock_.lease},
            etcd::Delete{prefix + "members/" + config.name}}};
 }
 
@@ -224,13 +225,13 @@ etcd::Txn UpgradeAttempt::holding(const AgentConfig& config) const {
 // because an empty node would then make a new database.
 etcd::Txn UpgradeAttempt::decision(const AgentConfig& config) const {
   const std::string prefix = record::patroni_prefix(config.app);
-  etcd::Txn txn{{unchanged_key(prefix + "initialize", turn_.patroni.database_revision)},
-                {etcd::Put{prefix + "initialize", shop_->disk.ready, {}}}};
+  etcd::Txn txn{{unchanged_key(prefix + "initialize", lock_.patroni.database_revision)},
+                {etcd::Put{prefix + "initialize", state_->disk.ready, {}}}};
   txn.compares.push_back(unchanged_key(prefix + "leader", held_revision_));
   // Both copies are complete, so either can be elected without a vote.
-  if (turn_.patroni.quorum_commit)
+  if (lock_.patroni.quorum_commit)
     txn.writes.emplace_back(
-        etcd::Put{prefix + "sync", record::sync_of_two(config.name, turn_.second), {}});
+        etcd::Put{prefix + "sync", record::sync_of_two(config.name, lock_.second), {}});
   // These describe the old version's WAL and backups.
   for (const char* name : {"status", "history", "failover"})
     txn.writes.emplace_back(etcd::Delete{prefix + name});
@@ -255,19 +256,19 @@ void UpgradeAttempt::take(UpgradeWrite write, const EtcdReply& reply) {
     held_revision_ = txn->header.revision;
     writes_from_ = {};
   } else {
-    shop_->fail(reply.observed.config.name + " lost Patroni's leader key while it stopped");
+    state_->fail(reply.observed.config.name + " lost Patroni's leader key while it stopped");
   }
 }
 
 // ---- Afterwards ----
 
-// The turn, and with it the leader key, is kept until PostgreSQL runs here again. If that fails, a
-// standby takes over.
+// The maintenance lock, and with it the leader key, is kept until PostgreSQL runs here again. If
+// that fails, a standby takes over.
 void UpgradeAttempt::await_primary(const Now& now, const Observation& observed,
                                    const record::PatroniCluster& cluster) {
   const health::Report* own = vitals_->report_of(observed.self());
   const bool is_back =
-      !shop_->has_work() && own != nullptr && own->primary && own->answers && own->sick.empty();
+      !state_->has_work() && own != nullptr && own->primary && own->answers && own->sick.empty();
   const bool is_replaced = cluster.primary != observed.config.name;
   if (is_back || is_replaced || now.boot - since_ > kPrimaryStartsWithin)
     enter(now, UpgradeStage::kNone);

@@ -6,24 +6,24 @@
 #pragma once
 
 #include "supervisor/core/postgres/maintenance/moves.hpp"
-#include "supervisor/core/postgres/upgrade/workshop.hpp"
+#include "supervisor/core/postgres/upgrade/upgrade_state.hpp"
 
 namespace fluxpg::supervisor {
 
 class UpgradeAttempt {
  public:
   // Both must outlive this object.
-  UpgradeAttempt(Workshop& shop, const health::ClusterView& vitals)
-      : shop_(&shop), vitals_(&vitals) {}
+  UpgradeAttempt(UpgradeState& state, const health::ClusterView& vitals)
+      : state_(&state), vitals_(&vitals) {}
 
   void tick(const Now& now, const Observation& observed, const record::PatroniCluster& cluster,
             Effects& out);
-  void take(const Now& now, const Observation& observed, UpgradeTurn turn, Effects& out);
+  void take(const Now& now, const Observation& observed, UpgradeLock lock, Effects& out);
   void take(const Now& now, const UpgradeStepEnded& ended, Effects& out);
   void take(UpgradeWrite write, const EtcdReply& reply);
 
   UpgradeStage stage() const { return stage_; }
-  const std::string& second() const { return turn_.second; }
+  const std::string& second() const { return lock_.second; }
   const std::string& refusal() const { return refusal_; }
 
  private:
@@ -43,7 +43,7 @@ class UpgradeAttempt {
   etcd::Txn holding(const AgentConfig& config) const;
   etcd::Txn decision(const AgentConfig& config) const;
 
-  Workshop* shop_;
+  UpgradeState* state_;
   const health::ClusterView* vitals_;
   UpgradeStage stage_ = UpgradeStage::kNone;
   TimePoint since_{};
@@ -54,10 +54,10 @@ class UpgradeAttempt {
   Duration pause_{};
 
   // The present attempt.
-  UpgradeTurn turn_;
+  UpgradeLock lock_;
   std::vector<NodeId> standbys_;
   NodeId second_;                   // zero: the cluster has one node
-  std::int64_t held_revision_ = 0;  // of the leader key, once it has the turn's lease
+  std::int64_t held_revision_ = 0;  // of the leader key, once it has the maintenance lock's lease
   bool second_has_all_ = false;     // of the old version's WAL
   TimePoint writes_from_{};         // kNever: a transaction is on its way
 };

@@ -11,10 +11,10 @@ constexpr Duration kUpgradeReportLasts = seconds(15);
 
 std::string lack_of(const std::string& name, const UpgradeReport& report,
                     const UpgradeSettings& settings) {
-  const std::string major = std::to_string(settings.wish);
-  if (report.wish != settings.wish)
+  const std::string major = std::to_string(settings.wanted_major);
+  if (report.wanted_major != settings.wanted_major)
     return "POSTGRES_VERSION=" + major + " on " + name;
-  if (report.wish != settings.wish)
+  if (report.wanted_major != settings.wanted_major)
     return "";
   if (!report.has_programs)
     return "an image with PostgreSQL " + major + " on " + name;

@@ -21,7 +21,7 @@ void Upgrade::tick(const Now& now, const Observation& observed,
                    const record::PatroniCluster& cluster, Effects& out) {
   if (!observed.config.runs_patroni || !observed.host_known)
     return;
-  shop_.reports.forget_old(now);
+  state_.reports.forget_old(now);
   const health::Report* own = vitals_->report_of(observed.self());
   works_.set(own != nullptr && own->answers && (own->primary || own->streams), now.boot);
   stopped_.set(observed.host.patroni.is_down(), now.boot);
@@ -34,42 +34,42 @@ void Upgrade::tick(const Now& now, const Observation& observed,
 }
 
 void Upgrade::forget_cluster() {
-  attempt_ = {shop_, *vitals_};
+  attempt_ = {state_, *vitals_};
   calls_off_ = false;
 }
 
 void Upgrade::follow_database(const Observation& observed, Effects& out) {
-  const UpgradeStage stage = shop_.reports.stage();
+  const UpgradeStage stage = state_.reports.stage();
   if (std::exchange(heard_stage_, stage) != stage && stage >= UpgradeStage::kOpens)
     doubts_database_ = true;
   const std::string& database = observed.view.database();
-  if (database.empty() || database == shop_.attempts.database)
+  if (database.empty() || database == state_.attempts.database)
     return;
-  if (shop_.attempts.begun != 0)
+  if (state_.attempts.begun != 0)
     out.push(EndPooledSessions{});
-  shop_.attempts = {database, 0, 0, ""};
+  state_.attempts = {database, 0, 0, ""};
 }
 
 // ---- The attempts ----
 
 void Upgrade::keep_attempts(const Now& now, const Observation& observed, Effects& out) {
-  UpgradeAttempts& attempts = shop_.attempts;
-  attempts = merged(attempts, shop_.disk.attempts);
-  for (const auto& [node, heard] : shop_.reports.all())
+  UpgradeAttempts& attempts = state_.attempts;
+  attempts = merged(attempts, state_.disk.attempts);
+  for (const auto& [node, heard] : state_.reports.all())
     attempts = merged(attempts, heard.report.attempts);
 
   // A person who has taken POSTGRES_VERSION back, and then raises it, asks for a new attempt.
-  const auto wishes = [this](const auto& entry) {
-    return entry.second.report.wish > shop_.disk.major;
+  const auto wants_upgrade = [this](const auto& entry) {
+    return entry.second.report.wanted_major > state_.disk.major;
   };
   const bool is_unwanted = observed.postgres.role == PostgresRole::kPrimary &&
-                           std::ranges::none_of(shop_.reports.all(), wishes);
+                           std::ranges::none_of(state_.reports.all(), wants_upgrade);
   if (unwanted_.holds_for(is_unwanted, now.boot, kAllHaveReported))
     attempts.excused = std::max(attempts.excused, attempts.begun);
 
   // A clone needs an empty directory.
-  const bool is_unsaved = attempts.begun != 0 && attempts != shop_.disk.attempts &&
-                          attempts.database == shop_.disk.system_id;
+  const bool is_unsaved = attempts.begun != 0 && attempts != state_.disk.attempts &&
+                          attempts.database == state_.disk.system_id;
   if (!is_unsaved || (attempts == saving_ && now.boot < saves_again_at_))
     return;
   saving_ = attempts;
@@ -78,32 +78,32 @@ void Upgrade::keep_attempts(const Now& now, const Observation& observed, Effects
 }
 
 void Upgrade::take(const UpgradeOrdered& order) {
-  UpgradeAttempts& attempts = shop_.attempts;
+  UpgradeAttempts& attempts = state_.attempts;
   if (order.what == UpgradeOrdered::What::kRetry) {
     // It grows even without an attempt, which makes the primary repeat a failed rehearsal.
-    if (shop_.reports.stage() < UpgradeStage::kNotes)
+    if (state_.reports.stage() < UpgradeStage::kNotes)
       attempts.excused = std::max(attempts.begun, attempts.excused + 1);
     return;
   }
   if (!attempts.needs_person())
     attempts = {attempts.database, attempts.excused + 1, attempts.excused, ""};
-  shop_.fail("an operator cancelled it");
+  state_.fail("an operator cancelled it");
 }
 
 // ---- This node's data ----
 
 void Upgrade::tend_data(const Now& now, const Observation& observed, Effects& out) {
-  if (now.boot < rests_until_ || calls_off_ || shop_.running >= UpgradeStep::kSwitch)
+  if (now.boot < rests_until_ || calls_off_ || state_.running >= UpgradeStep::kSwitch)
     return;
-  const UpgradeDiskSeen& disk = shop_.disk;
+  const UpgradeDiskSeen& disk = state_.disk;
   const bool is_decided = !disk.ready.empty() && disk.ready == observed.view.database();
   // A bootstrap waits for this node's data, so an interrupted switch cannot wait for etcd.
   if (disk.switching || is_decided) {
-    if (!shop_.running)
-      shop_.run({UpgradeStep::kSwitch}, out);
+    if (!state_.running)
+      state_.run({UpgradeStep::kSwitch}, out);
   } else if (observed.view.database().empty() || observed.stopping) {
     return;
-  } else if (shop_.has_work()) {
+  } else if (state_.has_work()) {
     if (!work_is_needed(observed))
       call_off(observed, out);
   } else if (is_outdated(observed)) {
@@ -115,15 +115,15 @@ void Upgrade::tend_data(const Now& now, const Observation& observed, Effects& ou
 
 void Upgrade::take(const Now& now, const Observation& observed, const UpgradeStepEnded& ended,
                    Effects& out) {
-  shop_.disk = ended.disk;
-  if (shop_.running != ended.step)
+  state_.disk = ended.disk;
+  if (state_.running != ended.step)
     return;  // a discard has ended it
-  shop_.running.reset();
+  state_.running.reset();
   if (ended.step == UpgradeStep::kCheck) {
     attempt_.take(now, ended, out);
   } else if (ended.step < UpgradeStep::kSwitch) {
     if (!ended.error.empty())
-      shop_.fail("on " + observed.config.name + ", " + ended.error);
+      state_.fail("on " + observed.config.name + ", " + ended.error);
   } else {
     trouble_ = ended.error;
     // Also a step that claims a success, and has changed nothing, must not be repeated without a
@@ -136,19 +136,19 @@ void Upgrade::take(const Now& now, const Observation& observed, const UpgradeSte
 }
 
 bool Upgrade::is_second(const Observation& observed) const {
-  const UpgradeHeard* leading = shop_.reports.leading();
+  const UpgradeHeard* leading = state_.reports.leading();
   return leading != nullptr && leading->report.second == observed.config.name &&
-         shop_.attempts.failure.empty();
+         state_.attempts.failure.empty();
 }
 
 void Upgrade::fetch(const Observation& observed, Effects& out) {
-  if (shop_.reports.stage() != UpgradeStage::kCopies || !is_second(observed) || shop_.running)
+  if (state_.reports.stage() != UpgradeStage::kCopies || !is_second(observed) || state_.running)
     return;
-  const gossip::NodeInfo* primary = observed.info(shop_.reports.leading()->node);
-  if (primary == nullptr || shop_.disk.system_id.empty() || fetched_for_ == shop_.attempts.begun)
+  const gossip::NodeInfo* primary = observed.info(state_.reports.leading()->node);
+  if (primary == nullptr || state_.disk.system_id.empty() || fetched_for_ == state_.attempts.begun)
     return;
-  fetched_for_ = shop_.attempts.begun;
-  shop_.run({UpgradeStep::kFetch, {primary->address, primary->ports.postgres}}, out);
+  fetched_for_ = state_.attempts.begun;
+  state_.run({UpgradeStep::kFetch, {primary->address, primary->ports.postgres}}, out);
 }
 
 // A daemon goes on only with what it has begun itself.
@@ -158,15 +158,15 @@ bool Upgrade::work_is_needed(const Observation& observed) const {
   };
   if (goes_on(attempt_.stage()))
     return true;
-  return goes_on(shop_.reports.stage()) && is_second(observed) &&
-         fetched_for_ == shop_.attempts.begun;
+  return goes_on(state_.reports.stage()) && is_second(observed) &&
+         fetched_for_ == state_.attempts.begun;
 }
 
 // The decision may still be on its way. It compares the revision of `initialize`, so exactly one of
 // the two transactions succeeds.
 void Upgrade::call_off(const Observation& observed, Effects& out) {
   const EtcdView& view = observed.view;
-  const std::string& own = shop_.disk.system_id;
+  const std::string& own = state_.disk.system_id;
   const bool is_foreign = !own.empty() && own != view.database() && !is_outdated(observed);
   if (is_foreign)
     return;
@@ -184,7 +184,7 @@ void Upgrade::take(UpgradeWrite write, const EtcdReply& reply, Effects& out) {
   calls_off_ = false;
   if (etcd::outcome(reply.result) == etcd::Outcome::kDone) {
     out.info("this node deletes what it has made for the upgrade");
-    shop_.run({UpgradeStep::kDiscard}, out);
+    state_.run({UpgradeStep::kDiscard}, out);
   } else {
     rests_until_ = reply.now.boot + kCallOffRests;
   }
@@ -193,7 +193,7 @@ void Upgrade::take(UpgradeWrite write, const EtcdReply& reply, Effects& out) {
 // True if the cluster's database was made from this node's.
 bool Upgrade::is_outdated(const Observation& observed) const {
   const std::string& database = observed.view.database();
-  if (shop_.disk.system_id.empty() || database.empty() || shop_.disk.system_id == database)
+  if (state_.disk.system_id.empty() || database.empty() || state_.disk.system_id == database)
     return false;
   // Gossip tells of the new database only seconds after the switch.
   if (pauses_cluster())
@@ -201,7 +201,7 @@ bool Upgrade::is_outdated(const Observation& observed) const {
   return std::ranges::any_of(observed.gossip.members(), [&](const auto& entry) {
     const gossip::NodeInfo& other = entry.second.info;
     return other.system_id == database &&
-           succeeds(other, shop_.disk.system_id, observed.postgres.timeline);
+           succeeds(other, state_.disk.system_id, observed.postgres.timeline);
   });
 }
 
@@ -210,7 +210,7 @@ void Upgrade::retire(const Now& now, const Observation& observed, Effects& out) 
     rests_until_ = now.boot + kFailedStepRests;
     return out.push(StopPatroni{"the cluster runs a newer major version than this node's data"});
   }
-  if (pauses_cluster() || shop_.running || observed.view.patroni_paused())
+  if (pauses_cluster() || state_.running || observed.view.patroni_paused())
     return;
   if (observed.postgres.timeline == 0 && stopped_.length(now.boot) < kWalEndIsRead)
     return;
@@ -220,40 +220,40 @@ void Upgrade::retire(const Now& now, const Observation& observed, Effects& out) 
                          vitals_->report_of(primary->id)->answers;
   if (!can_clone)
     return;
-  out.info("this node sets its data of PostgreSQL " + std::to_string(shop_.disk.major) +
+  out.info("this node sets its data of PostgreSQL " + std::to_string(state_.disk.major) +
            " aside, and clones the upgraded database");
-  shop_.run({UpgradeStep::kRetire, {}, shop_.disk.system_id}, out);
+  state_.run({UpgradeStep::kRetire, {}, state_.disk.system_id}, out);
 }
 
 bool Upgrade::holds_patroni(const Observation& observed) const {
-  if (shop_.has_work())
+  if (state_.has_work())
     return true;
   // An empty node must not clone a version that may yet be given up.
-  return is_outdated(observed) || (shop_.disk.system_id.empty() && pauses_cluster());
+  return is_outdated(observed) || (state_.disk.system_id.empty() && pauses_cluster());
 }
 
 void Upgrade::announce(const Now& now, const Observation& observed, Effects& out) {
   const UpgradeSettings& settings = observed.config.upgrade;
-  const UpgradeDiskSeen& disk = shop_.disk;
+  const UpgradeDiskSeen& disk = state_.disk;
   UpgradeReport report;
   report.major = disk.major;
-  report.wish = settings.wish;
-  report.has_programs = contains(settings.carried, settings.wish);
-  report.is_calm = settings.wish > disk.major && works_.length(now.boot) >= settings.calm_for &&
-                   !observed.stopping;
-  report.is_busy = disk.has_work || shop_.running;
-  report.ready = shop_.running == UpgradeStep::kFetch ? "" : disk.ready;
-  if (shop_.attempts.begun != 0 || shop_.attempts.excused != 0)
-    report.attempts = shop_.attempts;
-  if (disk.attempts.database == shop_.attempts.database)
+  report.wanted_major = settings.wanted_major;
+  report.has_programs = contains(settings.carried, settings.wanted_major);
+  report.is_calm = settings.wanted_major > disk.major &&
+                   works_.length(now.boot) >= settings.calm_for && !observed.stopping;
+  report.is_busy = disk.has_work || state_.running;
+  report.ready = state_.running == UpgradeStep::kFetch ? "" : disk.ready;
+  if (state_.attempts.begun != 0 || state_.attempts.excused != 0)
+    report.attempts = state_.attempts;
+  if (disk.attempts.database == state_.attempts.database)
     report.saved = disk.attempts.begun;
-  if (shop_.running)
+  if (state_.running)
     report.progress = disk.progress;
   report.stage = attempt_.stage();
   if (report.stage >= UpgradeStage::kNotes)
     report.second = attempt_.second();
   report.refusal = attempt_.refusal();
-  shop_.reports.take({observed.self(), now.boot, report});
+  state_.reports.take({observed.self(), now.boot, report});
   if (std::exchange(announced_, report) != report)
     out.push(AnnounceUpgrade{std::move(report)});
 }

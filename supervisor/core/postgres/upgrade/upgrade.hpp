@@ -5,7 +5,7 @@
 // crash.
 #pragma once
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "supervisor/core/postgres/upgrade/attempt.hpp"
 
 namespace fluxpg::supervisor {
@@ -14,19 +14,19 @@ class Upgrade {
  public:
   // `vitals` must outlive this object.
   Upgrade(const UpgradeSettings& settings, const health::ClusterView& vitals) : vitals_(&vitals) {
-    shop_.disk = settings.disk;
+    state_.disk = settings.disk;
   }
   Upgrade(const Upgrade&) = delete;
   Upgrade& operator=(const Upgrade&) = delete;
 
   // These two return true if it is news.
-  bool take(const UpgradeDiskSeen& seen) { return std::exchange(shop_.disk, seen) != seen; }
-  bool take(const UpgradeHeard& heard) { return shop_.reports.take(heard); }
+  bool take(const UpgradeDiskSeen& seen) { return std::exchange(state_.disk, seen) != seen; }
+  bool take(const UpgradeHeard& heard) { return state_.reports.take(heard); }
   void take(const UpgradeOrdered& order);
   void take(const Now& now, const Observation& observed, const UpgradeStepEnded& ended,
             Effects& out);
-  void take(const Now& now, const Observation& observed, UpgradeTurn turn, Effects& out) {
-    attempt_.take(now, observed, std::move(turn), out);
+  void take(const Now& now, const Observation& observed, UpgradeLock lock, Effects& out) {
+    attempt_.take(now, observed, std::move(lock), out);
   }
   void take(UpgradeWrite write, const EtcdReply& reply, Effects& out);
   void tick(const Now& now, const Observation& observed, const record::PatroniCluster& cluster,
@@ -36,7 +36,7 @@ class Upgrade {
   UpgradeStage own_stage() const { return attempt_.stage(); }
   // True while some primary is down for an upgrade. It is not sick then, and no node needs a
   // repair.
-  bool pauses_cluster() const { return shop_.reports.stage() >= UpgradeStage::kStops; }
+  bool pauses_cluster() const { return state_.reports.stage() >= UpgradeStage::kStops; }
   // True if Patroni must not start here.
   bool holds_patroni(const Observation& observed) const;
   // True once, when `initialize` has probably changed.
@@ -59,14 +59,14 @@ class Upgrade {
   void announce(const Now& now, const Observation& observed, Effects& out);
 
   const health::ClusterView* vitals_;
-  Workshop shop_;
-  UpgradeAttempt attempt_{shop_, *vitals_};
+  UpgradeState state_;
+  UpgradeAttempt attempt_{state_, *vitals_};
   UpgradeReport announced_;
   UpgradeStage heard_stage_ = UpgradeStage::kNone;
   bool doubts_database_ = false;
-  Spell works_;
-  Spell unwanted_;  // no node asks for an upgrade
-  Spell stopped_;   // Patroni
+  ConditionTimer works_;
+  ConditionTimer unwanted_;  // no node asks for an upgrade
+  ConditionTimer stopped_;   // Patroni
 
   UpgradeAttempts saving_;
   TimePoint saves_again_at_{};

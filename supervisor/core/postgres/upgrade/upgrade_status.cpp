@@ -32,11 +32,11 @@ std::string upgrade_step_of(const std::string& node, const UpgradeReport& report
 }
 
 // The major of the cluster's database. 0: no node has told it.
-std::uint32_t major_of_cluster(const Observation& observed, const Workshop& shop) {
-  if (shop.disk.major != 0 && shop.disk.system_id == observed.view.database())
-    return shop.disk.major;
+std::uint32_t major_of_cluster(const Observation& observed, const UpgradeState& state) {
+  if (state.disk.major != 0 && state.disk.system_id == observed.view.database())
+    return state.disk.major;
   std::uint32_t major = 0;
-  for (const auto& [node, heard] : shop.reports.all()) {
+  for (const auto& [node, heard] : state.reports.all()) {
     const gossip::NodeInfo* info = observed.info(node);
     if (info != nullptr && info->system_id == observed.view.database())
       major = std::max(major, heard.report.major);
@@ -52,9 +52,9 @@ void tell_of_versions(const UpgradeSettings& settings, const UpgradeDiskSeen& di
     out.add({"other-version", out.self_name,
              cluster + ", which the image of " + out.self_name + " lacks", Severity::kError,
              "cluster"});
-  if (settings.wish != 0 && settings.wish < out.postgres_major) {
-    const std::string text =
-        "POSTGRES_VERSION=" + std::to_string(settings.wish) + " has no effect, because " + cluster;
+  if (settings.wanted_major != 0 && settings.wanted_major < out.postgres_major) {
+    const std::string text = "POSTGRES_VERSION=" + std::to_string(settings.wanted_major) +
+                             " has no effect, because " + cluster;
     out.add({"variable-unused", out.self_name, text, Severity::kWarning, "POSTGRES_VERSION"});
   }
 }
@@ -73,8 +73,8 @@ void tell_of_pause(const std::string& wanted, NodeStatus& out) {
 void Upgrade::describe(const Now& now, const Observation& observed,
                        const record::PatroniCluster& cluster, NodeStatus& out) const {
   const UpgradeSettings& settings = observed.config.upgrade;
-  out.postgres_major = major_of_cluster(observed, shop_);
-  tell_of_versions(settings, shop_.disk, out);
+  out.postgres_major = major_of_cluster(observed, state_);
+  tell_of_versions(settings, state_.disk, out);
   if (!trouble_.empty())
     out.add({"upgrade-failed", out.self_name,
              out.self_name + " cannot end its part of the upgrade: " + trouble_});
@@ -86,14 +86,15 @@ void Upgrade::describe(const Now& now, const Observation& observed,
              out.self_name + " has the data from before the upgrade, and will clone the primary"});
   }
 
-  const UpgradeHeard* leading = shop_.reports.leading();
-  if (leading == nullptr && (out.postgres_major == 0 || settings.wish <= out.postgres_major))
+  const UpgradeHeard* leading = state_.reports.leading();
+  if (leading == nullptr &&
+      (out.postgres_major == 0 || settings.wanted_major <= out.postgres_major))
     return;
-  out.upgrade = {leading == nullptr ? settings.wish : leading->report.wish, shop_.reports.stage(),
-                 "", ""};
+  out.upgrade = {leading == nullptr ? settings.wanted_major : leading->report.wanted_major,
+                 state_.reports.stage(), "", ""};
   const std::string wanted = "PostgreSQL " + std::to_string(out.upgrade->to);
   std::string progress, refusal;
-  for (const auto& [node, heard] : shop_.reports.all()) {
+  for (const auto& [node, heard] : state_.reports.all()) {
     if (!heard.report.progress.empty())
       progress = ": " + heard.report.progress;
     if (!heard.report.refusal.empty())
@@ -109,14 +110,14 @@ void Upgrade::describe(const Now& now, const Observation& observed,
     out.upgrade->step = "upgrading to " + wanted + ": " +
                         upgrade_step_of(observed.name_of(leading->node), leading->report);
     out.doing.push_back({out.upgrade->step + progress, ""});
-  } else if (shop_.attempts.needs_person()) {
+  } else if (state_.attempts.needs_person()) {
     const std::string why =
-        shop_.attempts.failure.empty() ? "the primary was interrupted" : shop_.attempts.failure;
+        state_.attempts.failure.empty() ? "the primary was interrupted" : state_.attempts.failure;
     out.warn("upgrade-failed", "",
              "the upgrade to " + wanted + " was given up, and the cluster stays on " +
                  std::to_string(out.postgres_major) + ": " + why);
   } else if (refusal.empty()) {
-    const std::string obstacle = shop_.reports.obstacle(now, observed, cluster);
+    const std::string obstacle = state_.reports.obstacle(now, observed, cluster);
     out.doing.push_back({"upgrading to " + wanted, obstacle.empty() ? "the primary" : obstacle});
   }
 }

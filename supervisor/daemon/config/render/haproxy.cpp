@@ -27,9 +27,9 @@ constexpr const char* kOfPrimary = "  default-server weight 0\n";
 constexpr const char* kOfReaders =
     "  use-server %[dst_port,lua.server_name] if { fc_rcvd_proxy }\n  default-server weight 0 "
     "tcp-ut 10s\n";
-constexpr const char* kAsStranger =
-    "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_STRANGERS_OF_NODES;
-constexpr const char* kOfStranger = "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_STRANGER;
+constexpr const char* kAsUntrusted =
+    "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_UNTRUSTED_OF_NODES;
+constexpr const char* kOfUntrusted = "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_UNTRUSTED;
 constexpr const char* kOwnPatroni =
     "\"" FLUXPG_PATRONI_ADDRESS ":${PATRONI_API_PORT}\" ssl verify none";
 constexpr const char* kForPool = "await_open \"${POSTGRES_PORT}\"";
@@ -46,14 +46,14 @@ constexpr Backend kBackends[] = {
      kOwnPatroni, "check-alpn http/1.1"},
     {"primary", kOfPrimary, "\"127.0.0.1:${POSTGRES_PORT}\"", "alpn " FLUXPG_AS_NODE,
      "await primary", "abns@fluxpg-wait-primary"},
-    {"primary_for_strangers", kOfPrimary, kAsStranger, kOfStranger, "await primary",
-     "abns@fluxpg-wait-primary-stranger"},
+    {"primary_for_untrusted", kOfPrimary, kAsUntrusted, kOfUntrusted, "await primary",
+     "abns@fluxpg-wait-primary-untrusted"},
     {"pooled", kOfPrimary, "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_POOLS,
      "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_POOL, kForPool, FLUXPG_POOL_RUN "/wait"},
     {"logins", kOfPrimary, "\"" FLUXPG_POSTGRES_RUN "/.s.PGSQL.${POSTGRES_PORT}\"",
      "alpn " FLUXPG_AS_NODE "," FLUXPG_AS_POOL_LOGIN, kForPool, FLUXPG_POOL_RUN "/wait-logins"},
-    {"replica_for_strangers", kOfReaders, kAsStranger, kOfStranger, "await reader",
-     "abns@fluxpg-wait-replica-stranger"},
+    {"replica_for_untrusted", kOfReaders, kAsUntrusted, kOfUntrusted, "await reader",
+     "abns@fluxpg-wait-replica-untrusted"},
     {"replica", kOfReaders, "\"127.0.0.1:${POSTGRES_PORT}\" source " FLUXPG_FROM_NODES,
      "alpn " FLUXPG_AS_NODE, "await reader", "abns@fluxpg-wait-replica"}};
 
@@ -129,7 +129,7 @@ std::string haproxy_cfg(const HaproxyInputs& in) {
   set("PRIMARY_PORT", std::to_string(in.primary_port));
   set("REPLICA_PORT", std::to_string(in.replica_port));
   set("SESSIONS_OF_ONE", std::to_string(in.max_connections / 4));
-  set("SESSIONS_OF_STRANGERS", std::to_string(in.max_connections / 10));
+  set("SESSIONS_OF_UNTRUSTED", std::to_string(in.max_connections / 10));
   set("CA", in.ca);
   set("CERTIFICATE", in.certificate);
   for (const Backend& backend : kBackends)

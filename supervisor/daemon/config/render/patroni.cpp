@@ -145,8 +145,8 @@ void access(YAML::Emitter& out, const PatroniInputs& in) {
       {"local all postgres peer map=fluxpg", "local postgres fluxpg_pool peer map=fluxpg",
        "local all fluxpg_pool reject", "local all all scram-sha-256",
        "local replication postgres peer map=fluxpg", "local replication all scram-sha-256",
-       "host all fluxpg_pool all reject", rejects(FLUXPG_FROM_STRANGERS),
-       rejects(FLUXPG_FROM_STRANGERS_OF_NODES), "host replication replicator all scram-sha-256",
+       "host all fluxpg_pool all reject", rejects(FLUXPG_FROM_UNTRUSTED),
+       rejects(FLUXPG_FROM_UNTRUSTED_OF_NODES), "host replication replicator all scram-sha-256",
        "host all all all scram-sha-256"});
   if (in.local_reads)
     rules.insert(rules.begin(), "local all " FLUXPG_TICKET_ROLE " trust");

@@ -10,8 +10,8 @@
 #include "supervisor/daemon/health/dumps/dump_files.hpp"
 #include "supervisor/daemon/health/dumps/losses.hpp"
 #include "supervisor/daemon/health/reserve.hpp"
+#include "supervisor/daemon/os/background_task.hpp"
 #include "supervisor/daemon/os/child.hpp"
-#include "supervisor/daemon/os/errand.hpp"
 #include "supervisor/daemon/os/json.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/own_server.hpp"
@@ -46,7 +46,7 @@ constexpr std::size_t kMostDumpError = 500;
 
 // nullopt: no variable decides. A wrong BACKUP_ENABLED must not stop a node, because earlier
 // releases ignored it.
-std::optional<bool> dumps_are_wished(const Settings& settings) {
+std::optional<bool> dumps_are_wanted(const Settings& settings) {
   return spelling::flag(
       spelling::lower(settings.dumps == "auto" ? settings.dumps_of_flux : settings.dumps));
 }
@@ -54,7 +54,7 @@ std::optional<bool> dumps_are_wished(const Settings& settings) {
 class DumpsService final : public Service {
  public:
   explicit DumpsService(const Surroundings& around)
-      : around_(around), context_(around.context), errand_(context_.timers) {}
+      : around_(around), context_(around.context), task_(context_.timers) {}
 
   void look(const supervisor::NodeStatus& status) override {
     if (!status.self || context_.now().boot < look_at_)
@@ -70,16 +70,16 @@ class DumpsService final : public Service {
                   recent_loss(disk.volume, !shelf.whole.empty())};
     };
     // The keeper learns of a task's end together with files that were listed after it.
-    errand_.run(work, [this, error = task_error_](const Seen& seen) { decide(seen, error); });
+    task_.run(work, [this, error = task_error_](const Seen& seen) { decide(seen, error); });
   }
 
   void describe(supervisor::NodeStatus& status) const override {
-    if (!wish_ && !context_.settings.dumps_of_flux.empty()) {
+    if (!is_wanted_ && !context_.settings.dumps_of_flux.empty()) {
       status.add({"variable-unused", status.self_name,
                   "BACKUP_ENABLED has no effect: it takes true or false",
                   supervisor::Severity::kWarning, "BACKUP_ENABLED"});
     }
-    if (!facts_.is_on && !wish_ && !has_bucket_ && facts_.server != DumpFacts::Server::kDown)
+    if (!facts_.is_on && !is_wanted_ && !has_bucket_ && facts_.server != DumpFacts::Server::kDown)
       status.suggestions.push_back({"dumps", "",
                                     "deleted rows cannot be brought back. Set DUMPS=on for nightly "
                                     "dumps, or name a bucket in BACKUP_URL"});
@@ -127,7 +127,7 @@ class DumpsService final : public Service {
       keeper_->ended(context_.now(), *task_error);
       task_error_.reset();
     }
-    facts_ = {server(),           wish_.value_or(seen.is_marked && !has_bucket_),
+    facts_ = {server(),           is_wanted_.value_or(seen.is_marked && !has_bucket_),
               facts_.is_upgraded, seen.space,
               seen.shelf,         {}};
     for (const Posting& posting : around_.board.read(kDumpsTopic, kDumpsHeardWithin)) {
@@ -157,7 +157,7 @@ class DumpsService final : public Service {
         task_error_ = written.error();
     };
     const bool has_begun =
-        errand_.run([text] { return write_atomically(FLUXPG_DUMPS_PERMIT, text, 0644); }, done);
+        task_.run([text] { return write_atomically(FLUXPG_DUMPS_PERMIT, text, 0644); }, done);
     if (task && !has_begun)
       task_error_ = "the machine allows no further thread";
   }
@@ -194,8 +194,8 @@ class DumpsService final : public Service {
 
   const Surroundings& around_;
   const Context& context_;
-  Errand errand_;
-  const std::optional<bool> wish_ = dumps_are_wished(context_.settings);
+  BackgroundTask task_;
+  const std::optional<bool> is_wanted_ = dumps_are_wanted(context_.settings);
   const bool has_bucket_ = is_there(FLUXPG_BACKUP_SETTINGS);
   NodeId self_;
   std::optional<DumpKeeper> keeper_;

@@ -9,10 +9,10 @@
 
 #include <map>
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "supervisor/core/interface/vitals_report.hpp"
 #include "supervisor/daemon/health/pages/page_walk.hpp"
-#include "supervisor/daemon/os/errand.hpp"
+#include "supervisor/daemon/os/background_task.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/postgres/sql_session.hpp"
 
@@ -32,10 +32,10 @@ class PageChecker {
     BadPage page;
     std::uint64_t seen_at = 0;  // the position in the WAL
     bool damaged = false;
-    std::string table = {};       // empty: not looked up yet
-    bool cleared = false;         // a map, whose bad pages were overwritten
-    bool awaits_rebuild = false;  // an index
-    Spell not_rebuilt = {};       // the primary is not at work on any index
+    std::string table = {};           // empty: not looked up yet
+    bool cleared = false;             // a map, whose bad pages were overwritten
+    bool awaits_rebuild = false;      // an index
+    ConditionTimer not_rebuilt = {};  // the primary is not at work on any index
   };
 
   TimePoint now() const { return around_.context.now().boot; }
@@ -51,7 +51,7 @@ class PageChecker {
   void look_up_table(const std::string& path);
 
   const Surroundings& around_;
-  Errand reading_, rereading_, saving_;
+  BackgroundTask reading_, rereading_, saving_;
   SqlSession session_;
   std::optional<SqlSession> of_table_;
   PageWalk slow_;

@@ -1,5 +1,5 @@
-// One pass over all pages of a database, in steps. It is a value, so that each step can run in an
-// Errand.
+// One pass over all pages of a database, in steps. It is a value, so that each step can run in a
+// BackgroundTask.
 #pragma once
 
 #include <memory>

@@ -5,7 +5,7 @@
 #include <filesystem>
 
 #include "supervisor/daemon/observe/logs/log_relay.hpp"
-#include "supervisor/daemon/os/errand.hpp"
+#include "supervisor/daemon/os/background_task.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/status/report/text.hpp"
 
@@ -60,16 +60,16 @@ class LogsService : public Service {
   void look(const supervisor::NodeStatus& status) override {
     tell_primary(status.leader_key.value_or(""));
     const Now now = context_.now();
-    errand_.run([relay = relay_, files = files_,
-                 now] { return show(relay->collect(files, now.boot), now.wall); },
-                [](bool) {});
+    task_.run([relay = relay_, files = files_,
+               now] { return show(relay->collect(files, now.boot), now.wall); },
+              [](bool) {});
     if (now.boot < collector_at_)
       return;
     collector_at_ = now.boot + kCollectorPeriod;
     const auto work = [relay = collector_relay_, data = context_.settings.postgres_data_dir, now] {
       return show(relay->collect({{"postgres", collected_log(data)}}, now.boot), now.wall);
     };
-    collector_errand_.run(work, [](bool) {});
+    collector_task_.run(work, [](bool) {});
   }
 
  private:
@@ -92,11 +92,11 @@ class LogsService : public Service {
   std::string primary_;
   LogFiles files_;
   std::shared_ptr<LogRelay> relay_ = make_relay("log-bookmarks");
-  Errand errand_{context_.timers};
+  BackgroundTask task_{context_.timers};
   // With `logging_collector`, PostgreSQL's log is on its volume. If that hangs, the other logs
   // matter most.
   std::shared_ptr<LogRelay> collector_relay_ = make_relay("collector-bookmarks");
-  Errand collector_errand_{context_.timers};
+  BackgroundTask collector_task_{context_.timers};
   TimePoint collector_at_;
 };
 

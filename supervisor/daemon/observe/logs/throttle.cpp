@@ -29,7 +29,8 @@ std::string kind_of(const Entry& entry) {
   return kind;
 }
 
-// An application's ERRORs and a stranger's FATAL logins must not use up the room for a PANIC.
+// An application's ERRORs and an untrusted client's FATAL logins must not use up the room for a
+// PANIC.
 std::string budget_of(const Entry& entry) {
   if (entry.program == "postgres") {
     for (const char* severity : {"LOG", "FATAL", "PANIC"}) {

@@ -32,9 +32,34 @@ inline void from_json(const nlohmann::json& json, UpgradeStage& stage) {
 }
 
 NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(UpgradeAttempts, database, begun, excused, failure)
-NLOHMANN_DEFINE_TYPE_NON_INTRUSIVE_WITH_DEFAULT(UpgradeReport, major, wish, has_programs, is_calm,
-                                                is_busy, ready, attempts, saved, progress, stage,
-                                                second, refusal)
+
+// The fields of a report, with their names in the bulletin.
+template <class Report, class Visit>
+void visit_upgrade_report(Report& report, Visit visit) {
+  visit("major", report.major);
+  visit("wish", report.wanted_major);
+  visit("has_programs", report.has_programs);
+  visit("is_calm", report.is_calm);
+  visit("is_busy", report.is_busy);
+  visit("ready", report.ready);
+  visit("attempts", report.attempts);
+  visit("saved", report.saved);
+  visit("progress", report.progress);
+  visit("stage", report.stage);
+  visit("second", report.second);
+  visit("refusal", report.refusal);
+}
+
+inline void to_json(nlohmann::json& json, const UpgradeReport& report) {
+  visit_upgrade_report(report,
+                       [&json](const char* name, const auto& value) { json[name] = value; });
+}
+
+inline void from_json(const nlohmann::json& json, UpgradeReport& report) {
+  report = {};
+  visit_upgrade_report(report,
+                       [&json](const char* name, auto& value) { value = json.value(name, value); });
+}
 
 }  // namespace fluxpg::supervisor
 

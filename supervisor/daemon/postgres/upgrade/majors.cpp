@@ -42,7 +42,7 @@ std::vector<std::uint32_t> carried_majors(const Settings& settings) {
   return {majors.begin(), majors.end()};
 }
 
-std::uint32_t wished_major(const Settings& settings) {
+std::uint32_t wanted_major(const Settings& settings) {
   return major_named(settings.postgres_version);
 }
 
@@ -51,7 +51,7 @@ std::uint32_t major_of_data(const Settings& settings) {
 }
 
 std::uint32_t major_for_creation(const Settings& settings) {
-  return contains(carried_majors(settings), wished_major(settings)) ? wished_major(settings)
+  return contains(carried_majors(settings), wanted_major(settings)) ? wanted_major(settings)
                                                                     : settings.postgres_major;
 }
 
@@ -78,11 +78,11 @@ std::string other_postgres_version(const Settings& s) {
 
 // An older version only gets a warning, because that variable may be left from another image, and
 // release 0.4.0 has ignored it.
-std::string missing_wished_version(const Settings& s) {
-  const std::uint32_t wish = wished_major(s);
-  if (wish <= s.postgres_major || contains(carried_majors(s), wish))
+std::string missing_wanted_version(const Settings& s) {
+  const std::uint32_t wanted = wanted_major(s);
+  if (wanted <= s.postgres_major || contains(carried_majors(s), wanted))
     return "";
-  return "POSTGRES_VERSION is " + std::to_string(wish) + ", but " + what_image_has(s) +
+  return "POSTGRES_VERSION is " + std::to_string(wanted) + ", but " + what_image_has(s) +
          ", so no database is made. Use an image with " + "that version, or change the variable";
 }
 

@@ -7,8 +7,8 @@
 #include <filesystem>
 #include <nlohmann/json.hpp>
 
+#include "supervisor/daemon/os/background_task.hpp"
 #include "supervisor/daemon/os/child.hpp"
-#include "supervisor/daemon/os/errand.hpp"
 #include "supervisor/daemon/os/service.hpp"
 #include "supervisor/daemon/os/tool_report.hpp"
 #include "supervisor/daemon/postgres/upgrade/formats.hpp"
@@ -57,7 +57,7 @@ class UpgradeService final : public Service {
     if (status.upgrade && status.upgrade->stage >= UpgradeStage::kStops)
       std::erase_if(status.problems, is_of_postgres);
     const std::string& variable = context_.settings.postgres_version;
-    if (variable.empty() || wished_major(context_.settings) != 0)
+    if (variable.empty() || wanted_major(context_.settings) != 0)
       return;
     const std::string text = "POSTGRES_VERSION=" + timeline::plain(variable, 40) +
                              " has no effect: it takes a major version, such as 18";
@@ -146,7 +146,7 @@ class UpgradeService final : public Service {
     std::vector<std::string> command{"upgrade-database", "step", to_text(order.step),
                                      s.postgres_data_dir};
     if (order.step <= UpgradeStep::kFetch)
-      command.push_back(std::to_string(wished_major(s)));
+      command.push_back(std::to_string(wanted_major(s)));
     if (order.step == UpgradeStep::kFetch)
       command.insert(command.end(), {order.source.address, std::to_string(order.source.port)});
     if (order.step == UpgradeStep::kRetire)
@@ -183,8 +183,8 @@ class UpgradeService final : public Service {
 
   const Surroundings& around_;
   const Context& context_;
-  const std::string missing_version_ = missing_wished_version(context_.settings);
-  Errand saving_{context_.timers};
+  const std::string missing_version_ = missing_wanted_version(context_.settings);
+  BackgroundTask saving_{context_.timers};
   Trouble save_trouble_{context_.log, "The attempt of the upgrade is noted."};
   int running_ = 0;  // steps
   bool has_data_ = true;

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "base/spell.hpp"
+#include "base/condition_timer.hpp"
 #include "supervisor/core/interface/status.hpp"
 
 namespace fluxpg::daemon::variables {

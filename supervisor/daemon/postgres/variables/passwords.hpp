@@ -23,7 +23,7 @@ class Passwords {
     Stored role = Stored::kMissing;
     Stored record = Stored::kMissing;
     PasswordStep step = PasswordStep::kNone;
-    Spell agreed = {};
+    ConditionTimer agreed = {};
     std::string waits_for = {};
     std::string error = {};
   };
@@ -45,7 +45,7 @@ class Passwords {
   std::uint64_t changes_ = 0;
   TimePoint read_at_{};
   bool writing_ = false;
-  Spell runs_;
+  ConditionTimer runs_;
   bool set_up_ = false;  // the first start has had its time
 };
 

@@ -30,7 +30,7 @@ class SecretKeeper {
                             : settings_.kept_replication_password;
   Trouble unsaved_{context_.log, "This node can keep its secrets again."};
   SecretStep step_;
-  Spell turn_;
+  ConditionTimer turn_;
   bool restarting_ = false;
 };
 

@@ -35,7 +35,7 @@ class SettingsWatch {
   std::set<std::string> names_;
   std::map<std::string, std::string> overridden_;
   std::string pending_;  // names, with commas
-  Spell agreed_, restart_due_;
+  ConditionTimer agreed_, restart_due_;
   // The remover raises the limits of replication that an older release has left low.
   bool is_large_ = false;
   bool settled_ = false;  // Patroni has had the time to write the wanted values

@@ -15,7 +15,7 @@ from ...common.text import amount, counted, printable, some, span, utc
 from .. import extract as backups
 from .. import scratch
 from ..errors import Failed, NoRoom
-from ..extract import Choice, Progress, Table, Wish
+from ..extract import Choice, Progress, Table, Request
 from ..settings import HOME, Settings
 from . import contents, copies, shelf, verifying
 from .reviving import Reviving, Unloadable
@@ -102,35 +102,35 @@ def _print_archive(dump: Reviving, choice: Choice, progress: Progress) -> None:
         backups.print_output([f"{dump.programs}/pg_restore", "--file=-", *only, str(dump.folder / dump.database.file)], {}, progress)
 
 
-def _load_and_write(own: Settings, wish: Wish, dump: Reviving, choice: Choice, progress: Progress) -> list[Defect]:
-    scratch.require_room_for(own, wish.parent, 0 if wish.typed else dump.database.size)
+def _load_and_write(own: Settings, request: Request, dump: Reviving, choice: Choice, progress: Progress) -> list[Defect]:
+    scratch.require_room_for(own, request.parent, 0 if request.typed else dump.database.size)
     try:
         with dump.opened(own, choice.quoted()) as server:
-            uncomputed = [] if wish.into else dump.uncomputed  # the new database computes its own values
-            return [*dump.refused, *uncomputed, *backups.write(server, dump.major, wish, choice, progress, dump.beat)]
+            uncomputed = [] if request.into else dump.uncomputed  # the new database computes its own values
+            return [*dump.refused, *uncomputed, *backups.write(server, dump.major, request, choice, progress, dump.beat)]
     except Unloadable as error:
-        if wish.into or wish.columns:
+        if request.into or request.columns:
             raise Failed(f"{error}. Without --into and --column, extract writes it as it is") from None
         _print_archive(dump, choice, progress)
         raise Failed(f"the tables were written with their own rows, but without partitions, keys and indexes, because {error}") from None
 
 
-def extract(own: Settings, wish: Wish) -> None:
+def extract(own: Settings, request: Request) -> None:
     progress = Progress()
-    its = _choose(backups.begin(own, wish), progress)
+    its = _choose(backups.begin(own, request), progress)
     refused = []
-    with backups.advising(NoRoom), _unpacked(own, its, wish.parent, progress) as dumps:
-        choice = backups.choose(own, wish, list(dumps), lambda name: [Table(*row) for row in dumps[name].database.tables])
+    with backups.advising(NoRoom), _unpacked(own, its, request.parent, progress) as dumps:
+        choice = backups.choose(own, request, list(dumps), lambda name: [Table(*row) for row in dumps[name].database.tables])
         dump = dumps[choice.database]
         if dump.database.doubtful:
             progress.say(dump.database.doubts())
-        if wish.typed or wish.into:
-            refused = _load_and_write(own, wish, dump, choice, progress)
+        if request.typed or request.into:
+            refused = _load_and_write(own, request, dump, choice, progress)
         else:
             progress.say(f"Writing the database {printable(choice.database)}")
             _print_archive(dump, choice, progress)
     reached = f"The dump is {span(time.time() - its[0].time)} old, so later changes are not included"
-    backups.end(own, wish, choice, progress, reached, refused)
+    backups.end(own, request, choice, progress, reached, refused)
 
 
 def verify(_: Settings, times: list[int]) -> None:

@@ -19,7 +19,7 @@ from ...common.text import amount, counted, printable, span, utc
 from .. import postgres
 from ..errors import Failed
 from ..settings import Settings
-from . import contents, copies, courtesy, shelf
+from . import contents, copies, conflicts, shelf
 
 RESTS = (2, 10, 30, 60)  # seconds between the attempts for one database
 # Afterwards a standby lets its replay wait, as for any long read. Otherwise a frequent TRUNCATE would prevent every dump.
@@ -35,7 +35,7 @@ OPTIONS = ["--format=custom", "--compress=zstd:3", "--no-unlogged-table-data", "
 
 
 class _Making:
-    def __init__(self, live: postgres.Server, watch: courtesy.Watch, out: shelf.Unfinished) -> None:
+    def __init__(self, live: postgres.Server, watch: conflicts.Watch, out: shelf.Unfinished) -> None:
         self.live = live
         self.watch = watch
         self.out = out
@@ -45,7 +45,7 @@ class _Making:
     def _store(self, file: str, database: str, words: list[str], has_begun: Callable[[], None] = lambda: None) -> None:
         program = majors.programs(self.watch.session.major) / words[0]
         command = ["/usr/bin/nice", f"-n{contract.PRIORITY_OF_CLIENTS}", str(program), *words[1:]]
-        environment = {**self.live.environment(database), "PGAPPNAME": courtesy.NAME}
+        environment = {**self.live.environment(database), "PGAPPNAME": conflicts.NAME}
         with (self.archive.open(file, "w", force_zip64=True) as member,
               child.started(command, env=environment, stdout=subprocess.PIPE) as dump):
             assert dump.process.stdout
@@ -53,7 +53,7 @@ class _Making:
             while True:
                 self.watch.beat()
                 shelf.require_present(self.out.file)
-                if not select.select([dump.process.stdout], [], [], courtesy.LOOK_EVERY)[0]:
+                if not select.select([dump.process.stdout], [], [], conflicts.LOOK_EVERY)[0]:
                     continue
                 if not (data := os.read(dump.process.stdout.fileno(), 1 << 20)):
                     break
@@ -75,10 +75,10 @@ class _Making:
         def has_locked() -> None:
             described.doubtful.extend(self._changed_tables(described, shapes))
             if described.doubtful and not is_last:
-                raise courtesy.InTheWay("a table was changed before it could be locked")
+                raise conflicts.InTheWay("a table was changed before it could be locked")
 
         with self.live.session(name) as session:
-            session.configure({"application_name": courtesy.NAME})
+            session.configure({"application_name": conflicts.NAME})
             session.rows("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY")
             snapshot = session.value("SELECT pg_export_snapshot()")
             self.last_snapshot = time.time()
@@ -102,14 +102,14 @@ class _Making:
             self.watch.backlog = 0 if self.watch.role == "primary" or attempt < POLITE_ATTEMPTS else MOST_BACKLOG
             try:
                 return self._attempt(name, file, is_last=attempt == len(RESTS))
-            except (courtesy.Interrupted, shelf.OutOfRoom):
+            except (conflicts.Interrupted, shelf.OutOfRoom):
                 raise
             except Failed as error:
                 if attempt == len(RESTS):
                     raise Failed(f"the database {printable(name)} could not be dumped in {attempt + 1} attempts: {error}") from None
             # A session that waits for a lock, or that computes, would notice only later that its pg_dump has ended.
             self.watch.session.rows("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = %s "
-                                    "AND usename = current_user", courtesy.NAME)
+                                    "AND usename = current_user", conflicts.NAME)
             self._take_back(file)
             self.watch.sleep(RESTS[attempt])
             attempt += 1
@@ -129,7 +129,7 @@ class _Making:
         return databases
 
 
-def _catch_up(watch: courtesy.Watch) -> None:
+def _catch_up(watch: conflicts.Watch) -> None:
     """A dump has all commits from before its start. An operator may change the superuser's password, but not that of this role."""
     host, port, _ = cluster.way_to_primary()
     login = cluster.login("rewind")
@@ -146,7 +146,7 @@ def _catch_up(watch: courtesy.Watch) -> None:
         watch.sleep(0.1)
 
 
-def _write(live: postgres.Server, watch: courtesy.Watch) -> tuple[int, int, list[contents.Database]]:
+def _write(live: postgres.Server, watch: conflicts.Watch) -> tuple[int, int, list[contents.Database]]:
     """Returns its time and its size, too. On a tight disk, the first run only proves that older dumps do not go in vain."""
     for _ in range(RUNS):
         with shelf.unfinished() as out:
@@ -170,7 +170,7 @@ def make(own: Settings) -> None:
     live = postgres.live(own)
     with shelf.turn(), live.session() as session:
         begun = time.monotonic()
-        watch = courtesy.Watch(session)
+        watch = conflicts.Watch(session)
         if watch.role != "primary":
             _catch_up(watch)
         moment, size, databases = _write(live, watch)

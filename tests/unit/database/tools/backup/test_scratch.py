@@ -6,7 +6,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from fluxpg.backup import patience, proof, scratch
+from fluxpg.backup import patience, restore_test, scratch
 from fluxpg.backup.eras import MAIN, UPGRADING, Era
 from fluxpg.backup.errors import BadBackup, Failed, NoRoom
 from fluxpg.backup.pgbackrest import Stanza
@@ -25,7 +25,7 @@ def disk(tmp_path, monkeypatch):
         (tmp_path / name).mkdir()
     for name, value in {"HOME": tmp_path / "home", "ON_FLUX": LIMIT, "MARGIN": LIMIT // 10, "FOR_WAL": 0, "ALSO_GROW": ()}.items():
         monkeypatch.setattr(scratch, name, value, raising=False)
-    monkeypatch.setattr(proof, "HOME", tmp_path / "home")
+    monkeypatch.setattr(restore_test, "HOME", tmp_path / "home")
     monkeypatch.setattr(tempfile, "tempdir", str(tmp_path / "tmp"))
     return tmp_path
 
@@ -74,19 +74,19 @@ def test_files_are_not_counted_at_each_beat(disk, monkeypatch):
     assert len(counts) == 1
 
 
-def prove(monkeypatch, restore, read=lambda _: None, latest=MAIN):
+def run(monkeypatch, restore, read=lambda _: None, latest=MAIN):
     """Returns what the weekly test does after this restore."""
     done = []
     monkeypatch.setattr(Recovery, "run", lambda recovery, *_, **__: patience.persist("", lambda: restore(recovery)))
     monkeypatch.setattr(patience, "_answers", lambda _: done.append("tries again") or True)
-    monkeypatch.setattr(proof.host, "yield_to_clients", lambda: None)
-    monkeypatch.setattr(proof.reach, "find", lambda *_: (Stanza(""), SimpleNamespace(database="1"), WAY))
-    monkeypatch.setattr(proof.origin, "database", lambda: "1")
-    monkeypatch.setattr(proof, "read", read)
-    monkeypatch.setattr(proof.writer, "read_eras", lambda: [Era(0, latest)])
-    monkeypatch.setattr(proof, "_verify_files", lambda *_: done.append("verifies"))
-    monkeypatch.setattr(proof, "record", lambda _, error, restored=True: done.append((error and str(error), restored)))
-    proof.prove(ON_FLUX)
+    monkeypatch.setattr(restore_test.host, "yield_to_clients", lambda: None)
+    monkeypatch.setattr(restore_test.reach, "find", lambda *_: (Stanza(""), SimpleNamespace(database="1"), WAY))
+    monkeypatch.setattr(restore_test.origin, "database", lambda: "1")
+    monkeypatch.setattr(restore_test, "read", read)
+    monkeypatch.setattr(restore_test.writer, "read_eras", lambda: [Era(0, latest)])
+    monkeypatch.setattr(restore_test, "_verify_files", lambda *_: done.append("verifies"))
+    monkeypatch.setattr(restore_test, "record", lambda _, error, restored=True: done.append((error and str(error), restored)))
+    restore_test.run(ON_FLUX)
     return done
 
 
@@ -98,15 +98,15 @@ def test_weekly_test_verifies_the_files_at_the_limit_even_while_etcd_hangs(monke
             write(recovery, recovery.data)
         finally:
             ended.set()
-    monkeypatch.setattr(proof, "BEAT", 0)
-    assert prove(monkeypatch, restore, read=lambda _: ended.wait(60) and None) == ["verifies", (None, False)]
+    monkeypatch.setattr(restore_test, "BEAT", 0)
+    assert run(monkeypatch, restore, read=lambda _: ended.wait(60) and None) == ["verifies", (None, False)]
 
 
 def test_weekly_test_verifies_the_files_when_the_disk_runs_short(monkeypatch):
     def restore(recovery):
         monkeypatch.setattr(scratch, "spare_room", lambda _: -1)
         recovery.beat()
-    assert prove(monkeypatch, restore) == ["verifies", (None, False)]
+    assert run(monkeypatch, restore) == ["verifies", (None, False)]
 
 
 @pytest.mark.parametrize("error, outcome", [(Failed("could not write: No space left on device"), (None, False)),
@@ -115,9 +115,9 @@ def test_weekly_test_verifies_the_files_when_the_disk_runs_short(monkeypatch):
 def test_only_a_lack_of_room_is_no_failure(monkeypatch, error, outcome):
     def restore(_):
         raise error
-    assert prove(monkeypatch, restore)[-1] == outcome
+    assert run(monkeypatch, restore)[-1] == outcome
 
 
 def test_weekly_test_that_an_upgrade_overtakes_has_no_result(monkeypatch):
     monkeypatch.setattr(scratch, "spare_room", lambda _: -1)
-    assert prove(monkeypatch, None, latest=UPGRADING) == ["verifies"]
+    assert run(monkeypatch, None, latest=UPGRADING) == ["verifies"]

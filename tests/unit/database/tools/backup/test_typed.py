@@ -1,10 +1,10 @@
-"""What people type and read: times, tables, drops, settings and the proof."""
+"""What people type and read: times, tables, drops, settings and the restore test."""
 import datetime
 import zoneinfo
 
 import pytest
 
-from fluxpg.backup import drops, extract, kept_settings, moments, proof, reach
+from fluxpg.backup import drops, extract, kept_settings, moments, restore_test, reach
 from fluxpg.backup.claim import Claim
 from fluxpg.backup.errors import Failed
 
@@ -43,7 +43,7 @@ def test_no_time(text):
     ("2026-12-24 04:00 -0800 PST", 0), ("2026-12-24 13:00:30+01:00:30", 0), ("Thu Dec 24 13:00:00 PM CET 2026", 0),
     ("2026-10-25 02:30 +01:00 Europe/Berlin", -60 * 86400 - 10.5 * 3600)])
 def test_each_spelling_of_one_moment(text, later):
-    assert moments.parse_typed(text, 0) == moments.parse_wish(text) == pytest.approx(NOON + later, abs=5e-7, rel=0)
+    assert moments.parse_typed(text, 0) == moments.parse_restore(text) == pytest.approx(NOON + later, abs=5e-7, rel=0)
 
 
 @pytest.mark.parametrize("text, reason", [
@@ -56,7 +56,7 @@ def test_each_spelling_of_one_moment(text, later):
     ("Thu Dec 24 13:00:00 AM UTC 2026", "contradicts AM"), ("2026-12-24 12:00 GMT+1", "such as"), ("2026-12-24 12:00+01:75", "such as"),
     ("2026-12-24118:30", "such as"), ("04/05/2026 12:00", "such as"), ("0001-01-01 00:00+01", "such as")])
 def test_two_moments_are_refused_with_the_reason(text, reason):
-    readers = {f"--at {text!r} ": lambda: moments.parse_typed(text, NOON), f"RESTORE={text} ": lambda: moments.parse_wish(text)}
+    readers = {f"--at {text!r} ": lambda: moments.parse_typed(text, NOON), f"RESTORE={text} ": lambda: moments.parse_restore(text)}
     for named, read in readers.items():
         with pytest.raises(Failed) as refusal:
             read()
@@ -97,11 +97,11 @@ def test_settings_of_the_operator_return_unless_their_variable_has_changed():
 
 
 @pytest.mark.parametrize("last, newest, is_due", [
-    (proof.Proof(), 0, False), (proof.Proof(), 99000, False), (proof.Proof(), 90000, True), (proof.Proof(50000, 50000), 90000, False),
-    (proof.Proof(10000, 10000), 90000, True), (proof.Proof(99900, 10000), 90000, False), (proof.Proof(95000, error="x"), 90000, True),
-    (proof.Proof(99000, error="x"), 90000, False), (proof.Proof(99000, error="x"), 99500, True), (proof.Proof(10 ** 9, 10 ** 9), 1, True)])
+    (restore_test.Result(), 0, False), (restore_test.Result(), 99000, False), (restore_test.Result(), 90000, True), (restore_test.Result(50000, 50000), 90000, False),
+    (restore_test.Result(10000, 10000), 90000, True), (restore_test.Result(99900, 10000), 90000, False), (restore_test.Result(95000, error="x"), 90000, True),
+    (restore_test.Result(99000, error="x"), 90000, False), (restore_test.Result(99000, error="x"), 99500, True), (restore_test.Result(10 ** 9, 10 ** 9), 1, True)])
 def test_proof_is_due(last, newest, is_due):
-    assert proof.is_due(last, {"newest": newest, "oldest": newest}, 80000, 100000) == is_due
+    assert restore_test.is_due(last, {"newest": newest, "oldest": newest}, 80000, 100000) == is_due
 
 
 @pytest.mark.parametrize("claim, may_lack", [(None, False), (Claim("1", 1000), False), (Claim("1", 970), False), (Claim("1", 900), True),

@@ -8,7 +8,7 @@ import pytest
 
 import notation
 from fluxpg import contract
-from fluxpg.backup import claim, drops, eras, listing, notes, origin, postgres, proof, reach, shelf, store, tenure, upkeep, writer
+from fluxpg.backup import claim, drops, eras, listing, notes, origin, postgres, restore_test, reach, shelf, store, ownership, upkeep, writer
 from fluxpg.backup.claim import Claim, Role, Watch
 from fluxpg.backup.eras import MAIN, UPGRADING, Era
 from fluxpg.backup.errors import Busy, Failed
@@ -57,7 +57,7 @@ class World:
 
 
 def step():
-    primary = tenure.Tenure(OWN)
+    primary = ownership.Ownership(OWN)
     primary.follow(True)
     primary.step()
     return primary.role
@@ -69,7 +69,7 @@ def world(tmp_path, monkeypatch):
     made = World(tmp_path)
     for module, name, value in [
             (origin, "DATA", tmp_path), (writer, "ROLE", tmp_path / "role"), (writer, "WATCH", tmp_path / "watch"),
-            (tenure, "WAL", tmp_path), (notes, "read", lambda _: {}), (majors, "carried", lambda: made.carried),
+            (ownership, "WAL", tmp_path), (notes, "read", lambda _: {}), (majors, "carried", lambda: made.carried),
             (postgres, "current_segment", lambda _: notation.segments("22:9")[0]),
             (shelf, "get", lambda name, _: json.loads(made.files.get(name, "null"))),
             (shelf, "put", lambda name, value: made.files.update({name: json.dumps(value)})),
@@ -115,7 +115,7 @@ def test_claim_is_inherited_only_once(world):
     world.upgrade()
     world.runs(17)
     assert step() == Role.WAITS
-    assert tenure.take(OWN, writer.look(Watch()), lent=False)
+    assert ownership.take(OWN, writer.look(Watch()), lent=False)
     world.runs(18, predecessor=17)
     assert step() == Role.WAITS
 
@@ -179,7 +179,7 @@ def test_way_back_and_a_second_upgrade_keep_each_moment(world):
     writer.write_claim(writer.read_claim()._replace(at=2000))
     world.runs(17, restored_as="back")
     (world.data / contract.RESTORED).write_text("2100\n")
-    assert tenure.take(OWN, writer.look(Watch()), lent=False)
+    assert ownership.take(OWN, writer.look(Watch()), lent=False)
     with pytest.raises(Failed, match="major version"):  # the store has no WAL of the restored cluster yet
         found(LATEST)
     world.stanzas[MAIN] = stanza(17, "1:2", "1:2-9 22:6-8", "1>22@6.5", "", {22: (2090, 2900)})
@@ -202,7 +202,7 @@ def test_eras_that_the_claim_lacks(noted, taken_at, expected):
 
 
 def test_used_time_stays_used_although_timelines_begin_anew(world):
-    origin.write(world.data, origin.Origin("back", 22, wish="noon"))
+    origin.write(world.data, origin.Origin("back", 22, restore_point="noon"))
     writer.write_claim(Claim("17-back"))
     step()
     assert not claim.has_backup_since(writer.read_claim(), "noon", [1])
@@ -221,7 +221,7 @@ def test_used_time_stays_used_although_timelines_begin_anew(world):
 ], ids=["four", "five", "one of each", "enough new ones", "by time", "not tested", "without its WAL"])
 def test_backups_of_both_majors_count_together(world, monkeypatch, keep, backups, passed_at, expected):
     gone = {MAIN: [], NEW: []}
-    monkeypatch.setattr(proof, "read", lambda _: proof.Proof(passed_at, passed_at))
+    monkeypatch.setattr(restore_test, "read", lambda _: restore_test.Result(passed_at, passed_at))
     monkeypatch.setattr(drops, "expire", lambda _: None)
     monkeypatch.setattr(store, "empty", lambda which: gone[which.name].append("all"))
     monkeypatch.setattr(upkeep, "_delete", lambda which, going: gone[which.name].extend(each.label for each in going.backups))
@@ -231,7 +231,7 @@ def test_backups_of_both_majors_count_together(world, monkeypatch, keep, backups
 
 
 @pytest.mark.parametrize("last, oldest, is_due", [
-    (proof.Proof(), 1210, True), (proof.Proof(900, 900), 1210, True), (proof.Proof(1215), 1210, False), (proof.Proof(), 210, False),
+    (restore_test.Result(), 1210, True), (restore_test.Result(900, 900), 1210, True), (restore_test.Result(1215), 1210, False), (restore_test.Result(), 210, False),
 ], ids=["first", "of the old major", "running", "old report"])
 def test_first_backup_after_an_upgrade_is_tested_at_once(last, oldest, is_due):
-    assert proof.is_due(last, {"oldest": oldest, "newest": oldest}, OWN.verify_every, 1220, STOP) == is_due
+    assert restore_test.is_due(last, {"oldest": oldest, "newest": oldest}, OWN.verify_every, 1220, STOP) == is_due

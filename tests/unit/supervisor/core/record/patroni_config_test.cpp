@@ -5,15 +5,15 @@
 namespace fluxpg::record {
 namespace {
 
-constexpr PatroniWish kQuorum{true, 3};
-constexpr PatroniWish kQuorumOfFive{true, 5};
-constexpr PatroniWish kOff{false, 3};
+constexpr WantedPatroniConfig kQuorum{true, 3};
+constexpr WantedPatroniConfig kQuorumOfFive{true, 5};
+constexpr WantedPatroniConfig kOff{false, 3};
 
 struct Case {
   const char* name;
   const char* config;
   const char* written;
-  PatroniWish wish;
+  WantedPatroniConfig wish;
   const char* config_after;  // nullptr: nothing changes
   const char* written_after;
 };

@@ -12,9 +12,9 @@ namespace {
 Space with_free(std::uint64_t mb) { return {2000 * kMb, mb * kMb, whole_reserve(2000 * kMb)}; }
 
 TEST(Budget, HoldingsGiveWayBeforeWritesDo) {
-  EXPECT_FALSE(budget_of(with_free(330), {32 * kMb}, {}).wal_gives_way);
+  EXPECT_FALSE(budget_of(with_free(330), {32 * kMb}, {}).wal_is_over_budget);
   const Budget early = budget_of(with_free(218), {144 * kMb}, {});
-  EXPECT_TRUE(early.wal_gives_way && early.shortfall == 0);
+  EXPECT_TRUE(early.wal_is_over_budget && early.shortfall == 0);
   EXPECT_EQ(early.wal_limit, 128 * kMb);
   for (const Holdings& held : {Holdings{300 * kMb}, Holdings{32 * kMb, 0, 200 * kMb}}) {
     const Budget late = budget_of(with_free(60), held, {});

@@ -25,7 +25,7 @@ struct Patient {
     f.take(now, next);
     return diagnose(f, now, seconds(8));
   }
-  void begin(Spell& spell) const { spell.set(true, now); }
+  void begin(ConditionTimer& timer) const { timer.set(true, now); }
   void refuse(const char* state) { f.login = login_from(state), begin(f.login_fails); }
   void silence() { next.replies[1] = next.replies[2] = "long ago"; }
 };

@@ -29,7 +29,7 @@ class MaintenanceFixture : public ::testing::Test {
     core.etcd.put("/service/app/leader", leader);
     core.etcd.put("/service/app/sync", R"({"quorum":1,"leader":")" + in_sync + R"(","sync_standby":")" + names + R"("})");
   }
-  bool turn_is_taken() const { return core.etcd.keys.contains(record::turn_key("app")); }
+  bool turn_is_taken() const { return core.etcd.keys.contains(record::maintenance_lock_key("app")); }
 
   // Each node repeats its report, in which the primary has written 1 GB.
   void report(std::uint8_t primary, const std::function<void(std::uint8_t, supervisor::health::Report&)>& change) {
@@ -81,13 +81,13 @@ class MaintenanceFixture : public ::testing::Test {
   bool answer() {
     const std::vector<Asked> calls = core.asked();
     for (const Asked& one : calls) {
-      if (const auto* step = std::get_if<RestStep>(&one.purpose)) {
+      if (const auto* step = std::get_if<CooldownStep>(&one.purpose)) {
         work.placement().rest().take(*step, {core.now, core.observed(), core.etcd.answer(one.call)});
         continue;
       }
-      if (std::holds_alternative<etcd::RevokeLease>(one.call)) core.etcd.keys.erase(record::turn_key("app"));
+      if (std::holds_alternative<etcd::RevokeLease>(one.call)) core.etcd.keys.erase(record::maintenance_lock_key("app"));
       if (std::holds_alternative<etcd::Txn>(one.call) && turn_is_taken()) before_write();
-      work.take(std::get<TurnStep>(one.purpose), {core.now, core.observed(), core.etcd.answer(one.call)}, core.out);
+      work.take(std::get<LockStep>(one.purpose), {core.now, core.observed(), core.etcd.answer(one.call)}, core.out);
     }
     const std::vector<AskPostgres> questions = core.done<AskPostgres>();
     for (const AskPostgres& one : questions)

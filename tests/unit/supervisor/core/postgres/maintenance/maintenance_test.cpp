@@ -71,11 +71,11 @@ TEST_F(PlannedWork, ServerWithoutModuleRestartsAloneAndOnce) {
 }
 
 TEST_F(PlannedWork, WaitsForTheTurn) {
-  core.etcd.put(record::turn_key("app"), to_text(test::node_id(3)));  // as 0.2.0 writes it
+  core.etcd.put(record::maintenance_lock_key("app"), to_text(test::node_id(3)));  // as 0.2.0 writes it
   order(Work::kSwitchover);
   EXPECT_EQ(moves(), "");
   EXPECT_EQ(progress(), "Waiting for the maintenance lock, which another node has for a repair.");
-  core.etcd.keys.erase(record::turn_key("app"));
+  core.etcd.keys.erase(record::maintenance_lock_key("app"));
   EXPECT_EQ(moves(), "n2 to n1 ");
 }
 

@@ -36,7 +36,7 @@ class PrimarysPlace : public test::PlacementFixture {
 TEST_F(PrimarysPlace, MovesAfterTenMinutesAndSaysWhy) {
   EXPECT_EQ(moves(minutes(10)), "");
   EXPECT_EQ(moves(seconds(5)), "n1 to n2");
-  EXPECT_THAT(core.etcd.keys.at(record::turn_key("app")).value, ::testing::EndsWith(" placement n1 n1"));
+  EXPECT_THAT(core.etcd.keys.at(record::maintenance_lock_key("app")).value, ::testing::EndsWith(" placement n1 n1"));
   EXPECT_TRUE(rests());
   const Activity doing = status().doing.at(0);
   EXPECT_EQ(doing.kind, Activity::Kind::kMove);

@@ -67,10 +67,10 @@ TEST_F(FirstAidTest, PatronisPauseHoldsIt) {
 
 TEST_F(FirstAidTest, FrozenStandbyContinuesThenRestartsInItsTurn) {
   report(2, [](std::uint8_t, auto& said) { said.stopped = "walreceiver process 7", said.streams = false; });
-  core.etcd.put(record::turn_key("app"), to_text(test::node_id(3)));
+  core.etcd.put(record::maintenance_lock_key("app"), to_text(test::node_id(3)));
   EXPECT_EQ(remedies(seconds(59)), "");
   EXPECT_EQ(remedies(minutes(1)), "clear ");
-  core.etcd.keys.erase(record::turn_key("app"));
+  core.etcd.keys.erase(record::maintenance_lock_key("app"));
   EXPECT_EQ(remedies(minutes(5)), "restart ");
   EXPECT_TRUE(asks_for_operator());
 }

@@ -11,15 +11,15 @@ import sys
 import tempfile
 from typing import Any
 
-from fluxpg.contract import TESTIMONY
+from fluxpg.contract import SERVER_MESSAGES
 
 LARGEST = 1 << 20
 TOOL_ERROR = re.compile(r"^(pg_\w+): error: (.*)", re.MULTILINE)
 
 
-def _testify(process: str, severity: str, message: str) -> None:
+def _append(process: str, severity: str, message: str) -> None:
     line = json.dumps({"process": process, "severity": severity, "message": message[:1000]}) + "\n"
-    with contextlib.suppress(OSError), open(os.open(TESTIMONY, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600), "ab", buffering=0) as file:
+    with contextlib.suppress(OSError), open(os.open(SERVER_MESSAGES, os.O_WRONLY | os.O_APPEND | os.O_CREAT, 0o600), "ab", buffering=0) as file:
         if file.seek(0, os.SEEK_END) > LARGEST:
             file.truncate(0)
         file.write(line.encode())
@@ -27,12 +27,12 @@ def _testify(process: str, severity: str, message: str) -> None:
 
 def tell_of_cancel(sentence: str) -> None:
     """For the journal. The sentence continues the node's name."""
-    _testify("cancel", "WARNING", sentence)
+    _append("cancel", "WARNING", sentence)
 
 
 def _quote_tool(output: str) -> None:
     for tool, message in TOOL_ERROR.findall(output):
-        _testify(tool, "error", message)
+        _append(tool, "error", message)
 
 
 class _Witness(logging.Handler):
@@ -44,7 +44,7 @@ class _Witness(logging.Handler):
             if message.startswith(" stderr="):  # of pg_rewind
                 _quote_tool(message.removeprefix(" stderr="))
             else:
-                _testify("patroni", record.levelname, message.partition("\n")[0])
+                _append("patroni", record.levelname, message.partition("\n")[0])
 
 
 _WITNESS = _Witness(logging.INFO)

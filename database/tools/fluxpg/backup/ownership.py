@@ -64,12 +64,12 @@ def _prolong(found: Claim) -> None:
 def _used(own: Settings) -> str:
     """The time of RESTORE that has made this database. A restore of 0.2.0 has noted only when it ran, and how far it went."""
     if origin.read().name or not own.target:
-        return origin.read().wish
+        return origin.read().restore_point
     at, end = origin.restored()
-    return own.wish if parse_logged(end) <= parse_logged(own.target) <= at else ""
+    return own.restore_point if parse_logged(end) <= parse_logged(own.target) <= at else ""
 
 
-class Tenure:
+class Ownership:
     """Has a thread of its own, so that no other work delays the claim."""
 
     def __init__(self, own: Settings) -> None:
@@ -168,8 +168,8 @@ class Tenure:
         used = tuple(filter(None, dict.fromkeys([*found.used, _used(self.own)])))
         stuck_since = min(wal_queue.marked(WAL, "ready").values(), default=0)
         began = dict(found.began)
-        if (restored := origin.read()).wish:
-            began[restored.wish] = origin.first_timeline()
+        if (restored := origin.read()).restore_point:
+            began[restored.restore_point] = origin.first_timeline()
         _prolong(found._replace(stuck_since=stuck_since, used=used, began=began, eras=known))
         self._become(Role.WRITES)
         self.watch = Watch()

@@ -1,11 +1,11 @@
-#include "supervisor/daemon/observe/turn.hpp"
+#include "supervisor/daemon/observe/sender_election.hpp"
 
 #include <algorithm>
 #include <tuple>
 
 namespace fluxpg::daemon::alerts {
 
-bool Turn::take(TimePoint now, Notice& own, const std::vector<Notice>& others) {
+bool SenderElection::take(TimePoint now, Notice& own, const std::vector<Notice>& others) {
   const auto rank = [](const Notice& notice) {
     return std::tuple(!notice.sends, !notice.wants, std::string_view(notice.name));
   };

@@ -1,4 +1,4 @@
-"""Proves that the backups restore: once a week on a standby, and for `backup check --restore`."""
+"""Tests that the backups restore: once a week on a standby, and for `backup check --restore`."""
 import contextlib
 import json
 import re
@@ -18,11 +18,11 @@ from .plan import Plan
 from .recovery import Outcome
 from .settings import CONF, HOME, Settings
 
-AGAIN = 3600  # seconds: before the first proof, after a failure, and after a node has vanished during one
+AGAIN = 3600  # seconds: before the first restore test, after a failure, and after a node has vanished during one
 BEAT = 60
 
 
-class Proof(NamedTuple):
+class Result(NamedTuple):
     at: float = 0  # of the last attempt, renewed while it runs
     passed_at: float = 0
     restored: bool = False  # else the files were only verified
@@ -34,40 +34,40 @@ def _key(own: Settings) -> str:
     return f"/fluxpg/{own.app}/backup-proof"
 
 
-def parse(text: str) -> Proof:
+def parse(text: str) -> Result:
     with contextlib.suppress(ValueError, TypeError, AttributeError):
-        return Proof(**{name: value for name, value in json.loads(text).items() if name in Proof._fields})
-    return Proof()
+        return Result(**{name: value for name, value in json.loads(text).items() if name in Result._fields})
+    return Result()
 
 
-def read(own: Settings) -> Proof | None:
+def read(own: Settings) -> Result | None:
     """None if etcd does not answer."""
     text = cluster.get(_key(own))
     return None if text is None else parse(text)
 
 
-def _write(own: Settings, proof: Proof) -> None:
-    cluster.put(_key(own), json.dumps(proof._asdict()))
+def _write(own: Settings, last: Result) -> None:
+    cluster.put(_key(own), json.dumps(last._asdict()))
 
 
-def is_due(proof: Proof, figures: Mapping[str, float], every: float, now: float, upgraded_at: float = 0) -> bool:
+def is_due(last: Result, figures: Mapping[str, float], every: float, now: float, upgraded_at: float = 0) -> bool:
     """`figures` are the primary's. A new backup may have cured a failure, and the first one after an upgrade is tested at once."""
-    if proof.passed_at < upgraded_at and max(proof.at, upgraded_at) < figures.get("oldest", 0):
+    if last.passed_at < upgraded_at and max(last.at, upgraded_at) < figures.get("oldest", 0):
         return True
-    if not figures.get("newest") or abs(now - max(proof.at, figures.get("oldest", 0))) < min(every, AGAIN):
-        return bool(proof.error) and proof.at + BEAT < now and proof.at < figures.get("newest", 0)
-    return bool(proof.error) or abs(now - proof.passed_at) >= every
+    if not figures.get("newest") or abs(now - max(last.at, figures.get("oldest", 0))) < min(every, AGAIN):
+        return bool(last.error) and last.at + BEAT < now and last.at < figures.get("newest", 0)
+    return bool(last.error) or abs(now - last.passed_at) >= every
 
 
-def lines(proof: Proof, own: Settings, now: float) -> tuple[str, list[Condition]]:
+def lines(last: Result, own: Settings, now: float) -> tuple[str, list[Condition]]:
     """For `status`: a remark, and its problems."""
-    done = "restored in a test" if proof.restored else "verified without a restore"
-    remark = f"Backups were {done} {span(now - proof.passed_at)} ago" if proof.passed_at else ""
-    if proof.error:
-        text = f"backups: they have failed their restore test, and nothing expires until they pass: {proof.error}"
+    done = "restored in a test" if last.restored else "verified without a restore"
+    remark = f"Backups were {done} {span(now - last.passed_at)} ago" if last.passed_at else ""
+    if last.error:
+        text = f"backups: they have failed their restore test, and nothing expires until they pass: {last.error}"
         return remark, [peers.failure("proof", text)]
-    is_late = proof.passed_at and now - proof.passed_at > 2 * own.verify_every + 86400
-    return remark, [peers.failure("proof-late", f"backups: no node has tested a restore since {utc(proof.passed_at)}")] if is_late else []
+    is_late = last.passed_at and now - last.passed_at > 2 * own.verify_every + 86400
+    return remark, [peers.failure("proof-late", f"backups: no node has tested a restore since {utc(last.passed_at)}")] if is_late else []
 
 
 def _verify_files(stanza: Stanza, way: Plan) -> None:
@@ -108,20 +108,20 @@ def try_restore(own: Settings, beat: Callable[[], None] = lambda: None) -> tuple
 
 
 def record(own: Settings, error: Failed | None, restored: bool = True) -> None:
-    now, before = time.time(), read(own) or Proof()
+    now, before = time.time(), read(own) or Result()
     damaged_since = (before.damaged_since or now) if isinstance(error, BadBackup) else 0
-    _write(own, before._replace(at=now, error=str(error), damaged_since=damaged_since) if error else Proof(now, now, restored))
+    _write(own, before._replace(at=now, error=str(error), damaged_since=damaged_since) if error else Result(now, now, restored))
 
 
 def begin(own: Settings, figures: Mapping[str, float]) -> bool:
-    """True for the one node that is to run the proof now."""
+    """True for the one node that is to run the restore test now."""
     text = cluster.get(_key(own))
     if text is None or not is_due(parse(text), figures, own.verify_every, time.time(), origin.upgrade().at):
         return False
     return cluster.put(_key(own), json.dumps(parse(text)._replace(at=time.time())._asdict()), replaces=text)
 
 
-def prove(own: Settings) -> None:
+def run(own: Settings) -> None:
     """`backup prove`. The service runs it as a process of its own."""
     told, thread = time.monotonic(), ThreadPoolExecutor(1)
     telling: Future[None] | None = None

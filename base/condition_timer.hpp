@@ -7,13 +7,14 @@
 
 namespace fluxpg {
 
-class Spell {
+class ConditionTimer {
  public:
   void set(bool holds, TimePoint now) { since_ = holds ? std::min(since_, now) : kNever; }
   bool holds() const { return since_ != kNever; }
   Duration length(TimePoint now) const { return holds() ? now - since_ : Duration{}; }
   bool holds_for(bool condition, TimePoint now, Duration time) {
-    return set(condition, now), condition && length(now) >= time;
+    set(condition, now);
+    return condition && length(now) >= time;
   }
 
  private:

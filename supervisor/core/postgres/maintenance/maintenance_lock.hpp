@@ -8,7 +8,7 @@
 
 namespace fluxpg::supervisor {
 
-class Turn {
+class MaintenanceLock {
  public:
   void take(const etcd::RangeResult& range);
 
@@ -16,12 +16,12 @@ class Turn {
   bool is_for(Work work) const { return work_ == to_text(work); }
   const std::string& down() const { return down_; }  // empty: no node yet
   etcd::LeaseId lease() const { return lease_; }
-  // Such as "the maintenance lock, which node-198-18-0-11 has for: restart"; empty: the turn is
-  // free.
+  // Such as "the maintenance lock, which node-198-18-0-11 has for: restart"; empty: the maintenance
+  // lock is free.
   std::string obstacle() const;
 
-  // Takes or continues the turn, unless it, the primary, its standbys or a pause has changed since
-  // they were read.
+  // Takes or continues the maintenance lock, unless it, the primary, its standbys or a pause has
+  // changed since they were read.
   etcd::Txn write(const Observation& observed, const record::PatroniCluster& patroni,
                   etcd::LeaseId lease, Work work, const std::string& down) const;
 

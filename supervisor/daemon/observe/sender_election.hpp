@@ -7,7 +7,7 @@ namespace fluxpg::daemon::alerts {
 
 // Each node backs the one that sends, or else the first one that wants to. A node sends when all
 // that it hears back it.
-class Turn {
+class SenderElection {
  public:
   // A node that does not hear this one never backs it.
   static constexpr Duration kPatience = seconds(20);

@@ -16,12 +16,12 @@
 
 namespace fluxpg::daemon {
 
-class Errand {
+class BackgroundTask {
  public:
-  explicit Errand(Timers& timers) : timers_(timers) { CHECK(bell_->fd >= 0); }
-  ~Errand() { timers_.forget(bell_->fd); }
-  Errand(const Errand&) = delete;
-  Errand& operator=(const Errand&) = delete;
+  explicit BackgroundTask(Timers& timers) : timers_(timers) { CHECK(bell_->fd >= 0); }
+  ~BackgroundTask() { timers_.forget(bell_->fd); }
+  BackgroundTask(const BackgroundTask&) = delete;
+  BackgroundTask& operator=(const BackgroundTask&) = delete;
 
   // `work` may outlive the daemon's objects, so it must own all that it uses. `done` gets its
   // result on the daemon's thread.

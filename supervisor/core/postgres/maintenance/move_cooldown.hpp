@@ -1,7 +1,7 @@
 // The key in etcd that keeps the primary in its place for hours after a planned switchover.
 //
-// It is written with the turn. The primary deletes it when it has seen one revision for the whole
-// time, so no two clocks are compared.
+// It is written with the maintenance lock. The primary deletes it when it has seen one revision for
+// the whole time, so no two clocks are compared.
 #pragma once
 
 #include "supervisor/core/interface/effects.hpp"
@@ -9,19 +9,19 @@
 
 namespace fluxpg::supervisor {
 
-class MoveRest {
+class MoveCooldown {
  public:
   // Only on the primary.
   void tick(const Now& now, const Observation& observed, Effects& out);
-  void take(RestStep step, const EtcdReply& reply);
+  void take(CooldownStep step, const EtcdReply& reply);
   bool is_over() const { return revision_ == 0 && !must_begin_; }
 
-  // Makes the turn's transaction for a switchover begin the rest. That of an automatic move fails
-  // during a rest.
+  // Makes the maintenance lock's transaction for a switchover begin the cooldown. That of an
+  // automatic move fails during a cooldown.
   static void add_to(etcd::Txn& txn, const Observation& observed, Work work);
-  // For a switchover that was made without the turn.
+  // For a switchover that was made without the maintenance lock.
   void begin() { must_begin_ = true; }
-  // The transaction with this revision has begun a rest, and then no move was made.
+  // The transaction with this revision has begun a cooldown, and then no move was made.
   void cancel(std::int64_t revision) { in_vain_ = revision; }
   void forget() { *this = {}; }
 

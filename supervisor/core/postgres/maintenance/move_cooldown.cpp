@@ -1,37 +1,38 @@
-#include "supervisor/core/postgres/maintenance/move_rest.hpp"
+#include "supervisor/core/postgres/maintenance/move_cooldown.hpp"
 
 namespace fluxpg::supervisor {
 
 namespace {
-constexpr Duration kRestIsReadEvery = seconds(10);
-constexpr Duration kRestAnswer = seconds(3);
+constexpr Duration kCooldownIsReadEvery = seconds(10);
+constexpr Duration kCooldownAnswer = seconds(3);
 constexpr auto kSameRevision = etcd::Compare::What::kModRevision;
 }  // namespace
 
-void MoveRest::add_to(etcd::Txn& txn, const Observation& observed, Work work) {
+void MoveCooldown::add_to(etcd::Txn& txn, const Observation& observed, Work work) {
   const std::string key = record::moved_key(observed.config.app);
   if (work == Work::kPlacement)
     txn.compares.push_back({kSameRevision, key, 0});
   txn.writes.emplace_back(etcd::Put{key, to_text(work), {}});
 }
 
-void MoveRest::tick(const Now& now, const Observation& observed, Effects& out) {
+void MoveCooldown::tick(const Now& now, const Observation& observed, Effects& out) {
   if (now.boot < next_request_ || !observed.view.has_list())
     return;
-  next_request_ = now.boot + kRestIsReadEvery;
+  next_request_ = now.boot + kCooldownIsReadEvery;
   const std::string key = record::moved_key(observed.config.app);
-  const bool rests = revision_.value_or(0) != 0;
-  const bool has_ended = rests && (revision_ == in_vain_ ||
-                                   now.boot - seen_since_ >= observed.config.placement.move_rest);
+  const bool cools_down = revision_.value_or(0) != 0;
+  const bool has_ended =
+      cools_down &&
+      (revision_ == in_vain_ || now.boot - seen_since_ >= observed.config.placement.move_rest);
   if (!has_ended && !(must_begin_ && revision_))
-    return out.ask(RestStep::kRead, observed.view.voter(), etcd::Range{key}, kRestAnswer);
+    return out.ask(CooldownStep::kRead, observed.view.voter(), etcd::Range{key}, kCooldownAnswer);
   const etcd::Write write =
       must_begin_ ? etcd::Write(etcd::Put{key, to_text(Work::kSwitchover), {}}) : etcd::Delete{key};
-  out.ask(must_begin_ ? RestStep::kBegin : RestStep::kEnd, observed.view.voter(),
-          etcd::Txn{{{kSameRevision, key, *revision_}}, {write}}, kRestAnswer);
+  out.ask(must_begin_ ? CooldownStep::kBegin : CooldownStep::kEnd, observed.view.voter(),
+          etcd::Txn{{{kSameRevision, key, *revision_}}, {write}}, kCooldownAnswer);
 }
 
-void MoveRest::take(RestStep step, const EtcdReply& reply) {
+void MoveCooldown::take(CooldownStep step, const EtcdReply& reply) {
   if (!reply.result)
     return;
   if (const auto* range = std::get_if<etcd::RangeResult>(&*reply.result)) {
@@ -39,7 +40,7 @@ void MoveRest::take(RestStep step, const EtcdReply& reply) {
     if (std::exchange(revision_, revision) != revision)
       seen_since_ = reply.now.boot;
   } else if (const auto* txn = std::get_if<etcd::TxnResult>(&*reply.result)) {
-    if (step == RestStep::kBegin && txn->succeeded)
+    if (step == CooldownStep::kBegin && txn->succeeded)
       must_begin_ = false;
     revision_.reset();
     next_request_ = reply.now.boot;

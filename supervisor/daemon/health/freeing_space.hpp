@@ -9,9 +9,9 @@
 
 namespace fluxpg::daemon::health {
 
-class GivingWay {
+class FreeingSpace {
  public:
-  explicit GivingWay(const Surroundings& around);
+  explicit FreeingSpace(const Surroundings& around);
 
   // Adds the holders of WAL to a measurement, and passes it to the agent.
   void complete(supervisor::DiskSeen seen);

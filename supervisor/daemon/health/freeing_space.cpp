@@ -1,4 +1,4 @@
-#include "supervisor/daemon/health/giving_way.hpp"
+#include "supervisor/daemon/health/freeing_space.hpp"
 
 #include <utility>
 
@@ -55,14 +55,14 @@ Holder holder_from(const std::vector<std::string>& row) {
 
 }  // namespace
 
-GivingWay::GivingWay(const Surroundings& around)
+FreeingSpace::FreeingSpace(const Surroundings& around)
     : around_(around),
       context_(around.context),
       holders_(context_),
       queries_(context_),
       wal_(context_) {}
 
-void GivingWay::complete(supervisor::DiskSeen seen) {
+void FreeingSpace::complete(supervisor::DiskSeen seen) {
   if (seen.wal <= seen.wal_budget) {
     users_wal_ = 0;
     holders_.close();
@@ -84,7 +84,7 @@ void GivingWay::complete(supervisor::DiskSeen seen) {
                });
 }
 
-void GivingWay::perform(const supervisor::EndQuery& end) {
+void FreeingSpace::perform(const supervisor::EndQuery& end) {
   if (queries_.busy())
     return;
   queries_.run({kEndQuery, {std::to_string(end.process)}}, [this](const SqlResult& ended) {
@@ -93,7 +93,7 @@ void GivingWay::perform(const supervisor::EndQuery& end) {
   });
 }
 
-void GivingWay::perform(const supervisor::FreeWal& step) {
+void FreeingSpace::perform(const supervisor::FreeWal& step) {
   switch (step.discard) {
     case supervisor::FreeWal::Discard::kNothing:
       return make_checkpoint(false);
@@ -107,7 +107,7 @@ void GivingWay::perform(const supervisor::FreeWal& step) {
   }
 }
 
-void GivingWay::make_checkpoint(bool has_failed) {
+void FreeingSpace::make_checkpoint(bool has_failed) {
   wal_.run({"CHECKPOINT", {}, kCheckpointTakes}, [this, has_failed](const SqlResult& done) {
     context_.later(has_failed || !done ? kFailedStepRests : Duration{},
                    [this] { context_.feed(supervisor::WalFreed{}); });

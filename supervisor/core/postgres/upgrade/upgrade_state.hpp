@@ -1,5 +1,5 @@
-// This node's means for an upgrade: its disk, the step that runs on it, and what it knows of the
-// attempts.
+// The state of an upgrade on this node: its disk, the step that runs on it, and what it knows of
+// the attempts.
 #pragma once
 
 #include <optional>
@@ -11,7 +11,7 @@
 
 namespace fluxpg::supervisor {
 
-struct Workshop {
+struct UpgradeState {
   UpgradeDiskSeen disk;
   std::optional<UpgradeStep> running;
   UpgradeAttempts attempts;

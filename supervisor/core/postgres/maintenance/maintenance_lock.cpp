@@ -1,10 +1,10 @@
-#include "supervisor/core/postgres/maintenance/turn.hpp"
+#include "supervisor/core/postgres/maintenance/maintenance_lock.hpp"
 
 #include <sstream>
 
 namespace fluxpg::supervisor {
 
-void Turn::take(const etcd::RangeResult& range) {
+void MaintenanceLock::take(const etcd::RangeResult& range) {
   *this = {};
   if (range.kvs.empty())
     return;
@@ -13,21 +13,21 @@ void Turn::take(const etcd::RangeResult& range) {
   lease_ = range.kvs.front().lease;
 }
 
-std::string Turn::obstacle() const {
+std::string MaintenanceLock::obstacle() const {
   if (revision_ == 0)
     return "";
   return "the maintenance lock, which " +
          (name_.empty() ? "another node has for a repair" : name_ + " has for: " + work_);
 }
 
-etcd::Txn Turn::write(const Observation& observed, const record::PatroniCluster& patroni,
-                      etcd::LeaseId lease, Work work, const std::string& down) const {
+etcd::Txn MaintenanceLock::write(const Observation& observed, const record::PatroniCluster& patroni,
+                                 etcd::LeaseId lease, Work work, const std::string& down) const {
   constexpr auto kUnchanged = etcd::Compare::What::kModRevision;
   const std::string& app = observed.config.app;
   const std::string value =
       to_text(observed.self()) + " " + to_text(work) + " " + observed.config.name + " " + down;
-  etcd::Txn txn{{{kUnchanged, record::turn_key(app), revision_}},
-                {etcd::Put{record::turn_key(app), value, lease}}};
+  etcd::Txn txn{{{kUnchanged, record::maintenance_lock_key(app), revision_}},
+                {etcd::Put{record::maintenance_lock_key(app), value, lease}}};
   txn.compares.push_back(
       {kUnchanged, record::patroni_prefix(app) + "leader", patroni.leader_revision});
   txn.compares.push_back({kUnchanged, record::patroni_sync_key(app), patroni.sync_revision});
