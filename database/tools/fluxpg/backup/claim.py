@@ -1,37 +1,52 @@
-"""Decides which cluster writes to a store. No I/O.
+"""Decides which cluster writes to a backup repository. No I/O.
 
-The writer renews a claim in the store. Another cluster watches for changes, by its own clock alone.
+Two clusters with the same database, such as the original and a restored one, would overwrite and expire each other's files. So a
+repository has one writer, which renews a claim there. Another cluster watches the claim, and takes it over when it has long stopped
+changing. It measures that by its own clock alone, because the clocks of two clusters cannot be compared.
 """
 import enum
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import NamedTuple
 
 from .eras import Era
 
 RENEW = 20  # seconds, as all that follow
-TRUSTED = 40  # a writer that has not read its claim for so long reads it before it writes
-GONE = 75
-GONE_AFTER_LIFE = 600  # for a writer that this cluster has seen at work
-BLIND = 45  # between two looks. After a longer time the store may have been away for the writer, too
+TRUSTED = 40  # a writer that has not read its claim for so long reads it before it writes. So it stops before GONE has passed
+GONE = 75  # the silence after which a writer counts as lost
+GONE_AFTER_LIFE = 600  # the same for a writer that this cluster has seen at work
+BLIND = 45  # between two looks. After a longer time the repository may have been away for the writer, too
 
 
 class Claim(NamedTuple):
-    cluster: str  # the system identifier, and for a restored database what its restore has added
+    # The writer: its system identifier, and for a restored database what its restore has added.
+    cluster: str
+    # When it last renewed the claim, by its own clock. Each renewal changes the claim, which is the writer's sign of life.
     at: float = 0
-    stuck_since: float = 0  # since when WAL waits for the store
-    taken_at: float = 0  # from another cluster
-    lent_by: str = ""  # gets the store back if it returns
-    used: tuple[str, ...] = ()  # the times of RESTORE from which a cluster has gone on
-    tips: Mapping[str, str] = {}  # the last WAL of a writer of 0.2.0, which has no claim
-    began: Mapping[str, int] = {}  # for each of `used`: the first timeline of the last cluster that was restored to that time
-    eras: tuple[Era, ...] = ()  # see eras.py. Release 0.4.0 drops them
+    # Since when its oldest WAL has waited for the repository; 0: none waits.
+    stuck_since: float = 0
+    # When it took the repository from another cluster; 0: it has always had it.
+    taken_at: float = 0
+    # The former writer, if that was alive until shortly before. It gets the repository back if it returns. Empty: nobody does.
+    returns_to: str = ""
+    # The restore points from which a restored cluster has become the writer. They outlast a change of the writer, so that a RESTORE
+    # that was left in the variables does not undo that cluster's commits.
+    restore_points: tuple[str, ...] = ()
+    # For restore points: the first timeline of the last cluster that was restored to it; 0: that cluster was upgraded since.
+    first_timelines: Mapping[str, int] = {}
+    # See eras.py. Release 0.4.0 drops them.
+    eras: tuple[Era, ...] = ()
+
+
+# The keys of the fields in the repository, where they differ.
+STORED_AS = {"returns_to": "lent_by", "restore_points": "used", "first_timelines": "began"}
 
 
 class Watch(NamedTuple):
-    sign: str = ""  # changes with all that the writer does
-    since: float = 0
-    looked: float = 0
-    seen: bool = False  # it has changed
+    """What a cluster has seen of the writer. Its times are this machine's, and `since` is never after `looked`."""
+    sign: str = ""  # changes with all that the writer does; empty: there has been no look yet
+    since: float = 0  # the first of the looks in a row that have found this sign
+    looked: float = 0  # the last of them
+    seen: bool = False  # the sign has changed at some time, so the writer was alive then
 
     def after(self, sign: str, now: float) -> "Watch":
         changed = bool(self.sign) and sign != self.sign
@@ -54,7 +69,9 @@ def owns(cluster: str, restored: bool, claim: Claim | None, store_is_empty: bool
     """True if no other cluster has to be waited for. A store without a claim belongs to the cluster that has made its database."""
     if store_is_empty:
         return True
-    return cluster in (claim.cluster, claim.lent_by) if claim else not restored
+    if not claim:
+        return not restored
+    return cluster in (claim.cluster, claim.returns_to)
 
 
 def inherited(claim: Claim, former: str, cluster: str, stanza: str) -> Claim:
@@ -65,35 +82,40 @@ def inherited(claim: Claim, former: str, cluster: str, stanza: str) -> Claim:
     if not former or any(era.stanza == stanza for era in claim.eras):
         return claim
     if claim.cluster == former:
-        return claim._replace(cluster=cluster, tips={})
-    return claim._replace(lent_by=cluster) if claim.lent_by == former else claim
+        return claim._replace(cluster=cluster)
+    return claim._replace(returns_to=cluster) if claim.returns_to == former else claim
 
 
-def may_take(watch: Watch, lacks_commits: bool) -> bool:
-    """A forgotten drill must not become what RESTORE=latest means when the real cluster is lost."""
-    if not watch.seen:
-        return watch.silence >= GONE
-    return watch.silence >= GONE_AFTER_LIFE and not lacks_commits
+def is_silent_long_enough(watch: Watch) -> bool:
+    """After a loss, backups should go on soon. But a writer that was seen at work is probably in a failover."""
+    return watch.silence >= (GONE_AFTER_LIFE if watch.seen else GONE)
 
 
-def taken(claim: Claim | None, cluster: str, now: float, lent: bool, tips: Mapping[str, str]) -> Claim:
+def may_take(watch: Watch, lacks_commits: Callable[[], bool]) -> bool:
+    """A forgotten drill must not become what RESTORE=latest means when the real cluster is lost.
+
+    So a cluster that has run beside the writer must have all of its commits. Finding that out is costly, and comes last.
+    """
+    if not is_silent_long_enough(watch):
+        return False
+    return not watch.seen or not lacks_commits()
+
+
+def taken(claim: Claim | None, cluster: str, now: float, may_return: bool) -> Claim:
+    """The claim of the new writer. `may_return`: the former one."""
     if not claim:
-        return Claim(cluster, now, taken_at=now, tips=tips)
-    return Claim(cluster, now, taken_at=now, lent_by=claim.cluster if lent else "", used=claim.used, began=claim.began)
-
-
-def older_writer_lives(claim: Claim, tips: Mapping[str, str]) -> bool:
-    """An idle cluster of 0.2.0 looks gone, until it writes again."""
-    return any(tips.get(timeline, last) > last for timeline, last in claim.tips.items())
+        return Claim(cluster, now, taken_at=now)
+    return Claim(cluster, now, taken_at=now, returns_to=claim.cluster if may_return else "", restore_points=claim.restore_points,
+                 first_timelines=claim.first_timelines)
 
 
 def noted_as(claim: Claim, restore_point: str) -> str:
-    """The last entry of `used` that means `restore_point`, or an empty text. Release 0.4.0 has kept a slash at the end of RESTORE_FROM."""
-    return next((each for each in reversed(claim.used) if restore_point in (each, each.rstrip("/"))), "")
+    """The last entry of `restore_points` that means `restore_point`, or an empty text. Release 0.4.0 has kept a slash at the end of RESTORE_FROM."""
+    return next((each for each in reversed(claim.restore_points) if restore_point in (each, each.rstrip("/"))), "")
 
 
 def has_backup_since(claim: Claim, restore_point: str, timelines: Iterable[int]) -> bool:
-    """True if one of the backups with these timelines was made after the restore to `restore_point`. Release 0.4.0 has not noted `began`."""
-    if claim.began.get(restore_point) == 0:  # that cluster was upgraded since, so the timelines say nothing
+    """True if one of the backups with these timelines was made after the restore to `restore_point`. Release 0.4.0 has not noted `first_timelines`."""
+    if claim.first_timelines.get(restore_point) == 0:  # that cluster was upgraded since, so the timelines say nothing
         return True
-    return any(timeline >= claim.began.get(restore_point, 0) for timeline in timelines)
+    return any(timeline >= claim.first_timelines.get(restore_point, 0) for timeline in timelines)

@@ -101,10 +101,10 @@ def take_over(own: Settings) -> None:
                 break
             raise Failed("another cluster still writes to the repository. Stop it first, or set another BACKUP_PATH here")
         if watch.silence >= claim.GONE:
-            ownership.take(own, watch, lent=False)
+            ownership.take(own, watch, may_return=False)
         time.sleep(ownership.WHILE_WAITING)
-    if (found := writer.read_claim()) and found.lent_by and found.cluster == origin.cluster():
-        writer.write_claim(found._replace(lent_by=""))
+    if (found := writer.read_claim()) and found.returns_to and found.cluster == origin.cluster():
+        writer.write_claim(found._replace(returns_to=""))
     while writer.role() != Role.WRITES and writer.is_owner(writer.read_claim()):  # until the service has seen it, too
         time.sleep(1)
     writer.require()

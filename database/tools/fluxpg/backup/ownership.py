@@ -1,4 +1,4 @@
-"""The primary renews its claim to the store, or watches the cluster that has it."""
+"""The primary renews its claim to the backup repository, or watches the cluster that has it. claim.py has the rules."""
 import contextlib
 import math
 import threading
@@ -15,7 +15,6 @@ from .settings import SOURCE, WAL, Settings
 
 WHILE_WAITING = 5  # seconds between two looks
 WITHOUT_POSTGRES = 120  # seconds for which the claim is renewed while PostgreSQL restarts
-TIPS_EVERY = 60
 
 
 def obstacle(own: Settings) -> str:
@@ -30,16 +29,15 @@ def obstacle(own: Settings) -> str:
     return ""
 
 
-def take(own: Settings, watch: Watch, lent: bool) -> bool:
+def take(own: Settings, watch: Watch, may_return: bool) -> bool:
     """The claim counts if a later look still finds it, because another cluster may write one at the same time."""
     if why := obstacle(own):
         raise Failed(f"this cluster cannot take the repository over: {why}")
     current = postgres.current_segment(own)
     if not current or writer.look(watch).sign != watch.sign:
         return False
-    tips = {timeline: last for timeline, last in store.tips(pgbackrest.own_stanza()).items() if int(timeline, 16) < origin.first_timeline()}
     found = writer.read_claim()
-    writer.write_claim(claim.taken(found, origin.cluster(), time.time(), lent, tips)._replace(eras=_with_own_era(found)))
+    writer.write_claim(claim.taken(found, origin.cluster(), time.time(), may_return)._replace(eras=_with_own_era(found)))
     return True
 
 
@@ -61,7 +59,7 @@ def _prolong(found: Claim) -> None:
     writer.write_claim(found._replace(at=now))
 
 
-def _used(own: Settings) -> str:
+def _own_restore_point(own: Settings) -> str:
     """The time of RESTORE that has made this database. A restore of 0.2.0 has noted only when it ran, and how far it went."""
     if origin.read().name or not own.target:
         return origin.read().restore_point
@@ -74,11 +72,12 @@ class Ownership:
 
     def __init__(self, own: Settings) -> None:
         self.own, self.server = own, postgres.live(own)
-        self.role: Role | None = None
-        self.notes: notes.Notes = {}
-        self.error = ""
-        self.watch = self.source_watch = Watch()
-        self.primary_at = self.tips_at = -float("inf")
+        self.role: Role | None = None  # None: no step has ended since this node became the primary
+        self.notes: notes.Notes = {}  # as last read from the database, so that they outlast a failover
+        self.error = ""  # of the last step
+        self.watch = Watch()  # of the writer of this cluster's repository, while that is another cluster
+        self.source_watch = Watch()  # of the writer of RESTORE_FROM
+        self.primary_at = -float("inf")  # when this node was last known to be the primary
         self.is_primary = False
         self.wake = threading.Event()
 
@@ -114,7 +113,9 @@ class Ownership:
 
     def outside(self) -> Condition | None:
         """Why subscriptions, jobs and alerts are off."""
-        return None if "off" not in self.notes else outside.BESIDE if self.notes.get("beside") else outside.FOR_NOW
+        if "off" not in self.notes:
+            return None
+        return outside.BESIDE if self.notes.get("beside") else outside.FOR_NOW
 
     def step(self) -> None:
         has_just_stopped = origin.is_upgrading() and not postgres.current_segment(self.own)
@@ -126,7 +127,7 @@ class Ownership:
                 self.notes = notes.read(self.server)
         found = writer.read_claim()
         found = found and writer.after_upgrade(found)
-        if writer.is_owner(found) and not self._gives_back(found):
+        if writer.is_owner(found):
             self._renew(found)
         else:
             self._watch()
@@ -149,28 +150,18 @@ class Ownership:
         if role == Role.WRITES and before not in (None, role):
             postgres.wake_archiver(self.own)
 
-    def _gives_back(self, found: Claim | None) -> bool:
-        if not found or not found.tips or time.monotonic() - self.tips_at < TIPS_EVERY:
-            return False
-        if not claim.older_writer_lives(found, store.tips(pgbackrest.own_stanza())):
-            self.tips_at = time.monotonic()
-            return False
-        self.notes = notes.update(self.server, seen=True, copy=True)
-        writer.write_claim(Claim(str(origin.database()), used=found.used, began=found.began, eras=found.eras))
-        return True
-
     def _renew(self, found: Claim | None) -> None:
         known = _with_own_era(found)
         if not found:
             found = Claim(origin.cluster())
         elif found.cluster != origin.cluster():
-            found = claim.taken(found, origin.cluster(), time.time(), False, {})
-        used = tuple(filter(None, dict.fromkeys([*found.used, _used(self.own)])))
+            found = claim.taken(found, origin.cluster(), time.time(), may_return=False)
+        restore_points = tuple(filter(None, dict.fromkeys([*found.restore_points, _own_restore_point(self.own)])))
         stuck_since = min(wal_queue.marked(WAL, "ready").values(), default=0)
-        began = dict(found.began)
+        first_timelines = dict(found.first_timelines)
         if (restored := origin.read()).restore_point:
-            began[restored.restore_point] = origin.first_timeline()
-        _prolong(found._replace(stuck_since=stuck_since, used=used, began=began, eras=known))
+            first_timelines[restored.restore_point] = origin.first_timeline()
+        _prolong(found._replace(stuck_since=stuck_since, restore_points=restore_points, first_timelines=first_timelines, eras=known))
         self._become(Role.WRITES)
         self.watch = Watch()
         if self.notes.keys() & {"copy", "seen"}:
@@ -184,9 +175,12 @@ class Ownership:
         is_copy = bool(self.notes.get("copy"))
         if self.watch.seen and not self.notes.get("seen"):
             self.notes = notes.update(self.server, seen=True, beside=True if "off" in self.notes else None)
-        self._become(Role.WAITS if not self.watch.seen else Role.COPY if is_copy else Role.DISPLACED)
-        if claim.may_take(self.watch, False) and claim.may_take(self.watch, self.watch.seen and self._lacks_commits(is_copy)):
-            take(self.own, self.watch, lent=self.watch.seen)
+        if self.watch.seen:
+            self._become(Role.COPY if is_copy else Role.DISPLACED)
+        else:
+            self._become(Role.WAITS)
+        if claim.may_take(self.watch, lambda: self._lacks_commits(is_copy)):
+            take(self.own, self.watch, may_return=self.watch.seen)
 
     def _lacks_commits(self, is_copy: bool) -> bool:
         stanza = pgbackrest.own_stanza()
@@ -195,11 +189,23 @@ class Ownership:
         return store.last_commit(stanza) > origin.read().reached
 
     def _judge_source(self) -> None:
+        """Two clusters must not both run the subscriptions and jobs. So a restored one turns them on only when the original is gone."""
         if self.own.restore_from:
             self.source_watch = writer.look(self.source_watch, SOURCE)
-            if self.source_watch.seen or (not writer.read_claim(SOURCE) and store.databases(SOURCE)):  # 0.2.0 may be idle
+            if self._source_may_live():
                 self.notes = notes.update(self.server, beside=True)
                 return
-        if self.source_watch.silence >= claim.GONE if self.own.restore_from else self.role == Role.WRITES:
+        if self._source_is_gone():
             outside.turn_on(self.server)
             self.notes = notes.read(self.server)
+
+    def _source_may_live(self) -> bool:
+        """The silence of a repository with backups and without a claim proves nothing, because its writer may be idle."""
+        if self.source_watch.seen:
+            return True
+        return not writer.read_claim(SOURCE) and bool(store.databases(SOURCE))
+
+    def _source_is_gone(self) -> bool:
+        if self.own.restore_from:
+            return self.source_watch.silence >= claim.GONE
+        return self.role == Role.WRITES  # this cluster has taken the original's repository over

@@ -4,7 +4,7 @@ import json
 import time
 
 from . import eras, origin, pgbackrest, shelf, store
-from .claim import GONE, TRUSTED, Claim, Role, Watch, inherited, owns
+from .claim import GONE, STORED_AS, TRUSTED, Claim, Role, Watch, inherited, owns
 from .eras import Era
 from .errors import OTHER_DATABASE, Failed, NotWriter, Undecodable
 from .pgbackrest import Stanza
@@ -12,6 +12,7 @@ from .settings import CONF, HOME
 
 ROLE = HOME / "backup-role"  # as the service has found it last
 WATCH = HOME / "backup-watch"  # a restore begins it, and the service goes on
+KEYS = {field: STORED_AS.get(field, field) for field in Claim._fields}
 
 TAKE_OVER = "`fluxpgctl backup take-over`"
 SENTENCES = {
@@ -28,7 +29,7 @@ def read_claim(conf: str = CONF) -> Claim | None:
         said = shelf.get("writer", conf)
         if said is None:
             return None
-        found = Claim(**{name: said[name] for name in Claim._fields if name in said})
+        found = Claim(**{field: said[key] for field, key in KEYS.items() if key in said})
         return found._replace(eras=tuple(Era(*era[:len(Era._fields)]) for era in said.get("eras", ())))
     except (Undecodable, TypeError):
         pgbackrest.info(Stanza(conf))  # fails if the key is wrong
@@ -36,7 +37,7 @@ def read_claim(conf: str = CONF) -> Claim | None:
 
 
 def write_claim(claim: Claim) -> None:
-    shelf.put("writer", claim._asdict())
+    shelf.put("writer", {KEYS[field]: value for field, value in claim._asdict().items()})
 
 
 def eras_of(claim: Claim | None, conf: str = CONF) -> list[Era]:
@@ -90,7 +91,7 @@ def require() -> None:
 
 
 def look(watch: Watch, conf: str = CONF) -> Watch:
-    """WAL counts, too, because a primary of 0.2.0 renews no claim."""
+    """New WAL is a sign of life, too: it arrives also if the writer fails to renew its claim."""
     claim = read_claim(conf)
     last = claim.eras[-1].stanza if claim and claim.eras else ""
     tips = store.tips(Stanza(conf, last or eras.MAIN))

@@ -115,13 +115,13 @@ def test_claim_is_inherited_only_once(world):
     world.upgrade()
     world.runs(17)
     assert step() == Role.WAITS
-    assert ownership.take(OWN, writer.look(Watch()), lent=False)
+    assert ownership.take(OWN, writer.look(Watch()), may_return=False)
     world.runs(18, predecessor=17)
     assert step() == Role.WAITS
 
 
 def test_lent_store_returns_to_the_upgraded_lender(world):
-    writer.write_claim(Claim("17-drill", lent_by="17"))
+    writer.write_claim(Claim("17-drill", returns_to="17"))
     world.runs(18, predecessor=17)
     assert step() == Role.WRITES
 
@@ -179,7 +179,7 @@ def test_way_back_and_a_second_upgrade_keep_each_moment(world):
     writer.write_claim(writer.read_claim()._replace(at=2000))
     world.runs(17, restored_as="back")
     (world.data / contract.RESTORED).write_text("2100\n")
-    assert ownership.take(OWN, writer.look(Watch()), lent=False)
+    assert ownership.take(OWN, writer.look(Watch()), may_return=False)
     with pytest.raises(Failed, match="major version"):  # the store has no WAL of the restored cluster yet
         found(LATEST)
     world.stanzas[MAIN] = stanza(17, "1:2", "1:2-9 22:6-8", "1>22@6.5", "", {22: (2090, 2900)})
