@@ -1,5 +1,5 @@
 # In the order of their dependencies.
-foreach(module record interface observation etcd/ballot etcd/membership etcd/bootstrap etcd/recovery etcd/member
+foreach(module record interface report observation etcd/ballot etcd/membership etcd/bootstrap etcd/recovery etcd/member
                postgres/health postgres/failover postgres/database postgres/repair postgres/maintenance postgres/upgrade agent)
   add_subdirectory(core/${module})
 endforeach()

@@ -4,44 +4,56 @@ namespace fluxpg::verdict {
 
 namespace {
 
-// Here kDead means "it may leave". This node agrees if it knows that the member leaves.
-Judgement judge_leave(const Ballot& ballot, const Findings& findings) {
-  if (!findings.unwell.empty())
-    return {Choice::kAbstain, findings.unwell};
+// A voter may agree only if its own view can be trusted. After a suspension, it may have missed the
+// victim's answers. And if its etcd has not applied the previous change, it would sign for voters
+// that no longer are the voters.
+std::optional<Ground> doubt_in_itself(const Ballot& ballot, const Findings& findings) {
+  if (findings.is_unwell)
+    return Ground::kUnwell;
   if (!findings.own_list)
-    return {Choice::kAbstain, "my own etcd does not answer"};
+    return Ground::kOwnEtcdIsSilent;
   if (*findings.own_list != ballot.electorate)
-    return {Choice::kAbstain, "my own etcd shows other voters"};
+    return Ground::kOtherVoters;
+  return std::nullopt;
+}
+
+// An answer proves life, whatever else is wrong with this voter, so the vetoes come first. Silence
+// proves less: the fault may be this voter's own.
+Judgement judge_eviction(const Ballot& ballot, const Findings& findings) {
+  if (findings.etcd_answered_as_victim)
+    return {Choice::kVeto, Ground::kEtcdAnswered};
+  if (findings.victim_vouched)
+    return {Choice::kVeto, Ground::kDaemonVouched};
+  if (findings.is_victim)
+    return {Choice::kAbstain, Ground::kOwnEviction};
+  if (const auto doubt = doubt_in_itself(ballot, findings))
+    return {Choice::kAbstain, *doubt};
+  if (!findings.daemon_answered)
+    return {Choice::kAgree, Ground::kNoAnswer};
+  // A live daemon restarts its etcd, and gets the time for that. It is no veto, because an etcd
+  // that never starts again would keep its seat for ever.
+  if (findings.vouched_ago < findings.silent_etcd_wait)
+    return {Choice::kAbstain, Ground::kEtcdIsSilentBriefly};
+  return {Choice::kAgree, Ground::kEtcdIsSilentForLong};
+}
+
+// The victim lives, so signs of life say nothing. Its own agreement is its consent. That of another
+// voter says that it has heard the announcement, and that it is there to carry on.
+Judgement judge_voluntary_removal(const Ballot& ballot, const Findings& findings) {
+  if (findings.is_victim && !findings.leaves)
+    return {Choice::kVeto, Ground::kOwnLeaveIsOff};
+  if (const auto doubt = doubt_in_itself(ballot, findings))
+    return {Choice::kAbstain, *doubt};
   if (!findings.leaves)
-    return {Choice::kAbstain, "I have not received its announcement that it leaves"};
-  if (ballot.why == kStepDownRule)
-    return {Choice::kDead, "it announced that it gives up its vote"};
-  return {Choice::kDead, "it announced that it leaves for good"};
+    return {Choice::kAbstain, Ground::kNoAnnouncement};
+  return {Choice::kAgree, Ground::kAnnouncement};
 }
 
 }  // namespace
 
 Judgement judge(const Ballot& ballot, const Findings& findings) {
-  if (ballot.of_leave())
-    return judge_leave(ballot, findings);
-  if (findings.etcd_answered_as_victim)
-    return {Choice::kAlive, "its etcd answered me"};
-  if (findings.victim_vouched)
-    return {Choice::kAlive, "its daemon signed that its etcd answered"};
-  if (!findings.unwell.empty())
-    return {Choice::kAbstain, findings.unwell};
-  if (!findings.own_list)
-    return {Choice::kAbstain, "my own etcd does not answer"};
-  // A voter that has not applied the previous change must not sign the next one.
-  if (*findings.own_list != ballot.electorate)
-    return {Choice::kAbstain, "my own etcd shows other voters"};
-  if (findings.daemon_answered && findings.vouched_ago < findings.consent_after) {
-    return {Choice::kAbstain, "its daemon answers, but has not confirmed its etcd for " +
-                                  whole_seconds(findings.vouched_ago)};
-  }
-  if (findings.daemon_answered)
-    return {Choice::kDead, "its daemon answers, but its etcd has been silent for too long"};
-  return {Choice::kDead, "neither its etcd nor its daemon answered me"};
+  return ballot.is_voluntary() ? judge_voluntary_removal(ballot, findings)
+                               : judge_eviction(ballot, findings);
 }
 
 }  // namespace fluxpg::verdict

@@ -1,36 +1,55 @@
 // The rule by which a voter answers a ballot, from what it found out since the ballot arrived.
 #pragma once
 
+#include <cstdint>
 #include <optional>
-#include <string>
 
 #include "base/time.hpp"
 #include "gossip/verdict/types.hpp"
 
 namespace fluxpg::verdict {
 
-// What the voter found out since the ballot arrived.
+// A node runs etcd and the daemon, and either can fail alone. The member is the etcd.
 struct Findings {
-  std::string unwell;  // why this node's own observations cannot be trusted now; empty: they can
-  // The voters that this node's own etcd shows; nullopt: it did not answer.
-  std::optional<Electorate> own_list;
-  bool etcd_answered_as_victim = false;  // an etcd answered with exactly the member id under ballot
-  bool victim_vouched = false;   // the member's daemon signed that its etcd answered just now
-  bool daemon_answered = false;  // the member's daemon answered, but did not confirm its etcd
-  bool leaves = false;           // the member announced that it leaves for good
-  Duration vouched_ago = Duration::max();  // time since the member's etcd was last known to work
-  // A silent etcd may be removed after this time, although its daemon answers
-  // (silent_etcd_consent).
-  Duration consent_after{};
+  // About this voter.
+  bool is_victim = false;
+  bool is_unwell = false;  // it was just suspended, its clock has jumped, or its timers run late
+  std::optional<Electorate> own_list;  // as its own etcd shows it; nullopt: that did not answer
+
+  // About the victim. Only answers to questions that were asked after the ballot arrived count.
+  bool etcd_answered_as_victim = false;  // with exactly the ids of the victim and of this cluster
+  bool daemon_answered = false;
+  bool victim_vouched = false;  // the daemon's answer is signed, and says that its etcd answers
+  bool leaves = false;          // it has announced the voluntary removal that the ballot is about
+  Duration vouched_ago = Duration::max();  // since its etcd was last known to work
+
+  Duration silent_etcd_wait{};  // how long a daemon that answers protects its silent etcd
+};
+
+// Each ground leads to exactly one choice.
+enum class Ground : std::uint8_t {
+  // To veto.
+  kEtcdAnswered,
+  kDaemonVouched,
+  kOwnLeaveIsOff,
+  // To abstain.
+  kUnwell,
+  kOwnEtcdIsSilent,
+  kOtherVoters,
+  kEtcdIsSilentBriefly,
+  kNoAnnouncement,
+  kOwnEviction,
+  // To agree.
+  kNoAnswer,
+  kEtcdIsSilentForLong,
+  kAnnouncement,
 };
 
 struct Judgement {
   Choice choice = Choice::kAbstain;
-  std::string reason;
+  Ground ground = Ground::kUnwell;
 };
 
-// A sign of life from the member's etcd is a veto, unless the ballot is about a member that wants
-// to leave. If this node cannot judge, it abstains.
 Judgement judge(const Ballot& ballot, const Findings& findings);
 
 }  // namespace fluxpg::verdict

@@ -1,120 +1,131 @@
 #include "gossip/verdict/tally.hpp"
 
+#include "base/check.hpp"
+
 namespace fluxpg::verdict {
 
-std::string flaw(const Ballot& ballot, const Vote& vote, const Bindings& bindings,
-                 const Signing& signing) {
+namespace {
+
+// A node that is cut off, or a copy of its volume, must not help to evict the member. But anyone
+// may protect itself, and a voluntary removal needs the victim's consent.
+bool victim_may_cast(const Ballot& ballot, Choice choice) {
+  return choice == Choice::kVeto || (choice == Choice::kAgree && ballot.is_voluntary());
+}
+
+// The voters that stay must be a majority by themselves, or the cluster stops with the removal. So
+// the victim's consent is no vote, except of two voters: see cosigners_needed().
+bool consent_is_a_vote(const Ballot& ballot) {
+  return ballot.electorate.voters.size() == 2;
+}
+
+std::map<MemberId, const Vote*> valid_votes(const Certificate& certificate,
+                                            const Bindings& bindings, const Signing& signing) {
+  std::map<MemberId, const Vote*> by_voter;
+  for (const Vote& vote : certificate.votes) {
+    if (!check_vote(certificate.ballot, vote, bindings, signing))
+      continue;
+    const Vote*& counted = by_voter[vote.voter];
+    if (counted == nullptr || counted->choice != Choice::kVeto)
+      counted = &vote;
+  }
+  return by_voter;
+}
+
+void count_agreement(const Ballot& ballot, const Vote& vote, Tally& counted) {
+  const bool is_consent = vote.voter == ballot.victim.member;
+  if (is_consent)
+    counted.consented = true;
+  if (is_consent && !consent_is_a_vote(ballot))
+    return;
+  ++counted.agreeing;
+  if (vote.listing == Listing::kUnlisted)
+    ++counted.unlisted;
+}
+
+// One veto outweighs any majority: a member that one voter can reach is alive, and the others only
+// have bad links to it.
+Result result_of(const Ballot& ballot, const Tally& counted) {
+  if (!counted.vetoes.empty())
+    return Result::kVetoed;
+  if (counted.agreeing < counted.needed)
+    return Result::kOpen;
+  if (ballot.is_voluntary() && !counted.consented)
+    return Result::kOpen;
+  return Result::kAgreed;
+}
+
+}  // namespace
+
+Expected<void, VoteFlaw> check_vote(const Ballot& ballot, const Vote& vote,
+                                    const Bindings& bindings, const Signing& signing) {
   if (vote.ballot != ballot.id)
-    return "it answers another ballot";
+    return unexpected(VoteFlaw::kOtherBallot);
   if (!ballot.electorate.contains(vote.voter))
-    return "member " + to_text(vote.voter) + " is not a voter of this ballot";
+    return unexpected(VoteFlaw::kNoVoter);
   const auto bound = bindings.find(vote.voter);
   if (bound == bindings.end())
-    return "no node key is registered for member " + to_text(vote.voter);
+    return unexpected(VoteFlaw::kNoKey);
   if (bound->second != vote.node)
-    return "node " + short_text(vote.node) + " is not registered for member " + to_text(vote.voter);
-  const bool consent = ballot.of_leave() && vote.choice == Choice::kDead;
-  if (vote.voter == ballot.victim.member && vote.choice != Choice::kAlive && !consent) {
-    return "the member under ballot may only veto";
-  }
+    return unexpected(VoteFlaw::kOtherKey);
+  if (vote.voter == ballot.victim.member && !victim_may_cast(ballot, vote.choice))
+    return unexpected(VoteFlaw::kVictimMayOnlyVeto);
   if (!signing.verify(vote.node, signed_bytes(ballot, vote), vote.signature))
-    return "the signature is wrong";
-  return "";
+    return unexpected(VoteFlaw::kWrongSignature);
+  return {};
 }
 
 Tally tally(const Certificate& certificate, const Bindings& bindings, const Signing& signing) {
   const Ballot& ballot = certificate.ballot;
-  std::map<MemberId, const Vote*> counted;
-  for (const Vote& vote : certificate.votes) {
-    if (!flaw(ballot, vote, bindings, signing).empty())
-      continue;
-    const Vote*& slot = counted[vote.voter];
-    if (slot == nullptr || slot->choice != Choice::kAlive)
-      slot = &vote;
-  }
-  // Two voters have no majority without the one that goes, so only then does its consent count as a
-  // vote.
-  const bool consent_is_no_vote = ballot.of_leave() && ballot.electorate.voters.size() != 2;
-  Tally result;
-  result.needed = ballot.electorate.majority();
+  const std::map<MemberId, const Vote*> votes = valid_votes(certificate, bindings, signing);
+  Tally counted;
+  counted.needed = ballot.electorate.majority();
   for (const MemberId voter : ballot.electorate.voters) {
-    const auto found = counted.find(voter);
-    if (found == counted.end()) {
-      if (voter != ballot.victim.member || ballot.of_leave())
-        result.missing.push_back(voter);
+    const auto found = votes.find(voter);
+    if (found == votes.end()) {
+      if (voter != ballot.victim.member || ballot.is_voluntary())
+        counted.missing.push_back(voter);
       continue;
     }
     switch (found->second->choice) {
-      case Choice::kAlive:
-        result.vetoes.push_back(voter);
+      case Choice::kAgree:
+        count_agreement(ballot, *found->second, counted);
+        break;
+      case Choice::kVeto:
+        counted.vetoes.push_back(voter);
         break;
       case Choice::kAbstain:
-        ++result.abstained;
-        break;
-      case Choice::kDead:
-        if (voter == ballot.victim.member)
-          result.consented = true;
-        if (voter == ballot.victim.member && consent_is_no_vote)
-          break;
-        ++result.dead;
-        if (found->second->listing == Listing::kUnlisted)
-          ++result.unlisted;
+        ++counted.abstained;
         break;
     }
   }
-  if (!result.vetoes.empty()) {
-    result.standing = Standing::kVetoed;
-  } else if (result.dead >= result.needed && (!ballot.of_leave() || result.consented)) {
-    result.standing = Standing::kDead;
-  }
-  return result;
+  counted.result = result_of(ballot, counted);
+  return counted;
 }
 
-std::string certificate_flaw(const Certificate& certificate, MemberId victim,
-                             const Electorate& electorate, const Bindings& bindings,
-                             const Signing& signing) {
-  if (certificate.ballot.victim.member != victim)
-    return "its certificate is about member " + to_text(certificate.ballot.victim.member);
-  if (certificate.ballot.electorate != electorate)
-    return "its certificate is for other voters";
+Expected<void, CertificateFlaw> check_certificate(const Certificate& certificate, MemberId victim,
+                                                  const Electorate& electorate,
+                                                  const Bindings& bindings,
+                                                  const Signing& signing) {
+  using Kind = CertificateFlaw::Kind;
+  const Ballot& ballot = certificate.ballot;
+  if (ballot.victim.member != victim)
+    return unexpected(CertificateFlaw{Kind::kOtherVictim, ballot.victim.member});
+  if (ballot.electorate != electorate)
+    return unexpected(CertificateFlaw{Kind::kOtherVoters, victim});
   if (!electorate.contains(victim))
-    return "its certificate is about a member that was no voter";
+    return unexpected(CertificateFlaw{Kind::kVictimWasNoVoter, victim});
   const Tally counted = tally(certificate, bindings, signing);
-  if (counted.standing == Standing::kVetoed)
-    return "its certificate contains a veto";
-  if (counted.standing != Standing::kDead) {
-    if (counted.dead >= counted.needed)
-      return "the member that leaves has not signed it";
-    return "only " + std::to_string(counted.dead) + " of the " + std::to_string(counted.needed) +
-           " needed votes are valid";
+  switch (counted.result) {
+    case Result::kAgreed:
+      return {};
+    case Result::kVetoed:
+      return unexpected(CertificateFlaw{Kind::kVeto, victim, counted});
+    case Result::kOpen:
+      const bool has_majority = counted.agreeing >= counted.needed;
+      const Kind kind = has_majority ? Kind::kNoConsent : Kind::kTooFewVotes;
+      return unexpected(CertificateFlaw{kind, victim, counted});
   }
-  return "";
-}
-
-namespace {
-std::string listed(const std::vector<MemberId>& ids, const std::map<MemberId, std::string>& names) {
-  std::string text;
-  for (const MemberId id : ids) {
-    const auto name = names.find(id);
-    text += (text.empty() ? "" : ", ") +
-            (name == names.end() || name->second.empty() ? to_text(id) : name->second);
-  }
-  return text;
-}
-}  // namespace
-
-std::string describe(const Tally& counted, const std::map<MemberId, std::string>& names) {
-  std::string text = std::to_string(counted.dead) + " of " + std::to_string(counted.needed) +
-                     " needed votes say dead";
-  if (counted.dead < counted.needed)
-    text += ", " + std::to_string(counted.needed - counted.dead) + " missing";
-  if (!counted.vetoes.empty())
-    text += "; vetoed by " + listed(counted.vetoes, names);
-  if (counted.abstained > 0)
-    text += "; " + std::to_string(counted.abstained) + " abstained";
-  if (!counted.missing.empty())
-    text += "; no vote from " + listed(counted.missing, names);
-  return text;
+  CHECK(false);
 }
 
 }  // namespace fluxpg::verdict

@@ -1,10 +1,14 @@
 // Counts the votes of a ballot, and decides whether they agree.
+//
+// The voters agree if a majority of all of them does, and none vetoes. Dead voters count towards
+// that majority's size. So only one side of a partition can ever agree, and one of two voters can
+// never be evicted.
 #pragma once
 
 #include <map>
-#include <string>
 #include <vector>
 
+#include "base/expected.hpp"
 #include "base/signing.hpp"
 #include "gossip/verdict/types.hpp"
 
@@ -13,40 +17,56 @@ namespace fluxpg::verdict {
 // Which node's key signs for an etcd member, as etcd itself stores it.
 using Bindings = std::map<MemberId, NodeId>;
 
-// Why a vote does not count; empty if it does. The member under ballot may only veto, or agree to
-// leave.
-std::string flaw(const Ballot& ballot, const Vote& vote, const Bindings& bindings,
-                 const Signing& signing);
+enum class VoteFlaw : std::uint8_t {
+  kOtherBallot,
+  kNoVoter,
+  kNoKey,     // for this voter, in the bindings
+  kOtherKey,  // than the one that is bound to this voter
+  kVictimMayOnlyVeto,
+  kWrongSignature,
+};
 
-enum class Standing : std::uint8_t {
-  kOpen,    // neither a majority nor a veto yet
-  kDead,    // a majority of all voters says dead, and no voter vetoes
-  kVetoed,  // a voter got a sign of life from the member's etcd
+// Succeeds if the vote counts.
+Expected<void, VoteFlaw> check_vote(const Ballot& ballot, const Vote& vote,
+                                    const Bindings& bindings, const Signing& signing);
+
+enum class Result : std::uint8_t {
+  kOpen,  // too few agree so far, and none vetoes
+  kAgreed,
+  kVetoed,
 };
 
 struct Tally {
-  Standing standing = Standing::kOpen;
-  std::size_t needed = 0;  // majority of all voters, dead ones included
-  std::size_t dead = 0;
-  bool consented = false;  // the leaving member signed its consent; only needed when it leaves
+  Result result = Result::kOpen;
+  std::size_t needed = 0;    // a majority of all voters
+  std::size_t agreeing = 0;  // the votes that count towards `needed`
+  std::size_t unlisted = 0;  // of those, the ones whose voter sees the victim as unlisted
+  bool consented = false;    // the victim has agreed to its voluntary removal
   std::size_t abstained = 0;
-  // How many of the dead votes say that the member is not in the Flux list.
-  std::size_t unlisted = 0;
   std::vector<MemberId> vetoes;
-  std::vector<MemberId> missing;  // voters without a valid vote, except the member under ballot
+  std::vector<MemberId> missing;  // voters without a valid vote, except the victim of an eviction
 };
 
 // Counts the valid votes. If a voter sent several, the last one counts, but a veto stays a veto.
 Tally tally(const Certificate& certificate, const Bindings& bindings, const Signing& signing);
 
-// Empty if the certificate proves agreement about exactly this member among exactly these voters.
-// Otherwise one sentence that says why not.
-std::string certificate_flaw(const Certificate& certificate, MemberId victim,
-                             const Electorate& electorate, const Bindings& bindings,
-                             const Signing& signing);
+struct CertificateFlaw {
+  enum class Kind : std::uint8_t {
+    kOtherVictim,
+    kOtherVoters,
+    kVictimWasNoVoter,
+    kVeto,
+    kTooFewVotes,
+    kNoConsent,
+  };
+  Kind kind = Kind::kTooFewVotes;
+  MemberId victim = {};  // of the certificate
+  Tally counted = {};    // for the last three kinds
+};
 
-// One line for `status`: "1 of 2 needed votes say dead, 1 missing; no vote from node-c". `names`
-// gives readable names.
-std::string describe(const Tally& tally, const std::map<MemberId, std::string>& names);
+// Succeeds if the certificate proves that exactly these voters agree about exactly this member.
+Expected<void, CertificateFlaw> check_certificate(const Certificate& certificate, MemberId victim,
+                                                  const Electorate& electorate,
+                                                  const Bindings& bindings, const Signing& signing);
 
 }  // namespace fluxpg::verdict

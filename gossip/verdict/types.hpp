@@ -1,4 +1,9 @@
 // Ballots, votes, certificates and bootstrap plans: the data with which nodes agree.
+//
+// No voter of etcd is removed on one node's word. The remover sends a Ballot to all voters. Each
+// one looks for itself, and signs a Vote (answer.hpp). The ballot and its votes are a Certificate,
+// which any node can count again (tally.hpp). A ballot only confirms: whether a removal is wanted
+// at all is decided before it, in supervisor/core/etcd/membership/planner.hpp.
 #pragma once
 
 #include <cstdint>
@@ -22,16 +27,15 @@ struct Electorate {
   bool contains(MemberId id) const;
 };
 
-// How many of the other voters must sign that a live one may go. That is a majority without it. Two
-// voters have none, so both sign.
+// How many of the other voters must agree to a voluntary removal. They must be a majority without
+// the one that goes. One of two voters is no majority, so there both sign.
 constexpr std::size_t cosigners_needed(std::size_t voters) {
   return voters == 2 ? 1 : voters / 2 + 1;
 }
 
-// The `why` of a ballot about a living member that wants to leave. The leaving member signs its
-// consent to this ballot. The other voters sign that they are alive and received its announcement.
+// The `why` of a voluntary removal: of a live member that leaves the cluster, and of one that only
+// gives up its vote. Any other ballot is about an eviction.
 inline constexpr const char* kLeaveRule = "leave";
-// The same for a member that only gives up its vote.
 inline constexpr const char* kStepDownRule = "step-down";
 
 // The member that a ballot is about.
@@ -51,15 +55,17 @@ struct Ballot {
   Epoch revision;       // of the decision record, when the ballot was opened
   std::string why;      // the rule that requires this ballot
   WallPoint opened_at;  // only for people; no rule reads it
-  bool of_leave() const { return why == kLeaveRule || why == kStepDownRule; }
+  bool is_voluntary() const { return why == kLeaveRule || why == kStepDownRule; }
   bool operator==(const Ballot&) const = default;
 };
 
+// On the wire and in JSON, the first two are "dead" and "alive", also for a voluntary removal.
 enum class Choice : std::uint8_t {
-  kDead,
-  kAlive,
-  kAbstain
+  kAgree,    // the victim may be removed
+  kVeto,     // it must stay
+  kAbstain,  // this voter cannot tell
 };
+// What the voter's own polls of the Flux API say about the victim.
 enum class Listing : std::uint8_t {
   kUnknown,
   kListed,

@@ -34,7 +34,7 @@ void forge_removal(Simulation& sim, std::size_t host) {
     vote.ballot = ballot.id;
     vote.voter = voter;
     vote.node = seen.host(*where).signing->id();
-    vote.choice = verdict::Choice::kDead;
+    vote.choice = verdict::Choice::kAgree;
     vote.listing = verdict::Listing::kUnlisted;
     vote.signature.bytes.fill(1);
     forged.certificate.votes.push_back(std::move(vote));

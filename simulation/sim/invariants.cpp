@@ -251,21 +251,21 @@ void Invariants::check_certificate(const MembershipChange& change, const record:
   const verdict::Electorate electorate{change.cluster, change.voters_before};
   std::set<MemberId> dead;
   bool vetoed = false;
-  bool consented = !ballot.of_leave();
+  bool consented = !ballot.is_voluntary();
   for (const verdict::Vote& vote : record.certificate.votes) {
     const auto key = keys.find(vote.voter);
     const bool counts = vote.ballot == ballot.id && electorate.contains(vote.voter) &&
                         key != keys.end() && key->second == vote.node &&
                         seen_.host(0).signing->verify(
                             vote.node, verdict::signed_bytes(ballot, vote), vote.signature);
-    if (counts && vote.choice == verdict::Choice::kAlive)
+    if (counts && vote.choice == verdict::Choice::kVeto)
       vetoed = true;
-    if (counts && vote.choice == verdict::Choice::kDead && vote.voter != change.member.id)
+    if (counts && vote.choice == verdict::Choice::kAgree && vote.voter != change.member.id)
       dead.insert(vote.voter);
-    if (counts && vote.choice == verdict::Choice::kDead && vote.voter == change.member.id)
+    if (counts && vote.choice == verdict::Choice::kAgree && vote.voter == change.member.id)
       consented = true;
   }
-  const bool both_sign = ballot.of_leave() && change.voters_before.size() == 2;
+  const bool both_sign = ballot.is_voluntary() && change.voters_before.size() == 2;
   const std::size_t needed = both_sign ? 1 : etcd_model::majority(change.voters_before.size());
   const bool right = ballot.victim.member == change.member.id && ballot.electorate == electorate &&
                      record.electorate == electorate;

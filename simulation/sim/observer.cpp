@@ -83,7 +83,7 @@ void Invariants::saw(std::size_t host, const supervisor::Input& input) {
 }
 
 void Invariants::saw_ballot(std::size_t host, const verdict::Ballot& ballot) {
-  if (ballot.of_leave())
+  if (ballot.is_voluntary())
     return;
   Observed& seen = observed(host);
   if (seen.ballots.size() >= kBallotsKept)
@@ -181,7 +181,7 @@ void Invariants::saw(std::size_t host, const supervisor::Action& action) {
 void Invariants::check_vote(std::size_t host, const verdict::Vote& vote) {
   Observed& seen = observed(host);
   const auto ballot = seen.ballots.find(vote.ballot);
-  if (vote.choice != verdict::Choice::kDead || ballot == seen.ballots.end() ||
+  if (vote.choice != verdict::Choice::kAgree || ballot == seen.ballots.end() ||
       !seen.voted.insert(vote.ballot).second)
     return;
   const auto& [arrived, victim] = ballot->second;
@@ -277,7 +277,7 @@ void Invariants::check_patience(std::size_t host, const record::Record& record) 
   const bool many = record.electorate.voters.size() > supervisor::kManyVoters;
   const Duration shorter = many ? rules.dead_for_unlisted_of_many : rules.dead_for_unlisted;
   const bool unlisted = unlisted_by([](const Observed::Row& row) { return row.last; });
-  const Duration needed = daemon_lives ? rules.silent_etcd_consent
+  const Duration needed = daemon_lives ? rules.silent_etcd_wait
                           : unlisted   ? shorter
                                        : rules.dead_for_listed;
   // If the member has just returned, count the time before. check_record() has counted that excuse.

@@ -5,7 +5,7 @@ DISCOVERY_PURE = ["discovery/types", "discovery/listing", "discovery/parse", "di
                   "discovery/agreement", "discovery/node_list", "discovery/node_lookup", "discovery/own_entry",
                   "discovery/specification"]
 # The parts of the agent. Each may include those before it. `bootstrap` and `recovery` stand side by side.
-AGENT = ["supervisor/core/" + name for name in ("interface", "observation", "etcd/ballot", "etcd/membership", "etcd/bootstrap", "etcd/recovery",
+AGENT = ["supervisor/core/" + name for name in ("interface", "report", "observation", "etcd/ballot", "etcd/membership", "etcd/bootstrap", "etcd/recovery",
                                                 "etcd/member", "postgres/health", "postgres/failover", "postgres/database", "postgres/repair",
                                                 "postgres/maintenance", "postgres/upgrade", "agent")]
 CORES = ["gossip/core", "gossip/verdict", *AGENT]  # may not even include a third-party header
@@ -18,7 +18,7 @@ GOSSIP = ["gossip/core", "gossip/verdict"]
 PURE_DISCOVERY = [name + ".hpp" for name in DISCOVERY_PURE]
 ETCD_TYPES = "etcdctl-adapter/types.hpp"
 FACTS = ["supervisor/core/record", *GOSSIP, *PURE_DISCOVERY, ETCD_TYPES]
-OBSERVED = [*FACTS, "supervisor/core/interface", "supervisor/core/observation"]
+OBSERVED = [*FACTS, "supervisor/core/interface", "supervisor/core/report", "supervisor/core/observation"]
 # The folders of the daemon. Each may include those before it.
 DAEMON = ["supervisor/daemon/" + name for name in ("config/render", "status/report", "config", "os", "status", "etcd", "postgres", "proxy",
                                                    "observe", "health")]
@@ -38,6 +38,7 @@ ARROWS = {
     "etcdctl-adapter": ["base/http"],
     "supervisor/core/record": ["gossip/verdict"],
     "supervisor/core/interface": FACTS,
+    "supervisor/core/report": [*FACTS, "supervisor/core/interface"],
     "supervisor/core/observation": OBSERVED,
     "supervisor/core/etcd/ballot": OBSERVED,
     "supervisor/core/etcd/membership": [*OBSERVED, "supervisor/core/etcd/ballot"],

@@ -3,9 +3,9 @@
 - name: founds-before-old-nodes-call
   what: makes an empty database before unlisted nodes can have seen the new ones
   changes:
-    - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
-      text: if (observed.config.listing.from_nodes || `!observed.listing.has_good_answer()`)
-      becomes: true
+    - file: supervisor/core/etcd/bootstrap/doubts.cpp
+      text: left > Duration{}
+      becomes: false
 
 - name: ignores-expected-database
   what: makes an empty database although EXPECTED_POSTGRES_SYSTEM_ID is set
@@ -28,16 +28,16 @@
 - name: founds-at-a-first-glance
   what: bootstraps without the nodes that the first answers of the Flux API lack
   changes:
-    - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
-      text: '!observed.listing.can_detect_absence(now)'
-      becomes: false
+    - file: supervisor/core/etcd/bootstrap/doubts.cpp
+      text: observed.listing.can_detect_absence(now)
+      becomes: true
 
 - name: founds-with-a-silent-listed-node
   what: bootstraps although a listed node is silent and may have the only copy
   changes:
-    - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
-      before: if (found == by_address.end() || found->second->state != State::kAlive)
-      add: continue;
+    - file: supervisor/core/etcd/bootstrap/doubts.cpp
+      text: is_silent(observed, address)
+      becomes: false
 
 - name: counts-for-itself
   what: promises a plan that counts fewer nodes than it knows
@@ -52,7 +52,7 @@
   test: supervisor_test BootstrapTest.StartNeedsPromisesOfAllNodesWithoutData
   changes:
     - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
-      text: std::ranges::all_of(candidates, [&](const auto* info) { return promised(info->id); })
+      text: std::ranges::all_of(candidates, promised, &gossip::NodeInfo::id)
       becomes: true
 
 - name: promises-twice
@@ -76,7 +76,7 @@
   test: supervisor_test StartedPlan.IsNotAbandonedDuringFoundingPatience
   changes:
     - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
-      text: if (why.empty() && !known && `observed.state.started_plan() != nullptr`)
+      text: if (`state.started_plan() != nullptr`)
       becomes: false
 
 - name: founds-beside-a-cluster
@@ -84,18 +84,18 @@
   test: supervisor_test BootstrapTest.DeadClusterMemberBlocks
   changes:
     - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
-      text: '!is_gone(now, observed, member, without)'
-      becomes: false
-    - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
       text: '!observed.with_etcd().empty()'
+      becomes: false
+    - file: supervisor/core/etcd/bootstrap/doubts.cpp
+      text: '!is_gone(now, observed, member, without)'
       becomes: false
 
 - name: founds-beside-etcd-data
   what: bootstraps although a live node has etcd data
   test: supervisor_test MissingThirdNode.BlocksIfItIsUnlistedAndHasEtcdData
   changes:
-    - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
-      text: without.count(member.info.address) == 0
+    - file: supervisor/core/etcd/bootstrap/doubts.cpp
+      text: if (`may_have_etcd_data` &&
       becomes: false
 
 - name: restarts-a-given-up-plan
@@ -174,32 +174,32 @@
   what: creates a cluster before Flux has replaced a silent member
   test: supervisor_test GoneMember.BlocksUntilUnlistedAndReplaced
   changes:
-    - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
-      text: without.contains(member.info.address)
+    - file: supervisor/core/etcd/bootstrap/doubts.cpp
+      text: if (`without.contains(member.info.address)`)
       becomes: true
 
 - name: part-of-the-list-founds
   what: bootstraps although DNS hides some nodes
   changes:
-    - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
+    - file: supervisor/core/etcd/bootstrap/doubts.cpp
       text: '!observed.listing.unresolved().empty()'
       becomes: false
-    - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
+    - file: supervisor/core/etcd/bootstrap/doubts.cpp
       text: known.size() < observed.instances
       becomes: false
 
 - name: founds-before-it-is-called
   what: bootstraps before a cluster with a longer list can reach it
   changes:
-    - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
+    - file: supervisor/core/etcd/bootstrap/doubts.cpp
       text: now.boot - observed.started < kClusterCallsWithin
       becomes: false
 
 - name: founds-over-a-hidden-member
   what: takes a member for gone because DNS hides it
   changes:
-    - file: supervisor/core/etcd/bootstrap/bootstrap.cpp
-      text: if (`observed.config.listing.from_nodes`)
+    - file: supervisor/core/etcd/bootstrap/doubts.cpp
+      text: if (`observed.config.listing.from_nodes`) return false;
       becomes: false
 
 - name: never-bootstraps

@@ -3,7 +3,7 @@
 - name: waits-for-deleted-node
   what: waits 15 minutes for a stopped node that Flux has deleted
   changes:
-    - file: supervisor/core/etcd/membership/planner.cpp
+    - file: supervisor/core/etcd/membership/evictions.cpp
       text: return `voter.presence == Presence::kUnlisted`;
       becomes: false
 
@@ -82,17 +82,14 @@
   what: decides while another decision is open
   changes:
     - file: supervisor/core/etcd/membership/reconciler.cpp
-      text: >-
-        const bool ready = !change_.busy() && view.list_is_current(now) &&
-        view.keys_are_current(now) && view.history_is_current() && view.problem().empty() &&
-        !(`view.record()` && view.record()->open());
+      text: view.record() && view.record()->open()
       becomes: false
 
 - name: promotes-without-last-look
   what: promotes a learner whose etcd has died since the decision
   changes:
-    - file: supervisor/core/etcd/membership/change_executor.cpp
-      text: record.change.kind == Kind::kPromote
+    - file: supervisor/core/etcd/membership/last_look.cpp
+      text: promotes = `record.change.kind == record::Kind::kPromote`
       becomes: false
 
 - name: opens-without-compare
@@ -106,23 +103,23 @@
 - name: no-last-look
   what: removes a member that has returned
   changes:
-    - file: supervisor/core/etcd/membership/change_executor.cpp
-      before: if (record.change.node == observed.self())
-      add: return false;
+    - file: supervisor/core/etcd/membership/objections.cpp
+      before: const bool is_this_node
+      add: return std::nullopt;
 
 - name: leaves-too-few
   what: removes a voter without checking that the remaining etcds answer
   test: supervisor_test LeaveChangeTest.TooFewRemainingEtcdsVoidLeave
   changes:
-    - file: supervisor/core/etcd/membership/change_executor.cpp
-      text: if (`!record.change.removes_voter()`) return ask_subject(now, observed, record, out);
+    - file: supervisor/core/etcd/membership/last_look.cpp
+      text: '!record.change.removes_voter()'
       becomes: true
 
 - name: old-vote-answers
   what: takes an old vote of an unreachable voter for an answer of its etcd
   test: supervisor_test LeaveChangeTest.OldVoteOfUnreachableVoterIsNoAnswer
   changes:
-    - file: supervisor/core/etcd/membership/change_executor.cpp
+    - file: supervisor/core/etcd/membership/last_look.cpp
       text: if (`!is_fresh`)
       becomes: false
 
@@ -130,22 +127,22 @@
   what: removes a member whose etcd has returned without its daemon
   test: supervisor_test ChangeExecutorTest.AnswerOfVictimsEtcdStopsRemovalDespiteDeadDaemon
   changes:
-    - file: supervisor/core/etcd/membership/change_executor.cpp
-      text: '!record.change.is_voluntary()'
+    - file: supervisor/core/etcd/membership/last_look.cpp
+      text: record.change.removes_voter() && !record.change.is_voluntary()
       becomes: false
 
 - name: successor-refutes
   what: closes another node's decision as refuted, although its call may still arrive
   changes:
     - file: supervisor/core/etcd/membership/change_executor.cpp
-      text: if (lives && `opener`)
+      text: refutation && `no_call_was_sent(lease)`
       becomes: true
 
 - name: refutes-after-its-call
   what: closes its own decision as refuted after it has sent the call
   changes:
     - file: supervisor/core/etcd/membership/change_executor.cpp
-      text: attempt_.last_call == TimePoint{}
+      text: '!attempt_.last_call'
       becomes: true
 
 - name: refutes-after-a-lost-key
@@ -155,34 +152,32 @@
   changes:
     - file: supervisor/core/etcd/membership/change_executor.cpp
       text: attempt_.opened_under == lease.revision()
-      becomes: true
+      becomes: attempt_.opened_under.has_value()
 
 - name: calls-without-reading-the-key
   what: removes a member without reading the remover key again
   test: supervisor_test ChangeExecutorTest.LostRemoverKeyStopsOwnRemoval
   changes:
-    - file: supervisor/core/etcd/membership/change_executor.cpp
-      text: >-
-        !lease.held() || key != lease.revision() || Epoch{static_cast<std::uint64_t>(record)} !=
-        attempt_.epoch
+    - file: supervisor/core/etcd/membership/last_look.cpp
+      text: '!has_key || epoch != attempt_.epoch'
       becomes: false
 
 - name: calls-under-another-electorate
   what: removes a member although the voters have changed since the decision
   test: supervisor_test ChangeExecutorTest.AdditionalVoterStopsRemoval
   changes:
-    - file: supervisor/core/etcd/membership/change_executor.cpp
-      text: observed.view.list_is_current(now)
+    - file: supervisor/core/etcd/membership/objections.cpp
+      text: observed.view.electorate() != record.electorate
       becomes: false
-    - file: supervisor/core/etcd/membership/change_executor.cpp
-      text: electorate_of(list) == record->electorate
-      becomes: true
+    - file: supervisor/core/etcd/membership/last_look.cpp
+      text: electorate_of(list) != record.electorate
+      becomes: false
 
 - name: carries-out-any-record
   what: carries out a decision without a valid certificate
   changes:
-    - file: supervisor/core/etcd/membership/change_executor.cpp
-      text: if (`!record.change.removes_voter()`) return "";
+    - file: supervisor/core/etcd/membership/objections.cpp
+      text: '!record.change.removes_voter()'
       becomes: true
 
 - name: void-at-once
@@ -204,14 +199,14 @@
   changes:
     - file: supervisor/core/etcd/membership/change_executor.cpp
       text: now.boot < not_before_
-      becomes: now.boot < not_before_ || attempt_.opened_under == 0
+      becomes: now.boot < not_before_ || !attempt_.opened_under
 
 - name: victim-holds-the-key
   what: stays the remover while its own removal is decided
   test: supervisor_test RemoverLeaseTest.VictimOfOpenDecisionDoesNotClaimKey
   changes:
     - file: supervisor/core/etcd/membership/remover_lease.cpp
-      text: if (`victim`)
+      text: removes && record->change.member == own->id
       becomes: false
 
 - name: shadow-holds-the-key
@@ -234,50 +229,48 @@
 - name: evicts-unlisted-at-once
   what: evicts an unlisted voter without waiting for its return
   changes:
-    - file: supervisor/core/etcd/membership/planner.cpp
-      text: voter.silent_for >= wait
-      becomes: true
+    - file: supervisor/core/etcd/membership/evictions.cpp
+      text: silence.length < needed
+      becomes: false
 
 - name: evicts-listed-at-once
   what: evicts a listed voter without waiting for its return
   changes:
-    - file: supervisor/core/etcd/membership/planner.cpp
-      text: voter.silent_for < rules.dead_for_listed
+    - file: supervisor/core/etcd/membership/evictions.cpp
+      text: silence.length < rules.dead_for_listed
       becomes: false
 
 - name: any-newcomer-replaces
   what: treats a node that has just appeared as a replacement
   changes:
-    - file: supervisor/core/etcd/membership/planner.cpp
-      text: const Duration wait = `proof`;
-      becomes: Duration::zero()
+    - file: supervisor/core/etcd/membership/evictions.cpp
+      text: std::min(newcomer.alive_for, newcomer.listed_for) >= needed
+      becomes: true
 
 - name: no-budget
   what: evicts one voter after the other without waiting for new ones
   changes:
-    - file: supervisor/core/etcd/membership/planner.cpp
+    - file: supervisor/core/etcd/membership/evictions.cpp
       text: used_budget(input) >= rules.budget
       becomes: false
 
 - name: pause-ignored
   what: evicts while an operator has paused evictions
   changes:
-    - file: supervisor/core/etcd/membership/planner.cpp
-      text: if (`input.paused`) { wait("evictions are paused (" + verdict.reason + ")");
-      becomes: false
-    - file: supervisor/core/etcd/membership/planner.cpp
-      text: >-
-        if (`input.paused`) { out.waiting.push_back(wait_about(voter.name, what, "evictions are
-        paused"));
-      becomes: false
     - file: supervisor/core/etcd/membership/seats.cpp
+      text: if (`input.paused`)
+      becomes: false
+    - file: supervisor/core/etcd/membership/evictions.cpp
+      text: if (`input.paused`)
+      becomes: false
+    - file: supervisor/core/etcd/membership/voluntary.cpp
       text: if (`input.paused`)
       becomes: false
 
 - name: planned-stop-ignored
   what: evicts a node that announced a planned stop
   changes:
-    - file: supervisor/core/etcd/membership/planner.cpp
+    - file: supervisor/core/etcd/membership/evictions.cpp
       text: voter.stopping
       becomes: false
 
@@ -285,11 +278,14 @@
   what: promotes a learner that does not answer
   test: supervisor_test Plan.PromotionNeedsLiveSyncedLearnerAndFreeSlot
   changes:
-    - file: supervisor/core/etcd/membership/planner.cpp
+    - file: supervisor/core/etcd/membership/joining.cpp
       text: '!learner.in_sync'
       becomes: false
-    - file: supervisor/core/etcd/membership/planner.cpp
-      text: if (`!learner.alive`)
+    - file: supervisor/core/etcd/membership/joining.cpp
+      text: if (`!learner.alive`) { if (learner.silent_for
+      becomes: '!learner.alive && !learner.node'
+    - file: supervisor/core/etcd/membership/joining.cpp
+      text: if (`!learner.alive`) { const wait_for::SilenceOfLearner
       becomes: '!learner.alive && !learner.node'
 
 - name: even-voters
@@ -302,7 +298,7 @@
 - name: unlisted-may-join
   what: adds nodes that the Flux API does not list
   changes:
-    - file: supervisor/core/etcd/membership/planner.cpp
+    - file: supervisor/core/etcd/membership/joining.cpp
       text: newcomer.listed_for == Duration::zero()
       becomes: false
 
@@ -310,21 +306,21 @@
   what: adds nodes that have etcd data already
   test: supervisor_test Plan.JoinNeedsListedNodeWithoutDataAndLiveVoters
   changes:
-    - file: supervisor/core/etcd/membership/planner.cpp
+    - file: supervisor/core/etcd/membership/joining.cpp
       text: '!newcomer.fresh'
       becomes: false
 
 - name: ghost-learner-stays
   what: does not remove a dead learner from the only learner slot
   changes:
-    - file: supervisor/core/etcd/membership/planner.cpp
-      text: learner.silent_for >= patience
-      becomes: false
+    - file: supervisor/core/etcd/membership/joining.cpp
+      text: learner.silent_for < patience_with(learner, input, rules)
+      becomes: true
 
 - name: stuck-learner-stays
   what: does not remove a live learner that makes no progress
   changes:
-    - file: supervisor/core/etcd/membership/planner.cpp
+    - file: supervisor/core/etcd/membership/joining.cpp
       text: learner.stuck_for >= rules.learner_patience
       becomes: false
 
@@ -345,32 +341,30 @@
 - name: old-consent-counts
   what: removes a live member that has cancelled its leave
   changes:
-    - file: supervisor/core/etcd/membership/change_executor.cpp
-      before: >-
-        const gossip::MemberView* heard = observed.heard(record.change.node); if (heard == nullptr)
-        return false;
-      add: return true;
+    - file: supervisor/core/etcd/membership/objections.cpp
+      text: still_consents(observed, change) && enough_others_live(observed, record)
+      becomes: true
 
 - name: forgets-the-change-it-calls
   what: promotes or removes a member without saving first that the voters may change
   changes:
-    - file: supervisor/core/etcd/membership/change_executor.cpp
-      text: remembers(observed.state.voters(), record->change)
-      becomes: true
     - file: supervisor/core/observation/last_known_voters.cpp
       text: if (!record || `!of_our_cluster(observed)`)
       becomes: true
+    - file: supervisor/core/etcd/membership/last_look.cpp
+      text: '!remembers(context.observed.state.voters(), record.change)'
+      becomes: false
 
 - name: never-evicts
   what: never evicts a voter
   changes:
     - file: supervisor/core/etcd/membership/planner.cpp
-      text: out.change = plan_eviction(input, rules, out);
+      text: out.change = plan_eviction(input, rules, out.waiting);
       becomes: ''
 
 - name: never-promotes
   what: never promotes a learner
   changes:
     - file: supervisor/core/etcd/membership/planner.cpp
-      text: if (`!out.change`) out.change = plan_learner(input, rules, out);
-      becomes: false
+      text: out.change = plan_learner(input, rules, out.waiting);
+      becomes: ''

@@ -4,7 +4,7 @@
   what: removes a member although a voter got an answer from its etcd
   changes:
     - file: gossip/verdict/tally.cpp
-      text: '!result.vetoes.empty()'
+      text: '!counted.vetoes.empty()'
       becomes: false
 
 - name: majority-off-by-one
@@ -18,29 +18,20 @@
   what: votes before its own etcd has applied the previous change
   changes:
     - file: gossip/verdict/answer.cpp
-      text: >-
-        if (`!findings.own_list`) return {Choice::kAbstain, "my own etcd does not answer"}; if
-        (*findings.own_list != ballot.electorate) return {Choice::kAbstain, "my own etcd shows other
-        voters"}; if (findings.daemon_answered && findings.vouched_ago < findings.consent_after) {
-        return {Choice::kAbstain, "its daemon answers, but has not confirmed its etcd for " +
-        whole_seconds(findings.vouched_ago)};
-      becomes: false
+      text: if (`!findings.own_list`)
+      becomes: '!findings.own_list && ballot.is_voluntary()'
     - file: gossip/verdict/answer.cpp
-      text: >-
-        if (`*findings.own_list != ballot.electorate`) return {Choice::kAbstain, "my own etcd shows
-        other voters"}; if (findings.daemon_answered && findings.vouched_ago <
-        findings.consent_after) { return {Choice::kAbstain, "its daemon answers, but has not
-        confirmed its etcd for " + whole_seconds(findings.vouched_ago)};
-      becomes: false
+      text: '*findings.own_list != ballot.electorate'
+      becomes: ballot.is_voluntary() && *findings.own_list != ballot.electorate
 
 - name: unwell-votes
   what: votes right after its own process was stopped
   changes:
-    - file: supervisor/core/etcd/ballot/responder.cpp
-      text: '!observed.unwell.empty()'
-      becomes: false
     - file: gossip/verdict/answer.cpp
-      text: '"its daemon signed that its etcd answered"}; if (`!findings.unwell.empty()`)'
+      text: if (`findings.is_unwell`)
+      becomes: findings.is_unwell && ballot.is_voluntary()
+    - file: supervisor/core/etcd/ballot/responder.cpp
+      text: Choice::kAgree && `!observed.unwell.empty()`
       becomes: false
 
 - name: victim-votes
@@ -48,10 +39,13 @@
   test: verdict_test Tally.MemberUnderBallotMayOnlyVeto
   changes:
     - file: gossip/verdict/tally.cpp
-      text: vote.voter == ballot.victim.member
+      text: '!victim_may_cast(ballot, vote.choice)'
       becomes: false
-    - file: supervisor/core/etcd/ballot/responder.cpp
-      text: if (`about_me` && vote.choice != verdict::Choice::kAlive)
+    - file: gossip/verdict/tally.cpp
+      text: is_consent && !consent_is_a_vote(ballot)
+      becomes: is_consent && ballot.is_voluntary() && !consent_is_a_vote(ballot)
+    - file: gossip/verdict/answer.cpp
+      text: if (`findings.is_victim`)
       becomes: false
 
 - name: any-signature
@@ -65,31 +59,25 @@
   what: removes a member at once if its etcd is silent but its daemon answers
   changes:
     - file: gossip/verdict/answer.cpp
-      text: if (`findings.daemon_answered` && findings.vouched_ago < findings.consent_after)
+      text: findings.vouched_ago < findings.silent_etcd_wait
       becomes: false
-    - file: supervisor/core/etcd/membership/planner.cpp
-      text: rules.silent_etcd_consent
+    - file: supervisor/core/etcd/membership/evictions.cpp
+      text: rules.silent_etcd_wait
       becomes: seconds(5)
 
 - name: daemon-over-dead-etcd-vetoes
   what: treats an answer of a daemon as a sign that its etcd works
   changes:
     - file: gossip/verdict/answer.cpp
-      before: >-
-        if (!findings.own_list) return {Choice::kAbstain, "my own etcd does not answer"}; if
-        (*findings.own_list != ballot.electorate) return {Choice::kAbstain, "my own etcd shows other
-        voters"}; if (findings.daemon_answered
-      add: if (findings.daemon_answered) return {Choice::kAlive, "its daemon answered me"};
+      before: if (!findings.daemon_answered)
+      add: if (findings.daemon_answered) return {Choice::kVeto, Ground::kDaemonVouched};
 
 - name: silence-makes-unwell
   what: abstains because the member under ballot does not answer
   changes:
     - file: gossip/verdict/answer.cpp
-      before: >-
-        if (!findings.own_list) return {Choice::kAbstain, "my own etcd does not answer"}; if
-        (*findings.own_list != ballot.electorate) return {Choice::kAbstain, "my own etcd shows other
-        voters"}; if (findings.daemon_answered
-      add: if (!findings.daemon_answered) return {Choice::kAbstain, "I miss answers"};
+      text: return {Choice::kAgree, Ground::kNoAnswer};
+      becomes: return {Choice::kAbstain, Ground::kUnwell};
 
 - name: late-votes-count
   what: counts votes that arrive after the end of the ballot
@@ -112,22 +100,22 @@
   test: verdict_test Tally.LeaveNeedsConsentOfLeavingMember
   changes:
     - file: gossip/verdict/tally.cpp
-      text: if (result.dead >= result.needed && (!ballot.of_leave() || `result.consented`))
-      becomes: true
+      text: '!counted.consented'
+      becomes: false
 
 - name: consent-is-a-vote
   what: counts the consent of the leaving node as a vote
   changes:
     - file: gossip/verdict/tally.cpp
-      text: ballot.electorate.voters.size() != 2
-      becomes: false
-    - file: supervisor/core/etcd/membership/planner.cpp
-      text: living < needed
+      text: ballot.electorate.voters.size() == 2
+      becomes: true
+    - file: supervisor/core/etcd/membership/voluntary.cpp
+      text: cosigners.living < cosigners.needed
       becomes: false
 
 - name: votes-by-gossip-only
   what: never asks for votes through etcd
   changes:
     - file: supervisor/core/etcd/ballot/collector.cpp
-      text: tally_.standing != verdict::Standing::kOpen
+      text: tally_.result != verdict::Result::kOpen
       becomes: true

@@ -5,6 +5,9 @@
 #include "supervisor/core/observation/last_known_voters.hpp"
 #include "supervisor/core/postgres/database/commits.hpp"
 #include "supervisor/core/postgres/database/own_name.hpp"
+#include "supervisor/core/report/failover.hpp"
+#include "supervisor/core/report/membership.hpp"
+#include "supervisor/core/report/votes.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -31,12 +34,12 @@ void tell_ballot(const Now& now, const Observation& facts, const BallotCollector
   if (agreed || now.boot - ballots.closed_at() >= minutes(1))
     return;
   const record::Change& asked = ballots.change();
-  const bool of_live = asked.rule == record::Rule::kConsent || asked.is_voluntary();
+  const bool of_live = asked.rule == record::Rule::kAbandoned || asked.is_voluntary();
   if (facts.view.find(asked.member) == nullptr || (facts.alive(asked.node) && !of_live))
     return;
   out.add({"ballot-failed", asked.name,
            "the ballot about " + asked.name +
-               " did not agree: " + verdict::describe(ballots.tally(), facts.names())});
+               " did not agree: " + report::words(ballots.tally(), facts.names())});
 }
 
 // Lists differ while an operator edits NODES and waits for a healthy cluster between the restarts.
@@ -123,9 +126,9 @@ void tell_own_membership(const Now& now, const Observation& facts, const Parts& 
 void tell_decisions(const Now& now, const Observation& facts, const Reconciler& members,
                     NodeStatus& out) {
   out.add({"etcd-key-invalid", "", facts.view.problem()});
-  if (!members.change().flaw().empty())
+  if (const auto& flaw = members.change().flaw())
     out.add({"etcd-key-invalid", "",
-             "the open decision in etcd is not carried out: " + members.change().flaw(),
+             "the open decision in etcd is not carried out: " + report::words(*flaw),
              Severity::kError, "record"});
   if (remover_key_is_foreign(now, facts, members.lease())) {
     out.add({"etcd-key-invalid", "",
@@ -177,7 +180,9 @@ void tell_database(const Now& now, const Observation& facts, const Database& dat
            facts.host.patroni.state != Runs::kUnknown)
     out.add({"patroni-down", out.self_name,
              "Patroni does not run on this node; it is started again and again"});
-  out.add({"sick-primary-stays", cluster.primary, database.failover().problem(now, facts)});
+  const auto obstacle = database.failover().why_sick_primary_stays(now, facts);
+  out.add({"sick-primary-stays", cluster.primary,
+           report::sick_primary_stays(cluster.primary, obstacle)});
   out.add({"no-primary", "", missing_primary(cluster, facts)});
   for (const std::string& name : nodes_that_confirm_nothing(cluster, facts))
     out.add(not_confirming(name, ""));

@@ -11,6 +11,8 @@
 #include "supervisor/core/interface/node_name.hpp"
 #include "supervisor/core/interface/quorum.hpp"
 #include "supervisor/core/postgres/database/commits.hpp"
+#include "supervisor/core/report/failover.hpp"
+#include "supervisor/core/report/membership.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -47,8 +49,10 @@ MemberRow row(const Now& now, const Observation& facts, const NodeId& node,
     out.leader = facts.view.own() && facts.view.own()->leader == member->id;
     if (out.name.empty())
       out.name = facts.name_of(member->id);
-    if (alive_and_leaving(node, facts))
-      out.goes_on_purpose = true, out.note = "leaves for good: it consents to its removal";
+    if (alive_and_leaving(node, facts)) {
+      out.goes_on_purpose = true;
+      out.note = "leaves for good: it consents to its removal";
+    }
     if (!node)
       out.note = "no node has registered a key for this member";
   }
@@ -147,10 +151,12 @@ void tell_seat(const Now& now, const Observation& facts, const Reconciler& membe
   const auto last = std::ranges::find_if(
       history, [&facts](const auto& entry) { return entry.change.node == facts.self(); });
   const Plan seen = plan(input, facts.config.rules);
-  const auto about_us = [&facts](const Activity& doing) { return doing.newcomer == facts.self(); };
+  const auto about_us = [&facts](const WaitingChange& each) {
+    return each.newcomer == facts.self();
+  };
   const auto wait = std::ranges::find_if(seen.waiting, about_us);
   if (wait != seen.waiting.end()) {
-    own.waits_for = wait->waits_for;
+    own.waits_for = report::activity_of(*wait).waits_for;
   } else if (input.voters.size() >= wanted &&
              (seat != nullptr || !wants_standby_learner(wanted, input.instances))) {
     own.waits_for =
@@ -197,22 +203,22 @@ void tell_next_change(const Now& now, const Observation& facts, const Reconciler
   const bool open = facts.view.record() && facts.view.record()->open();
   if (open)
     out.doing.push_back(
-        {"carrying out: " + facts.view.record()->command, members.change().waits_for()});
+        {"carrying out: " + facts.view.record()->command, report::words(members.change().delay())});
   const bool is_remover = members.lease().held();
   if (!is_remover) {
-    const std::string bar =
-        RemoverLease::ineligible(now, facts, members.responder().under_ballot(now));
-    if (facts.view.own_has_leader(now) && !bar.empty())
-      out.doing.push_back({"not a candidate for remover", bar});
+    const auto why =
+        RemoverLease::disqualification(now, facts, members.responder().under_ballot(now));
+    if (facts.view.own_has_leader(now) && why)
+      out.doing.push_back({"not a candidate for remover", report::words(*why, facts.unwell)});
     if (!facts.view.list_is_current(now) || !facts.view.keys_are_current(now) ||
         !facts.view.founded())
       return;
   }
   const PlanInput input = gather(now, facts, members.learner(), members.collector());
   const Plan next = plan(input, facts.config.rules);
-  for (const Activity& doing : next.waiting) {
-    if (doing.newcomer != facts.self())
-      out.doing.push_back(doing);  // tell_seat() has that one
+  for (const WaitingChange& waiting : next.waiting) {
+    if (waiting.newcomer != facts.self())  // tell_seat() has that one
+      out.doing.push_back(report::activity_of(waiting));
   }
   if (input.voters.size() < seats(input, facts.config.rules) && input.newcomers.empty() &&
       input.learners.empty())
@@ -221,10 +227,10 @@ void tell_next_change(const Now& now, const Observation& facts, const Reconciler
                                                        : "Flux to start another instance"});
   if (!next.change || members.change().busy() || open)
     return;
-  std::string waits_for = is_remover ? members.retries_after() : "the remover";
+  std::string waits_for = is_remover ? report::words(members.retry()) : "the remover";
   if (members.collector().busy() && members.collector().decides())
     waits_for = "the votes of the other voters";
-  const record::Change& change = *next.change;
+  const record::Change change = report::with_reason(*next.change);
   out.doing.push_back(wait_about(
       change.name, record::to_text(change.kind) + (" " + change.name) + " (" + change.reason + ")",
       waits_for));
@@ -320,7 +326,7 @@ NodeStatus describe(const Now& now, const Observation& facts, const Parts& parts
   out.cluster = facts.view.has_list()          ? facts.view.list().header.cluster
                 : facts.state.voters().empty() ? ClusterId{}
                                                : facts.state.cluster();
-  out.slow_failover = parts.database.failover().obstacle(facts);
+  out.slow_failover = report::words(parts.database.failover().obstacle(facts));
   if (parts.database.failover().ready() && facts.view.list_is_current(now))
     out.leader_key = parts.database.cluster().primary;
   tell_addresses(facts, parts.database.cluster(), out);

@@ -29,7 +29,7 @@ struct MembershipSettings {
   Duration evidence_wait = milliseconds(1000);
   Duration statement_age = seconds(5);  // an older signed etcd status does not count. 1 s … 30 s
   // A voter with a live daemon and a silent etcd is evicted then. 1 min … 24 h.
-  Duration silent_etcd_consent = minutes(10);
+  Duration silent_etcd_wait = minutes(10);
   // A dead learner is removed, if another node needs its slot. 5 s … 1 h.
   Duration ghost_after = seconds(30);
   // A live learner without progress is removed. 10 s … 24 h.

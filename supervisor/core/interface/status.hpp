@@ -35,7 +35,7 @@ enum class EtcdRole : std::uint8_t {
 enum class BallotState : std::uint8_t {
   kNone,
   kCollecting,
-  kDead,
+  kAgreed,
   kVetoed,
   kNotEnough
 };
@@ -86,7 +86,7 @@ struct MatrixLink {
 struct BallotView {
   MemberId victim;
   std::string victim_name;
-  std::size_t dead_votes = 0;
+  std::size_t agreeing = 0;
   std::size_t needed = 0;
   BallotState state = BallotState::kNone;
   std::string detail;  // which voters vetoed, and whose votes are missing

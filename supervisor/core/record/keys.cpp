@@ -15,7 +15,7 @@ const char* to_text(Rule rule) {
 }
 
 Rule rule_from_text(std::string_view text) {
-  for (int i = 0; i <= static_cast<int>(Rule::kSurvey); ++i) {
+  for (int i = 0; i <= static_cast<int>(Rule::kAdvisory); ++i) {
     if (to_text(static_cast<Rule>(i)) == text)
       return static_cast<Rule>(i);
   }

@@ -28,8 +28,9 @@ enum class Rule : std::uint8_t {
   kListedReplacement,
   kTolerance,    // dead and listed; without the dead voters, the cluster survives more failures
   kListedGrace,  // dead and listed for a long time
-  // Its daemon cannot reach its own etcd for a long time, or had announced that it leaves.
-  kConsent,
+  // Its node no longer stands behind the member: its etcd has been silent for a long time, or it
+  // has died after announcing its leave. The text of this rule is "consent".
+  kAbandoned,
   kLeave,         // alive, and an operator ordered it to leave
   kGhostLearner,  // a learner that is dead, leaves or makes no progress
   kJoin,          // a new node becomes a learner
@@ -39,7 +40,7 @@ enum class Rule : std::uint8_t {
   kStepDown,
   // An advisory ballot: no change follows. Stays last: keys.cpp goes from the first rule to this
   // one.
-  kSurvey,
+  kAdvisory,
 };
 
 enum class Outcome : std::uint8_t {

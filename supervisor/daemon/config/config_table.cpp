@@ -256,7 +256,7 @@ void add_rules(Rows& t) {
                    "how long a voter listens for the victim"));
   t.push_back(time("rules.statement_age", "", AT(rules.statement_age), kS, 30 * kS,
                    "how fresh the victim's word about its etcd must be"));
-  t.push_back(time("rules.silent_etcd_consent", "", AT(rules.silent_etcd_consent), kMin, 24 * kHour,
+  t.push_back(time("rules.silent_etcd_consent", "", AT(rules.silent_etcd_wait), kMin, 24 * kHour,
                    "a member with a live daemon and a silent etcd goes after this"));
   t.push_back(time("rules.ghost_after", "", AT(rules.ghost_after), 5 * kS, kHour,
                    "a dead learner goes, if its slot is of use"));

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "supervisor/core/report/votes.hpp"
+
 namespace fluxpg::supervisor {
 
 namespace {
@@ -60,9 +62,7 @@ void BallotCollector::take(const Now& now, const Observation& observed, const ve
     return;
   if (now.boot >= opened_at_ + bound_)
     return;  // this node's timer is late, and the vote is too old
-  const std::string flaw =
-      verdict::flaw(certificate_.ballot, vote, observed.view.keys(), observed.signing);
-  if (!flaw.empty()) {
+  if (!verdict::check_vote(certificate_.ballot, vote, observed.view.keys(), observed.signing)) {
     ++counters_["verdict.invalid_votes"];
     return;
   }
@@ -73,16 +73,16 @@ void BallotCollector::take(const Now& now, const Observation& observed, const ve
     return;
   certificate_.votes.push_back(vote);
   tally_ = verdict::tally(certificate_, observed.view.keys(), observed.signing);
-  if (tally_.standing == verdict::Standing::kVetoed)
+  if (tally_.result == verdict::Result::kVetoed)
     return conclude(now, State::kVetoed);
   // A veto can still arrive. So a majority counts only when all voters have answered, or when the
   // time is over.
-  if (tally_.standing == verdict::Standing::kDead && tally_.missing.empty())
-    conclude(now, State::kDead);
+  if (tally_.result == verdict::Result::kAgreed && tally_.missing.empty())
+    conclude(now, State::kAgreed);
 }
 
 TimePoint BallotCollector::tries_etcd_at(const Observation& observed) const {
-  if (state_ != State::kCollecting || tally_.standing != verdict::Standing::kOpen)
+  if (state_ != State::kCollecting || tally_.result != verdict::Result::kOpen)
     return kNever;
   return opened_at_ + observed.config.rules.evidence_wait + kGossipTakes;
 }
@@ -90,12 +90,12 @@ TimePoint BallotCollector::tries_etcd_at(const Observation& observed) const {
 void BallotCollector::tick(const Now& now, const Observation& observed, Effects& out) {
   if (state_ != State::kCollecting)
     return;
-  const bool enough = tally_.standing == verdict::Standing::kDead;
+  const bool enough = tally_.result == verdict::Result::kAgreed;
   // Dead voters do not answer. With a majority, twice the evidence wait is enough for a late veto.
   const Duration patience =
       enough ? std::min(bound_, observed.config.rules.evidence_wait * 2) : bound_;
   if (now.boot >= opened_at_ + patience)
-    return conclude(now, enough ? State::kDead : State::kNotEnough);
+    return conclude(now, enough ? State::kAgreed : State::kNotEnough);
   if (now.boot < resend_at_)
     return;
   resend_at_ = now.boot + kResendBallot;
@@ -106,11 +106,11 @@ void BallotCollector::conclude(const Now& now, State state) {
   state_ = state;
   closed_at_ = now.boot;
   resend_at_ = kNever;
-  if (decides_ && state != State::kDead) {
+  if (decides_ && state != State::kAgreed) {
     contested_until_[change_.member] =
         now.boot + (state == State::kVetoed ? kAfterVeto : kAfterTooFewVotes);
   }
-  if (state == State::kDead)
+  if (state == State::kAgreed)
     ++counters_["verdict.agreed_dead"];
   if (state == State::kVetoed)
     ++counters_["verdict.vetoed"];
@@ -139,9 +139,9 @@ std::optional<BallotView> BallotCollector::view(const Now& now, const Observatio
   result.victim = change_.member;
   result.victim_name = change_.name;
   result.state = state_;
-  result.dead_votes = tally_.dead;
+  result.agreeing = tally_.agreeing;
   result.needed = tally_.needed;
-  result.detail = verdict::describe(tally_, observed.names());
+  result.detail = report::words(tally_, observed.names());
   result.votes = certificate_.votes;
   result.seconds_ago = to_seconds(now.boot - opened_at_);
   return result;

@@ -4,6 +4,7 @@
 
 #include "base/search.hpp"
 #include "supervisor/core/observation/attestation.hpp"
+#include "supervisor/core/report/votes.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -26,10 +27,10 @@ bool has_announced(const verdict::Ballot& ballot, const Observation& observed) {
   return ballot.why == verdict::kStepDownRule ? steps_down(*member) : member->leaving;
 }
 
-// True if this node signed "dead" and was stopped since. The member may have returned unheard, so
+// True if this node has agreed, and was stopped since. The member may have returned unheard, so
 // the vote is not repeated.
 bool is_stale(const verdict::Vote& vote, const Observation& observed) {
-  return vote.choice == verdict::Choice::kDead && !observed.unwell.empty();
+  return vote.choice == verdict::Choice::kAgree && !observed.unwell.empty();
 }
 }  // namespace
 
@@ -54,7 +55,7 @@ bool BallotResponder::open(const Now& now, const Observation& observed,
   pending.ballot = ballot;
   pending.route = route;
   pending.since = now.boot;
-  if (!ballot.of_leave()) {
+  if (!ballot.is_voluntary()) {
     const auto victim = ballot.victim.member == own
                             ? EtcdTarget{}
                             : observed.etcd_of(ballot.victim.member, ballot.victim.node);
@@ -65,7 +66,7 @@ bool BallotResponder::open(const Now& now, const Observation& observed,
   }
   out.ask_own(VoteRequest{Step::kOwnList, ballot.id}, etcd::ListMembers{false}, wait_);
   open_ballots_.emplace(ballot.id, std::move(pending));
-  return ballot.victim.member != own && !ballot.of_leave();
+  return ballot.victim.member != own && !ballot.is_voluntary();
 }
 
 const BallotResponder::Answer* BallotResponder::find(const Nonce& ballot) const {
@@ -110,7 +111,7 @@ void BallotResponder::note_life(const etcd::Header& answered) {
     }
   }
   for (Answer& answer : answered_) {
-    if (answer.vote.choice == verdict::Choice::kDead && !answer.of_leave &&
+    if (answer.vote.choice == verdict::Choice::kAgree && !answer.is_voluntary &&
         answer.victim.member == answered.member)
       answer.outlived = true;
   }
@@ -139,38 +140,39 @@ void BallotResponder::handle(const Now& now, const VoteRequest& purpose,
 verdict::Vote BallotResponder::vote(const Now& now, const Observation& observed,
                                     const OpenBallot& pending) {
   verdict::Findings findings = pending.findings;
-  findings.unwell = observed.unwell;
+  findings.is_victim = observed.own_member() == pending.ballot.victim.member;
+  findings.is_unwell = !observed.unwell.empty();
   findings.vouched_ago =
       now.boot - observed.liveness.etcd_silent_since(pending.ballot.victim.node, observed.started);
   findings.leaves = has_announced(pending.ballot, observed);
-  findings.consent_after = observed.config.rules.silent_etcd_consent;
-  verdict::Judgement judgement = verdict::judge(pending.ballot, findings);
+  findings.silent_etcd_wait = observed.config.rules.silent_etcd_wait;
+  const verdict::Judgement judgement = verdict::judge(pending.ballot, findings);
   verdict::Vote vote;
   vote.ballot = pending.ballot.id;
   vote.voter = observed.own_member();
   vote.node = observed.self();
   vote.choice = judgement.choice;
-  vote.reason = std::move(judgement.reason);
-  const bool about_me = vote.voter == pending.ballot.victim.member;
-  if (about_me && pending.ballot.of_leave()) {
-    if (!findings.leaves)
-      vote.choice = verdict::Choice::kAlive;
-    vote.reason = findings.leaves ? "I leave: " + vote.reason : "I do not leave";
-  } else if (about_me && vote.choice != verdict::Choice::kAlive) {
-    vote.choice = verdict::Choice::kAbstain;
-    vote.reason = "it is me, and my own etcd does not answer";
-  }
+  vote.reason = report::reason_of_vote(judgement.ground, pending.ballot, findings, observed.unwell);
   vote.listing = listing_of(observed.presence_of_dead(now, pending.ballot.victim.node));
   vote.evidence = pending.evidence;
-  if (pending.ballot.of_leave()) {
+  if (pending.ballot.is_voluntary()) {
     const char* announced =
         pending.ballot.why == verdict::kStepDownRule ? "gives up its vote" : "leaves for good";
     vote.evidence = {
         {"announcement", findings.leaves ? announced : "none", to_ms(now.boot - pending.since)}};
-  } else if (!findings.daemon_answered)
+  } else if (!findings.daemon_answered) {
     vote.evidence.push_back({"gossip-probe", "no answer", to_ms(now.boot - pending.since)});
+  }
   vote.signature = observed.signing.sign(verdict::signed_bytes(pending.ballot, vote));
   return vote;
+}
+
+// True if no further evidence could change the vote. Silence never is certain, so the agreement to
+// an eviction always takes the whole wait.
+bool BallotResponder::is_certain(const OpenBallot& pending, const Observation& observed) {
+  if (pending.ballot.is_voluntary())
+    return pending.own_list_answered && has_announced(pending.ballot, observed);
+  return pending.findings.etcd_answered_as_victim || pending.findings.victim_vouched;
 }
 
 std::vector<BallotResponder::Answer> BallotResponder::tick(const Now& now,
@@ -178,14 +180,12 @@ std::vector<BallotResponder::Answer> BallotResponder::tick(const Now& now,
   std::vector<Answer> ready;
   for (auto it = open_ballots_.begin(); it != open_ballots_.end();) {
     const OpenBallot& pending = it->second;
-    const bool life = pending.findings.etcd_answered_as_victim || pending.findings.victim_vouched;
-    const bool agrees = pending.own_list_answered && has_announced(pending.ballot, observed);
-    if (!(pending.ballot.of_leave() ? agrees : life) && now.boot < pending.since + wait_) {
+    if (!is_certain(pending, observed) && now.boot < pending.since + wait_) {
       ++it;
       continue;
     }
     Answer answer{vote(now, observed, pending), pending.ballot.opener, pending.route,
-                  pending.ballot.victim, pending.ballot.of_leave()};
+                  pending.ballot.victim, pending.ballot.is_voluntary()};
     if (answered_.size() >= kMaxAnswered)
       answered_.pop_front();
     answered_.push_back(answer);

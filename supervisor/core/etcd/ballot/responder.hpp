@@ -20,8 +20,8 @@ class BallotResponder {
     NodeId opener;
     std::optional<gossip::Route> route;
     verdict::Victim victim;
-    bool of_leave = false;  // then "dead" means that the member may leave. It is alive
-    bool outlived = false;  // the vote was "dead", and the member's etcd has answered since
+    bool is_voluntary = false;
+    bool outlived = false;  // it agrees to an eviction, but the victim's etcd has answered since
   };
 
   // A ballot arrived. `route`: nullopt if not through gossip. True if gossip should ping the member
@@ -55,6 +55,7 @@ class BallotResponder {
     bool own_list_answered = false;
   };
   const Answer* find(const Nonce& ballot) const;
+  static bool is_certain(const OpenBallot& pending, const Observation& observed);
   static verdict::Vote vote(const Now& now, const Observation& observed, const OpenBallot& pending);
 
   std::map<Nonce, OpenBallot> open_ballots_;

@@ -1,2 +1,2 @@
-fluxpg_module(fluxpg_bootstrap bootstrap.cpp bootstrap_start.cpp postgres_copies.cpp)
+fluxpg_module(fluxpg_bootstrap bootstrap.cpp bootstrap_start.cpp doubts.cpp postgres_copies.cpp)
 target_link_libraries(fluxpg_bootstrap PUBLIC fluxpg_observation)

@@ -1,11 +1,13 @@
-// Creates the first etcd cluster. A second cluster beside existing data could not be undone, so
-// every doubt blocks it.
+// Creates the first etcd cluster, once no node has a doubt (doubts.hpp).
 //
 // 1. One node proposes a plan: a random token and the founders (initial voters).
 // 2. Each node without etcd data saves its promise to disk, then answers.
 // 3. The founders start etcd with the same member list.
 // 4. The etcd leader writes /fluxpg/{app}/founded. This commits the plan. Before that, a plan of a
 //    higher round may replace it.
+//
+// Two plans cannot both start. Each needs the promises of more than half of the nodes, and a node
+// promises a higher round only after it has stopped the etcd of the earlier one.
 //
 // If etcd's data is lost on all nodes and PostgreSQL's is not, the plan also names the database,
 // and the node whose copy goes furthest. Only that node proposes, and its PostgreSQL starts first.
@@ -16,6 +18,7 @@
 #include <string>
 #include <vector>
 
+#include "supervisor/core/etcd/bootstrap/doubts.hpp"
 #include "supervisor/core/interface/effects.hpp"
 #include "supervisor/core/interface/status.hpp"
 #include "supervisor/core/observation/observation.hpp"
@@ -40,26 +43,23 @@ class Bootstrap {
   // True if this node's plan was committed while the node was away, and the cluster has evicted the
   // node since.
   static bool was_evicted(const Now& now, const Observation& observed);
-  // How many nodes there are, as far as this node knows. A node that counts more than a plan does
-  // refuses the plan.
-  static std::uint32_t count(const Now& now, const Observation& observed,
-                             const std::set<std::string>& without);
-  // Why no cluster may be created now. Empty if one may.
-  static std::vector<Activity> obstacles(const Now& now, const Observation& observed,
-                                         const std::set<std::string>& without);
 
  private:
   // Between two ticks: this process was stopped, and perhaps its etcd too.
   static constexpr Duration kSlept = seconds(5);
   void propose(const Now& now, const Observation& observed, Effects& out);
-  static std::vector<Activity> absences(const Now& now, const Observation& observed,
-                                        const std::set<std::string>& without);
+  void repeat_start(const Now& now, const Observation& observed, Effects& out);
+  void advance(const Now& now, const Observation& observed, Effects& out);
+  bool plan_has_time(const Now& now, const Observation& observed,
+                     const Candidates& candidates) const;
+  void collect_promises(const Now& now, const Observation& observed, Effects& out);
+  std::optional<EarlierProposer> earlier_proposer(const Now& now, const Observation& observed,
+                                                  const Candidates& candidates) const;
   void stop_postgres(const Now& now, const Observation& observed, Effects& out);
   bool enough_promises(const Observation& observed) const;
   void send_plan(const Observation& observed, Effects& out) const;
-  static std::string refusal(const Now& now, const Observation& observed,
-                             const verdict::FoundingPlan& plan,
-                             const std::set<std::string>& without);
+  std::optional<PlanRefusal> refusal(const Now& now, const Observation& observed,
+                                     const verdict::FoundingPlan& plan) const;
   static bool founder_is_back(const Now& now, const Observation& observed);
   // True if a running cluster was created by another plan, or recovered.
   static bool plan_is_replaced(const Observation& observed);
@@ -69,19 +69,23 @@ class Bootstrap {
   void give_up(const Now& now, const Observation& observed, const std::string& why, Effects& out);
   void set_aside(const Now& now, const Observation& observed, Effects& out);
 
-  std::set<std::string> without_;
+  // The promise itself is in NodeState, which is on disk. All of this may be lost in a restart.
+  Excluded without_;
   std::vector<Activity> doing_;
-  TimePoint ready_since_ = kNever;
-  TimePoint promised_at_{};
+  TimePoint ready_since_ = kNever;  // this node has had no doubt since; kNever: it has one
+  TimePoint promised_at_{};         // or started; the plan has `founding_patience` from then on
+  TimePoint last_tick_{};
+  std::uint64_t highest_round_ = 0;  // that this node has heard of
+
+  bool proposing_ = false;     // the promised plan is this node's own; only then the next two count
+  std::set<NodeId> promises_;  // for that plan, this node's included
+  std::map<NodeId, std::string> refusals_;  // in the words of each node
+
+  // When each of these actions may be repeated.
   TimePoint resend_at_{};
   TimePoint set_aside_at_{};
-  TimePoint last_tick_{};
-  bool proposing_ = false;     // this node proposed the promised plan
-  std::set<NodeId> promises_;  // nodes that promised that proposal
-  std::map<NodeId, std::string> refusals_;
-  std::uint64_t highest_round_ = 0;  // that this node has heard of
   TimePoint commit_at_{};
-  TimePoint stop_at_{};  // when PostgreSQL may be asked to stop again
+  TimePoint stop_at_{};
 };
 
 }  // namespace fluxpg::supervisor

@@ -5,6 +5,7 @@
 #include "supervisor/core/etcd/bootstrap/postgres_copies.hpp"
 #include "supervisor/core/interface/life_cycle.hpp"
 #include "supervisor/core/observation/last_known_voters.hpp"
+#include "supervisor/core/report/bootstrap.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -158,8 +159,7 @@ void Bootstrap::give_up(const Now& now, const Observation& observed, const std::
 }
 
 void Bootstrap::set_aside(const Now& now, const Observation& observed, Effects& out) {
-  doing_.push_back({"abandoning bootstrap round " + std::to_string(observed.state.plan()->round),
-                    "its etcd to stop"});
+  doing_.push_back(report::activity_of(*observed.state.plan(), {RoundWait::Kind::kEtcdToStop}));
   // The other founders may have committed the plan after all. Then this node keeps its part of the
   // cluster.
   if (observed.host.etcd_data && is_committed(observed) && !was_evicted(now, observed)) {

@@ -12,10 +12,6 @@ using verdict::DatabaseCopy;
 
 namespace {
 
-std::string described(const NodeInfo& info) {
-  return info.name + " (" + info.address + ")";
-}
-
 bool is_known(const NodeInfo& info) {
   return !info.system_id.empty() && info.timeline != 0;
 }
@@ -31,14 +27,12 @@ auto place(const DatabaseCopy& copy) {
 
 PostgresCopies copies_among(const std::vector<const NodeInfo*>& nodes) {
   PostgresCopies result;
-  std::map<std::string, std::vector<std::string>> holders;  // by the system identifier
+  std::map<std::string, std::vector<NodeAt>> holders;  // by the system identifier
   for (const NodeInfo* info : nodes) {
     if (info->data != DataState::kOnlyPostgres)
       continue;
     if (!is_known(*info)) {
-      result.obstacles.push_back(
-          described(*info) +
-          " to say how far its PostgreSQL data goes: it cannot be read, or PostgreSQL runs");
+      result.doubts.emplace_back(doubt::UnknownCopy{{info->name, info->address}});
       continue;
     }
     const auto replaces_it = [info](const NodeInfo* other) {
@@ -47,22 +41,15 @@ PostgresCopies copies_among(const std::vector<const NodeInfo*>& nodes) {
     };
     if (std::ranges::any_of(nodes, replaces_it))
       continue;
-    holders[info->system_id].push_back(described(*info));
+    holders[info->system_id].push_back({info->name, info->address});
     const bool further = !result.furthest || place(*info) > place(*result.furthest);
     if (further)
       result.furthest = DatabaseCopy{info->system_id, info->id, info->timeline, info->lsn};
   }
-  if (holders.size() > 1) {
-    std::string text = "one database:";
-    for (const auto& [system_id, names] : holders) {
-      text += (text.back() == ':' ? " " : ", ") + enumerated(names) +
-              (names.size() == 1 ? " holds " : " hold ") + system_id;
-    }
-    result.obstacles.push_back(text +
-                               "; which is to be kept only you can say: `fluxpgctl found --without "
-                               "ADDRESS` for the other");
-  }
-  if (!result.obstacles.empty())
+  // Only a person can say which of two databases is the right one.
+  if (holders.size() > 1)
+    result.doubts.emplace_back(doubt::SeveralDatabases{std::move(holders)});
+  if (!result.doubts.empty())
     result.furthest.reset();
   return result;
 }

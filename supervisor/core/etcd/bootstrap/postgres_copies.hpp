@@ -10,14 +10,15 @@
 #include <string>
 #include <vector>
 
+#include "supervisor/core/interface/reasons/bootstrap.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {
 
 struct PostgresCopies {
-  // nullopt: no node has a copy, or there are `obstacles`.
-  std::optional<verdict::DatabaseCopy> furthest;
-  std::vector<std::string> obstacles;  // what a bootstrap waits for, one sentence each
+  std::optional<verdict::DatabaseCopy>
+      furthest;  // nullopt: no node has a copy, or there are doubts
+  std::vector<Doubt> doubts;
 };
 
 PostgresCopies copies_among(const std::vector<const gossip::NodeInfo*>& nodes);

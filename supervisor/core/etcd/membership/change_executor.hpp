@@ -1,24 +1,36 @@
 // Carries out one membership change exactly once, from its decision record in etcd to its end.
 //
-// 1. Open: write the record with the quorum certificate. Compared: the remover key, and the record
-//    as the ballot found it.
-// 2. Refute: close it if the member proves to be alive, this process opened it, and no call was
-//    sent yet.
-// 3. Last look: ask the etcds that remain and the one of the member itself.
+// 1. Open: write the record, with the certificate if a voter is removed.
+// 2. Refute: close it if the victim proves to be alive, and no call can have been sent yet.
+// 3. Last look: ask the etcds that remain, and that of the member itself (last_look.cpp).
 // 4. Call: read the remover key, the record and a linearizable member list once more, then call
-//    etcd through the own node.
-// 5. Close as done when the list shows the change. Until then call again. If no call is allowed any
-//    more, close as void after 60 s.
+// this
+//    node's etcd.
+// 5. Close as done when etcd confirms the change. Until then, repeat from 3. While there is an
+//    objection (objections.hpp), call nothing, and close as void after 60 s.
 //
-// Only the remover closes a decision. A call of an earlier remover may still be on its way, and
-// etcd cannot be told to ignore it.
+// Two nodes can both believe that they are the remover. They still cannot make two changes:
+// - The record is one key. Each write of it is a transaction that compares the revisions of the
+// record
+//   and of the remover key. So a former remover can neither open nor close a decision, and a new
+//   decision needs the last one to be closed.
+// - etcd's calls for members compare nothing, so a former remover's call can still arrive. But that
+//   call is for the open decision, which the new remover continues with the same call. A repeated
+//   call changes nothing more.
+// - So the only danger is a call that arrives after its decision was given up. A call is sent at
+// most
+//   5 s after its sender has read that it holds the key, and has a deadline of 5 s. A remover gives
+//   a decision up only if no call was ever sent, or 60 s after the last one can have been. This
+//   last step rests on time: on no call being under way for that long.
 #pragma once
 
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "supervisor/core/etcd/membership/remover_lease.hpp"
 #include "supervisor/core/interface/effects.hpp"
+#include "supervisor/core/interface/reasons/remover.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {
@@ -36,66 +48,80 @@ class ChangeExecutor {
               EtcdView& view, ChangeStep step, const etcd::Result& result, Effects& out);
 
   bool busy() const { return step_ != Step::kIdle; }
-  // What the open decision waits for. Empty: nothing.
-  const std::string& waits_for() const { return waits_for_; }
-  // Why the open decision is not carried out. Empty: it is.
-  const std::string& flaw() const { return flaw_; }
+  // What the open decision waits for.
+  const std::optional<Delay>& delay() const { return delay_; }
+  // What is wrong with its record. Every node checks that, for `status`.
+  const std::optional<Objection>& flaw() const { return flaw_; }
 
  private:
   using Step = ChangeStep;
-  static bool leave_still_valid(const Observation& observed, const record::Record& record);
-  bool victim_lives(const Observation& observed, const record::Record& record) const;
-  static std::string flaw_of(const Observation& observed, const record::Record& record);
-  bool opened_under_current_key(const RemoverLease& lease) const;
-  const record::Record* current(const Observation& observed) const;
-  void ask(Step step, etcd::Call call, Duration deadline, Effects& out);
-  bool has_answered_by_vote(const Now& now, const Observation& observed,
-                            const record::Record& record, MemberId voter) const;
-  void look(const Now& now, const Observation& observed, const record::Record& record,
-            Effects& out);
-  void check_remaining_etcds(const Now& now, const Observation& observed,
-                             const record::Record& record, Effects& out);
-  void ask_subject(const Now& now, const Observation& observed, const record::Record& record,
-                   Effects& out);
-  void read_back(const Now& now, const Observation& observed, Effects& out);
-  void took_status(const Now& now, const Observation& observed, const RemoverLease& lease,
-                   Step step, const etcd::Result& result, Effects& out);
-  void took_read_back(const Now& now, const Observation& observed, const RemoverLease& lease,
-                      const etcd::RangeResult& range, Effects& out);
-  void took_list(const Now& now, const Observation& observed, const RemoverLease& lease,
-                 const etcd::MemberList& list, Effects& out);
-  void took_call(const Now& now, const Observation& observed, const RemoverLease& lease,
-                 EtcdView& view, const etcd::Result& result, Effects& out);
-  void close(const Now& now, const Observation& observed, const RemoverLease& lease,
-             record::Outcome outcome, const std::string& detail,
-             const std::vector<etcd::Member>& members, Effects& out);
-  static etcd::Call call_for(const record::Change& change);
+
+  static constexpr Duration kAskAgain =
+      seconds(5);  // a member that was silent, or an etcd that refused
+  static constexpr Duration kReadAgain = milliseconds(500);  // after a failed or outdated read
+
+  // What one step works with.
+  struct Context {
+    const Now& now;
+    const Observation& observed;
+    const RemoverLease& lease;
+    Effects& out;
+  };
 
   // What this process knows about the open decision. Another decision starts a new attempt.
   struct Attempt {
-    Epoch epoch;
-    // When this node first saw the decision; only later answers show that the member is alive.
-    TimePoint since{};
-    // Revision of the remover key when this process opened it; 0: another process did.
-    std::int64_t opened_under = 0;
-    TimePoint last_call{};   // TimePoint{}: this process has not called etcd for it
-    TimePoint unclear_at{};  // when a call last had no clear answer; TimePoint{}: never
-    // The learner's etcd, or too many of the etcds that remain, did not answer.
-    bool silent = false;
+    Epoch epoch;        // the record's revision, which names the decision
+    TimePoint since{};  // when this node first saw the decision; only later signs of life refute it
+    // The revision of the remover key with which this process opened it; nullopt: another one did.
+    std::optional<std::int64_t> opened_under = {};
+    std::optional<TimePoint> last_call = {};     // of this process
+    std::optional<TimePoint> unclear_call = {};  // when one of them last had no clear answer
+    bool last_look_failed = false;
   };
 
-  Step step_ = Step::kIdle;
-  record::Record writing_;  // while kOpening or kClosing
+  // change_executor.cpp
+  void observe_record(const Now& now, const Observation& observed);
+  const record::Record* current(const Observation& observed) const;
+  void carry_on(const Context& context, const record::Record& record);
+  std::optional<Objection> objection_to(const Context& context, const record::Record& record) const;
+  bool opened_under_current_key(const RemoverLease& lease) const;
+  bool no_call_was_sent(const RemoverLease& lease) const;
+  bool no_call_is_under_way(const Context& context) const;
+  void call(const Context& context, const record::Record& record);
+  void took_call(const Context& context, const etcd::Result& result);
+  void close(const Context& context, record::Outcome outcome, const std::string& detail,
+             const std::vector<etcd::Member>& members = {});
+  void took_write(const Context& context, EtcdView& view, Step step, const etcd::TxnResult& txn);
+  void ask(Step step, etcd::Call call, Duration deadline, Effects& out);
+  void postpone(const Now& now, Duration time, Delay why);
+
+  // last_look.cpp, in this order
+  void begin_last_look(const Context& context, const record::Record& record);
+  bool has_answered_by_vote(const Context& context, const record::Record& record,
+                            MemberId voter) const;
+  void ask_remaining(const Context& context, const record::Record& record);
+  void ask_subject(const Context& context, const record::Record& record);
+  void took_status(const Context& context, Step step, const etcd::Result& result);
+  void read_back(const Context& context);
+  void took_read_back(const Context& context, const etcd::RangeResult& range);
+  void took_list(const Context& context, const etcd::MemberList& list);
+  std::optional<Delay> hold_on_call(const Context& context, const record::Record& record,
+                                    const etcd::MemberList& list) const;
+
+  Step step_ = Step::kIdle;  // the one request to etcd that is under way
+  record::Record writing_;   // while that is kOpening or kClosing
   Attempt attempt_;
-  std::vector<MemberId> remaining_;  // voters that stay, whose etcd is still to be asked
-  MemberId asked_;                   // the voter that is being asked
-  std::size_t answered_ = 0;         // how many of them have answered
-  TimePoint looked_at_key_{};        // when the remover key was last read before a call
-  TimePoint not_before_{};           // the next try
-  std::string waits_for_;
-  std::string flaw_;
-  // Revision of the record and version of the view that flaw_ is about.
+  TimePoint not_before_{};  // of the next try
+  std::optional<Delay> delay_;
+  std::optional<Objection> flaw_;
+  // The record's revision and the view's version for which flaw_ was found. Signatures are costly.
   std::optional<std::pair<Epoch, std::uint64_t>> flaw_for_;
+
+  // The last look that is under way.
+  std::vector<MemberId> remaining_;  // voters that stay, whose etcd is still to be asked
+  MemberId asked_;                   // the one that is being asked
+  std::size_t answered_ = 0;         // how many voters that stay have answered, this one included
+  TimePoint looked_at_key_{};        // when the remover key was asked for
 };
 
 }  // namespace fluxpg::supervisor

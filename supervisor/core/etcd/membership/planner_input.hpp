@@ -3,7 +3,7 @@
 #pragma once
 
 #include "supervisor/core/etcd/ballot/collector.hpp"
-#include "supervisor/core/etcd/membership/planner.hpp"
+#include "supervisor/core/etcd/membership/facts.hpp"
 #include "supervisor/core/observation/learner_progress.hpp"
 #include "supervisor/core/observation/observation.hpp"
 

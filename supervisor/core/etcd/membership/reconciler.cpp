@@ -4,16 +4,17 @@
 #include <utility>
 
 #include "supervisor/core/etcd/membership/planner_input.hpp"
+#include "supervisor/core/report/membership.hpp"
+#include "supervisor/core/report/votes.hpp"
 
 namespace fluxpg::supervisor {
 
 namespace {
-constexpr Duration kSurveyEvery = seconds(5);
+constexpr Duration kAdvisoryBallotEvery = seconds(5);
 // The other voters read the Flux list at their own times.
 constexpr Duration kRetryUnlisted = seconds(2);
 constexpr Duration kRetryDecision = seconds(5);
 constexpr Duration kLearnerEvery = seconds(10);
-constexpr const char* kNextTry = "its next try";
 }  // namespace
 
 // ---- inputs ----
@@ -77,36 +78,47 @@ void Reconciler::answer_ballots(const Now& now, const Observation& observed, Eff
 }
 
 void Reconciler::decide(const Now& now, const Observation& observed, Effects& out) {
-  const EtcdView& view = observed.view;
   collector_.tick(now, observed, out);
   relay_.tick(now, observed, lease_.held_lease(observed.config.app), collector_, out);
   change_.tick(now, observed, lease_, out);
-  plan_ = {};
   if (!lease_.held())
     watch_learner(now, observed, false, out);
-  if (!view.has_list() || !lease_.held())
-    return collector_.settle();  // only the remover plans
-  const PlanInput input = gather(now, observed, learner_, collector_);
-  plan_ = plan(input, observed.config.rules);
-  const bool ready = !change_.busy() && view.list_is_current(now) && view.keys_are_current(now) &&
-                     view.history_is_current() && view.problem().empty() &&
-                     !(view.record() && view.record()->open());
-  if (!ready)
+  // A ballot that ends now decides nothing, because its votes would be old when it could.
+  if (!may_decide(now, observed))
     return collector_.settle();
+  const PlanInput input = gather(now, observed, learner_, collector_);
   watch_learner(now, observed, true, out);
   if (collector_.busy())
     return;
   if (collector_.decides())
     return follow_ballot(now, observed, out);
-  if (plan_.change && now.boot >= retry_decision_at_) {
-    retry_decision_at_ = now.boot + kRetryDecision;
-    retries_after_ = kNextTry;
-    if (plan_.change->removes_voter())
-      return start_ballot(now, observed, *plan_.change, true, out);
-    return change_.open(now, observed, lease_, *plan_.change, {}, view.electorate(),
-                        view.record_revision(), out);
-  }
-  survey(now, observed, input, out);
+  const std::optional<DueChange> due = plan(input, observed.config.rules).change;
+  if (due && now.boot >= retry_decision_at_)
+    return begin(now, observed, report::with_reason(*due), out);
+  advise(now, observed, input, out);
+}
+
+// Changes are made one at a time, because each alters who votes on the next. And doubt stops them:
+// the remover must have read etcd lately, and have understood all of it.
+bool Reconciler::may_decide(const Now& now, const Observation& observed) const {
+  const EtcdView& view = observed.view;
+  if (!lease_.held() || !view.has_list() || change_.busy())
+    return false;
+  const bool is_current =
+      view.list_is_current(now) && view.keys_are_current(now) && view.history_is_current();
+  const bool has_open_decision = view.record() && view.record()->open();
+  return is_current && view.problem().empty() && !has_open_decision;
+}
+
+// Only the removal of a voter needs a ballot. The other changes take no vote away.
+void Reconciler::begin(const Now& now, const Observation& observed, const record::Change& change,
+                       Effects& out) {
+  retry_decision_at_ = now.boot + kRetryDecision;
+  retry_ = Retry::kNextTry;
+  if (change.removes_voter())
+    return start_ballot(now, observed, change, true, out);
+  change_.open(now, observed, lease_, change, {}, observed.view.electorate(),
+               observed.view.record_revision(), out);
 }
 
 void Reconciler::start_ballot(const Now& now, const Observation& observed, record::Change change,
@@ -120,36 +132,38 @@ void Reconciler::start_ballot(const Now& now, const Observation& observed, recor
 // A ballot that decides about a removal has ended. Writes the decision, or says what is missing.
 void Reconciler::follow_ballot(const Now& now, const Observation& observed, Effects& out) {
   collector_.settle();
-  if (collector_.state() != BallotCollector::State::kDead) {
-    return out.info("the voters did not agree to remove " + collector_.change().name + ": " +
-                    verdict::describe(collector_.tally(), observed.names()));
+  const record::Change& change = collector_.change();
+  const verdict::Tally& tally = collector_.tally();
+  if (collector_.state() != BallotCollector::State::kAgreed) {
+    return out.info("the voters did not agree to remove " + change.name + ": " +
+                    report::words(tally, observed.names()));
   }
-  const verdict::Ballot& ballot = collector_.certificate().ballot;
-  const bool unchanged = ballot.revision == observed.view.record_revision() &&
-                         ballot.electorate == observed.view.electorate();
-  const bool unlisted = collector_.change().rule != record::Rule::kUnlisted ||
-                        collector_.tally().unlisted >= collector_.tally().needed;
-  if (!unlisted) {
+  // The short wait of this rule rests on the Flux API, whose backends can be wrong. So a majority
+  // must have seen the victim as unlisted, each in its own polls.
+  if (change.rule == record::Rule::kUnlisted && tally.unlisted < tally.needed) {
     retry_decision_at_ = now.boot + kRetryUnlisted;
-    retries_after_ = "a majority of the voters to see it unlisted themselves";
+    retry_ = Retry::kVotersSeeItListed;
     return;
   }
-  if (!unchanged)
+  // The votes hold only for the voters and the record that the ballot names.
+  const verdict::Ballot& ballot = collector_.certificate().ballot;
+  if (ballot.revision != observed.view.record_revision() ||
+      ballot.electorate != observed.view.electorate())
     return;
-  change_.open(now, observed, lease_, collector_.change(), collector_.certificate(),
-               ballot.electorate, ballot.revision, out);
+  change_.open(now, observed, lease_, change, collector_.certificate(), ballot.electorate,
+               ballot.revision, out);
 }
 
 // Opens an advisory ballot. It tells operators whether the voters agree, long before an eviction is
 // due. A voter that has just fallen silent is asked about at once. Of several silent voters, the
 // one whose last ballot is oldest is next.
-void Reconciler::survey(const Now& now, const Observation& observed, const PlanInput& input,
+void Reconciler::advise(const Now& now, const Observation& observed, const PlanInput& input,
                         Effects& out) {
   const MemberFacts* next = nullptr;
   for (const MemberFacts& voter : input.voters) {
     const Duration asked_ago = now.boot - collector_.asked_about(voter.member);
-    const bool due = !voter.alive && !voter.etcd_answers &&
-                     (asked_ago > voter.silent_for || asked_ago >= kSurveyEvery);
+    const bool due =
+        is_dead(voter) && (asked_ago > voter.silent_for || asked_ago >= kAdvisoryBallotEvery);
     if (due && (next == nullptr ||
                 collector_.asked_about(voter.member) < collector_.asked_about(next->member)))
       next = &voter;
@@ -158,7 +172,7 @@ void Reconciler::survey(const Now& now, const Observation& observed, const PlanI
     return;
   start_ballot(now, observed,
                {record::Kind::kRemove, next->member, next->node, next->name, next->peer_url,
-                record::Rule::kSurvey, ""},
+                record::Rule::kAdvisory, ""},
                false, out);
 }
 

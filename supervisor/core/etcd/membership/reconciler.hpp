@@ -1,6 +1,12 @@
 // Changes etcd's membership, one step at a time: plan, ballot, decision record, call.
 //
-// Only the remover plans and decides. Every voter answers ballots.
+// 1. One voter is the remover (remover_lease.hpp). Only it takes the next steps.
+// 2. It plans at most one change (planner.hpp), from current facts and while no decision is open.
+// 3. For the removal of a voter, it opens a ballot (../ballot/collector.hpp). Every voter answers,
+//    also the remover, after a look of its own that takes 1 s (../ballot/responder.hpp). The ballot
+//    fails with the first veto, or after 5 s without a majority. With a majority, it waits until
+//    all have voted or 2 s have passed, in case of a late veto. gossip/verdict has the rules.
+// 4. It writes the decision to etcd, and carries it out (change_executor.hpp).
 #pragma once
 
 #include <optional>
@@ -52,15 +58,18 @@ class Reconciler {
   const LearnerProgress& learner() const { return learner_; }
   const EvictionCount& evictions() const { return evictions_; }
   // What the planned change waits for while no ballot and no call is under way.
-  const std::string& retries_after() const { return retries_after_; }
+  std::optional<Retry> retry() const { return retry_; }
 
  private:
   void answer_ballots(const Now& now, const Observation& observed, Effects& out);
   void decide(const Now& now, const Observation& observed, Effects& out);
+  bool may_decide(const Now& now, const Observation& observed) const;
+  void begin(const Now& now, const Observation& observed, const record::Change& change,
+             Effects& out);
   void start_ballot(const Now& now, const Observation& observed, record::Change change,
                     bool decides, Effects& out);
   void follow_ballot(const Now& now, const Observation& observed, Effects& out);
-  void survey(const Now& now, const Observation& observed, const PlanInput& input, Effects& out);
+  void advise(const Now& now, const Observation& observed, const PlanInput& input, Effects& out);
   void watch_learner(const Now& now, const Observation& observed, bool closely, Effects& out);
 
   RemoverLease lease_;
@@ -70,9 +79,8 @@ class Reconciler {
   EtcdRelay relay_;
   LearnerProgress learner_;
   EvictionCount evictions_;
-  Plan plan_;
   TimePoint retry_decision_at_{};
-  std::string retries_after_;
+  std::optional<Retry> retry_;  // nullopt: this node has not tried any change yet
 };
 
 }  // namespace fluxpg::supervisor

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 
+#include "base/check.hpp"
+#include "supervisor/core/report/membership.hpp"
+
 namespace fluxpg::supervisor {
 
 namespace {
@@ -22,33 +25,35 @@ bool cut_off_from_gossip(const Now& now, const Observation& observed) {
 
 }  // namespace
 
-std::string RemoverLease::ineligible(const Now& now, const Observation& observed,
-                                     bool under_ballot) {
+// The remover must be a voter that trusts its own view, and that is not about to go. A node that
+// removed itself could not close the decision.
+std::optional<Disqualification> RemoverLease::disqualification(const Now& now,
+                                                               const Observation& observed,
+                                                               bool under_ballot) {
   if (observed.config.shadow)
-    return "it runs in shadow mode";
+    return Disqualification::kShadowMode;
   if (observed.stopping)
-    return "it is stopping";
+    return Disqualification::kStopping;
   if (observed.state.leave)
-    return "it leaves the cluster";
+    return Disqualification::kLeaving;
   if (steps_down(observed.gossip.self()))
-    return "it gives up its vote";
+    return Disqualification::kSteppingDown;
   if (under_ballot)
-    return "it is under ballot itself";
+    return Disqualification::kUnderBallot;
   if (!observed.unwell.empty())
-    return observed.unwell;
+    return Disqualification::kUnwell;
   if (!observed.view.own_has_leader(now))
-    return "its own etcd does not answer or has no leader";
+    return Disqualification::kNoEtcdLeader;
   const etcd::Member* own = observed.view.find(observed.own_member());
   if (own == nullptr || own->learner)
-    return "it is not a voter";
+    return Disqualification::kNoVoter;
   if (observed.node_of(own->id) != observed.self())
-    return "its key is not bound to its member id";
+    return Disqualification::kKeyIsNotBound;
   const auto& record = observed.view.record();
-  const bool victim = record && record->open() && record->change.kind == record::Kind::kRemove &&
-                      record->change.member == own->id;
-  if (victim)
-    return "its own removal is decided";
-  return "";
+  const bool removes = record && record->open() && record->change.kind == record::Kind::kRemove;
+  if (removes && record->change.member == own->id)
+    return Disqualification::kRemovalIsDecided;
+  return std::nullopt;
 }
 
 // Place among the live voters, by member id, so that they do not campaign all at once. A voter that
@@ -66,38 +71,40 @@ std::size_t RemoverLease::rank(const Now& now, const Observation& observed) {
 void RemoverLease::tick(const Now& now, const Observation& observed, bool under_ballot,
                         Effects& out) {
   ttl_ = observed.config.rules.lease_ttl;
-  std::string bar = ineligible(now, observed, under_ballot);
-  if (phase_ == Phase::kHeld) {
-    const bool hands_over = now.boot - held_since_ >= kHandOver;
-    if (bar.empty() && hands_over && cut_off_from_gossip(now, observed))
-      bar = "gossip reaches no other node from here";
-    if (!bar.empty()) {
-      out.ask_own(Step::kRevoke, etcd::RevokeLease{lease_}, seconds(2));
-      return lost(Say::Event::kRemoverKeyGivenUp, "gave up the remover key: " + bar, out);
-    }
-    if (now.boot - renewed_ >= ttl_)
-      return lost(Say::Event::kRemoverKeyLost,
-                  "lost the remover key: its lease could not be renewed in time", out);
-    const bool other = observed.view.decision_as_of() > held_since_ &&
-                       observed.view.remover_revision() != revision_;
-    if (other)
-      return lost(Say::Event::kRemoverKeyLost,
-                  "lost the remover key: etcd shows another one or none", out);
-    if (!renewing_ && now.boot >= next_renewal_) {
-      renewing_ = true;
-      renew_sent_ = now.boot;
-      next_renewal_ = now.boot + ttl_ / 3;
-      out.ask_own(Step::kKeepAlive, etcd::KeepAlive{lease_}, ttl_ / 2);
-    }
-    return;
-  }
+  if (phase_ == Phase::kHeld)
+    return keep(now, observed, under_ballot, out);
   if (phase_ != Phase::kIdle)
     return;
-  if (!bar.empty() || !observed.view.keys_are_current(now) || observed.view.remover()) {
-    vacant_since_ = kNever;
-    return;
+  const bool is_vacant = observed.view.keys_are_current(now) && !observed.view.remover();
+  if (is_vacant && !disqualification(now, observed, under_ballot))
+    return campaign(now, observed, out);
+  vacant_since_ = kNever;
+}
+
+// The remover stops at the first doubt, by its own clock, without waiting for etcd to tell it.
+void RemoverLease::keep(const Now& now, const Observation& observed, bool under_ballot,
+                        Effects& out) {
+  std::optional<Disqualification> why = disqualification(now, observed, under_ballot);
+  if (!why && now.boot - held_since_ >= kHandOver && cut_off_from_gossip(now, observed))
+    why = Disqualification::kCutOffFromGossip;
+  if (why) {
+    out.ask_own(Step::kRevoke, etcd::RevokeLease{lease_}, seconds(2));
+    return lost(Say::Event::kRemoverKeyGivenUp,
+                "gave up the remover key: " + report::words(*why, observed.unwell), out);
   }
-  campaign(now, observed, out);
+  if (now.boot - renewed_ >= ttl_)
+    return lost(Say::Event::kRemoverKeyLost,
+                "lost the remover key: its lease could not be renewed in time", out);
+  const bool has_read_since = observed.view.decision_as_of() > held_since_;
+  if (has_read_since && observed.view.remover_revision() != revision_)
+    return lost(Say::Event::kRemoverKeyLost, "lost the remover key: etcd shows another one or none",
+                out);
+  if (renewing_ || now.boot < next_renewal_)
+    return;
+  renewing_ = true;
+  renew_sent_ = now.boot;
+  next_renewal_ = now.boot + ttl_ / 3;
+  out.ask_own(Step::kKeepAlive, etcd::KeepAlive{lease_}, ttl_ / 2);
 }
 
 void RemoverLease::campaign(const Now& now, const Observation& observed, Effects& out) {
@@ -114,43 +121,54 @@ void RemoverLease::campaign(const Now& now, const Observation& observed, Effects
 
 void RemoverLease::handle(const Now& now, const Observation& observed, LeaseStep step,
                           const etcd::Result& result, Effects& out) {
-  if (step == Step::kRevoke)
-    return;
-  if (step == Step::kGrant) {
-    const auto* lease = result ? std::get_if<etcd::Lease>(&*result) : nullptr;
-    if (lease == nullptr) {
-      phase_ = Phase::kIdle;
+  switch (step) {
+    case Step::kGrant:
+      return took_lease(observed, result, out);
+    case Step::kClaim:
+      return took_claim(now, result, out);
+    case Step::kKeepAlive:
+      return took_renewal(result, out);
+    case Step::kRevoke:
       return;
-    }
-    lease_ = lease->id;
-    phase_ = Phase::kClaiming;
-    const std::string key = record::remover_key(observed.config.app);
-    const record::RemoverKey mine{observed.self(), observed.own_member()};
-    etcd::Txn claim{{{etcd::Compare::What::kCreateRevision, key, 0}},
-                    {etcd::Put{key, record::to_json(mine), lease_}}};
-    out.ask_own(Step::kClaim, std::move(claim), seconds(2));
+  }
+}
+
+// The claim succeeds only if the key does not exist. Of several candidates, etcd lets one win.
+void RemoverLease::took_lease(const Observation& observed, const etcd::Result& result,
+                              Effects& out) {
+  const auto* lease = result ? std::get_if<etcd::Lease>(&*result) : nullptr;
+  if (lease == nullptr) {
+    phase_ = Phase::kIdle;
     return;
   }
-  if (step == Step::kClaim) {
-    const auto* txn = result ? std::get_if<etcd::TxnResult>(&*result) : nullptr;
-    if (txn == nullptr || !txn->succeeded) {  // if the key was written, it expires with its lease
-      phase_ = Phase::kIdle;
-      return;
-    }
-    phase_ = Phase::kHeld;
-    revision_ = txn->header.revision;
-    held_since_ = now.boot;
-    renewed_ = renew_sent_;
-    next_renewal_ = now.boot + ttl_ / 3;
-    renewing_ = false;
-    out.info("this node is the remover now", Say::Event::kRemoverElected);
+  lease_ = lease->id;
+  phase_ = Phase::kClaiming;
+  const std::string key = record::remover_key(observed.config.app);
+  const record::RemoverKey mine{observed.self(), observed.own_member()};
+  const etcd::Compare is_absent{etcd::Compare::What::kCreateRevision, key, 0};
+  etcd::Txn claim{{is_absent}, {etcd::Put{key, record::to_json(mine), lease_}}};
+  out.ask_own(Step::kClaim, std::move(claim), seconds(2));
+}
+
+void RemoverLease::took_claim(const Now& now, const etcd::Result& result, Effects& out) {
+  const auto* txn = result ? std::get_if<etcd::TxnResult>(&*result) : nullptr;
+  if (txn == nullptr || !txn->succeeded) {  // if the key was written, it expires with its lease
+    phase_ = Phase::kIdle;
     return;
   }
+  phase_ = Phase::kHeld;
+  revision_ = txn->header.revision;
+  held_since_ = now.boot;
+  renewed_ = renew_sent_;
+  next_renewal_ = now.boot + ttl_ / 3;
   renewing_ = false;
-  if (phase_ != Phase::kHeld || !result)
-    return;
-  const auto* lease = std::get_if<etcd::Lease>(&*result);
-  if (lease == nullptr || lease->id != lease_)
+  out.info("this node is the remover now", Say::Event::kRemoverElected);
+}
+
+void RemoverLease::took_renewal(const etcd::Result& result, Effects& out) {
+  renewing_ = false;
+  const auto* lease = result ? std::get_if<etcd::Lease>(&*result) : nullptr;
+  if (phase_ != Phase::kHeld || lease == nullptr || lease->id != lease_)
     return;
   if (lease->ttl == Duration::zero())
     return lost(Say::Event::kRemoverKeyLost, "lost the remover key: its lease has expired", out);
@@ -158,8 +176,8 @@ void RemoverLease::handle(const Now& now, const Observation& observed, LeaseStep
 }
 
 void RemoverLease::lost(Say::Event event, const std::string& why, Effects& out) {
-  if (phase_ == Phase::kHeld)
-    out.warn(why, event);
+  CHECK(phase_ == Phase::kHeld);
+  out.warn(why, event);
   phase_ = Phase::kIdle;
   former_revision_ = revision_;
   revision_ = 0;

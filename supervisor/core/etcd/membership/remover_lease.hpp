@@ -1,7 +1,9 @@
 // Elects the remover: the one node that changes etcd's membership.
 //
-// The lease only keeps two nodes from working at the same time. Safety comes from the
-// compare-and-swap on the decision record.
+// The remover holds a key in etcd, with a lease of 6 s. A voter gets it by a transaction that
+// succeeds only if the key does not exist, so etcd has at most one remover at any revision. But a
+// node can still believe that it is the remover after its lease has ended, for example after a
+// suspension. So the key only prevents duplicate work. change_executor.hpp says why that is safe.
 #pragma once
 
 #include <optional>
@@ -9,6 +11,7 @@
 
 #include "supervisor/core/etcd/ballot/etcd_relay.hpp"
 #include "supervisor/core/interface/effects.hpp"
+#include "supervisor/core/interface/reasons/remover.hpp"
 #include "supervisor/core/observation/observation.hpp"
 
 namespace fluxpg::supervisor {
@@ -34,11 +37,11 @@ class RemoverLease {
   // The revision of the key that this node held last. That key stays in etcd until its lease ends.
   std::int64_t former_revision() const { return former_revision_; }
   TimePoint held_since() const { return held_since_; }
-  // The key is no longer this node's.
-  void lost(Say::Event event, const std::string& why, Effects& out);
 
-  // Why this node must not be the remover. Empty: it may.
-  static std::string ineligible(const Now& now, const Observation& observed, bool under_ballot);
+  // nullopt: this node may be the remover.
+  static std::optional<Disqualification> disqualification(const Now& now,
+                                                          const Observation& observed,
+                                                          bool under_ballot);
 
  private:
   enum class Phase {
@@ -48,20 +51,27 @@ class RemoverLease {
     kHeld
   };
   using Step = LeaseStep;
+  void keep(const Now& now, const Observation& observed, bool under_ballot, Effects& out);
   void campaign(const Now& now, const Observation& observed, Effects& out);
+  void took_lease(const Observation& observed, const etcd::Result& result, Effects& out);
+  void took_claim(const Now& now, const etcd::Result& result, Effects& out);
+  void took_renewal(const etcd::Result& result, Effects& out);
+  // The key is no longer this node's.
+  void lost(Say::Event event, const std::string& why, Effects& out);
   static std::size_t rank(const Now& now, const Observation& observed);
 
   Phase phase_ = Phase::kIdle;
-  etcd::LeaseId lease_;
-  std::int64_t revision_ = 0;
+  etcd::LeaseId lease_;        // from kClaiming on
+  std::int64_t revision_ = 0;  // of the key; it is not 0 exactly while the phase is kHeld
   std::int64_t former_revision_ = 0;
   TimePoint held_since_{};
-  // When the last successful renewal was sent; the lease lives at least ttl_ longer.
+  // When the last successful renewal was sent. etcd began to count later, so the lease lives at
+  // least until renewed_ + ttl_.
   TimePoint renewed_{};
-  TimePoint renew_sent_{};
-  bool renewing_ = false;
+  TimePoint renew_sent_{};  // of the last request for the lease, answered or not
+  bool renewing_ = false;   // that request is under way
   TimePoint next_renewal_ = kNever;
-  TimePoint vacant_since_ = kNever;
+  TimePoint vacant_since_ = kNever;  // kNever: there is a remover, or this node is no candidate
   Duration ttl_{};
 };
 

@@ -33,54 +33,58 @@ bool successor_waits(const PlanInput& input) {
 // one of the last two voters.
 // The remover may never have seen the rows of old nodes, so it follows the voter that consents.
 auto dispensability(const MemberFacts& voter) {
-  const bool has_turn = voter.standing == Standing::kSurplus;
-  const WallPoint turn = has_turn ? voter.running_since : WallPoint{};
-  return std::tuple(voter.alive, voter.standing, voter.steps_down, turn, !voter.is_primary,
+  const bool goes_by_age = voter.standing == Standing::kSurplus;
+  const WallPoint since = goes_by_age ? voter.running_since : WallPoint{};
+  return std::tuple(voter.alive, voter.standing, voter.steps_down, since, !voter.is_primary,
                     voter.member);
 }
 
-// Empty if the voter keeps its seat.
-std::string reason_to_step_down(const MemberFacts& voter, const PlanInput& input,
-                                const MembershipSettings& rules) {
+// nullopt: the voter keeps its seat.
+std::optional<cause::StepsDown::Why> reason_to_step_down(const MemberFacts& voter,
+                                                         const PlanInput& input,
+                                                         const MembershipSettings& rules) {
+  using Why = cause::StepsDown::Why;
   const std::size_t voters = input.voters.size();
-  const std::size_t wanted = seats(input, rules);
-  const std::string too_many =
-      "there are " + std::to_string(voters) + " voters instead of " + std::to_string(wanted);
-  // Only the operator knows which nodes will stay, and shrinks such a cluster with `leave`.
+  // Only an operator who has given the number of nodes knows which ones will stay, and uses
+  // `leave`.
   const bool operator_decides = input.from_nodes || rules.expected_nodes != 0;
-  if (voter.standing == Standing::kEligible)
-    return voters > wanted && !operator_decides ? too_many : "";
-  const std::string it_is = std::string("it is ") + to_text(voter.standing) + ", and ";
-  if (voters > wanted)
-    return it_is + too_many;
-  // etcd adds no member while it cannot reach a voter, so here the seat is freed first.
+  if (voter.standing == Standing::kEligible && operator_decides)
+    return std::nullopt;
+  if (voters > seats(input, rules))
+    return Why::kTooManyVoters;
   const bool has_better = std::ranges::any_of(
       input.voters, [&](const MemberFacts& other) { return other.standing < voter.standing; });
-  if (voter.standing == Standing::kUnreachable && has_better && successor_waits(input))
-    return it_is + "an eligible node waits for a seat";
-  if (voters == 2 && has_better && candidates_for_seats(input) == 0)
-    return it_is + "the only other voter could not go on without it";
-  return "";
+  if (!has_better)
+    return std::nullopt;
+  // etcd adds no member while it cannot reach a voter, so here the seat is freed first.
+  if (voter.standing == Standing::kUnreachable && successor_waits(input))
+    return Why::kSuccessorWaits;
+  // Two voters stop when either is lost, and this one is about to be.
+  if (voters == 2 && candidates_for_seats(input) == 0)
+    return Why::kWorseOfTwo;
+  return std::nullopt;
 }
 
-std::string obstacle_to_step_down(const MemberFacts& voter, const PlanInput& input) {
+// A step-down is never urgent. So it waits until all voters are there, and the rest can do without
+// this one.
+std::optional<Wait> obstacle_to_step_down(const MemberFacts& voter, const PlanInput& input) {
   if (input.has_older_release)
-    return "the update of all nodes";
+    return wait_for::UpdateOfAllNodes{};
   if (input.paused)
-    return "evictions to be resumed";
+    return wait_for::EndOfPause{};
   if (voter.is_primary)
-    return "another node to become the primary";
+    return wait_for::AnotherPrimary{};
   for (const MemberFacts& other : input.voters) {
     if (&other == &voter)
       continue;
     const bool stays = other.alive && !other.stopping && !other.leaving;
     if (!stays)
-      return other.name + " to come back, or to be removed";
+      return wait_for::OtherVoter{other.name};
     const bool is_last = input.voters.size() == 2;
     if (is_last && !other.has_database)
-      return "PostgreSQL to run on " + other.name;
+      return wait_for::DatabaseOn{other.name};
   }
-  return "";
+  return std::nullopt;
 }
 
 }  // namespace
@@ -88,6 +92,10 @@ std::string obstacle_to_step_down(const MemberFacts& voter, const PlanInput& inp
 std::size_t seats(const PlanInput& input, const MembershipSettings& rules) {
   return input.instances == 0 ? input.voters.size()
                               : wanted_voters(rules.target_voters, input.instances);
+}
+
+SeatCount seat_count(const PlanInput& input, const MembershipSettings& rules) {
+  return {input.voters.size(), seats(input, rules)};
 }
 
 bool may_join(const NewcomerFacts& newcomer) {
@@ -109,18 +117,20 @@ bool has_seat_for(Standing standing, bool has_database, const PlanInput& input,
   const bool could_step_down = !input.paused && !input.has_older_release;
   const bool has_surplus_voter =
       std::ranges::count(input.voters, Standing::kSurplus, &MemberFacts::standing) > 0;
-  return input.instances != 0 && voters == wanted && has_surplus_voter && could_step_down &&
-         can_succeed(standing, has_database);
+  const bool is_full = input.instances != 0 && voters == wanted;
+  return is_full && has_surplus_voter && could_step_down && can_succeed(standing, has_database);
 }
 
 std::optional<DueStepDown> due_step_down(const PlanInput& input, const MembershipSettings& rules) {
   if (input.voters.size() < 2)
     return std::nullopt;
   const MemberFacts& voter = *std::ranges::max_element(input.voters, {}, dispensability);
-  std::string reason = reason_to_step_down(voter, input, rules);
-  if (reason.empty())
+  const auto why = reason_to_step_down(voter, input, rules);
+  if (!why)
     return std::nullopt;
-  return DueStepDown{&voter, std::move(reason), obstacle_to_step_down(voter, input)};
+  return DueStepDown{&voter,
+                     {*why, voter.standing, seat_count(input, rules)},
+                     obstacle_to_step_down(voter, input)};
 }
 
 }  // namespace fluxpg::supervisor

@@ -3,14 +3,15 @@
 #pragma once
 
 #include <optional>
-#include <string>
 
-#include "supervisor/core/etcd/membership/planner.hpp"
+#include "supervisor/core/etcd/membership/facts.hpp"
+#include "supervisor/core/interface/settings.hpp"
 
 namespace fluxpg::supervisor {
 
-// Without the number of instances, the present voters are as many as there should be.
+// How many voters there should be. While the number of instances is unknown, as many as there are.
 std::size_t seats(const PlanInput& input, const MembershipSettings& rules);
+SeatCount seat_count(const PlanInput& input, const MembershipSettings& rules);
 
 // True if the planner would add this node when it has a seat for it.
 bool may_join(const NewcomerFacts& newcomer);
@@ -21,8 +22,8 @@ bool has_seat_for(Standing standing, bool has_database, const PlanInput& input,
 
 struct DueStepDown {
   const MemberFacts* voter = nullptr;  // in the input
-  std::string reason;
-  std::string waits_for;  // apart from its consent; empty: nothing
+  cause::StepsDown cause;
+  std::optional<Wait> obstacle;  // apart from its consent
 };
 
 // The live voter that should give up its vote next. That voter and the remover each ask this, and

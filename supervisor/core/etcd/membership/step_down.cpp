@@ -5,6 +5,7 @@
 #include "supervisor/core/etcd/membership/planner_input.hpp"
 #include "supervisor/core/etcd/membership/seats.hpp"
 #include "supervisor/core/interface/quorum.hpp"
+#include "supervisor/core/report/membership.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -26,20 +27,20 @@ void StepDown::tick(const Now& now, const Observation& observed, const Reconcile
   too_many_.set(votes && view.electorate().voters.size() > wanted, now.boot);
   const bool is_one_too_many = too_many_.length(now.boot) >= kSurplusIsKnownWithin &&
                                (consented || observed.instances_are_sure);
-  if (!votes || !(must_hand_over || is_one_too_many) || observed.state.leave ||
-      observed.config.shadow)
+  const bool has_cause = must_hand_over || is_one_too_many;
+  if (!votes || !has_cause || observed.state.leave || observed.config.shadow)
     return;
 
   const PlanInput input = gather(now, observed, members.learner(), members.collector());
   const auto due = due_step_down(input, observed.config.rules);
-  if (!due || due->voter->node != observed.self() || !due->waits_for.empty())
+  if (!due || due->voter->node != observed.self() || due->obstacle)
     return;
 
   // The removal of etcd's leader would stop all writes to etcd for an election.
   const bool leads = view.own_answers(now) && view.own()->leader == due->voter->member;
   consents_ = !leads;
   if (consents_ && !consented)
-    out.info("this node consents to the loss of its vote: " + due->reason);
+    out.info("this node consents to the loss of its vote: " + report::words(due->cause));
   if (!leads || now.boot < next_transfer_)
     return;
   next_transfer_ = now.boot + kLeadershipMovesWithin;

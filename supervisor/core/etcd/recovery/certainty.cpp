@@ -115,7 +115,8 @@ std::string awaited(const Now& now, const Observation& observed, const MajorityL
 
 }  // namespace
 
-std::string doubt(const Now& now, const Observation& observed, const Evidence& evidence) {
+std::string doubt_about_loss(const Now& now, const Observation& observed,
+                             const Evidence& evidence) {
   const MajorityLoss& loss = evidence.loss;
   std::string why = turned_off(observed);
   if (why.empty() && (loss.has_leader || loss.live >= loss.needed))

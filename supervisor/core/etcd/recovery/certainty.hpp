@@ -17,6 +17,6 @@ struct Evidence {
 };
 
 // Why this node does not recover the cluster now, in one sentence. Empty: it does.
-std::string doubt(const Now& now, const Observation& observed, const Evidence& evidence);
+std::string doubt_about_loss(const Now& now, const Observation& observed, const Evidence& evidence);
 
 }  // namespace fluxpg::supervisor

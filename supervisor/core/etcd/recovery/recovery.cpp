@@ -26,9 +26,9 @@ void Recovery::recover(const Now& now, const Observation& observed, const Recove
 }
 
 std::string Recovery::own_doubt(const Now& now, const Observation& observed) const {
-  return doubt(now, observed,
-               {survivors_.situation(now, observed), survivors_.keys(now, observed),
-                witness_.saw_majority_end()});
+  return doubt_about_loss(now, observed,
+                          {survivors_.situation(now, observed), survivors_.keys(now, observed),
+                           witness_.saw_majority_end()});
 }
 
 void Recovery::remember_voters(const Now& now, const Observation& observed, Effects& out) {

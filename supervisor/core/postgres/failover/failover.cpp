@@ -4,6 +4,7 @@
 
 #include "base/check.hpp"
 #include "base/search.hpp"
+#include "supervisor/core/report/failover.hpp"
 
 namespace fluxpg::supervisor {
 
@@ -56,36 +57,40 @@ void Failover::look(const Now& now, const Observation& observed, Effects& out) {
 
 // A primary behind a closed router still gossips, so it is never dead. While old connections serve
 // its standbys, it hands over by itself.
-std::string Failover::sickness(const Now& now, const Observation& observed) const {
+std::optional<Sickness> Failover::sickness(const Now& now, const Observation& observed) const {
   const bool is_out_of_reach = !streams_ && PrimaryWatch::is_unreachable(observed, primary());
   if (is_out_of_reach)
-    return "most voters cannot reach it";
+    return Sickness{Sickness::Kind::kUnreachable};
   return watch_.sickness(now, observed, primary());
+}
+
+bool Failover::is_synchronous_standby(const Observation& observed) const {
+  return contains(keys_.cluster().standbys, observed.config.name);
 }
 
 void Failover::judge(const Now& now, const Observation& observed, Effects& out) {
   watch_.tick(now, observed, primary(), out);
   sickness_ = sickness(now, observed);
-  brake_.tick(now.boot, observed.view.replaced(), !sickness_.empty());
-  if (sickness_.empty())
+  brake_.tick(now.boot, observed.view.replaced(), sickness_.has_value());
+  if (!sickness_)
     return;
   // A fence that leads to no failover would only keep the primary from getting well.
-  const bool has_a_say =
-      contains(keys_.cluster().standbys, observed.config.name) && observed.unwell.empty();
-  if (!has_a_say || !obstacle_if_sick(now, observed).empty())
-    sickness_.clear();
+  const bool has_a_say = is_synchronous_standby(observed) && observed.unwell.empty();
+  if (!has_a_say || obstacle_if_sick(now, observed))
+    sickness_.reset();
 }
 
+// Only the synchronous standbys take part, because only they can confirm a commit.
 void Failover::decide(const Now& now, const Observation& observed, Effects& out) {
   for (const std::string& node : fenced_) {
     if (may_end_fence(now, observed, node))
       return end_fence(now, observed, node, out);
   }
-  const std::string& self = observed.config.name;
-  if ((!watch_.is_dead(now) && sickness_.empty()) || !obstacle(observed).empty() ||
-      !contains(keys_.cluster().standbys, self))
+  const bool must_go = watch_.is_dead(now) || sickness_;
+  if (!must_go || obstacle(observed) || !is_synchronous_standby(observed))
     return;
-  if (phase::is<phase::Promised, phase::Agreed>(phase_) && !keys_.has_promised(self))
+  if (phase::is<phase::Promised, phase::Agreed>(phase_) &&
+      !keys_.has_promised(observed.config.name))
     phase_ = phase::end_attempt(phase_);
   // One step passes all phases that have nothing to wait for.
   if (phase::is<phase::Watching>(phase_))
@@ -96,43 +101,57 @@ void Failover::decide(const Now& now, const Observation& observed, Effects& out)
     hand_over(now, observed, out);
 }
 
-std::string Failover::obstacle(const Observation& observed) const {
-  if (!observed.config.fast_failover)
-    return "FAILOVER=expiry";
-  if (!ready())
-    return "Patroni's keys in etcd were not read yet";
-  const record::PatroniCluster& c = keys_.cluster();
-  if (c.primary.empty())
-    return "there is no primary";
-  if (!c.quorum_commit)
-    return "commits do not wait for a standby";
-  if (c.paused)
-    return "Patroni is paused";
-  if (observed.view.paused())
-    return "evictions are paused";
-  if (c.sync_primary != c.primary || c.standbys.empty())
-    return "no standby confirms commits";
-  if (keys_.has_older_patroni())
-    return "a node runs an older release";
-  const auto member = c.members.find(c.primary);
-  const bool named = member != c.members.end() && member->second.host == c.primary;
-  if (fenced_.count(c.primary) == 0 && !(named && keys_.all_use_names()))
-    return "not every node reaches PostgreSQL by the names of the nodes yet";
-  return "";
+// A fence takes the primary's name out of /etc/hosts. It holds only if all nodes connect by that
+// name.
+bool Failover::can_be_fenced() const {
+  if (fenced_.contains(primary()))
+    return true;
+  const auto& members = keys_.cluster().members;
+  const auto member = members.find(primary());
+  const bool is_named = member != members.end() && member->second.host == primary();
+  return is_named && keys_.all_use_names();
 }
 
-std::string Failover::obstacle_if_sick(const Now& now, const Observation& observed) const {
-  if (std::string general = obstacle(observed); !general.empty())
+// The argument at the top of failover.hpp needs a primary that cannot commit alone, fences that
+// hold, and today's rules of the election. An operator can also forbid the fast way.
+std::optional<FailoverObstacle> Failover::obstacle(const Observation& observed) const {
+  using Kind = FailoverObstacle::Kind;
+  const record::PatroniCluster& cluster = keys_.cluster();
+  if (!observed.config.fast_failover)
+    return FailoverObstacle{Kind::kTurnedOff};
+  if (!ready())
+    return FailoverObstacle{Kind::kKeysAreUnread};
+  if (cluster.primary.empty())
+    return FailoverObstacle{Kind::kNoPrimary};
+  if (!cluster.quorum_commit)
+    return FailoverObstacle{Kind::kAsynchronous};
+  if (cluster.paused)
+    return FailoverObstacle{Kind::kPatroniIsPaused};
+  if (observed.view.paused())
+    return FailoverObstacle{Kind::kEvictionsArePaused};
+  if (cluster.sync_primary != cluster.primary || cluster.standbys.empty())
+    return FailoverObstacle{Kind::kNoSynchronousStandby};
+  if (keys_.has_older_patroni())
+    return FailoverObstacle{Kind::kOlderRelease};
+  if (!can_be_fenced())
+    return FailoverObstacle{Kind::kNamesAreNotUsed};
+  return std::nullopt;
+}
+
+// If each new primary falls sick, too, the cause is not the node, and more failovers only add
+// outages.
+std::optional<FailoverObstacle> Failover::obstacle_if_sick(const Now& now,
+                                                           const Observation& observed) const {
+  if (const auto general = obstacle(observed))
     return general;
   if (now.boot >= brake_.holds_until())
-    return "";
-  return "the primaries before it fell sick too, so look for a common cause. The next try is in " +
-         whole_seconds(brake_.holds_until() - now.boot);
+    return std::nullopt;
+  return FailoverObstacle{FailoverObstacle::Kind::kSickInARow, brake_.holds_until() - now.boot};
 }
 
-std::string Failover::problem(const Now& now, const Observation& observed) const {
-  const std::string why = sickness(now, observed).empty() ? "" : obstacle_if_sick(now, observed);
-  return why.empty() ? "" : "the sick primary " + primary() + " is not replaced: " + why;
+std::optional<FailoverObstacle> Failover::why_sick_primary_stays(
+    const Now& now, const Observation& observed) const {
+  return sickness(now, observed) ? obstacle_if_sick(now, observed) : std::nullopt;
 }
 
 // ---- requests to etcd ----
@@ -252,7 +271,7 @@ void Failover::fence(const Now& now, const Observation& observed, Effects& out) 
   if (now.boot < fence_again_)
     return;
   stopwatch_.start(now.boot, keys_.cluster().leader_revision,
-                   sickness_.empty() ? watch_.silence(now) : std::nullopt);
+                   sickness_ ? std::nullopt : watch_.silence(now));
   hurry_until_ = now.boot + kHurryLasts;
   phase_ = phase::begin_fence(phase_, fenced_.count(primary()) == 0);
   fenced_.insert(primary());
@@ -277,6 +296,7 @@ void Failover::handle(const Now& now, const WalReceiverEnded& ended, Effects& ou
   phase_ = phase::fail_fence(phase_);
 }
 
+// The promise names the revision of the leader key, so it says nothing about a later primary.
 void Failover::promise(const Now& now, const Observation& observed, Effects& out) {
   CHECK(fenced_.count(primary()) > 0);
   if (keys_.has_promised(observed.config.name)) {
@@ -287,6 +307,8 @@ void Failover::promise(const Now& now, const Observation& observed, Effects& out
       keys_.put_promise(observed.config, own_key(now, keys_.cluster().leader_revision), true), out);
 }
 
+// Any standby that has promised may delete the leader key. The transaction compares all that the
+// agreement rests on, so only one succeeds.
 void Failover::hand_over(const Now& now, const Observation& observed, Effects& out) {
   if (phase::is<phase::Promised>(phase_))
     phase_ = phase::agree(phase_, now.boot);
@@ -295,13 +317,12 @@ void Failover::hand_over(const Now& now, const Observation& observed, Effects& o
   };
   // A live standby that does not call the primary dead may still hear it.
   const bool is_patient =
-      sickness_.empty() || now.boot - std::get<phase::Agreed>(phase_).since < kLatePromise;
+      !sickness_ || now.boot - std::get<phase::Agreed>(phase_).since < kLatePromise;
   if (is_patient && std::ranges::any_of(keys_.without_promise(), lives))
     return;
+  const std::int64_t sick_in_a_row = sickness_ ? brake_.in_a_row() + 1 : 0;
   ask(observed, Step::kHandOver,
-      keys_.delete_leader(now, observed.config.app, sickness_,
-                          sickness_.empty() ? 0 : brake_.in_a_row() + 1),
-      out);
+      keys_.delete_leader(now, observed.config.app, report::words(sickness_), sick_in_a_row), out);
 }
 
 void Failover::record_times(const Observation& observed, Effects& out) {
@@ -323,7 +344,7 @@ bool Failover::may_end_fence(const Now& now, const Observation& observed,
   if (primary().empty())
     return false;
   if (primary() == node)
-    return sickness_.empty() && watch_.answers(now, observed, node);
+    return !sickness_ && watch_.answers(now, observed, node);
   // Behind its fence, PostgreSQL can only stream from another primary. Once it does, it no longer
   // looks for the old one.
   const bool has_moved_on =

@@ -10,6 +10,10 @@
 // 5. The fence ends when the old primary is a standby, still leads and answers again, or has
 //    departed.
 //
+// No acknowledged commit is lost, even if the primary lives. A commit needs the confirmation of
+// standbys, and after step 4 too few unfenced ones are left to give it. What they confirmed before
+// is on their disks, and Patroni's election counts it. So a wrong suspicion costs only a failover.
+//
 // If anything is missing, nothing is deleted, and Patroni waits for its leader key to expire.
 #pragma once
 
@@ -56,10 +60,11 @@ class Failover {
   }
   // PostgreSQL on this node must not reach these nodes.
   const std::set<std::string>& fenced() const { return fenced_; }
-  // Why the next failover waits for Patroni's leader key to expire; empty: it does not.
-  std::string obstacle(const Observation& observed) const;
-  // Says why a sick primary stays; empty: it is not sick, or it is being replaced.
-  std::string problem(const Now& now, const Observation& observed) const;
+  // Why the next failover waits for Patroni's leader key to expire.
+  std::optional<FailoverObstacle> obstacle(const Observation& observed) const;
+  // nullopt: the primary is not sick, or it is being replaced.
+  std::optional<FailoverObstacle> why_sick_primary_stays(const Now& now,
+                                                         const Observation& observed) const;
 
  private:
   using Step = FailoverStep;
@@ -67,12 +72,15 @@ class Failover {
   // True while an answer of etcd or the end of the WAL receiver is due. Nothing is read or decided
   // meanwhile.
   bool waits() const { return asked_ || phase::is<phase::Fencing>(phase_); }
-  bool doubts() const { return watch_.suspects() || !sickness_.empty(); }
+  bool doubts() const { return watch_.suspects() || sickness_; }
   std::string verdict() const {
-    return "the primary " + primary() + (sickness_.empty() ? " is dead" : " is sick");
+    return "the primary " + primary() + (sickness_ ? " is sick" : " is dead");
   }
-  std::string sickness(const Now& now, const Observation& observed) const;
-  std::string obstacle_if_sick(const Now& now, const Observation& observed) const;
+  std::optional<Sickness> sickness(const Now& now, const Observation& observed) const;
+  bool is_synchronous_standby(const Observation& observed) const;
+  bool can_be_fenced() const;
+  std::optional<FailoverObstacle> obstacle_if_sick(const Now& now,
+                                                   const Observation& observed) const;
   Duration pause_between_reads(const Now& now) const;
   void read(const Now& now, const Observation& observed, Step step, Effects& out);
   void judge(const Now& now, const Observation& observed, Effects& out);
@@ -95,8 +103,7 @@ class Failover {
   std::set<std::string> fenced_;  // a fence outlives its attempt
   FailoverKeys keys_;
   PrimaryWatch watch_;
-  // Why this standby wants to replace a primary that lives; empty: it does not.
-  std::string sickness_;
+  std::optional<Sickness> sickness_;  // set only while this standby may act on it
   CircleBrake brake_;
   FailoverStopwatch stopwatch_;
   HostsFile hosts_;
@@ -104,9 +111,9 @@ class Failover {
   bool streams_ = false;
   std::optional<Step> asked_;  // the one open request to etcd
   bool may_be_stale_ = false;  // the last read asked no majority
-  TimePoint read_at_{};
-  TimePoint hurry_until_{};
-  TimePoint fence_again_{};
+  TimePoint read_at_{};        // the next read of the keys
+  TimePoint hurry_until_{};    // reads are frequent until then, and may be stale
+  TimePoint fence_again_{};    // after a fence has failed
 };
 
 }  // namespace fluxpg::supervisor

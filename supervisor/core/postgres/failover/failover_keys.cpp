@@ -55,6 +55,8 @@ std::vector<std::string> FailoverKeys::without_promise() const {
   return result;
 }
 
+// By Patroni's /sync key, a commit needs all standbys but `quorum`. So once more than `quorum` have
+// promised, the others can confirm none, and each acknowledged commit is on one that has promised.
 bool FailoverKeys::enough_have_promised() const {
   const std::int64_t missing = std::ssize(without_promise());
   if (missing == 0)

@@ -70,6 +70,8 @@ bool PrimaryWatch::handle(const Now& now, const PrimarySick& sick) {
   return news;
 }
 
+// Gossip hears only the daemon, and PostgreSQL runs on without that. So two other programs of the
+// node must be silent, too.
 bool PrimaryWatch::is_dead(const Now& now) const {
   if (!suspicion_)
     return false;
@@ -85,16 +87,16 @@ bool PrimaryWatch::answers(const Now& now, const Observation& observed,
          now.boot - suspicion_->answered_at < suspicion_->ask_again() * 2;
 }
 
-std::string PrimaryWatch::sickness(const Now& now, const Observation& observed,
-                                   const std::string& primary) const {
+std::optional<Sickness> PrimaryWatch::sickness(const Now& now, const Observation& observed,
+                                               const std::string& primary) const {
   if (!reported_.node || now.boot - reported_at_ >= kReportLasts)
-    return "";
+    return std::nullopt;
   if (now.boot - reported_since_ < observed.config.sick_after * patience_.level() / 2)
-    return "";
+    return std::nullopt;
   const gossip::NodeInfo* node = observed.info(reported_.node);
   if (node == nullptr || node->name != primary)
-    return "";
-  return reported_.why.empty() ? "it cannot commit" : reported_.why;
+    return std::nullopt;
+  return Sickness{Sickness::Kind::kCannotCommit, reported_.why};
 }
 
 bool PrimaryWatch::gossip_has_news(const Observation& observed, const std::string& primary) {

@@ -6,6 +6,7 @@
 #include <string>
 
 #include "supervisor/core/interface/effects.hpp"
+#include "supervisor/core/interface/reasons/failover.hpp"
 #include "supervisor/core/observation/observation.hpp"
 #include "supervisor/core/postgres/failover/patience.hpp"
 
@@ -29,9 +30,9 @@ class PrimaryWatch {
   std::optional<Duration> silence(const Now& now) const {
     return suspicion_ ? std::optional(now.boot - suspicion_->since) : std::nullopt;
   }
-  // Why the primary cannot commit; empty: there is no such report.
-  std::string sickness(const Now& now, const Observation& observed,
-                       const std::string& primary) const;
+  // nullopt: there is no fresh report that the primary cannot commit.
+  std::optional<Sickness> sickness(const Now& now, const Observation& observed,
+                                   const std::string& primary) const;
   // True once after a node has fallen silent, or has begun to call itself the primary. Then
   // Patroni's keys may have changed.
   bool gossip_has_news(const Observation& observed, const std::string& primary);

@@ -2,6 +2,8 @@
 
 #include <utility>
 
+#include "supervisor/core/report/repair.hpp"
+
 namespace fluxpg::supervisor {
 
 namespace {
@@ -195,8 +197,8 @@ void Maintenance::describe(NodeStatus& out) const {
   out.order = order_;
   if (!repair_.needs_operator().empty())
     out.add(remedy_failed(out.self_name, repair_.needs_operator()));
-  if (const std::string& trouble = repair_.ladder().trouble(); !trouble.empty())
-    out.add(standby_stuck(out.self_name, trouble));
+  if (const auto& standstill = repair_.ladder().standstill())
+    out.add(standby_stuck(out.self_name, report::trouble_of(*standstill)));
   const bool repairs = has_lock_ && lock_.is_for(Work::kRepair) && !down_.empty();
   const auto tell_repair = [&](const std::string& waits_for) {
     out.doing.push_back(

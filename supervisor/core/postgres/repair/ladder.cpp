@@ -20,6 +20,11 @@ constexpr Duration kLadderIsOverAfter = minutes(5);
 constexpr std::uint64_t kUnfinishedRecord = 64 << 10;
 constexpr int kMostNewAttempts = 2;
 
+// Tests shorten the waits.
+Duration scaled(Duration time, const Observation& observed) {
+  return time / observed.config.rules.repair_speedup;
+}
+
 bool patroni_should_work(const Observation& observed) {
   const Process::State state = observed.host.patroni.state;
   const bool runs = state != Process::State::kStopped && state != Process::State::kUnknown;
@@ -72,13 +77,6 @@ void Ladder::begin_anew(const Now& now) {
   advanced_at_ = now.boot;
 }
 
-void Ladder::ask_primary(const Now& now, Duration every, Effects& out) {
-  if (!primary_ || now.boot < asks_at_)
-    return;
-  asks_at_ = now.boot + every;
-  out.push(CompareWal{});
-}
-
 void Ladder::take(const Now& now, const ReplicaSeen& seen) {
   const bool was_served = answer_ && answer_->obstacle.empty();
   if (!was_served)
@@ -87,47 +85,80 @@ void Ladder::take(const Now& now, const ReplicaSeen& seen) {
   answered_at_ = now.boot;
 }
 
+// A rung is due if PostgreSQL cannot start, or if a standby has stood still although it could go
+// on.
 void Ladder::tick(const Now& now, const Observation& observed, const Signs& signs, Effects& out) {
-  const auto scaled = [&observed](Duration time) {
-    return time / observed.config.rules.repair_speedup;
-  };
-  const health::Report* own = signs.report;
   const bool has_new_primary = std::exchange(primary_, signs.primary) != signs.primary;
-  const bool follows = own != nullptr && !own->primary && primary_ && patroni_should_work(observed);
-  const bool streams = works_.holds_for(signs.data.database_works, now.boot, kStreamsForGood);
-  const bool is_useful = follows && streams && own->replayed + kUnfinishedRecord >= own->received;
-  if (!follows || has_new_primary || is_useful || is_held_up(signs) || advanced_at_ == kNever) {
-    begin_anew(now);
-  } else if (has_advanced(*own)) {
-    advanced_at_ = now.boot;
-  }
-
   damage_ = signs.damage;
-  const Duration standstill = now.boot - advanced_at_;
-  const bool is_suspect = !damage_.empty() || standstill >= scaled(kComparesEvery);
-  if (!is_suspect || has_new_primary || now.boot - answered_at_ > kComparisonLasts)
-    answer_.reset();
-  if (is_suspect)
-    ask_primary(now, scaled(kComparesEvery), out);
-  if (!is_suspect && works_.length(now.boot) >= scaled(kLadderIsOverAfter))
-    lowest_ = Rung::kRestart;
+  watch_progress(now, observed, signs, has_new_primary);
+  compare_with_primary(now, observed, has_new_primary, out);
+  judge_standstill(now, observed, signs);
+  const bool is_due = !damage_.empty() || has_stood_still_long_enough(now, observed);
+  due_ = is_due ? std::optional(next_rung()) : std::nullopt;
+}
 
-  const bool waits_for_room = is_full(signs) && !needs_new_data();
-  if (waits_for_room)
+// A standstill counts only while this node should follow a primary, is of no use, and has no
+// excuse.
+void Ladder::watch_progress(const Now& now, const Observation& observed, const Signs& signs,
+                            bool has_new_primary) {
+  const bool streams = works_.holds_for(signs.data.database_works, now.boot, kStreamsForGood);
+  const health::Report* own = signs.report;
+  const bool is_standby = own != nullptr && !own->primary;
+  const bool should_follow = is_standby && primary_ && patroni_should_work(observed);
+  if (!should_follow || has_new_primary || advanced_at_ == kNever)
+    return begin_anew(now);
+  const bool is_useful = streams && own->replayed + kUnfinishedRecord >= own->received;
+  if (is_useful || is_held_up(signs))
+    return begin_anew(now);
+  if (has_advanced(*own))
+    advanced_at_ = now.boot;
+}
+
+// Only the primary can say whether it would serve this node, and whether their WAL fits.
+void Ladder::compare_with_primary(const Now& now, const Observation& observed, bool has_new_primary,
+                                  Effects& out) {
+  const Duration every = scaled(kComparesEvery, observed);
+  const bool is_suspect = !damage_.empty() || now.boot - advanced_at_ >= every;
+  if (!is_suspect) {
+    answer_.reset();
+    // Trouble after such a long time is a new one, and gets the mildest remedy again.
+    if (works_.length(now.boot) >= scaled(kLadderIsOverAfter, observed))
+      lowest_ = Rung::kRestart;
+    return;
+  }
+  if (has_new_primary || now.boot - answered_at_ > kComparisonLasts)
+    answer_.reset();
+  if (primary_ && now.boot >= asks_at_) {
+    asks_at_ = now.boot + every;
+    out.push(CompareWal{});
+  }
+}
+
+// A full disk explains a standstill, unless the WAL that this node needs is lost anyway.
+void Ladder::judge_standstill(const Now& now, const Observation& observed, const Signs& signs) {
+  standstill_.reset();
+  if (is_full(signs) && !needs_new_data()) {
     served_from_ = now.boot;
-  const bool stands_still = answer_ && !waits_for_room && standstill >= scaled(kStandstillShows);
-  trouble_ = stands_still ? describe_standstill() : "";
-  const bool is_served = stands_still && answer_->obstacle.empty();
-  const bool has_waited =
-      is_served &&
-      (needs_new_data() || now.boot - served_from_ >= scaled(kRungPatience - kComparesEvery));
-  due_ = has_waited || !damage_.empty() ? std::optional(next_rung()) : std::nullopt;
+  } else if (answer_ && now.boot - advanced_at_ >= scaled(kStandstillShows, observed)) {
+    standstill_ = Standstill{*answer_};
+  }
+}
+
+// While the primary does not serve this node, the cause lies elsewhere, and no rung would help. If
+// the primary says that waiting is in vain, the ladder does not wait.
+bool Ladder::has_stood_still_long_enough(const Now& now, const Observation& observed) const {
+  if (!standstill_ || !standstill_->comparison.obstacle.empty())
+    return false;
+  return needs_new_data() ||
+         now.boot - served_from_ >= scaled(kRungPatience - kComparesEvery, observed);
 }
 
 bool Ladder::needs_new_data() const {
   return answer_ && (answer_->fit == WalFit::kHasDiverged || answer_->fit == WalFit::kWalIsGone);
 }
 
+// The mildest rung that has not been tried and can help. A rewind discards WAL, while a clone sets
+// the old data aside. So only a clone may replace commits that the primary lacks.
 Ladder::Rung Ladder::next_rung() const {
   // First aid has restarted a server with such damage already.
   const bool restart_may_help = damage_.empty() && !needs_new_data();
@@ -138,33 +169,38 @@ Ladder::Rung Ladder::next_rung() const {
   return lowest_ <= Rung::kRewind && rewind_may_help ? Rung::kRewind : Rung::kClone;
 }
 
-std::string Ladder::describe_standstill() const {
-  if (!answer_->obstacle.empty())
-    return "makes no progress, and does not reach the primary: " + answer_->obstacle;
-  return name_of(answer_->fit, {"makes no progress", "has WAL that does not fit the primary's",
-                                "has WAL that does not fit the primary's",
-                                "needs WAL that the primary has deleted"});
+RungCause Ladder::cause() const {
+  CHECK(due_ && (!damage_.empty() || standstill_));
+  if (!damage_.empty())
+    return LastingDamage{damage_};
+  return *standstill_;
 }
 
-std::string Ladder::reason() const {
-  return damage_.empty() ? "it " + trouble_ : damage_;
-}
-
-std::string Ladder::obstacle() const {
+std::optional<RungWait> Ladder::wait() const {
   if (!answer_)
-    return "a comparison of its WAL with the primary's";
-  return answer_->obstacle.empty() ? "" : "the primary to serve this node: " + answer_->obstacle;
+    return NoComparison{};
+  if (!answer_->obstacle.empty())
+    return PrimaryDoesNotServe{answer_->obstacle};
+  return std::nullopt;
 }
 
 // A new copy gets a restart again. Repair does not let it be replaced unless it has worked.
 void Ladder::climb(const Now& now) {
   CHECK(due_);
-  lowest_ = *due_ == Rung::kRestart  ? Rung::kRewind
-            : *due_ == Rung::kRewind ? Rung::kClone
-                                     : Rung::kRestart;
+  switch (*due_) {
+    case Rung::kRestart:
+      lowest_ = Rung::kRewind;
+      break;
+    case Rung::kRewind:
+      lowest_ = Rung::kClone;
+      break;
+    case Rung::kClone:
+      lowest_ = Rung::kRestart;
+      break;
+  }
   due_.reset();
   answer_.reset();
-  trouble_.clear();
+  standstill_.reset();
   begin_anew(now);
 }
 

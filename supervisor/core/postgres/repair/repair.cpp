@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "supervisor/core/report/repair.hpp"
+
 namespace fluxpg::supervisor {
 
 namespace {
@@ -150,7 +152,7 @@ std::string Repair::cause(Job job, const Now& now, const Observation& observed) 
     return pages_are_damaged_ ? "it has damaged pages" : "";
   if (observed.state.clones_postgres && observed.config.runs_patroni)
     return job == Job::kDatabase ? "it may hold commits that the primary lacks" : "";
-  return is_rung(job) ? ladder_.reason() : "";
+  return is_rung(job) ? report::words(ladder_.cause()) : "";
 }
 
 std::string Repair::obstacle(Job job, const Now& now, const Observation& observed) const {
@@ -197,7 +199,7 @@ std::string Repair::missing_source(Job job, const Observation& observed,
   if (loses_copy && source && !sound_->is_on(*source))
     return "a primary whose pages are all verified: until then, the data here may be the only "
            "intact copy";
-  return is_rung(job) && !observed.state.clones_postgres ? ladder_.obstacle() : "";
+  return is_rung(job) && !observed.state.clones_postgres ? report::words(ladder_.wait()) : "";
 }
 
 // A job that must wait does not hold up the others.

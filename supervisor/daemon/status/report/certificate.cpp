@@ -6,11 +6,10 @@
 namespace fluxpg::report {
 namespace {
 
-// In a ballot about a leave, a "dead" vote means that the voter agrees to the removal.
 std::string signed_what(const record::Record& record, const CertificateCheck& check) {
-  return std::to_string(check.dead) + " of " + std::to_string(record.electorate.voters.size()) +
+  return std::to_string(check.agreeing) + " of " + std::to_string(record.electorate.voters.size()) +
          " voters validly signed " +
-         (record.certificate.ballot.of_leave() ? "that it may leave, " : "\"dead\", ") +
+         (record.certificate.ballot.is_voluntary() ? "that it may leave, " : "\"dead\", ") +
          std::to_string(check.needed);
 }
 
@@ -25,9 +24,10 @@ std::string verdict_on(const record::Record& record, const CertificateCheck& che
     return "The ballot was held in another electorate.";
   if (!vetoes.empty())
     return "Voter " + to_text(*vetoes.begin()) + " signed \"alive\".";
-  if (ballot.of_leave() && !consented)
+  if (ballot.is_voluntary() && !consented)
     return "The member that leaves has not signed its consent.";
-  return check.dead >= check.needed ? "" : "Only " + signed_what(record, check) + " are needed.";
+  return check.agreeing >= check.needed ? ""
+                                        : "Only " + signed_what(record, check) + " are needed.";
 }
 
 }  // namespace
@@ -36,10 +36,10 @@ CertificateCheck check(const record::Record& record, const Signing& verifier) {
   const verdict::Certificate& certificate = record.certificate;
   const std::vector<MemberId>& voters = record.electorate.voters;
   CertificateCheck result;
-  result.needed = certificate.ballot.of_leave() ? verdict::cosigners_needed(voters.size())
-                                                : record.electorate.majority();
-  std::set<MemberId> dead;
-  std::set<MemberId> alive;
+  result.needed = certificate.ballot.is_voluntary() ? verdict::cosigners_needed(voters.size())
+                                                    : record.electorate.majority();
+  std::set<MemberId> agreeing;
+  std::set<MemberId> vetoes;
   bool consented = false;
   for (const verdict::Vote& vote : certificate.votes) {
     const bool valid =
@@ -49,17 +49,20 @@ CertificateCheck check(const record::Record& record, const Signing& verifier) {
                         std::find(voters.begin(), voters.end(), vote.voter) != voters.end();
     // It may veto the removal, or agree to leave.
     const bool of_victim = vote.voter == record.change.member;
-    if (counts && vote.choice == verdict::Choice::kDead)
-      of_victim ? void(consented = true) : void(dead.insert(vote.voter));
-    if (counts && vote.choice == verdict::Choice::kAlive)
-      alive.insert(vote.voter);
+    const bool agrees = counts && vote.choice == verdict::Choice::kAgree;
+    if (agrees && of_victim)
+      consented = true;
+    if (agrees && !of_victim)
+      agreeing.insert(vote.voter);
+    if (counts && vote.choice == verdict::Choice::kVeto)
+      vetoes.insert(vote.voter);
   }
-  result.dead = dead.size();
-  result.why = verdict_on(record, result, alive, consented);
+  result.agreeing = agreeing.size();
+  result.why = verdict_on(record, result, vetoes, consented);
   result.valid = result.why.empty();
   if (result.valid) {
     result.why = signed_what(record, result) + " were needed" +
-                 (certificate.ballot.of_leave() ? "; it consented itself." : ".");
+                 (certificate.ballot.is_voluntary() ? "; it consented itself." : ".");
   }
   return result;
 }

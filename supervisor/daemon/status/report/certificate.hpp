@@ -12,8 +12,8 @@ namespace fluxpg::report {
 
 struct CertificateCheck {
   std::vector<bool> signatures;  // one per vote; true if the node that the vote names signed it
-  std::size_t dead = 0;    // voters with a validly signed "dead" vote, without the member itself
-  std::size_t needed = 0;  // majority of the voters
+  std::size_t agreeing = 0;  // voters with a validly signed "dead" vote, without the member itself
+  std::size_t needed = 0;    // majority of the voters
   bool valid = false;
   std::string why;  // one sentence that explains `valid`
 };

@@ -155,7 +155,7 @@ Json ballot(const supervisor::BallotView& b) {
   for (const verdict::Vote& v : b.votes)
     votes.push_back(vote(v));
   return {{"member_id", id(b.victim)},    {"name", b.victim_name},    {"state", to_text(b.state)},
-          {"dead_votes", b.dead_votes},   {"needed", b.needed},       {"detail", b.detail},
+          {"dead_votes", b.agreeing},     {"needed", b.needed},       {"detail", b.detail},
           {"seconds_ago", b.seconds_ago}, {"votes", std::move(votes)}};
 }
 

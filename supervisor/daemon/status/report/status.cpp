@@ -102,7 +102,7 @@ std::string ballot(const supervisor::BallotView& b, const Names& known,
       b.victim_name.empty() ? to_text(b.victim) : b.victim_name + " (" + to_text(b.victim) + ")";
   std::string text = heading("\nLatest ballot", options);
   text += item(victim + ", " + span(b.seconds_ago) + " ago: " + to_text(b.state) + ", " +
-                   std::to_string(b.dead_votes) + " of " + std::to_string(b.needed) +
+                   std::to_string(b.agreeing) + " of " + std::to_string(b.needed) +
                    " dead votes needed" + (b.detail.empty() ? "" : "; " + b.detail),
                options);
   for (const verdict::Vote& vote : b.votes) {

@@ -15,21 +15,21 @@ Ballot ballot() {
 Findings silent() {
   Findings findings;
   findings.own_list = ballot().electorate;
-  findings.consent_after = minutes(10);
+  findings.silent_etcd_wait = minutes(10);
   return findings;
 }
 
-TEST(Answer, SilentMemberIsDead) { EXPECT_EQ(judge(ballot(), silent()).choice, Choice::kDead); }
+TEST(Answer, SilentMemberIsDead) { EXPECT_EQ(judge(ballot(), silent()).choice, Choice::kAgree); }
 
 TEST(Answer, SignOfLifeIsVeto) {
   Findings findings = silent();
-  findings.unwell = "my clock jumped";
+  findings.is_unwell = true;
   findings.own_list.reset();
   findings.etcd_answered_as_victim = true;
-  EXPECT_EQ(judge(ballot(), findings).choice, Choice::kAlive);
+  EXPECT_EQ(judge(ballot(), findings).choice, Choice::kVeto);
   findings.etcd_answered_as_victim = false;
   findings.victim_vouched = true;
-  EXPECT_EQ(judge(ballot(), findings).choice, Choice::kAlive);
+  EXPECT_EQ(judge(ballot(), findings).choice, Choice::kVeto);
 }
 
 TEST(Answer, LeavingMemberNeedsAnnouncement) {
@@ -39,23 +39,34 @@ TEST(Answer, LeavingMemberNeedsAnnouncement) {
   findings.etcd_answered_as_victim = findings.victim_vouched = findings.daemon_answered = true;
   EXPECT_EQ(judge(leave, findings).choice, Choice::kAbstain);
   findings.leaves = true;
-  EXPECT_EQ(judge(leave, findings).choice, Choice::kDead);
-  EXPECT_EQ(judge(ballot(), findings).choice, Choice::kAlive) << "in an ordinary ballot, a sign of life is a veto";
+  EXPECT_EQ(judge(leave, findings).choice, Choice::kAgree);
+  EXPECT_EQ(judge(ballot(), findings).choice, Choice::kVeto) << "in an ordinary ballot, a sign of life is a veto";
   findings.own_list->voters.pop_back();
   EXPECT_EQ(judge(leave, findings).choice, Choice::kAbstain);
   findings.own_list.reset();
   EXPECT_EQ(judge(leave, findings).choice, Choice::kAbstain);
   findings = silent();
   findings.leaves = true;
-  findings.unwell = "just resumed";
+  findings.is_unwell = true;
   EXPECT_EQ(judge(leave, findings).choice, Choice::kAbstain);
+}
+
+TEST(Answer, VictimOnlyVetoesOrConsents) {
+  Findings findings = silent();
+  findings.is_victim = true;
+  EXPECT_EQ(judge(ballot(), findings).choice, Choice::kAbstain);
+  Ballot leave = ballot();
+  leave.why = kLeaveRule;
+  EXPECT_EQ(judge(leave, findings).choice, Choice::kVeto);
+  findings.leaves = true;
+  EXPECT_EQ(judge(leave, findings).choice, Choice::kAgree);
 }
 
 TEST(Answer, UnhealthyVoterAbstains) {
   Findings findings = silent();
-  findings.unwell = "just resumed";
+  findings.is_unwell = true;
   EXPECT_EQ(judge(ballot(), findings).choice, Choice::kAbstain);
-  EXPECT_EQ(judge(ballot(), findings).reason, "just resumed");
+  EXPECT_EQ(judge(ballot(), findings).ground, Ground::kUnwell);
 }
 
 TEST(Answer, OutdatedVoterAbstains) {
@@ -75,7 +86,7 @@ TEST(Answer, SilentEtcdCountsAsDeadAfterWait) {
   findings.vouched_ago = minutes(10) - milliseconds(1);
   EXPECT_EQ(judge(ballot(), findings).choice, Choice::kAbstain);
   findings.vouched_ago = minutes(10);
-  EXPECT_EQ(judge(ballot(), findings).choice, Choice::kDead);
+  EXPECT_EQ(judge(ballot(), findings).choice, Choice::kAgree);
 }
 
 }  // namespace

@@ -206,7 +206,7 @@ std::vector<std::pair<std::string, Message>> fixed_messages() {
       {"vote", verdict::Vote{nonce,
                              MemberId{4},
                              a,
-                             verdict::Choice::kDead,
+                             verdict::Choice::kAgree,
                              verdict::Listing::kUnlisted,
                              "",
                              {{"gossip-probe", "no answer", 900}},

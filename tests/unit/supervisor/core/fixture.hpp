@@ -100,7 +100,7 @@ class CoreFixture {
   void hold(RemoverLease& lease);
   // A certificate that members `signers` signed with their own keys.
   verdict::Certificate certificate(MemberId victim, const std::vector<std::uint8_t>& signers,
-                                   verdict::Choice choice = verdict::Choice::kDead) const;
+                                   verdict::Choice choice = verdict::Choice::kAgree) const;
   verdict::Vote vote(const verdict::Ballot& ballot, std::uint8_t voter, verdict::Choice choice) const;
 
   Now now{TimePoint(std::chrono::hours(1)), SteadyPoint(std::chrono::hours(1)), WallPoint(std::chrono::hours(500000))};

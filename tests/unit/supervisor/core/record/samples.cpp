@@ -15,7 +15,7 @@ verdict::Vote vote(std::uint8_t number, const std::string& probe, std::int64_t m
   result.ballot = counting_from<Nonce>(0xa0);
   result.voter = member(number);
   result.node = node(number);
-  result.choice = verdict::Choice::kDead;
+  result.choice = verdict::Choice::kAgree;
   result.listing = verdict::Listing::kUnlisted;
   result.reason = "no sign of life in 1500 ms; absent from 4 answers of 3 backends for 63 s";
   result.evidence = {{"gossip-probe", probe, ms}, {"etcd-status", "no answer", 1500}};

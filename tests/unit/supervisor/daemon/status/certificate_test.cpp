@@ -66,7 +66,7 @@ TEST(Certificate, VetoIsRefused) {
   r.certificate.votes.push_back(r.certificate.votes[0]);
   r.certificate.votes[2].voter = member(3);
   r.certificate.votes[2].node = node(3);
-  r.certificate.votes[2].choice = verdict::Choice::kAlive;
+  r.certificate.votes[2].choice = verdict::Choice::kVeto;
   sign_again(r);
   EXPECT_EQ(check(r, kVerifier).why, "Voter 8e9e05c521646903 signed \"alive\".");
   r.certificate.votes[2].signature.bytes[0] ^= 1;

@@ -111,7 +111,7 @@ NodeStatus degraded() {
   supervisor::BallotView ballot;
   ballot.victim = member(3);
   ballot.victim_name = "node-198-18-0-13";
-  ballot.dead_votes = 1;
+  ballot.agreeing = 1;
   ballot.needed = 2;
   ballot.state = supervisor::BallotState::kCollecting;
   ballot.detail = "no answer of node-198-18-0-12 yet";

@@ -57,55 +57,55 @@ TEST_F(BallotCollectorTest, BallotHasVictimVotersAndRevision) {
 TEST_F(BallotCollectorTest, MajorityWaitsForRemainingVoters) {
   core.dead(5);
   open(5);
-  take(1, Choice::kDead);
-  take(2, Choice::kDead);
-  take(3, Choice::kDead);
+  take(1, Choice::kAgree);
+  take(2, Choice::kAgree);
+  take(3, Choice::kAgree);
   EXPECT_EQ(collector.state(), State::kCollecting);
-  take(4, Choice::kAlive);
+  take(4, Choice::kVeto);
   EXPECT_EQ(collector.state(), State::kVetoed);
 }
 
 TEST_F(BallotCollectorTest, EndsAtOnceIfAllLiveVotersAnswered) {
   core.dead(5);
   open(5);
-  for (std::uint8_t i = 1; i <= 3; ++i) take(i, Choice::kDead);
+  for (std::uint8_t i = 1; i <= 3; ++i) take(i, Choice::kAgree);
   take(4, Choice::kAbstain);
-  EXPECT_EQ(collector.state(), State::kDead);
+  EXPECT_EQ(collector.state(), State::kAgreed);
 }
 
 TEST_F(BallotCollectorTest, DeadVoterDoesNotBlockMajority) {
   core.dead(4);
   core.dead(5);
   open(5);
-  for (std::uint8_t i = 1; i <= 3; ++i) take(i, Choice::kDead);
+  for (std::uint8_t i = 1; i <= 3; ++i) take(i, Choice::kAgree);
   after(core.config.rules.evidence_wait * 2 - milliseconds(1));
   EXPECT_EQ(collector.state(), State::kCollecting);
   after(milliseconds(1));
-  EXPECT_EQ(collector.state(), State::kDead);
+  EXPECT_EQ(collector.state(), State::kAgreed);
 }
 
 TEST_F(BallotCollectorTest, EndsAtTimeLimitWithoutMajority) {
   core.dead(5);
   open(5);
-  take(1, Choice::kDead);
-  take(2, Choice::kDead);
+  take(1, Choice::kAgree);
+  take(2, Choice::kAgree);
   take(3, Choice::kAbstain);
   after(core.config.rules.ballot_bound - milliseconds(1));
   EXPECT_EQ(collector.state(), State::kCollecting);
   after(milliseconds(1));
   EXPECT_EQ(collector.state(), State::kNotEnough);
-  take(4, Choice::kDead);
+  take(4, Choice::kAgree);
   EXPECT_EQ(collector.state(), State::kNotEnough);
 }
 
 TEST_F(BallotCollectorTest, LateVoteDoesNotCountIfTimerIsLateToo) {
   core.dead(5);
   open(5);
-  take(1, Choice::kDead);
-  take(2, Choice::kDead);
+  take(1, Choice::kAgree);
+  take(2, Choice::kAgree);
   take(3, Choice::kAbstain);
   core.pass(core.config.rules.ballot_bound);
-  take(4, Choice::kDead);
+  take(4, Choice::kAgree);
   EXPECT_EQ(collector.state(), State::kCollecting);
   after(Duration::zero());
   EXPECT_EQ(collector.state(), State::kNotEnough);
@@ -115,7 +115,7 @@ TEST_F(BallotCollectorTest, BallotIsRepeatedToMissingVotersOnly) {
   core.dead(5);
   open(5);
   sent_to();
-  take(2, Choice::kDead);
+  take(2, Choice::kAgree);
   after(milliseconds(100));
   EXPECT_TRUE(sent_to().empty());
   after(milliseconds(600));
@@ -125,15 +125,15 @@ TEST_F(BallotCollectorTest, BallotIsRepeatedToMissingVotersOnly) {
 TEST_F(BallotCollectorTest, InvalidVotesAreOnlyCounted) {
   core.dead(5);
   open(5);
-  verdict::Vote forged = vote(2, Choice::kDead);
-  forged.choice = Choice::kAlive;  // changed into a veto on the way
+  verdict::Vote forged = vote(2, Choice::kAgree);
+  forged.choice = Choice::kVeto;  // changed into a veto on the way
   take(forged);
-  verdict::Vote non_member = vote(9, Choice::kAlive);
+  verdict::Vote non_member = vote(9, Choice::kVeto);
   take(non_member);
-  verdict::Vote wrong_member = vote(2, Choice::kAlive);
+  verdict::Vote wrong_member = vote(2, Choice::kVeto);
   wrong_member.voter = MemberId{3};
   take(wrong_member);
-  take(5, Choice::kDead);  // the victim may only veto
+  take(5, Choice::kAgree);  // the victim may only veto
   EXPECT_EQ(collector.state(), State::kCollecting);
   EXPECT_EQ(counted("verdict.invalid_votes"), 4U);
   EXPECT_TRUE(collector.certificate().votes.empty());
@@ -142,18 +142,18 @@ TEST_F(BallotCollectorTest, InvalidVotesAreOnlyCounted) {
 TEST_F(BallotCollectorTest, OtherBallotAndRepeatedVoteAreIgnored) {
   core.dead(5);
   open(5);
-  verdict::Vote other = vote(2, Choice::kAlive);
+  verdict::Vote other = vote(2, Choice::kVeto);
   other.ballot.bytes[3] ^= 1;
   take(other);
-  take(2, Choice::kDead);
-  take(2, Choice::kDead);
+  take(2, Choice::kAgree);
+  take(2, Choice::kAgree);
   EXPECT_EQ(collector.certificate().votes.size(), 1U);
-  EXPECT_EQ(collector.tally().dead, 1U);
+  EXPECT_EQ(collector.tally().agreeing, 1U);
 }
 
 TEST_F(BallotCollectorTest, FailedBallotIsNotRepeatedFor30Seconds) {
   open(5);
-  take(4, Choice::kAlive);
+  take(4, Choice::kVeto);
   EXPECT_TRUE(collector.contested(core.now, MemberId{5}));
   EXPECT_FALSE(collector.contested(core.now, MemberId{4}));
   core.pass(seconds(30));
@@ -165,7 +165,7 @@ TEST_F(BallotCollectorTest, FailedBallotIsNotRepeatedFor30Seconds) {
 
 TEST_F(BallotCollectorTest, VictimCanVeto) {
   open(5);
-  take(5, Choice::kAlive);
+  take(5, Choice::kVeto);
   EXPECT_EQ(collector.state(), State::kVetoed);
   EXPECT_EQ(collector.view(core.now, core.observed())->state, State::kVetoed);
 }

@@ -60,8 +60,8 @@ TEST_F(Voting, EtcdAnswerVetoesAllBallotsAboutThatMember) {
   answer_status(MemberId{3});
   const auto ready = tick();
   ASSERT_EQ(ready.size(), 2U);
-  EXPECT_EQ(ready[0].vote.choice, Choice::kAlive);
-  EXPECT_EQ(ready[1].vote.choice, Choice::kAlive);
+  EXPECT_EQ(ready[0].vote.choice, Choice::kVeto);
+  EXPECT_EQ(ready[1].vote.choice, Choice::kVeto);
 }
 
 TEST_F(Voting, VictimSilentForWholeWaitGetsSignedDeadVote) {
@@ -74,9 +74,9 @@ TEST_F(Voting, VictimSilentForWholeWaitGetsSignedDeadVote) {
   EXPECT_TRUE(tick().empty());
   core.pass(milliseconds(1));
   const verdict::Vote vote = only_vote();
-  EXPECT_EQ(vote.choice, Choice::kDead);
+  EXPECT_EQ(vote.choice, Choice::kAgree);
   EXPECT_EQ(vote.listing, verdict::Listing::kListed);
-  EXPECT_EQ(verdict::flaw(ballot, vote, core.view.keys(), core.signing), "");
+  EXPECT_TRUE(verdict::check_vote(ballot, vote, core.view.keys(), core.signing));
 }
 
 // Found by random seeds: the victim's etcd was back while the vote was still on its way.
@@ -85,7 +85,7 @@ TEST_F(Voting, DeadVoteIsNotRepeatedAfterTheVictimsEtcdAnswered) {
   open();
   answer_list();
   core.pass(core.config.rules.evidence_wait);
-  EXPECT_EQ(only_vote().choice, Choice::kDead);
+  EXPECT_EQ(only_vote().choice, Choice::kAgree);
   open();
   EXPECT_EQ(core.done<Send>().size(), 1U);
   answer_status(MemberId{3});
@@ -102,7 +102,7 @@ TEST_F(Voting, ConsentToLeaveIsRepeatedAfterTheMembersEtcdAnswered) {
   open();
   answer_list();
   core.pass(core.config.rules.evidence_wait);
-  EXPECT_EQ(only_vote().choice, Choice::kDead);
+  EXPECT_EQ(only_vote().choice, Choice::kAgree);
   answer_status(MemberId{3});
   core.done<Send>();
   open();
@@ -115,7 +115,7 @@ TEST_F(Voting, DeadVoteIsNotRepeatedByANodeThatWasStopped) {
   open();
   answer_list();
   core.pass(core.config.rules.evidence_wait);
-  EXPECT_EQ(only_vote().choice, Choice::kDead);
+  EXPECT_EQ(only_vote().choice, Choice::kAgree);
   core.unwell = "just resumed from a suspension of 50000 ms";
   open();
   EXPECT_TRUE(core.done<Send>().empty());
@@ -125,7 +125,7 @@ TEST_F(Voting, AnswerOfVictimsEtcdIsImmediateVeto) {
   open();
   answer_list();
   answer_status(MemberId{3});
-  EXPECT_EQ(only_vote().choice, Choice::kAlive);
+  EXPECT_EQ(only_vote().choice, Choice::kVeto);
 }
 
 TEST_F(Voting, OtherEtcdAtVictimsAddressIsNoVeto) {
@@ -137,7 +137,7 @@ TEST_F(Voting, OtherEtcdAtVictimsAddressIsNoVeto) {
   answer_status(MemberId{3}, ClusterId{0xbad});
   EXPECT_TRUE(tick().empty());
   core.pass(core.config.rules.evidence_wait);
-  EXPECT_EQ(only_vote().choice, Choice::kDead);
+  EXPECT_EQ(only_vote().choice, Choice::kAgree);
 }
 
 TEST_F(Voting, FreshSignedEtcdStatusIsVeto) {
@@ -145,7 +145,7 @@ TEST_F(Voting, FreshSignedEtcdStatusIsVeto) {
   answer_list();
   core.pass(milliseconds(50));
   receive(signed_status(milliseconds(20)));
-  EXPECT_EQ(only_vote().choice, Choice::kAlive);
+  EXPECT_EQ(only_vote().choice, Choice::kVeto);
 }
 
 TEST_F(Voting, AnswerToPingBeforeBallotIsNoVeto) {
@@ -156,7 +156,7 @@ TEST_F(Voting, AnswerToPingBeforeBallotIsNoVeto) {
   receive(signed_status(milliseconds(51)));
   EXPECT_TRUE(tick().empty());
   core.pass(core.config.rules.evidence_wait);
-  EXPECT_EQ(only_vote().choice, Choice::kDead);
+  EXPECT_EQ(only_vote().choice, Choice::kAgree);
 }
 
 TEST_F(Voting, StatusOfOtherMemberCausesAbstention) {
@@ -172,10 +172,10 @@ TEST_F(Voting, StatusOfOtherMemberCausesAbstention) {
 TEST_F(Voting, EtcdSilentForTenMinutesIsDeadDespiteLiveDaemon) {
   open();
   answer_list();
-  core.pass(core.config.rules.silent_etcd_consent);
+  core.pass(core.config.rules.silent_etcd_wait);
   gossip::Answered bare{node_id(3), core.random.nonce(), milliseconds(1), {}};
   receive(bare);
-  EXPECT_EQ(only_vote().choice, Choice::kDead);
+  EXPECT_EQ(only_vote().choice, Choice::kAgree);
 }
 
 TEST_F(Voting, MemberListIsReadLocallyFromOwnEtcd) {
@@ -253,7 +253,7 @@ TEST_F(Voting, VictimVetoesOnlyIfItsOwnEtcdAnswers) {
   EXPECT_TRUE(status_asked.target.own);
   EXPECT_TRUE(voter.under_ballot(core.now));
   answer_status(MemberId{1});
-  EXPECT_EQ(only_vote().choice, Choice::kAlive);
+  EXPECT_EQ(only_vote().choice, Choice::kVeto);
 
   ballot.id = core.random.nonce();
   open();

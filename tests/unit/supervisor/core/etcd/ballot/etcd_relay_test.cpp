@@ -74,10 +74,10 @@ TEST_F(BallotThroughEtcd, IsNotWrittenIfGossipDeliversVotes) {
   open();
   tick();
   run(core.config.rules.evidence_wait);
-  take(1, Choice::kDead);
-  take(2, Choice::kDead);
+  take(1, Choice::kAgree);
+  take(2, Choice::kAgree);
   run(seconds(4));
-  EXPECT_EQ(collector.state(), State::kDead);
+  EXPECT_EQ(collector.state(), State::kAgreed);
   EXPECT_FALSE(in_etcd());
 }
 
@@ -96,7 +96,7 @@ TEST_F(BallotThroughEtcd, IsWrittenWithRemoversLeaseIfVotesAreMissing) {
 
 TEST_F(BallotThroughEtcd, IsNotWrittenAfterOwnVeto) {
   open();
-  take(1, Choice::kAlive);
+  take(1, Choice::kVeto);
   run(seconds(3));
   EXPECT_EQ(collector.state(), State::kVetoed);
   EXPECT_FALSE(in_etcd());
@@ -112,17 +112,17 @@ TEST_F(BallotThroughEtcd, IsNotWrittenWithoutRemoverKey) {
 TEST_F(BallotThroughEtcd, VoteReadFromEtcdCountsAndIsReported) {
   open();
   run(milliseconds(1400));
-  write_vote(vote(2, Choice::kDead));
-  take(1, Choice::kDead);
+  write_vote(vote(2, Choice::kAgree));
+  take(1, Choice::kAgree);
   run(milliseconds(500));
-  EXPECT_EQ(collector.state(), State::kDead);
+  EXPECT_EQ(collector.state(), State::kAgreed);
   EXPECT_EQ(counted("verdict.votes_by_etcd"), 1U);
 }
 
 TEST_F(BallotThroughEtcd, VetoReadFromEtcdCounts) {
   open();
   run(milliseconds(1400));
-  write_vote(vote(2, Choice::kAlive));
+  write_vote(vote(2, Choice::kVeto));
   run(milliseconds(500));
   EXPECT_EQ(collector.state(), State::kVetoed);
 }
@@ -130,8 +130,8 @@ TEST_F(BallotThroughEtcd, VetoReadFromEtcdCounts) {
 TEST_F(BallotThroughEtcd, VoteReadAfterTimeLimitDoesNotCount) {
   open();
   run(milliseconds(1400));
-  take(1, Choice::kDead);
-  write_vote(vote(2, Choice::kDead));
+  take(1, Choice::kAgree);
+  write_vote(vote(2, Choice::kAgree));
   core.pass(core.config.rules.ballot_bound - milliseconds(1500));
   relay.tick(core.now, core.observed(), lease.held_lease("app"), collector, core.out);
   const std::vector<Asked> asked = core.asked();
@@ -146,14 +146,14 @@ TEST_F(BallotThroughEtcd, VoteReadAfterTimeLimitDoesNotCount) {
 TEST_F(BallotThroughEtcd, VoteForEarlierBallotDoesNotCount) {
   open();
   run(milliseconds(1400));
-  verdict::Vote old = vote(2, Choice::kDead);
+  verdict::Vote old = vote(2, Choice::kAgree);
   run(seconds(5));
   ASSERT_EQ(collector.state(), State::kNotEnough);
   open();
   run(milliseconds(1400));
   ASSERT_EQ(counted("verdict.ballots_by_etcd"), 2U);
   write_vote(old);  // a delayed write
-  take(1, Choice::kDead);
+  take(1, Choice::kAgree);
   run(seconds(1));
   EXPECT_EQ(collector.state(), State::kCollecting);
   old.ballot = collector.certificate().ballot.id;  // its signature is still for the earlier ballot
@@ -167,10 +167,10 @@ TEST_F(BallotThroughEtcd, MalformedVoteIsReportedOnce) {
   open();
   run(milliseconds(1400));
   core.etcd.put(record::vote_key("app", MemberId{3}), "{\"half\":");
-  write_vote(vote(2, Choice::kDead));
-  take(1, Choice::kDead);
+  write_vote(vote(2, Choice::kAgree));
+  take(1, Choice::kAgree);
   run(seconds(1));
-  EXPECT_EQ(collector.state(), State::kDead);
+  EXPECT_EQ(collector.state(), State::kAgreed);
   EXPECT_EQ(counted("verdict.malformed_votes"), 1U);
 }
 
@@ -209,7 +209,7 @@ struct VoteThroughEtcd : ::testing::Test {
       relay.handle(core.now, core.observed(), std::get<RelayRequest>(one.purpose), core.etcd.answer(one.call), collector);
     }
   }
-  verdict::Vote vote() const { return core.vote(ballot, 1, Choice::kDead); }
+  verdict::Vote vote() const { return core.vote(ballot, 1, Choice::kAgree); }
   CoreFixture core;
   EtcdRelay relay;
   BallotCollector collector;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include "supervisor/core/etcd/bootstrap/bootstrap.hpp"
+#include "supervisor/core/report/bootstrap.hpp"
 #include "tests/unit/supervisor/core/fixture.hpp"
 
 namespace fluxpg::supervisor::test {
@@ -18,8 +19,8 @@ struct BootstrapTest : ::testing::Test {
     core.hears(info_of(2));
     core.hears(info_of(3));
   }
-  std::vector<Activity> obstacles() const { return Bootstrap::obstacles(core.now, core.observed(), {}); }
-  std::uint32_t count(const std::set<std::string>& without = {}) const { return Bootstrap::count(core.now, core.observed(), without); }
+  std::vector<Activity> obstacles() const { return report::activities_of(bootstrap_doubts(core.now, core.observed(), {})); }
+  std::uint32_t count(const std::set<std::string>& without = {}) const { return count_nodes(core.now, core.observed(), without); }
   void tick() { bootstrap.tick(core.now, core.observed(), core.out); }
   std::vector<FoundingPlan> plans() {
     std::vector<FoundingPlan> result;

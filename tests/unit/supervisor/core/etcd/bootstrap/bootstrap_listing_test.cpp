@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "supervisor/core/etcd/bootstrap/bootstrap.hpp"
+#include "supervisor/core/report/bootstrap.hpp"
 #include "tests/unit/supervisor/core/fixture.hpp"
 
 namespace fluxpg::supervisor::test {
@@ -14,7 +15,7 @@ struct MissingThirdNode : ::testing::Test {
     core.hears(info_of(2));
   }
   bool waits_for_answers(const std::set<std::string>& without = {}) const {
-    const std::vector<Activity> all = Bootstrap::obstacles(core.now, core.observed(), without);
+    const std::vector<Activity> all = report::activities_of(bootstrap_doubts(core.now, core.observed(), without));
     return std::any_of(all.begin(), all.end(),
                        [](const Activity& each) { return each.waits_for.find("may lack a row") != std::string::npos; });
   }
@@ -44,14 +45,14 @@ TEST_F(MissingThirdNode, OperatorCanExcludeIt) { EXPECT_FALSE(waits_for_answers(
 // Found by a random seed: during `fluxpgctl recover` a node announces no cluster for a moment. The others created a second one.
 TEST_F(MissingThirdNode, BlocksIfItIsUnlistedAndHasEtcdData) {
   core.hears(info_of(3));
-  EXPECT_TRUE(Bootstrap::obstacles(core.now, core.observed(), {}).empty());
+  EXPECT_TRUE(report::activities_of(bootstrap_doubts(core.now, core.observed(), {})).empty());
   gossip::NodeInfo third = info_of(3);
   third.data = gossip::DataState::kHasEtcd;
   core.hears(third);
-  const std::vector<Activity> all = Bootstrap::obstacles(core.now, core.observed(), {});
+  const std::vector<Activity> all = report::activities_of(bootstrap_doubts(core.now, core.observed(), {}));
   ASSERT_EQ(all.size(), 1U);
   EXPECT_NE(all[0].waits_for.find(address_of(3) + " does not say"), std::string::npos);
-  EXPECT_TRUE(Bootstrap::obstacles(core.now, core.observed(), {address_of(3)}).empty());
+  EXPECT_TRUE(report::activities_of(bootstrap_doubts(core.now, core.observed(), {address_of(3)})).empty());
 }
 
 TEST_F(MissingThirdNode, NoWaitOnceItIsAlive) {

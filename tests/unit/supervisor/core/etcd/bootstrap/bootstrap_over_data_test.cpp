@@ -3,6 +3,7 @@
 #include "supervisor/core/etcd/bootstrap/postgres_copies.hpp"
 #include "supervisor/core/etcd/member/etcd_member.hpp"
 #include "supervisor/core/postgres/database/patroni.hpp"
+#include "supervisor/core/report/bootstrap.hpp"
 #include "tests/unit/supervisor/core/fixture.hpp"
 
 namespace fluxpg::supervisor::test {
@@ -37,7 +38,7 @@ struct BootstrapOverData : ::testing::Test {
     core.hears(copy_of(2, 300));
     core.hears(copy_of(3, 400));
   }
-  std::vector<Activity> obstacles() const { return Bootstrap::obstacles(core.now, core.observed(), without); }
+  std::vector<Activity> obstacles() const { return report::activities_of(bootstrap_doubts(core.now, core.observed(), without)); }
   bool blocked_by(const std::string& text) const {
     const auto all = obstacles();
     return all.size() == 1 && all[0].waits_for.find(text) != std::string::npos;

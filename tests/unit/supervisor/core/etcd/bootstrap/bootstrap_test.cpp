@@ -1,3 +1,5 @@
+#include "supervisor/core/report/bootstrap.hpp"
+
 #include "tests/unit/supervisor/core/etcd/bootstrap/bootstrap_fixture.hpp"
 
 namespace fluxpg::supervisor::test {
@@ -28,7 +30,7 @@ TEST_F(BootstrapTest, SilentListedNodeBlocks) {
   EXPECT_EQ(obstacles().size(), 1U) << "a suspect does not answer either";
   core.never_heard(3);
   EXPECT_EQ(obstacles().size(), 1U);
-  EXPECT_TRUE(Bootstrap::obstacles(core.now, core.observed(), {address_of(3)}).empty()) << "an operator excluded it";
+  EXPECT_TRUE(report::activities_of(bootstrap_doubts(core.now, core.observed(), {address_of(3)})).empty()) << "an operator excluded it";
 }
 
 TEST_F(BootstrapTest, SilentNodeListedByOneBackendBlocks) {
@@ -78,7 +80,7 @@ TEST_F(BootstrapTest, CountsWantedListedAndKnownNodes) {
 TEST(BootstrapCount, IncludesUnlistedOwnNode) {
   CoreFixture core{0};
   core.lists({2, 3, 4});
-  EXPECT_EQ(Bootstrap::count(core.now, core.observed(), {}), 4U);
+  EXPECT_EQ(count_nodes(core.now, core.observed(), {}), 4U);
 }
 
 TEST_F(BootstrapTest, DeadNodeCountsForTenMinutes) {

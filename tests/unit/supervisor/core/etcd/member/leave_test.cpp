@@ -227,7 +227,7 @@ TEST_F(LeaveTest, CancelIsSaved) {
 
 TEST_F(LeaveTest, LeavingNodeCannotBecomeRemover) {
   begin();
-  EXPECT_EQ(RemoverLease::ineligible(core->now, core->observed(), false), "it leaves the cluster");
+  EXPECT_EQ(RemoverLease::disqualification(core->now, core->observed(), false), Disqualification::kLeaving);
 }
 
 }  // namespace

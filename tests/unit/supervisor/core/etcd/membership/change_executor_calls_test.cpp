@@ -35,7 +35,7 @@ TEST_F(ChangeExecutorTest, AdditionalVoterStopsRemoval) {
   EXPECT_EQ(removals_called, 0);
   pass(seconds(1));
   tick();
-  EXPECT_NE(change.waits_for().find("no longer those that decided"), std::string::npos);
+  EXPECT_NE(report::words(change.delay()).find("no longer those that decided"), std::string::npos);
 }
 
 TEST_F(ChangeExecutorTest, ReplacedVoterStopsRemoval) {
@@ -46,7 +46,7 @@ TEST_F(ChangeExecutorTest, ReplacedVoterStopsRemoval) {
   for (const Asked& one : core.asked()) answer(one, reply(one));
   for (const Asked& one : core.asked()) answer(one, reply(one));
   EXPECT_EQ(removals_called, 0);
-  EXPECT_NE(change.waits_for().find("no longer those that decided"), std::string::npos);
+  EXPECT_NE(report::words(change.delay()).find("no longer those that decided"), std::string::npos);
 }
 
 TEST_F(ChangeExecutorTest, OverwrittenRemoverKeyStopsRemoval) {
@@ -78,7 +78,7 @@ TEST_F(ChangeExecutorTest, CallNeedsRemoverKeyReadWithinFiveSeconds) {
   core.pass(seconds(5) + milliseconds(1));
   answer(listing.at(0), reply(listing.at(0)));
   EXPECT_TRUE(calls<etcd::RemoveMember>(core.asked()).empty());
-  EXPECT_EQ(change.waits_for(), "another look at the remover key");
+  EXPECT_EQ(report::words(change.delay()), "another look at the remover key");
 }
 
 TEST_F(ChangeExecutorTest, ForgedCertificateIsRejected) {
@@ -88,7 +88,7 @@ TEST_F(ChangeExecutorTest, ForgedCertificateIsRejected) {
   be_remover();
   run();
   EXPECT_EQ(removals_called, 0);
-  EXPECT_NE(change.flaw(), "");
+  EXPECT_TRUE(change.flaw());
 }
 
 TEST_F(ChangeExecutorTest, CertificateNeedsRightVictimAndMajorityWithoutVeto) {
@@ -96,12 +96,12 @@ TEST_F(ChangeExecutorTest, CertificateNeedsRightVictimAndMajorityWithoutVeto) {
   for (int i = 0; i < 3; ++i) {
     record::Record wrong = removal();
     if (i == 0) wrong.certificate = core.certificate(MemberId{2}, {1, 3});
-    if (i == 1) wrong.certificate.votes.push_back(core.vote(wrong.certificate.ballot, 2, verdict::Choice::kAlive));
+    if (i == 1) wrong.certificate.votes.push_back(core.vote(wrong.certificate.ballot, 2, verdict::Choice::kVeto));
     if (i == 2) wrong.certificate = core.certificate(MemberId{3}, {1});
     core.open_record(wrong);
     run(3);
     EXPECT_EQ(removals_called, 0) << i;
-    EXPECT_NE(change.flaw(), "") << i;
+    EXPECT_TRUE(change.flaw()) << i;
   }
 }
 
@@ -140,7 +140,7 @@ TEST_F(ChangeExecutorTest, RefusedRemovalIsRepeated) {
   refuse_removals = etcd::ErrorKind::kUnhealthy;
   run(6);
   EXPECT_TRUE(stored().open());
-  EXPECT_NE(change.waits_for().find("refused"), std::string::npos);
+  EXPECT_NE(report::words(change.delay()).find("refused"), std::string::npos);
   refuse_removals.reset();
   pass(seconds(5));
   run();
@@ -242,7 +242,7 @@ TEST_F(ChangeExecutorTest, LostNodeIsNotAdded) {
   be_remover();
   run();
   EXPECT_EQ(adds_called, 0);
-  EXPECT_NE(change.waits_for().find("gone"), std::string::npos);
+  EXPECT_NE(report::words(change.delay()).find("gone"), std::string::npos);
 }
 
 TEST_F(ChangeExecutorTest, LearnerThatBecameVoterIsNotRemoved) {
@@ -275,7 +275,7 @@ struct PromotionTest : ChangeExecutorTest {
 TEST_F(PromotionTest, LearnerIsPromotedOnlyIfItsEtcdAnswers) {
   member_status_times_out();
   EXPECT_TRUE(core.asked().empty());
-  EXPECT_EQ(change.waits_for(), "an answer of the learner's etcd");
+  EXPECT_EQ(report::words(change.delay()), "an answer of the learner's etcd");
   pass(seconds(5));
   tick();
   const auto asked = core.asked();
@@ -296,7 +296,7 @@ TEST_F(PromotionTest, OtherEtcdAtLearnersAddressIsNoAnswer) {
   status.header = {kCluster, MemberId{9}, 1, 1};
   answer(asked[0], status);
   EXPECT_TRUE(core.asked().empty());
-  EXPECT_EQ(change.waits_for(), "an answer of the learner's etcd");
+  EXPECT_EQ(report::words(change.delay()), "an answer of the learner's etcd");
 }
 
 TEST_F(PromotionTest, SilentLearnerVoidsPromotion) {

@@ -36,7 +36,7 @@ struct LeaveChangeTest : ChangeExecutorTest {
     record.certificate.ballot.why = verdict::kLeaveRule;
     record.certificate.votes.clear();
     for (const std::uint8_t signer : signers) {
-      record.certificate.votes.push_back(core.vote(record.certificate.ballot, signer, verdict::Choice::kDead));
+      record.certificate.votes.push_back(core.vote(record.certificate.ballot, signer, verdict::Choice::kAgree));
     }
     return record;
   }
@@ -100,7 +100,7 @@ TEST_F(LeaveChangeTest, MissingConsentPreventsRemoval) {
   core.open_record(leave({1, 2}));
   run();
   EXPECT_EQ(removals_called, 0);
-  EXPECT_EQ(change.flaw(), "the member that leaves has not signed it");
+  EXPECT_EQ(report::words(change.flaw().value()), "the member that leaves has not signed it");
 }
 
 TEST_F(LeaveChangeTest, ConsentDoesNotCountAsVote) {
@@ -118,7 +118,7 @@ TEST_F(LeaveChangeTest, ConsentIsValidForLeaveOnly) {
   core.open_record(other);
   run();
   EXPECT_EQ(removals_called, 0);
-  EXPECT_NE(change.flaw(), "");
+  EXPECT_TRUE(change.flaw());
 }
 
 TEST_F(LeaveChangeTest, CancelBeforeCallRefutesLeave) {

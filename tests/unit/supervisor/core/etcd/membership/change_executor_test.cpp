@@ -82,7 +82,7 @@ TEST_F(ChangeExecutorTest, DoesNothingWithoutRemoverKey) {
   adopt_removal();
   tick();
   EXPECT_TRUE(core.asked().empty());
-  EXPECT_NE(change.waits_for(), "");
+  EXPECT_NE(report::words(change.delay()), "");
 }
 
 TEST_F(ChangeExecutorTest, NextRemoverContinuesOpenDecision) {
@@ -102,7 +102,7 @@ TEST_F(ChangeExecutorTest, DecisionWithUnknownRuleIsNotCarriedOut) {
   be_remover();
   run();
   EXPECT_EQ(removals_called, 0);
-  EXPECT_NE(change.flaw().find("newer version"), std::string::npos);
+  EXPECT_NE(report::words(change.flaw().value()).find("newer version"), std::string::npos);
 }
 
 TEST_F(ChangeExecutorTest, ReturnOfVictimBeforeCallRefutesDecision) {
@@ -187,7 +187,7 @@ TEST_F(ChangeExecutorTest, RemovalNeedsMajorityOfRemainingEtcds) {
   EXPECT_TRUE(asks_voter_2(asked[0]));
   answer(asked[0], failure(etcd::ErrorKind::kTimeout));
   EXPECT_TRUE(core.asked().empty());
-  EXPECT_EQ(change.waits_for(), "answers of the etcds of those that remain: 1 of the 2 needed");
+  EXPECT_EQ(report::words(change.delay()), "answers of the etcds of those that remain: 1 of the 2 needed");
 }
 
 // The etcd of a dead voter can return before its daemon. The voter then counts for the quorum again.
@@ -206,7 +206,7 @@ TEST_F(ChangeExecutorTest, AnswerOfVictimsEtcdStopsRemovalDespiteDeadDaemon) {
   EXPECT_TRUE(core.asked().empty());
   run();
   EXPECT_EQ(removals_called, 0);
-  EXPECT_NE(change.waits_for().find("the victim lives"), std::string::npos);
+  EXPECT_NE(report::words(change.delay()).find("the victim lives"), std::string::npos);
 }
 
 // The member was dead when the decision was opened. If it is only suspected now, it was alive in between.
@@ -252,7 +252,7 @@ TEST_F(ChangeExecutorTest, LostRemoverKeyStopsOwnRemoval) {
   const auto asked = core.asked();
   EXPECT_TRUE(calls<etcd::ListMembers>(asked).empty()) << "another node has the key, so the list is not needed";
   EXPECT_TRUE(calls<etcd::RemoveMember>(asked).empty());
-  EXPECT_NE(change.waits_for(), "");
+  EXPECT_NE(report::words(change.delay()), "");
 }
 
 TEST_F(ChangeExecutorTest, RemoverDoesNotRemoveItself) {
@@ -285,7 +285,7 @@ TEST_F(ChangeExecutorTest, EtcdAnswerBeforeDecisionDoesNotRefuteIt) {
 TEST_F(ChangeExecutorTest, LiveDaemonDoesNotRefuteRemovalForSilentEtcd) {
   be_remover();
   core.hears(core.member_info(3));  // its daemon is alive, its etcd is not
-  open_removal(record::Rule::kConsent);
+  open_removal(record::Rule::kAbandoned);
   run();
   EXPECT_EQ(removals_called, 1);
   EXPECT_EQ(stored().outcome, record::Outcome::kDone);

@@ -5,6 +5,7 @@
 
 #include "supervisor/core/etcd/membership/change_executor.hpp"
 #include "supervisor/core/observation/last_known_voters.hpp"
+#include "supervisor/core/report/membership.hpp"
 #include "tests/unit/supervisor/core/fixture.hpp"
 
 namespace fluxpg::supervisor::test {

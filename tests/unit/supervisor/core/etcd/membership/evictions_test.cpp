@@ -1,5 +1,6 @@
 #include <gtest/gtest.h>
 
+#include "supervisor/core/etcd/membership/planner.hpp"
 #include "supervisor/core/etcd/membership/planner_input.hpp"
 #include "supervisor/core/observation/eviction_count.hpp"
 
@@ -60,7 +61,7 @@ TEST(EvictionCount, CountsEvictionsClosedAfterStart) {
   end(closed(Kind::kRemove, record::Outcome::kDone));  // before this daemon started
   EXPECT_EQ(count.counters().size(), 1U) << "only unlisted_evictions_of_many";
   end(closed(Kind::kRemove, record::Outcome::kDone));
-  end(closed(Kind::kRemove, record::Outcome::kRefuted, record::Rule::kConsent));
+  end(closed(Kind::kRemove, record::Outcome::kRefuted, record::Rule::kAbandoned));
   end(closed(Kind::kRemove, record::Outcome::kDone));
   end(closed(Kind::kRemove, record::Outcome::kDone, record::Rule::kGhostLearner));
   end(closed(Kind::kRemove, record::Outcome::kDone, record::Rule::kLeave));

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "supervisor/core/interface/quorum.hpp"
+#include "supervisor/core/report/membership.hpp"
 #include "tests/support/fake_signing.hpp"
 
 namespace fluxpg::supervisor {
@@ -42,12 +43,12 @@ PlanInput cluster(std::uint8_t voters, std::uint32_t instances = 0) {
 
 std::string rule(const PlanInput& input, const MembershipSettings& rules = kRules) {
   const Plan made = plan(input, rules);
-  return made.change ? to_text(made.change->rule) : "";
+  return made.change ? to_text(rule_of(made.change->cause)) : "";
 }
 
 std::string first_wait(const PlanInput& input) {
   const Plan made = plan(input, kRules);
-  return made.waiting.empty() ? "" : made.waiting.front().waits_for;
+  return made.waiting.empty() ? "" : report::activity_of(made.waiting.front()).waits_for;
 }
 
 TEST(Plan, HealthyClusterNeedsNoChange) {

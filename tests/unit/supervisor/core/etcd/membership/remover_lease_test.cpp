@@ -1,12 +1,14 @@
 #include "supervisor/core/etcd/membership/remover_lease.hpp"
 
+#include "supervisor/core/report/membership.hpp"
 #include "tests/unit/supervisor/core/fixture.hpp"
 
 namespace fluxpg::supervisor::test {
 namespace {
 
 std::string obstacle(const CoreFixture& core, bool under_ballot = false) {
-  return RemoverLease::ineligible(core.now, core.observed(), under_ballot);
+  const auto why = RemoverLease::disqualification(core.now, core.observed(), under_ballot);
+  return why ? report::words(*why, core.observed().unwell) : "";
 }
 
 TEST(RemoverEligibility, VoterWithWorkingEtcdIsEligible) { EXPECT_EQ(obstacle(CoreFixture()), ""); }

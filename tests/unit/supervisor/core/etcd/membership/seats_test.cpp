@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "supervisor/core/etcd/membership/planner.hpp"
+
 namespace fluxpg::supervisor {
 namespace {
 
@@ -22,7 +24,7 @@ PlanInput seated(std::uint32_t instances, const std::vector<Standing>& standings
 
 std::string who_steps_down(const PlanInput& input) {
   const auto due = due_step_down(input, {});
-  return due && due->waits_for.empty() ? due->voter->name : "nobody";
+  return due && !due->obstacle ? due->voter->name : "nobody";
 }
 
 constexpr Standing kGood = Standing::kEligible;
@@ -60,13 +62,13 @@ TEST(Seats, RemovalNeedsConsent) {
   PlanInput input = seated(1, {kGood, kExtra});
   EXPECT_FALSE(plan(input, {}).change);
   input.voters[1].steps_down = true;
-  EXPECT_EQ(plan(input, {}).change.value_or(record::Change{}).rule, record::Rule::kStepDown);
+  EXPECT_EQ(rule_of(plan(input, {}).change.value().cause), record::Rule::kStepDown);
 }
 
 TEST(Seats, OneOfTwoVotersMayLeave) {
   PlanInput input = seated(3, {kGood, kGood});
   input.voters[1].leaving = true;
-  EXPECT_EQ(plan(input, {}).change.value_or(record::Change{}).rule, record::Rule::kLeave);
+  EXPECT_EQ(rule_of(plan(input, {}).change.value().cause), record::Rule::kLeave);
 }
 
 TEST(Seats, SuccessorNeedsTheDatabase) {

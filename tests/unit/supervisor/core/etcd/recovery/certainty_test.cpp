@@ -3,6 +3,7 @@
 
 #include "supervisor/core/etcd/recovery/survivor_survey.hpp"
 #include "supervisor/core/etcd/recovery/witness.hpp"
+#include "supervisor/core/report/bootstrap.hpp"
 #include "tests/unit/supervisor/core/fixture.hpp"
 
 namespace fluxpg::supervisor::test {
@@ -39,7 +40,7 @@ class Certainty : public ::testing::Test {
     for (const std::uint8_t node : answering) core.answers_a_probe(node);
     MajorityLoss loss = SurvivorSurvey{}.situation(core.now, core.observed());
     loss.survivors.at(1).raft_index = index_of_node_2;
-    return doubt(core.now, core.observed(), {loss, keys, saw_end});
+    return doubt_about_loss(core.now, core.observed(), {loss, keys, saw_end});
   }
   void expect_doubt(const std::string& words) { EXPECT_PRED_FORMAT2(::testing::IsSubstring, words, said()); }
 
@@ -199,7 +200,7 @@ TEST(Learner, LastLeaderDoesNotCountForEver) {
 TEST(GoneMember, BlocksUntilUnlistedAndReplaced) {
   CoreFixture core(0);
   const auto blocks = [&core](const std::set<std::string>& without) {
-    return !Bootstrap::obstacles(core.now, core.observed(), without).empty();
+    return !report::activities_of(bootstrap_doubts(core.now, core.observed(), without)).empty();
   };
   core.hears(info_of(2)), core.hears(info_of(3)), core.dead(9);
   core.lists({1, 2, 3});

@@ -1,3 +1,4 @@
+#include "supervisor/core/report/failover.hpp"
 #include "tests/unit/supervisor/core/postgres/failover/failover_fixture.hpp"
 
 namespace fluxpg::supervisor::test {
@@ -45,7 +46,9 @@ struct SickPrimary : PresentRelease {
     is_sick_for(8);
     return leader_revision() == 0;
   }
-  std::string problem() { return failover.problem(core.now, core.observed()); }
+  std::string problem() {
+    return report::sick_primary_stays(failover.keys().cluster().primary, failover.why_sick_primary_stays(core.now, core.observed()));
+  }
 };
 
 TEST_F(SickPrimary, IsReplacedAndNamedAbsent) {

@@ -1,6 +1,7 @@
 #include "supervisor/core/postgres/failover/failover.hpp"
 
 #include "supervisor/core/postgres/database/commits.hpp"
+#include "supervisor/core/report/failover.hpp"
 #include "tests/unit/supervisor/core/postgres/failover/failover_fixture.hpp"
 
 namespace fluxpg::supervisor::test {
@@ -18,7 +19,7 @@ TEST_F(FailoverTest, MissingPrimaryIsReported) {
 }
 
 TEST_F(FailoverTest, DeadPrimaryIsReplacedOnceAllStandbysPromised) {
-  EXPECT_EQ(failover.obstacle(core.observed()), "");
+  EXPECT_EQ(report::words(failover.obstacle(core.observed())), "");
   const std::int64_t before = leader_revision();
   core.dead(3, Duration{});
   run(seconds(2));
@@ -206,7 +207,7 @@ TEST_F(FailoverTest, LatePromiseDoesNotCount) {
 TEST_F(FailoverTest, ReportsWhyFailoverWouldTakeLonger) {
   const auto obstacle = [this] {
     run(seconds(6));
-    return failover.obstacle(core.observed());
+    return report::words(failover.obstacle(core.observed()));
   };
   etcd().put("/service/app/members/n4", member("n4", "replica"));
   EXPECT_EQ(obstacle(), "not every node reaches PostgreSQL by the names of the nodes yet");

@@ -82,7 +82,7 @@ class MaintenanceFixture : public ::testing::Test {
     const std::vector<Asked> calls = core.asked();
     for (const Asked& one : calls) {
       if (const auto* step = std::get_if<CooldownStep>(&one.purpose)) {
-        work.placement().rest().take(*step, {core.now, core.observed(), core.etcd.answer(one.call)});
+        work.placement().cooldown().take(*step, {core.now, core.observed(), core.etcd.answer(one.call)});
         continue;
       }
       if (std::holds_alternative<etcd::RevokeLease>(one.call)) core.etcd.keys.erase(record::maintenance_lock_key("app"));

@@ -1,0 +1,28 @@
+// Why a rung of the repair ladder is due, and what it waits for.
+// supervisor/core/report/repair.cpp has the sentences.
+#pragma once
+
+#include <string>
+#include <variant>
+
+#include "supervisor/core/interface/damage.hpp"
+
+namespace fluxpg::supervisor {
+
+// PostgreSQL keeps failing at its start, also after first aid.
+struct LastingDamage {
+  std::string symptom;
+};
+// The standby is of no use, and makes no progress.
+struct Standstill {
+  ReplicaSeen comparison;  // of its WAL with the primary's
+};
+using RungCause = std::variant<LastingDamage, Standstill>;
+
+struct NoComparison {};
+struct PrimaryDoesNotServe {
+  std::string error;
+};
+using RungWait = std::variant<NoComparison, PrimaryDoesNotServe>;
+
+}  // namespace fluxpg::supervisor

@@ -1,0 +1,2 @@
+fluxpg_module(fluxpg_wording bootstrap.cpp failover.cpp membership.cpp repair.cpp votes.cpp)
+target_link_libraries(fluxpg_wording PUBLIC fluxpg_interface)

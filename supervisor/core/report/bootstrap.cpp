@@ -1,0 +1,172 @@
+#include "supervisor/core/report/bootstrap.hpp"
+
+#include "base/check.hpp"
+
+namespace fluxpg::report {
+
+namespace {
+
+namespace doubt = supervisor::doubt;
+namespace plan_refusal = supervisor::plan_refusal;
+
+constexpr const char* kBootstrapping = "bootstrapping a cluster";
+
+std::string with_address(const supervisor::NodeAt& node) {
+  return node.name + " (" + node.address + ")";
+}
+
+std::string who_holds(const std::string& system_id,
+                      const std::vector<supervisor::NodeAt>& holders) {
+  std::vector<std::string> names;
+  names.reserve(holders.size());
+  for (const supervisor::NodeAt& holder : holders)
+    names.push_back(with_address(holder));
+  return supervisor::enumerated(names) + (names.size() == 1 ? " holds " : " hold ") + system_id;
+}
+
+// Each continues "waits for".
+struct DoubtWords {
+  std::string operator()(const doubt::UnresolvedName& it) const {
+    return it.name +
+           " to resolve, or to be removed from NODES: it may hold the only copy of the data";
+  }
+  std::string operator()(const doubt::NoAddresses&) const { return "the addresses of NODES"; }
+  std::string operator()(const doubt::ShortList& it) const {
+    return std::to_string(it.wanted) + " nodes, but NODES leads to " + std::to_string(it.known) +
+           ": start the others, or correct NODES or EXPECTED_NODES";
+  }
+  std::string operator()(const doubt::ClusterMayCall&) const {
+    return "a few seconds, in which an existing cluster can reach this node";
+  }
+  std::string operator()(const doubt::UnknownInstances&) const {
+    return "the number of instances: the Flux API has not told it and EXPECTED_NODES is not set";
+  }
+  std::string operator()(const doubt::NoGoodAnswer&) const {
+    return "a good answer of the Flux API, because it tells which other nodes exist";
+  }
+  std::string operator()(const doubt::TooFewAnswers& it) const {
+    return "more answers of the Flux API: " + std::to_string(it.known) + " of " +
+           std::to_string(it.wanted) + " nodes are known, and one answer may lack a row";
+  }
+  std::string operator()(const doubt::OwnDiskIsUnread&) const {
+    return "a look at this node's own disk";
+  }
+  std::string operator()(const doubt::KnowsCluster& it) const {
+    const std::string way_out = ". If it is gone for good, run `fluxpgctl found --without " +
+                                it.node.address + "` on each node";
+    return it.node.name + " knows a cluster: it is joined instead" + (it.is_alive ? "" : way_out);
+  }
+  std::string operator()(const doubt::MayHaveEtcdData& it) const {
+    return it.address + " does not say that it holds no etcd data";
+  }
+  std::string operator()(const doubt::ListedAndSilent& it) const {
+    return it.address + " is listed and silent: it may hold the only copy of the data";
+  }
+  std::string operator()(const doubt::NoMajorityHere& it) const {
+    return std::to_string(it.here) + " of " + std::to_string(it.counted) +
+           " nodes are here, more than half are needed";
+  }
+  std::string operator()(const doubt::UnknownCopy& it) const {
+    return with_address(it.node) +
+           " to say how far its PostgreSQL data goes: it cannot be read, or PostgreSQL runs";
+  }
+  std::string operator()(const doubt::SeveralDatabases& it) const {
+    std::string text;
+    for (const auto& [system_id, holders] : it.holders)
+      text += (text.empty() ? "" : ", ") + who_holds(system_id, holders);
+    return "one database: " + text +
+           "; which is to be kept only you can say: `fluxpgctl found --without ADDRESS` for the "
+           "other";
+  }
+  std::string operator()(const doubt::DatabaseIsExpected& it) const {
+    return "a node with the database " + it.system_id +
+           ": EXPECTED_POSTGRES_SYSTEM_ID forbids an empty one. If the data is lost, restore a "
+           "backup, or remove the variable";
+  }
+  std::string operator()(const doubt::UnlistedMayCall& it) const {
+    return "another " + whole_seconds(it.left) +
+           ", in which older nodes that Flux no longer lists can call";
+  }
+  std::string operator()(const doubt::IsTwin&) const { return "an address of its own"; }
+};
+
+struct RefusalWords {
+  std::string operator()(const plan_refusal::HoldsData&) const { return "it holds data"; }
+  std::string operator()(const plan_refusal::HasDoubt& it) const {
+    return "it waits for " + std::visit(DoubtWords{}, it.doubt);
+  }
+  std::string operator()(const plan_refusal::KnowsOtherCopy& it) const {
+    return it.holder + " holds database " + it.system_id +
+           ", and the plan names another, or a copy that is not as this node finds it";
+  }
+  std::string operator()(const plan_refusal::KnowsNoCopy& it) const {
+    return "it knows of no PostgreSQL data, and the plan keeps database " + it.system_id;
+  }
+  std::string operator()(const plan_refusal::HasGivenItUp&) const {
+    return "it has given that plan up, with its etcd's data";
+  }
+  std::string operator()(const plan_refusal::HasPromised& it) const {
+    return "it has promised round " + std::to_string(it.round);
+  }
+  std::string operator()(const plan_refusal::CountsMore& it) const {
+    return "it counts " + std::to_string(it.own) + " nodes, the plan only " +
+           std::to_string(it.of_plan);
+  }
+  std::string operator()(const plan_refusal::EarlierPlanRuns&) const {
+    return "the etcd of its earlier plan has not been given up yet";
+  }
+};
+
+}  // namespace
+
+std::vector<supervisor::Activity> activities_of(const std::vector<supervisor::Doubt>& doubts) {
+  std::vector<supervisor::Activity> activities;
+  activities.reserve(doubts.size());
+  for (const supervisor::Doubt& each : doubts)
+    activities.push_back({kBootstrapping, std::visit(DoubtWords{}, each)});
+  return activities;
+}
+
+supervisor::Activity activity_of(const supervisor::EarlierProposer& proposer) {
+  using Kind = supervisor::EarlierProposer::Kind;
+  switch (proposer.kind) {
+    case Kind::kHasFurthestCopy:
+      return {kBootstrapping,
+              "a proposal of " + proposer.name + ", whose copy of the database goes furthest"};
+    case Kind::kIsNotSurplus:
+      return {kBootstrapping, "a proposal of a node that is not surplus"};
+    case Kind::kHasLowerId:
+      return {kBootstrapping, "a proposal of a node with a lower id"};
+  }
+  CHECK(false);
+}
+
+supervisor::Activity activity_of(const verdict::FoundingPlan& plan,
+                                 const supervisor::RoundWait& wait) {
+  using Kind = supervisor::RoundWait::Kind;
+  const std::string round = "bootstrap round " + std::to_string(plan.round);
+  const auto founding = [&round](std::string waits_for) {
+    return supervisor::Activity{
+        round, std::move(waits_for), {}, supervisor::Activity::Kind::kFounding};
+  };
+  switch (wait.kind) {
+    case Kind::kPromises:
+      return founding(
+          std::to_string(wait.promises) +
+          " promises; all nodes that could found one must give theirs, more than half of " +
+          std::to_string(plan.counted));
+    case Kind::kStart:
+      return founding("its proposer to start it");
+    case Kind::kCommit:
+      return founding("its etcd to commit the bootstrap");
+    case Kind::kEtcdToStop:
+      return {"abandoning " + round, "its etcd to stop"};
+  }
+  CHECK(false);
+}
+
+std::string words(const supervisor::PlanRefusal& refusal) {
+  return std::visit(RefusalWords{}, refusal);
+}
+
+}  // namespace fluxpg::report

@@ -1,0 +1,17 @@
+// The sentences about the repair ladder.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "supervisor/core/interface/reasons/repair.hpp"
+
+namespace fluxpg::report {
+
+// Continues "PostgreSQL on NODE".
+std::string trouble_of(const supervisor::Standstill& standstill);
+std::string words(const supervisor::RungCause& cause);
+// Empty for nullopt.
+std::string words(const std::optional<supervisor::RungWait>& wait);
+
+}  // namespace fluxpg::report
